@@ -34,6 +34,8 @@ type Admission struct {
 	OldSecrets     atomic.Int64 // requests whose credential was signed with an old secret
 	CallerRefusals atomic.Int64 // requests over their caller's limit
 	Uncounted      atomic.Int64 // requests to the API that passed uncounted because the store was unavailable
+
+	deadlines deadlines
 }
 
 // Caller is the sender of a request, with the policy of their project. The zero Caller is anonymous.

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/gofiber/fiber/v2"
-	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/clientconn"
@@ -77,7 +76,7 @@ func (o Observer) newRecord(c *fasthttp.RequestCtx, has Headers) *Record {
 	r.log = cmp.Or(o.Logger, slog.Default())
 	r.setRequestID(&c.Request.Header)
 	c.SetUserValue(recordKey{}, r)
-	c.Response.Header.SetCanonical(utils.UnsafeBytes(HeaderRequestID), utils.UnsafeBytes(r.RequestID)) // copies both
+	setHeader(c, HeaderRequestID, r.RequestID)
 	return r
 }
 

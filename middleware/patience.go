@@ -76,10 +76,13 @@ func (a *Admission) decide(c *fasthttp.RequestCtx, charge ratelimit.Charge, comm
 
 // attempt asks the store once.
 func (a *Admission) attempt(r *Record, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+	r.Sent = time.Now()
 	// Not canceled when the client disconnects: the store may already be running the command.
+	if r.Context == context.Background() { // no trace to pass on
+		return a.Store.Decide(a.deadlines.after(r.Sent, a.StoreTimeout), charge, command)
+	}
 	ctx, cancel := context.WithTimeout(r.Context, a.StoreTimeout)
 	defer cancel()
-	r.Sent = time.Now()
 	return a.Store.Decide(ctx, charge, command)
 }
 

@@ -38,13 +38,12 @@ func setQuotaHeaders(c *fasthttp.RequestCtx, counter ratelimit.Counter, d store.
 	if ofCaller {
 		name = `"caller"`
 	}
-	header := &c.Response.Header
 	limit, remaining := strconv.FormatInt(quota.Limit, 10), strconv.FormatInt(quota.Remaining(), 10)
-	header.Set("X-RateLimit-Limit", limit)
-	header.Set("X-RateLimit-Remaining", remaining)
-	header.Set("X-RateLimit-Reset", strconv.FormatInt(quota.Reset.Unix(), 10)) // Unix seconds of the window's end
-	header.Set("RateLimit-Policy", name+";q="+limit+";w=60")
-	header.Set("RateLimit", name+";r="+remaining+";t="+strconv.FormatInt(quota.RetryAfter(d.At), 10))
+	setHeader(c, "X-Ratelimit-Limit", limit)
+	setHeader(c, "X-Ratelimit-Remaining", remaining)
+	setHeader(c, "X-Ratelimit-Reset", strconv.FormatInt(quota.Reset.Unix(), 10)) // Unix seconds of the window's end
+	setHeader(c, "Ratelimit-Policy", name+";q="+limit+";w=60")
+	setHeader(c, "Ratelimit", name+";r="+remaining+";t="+strconv.FormatInt(quota.RetryAfter(d.At), 10))
 }
 
 // overQuota is the response to a request that a quota has refused.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/gofiber/fiber/v2"
+	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/jsonline"
@@ -65,7 +66,7 @@ func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
 		}
 		return errors.New("the store returned no result for a command")
 	}
-	c.Response.Header.Set(fiber.HeaderETag, `"`+strconv.FormatInt(r.Fence, 10)+`"`) // for If-Match, to free exactly this lease
+	setHeader(c, "Etag", `"`+strconv.FormatInt(r.Fence, 10)+`"`) // for If-Match, to free exactly this lease
 	writeJSON(c, status, encode(body))
 	return nil
 }
@@ -114,7 +115,17 @@ func newPageBody(page *store.Page) pageBody {
 	return body
 }
 
+// setHeader sets a response header, and spares fasthttp the work of respelling its name. Only the first letter of
+// each of its words may be a capital.
+func setHeader(c *fasthttp.RequestCtx, name, value string) {
+	c.Response.Header.SetCanonical(utils.UnsafeBytes(name), utils.UnsafeBytes(value)) // copies both
+}
+
 func encode(body any) []byte { return bytes.TrimSuffix(jsonline.Encode(body), []byte("\n")) }
 
 // timestamp formats a time as the protocol does: RFC 3339, UTC, milliseconds.
-func timestamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
+func timestamp(t time.Time) string {
+	seconds := t.UTC().AppendFormat(make([]byte, 0, 32), time.RFC3339) // far faster than a layout with milliseconds
+	thousandths := strconv.AppendInt(make([]byte, 0, 4), 1000+int64(t.Nanosecond())/1e6, 10)
+	return string(seconds[:len(seconds)-1]) + "." + string(thousandths[1:]) + "Z"
+}
