@@ -153,6 +153,9 @@ func refuseBeforeBody(handle fasthttp.RequestHandler) func(*fasthttp.RequestCtx)
 
 // NotFound serves paths that no route matches.
 func NotFound(c *fiber.Ctx) error {
+	if RecordOf(c.Context()) == nil {
+		return errForeignApp
+	}
 	if err := checkFraming(c.Context()); err != nil {
 		return err
 	}

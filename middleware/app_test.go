@@ -3,6 +3,7 @@ package middleware
 import (
 	"bufio"
 	"crypto/tls"
+	"errors"
 	"io"
 	"net"
 	"net/http"
@@ -15,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/clientconn"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/ratelimit"
 )
 
 // listen serves the app on a TCP port, with TLS if config is set.
@@ -151,6 +153,38 @@ func TestApp_EarlyRefusalReachesTheClient(t *testing.T) {
 		_, send := dial(t, address)
 		if response, body := send(text); response.StatusCode != want {
 			t.Errorf("status %d, %s, want %d", response.StatusCode, body, want)
+		}
+	}
+}
+
+// The types of the metrics are internal, so other programs leave them out.
+func TestNewApp_WorksWithoutMetrics(t *testing.T) {
+	f := newFixture(t, func() (store.Decision, error) {
+		now := time.Now()
+		lease := lockcore.Result{Verdict: lockcore.Granted, FencingToken: 1, ExpiresAt: now.Add(time.Hour), Leases: 1}
+		return store.Decision{At: now, Lease: lease, Quota: ratelimit.NewResult(true, 1, 1, now)}, nil
+	})
+	f.locks.Refusals, f.locks.Leases, f.locks.QuotaUse = nil, nil, nil
+	f.app = NewApp(Observer{}, nil)
+	f.locks.AddRoutes(f.app)
+	if response, body := f.acquire(); response.StatusCode != http.StatusCreated {
+		t.Errorf("want 201, got %d %v", response.StatusCode, body)
+	}
+}
+
+func TestLocks_RefuseAnotherApp(t *testing.T) {
+	f := newFixture(t, released)
+	var got error
+	f.app = fiber.New(fiber.Config{ErrorHandler: func(_ *fiber.Ctx, err error) error {
+		got = err
+		return nil
+	}})
+	f.locks.AddRoutes(f.app)
+	for _, path := range []string{"/locks/a", "/nowhere"} {
+		got = nil
+		f.send(http.MethodDelete, path, "")
+		if !errors.Is(got, errForeignApp) || len(f.store.commands) > 0 {
+			t.Errorf("%s: got %v, and the store got %v", path, got, f.store.commands)
 		}
 	}
 }

@@ -1,6 +1,8 @@
 package middleware
 
 import (
+	"errors"
+
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/project-locks/gateway/auth"
@@ -15,7 +17,10 @@ type Locks struct {
 	Queues *Queues
 }
 
-// Handle serves requests for one operation.
+// errForeignApp refuses a request that another app has routed: its settings could have changed the lock key.
+var errForeignApp = errors.New("this handler needs an app from middleware.NewApp; in any other app, use the Handler of package gateway")
+
+// Handle serves requests for one operation, in an app from [NewApp].
 func (l Locks) Handle(op lockcore.Op) fiber.Handler {
 	return func(c *fiber.Ctx) error { return l.serve(c, op, nil) }
 }
@@ -32,8 +37,11 @@ func (l Locks) MethodNotAllowed(allow string) fiber.Handler {
 // then the rest. An invalid request is counted before it's refused, so a client over its quota gets
 // a 429 for it.
 func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
-	c.Set(fiber.HeaderCacheControl, "no-store")
 	r := RecordOf(c.Context())
+	if r == nil {
+		return errForeignApp
+	}
+	setHeader(c.Context(), fiber.HeaderCacheControl, "no-store")
 	r.audit = l.Audit
 	r.setLock(op, c.Params("key"))
 	if err := l.Enter(c.Context()); err != nil {

@@ -49,6 +49,7 @@ func (s *stub) Close() error               { return nil }
 type fixture struct {
 	t       *testing.T
 	app     *fiber.App
+	locks   Locks
 	store   *stub
 	project uuid.UUID
 	key     string
@@ -99,7 +100,7 @@ func newFixtureOn(t *testing.T, s store.Store, queues *Queues) *fixture {
 		Store: s, StoreTimeout: time.Second, Credentials: cache,
 		Policy: func() *policy.Policy { return nil }, Refusals: f.refusals, Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
 	}}
-	f.app = NewApp(Observer{Requests: f.requests}, nil)
+	f.app, f.locks = NewApp(Observer{Requests: f.requests}, nil), locks
 	f.app.Post("/locks/:key/lease", locks.Handle(lockcore.Acquire))
 	f.app.Delete("/locks/:key/lease", locks.Handle(lockcore.Release))
 	f.app.Get("/locks/:key", locks.Handle(lockcore.Read))
