@@ -2,6 +2,7 @@ package gateway
 
 import (
 	"slices"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 
@@ -25,7 +26,7 @@ func (g *Gateway) Guard() fiber.Handler {
 		g.warn([]string{"routes: have no effect on Guard, which admits every caller of a project; check the role in your handler"})
 	}
 	guard := g.embedded.Guard(func(c *fiber.Ctx, r *middleware.Record) {
-		caller := Caller{Principal: r.Caller.Principal, RequestID: r.RequestID, LockKey: r.LockKey, FencingToken: r.Fence}
+		caller := Caller{Principal: r.Caller.Principal, RequestID: r.RequestID, LockKey: r.LockKey, FencingToken: r.Fence, LeaseEnd: r.FencedUntil}
 		caller.Permissions = slices.Clone(caller.Permissions) // the cache of credentials has the original
 		c.Locals(callerKey{}, admitted{caller, g})
 	})
@@ -40,9 +41,10 @@ func (g *Gateway) Guard() fiber.Handler {
 // Caller is the verified sender of a request. It stays valid after the handler has returned.
 type Caller struct {
 	auth.Principal
-	RequestID    string // as in the response and the audit log
-	LockKey      string // lock that the sender held when the request passed; empty without X-Volcano-Fence
-	FencingToken int64  // fencing token of that lease
+	RequestID    string    // as in the response and the audit log
+	LockKey      string    // lock that the sender held when the request passed; empty without X-Volcano-Fence
+	FencingToken int64     // fencing token of that lease
+	LeaseEnd     time.Time // when that lease expires at the earliest, on this machine's clock
 }
 
 // CallerOf returns the sender of a request. It reports false if the request hasn't passed [Gateway.Guard].

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/gofiber/fiber/v2/middleware/cors"
@@ -132,6 +133,7 @@ func TestGuard_TellsTheHandlerWhoIsCalling(t *testing.T) {
 		return c.Send(c.Body())
 	})
 	lease, _ := h.send(201, "POST /locks/a/lease", ttl)
+	start := time.Now()
 	token := strings.Trim(lease.Header.Get("ETag"), `"`)
 	response, echo := h.send(200, "POST /hello", "a body", "x-volcano-fence", "a="+token)
 	h.send(412, "POST /hello", "", "x-volcano-fence", "a=1")
@@ -144,7 +146,7 @@ func TestGuard_TellsTheHandlerWhoIsCalling(t *testing.T) {
 		t.Fatalf("the handler ran %d times, and got %q", len(callers), echo)
 	}
 	if c := callers[0]; c.Project != h.project || c.KeyID != "worker" || c.LockKey != "a" || strconv.FormatInt(c.FencingToken, 10) != token ||
-		c.RequestID != response.Header.Get("X-Volcano-Request-Id") {
+		!c.LeaseEnd.After(start) || c.RequestID != response.Header.Get("X-Volcano-Request-Id") {
 		t.Errorf("the caller is %+v", c)
 	}
 }
