@@ -15,7 +15,12 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/ratelimit"
 )
 
 // serveRequests calls respond for each request on a connection, until it returns false.
@@ -182,6 +187,29 @@ func TestReuse_ClosedConnections(t *testing.T) {
 	if succeeded < clients*requests/2 {
 		t.Errorf("only %d of %d requests succeeded", succeeded, clients*requests)
 	}
+}
+
+// A server that stops listening resets the connections that it hasn't accepted yet.
+func TestReuse_ReplacesNewConnectionIfNothingWasSent(t *testing.T) {
+	t.Parallel()
+	stopping := listen(t)
+	g := startGateway(t, "http://"+stopping.Addr().String())
+	t.Cleanup(func() { _ = stopping.Close() })
+	g.store.decide = func() (store.Decision, error) {
+		if len(g.store.commands) == 2 { // a fence that ends so soon is checked again between connecting and sending
+			conn, err := stopping.Accept()
+			if err != nil {
+				return store.Decision{}, err
+			}
+			clientconn.Reset(conn)
+			time.Sleep(50 * time.Millisecond)                                                      // until the reset has arrived
+			go http.Serve(stopping, http.HandlerFunc(func(http.ResponseWriter, *http.Request) {})) //nolint:errcheck,gosec // ends with the test
+		}
+		now := time.Now()
+		return store.Decision{At: now, Quota: ratelimit.Result{Admitted: true}, Lease: lockcore.Result{FencingToken: 1, ExpiresAt: now.Add(1)}}, nil
+	}
+	key := newCredential(t, auth.Grant{Kind: auth.ServiceRole})
+	g.do("POST / HTTP/1.1\r\nHost: x\r\nX-Volcano-Fence: a=1\r\nAuthorization: Bearer "+key+"\r\n\r\n").want(t, "POST", "")
 }
 
 // A response to HEAD, and one with status 204, has no body. An upstream may send one nevertheless,

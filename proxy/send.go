@@ -17,15 +17,16 @@ import (
 
 // send sends the request and reads the head of the response.
 //
-// It starts again if a kept connection turns out to be closed: on the next one if nothing was sent, and for
-// GET, HEAD and OPTIONS without a body on a fresh one if there was no byte of a response. No other request
-// is ever sent twice.
+// It starts again if the connection turns out to be closed and nothing was sent, but replaces a new connection only
+// once. It repeats GET, HEAD and OPTIONS without a body once, if a kept connection ended before any byte of a
+// response. No other request is ever sent twice: even after a reset, the upstream may have read it.
 func (x *exchange) send() (err error) {
 	if x.proxy.tracing != nil {
 		x.trace = propagation.MapCarrier{}
 		end := x.proxy.tracing.Upstream(x.record.Context, x.record.Method, x.trace)
 		defer func() { end(x.tracedURL(), x.response.status, err) }()
 	}
+	pool := x.route.service.pool
 	for fresh := false; ; {
 		if err := x.connect(fresh); err != nil {
 			return err
@@ -37,13 +38,16 @@ func (x *exchange) send() (err error) {
 			return err
 		}
 		err := x.try()
-		unsent := errors.Is(err, errUnsent)
-		again := unsent || errors.Is(err, errNoResponse) && x.isRepeatable()
-		if !again || !x.conn.IsKept() {
+		unsent, kept := errors.Is(err, errUnsent), x.conn.IsKept()
+		if !unsent && !errors.Is(err, errNoResponse) || x.cancelled() != nil {
 			return err
 		}
-		x.route.service.pool.Release(x.conn, false)
-		x.conn, fresh = nil, !unsent
+		pool.Avoid(x.conn)
+		if again := unsent && !fresh || kept && x.isRepeatable(); !again {
+			return err
+		}
+		pool.Release(x.conn, false)
+		x.conn, fresh = nil, !unsent || !kept
 	}
 }
 

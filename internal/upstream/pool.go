@@ -18,6 +18,9 @@ const maxAge = 15 * time.Second
 // ageSpread is how much earlier a connection may retire, so that those of one burst don't all reconnect at once.
 const ageSpread = 2 * time.Second
 
+// avoidClosing is long enough for an instance that shuts down to close all its sockets.
+const avoidClosing = 100 * time.Millisecond
+
 // Pool has the instances of a service, and keeps idle connections to them. It is safe for concurrent use.
 type Pool struct {
 	Roots *x509.CertPool // verify the instances' certificates; nil: the system's
@@ -80,12 +83,26 @@ func (p *Pool) Release(c *Conn, reusable bool) {
 	}
 }
 
-// Expire closes the idle connections that are too old, or have been idle for longer than timeout.
+// Avoid briefly prefers other instances to the one that has closed this connection. It may be shutting down, and
+// would then drop the requests on its other connections too, even on new ones.
+func (p *Pool) Avoid(c *Conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	c.instance.closedAt = time.Now()
+}
+
+// Expire closes the idle connections that are too old, or have been idle for longer than timeout. It also ends the
+// effect of Avoid, so call it several times a second.
 func (p *Pool) Expire(timeout time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := time.Now()
 	p.closeIdle(func(c *Conn) bool { return now.Sub(c.idleSince) > timeout || now.After(c.retires) })
+	for _, i := range p.instances {
+		if now.Sub(i.closedAt) >= avoidClosing {
+			i.closedAt = time.Time{}
+		}
+	}
 }
 
 // Close closes all idle connections, and those that are released later. Requests can still connect.

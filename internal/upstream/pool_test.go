@@ -113,6 +113,19 @@ func TestPool_SkipsUnreachableInstances(t *testing.T) {
 	})
 }
 
+func TestPool_AvoidsInstanceThatClosesConnections(t *testing.T) {
+	simulate(t, "127.0.0.1 127.0.0.2", func(_ *testing.T, n *network) {
+		closed := n.get()
+		n.Avoid(closed)
+		n.Release(closed, false)
+		n.Expire(time.Hour)
+		n.want("222", "2", 0)
+		time.Sleep(avoidClosing)
+		n.Expire(time.Hour)
+		n.want("121", "1", 0)
+	})
+}
+
 func TestPool_TriesSkippedInstanceIfNoOtherIsLeft(t *testing.T) {
 	simulate(t, "127.0.0.1 127.0.0.2", func(_ *testing.T, n *network) {
 		n.refusing = "1"

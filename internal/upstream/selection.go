@@ -16,11 +16,12 @@ type instance struct {
 	active    int       // requests under way
 	turn      uint64    // number of the last request it got
 	skipUntil time.Time // zero: the last attempt to connect succeeded
+	closedAt  time.Time // when it closed a connection unexpectedly; zero: not within avoidClosing
 	idle      []*Conn   // the one used last is at the end, and is used first, so that the others can expire
 }
 
 // best returns the instance with the fewest requests under way, in turn when equal. It returns one that is
-// skipped only if there's no other, and nil if all were tried.
+// skipped or avoided only if there's no other, and nil if all were tried.
 func (p *Pool) best(tried []*instance) (best *instance) {
 	for _, i := range p.instances {
 		if !slices.Contains(tried, i) && (best == nil || p.prefers(i, best)) {
@@ -33,6 +34,9 @@ func (p *Pool) best(tried []*instance) (best *instance) {
 func (p *Pool) prefers(a, b *instance) bool {
 	if usable := p.isUsable(a); usable != p.isUsable(b) {
 		return usable
+	}
+	if a.closedAt.IsZero() != b.closedAt.IsZero() {
+		return a.closedAt.IsZero()
 	}
 	return cmp.Or(cmp.Compare(a.active, b.active), cmp.Compare(a.turn, b.turn)) < 0
 }
