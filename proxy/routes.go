@@ -19,10 +19,10 @@ import (
 type route struct {
 	policy.Route
 
-	service  *service             // nil: it has no upstream
-	base     string               // the upstream's base path
-	stripped string               // what is removed from the path
-	stricter *routing.Tree[route] // routes with a stricter check whose paths at the upstream lie below this one's
+	service  *service               // nil: it has no upstream
+	base     string                 // the upstream's base path
+	stripped string                 // what is removed from the path
+	stricter []*routing.Tree[route] // routes with a stricter check whose paths at a shared host lie below this one's
 }
 
 // routes are those of one version of the policy. They never change.
@@ -50,7 +50,7 @@ func (rs *routes) find(path string) (*route, error) {
 		return nil, errAmbiguousPath
 	case r.service == nil, r.stripped != "" && routing.MightReachLocks(rest), r.base != "" && routing.EscapesBase(rest):
 		return nil, fiber.ErrNotFound
-	case r.stricter.MightReach(rest):
+	case slices.ContainsFunc(r.stricter, func(t *routing.Tree[route]) bool { return t.MightReach(rest) }):
 		return nil, errOtherRoute
 	}
 	return r, nil
@@ -98,7 +98,7 @@ func (p *Proxy) policy() *policy.Policy {
 
 func (p *Proxy) newRoutes(from *policy.Policy, known map[string]*service) *routes {
 	rs := &routes{policy: from, services: map[string]*service{}}
-	byService := map[*service][]*route{}
+	byHost := map[string][]*route{}
 	for _, given := range slices.Concat([]policy.Route{{}}, from.Routes()) { // a route "/" replaces the first
 		r := &route{Route: given}
 		r.Auth = cmp.Or(r.Auth, p.settings.ProxyAuth)
@@ -111,12 +111,18 @@ func (p *Proxy) newRoutes(from *policy.Policy, known map[string]*service) *route
 				r.service = p.newService(u)
 			}
 			r.base, rs.services[name] = u.Path, r.service
-			byService[r.service] = append(byService[r.service], r)
+			for _, host := range u.Addresses() {
+				byHost[host] = append(byHost[host], r)
+			}
 		}
 		rs.tree.Add(r.Prefix, r)
 	}
-	for _, sharing := range byService {
-		findStricter(sharing)
+	done := map[*route][]*route{} // by their first route; the hosts of a service usually have the same routes
+	for _, sharing := range byHost {
+		if !slices.Equal(done[sharing[0]], sharing) {
+			done[sharing[0]] = sharing
+			findStricter(sharing)
+		}
 	}
 	return rs
 }
@@ -129,7 +135,7 @@ func (p *Proxy) upstreamOf(r policy.Route) upstream.URL {
 	return u
 }
 
-// findStricter sets the field stricter of the routes to one service. Without it, a public /v1 that is stripped would
+// findStricter adds to the field stricter of the routes to one host. Without it, a public /v1 that is stripped would
 // open a protected /admin as /v1/admin.
 func findStricter(sharing []*route) {
 	checks := []string{configs.ProxyAuthRequired, string(auth.ServiceRole)} // off and optional admit everyone
@@ -140,6 +146,6 @@ func findStricter(sharing []*route) {
 		for weaker := range strictness {
 			stricterThan[weaker].Add(atUpstream, r)
 		}
-		r.stricter = stricterThan[strictness].Below(atUpstream)
+		r.stricter = append(r.stricter, stricterThan[strictness].Below(atUpstream))
 	}
 }

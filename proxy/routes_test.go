@@ -45,6 +45,7 @@ func TestRoutes_SelectUpstreamAndPath(t *testing.T) {
   /storage: {upstream: %[1]s, strip_prefix: true}
   /storage/usage: {}
   /images: {upstream: %[1]s/img, strip_prefix: true}
+  /reports: {upstream: ['%[1]s', 'http://127.0.0.1:1'], auth: required}
   /private: {upstream: %[1]s/img/private, strip_prefix: true, auth: required}`, startNamed(t, "files"))
 	for target, want := range map[string]string{
 		"/storages": "api /storages", "/storage/usage": "api /storage/usage", "/admin/health": "api /admin/health", "/admin?/health": "401",
@@ -52,6 +53,7 @@ func TestRoutes_SelectUpstreamAndPath(t *testing.T) {
 		"/images": "files /img /images", "/images/a": "files /img/a /images", "/storage/admin": "files /admin /storage",
 		"/storage/locks/a": "404", "/v1/%4Cocks": "404", "/ADMIN": "400", "/images/../a": "400",
 		"/v1/a": "api /a /v1", "/v1/admin": "400", "/v1/Admin/a": "400", "/images/private/a": "400", "/storage/img/private": "400",
+		"/storage/reports": "400",
 	} {
 		g.get(target, "X-Forwarded-Prefix: /forged").want(t, target, want)
 	}
