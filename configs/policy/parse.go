@@ -36,6 +36,7 @@ func Parse(name string, data []byte) (*Policy, error) {
 		p.sections(root)
 		p.checkPlans()
 		p.revokeMisplaced()
+		p.checkCallerLimits()
 	}
 	if p.errs.count > 0 {
 		return nil, errors.Join(p.errs.list(name, "errors")...)
@@ -58,6 +59,8 @@ type parser struct {
 	expanded  int              // values visited, with aliases expanded
 	planUses  map[string]place // the first use of each plan, which may come before its definition
 	misplaced []pastedKey      // revoked keys that are listed under another project than their own
+
+	requestLimits []requestLimits
 }
 
 func (p *parser) sections(root *yaml.Node) {

@@ -23,13 +23,35 @@ func (p *parser) limits(limits *Limits) fields {
 // sharedLimits parses a plan or the default.
 func (p *parser) sharedLimits(n *yaml.Node) (limits Limits) {
 	p.fields(n, p.limits(&limits))
-	p.checkCallerLimit(n, limits)
+	p.noteRequestLimits(n, Project{Limits: limits})
 	return limits
 }
 
-func (p *parser) checkCallerLimit(n *yaml.Node, limits Limits) {
-	if limits.RequestsPerMinute > 0 && limits.CallerRequestsPerMinute >= limits.RequestsPerMinute {
-		p.warnf(n.Line, "caller_requests_per_minute has no effect; make it lower than requests_per_minute")
+// requestLimits is a project, a plan or the default that sets a limit on forwarded requests.
+type requestLimits struct {
+	path           []string
+	line           int
+	plan           string
+	all, perCaller int64 // per minute; 0: inherited
+}
+
+func (p *parser) noteRequestLimits(n *yaml.Node, own Project) {
+	if own.RequestsPerMinute > 0 || own.CallerRequestsPerMinute > 0 {
+		p.requestLimits = append(p.requestLimits, requestLimits{slices.Clone(p.path), n.Line, own.Plan, own.RequestsPerMinute, own.CallerRequestsPerMinute})
+	}
+}
+
+// checkCallerLimits warns about limits per caller that let one caller use the whole quota. It runs last, because
+// either limit may be inherited from further down in the file. MaxPerMinute is how a file lifts an inherited limit.
+func (p *parser) checkCallerLimits() {
+	for _, own := range p.requestLimits {
+		l := Limits{RequestsPerMinute: own.all, CallerRequestsPerMinute: own.perCaller}
+		l.inherit(p.policy.plans[own.plan])
+		l.inherit(p.policy.defaults)
+		if all, perCaller := l.RequestsPerMinute, l.CallerRequestsPerMinute; 0 < all && all <= perCaller && perCaller < MaxPerMinute {
+			p.path = own.path
+			p.warnf(own.line, "caller_requests_per_minute (%d) has no effect; make it lower than requests_per_minute (%d)", perCaller, all)
+		}
 	}
 }
 
@@ -62,7 +84,7 @@ func (p *parser) projects(n *yaml.Node) {
 	p.mapping(n, func(key, value *yaml.Node) {
 		id, project = p.projectID(key), Project{}
 		p.fields(value, known)
-		p.checkCallerLimit(value, project.Limits)
+		p.noteRequestLimits(value, project)
 		p.policy.projects[id] = project
 	})
 }

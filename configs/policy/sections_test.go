@@ -104,6 +104,25 @@ func TestIssuers(t *testing.T) {
 	})
 }
 
+func TestCallerLimit_WarnsWhereItHasNoEffect(t *testing.T) {
+	p, err := Parse("p", []byte(`projects:
+  00000000-0000-4000-8000-000000000001: {plan: pro, caller_requests_per_minute: 5000}
+  00000000-0000-4000-8000-000000000002: {plan: pro, caller_requests_per_minute: 4999}
+  00000000-0000-4000-8000-000000000003: {plan: pro, caller_requests_per_minute: 1000000000}
+  00000000-0000-4000-8000-000000000004: {plan: free}
+plans:
+  free: {requests_per_minute: 100}
+  pro: {requests_per_minute: 5000}
+default: {caller_requests_per_minute: 300}`))
+	want := []string{
+		"p:2: projects.00000000-0000-4000-8000-000000000001: caller_requests_per_minute (5000) has no effect; make it lower than requests_per_minute (5000)",
+		"p:7: plans.free: caller_requests_per_minute (300) has no effect; make it lower than requests_per_minute (100)",
+	}
+	if err != nil || !reflect.DeepEqual(p.Warnings(), want) {
+		t.Errorf("got %q, %v", p.Warnings(), err)
+	}
+}
+
 func TestNilPolicy_IsEmpty(t *testing.T) {
 	var p *Policy
 	if n := p.Projects() + len(p.IDs()) + len(p.Routes()) + len(p.Issuers()) + len(p.Warnings()); n != 0 {
