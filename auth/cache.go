@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"time"
 
@@ -17,12 +18,12 @@ const cacheSize = 10_000
 type Cache struct {
 	verifier *Verifier
 	now      func() time.Time
-	entries  *lru.Cache[[sha256.Size]byte, verified]
+	entries  *lru.Cache[[sha256.Size]byte, *verified]
 }
 
 // NewCache returns a cache in front of v.
 func NewCache(v *Verifier, now func() time.Time) (*Cache, error) {
-	entries, err := lru.New[[sha256.Size]byte, verified](cacheSize)
+	entries, err := lru.New[[sha256.Size]byte, *verified](cacheSize)
 	if err != nil {
 		return nil, err
 	}
@@ -31,18 +32,45 @@ func NewCache(v *Verifier, now func() time.Time) (*Cache, error) {
 
 // Verify returns what Verifier.Verify returns, from the cache if possible.
 func (c *Cache) Verify(credential []byte) (Principal, error) {
+	result, err := c.verify(credential)
+	if err != nil {
+		return Principal{}, err
+	}
+	return result.Principal, nil
+}
+
+// Follow returns a function that is like Verify for one credential. It keeps its own result, so that polling more
+// credentials than the cache holds stays cheap. The function isn't safe for concurrent use.
+func (c *Cache) Follow(credential []byte) func() (Principal, error) {
+	credential = bytes.Clone(credential)
+	var result *verified
+	return func() (_ Principal, err error) {
+		if !c.isValid(result) {
+			if result, err = c.verify(credential); err != nil {
+				return Principal{}, err
+			}
+		}
+		return result.Principal, nil
+	}
+}
+
+func (c *Cache) verify(credential []byte) (*verified, error) {
 	if len(credential) > MaxLength {
-		return Principal{}, refuse(tooLong)
+		return nil, refuse(tooLong)
 	}
 	key := sha256.Sum256(credential)
-	if e, found := c.entries.Get(key); found && c.verifier.isCurrent(&e) && !e.Expired(c.now()) {
-		return e.Principal, nil
+	if cached, _ := c.entries.Get(key); c.isValid(cached) {
+		return cached, nil
 	}
 	result, err := c.verifier.verify(string(credential))
 	if err != nil {
 		c.entries.Remove(key)
-		return Principal{}, err
+		return nil, err
 	}
-	c.entries.Add(key, result)
-	return result.Principal, nil
+	c.entries.Add(key, &result)
+	return &result, nil
+}
+
+func (c *Cache) isValid(result *verified) bool {
+	return result != nil && c.verifier.isCurrent(result) && (result.ExpiresAt.IsZero() || !result.Expired(c.now()))
 }

@@ -68,12 +68,16 @@ func TestCache_ComparesTheWholeCredential(t *testing.T) {
 func TestCache_DropsResultsOfReplacedKeys(t *testing.T) {
 	c, v := newCache(t)
 	credential := mintForAnHour()
+	followed := c.Follow([]byte(credential))
 	for _, step := range []struct {
 		secrets [][]byte
 		ok      bool
 	}{{[][]byte{secret}, true}, {[][]byte{foreign, secret}, true}, {[][]byte{foreign}, false}, {[][]byte{secret}, true}} {
 		if err := v.SetKeys(step.secrets, nil); err != nil {
 			t.Fatal(err)
+		}
+		if _, err := followed(); (err == nil) != step.ok {
+			t.Errorf("followed, with the secrets %s: %v", step.secrets, err)
 		}
 		for range 2 {
 			if _, err := c.Verify([]byte(credential)); (err == nil) != step.ok {

@@ -38,7 +38,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	case err != nil && inQuery && !required:
 		return nil // the parameter may be the API's own
 	case err == nil && caller.Kind != auth.Platform: // that one is anonymous, even if it names a project
-		r.Caller = caller
+		r.Caller, r.credential = caller, credential
 	}
 	return err
 }

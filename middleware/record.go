@@ -24,7 +24,7 @@ import (
 // Record is what the gateway knows about one request. Each fact is written once, as soon as it is
 // known. The audit log, the metrics, the trace and the service log read it.
 //
-// It holds no secrets, only a fingerprint of the lock token.
+// Its exported fields hold no secrets, only a fingerprint of the lock token.
 type Record struct {
 	RequestID  string
 	Time       time.Time // of arrival, on the gateway's clock
@@ -67,6 +67,7 @@ type Record struct {
 	hostStopping   <-chan struct{} // closed when the app that embeds the gateway shuts down; nil without one
 	audit          *Audit          // nil if the request isn't audited
 	userID         string
+	credential     []byte        // of the Caller, in the memory of the request; only for Recheck
 	proxyRequestID string        // X-Request-Id from a trusted proxy
 	permitted      bool          // the caller may use locks
 	ambiguity      error         // see inspect

@@ -11,7 +11,8 @@
 // its connection.
 //
 // Routes come from the policy. Each has its own check of the credential, and its upstream. A path that servers
-// could read as belonging to different routes is refused.
+// could read as belonging to different routes is refused. A WebSocket or an event stream ends when its request
+// would no longer be admitted.
 //
 // The gateway sets the headers that tell the upstream who sent a request and where it came from. It
 // drops the client's own, except what a trusted proxy says about the request's origin. Only GET, HEAD

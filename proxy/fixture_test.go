@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
 	"net/http"
 	"net/http/httptest"
@@ -45,6 +46,9 @@ type gateway struct {
 	proxy *proxy.Proxy
 	store *stubStore
 
+	verifier *auth.Verifier
+	issuers  *auth.Issuers
+
 	policy atomic.Pointer[policy.Policy] // the current one
 }
 
@@ -63,7 +67,9 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 	for _, option := range options {
 		option(&settings)
 	}
-	verifier, err := auth.NewVerifier(auth.Config{Secrets: [][]byte{secret}, Now: time.Now})
+	issuers := auth.NewIssuers(slog.Default())
+	t.Cleanup(func() { _ = issuers.Close() })
+	verifier, err := auth.NewVerifier(auth.Config{Secrets: [][]byte{secret}, Now: time.Now, Issuers: issuers})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -71,7 +77,7 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := &gateway{t: t, addr: listener.Addr().String(), store: &stubStore{}}
+	g := &gateway{t: t, addr: listener.Addr().String(), store: &stubStore{}, verifier: verifier, issuers: issuers}
 	g.policy.Store(settings.Policy)
 	g.proxy = proxy.New(settings, &middleware.Admission{
 		Credentials: credentials, Policy: g.policy.Load,
@@ -96,6 +102,9 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 func (g *gateway) setPolicy(format string, args ...any) {
 	g.t.Helper()
 	parsed, err := policy.Parse("test", fmt.Appendf(nil, format, args...))
+	if err == nil {
+		err = g.issuers.Set(parsed.Issuers())
+	}
 	if err != nil {
 		g.t.Fatal(err)
 	}

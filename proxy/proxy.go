@@ -47,6 +47,7 @@ func New(settings configs.Settings, admission *middleware.Admission, tracing *te
 	}
 	p.current.Store(p.newRoutes(p.policy(), nil))
 	go p.supervise()
+	go p.every(recheckInterval, p.recheckStreams)
 	return p
 }
 

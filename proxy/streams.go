@@ -3,17 +3,30 @@ package proxy
 import (
 	"errors"
 	"net/http"
+	"strings"
 	"time"
 
-	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/configs/policy"
 )
 
-// stream is an open WebSocket or event stream. It has no end of its own, so the gateway ends it with its
-// credential, and at shutdown.
+// recheckInterval is how often the open streams are checked against the current keys and policy.
+const recheckInterval = 500 * time.Millisecond
+
+// stream is an open WebSocket or event stream. It has no end of its own, so the gateway ends it when it would no
+// longer admit its request, and at shutdown. It shares no memory with the request: it may be checked after its end.
 type stream struct {
-	caller    middleware.Caller // a copy: the supervisor may look at it after the end
-	webSocket *webSocket        // nil for an event stream
-	resumable bool              // the client can connect again without repeating an action
+	path      string
+	recheck   func(policy.Route) (reason string)
+	webSocket *webSocket // nil for an event stream
+	resumable bool       // the client can connect again without repeating an action
+
+	routes *routes // those of the last check
+	route  *route  // the path's route among them; nil: none
+}
+
+func (x *exchange) newStream(w *webSocket) *stream {
+	path, _, _ := strings.Cut(string(x.client.Request.Header.RequestURI()), "?")
+	return &stream{path: path, recheck: x.proxy.admission.Recheck(x.record), webSocket: w, resumable: w != nil || x.record.Method == http.MethodGet}
 }
 
 // beginEventStream is called when the response turns out to be an event stream. If the request didn't say so, it
@@ -28,22 +41,32 @@ func (x *exchange) beginEventStream() error {
 		x.slots.release(x.hops[0])
 		x.slots = streams
 	}
-	x.open.Store(&stream{caller: x.record.Caller, resumable: x.record.Method == http.MethodGet})
+	x.open.Store(x.newStream(nil))
 	return nil
 }
 
-// checkCredential ends a stream whose credential is no longer valid.
-func (x *exchange) checkCredential(s *stream, now time.Time) {
-	project := x.proxy.policy().Project(s.caller.Project)
-	switch {
-	case s.caller.Kind == "": // anonymous
-	case s.caller.Expired(now):
-		x.endStream(s, closePolicyViolation, "credential expired")
-	case project.Revoked(s.caller.KeyID):
-		x.endStream(s, closePolicyViolation, "key revoked")
-	case project.Suspended:
-		x.endStream(s, closePolicyViolation, "project suspended")
+// recheckStreams ends the streams that are no longer admitted. The supervisor can't do that, because verifying a
+// credential may wait for a key set.
+func (p *Proxy) recheckStreams(now time.Time) {
+	for _, x := range p.exchanges.startedBefore(now.Add(-minPoll)) {
+		if s := x.open.Load(); s != nil {
+			if reason := s.refusal(p.routes()); reason != "" {
+				x.endStream(s, closePolicyViolation, reason)
+			}
+		}
 	}
+}
+
+// refusal returns why the stream is no longer admitted, or "".
+func (s *stream) refusal(current *routes) string {
+	if s.routes != current {
+		s.routes = current
+		s.route, _ = current.find(s.path)
+	}
+	if s.route == nil {
+		return "path no longer forwarded"
+	}
+	return s.recheck(s.route.Route)
 }
 
 // endStream ends a stream without waiting. Only a WebSocket can tell the client why.

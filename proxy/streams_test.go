@@ -1,11 +1,19 @@
 package proxy_test
 
 import (
+	"bytes"
+	"crypto/ed25519"
+	"encoding/base64"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
+	"slices"
+	"strings"
 	"testing"
+	"time"
 
+	"github.com/golang-jwt/jwt/v5"
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
@@ -71,5 +79,52 @@ func TestEventStream_EndsWithCredentialAndAtShutdown(t *testing.T) {
 	go g.proxy.Drain(t.Context())
 	if _, err := io.ReadAll(anonymous); err != nil {
 		t.Errorf("at shutdown: %v, want a normal end", err)
+	}
+}
+
+func TestStreams_EndWhenNoLongerAdmitted(t *testing.T) {
+	t.Parallel()
+	public, private, _ := ed25519.GenerateKey(nil) // never fails
+	keys := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/keys" {
+			fmt.Fprintf(w, `{"keys":[{"kty":"OKP","crv":"Ed25519","x":%q}]}`, base64.RawURLEncoding.EncodeToString(public))
+		}
+	})
+	token, err := jwt.NewWithClaims(jwt.SigningMethodEdDSA, jwt.MapClaims{"iss": "login", "aud": "api", "sub": "u", "exp": time.Now().Unix() + 3600}).SignedString(private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	user, anon := "Authorization: Bearer "+token, "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon})
+	cases := []struct{ header, old, with, reason string }{
+		{user, "issuers:", "x-removed:", "credential no longer accepted"},
+		{user, "[u]", "[other]", "credential no longer accepted"},
+		{user, "authenticated", "anonymous", "role or project changed"},
+		{user, "optional", "service_role", "service-role key required"},
+		{user, "{/:", "{/other:", "path no longer forwarded"},
+		{user, "optional", "required", ""},
+		{user, "/keys", "/unavailable", ""},
+		{anon, "", "", "credential no longer accepted"}, // its secret is replaced
+		{"Accept: */*", "optional", "required", "credential required"},
+	}
+	sockets := make([]*client, len(cases))
+	for i, c := range cases {
+		upstream, _ := startWebSocketUpstream(t)
+		g := startGateway(t, "")
+		before := fmt.Sprintf("routes: {/: {upstream: %q, auth: optional}}\n", upstream) +
+			fmt.Sprintf("issuers: {login: {jwks_url: '%s/keys', audience: api, project: %s, role: authenticated, subjects: [u]}}", keys, uuid.New())
+		g.setPolicy("%s", before)
+		testkit.Eventually(t, "the keys are fetched", func() bool { return g.issuers.Status()["login"].Keys > 0 })
+		sockets[i] = g.openWebSocket(c.header)
+		g.setPolicy("%s", strings.Replace(before, c.old, c.with, 1))
+		if err := g.verifier.SetKeys([][]byte{bytes.ToUpper(secret)}, nil); err != nil {
+			t.Fatal(err)
+		}
+	}
+	for i, c := range slices.Backward(cases) { // when the last has ended, the others have been checked too
+		if c.reason == "" {
+			sockets[i].wantEcho("still open")
+		} else {
+			sockets[i].want(fmt.Sprintf("\x88%c\x03\xf0%s", 2+len(c.reason), c.reason))
+		}
 	}
 }

@@ -61,20 +61,26 @@ func (e *exchanges) startedBefore(t time.Time) (older []*exchange) {
 // it looks for the first time. It also closes connections that have been idle for too long.
 func (p *Proxy) supervise() {
 	interval := min(p.settings.UpstreamTimeout/10, p.settings.UpstreamIdleTimeout/4, minPoll)
-	ticker := time.NewTicker(max(interval, time.Millisecond))
+	p.every(max(interval, time.Millisecond), func(now time.Time) {
+		for _, x := range p.exchanges.startedBefore(now.Add(-interval)) {
+			x.check(now)
+		}
+		for _, s := range p.routes().services {
+			s.pool.Expire(p.settings.UpstreamIdleTimeout)
+		}
+	})
+}
+
+// every calls f at intervals, until the proxy is closed.
+func (p *Proxy) every(interval time.Duration, f func(now time.Time)) {
+	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for {
 		select {
 		case <-p.closed:
 			return
 		case <-ticker.C:
-		}
-		now := time.Now()
-		for _, x := range p.exchanges.startedBefore(now.Add(-interval)) {
-			x.check(now)
-		}
-		for _, s := range p.routes().services {
-			s.pool.Expire(p.settings.UpstreamIdleTimeout)
+			f(time.Now())
 		}
 	}
 }
@@ -90,10 +96,8 @@ func (x *exchange) check(now time.Time) {
 		return
 	}
 	x.nextPoll = now.Add(min(max(minPoll, age/10), maxPoll))
-	if s := x.open.Load(); s != nil {
-		if x.checkCredential(s, now); s.webSocket != nil {
-			return // reading shows whether the client has left
-		}
+	if s := x.open.Load(); s != nil && s.webSocket != nil {
+		return // reading shows whether the client has left
 	}
 	if x.clientLeft() {
 		x.cancel(errClientLeft)

@@ -37,10 +37,10 @@ func (x *exchange) upgrade() error {
 		return upstreamUnavailable("The upstream switched to a protocol the client did not request.", errors.New("unexpected status 101"))
 	}
 	x.setHeaders()
+	s := x.newStream(&webSocket{x: x})
 	x.hijack(func(client net.Conn) {
-		w := &webSocket{x: x}
-		x.open.Store(&stream{caller: x.record.Caller, webSocket: w, resumable: true}) // from here on it may be closed
-		w.relay(client)
+		x.open.Store(s) // from here on it may be closed
+		s.webSocket.relay(client)
 	})
 	return nil
 }

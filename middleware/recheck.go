@@ -1,0 +1,49 @@
+package middleware
+
+import (
+	"errors"
+	"time"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+)
+
+// Recheck is for requests that stay open, like WebSockets. Call it after Identify, before the handler returns.
+//
+// The function that it returns says in a few words why a route no longer admits the caller, or returns "". It may wait
+// up to a second for a key set, and isn't safe for concurrent use.
+func (a *Admission) Recheck(r *Record) func(policy.Route) (reason string) {
+	if r.Caller.Kind == "" {
+		return recheckAnonymous
+	}
+	caller, verify := r.Caller, a.Credentials.Follow(r.credential)
+	return func(route policy.Route) string {
+		current, err := verify()
+		if refusal, ok := errors.AsType[*auth.Refusal](err); ok && refusal.Unavailable {
+			current, err = caller.Principal, nil // it may well be valid
+		}
+		switch project := a.Policy().Project(caller.Project); {
+		case caller.Expired(time.Now()):
+			return "credential expired"
+		case err != nil:
+			return "credential no longer accepted"
+		case current.Kind != caller.Kind || current.Project != caller.Project:
+			return "role or project changed"
+		case project.Revoked(caller.KeyID):
+			return "key revoked"
+		case project.Suspended:
+			return "project suspended"
+		case checkCaller(&caller, route.Auth) != nil:
+			return "service-role key required"
+		}
+		return ""
+	}
+}
+
+func recheckAnonymous(route policy.Route) (reason string) {
+	if route.Auth == configs.ProxyAuthOff || route.Auth == configs.ProxyAuthOptional {
+		return ""
+	}
+	return "credential required"
+}
