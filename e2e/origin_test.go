@@ -40,7 +40,7 @@ func TestBrowser_CallsAPIFromAnotherOrigin(t *testing.T) {
 		return err == nil && done
 	})
 	b.wantText("call: anon", "without the API's consent: TypeError", "wrong token: 401 unauthorized, id of 36", "with cookies: 401",
-		"broken API: 502", "over the limit: 429, retry true, 0 left", "WebSocket: anon, refused", "events: anon, refused")
+		"broken API: 502", "over the limit: 429, retry true, 0 left", "WebSocket: anon, refused", "events: anon, refused", "large cookies: 431")
 	if vary := g.clientWith(t, "not-a-credential").do(get("/")).header.Get("Vary"); vary != "Origin" {
 		t.Errorf("Vary: %q", vary)
 	}

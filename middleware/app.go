@@ -13,6 +13,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/browser"
 	"github.com/project-locks/gateway/internal/clientconn"
 )
 
@@ -35,7 +36,10 @@ func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 		serve = forwardOthers(serve, forward)
 	}
 	server.Handler = trackConnection(o.wrap(recoverPanic(serve)))
-	server.ErrorHandler = o.refuseMalformed
+	server.ErrorHandler = func(c *fasthttp.RequestCtx, err error) {
+		browser.AllowOriginOfMalformed(c) // it may have been for the upstream
+		o.refuseMalformed(c, err)
+	}
 	server.HeaderReceived = streamForwardedBodies
 	server.LazyRequestTime = true // the Record has it
 	server.ConnState = clientconn.StateChanged
@@ -63,6 +67,9 @@ func recoverPanic(serve fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		defer func() {
 			if value := recover(); value != nil {
+				if !isForLocks(c.Request.Header.RequestURI()) {
+					browser.AllowOrigin(c)
+				}
 				writeProblem(c, problem(fmt.Errorf("panic: %v\n%s", value, debug.Stack())))
 			}
 		}()
@@ -75,6 +82,7 @@ func forwardOthers(serveLocks fasthttp.RequestHandler, forward func(*fasthttp.Re
 		if isForLocks(c.Request.Header.RequestURI()) {
 			serveLocks(c)
 		} else if err := forward(c); err != nil {
+			browser.AllowOrigin(c)
 			writeProblem(c, problem(err))
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/browser"
 	"github.com/project-locks/gateway/internal/clientconn"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/internal/upstream"
@@ -56,18 +55,11 @@ func Check(ctx context.Context, url configs.UpstreamURL) error {
 	return upstream.Check(ctx, upstream.URL(url))
 }
 
-// Handle forwards one request.
-func (p *Proxy) Handle(c *fasthttp.RequestCtx) error {
-	err := p.handle(c, middleware.RecordOf(c))
-	if err != nil {
-		browser.AllowOrigin(c)
-	}
-	return err
-}
-
 type routeKey struct{}
 
-func (p *Proxy) handle(c *fasthttp.RequestCtx, r *middleware.Record) error {
+// Handle forwards one request.
+func (p *Proxy) Handle(c *fasthttp.RequestCtx) error {
+	r := middleware.RecordOf(c)
 	clientconn.SetUnread(c.Conn(), c.Request.Header.ContentLength() != 0 && c.RequestBodyStream() != nil)
 	if admitted, ok := c.UserValue(routeKey{}).(*route); ok {
 		return p.newExchange(c, r, admitted).run()

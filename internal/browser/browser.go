@@ -4,6 +4,7 @@ package browser
 
 import (
 	"bytes"
+	"cmp"
 	"net/url"
 	"strings"
 
@@ -73,13 +74,26 @@ func OverridesMethod(h *fasthttp.RequestHeader) bool {
 // exposed are the headers of the gateway's errors that a page can't read by default.
 const exposed = "Retry-After, WWW-Authenticate, X-Volcano-Request-Id, X-RateLimit-Limit, X-RateLimit-Remaining, X-RateLimit-Reset, RateLimit, RateLimit-Policy"
 
-// AllowOrigin lets the calling page read the response. It's only for the gateway's own errors: they don't depend
-// on cookies, so a page learns nothing about its visitor.
+// AllowOrigin lets the calling page read the response. It's only for the gateway's own errors: cookies don't
+// authenticate anyone at the gateway, so its errors have no data of the page's visitor.
 func AllowOrigin(c *fasthttp.RequestCtx) {
-	to := &c.Response.Header
+	allow(&c.Response.Header, string(c.Request.Header.Peek(fasthttp.HeaderOrigin)))
+}
+
+// AllowOriginOfMalformed is AllowOrigin for a request that couldn't be parsed. If its origin is unknown, it allows
+// any, which browsers accept only for requests without cookies.
+func AllowOriginOfMalformed(c *fasthttp.RequestCtx) {
+	origin := cmp.Or(string(c.Request.Header.Peek(fasthttp.HeaderOrigin)), clientconn.Origin(c.Conn()))
+	if origin == "" || !httpguts.ValidHeaderFieldValue(origin) {
+		origin = "*"
+	}
+	allow(&c.Response.Header, origin)
+}
+
+func allow(to *fasthttp.ResponseHeader, origin string) {
 	to.Add(fasthttp.HeaderVary, fasthttp.HeaderOrigin)
-	if origin := c.Request.Header.Peek(fasthttp.HeaderOrigin); len(origin) > 0 {
-		to.SetBytesV(fasthttp.HeaderAccessControlAllowOrigin, origin)
+	if origin != "" {
+		to.Set(fasthttp.HeaderAccessControlAllowOrigin, origin)
 		to.Set(fasthttp.HeaderAccessControlAllowCredentials, "true")
 		to.Set(fasthttp.HeaderAccessControlExposeHeaders, exposed)
 	}

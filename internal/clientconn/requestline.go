@@ -28,6 +28,8 @@ const (
 
 // requestLine waits for the first line of each request, and checks how it ends.
 type requestLine struct {
+	originFinder
+
 	isNew    bool // there was no request yet
 	expected bool // the next read returns the beginning of a request
 	bareLF   bool
@@ -44,6 +46,7 @@ func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 		runtime.Gosched() // while others are served, the request may arrive: then there's no need to wait for it
 	}
 	n, err := read(from, p)
+	l.search(p[:n], l.expected)
 	if l.expected {
 		l.expected = false
 		end := bytes.IndexByte(p[:n], '\n')

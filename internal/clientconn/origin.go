@@ -1,0 +1,42 @@
+package clientconn
+
+import (
+	"bytes"
+	"net"
+)
+
+const maxOrigin = 300 // bytes; enough for a scheme, any host name and a port
+
+// originFinder remembers the Origin header of a request whose head doesn't arrive in one read. If the head turns out
+// to be too large or too slow, the server discards all its headers.
+type originFinder struct {
+	searching bool
+	origin    string
+}
+
+// search looks at the next part of a request. It misses a line that is split between two parts.
+func (f *originFinder) search(part []byte, first bool) {
+	if first {
+		f.searching = !bytes.Contains(part, []byte("\r\n\r\n"))
+	}
+	for f.searching {
+		line, rest, complete := bytes.Cut(part, []byte("\n"))
+		if !complete {
+			return
+		}
+		if name, value, _ := bytes.Cut(line, []byte(":")); bytes.EqualFold(name, []byte("Origin")) && len(value) <= maxOrigin {
+			f.origin = string(bytes.TrimSpace(value))
+		}
+		part, f.searching = rest, f.origin == "" && len(line) > len("\r")
+	}
+}
+
+func (f *originFinder) foundOrigin() string { return f.origin }
+
+// Origin returns the unchecked Origin header of a request whose head the server couldn't read, or "" if it's unknown.
+func Origin(c net.Conn) string {
+	if f, ok := c.(interface{ foundOrigin() string }); ok {
+		return f.foundOrigin()
+	}
+	return ""
+}
