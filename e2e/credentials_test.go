@@ -95,4 +95,6 @@ func TestCredentials(t *testing.T) {
 			}
 		})
 	}
+	workload := mint(auth.Grant{Kind: auth.ServiceRole, UserID: "job-7"})
+	g.clientWith(t, workload).read("key").auditLine(t).wantMembers(t, record{"user_id": "job-7", "status": 200.0})
 }

@@ -265,6 +265,7 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 		{[]string{"GatewayLeaseLimitReached"}, causeManyLeases},
 		{[]string{"GatewayLeasesTakenOver", "GatewayQuotaExhausted"}, causeTakeoverAndRefusal},
 		{[]string{"GatewayAuditLinesLost", "GatewayKeyReloadFailed", "GatewayKeySetNotFetched", "GatewayPolicyReloadFailed"}, causeBadFiles},
+		{[]string{"GatewayKeySetNotFetched"}, causeFailingIssuer},
 		{[]string{"GatewayClockDifference", "GatewayPoliciesDiffer", "GatewaySecretsDiffer"}, causeDifferences},
 		{[]string{"GatewayForwardingNearlyFull"}, causeFullUpstream},
 	} {
@@ -386,6 +387,14 @@ func causeBadFiles(t *testing.T, p *prometheus) {
 	}
 	g.client(t, uuid.New()).read("key").free()
 	testkit.Eventually(t, "writing the audit log fails", func() bool { return g.hasLoggedError("no space left") })
+	p.scrape(g)
+}
+
+func causeFailingIssuer(t *testing.T, p *prometheus) {
+	g := start(t, settings{"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml",
+		"issuers: {login: {audience: api, project_claim: tid, jwks_url: '"+publish(t, http.StatusInternalServerError, "")+"'}}")})
+	p.scrape(g)
+	testkit.Eventually(t, "the fetch has failed", func() bool { return g.hasLoggedError("status 500") })
 	p.scrape(g)
 }
 
