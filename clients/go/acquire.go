@@ -45,7 +45,7 @@ type acquisition struct {
 
 	// On the gateway's clock:
 	grantedAt   time.Time // time of the last successful request
-	waitedSince time.Time // start of this call, or of the first lease that it waited for
+	waitedSince time.Time // start of this call
 }
 
 // acquire waits for the lock. It doesn't start to renew it.
@@ -139,14 +139,11 @@ func (a *acquisition) send(ctx context.Context, r request) error {
 		return err
 	}
 	a.FencingToken, a.grantedAt, a.inDoubt = granted.fencingToken, granted.at, true
-	a.noteWaitedSince(granted.at.Add(-waited))
-	return nil
-}
-
-func (a *acquisition) noteWaitedSince(t time.Time) {
-	if !t.IsZero() && (a.waitedSince.IsZero() || t.Before(a.waitedSince)) {
-		a.waitedSince = t
+	if a.waiting { // the request may have waited at the gateway
+		waited = time.Since(a.started)
 	}
+	a.waitedSince = granted.at.Add(-waited)
+	return nil
 }
 
 // note records why an attempt failed, and returns the time until the next one.
@@ -164,7 +161,6 @@ func (a *acquisition) noteHeld(held *HeldError) time.Duration {
 	// During its shutdown, the gateway responds at once.
 	again := !a.waiting || held.waited && time.Since(a.sent) >= time.Second
 	a.waiting, a.inDoubt, a.failures = true, false, 0
-	a.noteWaitedSince(held.AcquiredAt)
 	a.newRequest()
 	if again {
 		return 0

@@ -38,7 +38,8 @@ type Lease struct {
 	releasing sync.Once
 	released  error // result of Release
 
-	working atomic.Pointer[instant] // start of the work, while it runs
+	working   atomic.Pointer[instant] // start of the work, while it runs
+	succeeded atomic.Bool             // the work has succeeded in time, so the lease may run out
 
 	acquired instant // before the first request that may have acquired the lock
 	mu       sync.Mutex

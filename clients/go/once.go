@@ -51,6 +51,7 @@ func (c *Client) Once(ctx context.Context, key string, period time.Duration, wor
 	if err != nil {
 		return run, err
 	}
+	a.succeeded.Store(true)
 	if run.EndedAt, err = m.replace(ctx, last, run); err != nil {
 		return run, fmt.Errorf("%s: %w: %w", key, ErrNotRecorded, err)
 	}

@@ -56,8 +56,12 @@ func (l *Lease) doRelease(ctx context.Context, limit time.Duration) error {
 	l.finish(errReleased)
 	l.renewals.Wait()
 	if lost := context.Cause(l.active); errors.Is(lost, ErrLost) {
-		if !isLost(lost) {
-			_ = l.free(ctx, 0) // a renewal without a response may have extended it
+		if isLost(lost) {
+			return lost
+		}
+		_ = l.free(ctx, 0) // a renewal without a response may have extended it
+		if l.succeeded.Load() {
+			return nil
 		}
 		return lost
 	}

@@ -27,7 +27,7 @@ const longestLookup = 10_000
 // Acquisition waits for a lock.
 export class Acquisition {
   grantedAt // time of the last successful request, on the gateway's clock
-  waitedSince = Infinity // start of this call or of the first lease that it waited for, on that clock
+  waitedSince // start of this call, on that clock
   #gateway
   #claim
   #signal
@@ -101,9 +101,10 @@ export class Acquisition {
   // send sends a request that acquires or renews the lease, within the time to wait.
   async #send(request, signal) {
     const timeout = Math.max(1, Math.min(request.timeout, this.#left() + overtime))
-    const waited = performance.now() - this.#started
+    const sent = performance.now()
     this.grantedAt = await this.#claim.extend({ ...request, timeout }, signal)
-    this.waitedSince = Math.min(this.waitedSince, this.grantedAt - waited)
+    const granted = this.#waiting ? performance.now() : sent // the request may have waited at the gateway
+    this.waitedSince = this.grantedAt - (granted - this.#started)
     this.#inDoubt = true
   }
 
@@ -146,7 +147,6 @@ export class Acquisition {
     this.#waiting = true
     this.#inDoubt = false
     this.#failures = 0
-    this.waitedSince = Math.min(this.waitedSince, error.acquiredAt || Infinity)
     this.#newRequest()
     return again ? 0 : jitter(Math.min(Math.max(error.retryAfter * 1000, 1000), longestPoll))
   }

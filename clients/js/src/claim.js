@@ -27,6 +27,7 @@ export class Claim {
   acquired // the time before the first request that may have acquired the lock
   renewed // the time before the last successful request
   working // the start of the work, while it runs
+  succeeded = false // the work has succeeded in time, so the lease may run out
   #fromThread // the last renewal from another thread
   #gateway
   #token = randomUUID() // proves to the gateway who owns the lease

@@ -61,9 +61,9 @@ export class Lease {
       if (error) throw new LockLostError(this.name, error.message, error)
       return
     }
-    // A renewal without a response may have extended the lease.
-    if (!isLost(this.#lost.cause)) await this.#claim.free()
-    throw this.#lost
+    if (isLost(this.#lost.cause)) throw this.#lost
+    await this.#claim.free() // a renewal without a response may have extended the lease
+    if (!this.#claim.succeeded) throw this.#lost
   }
 
   // watch ends the lease on time.

@@ -32,6 +32,7 @@ export class Locks {
       lease.signal.throwIfAborted()
       const result = await timed(claim, lease, work)
       lease.signal.throwIfAborted() // work that was told to stop may have left something undone
+      claim.succeeded = true
       return { ran: true, result, ...(await mark.record(claim.holder, new Date(acquisition.grantedAt), options.signal)) }
     })
   }
