@@ -23,7 +23,7 @@ func TestTableSizes(t *testing.T) {
 	g := startGateways(t, *binary, 2, []string{"GATEWAY_STORE=" + server.URL(), "GATEWAY_AUDIT_HISTORY=memory"})
 	s, conn := service{name: "PostgreSQL", try: g.locker(5, "")}, server.Connect(t)
 	pace, granted := time.NewTicker(clients*time.Second/time.Duration(*rate)), 0
-	fmt.Println("| Minute | Locks so far | Rows in `leases` | `leases` | `projects` |\n| --: | --: | --: | --: | --: |")
+	fmt.Println("| Minute | Locks so far | Rows in `leases` | `leases` | Index by key | Index by expiry | `projects` |\n| --: | --: | --: | --: | --: | --: | --: |")
 	for minute := 1; minute <= *minutes; minute++ {
 		for start := time.Now(); time.Since(start) < time.Minute; granted += clients {
 			<-pace.C
@@ -35,9 +35,12 @@ func TestTableSizes(t *testing.T) {
 				return unlock()
 			})
 		}
-		var rows, leases, projects int
-		must(t, conn.QueryRow(t.Context(), `SELECT count(*), pg_total_relation_size('gateway_locks.leases'),
-			pg_total_relation_size('gateway_locks.projects') FROM gateway_locks.leases`).Scan(&rows, &leases, &projects))
-		fmt.Printf("| %d | %d | %d | %d KiB | %d KiB |\n", minute, granted, rows, leases>>10, projects>>10)
+		var row string
+		must(t, conn.QueryRow(t.Context(), selectSizes).Scan(&row))
+		fmt.Printf("| %d | %d | %s |\n", minute, granted, row)
 	}
 }
+
+const selectSizes = `SELECT (SELECT count(*) FROM gateway_locks.leases) ||
+	string_agg(format(' | %s KiB', pg_table_size('gateway_locks.' || name) / 1024), '')
+	FROM unnest(ARRAY['leases', 'leases_pkey', 'leases_by_expiry', 'projects']) name`
