@@ -25,7 +25,7 @@ func TestCutNetwork_DoesNotKeepRowsLocked(t *testing.T) {
 	running.want(lockcore.Granted, project, acquire("key", me))
 	hasTransactionTimeout := number(t, server.Database, "SELECT count(*) FROM pg_settings WHERE name = 'transaction_timeout'") == 1
 
-	var tx transaction
+	tx := transaction{rowWait: time.Minute}
 	tx.scope.addProject(project)
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
 	defer cancel()

@@ -17,13 +17,15 @@ import (
 const (
 	longestRowWait = 100 * time.Millisecond // then a batch goes on without the blocked projects
 	blockedPause   = 5 * time.Millisecond   // before a blocked request tries again
+	slowLaneStay   = 5 * time.Second        // after a block: a success doesn't show that the project's other rows are free
 	maxBlocked     = 4096                   // projects that are remembered as blocked
 	maxText        = 1024                   // bytes of a key or a holder
 )
 
 var (
-	errBlocked = fmt.Errorf("%w: another session has locked a row of this project, see pg_stat_activity; %w", store.ErrNotApplied, store.ErrIsolated)
-	errText    = fmt.Errorf("%w: keys and holders must be up to %d printable ASCII characters; %w", store.ErrNotApplied, maxText, store.ErrIsolated)
+	errBlocked     = fmt.Errorf("%w: another session has locked a row of this project or its table, see pg_stat_activity; %w", store.ErrNotApplied, store.ErrIsolated)
+	errTableLocked = fmt.Errorf("%w: another session has locked a table of the gateway, see pg_stat_activity", store.ErrNotApplied)
+	errText        = fmt.Errorf("%w: keys and holders must be up to %d printable ASCII characters; %w", store.ErrNotApplied, maxText, store.ErrIsolated)
 )
 
 // Decide implements store.Store.
@@ -57,15 +59,18 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 		if !errors.Is(err, errBlocked) || store.IsProbe(charge.Project) {
 			return d, err
 		}
-		s.blocked.Add(charge.Project, struct{}{})
+		s.blocked.Add(charge.Project, time.Now())
 	}
-	deadline, limited := ctx.Deadline()
 	for ; ; time.Sleep(blockedPause) {
 		d, err := s.slow.Decide(ctx, charge, command)
-		if err == nil {
-			s.blocked.Remove(charge.Project)
+		if !errors.Is(err, errBlocked) {
+			if last, _ := s.blocked.Peek(charge.Project); time.Since(last) > slowLaneStay {
+				s.blocked.Remove(charge.Project)
+			}
+			return d, err
 		}
-		if !errors.Is(err, errBlocked) || ctx.Err() != nil || limited && time.Until(deadline) < 3*s.rowWait() {
+		s.blocked.Add(charge.Project, time.Now())
+		if !s.hasTimeToRetry(ctx) {
 			return d, err
 		}
 	}
@@ -73,39 +78,22 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 
 func (s *pgStore) rowWait() time.Duration { return min(longestRowWait, s.timeout/8) }
 
-// Ping implements store.Store. If the row of its project is blocked, it moves on to another.
+func (s *pgStore) hasTimeToRetry(ctx context.Context) bool {
+	deadline, limited := ctx.Deadline()
+	return ctx.Err() == nil && (!limited || time.Until(deadline) > 3*s.rowWait())
+}
+
+// Ping implements store.Store. If its project is blocked, it moves on to another.
 func (s *pgStore) Ping(ctx context.Context) error {
-	for ; ; s.probe.Add(1) {
+	for {
 		project := uuid.Max
 		project[14], project[15] = 0, byte(s.probe.Load()&0xff)
 		if err := store.Probe(ctx, s, project); !errors.Is(err, errBlocked) {
 			return err
 		}
-	}
-}
-
-// run decides a batch in one transaction.
-func (s *pgStore) run(calls []*store.Call) {
-	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
-	defer cancel()
-	tx := transaction{db: s.decisions, rowWait: s.rowWait()}
-	for _, call := range calls {
-		tx.scope.add(call.Charge, call.Command)
-	}
-	tx.change = func(r *records) error {
-		for _, call := range calls {
-			if call.Decision, call.Err = r.decide(call.Charge, call.Command); call.Err != nil {
-				s.blocks.Add(1)
-			}
-		}
-		return nil
-	}
-	err := s.transactUnblocked(ctx, tx)
-	for _, call := range calls {
-		if err != nil {
-			call.Decision, call.Err = store.Decision{}, err
-		} else if call.Decision.Lease.Verdict == lockcore.Released && !s.listening.Load() {
-			s.released(call.Charge.Project, call.Command.Key)
+		s.probe.Add(1)
+		if !s.hasTimeToRetry(ctx) {
+			return errTableLocked
 		}
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -54,42 +55,68 @@ func testCauses(t *testing.T, db pgtest.Database) {
 	}
 }
 
-func testBlockedProject(t *testing.T, db pgtest.Database) {
-	testBlockedBy(t, db, "UPDATE gateway_locks.projects SET leases = leases") // the probe's too
-	testBlockedBy(t, db, "DELETE FROM gateway_locks.leases")
+// leaveOpen runs a statement in a transaction that stays open until end is called.
+func leaveOpen(t *testing.T, db pgtest.Database, statement string) (end func()) {
+	session := db.Connect(t)
+	_, err := session.Exec(t.Context(), "BEGIN; SET search_path = gateway_locks; "+statement)
+	must(t, err)
+	return func() {
+		_, err := session.Exec(t.Context(), "ROLLBACK")
+		must(t, err)
+	}
 }
 
-func testBlockedBy(t *testing.T, db pgtest.Database, statement string) {
-	g, blocked := start(t, db.URL()), uuid.New()
-	g.want(lockcore.Granted, blocked, acquire("key", me))
-	must(t, g.Ping(t.Context()))
-	session := db.Connect(t)
-	_, err := session.Exec(t.Context(), "BEGIN; "+statement)
-	must(t, err)
-	waiting := g.later(blocked, release("key", me))
-
-	batch := []*store.Call{
-		{Charge: ratelimit.Charge{Project: blocked}, Command: release("key", me)},
-		{Charge: ratelimit.Charge{Project: uuid.New()}, Command: acquire("next", me)},
+func testBlockedProject(t *testing.T, db pgtest.Database) {
+	g, known := start(t, db.URL()), ratelimit.Charge{Project: uuid.New()}
+	caller := ratelimit.Charge{Project: known.Project, Counter: ratelimit.Requests, Caller: uuid.New(), CallerLimit: 9}
+	g.want(lockcore.Granted, known.Project, acquire("key", me))
+	_, err := g.Decide(t.Context(), caller, lockcore.Command{})
+	must(t, errors.Join(err, g.Ping(t.Context())))
+	healthy := func() *store.Call {
+		return &store.Call{Charge: ratelimit.Charge{Project: uuid.New()}, Command: acquire("key", me)}
 	}
-	g.run(batch)
-	wantError(t, batch[0].Err, store.ErrIsolated, "locked a row of this project")
-	must(t, errors.Join(batch[1].Err, g.Ping(t.Context())))
+	for _, c := range []struct {
+		statement string
+		blocked   *store.Call
+	}{
+		{"UPDATE projects SET leases = leases", &store.Call{Charge: known}}, // the probe's too
+		{"DELETE FROM leases", &store.Call{Charge: known, Command: release("key", me)}},
+		{"SELECT FROM callers FOR SHARE", &store.Call{Charge: caller}},
+		{"UPDATE leases SET key = 'new'", &store.Call{Charge: known, Command: acquire("new", me)}},
+		{"INSERT INTO projects VALUES ('" + uuid.Max.String() + "')", &store.Call{Charge: ratelimit.Charge{Project: uuid.Max}}},
+	} {
+		t.Log(c.statement)
+		end, before, after := leaveOpen(t, db, c.statement), healthy(), healthy()
+		g.run([]*store.Call{before, c.blocked, after})
+		wantError(t, c.blocked.Err, store.ErrIsolated, "locked a row of this project")
+		must(t, errors.Join(before.Err, after.Err, g.Ping(t.Context())))
+		end()
+	}
+}
+
+func testBlockedRequest(t *testing.T, db pgtest.Database) {
+	g, project := start(t, db.URL()), uuid.New()
+	end := leaveOpen(t, db, "LOCK TABLE leases IN SHARE MODE")
+	waiting := g.later(project, acquire("key", me))
+	hurried := func() context.Context {
+		ctx, cancel := context.WithTimeout(t.Context(), 4*longestRowWait)
+		t.Cleanup(cancel)
+		return ctx
+	}
 	testkit.Eventually(t, "a request gives up before its deadline", func() bool {
-		ctx, cancel := context.WithTimeout(t.Context(), 5*longestRowWait)
-		defer cancel()
-		_, err := g.Decide(ctx, ratelimit.Charge{Project: blocked}, release("key", me))
+		_, err := g.Decide(hurried(), ratelimit.Charge{Project: project}, acquire("another", me))
 		return errors.Is(err, errBlocked)
 	})
-
-	must(t, errors.Join(session.Close(t.Context()), <-waiting))
-	g.want(lockcore.Granted, blocked, acquire("key", other))
+	testkit.Eventually(t, "a ping names the cause", func() bool { return errors.Is(g.Ping(hurried()), errTableLocked) })
+	end()
+	must(t, <-waiting)
+	g.want(lockcore.LockHeld, project, acquire("key", other))
 }
 
 func testFrozenGateway(t *testing.T, db pgtest.Database) {
 	frozen, running, charge := start(t, db.URL()), start(t, db.URL()), ratelimit.Charge{Project: uuid.New()}
 	for _, key := range []string{"in a new project", "in a known project"} {
-		tx := transaction{db: frozen.decisions, change: func(r *records) error {
+		tx := transaction{db: frozen.decisions, rowWait: time.Minute, change: func(r *records) error {
 			_, err := r.decide(charge, acquire(key, me))
 			must(t, err)
 			running.want(lockcore.Granted, charge.Project, acquire(key, other))

@@ -14,21 +14,28 @@ const createProjects = `INSERT INTO gateway_locks.projects (id)
 // lockProjects locks rows in the same order at every gateway, which rules out deadlocks.
 const lockProjects = `SELECT id FROM gateway_locks.projects WHERE id = ANY($1) ORDER BY id FOR UPDATE`
 
-// findBlockedLeases returns the projects of leases that exist but can't be locked. Gateways lock the project
-// first, but a person with an open transaction doesn't.
-const findBlockedLeases = `SELECT p FROM unnest($1::uuid[], $2::text[]) wanted(p, k)
-	WHERE (SELECT true FROM gateway_locks.leases WHERE project = p AND key = k)
-	AND NOT EXISTS (SELECT FROM gateway_locks.leases WHERE project = p AND key = k FOR UPDATE SKIP LOCKED)`
+// These queries return the projects of rows that exist but can't be locked. Decisions lock the project first, but a
+// person with an open transaction doesn't.
+const (
+	findBlockedLeases = `SELECT p FROM unnest($1::uuid[], $2::text[]) wanted(p, k)
+		WHERE (SELECT true FROM gateway_locks.leases WHERE project = p AND key = k)
+		AND NOT EXISTS (SELECT FROM gateway_locks.leases WHERE project = p AND key = k FOR UPDATE SKIP LOCKED)`
+	findBlockedCallers = `SELECT p FROM unnest($1::uuid[], $2::uuid[]) wanted(p, c)
+		WHERE (SELECT true FROM gateway_locks.callers WHERE project = p AND caller = c)
+		AND NOT EXISTS (SELECT FROM gateway_locks.callers WHERE project = p AND caller = c FOR UPDATE SKIP LOCKED)`
+)
 
 // lock adds the statements that lock projects. The records get an entry for each that the transaction may change.
 func (r *records) lock(b *pgx.Batch, projects array, tx transaction) {
 	var id uuid.UUID
 	targets, add := []any{intoUUID(&id)}, func() { r.projects[id] = &project{} }
 	b.Queue(createProjects, projects)
-	if tx.rowWait != skipLocked {
+	if !tx.skipLocked {
 		eachRow(b.Queue(lockProjects, projects), targets, add)
 		return
 	}
 	eachRow(b.Queue(lockProjects+" SKIP LOCKED", projects), targets, add)
-	eachRow(tx.scope.locks.queue(b, findBlockedLeases), targets, func() { delete(r.projects, id) })
+	drop := func() { delete(r.projects, id) }
+	eachRow(tx.scope.locks.queue(b, findBlockedLeases), targets, drop)
+	eachRow(tx.scope.callers.queue(b, findBlockedCallers), targets, drop)
 }

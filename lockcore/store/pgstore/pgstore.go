@@ -70,7 +70,7 @@ type pgStore struct {
 
 	// Requests of blocked projects wait in the slow lane, where they don't delay the others.
 	fast, slow *store.Batcher
-	blocked    *lru.Cache[uuid.UUID, struct{}]
+	blocked    *lru.Cache[uuid.UUID, time.Time] // when each was last blocked
 
 	migrated    atomic.Bool
 	synchronous atomic.Pointer[bool]      // commits wait for a standby; nil before the first transaction
@@ -93,7 +93,7 @@ func open(config Config, o store.Options) (_ *pgStore, err error) {
 		s.decisions.Close()
 		return nil, err
 	}
-	s.blocked, _ = lru.New[uuid.UUID, struct{}](maxBlocked) // the size is valid
+	s.blocked, _ = lru.New[uuid.UUID, time.Time](maxBlocked) // the size is valid
 	s.fast, s.slow = store.NewBatcher(1, s.run), store.NewBatcher(1, s.run)
 	running, stop := context.WithCancel(context.Background())
 	s.stop = stop

@@ -149,6 +149,7 @@ func TestStore(t *testing.T) {
 		"a newer schema is refused":                    testNewerSchema,
 		"errors name their cause":                      testCauses,
 		"a blocked project doesn't affect others":      testBlockedProject,
+		"a blocked request waits while it has time":    testBlockedRequest,
 		"a frozen gateway loses its row locks":         testFrozenGateway,
 		"a lost response is unknown, if it's a commit": testLostResponse,
 		"PgBouncer in transaction mode":                testPgBouncer,

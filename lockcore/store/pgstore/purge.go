@@ -70,7 +70,7 @@ func (s *pgStore) purgeSome(ctx context.Context) (more bool, err error) {
 		more = more || result.RowsAffected() >= purgeProjects // fewer rows can't have reached either limit
 		return nil
 	}
-	tx, fixedNow := transaction{db: s.chores, rowWait: s.rowWait()}, s.fixedNow.Load()
+	tx, fixedNow := s.transaction(s.chores), s.fixedNow.Load()
 	var id uuid.UUID
 	var b pgx.Batch
 	b.Queue(purgeCallers, fixedNow, 2*ratelimit.Length, purgeRows).Exec(noteMore)

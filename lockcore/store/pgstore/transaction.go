@@ -16,14 +16,29 @@ import (
 
 // transaction changes records while it holds the locks on their projects' rows.
 type transaction struct {
-	db      *postgres.DB
-	scope   scope
-	rowWait time.Duration        // for a row that another session has locked; then the transaction fails
-	change  func(*records) error // the records lack the projects that couldn't be locked
+	db         *postgres.DB
+	scope      scope
+	rowWait    time.Duration        // for a row that another session has locked; then the transaction fails
+	skipLocked bool                 // leave out the projects with such rows
+	change     func(*records) error // the records lack the projects that couldn't be locked
 }
 
-// skipLocked is the rowWait that leaves out the projects whose rows another session has locked.
-const skipLocked = 0
+func (s *pgStore) transaction(db *postgres.DB) transaction {
+	return transaction{db: db, rowWait: s.rowWait()}
+}
+
+// skippingLocked returns the second attempt of a transaction that was held up.
+func (tx transaction) skippingLocked() transaction {
+	tx.skipLocked, tx.rowWait = true, tx.rowWait/10
+	return tx
+}
+
+// wasHeldUp reports whether a transaction was rolled back because another session was too slow, or this gateway was.
+// Neither is an outage.
+func wasHeldUp(err error) bool {
+	code := postgres.Code(err)
+	return errors.Is(err, store.ErrNotApplied) && (code == postgres.LockTimeout || code == postgres.IdleTimeout)
+}
 
 // All settings are local to the transaction, so they work behind a pooler.
 const configure = `SELECT
@@ -41,15 +56,12 @@ const useIndexes = `SELECT
 	set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('enable_sort', 'off', true),
 	set_config('plan_cache_mode', 'force_generic_plan', true), set_config('jit', 'off', true)`
 
-// transactUnblocked runs a transaction, and once more without the blocked projects if another session was too slow, or
-// this gateway was. Neither is an outage.
+// transactUnblocked runs a transaction, and once more without the blocked projects if it was held up.
 func (s *pgStore) transactUnblocked(ctx context.Context, tx transaction) error {
-	err := s.transact(ctx, tx)
-	if code := postgres.Code(err); errors.Is(err, store.ErrNotApplied) && (code == postgres.LockTimeout || code == postgres.IdleTimeout) {
-		tx.rowWait = skipLocked
-		return s.transact(ctx, tx)
+	if err := s.transact(ctx, tx); !wasHeldUp(err) {
+		return err
 	}
-	return err
+	return s.transact(ctx, tx.skippingLocked())
 }
 
 // transact runs a transaction before the deadline of ctx. An error wraps store.ErrNotApplied or store.ErrUnknown.
@@ -83,7 +95,7 @@ func (s *pgStore) begin(ctx context.Context, conn *pgx.Conn, tx transaction) (*r
 	timeout, projects, r := time.Until(deadline), keysOf(tx.scope.projects), newRecords()
 	var b pgx.Batch
 	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
-	b.Queue(configure, milliseconds(cmp.Or(tx.rowWait, timeout)), milliseconds(timeout))
+	b.Queue(configure, milliseconds(tx.rowWait), milliseconds(timeout))
 	b.Queue(useIndexes)
 	r.lock(&b, projects, tx)
 	b.Queue(readServer).QueryRow(s.checkServer)
