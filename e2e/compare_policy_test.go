@@ -31,11 +31,14 @@ func TestComparePolicies(t *testing.T) {
 		names, loads = append(names, "other gateway"), append(loads, load{*against, loads[1].file})
 	}
 	printRow("", names...)
-	printRow("CPU time to load 50,000 projects", takeTurns(loads, func(l load) float64 {
-		check := exec.CommandContext(t.Context(), l.program, "policy", "check", l.file) //nolint:gosec // the gateways under test
-		if out, err := check.CombinedOutput(); err != nil {
-			t.Fatalf("%v: %s", err, out)
+	printRow("CPU time to load 50,000 projects", inRounds("%.0f ms", func() (times []float64) {
+		for _, l := range loads {
+			check := exec.CommandContext(t.Context(), l.program, "policy", "check", l.file) //nolint:gosec // the gateways under test
+			if out, err := check.CombinedOutput(); err != nil {
+				t.Fatalf("%v: %s", err, out)
+			}
+			times = append(times, float64((check.ProcessState.UserTime() + check.ProcessState.SystemTime()).Milliseconds()))
 		}
-		return float64((check.ProcessState.UserTime() + check.ProcessState.SystemTime()).Milliseconds())
-	}, "%.0f ms")...)
+		return times
+	})...)
 }

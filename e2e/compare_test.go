@@ -11,7 +11,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,8 +29,9 @@ var (
 )
 
 const (
-	rounds      = 7    // of one second each: with -against, everything takes less than four minutes
-	connections = 1000 // for measuring memory
+	rounds      = 7                     // of one second for each server: with -against, everything takes less than four minutes
+	turn        = 50 * time.Millisecond // of one server within a round; the speed of a shared machine changes within a second
+	connections = 1000                  // for measuring memory
 )
 
 // scenarios are what wrk sends, as Lua scripts for it.
@@ -93,10 +93,12 @@ func TestCompareWithNginx(t *testing.T) {
 	for _, scenario := range scenarios {
 		printRow("CPU time per request, "+scenario.name, cpuPerRequest(t, servers, scenario.script)...)
 	}
-	printRow("latency on one connection", takeTurns(servers, func(s server) float64 {
-		_, median := runWrk(t, s, 1, "")
-		return float64(median.Microseconds())
-	}, "%.0f µs")...)
+	printRow("latency on one connection", inRounds("%.0f µs", func() (latencies []float64) {
+		for _, s := range servers { // each alone: wrk would count the others' turns as latency
+			latencies = append(latencies, float64(takeTurns(t, []server{s}, 1, "")[0].latency.Microseconds()))
+		}
+		return latencies
+	})...)
 	var empty, idle, busy []any
 	for _, start := range starts {
 		s := start(t)
@@ -108,7 +110,7 @@ func TestCompareWithNginx(t *testing.T) {
 		idle = append(idle, fmt.Sprintf("+%.0f MiB", s.memory(t, "VmRSS")-before))
 		s = start(t)
 		before = s.memory(t, "VmRSS")
-		runWrk(t, s, connections, "")
+		takeTurns(t, []server{s}, connections, "")
 		busy = append(busy, fmt.Sprintf("+%.0f MiB", s.memory(t, "VmHWM")-before))
 	}
 	printRow("memory without connections", empty...)
@@ -159,20 +161,24 @@ func startMeasured(t *testing.T, path string, given settings) server {
 }
 
 func cpuPerRequest(t *testing.T, servers []server, script string) (cells []any) {
-	return takeTurns(servers, func(s server) float64 {
-		before := s.cpuTime(t)
-		requests, _ := runWrk(t, s, 64, script)
-		return float64((s.cpuTime(t) - before).Microseconds()) / requests
-	}, "%.1f µs")
+	return inRounds("%.1f µs", func() (costs []float64) {
+		for _, result := range takeTurns(t, servers, 64, script) {
+			costs = append(costs, float64(result.cpuTime.Microseconds())/result.requests)
+		}
+		return costs
+	})
 }
 
-// takeTurns measures each server several times. It returns the medians, and in brackets the shares of what
+// inRounds repeats a measurement of several servers. It returns the medians, and in brackets the shares of what
 // the last server needs. Those compare measurements of the same round, because other load changes.
-func takeTurns[T any](servers []T, measure func(T) float64, format string) (cells []any) {
-	results := make([][]float64, len(servers))
-	for range rounds {
-		for i, s := range servers {
-			results[i] = append(results[i], measure(s))
+func inRounds(format string, measure func() []float64) (cells []any) {
+	var results [][]float64 // by server, then by round
+	for round := range rounds {
+		for i, value := range measure() {
+			if round == 0 {
+				results = append(results, nil)
+			}
+			results[i] = append(results[i], value)
 		}
 	}
 	for _, r := range results {
@@ -229,23 +235,6 @@ func (s server) connect(t *testing.T) {
 	if _, readErr := io.ReadFull(conn, status); errors.Join(err, readErr) != nil || !strings.HasSuffix(string(status), "200") {
 		t.Fatalf("got %q, %v", status, errors.Join(err, readErr))
 	}
-}
-
-// runWrk puts load on a server. It returns the number of requests, and the median of their latencies.
-func runWrk(t *testing.T, s server, connections int, script string) (requests float64, latency time.Duration) {
-	t.Helper()
-	out, err := exec.CommandContext(t.Context(), "wrk", "-t1", "-d1s", "--latency", "-c"+strconv.Itoa(connections), //nolint:gosec // our own arguments
-		"-s", writeFile(t, "wrk.lua", script), "http://"+s.address).CombinedOutput()
-	find := func(pattern string) string {
-		found := regexp.MustCompile(pattern).FindSubmatch(out)
-		if err != nil || found == nil || bytes.Contains(out, []byte("Non-2xx")) || bytes.Contains(out, []byte("Socket errors")) {
-			t.Fatalf("wrk: %v\n%s", err, out)
-		}
-		return string(found[1])
-	}
-	requests, _ = strconv.ParseFloat(find(`(\d+) requests in`), 64)
-	latency, _ = time.ParseDuration(find(`50%\s+(\S+)`))
-	return requests, latency
 }
 
 // cpuTime returns the CPU time that the process has used.
