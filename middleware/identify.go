@@ -47,8 +47,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 func findCredential(c *fasthttp.RequestCtx, r *Record, keyHeader string) (credential []byte, inQuery bool, err error) {
 	header := &c.Request.Header
 	if r.Has.Authorization {
-		if sent := header.PeekAll(fiber.HeaderAuthorization); len(sent) != 1 || !isForUpstream(utils.UnsafeString(sent[0])) {
-			credential, err = bearer(c)
+		if credential, err = bearer(c); err == nil || !isForUpstream(header.PeekAll(fiber.HeaderAuthorization)) {
 			return credential, false, err
 		}
 	}
@@ -77,10 +76,13 @@ func checkCaller(caller *Caller, mode string) error {
 	return nil
 }
 
-// isForUpstream reports whether an Authorization header has a scheme other than Bearer, like Basic. A
+// isForUpstream reports whether there is one Authorization header, with a scheme other than Bearer, like Basic. A
 // value without a scheme is more likely a mistake.
-func isForUpstream(authorization string) bool {
-	scheme, _, found := strings.Cut(authorization, " ")
+func isForUpstream(authorization [][]byte) bool {
+	if len(authorization) != 1 {
+		return false
+	}
+	scheme, _, found := strings.Cut(utils.UnsafeString(authorization[0]), " ")
 	return found && httpguts.ValidHeaderFieldName(scheme) && !strings.EqualFold(scheme, "Bearer")
 }
 

@@ -11,6 +11,9 @@ type step struct {
 // EscapesBase reports whether an upstream might resolve the path to something outside the base path
 // that it is appended to.
 func EscapesBase(path string) bool {
+	if isPlain(path) {
+		return false
+	}
 	var buffer [16]step
 	steps, ok := appendSegments(buffer[:0], path)
 	depth := 0 // the lowest that any upstream can have reached
@@ -76,10 +79,10 @@ func appendSegments(steps []step, path string) (_ []step, ok bool) {
 	return steps, true
 }
 
-// isPlain reports whether a segment has only characters that no upstream interprets. Most do.
-func isPlain(segment string) bool {
-	for _, c := range []byte(segment) {
-		if plain := 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9' || c == '-' || c == '_'; !plain {
+// isPlain reports whether a path, or a part of one, has only characters that all upstreams read alike. Most do.
+func isPlain(path string) bool {
+	for _, c := range []byte(path) {
+		if plain := 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9' || c == '/' || c == '-' || c == '_'; !plain {
 			return false
 		}
 	}

@@ -62,9 +62,22 @@ func (t *Tree[T]) MightReach(path string) bool {
 	if t.children == nil {
 		return false
 	}
+	if isPlain(path) && !strings.Contains(path, "//") { // most paths: only case is in doubt
+		return t.hasPrefixOf(path)
+	}
 	var buffer [16]step
 	steps, ok := appendSteps(buffer[:0], path)
 	return !ok || t.follows(steps)
+}
+
+// hasPrefixOf reports whether the tree has a prefix of the path other than "/", in any case.
+func (t *Tree[T]) hasPrefixOf(path string) bool {
+	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
+		if t = t.children[strings.ToLower(segment)]; t == nil || t.value != nil {
+			return t != nil
+		}
+	}
+	return false
 }
 
 var locks = Tree[bool]{children: map[string]*Tree[bool]{"locks": {value: new(true)}}}

@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"net/url"
 	"path"
@@ -108,4 +109,17 @@ func longestPrefix(p string) string {
 		}
 	}
 	return longest
+}
+
+func BenchmarkFind(b *testing.B) {
+	var tree Tree[int]
+	for i := range 100 {
+		tree.Add(fmt.Sprint("/api/service-", i), &i)
+	}
+	const path = "/api/service-57/orders/4711"
+	for b.Loop() {
+		if value, ambiguous := tree.Find(path); *value != 57 || ambiguous || MightReachLocks(path) {
+			b.Fatal(*value, ambiguous)
+		}
+	}
 }
