@@ -3,6 +3,7 @@ package store
 import (
 	"context"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -50,6 +51,15 @@ var errClosed = fmt.Errorf("%w: store is closed", ErrNotApplied)
 // NewBatcher starts workers that each run one batch at a time. run must set
 // Decision or Err of every call.
 func NewBatcher(workers int, run func([]*Call)) *Batcher {
+	return NewGrowingBatcher(workers, func(calls []*Call, _ Grow) { run(calls) })
+}
+
+// Grow adds queued calls to the running batch, and returns them. It stops at the first that isn't accepted, which
+// starts the next batch.
+type Grow func(accept func(*Call) bool) []*Call
+
+// NewGrowingBatcher is NewBatcher for a store whose batches may have to wait, and can then take more calls.
+func NewGrowingBatcher(workers int, run func([]*Call, Grow)) *Batcher {
 	b := &Batcher{queue: make(chan *Call, queueSize), closing: make(chan struct{})}
 	for range workers {
 		b.workers.Go(func() { b.work(run) })
@@ -98,43 +108,63 @@ func (b *Batcher) Close() {
 	b.workers.Wait()
 }
 
-func (b *Batcher) work(run func([]*Call)) {
-	batch := make([]*Call, 0, batchSize)
-	for {
-		select {
-		case call := <-b.queue:
-			batch = b.gather(batch[:0], call)
-		case <-b.closing:
-			return
+func (b *Batcher) work(run func([]*Call, Grow)) {
+	w := worker{queue: b.queue, batch: make([]*Call, 0, batchSize)}
+	for grow := w.grow; w.wait(b.closing); w.finish() {
+		if calls := grow(func(*Call) bool { return true }); len(calls) > 0 {
+			run(calls, grow)
+			b.batches.Add(1)
+			b.calls.Add(uint64(len(w.batch)))
 		}
-		if len(batch) == 0 {
-			continue
-		}
-		b.batches.Add(1)
-		b.calls.Add(uint64(len(batch)))
-		run(batch)
-		for _, call := range batch {
-			close(call.done)
-		}
-		clear(batch)
 	}
 }
 
-// gather adds a call and those in the queue to batch, except if their callers have given up.
-func (b *Batcher) gather(batch []*Call, call *Call) []*Call {
-	for {
-		if call.taken.CompareAndSwap(false, true) {
-			batch = append(batch, call)
-		}
-		if len(batch) == batchSize {
-			return batch
-		}
+// worker forms one batch at a time.
+type worker struct {
+	queue <-chan *Call
+	next  *Call // has left the queue, but isn't in a batch yet
+	batch []*Call
+}
+
+// wait waits for a call, and reports whether there is one.
+func (w *worker) wait(closing <-chan struct{}) bool {
+	if w.next == nil {
 		select {
-		case call = <-b.queue:
-		default:
-			return batch
+		case w.next = <-w.queue:
+		case <-closing:
 		}
 	}
+	return w.next != nil
+}
+
+// poll is wait without waiting.
+func (w *worker) poll() bool {
+	if w.next == nil {
+		select {
+		case w.next = <-w.queue:
+		default:
+		}
+	}
+	return w.next != nil
+}
+
+// grow implements Grow. It drops calls whose callers have given up.
+func (w *worker) grow(accept func(*Call) bool) []*Call {
+	start := len(w.batch)
+	for ; len(w.batch) < batchSize && w.poll() && accept(w.next); w.next = nil {
+		if w.next.taken.CompareAndSwap(false, true) {
+			w.batch = append(w.batch, w.next)
+		}
+	}
+	return slices.Clip(w.batch[start:])
+}
+
+func (w *worker) finish() {
+	for _, call := range w.batch {
+		close(call.done)
+	}
+	clear(w.batch)
+	w.batch = w.batch[:0]
 }
 
 // Stats returns the current counts.

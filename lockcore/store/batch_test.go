@@ -3,6 +3,7 @@ package store_test
 import (
 	"context"
 	"errors"
+	"slices"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -16,12 +17,13 @@ import (
 type blockingRun struct {
 	batches []int // their sizes
 	open    chan struct{}
+	joins   map[int64]bool // numbers of the calls that a running batch accepts
 }
 
-func (r *blockingRun) run(calls []*store.Call) {
+func (r *blockingRun) run(calls []*store.Call, grow store.Grow) {
 	r.batches = append(r.batches, len(calls))
 	<-r.open
-	for _, call := range calls {
+	for _, call := range append(calls, grow(func(c *store.Call) bool { return r.joins[c.Charge.Limit] })...) {
 		call.Decision.Quota.Used = call.Charge.Limit
 	}
 }
@@ -31,7 +33,7 @@ func (r *blockingRun) run(calls []*store.Call) {
 func testBatcher(t *testing.T, test func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &blockingRun{open: make(chan struct{})}
-		b := store.NewBatcher(1, r.run)
+		b := store.NewGrowingBatcher(1, r.run)
 		defer b.Close()
 		limit := int64(0)
 		test(t, b, r, func(ctx context.Context) <-chan error {
@@ -121,6 +123,17 @@ func TestBatcher_CloseFinishesRunningCallsOnly(t *testing.T) {
 		}
 		if err := <-start(t.Context()); !errors.Is(err, store.ErrNotApplied) {
 			t.Errorf("after Close: %v, want %v", err, store.ErrNotApplied)
+		}
+	})
+}
+
+func TestBatcher_GrowsUpToTheFirstRefusedCall(t *testing.T) {
+	testBatcher(t, func(t *testing.T, b *store.Batcher, r *blockingRun, start func(context.Context) <-chan error) {
+		r.joins = map[int64]bool{2: true, 4: true}
+		first, second, third, fourth := start(t.Context()), start(t.Context()), start(t.Context()), start(t.Context())
+		close(r.open)
+		if err := errors.Join(<-first, <-second, <-third, <-fourth); err != nil || !slices.Equal(r.batches, []int{1, 2}) || b.Stats().Calls != 4 {
+			t.Errorf("batches began with %v calls, %+v, %v", r.batches, b.Stats(), err)
 		}
 	})
 }

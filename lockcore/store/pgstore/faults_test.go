@@ -87,7 +87,7 @@ func testBlockedProject(t *testing.T, db pgtest.Database) {
 	} {
 		t.Log(c.statement)
 		end, before, after := leaveOpen(t, db, c.statement), healthy(), healthy()
-		g.run([]*store.Call{before, c.blocked, after})
+		g.run([]*store.Call{before, c.blocked, after}, func(func(*store.Call) bool) []*store.Call { return nil })
 		wantError(t, c.blocked.Err, store.ErrIsolated, "locked a row of this project")
 		must(t, errors.Join(before.Err, after.Err, g.Ping(t.Context())))
 		end()

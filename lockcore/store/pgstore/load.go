@@ -24,16 +24,23 @@ const leasesHeld = `greatest(0, p.leases + CASE WHEN cutoff < p.counted_after TH
 		ORDER BY expires_at -- selects the index
 	) passed))`
 
-const selectProjects = withClock + `SELECT now, id, last_fencing_token, ` + leasesHeld + `,
+const selectProjects = withClock + `SELECT now, clock_timestamp() > transaction_timestamp() + '1 ms', id, last_fencing_token, ` + leasesHeld + `,
 		locks_window, locks_count, locks_reserve, requests_window, requests_count, requests_callers
 	FROM clock, gateway_locks.projects p WHERE id = ANY($3)`
+
+// load adds the statements that read the clock, the projects, and the leases and callers of a scope.
+func (r *records) load(b *pgx.Batch, projects array, wanted scope, fixedNow *time.Time) {
+	r.loadProjects(b, projects, fixedNow)
+	r.loadLeases(b, wanted.locks)
+	r.loadCallers(b, wanted.callers)
+}
 
 func (r *records) loadProjects(b *pgx.Batch, ids array, fixedNow *time.Time) {
 	var id uuid.UUID
 	var p project
 	locks, requests := &p.windows[ratelimit.Locks], &p.windows[ratelimit.Requests]
 	targets := []any{
-		intoUTC{&r.now}, intoUUID(&id), &p.lastFencingToken, &p.leases,
+		intoUTC{&r.now}, &r.waited, intoUUID(&id), &p.lastFencingToken, &p.leases,
 		intoUTC{&locks.Start}, &locks.Count, &locks.Reserve, intoUTC{&requests.Start}, &requests.Count, &requests.Callers,
 	}
 	eachRow(b.Queue(selectProjects, fixedNow, lockcore.Grace, ids), targets, func() {

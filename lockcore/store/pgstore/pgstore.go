@@ -2,7 +2,8 @@
 // promoted, a failover loses no lease.
 //
 // Concurrent requests share a transaction of two round trips. The first locks the rows of their projects, and then
-// reads the server's clock and their records. The gateway applies the rules, and the second writes and commits.
+// reads the server's clock and their records. The gateway applies the rules, and the second writes and commits. If the
+// first had to wait for another gateway, an extra one reads the records of the requests that arrived meanwhile.
 //
 // The tables are in the schema gateway_locks; the folder migrations describes them.
 package pgstore
@@ -94,7 +95,7 @@ func open(config Config, o store.Options) (_ *pgStore, err error) {
 		return nil, err
 	}
 	s.blocked, _ = lru.New[uuid.UUID, time.Time](maxBlocked) // the size is valid
-	s.fast, s.slow = store.NewBatcher(1, s.run), store.NewBatcher(1, s.run)
+	s.fast, s.slow = store.NewGrowingBatcher(1, s.run), store.NewGrowingBatcher(1, s.run)
 	running, stop := context.WithCancel(context.Background())
 	s.stop = stop
 	s.background.Go(func() { s.purgeUntil(running) })

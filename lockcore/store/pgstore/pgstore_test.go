@@ -142,6 +142,7 @@ func TestStore(t *testing.T) {
 	server := pgtest.Start(t, "default_transaction_isolation=serializable", "timezone=Asia/Kathmandu", "search_path=", "autovacuum=off")
 	for name, test := range map[string]func(*testing.T, pgtest.Database){
 		"gateways share new projects":                  testSharedProjects,
+		"requests join a batch that had to wait":       testLateRequests,
 		"a release reaches another gateway":            testReleases,
 		"leases are counted when the clock goes back":  testClockGoesBack,
 		"expired rows are purged":                      testPurge,
@@ -179,6 +180,28 @@ func testSharedProjects(t *testing.T, db pgtest.Database) {
 		t.Errorf("want one owner for each lock:\n%s", &owners)
 	}
 	wantRows(t, db, fmt.Sprint("projects WHERE leases = ", keys), projects)
+}
+
+func testLateRequests(t *testing.T, db pgtest.Database) {
+	g, charge := start(t, db.URL()), ratelimit.Charge{Project: uuid.New()}
+	g.setNow(storetest.T)
+	g.want(lockcore.Granted, charge.Project, acquire("held", me))
+	db.Exec(t, `CREATE FUNCTION public.pause() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.002); RETURN NULL; END';
+		CREATE TRIGGER pause BEFORE INSERT ON gateway_locks.projects EXECUTE FUNCTION public.pause()`)
+	arrival := storetest.T.Add(time.Second)
+	late := []*store.Call{{Charge: charge, Command: acquire("held", other)}, {Charge: charge, Command: acquire("new", other)}}
+	g.run([]*store.Call{{Charge: charge, Command: acquire("new", me)}}, func(accept func(*store.Call) bool) []*store.Call {
+		if !accept(late[0]) || accept(&store.Call{}) {
+			t.Error("the batch has to accept exactly the projects that it has locked")
+		}
+		g.setNow(arrival)
+		return late
+	})
+	for _, call := range late {
+		if d := call.Decision; d.Lease.Verdict != lockcore.LockHeld || !d.At.Equal(arrival) {
+			t.Errorf("%s: %+v, %v", call.Command.Key, d, call.Err)
+		}
+	}
 }
 
 func testReleases(t *testing.T, db pgtest.Database) {

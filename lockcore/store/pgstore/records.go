@@ -39,6 +39,7 @@ func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 // records are the rows of a transaction in memory, where each request sees the changes of those before it.
 type records struct {
 	now      time.Time
+	waited   bool                   // getting the locks took over a millisecond
 	projects map[uuid.UUID]*project // those that the transaction has locked
 	leases   table[store.LockID, lease]
 	callers  table[callerID, ratelimit.Window]

@@ -20,6 +20,7 @@ type transaction struct {
 	scope      scope
 	rowWait    time.Duration        // for a row that another session has locked; then the transaction fails
 	skipLocked bool                 // leave out the projects with such rows
+	afterWait  func(*records) scope // optional: returns more to read, of the locked projects
 	change     func(*records) error // the records lack the projects that couldn't be locked
 }
 
@@ -74,6 +75,9 @@ func (s *pgStore) transact(ctx context.Context, tx transaction) error {
 		if err != nil {
 			return err
 		}
+		if err := s.loadMore(ctx, conn, tx, r); err != nil {
+			return err
+		}
 		if err := tx.change(r); err != nil {
 			return err
 		}
@@ -99,10 +103,23 @@ func (s *pgStore) begin(ctx context.Context, conn *pgx.Conn, tx transaction) (*r
 	b.Queue(useIndexes)
 	r.lock(&b, projects, tx)
 	b.Queue(readServer).QueryRow(s.checkServer)
-	r.loadProjects(&b, projects, s.fixedNow.Load())
-	r.loadLeases(&b, tx.scope.locks)
-	r.loadCallers(&b, tx.scope.callers)
+	r.load(&b, projects, tx.scope, s.fixedNow.Load())
 	return r, postgres.Send(ctx, conn, &b)
+}
+
+// loadMore is an extra round trip for requests that arrived after the first. It reads the clock again, because a lease
+// must not start before its request was sent.
+func (s *pgStore) loadMore(ctx context.Context, conn *pgx.Conn, tx transaction, r *records) error {
+	if tx.afterWait == nil || !r.waited {
+		return nil
+	}
+	more := tx.afterWait(r)
+	if more.projects == nil {
+		return nil
+	}
+	var b pgx.Batch
+	r.load(&b, keysOf(r.projects), more, s.fixedNow.Load())
+	return postgres.Send(ctx, conn, &b)
 }
 
 const readServer = `SELECT coalesce(max(version), 0), ` + waitsForStandby + ` FROM gateway_locks.migrations`
