@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/history"
 	"github.com/project-locks/gateway/internal/history/historytest"
 )
 
@@ -53,9 +54,11 @@ func TestHistory_DamagedFileIsAnError(t *testing.T) {
 }
 
 func BenchmarkHistory(b *testing.B) {
-	f := &historyFile{path: filepath.Join(b.TempDir(), "locks.db.audit")}
-	historytest.Bench(b, f, func() (size int64) {
-		_ = f.db.View(func(tx *bbolt.Tx) error { size = tx.Size(); return nil })
-		return size
+	historytest.Bench(b, func(b *testing.B) (history.Storage, func() int64) {
+		f := &historyFile{path: filepath.Join(b.TempDir(), "locks.db.audit")}
+		return f, func() (size int64) {
+			_ = f.db.View(func(tx *bbolt.Tx) error { size = tx.Size(); return nil })
+			return size
+		}
 	})
 }

@@ -3,6 +3,7 @@ package pgstore
 import (
 	"testing"
 
+	"github.com/project-locks/gateway/internal/history"
 	"github.com/project-locks/gateway/internal/history/historytest"
 	"github.com/project-locks/gateway/internal/postgres/pgtest"
 )
@@ -19,12 +20,14 @@ func TestHistory(t *testing.T) {
 }
 
 func BenchmarkHistory(b *testing.B) {
-	server := pgtest.Start(b)
-	tables, err := openHistoryTables(server.URL())
-	must(b, err)
-	conn := server.Connect(b)
-	historytest.Bench(b, tables, func() (size int64) {
-		must(b, conn.QueryRow(b.Context(), "SELECT pg_total_relation_size('gateway_audit.records')").Scan(&size))
-		return size
+	historytest.Bench(b, func(b *testing.B) (history.Storage, func() int64) {
+		server := pgtest.Start(b, "shared_buffers=128MB") // PostgreSQL's default
+		tables, err := openHistoryTables(server.URL())
+		must(b, err)
+		conn := server.Connect(b)
+		return tables, func() (size int64) {
+			must(b, conn.QueryRow(b.Context(), "SELECT pg_total_relation_size('gateway_audit.records')").Scan(&size))
+			return size
+		}
 	})
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/history"
 	"github.com/project-locks/gateway/internal/history/historytest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -70,6 +71,8 @@ func usedMemory(t testing.TB, client *redis.Client) int64 {
 }
 
 func BenchmarkHistory(b *testing.B) {
-	client := redistest.Start(b, "--appendonly", "no").Client(b)
-	historytest.Bench(b, historyKeys{client}, func() int64 { return usedMemory(b, client) })
+	historytest.Bench(b, func(b *testing.B) (history.Storage, func() int64) {
+		client := redistest.Start(b, "--appendonly", "no").Client(b)
+		return historyKeys{client}, func() int64 { return usedMemory(b, client) }
+	})
 }
