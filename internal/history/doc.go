@@ -2,13 +2,17 @@
 //
 // Events are kept in segments. A segment has events of one class, and its own index. Gateways add to
 // the latest segment of a class until it's large or old enough, and remove the oldest segment as a whole.
-// So nothing is ever updated, removal needs no search, and gateways don't have to coordinate.
+// So removal needs no search, and gateways don't have to coordinate.
 //
 // A segment is a set of records, each with an integer key; several may have the same key. In format 1:
 //
 //	key                                  value
 //	> 0: end of the last event, in µs    a block: up to 32 audit lines, compressed with zstd
 //	< 0: hash of a term                  the blocks with that term; for each, its key and its span in µs, as varints
+//
+// A segment that starts under load is packed. It has the same blocks, but its index records are grouped:
+//
+//	-1024 to -1: 10 bits of the hashes   for each term: 32 more bits, the length of its value as a varint, and the value
 //
 // The terms of an event are its request id, its lock, its project, and the empty term. A search reads
 // one key in each segment, and then the blocks that it names. Collisions only cost time, because the

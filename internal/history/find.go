@@ -82,18 +82,19 @@ func (s *search) prune() {
 }
 
 func (s *search) readIndexes(ctx context.Context) error {
-	var addresses []Address
-	for _, segment := range take(&s.segments, &s.segmentStep) {
-		addresses = append(addresses, Address{segment.Name, s.key})
+	segments := take(&s.segments, &s.segmentStep)
+	addresses := make([]Address, len(segments))
+	for i, segment := range segments {
+		addresses[i] = segment.indexAddress(s.key)
 	}
 	values, err := s.storage.Read(ctx, addresses)
 	if err != nil {
 		return err
 	}
-	for i, address := range addresses {
-		blocks, err := decodeIndex(address.Segment, values[i])
-		if err != nil {
-			return err
+	for i, segment := range segments {
+		blocks, ok := segment.decodeIndex(s.key, values[i])
+		if !ok {
+			return fmt.Errorf("%w in the index of segment %s", errDamaged, segment.Name)
 		}
 		s.blocks = append(s.blocks, blocks...)
 	}

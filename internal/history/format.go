@@ -3,7 +3,6 @@ package history
 import (
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"hash/fnv"
 	"maps"
 	"math"
@@ -45,9 +44,9 @@ var (
 var errDamaged = errors.New("it has a damaged record")
 
 // encode returns the blocks of the entries, and then their index, sorted by key.
-func encode(entries []*audit.Entry) (records []Record) {
+func encode(entries []*audit.Entry, packed bool) (records []Record) {
 	index := make(map[int64][]byte, 2*len(entries))
-	var lines, packed []byte
+	var lines, compressed []byte
 	var keys []int64
 	for block := range slices.Chunk(entries, blockEvents) {
 		lines, keys = lines[:0], keys[:0]
@@ -56,14 +55,17 @@ func encode(entries []*audit.Entry) (records []Record) {
 			keys = append(keys, requestKey(e.RequestID), termKey(e.ProjectID, e.LockKey), termKey(e.ProjectID, ""))
 		}
 		first, last := timesOf(block)
-		packed = compressor().EncodeAll(lines, packed[:0])
-		records = append(records, Record{last, slices.Clone(packed)})
+		compressed = compressor().EncodeAll(lines, compressed[:0])
+		records = append(records, Record{last, slices.Clone(compressed)})
 		posting := binary.AppendVarint(binary.AppendVarint(nil, last), last-first)
 		keys = append(keys, termKey("", ""))
 		slices.Sort(keys)
 		for _, key := range slices.Compact(keys) {
 			index[key] = append(index[key], posting...)
 		}
+	}
+	if packed {
+		return append(records, pack(index)...)
 	}
 	for _, key := range slices.Sorted(maps.Keys(index)) {
 		records = append(records, Record{key, index[key]})
@@ -96,14 +98,29 @@ type block struct {
 	first int64 // end of its first event
 }
 
-func decodeIndex(segment string, value []byte) (blocks []block, err error) {
+// indexAddress returns where the segment keeps an index key.
+func (s Segment) indexAddress(key int64) Address {
+	if s.isPacked() {
+		key, _ = bucketOf(key)
+	}
+	return Address{s.Name, key}
+}
+
+// decodeIndex returns the blocks with an index key, given the value at its address.
+func (s Segment) decodeIndex(key int64, value []byte) (blocks []block, ok bool) {
+	if s.isPacked() {
+		_, tag := bucketOf(key)
+		if value, ok = unpack(value, tag); !ok {
+			return nil, false
+		}
+	}
 	for len(value) > 0 {
 		last, n := binary.Varint(value)
 		span, m := binary.Varint(value[max(n, 0):])
 		if n <= 0 || m <= 0 {
-			return nil, fmt.Errorf("%w in the index of segment %s", errDamaged, segment)
+			return nil, false
 		}
-		blocks, value = append(blocks, block{Address{segment, last}, last - span}), value[n+m:]
+		blocks, value = append(blocks, block{Address{s.Name, last}, last - span}), value[n+m:]
 	}
-	return blocks, nil
+	return blocks, true
 }

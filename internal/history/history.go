@@ -5,8 +5,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"strconv"
-	"strings"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
@@ -36,6 +34,7 @@ func New(storage Storage, r audit.Retention) *History {
 // Append implements audit.History. It writes about one segment at a time, so that a large batch can't
 // overfill a small history.
 func (h *History) Append(ctx context.Context, entries []*audit.Entry) error {
+	large := len(entries) >= packEvents
 	for {
 		kept, limits, err := h.trim(ctx)
 		switch {
@@ -45,37 +44,44 @@ func (h *History) Append(ctx context.Context, entries []*audit.Entry) error {
 			return errNoRoom
 		}
 		n := limits.fitting(entries)
-		if err := h.add(ctx, kept, limits, entries[:n]); err != nil || n == len(entries) {
-			return err
+		for class, part := range byClass(entries[:n]) {
+			if latest := latestOf(kept, class); latest.Name == "" || limits.isComplete(latest) {
+				err = h.addAfter(ctx, latest, segmentName(class, latest.number()+1, large), part)
+			} else {
+				err = h.add(ctx, latest.Name, part)
+			}
+			if err != nil {
+				return err
+			}
 		}
-		entries = entries[n:]
+		if entries = entries[n:]; len(entries) == 0 {
+			return nil
+		}
 	}
 }
 
-// add adds each entry to the latest segment of its class, or to a new one.
-func (h *History) add(ctx context.Context, segments []Segment, limits limits, entries []*audit.Entry) error {
-	byClass := map[audit.Class][]*audit.Entry{}
+func (h *History) add(ctx context.Context, name string, entries []*audit.Entry) error {
+	s := Segment{Name: name}
+	s.First, s.Last = timesOf(entries)
+	return h.storage.Add(ctx, s, encode(entries, s.isPacked()))
+}
+
+// addAfter starts a segment, and merges the buckets of the complete one. In this order, a merge that fails isn't
+// repeated, so it can't hold up the history.
+func (h *History) addAfter(ctx context.Context, complete Segment, name string, entries []*audit.Entry) error {
+	if err := h.add(ctx, name, entries); err != nil || !complete.isPacked() {
+		return err
+	}
+	return h.storage.Merge(ctx, complete.Name, -buckets, -1)
+}
+
+func byClass(entries []*audit.Entry) map[audit.Class][]*audit.Entry {
+	parts := map[audit.Class][]*audit.Entry{}
 	for _, e := range entries {
 		class := e.Class()
-		byClass[class] = append(byClass[class], e)
+		parts[class] = append(parts[class], e)
 	}
-	for class, entries := range byClass {
-		number := 1
-		for _, s := range segments {
-			if s.class() != class {
-				continue
-			}
-			if number = s.number(); limits.isComplete(s) {
-				number++
-			}
-		}
-		first, last := timesOf(entries)
-		s := Segment{Name: string(class) + ":" + strconv.Itoa(number), First: first, Last: last}
-		if err := h.storage.Add(ctx, s, encode(entries)); err != nil {
-			return err
-		}
-	}
-	return nil
+	return parts
 }
 
 // Reach implements audit.History. It goes by the first segment of each class: a later one may have older
@@ -98,17 +104,6 @@ func (h *History) cutoff() time.Time { return time.Now().Add(-h.retention.Age) }
 // segments returns all segments, in the order of their numbers.
 func (h *History) segments(ctx context.Context) ([]Segment, error) {
 	segments, err := h.storage.Segments(ctx)
-	slices.SortFunc(segments, func(a, b Segment) int { return cmp.Compare(a.number(), b.number()) })
+	slices.SortFunc(segments, byNumber)
 	return segments, err
-}
-
-func (s Segment) class() audit.Class {
-	class, _, _ := strings.Cut(s.Name, ":")
-	return audit.Class(class)
-}
-
-func (s Segment) number() int {
-	_, digits, _ := strings.Cut(s.Name, ":")
-	number, _ := strconv.Atoi(digits)
-	return number
 }

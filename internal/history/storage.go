@@ -18,6 +18,10 @@ type Storage interface {
 	// Read returns for each address the values of its records, concatenated in any order. A missing segment has none.
 	Read(ctx context.Context, addresses []Address) ([][]byte, error)
 
+	// Merge joins the records of a segment that have the same key, for the keys from low to high. That makes Read
+	// faster, and never changes what it returns. The segment's size stays.
+	Merge(ctx context.Context, name string, low, high int64) error
+
 	// Remove removes a segment with its records, if it exists.
 	Remove(ctx context.Context, name string) error
 
@@ -30,13 +34,6 @@ type Storage interface {
 
 // Unlimited is the spare room of a Storage that knows of no limit.
 const Unlimited = math.MaxInt64 / 2
-
-// Segment describes a segment.
-type Segment struct {
-	Name        string // class and number, like "renewal:12"
-	First, Last int64  // ends of its oldest and its latest event, in Unix microseconds
-	Size        int64  // bytes, with the database's overhead
-}
 
 // Record is an element of a segment.
 type Record struct {

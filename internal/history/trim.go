@@ -1,7 +1,6 @@
 package history
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -69,10 +68,6 @@ func (l limits) surplus(segments []Segment) (surplus []Segment) {
 	keep(false, l.size-l.segmentSize()-used)
 	return surplus
 }
-
-func (s Segment) isProtected() bool { return s.class() == audit.Ownership || s.class() == audit.Gap }
-
-func byLastDescending(a, b Segment) int { return cmp.Compare(b.Last, a.Last) }
 
 // trim removes what is too old or too much. It returns the remaining segments, in the order of their numbers.
 func (h *History) trim(ctx context.Context) ([]Segment, limits, error) {

@@ -1,6 +1,7 @@
 package historytest
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -15,8 +16,10 @@ type NewStorage func(*testing.B) (storage history.Storage, used func() int64)
 // Bench measures how much space events take, and how the time to find an id grows with their number.
 func Bench(b *testing.B, newStorage NewStorage) {
 	b.Run("write/batch=1", func(b *testing.B) { benchWrite(b, newStorage, 3000, 1) })
-	b.Run("write/batch=1000", func(b *testing.B) { benchWrite(b, newStorage, 100_000, 1000) })
-	b.Run("find", func(b *testing.B) { benchFind(b, newStorage) })
+	for _, batch := range []int{1000, 5000} { // plain and packed segments
+		b.Run(fmt.Sprint("write/batch=", batch), func(b *testing.B) { benchWrite(b, newStorage, 100_000, batch) })
+		b.Run(fmt.Sprint("find/batch=", batch), func(b *testing.B) { benchFind(b, newStorage, batch) })
+	}
 }
 
 func benchWrite(b *testing.B, newStorage NewStorage, events, batch int) {
@@ -38,8 +41,8 @@ func benchWrite(b *testing.B, newStorage NewStorage, events, batch int) {
 }
 
 // benchFind searches two histories in turns, so that whatever else the machine does slows both alike. It reports medians.
-func benchFind(b *testing.B, newStorage NewStorage) {
-	finders := []func() time.Duration{newFinder(b, newStorage, 100_000), newFinder(b, newStorage, 1_000_000)}
+func benchFind(b *testing.B, newStorage NewStorage, batch int) {
+	finders := []func() time.Duration{newFinder(b, newStorage, 100_000, batch), newFinder(b, newStorage, 1_000_000, batch)}
 	var times [2][]time.Duration
 	for b.Loop() {
 		for i, find := range finders {
@@ -54,10 +57,10 @@ func benchFind(b *testing.B, newStorage NewStorage) {
 }
 
 // newFinder fills a history. Each call of the result finds another id, and returns how long that took.
-func newFinder(b *testing.B, newStorage NewStorage, events int) func() time.Duration {
+func newFinder(b *testing.B, newStorage NewStorage, events, batch int) func() time.Duration {
 	storage, _ := newStorage(b)
 	h := start(b, storage)
-	samples, next := fill(b, h, events, 1000), 0
+	samples, next := fill(b, h, events, batch), 0
 	return func() time.Duration {
 		next = (next + 1) % len(samples)
 		began := time.Now()
@@ -78,7 +81,7 @@ func start(b *testing.B, storage history.Storage) audit.History {
 // fill adds events, and returns 1,000 of them.
 func fill(b *testing.B, h audit.History, events, batch int) (samples []*audit.Entry) {
 	for added := 0; added < events; added += batch {
-		entries := Entries(audit.Ownership, batch)
+		entries := Entries(audit.Ownership, min(batch, events-added))
 		Append(b, h, entries...)
 		for i, e := range entries {
 			if (added+i)%(events/1000) == 0 {

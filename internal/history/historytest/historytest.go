@@ -20,6 +20,7 @@ func Run(t *testing.T, keeper audit.Keeper) {
 	for name, test := range map[string]func(*testing.T, audit.Keeper){
 		"finds the same as a full scan":       findsLikeScan,
 		"finds all attempts after a restart":  findsAttempts,
+		"finds the events of a large batch":   findsLargeBatch,
 		"removes old events":                  removesOld,
 		"keeps changes of ownership longest":  keepsOwnership,
 		"reports an error when it can't read": failsWhenClosed,
@@ -63,6 +64,22 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 				t.Fatalf("%+v: %d events and %v, want %d and %v", q, len(got.Entries), got.Next, len(want.Entries), want.Next)
 			}
 			q.Before = got.Next
+		}
+	}
+}
+
+// The batch is large enough to be packed, and fills several segments, so that their records are merged.
+func findsLargeBatch(t *testing.T, keeper audit.Keeper) {
+	h, all := Open(t, keeper, audit.Retention{Size: 8 << 20}), Entries(audit.Renewal, 2500)
+	Append(t, h, all...)
+	for _, q := range []audit.Query{
+		{RequestID: all[0].RequestID},
+		{RequestID: all[len(all)-1].RequestID},
+		{ProjectID: Project, LockKey: all[7].LockKey},
+		{ProjectID: Project, Before: all[600].Position()},
+	} {
+		if got, want := Find(t, h, q).Entries, q.Select(all).Entries; !sameLines(got, want) {
+			t.Errorf("%+v: %d events, want %d", q, len(got), len(want))
 		}
 	}
 }

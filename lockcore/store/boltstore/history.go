@@ -116,17 +116,44 @@ func (f *historyFile) Read(_ context.Context, addresses []history.Address) ([][]
 	values := make([][]byte, len(addresses))
 	return values, f.run((*bbolt.DB).View, func(tx *bbolt.Tx) error {
 		for i, address := range addresses {
-			b := tx.Bucket([]byte(address.Segment))
-			if b == nil {
-				continue
-			}
-			cursor, prefix := b.Cursor(), encodeInts(address.Key)
-			for k, v := cursor.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
-				values[i] = append(values[i], v...)
+			if b := tx.Bucket([]byte(address.Segment)); b != nil {
+				_, values[i] = readRecords(b, address.Key)
 			}
 		}
 		return nil
 	})
+}
+
+// readRecords returns bbolt's keys of the records with one key, and a copy of their values.
+func readRecords(b *bbolt.Bucket, key int64) (stored [][]byte, values []byte) {
+	cursor, prefix := b.Cursor(), encodeInts(key)
+	for k, v := cursor.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
+		stored, values = append(stored, k), append(values, v...)
+	}
+	return stored, values
+}
+
+func (f *historyFile) Merge(_ context.Context, name string, low, high int64) error {
+	return f.run((*bbolt.DB).Update, func(tx *bbolt.Tx) (err error) {
+		b := tx.Bucket([]byte(name))
+		for key := low; key <= high && b != nil && err == nil; key++ {
+			err = mergeRecords(b, key)
+		}
+		return err
+	})
+}
+
+func mergeRecords(b *bbolt.Bucket, key int64) error {
+	stored, values := readRecords(b, key)
+	if len(stored) < 2 {
+		return nil
+	}
+	for _, k := range stored[1:] {
+		if err := b.Delete(k); err != nil {
+			return err
+		}
+	}
+	return b.Put(stored[0], values)
 }
 
 func (f *historyFile) Remove(_ context.Context, name string) error {

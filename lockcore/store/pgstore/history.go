@@ -20,6 +20,11 @@ const (
 	recordOverhead     = 105 // bytes of a row and its index entry
 )
 
+// historySettings apply to each transaction. Events about a missing standby must not wait for it. And a plain index
+// scan is right whatever the statistics say: it's also the only one that learns to skip deleted rows before a vacuum.
+const historySettings = `SELECT set_config('synchronous_commit', 'local', true),
+	set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
+
 //go:embed history/migrations/*.sql
 var historyMigrations embed.FS
 
@@ -61,8 +66,7 @@ func (h *historyTables) send(ctx context.Context, queue func(*pgx.Batch)) error 
 		}
 	}
 	var batch pgx.Batch
-	// Events about a missing standby must not wait for it. A plan from when the table was empty must not scan it.
-	batch.Queue(`SELECT set_config('synchronous_commit', 'local', true), set_config('enable_seqscan', 'off', true), set_config('jit', 'off', true)`)
+	batch.Queue(historySettings)
 	queue(&batch)
 	err := h.db.With(ctx, func(conn *pgx.Conn) error { return postgres.Send(ctx, conn, &batch) })
 	h.migrated.Store(err == nil)
@@ -79,7 +83,7 @@ func (h *historyTables) Segments(ctx context.Context) (segments []history.Segmen
 	return segments, err
 }
 
-// Add and Remove lock the segment's row first, so that no record is left without a segment.
+// Add, Merge and Remove lock the segment's row first, so that no record is left without a segment.
 func (h *historyTables) Add(ctx context.Context, s history.Segment, records []history.Record) error {
 	keys, values := make([]int64, len(records)), make([][]byte, len(records))
 	for i, r := range records {
@@ -91,6 +95,14 @@ func (h *historyTables) Add(ctx context.Context, s history.Segment, records []hi
 				SET first_us = least(s.first_us, $2), last_us = greatest(s.last_us, $3), size = s.size + $4 RETURNING name)
 			INSERT INTO gateway_audit.records SELECT unnest($5::bigint[]), name, unnest($6::bytea[]) FROM segment`,
 			s.Name, s.First, s.Last, history.SizeOf(records, recordOverhead), keys, values)
+	})
+}
+
+func (h *historyTables) Merge(ctx context.Context, name string, low, high int64) error {
+	return h.send(ctx, func(b *pgx.Batch) {
+		b.Queue(`SELECT FROM gateway_audit.segments WHERE name = $1 FOR UPDATE`, name)
+		b.Queue(`WITH parts AS (DELETE FROM gateway_audit.records WHERE segment = $1 AND key BETWEEN $2 AND $3 RETURNING key, value)
+			INSERT INTO gateway_audit.records SELECT key, $1, string_agg(value, '') FROM parts GROUP BY key`, name, low, high)
 	})
 }
 

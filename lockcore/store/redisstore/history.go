@@ -28,13 +28,17 @@ const (
 	recordOverhead = 130 // bytes that Redis needs for a member of a sorted set
 	recordKeySize  = 8
 	recordsPerCall = 256 // lock requests wait while a script runs
+	mergesPerCall  = 32  // keys, for the same reason
 )
 
 var (
 	//go:embed history.lua
 	addRecordsSource string
 	addRecords       = redis.NewScript(addRecordsSource)
-	removeSegment    = redis.NewScript(`redis.call('UNLINK', KEYS[2]) return redis.call('HDEL', KEYS[1], ARGV[1])`)
+	//go:embed history_merge.lua
+	mergeRecordsSource string
+	mergeRecords       = redis.NewScript(mergeRecordsSource)
+	removeSegment      = redis.NewScript(`redis.call('UNLINK', KEYS[2]) return redis.call('HDEL', KEYS[1], ARGV[1])`)
 )
 
 var _, _ audit.Keeper = (*Store)(nil), Config{}
@@ -97,6 +101,13 @@ func (h historyKeys) Read(ctx context.Context, addresses []history.Address) ([][
 		}
 	}
 	return values, nil
+}
+
+func (h historyKeys) Merge(ctx context.Context, name string, low, high int64) (err error) {
+	for ; low <= high && err == nil; low += mergesPerCall {
+		err = mergeRecords.Run(ctx, h.client, []string{historyPrefix + name}, low, min(low+mergesPerCall-1, high)).Err()
+	}
+	return err
 }
 
 func (h historyKeys) Remove(ctx context.Context, name string) error {

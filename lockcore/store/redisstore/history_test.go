@@ -49,7 +49,9 @@ func TestHistory_ShrinksWhenRedisIsNearlyFull(t *testing.T) {
 		}
 	}
 	owned, renewals := historytest.Entries(audit.Ownership, 10), historytest.Entries(audit.Renewal, 10_000)
-	historytest.Append(t, h, slices.Concat(owned, renewals)...)
+	for batch := range slices.Chunk(slices.Concat(owned, renewals), 2000) {
+		historytest.Append(t, h, batch...)
+	}
 
 	limit(usedMemory(t, client))
 	if historytest.Append(t, h); !historytest.Has(t, h, owned[0]) || historytest.Has(t, h, renewals[0]) {

@@ -7,7 +7,7 @@ CREATE TABLE gateway_audit.segments (
     size     bigint NOT NULL  -- bytes
 );
 
--- Rows are never updated, and are deleted with their segment. A foreign key would cost a check for each.
+-- Rows are deleted with their segment. A foreign key would cost a check for each.
 CREATE TABLE gateway_audit.records (
     key     bigint NOT NULL,
     segment text COLLATE "C" NOT NULL,

@@ -1,0 +1,59 @@
+package history
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/project-locks/gateway/audit"
+)
+
+const packedSuffix = ":packed"
+
+// Segment describes a segment.
+type Segment struct {
+	Name        string // class and number, like "renewal:12" or "renewal:13:packed"
+	First, Last int64  // ends of its oldest and its latest event, in Unix microseconds
+	Size        int64  // bytes, with the database's overhead
+}
+
+func segmentName(class audit.Class, number int, packed bool) string {
+	name := string(class) + ":" + strconv.Itoa(number)
+	if packed {
+		name += packedSuffix
+	}
+	return name
+}
+
+// latestOf returns the last segment of a class, or the zero Segment.
+func latestOf(segments []Segment, class audit.Class) Segment {
+	for _, s := range slices.Backward(segments) {
+		if s.class() == class {
+			return s
+		}
+	}
+	return Segment{}
+}
+
+func (s Segment) class() audit.Class {
+	class, _, _ := strings.Cut(s.Name, ":")
+	return audit.Class(class)
+}
+
+func (s Segment) number() int {
+	_, digits, _ := strings.Cut(strings.TrimSuffix(s.Name, packedSuffix), ":")
+	number, _ := strconv.Atoi(digits)
+	return number
+}
+
+func (s Segment) isPacked() bool { return strings.HasSuffix(s.Name, packedSuffix) }
+
+func (s Segment) isProtected() bool { return s.class() == audit.Ownership || s.class() == audit.Gap }
+
+// byNumber also compares names, because two gateways can start a packed and a plain segment with one number.
+func byNumber(a, b Segment) int {
+	return cmp.Or(cmp.Compare(a.number(), b.number()), cmp.Compare(a.Name, b.Name))
+}
+
+func byLastDescending(a, b Segment) int { return cmp.Compare(b.Last, a.Last) }

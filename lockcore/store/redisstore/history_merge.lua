@@ -1,0 +1,16 @@
+-- Joins the records of a segment that have the same key; history.lua describes the sorted set.
+--
+-- KEYS  1 {audit}:<name>
+-- ARGV  1 lowest key  2 highest key
+
+for key = tonumber(ARGV[1]), tonumber(ARGV[2]) do
+  local members = redis.call('ZRANGEBYSCORE', KEYS[1], key, key)
+  if #members > 1 then
+    for i = 2, #members do
+      members[i] = string.sub(members[i], 9) -- without the key
+    end
+    redis.call('ZREMRANGEBYSCORE', KEYS[1], key, key)
+    redis.call('ZADD', KEYS[1], key, table.concat(members))
+  end
+end
+return redis.status_reply('OK')
