@@ -16,8 +16,6 @@ import (
 	"io/fs"
 	"log/slog"
 	"net/http"
-	"net/url"
-	"strings"
 	"time"
 
 	template "github.com/DataDog/datadog-agent/pkg/template/html"
@@ -112,19 +110,6 @@ func secure(next http.Handler) http.Handler {
 	})
 }
 
-// root returns the path prefix that a host app has removed with http.StripPrefix, if any.
-func root(r *http.Request) string {
-	sent, err := url.ParseRequestURI(r.RequestURI)
-	if err != nil {
-		return ""
-	}
-	prefix, found := strings.CutSuffix(sent.EscapedPath(), r.URL.EscapedPath())
-	if !found || strings.HasPrefix(prefix, "//") { // a link with two slashes would name another host
-		return ""
-	}
-	return prefix
-}
-
 // page is what every page shows.
 type page struct {
 	Root             string // start of every link
@@ -154,9 +139,18 @@ func (c *Console) notFound(w http.ResponseWriter, r *http.Request, title, text s
 	c.render(w, r, http.StatusNotFound, "problem", problem{title, text})
 }
 
-// ask asks the store about a project, without using its quota.
+// ask asks the store about a project, without using its quota. Stores rely on valid names, and no lock has another one, so
+// then it only reads the quota.
 func (c *Console) ask(ctx context.Context, project uuid.UUID, command lockcore.Command) (store.Decision, error) {
+	if !canStartName(command.Key) || !canStartName(command.After) {
+		command = lockcore.Command{Op: lockcore.NoOp}
+	}
 	return c.Store.Decide(ctx, ratelimit.Peek(project, ratelimit.Locks), command)
+}
+
+// canStartName reports whether the name of a lock can start with text.
+func canStartName(text string) bool {
+	return middleware.CheckKey(text) == nil || middleware.CheckKey(text+"a") == nil
 }
 
 // projectOf returns the project in the path. If it isn't valid, it responds.

@@ -52,14 +52,19 @@ type countingStore struct {
 	calls, locks atomic.Int64
 	err          error
 	later        time.Duration // added to its clock
+	used         int64         // added to the quota
 }
 
 func (s *countingStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	if s.err != nil {
 		return store.Decision{}, s.err
 	}
+	if strings.Contains(command.Key+command.After, "\x00") {
+		return store.Decision{}, errors.New("invalid text") // like PostgreSQL
+	}
 	d, err := s.Store.Decide(ctx, charge, command)
 	d.At = d.At.Add(s.later)
+	d.Quota.Used += s.used
 	s.calls.Add(1)
 	if d.Page != nil {
 		s.locks.Add(int64(len(d.Page.Locks)))
@@ -189,6 +194,51 @@ func TestSearch_OpensRequestOrProject(t *testing.T) {
 	}
 }
 
+func TestSearch_FindsLocksNamedLikeIDs(t *testing.T) {
+	f := newFixture(t)
+	id, checksum := uuid.NewString(), strings.Repeat("0a", 16)
+	f.acquire(id, "cron-1")
+	f.acquire(checksum, "cron-2")
+	f.want("/requests/"+id, http.StatusNotFound, "/?q="+id+"&from=0")
+	f.want("/?q="+id+"&from=0", http.StatusOK, "cron-1")
+	f.want("/?q="+checksum, http.StatusOK, "cron-2")
+}
+
+func TestPages_KeepInvalidNamesFromTheStore(t *testing.T) {
+	f := newFixture(t)
+	f.acquire(".report", "cron-1")
+	f.want("/?q=.", http.StatusOK, "cron-1")
+	f.want("/?q=%00", http.StatusOK, "No lock that's held now")
+	f.want("/projects/"+f.project.String()+"?after=%00", http.StatusOK, "None on this page")
+	f.want(lockPath(f.project, "a\x00"), http.StatusOK, "No lock can have this name.</b> The lock key may contain only")
+}
+
+func TestPages_SayWhyAFreeLockIsRefused(t *testing.T) {
+	f := newFixture(t)
+	f.store.used = 600
+	f.setPolicy("default: {holder_reserve: 0}")
+	f.want(lockPath(f.project, "a"), http.StatusOK, "quota is used up")
+	f.want("/projects/"+f.project.String(), http.StatusOK, "That includes renewals")
+	f.setPolicy("projects: {" + f.project.String() + ": {suspended: true}}")
+	f.want(lockPath(f.project, "a"), http.StatusOK, "is suspended")
+}
+
+func TestPages_NameTheSendersOfRequests(t *testing.T) {
+	f := newFixture(t)
+	f.log(audit.Event{Time: time.Now(), Operation: "list", LockKey: "rep", Status: 200})
+	f.log(audit.Event{Time: time.Now(), Operation: "acquire", LockKey: "a", Status: 409, Code: "lock_held", Holder: "the same name"})
+	f.want("/projects/"+f.project.String(), http.StatusOK, "list of locks")
+	f.want(lockPath(f.project, "a"), http.StatusOK, "the same name")
+}
+
+func TestOverview_SaysWhenProjectsAreOutdated(t *testing.T) {
+	f := newFixture(t)
+	f.console.listProjects(t.Context())
+	last := f.console.list.last
+	last.started, last.expires = time.Now().Add(-time.Minute), time.Now().Add(time.Hour)
+	f.want("/", http.StatusOK, "the list of projects is 1 min")
+}
+
 func TestPages_NeverShowTextOfClientsAsMarkup(t *testing.T) {
 	f := newFixture(t)
 	const script = `"'><script>alert(1)</script>`
@@ -245,7 +295,7 @@ func TestOverview_CostDoesNotGrowWithThePolicy(t *testing.T) {
 func TestPages_UnderPathPrefix(t *testing.T) {
 	f := newFixture(t)
 	host := http.NewServeMux()
-	host.Handle("/ops/", http.StripPrefix("/ops", f.mux))
+	host.Handle("/", http.StripPrefix("/ops", RedirectPrefix(f.mux)))
 	f.mux = host
 	id := uuid.NewString()
 	f.acquire("a:b", "cron-1")
@@ -267,6 +317,7 @@ func TestPages_UnderPathPrefix(t *testing.T) {
 	}
 	for want, response := range map[string]*httptest.ResponseRecorder{
 		"/ops/requests/" + id: f.do(http.MethodGet, "/ops/?q="+id, ""),
+		"/ops/":               f.do(http.MethodGet, "/ops", ""),
 		lock + "?freed=":      f.do(http.MethodPost, lock+"/free", "fencing_token=1&credential=sk-1"),
 	} {
 		if got := response.Header().Get("Location"); !strings.HasPrefix(got, want) {

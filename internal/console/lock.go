@@ -23,12 +23,15 @@ const (
 type lockData struct {
 	Project  Project
 	Key      string
+	Invalid  error // why no lock can have this name
 	Problem  error // of the store; then Lease is empty
 	Lease    Lease
 	By       *audit.Entry // the holder's first known request, or nil
 	Waiting  int
 	Freed    *audit.Entry // the request that has just freed a lease here
 	NotFreed string       // why a lease wasn't freed
+
+	Suspended, Exhausted bool // the project, and its quota
 
 	History  *History
 	Until    *time.Time // end of the past that is shown; nil: now
@@ -75,6 +78,9 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 	defer cancel()
 	d, err := c.ask(limited, project, lockcore.Command{Op: lockcore.Read, Key: key})
 	data.Lease, data.Problem = Lease{Result: d.Lease, At: d.At}, err
+	limits := c.Policy().Project(project)
+	data.Invalid, data.Suspended = middleware.CheckKey(key), limits.Suspended
+	data.Exhausted = Quota{d.Quota.Used, limits.LocksPerMinute}.Exhausted()
 	ev, now := data.readEvents(ctx, audit.Position{}), time.Now() // after the store, so that they explain what it said
 	if err == nil {
 		ev.current, now = &data.Lease, d.At
@@ -120,8 +126,9 @@ func refusedClients(events []*audit.Entry) []refusedClient {
 	found := map[[3]string]refusedClient{}
 	for _, e := range events {
 		if e.Code == middleware.CodeLockHeld {
-			id := [3]string{e.Requester, e.KeyID, e.Client}
-			found[id] = refusedClient{e.Requester, e.KeyID, e.Client, found[id].Times + 1, e.End()}
+			name := cmp.Or(e.Requester, e.Holder) // the event names the sender only if the two differ
+			id := [3]string{name, e.KeyID, e.Client}
+			found[id] = refusedClient{name, e.KeyID, e.Client, found[id].Times + 1, e.End()}
 		}
 	}
 	all := slices.SortedFunc(maps.Values(found), func(a, b refusedClient) int {

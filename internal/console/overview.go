@@ -40,9 +40,10 @@ type overviewData struct {
 	History      *History
 
 	Projects    []projectState
-	From, Next  int   // positions of this page and the next among all projects; Next is 0 on the last page
-	ListProblem error // why projects may be missing
-	Elsewhere   bool  // projects on other pages hold locks
+	From, Next  int           // positions of this page and the next among all projects; Next is 0 on the last page
+	ListProblem error         // why projects may be missing
+	ListAge     time.Duration // of the list of projects; 0 if it's fresh
+	Elsewhere   bool          // projects on other pages hold locks
 
 	Rows, Done []Row
 	More       bool // these projects have locks that aren't shown
@@ -51,7 +52,8 @@ type overviewData struct {
 
 func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	ctx, h, search := r.Context(), c.history(), strings.TrimSpace(r.FormValue("q"))
-	if id, err := uuid.Parse(search); err == nil {
+	// The name of a lock can look like an id. With "from", or without the dashes, it's a search for locks.
+	if id, err := uuid.Parse(search); err == nil && strings.Contains(search, "-") && !r.Form.Has("from") {
 		http.Redirect(w, r, root(r)+c.pathOf(ctx, id), http.StatusSeeOther) //nolint:gosec // a path of ours with a UUID
 		return
 	}
@@ -83,6 +85,7 @@ func (c *Console) chooseProjects(ctx context.Context, data *overviewData) []uuid
 		data.Next = end
 	}
 	data.ListProblem, data.Elsewhere = stored.err, stored.holding > end || stored.holding > 0 && data.From > 0
+	data.ListAge = stored.age()
 	return all[data.From:end]
 }
 

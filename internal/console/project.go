@@ -55,7 +55,10 @@ func (c *Console) readProject(ctx context.Context, id uuid.UUID, prefix, after s
 		state.Problem = err
 		return state
 	}
-	state.Used, state.Next = d.Quota.Used, d.Page.Next
+	if state.Used = d.Quota.Used; d.Page == nil {
+		return state
+	}
+	state.Next = d.Page.Next
 	for _, lock := range d.Page.Locks {
 		state.Rows = append(state.Rows, Row{Project: state.Project, Key: lock.Key, Lease: Lease{Result: lock.Result, At: d.At}})
 	}
@@ -106,7 +109,7 @@ func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 		data.Since = latest[0].Time
 	}
 	data.ByKeyID = shares(latest, func(e *audit.Entry) string { return e.KeyID })
-	data.ByLock = shares(latest, func(e *audit.Entry) string { return e.LockKey })
+	data.ByLock = shares(latest, lockOf)
 	c.render(w, r, http.StatusOK, "project", data)
 }
 
@@ -128,6 +131,14 @@ func (data *projectData) suggestQuota() {
 	if text, err := input.ReadText(data.PolicyFile); err == nil || data.PolicyFile == "" {
 		data.Edit = raiseQuota(string(text), data.ID, data.Suggested)
 	}
+}
+
+// lockOf returns the lock of a request. A list has none: its key is a prefix.
+func lockOf(e *audit.Entry) string {
+	if e.Operation == lockcore.List.String() {
+		return ""
+	}
+	return e.LockKey
 }
 
 // shares groups requests by a name, those with the most first.

@@ -18,7 +18,8 @@ import (
 
 const (
 	listTimeout = time.Minute
-	listPause   = 20 // times as long as listing took, so that it takes little of the store's time
+	listPause   = 20              // times as long as listing took, so that it takes little of the store's time
+	listFresh   = 5 * time.Second // pages mention the age of an older list
 )
 
 var (
@@ -33,7 +34,16 @@ type listing struct {
 	ids     []uuid.UUID   // those with locks first
 	holding int           // number of those
 	err     error
+	started time.Time
 	expires time.Time
+}
+
+// age returns how old the list is, or 0 if it's fresh or there is none.
+func (l *listing) age() time.Duration {
+	if age := time.Since(l.started); l.err == nil && age > listFresh {
+		return age
+	}
+	return 0
 }
 
 type projectList struct {
@@ -49,7 +59,7 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 	p.mu.Lock()
 	if p.running == nil && (p.last == nil || time.Now().After(p.last.expires)) {
 		p.running = &listing{done: make(chan struct{})}
-		go p.read(context.WithoutCancel(ctx), lister, p.running)
+		go p.read(lister, p.running)
 	}
 	wanted, last := cmp.Or(p.running, p.last), p.last
 	p.mu.Unlock()
@@ -61,10 +71,11 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 	}
 }
 
-func (p *projectList) read(ctx context.Context, lister store.ProjectLister, l *listing) {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+// read doesn't use the page's context, not even its values: a Fiber host reuses it for another request.
+func (p *projectList) read(lister store.ProjectLister, l *listing) {
+	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
 	defer cancel()
-	start := time.Now()
+	l.started = time.Now()
 	locks, err := lister.Projects(ctx)
 	var holding, idle []uuid.UUID
 	for _, id := range slices.SortedFunc(maps.Keys(locks), func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }) {
@@ -76,7 +87,7 @@ func (p *projectList) read(ctx context.Context, lister store.ProjectLister, l *l
 	}
 	l.ids, l.holding, l.err = slices.Concat(holding, idle), len(holding), err
 	if err == nil {
-		l.expires = time.Now().Add(min(listPause*time.Since(start), listTimeout))
+		l.expires = time.Now().Add(min(listPause*time.Since(l.started), listTimeout))
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()

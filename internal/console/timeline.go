@@ -10,9 +10,12 @@ import (
 
 // The part of the past that a timeline shows.
 const (
-	shortestTimeline = time.Minute
+	shortestTimeline = 10 * time.Second
 	maxTenures       = 12
 )
+
+// thinnestBar keeps short leases visible, in percent of the width.
+const thinnestBar = 0.5
 
 // Timeline is a drawing of who held a lock when. Positions are percentages of its width.
 type Timeline struct {
@@ -50,8 +53,8 @@ func newTimeline(all []*Tenure, events []*audit.Entry, now time.Time) Timeline {
 		if tenure.Ending == NotEnded {
 			end = now
 		}
-		x := t.position(tenure.Start)
-		t.Bars = append(t.Bars, Bar{Tenure: *tenure, X: x, Width: max(t.position(end)-x, 0.3), Ticks: t.ticks(tenure.Renewals)})
+		x := min(t.position(tenure.Start), 100-thinnestBar)
+		t.Bars = append(t.Bars, Bar{Tenure: *tenure, X: x, Width: max(t.position(end)-x, thinnestBar), Ticks: t.ticks(tenure.Renewals)})
 	}
 	var refused []time.Time
 	for _, e := range events {

@@ -20,15 +20,18 @@ function replace(part, fresh) {
 async function refresh() {
   if (isBusy()) return
   try {
-    const response = await fetch(document.body.dataset.url || location.href, { signal: AbortSignal.timeout(10_000) })
+    // A relative URL would inherit a password in the page's address, and fetch refuses that.
+    const url = location.origin + (document.body.dataset.url || location.pathname + location.search)
+    const response = await fetch(url, { signal: AbortSignal.timeout(10_000) })
     const page = new DOMParser().parseFromString(await response.text(), 'text/html')
-    if (isBusy()) return
+    const notice = page.getElementById('stale') // missing in a refusal, a proxy's error and a login page
+    stale.hidden = notice !== null
+    if (!notice || isBusy()) return
     for (const part of document.querySelectorAll('[data-live]')) {
       const fresh = page.getElementById(part.id)
       if (fresh) replace(part, fresh)
     }
-    stale.hidden = true
-    stale.textContent = page.getElementById('stale')?.textContent ?? stale.textContent
+    stale.textContent = notice.textContent
   } catch {
     stale.hidden = false
   }
