@@ -22,10 +22,10 @@ func printEvents(out io.Writer, events []*audit.Entry) error {
 	}
 	buffered := bufio.NewWriter(out)
 	table := tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "TIME (UTC)\tREQUEST ID\tGATEWAY\tOPERATION\tLOCK OR PATH\tCALLER\tSTATUS\tRESULT")
+	fmt.Fprintln(table, "TIME (UTC)\tREQUEST ID\tGATEWAY\tPROJECT\tOPERATION\tLOCK OR PATH\tCALLER\tSTATUS\tRESULT")
 	for _, e := range events {
 		cells := []string{
-			e.End().UTC().Format("2006-01-02 15:04:05.000"), e.RequestID, e.Gateway, e.Operation, eventTarget(e), eventCaller(e),
+			e.End().UTC().Format("2006-01-02 15:04:05.000"), e.RequestID, e.Gateway, e.ProjectID, e.Operation, eventTarget(e), eventCaller(e),
 			strings.TrimPrefix(strconv.Itoa(e.Status), "0"), auditlog.Result(e) + eventLease(e),
 		}
 		for i, cell := range cells {
