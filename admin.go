@@ -12,6 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/api"
+	"github.com/project-locks/gateway/internal/console"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
@@ -30,7 +31,7 @@ func (g *Gateway) Admin() http.Handler {
 	crossOrigin.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		refuse(w, "Refused: a page of another website sent this request.")
 	}))
-	return g.checkHost(crossOrigin.Handler(mux))
+	return g.checkHost(crossOrigin.Handler(console.RedirectPrefix(mux)))
 }
 
 // privateRoutes returns all routes but those for probes and scrapers.
