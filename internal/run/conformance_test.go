@@ -71,6 +71,13 @@ var results = map[string]struct {
 	"interrupted": {0, "doesn't count as done"}, "not recorded": {0, "couldn't be recorded"},
 }
 
+// lateSignal applies only to commands, which can get a signal before gateway run does.
+var lateSignal = scenario{
+	Name: "once: leaves no mark if the signal comes just after the command has ended",
+	Once: 12, Work: work{Takes: 1}, Cancel: 1.05, Result: "interrupted",
+	Requests: []step{{Send: "acquire", Get: "granted"}, {Send: "read mark", Get: "free"}, {Send: "release", At: window{1, 2}, Get: "released"}},
+}
+
 func TestConformance(t *testing.T) {
 	var suite struct {
 		Responses map[string]response
@@ -80,7 +87,7 @@ func TestConformance(t *testing.T) {
 	if err := cmp.Or(err, json.Unmarshal(text, &suite)); err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range suite.Scenarios {
+	for _, s := range append(suite.Scenarios, lateSignal) {
 		if s.WallClock != nil || s.Work.IgnoresLoss {
 			continue // only the client's own tests can move its clock, and a command can't ignore SIGKILL
 		}
@@ -146,9 +153,9 @@ func (s scenario) options() Options {
 	return o
 }
 
-// checkTime allows for the lease being checked only ten times a second.
+// checkTime allows for signalDelay, and for the lease being checked only ten times a second.
 func (p *player) checkTime(event string, w *window) {
-	if at := time.Since(p.start); w == nil || at < seconds(w[0]) || at > seconds(w[1]+0.1) {
+	if at := time.Since(p.start); w == nil || at < seconds(w[0]) || at > seconds(w[1])+signalDelay {
 		p.t.Errorf("%s after %v, want %v s", event, at, w)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/internal/job"
@@ -20,6 +21,10 @@ type lockedRun struct {
 	client *locks.Client
 	holder holder
 }
+
+// signalDelay is how long a success waits for a signal before it's recorded. systemd signals all
+// processes of a service, and the command may exit with 0 before this process has its signal.
+const signalDelay = 100 * time.Millisecond
 
 // errUnsuccessful keeps a command that has failed from counting as done.
 var errUnsuccessful = errors.New("the command has failed")
@@ -49,6 +54,9 @@ func (r *lockedRun) run(ctx context.Context) int {
 		}
 		if c.code != 0 || c.stopped != 0 {
 			return errUnsuccessful
+		}
+		if r.Once > 0 && ctx.Err() == nil {
+			time.Sleep(signalDelay)
 		}
 		return err
 	})
