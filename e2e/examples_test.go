@@ -95,8 +95,9 @@ func TestExamples_NightlyJobRunsOnce(t *testing.T) {
 	c, said := start(t, nil).client(t, uuid.New()), ""
 	lines := strings.Split(strings.TrimSpace(contents(t, "../examples/nightly-job/crontab")), "\n")
 	_, job, _ := strings.Cut(lines[len(lines)-1], "* * *")
-	if mail := startExample(t, c, "", strings.ReplaceAll(job, "report.sh", "false")).wantSuccess(); !strings.Contains(mail, "exit code 1") {
-		t.Errorf("after a failure, cron would mail %q", mail)
+	failing := startExample(t, c, "", strings.ReplaceAll(job, "report.sh", "false"))
+	if err := failing.Wait(); err == nil || !strings.Contains(failing.out.String(), "exit code 1") {
+		t.Errorf("after a failure, cron would see %v and mail %q", err, &failing.out)
 	}
 	job = strings.ReplaceAll(job, "report.sh", "echo writing the report")
 	var machines []*example

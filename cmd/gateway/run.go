@@ -64,7 +64,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 	flags.Var((*input.Duration)(&o.Timeout), "timeout", "stop the command after this `duration`, with exit code 124 (default: no limit)")
 	flags.BoolVar(&o.Quiet, "quiet", false, "say nothing about waiting or skipping; failures are still reported")
 	flags.IntVar(&o.BusyExit, "busy-exit", 75, "exit code if another holder has the lock")
-	flags.Var((*input.Duration)(&o.Grace), "grace", "`duration` between SIGTERM and SIGKILL if the lock is lost (default: a sixth of the TTL, up to 10s)")
+	flags.Var((*input.Duration)(&o.Grace), "grace", "`duration` between SIGTERM and SIGKILL after a lost lock or a timeout (default: a sixth of the TTL, up to 10s)")
 	flags.StringVar(&o.Holder, "holder", "", "name that others see while the command runs (default: host, process id and command)")
 	if o.Supervisor, err = strconv.Atoi(supervisor); err != nil {
 		return o, err
