@@ -2,6 +2,7 @@ package redisstore
 
 import (
 	"fmt"
+	"hash/maphash"
 	"maps"
 	"strings"
 	"sync"
@@ -30,6 +31,7 @@ type change struct {
 	holder            string
 	fence             int64
 	expires, acquired int64 // milliseconds
+	earlier           int64 // latest expiry that the lock had before, which another gateway may remember
 	epoch             int64 // in which the primary last had the change
 	at                int64 // when it got it, in microseconds
 }
@@ -50,8 +52,18 @@ func changeOf(call *store.Call, epoch int64) (c change, changed bool) {
 
 func (c *change) isRelease() bool { return c.owner == uuid.Nil }
 
-// isOver reports whether the lease would have ended by now, in microseconds.
-func (c *change) isOver(now int64) bool { return now/1000 >= c.expires+lockcore.Grace.Milliseconds() }
+// isOver reports whether this lease and the earlier ones would have ended by now, in microseconds.
+func (c *change) isOver(now int64) bool { return hasEnded(max(c.expires, c.earlier), now) }
+
+func hasEnded(expires, now int64) bool { return now/1000 >= expires+lockcore.Grace.Milliseconds() }
+
+// expire turns a lease that has ended into a release of all earlier ones. The lease itself may have been
+// renewed at another gateway.
+func (c *change) expire(now int64) {
+	if !c.isRelease() && hasEnded(c.expires, now) {
+		c.owner, c.fence = uuid.Nil, c.fence-1
+	}
+}
 
 // follows reports whether c came after old: replies don't arrive in order. It differs from merge.lua
 // in that a renewal can shorten a lease.
@@ -73,16 +85,20 @@ func (c *change) record() string {
 // memory has the last change of each lock that this gateway has acknowledged, until its lease would end.
 type memory struct {
 	limit int
+	seed  maphash.Seed
 
 	mu        sync.Mutex
 	changes   map[store.LockID]*change
-	version   uint64 // rises whenever a primary gets one of the changes
-	forgotten uint64 // leases dropped because of the limit
+	holders   [4096]string // recent names, by their hash
+	version   uint64       // rises whenever a primary gets one of the changes
+	forgotten uint64       // leases dropped because of the limit
 	anyLost   bool
 	sweptAt   int64
 }
 
-func newMemory(limit int) *memory { return &memory{limit: limit, changes: map[store.LockID]*change{}} }
+func newMemory(limit int) *memory {
+	return &memory{limit: limit, seed: maphash.MakeSeed(), changes: map[store.LockID]*change{}}
+}
 
 // add needs m.mu. It copies strings, which are parts of a request or a reply.
 func (m *memory) add(lock store.LockID, c change) {
@@ -98,11 +114,18 @@ func (m *memory) add(lock store.LockID, c change) {
 	if !c.follows(old) {
 		return
 	}
-	if c.isRelease() { // another gateway may remember the lease from before it was shortened
-		c.expires = max(c.expires, old.expires)
-	}
-	c.holder = strings.Clone(c.holder)
+	c.earlier, c.holder = max(old.expires, old.earlier), m.share(c.holder)
 	*old = c
+}
+
+// share returns a copy of a holder's name. The leases of one holder mostly get the same copy. Package unique
+// would always find it, but costs more than it saves if each lease has another holder.
+func (m *memory) share(holder string) string {
+	recent := &m.holders[maphash.String(m.seed, holder)%uint64(len(m.holders))]
+	if *recent != holder {
+		*recent = strings.Clone(holder)
+	}
+	return *recent
 }
 
 // evict drops one of a few random changes. Without a release, a lock is at worst taken for too long, so
@@ -111,7 +134,7 @@ func (m *memory) evict(now int64) {
 	var oldest store.LockID
 	seen := 0
 	for lock, c := range m.changes {
-		if c.isRelease() || c.isOver(now) {
+		if c.isRelease() || hasEnded(c.expires, now) {
 			delete(m.changes, lock)
 			return
 		}
@@ -169,6 +192,7 @@ func (m *memory) lostAt(now int64, has func(uuid.UUID) bool) (found []lostChange
 		if c.epoch == lost && !c.isOver(now) {
 			m.anyLost = true
 			if has(lock.Project) {
+				c.expire(now)
 				found = append(found, lostChange{lock, *c})
 			}
 		}
