@@ -11,13 +11,13 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// attempt is the Redis command of one call.
+// attempt is one run of a script, for one or more calls.
 type attempt struct {
 	*redis.Cmd
-	call     *store.Call
-	guarded  bool   // recovery protects it
-	ofCaller bool   // it has a limit per caller, so it runs callers.lua
-	replaces string // the project's epoch, as an earlier attempt found it; see guard.lua
+	kind
+	calls    []*store.Call
+	failure  error  // of all calls, the last time it was sent
+	replaces string // the project's epoch, as the last run found it; see guard.lua
 
 	// Set on the way to a node, and again after a redirect.
 	watcher      *watcher      // of that node, if the attempt is guarded
@@ -30,22 +30,58 @@ type attempt struct {
 // follows redirects to other nodes.
 func (*attempt) NoRetry() bool { return true }
 
-// prepare makes a new command, with the keys and arguments of decide.lua.
-func (a *attempt) prepare(ctx context.Context, command, script any, k *projectKeys) {
-	charge, c := &a.call.Charge, &a.call.Command
-	k.set(charge)
-	owner := ""
-	if c.Owner != uuid.Nil {
-		owner = c.Owner.String()
+// prepare gives an attempt a new command.
+func (s *Store) prepare(ctx context.Context, a *attempt) {
+	script := s.script.Load()
+	code := &script.code
+	if a.ofCaller {
+		code = &script.callers
 	}
-	epochKey := k.fence // unused; a key that doesn't exist would make the command fail while its slot moves
-	if a.guarded {
-		epochKey = k.epoch
+	const shared, perCall = 13, 7
+	args := append(make([]any, 0, shared+perCall*len(a.calls)), "evalsha", &code.hash)
+	if a.lacksScript() {
+		args[0], args[1] = "eval", code.source
 	}
-	a.Cmd, a.sent = redis.NewCmd(ctx, command, script, 6, k.fence, k.leases, k.names, k.lease+c.Key, k.quota, epochKey,
-		charge.Limit, charge.Reserve, c.MaxLeases, c.Op.String(), c.Key, owner, c.Holder, option(c), c.TTL.Milliseconds(),
-		a.replaces, lastArgument{a}), false
+	if a.ofCaller {
+		args = a.callerArguments(args)
+	} else {
+		args = s.decideArguments(args, a)
+	}
+	a.Cmd, a.sent = redis.NewCmd(ctx, args...), false
 	a.SetFirstKeyPos(3) // for routing in a cluster
+}
+
+func (a *attempt) lacksScript() bool {
+	return a.failure != nil && redis.HasErrorPrefix(a.failure, "NOSCRIPT")
+}
+
+// decideArguments appends the keys and arguments of decide.lua. Each pointer saves an allocation.
+func (s *Store) decideArguments(args []any, a *attempt) []any {
+	tag := hashTag(a.project)
+	args = append(args, 5+len(a.calls), tag+":fence", tag+":leases", tag+":names", tag+quotaKeys[a.counter], s.epochKey(a, tag))
+	for _, call := range a.calls {
+		args = append(args, tag+":lease:"+call.Command.Key)
+	}
+	args = append(args, &a.limit, &a.reserve, s.database, a.replaces, epochArgument{a})
+	for _, call := range a.calls {
+		c, owner := &call.Command, ""
+		if c.Owner != uuid.Nil {
+			owner = c.Owner.String()
+		}
+		args = append(args, c.Op.String(), owner, &c.Holder, c.TTL.Milliseconds(), &c.MaxLeases, option(c))
+	}
+	return args
+}
+
+// epochKey returns the key that guard.lua reads.
+func (s *Store) epochKey(a *attempt, tag string) string {
+	switch {
+	case !a.guarded:
+		return tag + ":fence" // unused; a key that doesn't exist would make the command fail while its slot moves
+	case s.hasSlots.Load():
+		return tag + ":epoch"
+	}
+	return onlyPrimaryKey
 }
 
 // option returns what only some commands need; decide.lua describes it.
@@ -63,12 +99,12 @@ func option(c *lockcore.Command) string {
 	return ""
 }
 
-// lastArgument is the gateway's epoch. go-redis encodes arguments when it writes a command to a connection.
-// So encoding the last one shows that the command may have been sent, and by then the watcher knows
+// epochArgument is the gateway's epoch. go-redis encodes arguments when it writes a command to a connection.
+// So encoding this one shows that the command may have been sent, and by then the watcher knows
 // whether that connection is new.
-type lastArgument struct{ *attempt }
+type epochArgument struct{ *attempt }
 
-func (a lastArgument) MarshalBinary() ([]byte, error) {
+func (a epochArgument) MarshalBinary() ([]byte, error) {
 	a.sent = true
 	a.SetErr(nil) // from a redirect: go-redis would keep it if the next reply is lost
 	if !a.guarded {

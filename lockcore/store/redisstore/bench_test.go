@@ -3,6 +3,7 @@ package redisstore
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"net"
 	"os/exec"
@@ -40,8 +41,8 @@ func BenchmarkDecide(b *testing.B) {
 			project := "{" + uuid.NewString() + "}"
 			args := []string{
 				"-h", host, "-p", port, "-c", "64", "-P", pipeline, "-n", strconv.Itoa(b.N), "-r", "10000", "-q",
-				"EVALSHA", script.hash, "6", project + ":fence", project + ":leases", project + ":names", project + ":lease:__rand_int__", project + ":quota", project + ":epoch",
-				strconv.Itoa(storetest.BenchLimit), "0", "0", "acquire", "__rand_int__", storetest.Me.String(), "", "", "60000", "", "",
+				"EVALSHA", script.hash, "6", project + ":fence", project + ":leases", project + ":names", project + ":quota", project + ":epoch", project + ":lease:__rand_int__",
+				strconv.Itoa(storetest.BenchLimit), "0", "0", "", "", "acquire", storetest.Me.String(), "", "60000", "0", "",
 			}
 			out, err := exec.CommandContext(context.Background(), "redis-benchmark", args...).CombinedOutput() //nolint:gosec // our own arguments
 			if err != nil {
@@ -59,7 +60,11 @@ func BenchmarkProtections(b *testing.B) {
 	}
 	run := func(name string, c Config) {
 		c.URL = primary.URL()
-		b.Run(name, func(b *testing.B) { benchPairs(b, openAt(b, c, timeout, io.Discard), primary) })
+		for _, projects := range []int{1, 250} {
+			b.Run(fmt.Sprintf("%s,projects=%d", name, projects), func(b *testing.B) {
+				benchPairs(b, openAt(b, c, timeout, io.Discard), primary, projects)
+			})
+		}
 	}
 	run("none", Config{Recovery: NoRecovery})
 	run("recovery", Config{})
@@ -67,7 +72,7 @@ func BenchmarkProtections(b *testing.B) {
 }
 
 // benchPairs measures lock and unlock by 64 callers, each time of another lock.
-func benchPairs(b *testing.B, s store.Store, primary *redistest.Server) {
+func benchPairs(b *testing.B, s store.Store, primary *redistest.Server, projects int) {
 	client := primary.Client(b)
 	cpu := func() (seconds float64) {
 		for _, field := range []string{"used_cpu_sys", "used_cpu_user"} {
@@ -77,10 +82,15 @@ func benchPairs(b *testing.B, s store.Store, primary *redistest.Server) {
 		}
 		return seconds
 	}
-	charge, before := ratelimit.Charge{Project: uuid.New(), Limit: storetest.BenchLimit}, cpu()
+	charges, before := make([]ratelimit.Charge, projects), cpu()
+	for i := range charges {
+		charges[i] = ratelimit.Charge{Project: uuid.New(), Limit: storetest.BenchLimit}
+	}
 	var next atomic.Int64
 	storetest.Callers(b, func() error {
-		command := lockcore.Command{Op: lockcore.Acquire, Key: strconv.FormatInt(next.Add(1), 10), Owner: storetest.Me, TTL: time.Minute}
+		n := int(next.Add(1))
+		charge := charges[n%projects]
+		command := lockcore.Command{Op: lockcore.Acquire, Key: strconv.Itoa(n), Owner: storetest.Me, TTL: time.Minute}
 		_, acquired := s.Decide(context.Background(), charge, command)
 		command.Op = lockcore.Release
 		_, released := s.Decide(context.Background(), charge, command)
@@ -89,20 +99,35 @@ func benchPairs(b *testing.B, s store.Store, primary *redistest.Server) {
 	b.ReportMetric((cpu()-before)*1e6/float64(b.N), "redis-µs/op")
 }
 
-// BenchmarkRecovery measures the time to put back a full memory, and its size. Lock keys have 36 characters, holders 15.
+// BenchmarkRecovery measures the time to put back a full memory.
 func BenchmarkRecovery(b *testing.B) {
 	server := redistest.Start(b)
 	s := openPaused(b, server.URL(), Single)
-	var before, after runtime.MemStats
-	runtime.GC()
-	runtime.ReadMemStats(&before)
 	acquireMany(b, s, mostRemembered)
-	runtime.GC()
-	runtime.ReadMemStats(&after)
 	for b.Loop() {
 		do(b, server, "flushall async")
 		settle(b, s)
 	}
 	b.ReportMetric(float64(s.Recoveries().Restored)/float64(b.N), "leases/op")
-	b.ReportMetric(float64(after.HeapAlloc-before.HeapAlloc)/mostRemembered, "bytes/lease")
+}
+
+// BenchmarkMemory measures the size of a full memory.
+func BenchmarkMemory(b *testing.B) {
+	heap := func() float64 {
+		var stats runtime.MemStats
+		runtime.GC()
+		runtime.ReadMemStats(&stats)
+		return float64(stats.HeapAlloc)
+	}
+	for _, c := range []struct{ key, name, holders int }{{36, 15, 500}, {128, 128, 500}, {64, 64, mostRemembered}, {128, 128, mostRemembered}} {
+		b.Run(fmt.Sprintf("key=%d,name=%d,holders=%d", c.key, c.name, c.holders), func(b *testing.B) {
+			for range b.N {
+				before, m := heap(), newMemory(mostRemembered)
+				for i := range mostRemembered {
+					m.add(store.LockID{Key: fmt.Sprintf("%*d", c.key, i)}, change{owner: storetest.Me, fence: 1, holder: fmt.Sprintf("%*d", c.name, i%c.holders)})
+				}
+				b.ReportMetric((heap()-before)/float64(m.stats().size), "bytes/lease")
+			}
+		})
+	}
 }

@@ -2,7 +2,7 @@
 --
 -- KEYS  1 requests  2 callers, as in records.lua
 -- ARGV  1 the project's requests per window  2 the caller's  3 the caller
--- Returns '<seconds> <microseconds> <admitted, 1 or 0> <count of the project> <count of the caller>'.
+-- Returns a list of one reply: '<seconds> <microseconds> <admitted, 1 or 0> <count of the project> <count of the caller>'.
 
 local quota_key, callers_key, id = KEYS[1], KEYS[2], ARGV[3]
 local seconds, micros = clock()
@@ -32,4 +32,4 @@ if admitted then
   if used > 0 then redis.call('HSET', callers_key, id, format('%d', used)) end
   write_window(quota_key, window, window ~= known)
 end
-return format('%s %s %d %d %d', seconds, micros, admitted and 1 or 0, window.count + window.reserve, used)
+return {format('%s %s %d %d %d', seconds, micros, admitted and 1 or 0, window.count + window.reserve, used)}

@@ -7,7 +7,6 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -29,7 +28,7 @@ func (s *Store) withConfirmation(ctx context.Context, commands []redis.Cmder) []
 	wait := &confirmation{redis.NewIntCmd(ctx, "wait", s.config.MinReplicas, longest), int64(s.config.MinReplicas)}
 	all, needed := make([]redis.Cmder, 0, len(commands)+1), false
 	for _, command := range commands {
-		if a, ok := command.(*attempt); ok && a.call.Command.Op != lockcore.NoOp {
+		if a, ok := command.(*attempt); ok && a.locks {
 			a.confirmation, needed = wait, true
 		}
 		if _, stray := command.(*confirmation); !stray { // after a failed dial, go-redis routes a pipeline again

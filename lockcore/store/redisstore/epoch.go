@@ -15,9 +15,6 @@ var epochSource string
 
 var epochScript = redis.NewScript(clockScript + epochSource)
 
-// latestRestore is how long after a pause releases still leave a mark, for gateways that come late.
-const latestRestore = 2 * time.Minute
-
 // epoch is the result of one check of a primary. epoch.lua describes the fields of its record.
 type epoch struct {
 	record                   string
@@ -34,8 +31,8 @@ type epoch struct {
 	argument []byte    // for guard.lua
 }
 
-// unchecked matches no project's epoch.
-var unchecked = &epoch{argument: []byte("?")}
+// unchecked matches no epoch in Redis.
+var unchecked = &epoch{argument: []byte("0 0 0")}
 
 var causes = map[string]string{
 	"empty":    "all data was lost",
@@ -44,17 +41,14 @@ var causes = map[string]string{
 	"rollback": "data or clock went back in time",
 }
 
-func parseEpoch(reply string, database int) (*epoch, error) {
+func parseEpoch(reply string) (*epoch, error) {
 	r, e := reader{rest: reply}, &epoch{noticed: time.Now(), received: time.Now()}
 	e.now = r.number()
 	e.record = r.rest
 	e.id, e.pausedUntil, e.previous, e.intactUntil = r.number(), r.number(), r.number(), r.number()
 	r.number() // checked at
 	e.cause, e.blind = causes[r.word()], r.word() == "unknown"
-	e.argument = fmt.Appendf(nil, "%d:%d", database, e.id)
-	if e.now < e.pausedUntil+latestRestore.Microseconds() {
-		e.argument = fmt.Appendf(e.argument, " %d", e.pausedUntil)
-	}
+	e.argument = fmt.Appendf(nil, "%d %d %d", e.id, e.pausedUntil, e.previous)
 	return e, r.err
 }
 

@@ -54,7 +54,7 @@ func (f *format1) step(ctx context.Context, s *Store, server *redis.Client) erro
 	pipe, source := server.Pipeline(), s.script.Load().compose(format1Script)
 	for _, key := range found {
 		if lock, ok := parseLeaseKey(key); ok {
-			pipe.Eval(ctx, source, writeKeys(lock.Project, lock.Key), lock.Key)
+			pipe.Eval(ctx, source, writeKeys(lock.Project, lock.Key))
 		}
 	}
 	replies, _ := pipe.Exec(ctx) // each has its error

@@ -13,7 +13,7 @@ for i = 1, #entries, 2 do
   local intact, lease = pcall(read_lease, key, redis.call('MGET', key)[1])
   redis.call('DEL', key)
   unindex(entries[i])
-  if intact and lease then announce_freed(ARGV[2], key, lease) end
+  if intact and lease then announce_freed(ARGV[2], lease) end
   if tonumber(entries[i + 1]) > ms then held = held + 1 end
 end
 return {redis.call('ZCARD', index_key), held}

@@ -1,24 +1,33 @@
 -- Keeps a gateway from deciding on data that may be incomplete. recovery.go explains epochs. Runs after write.lua.
 --
--- '{<project>}:epoch' is the epoch in which the project was last used. If that isn't the gateway's, the gateway checks the
--- server and sends the request again, with what was found here. If that is still here, no FLUSHALL came after the check.
+-- Epoch and pause are in the primary's record; see epoch.lua. In a cluster, that record is in another slot. There the
+-- gateway supplies both, and '{<project>}:epoch' has the epoch in which the project was last used. If that key is missing,
+-- the project is new or the node was flushed. So the script leaves a mark in it, and the gateway checks the node and
+-- sends the request again. If the mark is still there, no FLUSHALL came after the check.
 
 local function write_epoch(key, epoch)
   write_even_if_full()
-  redis.call('SET', key, epoch, 'EX', '86400') -- afterwards, one request takes two more round trips
+  redis.call('SET', key, epoch)
 end
 
--- guard(key, found, given, checked, now) -> refusal, epoch, paused_until
---   found    the project's epoch, or false
---   given    the gateway's: '<database>:<epoch>', and ' <paused until>' around a recovery; '?' if it has to check the server
---   checked  what the gateway had found here before it checked the server, or ''
---   refusal  the reply that makes the gateway check the server, or nil
+-- guard(key, found, given, checked, now) -> stale, paused_until, new_epoch
+--   found      the value of key, or false
+--   given      the gateway's '<epoch> <paused until> <previous epoch>'; all 0 if it has to check the server
+--   checked    stale from before the gateway checked the server, or ''
+--   stale      nil, unless the gateway has to check the server
+--   new_epoch  what has to be written to key, or nil
 local function guard(key, found, given, checked, now)
-  local epoch, paused_until = string.match(given, '^(%d+:%d+) ?(%d*)$')
-  if epoch and (found == epoch or found == checked) then return nil, epoch, tonumber(paused_until) end
+  if string.sub(key, -7) == 'primary' then
+    local epoch, paused_until = string.match(found or '', '^(%d+ )(%d+)')
+    if not epoch or epoch ~= string.sub(given, 1, #epoch) then return 'epoch' end
+    return nil, tonumber(paused_until)
+  end
+  local epoch, paused_until, previous = string.match(given, '^(%d+) (%d+) (%d+)$')
+  if found == epoch then return nil, tonumber(paused_until) end
+  if epoch ~= '0' and (found == previous or found == checked) then return nil, tonumber(paused_until), epoch end
   if not found then
     found = format('unchecked-%d', now)
     write_epoch(key, found)
   end
-  return redis.error_reply('STALE ' .. found)
+  return found
 end

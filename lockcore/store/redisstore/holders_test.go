@@ -73,9 +73,16 @@ func newWorker(project uuid.UUID) *worker {
 
 func (w *worker) rival() *worker { return &worker{LockID: w.LockID, owner: uuid.New()} }
 
+func (w *worker) call(op lockcore.Op) *store.Call {
+	return &store.Call{
+		Charge:  ratelimit.Charge{Project: w.Project, Limit: 1_000_000},
+		Command: lockcore.Command{Op: op, Key: w.Key, Owner: w.owner, TTL: time.Hour, Holder: "cron-3 pid 4711"},
+	}
+}
+
 func (w *worker) try(s *Store, op lockcore.Op) (lockcore.Result, error) {
-	d, err := s.Decide(context.Background(), ratelimit.Charge{Project: w.Project, Limit: 1_000_000},
-		lockcore.Command{Op: op, Key: w.Key, Owner: w.owner, TTL: time.Hour, Holder: "cron-3 pid 4711"})
+	call := w.call(op)
+	d, err := s.Decide(context.Background(), call.Charge, call.Command)
 	return d.Lease, err
 }
 

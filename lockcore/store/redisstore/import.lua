@@ -20,9 +20,9 @@ for i = 1, #KEYS - 3 do
 end
 
 redis.call('SET', fence_key, format('%d', last)) -- first, so that a full server refuses it all
-for i, lease in ipairs(merged) do
-  index(ARGV[2 * i], lease)
-  write_lease(KEYS[i + 3], lease, describe(lease))
+for _, lease in ipairs(merged) do
+  index({lease})
+  write_lease(lease)
 end
 keep_indexes(ms)
 return ''

@@ -11,26 +11,11 @@ import (
 
 var quotaKeys = [...]string{ratelimit.Locks: ":quota", ratelimit.Requests: ":requests"}
 
-// projectKeys are the keys of decide.lua. Consecutive calls of a project share them, as
-// arguments for go-redis, which saves a third of a call's allocations.
-type projectKeys struct {
-	project uuid.UUID
-	counter ratelimit.Counter
+// primaryKey returns the key of a primary's record, in the slot of a probe.
+func primaryKey(probe uuid.UUID) string { return hashTag(probe) + ":primary" }
 
-	fence, leases, names, quota, epoch any
-	lease                              string // without the lock key
-}
-
-func (k *projectKeys) set(charge *ratelimit.Charge) {
-	if k.lease != "" && k.project == charge.Project && k.counter == charge.Counter {
-		return
-	}
-	tag := hashTag(charge.Project)
-	*k = projectKeys{
-		project: charge.Project, counter: charge.Counter, quota: tag + quotaKeys[charge.Counter],
-		fence: tag + ":fence", leases: tag + ":leases", names: tag + ":names", epoch: tag + ":epoch", lease: tag + ":lease:",
-	}
-}
+// onlyPrimaryKey is that key outside a cluster.
+var onlyPrimaryKey = primaryKey(uuid.Nil)
 
 // writeKeys returns the keys that write.lua needs, and then those of the leases of some locks.
 func writeKeys(project uuid.UUID, locks ...string) []string {

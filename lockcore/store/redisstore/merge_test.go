@@ -31,7 +31,7 @@ func TestMerge_AnyOrderOfGateways(t *testing.T) {
 		versions, lock := rapid.SliceOfN(version, 1, 8).Draw(t, "versions"), store.LockID{Project: uuid.New(), Key: "key"}
 		k, m := writeKeys(lock.Project, lock.Key), newMemory(1)
 		for _, c := range versions {
-			if err := client.Eval(t.Context(), restoreSource, k, 0, lock.Key, c.record()).Err(); err != nil {
+			if err := client.Eval(t.Context(), restoreSource, k, 0, c.record()).Err(); err != nil {
 				t.Fatal(err)
 			}
 			m.add(lock, c)

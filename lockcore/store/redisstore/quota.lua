@@ -4,7 +4,7 @@ local function read_window(value)
   if not value then return nil end
   local start, count, reserve = string.match(value, '^(%d+):(%d+):?(%d*)$')
   if not start then corrupt('quota record') end
-  return {start = tonumber(start), count = tonumber(count), reserve = tonumber(reserve) or 0}
+  return {start = start + 0, count = count + 0, reserve = tonumber(reserve) or 0}
 end
 
 local function write_window(key, window, is_new)

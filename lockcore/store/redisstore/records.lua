@@ -16,12 +16,13 @@
 -- reply.go recognizes corrupt records by the word CORRUPT.
 
 -- '..' and tostring turn 4503599627370497 into 4.5035996273705e+15. '%d' is exact, and the fastest.
+-- The other way, 's + 0' parses a string once, and tonumber(s) twice.
 local format = string.format
 
 local function corrupt(what) error('CORRUPT ' .. what, 0) end
 
 local function whole(s, what)
-  local n = s and string.match(s, '^%d+$') and tonumber(s)
+  local n = s and string.match(s, '^%d+$') and s + 0
   if not n or n >= 2 ^ 53 then corrupt(what) end
   return n
 end
@@ -32,7 +33,7 @@ local function read_hash(key)
   if not r[1] or whole(r[2], 'lease record: fence') == 0 then corrupt('lease record') end
   return {
     owner = r[1], fence = r[2], expires = whole(r[3], 'lease record: expires'),
-    acquired = whole(r[4], 'lease record: deadline') - MAX_LIFETIME, holder = '',
+    acquired = whole(r[4], 'lease record: deadline') - MAX_LIFETIME, holder = '', key = key,
   }
 end
 
@@ -41,14 +42,16 @@ local function read_lease(key, value)
   if not value then return redis.call('EXISTS', key) == 1 and read_hash(key) or nil end
   local owner, description, fence, expires, acquired, holder = string.match(value, '^(%S*)( ([1-9]%d*) (%d+) (%d+) (.*))$')
   if not owner or #fence > 16 or #expires > 13 or #acquired > 13 then corrupt('lease record') end
-  local awaited = string.sub(owner, -1) == '+'
-  return {
-    owner = awaited and string.sub(owner, 1, -2) or owner, awaited = awaited, fence = fence, expires = tonumber(expires),
-    acquired = tonumber(acquired), holder = holder, description = description,
+  local lease = {
+    key = key, owner = owner, fence = fence, expires = expires + 0, acquired = acquired + 0, holder = holder,
+    description = description,
   }
+  if string.sub(owner, -1) == '+' then lease.owner, lease.awaited = string.sub(owner, 1, -2), true end
+  return lease
 end
 
 -- describe returns the record of a lease without its owner.
 local function describe(lease)
-  return lease.description or format(' %s %d %d %s', lease.fence, lease.expires, lease.acquired, lease.holder)
+  lease.description = lease.description or ' ' .. lease.fence .. format(' %d %d ', lease.expires, lease.acquired) .. lease.holder
+  return lease.description
 end

@@ -103,13 +103,17 @@ func (r *recovery) remember(attempts []*attempt, sent time.Time) {
 	r.memory.mu.Lock() // so that a change either is late, or is there for the next review
 	defer r.memory.mu.Unlock()
 	for _, a := range attempts {
-		c, changed := changeOf(a.call, a.epoch)
-		switch project := a.call.Charge.Project; {
-		case !a.guarded || !changed:
-		case r.isLate(project, a.epoch, sent):
-			a.call.Decision, a.call.Err = store.Decision{}, errLateReply
-		default:
-			r.memory.add(store.LockID{Project: project, Key: a.call.Command.Key}, c)
+		if !a.guarded || a.failure != nil {
+			continue
+		}
+		late := r.isLate(a.project, a.epoch, sent)
+		for _, call := range a.calls {
+			switch c, changed := changeOf(call, a.epoch); {
+			case changed && late:
+				call.Decision, call.Err = store.Decision{}, errLateReply
+			case changed:
+				r.memory.add(store.LockID{Project: a.project, Key: call.Command.Key}, c)
+			}
 		}
 	}
 }

@@ -3,6 +3,7 @@ package redisstore
 import (
 	"errors"
 	"io"
+	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -37,7 +38,7 @@ func TestRecovery_LeavesNoSecondOwner(t *testing.T) {
 			server, a, b := startPair(t)
 			var all holders
 			project := newWorker(uuid.New()).acquires(t, a).gets(t, a, lockcore.Release, lockcore.Released).Project
-			do(t, server, "save") // with the project's epoch, so that its records don't reveal the loss
+			do(t, server, "save") // with the primary's record
 			for range 50 {
 				all = append(all, newWorker(project).acquires(t, b), newWorker(uuid.New()).acquires(t, a))
 			}
@@ -69,17 +70,34 @@ func TestRecovery_NewConnectionOrOverdueCheckEndsTrust(t *testing.T) {
 	}
 }
 
-func TestRecovery_TakesOneRoundTripAfterAProjectsFirstRequest(t *testing.T) {
-	t.Parallel()
-	server, a, b := startPair(t)
-	w, client := newWorker(uuid.New()).acquires(t, a), server.Client(t)
-	testkit.Eventually(t, "Redis rejects none of five requests", func() bool { // it does after an overdue check
+// wantOneRoundTrip retries, because Redis rejects a request after a new connection or an overdue check.
+func wantOneRoundTrip(t *testing.T, server *redistest.Server, request func()) {
+	t.Helper()
+	client := server.Client(t)
+	testkit.Eventually(t, "Redis doesn't reject the request", func() bool {
 		must(t, client.ConfigResetStat(t.Context()).Err())
-		for range 5 {
-			newWorker(w.Project).acquires(t, b)
-		}
+		request()
 		return len(client.InfoMap(t.Context(), "errorstats").Val()["Errorstats"]) == 0
 	})
+}
+
+func TestRecovery_FirstRequestOfAProjectIsOneRoundTrip(t *testing.T) {
+	t.Parallel()
+	server, a, _ := startPair(t)
+	wantOneRoundTrip(t, server, func() { newWorker(uuid.New()).acquires(t, a) })
+}
+
+func TestRecovery_InSingleModeOnAClusterWithOneShard(t *testing.T) {
+	t.Parallel()
+	_, bus, _ := strings.Cut(redistest.FreeAddr(t), ":")
+	server := redistest.Start(t, "--cluster-enabled", "yes", "--cluster-port", bus)
+	do(t, server, "cluster addslotsrange 0 16383")
+	client := server.Client(t)
+	testkit.Eventually(t, "the cluster is up", func() bool { return client.Exists(t.Context(), "key").Err() == nil })
+	s := openPaused(t, server.URL(), Single)
+	all := hundredHolders(t, s)
+	do(t, server, "flushall")
+	all.survive(t, server, s)
 }
 
 func TestRecovery_Off(t *testing.T) {
@@ -151,11 +169,17 @@ func TestRecovery_InCluster(t *testing.T) {
 		all.survive(t, c.Nodes[1], a, b)
 	})
 	run("failover to a lagging replica", func(t *testing.T, a, b *Store) {
+		idle, previous := c.callerAt(t, a, 0).project, a.recovery.watch(c.Nodes[0].Addr).latest.Load().id
 		holdBack(t, replica)
 		all := hundredHolders(t, a, b)
 		c.Nodes[0].Kill()
 		do(t, replica, "cluster failover takeover")
 		all.survive(t, replica, a, b)
+		client := replica.Client(t)
+		wantOneRoundTrip(t, replica, func() { // the project's first request in this epoch
+			must(t, client.Set(t.Context(), hashTag(idle)+":epoch", previous, 0).Err())
+			newWorker(idle).acquires(t, a)
+		})
 	})
 }
 
@@ -254,15 +278,13 @@ func TestRecovery_ReplyFromBeforeItIsUnknown(t *testing.T) {
 	t.Parallel()
 	server, a, _ := startPair(t)
 	w := newWorker(uuid.New()).acquires(t, a)
-	late, sent := []*attempt{{guarded: true, call: &store.Call{
-		Charge:  ratelimit.Charge{Project: w.Project, Limit: 100},
-		Command: lockcore.Command{Op: lockcore.Acquire, Key: "key", Owner: w.owner, TTL: time.Hour},
-	}}}, time.Now()
-	testkit.Eventually(t, "the lock is granted", func() bool { a.send(t.Context(), late); return late[0].call.Err == nil })
+	call := w.call(lockcore.Acquire)
+	late, sent := a.group([]*store.Call{call}), time.Now()
+	testkit.Eventually(t, "the lock is granted", func() bool { a.send(t.Context(), late); return call.Err == nil })
 	do(t, server, "flushall")
 	settle(t, a)
-	if a.recovery.remember(late, sent); !errors.Is(late[0].call.Err, store.ErrUnknown) {
-		t.Errorf("error %v, want %q", late[0].call.Err, store.ErrUnknown)
+	if a.recovery.remember(late, sent); !errors.Is(call.Err, store.ErrUnknown) {
+		t.Errorf("error %v, want %q", call.Err, store.ErrUnknown)
 	}
 }
 

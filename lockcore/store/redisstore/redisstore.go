@@ -1,8 +1,8 @@
 // Package redisstore keeps locks in Redis, shared by any number of gateways.
 //
-// Each request is one call of one script, so it's atomic and uses the server's
+// Each request is decided in one run of one script, so it's atomic and uses the server's
 // clock. scripts.go puts it together, and records.lua describes the records.
-// Concurrent calls share a pipeline.
+// Concurrent calls share a pipeline, and those of one project share a run (group.go).
 //
 // A command that may have reached the server is never sent again. Its error is
 // store.ErrUnknown, and the caller decides whether repeating it is safe.
@@ -45,6 +45,7 @@ type Store struct {
 	warned   sync.Map               // messages
 	releases releases
 	database int
+	hasSlots atomic.Bool // all keys of a command have to be in one slot
 
 	recovery *recovery // nil if it's off
 
@@ -73,6 +74,7 @@ func open(c Config, o store.Options) (*Store, error) {
 	}
 	s.script.Store(newScript(clockScript))
 	s.cluster, _ = client.(*redis.ClusterClient)
+	s.hasSlots.Store(s.cluster != nil)
 	s.addHooks()
 	s.first = s.newPrimary("")
 	return s, nil

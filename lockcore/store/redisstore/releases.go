@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	releasesChannel = "locks:released" // as in decide.lua
+	releasesChannel = "locks:released" // as in commit.lua
 	releasesSilence = 2 * time.Second  // until the server gets a ping, and then until it has to respond
 	releasesPause   = time.Second      // before connecting again
 )
@@ -70,7 +70,7 @@ func (r *releases) read(ctx context.Context, client redis.UniversalClient) error
 	}
 }
 
-// deliver passes on a lease key from decide.lua, or a message of announce_freed in write.lua.
+// deliver passes on a lease key from commit.lua, or a message of announce_freed in write.lua.
 func (r *releases) deliver(message string) {
 	rest, isFreed := strings.CutPrefix(message, "freed ")
 	if !isFreed {

@@ -18,21 +18,37 @@ import (
 // errStale means that the gateway has to check the primary, and can then send the command again.
 var errStale = fmt.Errorf("%w (%w): the project's primary keeps changing", store.ErrNotApplied, store.ErrIsolated)
 
-// decision converts the reply. batch is the error of the whole pipeline: if the server
-// rejects a new connection, the reason is only there.
-func (a *attempt) decision(limit int64, batch error) (store.Decision, error) {
-	if !a.sent {
-		return store.Decision{}, fmt.Errorf("%w: %w", store.ErrNotApplied, cmp.Or(a.Err(), batch, errors.New("not sent")))
+// setResults gives each call its decision or its error. batch is the error of the whole pipeline: if the
+// server rejects a new connection, the reason is only there.
+func (a *attempt) setResults(batch error) {
+	switch replies, err := a.StringSlice(); {
+	case !a.sent:
+		a.fail(fmt.Errorf("%w: %w", store.ErrNotApplied, cmp.Or(a.Err(), batch, errors.New("not sent"))))
+	case err != nil:
+		a.fail(convertError(err))
+	case len(replies) != len(a.calls):
+		a.fail(fmt.Errorf("%w: the script has replied to %d of %d requests", store.ErrUnknown, len(replies), len(a.calls)))
+	default:
+		a.failure = nil
+		for i, call := range a.calls {
+			call.Decision, call.Err = a.decision(replies[i])
+		}
 	}
-	reply, err := a.Text()
-	if err != nil {
-		return store.Decision{}, convertError(err)
+}
+
+func (a *attempt) fail(err error) {
+	a.failure = err
+	for _, call := range a.calls {
+		call.Err = err
 	}
+}
+
+func (a *attempt) decision(reply string) (store.Decision, error) {
 	read := parse
 	if a.ofCaller {
 		read = a.parseCaller
 	}
-	d, err := read(reply, limit)
+	d, err := read(reply, a.limit)
 	if err != nil { // the rest of the reply comes from this project's records
 		return store.Decision{}, fmt.Errorf("%w: %w: invalid reply from the script: %w", store.ErrUnknown, store.ErrCorrupt, err)
 	}

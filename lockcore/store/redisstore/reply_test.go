@@ -35,8 +35,9 @@ func TestReply_Errors(t *testing.T) {
 		{name: "timeout", sent: true, reply: context.DeadlineExceeded, want: store.ErrUnknown},
 		{name: "no reply", sent: true, want: store.ErrUnknown},
 		{name: "nil", sent: true, reply: redis.Nil, want: store.ErrUnknown},
-		{name: "not a text", sent: true, reply: []any{"1", "1"}, want: store.ErrUnknown},
-		{name: "invalid", sent: true, reply: "OK", want: store.ErrUnknown},
+		{name: "too many replies", sent: true, reply: []any{"1", "1"}, want: store.ErrUnknown},
+		{name: "not a list", sent: true, reply: "OK", want: store.ErrUnknown},
+		{name: "invalid", sent: true, reply: []any{"OK"}, want: store.ErrUnknown},
 		{name: "server error", sent: true, reply: replyError("OOM command not allowed"), want: store.ErrFull},
 		{name: "read-only", sent: true, reply: replyError("READONLY You can't write"), want: store.ErrNotApplied},
 		{name: "redirect", sent: true, reply: replyError("MOVED 1 127.0.0.1:1"), want: store.ErrNotApplied},
@@ -45,13 +46,14 @@ func TestReply_Errors(t *testing.T) {
 		{name: "record of another type", sent: true, reply: replyError("WRONGTYPE Operation against"), want: store.ErrCorrupt},
 	} {
 		t.Run(test.name, func(t *testing.T) {
-			a := &attempt{Cmd: redis.NewCmd(t.Context()), sent: test.sent}
+			a := &attempt{Cmd: redis.NewCmd(t.Context()), sent: test.sent, calls: []*store.Call{{}}}
 			if err, ok := test.reply.(error); ok {
 				a.SetErr(err)
 			} else if test.reply != nil {
 				a.SetVal(test.reply)
 			}
-			d, err := a.decision(10, test.batch)
+			a.setResults(test.batch)
+			d, err := a.calls[0].Decision, a.calls[0].Err
 			if d != (store.Decision{}) {
 				t.Errorf("decision %+v besides the error", d)
 			}

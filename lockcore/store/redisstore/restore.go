@@ -72,7 +72,7 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []lostChange, 
 	for project, group := range groups {
 		locks, args := make([]string, len(group)), []any{e.id}
 		for i, c := range group {
-			locks[i], args = c.lock.Key, append(args, c.lock.Key, c.record())
+			locks[i], args = c.lock.Key, append(args, c.record())
 		}
 		replies[project] = pipe.EvalSha(ctx, restoreHash, writeKeys(project, locks...), args...)
 	}

@@ -1,7 +1,7 @@
 -- Puts back what a gateway remembers of some locks of a project. Runs after merge.lua.
 --
 -- KEYS  1 to 3 as in write.lua, then the lease of each lock
--- ARGV  1 start of the epoch in microseconds, then the key and the record of each lock
+-- ARGV  1 start of the epoch in microseconds, then the record of each lock
 -- Returns the time in microseconds, the number of leases put back, and the number of conflicts.
 
 local seconds, micros = clock()
@@ -16,18 +16,19 @@ local function granted_again(remembered, found)
     and tonumber(found.fence) > math.max(tonumber(ARGV[1]), tonumber(remembered.fence))
 end
 
-local function restore(key, lock, found, remembered)
+local function restore(found, remembered)
+  local lock = string.sub(remembered.key, LOCK_START)
   if granted_again(remembered, found) then conflicts = conflicts + 1 end
   last = math.max(last, tonumber(remembered.fence))
   local lease = merge(found, remembered)
   if lease.expires == 0 then
     if found then unindex(lock) end
-    return mark_released(key, lease)
+    return mark_released(lease)
   end
   -- An eviction may have taken the lease, or either of the sorted sets.
-  if not index(lock, lease) then redis.call('ZADD', names_key, '0', lock) end
+  if index({lease}) == 0 then redis.call('ZADD', names_key, '0', lock) end
   if lease == remembered then
-    write_lease(key, lease, describe(lease))
+    write_lease(lease)
     restored = restored + 1
   end
 end
@@ -36,7 +37,7 @@ write_even_if_full()
 for i, value in ipairs(redis.call('MGET', unpack(KEYS, 4))) do
   local key = KEYS[i + 3]
   local intact, found = pcall(read_lease, key, value) -- a damaged record keeps its lock from being granted
-  if intact then restore(key, ARGV[2 * i], found, read_lease(key, ARGV[2 * i + 1])) end
+  if intact then restore(found, read_lease(key, ARGV[i + 1])) end
 end
 redis.call('SET', fence_key, format('%d', last))
 keep_indexes(ms)

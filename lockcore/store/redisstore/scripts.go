@@ -25,6 +25,8 @@ var (
 	listScript string
 	//go:embed decide.lua
 	decideScript string
+	//go:embed commit.lua
+	commitScript string
 )
 
 // script is the script that decides requests.
@@ -40,7 +42,7 @@ func newCode(source string) code { return code{source, redis.NewScript(source).H
 
 func newScript(clock string) *script {
 	s := &script{clock: clock + "\n"}
-	s.code = newCode(s.compose(ratelimit.Script, quotaScript, guardScript, listScript, decideScript))
+	s.code = newCode(s.compose(ratelimit.Script, quotaScript, guardScript, listScript, decideScript, commitScript))
 	s.callers = newCode(strings.Join([]string{clock, recordsScript, ratelimit.Script, quotaScript, callersScript}, "\n"))
 	return s
 }

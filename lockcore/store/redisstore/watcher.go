@@ -137,12 +137,12 @@ func (w *watcher) readEpochAt(ctx context.Context, server *redis.Client, project
 	r, known := w.recovery, w.knownAt(project)
 	// The record's time is only updated after changes, so that an idle gateway writes nothing.
 	dials, version := w.dials.Load(), r.memory.stats().version
-	reply, err := epochScript.Run(ctx, server, []string{hashTag(project) + ":primary"},
+	reply, err := epochScript.Run(ctx, server, []string{primaryKey(project)},
 		known.record, known.project != project, r.pause.Microseconds(), hold.Microseconds(), version != w.version).Text()
 	if err != nil {
 		return err
 	}
-	e, err := parseEpoch(reply, r.store.database)
+	e, err := parseEpoch(reply)
 	if err != nil {
 		return err
 	}

@@ -3,15 +3,25 @@
 -- KEYS  1 fence  2 leases  3 names; the script that follows may have more
 
 local fence_key, index_key, names_key = KEYS[1], KEYS[2], KEYS[3]
+local LOCK_START = #'{00000000-0000-0000-0000-000000000000}:lease:' + 1 -- of the lock key, in the key of a lease
+local LATEST_RESTORE = 120 -- seconds after a pause in which a late gateway can't bring a released lease back
 
 -- A full server refuses the first write of a script, unless it needs no memory, but none after it.
 local function write_even_if_full() redis.call('PERSIST', fence_key) end
 
--- index reports whether the lock is new in the sorted sets.
-local function index(lock, lease)
-  local new = redis.call('ZADD', index_key, format('%d', lease.expires + GRACE), lock) == 1
-  if new then redis.call('ZADD', names_key, '0', lock) end
-  return new
+-- index puts a list of leases into the sorted sets, and returns how many are new there.
+local function index(leases)
+  local entries = {}
+  for i = 1, #leases do
+    entries[2 * i - 1] = format('%d', leases[i].expires + GRACE)
+    entries[2 * i] = string.sub(leases[i].key, LOCK_START)
+  end
+  local added = redis.call('ZADD', index_key, unpack(entries))
+  if added > 0 then
+    for i = 1, #entries, 2 do entries[i] = '0' end
+    redis.call('ZADD', names_key, unpack(entries))
+  end
+  return added
 end
 
 local function unindex(...)
@@ -26,19 +36,17 @@ local function keep_indexes(ms)
   redis.call('PEXPIREAT', names_key, later)
 end
 
--- write_lease takes the result of describe(lease), which most callers need too.
-local function write_lease(key, lease, description)
-  redis.call('SET', key, lease.owner .. (lease.awaited and '+' or '') .. description,
+local function write_lease(lease)
+  redis.call('SET', lease.key, lease.owner .. (lease.awaited and '+' or '') .. describe(lease),
     'PXAT', format('%d', lease.expires + GRACE + TAKEOVER_WINDOW))
 end
 
--- mark_released keeps a released lease from being put back, for as long as latestRestore in epoch.go. To the lease rule,
--- the record expired in 1970.
-local function mark_released(key, lease)
-  redis.call('SET', key, '00000000-0000-0000-0000-000000000000 ' .. lease.fence .. ' 0 0 ', 'EX', '120')
+-- mark_released keeps a released lease from being put back. To the lease rule, the record expired in 1970.
+local function mark_released(lease)
+  redis.call('SET', lease.key, '00000000-0000-0000-0000-000000000000 ' .. lease.fence .. ' 0 0 ', 'EX', LATEST_RESTORE)
 end
 
 -- announce_freed tells all gateways that an operator has ended a lease. All databases of a server share the channel.
-local function announce_freed(database, key, lease)
-  redis.pcall('PUBLISH', 'locks:released', format('freed %s %s %d %s', database, lease.fence, lease.expires, key))
+local function announce_freed(database, lease)
+  redis.pcall('PUBLISH', 'locks:released', format('freed %s %s %d %s', database, lease.fence, lease.expires, lease.key))
 end

@@ -1,0 +1,83 @@
+package redisstore
+
+import (
+	"errors"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+	"pgregory.net/rapid"
+
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// One project gets random commands in batches, and another gets the same ones singly.
+func TestGroup_DecidesLikeSingleCalls(t *testing.T) {
+	t.Parallel()
+	s := openAt(t, Config{URL: redistest.Start(t).URL(), Recovery: NoRecovery}, timeout, t.Output())
+	commands := func(ops ...lockcore.Op) *rapid.Generator[[]lockcore.Command] {
+		return rapid.SliceOfN(rapid.Custom(func(t *rapid.T) lockcore.Command {
+			return lockcore.Command{
+				Op: rapid.SampledFrom(ops).Draw(t, "op"), Key: rapid.StringMatching("[a-e]").Draw(t, "key"),
+				Owner: uuid.UUID{rapid.ByteRange(1, 2).Draw(t, "owner")}, TTL: lockcore.MinTTL, MaxLeases: 3,
+			}
+		}), 0, 8)
+	}
+	rapid.Check(t, func(t *rapid.T) {
+		together := ratelimit.Charge{Project: uuid.New(), Limit: rapid.Int64Range(1, 60).Draw(t, "limit"), Reserve: 2}
+		alone := together
+		alone.Project = uuid.New()
+		for round := range 4 {
+			s.setNow(storetest.T.Add(time.Duration(round) * 3 * time.Second))
+			var batch []*store.Call
+			for _, c := range slices.Concat(
+				commands(lockcore.Acquire, lockcore.Renew, lockcore.Read).Draw(t, "first"),
+				commands(lockcore.Release, lockcore.Renew, lockcore.ForceRelease).Draw(t, "last"), // as the script counts leases
+				[]lockcore.Command{{Op: lockcore.List, Limit: 10}},
+			) {
+				batch = append(batch, &store.Call{Charge: together, Command: c})
+			}
+			want := make([]*store.Call, len(batch))
+			for i, call := range batch {
+				want[i] = &store.Call{Charge: alone, Command: call.Command}
+				s.run(want[i : i+1])
+			}
+			s.run(batch)
+			for i, got := range batch {
+				if got.Err != nil || !reflect.DeepEqual(got.Decision, want[i].Decision) {
+					t.Fatalf("%+v: %+v, %v; want %+v", got.Command, got.Decision, got.Err, want[i].Decision)
+				}
+			}
+		}
+	})
+}
+
+func TestGroup_ErrorOfOneCallSparesTheOthers(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s, project := openPaused(t, server.URL(), Single), uuid.New()
+	check := func(failing *worker, fault string, want error) {
+		t.Helper()
+		renews, releases := newWorker(project).acquires(t, s), newWorker(project).acquires(t, s)
+		do(t, server, fault)
+		batch := []*store.Call{releases.call(lockcore.Release), failing.call(lockcore.Acquire), renews.call(lockcore.Renew)}
+		if got := len(s.group(batch)); got != 1 {
+			t.Fatalf("%d groups, want 1", got)
+		}
+		s.run(batch)
+		if !batch[0].Decision.Ended.Held() || !errors.Is(batch[1].Err, want) || batch[2].Decision.Lease.Verdict != lockcore.Extended {
+			t.Errorf("after %s, want only the acquire to fail, with %q:\n%+v\n%+v\n%+v", fault, want, batch[0], batch[1], batch[2])
+		}
+	}
+	damaged := newWorker(project)
+	check(damaged, "set "+writeKeys(project, damaged.Key)[3]+" nonsense", store.ErrCorrupt)
+	check(newWorker(project), "config set maxmemory 1", store.ErrFull)
+	do(t, server, "config set maxmemory 0")
+	check(newWorker(project), "flushall", store.ErrRecovering)
+}
