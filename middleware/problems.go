@@ -159,9 +159,10 @@ func writeJSON(c *fasthttp.RequestCtx, status int, body []byte) {
 	c.Response.SetBodyRaw(body)
 }
 
-// logLevel hides the requests that fail during an outage or a recovery: both are logged anyway.
+// logLevel hides causes that fail many requests at once. The store or its circuit breaker logs those.
 func logLevel(cause error) slog.Level {
-	if errors.Is(cause, store.ErrDown) || errors.Is(cause, store.ErrRecovering) {
+	if errors.Is(cause, store.ErrDown) || errors.Is(cause, store.ErrIsolated) ||
+		errors.Is(cause, store.ErrFull) || errors.Is(cause, store.ErrSlotMigrating) {
 		return slog.LevelDebug
 	}
 	return slog.LevelError

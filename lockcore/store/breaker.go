@@ -43,8 +43,9 @@ type circuit struct {
 	part   Store
 	log    *slog.Logger
 	start  sync.Once
-	outage atomic.Pointer[outage] // nil while the part is up
-	failed chan struct{}          // triggers a probe
+	outage atomic.Pointer[outage]    // nil while the part is up
+	failed chan struct{}             // triggers a probe
+	logged atomic.Pointer[time.Time] // when logFailure last wrote a line
 }
 
 type outage struct {
@@ -99,7 +100,22 @@ func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, co
 		default: // already triggered
 		}
 	}
+	if err != nil && !isOutage(err) {
+		c.logFailure(charge.Project, err)
+	}
 	return d, err
+}
+
+// logFailure logs an error that isn't an outage, at most once in a probePause: a full store or a missing
+// replica fails thousands of requests a second.
+func (c *circuit) logFailure(project uuid.UUID, err error) {
+	if errors.Is(err, ErrRecovering) || errors.Is(err, ErrCorrupt) { // logged by the store, and with the request
+		return
+	}
+	now, last := time.Now(), c.logged.Load()
+	if (last == nil || now.Sub(*last) >= probePause) && c.logged.CompareAndSwap(last, &now) {
+		c.log.Error("the store fails some requests: they get 503", "project_id", project, "error", err)
+	}
 }
 
 // gaveUpEarly reports whether the caller stopped waiting well before the store's time was up. Then its
@@ -177,6 +193,9 @@ func (b *CircuitBreaker) probeUntilGone(c *circuit, err error) {
 			b.circuit(uuid.Nil) // there is always one, which notices outages without requests
 			return
 		}
+		if err != nil {
+			b.findParts()
+		}
 		pause := probePause
 		if isOutage(err) {
 			pause = probePauseDown
@@ -187,6 +206,15 @@ func (b *CircuitBreaker) probeUntilGone(c *circuit, err error) {
 		case <-c.failed:
 		case <-time.After(pause):
 		}
+	}
+}
+
+// findParts starts the circuits of a sample of projects. Otherwise a gateway that only knows a failing part
+// would stay unready, and never get a request for one that works.
+func (b *CircuitBreaker) findParts() {
+	const sample = 32
+	for range sample {
+		b.circuit(uuid.New())
 	}
 }
 

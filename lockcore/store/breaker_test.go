@@ -1,9 +1,11 @@
 package store_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"sync"
 	"testing"
 	"testing/synctest"
@@ -11,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -122,13 +125,44 @@ func TestCircuitBreaker_IgnoresErrorsOfOneProject(t *testing.T) {
 	}
 }
 
-// splitStore has a part for each project.
+func TestCircuitBreaker_LogsFailuresWithoutAFlood(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f, log := &fakeStore{}, &testkit.Log{}
+		b := store.NewCircuitBreakerWith(f, store.Options{Timeout: time.Second, Logger: slog.New(slog.NewTextHandler(log, nil))})
+		defer b.Close() //nolint:errcheck // the fake's Close returns nil
+		f.fail(store.ErrFull)
+		for range 15 {
+			_, _ = b.Decide(t.Context(), ratelimit.Charge{}, lockcore.Command{})
+			time.Sleep(time.Second)
+		}
+		if log.Count("ERROR", "store is full") != 2 {
+			t.Errorf("want 2 lines in 15 s:\n%s", log)
+		}
+	})
+}
+
+// splitStore has a part for each listed project, and one for the rest.
 type splitStore struct {
 	fakeStore
 	parts map[uuid.UUID]*fakeStore
 }
 
-func (s *splitStore) Part(project uuid.UUID) store.Store { return s.parts[project] }
+func (s *splitStore) Part(project uuid.UUID) store.Store {
+	return cmp.Or(s.parts[project], &s.fakeStore)
+}
+
+func TestCircuitBreaker_IsReadyIfItStartsWithOnePartDown(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		down := &fakeStore{}
+		down.fail(errOutage)
+		b := store.NewCircuitBreaker(&splitStore{parts: map[uuid.UUID]*fakeStore{uuid.Nil: down}}, time.Second)
+		defer b.Close() //nolint:errcheck // the fake's Close returns nil
+		synctest.Wait()
+		if err := b.Ping(t.Context()); err != nil {
+			t.Error(err)
+		}
+	})
+}
 
 func TestCircuitBreaker_PartsFailAlone(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -153,6 +187,7 @@ func TestCircuitBreaker_PartsFailAlone(t *testing.T) {
 			t.Error("want the outage to show, and the gateway to be ready")
 		}
 		s.parts[uuid.Nil].fail(errOutage)
+		s.fail(errOutage)
 		if b.Ping(t.Context()) == nil {
 			t.Error("ready while all parts are down")
 		}
