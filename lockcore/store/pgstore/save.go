@@ -19,11 +19,12 @@ func (r *records) save(b *pgx.Batch) {
 	b.QueuedQueries = append(b.QueuedQueries, r.more.QueuedQueries...)
 }
 
-// Unlike an UPDATE with a join, ON CONFLICT always finds its rows by the primary key.
+// Unlike an UPDATE with a join, ON CONFLICT always finds its rows by the primary key. unnest is cheaper in the select list
+// than after FROM, where the server stores each column first.
 const upsertProjects = `INSERT INTO gateway_locks.projects (id, last_fencing_token, leases, counted_after,
 		locks_window, locks_count, locks_reserve, requests_window, requests_count, requests_callers)
-	SELECT * FROM unnest($1::uuid[], $2::bigint[], $3::bigint[], $4::timestamptz[],
-		$5::timestamptz[], $6::bigint[], $7::bigint[], $8::timestamptz[], $9::bigint[], $10::bigint[])
+	SELECT unnest($1::uuid[]), unnest($2::bigint[]), unnest($3::bigint[]), unnest($4::timestamptz[]),
+		unnest($5::timestamptz[]), unnest($6::bigint[]), unnest($7::bigint[]), unnest($8::timestamptz[]), unnest($9::bigint[]), unnest($10::bigint[])
 	ON CONFLICT (id) DO UPDATE SET
 		last_fencing_token = excluded.last_fencing_token, leases = excluded.leases, counted_after = excluded.counted_after,
 		locks_window = excluded.locks_window, locks_count = excluded.locks_count, locks_reserve = excluded.locks_reserve,
@@ -42,7 +43,7 @@ func (r *records) saveProjects(b *pgx.Batch) {
 }
 
 const upsertLeases = `INSERT INTO gateway_locks.leases (` + leaseColumns + `)
-	SELECT * FROM unnest($1::uuid[], $2::text[], $3::uuid[], $4::bigint[], $5::timestamptz[], $6::timestamptz[], $7::text[], $8::bool[])
+	SELECT unnest($1::uuid[]), unnest($2::text[]), unnest($3::uuid[]), unnest($4::bigint[]), unnest($5::timestamptz[]), unnest($6::timestamptz[]), unnest($7::text[]), unnest($8::bool[])
 	ON CONFLICT (project, key) DO UPDATE SET
 		owner = excluded.owner, fencing_token = excluded.fencing_token, expires_at = excluded.expires_at,
 		acquired_at = excluded.acquired_at, holder = excluded.holder, awaited = excluded.awaited`
@@ -64,7 +65,7 @@ func (r *records) saveLeases(b *pgx.Batch) {
 }
 
 const upsertCallers = `INSERT INTO gateway_locks.callers (project, caller, requests_window, requests_count)
-	SELECT * FROM unnest($1::uuid[], $2::uuid[], $3::timestamptz[], $4::bigint[])
+	SELECT unnest($1::uuid[]), unnest($2::uuid[]), unnest($3::timestamptz[]), unnest($4::bigint[])
 	ON CONFLICT (project, caller) DO UPDATE SET requests_window = excluded.requests_window, requests_count = excluded.requests_count`
 
 func (r *records) saveCallers(b *pgx.Batch) {

@@ -42,7 +42,7 @@ func wasHeldUp(err error) bool {
 }
 
 // All settings are local to the transaction, so they work behind a pooler.
-const configure = `SELECT
+const configure = useIndexes + `,
 	set_config('lock_timeout', $1, true),
 	-- A gateway that is frozen, or cut off in the middle of a round trip, must not keep rows locked.
 	set_config('idle_in_transaction_session_timeout', '500', true),
@@ -100,7 +100,6 @@ func (s *pgStore) begin(ctx context.Context, conn *pgx.Conn, tx transaction) (*r
 	var b pgx.Batch
 	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
 	b.Queue(configure, milliseconds(tx.rowWait), milliseconds(timeout))
-	b.Queue(useIndexes)
 	r.lock(&b, projects, tx)
 	b.Queue(readServer).QueryRow(s.checkServer)
 	r.load(&b, projects, tx.scope, s.fixedNow.Load())
