@@ -13,14 +13,21 @@ import (
 var (
 	binary  = flag.String("gateway", "../../gateway", "`path` of the gateway, built with make build")
 	against = flag.String("against", "", "`path` of another gateway, to measure on Redis")
-	rounds  = flag.Int("rounds", 5, "number of turns that each contender gets")
-	turn    = flag.Duration("turn", 800*time.Millisecond, "length of a turn")
+	rounds  = flag.Int("rounds", 15, "number of turns that each contender gets")
+	turn    = flag.Duration("turn", 250*time.Millisecond, "length of a turn")
 )
 
 // layout says how clients reach a store.
 type layout struct {
 	gateways int
 	delay    time.Duration // added to each round trip to the store
+}
+
+// workload is what the clients do, and for how long.
+type workload struct {
+	work   work
+	rounds int
+	turn   time.Duration
 }
 
 // contender is a running store.
@@ -31,7 +38,6 @@ type contender struct {
 
 func TestCompare(t *testing.T) {
 	etcd, local, redis, postgres := startEtcd(t), localStore(), startRedis(t), startPostgres(t)
-	const history = "GATEWAY_AUDIT_HISTORY=store"
 	confirmed := redis.behind("Redis, recovery and confirmation", "GATEWAY_REDIS_MIN_REPLICAS=1")
 	shared := []contender{etcd, postgres.behind("PostgreSQL"), confirmed}
 	variants := []contender{redis.behind("Redis, recovery"), redis.behind("Redis, no recovery", "GATEWAY_REDIS_RECOVERY=0")}
@@ -39,23 +45,21 @@ func TestCompare(t *testing.T) {
 		variants = append(variants, redis.behindBinary("Redis, the other gateway", *against))
 	}
 	single := []contender{local.behind("local file")}
-	audited := []contender{
-		etcd, postgres.behind("PostgreSQL", history), redis.behind("Redis, recovery", history), local.behind("local file", history),
-	}
+	own := workload{ownLocks, *rounds, *turn}
+	contended := workload{oneLock, max(1, *rounds/3), *turn * 3} // a turn has to outlast the wait for the lock
 	for _, c := range []struct {
 		name, title string
 		contenders  []contender
 		layout      layout
-		work        work
+		workload    workload
 	}{
-		{"one", "One gateway", slices.Concat(shared, variants, single), layout{gateways: 1}, ownLocks},
-		{"three", "Three gateways, one project", slices.Concat(shared, variants), layout{gateways: 3}, ownLocks},
-		{"contended", "Three gateways, all clients wait for one lock", shared, layout{gateways: 3}, oneLock},
-		{"delay-1", "One gateway, 1 ms of delay to the store", shared, layout{1, time.Millisecond}, ownLocks},
-		{"delay-3", "Three gateways, 1 ms of delay to the store", shared, layout{3, time.Millisecond}, ownLocks},
-		{"history", "One gateway, with the audit history in the store", audited, layout{gateways: 1}, ownLocks},
+		{"one", "One gateway", slices.Concat(shared, variants, single), layout{gateways: 1}, own},
+		{"three", "Three gateways, one project", slices.Concat(shared, variants), layout{gateways: 3}, own},
+		{"contended", "Three gateways, all clients wait for one lock", shared, layout{gateways: 3}, contended},
+		{"delay-1", "One gateway, 1 ms of delay to the store", shared, layout{1, time.Millisecond}, own},
+		{"delay-3", "Three gateways, 1 ms of delay to the store", shared, layout{3, time.Millisecond}, own},
 	} {
-		t.Run(c.name, func(t *testing.T) { printTable(t, c.title, connectAll(t, c.contenders, c.layout), c.work) })
+		t.Run(c.name, func(t *testing.T) { printTable(t, c.title, connectAll(t, c.contenders, c.layout), c.workload) })
 	}
 	t.Run("leases", func(t *testing.T) {
 		services, held := connectAll(t, slices.Concat(shared, single), layout{gateways: 1}), 0
@@ -64,7 +68,7 @@ func TestCompare(t *testing.T) {
 				s.hold(t, thousands*1000-held)
 			}
 			held = thousands * 1000
-			printTable(t, fmt.Sprintf("One gateway, %d,000 other leases", thousands), services, ownLocks)
+			printTable(t, fmt.Sprintf("One gateway, %d,000 other leases", thousands), services, own)
 		}
 	})
 }
@@ -78,44 +82,37 @@ func connectAll(t *testing.T, contenders []contender, l layout) (services []serv
 	return services
 }
 
-// printTable prints medians. The services take turns, and each rate is compared with that of the first service in
-// the same round, because other load on the machine changes.
-func printTable(t *testing.T, title string, services []service, w work) {
+// printTable lets the services take many short turns, because the speed of a machine changes within seconds. Each rate
+// is compared with that of the first service in the same round.
+func printTable(t *testing.T, title string, services []service, w workload) {
 	for _, s := range services {
-		s.measure(t, w, *turn/4) // opens connections
+		s.measure(t, w.work, *turn) // opens connections
 	}
 	results := make([][]result, len(services))
-	for round := range *rounds {
+	for range w.rounds {
 		for i, s := range services {
-			results[i] = append(results[i], s.measure(t, w, *turn))
-			results[i][round].ratio = results[i][round].rate / results[0][round].rate
+			results[i] = append(results[i], s.measure(t, w.work, w.turn))
 		}
 	}
 	fmt.Printf("\n| %s | Pairs/s | × etcd | Median | 99 %% | CPU, gateways | CPU, store |\n| --- | --: | --: | --: | --: | --: | --: |\n", title)
 	for i, s := range services {
-		fmt.Print("| ", s.name)
-		for _, column := range columns {
-			var values []float64
-			for _, r := range results[i] {
-				values = append(values, column.of(r))
-			}
-			fmt.Printf(" | "+column.format, percentile(values, 50))
-		}
-		fmt.Println(" |")
+		printRow(s.name, results[i], results[0])
 	}
 	fmt.Println()
 }
 
-var columns = []struct {
-	format string
-	of     func(result) float64
-}{
-	{"%.0f", func(r result) float64 { return r.rate }},
-	{"%.2f", func(r result) float64 { return r.ratio }},
-	{"%.1f ms", func(r result) float64 { return percentile(r.latencies, 50) * 1e3 }},
-	{"%.1f ms", func(r result) float64 { return percentile(r.latencies, 99) * 1e3 }},
-	{"%.0f µs", func(r result) float64 { return r.gatewayCPU * 1e6 }},
-	{"%.0f µs", func(r result) float64 { return r.storeCPU * 1e6 }},
+// printRow prints the median rate and ratio. Latency and CPU time are those of all turns together.
+func printRow(name string, turns, base []result) {
+	var rates, ratios, latencies []float64
+	var gatewayCPU, storeCPU float64
+	for i, r := range turns {
+		rates, ratios, latencies = append(rates, r.rate), append(ratios, r.rate/base[i].rate), append(latencies, r.latencies...)
+		gatewayCPU += r.gatewayCPU * float64(len(r.latencies))
+		storeCPU += r.storeCPU * float64(len(r.latencies))
+	}
+	pairs := float64(len(latencies))
+	fmt.Printf("| %s | %.0f | %.2f | %.1f ms | %.1f ms | %.0f µs | %.0f µs |\n", name, percentile(rates, 50), percentile(ratios, 50),
+		percentile(latencies, 50)*1e3, percentile(latencies, 99)*1e3, gatewayCPU/pairs*1e6, storeCPU/pairs*1e6)
 }
 
 func percentile(values []float64, percent int) float64 {

@@ -20,7 +20,7 @@ func TestHistoryCost(t *testing.T) {
 	}{{"local file", localStore()}, {"Redis", startRedis(t)}, {"PostgreSQL", startPostgres(t)}} {
 		pair := connectAll(t, []contender{c.store.behind(c.name), c.store.behind(c.name, "GATEWAY_AUDIT_HISTORY=store")}, layout{gateways: 1})
 		var rates, costs []float64
-		for range *rounds {
+		for range 5 {
 			without, with := steady(pair[0]), steady(pair[1])
 			rates = append(rates, with.rate/without.rate)
 			costs = append(costs, (with.gatewayCPU+with.storeCPU)/(without.gatewayCPU+without.storeCPU))

@@ -35,7 +35,7 @@ func oneLock(s service, client, _ int) (func() error, error) { return s.wait(cli
 
 // result is that of one turn. Times are seconds per pair.
 type result struct {
-	rate, ratio          float64
+	rate                 float64
 	latencies            []float64
 	gatewayCPU, storeCPU float64
 }
