@@ -37,7 +37,11 @@ func storeOf(settings configs.Settings) store.Opener {
 
 // openStore opens the store for a command that doesn't serve requests.
 func openStore(settings configs.Settings) (store.Store, error) {
-	return storeOf(settings)(store.Options{Timeout: settings.StoreTimeout, Released: func(uuid.UUID, string) {}, Logger: slog.Default()})
+	log := slog.Default()
+	if settings.Store.Scheme == configs.SchemePostgres {
+		log = slog.New(slog.DiscardHandler) // it would only log whether there is a standby, which gateway check prints
+	}
+	return storeOf(settings)(store.Options{Timeout: settings.StoreTimeout, Released: func(uuid.UUID, string) {}, Logger: log})
 }
 
 // openExistingStore is openStore, but it doesn't create a local file.
