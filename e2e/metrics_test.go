@@ -25,6 +25,7 @@ import (
 	"github.com/prometheus/prometheus/storage"
 	"github.com/prometheus/prometheus/util/annotations"
 
+	"github.com/project-locks/gateway/internal/postgres/pgtest"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -171,11 +172,14 @@ func nearlyReachQuota(t *testing.T, g *gateway) {
 func TestDashboard_HasDataInEveryPanel(t *testing.T) {
 	t.Parallel()
 	g, p := start(t, allFeatures(t)), newPrometheus(t)
-	p.scrape(g)
+	other := maps.Clone(g.settings)
+	other["GATEWAY_STORE"] = pgtest.Start(t).URL()
+	onPostgres := start(t, other)
+	p.scrape(g, onPostgres)
 	for range 2 {
 		sendUsualRequests(t, g)
 		nearlyReachQuota(t, g)
-		p.scrape(g)
+		p.scrape(g, onPostgres)
 	}
 	var dashboard struct {
 		Panels []struct {
@@ -261,6 +265,7 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 		{[]string{"GatewayAuditHistoryIncomplete", "GatewayErrors", "GatewayForwardsUncounted", "GatewayStoreDown"}, causeOutage},
 		{[]string{"GatewayErrors", "GatewayNoNewLocks"}, causeFullStore},
 		{[]string{"GatewayRecoveryConflicts", "GatewayRedisRecovered"}, causeLateRecovery},
+		{[]string{"GatewayPostgresRowBlocked", "GatewayPostgresStandbyLost"}, causePostgresProblems},
 		{[]string{"GatewayStoreSlow"}, causeSlowStore},
 		{[]string{"GatewayLeaseLimitReached"}, causeManyLeases},
 		{[]string{"GatewayLeasesTakenOver", "GatewayQuotaExhausted"}, causeTakeoverAndRefusal},

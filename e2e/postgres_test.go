@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/postgres/pgtest"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 func TestPostgres_ServesTwoGateways(t *testing.T) {
@@ -55,9 +56,27 @@ func TestPostgres_CheckReportsAMissingStandby(t *testing.T) {
 	t.Parallel()
 	given := command(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()}).settings
 	r := call(t, given, "", "check")
-	if r.code != 0 || !strings.Contains(r.stdout, "may not survive a failover") || strings.Contains(r.stdout+r.stderr, pgtest.Password) {
+	if r.code != 0 || !strings.Contains(r.stdout, "may not survive a failover") || strings.Contains(r.stdout, pgtest.Password) || r.stderr != "" {
 		t.Errorf("gateway check: %+v", r)
 	}
 	given["GATEWAY_POSTGRES_REQUIRE_STANDBY"] = "true"
 	call(t, given, "", "check").wantError(t, "GATEWAY_STORE", "synchronous_standby_names")
+}
+
+// causePostgresProblems removes the standby from the configuration, and locks the row of the gateway's probe.
+func causePostgresProblems(t *testing.T, p *prometheus) {
+	db := pgtest.Start(t)
+	db.StartStandby(t)
+	g := start(t, settings{"GATEWAY_STORE": db.URL(), "GATEWAY_AUDIT_HISTORY": "memory"})
+	p.scrape(g)
+	db.WaitForStandby(t, false)
+	if _, err := db.Connect(t).Exec(t.Context(), "BEGIN; SELECT FROM gateway_locks.projects FOR UPDATE"); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "a probe has met the locked row", func() bool {
+		g.adminGet("/readyz")
+		_, text := g.adminGet("/metrics")
+		return !strings.Contains(text, "\ngateway_postgres_blocked_total 0") && strings.Contains(text, "\ngateway_postgres_synchronous 0")
+	})
+	p.scrape(g)
 }

@@ -61,6 +61,28 @@ groups:
             Redis lost their leases, and granted the locks again before a gateway could put them back. The first owners
             get lock_ownership_lost, so the audit log names them. Check their work, and raise GATEWAY_REDIS_RECOVERY.
 
+      # It's quiet if there never was a standby, as with providers that replicate disks.
+      - alert: GatewayPostgresStandbyLost
+        expr: min by (job) (gateway_postgres_synchronous) < max by (job) (max_over_time(gateway_postgres_synchronous[1d]))
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: PostgreSQL no longer waits for a synchronous standby
+          description: >-
+            Another failover may give locks to second owners. Add a standby, and set synchronous_standby_names on the
+            primary. This alert ends after a day even without one.
+
+      - alert: GatewayPostgresRowBlocked
+        expr: sum by (job) (increase(gateway_postgres_blocked_total[3m])) > 0
+        for: 4m
+        labels:
+          severity: warning
+        annotations:
+          summary: A session in PostgreSQL keeps rows of a project locked
+          description: >-
+            The project's requests are slow or get 503. "Failures" in docs/postgres.md has a query that finds the session.
+
       - alert: GatewayStoreSlow
         expr: |
           histogram_quantile(0.99, sum by (job, le) (rate(gateway_store_decision_duration_seconds_bucket[5m]))) > 0.5

@@ -20,7 +20,9 @@ func (s *pgStore) Metrics() prometheus.Collector {
 		if s.isSynchronous() {
 			synchronous = 1
 		}
-		to <- metric.Gauge("gateway_postgres_synchronous", "1 if commits wait for a synchronous standby, otherwise 0.", synchronous)
+		if s.synchronous.Load() != nil { // unknown until the server has responded
+			to <- metric.Gauge("gateway_postgres_synchronous", "1 if commits wait for a synchronous standby, otherwise 0.", synchronous)
+		}
 		to <- metric.Counter("gateway_postgres_blocked_total",
 			"Times that a request was put off because another session kept its project's row locked.", s.blocks.Load())
 		to <- metric.Gauge("gateway_postgres_connections", "Open connections.", int(decisions.TotalConns()+chores.TotalConns()))
