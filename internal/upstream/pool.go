@@ -9,6 +9,8 @@ import (
 	"slices"
 	"sync"
 	"time"
+
+	"github.com/project-locks/gateway/internal/socket"
 )
 
 // maxAge is how long a connection gets new requests. Otherwise busy ones would stay with an address that the
@@ -99,8 +101,10 @@ func (p *Pool) Expire(timeout time.Duration) {
 	now := time.Now()
 	p.closeIdle(func(c *Conn) bool { return now.Sub(c.idleSince) > timeout || now.After(c.retires) })
 	for _, i := range p.instances {
-		if now.Sub(i.closedAt) >= avoidClosing {
+		if !i.closedAt.IsZero() && now.Sub(i.closedAt) >= avoidClosing {
 			i.closedAt = time.Time{}
+			// Each closed connection that stayed would have the instance avoided again.
+			p.closeIdle(func(c *Conn) bool { return c.instance == i && socket.Readable(c.Conn) })
 		}
 	}
 }

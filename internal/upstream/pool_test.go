@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/http/httptest"
 	"net/netip"
 	"os"
 	"strings"
@@ -180,4 +181,19 @@ func TestConnect_WaitsForRestartOnly(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestPool_DropsClosedConnectionsOfAvoidedInstance(t *testing.T) {
+	server := httptest.NewServer(nil)
+	n := &network{Pool: NewPool(URL{Scheme: "http", Host: server.Listener.Addr().String()}), t: t}
+	noticed, other := n.get(), n.get()
+	n.Release(other, true)
+	server.Close()
+	_, _ = other.Read(make([]byte, 1)) // until it's closed
+	n.Avoid(noticed)
+	n.Release(noticed, false)
+	time.Sleep(avoidClosing)
+	if n.Expire(time.Hour); n.Idle() != nil {
+		t.Error("the pool still has a closed connection")
+	}
 }
