@@ -77,7 +77,9 @@ func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 // load reads the settings of this side. The environment may also have some that only fit the other one.
 func (s *copySide) load(p process) (err error) {
 	if variable, ok := strings.CutPrefix(s.url, "env:"); ok {
-		s.url = p.environ[variable]
+		if s.url = p.environ[variable]; s.url == "" {
+			return fmt.Errorf("%s: the variable after env: is empty; export it, and pass its name without $", s.name)
+		}
 	}
 	var url configs.StoreURL
 	if err := url.UnmarshalText([]byte(s.url)); err != nil {

@@ -17,7 +17,7 @@ func TestStoreCopy_NamesTheWrongArgument(t *testing.T) {
 		"bolt://DIR/a bolt://DIR/b redis://:hunter2@host":    "name two stores",
 		"bolt://DIR/a bolt://DIR/b":                          "FROM: use the store of the gateway",
 		"bolt://DIR/a env:SAME":                              "the same store",
-		"env:UNSET bolt://DIR/b":                             "FROM: not a store URL",
+		"env:UNSET bolt://DIR/b":                             "FROM: the variable after env: is empty",
 		"bolt://DIR/a redis://:hunter2#@host":                "TO: invalid URL",
 		"bolt://DIR/a --to-redis-mode sentinel redis://host": "master_name",
 	} {

@@ -35,17 +35,23 @@ const partSize = 1000
 // Copy copies everything, and then reads both stores again to verify it. If the target has another
 // lease for one of the locks, it copies nothing. It reports each step to progress.
 func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, error) {
-	if err := checkTarget(ctx, from, to); err != nil {
-		return Totals{}, err
+	if err := to.Ping(ctx); err != nil { // the source needn't be ready: it may be full, or evict keys
+		return Totals{}, fmt.Errorf("the target isn't ready: %w", err)
 	}
 	fmt.Fprintln(progress, "reading both stores")
 	source, target, err := readBoth(ctx, from, to)
 	if err != nil {
 		return Totals{}, err
 	}
+	if err := checkClocks(ctx, from, to); err != nil {
+		return Totals{}, err
+	}
 	if found := conflicts(source, target); len(found) > 0 {
 		return Totals{}, fmt.Errorf("nothing was copied, because the target has other leases for these locks; "+
 			"wait until they end, or choose an empty target:%s", list(found))
+	}
+	if len(source.Fences) == 0 {
+		fmt.Fprintln(progress, "warning: the source has never granted a lease; check that it's the store of your gateways")
 	}
 	if found := outdated(source, target); len(found) > 0 {
 		fmt.Fprintf(progress, "warning: the target has granted newer leases than the source. "+
@@ -58,11 +64,8 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 	return Totals{Leases: len(source.Leases), Projects: len(source.Fences)}, verify(ctx, from, to, source)
 }
 
-// checkTarget returns an error if the target could lose leases, or end them before their holders expect it.
-func checkTarget(ctx context.Context, from, to Store) error {
-	if err := to.Ping(ctx); err != nil {
-		return fmt.Errorf("the target isn't ready: %w", err)
-	}
+// checkClocks returns an error if the target would end leases before their holders expect it.
+func checkClocks(ctx context.Context, from, to Store) error {
 	targetTime, err := clock(ctx, to) // first, so that a slow reply can't look like a clock that is ahead
 	if err != nil {
 		return fmt.Errorf("reading the target: %w", err)

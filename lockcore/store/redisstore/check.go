@@ -10,7 +10,10 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-var errMayEvict = errors.New("this Redis may evict locks: set its maxmemory-policy to noeviction")
+var (
+	errOneNode  = errors.New("this Redis is one node of a cluster: set GATEWAY_REDIS_MODE=cluster")
+	errMayEvict = errors.New("this Redis may evict locks: set its maxmemory-policy to noeviction")
+)
 
 // info is the reply to INFO, by section and field.
 type info = map[string]map[string]string
@@ -22,7 +25,7 @@ func (s *Store) checkServer(ctx context.Context, server *redis.Client) error {
 		return explain(err)
 	}
 	if s.cluster == nil && found["Cluster"]["cluster_enabled"] == "1" && redirects(ctx, server) {
-		return errors.New("this Redis is one node of a cluster: set GATEWAY_REDIS_MODE=cluster")
+		return errOneNode
 	}
 	return s.checkInfo(found)
 }

@@ -56,7 +56,10 @@ func TestPing_NamesAWrongMode(t *testing.T) {
 
 func testClusterChecks(t *testing.T, c *clusterScene) {
 	for _, node := range c.Nodes {
-		wantText(t, ping(openStore(t, node.URL())), "GATEWAY_REDIS_MODE=cluster")
+		single := openStore(t, node.URL())
+		wantText(t, ping(single), "GATEWAY_REDIS_MODE=cluster")
+		_, err := single.Export(t.Context())
+		wantText(t, err, "GATEWAY_REDIS_MODE=cluster")
 	}
 	s := openWith(t, c.URL(), Cluster, timeout)
 	breaker := store.NewCircuitBreaker(s, timeout)

@@ -26,6 +26,9 @@ var (
 // Export implements store.Copier. It searches for the records themselves, because format 1 has no sorted sets.
 func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 	all := store.NewSnapshot()
+	if only, ok := s.client.(*redis.Client); ok && redirects(ctx, only) {
+		return all, errOneNode // its keys would pass for the whole store
+	}
 	hash, err := s.loadScript(ctx, exportScript)
 	if err != nil {
 		return all, err
