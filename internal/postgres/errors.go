@@ -21,7 +21,7 @@ const (
 // advice says for an error code what is wrong and what to do. The server's own text may be in any language.
 var advice = map[string]string{
 	readOnly: "this server is a standby or read-only: use the primary, or list all servers in the URL",
-	"28P01":  "check the user and the password in the URL",
+	"28P01":  "check the user and the password, in the URL, PGPASSWORD or PGPASSFILE",
 	"3D000":  "create the database, or correct its name in the URL",
 	"42501":  "the gateway's user lacks a right: make it the owner of the database, or grant the rights in docs/postgres.md",
 	"42704":  "check the options in the URL",

@@ -38,7 +38,7 @@ func (s *pgStore) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	}
 	d, err := s.decideInLane(ctx, charge, command)
 	if err != nil {
-		return store.Decision{}, s.suspectStandby(ctx, err)
+		return store.Decision{}, s.explainTimeout(ctx, err)
 	}
 	if command.Op == lockcore.List && d.Quota.Admitted {
 		if d.Page, err = s.list(ctx, charge.Project, command, d.At); err != nil {

@@ -52,13 +52,18 @@ func (s *pgStore) isSynchronous() bool {
 	return synchronous != nil && *synchronous
 }
 
-// suspectStandby adds a likely cause to a timeout. The server says nothing while it waits for a standby.
-func (s *pgStore) suspectStandby(ctx context.Context, err error) error {
+// explainTimeout adds the likely causes to a timeout. The server says nothing while it waits for a standby, or for a
+// table that it needs to prepare a statement.
+func (s *pgStore) explainTimeout(ctx context.Context, err error) error {
 	timedOut := errors.Is(ctx.Err(), context.DeadlineExceeded) || errors.Is(err, context.DeadlineExceeded)
-	if timedOut && s.isSynchronous() && !errors.Is(err, store.ErrIsolated) {
-		return fmt.Errorf("%w; if the server is up, check pg_stat_replication: commits wait for a synchronous standby", err)
+	if !timedOut || errors.Is(err, store.ErrIsolated) {
+		return err
 	}
-	return err
+	causes := "pg_stat_activity for a locked table"
+	if s.isSynchronous() {
+		causes = "pg_stat_replication for a missing synchronous standby, and " + causes
+	}
+	return fmt.Errorf("%w; if the server is up, check %s", err, causes)
 }
 
 // Durability implements store.Describer.
