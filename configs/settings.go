@@ -15,7 +15,7 @@ import (
 type Settings struct {
 	Addr            string        `env:"GATEWAY_ADDR" envDefault:"127.0.0.1:8080" doc:"Address of the public listener, HOST:PORT. Port 0 picks a free one."`
 	AdminAddr       string        `env:"GATEWAY_ADMIN_ADDR" envDefault:"127.0.0.1:9090" doc:"Address of the admin listener (web console, health, metrics), HOST:PORT. Keep it private."`
-	AdminHosts      Hosts         `env:"GATEWAY_ADMIN_HOSTS" doc:"Host names under which the admin listener can be reached, separated by commas. IP addresses of this machine, localhost and the host in GATEWAY_ADMIN_ADDR always work."`
+	AdminHosts      Hosts         `env:"GATEWAY_ADMIN_HOSTS" doc:"Host names under which the admin listener can be reached, separated by commas. IP addresses, localhost and the host in GATEWAY_ADMIN_ADDR always work."`
 	TLSCert         string        `env:"GATEWAY_TLS_CERT" path:"read" doc:"PEM file with the public listener's certificate and its chain. Unset: plain HTTP. Reloaded when it changes."`
 	TLSKey          string        `env:"GATEWAY_TLS_KEY" path:"read" doc:"PEM file with the certificate's private key. Reloaded when it changes."`
 	Store           StoreURL      `env:"GATEWAY_STORE" envDefault:"bolt://gateway-data/locks.db" doc:"Where locks are stored: bolt://PATH for a local file used by one gateway, the redis://, rediss:// or unix:// URL of a Redis server, or the postgres:// URL of a PostgreSQL database."`
