@@ -59,8 +59,13 @@ func (c Config) OpenHistory(r audit.Retention) (audit.History, error) {
 // historyKeys implements history.Storage.
 type historyKeys struct{ client redis.UniversalClient }
 
+// Segments is the first call of every operation, so it's the one that notices a failover in a cluster. By itself,
+// go-redis would take up to a minute to find the new primary.
 func (h historyKeys) Segments(ctx context.Context) ([]history.Segment, error) {
 	fields, err := h.client.HGetAll(ctx, segmentsKey).Result()
+	if cluster, ok := h.client.(*redis.ClusterClient); ok && err != nil {
+		cluster.ReloadState(ctx)
+	}
 	segments := make([]history.Segment, 0, len(fields))
 	for name, value := range fields {
 		var numbers [3]int64

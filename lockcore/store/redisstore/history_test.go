@@ -1,6 +1,7 @@
 package redisstore
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"regexp"
@@ -8,12 +9,14 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/history"
 	"github.com/project-locks/gateway/internal/history/historytest"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -37,6 +40,26 @@ func TestHistory(t *testing.T) {
 			historytest.Run(t, start(t))
 		})
 	}
+}
+
+func TestHistory_FollowsFailoverInCluster(t *testing.T) {
+	t.Parallel()
+	cluster := redistest.StartCluster(t, "--cluster-require-full-coverage", "no")
+	h := historytest.Open(t, Config{URL: cluster.URL(), Mode: Cluster}, audit.Retention{})
+	historytest.Append(t, h)
+
+	slot := cluster.Nodes[0].Client(t).ClusterKeySlot(t.Context(), segmentsKey).Val()
+	dead := cluster.NodeOf(int(slot))
+	cluster.Nodes[dead].Kill()
+	others := slices.Concat(cluster.Nodes[:dead], cluster.Nodes[dead+1:])
+	for _, node := range others { // faster than an election
+		if err := node.Client(t).Do(t.Context(), "CLUSTER", "SETSLOT", slot, "NODE", others[0].NodeID(t)).Err(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	soon, cancel := context.WithTimeout(t.Context(), 40*time.Second) // before go-redis reloads by itself
+	defer cancel()
+	testkit.Eventually(t, "the history can be written", func() bool { return h.Append(soon, historytest.Entries(audit.Ownership, 1)) == nil })
 }
 
 func TestHistory_ShrinksWhenRedisIsNearlyFull(t *testing.T) {
