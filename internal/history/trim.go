@@ -12,7 +12,7 @@ const (
 	// A segment is this part of the history's size or age, so removing one loses little.
 	parts = 32
 	// Adding to a larger segment rewrites too many pages of its index...
-	usualSegmentSize = 16 << 20
+	usualSegmentSize = 32 << 20
 	// ...but every search has to ask each segment.
 	maxSegments = 1024
 	// With less room than this, nothing is written.

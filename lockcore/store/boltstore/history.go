@@ -125,12 +125,13 @@ func (f *historyFile) Read(_ context.Context, addresses []history.Address) ([][]
 }
 
 // readRecords returns bbolt's keys of the records with one key, and a copy of their values.
-func readRecords(b *bbolt.Bucket, key int64) (stored [][]byte, values []byte) {
+func readRecords(b *bbolt.Bucket, key int64) (stored [][]byte, joined []byte) {
+	var values [][]byte
 	cursor, prefix := b.Cursor(), encodeInts(key)
 	for k, v := cursor.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
-		stored, values = append(stored, k), append(values, v...)
+		stored, values = append(stored, k), append(values, v)
 	}
-	return stored, values
+	return stored, bytes.Join(values, nil)
 }
 
 func (f *historyFile) Merge(_ context.Context, name string, low, high int64) error {
