@@ -3,6 +3,7 @@ package e2e
 import (
 	"context"
 	"flag"
+	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
@@ -114,13 +115,25 @@ func (b browser) waitFor(text string) {
 	}
 }
 
+// wantStale runs a script, refreshes the page, and checks whether it says that it's out of date.
+func (b browser) wantStale(want bool, script string) {
+	b.t.Helper()
+	_, err := chromedp.Run(b.ctx, chromedp.Evaluate[any](fmt.Sprintf("%s stale.hidden = %t; refresh(); true", script, want)))
+	if err == nil {
+		_, err = chromedp.Run(b.ctx, chromedp.Poll[bool](fmt.Sprintf("stale.hidden !== %t", want)))
+	}
+	if err != nil {
+		b.t.Fatalf("waiting for stale=%t: %v", want, err)
+	}
+}
+
 func TestConsole_ShowsAndFreesLock(t *testing.T) {
 	t.Parallel()
-	g := start(t, nil)
+	g := start(t, settings{"GATEWAY_ADMIN_PASSWORD_FILE": writeFile(t, "password", "sesame")})
 	project := uuid.New()
 	key := g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_operator"})
 	c, b := g.clientWith(t, key), openBrowser(t)
-	b.open(g.admin, "No locks are held")
+	b.open(strings.Replace(g.admin, "//", "//admin:sesame@", 1), "No locks are held")
 
 	const holder = `<img src=x onerror=alert(1)> <b>cron-1</b>`
 	l := c.do(acquire("nightly-report", uuid.New(), 3600).with(holderHeader, holder))
@@ -133,6 +146,8 @@ func TestConsole_ShowsAndFreesLock(t *testing.T) {
 	b.follow(`a[href$="/locks/nightly-report"]`)
 	b.do(chromedp.WaitVisible(`.timeline`))
 	b.wantText("Held by "+holder, "key_operator")
+	b.wantStale(false, "")
+	b.wantStale(true, "document.body.dataset.url = '/healthz';") // not a page, like a proxy's error
 	b.disableScripts()
 	b.do(
 		chromedp.Reload(),
