@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"time"
@@ -25,6 +26,14 @@ func historyOf(settings configs.Settings) audit.Keeper {
 		return redisstore.Config{URL: url, Mode: mode, TLS: settings.RedisTLS}
 	}
 	return redisstore.Config{URL: url, Mode: mode}
+}
+
+// storeTLS returns the TLS settings for a Redis store, unless they're meant only for the history's server.
+func storeTLS(settings configs.Settings) *tls.Config {
+	if settings.Store.Scheme != configs.SchemeRediss && settings.AuditHistory.URL.Scheme == configs.SchemeRediss {
+		return nil
+	}
+	return settings.RedisTLS
 }
 
 // checkHistory reads from the server that GATEWAY_AUDIT_HISTORY names, if any.

@@ -67,7 +67,7 @@ func boltStore(settings configs.Settings) store.Opener { return boltstore.At(set
 
 func redisStore(settings configs.Settings) store.Opener {
 	return redisstore.At(redisstore.Config{
-		URL: string(settings.Store.Bytes()), Mode: redisstore.Mode(settings.RedisMode), TLS: settings.RedisTLS,
+		URL: string(settings.Store.Bytes()), Mode: redisstore.Mode(settings.RedisMode), TLS: storeTLS(settings),
 		MinReplicas: settings.RedisMinReplicas, Recovery: cmp.Or(settings.RedisRecovery, redisstore.NoRecovery),
 	})
 }

@@ -1,0 +1,25 @@
+package main
+
+import (
+	"crypto/tls"
+	"testing"
+
+	"github.com/project-locks/gateway/configs"
+)
+
+func TestStoreTLS(t *testing.T) {
+	for _, c := range []struct {
+		store, history string
+		want           bool
+	}{
+		{"rediss", "rediss", true},
+		{"redis", "rediss", false},
+		{"redis", "", true}, // a mistake, which the store reports
+	} {
+		settings := configs.Settings{RedisTLS: &tls.Config{}}
+		settings.Store.Scheme, settings.AuditHistory.URL.Scheme = c.store, c.history
+		if got := storeTLS(settings) != nil; got != c.want {
+			t.Errorf("%+v: got %t", c, got)
+		}
+	}
+}
