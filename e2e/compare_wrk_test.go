@@ -3,6 +3,7 @@ package e2e
 import (
 	"bytes"
 	"fmt"
+	"math/rand/v2"
 	"os/exec"
 	"regexp"
 	"strconv"
@@ -28,10 +29,10 @@ func takeTurns(t *testing.T, servers []server, connections int, script string) (
 		all = append(all, startWrk(t, s, fmt.Sprintf("-d%ds", len(servers)), fmt.Sprint("-c", connections), "-s", writeFile(t, "wrk.lua", script)))
 	}
 	for range time.Second / turn {
-		for _, w := range all {
-			w.signal(syscall.SIGCONT)
+		for _, i := range rand.Perm(len(all)) { // a fixed order would favor the last
+			all[i].signal(syscall.SIGCONT)
 			time.Sleep(turn)
-			w.signal(syscall.SIGSTOP)
+			all[i].signal(syscall.SIGSTOP)
 		}
 	}
 	for _, w := range all {
