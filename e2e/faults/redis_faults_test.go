@@ -152,7 +152,11 @@ func switchOver(r *round, server *redistest.Server, command ...any) {
 	r.amidRequests(func() { r.redis.do(server, command...) })
 	r.sleep(0, time.Second)
 	r.addHolders()
-	r.redis.untilPromoted()
+	promoted := r.redis.untilPromoted()
+	// A sentinel tells gateways only when its failover has ended. Until then, the old primary would hide lost leases.
+	for _, sentinel := range r.redis.sentinels {
+		r.redis.until(sentinel, "address="+promoted.Addr, "info", "sentinel")
+	}
 }
 
 // promoteBesidePrimary promotes a replica without telling the old primary, which keeps responding.

@@ -105,7 +105,7 @@ func (s *shard) failOver() {
 }
 
 // untilPromoted waits until a replica is the primary, and all sentinels know it.
-func (s *shard) untilPromoted() {
+func (s *shard) untilPromoted() *redistest.Server {
 	var promoted int
 	poll(s.t, "a replica is promoted", func() bool {
 		promoted = slices.IndexFunc(s.replicas, func(r *redistest.Server) bool { return s.says(r, "role:master", "info", "replication") })
@@ -115,6 +115,7 @@ func (s *shard) untilPromoted() {
 	for _, sentinel := range s.sentinels {
 		s.until(sentinel, port, "sentinel", "get-master-addr-by-name", masterName)
 	}
+	return s.replicas[promoted]
 }
 
 func (s *shard) untilReplicated() {
