@@ -5,7 +5,9 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
+	"syscall"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -22,7 +24,7 @@ type info = map[string]map[string]string
 func (s *Store) checkServer(ctx context.Context, server *redis.Client) error {
 	found, err := server.InfoMap(ctx).Result()
 	if err != nil {
-		return explain(err)
+		return s.explain(err)
 	}
 	if s.cluster == nil && found["Cluster"]["cluster_enabled"] == "1" && redirects(ctx, server) {
 		return errOneNode
@@ -68,21 +70,28 @@ func redirects(ctx context.Context, server *redis.Client) bool {
 	return redis.HasErrorPrefix(err, "MOVED")
 }
 
+const setCertificate = "set GATEWAY_REDIS_TLS_CERT and GATEWAY_REDIS_TLS_KEY"
+
 // advice says what to do about errors that have these texts.
 var advice = [][2]string{
 	{"cluster support disabled", "this Redis isn't a cluster: correct GATEWAY_REDIS_MODE"},
 	{"unknown command 'cluster'", "this Redis isn't a cluster: correct GATEWAY_REDIS_MODE"},
 	{"unknown command 'sentinel'", "this server isn't a sentinel: correct the URL or GATEWAY_REDIS_MODE"},
-	{"certificate required", "set GATEWAY_REDIS_TLS_CERT and GATEWAY_REDIS_TLS_KEY"},
+	{"certificate required", setCertificate},
 	{"CLUSTERDOWN", "unless cluster-require-full-coverage is no, one dead shard stops all projects"},
 }
 
 // explain adds advice to an error, if there is any.
-func explain(err error) error {
+func (s *Store) explain(err error) error {
 	for _, a := range advice {
 		if err != nil && strings.Contains(err.Error(), a[0]) {
 			return fmt.Errorf("%w; %s", err, a[1])
 		}
+	}
+	// With TLS 1.3, the server may close the connection before the client has read why.
+	closed := errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, io.EOF)
+	if c := s.config; closed && strings.HasPrefix(c.URL, "rediss:") && (c.TLS == nil || len(c.TLS.Certificates) == 0) {
+		return fmt.Errorf("%w; if Redis demands a client certificate, %s", err, setCertificate)
 	}
 	return err
 }

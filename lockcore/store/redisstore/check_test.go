@@ -7,6 +7,7 @@ import (
 	"os"
 	"regexp"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/google/uuid"
@@ -38,6 +39,15 @@ func TestCheckInfo(t *testing.T) {
 		s := &Store{log: slog.New(slog.NewTextHandler(log, nil))}
 		wantText(t, s.checkInfo(info{"Server": {"redis_version": c.version}, "Memory": {"maxmemory_policy": c.policy}}), c.refusal)
 		wantText(t, log, c.warning)
+	}
+}
+
+func TestExplain_SuggestsAClientCertificateOnlyWithTLS(t *testing.T) {
+	t.Parallel()
+	for url, want := range map[string]bool{"rediss://host": true, "redis://host": false} {
+		if err := (&Store{config: Config{URL: url}}).explain(syscall.ECONNRESET); strings.Contains(err.Error(), setCertificate) != want {
+			t.Errorf("%s: %v", url, err)
+		}
 	}
 }
 

@@ -108,7 +108,7 @@ func (s *Store) Ping(ctx context.Context) error {
 // loadTopology needs any one node of a cluster, so that a dead shard doesn't keep a gateway from starting.
 func (s *Store) loadTopology(ctx context.Context) error {
 	if _, err := s.serverOf(ctx, uuid.Nil); err != nil {
-		return explain(err)
+		return s.explain(err)
 	}
 	s.known.Store(s.cluster != nil)
 	return nil
@@ -152,7 +152,7 @@ func (p *primary) probe(ctx context.Context, project uuid.UUID, server *redis.Cl
 		return err
 	}
 	if err := store.Probe(ctx, p, project); err != nil {
-		return explain(err)
+		return p.store.explain(err)
 	}
 	p.format1.advance(ctx, p.store, server)
 	return nil

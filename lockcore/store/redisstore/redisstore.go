@@ -29,7 +29,7 @@ import (
 var _ store.Split = (*Store)(nil)
 
 // pipelines is the number of batches in flight: while one waits for its reply, the
-// next one fills.
+// next one fills. More make the batches smaller, and that costs Redis more, with confirmation too.
 const pipelines = 2
 
 // poolSize has room for the pipelines of locks and of counting, a probe and a watcher.

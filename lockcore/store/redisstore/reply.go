@@ -61,8 +61,8 @@ func (a *attempt) decision(reply string) (store.Decision, error) {
 }
 
 // convertError wraps the error of a command that was sent. If the server replied with an
-// error, nothing was written: it rejects a command before running it, and the script
-// checks everything before its first write.
+// error, nothing was applied: it rejects a command before running it, and the script
+// checks everything before it writes a lease or a count.
 func convertError(err error) error {
 	var reply redis.Error
 	switch {
