@@ -22,8 +22,8 @@ func (d *deadlines) after(now time.Time, timeout time.Duration) context.Context 
 	if latest := d.latest.Load(); latest != nil && now.Before(latest.sharedUntil) {
 		return latest.ctx
 	}
-	ctx, cancel := context.WithDeadline(context.Background(), now.Add(timeout))
-	_ = cancel // the context is shared, so only its timer ends it
+	ctx, cancel := context.WithDeadline(context.Background(), now.Add(timeout)) //nolint:gosec // it's shared, so only its timer ends it
+	_ = cancel
 	d.latest.Store(&deadline{ctx, now.Add(timeout / 100)})
 	return ctx
 }
