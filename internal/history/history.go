@@ -43,9 +43,9 @@ func (h *History) Append(ctx context.Context, entries []*audit.Entry) error {
 		case limits.size < smallestSize:
 			return errNoRoom
 		}
-		n := limits.fitting(entries)
+		n := limits.fitting(entries, large)
 		for class, part := range byClass(entries[:n]) {
-			if latest := latestOf(kept, class); latest.Name == "" || limits.isComplete(latest) {
+			if latest := latestOf(kept, class); limits.isComplete(latest, large) {
 				err = h.addAfter(ctx, latest, segmentName(class, latest.number()+1, large), part)
 			} else {
 				err = h.add(ctx, latest.Name, part)

@@ -9,7 +9,7 @@ import (
 // load, the records of a batch are packed into a fixed number of buckets. A search then has to read one record of
 // each batch, until the segment is complete and its records are merged.
 const (
-	packEvents = 2048 // a batch of this size starts packed segments
+	packEvents = 2048 // a batch of this size goes into packed segments
 	buckets    = 1024 // part of the format
 	tagSize    = 4    // bytes
 )

@@ -18,7 +18,7 @@ type Storage interface {
 	// Read returns for each address the values of its records, concatenated in any order. A missing segment has none.
 	Read(ctx context.Context, addresses []Address) ([][]byte, error)
 
-	// Merge joins the records of a segment that have the same key, for the keys from low to high. That makes Read
+	// Merge may join the records of a segment that have the same key, for the keys from low to high. That makes Read
 	// faster, and never changes what it returns. The segment's size stays.
 	Merge(ctx context.Context, name string, low, high int64) error
 

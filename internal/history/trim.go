@@ -30,14 +30,17 @@ func (l limits) segmentSize() int64 {
 	return max(min(l.size/parts, usualSegmentSize), l.size/maxSegments)
 }
 
-// isComplete reports whether further events belong in a new segment.
-func (l limits) isComplete(s Segment) bool {
-	return s.Size >= l.segmentSize() || l.now.Sub(time.UnixMicro(s.First)) >= l.age/parts
+// isComplete reports whether a batch belongs in a new segment instead of s, which may be zero.
+func (l limits) isComplete(s Segment, large bool) bool {
+	return s.Name == "" || large && !s.isPacked() || s.Size >= l.segmentSize() || l.now.Sub(time.UnixMicro(s.First)) >= l.age/parts
 }
 
 // fitting returns how many of the entries fit into a segment; at least one.
-func (l limits) fitting(entries []*audit.Entry) int {
+func (l limits) fitting(entries []*audit.Entry, large bool) int {
 	room := l.segmentSize()
+	if large {
+		room *= 3 // a packed event takes about a third of its line
+	}
 	for i, e := range entries {
 		if room -= int64(len(e.Line)); room < 0 {
 			return max(i, 1)

@@ -68,15 +68,18 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 	}
 }
 
-// The batch is large enough to be packed, and fills several segments, so that their records are merged.
+// A large batch starts a packed segment. Small ones complete it, so that its records are merged.
 func findsLargeBatch(t *testing.T, keeper audit.Keeper) {
-	h, all := Open(t, keeper, audit.Retention{Size: 8 << 20}), Entries(audit.Renewal, 2500)
-	Append(t, h, all...)
+	h, all := Open(t, keeper, audit.Retention{Size: 16 << 20}), Entries(audit.Renewal, 3400)
+	Append(t, h, all[:2100]...)
+	for batch := range slices.Chunk(all[2100:], 100) {
+		Append(t, h, batch...)
+	}
 	for _, q := range []audit.Query{
 		{RequestID: all[0].RequestID},
 		{RequestID: all[len(all)-1].RequestID},
 		{ProjectID: Project, LockKey: all[7].LockKey},
-		{ProjectID: Project, Before: all[600].Position()},
+		{ProjectID: Project, Since: all[2000].End()},
 	} {
 		if got, want := Find(t, h, q).Entries, q.Select(all).Entries; !sameLines(got, want) {
 			t.Errorf("%+v: %d events, want %d", q, len(got), len(want))

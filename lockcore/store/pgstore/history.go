@@ -22,7 +22,7 @@ const (
 
 // historySettings apply to each transaction. Events about a missing standby must not wait for it. And a plain index
 // scan is right whatever the statistics say: it's also the only one that learns to skip deleted rows before a vacuum.
-const historySettings = `SELECT set_config('synchronous_commit', 'local', true),
+const historySettings = `SELECT set_config('synchronous_commit', 'local', true), set_config('plan_cache_mode', 'force_generic_plan', true),
 	set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
 
 //go:embed history/migrations/*.sql

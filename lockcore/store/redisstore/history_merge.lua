@@ -5,7 +5,7 @@
 
 for key = tonumber(ARGV[1]), tonumber(ARGV[2]) do
   local members = redis.call('ZRANGEBYSCORE', KEYS[1], key, key)
-  if #members > 1 then
+  if #members > 4 then -- fewer aren't worth a write
     for i = 2, #members do
       members[i] = string.sub(members[i], 9) -- without the key
     end
