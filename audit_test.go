@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/gofiber/fiber/v2"
+	"github.com/gofiber/fiber/v2/middleware/adaptor"
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/configs"
@@ -26,6 +27,18 @@ func TestGuard_AuditsErrors(t *testing.T) {
 	if h.audit.Count("") != 1 || h.audit.Count(`"operation":"forward","method":"GET","path":"/tea","status":418`) != 1 {
 		t.Errorf("audit log:\n%s", h.audit)
 	}
+}
+
+func TestAdmin_FreesALeaseWhenEmbedded(t *testing.T) {
+	t.Parallel()
+	h := newHost(t, fiber.Config{})
+	h.app.Use(h.Handler())
+	h.app.Use("/console", adaptor.HTTPHandler(http.StripPrefix("/console", h.Admin())))
+	lease, _ := h.send(http.StatusCreated, "POST /locks/a/lease", ttl)
+	form := "credential=" + h.key + "&fencing_token=" + strings.Trim(lease.Header.Get("ETag"), `"`)
+	h.send(http.StatusSeeOther, "POST http://localhost/console/projects/"+h.project.String()+"/locks/a/free", form,
+		"content-type", "application/x-www-form-urlencoded")
+	h.send(http.StatusCreated, "POST /locks/a/lease", ttl)
 }
 
 func TestAdmin_AsksForThePassword(t *testing.T) {

@@ -38,6 +38,7 @@ func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 	c.Request.Header.Set(fiber.HeaderAuthorization, "Bearer "+f.Credential)
 	c.Request.Header.Set(fiber.HeaderIfMatch, `"`+strconv.FormatInt(f.FencingToken, 10)+`"`)
 	c.SetUserValue(operatorKey{}, f.Project)
+	app.Handler() // builds the routing tree, because an embedded gateway's app never listens
 	app.Server().Handler(&c)
 	defer c.ResetUserValues() // as the server does it; see Record.Close
 
