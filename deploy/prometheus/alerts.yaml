@@ -36,8 +36,8 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests for a new lock fail"
           description: >-
-            The store is down, or it's full: then workers can still renew and release the locks they have. /readyz
-            on the admin listener shows the cause.
+            The store is down, or it's full: then workers can still renew and release the locks they have. The
+            gateway's log shows the cause.
 
       - alert: GatewayRedisRecovered
         expr: |
@@ -130,8 +130,7 @@ groups:
           summary: "{{ $value | humanize }} leases expired without a release and were taken over"
           description: >-
             Their owners crashed or renewed too late. The audit log marks these locks with "taken_over":true.
-            If an owner may still be writing, only a resource that checks fencing tokens is safe. Locks whose names
-            end with .done are harmless: gateway run --once leaves them to expire.
+            If an owner may still be writing, only a resource that checks fencing tokens is safe.
 
       - alert: GatewayClockDifference
         expr: abs(gateway_store_clock_difference_seconds) > 0.5

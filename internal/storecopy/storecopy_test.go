@@ -146,3 +146,10 @@ func TestCopy_WarnsIfTheTargetIsNewer(t *testing.T) {
 		t.Errorf("error %v with %q, want both leases and a warning", err, &progress)
 	}
 }
+
+func TestCopy_WarnsOfAnUnusedSource(t *testing.T) {
+	var progress strings.Builder
+	if _, err := storecopy.Copy(t.Context(), newStore(t), newStore(t), &progress); err != nil || !strings.Contains(progress.String(), "never granted") {
+		t.Errorf("error %v with %q, want a warning", err, &progress)
+	}
+}
