@@ -17,7 +17,6 @@ import (
 const (
 	longestRowWait = 100 * time.Millisecond // then a batch goes on without the blocked projects
 	blockedPause   = 5 * time.Millisecond   // before a blocked request tries again
-	slowLaneStay   = 5 * time.Second        // after a block: a success doesn't show that the project's other rows are free
 	maxBlocked     = 4096                   // projects that are remembered as blocked
 	maxText        = 1024                   // bytes of a key or a holder
 )
@@ -59,18 +58,16 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 		if !errors.Is(err, errBlocked) || store.IsProbe(charge.Project) {
 			return d, err
 		}
-		s.blocked.Add(charge.Project, time.Now())
 	}
 	for ; ; time.Sleep(blockedPause) {
+		s.blocked.Add(charge.Project, struct{}{}) // each time: a request for another row may have succeeded
 		d, err := s.slow.Decide(ctx, charge, command)
-		if !errors.Is(err, errBlocked) {
-			if last, _ := s.blocked.Peek(charge.Project); time.Since(last) > slowLaneStay {
-				s.blocked.Remove(charge.Project)
-			}
-			return d, err
+		if err == nil {
+			s.blocked.Remove(charge.Project)
+		} else if ctx.Err() != nil && !errors.Is(err, store.ErrIsolated) { // only the fast lane can show an outage
+			return d, fmt.Errorf("%w, while a row of this project was locked; %w", err, store.ErrIsolated)
 		}
-		s.blocked.Add(charge.Project, time.Now())
-		if !s.hasTimeToRetry(ctx) {
+		if !errors.Is(err, errBlocked) || !s.hasTimeToRetry(ctx) {
 			return d, err
 		}
 	}
@@ -78,9 +75,10 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 
 func (s *pgStore) rowWait() time.Duration { return min(longestRowWait, s.timeout/8) }
 
+// hasTimeToRetry allows for the running batch and the next. Each may wait twice: for its turn at a row, and for the row.
 func (s *pgStore) hasTimeToRetry(ctx context.Context) bool {
 	deadline, limited := ctx.Deadline()
-	return ctx.Err() == nil && (!limited || time.Until(deadline) > 3*s.rowWait())
+	return ctx.Err() == nil && (!limited || time.Until(deadline) > 5*s.rowWait())
 }
 
 // Ping implements store.Store. If its project is blocked, it moves on to another.

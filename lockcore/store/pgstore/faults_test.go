@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -92,6 +93,24 @@ func testBlockedProject(t *testing.T, db pgtest.Database) {
 		must(t, errors.Join(before.Err, after.Err, g.Ping(t.Context())))
 		end()
 	}
+}
+
+func testSlowLane(t *testing.T, db pgtest.Database) {
+	g, free, blocked := start(t, db.URL()), uuid.UUID{1}, uuid.UUID{2}
+	g.fill(blocked, 1)
+	end := leaveOpen(t, db, "SELECT FROM projects FOR UPDATE")
+	g.fill(free, 1)
+	var lane sync.WaitGroup
+	lane.Go(func() {
+		for call := (&store.Call{Charge: ratelimit.Charge{Project: blocked}, Err: errBlocked}); errors.Is(call.Err, errBlocked); {
+			g.runSlow([]*store.Call{{Charge: ratelimit.Charge{Project: free}}, call})
+		}
+	})
+	db.Until(t, `SELECT FROM gateway_locks.projects
+		WHERE EXISTS (SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'transactionid')
+		FOR UPDATE SKIP LOCKED`)
+	end()
+	lane.Wait()
 }
 
 func testBlockedRequest(t *testing.T, db pgtest.Database) {

@@ -71,7 +71,7 @@ type pgStore struct {
 
 	// Requests of blocked projects wait in the slow lane, where they don't delay the others.
 	fast, slow *store.Batcher
-	blocked    *lru.Cache[uuid.UUID, time.Time] // when each was last blocked
+	blocked    *lru.Cache[uuid.UUID, struct{}]
 
 	migrated    atomic.Bool
 	synchronous atomic.Pointer[bool]      // commits wait for a standby; nil before the first transaction
@@ -94,8 +94,8 @@ func open(config Config, o store.Options) (_ *pgStore, err error) {
 		s.decisions.Close()
 		return nil, err
 	}
-	s.blocked, _ = lru.New[uuid.UUID, time.Time](maxBlocked) // the size is valid
-	s.fast, s.slow = store.NewGrowingBatcher(1, s.run), store.NewGrowingBatcher(1, s.run)
+	s.blocked, _ = lru.New[uuid.UUID, struct{}](maxBlocked) // the size is valid
+	s.fast, s.slow = store.NewGrowingBatcher(1, s.run), store.NewBatcher(1, s.runSlow)
 	running, stop := context.WithCancel(context.Background())
 	s.stop = stop
 	s.background.Go(func() { s.purgeUntil(running) })

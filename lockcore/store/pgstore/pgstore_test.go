@@ -151,6 +151,7 @@ func TestStore(t *testing.T) {
 		"errors name their cause":                      testCauses,
 		"a blocked project doesn't affect others":      testBlockedProject,
 		"a blocked request waits while it has time":    testBlockedRequest,
+		"the slow lane holds no row while it waits":    testSlowLane,
 		"a frozen gateway loses its row locks":         testFrozenGateway,
 		"a lost response is unknown, if it's a commit": testLostResponse,
 		"PgBouncer in transaction mode":                testPgBouncer,

@@ -18,7 +18,7 @@ import (
 type transaction struct {
 	db         *postgres.DB
 	scope      scope
-	rowWait    time.Duration        // for a row that another session has locked; then the transaction fails
+	rowWait    time.Duration        // for a project's row that another session has locked; then the transaction fails
 	skipLocked bool                 // leave out the projects with such rows
 	afterWait  func(*records) scope // optional: returns more to read, of the locked projects
 	change     func(*records) error // the records lack the projects that couldn't be locked
@@ -28,9 +28,9 @@ func (s *pgStore) transaction(db *postgres.DB) transaction {
 	return transaction{db: db, rowWait: s.rowWait()}
 }
 
-// skippingLocked returns the second attempt of a transaction that was held up.
+// skippingLocked returns a transaction that doesn't wait for projects.
 func (tx transaction) skippingLocked() transaction {
-	tx.skipLocked, tx.rowWait = true, tx.rowWait/10
+	tx.skipLocked = true
 	return tx
 }
 
@@ -97,11 +97,16 @@ func (s *pgStore) transact(ctx context.Context, tx transaction) error {
 func (s *pgStore) begin(ctx context.Context, conn *pgx.Conn, tx transaction) (*records, error) {
 	deadline, _ := ctx.Deadline()
 	timeout, projects, r := time.Until(deadline), keysOf(tx.scope.projects), newRecords()
+	// Gateways take turns on projects, but any other wait means that something is wrong.
+	projectWait, otherWait := tx.rowWait, tx.rowWait/10
+	if tx.skipLocked {
+		projectWait = otherWait
+	}
 	var b pgx.Batch
 	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
-	b.Queue(configure, milliseconds(tx.rowWait), milliseconds(timeout))
+	b.Queue(configure, milliseconds(projectWait), milliseconds(timeout))
 	r.lock(&b, projects, tx)
-	b.Queue(readServer).QueryRow(s.checkServer)
+	b.Queue(afterLocking, milliseconds(otherWait)).QueryRow(s.checkServer)
 	r.load(&b, projects, tx.scope, s.fixedNow.Load())
 	return r, postgres.Send(ctx, conn, &b)
 }
@@ -121,12 +126,13 @@ func (s *pgStore) loadMore(ctx context.Context, conn *pgx.Conn, tx transaction, 
 	return postgres.Send(ctx, conn, &b)
 }
 
-const readServer = `SELECT coalesce(max(version), 0), ` + waitsForStandby + ` FROM gateway_locks.migrations`
+const afterLocking = `SELECT set_config('lock_timeout', $1, true),
+	coalesce(max(version), 0), ` + waitsForStandby + ` FROM gateway_locks.migrations`
 
 func (s *pgStore) checkServer(row pgx.Row) error {
 	var version int
 	var synchronous bool
-	if err := row.Scan(&version, &synchronous); err != nil {
+	if err := row.Scan(nil, &version, &synchronous); err != nil {
 		return err
 	}
 	return cmp.Or(schema.Check(version), s.checkStandby(synchronous))
