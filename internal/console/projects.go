@@ -59,7 +59,7 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 	p.mu.Lock()
 	if p.running == nil && (p.last == nil || time.Now().After(p.last.expires)) {
 		p.running = &listing{done: make(chan struct{})}
-		go p.read(lister, p.running)
+		go p.read(lister, p.running) //nolint:gosec // see read
 	}
 	wanted, last := cmp.Or(p.running, p.last), p.last
 	p.mu.Unlock()
