@@ -36,8 +36,13 @@ func TestAdmin_FreesALeaseWhenEmbedded(t *testing.T) {
 	h.app.Use("/console", adaptor.HTTPHandler(http.StripPrefix("/console", h.Admin())))
 	lease, _ := h.send(http.StatusCreated, "POST /locks/a/lease", ttl)
 	form := "credential=" + h.key + "&fencing_token=" + strings.Trim(lease.Header.Get("ETag"), `"`)
-	h.send(http.StatusSeeOther, "POST http://localhost/console/projects/"+h.project.String()+"/locks/a/free", form,
-		"content-type", "application/x-www-form-urlencoded")
+	request := h.request("POST /console/projects/"+h.project.String()+"/locks/a/free", form, "content-type", "application/x-www-form-urlencoded")
+	request.Host = "localhost"
+	response, err := h.app.Test(request, -1)
+	must(t, err)
+	if response.StatusCode != http.StatusSeeOther {
+		t.Errorf("status %d", response.StatusCode)
+	}
 	h.send(http.StatusCreated, "POST /locks/a/lease", ttl)
 }
 
