@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/internal/auditlog"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/input"
 	"github.com/project-locks/gateway/internal/password"
 )
@@ -69,18 +70,18 @@ func (p process) parseAudit(args []string) (auditFlags, error) {
 	flags.IntVar(&f.limit, "limit", 10_000, "print at most this `number` of events, the latest ones")
 	flags.BoolVar(&f.asJSON, "json", false, "print JSON, one event per line")
 	if err := flags.Parse(args); err != nil {
-		return f, flagError(err)
+		return f, cli.FlagError(err)
 	}
 	if flags.NArg() > 0 {
 		f.query.Set("request_id", strings.TrimSpace(flags.Arg(0)))
-		if err := parse(flags, flags.Args()[1:]); err != nil {
+		if err := cli.Parse(flags, flags.Args()[1:]); err != nil {
 			return f, err
 		}
 	}
 	if err := f.check(); err != nil {
 		fmt.Fprintf(flags.Output(), "%s: %v\n", flags.Name(), err)
 		flags.Usage()
-		return f, errUsage
+		return f, cli.ErrUsage
 	}
 	return f, nil
 }

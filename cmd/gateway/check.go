@@ -9,6 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/build"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/ineffective"
 	"github.com/project-locks/gateway/internal/open"
 	"github.com/project-locks/gateway/internal/telemetry/otlp"
@@ -17,7 +18,7 @@ import (
 )
 
 func (p process) check(ctx context.Context, args []string) error {
-	if err := parse(p.flags("check"), args); err != nil {
+	if err := cli.Parse(p.flags("check"), args); err != nil {
 		return err
 	}
 	settings, err := p.load(p.environ)

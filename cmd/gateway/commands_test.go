@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/cli"
 )
 
 func TestCommand_SuggestsTheClosestOne(t *testing.T) {
@@ -29,7 +30,7 @@ func TestCommand_SuggestsTheClosestOne(t *testing.T) {
 	} {
 		var stderr bytes.Buffer
 		err := process{stderr: &stderr}.command(t.Context(), strings.Fields(args))
-		if !errors.Is(err, errUsage) || !strings.HasPrefix(stderr.String(), "unknown command ") {
+		if !errors.Is(err, cli.ErrUsage) || !strings.HasPrefix(stderr.String(), "unknown command ") {
 			t.Errorf("gateway %s: got %v, %q", args, err, stderr.String())
 		}
 		_, got, _ := strings.Cut(stderr.String(), "did you mean gateway ")
@@ -42,7 +43,7 @@ func TestCommand_SuggestsTheClosestOne(t *testing.T) {
 func TestCommand_ListsTheCommandsOfAGroup(t *testing.T) {
 	var stderr bytes.Buffer
 	err := process{stderr: &stderr}.command(t.Context(), []string{"key"})
-	if out := stderr.String(); !errors.Is(err, errUsage) || !strings.Contains(out, "gateway key inspect") || strings.Contains(out, "gateway serve") {
+	if out := stderr.String(); !errors.Is(err, cli.ErrUsage) || !strings.Contains(out, "gateway key inspect") || strings.Contains(out, "gateway serve") {
 		t.Errorf("got %v, %q", err, out)
 	}
 }
@@ -124,7 +125,7 @@ func TestKeyInspect_FailsForARefusedCredential(t *testing.T) {
 	err := process{
 		environ: map[string]string{"GATEWAY_JWT_SECRET": strings.Repeat("k", 32)}, stdin: strings.NewReader("sk-wrong"), stdout: &out, stderr: io.Discard,
 	}.command(t.Context(), []string{"key", "inspect"})
-	if !errors.Is(err, exitCode(1)) || !strings.Contains(out.String(), `"valid": false`) {
+	if !errors.Is(err, cli.ExitCode(1)) || !strings.Contains(out.String(), `"valid": false`) {
 		t.Errorf("got %v, %s", err, &out)
 	}
 }

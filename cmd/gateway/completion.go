@@ -12,12 +12,12 @@ import (
 func (p process) completion(_ context.Context, args []string) error {
 	flags := p.flags("completion")
 	if err := flags.Parse(args); err != nil {
-		return flagError(err)
+		return cli.FlagError(err)
 	}
 	script, found := cli.Completions[flags.Arg(0)]
 	if !found || flags.NArg() != 1 {
 		fmt.Fprintln(p.stderr, "gateway completion needs one argument: bash, zsh or fish; to use it now: source <(gateway completion bash)")
-		return errUsage
+		return cli.ErrUsage
 	}
 	_, err := fmt.Fprint(p.stdout, script)
 	return err

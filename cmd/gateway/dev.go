@@ -20,6 +20,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/build"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/input"
 )
 
@@ -31,7 +32,7 @@ const secretName = "secret" // of the file with the secret
 func (p process) dev(ctx context.Context, args []string) error {
 	flags := p.flags("dev")
 	data := flags.String("data", "gateway-data", "folder for the store and the secret; created if missing")
-	if err := parse(flags, args); err != nil {
+	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
 	if err := ensureSecret(*data); err != nil {

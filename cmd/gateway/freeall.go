@@ -7,13 +7,14 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
 func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	flags := p.flags("locks free-all")
 	id := flags.String("project", "", "project UUID; required")
-	if err := parse(flags, args); err != nil {
+	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
 	project, err := uuid.Parse(*id)

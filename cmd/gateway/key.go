@@ -18,6 +18,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/input"
 )
 
@@ -30,7 +31,7 @@ func (p process) keyCreate(_ context.Context, args []string) error {
 	id := flags.String("id", "", "key id, for the audit log and for revoking the key (default: generated)")
 	var expires time.Duration
 	flags.Var((*input.Duration)(&expires), "expires", "`lifetime`, for example 24h or 90d (default: unlimited; 1h for authenticated and anonymous)")
-	if err := parse(flags, args); err != nil {
+	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
 	settings, err := p.keySettings(*data)

@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/input"
 	"github.com/project-locks/gateway/internal/open"
 )
@@ -28,7 +29,7 @@ type inspection struct {
 func (p process) keyInspect(_ context.Context, args []string) error {
 	flags := p.flags("key inspect")
 	data := flags.String("data", "", "verify with the secret that gateway dev created in this folder")
-	if err := parse(flags, args); err != nil {
+	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
 	settings, err := p.keySettings(*data)
@@ -49,7 +50,7 @@ func (p process) keyInspect(_ context.Context, args []string) error {
 	if err := out.Encode(result); err != nil || result.Valid {
 		return err
 	}
-	return exitCode(1)
+	return cli.ExitCode(1)
 }
 
 func inspect(settings configs.Settings, credential string) (inspection, error) {

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/locklist"
 	"github.com/project-locks/gateway/internal/mark"
 	"github.com/project-locks/gateway/internal/timetext"
@@ -18,7 +19,7 @@ import (
 
 // findLock reads the arguments of a command about one lock, and the state of the lock.
 func (p process) findLock(ctx context.Context, flags *flag.FlagSet, args []string) (client *locks.Client, lock locks.Lock, err error) {
-	name, err := parseArgument(flags, args, "name of the lock")
+	name, err := cli.ParseArgument(flags, args, "name of the lock")
 	if err != nil {
 		return nil, lock, err
 	}

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/input"
 	"github.com/project-locks/gateway/internal/locklist"
 )
@@ -14,7 +15,7 @@ func (p process) locksList(ctx context.Context, args []string) error {
 	flags.Var((*input.Duration)(&view.OlderThan), "older-than", "only locks that have been held for longer than this `duration`, for example 1h")
 	watch := flags.Bool("watch", false, "show the list again every 2 seconds, or as often as a tenth of the quota allows")
 	flags.BoolVar(&view.JSON, "json", false, "print JSON, one lock per line")
-	if err := parse(flags, args); err != nil {
+	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
 	client, err := p.lockClient()

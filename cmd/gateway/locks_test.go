@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/cli"
 )
 
 func TestLocks_ListShowAndFree(t *testing.T) {
@@ -33,10 +34,10 @@ func TestLocks_ListShowAndFree(t *testing.T) {
 		{"locks --prefix n --json", "", []string{`"done_by":"cron-3"`}, ""},
 		{"locks show nightly.done", "", []string{"done by cron-3 at "}, "held"},
 		{"locks free nightly.done", "y\n", []string{"done by cron-3 at ", "runs at its next start"}, "Held"},
-		{"locks import", "", []string{errUsage.Error()}, ""},
+		{"locks import", "", []string{cli.ErrUsage.Error()}, ""},
 		{"locks show import", "", []string{"import is held by cron-3\n", "fencing token  "}, ""},
 		{"locks show import --json", "", []string{`"holder":"cron-3"`}, ""},
-		{"locks show", "", []string{errUsage.Error()}, ""},
+		{"locks show", "", []string{cli.ErrUsage.Error()}, ""},
 		{"locks free import", "\n", []string{"Held by cron-3 for ", "Free it? [y/N] ", "not freed"}, "Freed"},
 		{"locks free import", "", []string{"use --yes in scripts"}, "Freed"},
 		{"locks free import --yes --token 1", "", []string{"lock_changed"}, "Freed"},

@@ -27,10 +27,6 @@ type process struct {
 	help    func(*flag.FlagSet) // gets the flags of a command for -h; nil prints them
 }
 
-type exitCode = cli.ExitCode
-
-const errUsage = cli.ErrUsage
-
 func main() { os.Exit(execute()) }
 
 func execute() int {
@@ -44,7 +40,7 @@ func execute() int {
 	defer closeLog(stderr)
 	p := process{environ: env.ToMap(os.Environ()), stdin: os.Stdin, stdout: os.Stdout, stderr: stderr}
 	err := p.command(ctx, os.Args[1:])
-	if code, ok := errors.AsType[exitCode](err); ok {
+	if code, ok := errors.AsType[cli.ExitCode](err); ok {
 		return int(code)
 	}
 	if err == nil || errors.Is(err, flag.ErrHelp) {
@@ -63,39 +59,4 @@ func closeLog(stderr *logqueue.Queue) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
 	_ = stderr.Close(ctx) // there is nowhere left to report it
-}
-
-// parse parses the flags of a command that takes no arguments.
-func parse(set *flag.FlagSet, args []string) error {
-	if err := set.Parse(args); err != nil {
-		return flagError(err)
-	}
-	if set.NArg() > 0 {
-		fmt.Fprintf(set.Output(), "%s: unexpected argument %q\n", set.Name(), set.Arg(0))
-		set.Usage()
-		return errUsage
-	}
-	return nil
-}
-
-// parseArgument parses the flags of a command that takes one argument, before or after them. An error calls it what.
-func parseArgument(set *flag.FlagSet, args []string, what string) (argument string, err error) {
-	if err := set.Parse(args); err != nil {
-		return "", flagError(err)
-	}
-	if set.NArg() == 0 {
-		fmt.Fprintf(set.Output(), "%s: the %s is missing\n", set.Name(), what)
-		set.Usage()
-		return "", errUsage
-	}
-	argument = set.Arg(0)
-	return argument, parse(set, set.Args()[1:])
-}
-
-// flagError returns errUsage for a wrong flag; the flag package has already printed the error.
-func flagError(err error) error {
-	if errors.Is(err, flag.ErrHelp) {
-		return err
-	}
-	return errUsage
 }

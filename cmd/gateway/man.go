@@ -11,7 +11,7 @@ import (
 )
 
 func (p process) man(_ context.Context, args []string) error {
-	if err := parse(p.flags("man"), args); err != nil {
+	if err := cli.Parse(p.flags("man"), args); err != nil {
 		return err
 	}
 	var variables []cli.Variable

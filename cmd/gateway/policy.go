@@ -5,10 +5,11 @@ import (
 	"fmt"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/cli"
 )
 
 func (p process) policyCheck(_ context.Context, args []string) error {
-	path, err := parseArgument(p.flags("policy check"), args, "path of the policy file")
+	path, err := cli.ParseArgument(p.flags("policy check"), args, "path of the policy file")
 	if err != nil {
 		return err
 	}

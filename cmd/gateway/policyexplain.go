@@ -14,6 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/input"
 	"github.com/project-locks/gateway/middleware"
 	"github.com/project-locks/gateway/proxy"
@@ -23,7 +24,7 @@ func (p process) policyExplain(_ context.Context, args []string) error {
 	flags := p.flags("policy explain")
 	project := flags.String("project", "", "show the limits of the project with this `UUID` (default: of a project that isn't listed)")
 	path := flags.String("path", "", "show the route of this `path`, for example /orders/7")
-	file, err := parseArgument(flags, args, "path of the policy file")
+	file, err := cli.ParseArgument(flags, args, "path of the policy file")
 	if err != nil {
 		return err
 	}

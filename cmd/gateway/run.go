@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/input"
 	"github.com/project-locks/gateway/internal/job"
 	"github.com/project-locks/gateway/internal/run"
@@ -28,30 +29,30 @@ func (p process) runSupervised(ctx context.Context, args []string) error {
 	}
 	if err != nil {
 		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
-		return exitCode(run.ExitFailed)
+		return cli.ExitCode(run.ExitFailed)
 	}
-	return exitCode(code)
+	return cli.ExitCode(code)
 }
 
 // hold is the part of gateway run that holds the lock. Its first argument is the supervisor's process id.
 func (p process) hold(ctx context.Context, args []string) error {
 	if len(args) == 0 {
-		return errUsage
+		return cli.ErrUsage
 	}
 	options, err := p.parseRun(args[0], args[1:])
-	if errors.Is(err, errUsage) {
-		return exitCode(run.ExitFailed)
+	if errors.Is(err, cli.ErrUsage) {
+		return cli.ExitCode(run.ExitFailed)
 	} else if err != nil {
 		return err
 	}
 	client, err := p.lockClient()
 	if err != nil {
 		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
-		return exitCode(run.ExitFailed)
+		return cli.ExitCode(run.ExitFailed)
 	}
 	options.Environ = maps.Clone(p.environ)
 	delete(options.Environ, keyVariable) // a secret that few commands need
-	return exitCode(run.Hold(ctx, client, options, p.stderr))
+	return cli.ExitCode(run.Hold(ctx, client, options, p.stderr))
 }
 
 // parseRun parses the arguments of gateway run, and its process id.
@@ -72,7 +73,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 	if i := slices.Index(args, "--"); i >= 0 {
 		args, o.Command = args[:i], args[i+1:]
 	}
-	if o.Name, err = parseArgument(flags, args, "name of the lock"); err != nil {
+	if o.Name, err = cli.ParseArgument(flags, args, "name of the lock"); err != nil {
 		return o, err
 	}
 	if !isSet(flags, "wait") {
@@ -83,7 +84,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 	}
 	if err := o.Check(); err != nil {
 		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
-		return o, errUsage
+		return o, cli.ErrUsage
 	}
 	return o, nil
 }

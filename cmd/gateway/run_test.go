@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/run"
 )
 
@@ -56,7 +57,7 @@ func TestRun_ExplainsInvalidArguments(t *testing.T) {
 	} {
 		var stderr bytes.Buffer
 		_, err := process{stderr: &stderr}.parseRun("4711", strings.Fields(args))
-		if !errors.Is(err, errUsage) || !strings.Contains(stderr.String(), want) {
+		if !errors.Is(err, cli.ErrUsage) || !strings.Contains(stderr.String(), want) {
 			t.Errorf("%q: got %v and %q, want %q", args, err, stderr.String(), want)
 		}
 	}

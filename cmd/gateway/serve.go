@@ -13,11 +13,12 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/build"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/telemetry/otlp"
 )
 
 func (p process) serve(ctx context.Context, args []string) error {
-	if err := parse(p.flags("serve"), args); err != nil {
+	if err := cli.Parse(p.flags("serve"), args); err != nil {
 		return err
 	}
 	settings, err := p.load(p.environ)

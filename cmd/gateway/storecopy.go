@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/storecopy"
 	"github.com/project-locks/gateway/lockcore/store"
 )
@@ -50,7 +51,7 @@ func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 	return err
 }
 
-// parseCopy accepts flags anywhere. Unlike parse, it never prints an argument, which may have a password.
+// parseCopy accepts flags anywhere. Unlike cli.Parse, it never prints an argument, which may have a password.
 func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 	const modes = ": single, sentinel or cluster (default GATEWAY_REDIS_MODE)"
 	flags.StringVar(&from.redisMode, "from-redis-mode", "", "`mode` of the source"+modes)
@@ -58,7 +59,7 @@ func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 	var urls []string
 	for {
 		if err := flags.Parse(args); err != nil {
-			return flagError(err)
+			return cli.FlagError(err)
 		}
 		if flags.NArg() == 0 {
 			break
@@ -68,7 +69,7 @@ func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 	if len(urls) != 2 {
 		fmt.Fprintf(flags.Output(), "%s: name two stores, each by a URL as in GATEWAY_STORE, or by env:VARIABLE\n", flags.Name())
 		flags.Usage()
-		return errUsage
+		return cli.ErrUsage
 	}
 	from.url, to.url = urls[0], urls[1]
 	return nil

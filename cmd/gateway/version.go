@@ -7,6 +7,7 @@ import (
 	"runtime"
 
 	"github.com/project-locks/gateway/internal/build"
+	"github.com/project-locks/gateway/internal/cli"
 )
 
 // Set by the linker; see the Makefile.
@@ -15,7 +16,7 @@ var version string
 func init() { build.Version = cmp.Or(version, build.Version) }
 
 func (p process) version(_ context.Context, args []string) error {
-	if err := parse(p.flags("version"), args); err != nil {
+	if err := cli.Parse(p.flags("version"), args); err != nil {
 		return err
 	}
 	_, err := fmt.Fprintf(p.stdout, "gateway %s, commit %s, %s\n", build.Version, build.Commit(), runtime.Version())
