@@ -54,6 +54,14 @@ func execute() int {
 // from a terminal.
 func endOnSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }
 
+// unqueueStderr keeps the lines of stderr and stdout in order, for a command that may as well wait for stderr. Call it
+// before the first line.
+func (p process) unqueueStderr() {
+	if queue, ok := p.stderr.(*logqueue.Queue); ok {
+		closeLog(queue) // a closed queue writes each line at once
+	}
+}
+
 // closeLog writes the last lines to stderr, unless it is stuck.
 func closeLog(stderr *logqueue.Queue) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)

@@ -23,6 +23,7 @@ type copySide struct {
 }
 
 func (p process) storeCopy(ctx context.Context, args []string) (err error) {
+	p.unqueueStderr()
 	from, to := &copySide{name: "FROM", open: openExistingStore}, &copySide{name: "TO", open: openStore}
 	if err := parseCopy(p.flags("store copy"), args, from, to); err != nil {
 		return err
