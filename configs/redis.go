@@ -48,6 +48,7 @@ func (p *problems) checkRedisMode(s *Settings) {
 	}
 	if s.Store.Scheme != SchemeRedis && s.Store.Scheme != SchemeRediss {
 		p.add(name, "%q needs a redis:// or rediss:// URL in GATEWAY_STORE; change the URL, or unset the mode", s.RedisMode)
+		return
 	}
 	if s.RedisMode == "sentinel" && s.Store.option("master_name") == "" {
 		p.add("GATEWAY_STORE", "the name of the sentinels' master is missing; add ?master_name=NAME")

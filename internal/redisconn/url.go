@@ -55,7 +55,7 @@ func checkMode(mode string, o *redis.UniversalOptions) error {
 	case !slices.Contains([]string{"", "single", "sentinel", "cluster"}, mode):
 		return fmt.Errorf("invalid Redis mode %q: use single, sentinel or cluster", mode)
 	case (mode == "sentinel") != (o.MasterName != ""):
-		return errors.New("invalid Redis URL: the option master_name is required in sentinel mode, and not allowed in other modes")
+		return errors.New("invalid Redis URL: the option master_name is required with GATEWAY_REDIS_MODE=sentinel, and not allowed in other modes")
 	case mode == "single" && len(o.Addrs) > 0:
 		return errors.New("invalid Redis URL: several nodes (addr) need sentinel or cluster mode")
 	}

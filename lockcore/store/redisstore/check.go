@@ -77,6 +77,7 @@ var advice = [][2]string{
 	{"cluster support disabled", "this Redis isn't a cluster: correct GATEWAY_REDIS_MODE"},
 	{"unknown command 'cluster'", "this Redis isn't a cluster: correct GATEWAY_REDIS_MODE"},
 	{"unknown command 'sentinel'", "this server isn't a sentinel: correct the URL or GATEWAY_REDIS_MODE"},
+	{"unreachable: redis: nil", "the sentinels don't know this master_name: correct it in the URL"},
 	{"certificate required", setCertificate},
 	{"CLUSTERDOWN", "unless cluster-require-full-coverage is no, one dead shard stops all projects"},
 }

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -51,7 +52,7 @@ func TestExplain_SuggestsAClientCertificateOnlyWithTLS(t *testing.T) {
 	}
 }
 
-func TestPing_NamesAWrongMode(t *testing.T) {
+func TestPing_NamesAWrongModeOrMaster(t *testing.T) {
 	t.Parallel()
 	servers := redistest.StartSentinels(t)
 	for _, c := range []Config{
@@ -62,6 +63,8 @@ func TestPing_NamesAWrongMode(t *testing.T) {
 	} {
 		wantText(t, ping(openAt(t, c, timeout, io.Discard)), "GATEWAY_REDIS_MODE")
 	}
+	misspelled := Config{URL: strings.Replace(servers.URL(), "master_name=", "master_name=x", 1), Mode: Sentinel}
+	wantText(t, ping(openAt(t, misspelled, timeout, io.Discard)), "don't know this master_name")
 }
 
 func testClusterChecks(t *testing.T, c *clusterScene) {
@@ -114,6 +117,15 @@ func TestDurability(t *testing.T) {
 	says(Config{Recovery: NoRecovery}, "unless appendfsync is always", "a failover can lose", "recovery is off")
 	do(t, server, "config set appendonly no")
 	says(Config{MinReplicas: 1}, "set appendonly to yes", "survive a failover", "add a spare replica")
+}
+
+func TestDurability_WarnsOfAPauseThatATimeoutCanOutlast(t *testing.T) {
+	t.Parallel()
+	for pause, want := range map[time.Duration]bool{0: false, 2 * time.Second: true, 3 * time.Second: false} {
+		if lines := (setup{pause: pause}).describe(2 * time.Second); strings.Contains(fmt.Sprint(lines), "miss the recovery") != want {
+			t.Errorf("with a pause of %v: %q", pause, lines)
+		}
+	}
 }
 
 func TestDocumentedUser_HasEnoughRights(t *testing.T) {

@@ -44,13 +44,17 @@ func (s *Store) Durability(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	return all.describe(), nil
+	return all.describe(s.timeout), nil
 }
 
-func (s setup) describe() []string {
+func (s setup) describe(timeout time.Duration) []string {
 	lines := []string{"leases survive a restart or crash of any gateway", s.restart(), s.failover(), s.loss()}
 	if s.minReplicas > 0 && s.replicas <= s.minReplicas {
 		lines = append(lines, "lock requests fail after a failover, and while a replica is down: add a spare replica")
+	}
+	if s.pause > 0 && s.pause < timeout+time.Second {
+		lines = append(lines, "a gateway that waits for a dead primary can miss the recovery: "+
+			"set GATEWAY_REDIS_RECOVERY at least a second longer than GATEWAY_STORE_TIMEOUT")
 	}
 	if s.fullCoverage {
 		lines = append(lines, "one dead shard stops the locks of all projects, unless cluster-require-full-coverage is no on every node")
