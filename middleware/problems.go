@@ -91,7 +91,7 @@ func unavailable(err error) *Problem {
 var problemByStatus = map[int]Problem{
 	fiber.StatusBadRequest: {Status: 400, Code: CodeInvalidRequest, Text: "The request is not valid HTTP."},
 	fiber.StatusNotFound: {Status: 404, Code: CodeNotFound,
-		Text: "Not found. Lock endpoints are exactly /locks, /locks/{key} and /locks/{key}/lease."},
+		Text: "Not found. Lock endpoints are exactly /locks/{key} and /locks/{key}/lease."},
 	fiber.StatusMethodNotAllowed: {Status: 405, Code: CodeMethod, Text: "Method not allowed; see the Allow header."},
 	fiber.StatusRequestTimeout:   {Status: 408, Code: CodeRequestTimeout, Text: "The request did not arrive in time."},
 	fiber.StatusRequestEntityTooLarge: {Status: 413, Code: CodePayloadTooLarge,
