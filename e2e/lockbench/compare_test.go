@@ -20,6 +20,7 @@ var (
 // layout says how clients reach a store.
 type layout struct {
 	gateways int
+	spread   bool          // each client has a project of its own
 	delay    time.Duration // added to each round trip to the store
 }
 
@@ -53,11 +54,12 @@ func TestCompare(t *testing.T) {
 		layout      layout
 		workload    workload
 	}{
-		{"one", "One gateway", slices.Concat(shared, variants, single), layout{gateways: 1}, own},
+		{"one", "One gateway, one project", slices.Concat(shared, variants, single), layout{gateways: 1}, own},
+		{"projects", "One gateway, a project for each client", slices.Concat(shared, variants, single), layout{gateways: 1, spread: true}, own},
 		{"three", "Three gateways, one project", slices.Concat(shared, variants), layout{gateways: 3}, own},
 		{"contended", "Three gateways, all clients wait for one lock", shared, layout{gateways: 3}, contended},
-		{"delay-1", "One gateway, 1 ms of delay to the store", shared, layout{1, time.Millisecond}, own},
-		{"delay-3", "Three gateways, 1 ms of delay to the store", shared, layout{3, time.Millisecond}, own},
+		{"delay-1", "One gateway, 1 ms of delay to the store", shared, layout{gateways: 1, delay: time.Millisecond}, own},
+		{"delay-3", "Three gateways, 1 ms of delay to the store", shared, layout{gateways: 3, delay: time.Millisecond}, own},
 	} {
 		t.Run(c.name, func(t *testing.T) { printTable(t, c.title, connectAll(t, c.contenders, c.layout), c.workload) })
 	}

@@ -25,25 +25,28 @@ func (s lockStore) behind(name string, settings ...string) contender {
 
 func (s lockStore) behindBinary(name, path string, settings ...string) contender {
 	return contender{name, func(t *testing.T, l layout) service {
-		g := startGateways(t, path, l.gateways, append([]string{"GATEWAY_STORE=" + s.url(t, l.delay)}, settings...))
+		g := startGateways(t, path, l, append([]string{"GATEWAY_STORE=" + s.url(t, l.delay)}, settings...))
 		return service{try: g.locker(3600, ""), wait: g.locker(3600, "wait=55"), gateways: g.pids, stores: s.pids}
 	}}
 }
 
-// gateways serve one project.
+// gateways share one store.
 type gateways struct {
-	hosts         []*fasthttp.HostClient
-	pids          []int
-	authorization string
+	hosts          []*fasthttp.HostClient
+	pids           []int
+	authorizations []string // one for each project
 }
 
-func startGateways(t *testing.T, path string, count int, settings []string) gateways {
+func startGateways(t *testing.T, path string, l layout, settings []string) gateways {
 	secret, policy := rand.Text()+rand.Text(), filepath.Join(t.TempDir(), "policy.yaml")
 	must(t, os.WriteFile(policy, []byte("default: {locks_per_minute: 1000000000, max_leases: 1000000}"), 0o600))
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
-	must(t, err)
-	g := gateways{authorization: "Bearer " + key}
-	for i := range count {
+	var g gateways
+	for len(g.authorizations) == 0 || l.spread && len(g.authorizations) < clients {
+		key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+		must(t, err)
+		g.authorizations = append(g.authorizations, "Bearer "+key)
+	}
+	for i := range l.gateways {
 		addr := redistest.FreeAddr(t)
 		cmd := exec.CommandContext(t.Context(), path, "serve")
 		cmd.Env = append([]string{
@@ -79,7 +82,7 @@ func (g gateways) locker(ttl int, prefer string) lockFunc {
 	return func(client int, key string) (func() error, error) {
 		host, request := g.hosts[client%len(g.hosts)], fasthttp.AcquireRequest()
 		request.SetRequestURI("http://" + host.Addr + "/locks/" + key + "/lease")
-		request.Header.Set("Authorization", g.authorization)
+		request.Header.Set("Authorization", g.authorizations[client%len(g.authorizations)])
 		request.Header.Set("X-Volcano-Lock-Token", uuid.NewString())
 		request.Header.Set("Prefer", prefer)
 		request.SetBodyString(body)

@@ -20,7 +20,7 @@ var (
 // one lease in ten is left to expire.
 func TestTableSizes(t *testing.T) {
 	server := pgtest.Start(t)
-	g := startGateways(t, *binary, 2, []string{"GATEWAY_STORE=" + server.URL(), "GATEWAY_AUDIT_HISTORY=memory"})
+	g := startGateways(t, *binary, layout{gateways: 2}, []string{"GATEWAY_STORE=" + server.URL(), "GATEWAY_AUDIT_HISTORY=memory"})
 	s, conn := service{name: "PostgreSQL", try: g.locker(5, "")}, server.Connect(t)
 	pace, granted := time.NewTicker(clients*time.Second/time.Duration(*rate)), 0
 	fmt.Println("| Minute | Locks so far | Rows in `leases` | `leases` | Index by key | Index by expiry | `projects` |\n| --: | --: | --: | --: | --: | --: | --: |")
