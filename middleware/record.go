@@ -67,7 +67,7 @@ type Record struct {
 	hostStopping   <-chan struct{} // closed when the app that embeds the gateway shuts down; nil without one
 	audit          *Audit          // nil if the request isn't audited
 	userID         string
-	credential     []byte        // of the Caller, in the memory of the request; only for Recheck
+	credential     []byte        // the Caller's credential, in the request's buffer; only for Recheck
 	proxyRequestID string        // X-Request-Id from a trusted proxy
 	permitted      bool          // the caller may use locks
 	ambiguity      error         // see inspect

@@ -115,8 +115,8 @@ func newPageBody(page *store.Page) pageBody {
 	return body
 }
 
-// setHeader sets a response header, and spares fasthttp the work of respelling its name. Only the first letter of
-// each of its words may be a capital.
+// setHeader sets a response header, without the cost of normalizing its name. The name must be in canonical
+// form, like X-Ratelimit-Limit.
 func setHeader(c *fasthttp.RequestCtx, name, value string) {
 	c.Response.Header.SetCanonical(utils.UnsafeBytes(name), utils.UnsafeBytes(value)) // copies both
 }
@@ -126,6 +126,7 @@ func encode(body any) []byte { return bytes.TrimSuffix(jsonline.Encode(body), []
 // timestamp formats a time as the protocol does: RFC 3339, UTC, milliseconds.
 func timestamp(t time.Time) string {
 	seconds := t.UTC().AppendFormat(make([]byte, 0, 32), time.RFC3339) // far faster than a layout with milliseconds
+	// Adding 1000 keeps the leading zeros.
 	thousandths := strconv.AppendInt(make([]byte, 0, 4), 1000+int64(t.Nanosecond())/1e6, 10)
 	return string(seconds[:len(seconds)-1]) + "." + string(thousandths[1:]) + "Z"
 }

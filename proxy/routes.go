@@ -135,7 +135,7 @@ func (p *Proxy) upstreamOf(r policy.Route) upstream.URL {
 	return u
 }
 
-// findStricter adds to the field stricter of the routes to one host. Without it, a public /v1 that is stripped would
+// findStricter fills in route.stricter for routes that share a host. Without it, a public /v1 that is stripped would
 // open a protected /admin as /v1/admin.
 func findStricter(sharing []*route) {
 	checks := []string{configs.ProxyAuthRequired, string(auth.ServiceRole)} // off and optional admit everyone

@@ -45,7 +45,7 @@ func (p process) dev(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	// Only if something is forwarded: otherwise the log would warn about a setting that the user didn't make.
+	// Only if something is forwarded: otherwise the log would warn about a variable that the user didn't set.
 	if environ["GATEWAY_AUDIT_FORWARDED"] == "" && (settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0) {
 		settings.AuditForwarded = configs.AuditAll
 	}

@@ -54,7 +54,7 @@ func execute() int {
 // from a terminal.
 func endOnSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }
 
-// unqueueStderr keeps the lines of stderr and stdout in order, for a command that may as well wait for stderr. Call it
+// unqueueStderr keeps the lines of stderr and stdout in order, for a command that can afford to block. Call it
 // before the first line.
 func (p process) unqueueStderr() {
 	if queue, ok := p.stderr.(*logqueue.Queue); ok {

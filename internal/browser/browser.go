@@ -75,7 +75,7 @@ func OverridesMethod(h *fasthttp.RequestHeader) bool {
 const exposed = "Retry-After, WWW-Authenticate, X-Volcano-Request-Id, X-RateLimit-Limit, X-RateLimit-Remaining, X-RateLimit-Reset, RateLimit, RateLimit-Policy"
 
 // AllowOrigin lets the calling page read the response. It's only for the gateway's own errors: cookies don't
-// authenticate anyone at the gateway, so its errors have no data of the page's visitor.
+// authenticate anyone at the gateway, so its errors reveal nothing about the page's visitor.
 func AllowOrigin(c *fasthttp.RequestCtx) {
 	allow(&c.Response.Header, string(c.Request.Header.Peek(fasthttp.HeaderOrigin)))
 }

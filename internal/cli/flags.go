@@ -19,7 +19,8 @@ func Parse(set *flag.FlagSet, args []string) error {
 	return nil
 }
 
-// ParseArgument parses the flags of a command that takes one argument, before or after them. An error calls it what.
+// ParseArgument parses the flags of a command that takes one argument, before or after them. The parameter what
+// names the argument in errors.
 func ParseArgument(set *flag.FlagSet, args []string, what string) (argument string, err error) {
 	if err := set.Parse(args); err != nil {
 		return "", FlagError(err)

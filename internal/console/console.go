@@ -139,8 +139,8 @@ func (c *Console) notFound(w http.ResponseWriter, r *http.Request, title, text s
 	c.render(w, r, http.StatusNotFound, "problem", problem{title, text})
 }
 
-// ask asks the store about a project, without using its quota. Stores rely on valid names, and no lock has another one, so
-// then it only reads the quota.
+// ask asks the store about a project, without using its quota. If the command has an invalid name, it only reads the
+// quota, because stores expect valid names.
 func (c *Console) ask(ctx context.Context, project uuid.UUID, command lockcore.Command) (store.Decision, error) {
 	if !canStartName(command.Key) || !canStartName(command.After) {
 		command = lockcore.Command{Op: lockcore.NoOp}

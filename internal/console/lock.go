@@ -31,7 +31,7 @@ type lockData struct {
 	Freed    *audit.Entry // the request that has just freed a lease here
 	NotFreed string       // why a lease wasn't freed
 
-	Suspended, Exhausted bool // the project, and its quota
+	Suspended, Exhausted bool // the project is suspended; its quota is used up
 
 	History  *History
 	Until    *time.Time // end of the past that is shown; nil: now

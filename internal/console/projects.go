@@ -38,7 +38,7 @@ type listing struct {
 	expires time.Time
 }
 
-// age returns how old the list is, or 0 if it's fresh or there is none.
+// age returns the age of the list, or 0 if it's fresh or couldn't be read.
 func (l *listing) age() time.Duration {
 	if age := time.Since(l.started); l.err == nil && age > listFresh {
 		return age

@@ -22,7 +22,7 @@ import (
 // DB is a pool of connections that follows the primary.
 type DB struct {
 	pool     *pgxpool.Pool
-	attempts atomic.Uint32 // to connect, since the last that succeeded
+	attempts atomic.Uint32 // connection attempts since the last success
 }
 
 // Open returns a pool of up to size connections, without connecting. timeout is that of a typical call:

@@ -70,7 +70,7 @@ func (t *Tree[T]) MightReach(path string) bool {
 	return !ok || t.follows(steps)
 }
 
-// hasPrefixOf reports whether the tree has a prefix of the path other than "/", in any case.
+// hasPrefixOf reports whether the tree has a prefix of the path other than "/", ignoring case.
 func (t *Tree[T]) hasPrefixOf(path string) bool {
 	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
 		if t = t.children[strings.ToLower(segment)]; t == nil || t.value != nil {

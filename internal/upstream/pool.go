@@ -103,7 +103,7 @@ func (p *Pool) Expire(timeout time.Duration) {
 	for _, i := range p.instances {
 		if !i.closedAt.IsZero() && now.Sub(i.closedAt) >= avoidClosing {
 			i.closedAt = time.Time{}
-			// Each closed connection that stayed would have the instance avoided again.
+			// Drop its closed connections, or each of them would trigger Avoid again.
 			p.closeIdle(func(c *Conn) bool { return c.instance == i && socket.Readable(c.Conn) })
 		}
 	}

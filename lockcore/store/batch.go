@@ -137,7 +137,7 @@ func (w *worker) wait(closing <-chan struct{}) bool {
 	return w.next != nil
 }
 
-// poll is wait without waiting.
+// poll reports whether there is a call, without blocking.
 func (w *worker) poll() bool {
 	if w.next == nil {
 		select {

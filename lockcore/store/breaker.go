@@ -109,7 +109,7 @@ func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, co
 // logFailure logs an error that isn't an outage, at most once in a probePause: a full store or a missing
 // replica fails thousands of requests a second.
 func (c *circuit) logFailure(project uuid.UUID, err error) {
-	if errors.Is(err, ErrRecovering) || errors.Is(err, ErrCorrupt) { // logged by the store, and with the request
+	if errors.Is(err, ErrRecovering) || errors.Is(err, ErrCorrupt) { // already logged elsewhere
 		return
 	}
 	now, last := time.Now(), c.logged.Load()

@@ -16,7 +16,7 @@ type attempt struct {
 	*redis.Cmd
 	kind
 	calls    []*store.Call
-	failure  error  // of all calls, the last time it was sent
+	failure  error  // error of the last run, shared by all calls
 	replaces string // the project's epoch, as the last run found it; see guard.lua
 
 	// Set on the way to a node, and again after a redirect.

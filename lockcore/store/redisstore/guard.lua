@@ -13,7 +13,7 @@ end
 -- guard(key, found, given, checked, now) -> stale, paused_until, new_epoch
 --   found      the value of key, or false
 --   given      the gateway's '<epoch> <paused until> <previous epoch>'; all 0 if it has to check the server
---   checked    stale from before the gateway checked the server, or ''
+--   checked    the last run's result stale, if the gateway has checked the server since; otherwise ''
 --   stale      nil, unless the gateway has to check the server
 --   new_epoch  what has to be written to key, or nil
 local function guard(key, found, given, checked, now)

@@ -119,7 +119,7 @@ func (m *memory) add(lock store.LockID, c change) {
 }
 
 // share returns a copy of a holder's name. The leases of one holder mostly get the same copy. Package unique
-// would always find it, but costs more than it saves if each lease has another holder.
+// would always find it, but costs more than it saves if each lease has a different holder.
 func (m *memory) share(holder string) string {
 	recent := &m.holders[maphash.String(m.seed, holder)%uint64(len(m.holders))]
 	if *recent != holder {

@@ -3,7 +3,7 @@
 -- KEYS  1 fence  2 leases  3 names; the script that follows may have more
 
 local fence_key, index_key, names_key = KEYS[1], KEYS[2], KEYS[3]
-local LOCK_START = #'{00000000-0000-0000-0000-000000000000}:lease:' + 1 -- of the lock key, in the key of a lease
+local LOCK_START = #'{00000000-0000-0000-0000-000000000000}:lease:' + 1 -- position of the lock key in a lease key
 local LATEST_RESTORE = 120 -- seconds after a pause in which a late gateway can't bring a released lease back
 
 -- A full server refuses the first write of a script, unless it needs no memory, but none after it.
