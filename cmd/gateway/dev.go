@@ -46,7 +46,7 @@ func (p process) dev(ctx context.Context, args []string) error {
 		return err
 	}
 	// Only if something is forwarded: otherwise the log would warn about a variable that the user didn't set.
-	if environ["GATEWAY_AUDIT_FORWARDED"] == "" && (settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0) {
+	if input.Clean(environ["GATEWAY_AUDIT_FORWARDED"]) == "" && (settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0) {
 		settings.AuditForwarded = configs.AuditAll
 	}
 	logging := p
