@@ -72,5 +72,5 @@ func (c *Cache) verify(credential []byte) (*verified, error) {
 }
 
 func (c *Cache) isValid(result *verified) bool {
-	return result != nil && c.verifier.isCurrent(result) && (result.ExpiresAt.IsZero() || !result.Expired(c.now()))
+	return result != nil && c.verifier.isCurrent(result) && !result.Expired(c.now())
 }

@@ -20,7 +20,7 @@ var (
 // layout says how clients reach a store.
 type layout struct {
 	gateways int
-	spread   bool          // each client has a project of its own
+	projects int           // 0 means one
 	delay    time.Duration // added to each round trip to the store
 }
 
@@ -55,7 +55,7 @@ func TestCompare(t *testing.T) {
 		workload    workload
 	}{
 		{"one", "One gateway, one project", slices.Concat(shared, variants, single), layout{gateways: 1}, own},
-		{"projects", "One gateway, a project for each client", slices.Concat(shared, variants, single), layout{gateways: 1, spread: true}, own},
+		{"projects", "One gateway, a project for each client", slices.Concat(shared, variants, single), layout{gateways: 1, projects: clients}, own},
 		{"three", "Three gateways, one project", slices.Concat(shared, variants), layout{gateways: 3}, own},
 		{"contended", "Three gateways, all clients wait for one lock", shared, layout{gateways: 3}, contended},
 		{"delay-1", "One gateway, 1 ms of delay to the store", shared, layout{gateways: 1, delay: time.Millisecond}, own},

@@ -41,7 +41,7 @@ func startGateways(t *testing.T, path string, l layout, settings []string) gatew
 	secret, policy := rand.Text()+rand.Text(), filepath.Join(t.TempDir(), "policy.yaml")
 	must(t, os.WriteFile(policy, []byte("default: {locks_per_minute: 1000000000, max_leases: 1000000}"), 0o600))
 	var g gateways
-	for len(g.authorizations) == 0 || l.spread && len(g.authorizations) < clients {
+	for range max(1, l.projects) {
 		key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
 		must(t, err)
 		g.authorizations = append(g.authorizations, "Bearer "+key)

@@ -110,12 +110,13 @@ func (b *Batcher) Close() {
 
 func (b *Batcher) work(run func([]*Call, Grow)) {
 	w := worker{queue: b.queue, batch: make([]*Call, 0, batchSize)}
-	for grow := w.grow; w.wait(b.closing); w.finish() {
-		if calls := grow(func(*Call) bool { return true }); len(calls) > 0 {
-			run(calls, grow)
+	for w.wait(b.closing) {
+		if calls := w.grow(func(*Call) bool { return true }); len(calls) > 0 {
+			run(calls, w.grow)
 			b.batches.Add(1)
 			b.calls.Add(uint64(len(w.batch)))
 		}
+		w.finish()
 	}
 }
 

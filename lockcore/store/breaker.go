@@ -193,7 +193,7 @@ func (b *CircuitBreaker) probeUntilGone(c *circuit, err error) {
 			b.circuit(uuid.Nil) // there is always one, which notices outages without requests
 			return
 		}
-		if err != nil {
+		if _, split := b.store.(Split); split && err != nil {
 			b.findParts()
 		}
 		pause := probePause

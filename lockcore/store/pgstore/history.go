@@ -20,10 +20,8 @@ const (
 	recordOverhead     = 105 // bytes of a row and its index entry
 )
 
-// historySettings apply to each transaction. Events about a missing standby must not wait for it. And a plain index
-// scan is right whatever the statistics say: it's also the only one that learns to skip deleted rows before a vacuum.
-const historySettings = `SELECT set_config('synchronous_commit', 'local', true), set_config('plan_cache_mode', 'force_generic_plan', true),
-	set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('jit', 'off', true)`
+// historySettings apply to each transaction. Events about a missing standby must not wait for it.
+const historySettings = indexScans + `, set_config('synchronous_commit', 'local', true)`
 
 //go:embed history/migrations/*.sql
 var historyMigrations embed.FS

@@ -51,11 +51,13 @@ const configure = useIndexes + `,
 	set_config('synchronous_commit', 'on', true),
 	set_config('client_min_messages', 'warning', true)`
 
-// useIndexes keeps plans independent of statistics. A table of locks can grow from no rows to 100,000 long before it's
+// indexScans keeps plans independent of statistics. A table of locks can grow from no rows to 100,000 long before it's
 // analyzed again. And unlike other scans, an index scan marks the entries of deleted rows, so the next one skips them.
-const useIndexes = `SELECT
-	set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true), set_config('enable_sort', 'off', true),
+const indexScans = `SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
 	set_config('plan_cache_mode', 'force_generic_plan', true), set_config('jit', 'off', true)`
+
+// useIndexes also makes ORDER BY select the index.
+const useIndexes = indexScans + `, set_config('enable_sort', 'off', true)`
 
 // transactUnblocked runs a transaction, and once more without the blocked projects if it was held up.
 func (s *pgStore) transactUnblocked(ctx context.Context, tx transaction) error {
