@@ -54,15 +54,15 @@ linters:
           deny:
             - {pkg: github.com/project-locks/gateway$, desc: stores are below it}
             - {pkg: github.com/project-locks/gateway/proxy, desc: stores are below it}
-            - {pkg: github.com/project-locks/gateway/internal/console, desc: stores are below it}
+            - {pkg: github.com/project-locks/gateway/internal/admin/console, desc: stores are below it}
             - {pkg: github.com/project-locks/gateway/middleware, desc: stores are below it}
             - {pkg: github.com/project-locks/gateway/configs, desc: stores are below it}
             - {pkg: github.com/project-locks/gateway/auth, desc: stores are below it}
         services:
-          files: ["${base-path}/proxy/**", "${base-path}/internal/console/**", "!$test"]
+          files: ["${base-path}/proxy/**", "${base-path}/internal/admin/console/**", "!$test"]
           deny:
             - {pkg: github.com/project-locks/gateway/proxy, desc: only the root package joins them}
-            - {pkg: github.com/project-locks/gateway/internal/console, desc: only the root package joins them}
+            - {pkg: github.com/project-locks/gateway/internal/admin/console, desc: only the root package joins them}
         plumbing:
           files: ["${base-path}/internal/**", "!$test"]
           deny:
@@ -83,11 +83,11 @@ linters:
         settings:
           files: ["${base-path}/configs/**", "!$test"]
           deny:
-            - {pkg: github.com/project-locks/gateway/internal/routing, desc: routes are worked out from the settings}
+            - {pkg: github.com/project-locks/gateway/internal/edge/routing, desc: routes are worked out from the settings}
             - {pkg: github.com/project-locks/gateway/middleware, desc: settings are below it}
             - {pkg: github.com/project-locks/gateway/proxy, desc: settings are below it}
         without-io:
-          files: ["${base-path}/internal/routing/**", "${base-path}/lockcore/store/redisstore/internal/ledger/**", "!$test"]
+          files: ["${base-path}/internal/edge/routing/**", "${base-path}/lockcore/store/redisstore/internal/ledger/**", "!$test"]
           deny:
             - {pkg: github.com/redis/go-redis, desc: this package has no I/O}
             - {pkg: github.com/valyala/fasthttp, desc: this package has no I/O}

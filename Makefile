@@ -45,7 +45,7 @@ run: ## Start a gateway for development, with its own store and key
 test: gcc servers modules $(NODE_MODULES) $(EXPRESS) ## Run all tests, with the race detector
 	$(if $(SUDO),,$(MAKE) --no-print-directory build OUTPUT=/dev/null)
 	$(call each-module,CGO_ENABLED=1 go test -race -shuffle=on -count=1 -timeout=$(TIMEOUT) ./...)
-	CGO_ENABLED=0 go test -tags $(TAGS) -trimpath -count=1 ./internal/socket ./proxy
+	CGO_ENABLED=0 go test -tags $(TAGS) -trimpath -count=1 ./internal/edge/socket ./proxy
 	cd clients/js && npm test
 
 # The comparison with etcd has no tests for make test.

@@ -11,10 +11,10 @@ import (
 	"net/url"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/api"
-	"github.com/project-locks/gateway/internal/console"
+	"github.com/project-locks/gateway/internal/admin/api"
+	"github.com/project-locks/gateway/internal/admin/console"
+	"github.com/project-locks/gateway/internal/admin/usageapi"
 	"github.com/project-locks/gateway/internal/telemetry"
-	"github.com/project-locks/gateway/internal/usage/usageapi"
 )
 
 // Admin returns the handler for the console, the health checks and the metrics. It shows the locks of all

@@ -7,9 +7,9 @@ import (
 	"io"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/auditlog"
 	"github.com/project-locks/gateway/internal/build"
-	"github.com/project-locks/gateway/internal/open"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"

@@ -12,7 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/ineffective"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 

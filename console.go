@@ -1,10 +1,10 @@
 package gateway
 
 import (
+	"github.com/project-locks/gateway/internal/admin/console"
 	"github.com/project-locks/gateway/internal/build"
-	"github.com/project-locks/gateway/internal/console"
-	"github.com/project-locks/gateway/internal/routing"
-	"github.com/project-locks/gateway/internal/upstream"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
 )

@@ -10,7 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/open"
+	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 

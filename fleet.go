@@ -8,9 +8,9 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/build"
-	"github.com/project-locks/gateway/internal/fleet"
-	"github.com/project-locks/gateway/internal/upstream"
-	"github.com/project-locks/gateway/internal/usage"
+	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // joinFleet starts reporting this gateway to the others. Call it when all other parts exist.

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/adminapi"
-	"github.com/project-locks/gateway/internal/jobs"
+	"github.com/project-locks/gateway/internal/records/jobs"
 )
 
 // jobsCloseTime is the time for the last write of the jobs' rows.

@@ -6,8 +6,8 @@ import (
 	"net/http"
 	"slices"
 
-	"github.com/project-locks/gateway/internal/password"
 	"github.com/project-locks/gateway/internal/reload"
+	"github.com/project-locks/gateway/internal/setup/password"
 )
 
 func (g *Gateway) openPasswords() error {

@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"

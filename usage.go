@@ -8,10 +8,10 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/history"
-	"github.com/project-locks/gateway/internal/ineffective"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/telemetry"
-	"github.com/project-locks/gateway/internal/usage"
 )
 
 // usageCloseTime is the least time for the last write of usage. Requests may have used up the shutdown timeout.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/ineffective"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
 )
 
 func (g *Gateway) warn(warnings []string) {

@@ -3,7 +3,7 @@
 // Deprecated: Get /openapi.yaml from the admin listener.
 package api
 
-import "github.com/project-locks/gateway/internal/api"
+import "github.com/project-locks/gateway/internal/admin/api"
 
 // Document is openapi.yaml.
 //

@@ -7,8 +7,8 @@ import (
 	"log/slog"
 	"sync/atomic"
 
-	"github.com/project-locks/gateway/internal/input"
 	"github.com/project-locks/gateway/internal/reload"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // keyFile holds the keys in an issuer's JWKSFile, and follows the file until Close.

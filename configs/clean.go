@@ -7,7 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // clean returns the gateway's variables as they were meant.

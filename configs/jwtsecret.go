@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 const (

@@ -11,7 +11,7 @@ import (
 
 	"github.com/caarlos0/env/v10"
 
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 const prefix = "GATEWAY_"

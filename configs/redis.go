@@ -6,7 +6,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 func (p *problems) checkRedis(s *Settings) {

@@ -16,7 +16,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/ineffective"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
 )
 
 // read reads a file of the repository.

@@ -13,7 +13,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/certtest"
-	"github.com/project-locks/gateway/internal/ineffective"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 

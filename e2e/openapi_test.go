@@ -18,7 +18,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/apitest"
-	"github.com/project-locks/gateway/internal/api"
+	"github.com/project-locks/gateway/internal/admin/api"
 )
 
 // operations are valid requests, by operationId.

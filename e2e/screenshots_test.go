@@ -19,9 +19,9 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/history"
-	"github.com/project-locks/gateway/internal/history/historytest"
-	meter "github.com/project-locks/gateway/internal/usage"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/history/historytest"
+	meter "github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 

@@ -17,9 +17,9 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/admin/usageapi"
+	meter "github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	meter "github.com/project-locks/gateway/internal/usage"
-	"github.com/project-locks/gateway/internal/usage/usageapi"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 

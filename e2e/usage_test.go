@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/fleet"
+	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"

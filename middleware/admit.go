@@ -4,7 +4,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/browser"
+	"github.com/project-locks/gateway/internal/edge/browser"
 )
 
 var errSuspendedStream = Forbidden("This project is suspended in the policy file, so it can't open WebSockets or event streams; " +

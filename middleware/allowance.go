@@ -8,7 +8,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/usage"
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // allowance is the state of a limit per day or month.

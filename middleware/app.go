@@ -13,8 +13,8 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/browser"
-	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/internal/edge/browser"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 )
 
 // NewApp returns the Fiber app of the public listener, without routes. It gets requests for /locks and

@@ -15,8 +15,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/auditlog"
-	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
 // servedProjects is how many projects an Audit remembers.

@@ -7,7 +7,7 @@ import (
 	"math"
 	"strconv"
 
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // leaseBody is the body of an acquire or a renewal.

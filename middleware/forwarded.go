@@ -7,8 +7,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/auditlog"
 	"github.com/project-locks/gateway/internal/mask"
+	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
 // Longer texts from a request are cut off in its event, in bytes.

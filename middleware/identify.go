@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/browser"
+	"github.com/project-locks/gateway/internal/edge/browser"
 )
 
 // Identify finds out who sent a request to the API, and sets r.Caller. It returns an error if the route doesn't

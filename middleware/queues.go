@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/shares"
+	"github.com/project-locks/gateway/internal/edge/shares"
 	"github.com/project-locks/gateway/internal/slots"
 )
 

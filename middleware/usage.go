@@ -7,8 +7,8 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/clientconn"
-	"github.com/project-locks/gateway/internal/usage"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 

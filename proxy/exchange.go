@@ -14,8 +14,8 @@ import (
 	"github.com/valyala/fasthttp"
 	"go.opentelemetry.io/otel/propagation"
 
-	"github.com/project-locks/gateway/internal/clientconn"
-	"github.com/project-locks/gateway/internal/upstream"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 )
 
 // FuzzResponses looks for a response that reaches the wrong client. Two clients send requests, one

@@ -7,7 +7,7 @@ import (
 	"github.com/gofiber/fiber/v2/utils"
 	"golang.org/x/net/http/httpguts"
 
-	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -11,9 +11,9 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/internal/telemetry"
-	"github.com/project-locks/gateway/internal/upstream"
 	"github.com/project-locks/gateway/middleware"
 )
 

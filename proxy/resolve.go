@@ -3,7 +3,7 @@ package proxy
 import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/routing"
+	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/project-locks/gateway/internal/browser"
+	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -16,7 +16,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"

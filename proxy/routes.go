@@ -7,7 +7,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/routing"
+	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -11,7 +11,7 @@ import (
 
 	"go.opentelemetry.io/otel/propagation"
 
-	"github.com/project-locks/gateway/internal/browser"
+	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/httperr"
 	"github.com/project-locks/gateway/internal/mask"
 )

@@ -6,9 +6,9 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/browser"
+	"github.com/project-locks/gateway/internal/edge/browser"
+	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/internal/telemetry"
-	"github.com/project-locks/gateway/internal/upstream"
 	"github.com/project-locks/gateway/middleware"
 )
 

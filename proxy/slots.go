@@ -6,8 +6,8 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/project-locks/gateway/internal/clientconn"
-	"github.com/project-locks/gateway/internal/shares"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/shares"
 )
 
 // slots limits how many exchanges of one kind are in progress; others wait. One client can't take

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/project-locks/gateway/internal/clientconn"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 )
 
 func address(i int) netip.Addr { return netip.MustParseAddr(fmt.Sprintf("192.0.%d.%d", i/256, i%256)) }

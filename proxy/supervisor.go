@@ -5,7 +5,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/project-locks/gateway/internal/socket"
+	"github.com/project-locks/gateway/internal/edge/socket"
 )
 
 // How often the supervisor checks whether the client of an exchange is still there: after minPoll

@@ -21,7 +21,7 @@ const exempt = [
   'clients/js/tests/locks.test.js',
   'clients/js/tests/virtual-time.js',
   'examples/leader-election/main.js',
-  'internal/console/assets/console.js'
+  'internal/admin/console/assets/console.js'
 ]
 
 // With checkJs, tsc would also check the exempt files that others import. So each source file turns
@@ -34,13 +34,13 @@ const tsCheck = {
   })
 }
 
-const browser = ['internal/console/assets/**', 'e2e/testdata/**']
+const browser = ['internal/admin/console/assets/**', 'e2e/testdata/**']
 
 export default [
   { ignores: [...exempt, 'clients/js/cjs', 'dist', '.tools'] },
   js.configs.recommended,
   { rules: { eqeqeq: 'error', 'no-var': 'error', 'prefer-const': 'error' } },
-  { ignores: ['internal/console/assets/**'], languageOptions: { globals: globals.node } },
+  { ignores: ['internal/admin/console/assets/**'], languageOptions: { globals: globals.node } },
   { files: browser, languageOptions: { globals: globals.browser } },
   { files: ['**/*.spec.js'], languageOptions: { globals: globals.jest } },
   {

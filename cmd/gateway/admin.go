@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/internal/adminapi"
-	"github.com/project-locks/gateway/internal/input"
-	"github.com/project-locks/gateway/internal/password"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/setup/password"
 )
 
 // adminFlags name the admin listener that a command asks.

@@ -14,7 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/internal/auditlog"
+	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
 // progressInterval is the time between two lines about the progress of a long search.

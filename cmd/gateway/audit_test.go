@@ -16,8 +16,8 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/auditlog"
-	"github.com/project-locks/gateway/internal/history/historytest"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/history/historytest"
 )
 
 func TestAuditCommand(t *testing.T) {

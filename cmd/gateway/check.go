@@ -11,10 +11,10 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/otlp"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/build"
-	"github.com/project-locks/gateway/internal/ineffective"
-	"github.com/project-locks/gateway/internal/open"
-	"github.com/project-locks/gateway/internal/routing"
-	"github.com/project-locks/gateway/internal/upstream"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
+	"github.com/project-locks/gateway/internal/setup/open"
 )
 
 func (p process) check(ctx context.Context, args []string) error {

@@ -10,7 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/history"
+	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/stores"
 )

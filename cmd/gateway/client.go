@@ -8,7 +8,7 @@ import (
 	"os"
 
 	locks "github.com/project-locks/gateway/clients/go"
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // keyVariable is the environment variable with the credential for commands that use locks.

@@ -21,7 +21,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/build"
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // devProject is the project of the key that gateway dev prints.

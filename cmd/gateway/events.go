@@ -13,7 +13,7 @@ import (
 	"unicode/utf16"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/auditlog"
+	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
 // eventPrinter prints events in one format. It keeps an error for flush.

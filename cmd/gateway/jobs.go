@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
 	"github.com/project-locks/gateway/internal/adminapi"
-	"github.com/project-locks/gateway/internal/jobs"
+	"github.com/project-locks/gateway/internal/records/jobs"
 )
 
 func (p process) jobsList(ctx context.Context, args []string) error {

@@ -18,8 +18,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/input"
-	"github.com/project-locks/gateway/internal/permission"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/setup/permission"
 )
 
 func (p process) keyCreate(_ context.Context, args []string) error {

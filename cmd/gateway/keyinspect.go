@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/input"
-	"github.com/project-locks/gateway/internal/open"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/setup/open"
 )
 
 // inspection is the output of key inspect.

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/leasefile"
 	"github.com/project-locks/gateway/cmd/gateway/internal/run"
 	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // exitBusy is the exit code if another holder has the lock, as with gateway run.

@@ -15,8 +15,8 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/input"
-	"github.com/project-locks/gateway/internal/routing"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/middleware"
 	"github.com/project-locks/gateway/proxy"
 )

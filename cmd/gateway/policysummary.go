@@ -8,7 +8,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/routing"
+	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
 // maxSummarized is how many entries of one kind the summary names. Paths that need no credential are always named.

@@ -7,10 +7,10 @@ import (
 	"io"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/history"
-	"github.com/project-locks/gateway/internal/jobs"
-	"github.com/project-locks/gateway/internal/lists"
-	"github.com/project-locks/gateway/internal/usage"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 

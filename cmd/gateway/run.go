@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/job"
 	"github.com/project-locks/gateway/cmd/gateway/internal/run"
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // runSupervised starts this program again, for hold. Package job explains why.

@@ -12,8 +12,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/history"
-	"github.com/project-locks/gateway/internal/jobs"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
 	"github.com/project-locks/gateway/middleware"

@@ -10,9 +10,9 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/admin/usageapi"
 	"github.com/project-locks/gateway/internal/adminapi"
-	"github.com/project-locks/gateway/internal/usage"
-	"github.com/project-locks/gateway/internal/usage/usageapi"
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 const usageTimeout = time.Minute

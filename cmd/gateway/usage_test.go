@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/history"
-	"github.com/project-locks/gateway/internal/lists"
-	"github.com/project-locks/gateway/internal/usage"
-	"github.com/project-locks/gateway/internal/usage/usageapi"
+	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 func TestUsageCommand_SaysWhenAFileCoversMoreThanWasAskedFor(t *testing.T) {

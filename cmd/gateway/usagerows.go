@@ -12,9 +12,9 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/safecsv"
-	"github.com/project-locks/gateway/internal/usage"
-	"github.com/project-locks/gateway/internal/usage/usageapi"
 )
 
 // usageColumn is a column of the table and of the CSV. Its name is that of the JSON.

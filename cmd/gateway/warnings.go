@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/ineffective"
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 func (p process) warn(warnings []string) {

@@ -9,7 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // This file words the errors whose cause is easy to miss. It never advises removing something: what is left would

@@ -8,7 +8,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/permission"
+	"github.com/project-locks/gateway/internal/setup/permission"
 )
 
 // maxRules bounds the work for a token of one issuer.

@@ -9,8 +9,8 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
-	"github.com/project-locks/gateway/internal/input"
 	"github.com/project-locks/gateway/internal/reload"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // maxMessages is the number of errors, or warnings, reported together. A wrong format could cause one

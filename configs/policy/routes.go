@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v4"
 	"golang.org/x/net/http/httpguts"
 
-	"github.com/project-locks/gateway/internal/upstream"
+	"github.com/project-locks/gateway/internal/edge/upstream"
 )
 
 const maxRoutes = 10_000

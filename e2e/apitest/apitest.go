@@ -16,7 +16,7 @@ import (
 	"github.com/getkin/kin-openapi/routers"
 	"github.com/getkin/kin-openapi/routers/legacy"
 
-	"github.com/project-locks/gateway/internal/api"
+	"github.com/project-locks/gateway/internal/admin/api"
 )
 
 // Document is the parsed and validated OpenAPI document.

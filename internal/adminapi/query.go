@@ -13,7 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // ParseQuery reads the query of a URL. Unlike [url.URL.Query], it ignores nothing: a parameter that is malformed,

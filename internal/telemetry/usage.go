@@ -5,7 +5,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/project-locks/gateway/internal/metric"
-	"github.com/project-locks/gateway/internal/usage"
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // maxUsageShares bounds the series. It's high, because projects that have used all would hide those that reach 80 %.

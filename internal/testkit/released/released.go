@@ -16,7 +16,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/history/historytest"
+	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"

@@ -15,7 +15,7 @@ import (
 	bolterrors "go.etcd.io/bbolt/errors"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/history"
+	"github.com/project-locks/gateway/internal/records/history"
 )
 
 const (

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/project-locks/gateway/internal/usage"
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // Usage implements history.Host.

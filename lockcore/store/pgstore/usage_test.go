@@ -3,9 +3,9 @@ package pgstore
 import (
 	"testing"
 
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/records/usage/usagetest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/internal/usage"
-	"github.com/project-locks/gateway/internal/usage/usagetest"
 )
 
 func TestUsage_OnlyHoursGiveWay(t *testing.T) {

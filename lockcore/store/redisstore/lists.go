@@ -6,7 +6,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/project-locks/gateway/internal/lists"
+	"github.com/project-locks/gateway/internal/records/lists"
 )
 
 // The first braces put a key on the history's server, so that one look at its memory serves all. The second ones

@@ -9,7 +9,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/project-locks/gateway/internal/history"
+	"github.com/project-locks/gateway/internal/records/history"
 )
 
 // Default sizes of the history, in bytes. A Redis that hides its limit may have only 30 MB, and evict leases beyond it.

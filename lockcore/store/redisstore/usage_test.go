@@ -4,11 +4,11 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/history"
-	"github.com/project-locks/gateway/internal/history/historytest"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/records/usage/usagetest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
-	"github.com/project-locks/gateway/internal/usage"
-	"github.com/project-locks/gateway/internal/usage/usagetest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 

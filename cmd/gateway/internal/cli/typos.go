@@ -3,7 +3,7 @@ package cli
 import (
 	"strings"
 
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // closestCommand returns the command that was probably meant, or "".

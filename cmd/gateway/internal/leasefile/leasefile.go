@@ -14,7 +14,7 @@ import (
 	"path/filepath"
 
 	locks "github.com/project-locks/gateway/clients/go"
-	"github.com/project-locks/gateway/internal/input"
+	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -15,8 +15,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/project-locks/gateway/internal/pgurl"
-	"github.com/project-locks/gateway/internal/socket"
+	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/setup/pgurl"
 )
 
 // fewestRoundTrips is what a transaction takes on a new connection.

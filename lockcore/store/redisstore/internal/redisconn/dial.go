@@ -6,7 +6,7 @@ import (
 	"net"
 	"time"
 
-	"github.com/project-locks/gateway/internal/socket"
+	"github.com/project-locks/gateway/internal/edge/socket"
 )
 
 // dialer returns a dial function that stops when its context is done. With TLS, the

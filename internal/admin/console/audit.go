@@ -1,0 +1,131 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"net/url"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+)
+
+const (
+	pageEvents   = 100
+	minuteLayout = "2006-01-02 15:04"
+)
+
+// Field is an input of the audit search.
+type Field struct{ Name, Label, Example, Value string }
+
+var auditFields = []Field{
+	{Name: "project", Label: "Project", Example: "name or id"},
+	{Name: "since", Label: "Since", Example: "2h, yesterday, 2026-12-17 14:00"},
+	{Name: "until", Label: "Until", Example: "now"},
+	{Name: "status", Label: "Status", Example: "429 or 5xx"},
+	{Name: "user", Label: "User"},
+	{Name: "key", Label: "Key id"},
+	{Name: "path", Label: "Path starts with", Example: "/orders"},
+	{Name: "lock", Label: "Lock", Example: "report:*"},
+	{Name: "request_id", Label: "Request id"},
+	{Name: "proxy_request_id", Label: "Load balancer's request id"},
+}
+
+type auditData struct {
+	Fields  []Field
+	Invalid error
+	History *History
+	Events  []EventRow // the latest first
+	Older   string     // path of the next page; empty on the last
+	Omitted []string   // kinds of requests that get no event
+	Command string     // that exports all events of this search
+}
+
+func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
+	data := auditData{Fields: slices.Clone(auditFields), History: c.history()}
+	values, err := adminapi.ParseQuery(r.URL.RawQuery, auditlog.Parameters...)
+	filters := data.fillIn(values)
+	var q audit.Query
+	if err == nil {
+		q, err = c.auditQuery(filters, values)
+	}
+	if err != nil {
+		data.Invalid = err
+		c.render(w, r, http.StatusBadRequest, "audit", data)
+		return
+	}
+	page := data.History.find(r.Context(), q)
+	data.History.readCoverage(r.Context())
+	data.Events = c.eventRows(page.Entries)
+	data.Omitted = auditlog.Omitted(c.AuditForwarded(), q, page)
+	data.Command = exportCommand(filters)
+	if !page.Next.IsZero() {
+		filters.Set("cursor", auditlog.FormatCursor(page.Next))
+		data.Older = "/requests?" + filters.Encode()
+	}
+	c.render(w, r, http.StatusOK, "audit", data)
+}
+
+// fillIn puts the values into the form, and returns those that aren't empty: a form sends all its fields.
+func (data *auditData) fillIn(values url.Values) url.Values {
+	filters := url.Values{}
+	for i, field := range data.Fields {
+		value := strings.TrimSpace(values.Get(field.Name))
+		data.Fields[i].Value = value
+		if value != "" {
+			filters.Set(field.Name, value)
+		}
+	}
+	return filters
+}
+
+// auditQuery returns the query for one page. Without filters, it finds the latest events.
+func (c *Console) auditQuery(filters, all url.Values) (audit.Query, error) {
+	values := url.Values{"limit": {cmp.Or(all.Get("limit"), strconv.Itoa(pageEvents))}, "cursor": {all.Get("cursor")}}
+	maps.Copy(values, filters)
+	if len(filters) == 0 {
+		values.Set("since", "1970-01-02")
+	}
+	return auditlog.ParseQuery(values, c.Policy())
+}
+
+// exportCommand returns the command line for a search, or "" if it has no filters.
+func exportCommand(filters url.Values) string {
+	if len(filters) == 0 {
+		return ""
+	}
+	words := []string{"gateway audit"}
+	for _, field := range auditFields {
+		switch value := shellQuote(filters.Get(field.Name)); {
+		case !filters.Has(field.Name):
+		case field.Name == "request_id":
+			words = append(words, value)
+		default:
+			words = append(words, "--"+strings.ReplaceAll(field.Name, "_", "-"), value)
+		}
+	}
+	return strings.Join(words, " ") + " --all --csv >audit.csv"
+}
+
+var plainWord = regexp.MustCompile(`^[\w./:@-]+$`)
+
+// shellQuote keeps a text from running as a command when somebody pastes it: a link can put anything into a filter.
+func shellQuote(text string) string {
+	if plainWord.MatchString(text) {
+		return text
+	}
+	printable := strings.Map(func(r rune) rune {
+		if unicode.IsPrint(r) {
+			return r
+		}
+		return '?'
+	}, text)
+	// In fish, a backslash is special within single quotes too.
+	return "'" + strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`).Replace(printable) + "'"
+}

@@ -1,0 +1,228 @@
+// Package console is the web console on the admin listener. It answers an operator's daily questions: what a
+// customer has used and which limit it has hit, what happened to a request, who holds a lock, whether a job has run,
+// and whether every gateway, upstream and issuer is well.
+//
+// Locks and the minute's quotas come from the store, past requests from the audit history, and sums from usage, so
+// every gateway shows the same. What only this gateway knows is marked as such, and what isn't known is never guessed.
+// Pages only read, at a cost that doesn't depend on the number of locks. The only write frees a lease, with
+// a key that the operator enters each time.
+package console
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"embed"
+	"io/fs"
+	"log/slog"
+	"net/http"
+	"time"
+
+	template "github.com/DataDog/datadog-agent/pkg/template/html"
+	"github.com/google/uuid"
+	lru "github.com/hashicorp/golang-lru/v2"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+//go:embed pages assets
+var files embed.FS
+
+// Config is what a console shows, and how it frees a lease.
+type Config struct {
+	Gateway      string // name of this instance
+	Version      string // of the gateway
+	Store        store.Store
+	Lister       store.ProjectLister   // nil if the store isn't one
+	Recoverer    store.Recoverer       // likewise
+	StoreTimeout time.Duration         // for all that one page reads
+	Policy       func() *policy.Policy // the current one
+	PolicyStatus func() policy.Status
+	AuditProblem func() error // while audit lines can't be written
+	Archive      *auditlog.Archive
+	Served       func() []uuid.UUID                      // projects that this gateway served, the latest first
+	Waiting      func(project uuid.UUID, key string) int // requests that wait for a lock at this gateway
+	Free         func(middleware.Freeing) (requestID string, err error)
+	Logger       *slog.Logger // nil: the default logger
+
+	AuditForwarded func() string // see auditlog.Omitted
+	Usage          UsageReader
+	Gateways       func(context.Context) ([]fleet.Gateway, error)
+	Alone          bool // Gateways knows only this one
+	Jobs           JobList
+	Edge           func() Edge
+}
+
+// UsageReader is what the console needs of usage.
+type UsageReader interface {
+	Read(context.Context, usage.Query) (usage.Answer, error)
+	NearLimits() []usage.Share
+	Err() error
+}
+
+// Console serves the pages.
+type Console struct {
+	Config
+	Start *Start // how to use this gateway; nil except in gateway dev
+
+	pages map[string]*template.Template
+
+	// Caches, because pages refresh all the time.
+	list       projectList
+	extensions *lru.Cache[store.LockID, *audit.Entry] // a recent acquire or renewal of each lock
+	quotaUse   *lru.Cache[projectMinute, int64]
+	sums       cache[usage.Query, usage.Answer]
+	errors     cache[uuid.UUID, []*audit.Entry] // by project
+	exactLocks cache[string, []store.LockID]    // by name
+	jobRows    cache[uuid.UUID, []jobs.Row]     // by project
+}
+
+const cacheSize = 4096
+
+// sections has each page, with the entry of the menu that it belongs to.
+var sections = map[string]string{
+	"overview": "Overview",
+	"projects": "Projects", "project": "Projects",
+	"locks": "Locks", "lock": "Locks",
+	"jobs": "Jobs", "job": "Jobs",
+	"routes":   "Routes",
+	"gateways": "Gateways",
+	"audit":    "Audit", "request": "Audit",
+	"start":   "Get started",
+	"problem": "",
+}
+
+// New returns a Console.
+func New(config Config) *Console {
+	config.Logger = cmp.Or(config.Logger, slog.Default())
+	c := &Console{Config: config, pages: map[string]*template.Template{}}
+	c.extensions, _ = lru.New[store.LockID, *audit.Entry](cacheSize) // fails only for the size 0
+	c.quotaUse, _ = lru.New[projectMinute, int64](cacheSize)
+	c.sums = newCache[usage.Query, usage.Answer]()
+	c.errors = newCache[uuid.UUID, []*audit.Entry]()
+	c.exactLocks = newCache[string, []store.LockID]()
+	c.jobRows = newCache[uuid.UUID, []jobs.Row]()
+	layout := template.Must(template.New("layout.html").Funcs(functions).ParseFS(files, "pages/layout.html", "pages/parts.html"))
+	for name := range sections {
+		c.pages[name] = template.Must(template.Must(layout.Clone()).ParseFS(files, "pages/"+name+".html"))
+	}
+	return c
+}
+
+// AddRoutes adds the pages to the routes of the admin listener.
+func (c *Console) AddRoutes(mux *http.ServeMux) {
+	assets, _ := fs.Sub(files, "assets") // can't fail: the name is valid
+	mux.Handle("GET /assets/", secure(http.StripPrefix("/assets/", http.FileServerFS(assets))))
+	for pattern, handle := range map[string]http.HandlerFunc{
+		"GET /{$}":                                  c.overview,
+		"GET /projects/{project}":                   c.project,
+		"GET /projects/{project}/locks/{key}":       c.lock,
+		"POST /projects/{project}/locks/{key}/free": c.free,
+		"GET /requests/{id}":                        c.request,
+		"GET /projects":                             c.projects,
+		"GET /projects/{project}/jobs/{name}":       c.job,
+		"GET /routes":                               c.routes,
+		"GET /start":                                c.start,
+
+		// The obvious paths of these pages are those of the API, or return JSON.
+		"GET /held":      c.search,
+		"GET /scheduled": c.jobs,
+		"GET /status":    c.gateways,
+		"GET /requests":  c.audit,
+	} {
+		mux.Handle(pattern, secure(handle))
+	}
+}
+
+// secure lets a page load nothing but the console's own files, so that no text of a client can become
+// a script, a style or a request to another host.
+func secure(next http.Handler) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		header := w.Header()
+		header.Set("Content-Security-Policy", "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; "+
+			"form-action 'self'; base-uri 'none'; frame-ancestors 'none'")
+		header.Set("X-Content-Type-Options", "nosniff")
+		header.Set("Referrer-Policy", "same-origin")
+		header.Set("Cache-Control", "no-store")
+		next.ServeHTTP(w, r)
+	})
+}
+
+// page is what every page shows.
+type page struct {
+	Root             string // start of every link
+	Gateway, Version string
+	Section          string // current entry of the menu
+	HasStart         bool
+	Now              time.Time
+	Data             any
+}
+
+func (c *Console) render(w http.ResponseWriter, r *http.Request, status int, name string, data any) {
+	var body bytes.Buffer
+	err := c.pages[name].Execute(&body, page{root(r), c.Gateway, c.Version, sections[name], c.Start != nil, time.Now(), data})
+	if err != nil {
+		c.Logger.Error("the console can't show a page", "page", name, "error", err)
+		http.Error(w, "The gateway failed to create this page; see its log.", http.StatusInternalServerError)
+		return
+	}
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
+	_, _ = body.WriteTo(w) // the client may have left
+}
+
+// problem is an error instead of a page.
+type problem struct{ Title, Text string }
+
+func (c *Console) notFound(w http.ResponseWriter, r *http.Request, title, text string) {
+	c.render(w, r, http.StatusNotFound, "problem", problem{title, text})
+}
+
+// ask asks the store about a project, without using its quota. If the command has an invalid name, it only reads the
+// quota, because stores expect valid names.
+func (c *Console) ask(ctx context.Context, project uuid.UUID, command lockcore.Command) (store.Decision, error) {
+	if !canStartName(command.Key) || !canStartName(command.After) {
+		command = lockcore.Command{Op: lockcore.NoOp}
+	}
+	command.CountWaiters = command.Op != lockcore.NoOp
+	return c.Store.Decide(ctx, ratelimit.Peek(project, ratelimit.Locks), command)
+}
+
+// canStartName reports whether the name of a lock can start with text.
+func canStartName(text string) bool {
+	return middleware.CheckKey(text) == nil || middleware.CheckKey(text+"a") == nil
+}
+
+// projectOf returns the project in the path. If it isn't valid, it responds.
+func (c *Console) projectOf(w http.ResponseWriter, r *http.Request) (project uuid.UUID, ok bool) {
+	project, err := uuid.Parse(r.PathValue("project"))
+	if err != nil {
+		c.notFound(w, r, "No such project", "A project id is a UUID, like 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11.")
+	}
+	return project, err == nil
+}
+
+// Project is a project with its name for people.
+type Project struct {
+	ID   uuid.UUID
+	Name string // from the policy file; may be empty
+}
+
+func (c *Console) named(id uuid.UUID) Project { return Project{id, c.Policy().Project(id).Name} }
+
+// Label returns the name, or the start of the id.
+func (p Project) Label() string {
+	if p.Name != "" {
+		return p.Name
+	}
+	return p.ID.String()[:8] + "…"
+}

@@ -1,0 +1,497 @@
+package console
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"html"
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/reload"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
+	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// fixture is a console with a store of its own.
+type fixture struct {
+	t       *testing.T
+	console *Console
+	mux     *http.ServeMux
+	store   *countingStore
+	project uuid.UUID
+	history audit.History
+	freed   []middleware.Freeing
+	freeErr error
+
+	auditErr  error
+	policyErr string
+
+	usage    *usage.Meter
+	gateways []fleet.Gateway
+	jobs     jobRows
+	edge     Edge
+}
+
+type jobRows []jobs.Row
+
+func (r *jobRows) List(context.Context, uuid.UUID) ([]jobs.Row, error) { return *r, nil }
+
+func (r *jobRows) Overdue() []jobs.Row {
+	return slices.DeleteFunc(slices.Clone(*r), func(row jobs.Row) bool { return !row.Overdue })
+}
+
+// countingStore counts what is read.
+type countingStore struct {
+	store.Store
+	calls, locks atomic.Int64
+	err          error
+	later        time.Duration // added to its clock
+	used         int64         // added to the quota
+}
+
+func (s *countingStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+	if s.err != nil {
+		return store.Decision{}, s.err
+	}
+	if strings.Contains(command.Key+command.After, "\x00") {
+		return store.Decision{}, errors.New("invalid text") // like PostgreSQL
+	}
+	d, err := s.Store.Decide(ctx, charge, command)
+	d.At = d.At.Add(s.later)
+	d.Quota.Used += s.used
+	s.calls.Add(1)
+	if d.Page != nil {
+		s.locks.Add(int64(len(d.Page.Locks)))
+	}
+	return d, err
+}
+
+func (s *countingStore) Ping(context.Context) error { return s.err }
+
+func newFixture(t *testing.T) *fixture {
+	t.Helper()
+	opened, err := boltstore.Open(filepath.Join(t.TempDir(), "locks.db"), func(uuid.UUID, string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = opened.Close() })
+	f := &fixture{t: t, store: &countingStore{Store: opened}, project: uuid.MustParse(historytest.Project), mux: http.NewServeMux()}
+	f.history = historytest.Open(t, opened, audit.Retention{})
+	archive := auditlog.Shared(f.history, "gateway-1", slog.New(slog.DiscardHandler))
+	t.Cleanup(func() { _ = archive.Close() })
+	f.usage = usage.Start(usage.Config{
+		Storage: usage.InMemory(), Lists: lists.InMemory(), Logger: slog.New(slog.DiscardHandler),
+		Room:      func() usage.Room { return usage.Room{HourBytes: 1 << 30, DayBytes: 1 << 30} },
+		HasLimits: func() bool { return false },
+		Allowed:   func(uuid.UUID) (day, month int64) { return 0, 0 },
+	})
+	t.Cleanup(func() { f.usage.Close(context.Background()) })
+	f.console = New(Config{
+		Usage: f.usage, Jobs: &f.jobs,
+		Gateways:       func(context.Context) ([]fleet.Gateway, error) { return f.gateways, nil },
+		Edge:           func() Edge { return f.edge },
+		AuditForwarded: func() string { return configs.AuditErrors },
+		Gateway:        "gateway-1", Version: "v1", Store: f.store, StoreTimeout: time.Minute,
+		Policy: func() *policy.Policy { return nil },
+		PolicyStatus: func() policy.Status {
+			return policy.Status{Path: "p.yaml", Status: reload.Status{LastError: f.policyErr}}
+		},
+		AuditProblem: func() error { return f.auditErr },
+		Archive:      archive, Lister: opened,
+		Served:  func() []uuid.UUID { return nil },
+		Waiting: func(uuid.UUID, string) int { return 0 },
+		Free: func(freeing middleware.Freeing) (string, error) {
+			f.freed = append(f.freed, freeing)
+			return uuid.NewString(), f.freeErr
+		},
+	})
+	f.console.AddRoutes(f.mux)
+	return f
+}
+
+// acquire takes a lock, as another gateway would.
+func (f *fixture) acquire(key, holder string) lockcore.Result {
+	f.t.Helper()
+	d, err := f.store.Store.Decide(f.t.Context(), ratelimit.Charge{Project: f.project, Limit: 1e6},
+		lockcore.Command{Op: lockcore.Acquire, Key: key, Owner: uuid.New(), TTL: time.Hour, Holder: holder})
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	return d.Lease
+}
+
+func (f *fixture) setPolicy(text string) {
+	f.t.Helper()
+	parsed, err := policy.Parse("p.yaml", []byte(text))
+	if err != nil {
+		f.t.Fatalf("%v:\n%.500s", err, text)
+	}
+	f.console.Policy = func() *policy.Policy { return parsed }
+}
+
+// log adds an event, as another gateway would.
+func (f *fixture) log(e audit.Event) {
+	f.t.Helper()
+	e.ProjectID = f.project.String()
+	historytest.Append(f.t, f.history, audit.NewEntry(e))
+}
+
+func stamp(t time.Time) audit.Timestamp { return audit.Timestamp(t.Format(time.RFC3339Nano)) }
+
+func (f *fixture) do(method, path, body string) *httptest.ResponseRecorder {
+	request := httptest.NewRequestWithContext(f.t.Context(), method, path, strings.NewReader(body))
+	request.Header.Set("Content-Type", "application/x-www-form-urlencoded")
+	response := httptest.NewRecorder()
+	f.mux.ServeHTTP(response, request)
+	return response
+}
+
+// want fails the test unless the page has this status and these texts.
+func (f *fixture) want(path string, status int, texts ...string) {
+	f.t.Helper()
+	response := f.do(http.MethodGet, path, "")
+	if response.Code != status {
+		f.t.Errorf("%s: status %d, want %d", path, response.Code, status)
+	}
+	for _, text := range texts {
+		if !strings.Contains(html.UnescapeString(response.Body.String()), text) {
+			f.t.Errorf("%s doesn't have %q:\n%s", path, text, response.Body)
+		}
+	}
+}
+
+func TestPages(t *testing.T) {
+	f := newFixture(t)
+	lease := f.acquire("report", "cron-1")
+	id := uuid.NewString()
+	f.log(audit.Event{
+		RequestID: id, Time: time.Now(), CredentialKind: "service_role", KeyID: "key_1", Operation: "acquire", LockKey: "report", Status: 201,
+		FencingToken: lease.FencingToken, TTLSeconds: 3600, Holder: "cron-1", AcquiredAt: stamp(lease.AcquiredAt), ExpiresAt: stamp(lease.ExpiresAt),
+	})
+	f.log(audit.Event{
+		RequestID: uuid.NewString(), Time: time.Now(), KeyID: "key_2", Operation: "acquire", LockKey: "report", Status: 409, Code: "lock_held",
+		FencingToken: lease.FencingToken, Holder: "cron-1", AcquiredAt: stamp(lease.AcquiredAt), ExpiresAt: stamp(lease.ExpiresAt),
+	})
+	project := "/projects/" + f.project.String()
+	f.want("/", http.StatusOK, "report", "cron-1", "1 refused", "The store is ready", "gateway-1")
+	f.want("/?q=rep", http.StatusOK, "cron-1")
+	f.want("/?q=other", http.StatusOK, "No lock that's held now")
+	f.want(project+"/locks/report", http.StatusOK, "cron-1", "key_1", "key_2", fmt.Sprint(lease.FencingToken), "Free this lease")
+	f.want(project+"/locks/other", http.StatusOK, "This lock is <b>free</b>")
+	f.want(project, http.StatusOK, "key_2", "of 600")
+	f.want("/projects/x", http.StatusNotFound, "A project id is a UUID")
+	f.want("/requests/"+id, http.StatusOK, "key_1", "cron-1")
+	f.want("/requests/"+uuid.NewString(), http.StatusNotFound, "Request not found", "reaches back to", "GATEWAY_AUDIT_FORWARDED=all")
+	f.want("/start", http.StatusNotFound, "Only gateway dev")
+	f.console.Start = &Start{URL: "http://localhost:8080", Key: "sk-1"}
+	f.want("/assets/console.js", http.StatusOK)
+}
+
+func TestSearch_OpensRequestOrProject(t *testing.T) {
+	f := newFixture(t)
+	id, other := uuid.NewString(), uuid.NewString()
+	f.log(audit.Event{RequestID: id, Time: time.Now()})
+	for search, want := range map[string]string{id: "/requests/" + id, other: "/requests/" + other, " " + f.project.String(): "/projects/" + f.project.String()} {
+		response := f.do(http.MethodGet, "/?q="+url.QueryEscape(search), "")
+		if got := response.Header().Get("Location"); got != want {
+			t.Errorf("search for %q leads to %q, want %q", search, got, want)
+		}
+	}
+}
+
+func TestSearch_FindsLocksNamedLikeIDs(t *testing.T) {
+	f := newFixture(t)
+	id, checksum := uuid.NewString(), strings.Repeat("0a", 16)
+	f.acquire(id, "cron-1")
+	f.acquire(checksum, "cron-2")
+	f.want("/requests/"+id, http.StatusNotFound, "/?q="+id+"&from=0")
+	f.want("/?q="+id+"&from=0", http.StatusOK, "cron-1")
+	f.want("/?q="+checksum, http.StatusOK, "cron-2")
+}
+
+func TestPages_KeepInvalidNamesFromTheStore(t *testing.T) {
+	f := newFixture(t)
+	f.acquire(".report", "cron-1")
+	f.want("/?q=.", http.StatusOK, "cron-1")
+	f.want("/?q=%00", http.StatusOK, "No lock that's held now")
+	f.want("/projects/"+f.project.String()+"?after=%00", http.StatusOK, "None on this page")
+	f.want(lockPath(f.project, "a\x00"), http.StatusOK, "No lock can have this name.</b> The lock key may contain only")
+}
+
+func TestPages_SayWhyAFreeLockIsRefused(t *testing.T) {
+	f := newFixture(t)
+	f.store.used = 600
+	f.setPolicy("default: {holder_reserve: 0}")
+	f.want(lockPath(f.project, "a"), http.StatusOK, "quota is used up")
+	f.want("/projects/"+f.project.String(), http.StatusOK, "That includes renewals", "<code>locks_per_minute</code> was hit")
+	f.setPolicy("projects: {" + f.project.String() + ": {suspended: true}}")
+	f.want(lockPath(f.project, "a"), http.StatusOK, "is suspended")
+}
+
+func TestPages_NameTheSendersOfRequests(t *testing.T) {
+	f := newFixture(t)
+	f.log(audit.Event{Time: time.Now(), Operation: "list", LockKey: "rep", Status: 200})
+	f.log(audit.Event{Time: time.Now(), Operation: "acquire", LockKey: "a", Status: 409, Code: "lock_held", Holder: "the same name"})
+	f.want("/projects/"+f.project.String(), http.StatusOK, "list of locks")
+	f.want(lockPath(f.project, "a"), http.StatusOK, "the same name")
+}
+
+func TestLocks_SayWhenProjectsAreOutdated(t *testing.T) {
+	f := newFixture(t)
+	f.console.listProjects(t.Context())
+	last := f.console.list.last
+	last.started, last.expires = time.Now().Add(-time.Minute), time.Now().Add(time.Hour)
+	f.want("/held", http.StatusOK, "the list of projects is 1 min")
+}
+
+func TestPages_NeverShowTextOfClientsAsMarkup(t *testing.T) {
+	f := newFixture(t)
+	const script = `"'><script>alert(1)</script>`
+	f.acquire("report", script)
+	f.log(audit.Event{RequestID: uuid.NewString(), Time: time.Now(), LockKey: "report", KeyID: script, Client: script, Operation: script, Code: script, Holder: script})
+	f.log(audit.Event{RequestID: uuid.NewString(), Time: time.Now(), LockKey: script, Code: "lock_held"})
+	id := uuid.NewString()
+	f.acquire("report.done", script)
+	f.log(audit.Event{RequestID: id, Time: time.Now(), Operation: audit.Forward, Method: script, Path: script, UserID: script, ProxyRequestID: script})
+	project := "/projects/" + f.project.String()
+	f.use(time.Now(), usage.Caller{Kind: "user", ID: script}, usage.Admitted, 0, 1)
+	f.use(time.Now(), usage.Caller{Kind: "user", ID: script}, usage.Refused, usage.PerMinute, 1)
+	f.jobs = jobRows{{Project: f.project, Name: "report", Overdue: true, LastSuccess: &jobs.Run{Worker: script}}}
+	f.gateways = []fleet.Gateway{{Name: script, Version: script, Warnings: []string{script}, Issuers: []fleet.Issuer{{Name: script, Error: script}}}}
+	for _, path := range []string{"/", "/requests", "/requests?user=" + url.QueryEscape(script), "/projects?name=" + url.QueryEscape(script),
+		"/scheduled", project + "/jobs/" + url.PathEscape(script), "/status", "/routes", "/requests/" + id, "/?q=" + url.QueryEscape(script), project, project + "/locks/report", project + "/locks/" + url.PathEscape(script)} {
+		response := f.do(http.MethodGet, path, "")
+		if body := response.Body.String(); response.Code != http.StatusOK || strings.Contains(body, "<script>") {
+			t.Errorf("%s: status %d\n%s", path, response.Code, body)
+		}
+		if policy := response.Header().Get("Content-Security-Policy"); !strings.HasPrefix(policy, "default-src 'none'; script-src 'self';") {
+			t.Errorf("%s: Content-Security-Policy %q", path, policy)
+		}
+	}
+}
+
+func TestPages_ReadTheSameWithManyLocks(t *testing.T) {
+	f := newFixture(t)
+	for i := range 3 * pageLocks {
+		f.acquire(fmt.Sprintf("job:%03d", i), "worker")
+	}
+	for path, calls := range map[string]int64{"/": 1, "/projects/" + f.project.String(): 1, "/projects/" + f.project.String() + "/locks/job:1": 1} {
+		f.store.calls.Store(0)
+		f.store.locks.Store(0)
+		f.want(path, http.StatusOK)
+		if f.store.calls.Load() != calls || f.store.locks.Load() > pageLocks {
+			t.Errorf("%s: %d calls, %d locks", path, f.store.calls.Load(), f.store.locks.Load())
+		}
+	}
+	f.want("/", http.StatusOK, "All locks")
+	f.want("/held", http.StatusOK, "There are more locks")
+	f.want("/projects/"+f.project.String()+"?after=job:099", http.StatusOK, "job:100", "First page")
+}
+
+func TestOverview_CostDoesNotGrowWithThePolicy(t *testing.T) {
+	t.Parallel()
+	f := newFixture(t)
+	text := []byte("projects:\n")
+	for range 100_000 {
+		text = fmt.Appendf(text, "  %s: {}\n", uuid.New())
+	}
+	f.setPolicy(string(text))
+	f.acquire("report", "cron-1")
+	f.want("/", http.StatusOK, "cron-1")
+	if calls := f.store.calls.Load(); calls != 1 {
+		t.Errorf("%d calls for one project with locks", calls)
+	}
+}
+
+func TestPages_UnderPathPrefix(t *testing.T) {
+	f := newFixture(t)
+	host := http.NewServeMux()
+	host.Handle("/", http.StripPrefix("/ops", RedirectPrefix(f.mux)))
+	f.mux = host
+	id := uuid.NewString()
+	f.acquire("a:b", "cron-1")
+	f.log(audit.Event{RequestID: id, Time: time.Now(), CredentialKind: "service_role", LockKey: "a:b"})
+	f.use(time.Now(), usage.Caller{Kind: "user", ID: "ada"}, usage.Refused, usage.PerMinute, 1)
+	f.jobs = jobRows{{Project: f.project, Name: "report", Overdue: true}}
+	lock := "/ops" + lockPath(f.project, "a:b")
+
+	links := regexp.MustCompile(` (?:href|src|action|data-url)="([^"]+)"`)
+	seen := []string{lock + "/free", "/ops/gateways", "/ops/"} // the first two aren't pages
+	for i := 2; i < len(seen); i++ {
+		f.want(seen[i], http.StatusOK)
+		for _, link := range links.FindAllStringSubmatch(f.do(http.MethodGet, seen[i], "").Body.String(), -1) {
+			path, _, _ := strings.Cut(html.UnescapeString(link[1]), "#")
+			if !strings.HasSuffix(seen[i], ".js") && !slices.Contains(seen, path) {
+				seen = append(seen, path)
+			}
+		}
+	}
+	if !slices.Contains(seen, "/ops/requests/"+id) {
+		t.Errorf("the links lead only to %v", seen)
+	}
+	for want, response := range map[string]*httptest.ResponseRecorder{
+		"/ops/requests/" + id: f.do(http.MethodGet, "/ops/?q="+id, ""),
+		"/ops/":               f.do(http.MethodGet, "/ops", ""),
+		lock + "?freed=":      f.do(http.MethodPost, lock+"/free", "fencing_token=1&credential=sk-1"),
+	} {
+		if got := response.Header().Get("Location"); !strings.HasPrefix(got, want) {
+			t.Errorf("redirect to %q, want %q", got, want)
+		}
+	}
+}
+
+func TestOverview_ShowsRefusedLocksFirst(t *testing.T) {
+	f := newFixture(t)
+	for i := range pageLocks {
+		f.acquire(fmt.Sprintf("job:%03d", i), "worker")
+	}
+	f.acquire("zzz", "the last one")
+	f.log(audit.Event{Time: time.Now(), Operation: "acquire", LockKey: "zzz", Status: 409, Code: "lock_held"})
+	body := f.do(http.MethodGet, "/", "").Body.String()
+	if last, first := strings.Index(body, "the last one"), strings.Index(body, "job:000"); last < 0 || last > first {
+		t.Errorf("zzz is at %d, job:000 at %d", last, first)
+	}
+}
+
+func TestPages_WhileStoreIsDown(t *testing.T) {
+	f := newFixture(t)
+	f.store.err = errors.New("connection refused")
+	for _, path := range []string{"/", "/projects/" + f.project.String(), "/projects/" + f.project.String() + "/locks/a"} {
+		f.want(path, http.StatusOK, "The store isn't available", "connection refused")
+	}
+}
+
+func TestPages_WhileHistoryIsDown(t *testing.T) {
+	f := newFixture(t)
+	f.acquire("report", "cron-1")
+	_ = f.history.Close()
+	for _, path := range []string{"/", "/projects/" + f.project.String(), lockPath(f.project, "report")} {
+		f.want(path, http.StatusOK, "cron-1", "the audit history can't be read")
+	}
+	f.want("/requests/"+uuid.NewString(), http.StatusServiceUnavailable, "the audit history can't be read")
+}
+
+func TestPages_ShowOverdueLeaseOfAnotherGateway(t *testing.T) {
+	f := newFixture(t)
+	lease := f.acquire("report", "cron-1")
+	f.store.later = 59 * time.Minute
+	f.log(audit.Event{
+		Time: time.Now(), Operation: "renew", LockKey: "report", Status: 200, TTLSeconds: 600,
+		FencingToken: lease.FencingToken, AcquiredAt: stamp(lease.AcquiredAt), ExpiresAt: stamp(lease.ExpiresAt),
+	})
+	for _, path := range []string{"/", "/projects/" + f.project.String(), lockPath(f.project, "report")} {
+		f.want(path, http.StatusOK, "longer renewed")
+	}
+}
+
+func TestPages_ShowMarksAsDone(t *testing.T) {
+	f := newFixture(t)
+	f.acquire("report.done", "cron-2 (started 2026-12-17T02:00:04.120Z)")
+	f.want("/", http.StatusOK, "No locks are held", "done by cron-2 at ")
+	f.want("/projects/"+f.project.String(), http.StatusOK, "None.", "done by cron-2 at ")
+	f.want(lockPath(f.project, "report.done"), http.StatusOK, "The job was done by <b>cron-2</b>")
+}
+
+func TestLocks_PageThroughProjects(t *testing.T) {
+	f := newFixture(t)
+	for i := range byte(maxProjects + 1) {
+		f.project = uuid.UUID{i + 1, 6: 0x40, 8: 0x80}
+		f.acquire(fmt.Sprint("job-", i), "worker")
+	}
+	f.want("/?q=job-", http.StatusOK, "other pages hold locks", "/?q=job-&from=20")
+	f.want("/?q=job-20", http.StatusOK, lockPath(f.project, "job-20")) // an exact name is found on any page
+	f.want("/?q=job-21", http.StatusOK, "None on this page")
+	f.want("/?from=20", http.StatusOK, "job-20")
+}
+
+func TestProject_ShowsPlanAndBothQuotas(t *testing.T) {
+	f := newFixture(t)
+	f.setPolicy("plans: {pro: {requests_per_minute: 900, caller_requests_per_minute: 30}}\nprojects: {" + f.project.String() + ": {plan: pro}}")
+	f.log(audit.Event{Time: time.Now().Add(-30 * time.Minute), QuotaUsed: 777})
+	historytest.Append(t, f.history, historytest.Entries(audit.Renewal, maxProjectEvents)...)
+	f.want("/projects/"+f.project.String(), http.StatusOK, "<b>pro</b>", "of 900 forwarded requests", "may send 30", "777 used")
+}
+
+func (s *countingStore) Recoveries() store.Recoveries {
+	return store.Recoveries{Count: 1, Conflicts: 2, Last: store.Recovery{Cause: "restart or failover", Restored: 100, Conflicts: 2}}
+}
+
+func TestOverview_ShowsRecovery(t *testing.T) {
+	f := newFixture(t)
+	f.console.Recoverer = f.store
+	f.want("/", http.StatusOK, "restart or failover", "put back: 100", "Conflicts: 2", "two owners")
+}
+
+func TestOverview_ShowsOtherProblems(t *testing.T) {
+	f := newFixture(t)
+	f.auditErr, f.policyErr = errors.New("disk full"), "line 3: unknown field"
+	f.want("/", http.StatusOK, "The store is ready", "disk full", "line 3: unknown field")
+}
+
+func TestStart_ShowsKeyOnlyOnSameMachine(t *testing.T) {
+	f := newFixture(t)
+	f.console.Start = &Start{URL: "http://localhost:8080", Key: "sk-1"}
+	for address, want := range map[string]bool{"127.0.0.1:5000": true, "[::1]:5000": true, "10.0.0.7:5000": false} {
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/start", nil)
+		request.RemoteAddr = address
+		response := httptest.NewRecorder()
+		f.mux.ServeHTTP(response, request)
+		if got := strings.Contains(response.Body.String(), "sk-1"); got != want {
+			t.Errorf("from %s: %d %s", address, response.Code, response.Body)
+		}
+	}
+}
+
+func TestFree(t *testing.T) {
+	f := newFixture(t)
+	lease := f.acquire("a:b", "cron-1")
+	path := "/projects/" + f.project.String() + "/locks/a:b"
+	form := url.Values{"fencing_token": {fmt.Sprint(lease.FencingToken)}, "credential": {" sk-1\n"}}
+
+	response := f.do(http.MethodPost, path+"/free", form.Encode())
+	if to := response.Header().Get("Location"); response.Code != http.StatusSeeOther || !strings.HasPrefix(to, path+"?freed=") {
+		t.Errorf("status %d, leads to %q", response.Code, to)
+	}
+	if len(f.freed) != 1 {
+		t.Fatalf("%d calls", len(f.freed))
+	}
+	got := f.freed[0]
+	if got.Project != f.project || got.Key != "a:b" || got.FencingToken != lease.FencingToken || got.Credential != "sk-1" {
+		t.Errorf("got %+v", got)
+	}
+
+	f.freeErr = &middleware.Problem{Status: http.StatusForbidden, Text: "No <permission>."}
+	response = f.do(http.MethodPost, path+"/free", form.Encode())
+	if body := response.Body.String(); response.Code != http.StatusForbidden || !strings.Contains(body, "No &lt;permission&gt;.") || strings.Contains(body, "sk-1") {
+		t.Errorf("status %d\n%s", response.Code, body)
+	}
+
+	form.Del("credential")
+	if response = f.do(http.MethodPost, path+"/free", form.Encode()); response.Code != http.StatusBadRequest || len(f.freed) != 2 {
+		t.Errorf("without a key: status %d", response.Code)
+	}
+}

@@ -1,0 +1,99 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+)
+
+// historyTimeout is the time for all that one page reads from the history.
+const historyTimeout = 4 * time.Second
+
+// History is what one page knows about the audit history. If the history can't be read, the page goes on with this
+// gateway's latest events, and says so.
+type History struct {
+	Shared   bool
+	Problem  error
+	Coverage auditlog.Coverage // after readCoverage
+
+	archive *auditlog.Archive
+	left    time.Duration // of historyTimeout
+}
+
+func (c *Console) history() *History {
+	return &History{Shared: c.Archive.IsShared(), archive: c.Archive, left: historyTimeout}
+}
+
+// read calls do, unless the history has failed before. It reports whether all went well.
+func (h *History) read(ctx context.Context, do func(context.Context) error) bool {
+	if h.Problem == nil {
+		deadline := time.Now().Add(h.left)
+		ctx, cancel := context.WithDeadline(ctx, deadline)
+		defer cancel()
+		h.Problem = do(ctx)
+		h.left = time.Until(deadline)
+	}
+	return h.Problem == nil
+}
+
+// hasTime reports whether the page can afford details that the next refresh could add.
+func (h *History) hasTime() bool { return h.Problem != nil || h.left > historyTimeout/2 }
+
+func (h *History) find(ctx context.Context, q audit.Query) (page audit.Page) {
+	ok := h.read(ctx, func(ctx context.Context) (err error) {
+		page, err = h.archive.Find(ctx, q)
+		return err
+	})
+	if !ok {
+		return q.Select(h.archive.Recent())
+	}
+	return page
+}
+
+func (h *History) readCoverage(ctx context.Context) {
+	h.read(ctx, func(ctx context.Context) (err error) {
+		h.Coverage, err = h.archive.Coverage(ctx)
+		return err
+	})
+}
+
+// completeSince returns the time from which a page has all events of a class, as far as the gateways know.
+func (h *History) completeSince(class audit.Class, page audit.Page) time.Time {
+	if !h.Shared || h.Problem != nil || h.archive.Err() != nil {
+		return time.Now()
+	}
+	return slices.MaxFunc([]time.Time{h.Coverage.Reach[class], h.Coverage.LastDrop, time.Unix(0, page.Next.UnixNano)}, time.Time.Compare)
+}
+
+// projectID returns the project of an event, or uuid.Nil.
+func projectID(e *audit.Entry) uuid.UUID {
+	id, _ := uuid.Parse(e.ProjectID)
+	return id
+}
+
+// since returns the events from that time on.
+func since(events []*audit.Entry, start time.Time) []*audit.Entry {
+	if i := slices.IndexFunc(events, func(e *audit.Entry) bool { return e.End().After(start) }); i >= 0 {
+		return events[i:]
+	}
+	return nil
+}
+
+// EventRow is an event in a list.
+type EventRow struct {
+	*audit.Entry
+	In Project
+}
+
+// eventRows returns the rows of events, the latest first.
+func (c *Console) eventRows(events []*audit.Entry) (rows []EventRow) {
+	for _, e := range slices.Backward(events) {
+		rows = append(rows, EventRow{e, c.named(projectID(e))})
+	}
+	return rows
+}

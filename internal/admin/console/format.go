@@ -1,0 +1,108 @@
+package console
+
+import (
+	"fmt"
+	"path/filepath"
+	"strconv"
+	"time"
+
+	template "github.com/DataDog/datadog-agent/pkg/template/html"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/mark"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+)
+
+// functions are those that pages call.
+var functions = template.FuncMap{
+	"ago":         func(now, t time.Time) string { return span(now.Sub(t)) + " ago" },
+	"clock":       clock,
+	"iso":         func(t time.Time) string { return t.UTC().Format(time.RFC3339) },
+	"lockPath":    lockPath,
+	"exact":       func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) },
+	"isMark":      mark.Is,
+	"doneBy":      mark.By,
+	"span":        span,
+	"number":      number,
+	"projectPath": projectPath,
+	"date":        func(t time.Time) string { return t.Format(time.DateOnly) },
+	"fileName":    filepath.Base,
+	"jobPath":     jobPath,
+	"between":     func(from, to time.Time) string { return span(to.Sub(from)) },
+	"seconds":     func(s float64) string { return span(time.Duration(s * float64(time.Second))) },
+	"scope": func(p page, data any) page {
+		p.Data = data
+		return p
+	},
+	"percent": func(x float64) string { return fmt.Sprintf("%.2f%%", x) },
+	"ms":      func(d time.Duration) string { return fmt.Sprintf("%.1f ms", float64(d)/float64(time.Millisecond)) },
+
+	// Pages can't call methods. With html/template they could, but then the linker would keep every exported method
+	// of every type. The program would be 11 MB larger.
+	"endX":        Bar.EndX,
+	"ended":       Lease.Ended,
+	"ends":        (*audit.Entry).Ends,
+	"exhausted":   Quota.Exhausted,
+	"failing":     Fleet.Failing,
+	"finished":    (*audit.Entry).End,
+	"held":        Lease.Held,
+	"heldFor":     Lease.HeldFor,
+	"label":       Project.Label,
+	"lastSign":    Lease.LastSign,
+	"latest":      Timeline.Latest,
+	"left":        Lease.Left,
+	"leftPercent": Lease.LeftPercent,
+	"ok":          (*audit.Entry).OK,
+	"overdue":     Lease.Overdue,
+	"projectID":   projectID,
+	"time":        audit.Timestamp.Time,
+	"reserved":    Lease.Reserved,
+	"renewed":     Lease.Renewed,
+	"result":      auditlog.Result,
+	"ttl":         (*audit.Entry).TTL,
+	"usedPercent": Quota.Percent,
+}
+
+// span formats a duration with its two largest units, like "3 min 12 s".
+func span(d time.Duration) string {
+	d = max(0, d)
+	switch {
+	case d < time.Minute:
+		return fmt.Sprintf("%d s", d/time.Second)
+	case d < time.Hour:
+		return fmt.Sprintf("%d min %d s", d/time.Minute, d%time.Minute/time.Second)
+	case d < day:
+		return fmt.Sprintf("%d h %d min", d/time.Hour, d%time.Hour/time.Minute)
+	}
+	return fmt.Sprintf("%d d %d h", d/day, d%day/time.Hour)
+}
+
+// clock formats a time in UTC, as the logs do, with the date unless it's today.
+func clock(now, t time.Time) string {
+	now, t = now.UTC(), t.UTC()
+	if now.Format(time.DateOnly) == t.Format(time.DateOnly) {
+		return t.Format(time.TimeOnly)
+	}
+	return t.Format("2 Jan 15:04:05")
+}
+
+// number formats a count with commas, like "12,345".
+func number(n int64) string {
+	digits := strconv.FormatInt(n, 10)
+	for i := len(digits) - 3; i > 0; i -= 3 {
+		digits = digits[:i] + "," + digits[i:]
+	}
+	return digits
+}
+
+// shortNumber formats a round number for an axis, like "1.5k".
+func shortNumber(n int64) string {
+	value := float64(n)
+	for _, unit := range []string{"", "k", "M"} {
+		if value < 1000 {
+			return strconv.FormatFloat(value, 'f', -1, 64) + unit
+		}
+		value /= 1000
+	}
+	return strconv.FormatFloat(value, 'f', -1, 64) + "G"
+}

@@ -1,0 +1,117 @@
+package console
+
+import (
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/jobs"
+)
+
+const (
+	maxJobs      = 500
+	maxRuns      = 50
+	maxRunEvents = 2000 // standbys take the lock too, and find the job done
+)
+
+// JobList is what the console needs of the watched jobs.
+type JobList interface {
+	List(ctx context.Context, project uuid.UUID) ([]jobs.Row, error)
+	Overdue() []jobs.Row
+}
+
+// JobRow is a job with the name of its project.
+type JobRow struct {
+	jobs.Row
+	In Project
+}
+
+type jobsData struct {
+	Rows    []JobRow // overdue ones first
+	More    int      // number of jobs that aren't shown
+	Problem error
+}
+
+type jobData struct {
+	jobsData // with one row, or none if the job isn't watched
+	Project  Project
+	Name     string
+	History  *History
+	Runs     []*audit.Entry // the latest first
+	Chart    Chart
+}
+
+func (c *Console) jobs(w http.ResponseWriter, r *http.Request) {
+	c.render(w, r, http.StatusOK, "jobs", c.readJobs(r.Context(), uuid.Nil, ""))
+}
+
+// readJobs reads the jobs of all projects, or the one with a name in a project.
+func (c *Console) readJobs(ctx context.Context, project uuid.UUID, name string) (data jobsData) {
+	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
+	defer cancel()
+	rows, err := c.jobRows.get(project, func() ([]jobs.Row, error) { return c.Jobs.List(ctx, project) })
+	data.Problem = err
+	for _, row := range rows {
+		switch {
+		case name != "" && row.Name != name:
+		case len(data.Rows) == maxJobs:
+			data.More++
+		default:
+			data.Rows = append(data.Rows, JobRow{row, c.named(row.Project)})
+		}
+	}
+	return data
+}
+
+func (c *Console) job(w http.ResponseWriter, r *http.Request) {
+	project, ok := c.projectOf(w, r)
+	if !ok {
+		return
+	}
+	ctx := r.Context()
+	data := jobData{Project: c.named(project), Name: r.PathValue("name"), History: c.history()}
+	data.jobsData = c.readJobs(ctx, project, data.Name)
+	q := audit.Query{ProjectID: project.String(), LockKey: data.Name, Classes: []audit.Class{audit.Ownership}, Limit: maxRunEvents}
+	runs := slices.DeleteFunc(data.History.find(ctx, q).Entries, func(e *audit.Entry) bool { return e.JobResult == "" })
+	data.History.readCoverage(ctx)
+	data.Runs = runs[max(0, len(runs)-maxRuns):]
+	data.Chart = durationChart(data.Runs)
+	slices.Reverse(data.Runs)
+	c.render(w, r, http.StatusOK, "job", data)
+}
+
+// durationChart draws runs, the oldest first. The latest is always at the right edge.
+func durationChart(runs []*audit.Entry) Chart {
+	columns := make([]Column, maxRuns-len(runs), maxRuns)
+	for _, run := range runs {
+		seconds := max(1, int64(run.JobSeconds)) // rounded down, as in the table
+		column := Column{Name: run.End().UTC().Format("2 Jan 15:04:05"), Link: "/requests/" + run.RequestID, Values: []int64{seconds, 0}}
+		if run.JobResult != "succeeded" {
+			column.Values = []int64{0, seconds}
+		}
+		columns = append(columns, column)
+	}
+	return newChart("Duration of each run, in seconds", []Series{{"used", "seconds, succeeded"}, {"failed", "seconds, failed"}}, columns, 0, "")
+}
+
+func (c *Console) overdueJobs() (all []Trouble) {
+	now := time.Now()
+	for _, row := range c.Jobs.Overdue() {
+		text := "It has never succeeded."
+		if row.LastSuccess != nil {
+			text = "Its last success was " + span(now.Sub(row.LastSuccess.EndedAt)) + " ago."
+		}
+		title := row.Name + " of " + c.named(row.Project).Label() + " is overdue"
+		all = append(all, Trouble{Bad: true, Kind: "Job", Title: title, Text: text, Link: jobPath(row.Project, row.Name)})
+	}
+	return few(all, "/scheduled")
+}
+
+func jobPath(project uuid.UUID, name string) string {
+	return projectPath(project) + "/jobs/" + url.PathEscape(name)
+}

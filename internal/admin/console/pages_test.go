@@ -1,0 +1,119 @@
+package console
+
+import (
+	"net/http"
+	"net/url"
+	"os/exec"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+func TestOverview_ShowsTheTroubleOfAllGateways(t *testing.T) {
+	f := newFixture(t)
+	f.gateways = []fleet.Gateway{{Name: "a", Version: "v2", PolicyVersion: "new"}, {Name: "b", Version: "v2", PolicyVersion: "new"}}
+	f.want("/", http.StatusOK, "All is well")
+	f.want("/status", http.StatusOK, "have the same policy")
+
+	down := []fleet.Instance{{Service: "http://api", Address: "10.0.0.9:80", State: "unreachable"}}
+	f.gateways[0].Instances = down
+	f.gateways[1].Instances = down
+	f.gateways[1].PolicyVersion = "old"
+	f.gateways[1].Issuers = []fleet.Issuer{{Name: "https://login.test", Error: "status 500"}}
+	f.gateways[1].Warnings = []string{"p.yaml:3: guards nothing"}
+	f.gateways = append(f.gateways, fleet.Gateway{Name: "c", Version: "v1", Silent: true, Warnings: []string{"outdated"}})
+	f.wantOrder("/", "10.0.0.9:80 is unreachable", "https://login.test can't be read", "status 500 (at b)", "different policies", "c has fallen silent",
+		"guards nothing (at b)", "!http://api (at", "!different versions", "!outdated", "!All is well")
+	f.wantOrder("/status", "different policies", "<b>a</b>", "unreachable", "<b>b</b>", "old", "guards nothing", "<b>c</b>", "silent")
+}
+
+func TestRoutes_ShowWhoGetsInAndEachState(t *testing.T) {
+	f := newFixture(t)
+	f.setPolicy(`
+routes:
+  /admin: {auth: {roles: [service_role], permissions: [admin]}, upstream: "http://api.test:3000"}
+issuers:
+  https://login.test: {audience: api, claims: {token_use: access}, project: ` + f.project.String() + `}`)
+	routes := routing.New(configs.Settings{ProxyAuth: configs.ProxyAuthRequired}, f.console.Policy()).Routes()
+	f.edge = Edge{
+		Routes:    routes,
+		Instances: []upstream.Status{{Service: routes[1].Target.Service(), Address: "10.0.0.9:3000", State: "failing"}},
+		KeySets:   map[string]auth.KeyURLStatus{"https://login.test": {LastError: "status 500"}},
+	}
+	f.wantOrder("/routes", "/admin", "line 3", "role service_role, with permission admin", "failing", "10.0.0.9:3000",
+		"https://login.test", "audience api, token_use access → authenticated of", "status 500", "!All other paths")
+}
+
+func TestJobs_ShowOverdueOnesAndTheirRuns(t *testing.T) {
+	f := newFixture(t)
+	ended := time.Now().Add(-40 * time.Hour)
+	f.jobs = jobRows{
+		{Project: f.project, Name: "report", Overdue: true, OverdueAt: ended.Add(36 * time.Hour), LastSuccess: &jobs.Run{Worker: "cron-1", StartedAt: ended.Add(-time.Minute), EndedAt: ended}},
+		{Project: f.project, Name: "backup"},
+	}
+	release := audit.Event{RequestID: uuid.NewString(), Time: ended, Operation: "release", LockKey: "report", Status: 204, FencingToken: 1, Holder: "standby"}
+	f.log(release)
+	release.JobResult, release.JobSeconds, release.Holder = "failed", 75.6, "cron-2"
+	f.log(release)
+	f.wantOrder("/", "report of", "is overdue", "1 d 16 h ago", "!backup")
+	f.wantOrder("/scheduled", "report", "overdue for 4 h", "1 min 0 s", "cron-1", "backup", "never")
+	f.wantOrder(jobPath(f.project, "report"), "overdue for", "75 seconds, failed", "Latest runs", "failed", "1 min 15 s", "cron-2", "!standby", "!backup")
+}
+
+func TestAudit_SearchesAndPages(t *testing.T) {
+	f := newFixture(t)
+	f.setPolicy("projects: {" + f.project.String() + ": {name: billing}}")
+	for i, user := range []string{"ada", "bob", "ada"} {
+		f.log(audit.Event{Time: time.Now(), Operation: audit.Forward, Method: "GET", Path: "/page-" + string(rune('0'+i)), UserID: user, Status: 500})
+	}
+	f.wantOrder("/requests", "/page-2", "/page-1", "/page-0")
+	const search = "/requests?project=billing&user=ada&status=&limit=1"
+	f.wantOrder(search, "that succeed aren't recorded", "/page-2", "!/page-0", "gateway audit --project billing --user ada --all --csv")
+	older := regexp.MustCompile(`href="(/requests\?cursor=[^"]+)"`).FindStringSubmatch(f.do(http.MethodGet, search, "").Body.String())
+	f.wantOrder(strings.ReplaceAll(older[1], "&amp;", "&"), "/page-0", "!/page-1", "!/page-2")
+	f.want("/requests?status=bad&user=ada", http.StatusBadRequest, "status must be", `value="ada"`)
+	f.want("/requests?project_id=x", http.StatusBadRequest, "use project")
+}
+
+func TestExportCommand_PassesAFilterAsOneWord(t *testing.T) {
+	const user = `a'; echo "$HOME" \'` + " `id`"
+	arguments := strings.TrimSuffix(strings.TrimPrefix(exportCommand(url.Values{"user": {user}}), "gateway audit --user"), "--all --csv >audit.csv")
+	if out, err := exec.CommandContext(t.Context(), "sh", "-c", "printf '[%s]'"+arguments).Output(); err != nil || string(out) != "["+user+"]" { //nolint:gosec // our own text
+		t.Errorf("the shell got %s, %v", out, err)
+	}
+}
+
+func TestLocks_ShowSlotsTogether(t *testing.T) {
+	f := newFixture(t)
+	for _, key := range []string{"build.slot-10", "other", "build.slot-2"} {
+		f.acquire(key, "holder of "+key)
+	}
+	f.console.Waiting = func(_ uuid.UUID, key string) int { return strings.Count(key, "slot") * 3 }
+	f.wantOrder("/held", ">build.slot-2<", "3 waiting", ">build.slot-10<")
+	if page := f.do(http.MethodGet, "/held", "").Body.String(); strings.Count(page, "3 waiting") != 1 {
+		t.Errorf("the slots' line isn't shown once:\n%s", page)
+	}
+	f.wantOrder(lockPath(f.project, "build.slot-2"), "Slots that are held", "holder of build.slot-10", "!holder of other")
+}
+
+func TestTenures_LeaveOutReservations(t *testing.T) {
+	now := time.Now()
+	reservation := lockcore.Result{Verdict: lockcore.Observed, Holder: "next in line", FencingToken: 2, AcquiredAt: now, ExpiresAt: now}
+	refused := &audit.Entry{Event: audit.Event{Status: 409, Holder: "next in line", FencingToken: 1, AcquiredAt: stamp(now), ExpiresAt: stamp(now)}}
+	current := Lease{Result: reservation, At: now}
+	if got := (evidence{events: []*audit.Entry{refused}, current: &current}).tenures(); len(got) != 0 || !current.Held() || current.Ended() {
+		t.Errorf("got %d leases; ended: %t", len(got), current.Ended())
+	}
+}

@@ -1,0 +1,100 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+const pageProjects = 50
+
+type projectsData struct {
+	Periods    []Period
+	Period     Period
+	Name, Sort string // as in the query
+	Usage      *Usage
+	Rows       []ProjectRow
+	Total      int64  // number of projects that match
+	First      bool   // this is the first page
+	Next       string // path of the next page; empty on the last
+}
+
+// ProjectRow is a project with its usage in a period.
+type ProjectRow struct {
+	Project
+	usage.Counts
+	Plan      string
+	Suspended bool
+	Quota     *Quota // for the period; nil if it has none
+}
+
+func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
+	query := r.URL.Query()
+	data := projectsData{Periods: billingPeriods(time.Now()), Name: strings.TrimSpace(query.Get("name")), Sort: query.Get("sort"), Usage: c.usage()}
+	chosen := slices.IndexFunc(data.Periods, func(p Period) bool { return p.ID == cmp.Or(query.Get("period"), "month") })
+	if chosen < 0 || !slices.Contains([]string{"", "limited"}, data.Sort) {
+		c.notFound(w, r, "No such list", "The periods are today, yesterday, month and last-month. The only other order is sort=limited.")
+		return
+	}
+	data.Period = data.Periods[chosen]
+	rows := c.projectRows(r.Context(), &data)
+	if data.Sort != "" {
+		slices.SortStableFunc(rows, func(a, b ProjectRow) int { return cmp.Compare(b.Limited+b.LockLimited, a.Limited+a.LockLimited) })
+	}
+	from, _ := strconv.Atoi(query.Get("from")) // 0 if it's invalid
+	from = min(max(from, 0), len(rows))
+	end := min(from+pageProjects, len(rows))
+	if end < len(rows) {
+		data.Next = "/projects?" + url.Values{"period": {data.Period.ID}, "name": {data.Name}, "sort": {data.Sort}, "from": {strconv.Itoa(end)}}.Encode()
+	}
+	data.Total = int64(len(rows))
+	data.First = from == 0
+	data.Rows = rows[from:end]
+	for i := range data.Rows {
+		c.addPolicy(&data.Rows[i], data.Period)
+	}
+	c.render(w, r, http.StatusOK, "projects", data)
+}
+
+// projectRows returns the projects that match, the busiest first. Those of the policy and the store that had no
+// requests follow.
+func (c *Console) projectRows(ctx context.Context, data *projectsData) (rows []ProjectRow) {
+	seen := map[uuid.UUID]bool{}
+	add := func(id uuid.UUID, counts usage.Counts) {
+		if project := c.named(id); !seen[id] && project.matches(data.Name) {
+			rows = append(rows, ProjectRow{Project: project, Counts: counts})
+		}
+		seen[id] = true
+	}
+	for _, row := range data.Usage.read(ctx, usage.Query{Since: data.Period.Start, Until: data.Period.End, By: usage.ByProject}) {
+		add(row.Project, row.Counts)
+	}
+	for _, id := range slices.Concat(c.Policy().IDs(), c.listProjects(ctx).ids) {
+		add(id, usage.Counts{})
+	}
+	return rows
+}
+
+func (c *Console) addPolicy(row *ProjectRow, period Period) {
+	project := c.Policy().Project(row.ID)
+	row.Plan = project.Plan
+	row.Suspended = project.Suspended
+	row.Quota = quotaFor(period, row.Requests, project.Limits)
+}
+
+// matches reports whether the name contains a text, or the id starts with it, in any letter case.
+func (p Project) matches(text string) bool {
+	text = strings.ToLower(text)
+	return strings.Contains(strings.ToLower(p.Name), text) || strings.HasPrefix(p.ID.String(), text)
+}
+
+func projectPath(id uuid.UUID) string { return "/projects/" + id.String() }

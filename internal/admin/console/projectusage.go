@@ -1,0 +1,156 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/middleware"
+)
+
+const (
+	keptHours    = 7 * 24 // of usage
+	maxHitHours  = 12
+	maxErrors    = 10
+	maxErrorScan = 20_000 // events
+)
+
+// ProjectUsage is the part of a project's page that comes from usage.
+type ProjectUsage struct {
+	*Usage
+	Tiles       []Tile
+	Hours, Days Chart
+	HitHours    []HitHour // the latest first
+
+	Period  Period // of the callers and the advice
+	Chosen  bool   // the address names that period
+	Callers []CallerRow
+	hits    []Hit // in that period
+}
+
+// Tile is the usage of a billing period.
+type Tile struct {
+	Sum
+	Quota *Quota // nil if the period has none
+}
+
+// HitHour is an hour in which limits refused requests.
+type HitHour struct {
+	Period
+	Limits  []string
+	Refused int64
+	Link    string
+}
+
+// CallerRow is a caller with its part of a project's requests.
+type CallerRow struct {
+	usage.Row
+	Percent int64
+	Link    string // path of its audit events; empty if there is no filter for it
+}
+
+// readUsage reads a project's usage. Without a chosen period, the callers are those of the last 24 hours.
+func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Period) ProjectUsage {
+	now := time.Now()
+	limits := c.Policy().Project(project).Limits
+	u := ProjectUsage{Usage: c.usage(), Period: cmp.Or(chosen, last24Hours(now)), Chosen: chosen.ID != ""}
+
+	billing := billingPeriods(now)
+	days := latest(chartDays, dayOf, now)
+	since := slices.MinFunc([]time.Time{billing[len(billing)-1].Start, days[0].Start}, time.Time.Compare)
+	byDay := u.read(ctx, usage.Query{Project: project, Since: since, By: usage.ByDay})
+	for _, period := range billing {
+		sum := sumOf(byDay, period)
+		u.Tiles = append(u.Tiles, Tile{sum, quotaFor(period, sum.Requests, limits)})
+	}
+	u.Days = newChart("Requests by day", trafficSeries, u.linkedColumns(project, byDay, days), limits.RequestsPerDay, "requests_per_day")
+
+	byHour := u.read(ctx, usage.Query{Project: project, Since: hourOf(now).End.Add(-keptHours * time.Hour), By: usage.ByHour})
+	columns := u.linkedColumns(project, byHour, latest(chartHours, hourOf, now))
+	u.Hours = newChart("Requests by hour", trafficSeries, columns, 60*limits.RequestsPerMinute, "60 × requests_per_minute")
+	u.HitHours = hitHours(project, byHour)
+	u.hits = hitsIn(byHour, u.Period)
+	u.readCallers(ctx, project)
+	return u
+}
+
+// quotaFor returns the use of the quota for a day or a month, or nil if there is none.
+func quotaFor(period Period, used int64, limits policy.Limits) *Quota {
+	limit := limits.RequestsPerMonth
+	if period.ID == "today" || period.ID == "yesterday" {
+		limit = limits.RequestsPerDay
+	}
+	if limit == 0 {
+		return nil
+	}
+	return &Quota{Used: used, Limit: limit}
+}
+
+// linkedColumns returns columns that lead to the callers of their period, as far as those are kept.
+func (u *ProjectUsage) linkedColumns(project uuid.UUID, rows []usage.Row, periods []Period) []Column {
+	columns := trafficColumns(rows, periods)
+	for i, period := range periods {
+		if time.Since(period.End) < keptHours*time.Hour {
+			columns[i].Link = periodPath(project, period)
+			columns[i].Selected = period.ID == u.Period.ID
+		}
+	}
+	return columns
+}
+
+func periodPath(project uuid.UUID, period Period) string {
+	return projectPath(project) + "?period=" + period.ID + "#callers"
+}
+
+func hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHour) {
+	for _, row := range byHour {
+		if period := hourOf(row.Time); refusals(row) > 0 {
+			hours = append(hours, HitHour{period, limitsHit(row), refusals(row), periodPath(project, period)})
+		}
+	}
+	slices.SortFunc(hours, func(a, b HitHour) int { return b.Start.Compare(a.Start) })
+	return hours[:min(len(hours), maxHitHours)]
+}
+
+func (u *ProjectUsage) readCallers(ctx context.Context, project uuid.UUID) {
+	rows := u.read(ctx, usage.Query{Project: project, Since: u.Period.Start, Until: u.Period.End, By: usage.ByCaller})
+	var all int64
+	for _, row := range rows {
+		all += row.Requests + row.LockRequests
+	}
+	for _, row := range rows {
+		caller := CallerRow{Row: row, Percent: 100 * (row.Requests + row.LockRequests) / max(all, 1)}
+		if filter := row.Caller.Kind; filter == "user" || filter == "key" {
+			caller.Link = "/requests?" + url.Values{
+				"project": {project.String()}, filter: {row.Caller.ID},
+				"since": {u.Period.Start.Format(minuteLayout)}, "until": {u.Period.End.Format(minuteLayout)},
+			}.Encode()
+		}
+		u.Callers = append(u.Callers, caller)
+	}
+}
+
+// latestErrors returns a project's latest requests that failed or were refused. A lock that is held by
+// another owner isn't an error.
+func (c *Console) latestErrors(ctx context.Context, h *History, project uuid.UUID) []*audit.Entry {
+	events, _ := c.errors.get(project, func() ([]*audit.Entry, error) {
+		q := audit.Query{ProjectID: project.String(), Limit: 20 * maxErrors, MaxScan: maxErrorScan}
+		var found []*audit.Entry
+		for _, class := range []audit.Class{audit.Unchanged, audit.Forwarded} { // apart, or a busy lock would hide the API's errors
+			q.Classes = []audit.Class{class}
+			for _, q.Status = range []int{4, 5} {
+				found = append(found, h.find(ctx, q).Entries...)
+			}
+		}
+		found = slices.DeleteFunc(found, func(e *audit.Entry) bool { return e.Code == middleware.CodeLockHeld })
+		return audit.Query{Limit: maxErrors}.Select(found).Entries, h.Problem // the page shows that
+	})
+	return events
+}

@@ -1,0 +1,100 @@
+package console
+
+import (
+	"cmp"
+	"maps"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/edge/upstream"
+)
+
+// Edge is the state of forwarding and of the login providers at this gateway.
+type Edge struct {
+	Routes    []*routing.Route
+	Instances []upstream.Status
+	KeySets   map[string]auth.KeyURLStatus // by issuer
+	OwnKeySet auth.KeyURLStatus            // of GATEWAY_JWKS_URL; zero without one
+}
+
+type routesData struct {
+	Routes  []RouteRow
+	Issuers []IssuerRow
+	Fleet   Fleet
+}
+
+// RouteRow is a route for people.
+type RouteRow struct {
+	Path, Admits, Upstream string
+	Line                   int  // in the policy file; 0 for the route of all other paths
+	Open, Stripped         bool // it needs no credential; the upstream gets the path without the prefix
+	Instances              []upstream.Status
+}
+
+// IssuerRow is an issuer for people.
+type IssuerRow struct {
+	Name  string
+	Keys  auth.KeyURLStatus
+	Rules []string
+}
+
+func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
+	edge := c.Edge()
+	data := routesData{Fleet: c.readFleet(r.Context())}
+	for _, route := range edge.Routes {
+		if route.HasUpstream() || route.Prefix != "" {
+			data.Routes = append(data.Routes, edge.describe(route))
+		}
+	}
+	if edge.OwnKeySet.Host != "" {
+		data.Issuers = append(data.Issuers, IssuerRow{Name: "GATEWAY_JWKS_URL", Keys: edge.OwnKeySet, Rules: []string{"role and project as in each credential"}})
+	}
+	for _, issuer := range c.Policy().Issuers() {
+		row := IssuerRow{Name: issuer.Name, Keys: edge.KeySets[issuer.Name]}
+		for _, rule := range issuer.AllRules() {
+			row.Rules = append(row.Rules, c.describeRule(rule))
+		}
+		data.Issuers = append(data.Issuers, row)
+	}
+	c.render(w, r, http.StatusOK, "routes", data)
+}
+
+func (e Edge) describe(route *routing.Route) RouteRow {
+	row := RouteRow{Path: route.Prefix, Admits: route.Admits(), Line: route.Line, Open: !route.NeedsCredential(), Stripped: route.Stripped != ""}
+	if !route.HasUpstream() {
+		return row
+	}
+	row.Upstream = route.Target.String()
+	for _, instance := range e.Instances {
+		if instance.Service == route.Target.Service() {
+			row.Instances = append(row.Instances, instance)
+		}
+	}
+	return row
+}
+
+// describeRule says which tokens a rule matches, and what they become.
+func (c *Console) describeRule(rule auth.IssuerRule) string {
+	if rule.Disabled {
+		return "admits nobody"
+	}
+	conditions := []string{"audience " + strings.Join(rule.Audiences, " or ")}
+	if len(rule.Subjects) > 0 {
+		conditions = append(conditions, "subject "+strings.Join(rule.Subjects, " or "))
+	}
+	for _, name := range slices.Sorted(maps.Keys(rule.Claims)) {
+		conditions = append(conditions, name+" "+strings.Join(rule.Claims[name], " or "))
+	}
+	project := c.named(rule.Project).Label()
+	if rule.ProjectClaim != "" {
+		project = "the project in " + rule.ProjectClaim
+	}
+	text := strings.Join(conditions, ", ") + " → " + string(cmp.Or(rule.Role, auth.AuthUser)) + " of " + project
+	if len(rule.Permissions) > 0 {
+		text += ", with " + strings.Join(rule.Permissions, " and ")
+	}
+	return text
+}

@@ -1,0 +1,79 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+const (
+	day = 24 * time.Hour
+
+	usageTimeout = 4 * time.Second // for all that one page reads
+	chartHours   = 48
+	chartDays    = 35
+)
+
+var trafficSeries = []Series{{"used", "forwarded"}, {"failed", "failed"}, {"locks", "lock requests"}, {"refused", "over a limit"}}
+
+// Usage is what one page knows about usage: what it couldn't read, and what the sums lack.
+type Usage struct {
+	Problem error
+	Lacks   []string
+
+	console  *Console
+	deadline time.Time
+}
+
+func (c *Console) usage() *Usage { return &Usage{console: c, deadline: time.Now().Add(usageTimeout)} }
+
+// read returns no rows if usage can't be read. Don't change them. The query's times should be whole hours, so that
+// the next refresh asks the same.
+func (u *Usage) read(ctx context.Context, q usage.Query) []usage.Row {
+	if u.Problem != nil {
+		return nil
+	}
+	ctx, cancel := context.WithDeadline(ctx, u.deadline)
+	defer cancel()
+	answer, err := u.console.sums.get(q, func() (usage.Answer, error) { return u.console.Usage.Read(ctx, q) })
+	u.Problem = err
+	for _, lack := range answer.Lacks {
+		if !slices.Contains(u.Lacks, lack) {
+			u.Lacks = append(u.Lacks, lack)
+		}
+	}
+	return answer.Rows
+}
+
+// Sum is the usage of a period.
+type Sum struct {
+	usage.Counts
+	Name string // of the period
+}
+
+// sumOf adds up the rows of hours or days in a period.
+func sumOf(rows []usage.Row, p Period) Sum {
+	sum := Sum{Name: p.Name}
+	for _, row := range rows {
+		if p.contains(row.Time) {
+			sum.Add(row.Counts)
+		}
+	}
+	return sum
+}
+
+// trafficColumns returns a column for each of some hours or days, the oldest first.
+func trafficColumns(rows []usage.Row, periods []Period) []Column {
+	columns := make([]Column, len(periods))
+	for i, p := range periods {
+		sum := sumOf(rows, p)
+		columns[i] = Column{
+			Name:   p.Name,
+			Tick:   p.tick(),
+			Values: []int64{sum.Requests - sum.Failed, sum.Failed, sum.LockRequests, sum.Limited + sum.LockLimited},
+		}
+	}
+	return columns
+}

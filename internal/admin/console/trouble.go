@@ -1,0 +1,106 @@
+package console
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+// maxTrouble is how many entries of one kind the overview shows.
+const maxTrouble = 5
+
+// Trouble is something that needs an operator's attention.
+type Trouble struct {
+	Bad         bool // requests fail or work isn't done; otherwise it's a warning
+	Kind        string
+	Title, Text string
+	Link        string // path of the page with more; may be empty
+}
+
+// few returns the first entries, and one that counts the rest.
+func few(all []Trouble, link string) []Trouble {
+	if len(all) <= maxTrouble+1 {
+		return all
+	}
+	rest := Trouble{Kind: all[0].Kind, Title: fmt.Sprintf("%d more like these", len(all)-maxTrouble), Link: link}
+	return append(all[:maxTrouble:maxTrouble], rest)
+}
+
+// ownTrouble returns what this gateway knows without asking a server.
+func (c *Console) ownTrouble() (all []Trouble) {
+	if err := c.AuditProblem(); err != nil {
+		all = append(all, Trouble{Bad: true, Kind: "Audit", Title: "Requests aren't logged", Text: err.Error()})
+	}
+	if err := c.Archive.Err(); err != nil {
+		all = append(all, Trouble{Kind: "Audit", Title: "Other gateways don't see this gateway's latest requests", Text: err.Error()})
+	}
+	if err := c.Usage.Err(); err != nil {
+		all = append(all, Trouble{Kind: "Usage", Title: "This gateway's usage waits in its memory", Text: err.Error()})
+	}
+	if problem := c.PolicyStatus().LastError; problem != "" {
+		all = append(all, Trouble{Bad: true, Kind: "Policy", Title: "The policy file has a mistake, so the last good version still applies", Text: problem})
+	}
+	return append(all, c.recoveries()...)
+}
+
+func (c *Console) recoveries() []Trouble {
+	if c.Recoverer == nil {
+		return nil
+	}
+	r := c.Recoverer.Recoveries()
+	if r.Count == 0 {
+		return nil
+	}
+	text := fmt.Sprintf("Cause: %s. Leases that this gateway put back: %d. Conflicts: %d.", r.Last.Cause, r.Last.Restored, r.Last.Conflicts)
+	if r.Count > 1 {
+		text += fmt.Sprintf(" In all %d recoveries since it started: %d put back, %d in conflict.", r.Count, r.Restored, r.Conflicts)
+	}
+	if r.Conflicts > 0 {
+		text += " A lock in conflict may have had two owners: see the service log."
+	}
+	return []Trouble{{Bad: r.Conflicts > 0, Kind: "Store", Title: "Recovery of the store at " + clock(time.Now(), r.Last.At), Text: text}}
+}
+
+// projectsAtLimit returns the projects that had requests refused in this hour or the last, and those that are close to
+// their quota for the day or the month.
+func (c *Console) projectsAtLimit(ctx context.Context, u *Usage) []Trouble {
+	since := hourOf(time.Now().Add(-time.Hour)).Start
+	var rows []usage.Row
+	for _, row := range u.read(ctx, usage.Query{Since: since, By: usage.ByProject}) {
+		if refusals(row) > 0 {
+			rows = append(rows, row)
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b usage.Row) int { return cmp.Compare(refusals(b), refusals(a)) })
+	var hit, near []Trouble
+	for _, row := range rows {
+		hit = append(hit, Trouble{
+			Bad: true, Kind: "Limit", Title: c.named(row.Project).Label() + " has hit " + strings.Join(limitsHit(row), " and "),
+			Text: number(refusals(row)) + " refused since " + since.Format("15:04"), Link: projectPath(row.Project),
+		})
+	}
+	for _, share := range c.Usage.NearLimits() {
+		near = append(near, Trouble{
+			Kind: "Limit", Title: fmt.Sprintf("%s has used %d%% of its %s", c.named(share.Project).Label(), 100*share.Used/share.Allowed, share.Limit),
+			Text: number(share.Used) + " of " + number(share.Allowed), Link: projectPath(share.Project),
+		})
+	}
+	return slices.Concat(few(hit, "/projects?sort=limited&period=today"), few(near, "/projects"))
+}
+
+func refusals(row usage.Row) int64 { return row.Limited + row.LockLimited }
+
+// limitsHit returns the policy's fields for the limits that refused requests of a row.
+func limitsHit(row usage.Row) (fields []string) {
+	for limit := range usage.Limits {
+		if row.Hits[limit] > 0 {
+			fields = append(fields, limit.String())
+		}
+	}
+	return fields
+}

@@ -1,0 +1,116 @@
+// Package browser recognizes the requests on which a browser can't send an Authorization header, and lets pages
+// on other origins read the gateway's errors.
+package browser
+
+import (
+	"bytes"
+	"cmp"
+	"net/url"
+	"strings"
+
+	"github.com/valyala/fasthttp"
+	"golang.org/x/net/http/httpguts"
+
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+)
+
+// WantsWebSocket reports whether the client asks for a WebSocket, and nothing else.
+func WantsWebSocket(h *fasthttp.RequestHeader) bool {
+	return h.IsHTTP11() && !hasBody(h) && strings.EqualFold(clientconn.JoinHeader(h, fasthttp.HeaderUpgrade), "websocket") &&
+		httpguts.HeaderValuesContainsToken([]string{clientconn.JoinHeader(h, fasthttp.HeaderConnection)}, fasthttp.HeaderUpgrade)
+}
+
+// WantsEventStream reports whether the client accepts server-sent events by name.
+func WantsEventStream(h *fasthttp.RequestHeader) bool {
+	for mediaType := range bytes.SplitSeq(h.Peek(fasthttp.HeaderAccept), []byte(",")) {
+		if IsEventStream(mediaType) {
+			return true
+		}
+	}
+	return false
+}
+
+// IsEventStream reports whether a media type is that of server-sent events.
+func IsEventStream(mediaType []byte) bool {
+	mediaType, _, _ = bytes.Cut(mediaType, []byte(";"))
+	return bytes.EqualFold(bytes.TrimSpace(mediaType), []byte("text/event-stream"))
+}
+
+// QueryCredential returns the credential in the query of a WebSocket or an EventSource. It returns nil for all
+// other requests, and for a repeated parameter: the API might read the other value.
+func QueryCredential(h *fasthttp.RequestHeader) []byte {
+	mayHaveOne := bytes.IndexByte(h.RequestURI(), '?') >= 0 && h.IsGet() && !hasBody(h) && (WantsEventStream(h) || WantsWebSocket(h))
+	if !mayHaveOne || OverridesMethod(h) {
+		return nil
+	}
+	parameters := query(h)
+	values := parameters["access_token"]
+	if values == nil {
+		values = parameters["apikey"]
+	}
+	if len(values) != 1 {
+		return nil
+	}
+	return []byte(values[0])
+}
+
+// IsPreflight reports whether a request is a CORS preflight that the API can't take for anything else.
+func IsPreflight(h *fasthttp.RequestHeader) bool {
+	return h.IsOptions() && len(h.Peek(fasthttp.HeaderOrigin)) > 0 && len(h.Peek(fasthttp.HeaderAccessControlRequestMethod)) > 0 &&
+		!hasBody(h) && !OverridesMethod(h) && !WantsWebSocket(h)
+}
+
+// OverridesMethod reports whether a framework might run the request with another method.
+func OverridesMethod(h *fasthttp.RequestHeader) bool {
+	for _, name := range h.PeekKeys() {
+		switch string(clientconn.NormalizeHeader(nil, name)) {
+		case "xhttpmethodoverride", "xhttpmethod", "xmethodoverride":
+			return true
+		}
+	}
+	return query(h).Has("_method")
+}
+
+// exposed are the headers of the gateway's errors that a page can't read by default.
+const exposed = "Retry-After, WWW-Authenticate, X-Volcano-Request-Id, X-RateLimit-Limit, X-RateLimit-Remaining, X-RateLimit-Reset, RateLimit, RateLimit-Policy"
+
+// AllowOrigin lets the calling page read the response. It's only for the gateway's own errors: cookies don't
+// authenticate anyone at the gateway, so its errors reveal nothing about the page's visitor.
+func AllowOrigin(c *fasthttp.RequestCtx) {
+	allow(&c.Response.Header, string(c.Request.Header.Peek(fasthttp.HeaderOrigin)))
+}
+
+// AllowOriginOfMalformed is AllowOrigin for a request that couldn't be parsed. If its origin is unknown, it allows
+// any, which browsers accept only for requests without cookies.
+func AllowOriginOfMalformed(c *fasthttp.RequestCtx) {
+	origin := cmp.Or(string(c.Request.Header.Peek(fasthttp.HeaderOrigin)), clientconn.Origin(c.Conn()))
+	if origin == "" || !httpguts.ValidHeaderFieldValue(origin) {
+		origin = "*"
+	}
+	allow(&c.Response.Header, origin)
+}
+
+func allow(to *fasthttp.ResponseHeader, origin string) {
+	to.Add(fasthttp.HeaderVary, fasthttp.HeaderOrigin)
+	if origin != "" {
+		to.Set(fasthttp.HeaderAccessControlAllowOrigin, origin)
+		to.Set(fasthttp.HeaderAccessControlAllowCredentials, "true")
+		to.Set(fasthttp.HeaderAccessControlExposeHeaders, exposed)
+	}
+}
+
+func hasBody(h *fasthttp.RequestHeader) bool {
+	return h.ContentLength() > 0 || h.ContentLength() == -1 // in chunks
+}
+
+// query parses the query leniently: invalid parameters are kept.
+func query(h *fasthttp.RequestHeader) url.Values {
+	_, raw, _ := bytes.Cut(h.RequestURI(), []byte("?"))
+	var args fasthttp.Args
+	args.ParseBytes(raw)
+	values := url.Values{}
+	for name, value := range args.All() {
+		values.Add(string(name), string(value))
+	}
+	return values
+}

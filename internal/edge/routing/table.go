@@ -1,0 +1,129 @@
+package routing
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/upstream"
+)
+
+// Why a path isn't forwarded.
+var (
+	ErrNotFound   = errors.New("the path has no upstream, or the upstream might take it for /locks or a path outside its base path")
+	ErrAmbiguous  = errors.New("servers may read the path in ways that lead to different routes")
+	ErrOtherRoute = errors.New("at the upstream, the path belongs to a route with a stricter check")
+)
+
+// Route is a route of the policy, with the settings filled in. The one without a prefix gets all other requests.
+type Route struct {
+	policy.Route
+
+	Given    policy.Route // as in the policy; zero for the route without a prefix
+	Index    int          // in Table.Routes
+	Target   upstream.URL // zero: it has no upstream
+	Stripped string       // what is removed from the path
+
+	access   *access
+	places   []placement // at its hosts; empty: it forwards nothing
+	closedBy *claim      // a stricter route that all its paths belong to at the upstream; nil: none
+}
+
+// Table has the routes that result from the settings and one version of the policy. It never changes.
+type Table struct {
+	routes []*Route
+	tree   Tree[Route]
+}
+
+// New returns the table for a policy, which may be nil. It ignores settings.Policy, and connects to nothing.
+func New(settings configs.Settings, from *policy.Policy) *Table {
+	given := from.Routes()
+	if !slices.ContainsFunc(given, func(r policy.Route) bool { return r.Prefix == "/" }) {
+		given = slices.Concat([]policy.Route{{}}, given)
+	}
+	t, known := &Table{}, accesses{}
+	for i, g := range given {
+		r := newRoute(&settings, g, known)
+		r.Index = i
+		t.routes = append(t.routes, r)
+		t.tree.Add(r.Prefix, r)
+	}
+	t.place()
+	return t
+}
+
+func newRoute(settings *configs.Settings, given policy.Route, known accesses) *Route {
+	r := &Route{Route: given, Given: given, Target: upstream.URL(settings.Upstream)}
+	r.Auth = cmp.Or(r.Auth, settings.ProxyAuth)
+	if len(r.Upstream) > 0 {
+		r.Target, _ = upstream.Parse(r.Upstream...) // the policy has checked it
+	}
+	if r.StripPrefix {
+		r.Stripped = r.matched()
+	}
+	a := accessOf(&r.Route)
+	if a.admitsBrowsers() {
+		r.Preflight = cmp.Or(r.Preflight, settings.ProxyPreflight, policy.PreflightForward)
+	} else {
+		r.Preflight = cmp.Or(r.Preflight, policy.PreflightRefuse)
+	}
+	a.preflights = !a.everyone && r.Preflight == policy.PreflightForward
+	r.access = known.share(a)
+	return r
+}
+
+// Routes returns all routes: the one without a prefix, unless "/" replaces it, and then those of the policy in
+// their order. Don't change them.
+func (t *Table) Routes() []*Route { return t.routes }
+
+// Find returns the route of a path. Unless that route denies all requests, it has an upstream.
+func (t *Table) Find(path string) (*Route, error) {
+	if MightReachLocks(path) {
+		return nil, ErrNotFound
+	}
+	r, ambiguous := t.tree.Find(path)
+	rest := path[len(r.matched()):]
+	switch {
+	case ambiguous:
+		return nil, ErrAmbiguous
+	case r.Auth == policy.AuthDeny:
+		return r, nil
+	case !r.HasUpstream(), r.Stripped != "" && MightReachLocks(rest), r.Target.Path != "" && EscapesBase(rest):
+		return nil, ErrNotFound
+	case r.mightReachStricter(rest):
+		return nil, ErrOtherRoute
+	}
+	return r, nil
+}
+
+// Forwards reports whether the route sends any request to an upstream.
+func (r *Route) Forwards() bool { return r.HasUpstream() && r.Auth != policy.AuthDeny }
+
+// HasUpstream reports whether the route or GATEWAY_UPSTREAM names an upstream.
+func (r *Route) HasUpstream() bool { return r.Target.Host != "" }
+
+// matched returns the part that all paths of the route begin with, without a trailing slash.
+func (r *Route) matched() string { return strings.TrimSuffix(r.Prefix, "/") }
+
+// AppendTarget appends the request target for the upstream. What follows the prefix stays as it was sent.
+func (r *Route) AppendTarget(b, target []byte) []byte {
+	b = append(b, r.Target.Path...)
+	target = target[len(r.Stripped):]
+	if r.Target.Path == "" && (len(target) == 0 || target[0] != '/') {
+		b = append(b, '/')
+	}
+	return append(b, target...)
+}
+
+// atUpstream returns the path at which those of the route begin at the upstream, without a trailing slash.
+func (r *Route) atUpstream() string { return r.Target.Path + r.matched()[len(r.Stripped):] }
+
+// NeedsCredential reports whether the route refuses a request without a credential, other than a preflight.
+func (r *Route) NeedsCredential() bool { return !r.access.everyone }
+
+// AdmitsBrowsers reports whether the route admits callers other than service-role keys. Only then does
+// GATEWAY_PROXY_PREFLIGHT apply to it.
+func (r *Route) AdmitsBrowsers() bool { return r.access.admitsBrowsers() }

@@ -1,0 +1,59 @@
+package upstream
+
+import (
+	"crypto/tls"
+	"errors"
+	"net"
+	"os"
+	"time"
+
+	"github.com/project-locks/gateway/internal/edge/socket"
+)
+
+// Conn is a connection to an instance. It belongs to one request at a time. It isn't read between
+// two requests, so Send notices what arrives then.
+type Conn struct {
+	net.Conn
+
+	Abort   func()  // closes the connection at once: a read or write in progress fails
+	Outcome Outcome // of the current request; set it before Release
+
+	instance  *instance
+	retires   time.Time
+	idleSince time.Time // zero: new
+}
+
+// Host returns the instance's host, as in the URL.
+func (c *Conn) Host() string { return c.instance.host }
+
+// IsKept reports whether the connection has served another request.
+func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
+
+// Send writes a request, or the first part of one. It returns ErrNotQuiet instead if the upstream has closed
+// the connection or sent something since the last response. If the request is complete, Send may wait for the
+// response.
+func (c *Conn) Send(request []byte, complete bool) (int, error) {
+	if plain, ok := c.Conn.(asker); ok && complete {
+		return plain.Ask(request, c.IsKept())
+	}
+	if c.IsKept() && (socket.Readable(c.Conn) || c.hasLeftovers()) {
+		return 0, socket.ErrNotQuiet
+	}
+	return c.Write(request)
+}
+
+// asker is a [socket.Conn], which not every system has.
+type asker interface {
+	Ask(request []byte, quiet bool) (int, error)
+}
+
+// hasLeftovers reports whether TLS has decrypted data that wasn't read yet. With an expired deadline, a read
+// returns only such data.
+func (c *Conn) hasLeftovers() bool {
+	if _, encrypted := c.Conn.(*tls.Conn); !encrypted {
+		return false
+	}
+	_ = c.SetReadDeadline(time.Unix(1, 0)) // if it fails, reading does too
+	n, err := c.Read(make([]byte, 1))
+	return n > 0 || !errors.Is(err, os.ErrDeadlineExceeded) || c.SetReadDeadline(time.Time{}) != nil
+}

@@ -1,0 +1,158 @@
+package upstream
+
+import (
+	"context"
+	"crypto/tls"
+	"errors"
+	"io"
+	"math/rand/v2"
+	"net"
+	"os"
+	"time"
+
+	"github.com/project-locks/gateway/internal/edge/socket"
+)
+
+const (
+	connectTimeout  = 5 * time.Second         // for everything: lookup, all attempts, TLS
+	instanceTimeout = 1500 * time.Millisecond // for one instance, if there's another; enough for one lost packet
+
+	skipRefusing = 3 * time.Second  // for an instance that failed at once
+	skipSilent   = 30 * time.Second // for one that timed out: trying it again delays a request
+
+	restartTime  = 2 * time.Second       // requests wait this long for a service that has just gone down
+	restartPause = 50 * time.Millisecond // between their attempts
+	outageMemory = 30 * time.Second      // after this long without an attempt, a failure is a new outage
+)
+
+// Connect opens a new connection to the best instance that accepts one. If none does, it goes on trying until the
+// service has been down for two seconds.
+func (p *Pool) Connect(ctx context.Context) (*Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+	defer cancel()
+	for {
+		c, err := p.tryEach(ctx)
+		if !isRefusal(err) || !p.mayBeRestarting() {
+			return c, err
+		}
+		select {
+		case <-ctx.Done():
+			return nil, err
+		case <-time.After(restartPause):
+		}
+	}
+}
+
+// Check connects to each host of a service once, and returns the errors.
+func Check(ctx context.Context, u URL) (all error) {
+	for _, host := range u.Hosts() {
+		ctx, cancel := context.WithTimeout(ctx, connectTimeout)
+		c, err := NewPool(URL{Scheme: u.Scheme, Host: host}).tryEach(ctx)
+		cancel()
+		if err == nil {
+			err = c.Close()
+		}
+		all = errors.Join(all, err)
+	}
+	return all
+}
+
+// isRefusal reports whether an error is one that a restart causes, unlike a wrong name or certificate.
+func isRefusal(err error) bool {
+	_, fromSystem := errors.AsType[*os.SyscallError](err)
+	return fromSystem || errors.Is(err, io.EOF) // during the TLS handshake
+}
+
+// mayBeRestarting notes that no instance can be reached, and reports whether that has only just begun.
+func (p *Pool) mayBeRestarting() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now := time.Now()
+	if now.Sub(p.downSeen) > outageMemory {
+		p.downSince = now
+	}
+	p.downSeen = now
+	return now.Sub(p.downSince) < restartTime
+}
+
+// tryEach tries the instances, the best first, until one accepts a connection.
+func (p *Pool) tryEach(ctx context.Context) (*Conn, error) {
+	if err := p.resolve(ctx); err != nil {
+		return nil, err
+	}
+	var tried []*instance
+	var failures error
+	for {
+		i, timeout := p.beginAttempt(tried)
+		if i == nil {
+			return nil, failures
+		}
+		c, err := p.open(ctx, i, timeout)
+		p.endAttempt(i, err)
+		if err == nil || ctx.Err() != nil {
+			return c, err
+		}
+		tried, failures = append(tried, i), errors.Join(failures, err)
+	}
+}
+
+// beginAttempt returns the instance to connect to, or nil if all were tried.
+func (p *Pool) beginAttempt(tried []*instance) (i *instance, timeout time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if i = p.best(tried); i == nil {
+		return nil, 0
+	}
+	p.assign(i)
+	if !i.skipUntil.IsZero() {
+		i.skipUntil = time.Now().Add(skipRefusing) // one request is enough to find out whether it's back
+	}
+	if len(tried)+1 < len(p.instances) {
+		return i, instanceTimeout
+	}
+	return i, connectTimeout
+}
+
+func (p *Pool) endAttempt(i *instance, err error) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if err == nil {
+		i.skipUntil, p.downSince, p.downSeen = time.Time{}, time.Time{}, time.Time{}
+		return
+	}
+	i.active--
+	switch {
+	case errors.Is(err, context.Canceled): // not the instance's fault
+	case os.IsTimeout(err):
+		i.skipUntil = time.Now().Add(skipSilent)
+	default:
+		i.skipUntil = time.Now().Add(skipRefusing)
+	}
+}
+
+func (p *Pool) open(ctx context.Context, i *instance, timeout time.Duration) (*Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	carrier, err := p.dial(ctx, "tcp", i.address)
+	if err != nil {
+		return nil, err
+	}
+	// Closing a TLS connection would first tell the other side, which can take seconds.
+	c := &Conn{Abort: func() { _ = carrier.Close() }, instance: i}
+	c.retires = time.Now().Add(maxAge - rand.N(ageSpread)) //nolint:gosec // not a secret
+	if c.Conn, err = p.handshake(ctx, carrier, i.host); err != nil {
+		c.Abort()
+		return nil, err
+	}
+	return c, nil
+}
+
+// handshake starts TLS, if the service uses it.
+func (p *Pool) handshake(ctx context.Context, carrier net.Conn, host string) (net.Conn, error) {
+	if p.url.Scheme != "https" {
+		return socket.New(carrier), nil
+	}
+	name, _ := p.url.split(host)
+	c := tls.Client(carrier, &tls.Config{ServerName: name, RootCAs: p.Roots, NextProtos: []string{"http/1.1"}, MinVersion: tls.VersionTLS12})
+	return c, c.HandshakeContext(ctx)
+}

@@ -1,0 +1,132 @@
+package upstream
+
+import (
+	"context"
+	"crypto/x509"
+	"errors"
+	"net"
+	"net/netip"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/project-locks/gateway/internal/edge/socket"
+)
+
+// maxAge is how long a connection gets new requests. Otherwise busy ones would stay with an address that the
+// service has left.
+const maxAge = 15 * time.Second
+
+// ageSpread is how much earlier a connection may retire, so that those of one burst don't all reconnect at once.
+const ageSpread = 2 * time.Second
+
+// avoidClosing is long enough for an instance that shuts down to close all its sockets.
+const avoidClosing = 100 * time.Millisecond
+
+// Pool has the instances of a service, and keeps idle connections to them. It is safe for concurrent use.
+type Pool struct {
+	Roots *x509.CertPool // verify the instances' certificates; nil: the system's
+
+	url    URL
+	lookUp func(ctx context.Context, name string) ([]netip.Addr, error)
+	dial   func(ctx context.Context, network, address string) (net.Conn, error)
+
+	mu        sync.Mutex
+	instances []*instance
+	turns     uint64 // requests so far
+	closed    bool
+
+	lookupStarted time.Time
+	lookupDone    chan struct{}
+	lookupErr     error
+
+	downSince, downSeen time.Time // the first and the last time that no instance could be reached; zero: one can
+}
+
+// NewPool returns a pool without connections.
+func NewPool(u URL) *Pool {
+	p := &Pool{
+		url: u, lookUp: lookUp, dial: new(net.Dialer).DialContext,
+		lookupDone: make(chan struct{}), lookupErr: errors.New("no address is known"),
+	}
+	close(p.lookupDone)
+	return p
+}
+
+// Idle returns a kept connection to the instance whose turn it is. If that has none, it returns nil: call Connect.
+func (p *Pool) Idle() *Conn {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	i := p.best(nil)
+	if i == nil || len(i.idle) == 0 {
+		return nil
+	}
+	p.assign(i)
+	last := len(i.idle) - 1
+	c := i.idle[last]
+	i.idle = slices.Delete(i.idle, last, last+1)
+	return c
+}
+
+// Release ends the request on a connection. It keeps the connection if it's reusable, and closes it otherwise.
+// Call it once for each connection from Idle or Connect.
+func (p *Pool) Release(c *Conn, reusable bool) {
+	c.idleSince = time.Now()
+	p.mu.Lock()
+	i := c.instance
+	i.active--
+	p.count(i, c.Outcome)
+	c.Outcome = 0
+	keep := reusable && !p.closed && !i.removed && c.idleSince.Before(c.retires)
+	if keep {
+		i.idle = append(i.idle, c)
+	}
+	p.mu.Unlock()
+	if !keep {
+		c.Abort()
+	}
+}
+
+// Avoid briefly prefers other instances to the one that has closed this connection. It may be shutting down, and
+// would then drop the requests on its other connections too, even on new ones.
+func (p *Pool) Avoid(c *Conn) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	c.instance.closedAt = time.Now()
+}
+
+// Expire closes the idle connections that are too old, or have been idle for longer than timeout. It also ends the
+// effect of Avoid, so call it several times a second.
+func (p *Pool) Expire(timeout time.Duration) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	now := time.Now()
+	p.closeIdle(func(c *Conn) bool { return now.Sub(c.idleSince) > timeout || now.After(c.retires) })
+	for _, i := range p.instances {
+		if !i.closedAt.IsZero() && now.Sub(i.closedAt) >= avoidClosing {
+			i.closedAt = time.Time{}
+			// Drop its closed connections, or each of them would trigger Avoid again.
+			p.closeIdle(func(c *Conn) bool { return c.instance == i && socket.Readable(c.Conn) })
+		}
+	}
+}
+
+// Close closes all idle connections, and those that are released later. Requests can still connect.
+func (p *Pool) Close() {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.closed = true
+	p.closeIdle(func(*Conn) bool { return true })
+}
+
+func (p *Pool) closeIdle(match func(*Conn) bool) {
+	for _, i := range p.instances {
+		i.idle = slices.DeleteFunc(i.idle, func(c *Conn) bool {
+			matches := match(c)
+			if matches {
+				c.Abort()
+			}
+			return matches
+		})
+	}
+}

@@ -1,0 +1,162 @@
+package auditlog
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/history"
+)
+
+const (
+	// maxGaps is how many summaries of dropped events a Coverage adds up.
+	maxGaps = 100
+	// The attempts of one request are at most so far apart.
+	retrySpan = 10 * time.Minute
+)
+
+// Coverage says which events an Archive can have, so that people know what an empty result means.
+type Coverage struct {
+	Shared   bool                      // it has the events of all gateways
+	Reach    map[audit.Class]time.Time // see audit.History
+	Dropped  int64                     // events that are known to be missing
+	LastDrop time.Time                 // events may be missing up to this time
+
+	lastGap time.Time                 // of those in Dropped
+	removed map[audit.Class]time.Time // see history.Losses
+	silent  []history.Silence
+}
+
+// lossKeeper is a history that knows of more losses than its summaries of class Gap.
+type lossKeeper interface {
+	Losses(ctx context.Context) (history.Losses, error)
+}
+
+// Coverage returns the archive's coverage.
+func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
+	if !a.IsShared() {
+		return a.coverageInMemory(), nil
+	}
+	state := a.state()
+	var losses history.Losses // before the summaries, so that a loss that gets one meanwhile isn't missed
+	if keeper, ok := a.writer.history.(lossKeeper); ok {
+		var err error
+		if losses, err = keeper.Losses(ctx); err != nil {
+			return Coverage{}, unreadable(err)
+		}
+	}
+	stored, err := a.writer.history.Reach(ctx)
+	if err != nil {
+		return Coverage{}, unreadable(err)
+	}
+	c := Coverage{Shared: true, Reach: reachOf(state.waiting), removed: losses.Removed, silent: losses.Silent}
+	maps.Copy(c.Reach, stored)
+	gaps, err := a.Find(ctx, audit.Query{Classes: []audit.Class{audit.Gap}, Limit: maxGaps})
+	for _, gap := range gaps.Entries {
+		c.Dropped += gap.Dropped
+		c.lastGap = gap.Time
+	}
+	if unreported := state.unreported + losses.Unreported; unreported > 0 {
+		c.Dropped += unreported
+		c.lastGap = time.Now()
+	}
+	c.LastDrop = c.lastGap
+	if len(c.silent) > 0 && c.silent[0].Due.After(c.LastDrop) {
+		c.LastDrop = c.silent[0].Due
+	}
+	return c, err
+}
+
+func (a *Archive) coverageInMemory() Coverage {
+	c := Coverage{Reach: reachOf(a.Recent()), removed: map[audit.Class]time.Time{}}
+	if last := a.recent.lastDropped(); !last.IsZero() {
+		for _, kind := range classNames {
+			c.removed[kind.class] = last
+		}
+	}
+	return c
+}
+
+func reachOf(entries []*audit.Entry) map[audit.Class]time.Time {
+	reach := map[audit.Class]time.Time{}
+	for _, e := range slices.Backward(entries) {
+		reach[e.Class()] = e.End()
+	}
+	return reach
+}
+
+var classNames = []struct {
+	class audit.Class
+	name  string
+}{
+	{audit.Ownership, "changes of ownership"}, {audit.Renewal, "renewals"},
+	{audit.Unchanged, "other lock requests"}, {audit.Forwarded, "forwarded requests"},
+}
+
+// String returns a few sentences for people.
+func (c Coverage) String() string {
+	var parts []string
+	for _, kind := range classNames {
+		if since, ok := c.Reach[kind.class]; ok {
+			parts = append(parts, timeText(since)+" for "+kind.name)
+		}
+	}
+	reach := "The history is empty."
+	if len(parts) > 0 {
+		reach = "The history reaches back to " + strings.Join(parts, ", ") + "."
+	}
+	if !c.Shared {
+		return reach + " It's only this gateway's memory, so other gateways may know more."
+	}
+	return reach + " " + cmp.Or(c.losses(time.Time{}, nil), "No gateway has reported dropped events.")
+}
+
+// Incomplete says why a page may lack events that match its query. It's empty if no loss is known in the page's time.
+func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
+	since := q.Since
+	switch {
+	case !page.Next.IsZero():
+		since = time.Unix(0, page.Next.UnixNano)
+	case q.RequestID != "" && since.IsZero() && len(page.Entries) > 0:
+		since = page.Entries[0].Time.Add(-retrySpan)
+	}
+	return c.losses(since, q.Classes)
+}
+
+// losses has a sentence for each kind of loss after a time. Without classes, all count.
+func (c Coverage) losses(since time.Time, classes []audit.Class) string {
+	var sentences []string
+	if c.Dropped > 0 && c.lastGap.After(since) {
+		sentences = append(sentences, fmt.Sprintf("At least %d events were dropped before %s; the audit log has them.", c.Dropped, timeText(c.lastGap)))
+	}
+	if len(c.silent) > 0 && c.silent[0].Due.After(since) {
+		sentences = append(sentences, silenceText(c.silent))
+	}
+	var removed []string
+	for _, kind := range classNames {
+		wanted := len(classes) == 0 || slices.Contains(classes, kind.class)
+		if last, ok := c.removed[kind.class]; ok && wanted && last.After(since) {
+			removed = append(removed, kind.name+" up to "+timeText(last))
+		}
+	}
+	if len(removed) > 0 {
+		sentences = append(sentences, "These were removed early, for lack of room or by a gateway that keeps less: "+strings.Join(removed, ", ")+".")
+	}
+	return strings.Join(sentences, " ")
+}
+
+func silenceText(silent []history.Silence) string {
+	text := fmt.Sprintf("Gateway %s has crashed or can't write to the history, so its events after %s may be missing",
+		silent[0].Gateway, timeText(silent[0].LastWrite))
+	if len(silent) > 1 {
+		text += fmt.Sprintf(", and so may the last events of %d more", len(silent)-1)
+	}
+	return text + "."
+}
+
+func timeText(t time.Time) string { return t.UTC().Format(time.RFC3339) }

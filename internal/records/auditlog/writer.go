@@ -1,0 +1,214 @@
+package auditlog
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/history"
+)
+
+const (
+	queueBytes       = 16 << 20 // of the waiting lines
+	ownershipReserve = 8 << 20  // more bytes, only for changes of ownership
+	batchEvents      = 8192
+	busyEvents       = 500
+
+	writeInterval = 250 * time.Millisecond
+	retryInterval = 2 * time.Second  // after an error, without events
+	writeTimeout  = 10 * time.Second // for one batch
+	closeTimeout  = 2 * time.Second  // for the last events
+)
+
+// writer appends events to a history in batches, from a bounded queue. They stay there until they're written.
+type writer struct {
+	history audit.History
+	gateway string
+	log     *slog.Logger
+	closing chan struct{}
+	closed  chan error
+	abort   context.CancelFunc
+
+	overdrawn bool // the history can't remove old events; only for run
+
+	mu    sync.Mutex
+	state writerState
+}
+
+// writerState is safe to copy, because the elements of waiting never change.
+type writerState struct {
+	waiting    []*audit.Entry
+	bytes      int   // of their lines
+	dropped    int64 // events since the start
+	unreported int64 // dropped events that no summary counts yet
+	err        error // of the last write
+}
+
+func startWriter(to audit.History, gateway string, log *slog.Logger) *writer {
+	ctx, abort := context.WithCancel(context.Background())
+	w := &writer{history: to, gateway: gateway, log: log, closing: make(chan struct{}), closed: make(chan error, 1), abort: abort}
+	go w.run(ctx)
+	return w
+}
+
+// add queues an entry, or drops it if the queue is full. So the start of an outage is kept.
+func (w *writer) add(e *audit.Entry) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	s := &w.state
+	if s.bytes < queueBytes || s.bytes < queueBytes+ownershipReserve && e.Class() == audit.Ownership {
+		s.push(e)
+		return
+	}
+	s.dropped++
+	s.unreported++
+}
+
+func (s *writerState) push(e *audit.Entry) {
+	s.waiting = append(s.waiting, e)
+	s.bytes += len(e.Line)
+}
+
+func (w *writer) snapshot() writerState {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.state
+}
+
+func (w *writer) run(ctx context.Context) {
+	ticker := time.NewTicker(writeInterval)
+	defer ticker.Stop()
+	var lastEvent time.Time
+	w.report(w.write(ctx)) // at once, so that the history knows of this gateway if it crashes
+	lastWrite := time.Now()
+	for {
+		select {
+		case <-w.closing:
+			w.drain(ctx, ticker.C)
+			w.closed <- w.history.Close()
+			return
+		case <-ticker.C:
+		}
+		state := w.snapshot()
+		if time.Since(lastWrite) < pause(state, lastWrite.Sub(lastEvent)) {
+			continue
+		}
+		err := w.write(ctx)
+		if err == nil {
+			err = w.writeWhile(ctx, batchEvents)
+		}
+		w.report(err)
+		lastWrite = time.Now()
+		if len(state.waiting) > 0 {
+			lastEvent = lastWrite
+		}
+	}
+}
+
+// pause returns the least time between two writes, given how long there had been no events at the first.
+func pause(s writerState, idle time.Duration) time.Duration {
+	switch waiting := len(s.waiting); {
+	case waiting == 0 && s.err != nil:
+		return retryInterval
+	case waiting == 0:
+		return history.IdlePause(idle)
+	case waiting >= busyEvents && waiting < batchEvents:
+		return 3 * writeInterval // larger batches cost less per event
+	}
+	return 0
+}
+
+// drain writes all events, until ctx ends. Right after an outage, the first attempts may still fail.
+func (w *writer) drain(ctx context.Context, retry <-chan time.Time) {
+	for w.writeWhile(ctx, 1) != nil {
+		select {
+		case <-retry:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// writeWhile writes batches while at least so many events wait.
+func (w *writer) writeWhile(ctx context.Context, waiting int) (err error) {
+	for err == nil && len(w.snapshot().waiting) >= waiting {
+		err = w.write(ctx)
+	}
+	return err
+}
+
+// write writes one batch, which may be empty.
+func (w *writer) write(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
+	defer cancel()
+	batch := w.snapshot().waiting
+	batch = batch[:min(len(batch), batchEvents)]
+	if err := w.history.Append(ctx, batch); err != nil {
+		return fmt.Errorf("the audit history can't be written: %w", err)
+	}
+	w.remove(batch)
+	w.reportRemoval()
+	return nil
+}
+
+// reportRemoval logs when a history starts to write without removing.
+func (w *writer) reportRemoval() {
+	h, ok := w.history.(interface{ RemovalError() error })
+	if !ok {
+		return
+	}
+	err := h.RemovalError()
+	if err != nil && !w.overdrawn {
+		w.log.Warn("the audit history can't remove old events, and will stop at twice its size", "error", err)
+	}
+	w.overdrawn = err != nil
+}
+
+// remove takes a written batch off the queue. If events were dropped, it queues a summary, so that all gateways know.
+func (w *writer) remove(batch []*audit.Entry) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	s := &w.state
+	s.waiting = slices.Clone(s.waiting[len(batch):])
+	for _, e := range batch {
+		s.bytes -= len(e.Line)
+	}
+	if s.unreported > 0 {
+		s.push(audit.NewEntry(audit.Event{
+			Summary: fmt.Sprintf("%d events were dropped from the history's queue; the audit log has them", s.unreported),
+			Dropped: s.unreported, Time: time.Now(), Gateway: w.gateway,
+		}))
+		s.unreported = 0
+	}
+}
+
+// report logs the start and the end of an outage.
+func (w *writer) report(err error) {
+	w.mu.Lock()
+	before := w.state
+	w.state.err = err
+	w.mu.Unlock()
+	switch {
+	case err != nil && before.err == nil:
+		w.log.Warn("audit events wait in memory until the history is back", "error", err)
+	case err == nil && before.err != nil:
+		w.log.Info("the audit history is back", "events_dropped_since_start", before.dropped)
+	}
+}
+
+// close writes the last events and closes the history. It has a timeout of its own, because the shutdown
+// timeout may have been used up by the requests that these events are about.
+func (w *writer) close() error {
+	defer w.abort()
+	close(w.closing)
+	select {
+	case err := <-w.closed:
+		return err
+	case <-time.After(closeTimeout):
+		return fmt.Errorf("the audit history was unavailable, with %d events waiting", len(w.snapshot().waiting))
+	}
+}

@@ -1,0 +1,196 @@
+// Package fleet keeps the list of gateways. Each one reports itself regularly, and when something changes. One that
+// stops cleanly leaves the list. One that falls silent is marked, and leaves an hour later.
+package fleet
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"reflect"
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+const (
+	list = "gateways"
+
+	reportInterval = 30 * time.Second
+	pollInterval   = 2 * time.Second // for changes, and after a failed report
+	silentAge      = 2*reportInterval + 10*time.Second
+	leaveAge       = time.Hour
+	maxSilent      = 200 // a gateway that keeps crashing leaves a row each time
+
+	callTimeout  = 5 * time.Second
+	leaveTimeout = time.Second
+)
+
+// Config configures a Fleet.
+type Config struct {
+	Lists    lists.Storage
+	Private  bool           // Lists is in this gateway's memory
+	Describe func() Gateway // is called every few seconds, so it does no I/O
+	Logger   *slog.Logger   // nil: the default logger
+}
+
+// Fleet reports one gateway, and lists all. It's safe for concurrent use.
+type Fleet struct {
+	config  Config
+	key     lists.Key // not its name: two gateways in one process have the same
+	started time.Time
+	closing chan struct{}
+	abort   context.CancelFunc
+	stopped chan struct{}
+}
+
+// Start reports the gateway until Close.
+func Start(c Config) *Fleet {
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	ctx, abort := context.WithCancel(context.Background()) //nolint:gosec // Close calls it
+	f := &Fleet{
+		config: c, key: lists.Key{Group: "all", Name: rand.Text()}, started: time.Now(),
+		closing: make(chan struct{}), abort: abort, stopped: make(chan struct{}),
+	}
+	go f.run(ctx)
+	return f
+}
+
+func (f *Fleet) run(ctx context.Context) {
+	defer close(f.stopped)
+	ticker := time.NewTicker(pollInterval)
+	defer ticker.Stop()
+	var (
+		last     Gateway
+		reported time.Time
+	)
+	for {
+		current, now := f.config.Describe().bounded(), time.Now()
+		isDue := now.Sub(reported) > reportInterval-pollInterval/2
+		if isDue || !reflect.DeepEqual(current, last) {
+			if err := f.report(ctx, current, reported.IsZero()); err != nil {
+				f.config.Logger.Debug("this gateway can't report itself", "error", err) // the history warns about its server
+			} else {
+				last = current
+				reported = now
+			}
+		}
+		select {
+		case <-f.closing:
+			return
+		case <-ticker.C:
+		}
+	}
+}
+
+func (f *Fleet) report(ctx context.Context, g Gateway, isFirst bool) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	value, _ := json.Marshal(f.stamped(g)) // can't fail: all members are plain
+	if err := f.config.Lists.Put(ctx, list, lists.Row{Key: f.key, Value: value}); err != nil || !isFirst {
+		return err
+	}
+	_, err := f.others(ctx) // so the list stays short even if it's never looked at
+	return err
+}
+
+func (f *Fleet) stamped(g Gateway) Gateway {
+	g.Started = f.started.UTC().Truncate(time.Millisecond)
+	g.Reported = time.Now().UTC().Truncate(time.Millisecond)
+	g.UptimeSeconds = int64(time.Since(f.started).Seconds())
+	return g
+}
+
+// List returns all gateways by name, the silent ones last. If it can't read the others, it returns this one, and an error.
+func (f *Fleet) List(ctx context.Context) ([]Gateway, error) {
+	all, err := f.others(ctx)
+	all = append(all, f.stamped(f.config.Describe().bounded()))
+	slices.SortFunc(all, func(a, b Gateway) int {
+		switch {
+		case a.Silent && !b.Silent:
+			return 1
+		case b.Silent && !a.Silent:
+			return -1
+		}
+		return cmp.Or(cmp.Compare(a.Name, b.Name), a.Started.Compare(b.Started))
+	})
+	if err != nil {
+		return all, fmt.Errorf("the list of gateways can't be read: %w", err)
+	}
+	return all, nil
+}
+
+// others returns the other gateways, and removes those that have been silent for too long.
+func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
+	rows, err := f.config.Lists.Rows(ctx, list, "")
+	type report struct {
+		Gateway
+		row lists.Row
+	}
+	var reports []report
+	for _, row := range rows {
+		r := report{row: row}
+		_ = json.Unmarshal(row.Value, &r.Gateway) // a damaged row looks old
+		if row.Key != f.key {
+			reports = append(reports, r)
+		}
+	}
+	slices.SortFunc(reports, func(a, b report) int { return b.Reported.Compare(a.Reported) })
+
+	var gone []lists.Change
+	silent := 0
+	for _, r := range reports {
+		age := time.Since(r.Reported)
+		r.Silent = age > silentAge
+		if r.Silent {
+			silent++
+		} else {
+			r.UptimeSeconds += int64(max(0, age.Seconds()))
+		}
+		if age > leaveAge || silent > maxSilent {
+			gone = append(gone, lists.Change{Key: r.row.Key, Old: r.row.Value})
+		} else {
+			others = append(others, r.Gateway)
+		}
+	}
+	if len(gone) > 0 {
+		_, _ = f.config.Lists.Swap(ctx, list, 0, gone[:min(len(gone), maxSilent)]) // a later call removes what is left
+	}
+	return others, err
+}
+
+// ServeHTTP serves GET /gateways.
+func (f *Fleet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	if _, err := adminapi.ParseQuery(r.URL.RawQuery); err != nil {
+		adminapi.RefuseQuery(w, err)
+		return
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
+	defer cancel()
+	all, err := f.List(ctx)
+	if err != nil {
+		adminapi.Refuse(w, http.StatusServiceUnavailable, "gateways_unavailable", "Try again: "+err.Error()+".")
+		return
+	}
+	if f.config.Private {
+		w.Header().Set("X-Gateways-Incomplete", "The list is kept in memory, so it has only this gateway.")
+	}
+	adminapi.SetHeaders(w)
+	_ = json.NewEncoder(w).Encode(all) // the client may have left
+}
+
+// Close takes the gateway off the list. If the store doesn't respond at once, the gateway falls silent instead.
+func (f *Fleet) Close() error {
+	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
+	defer cancel()
+	close(f.closing)
+	context.AfterFunc(ctx, f.abort) // not at once: a report on its way could arrive after the removal
+	<-f.stopped
+	_, _ = lists.Merge(ctx, f.config.Lists, list, 0, []lists.Key{f.key}, func(lists.Key, []byte) []byte { return nil })
+	return nil
+}

@@ -1,0 +1,94 @@
+package fleet
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+// link is a gateway's way to the lists.
+type link struct {
+	lists.Storage
+	cut  atomic.Bool
+	puts atomic.Int64
+}
+
+func (l *link) Put(ctx context.Context, list string, row lists.Row) error {
+	if l.cut.Load() {
+		return errors.New("cut")
+	}
+	l.puts.Add(1)
+	return l.Storage.Put(ctx, list, row)
+}
+
+type member struct {
+	*Fleet
+	link   link
+	policy atomic.Int64
+}
+
+func join(shared lists.Storage, name string) *member {
+	m := &member{link: link{Storage: shared}}
+	m.Fleet = Start(Config{Lists: &m.link, Describe: func() Gateway { return Gateway{Name: name, PolicyVersion: fmt.Sprint("v", m.policy.Load())} }})
+	synctest.Wait()
+	return m
+}
+
+func (m *member) want(t *testing.T, want ...string) {
+	t.Helper()
+	synctest.Wait()
+	all, err := m.List(t.Context())
+	var got []string
+	for _, g := range all {
+		got = append(got, strings.TrimSuffix(fmt.Sprint(g.Name, " ", g.PolicyVersion, " ", g.UptimeSeconds, " silent:", g.Silent), " silent:false"))
+	}
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q; error %v", got, want, err)
+	}
+}
+
+func TestFleet_FollowsGateways(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		shared := lists.InMemory()
+		a, b, twin := join(shared, "a"), join(shared, "b"), join(shared, "b")
+		a.want(t, "a v0 0", "b v0 0", "b v0 0")
+		_ = twin.Close()
+		a.policy.Add(1)
+		time.Sleep(pollInterval)
+		b.want(t, "a v1 2", "b v0 2")
+
+		a.link.cut.Store(true)
+		time.Sleep(time.Minute)
+		b.want(t, "a v1 62", "b v0 62")
+		time.Sleep(12 * time.Second)
+		b.want(t, "b v0 74", "a v1 2 silent:true")
+		time.Sleep(time.Hour)
+		b.want(t, "b v0 3674")
+		if rows, _ := shared.Rows(t.Context(), list, ""); len(rows) != 1 {
+			t.Errorf("%d rows are stored", len(rows))
+		}
+		if puts := b.link.puts.Load(); puts != 1+3674/30 {
+			t.Errorf("%d reports without a change", puts)
+		}
+
+		a.link.cut.Store(false)
+		time.Sleep(pollInterval)
+		b.want(t, "a v1 3676", "b v0 3676")
+		_, _ = a.Close(), b.Close()
+	})
+}
+
+func TestGateway_ReportIsBounded(t *testing.T) {
+	g := Gateway{Warnings: slices.Repeat([]string{strings.Repeat("é", 1000)}, 60), Instances: make([]Instance, 51)}.bounded()
+	if len(g.Warnings) != 51 || len(g.Warnings[0]) > 510 || !strings.HasPrefix(g.Warnings[50], "11 more") || g.Issuers == nil {
+		t.Errorf("%d warnings, the last is %q", len(g.Warnings), g.Warnings[len(g.Warnings)-1])
+	}
+}

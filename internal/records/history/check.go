@@ -1,0 +1,69 @@
+package history
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"math"
+	"strconv"
+
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// Check tries each kind of write, and says in words how much the history keeps. It removes no event, because its
+// settings may be a mistake.
+func (h *History) Check(ctx context.Context) (retention string, err error) {
+	segments, err := h.segments(ctx)
+	if err != nil {
+		return "", err
+	}
+	notes, err := h.storage.Notes(ctx)
+	if err != nil {
+		return "", err
+	}
+	room, err := h.storage.Room(ctx)
+	if err != nil {
+		return "", err
+	}
+	wanted := h.size(room, segments, notes)
+	size := min(wanted, totalSize(segments)+room.Spare)
+	if room.Full || size < smallestSize {
+		return "", errNoRoom
+	}
+	retention = fmt.Sprintf("keeps events for %s, or less if they need more than %s", input.DurationWords(h.retention.Age), sizeText(size))
+	switch {
+	case size < wanted:
+		retention += "; the rest of the server's room is left for locks"
+	case h.retention.Size == 0 && size > room.DefaultSize:
+		retention += fmt.Sprintf("; that's its size before the upgrade, and the default here is %s", sizeText(room.DefaultSize))
+	}
+	return retention, h.tryWrites(ctx)
+}
+
+// tryWrites uses a segment that has expired, so that a gateway removes it if this process doesn't.
+func (h *History) tryWrites(ctx context.Context) error {
+	name := "check:" + rand.Text()
+	if err := h.storage.Add(ctx, Segment{Name: name}, []Record{{Key: 1, Value: []byte("check")}}); err != nil {
+		return err
+	}
+	_, readErr := h.storage.Read(ctx, []Address{{Segment: name, Key: 1}})
+	if err := errors.Join(readErr, h.storage.Remove(ctx, name)); err != nil {
+		return err
+	}
+	if err := h.storage.SetNote(ctx, "check", name); err != nil {
+		return err
+	}
+	return h.storage.SetNote(ctx, "check", "")
+}
+
+// sizeText formats bytes as the settings accept them, like 1.5 MiB.
+func sizeText(bytes int64) string {
+	size := float64(bytes) / 1024
+	units := []string{"KiB", "MiB", "GiB", "TiB"}
+	for size >= 1024 && len(units) > 1 {
+		size /= 1024
+		units = units[1:]
+	}
+	return strconv.FormatFloat(math.Round(size*10)/10, 'f', -1, 64) + " " + units[0]
+}

@@ -1,0 +1,99 @@
+package historytest
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/history"
+)
+
+// NewStorage returns an empty storage on a server of its own, and a function that asks the database for its size in bytes.
+type NewStorage func(*testing.B) (storage history.Storage, used func() int64)
+
+// Bench measures how much space events take, and how the time to find an id grows with their number.
+func Bench(b *testing.B, newStorage NewStorage) {
+	b.Run("write/batch=1", func(b *testing.B) { benchWrite(b, newStorage, 3000, 1) })
+	for _, batch := range []int{1000, 5000} { // plain and packed segments
+		b.Run(fmt.Sprint("write/batch=", batch), func(b *testing.B) { benchWrite(b, newStorage, 100_000, batch) })
+		b.Run(fmt.Sprint("find/batch=", batch), func(b *testing.B) { benchFind(b, newStorage, batch) })
+	}
+}
+
+func benchWrite(b *testing.B, newStorage NewStorage, events, batch int) {
+	storage, used := newStorage(b)
+	h := start(b, storage)
+	before := used()
+	for b.Loop() {
+		fill(b, h, events, batch)
+	}
+	segments, err := storage.Segments(b.Context())
+	check(b, err)
+	var counted int64
+	for _, s := range segments {
+		counted += s.Size
+	}
+	b.ReportMetric(0, "ns/op") // mostly for making up the events
+	b.ReportMetric(float64(used()-before)/float64(b.N*events), "stored-B/event")
+	b.ReportMetric(float64(counted)/float64(b.N*events), "counted-B/event")
+}
+
+// benchFind searches two histories in turns, so that whatever else the machine does slows both alike. It reports medians.
+func benchFind(b *testing.B, newStorage NewStorage, batch int) {
+	finders := []func() time.Duration{newFinder(b, newStorage, 100_000, batch), newFinder(b, newStorage, 1_000_000, batch)}
+	var times [2][]time.Duration
+	for b.Loop() {
+		for i, find := range finders {
+			times[i] = append(times[i], find())
+		}
+	}
+	small, large := median(times[0]), median(times[1])
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(small, "µs/100k")
+	b.ReportMetric(large, "µs/1M")
+	b.ReportMetric(large/small, "ratio")
+}
+
+// newFinder fills a history. Each call of the result finds another id, and returns how long that took.
+func newFinder(b *testing.B, newStorage NewStorage, events, batch int) func() time.Duration {
+	storage, _ := newStorage(b)
+	h := start(b, storage)
+	samples, next := fill(b, h, events, batch), 0
+	return func() time.Duration {
+		next = (next + 1) % len(samples)
+		began := time.Now()
+		if !Has(b, h, samples[next]) {
+			b.Fatal("an event is missing")
+		}
+		return time.Since(began)
+	}
+}
+
+func start(b *testing.B, storage history.Storage) audit.History {
+	h := history.New(storage, audit.Retention{})
+	b.Cleanup(func() { check(b, h.Close()) })
+	Append(b, h) // creates the file or the tables
+	return h
+}
+
+// fill adds events, and returns 1,000 of them.
+func fill(b *testing.B, h audit.History, events, batch int) (samples []*audit.Entry) {
+	for added := 0; added < events; added += batch {
+		entries := Entries(audit.Ownership, min(batch, events-added))
+		Append(b, h, entries...)
+		for i, e := range entries {
+			if (added+i)%(events/1000) == 0 {
+				samples = append(samples, e)
+			}
+		}
+	}
+	return samples
+}
+
+// median returns microseconds.
+func median(times []time.Duration) float64 {
+	slices.Sort(times)
+	return float64(times[len(times)/2]) / float64(time.Microsecond)
+}

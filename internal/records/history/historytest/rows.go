@@ -1,0 +1,20 @@
+package historytest
+
+import (
+	"testing"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/lists/liststest"
+	"github.com/project-locks/gateway/internal/records/usage/usagetest"
+)
+
+// runRows tests the plain rows beside the history.
+func runRows(t *testing.T, keeper audit.Keeper) {
+	rows := history.RowsBeside(Open(t, keeper, audit.Retention{}))
+	if !rows.Shared {
+		t.Fatal("the rows are in memory")
+	}
+	t.Run("lists", func(t *testing.T) { liststest.Run(t, rows.Lists) })
+	t.Run("usage", func(t *testing.T) { usagetest.Run(t, rows.Usage) })
+}

@@ -1,0 +1,32 @@
+package jobs
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+// Read returns the rows of all jobs, for [Add].
+func Read(ctx context.Context, from lists.Storage) ([]lists.Row, error) {
+	return from.Rows(ctx, listName, "")
+}
+
+// Add adds the rows of another storage. Of each job's runs, the later ones stay, so it's safe to repeat.
+func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
+	parts := map[lists.Key]record{}
+	for _, row := range rows {
+		if r := parse(row.Value); r.isWatched() {
+			parts[row.Key] = r
+		}
+	}
+	refused, err := lists.Merge(ctx, to, listName, PerProject, slices.Collect(maps.Keys(parts)), func(key lists.Key, old []byte) []byte {
+		return parse(old).with(parts[key]).encode()
+	})
+	if err == nil && len(refused) > 0 {
+		return fmt.Errorf("the target has no room to watch %d of the jobs: remove retired ones there with gateway jobs forget", len(refused))
+	}
+	return err
+}

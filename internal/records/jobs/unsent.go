@@ -1,0 +1,52 @@
+package jobs
+
+import (
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+// unsentPerProject leaves room beside the watched jobs, for the marks of others.
+const unsentPerProject = 2 * PerProject
+
+// unsent has the parts of rows that wait to be written.
+type unsent struct {
+	parts map[id]record
+	sizes map[uuid.UUID]int // number of parts of each project
+}
+
+func newUnsent() unsent { return unsent{parts: map[id]record{}, sizes: map[uuid.UUID]int{}} }
+
+// add returns false if there is no room. A job that has a row always finds room.
+func (u *unsent) add(job id, part record, hasRow bool) bool {
+	old, known := u.parts[job]
+	if !known {
+		isFull := u.sizes[job.project] >= unsentPerProject || len(u.parts) >= lists.MaxRows
+		if isFull && !hasRow {
+			return false
+		}
+		u.sizes[job.project]++
+	}
+	u.parts[job] = old.with(part)
+	return true
+}
+
+// sent removes a part that was written, unless more has been added to it since.
+func (u *unsent) sent(job id, part record) {
+	if u.parts[job] == part {
+		u.remove(job)
+	}
+}
+
+// remove returns the part that it has removed, or the zero record.
+func (u *unsent) remove(job id) record {
+	part, known := u.parts[job]
+	if !known {
+		return part
+	}
+	delete(u.parts, job)
+	if u.sizes[job.project]--; u.sizes[job.project] == 0 {
+		delete(u.sizes, job.project)
+	}
+	return part
+}

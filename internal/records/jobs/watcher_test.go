@@ -1,0 +1,257 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/middleware"
+)
+
+var project = uuid.MustParse("6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11")
+
+// countedStorage counts its reads, and can fail.
+type countedStorage struct {
+	lists.Storage
+	reads atomic.Int64
+	down  atomic.Bool
+}
+
+func (s *countedStorage) Rows(ctx context.Context, list, group string) ([]lists.Row, error) {
+	if s.reads.Add(1); s.down.Load() {
+		return nil, errors.New("down")
+	}
+	return s.Storage.Rows(ctx, list, group)
+}
+
+func (s *countedStorage) Get(ctx context.Context, list string, keys []lists.Key) ([][]byte, error) {
+	if s.reads.Add(1); s.down.Load() {
+		return nil, errors.New("down")
+	}
+	return s.Storage.Get(ctx, list, keys)
+}
+
+// gateway is a Watcher with its service log.
+type gateway struct {
+	*Watcher
+	t      *testing.T
+	logged sync.Mutex
+	lines  strings.Builder
+}
+
+func start(t *testing.T, storage lists.Storage) *gateway {
+	g := &gateway{t: t}
+	g.Watcher = Watch(storage, slog.New(slog.NewTextHandler(g, nil)))
+	t.Cleanup(func() { g.Close(context.Background()) })
+	synctest.Wait()
+	return g
+}
+
+func (g *gateway) Write(line []byte) (int, error) {
+	g.logged.Lock()
+	defer g.logged.Unlock()
+	return g.lines.Write(line)
+}
+
+func (g *gateway) wantLogged(text string, times int) {
+	g.t.Helper()
+	g.logged.Lock()
+	defer g.logged.Unlock()
+	if got := strings.Count(g.lines.String(), text); got != times {
+		g.t.Errorf("the log has %q %d times, want %d:\n%s", text, got, times, &g.lines)
+	}
+}
+
+// wantMetric checks the series of the job "report". -1 means that there is none.
+func (g *gateway) wantMetric(want float64) {
+	g.t.Helper()
+	synctest.Wait()
+	values, _ := g.samples()
+	got, ok := values[id{project, "report"}]
+	if !ok {
+		got = -1
+	}
+	if got != want || (len(g.Overdue()) > 0) != (want == 1) {
+		g.t.Errorf("the metric is %v, want %v; overdue: %v", got, want, g.Overdue())
+	}
+}
+
+func (g *gateway) list() []Row {
+	g.t.Helper()
+	rows, err := g.List(g.t.Context(), project)
+	if err != nil {
+		g.t.Fatal(err)
+	}
+	return rows
+}
+
+func attempt(name string) middleware.JobNews {
+	return middleware.JobNews{Project: project, Name: name, At: time.Now(), Overdue: time.Hour}
+}
+
+// run returns the news of a run that took a minute, and has just ended.
+func run(worker string) middleware.JobNews {
+	news := attempt("report")
+	news.Worker = worker
+	news.StartedAt = news.At.Add(-time.Minute)
+	news.EndedAt = news.At
+	return news
+}
+
+func TestWatcher_JobIsOverdueUntilItSucceedsAnywhere(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage := lists.InMemory()
+		a, b := start(t, storage), start(t, storage)
+		a.Note(attempt("report"))
+		time.Sleep(59 * time.Minute)
+		failure := run("cron-1")
+		failure.Failed = true
+		a.Note(failure)
+		b.wantMetric(-1)
+
+		time.Sleep(time.Minute + 2*tick)
+		a.wantMetric(1)
+		b.wantMetric(1)
+		start(t, storage).wantMetric(1)
+
+		b.Note(run("cron-2"))
+		time.Sleep(2 * tick)
+		b.wantMetric(0)
+		time.Sleep(readPause)
+		a.wantMetric(0)
+		time.Sleep(recoveredFor + 2*readPause)
+		a.wantMetric(-1)
+		a.wantLogged("project_id="+project.String()+" lock=report since=", 1)
+		a.wantLogged("no longer overdue", 1)
+		if row := a.list()[0]; row.LastSuccess.Worker != "cron-2" || row.LastSuccess.Duration() != time.Minute || row.LastFailure.Worker != "cron-1" {
+			t.Errorf("got %+v", row)
+		}
+	})
+}
+
+func TestWatcher_AsksTheStorageBeforeItCallsAJobOverdue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage := lists.InMemory()
+		a, b := start(t, storage), start(t, storage)
+		for _, at := range []*gateway{a, b, b, b, b, b, b, b, b, b, b} {
+			news := run("cron-1")
+			news.Overdue = 15 * time.Second
+			at.Note(news)
+			time.Sleep(10 * time.Second)
+		}
+		a.wantLogged("overdue", 0)
+	})
+}
+
+func TestWatcher_LateNewsDoesNotReplaceNewer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, old := start(t, lists.InMemory()), run("cron-1")
+		time.Sleep(time.Minute)
+		recent := run("cron-2")
+		recent.Overdue = 4 * time.Hour
+		for _, news := range []middleware.JobNews{recent, old} {
+			g.Note(news)
+			if row := g.list()[0]; row.LastSuccess.Worker != "cron-2" || time.Until(row.OverdueAt) != 4*time.Hour {
+				t.Errorf("got %+v", row)
+			}
+		}
+	})
+}
+
+func TestWatcher_MarkOnlyCountsForWatchedJob(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g, mark := start(t, lists.InMemory()), run("released client")
+		mark.Overdue = 0
+		g.Note(mark)
+		if rows := g.list(); len(rows) != 0 {
+			t.Errorf("got %+v", rows)
+		}
+		g.Note(attempt("report"))
+		g.list()
+		g.Note(mark)
+		if rows := g.list(); rows[0].LastSuccess == nil {
+			t.Errorf("got %+v", rows)
+		}
+	})
+}
+
+func TestWatcher_LimitsTheJobsOfAProject(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := start(t, lists.InMemory())
+		for i := range PerProject + 1 {
+			if ok := g.Note(attempt(fmt.Sprint(i))); ok != (i < PerProject) {
+				t.Fatalf("job %d: got %v", i, ok)
+			}
+		}
+		if rows := g.list(); len(rows) != PerProject || g.Note(attempt("more")) || !g.Note(attempt("0")) || !g.Note(attempt("999")) {
+			t.Errorf("%d jobs are watched, or not the first ones", len(rows))
+		}
+		g.list()
+		g.wantLogged("isn't watched", 1)
+		elsewhere := attempt("more")
+		elsewhere.Project = uuid.New()
+		if found, err := g.Forget(t.Context(), project, "7"); !found || err != nil || !g.Note(attempt("more")) || !g.Note(elsewhere) {
+			t.Errorf("there is no room after forgetting a job, or in another project: %v, %v", found, err)
+		}
+	})
+}
+
+func TestWatcher_ForgottenJobIsNoLongerOverdue(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage := lists.InMemory()
+		a, b := start(t, storage), start(t, storage)
+		a.Note(attempt("report"))
+		time.Sleep(2 * time.Hour)
+		b.Note(attempt("report"))
+		for _, want := range []bool{true, false} {
+			if found, err := b.Forget(t.Context(), project, "report"); found != want || err != nil {
+				t.Errorf("got %v, %v, want %v", found, err, want)
+			}
+		}
+		time.Sleep(readPause + tick)
+		a.wantMetric(0)
+		b.wantMetric(0)
+	})
+}
+
+func TestWatcher_KeepsNewsDuringOutageAndSavesThemOnClose(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage := &countedStorage{Storage: lists.InMemory()}
+		g := start(t, storage)
+		storage.down.Store(true)
+		g.Note(run("cron-1"))
+		time.Sleep(10 * time.Minute)
+		if _, err := g.List(t.Context(), uuid.Nil); err == nil {
+			t.Error("the list doesn't report the outage")
+		}
+		g.wantLogged("can't be updated", 1)
+		storage.down.Store(false)
+		g.Close(t.Context())
+		if rows := start(t, storage).list(); len(rows) != 1 {
+			t.Errorf("got %+v", rows)
+		}
+	})
+}
+
+func TestWatcher_IdleGatewayReadsOnceAMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage := &countedStorage{Storage: lists.InMemory()}
+		start(t, storage).Note(attempt("report"))
+		time.Sleep(2 * time.Hour)
+		before := storage.reads.Load()
+		time.Sleep(time.Hour)
+		if reads := storage.reads.Load() - before; reads > 61 {
+			t.Errorf("%d reads in an hour", reads)
+		}
+	})
+}

@@ -1,0 +1,181 @@
+package usage
+
+import (
+	"context"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/kv"
+)
+
+// InMemory returns an empty Storage for one gateway.
+func InMemory() Storage { return In(kv.InMemory()) }
+
+// In returns the Storage in db. Its buckets are like the hashes in Redis, with the same texts.
+func In(db kv.DB) Storage { return local{db} }
+
+type local struct{ db kv.DB }
+
+const (
+	writersBucket = "usage:writers" // writer → its position, and the time of its last write in Unix seconds
+	periodsBucket = "usage:periods" // period → its Summary
+
+	keyBytes = 150 // of a key with short numbers, in a map or in half-empty pages
+)
+
+func sumsBucket(p Period) string       { return "usage:" + p.String() }            // project → Sums
+func callersBucket(hour Period) string { return "usage:callers:" + hour.String() } // project → callers
+
+func (l local) Add(_ context.Context, b Batch) (position int64, err error) {
+	err = l.db.Update(func(tx kv.Tx) {
+		now := time.Now().Unix()
+		ParseNumbers(tx.Get(writersBucket, b.Writer), []*int64{&position})
+		end := b.After + int64(len(b.Entries))
+		if position < b.After || position >= end {
+			return
+		}
+		if position == 0 {
+			forgetWriters(tx, now)
+		}
+		for _, p := range b.Periods() {
+			addTo(tx, p, b.Entries[position-b.After:])
+		}
+		position = end
+		tx.Put(writersBucket, b.Writer, FormatNumbers([]*int64{&position, &now}))
+	})
+	return position, err
+}
+
+func forgetWriters(tx kv.Tx, now int64) {
+	var old []string
+	tx.Each(writersBucket, func(writer, text string) {
+		var position, seen int64
+		ParseNumbers(text, []*int64{&position, &seen})
+		if now-seen > int64(WriterAge.Seconds()) {
+			old = append(old, writer)
+		}
+	})
+	for _, writer := range old {
+		tx.Put(writersBucket, writer, "")
+	}
+}
+
+func addTo(tx kv.Tx, p Period, entries []Entry) {
+	var summary Summary
+	ParseNumbers(tx.Get(periodsBucket, p.String()), summary.Fields())
+	bucket := sumsBucket(p)
+	for _, e := range entries {
+		project := e.Project.String()
+		var sums Sums
+		stored := tx.Get(bucket, project)
+		ParseNumbers(stored, sums.Fields())
+		sums.add(e.Sums)
+		tx.Put(bucket, project, FormatNumbers(sums.Fields()))
+		if stored == "" {
+			summary.Bytes += keyBytes
+		}
+		if p.Unit == Hour && len(e.Callers) > 0 {
+			summary.Bytes += changeCallers(tx, p, project, func(stored []CallerCounts) []CallerCounts { return mergeCallers(stored, e.Callers) })
+		}
+		summary.Add(e.Counts)
+		summary.Open++
+	}
+	tx.Put(periodsBucket, p.String(), FormatNumbers(summary.Fields()))
+}
+
+// changeCallers returns how many more bytes the callers take afterwards.
+func changeCallers(tx kv.Tx, hour Period, project string, change func([]CallerCounts) []CallerCounts) int64 {
+	bucket := callersBucket(hour)
+	before := tx.Get(bucket, project)
+	after := FormatCallers(change(ParseCallers(before)))
+	tx.Put(bucket, project, after)
+	if before == "" {
+		return int64(keyBytes + len(after))
+	}
+	return int64(len(after) - len(before))
+}
+
+func (l local) Periods(context.Context) (all []Summary, err error) {
+	err = l.db.View(func(tx kv.Tx) {
+		tx.Each(periodsBucket, func(name, text string) {
+			if s, ok := ParseSummary(name, text); ok {
+				all = append(all, s)
+			}
+		})
+	})
+	return all, err
+}
+
+func (l local) Read(ctx context.Context, s Selection, visit func(Period, Entry)) error {
+	for _, p := range s.Periods {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := l.db.View(func(tx kv.Tx) { readPeriod(tx, p, s, visit) }); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func readPeriod(tx kv.Tx, p Period, s Selection, visit func(Period, Entry)) {
+	sums, callers := sumsBucket(p), callersBucket(p)
+	found := func(project, text string) {
+		e, ok := ParseEntry(project, text)
+		if !ok {
+			return
+		}
+		if s.Callers {
+			e.Callers = ParseCallers(tx.Get(callers, project))
+		}
+		visit(p, e)
+	}
+	if s.Projects == nil {
+		tx.Each(sums, found)
+	}
+	for _, project := range s.Projects {
+		found(project.String(), tx.Get(sums, project.String()))
+	}
+}
+
+func (l local) Compact(_ context.Context, hour Period) error {
+	return l.db.Update(func(tx kv.Tx) {
+		text := tx.Get(periodsBucket, hour.String())
+		if text == "" {
+			return
+		}
+		var summary Summary
+		ParseNumbers(text, summary.Fields())
+		var projects []string
+		tx.Each(callersBucket(hour), func(project, _ string) { projects = append(projects, project) })
+		for _, project := range projects {
+			summary.Bytes += changeCallers(tx, hour, project, func(stored []CallerCounts) []CallerCounts { return busiest(stored, TopCallers) })
+		}
+		summary.Open = 0
+		tx.Put(periodsBucket, hour.String(), FormatNumbers(summary.Fields()))
+	})
+}
+
+func (l local) Remove(_ context.Context, p Period) error {
+	return l.db.Update(func(tx kv.Tx) {
+		tx.Drop(sumsBucket(p))
+		tx.Drop(callersBucket(p))
+		tx.Put(periodsBucket, p.String(), "")
+	})
+}
+
+// ParseSummary reads a period's name and its numbers. It reports false for a name that it doesn't know.
+func ParseSummary(name, numbers string) (s Summary, ok bool) {
+	s.Period, ok = ParsePeriod(name)
+	ParseNumbers(numbers, s.Fields())
+	return s, ok
+}
+
+// ParseEntry reads a project's id and its numbers. It reports false if either is missing.
+func ParseEntry(project, numbers string) (e Entry, ok bool) {
+	id, err := uuid.Parse(project)
+	e.Project = id
+	ParseNumbers(numbers, e.Fields())
+	return e, err == nil && numbers != ""
+}

@@ -1,0 +1,373 @@
+package usage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math/rand/v2"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// In a bubble, the clock starts at midnight on 1 January 2000.
+var (
+	newYear = time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)
+	billing = uuid.UUID{1}
+	shop    = uuid.UUID{2}
+	ada     = Caller{User, "ada"}
+	errAway = errors.New("the store is away")
+)
+
+// server is a Storage that can fail, and lose what it has confirmed.
+type server struct {
+	t     *testing.T
+	lists lists.Storage
+	log   testkit.Log
+
+	mu      sync.Mutex
+	storage Storage
+	added   []Batch
+	fault   func() (before, after error) // nil: none
+	calls   int
+	room    Room
+	perDay  int64
+}
+
+func inBubble(t *testing.T, test func(*testing.T, *server)) {
+	t.Parallel()
+	synctest.Test(t, func(t *testing.T) { test(t, &server{t: t, lists: lists.InMemory(), storage: InMemory()}) })
+}
+
+func (s *server) set(change func()) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	change()
+}
+
+func (s *server) setAway(away bool) {
+	s.set(func() {
+		s.fault = nil
+		if away {
+			s.fault = func() (error, error) { return errAway, nil }
+		}
+	})
+}
+
+func (s *server) call(do func(Storage) error) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.calls++
+	var before, after error
+	if s.fault != nil {
+		before, after = s.fault()
+	}
+	if before != nil {
+		return before
+	}
+	return errors.Join(do(s.storage), after)
+}
+
+func (s *server) Add(ctx context.Context, b Batch) (position int64, err error) {
+	err = s.call(func(to Storage) (err error) {
+		s.added = append(s.added, b)
+		position, err = to.Add(ctx, b)
+		return err
+	})
+	return position, err
+}
+
+func (s *server) Periods(ctx context.Context) (all []Summary, err error) {
+	err = s.call(func(from Storage) (err error) {
+		all, err = from.Periods(ctx)
+		return err
+	})
+	return all, err
+}
+
+func (s *server) Read(ctx context.Context, selection Selection, visit func(Period, Entry)) error {
+	var visits []func()
+	err := s.call(func(from Storage) error {
+		return from.Read(ctx, selection, func(p Period, e Entry) { visits = append(visits, func() { visit(p, e) }) })
+	})
+	for _, do := range visits {
+		do()
+	}
+	return err
+}
+
+func (s *server) Compact(ctx context.Context, p Period) error {
+	return s.call(func(in Storage) error { return in.Compact(ctx, p) })
+}
+
+func (s *server) Remove(ctx context.Context, p Period) error {
+	return s.call(func(in Storage) error { return in.Remove(ctx, p) })
+}
+
+// rollBack forgets the last n writes.
+func (s *server) rollBack(n int) {
+	s.set(func() {
+		s.storage = InMemory()
+		s.added = s.added[:len(s.added)-n]
+		for _, b := range s.added {
+			_, _ = s.storage.Add(s.t.Context(), b)
+		}
+	})
+}
+
+// gateway returns a Meter that is closed with the test.
+func (s *server) gateway() *Meter {
+	allowed := func(uuid.UUID) (day, month int64) {
+		s.set(func() { day = s.perDay })
+		return day, 2 * day
+	}
+	m := Start(Config{
+		Storage: s, Lists: s.lists, Logger: slog.New(slog.NewTextHandler(&s.log, nil)), Allowed: allowed,
+		HasLimits: func() bool { day, _ := allowed(billing); return day > 0 },
+		Room:      func() (room Room) { s.set(func() { room = s.room }); return room },
+	})
+	s.t.Cleanup(func() { m.Close(s.t.Context()) })
+	synctest.Wait()
+	return m
+}
+
+func admit(m *Meter, project uuid.UUID, caller Caller, n int) {
+	for range n {
+		m.Add(Request{Time: time.Now(), Project: project, Caller: caller})
+	}
+}
+
+func sleep(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func read(t *testing.T, m *Meter, q Query) Answer {
+	t.Helper()
+	answer, err := m.Read(t.Context(), q)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return answer
+}
+
+// wantRequests checks the admitted requests of all rows, and that what the answer lacks contains a text.
+func wantRequests(t *testing.T, m *Meter, q Query, want int64, lacks string) {
+	t.Helper()
+	answer := read(t, m, q)
+	var got int64
+	for _, row := range answer.Rows {
+		got += row.Requests
+	}
+	said := strings.Join(answer.Lacks, " ")
+	if got != want || !strings.Contains(said, lacks) || (said == "") != (lacks == "") {
+		t.Errorf("%+v: %d requests, want %d; lacks %q, want %q", q, got, want, said, lacks)
+	}
+}
+
+func TestMeter_CountsOnceThroughFaultsAndRestarts(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		faults, random := rand.New(rand.NewPCG(1, 2)), rand.New(rand.NewPCG(3, 4))
+		s.fault = func() (before, after error) {
+			outcomes := []error{nil, nil, errAway}
+			return outcomes[faults.IntN(3)], outcomes[faults.IntN(3)]
+		}
+		gateways := []*Meter{s.gateway(), s.gateway(), s.gateway()}
+		const steps = 3000 // more than an hour
+		for step := range steps {
+			i := random.IntN(len(gateways))
+			admit(gateways[i], uuid.UUID{byte(1 + step%7)}, ada, 1)
+			if step%100 == 0 {
+				gateways[i].Close(t.Context())
+				gateways[i] = s.gateway()
+			}
+			time.Sleep(2 * time.Second)
+		}
+		s.setAway(false)
+		sleep(writeInterval)
+		for _, by := range []Grouping{ByProject, ByDay, ByHour, ByCaller} {
+			wantRequests(t, gateways[0], Query{By: by}, steps, "")
+		}
+	})
+}
+
+func TestMeter_WritesAgainWhatTheStoreHasLost(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		m := s.gateway()
+		serve := func(writes int) {
+			for range writes {
+				admit(m, billing, ada, 1)
+				sleep(writeInterval)
+			}
+		}
+		serve(1000)
+		s.rollBack(5)
+		sleep(keepWritten + writeInterval) // no further request shows it
+		wantRequests(t, s.gateway(), Query{}, 1000, "")
+
+		serve(100)
+		s.rollBack(50)
+		serve(1)
+		const writtenAgain = 13 // those of the last minute
+		wantRequests(t, s.gateway(), Query{}, 1051+writtenAgain, "from 2000-01-01 01:00:00 UTC to 2000-01-01 01:32:50 UTC is missing: the store has lost it")
+		wantRequests(t, m, Query{Since: newYear, Until: newYear.Add(time.Hour)}, 720, "")
+	})
+}
+
+func TestMeter_SaysWhatItDropsInALongOutage(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		m := s.gateway()
+		s.setAway(true)
+		admit(m, billing, ada, 1)
+		sleep(writeInterval)
+		for range maxProjectHours + 3 {
+			admit(m, uuid.New(), ada, 1)
+		}
+		if _, err := m.Read(t.Context(), Query{}); !errors.Is(err, errAway) || m.Err() == nil || m.Dropped() != 3 {
+			t.Errorf("read: %v; write: %v; %d dropped", err, m.Err(), m.Dropped())
+		}
+		s.setAway(false)
+		sleep(writeInterval)
+		wantRequests(t, s.gateway(), Query{By: ByDay, Total: true}, 1+maxProjectHours, "more sums than it can keep")
+		if m.Err() != nil || s.log.Count("usage waits in memory") != 1 || s.log.Count("usage is written again") != 1 {
+			t.Errorf("error %v; log:\n%s", m.Err(), &s.log)
+		}
+	})
+}
+
+func TestMeter_CloseWaitsForTheStoreAndThenLogsTheSums(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		for _, outage := range []time.Duration{9 * time.Second, 11 * time.Second} {
+			m := s.gateway()
+			admit(m, billing, ada, 7)
+			s.setAway(true)
+			time.AfterFunc(outage, func() { s.setAway(false) })
+			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+			m.Close(ctx)
+			cancel()
+			m.queue = queue{} // the cleanup closes it again
+		}
+		sleep(time.Minute)
+		wantRequests(t, s.gateway(), Query{}, 7, "")
+		if s.log.Count("project_id="+billing.String()+" hour=2000-01-01T00:00:00.000Z requests=7") != 1 {
+			t.Errorf("log:\n%s", &s.log)
+		}
+	})
+}
+
+func TestMeter_IdleCallsTheStoreOnceAnHour(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		admit(s.gateway(), billing, ada, 1)
+		sleep(3 * time.Hour)
+		s.set(func() { s.calls = 0 })
+		sleep(24 * time.Hour)
+		if s.calls != 24 {
+			t.Errorf("%d calls in a day", s.calls)
+		}
+	})
+}
+
+func TestMeter_FindsBusyCallersAmongVeryMany(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		gateways := []*Meter{s.gateway(), s.gateway()}
+		const visitors = 60_000
+		for i := range visitors {
+			m := gateways[i%2]
+			admit(m, billing, Caller{Address, fmt.Sprint("visitor ", i)}, 1)
+			if i > visitors/2 && i%49 == 0 { // it comes when all lists are full
+				admit(m, billing, ada, 1)
+			}
+			if m.mu.Lock(); m.open.callers > callersOfOne {
+				t.Fatalf("%d callers in memory", m.open.callers)
+			}
+			m.mu.Unlock()
+			time.Sleep(2 * time.Millisecond)
+		}
+		sleep(writeInterval)
+		const sent = visitors / 2 / 49
+		rows := read(t, gateways[0], Query{By: ByCaller}).Rows
+		if top := rows[0]; len(rows) != TopCallers+1 || top.Caller != ada || !top.Estimate || top.Requests > sent || top.Requests < sent*9/10 {
+			t.Errorf("%d rows, the first is %+v", len(rows), top)
+		}
+		wantRequests(t, gateways[0], Query{By: ByCaller}, visitors+sent, "")
+	})
+}
+
+func TestTally_KeepsABoundedNumberOfCallers(t *testing.T) {
+	open := newTally()
+	for i := range maxCallers + 500 {
+		open.add(Request{Time: newYear, Project: uuid.UUID{byte(i % 250)}, Caller: Caller{User, fmt.Sprint(i)}})
+	}
+	var listed, unlisted int64
+	for _, e := range open.entries() {
+		listed += int64(len(e.Callers))
+		unlisted += e.Unlisted
+	}
+	if open.callers != maxCallers || listed != 250*OpenCallers || listed+unlisted != maxCallers+500 {
+		t.Errorf("%d callers in memory; %d listed, and %d not", open.callers, listed, unlisted)
+	}
+}
+
+func TestCaller_IDIsOneShortLine(t *testing.T) {
+	for id, want := range map[string]string{
+		"auth0|Zoë 1":                  "auth0|Zoë 1",
+		"a\n1 1 1 1 1 0 user b\x00":    "a�1 1 1 1 1 0 user b�",
+		"\xff\u202e":                   "��",
+		"a" + strings.Repeat("é", 100): "a" + strings.Repeat("é", 63) + "�…",
+	} {
+		if got := (Caller{User, id}).cleaned().ID; got != want {
+			t.Errorf("%q became %q", id, got)
+		}
+	}
+}
+
+func TestSpent_FollowsAllGateways(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		time.Sleep(time.Until(at("2000-01-30 22:50")))
+		s.perDay = 10
+		a, b := s.gateway(), s.gateway()
+		want := func(when string, m *Meter, today, thisMonth int64) {
+			t.Helper()
+			if got, _ := m.Spent(billing); got != (Spent{today, thisMonth}) {
+				t.Errorf("%s: spent %v, want %d and %d", when, got, today, thisMonth)
+			}
+			synctest.Wait()
+		}
+		want("at first", a, 0, 0)
+		admit(a, billing, ada, 3)
+		want("at once", a, 3, 3)
+		sleep(2 * writeInterval)
+		want("after its own write", a, 3, 3)
+		want("10 s later at another gateway", b, 3, 3)
+		sleep(time.Hour + 20*time.Second)
+		admit(b, billing, ada, 5)
+		sleep(2 * writeInterval)
+		want("after a quiet hour, at the first request", a, 3, 3)
+		want("at the second", a, 8, 8)
+		want("after a restart", s.gateway(), 8, 8)
+		if near := a.NearLimits(); len(near) != 1 || near[0] != (Share{billing, PerDay, 8, 10}) {
+			t.Errorf("near their limits: %v", near)
+		}
+
+		s.setAway(true)
+		admit(a, billing, ada, 1)
+		sleep(5 * time.Minute)
+		want("during an outage", a, 9, 9)
+		sleep(5 * time.Minute)
+		want("on the next day", a, 0, 9)
+		s.setAway(false)
+		sleep(idleLoadInterval + writeInterval)
+		want("after the outage", b, 0, 9)
+		s.setAway(true)
+		sleep(24 * time.Hour)
+		want("in the next month", b, 0, 0)
+	})
+}

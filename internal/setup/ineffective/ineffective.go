@@ -1,0 +1,118 @@
+// Package ineffective finds settings that are valid, but can't take effect together with the others.
+package ineffective
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
+)
+
+// Settings returns a warning for each setting, or field of the policy, that a serving gateway would ignore, and for
+// each check that a client could get around.
+func Settings(s configs.Settings, p *policy.Policy) []string {
+	f := finder{Settings: s, policy: p}
+	f.forwarding()
+	f.store()
+	f.keys()
+	return f.warnings
+}
+
+type finder struct {
+	configs.Settings
+	policy   *policy.Policy
+	warnings []string
+}
+
+func (f *finder) warn(what, why string) {
+	f.warnings = append(f.warnings, fmt.Sprintf("%s: has no effect, because %s", what, why))
+}
+
+// warnAt is warn for a line of the policy.
+func (f *finder) warnAt(line int, what, why string) {
+	f.warnings = append(f.warnings, f.policy.Warning(line, what, "has no effect, because "+why))
+}
+
+// variables warns about those that begin with one of the prefixes, unless they have their default.
+func (f *finder) variables(why string, prefixes ...string) {
+	for _, set := range f.LogValue().Group() {
+		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(set.Key, prefix) }) {
+			f.warn(set.Key, why)
+		}
+	}
+}
+
+// fields warns about those that the policy sets.
+func (f *finder) fields(why string, names ...string) {
+	for _, name := range names {
+		if f.policy.Sets(name) {
+			f.warnAt(f.policy.Line(name), name, why)
+		}
+	}
+}
+
+var requestLimits = []string{"requests_per_minute", "caller_requests_per_minute", "requests_per_day", "requests_per_month", "when_store_unavailable"}
+
+func (f *finder) forwarding() {
+	routes := f.routes()
+	switch {
+	case len(routes) == 0:
+		const why = "nothing is forwarded; set GATEWAY_UPSTREAM, or the upstream of a route"
+		f.variables(why, "GATEWAY_UPSTREAM_", "GATEWAY_PROXY_", "GATEWAY_AUDIT_FORWARDED", "GATEWAY_TRUSTED_HEADERS")
+		f.fields(why, requestLimits...)
+		f.userIssuers(why)
+		return
+	case !slices.ContainsFunc(routes, authenticates):
+		const why = "authentication is off for all forwarded requests; change GATEWAY_PROXY_AUTH, or the auth of a route"
+		f.fields(why, requestLimits...)
+		f.userIssuers(why)
+	case !f.policy.Sets("requests_per_minute") && !f.policy.Sets("caller_requests_per_minute"):
+		f.fields("forwarded requests aren't counted; set requests_per_minute", "when_store_unavailable")
+	}
+	f.trust()
+	if f.Upstream.IsSet() && !slices.ContainsFunc(routes, func(r *routing.Route) bool { return r.Upstream == nil }) {
+		f.warn("GATEWAY_UPSTREAM", "the routes cover all paths, and each has its own upstream or denies")
+	}
+	if !slices.ContainsFunc(routes, func(r *routing.Route) bool { return r.Given.Auth == "" }) {
+		f.variables("every forwarded path has a route with its own auth", "GATEWAY_PROXY_AUTH")
+	}
+}
+
+func (f *finder) userIssuers(why string) {
+	for _, issuer := range f.policy.Issuers() {
+		for _, rule := range issuer.AllRules() {
+			if rule.Role != auth.ServiceRole && !rule.Disabled {
+				text := "has no effect, because users can't hold locks, and " + why
+				f.warnings = append(f.warnings, f.policy.Warning(rule.Line, "issuers."+issuer.Name, text))
+			}
+		}
+	}
+}
+
+func (f *finder) store() {
+	if f.AuditHistory.Memory {
+		f.variables("GATEWAY_AUDIT_HISTORY is memory", "GATEWAY_AUDIT_HISTORY_")
+		f.warnings = append(f.warnings, UsageInMemory(f.policy)...)
+	}
+	if !slices.Contains([]string{configs.SchemeRedis, configs.SchemeRediss, configs.SchemeUnix}, f.Store.Scheme) &&
+		f.AuditHistory.URL.Scheme != configs.SchemeRediss { // that history uses the TLS settings
+		f.variables("GATEWAY_STORE isn't Redis", "GATEWAY_REDIS_")
+	}
+	if !strings.HasPrefix(f.Store.Scheme, "postgres") {
+		f.variables("GATEWAY_STORE isn't PostgreSQL", "GATEWAY_POSTGRES_")
+	}
+}
+
+func (f *finder) keys() {
+	if len(f.Secrets) == 0 && !f.JWKS.IsSet() && !f.JWKSURL.IsSet() {
+		f.variables("it doesn't apply to the issuers of the policy, and there are no other keys", "GATEWAY_JWT_ISSUER", "GATEWAY_JWT_AUDIENCE")
+	}
+	if slices.ContainsFunc(f.policy.Issuers(), func(issuer auth.Issuer) bool { return issuer.Name == f.JWTIssuer }) {
+		f.variables("GATEWAY_JWT_ISSUER is an issuer of the policy, so only that issuer's keys verify credentials; change one of them",
+			"GATEWAY_JWT_SECRET", "GATEWAY_JWKS_")
+	}
+}

@@ -1,0 +1,93 @@
+// Package password reads the admin listener's password file, and checks passwords against it.
+package password
+
+import (
+	"crypto/sha256"
+	"crypto/subtle"
+	"errors"
+	"fmt"
+	"iter"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// Parse returns the passwords in a file, one per line, without the spaces around them. Comments aren't passwords.
+// Errors never quote the file.
+func Parse(file []byte) (passwords []string, err error) {
+	text := input.Text(file)
+	if line, err := input.CheckText(text); err != nil {
+		return nil, fmt.Errorf("line %d: %w", line, err)
+	}
+	for _, password := range lines(text) {
+		passwords = append(passwords, password)
+	}
+	if len(passwords) == 0 {
+		return nil, errors.New("no password in the file (a line that starts with #, or looks like another comment, isn't one); " +
+			"write for example the output of: openssl rand -base64 24")
+	}
+	return passwords, nil
+}
+
+// Warnings names the lines of a valid file that log in, but probably not as their author meant. They never quote it.
+func Warnings(file []byte) (warnings []string) {
+	const most = 20
+	for number, password := range lines(input.Text(file)) {
+		if problem := doubt(password); problem != "" && len(warnings) < most {
+			warnings = append(warnings, fmt.Sprintf("GATEWAY_ADMIN_PASSWORD_FILE: line %d: %s, "+
+				"but the whole line logs in as it is; write only the password", number, problem))
+		}
+	}
+	return warnings
+}
+
+func doubt(password string) string {
+	switch format := input.OtherFormat(password); {
+	case format != "":
+		return "looks like " + format
+	case input.IsUnexpanded(password):
+		return "looks like a variable or command that was not expanded"
+	case input.Clean(password) != password || strings.Contains(password, " // "):
+		return "has quotes, a comment or invisible characters around the password"
+	}
+	return ""
+}
+
+// lines yields the passwords with their line numbers.
+func lines(text []byte) iter.Seq2[int, string] {
+	return func(yield func(int, string) bool) {
+		for i, line := range strings.Split(string(text), "\n") {
+			visible := input.Trim(line)
+			if visible != "" && !input.IsComment(visible) && !yield(i+1, strings.TrimSpace(line)) {
+				return
+			}
+		}
+	}
+}
+
+// Set has the accepted passwords. Call Load first. It's safe for concurrent use.
+type Set struct {
+	Failures Failures
+
+	passwords atomic.Pointer[[]string]
+}
+
+// Load replaces the passwords with those in a file. After an error, the old ones stay.
+func (s *Set) Load(file []byte) error {
+	passwords, err := Parse(file)
+	if err == nil {
+		s.passwords.Store(&passwords)
+	}
+	return err
+}
+
+// Accepts reports whether sent is one of the passwords. Its timing doesn't tell how close a guess was.
+func (s *Set) Accepts(sent string) bool {
+	got := sha256.Sum256([]byte(sent))
+	return slices.ContainsFunc(*s.passwords.Load(), func(password string) bool {
+		want := sha256.Sum256([]byte(password))
+		return subtle.ConstantTimeCompare(got[:], want[:]) == 1
+	})
+}
