@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -128,6 +129,20 @@ func TestDecodeBody_ReadsEverySavedForm(t *testing.T) {
 	for _, body := range []string{"'{ttl_seconds: 30}'", "{“ttl_seconds”: 30}"} {
 		if _, err := decodeBody([]byte(body)); !errors.Is(err, errQuotes) {
 			t.Errorf("%s: %v", body, err)
+		}
+	}
+}
+
+func TestDefaultHolder(t *testing.T) {
+	long := strings.Repeat("s", MaxHolder)
+	for want, principal := range map[string]auth.Principal{
+		"key_1 at ::1":            {KeyID: "key_1", UserID: "u"},
+		"worker at ::1":           {KeyID: "random", UserID: "worker", Issuer: "ci"},
+		long[:118] + "... at ::1": {UserID: long, Issuer: "ci"},
+		"::1":                     {KeyID: "random", UserID: "müller", Issuer: "ci"},
+	} {
+		if got := defaultHolder(Caller{Principal: principal}, "::1"); got != want {
+			t.Errorf("got %q, want %q", got, want)
 		}
 	}
 }
