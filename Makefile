@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help setup run build dist test lint bench compare compare-locks compare-forwarding usage-scenarios sizing faults fuzz tidy modules gcc servers apt-install
+.PHONY: help setup run build dist test lint bench compare compare-locks compare-forwarding test-long sizing faults fuzz tidy modules gcc servers apt-install
 
 GOLANGCI_LINT_VERSION := v2.15.0
 GOLANGCI_LINT := .tools/bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
@@ -68,8 +68,8 @@ compare-locks: servers build ## Measure locks on each store and compare them wit
 compare-forwarding: servers modules ## Measure forwarding and compare it with nginx and haproxy; needs both, and wrk
 	cd e2e && go test -run='^TestCompare(WithNginx|Counting|Rules|Policies)$$' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
 
-usage-scenarios: servers modules ## Check usage through faults, with a million callers, and with 10,000 projects; needs nginx
-	cd e2e && go test -run='^TestUsageScenario' -v -timeout=$(TIMEOUT) . -usage
+test-long: servers modules $(NODE_MODULES) ## Run the scenarios that take minutes
+	cd e2e && TEST_LONG=1 go test -count=1 -timeout=30m -run="^($$(awk -F '[ (]' '/^func Test/ { name = $$2 } /testkit.Long\(t\)/ { print name }' *_test.go | paste -sd '|' -))$$" .
 
 sizing: servers modules ## Measure the memory of the gateway and of Redis
 	cd e2e && go test -run='^TestSizing$$' -v -timeout=$(TIMEOUT) . -compare

@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"context"
-	"flag"
 	"fmt"
 	"net"
 	"net/http"
@@ -15,19 +14,11 @@ import (
 	"github.com/google/uuid"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
-
-var lines = flag.Bool("lines", false, "run the scenarios for waiting, which need a machine that isn't overloaded")
-
-func needLines(t *testing.T) {
-	if !*lines {
-		t.Skip("needs -lines")
-	}
-	t.Parallel()
-}
 
 // lineStores return the settings for a store, and for the same one from further away.
 var lineStores = map[string]func(*testing.T) (near, far settings){
@@ -82,7 +73,8 @@ func (c *client) waitFor(key string, token uuid.UUID) (granted bool) {
 }
 
 func TestLines_EqualTurns(t *testing.T) {
-	needLines(t)
+	testkit.Long(t)
+	t.Parallel()
 	eachLineStore(t, 1_000_000, func(t *testing.T, clients []*client) {
 		const workers, total = 6, 240
 		first := uuid.New()
@@ -147,7 +139,8 @@ func queueUp(t *testing.T, clients []*client, count int) (serve func()) {
 }
 
 func TestLines_OrderSurvivesTheEndOfGateways(t *testing.T) {
-	needLines(t)
+	testkit.Long(t)
+	t.Parallel()
 	eachLineStore(t, 1_000_000, func(t *testing.T, clients []*client) {
 		serve := queueUp(t, clients, 12)
 		clients[1].gateway.kill()
@@ -157,7 +150,8 @@ func TestLines_OrderSurvivesTheEndOfGateways(t *testing.T) {
 }
 
 func TestLines_OrderSurvivesFlushAll(t *testing.T) {
-	needLines(t)
+	testkit.Long(t)
+	t.Parallel()
 	project, server := uuid.New(), startRedis(t)
 	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": server.URL(), "GATEWAY_POLICY_FILE": unlimited(t, project)}
 	serve := queueUp(t, []*client{start(t, shared).client(t, project), start(t, shared).client(t, project)}, 12)
@@ -168,7 +162,8 @@ func TestLines_OrderSurvivesFlushAll(t *testing.T) {
 }
 
 func TestLines_ThousandWaitersGoAway(t *testing.T) {
-	needLines(t)
+	testkit.Long(t)
+	t.Parallel()
 	const crowd = 1000
 	eachLineStore(t, 1_000_000, func(t *testing.T, clients []*client) {
 		for _, how := range []string{"disconnected", "killed"} {
@@ -205,7 +200,8 @@ func TestLines_ThousandWaitersGoAway(t *testing.T) {
 
 // TestLines_StandbysLeaveTheQuota takes five minutes. Each standby sends its requests to the gateways in turn.
 func TestLines_StandbysLeaveTheQuota(t *testing.T) {
-	needLines(t)
+	testkit.Long(t)
+	t.Parallel()
 	const standbys = 300
 	project, leader := uuid.New(), uuid.New()
 	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL()}

@@ -4,6 +4,9 @@
 //
 // A test starts a gateway with start and sends requests with a client. Every response, log line and
 // exit code is checked for what they all have in common: see response.check and gateway.checkLogs.
+//
+// A scenario that takes more than a few seconds begins with testkit.Long(t), and then t.Parallel if it mostly waits.
+// `make test-long` runs those; to run one, use TEST_LONG=1 go test -run NAME.
 package e2e
 
 import (

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"flag"
 	"io"
 	"net"
 	"net/http"
@@ -15,8 +14,6 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
-
-var withNginx = flag.Bool("nginx", false, "run TestEdge_BehindNginx; needs nginx")
 
 // edgeManual returns the code of docs/edge.md in a language.
 func edgeManual(t *testing.T, language string) (code string) {
@@ -44,9 +41,7 @@ func TestEdge_PolicyOfTheManualIsSound(t *testing.T) {
 }
 
 func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
-	if !*withNginx {
-		t.Skip("needs nginx; run it with -nginx")
-	}
+	testkit.Long(t)
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Upgrade") != "" {

@@ -8,13 +8,12 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"sync"
 	"testing"
 )
 
 // previousRelease is the commit whose gateways may share a store with this one.
-const previousRelease = "cb5295e"
+const previousRelease = "215a077"
 
 // startPrevious is start for a gateway of the previous release.
 func startPrevious(t testing.TB, given settings) *gateway {
@@ -28,15 +27,12 @@ func startPrevious(t testing.TB, given settings) *gateway {
 	return g
 }
 
-// previousBinary returns the path of the previous release. The first call builds it from git's history, unless an
-// earlier run has done so.
+// previousBinary returns the path of the previous release. The first call builds it from git's history, as it
+// was released, unless an earlier run has done so.
 var previousBinary = sync.OnceValues(func() (string, error) {
 	path, err := filepath.Abs("../.tools/bin/gateway-" + previousRelease)
 	if err != nil {
 		return "", err
-	}
-	if withRaceDetector() {
-		path += "-race"
 	}
 	if _, err := os.Stat(path); err == nil {
 		return path, nil
@@ -51,8 +47,8 @@ var previousBinary = sync.OnceValues(func() (string, error) {
 	}
 	// Renaming it last guarantees that the file is complete.
 	unfinished := fmt.Sprint(path, ".", os.Getpid())
-	args := slices.Concat([]string{"build", "-C", source, "-buildvcs=false"}, buildFlags(), []string{"-o", unfinished, "./cmd/gateway"})
-	if out, err := exec.CommandContext(context.Background(), "go", args...).CombinedOutput(); err != nil { //nolint:gosec // our own arguments
+	build := exec.CommandContext(context.Background(), "make", "-C", source, "build", "VERSION="+previousRelease, "OUTPUT="+unfinished) //nolint:gosec // our own arguments
+	if out, err := build.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("%w\n%s", err, out)
 	}
 	return path, os.Rename(unfinished, path)

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"flag"
 	"fmt"
 	"math/rand/v2"
 	"regexp"
@@ -15,8 +14,6 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
-
-var schedule = flag.Bool("schedule", false, "start a job 30 times with all three clients, which takes 8 minutes")
 
 const (
 	scheduleStarts   = 30
@@ -41,9 +38,8 @@ var scheduleRounds = []struct {
 
 // TestSchedule starts three workers, one for each client, like cron on machines whose clocks differ.
 func TestSchedule(t *testing.T) {
-	if !*schedule {
-		t.Skip("needs -schedule")
-	}
+	testkit.Long(t)
+	t.Parallel()
 	const folder = "../e2e/testdata/schedule"
 	programs := []string{
 		"gateway run job --once ${ONCE}s -- sh " + folder + "/job.sh",

@@ -2,7 +2,6 @@ package e2e
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -19,18 +18,10 @@ import (
 
 	"github.com/project-locks/gateway/internal/admin/usageapi"
 	meter "github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
-
-var usageScenarios = flag.Bool("usage", false, "run the long scenarios of usage: TestUsageScenario_*")
-
-func skipUnlessUsage(t *testing.T) {
-	t.Helper()
-	if !*usageScenarios {
-		t.Skip("takes minutes; run with -usage")
-	}
-}
 
 // replyCutter is a relay that passes every request on, but closes the connection instead of some replies.
 type replyCutter struct {
@@ -92,7 +83,8 @@ func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 // TestUsageScenario_EqualsWhatClientsCounted restarts three gateways in turn, kills their store for 20 s, and cuts off
 // its replies.
 func TestUsageScenario_EqualsWhatClientsCounted(t *testing.T) {
-	skipUnlessUsage(t)
+	testkit.Long(t)
+	t.Parallel()
 	cases := together(t)
 	defer cases.wait()
 	cases.run("redis", func(t *testing.T) {

@@ -21,6 +21,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/history"
 	meter "github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/records/usage/usagetest"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore/store/pgstore"
@@ -30,7 +31,7 @@ import (
 
 // TestUsageScenario_MillionCallers uses a Redis of 30 MB that hides its limit, and evicts leases beyond it.
 func TestUsageScenario_MillionCallers(t *testing.T) {
-	skipUnlessUsage(t)
+	testkit.Long(t)
 	const callers, projects, regularShare = 1_000_000, 200, 25
 	redis := redistest.Start(t, "--maxmemory", "30mb", "--maxmemory-policy", "volatile-lru", "--appendonly", "no")
 	s := settings{
@@ -101,7 +102,7 @@ func visitAs(t *testing.T, client *fasthttp.HostClient, key, address string) {
 
 // TestUsageScenario_MonthOfManyProjects prints how long it takes to read a month, and how long locks take meanwhile.
 func TestUsageScenario_MonthOfManyProjects(t *testing.T) {
-	skipUnlessUsage(t)
+	testkit.Long(t)
 	for name, open := range map[string]func(*testing.T) (string, audit.Keeper){
 		"redis": func(t *testing.T) (string, audit.Keeper) {
 			url := startRedis(t).URL()
