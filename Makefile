@@ -1,5 +1,6 @@
 .DEFAULT_GOAL := help
-.PHONY: help setup run build dist test lint bench compare compare-locks compare-forwarding test-long sizing faults fuzz tidy modules gcc servers apt-install
+.PHONY: help setup run build dist test test-e2e test-cached test-uncached test-js test-race test-long other-systems lint
+.PHONY: bench compare compare-locks compare-forwarding sizing faults fuzz tidy modules gcc servers long-servers apt-install
 
 GOLANGCI_LINT_VERSION := v2.15.0
 GOLANGCI_LINT := .tools/bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
@@ -9,8 +10,11 @@ NFPM := .tools/bin/nfpm-$(NFPM_VERSION)
 VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo development)
 SUDO := $(if $(filter-out 0,$(shell id -u)),sudo)
 
-# Removes gRPC's debug pages: 12 MB that nothing uses.
-TAGS := grpcnotrace
+# The flags of a release. Each other set of flags compiles all dependencies again, which takes minutes, so these are in
+# the environment: the linter and the programs that tests build get them too.
+# The tag removes gRPC's debug pages: 12 MB that nothing uses.
+export CGO_ENABLED := 0
+export GOFLAGS := $(shell go env GOFLAGS 2>/dev/null) -trimpath -tags=grpcnotrace
 
 # All but the first are modules of their own, so that the gateway doesn't get their dependencies.
 MODULES := . clients/go examples e2e compat
@@ -27,26 +31,65 @@ each-module = @failed=0; for module in $(MODULES); do (cd $$module && $(1)) || f
 # Time limit for the tests or benchmarks of one package.
 TIMEOUT := 10m
 
+# The linter includes go vet, which would otherwise analyze all dependencies once more for each set of flags.
+GO_TEST = go test -vet=off -timeout=$(TIMEOUT)
+
 # Without a usable git repository, for example one owned by another user, go build would fail.
 ifeq ($(shell git log -1 --format=%H 2>/dev/null),)
 export GOFLAGS += -buildvcs=false
 endif
 
 help: ## Show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "  make %-18s  %s\n", $$1, $$2 }' Makefile
+	@awk -F ':.*## ' '/^[a-z0-9-]+:.*## / { printf "  make %-18s  %s\n", $$1, $$2 }' Makefile
 
-# Disabling inlining makes the first build a third faster.
 run: ## Start a gateway for development, with its own store and key
-	CGO_ENABLED=0 go build -tags $(TAGS) -gcflags=all=-l -ldflags '-X main.version=$(VERSION)' -o .tools/bin/gateway ./cmd/gateway
+	@$(MAKE) --no-print-directory build OUTPUT=.tools/bin/gateway
 	.tools/bin/gateway dev
 
-# Sockets use other system calls with the race detector, so they're also tested with the flags of a release.
-# The test of the image, which only root can run, uses these flags too. Building first keeps the compiler out of its time limit.
-test: gcc servers modules $(NODE_MODULES) $(EXPRESS) ## Run all tests, with the race detector
-	$(if $(SUDO),,$(MAKE) --no-print-directory build OUTPUT=/dev/null)
-	$(call each-module,CGO_ENABLED=1 go test -race -shuffle=on -count=1 -timeout=$(TIMEOUT) ./...)
-	CGO_ENABLED=0 go test -tags $(TAGS) -trimpath -count=1 ./internal/edge/socket ./proxy
+# Building first keeps the jobs from compiling the same packages, and the compiler out of the tests' time limits.
+test: servers modules $(NODE_MODULES) $(EXPRESS) ## Run all tests but the long ones
+	@$(MAKE) --no-print-directory build OUTPUT=/dev/null
+	@$(MAKE) --no-print-directory --keep-going --jobs=3 $(if $(filter output-sync,$(.FEATURES)),--output-sync) \
+		test-e2e test-cached test-js test-uncached
+
+test-e2e:
+	cd e2e && $(GO_TEST) -shuffle=on -count=1 ./...
+
+# Go skips a package whose code and files haven't changed. It doesn't notice files outside the module, or those that
+# another program reads. So these packages and the other modules always run.
+UNCACHED := . ./deploy
+
+test-cached:
+	@$(GO_TEST) $(filter-out $(shell go list $(UNCACHED)),$(shell go list -e ./...))
+
+test-uncached: MODULES := $(filter-out . e2e,$(MODULES))
+test-uncached:
+	$(GO_TEST) -shuffle=on -count=1 $(UNCACHED)
+	$(call each-module,$(GO_TEST) -shuffle=on -count=1 ./...)
+
+test-js:
 	cd clients/js && npm test
+
+# The last release and the image are built without the race detector.
+test-race: gcc servers modules $(NODE_MODULES) $(EXPRESS) ## Run the Go tests of make test with the race detector
+	@$(MAKE) --no-print-directory build OUTPUT=/dev/null
+	$(call each-module,CGO_ENABLED=1 $(GO_TEST) -race -shuffle=on -count=1 ./...)
+
+# The long tests are those that call testkit.Long.
+LONG_FILES = $(shell grep -rlF --include='*_test.go' --exclude-dir=node_modules 'testkit.Long(t)' *)
+LONG_TESTS = $(shell awk -F '[ ()]' '/^func / { name = $$2 } /testkit\.Long\(t\)/ { print name }' $(LONG_FILES) | grep -E '$(value ONLY)' | paste -sd '|' -)
+
+# All packages start at once, because most of their tests wait.
+test-long: TIMEOUT := 25m
+test-long: servers long-servers modules $(NODE_MODULES) $(EXPRESS) ## Run the scenarios that take minutes; ONLY=REGEXP selects some
+	@test -n '$(LONG_TESTS)' || { echo 'No long test matches ONLY=$(value ONLY).' >&2; exit 1; }
+	@printf '%s\n' $(sort $(dir $(LONG_FILES))) | TEST_LONG=1 PATH="$$PATH:/usr/sbin:$(CURDIR)/.tools/bin" \
+		xargs -P 0 -n 1 sh -c 'cd "$$0" && $(GO_TEST) -count=1 -run="^($(LONG_TESTS))$$" .'
+
+# Nothing runs these programs, so the compiler can save the time for optimizing and for debug information.
+other-systems: ## Check that the gateway compiles for Windows and macOS
+	GOOS=windows GOARCH=amd64 go build -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o /dev/null ./cmd/gateway
+	GOOS=darwin GOARCH=arm64 go build -gcflags='all=-N -l -dwarf=false' -ldflags=-w -o /dev/null ./cmd/gateway
 
 # The comparison with etcd has no tests for make test.
 lint: MODULES += e2e/lockbench
@@ -55,7 +98,7 @@ lint: $(GOLANGCI_LINT) $(NODE_MODULES) ## Run the linters and check the formatti
 	cd clients/js && npm run lint
 
 bench: servers modules ## Run all benchmarks
-	$(call each-module,CGO_ENABLED=0 go test -run='^$$' -bench=. -timeout=$(TIMEOUT) ./...)
+	$(call each-module,$(GO_TEST) -run='^$$' -bench=. ./...)
 
 # Another gateway to compare with, for example AGAINST=/tmp/gateway.
 AGAINST :=
@@ -67,9 +110,6 @@ compare-locks: servers build ## Measure locks on each store and compare them wit
 
 compare-forwarding: servers modules ## Measure forwarding and compare it with nginx and haproxy; needs both, and wrk
 	cd e2e && go test -run='^TestCompare(WithNginx|Counting|Rules|Policies)$$' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
-
-test-long: servers modules $(NODE_MODULES) ## Run the scenarios that take minutes
-	cd e2e && TEST_LONG=1 go test -count=1 -timeout=30m -run="^($$(awk -F '[ (]' '/^func Test/ { name = $$2 } /testkit.Long\(t\)/ { print name }' *_test.go | paste -sd '|' -))$$" .
 
 sizing: servers modules ## Measure the memory of the gateway and of Redis
 	cd e2e && go test -run='^TestSizing$$' -v -timeout=$(TIMEOUT) . -compare
@@ -97,7 +137,7 @@ fuzz: modules ## Fuzz every parser, for a minute each
 OUTPUT := gateway
 
 build: ## Build the static binary ./gateway
-	CGO_ENABLED=0 go build -tags $(TAGS) -trimpath -ldflags "-s -w -X main.version=$(VERSION)" -o $(OUTPUT) ./cmd/gateway
+	go build -ldflags "-s -w -X main.version=$(VERSION)" -o $(OUTPUT) ./cmd/gateway
 
 PLATFORMS := linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64 windows-arm64
 
@@ -108,7 +148,7 @@ dist: $(NFPM) ## Build the archives and Debian packages of a release in dist/
 		GOOS=$${platform%-*} GOARCH=$${platform#*-} $(MAKE) --no-print-directory build OUTPUT=dist/build/$$platform/ || exit 1; done
 	VERSION='$(VERSION)' NFPM='$(CURDIR)/$(NFPM)' deploy/package
 
-setup: servers modules $(NODE_MODULES) $(EXPRESS) $(GOLANGCI_LINT) ## Install everything the other targets need
+setup: servers long-servers modules $(NODE_MODULES) $(EXPRESS) $(GOLANGCI_LINT) ## Install everything the other targets need
 
 tidy: ## Tidy go.mod, and make it require the last commit of the Go client
 	clients/pin
@@ -129,15 +169,22 @@ servers:
 	@command -v curl >/dev/null && command -v openssl >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES='curl openssl'
 	@command -v chromium >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=chromium
 	@command -v promtool >/dev/null || $(MAKE) --no-print-directory --silent .tools/bin/promtool
+	@test "$$(uname)" != Linux || command -v systemd-analyze >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=systemd
 
-# Only unpacked: before Debian 13, it's part of a package that would start a server on the admin port.
-.tools/bin/promtool:
-	@command -v apt-get >/dev/null || { echo 'The tests need promtool: install Prometheus.' >&2; exit 1; }
+# The long tests run the manual's recipes for these.
+long-servers: servers
+	@PATH="$$PATH:/usr/sbin" && command -v nginx >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=nginx
+	@PATH="$$PATH:/usr/sbin" && command -v logrotate >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=logrotate
+	@command -v prometheus >/dev/null || $(MAKE) --no-print-directory --silent .tools/bin/prometheus
+
+# Only unpacked: the package prometheus would start a server on the admin port. Before Debian 13, it also has promtool.
+.tools/bin/promtool .tools/bin/prometheus:
+	@command -v apt-get >/dev/null || { echo 'The tests need $(@F): install Prometheus.' >&2; exit 1; }
 	$(SUDO) apt-get update
-	mkdir -p .tools/bin .tools/prometheus
-	cd .tools/prometheus && { apt-get download promtool 2>/dev/null || apt-get download prometheus; } && dpkg-deb --extract *.deb .
-	mv .tools/prometheus/usr/bin/promtool $@
-	rm -r .tools/prometheus
+	mkdir -p .tools/bin .tools/unpacked
+	cd .tools/unpacked && { apt-get download $(@F) 2>/dev/null || apt-get download prometheus; } && dpkg-deb --extract *.deb .
+	mv .tools/unpacked/usr/bin/$(@F) $@
+	rm -r .tools/unpacked
 
 # Debian 12 and Ubuntu 24.04 have Node 18. That's too old, so npm adds a newer one, only for the tests.
 $(NODE_MODULES): clients/js/package-lock.json

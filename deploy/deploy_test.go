@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -173,10 +174,14 @@ func TestExampleSecret_IsRejected(t *testing.T) {
 }
 
 func TestUnit_PassesSystemdAnalyze(t *testing.T) {
+	if runtime.GOOS != "linux" {
+		t.Skip("systemd only exists for Linux")
+	}
 	analyze, err := exec.LookPath("systemd-analyze")
 	if err != nil {
-		t.Skip("systemd-analyze is not installed")
+		t.Fatal("systemd-analyze is missing: run make setup, or install systemd")
 	}
+
 	unit := strings.Replace(read(t, "deploy/systemd/gateway.service"), "/usr/local/bin/gateway", "/bin/true", 1) // must exist
 	if out := run(t, analyze, "verify", writeFile(t, "gateway.service", unit)); out != "" {
 		t.Error(out)

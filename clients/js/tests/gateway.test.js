@@ -24,7 +24,7 @@ let locks
 
 before(async () => {
   folder = await mkdtemp(join(tmpdir(), 'locks-'))
-  await run('go', ['build', '-C', join(packageFolder, '../..'), '-o', join(folder, 'gateway'), './cmd/gateway'])
+  await run('go', ['build', '-C', join(packageFolder, '../..'), '-ldflags=-w', '-o', join(folder, 'gateway'), './cmd/gateway'])
   await start('127.0.0.1:0')
   locks = new Locks({ url, key })
 })
