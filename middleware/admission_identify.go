@@ -17,6 +17,8 @@ import (
 // Identify finds out who sent a request to the API, and sets r.Caller. It returns an error if the route doesn't
 // admit that caller. route.Auth must be set.
 func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Route) error {
+	r.unbilled = route.Unbilled
+
 	switch route.Auth {
 	case configs.ProxyAuthOff:
 		return nil
@@ -37,7 +39,8 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	if err == nil {
 		err = PermitRoute(&caller, &route)
 	}
-	mayBeForTheAPI := inQuery && !required && !isIssuersNewKey(err) // the API may have a parameter of that name
+	isForGateway := isIssuersNewKey(err) || caller.Policy.Denied
+	mayBeForTheAPI := inQuery && !required && !isForGateway // the API may have a parameter of that name
 	switch {
 	case err != nil && mayBeForTheAPI:
 		return nil

@@ -40,6 +40,8 @@ func (a *Admission) Recheck(r *Record) func(policy.Route) (reason string) {
 			return "key revoked"
 		case project.Suspended:
 			return "project suspended"
+		case project.Denied:
+			return "project no longer listed"
 		case PermitRoute(&Caller{current, project}, &route) == nil:
 			return ""
 		case route.Auth == string(auth.ServiceRole):

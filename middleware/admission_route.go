@@ -15,7 +15,16 @@ import (
 var (
 	errDenied    = Forbidden("This path is closed to all callers.")
 	errSuspended = Forbidden("This project is suspended in the policy file; only the gateway's operator can change that.")
+	errUnlisted  = Forbidden("This project isn't listed in the policy file; only the gateway's operator can change that.")
 )
+
+// blocked returns the response to a project that is suspended or denied.
+func blocked(project *policy.Project) error {
+	if project.Suspended {
+		return errSuspended
+	}
+	return errUnlisted
+}
 
 // PermitRoute returns an error if a route doesn't admit a verified caller.
 func PermitRoute(caller *Caller, route *policy.Route) error {
@@ -25,6 +34,8 @@ func PermitRoute(caller *Caller, route *policy.Route) error {
 	case caller.Kind == auth.Platform && route.Auth == configs.ProxyAuthOptional:
 	case caller.Kind == auth.Platform:
 		return Unauthorized("This is a platform token; it belongs to no project. Send a credential of your project.")
+	case caller.Policy.Denied:
+		return blocked(&caller.Policy)
 	case route.Auth == string(auth.ServiceRole) && caller.Kind != auth.ServiceRole:
 		return Forbidden("This path needs a service-role key.")
 	case !fitsHeader(caller.KeyID) || !fitsHeader(caller.UserID):

@@ -52,7 +52,10 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 		_, err := count()
 		return err
 	}
-	left := allowancesOf(account, &caller.Policy.Limits)
+	var left allowances
+	if !r.unbilled {
+		left = allowancesOf(account, &caller.Policy.Limits)
+	}
 	if usedUp := left.usedUp(); usedUp != nil {
 		account.addRefusal(r, usedUp.limit)
 		a.Refusals.Count(caller.Project, caller.Policy.Name)
@@ -62,6 +65,7 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 	d, err := count()
 	problem, _ := errors.AsType[*Problem](err)
 	switch {
+	case err == nil && r.unbilled:
 	case err == nil:
 		account.add(r, usage.Admitted)
 		r.account = account

@@ -133,8 +133,8 @@ func PermitLocks(caller Caller) error {
 		return Forbidden(need + "this is " + caller.Kind.Describe() + ".")
 	case !caller.CanManageLocks():
 		return Forbidden(need + "this key lacks that permission.")
-	case caller.Policy.Suspended:
-		return errSuspended
+	case caller.Policy.Blocked():
+		return blocked(&caller.Policy)
 	}
 	return nil
 }

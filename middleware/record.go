@@ -76,6 +76,7 @@ type Record struct {
 	credential     []byte        // the Caller's credential, in the request's buffer; only for Recheck
 	proxyRequestID string        // X-Request-Id from a trusted proxy
 	permitted      bool          // the caller may use locks
+	unbilled       bool          // its route has billable: false, so it counts for no day or month, not even its caller's
 	ambiguity      error         // see inspect
 	invalidID      bool          // the client sent an invalid request id
 	waited         time.Duration // for the lock

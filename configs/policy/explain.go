@@ -53,5 +53,7 @@ func (l Limits) explain(source string) []Explanation {
 		{"when_store_unavailable", string(l.WhenUnavailable), source},
 		{"requests_per_day", number(l.RequestsPerDay), source},
 		{"requests_per_month", number(l.RequestsPerMonth), source},
+		{"caller_requests_per_day", number(l.CallerRequestsPerDay), source},
+		{"when_usage_unavailable", string(l.WhenUsageUnavailable), source},
 	}
 }

@@ -50,10 +50,14 @@ func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File
 		if err := prepare(policy); err != nil {
 			return err
 		}
-		f.current.Store(policy)
+
+		previous := f.current.Swap(policy)
 		log.Info("policy loaded", "file", path, "version", policy.version, "projects", policy.Projects())
 		for _, warning := range policy.warnings {
 			log.Warn("check the policy", "warning", warning)
+		}
+		for _, warning := range policy.readmissions(previous) {
+			log.Warn("check the policy", "warning", warning.Error())
 		}
 		return nil
 	})

@@ -33,10 +33,12 @@ func Parse(name string, data []byte) (*Policy, error) {
 	policy := &Policy{file: name, version: fmt.Sprintf("%.6x", sha256.Sum256(data)), fields: map[string]int{}}
 	p := parser{file: name, policy: policy, planUses: map[string]place{}}
 	if root := p.document(input.Text(data)); root != nil {
+		p.checkAnchors(root, map[string]int{})
 		p.sections(root)
 		p.checkPlans()
 		p.revokeMisplaced()
-		p.checkCallerLimits()
+		p.checkLimits()
+		p.checkUnlisted()
 	}
 	if p.errs.count > 0 {
 		return nil, errors.Join(p.errs.list(name, "errors")...)
@@ -60,8 +62,7 @@ type parser struct {
 	expanded  int              // values visited, with aliases expanded
 	planUses  map[string]place // the first use of each plan, which may come before its definition
 	misplaced []pastedKey      // revoked keys that are listed under another project than their own
-
-	requestLimits []requestLimits
+	scopes    []scope          // where limits are set
 }
 
 func (p *parser) sections(root *yaml.Node) {
@@ -71,6 +72,8 @@ func (p *parser) sections(root *yaml.Node) {
 		"projects": p.projects,
 		"routes":   p.routes,
 		"issuers":  p.issuers,
+
+		"unlisted_projects": func(n *yaml.Node) { p.policy.deniesUnlisted = oneOf(p, n, "allow", "deny") == "deny" },
 	}
 	p.mapping(root, func(key, value *yaml.Node) {
 		if !strings.HasPrefix(key.Value, "x-") { // a place for anchors, as in Compose files

@@ -44,7 +44,7 @@ func TestParse_Errors(t *testing.T) {
 		"unknown field":                   {inProject("lock_per_minute: 1"), project + "lock_per_minute: unknown field; did you mean locks_per_minute?"},
 		"field in upper case":             {inProject("Name: a"), project + "Name: unknown field; did you mean name?"},
 		"unknown section":                 {"\nproject: {}", "policy.yaml:2: project: unknown field; did you mean projects?"},
-		"key with line break":             {`"a\nb": 1`, `"policy.yaml:1: a\nb"` + unknown + "default, issuers, plans, projects or routes"},
+		"key with line break":             {`"a\nb": 1`, `"policy.yaml:1: a\nb"` + unknown + "default, issuers, plans, projects, routes or unlisted_projects"},
 		"list as key":                     {"? [a]\n: 1", "policy.yaml:1: : keys must be text, not a list"},
 		"alias as key":                    {"default: &projects {}\n*projects : {}", "policy.yaml:2: projects: keys must be text, not an alias; write the value out"},
 		"duplicate field":                 {inProject("name: a\n    name: b"), "policy.yaml:4: projects.6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11.name: duplicate of line 3; merge the two into one"},
@@ -62,10 +62,10 @@ func TestParse_Errors(t *testing.T) {
 		"date as name":                    {inProject("name: 2026-01-02"), project + "name: " + text + "2026-01-02"},
 		"name with line break":            {inProject(`name: "a\nb"`), project + longName},
 		"name of 101 characters":          {inProject("name: " + strings.Repeat("ü", 101)), project + longName},
-		"suspended without value":         {inProject("suspended:"), project + "suspended: must be true or false, not nothing"},
-		"suspended as text":               {inProject(`suspended: "true"`), project + `suspended: must be true or false, not the text "true"`},
-		"suspended as yes":                {inProject("suspended: yes"), project + `suspended: must be true or false, not the text "yes"`},
-		"suspended as 1":                  {inProject("suspended: 1"), project + "suspended: must be true or false, not 1"},
+		"suspended without value":         {inProject("suspended:"), project + "suspended: must be fully, partly or false, not nothing"},
+		"suspended as text":               {inProject(`suspended: "true"`), project + `suspended: must be fully, partly or false, not the text "true"`},
+		"suspended as yes":                {inProject("suspended: yes"), project + `suspended: must be fully, partly or false, not the text "yes"`},
+		"suspended as 1":                  {inProject("suspended: 1"), project + "suspended: must be fully, partly or false, not 1"},
 		"revoked key without list":        {inProject("revoked_keys: a"), project + `revoked_keys: must be a list of key ids, as in [key_1], not the text "a"`},
 		"empty revoked key":               {inProject(`revoked_keys: [a, ""]`), project + "revoked_keys: empty key id; write the id, or remove it"},
 		"null revoked key":                {inProject("revoked_keys: [~]"), project + "revoked_keys: " + text + "nothing"},
@@ -83,7 +83,7 @@ func TestParse_Errors(t *testing.T) {
 		"long line":                       {inProject("revoked_keys: [" + strings.Repeat("a,", maxLine/2) + "]"), "policy.yaml:3: line longer than 65536 bytes; put each list item on its own line"},
 		"too many values":                 {inProject("revoked_keys:\n" + strings.Repeat("    - a\n", maxValues/2)), "policy.yaml:524290: the file has more than 1048576 values; make it smaller"},
 		"too many lines":                  {strings.Repeat("\n", maxValues+1), "policy.yaml:1048577: the file has more than 1048576 values; make it smaller"},
-		"several errors":                  {inProject("name: 1\n    suspended: 2") + "defaults: 3", project + "name: " + text + "1\npolicy.yaml:4: projects.6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11.suspended: must be true or false, not 2\npolicy.yaml:5: defaults: unknown field; did you mean default?"},
+		"several errors":                  {inProject("name: 1\n    suspended: 2") + "defaults: 3", project + "name: " + text + "1\npolicy.yaml:4: projects.6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11.suspended: must be fully, partly or false, not 2\npolicy.yaml:5: defaults: unknown field; did you mean default?"},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

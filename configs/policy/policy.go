@@ -42,6 +42,8 @@ type Policy struct {
 	issuers  []auth.Issuer
 	warnings []string
 	fields   map[string]int // the first line of each field name
+
+	deniesUnlisted bool
 }
 
 var defaultPolicy Policy
@@ -62,10 +64,18 @@ type Limits struct {
 
 	// RequestsPerDay and RequestsPerMonth limit the forwarded requests in a day or month in UTC. 0: no limit.
 	RequestsPerDay, RequestsPerMonth int64
+
+	// CallerRequestsPerDay is like CallerRequestsPerMinute, for a day in UTC. 0: no limit.
+	CallerRequestsPerDay int64
+
+	// WhenUsageUnavailable is for forwarded requests with RequestsPerDay or RequestsPerMonth, while usage can't be
+	// read or written.
+	WhenUsageUnavailable WhenUnavailable
 }
 
 var builtIn = Limits{
-	LocksPerMinute: DefaultLocksPerMinute, HolderReserve: DefaultHolderReserve, MaxLeases: DefaultMaxLeases, WhenUnavailable: Allow,
+	LocksPerMinute: DefaultLocksPerMinute, HolderReserve: DefaultHolderReserve, MaxLeases: DefaultMaxLeases,
+	WhenUnavailable: Allow, WhenUsageUnavailable: Allow,
 }
 
 // inherit fills in the fields that aren't set.
@@ -78,9 +88,11 @@ func (l *Limits) inherit(from Limits) {
 	l.RequestsPerDay = cmp.Or(l.RequestsPerDay, from.RequestsPerDay)
 	l.RequestsPerMonth = cmp.Or(l.RequestsPerMonth, from.RequestsPerMonth)
 	l.WhenUnavailable = cmp.Or(l.WhenUnavailable, from.WhenUnavailable)
+	l.CallerRequestsPerDay = cmp.Or(l.CallerRequestsPerDay, from.CallerRequestsPerDay)
+	l.WhenUsageUnavailable = cmp.Or(l.WhenUsageUnavailable, from.WhenUsageUnavailable)
 }
 
-// WhenUnavailable is the value of when_store_unavailable.
+// WhenUnavailable is the value of when_store_unavailable or when_usage_unavailable.
 type WhenUnavailable string
 
 // What happens to forwarded requests that can't be counted. Lock requests are always refused.
@@ -94,16 +106,30 @@ type Project struct {
 	Limits
 	Name      string // for people; may be empty
 	Plan      string // may be empty
-	Suspended bool   // it can't use locks or WebSockets
+	Suspended bool   // partly or fully: it can't use locks or WebSockets
+	Denied    bool   // all its credentials are refused: it's fully suspended, or unlisted with unlisted_projects: deny
+	Line      int    // of its entry in the file; 0: it has none
+
+	Suspension string // the value of suspended: fully, partly or true; empty if it isn't suspended
 
 	revokedKeys []string // sorted
 }
+
+// Listed reports whether the project has an entry under projects.
+func (p Project) Listed() bool { return p.Line > 0 }
+
+// Blocked reports whether the project is suspended or denied. Then it can't use locks, streams or routes with roles.
+func (p Project) Blocked() bool { return p.Suspended || p.Denied }
 
 // Project returns the policy of a project, with the limits of its plan and the defaults filled in.
 // It doesn't allocate.
 func (p *Policy) Project(id uuid.UUID) Project {
 	p = p.orDefault()
 	project := p.projects[id]
+	if p.deniesUnlisted && !project.Listed() {
+		project.Denied = id != uuid.Nil // that stands for a request without a project
+	}
+
 	if project.Plan != "" {
 		project.inherit(p.plans[project.Plan])
 	}

@@ -19,6 +19,8 @@ func (p *parser) limits(limits *Limits) fields {
 		"caller_requests_per_minute": func(n *yaml.Node) { limits.CallerRequestsPerMinute = p.limit(n) },
 		"requests_per_day":           func(n *yaml.Node) { limits.RequestsPerDay = p.number(n, maxPerPeriod) },
 		"requests_per_month":         func(n *yaml.Node) { limits.RequestsPerMonth = p.number(n, maxPerPeriod) },
+		"caller_requests_per_day":    func(n *yaml.Node) { limits.CallerRequestsPerDay = p.number(n, maxPerPeriod) },
+		"when_usage_unavailable":     func(n *yaml.Node) { limits.WhenUsageUnavailable = oneOf(p, n, Allow, Refuse) },
 		"when_store_unavailable":     func(n *yaml.Node) { limits.WhenUnavailable = oneOf(p, n, Allow, Refuse) },
 	}
 }
@@ -26,36 +28,8 @@ func (p *parser) limits(limits *Limits) fields {
 // sharedLimits parses a plan or the default.
 func (p *parser) sharedLimits(n *yaml.Node) (limits Limits) {
 	p.fields(n, p.limits(&limits))
-	p.noteRequestLimits(n, Project{Limits: limits})
+	p.noteLimits(n, limits, "")
 	return limits
-}
-
-// requestLimits is a project, a plan or the default that sets a limit on forwarded requests.
-type requestLimits struct {
-	path           []string
-	line           int
-	plan           string
-	all, perCaller int64 // per minute; 0: inherited
-}
-
-func (p *parser) noteRequestLimits(n *yaml.Node, own Project) {
-	if own.RequestsPerMinute > 0 || own.CallerRequestsPerMinute > 0 {
-		p.requestLimits = append(p.requestLimits, requestLimits{slices.Clone(p.path), n.Line, own.Plan, own.RequestsPerMinute, own.CallerRequestsPerMinute})
-	}
-}
-
-// checkCallerLimits warns about limits per caller that let one caller use the whole quota. It runs last, because
-// either limit may be inherited from further down in the file. MaxPerMinute is how a file lifts an inherited limit.
-func (p *parser) checkCallerLimits() {
-	for _, own := range p.requestLimits {
-		l := Limits{RequestsPerMinute: own.all, CallerRequestsPerMinute: own.perCaller}
-		l.inherit(p.policy.plans[own.plan])
-		l.inherit(p.policy.defaults)
-		if all, perCaller := l.RequestsPerMinute, l.CallerRequestsPerMinute; 0 < all && all <= perCaller && perCaller < MaxPerMinute {
-			p.path = own.path
-			p.warnf(own.line, "caller_requests_per_minute (%d) has no effect; make it lower than requests_per_minute (%d)", perCaller, all)
-		}
-	}
 }
 
 func (p *parser) plans(n *yaml.Node) {
@@ -94,22 +68,40 @@ func (p *parser) projects(n *yaml.Node) {
 	known := p.limits(&project.Limits)
 	known["name"] = func(n *yaml.Node) { project.Name = p.name(n) }
 	known["plan"] = func(n *yaml.Node) { project.Plan = p.usePlan(n) }
-	known["suspended"] = func(n *yaml.Node) { project.Suspended = p.flag(n) }
+	known["suspended"] = func(n *yaml.Node) { p.suspension(n, &project) }
 	known["revoked_keys"] = func(n *yaml.Node) { project.revokedKeys = p.revokedKeys(n, id) }
 
 	p.policy.projects = make(map[uuid.UUID]Project, len(n.Content)/2)
 	p.mapping(n, func(key, value *yaml.Node) {
 		before := p.errs.count
-		id, project = p.projectID(key), Project{}
+		id = p.projectID(key)
+		project = Project{Line: key.Line}
 		if id == uuid.Nil && p.errs.count == before {
 			p.warnf(key.Line, "no credential has this project id, so the entry has no effect; write the project's UUID, or use default for all projects")
 		} else if isEmpty(value) {
 			p.warnf(key.Line, "the project has no fields, so it gets the default limits, not those of the project next to it; add its fields, or write {} if that is meant")
 		}
 		p.fields(value, known)
-		p.noteRequestLimits(value, project)
+		p.noteLimits(value, project.Limits, project.Plan)
 		p.policy.projects[id] = project
 	})
+}
+
+// suspension parses the value of suspended. It takes true as partly.
+func (p *parser) suspension(n *yaml.Node, project *Project) {
+	switch {
+	case isScalar(n, "!!bool"):
+		if p.flag(n) {
+			project.Suspension = "true"
+		}
+	case isScalar(n, "!!str") && (n.Value == "fully" || n.Value == "partly"):
+		project.Suspension = n.Value
+	default:
+		p.errorf(n.Line, "must be fully, partly or false, not %s", describe(n))
+	}
+
+	project.Suspended = project.Suspension != ""
+	project.Denied = project.Suspension == "fully"
 }
 
 func (p *parser) usePlan(n *yaml.Node) string {

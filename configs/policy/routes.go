@@ -39,6 +39,7 @@ type Route struct {
 	Preflight   string       // PreflightForward or PreflightRefuse; empty: the default for its Auth
 	Plain       bool         // it's written as {}, which asks for the defaults
 	Line        int          // in the file
+	Unbilled    bool         // billable: false; its requests count only for the limits per minute
 }
 
 // Routes returns the routes in the order of the file. Don't change them.
@@ -75,6 +76,7 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"key_header":   func(n *yaml.Node) { route.KeyHeader = p.keyHeader(n) },
 		"upstream":     func(n *yaml.Node) { route.Upstream = p.upstream(n) },
 		"strip_prefix": func(n *yaml.Node) { route.StripPrefix = p.flag(n) },
+		"billable":     func(n *yaml.Node) { route.Unbilled = !p.flag(n) },
 	})
 	if route.Auth == AuthDeny && route.Preflight == PreflightForward {
 		p.errorf(key.Line, "auth: deny refuses preflights too; remove preflight")

@@ -14,8 +14,10 @@ import (
 
 // access is the set of requests that a route admits, in a form in which routes can be compared.
 type access struct {
-	everyone   bool // no credential is needed; the other fields are zero
+	everyone   bool // no credential is needed; the fields about callers are zero
 	preflights bool // they pass without a credential
+	unbilled   bool // the route has billable: false
+	bills      bool // the requests of its callers count for their day and month
 
 	roles       []auth.Kind        // empty: no caller
 	projects    map[uuid.UUID]bool // nil: all
@@ -60,16 +62,21 @@ func (a *access) admitsBrowsers() bool {
 	return a.everyone || slices.ContainsFunc(a.roles, func(role auth.Kind) bool { return role != auth.ServiceRole })
 }
 
-// exceeds reports whether a admits a request that b refuses.
+// exceeds reports whether a admits a request that b refuses, or one for free that b bills.
 func (a *access) exceeds(b *access) bool {
-	if a == b || b.everyone {
-		return false
-	}
-	morePreflights := a.preflights && !b.preflights
-	return morePreflights || a.hasOtherCallers(b)
+	return a != b && (a.evadesBill(b) || a.hasOtherPreflights(b) || a.hasOtherCallers(b))
 }
 
-// hasOtherCallers is like exceeds, but ignores preflights.
+func (a *access) evadesBill(b *access) bool {
+	hasCallers := a.everyone || len(a.roles) > 0
+	return hasCallers && a.unbilled && b.bills
+}
+
+func (a *access) hasOtherPreflights(b *access) bool {
+	return a.preflights && !b.preflights && !b.everyone
+}
+
+// hasOtherCallers is like exceeds, but ignores preflights and the bill.
 func (a *access) hasOtherCallers(b *access) bool {
 	switch {
 	case b.everyone:

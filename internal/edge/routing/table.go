@@ -71,6 +71,8 @@ func newRoute(settings *configs.Settings, given policy.Route, known accesses) *R
 		r.Preflight = cmp.Or(r.Preflight, policy.PreflightRefuse)
 	}
 	a.preflights = !a.everyone && r.Preflight == policy.PreflightForward
+	a.unbilled = r.Unbilled
+	a.bills = !r.Unbilled && r.Auth != configs.ProxyAuthOff
 	r.access = known.share(a)
 	return r
 }

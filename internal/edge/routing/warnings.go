@@ -36,8 +36,9 @@ func closedWarning(r *Route) *Warning {
 	if stricter.matched() == "" && stricter.Upstream == nil {
 		advice += "; to open the whole upstream, name it only in this route, and not in GATEWAY_UPSTREAM"
 	}
+	_, ofStricter := contrast(r, stricter)
 	return &Warning{r, fmt.Sprintf("all its requests get 400, because strip_prefix turns them into those of %s, which %s; %s",
-		stricter.name(), stricter.difference(r), advice)}
+		stricter.name(), ofStricter, advice)}
 }
 
 // aboveWarning is for a route that is weaker than the one above it only because routes inherit nothing.
@@ -75,9 +76,15 @@ func detour(r *Route, c *claim) *Warning {
 	if r.Prefix == "" { // it has no line
 		about = c.route
 	}
+
+	ofWeaker, ofStricter := contrast(r, c.route)
+	fields := "auth"
+	if r.access.evadesBill(c.route.access) {
+		fields = "auth and billable"
+	}
 	return &Warning{about, fmt.Sprintf("%s %s, but the upstream's %s can also be reached through %s, which %s; "+
-		"give both the same auth, or different paths at the upstream",
-		c.route.name(), c.route.difference(r), cmp.Or(r.atUpstream(), "/"), r.name(), r.difference(c.route))}
+		"give both the same %s, or different paths at the upstream",
+		c.route.name(), ofStricter, cmp.Or(r.atUpstream(), "/"), r.name(), ofWeaker, fields)}
 }
 
 // isExceptionTo reports whether the policy means r to open a part of the paths that another route claims.
@@ -94,7 +101,9 @@ func (r *Route) saysItExceeds(other *Route) bool {
 	if r.Given.Auth != "" || r.Plain {
 		return true
 	}
-	return r.Given.Preflight != "" && !r.access.hasOtherCallers(other.access)
+
+	explainsPreflights := r.Given.Preflight != "" || !r.access.hasOtherPreflights(other.access)
+	return explainsPreflights && !r.access.hasOtherCallers(other.access) // billable: false is always spelled out
 }
 
 func (r *Route) name() string {
@@ -115,4 +124,13 @@ func (r *Route) difference(other *Route) string {
 		return "forwards preflights"
 	}
 	return "refuses preflights"
+}
+
+// contrast describes how a route that exceeds a stricter one differs from it, and the other way round.
+func contrast(weaker, stricter *Route) (ofWeaker, ofStricter string) {
+	admitsMore := weaker.access.hasOtherCallers(stricter.access) || weaker.access.hasOtherPreflights(stricter.access)
+	if !admitsMore {
+		return "has billable: false", "is billable"
+	}
+	return weaker.difference(stricter), stricter.difference(weaker)
 }

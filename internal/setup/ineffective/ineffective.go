@@ -55,7 +55,10 @@ func (f *finder) fields(why string, names ...string) {
 	}
 }
 
-var requestLimits = []string{"requests_per_minute", "caller_requests_per_minute", "requests_per_day", "requests_per_month", "when_store_unavailable"}
+var requestLimits = []string{
+	"requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day", "requests_per_day", "requests_per_month",
+	"when_store_unavailable", "when_usage_unavailable",
+}
 
 func (f *finder) forwarding() {
 	routes := f.routes()
@@ -70,8 +73,8 @@ func (f *finder) forwarding() {
 		const why = "authentication is off for all forwarded requests; change GATEWAY_PROXY_AUTH, or the auth of a route"
 		f.fields(why, requestLimits...)
 		f.userIssuers(why)
-	case !f.policy.Sets("requests_per_minute") && !f.policy.Sets("caller_requests_per_minute"):
-		f.fields("forwarded requests aren't counted; set requests_per_minute", "when_store_unavailable")
+	default:
+		f.refusals()
 	}
 	f.trust()
 	if f.Upstream.IsSet() && !slices.ContainsFunc(routes, func(r *routing.Route) bool { return r.Upstream == nil }) {
@@ -79,6 +82,17 @@ func (f *finder) forwarding() {
 	}
 	if !slices.ContainsFunc(routes, func(r *routing.Route) bool { return r.Given.Auth == "" }) {
 		f.variables("every forwarded path has a route with its own auth", "GATEWAY_PROXY_AUTH")
+	}
+}
+
+// refusals warns about the fields for an outage, if there is no limit that they apply to.
+func (f *finder) refusals() {
+	setsAny := func(names ...string) bool { return slices.ContainsFunc(names, f.policy.Sets) }
+	if !setsAny("requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day") {
+		f.fields("forwarded requests aren't counted; set requests_per_minute", "when_store_unavailable")
+	}
+	if !setsAny("requests_per_day", "requests_per_month") {
+		f.fields("no limit depends on usage; set requests_per_day or requests_per_month", "when_usage_unavailable")
 	}
 }
 

@@ -1,0 +1,46 @@
+package policy
+
+import "go.yaml.in/yaml/v4"
+
+// checkAnchors warns about anchors and inclusions that YAML accepts, but that silently lose fields, such as
+// <<: &strict for <<: *strict. It reads the file as it's written, so it also sees the keys that begin with x-.
+//
+// defined has the line of each anchor before n.
+func (p *parser) checkAnchors(n *yaml.Node, defined map[string]int) {
+	if n.Anchor != "" {
+		p.checkAnchor(n, defined[n.Anchor])
+		defined[n.Anchor] = n.Line
+	}
+
+	for i, child := range n.Content {
+		isInclusion := n.Kind == yaml.MappingNode && i%2 == 1 && isScalar(n.Content[i-1], "!!merge")
+		if isInclusion {
+			p.checkInclusion(n.Content[i-1], child)
+		}
+		p.checkAnchors(child, defined)
+	}
+}
+
+func (p *parser) checkAnchor(n *yaml.Node, earlierLine int) {
+	switch {
+	case isEmpty(n):
+		p.warnf(n.Line, "&%.40s defines an anchor without a value, so nothing is included here; "+
+			"write *%.40[1]s to use an anchor, or indent its fields below it", n.Anchor)
+	case earlierLine > 0:
+		p.warnf(n.Line, "&%.40s replaces the anchor of line %d, and includes nothing of it; "+
+			"write <<: *%.40[1]s to use that one, or choose another name", n.Anchor, earlierLine)
+	}
+}
+
+func (p *parser) checkInclusion(key, value *yaml.Node) {
+	items := []*yaml.Node{value}
+	if value.Kind == yaml.SequenceNode {
+		items = value.Content
+	}
+
+	for _, item := range items {
+		if isEmpty(item) && item.Anchor == "" { // checkAnchor has better advice for the others
+			p.warnf(key.Line, "<< has no value, so nothing is included here; name an anchor, as in <<: *strict")
+		}
+	}
+}

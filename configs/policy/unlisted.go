@@ -1,0 +1,68 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/google/uuid"
+)
+
+// DeniesUnlisted reports whether the policy has unlisted_projects: deny.
+func (p *Policy) DeniesUnlisted() bool { return p.orDefault().deniesUnlisted }
+
+// checkUnlisted warns about projects that a route or an issuer is meant to admit, but unlisted_projects refuses.
+func (p *parser) checkUnlisted() {
+	check := func(id uuid.UUID, line int, path ...string) {
+		if project := p.policy.Project(id); project.Denied && !project.Listed() {
+			p.warnings.add(placeOf(p.file, line, path...), "project %s gets 403, because unlisted_projects is deny; add it to projects", id)
+		}
+	}
+
+	for _, route := range p.policy.routes {
+		if route.Requirement == nil {
+			continue
+		}
+		for _, id := range route.Requirement.Projects {
+			check(id, route.Line, "routes", route.Prefix)
+		}
+	}
+
+	for _, issuer := range p.policy.issuers {
+		for _, rule := range issuer.AllRules() {
+			if !rule.Disabled {
+				check(rule.Project, rule.Line, "issuers", issuer.Name)
+			}
+		}
+	}
+}
+
+// readmissions returns warnings about those whom the previous policy shut out, and p admits as unlisted projects.
+// Deleting a customer's entry looks like taking its access away, but does the opposite.
+func (p *Policy) readmissions(previous *Policy) []error {
+	if p.deniesUnlisted {
+		return nil
+	}
+
+	var found messages
+	if previous.DeniesUnlisted() {
+		found.add(place(p.file), "unlisted_projects is no longer deny, so the keys of removed projects work again")
+	}
+
+	for _, id := range previous.IDs() {
+		before := previous.Project(id)
+		now := p.Project(id)
+		restoresKey := slices.ContainsFunc(before.revokedKeys, func(key string) bool { return !now.Revoked(key) })
+		if !now.Listed() && (before.Suspended || restoresKey) {
+			found.add(place(p.file), "%s was suspended or had revoked keys; without its entry, all its keys work again, with the default limits; "+
+				"restore the entry, or set unlisted_projects: deny", describeProject(id, before.Name))
+		}
+	}
+	return found.list(p.file, "warnings")
+}
+
+func describeProject(id uuid.UUID, name string) string {
+	if name == "" {
+		return "project " + id.String()
+	}
+	return fmt.Sprintf("project %s (%s)", id, name)
+}
