@@ -12,6 +12,7 @@ import (
 	"go.opentelemetry.io/otel/propagation"
 
 	"github.com/project-locks/gateway/internal/edge/browser"
+	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/internal/httperr"
 	"github.com/project-locks/gateway/internal/mask"
 )
@@ -40,9 +41,12 @@ func (x *exchange) send() (err error) {
 		if !closedByUpstream || x.cancelled() != nil {
 			return err
 		}
-		pool.Avoid(x.conn)
-		if lastAttempt || !x.mayRetry(unsent) {
+		instanceIsDown := pool.Avoid(x.conn)
+		if lastAttempt || !x.mayRetry(unsent, instanceIsDown) {
 			return err
+		}
+		if instanceIsDown {
+			x.conn.Outcome = upstream.Failed
 		}
 		// Kept connections that turn out to be closed cost nothing, however many there are. After any other failure,
 		// there is one more attempt, on a new connection.
@@ -55,11 +59,13 @@ func (x *exchange) send() (err error) {
 
 // mayRetry reports whether the request may start again after its connection ended before any byte of a response.
 // A request with an effect is never sent twice: even after a reset, the upstream may have read it.
-func (x *exchange) mayRetry(unsent bool) bool {
+func (x *exchange) mayRetry(unsent, instanceIsDown bool) bool {
 	if unsent {
 		return true
 	}
-	return x.conn.IsKept() && x.isRepeatable() // the upstream may have closed it just as the request was on its way
+	// The upstream may have closed a kept connection just as the request was on its way.
+	mayGoBetter := x.conn.IsKept() || instanceIsDown
+	return mayGoBetter && x.isRepeatable()
 }
 
 // isRepeatable reports whether the request has no effect that repeating it could double.

@@ -61,25 +61,43 @@ func TestForwarded_RepeatedValuesCountIfTheyAgree(t *testing.T) {
 
 func TestInstances_OneThatFailsGetsFewRequests(t *testing.T) {
 	t.Parallel()
-	for name, fail := range map[string]http.HandlerFunc{
-		"503":         func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusServiceUnavailable) },
-		"no response": func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) },
-	} {
-		var failed atomic.Int64
-		failing := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
-			failed.Add(1)
-			fail(w, r)
+	var failed atomic.Int64
+	failing := startUpstream(t, func(w http.ResponseWriter, _ *http.Request) {
+		failed.Add(1)
+		w.WriteHeader(http.StatusServiceUnavailable)
+	})
+	g := startGateway(t, "")
+	g.setPolicy("routes: {/: {upstream: [%q, %q]}}", startUpstream(t, http.NotFound), failing)
+
+	requests := int64(0)
+	testkit.Eventually(t, "the instance counts as failing", func() bool {
+		requests++
+		g.get("/")
+		return g.proxy.Instances()[1].State == "failing"
+	})
+	if state := g.proxy.Instances()[0].State; state != "up" || failed.Load() != 3 {
+		t.Errorf("after %d failures in %d requests, the other one is %s", failed.Load(), requests, state)
+	}
+}
+
+func TestInstances_OneThatClosesNewConnectionsIsSkipped(t *testing.T) {
+	t.Parallel()
+	for method, want := range map[string]int{"GET": http.StatusNotFound, "POST": http.StatusBadGateway} {
+		var arrived atomic.Int64
+		closing := startUpstream(t, func(http.ResponseWriter, *http.Request) {
+			arrived.Add(1)
+			panic(http.ErrAbortHandler)
 		})
 		g := startGateway(t, "")
-		g.setPolicy("routes: {/: {upstream: [%q, %q]}}", startUpstream(t, http.NotFound), failing)
-		requests := int64(0)
-		testkit.Eventually(t, name+": the instance counts as failing", func() bool {
-			requests++
-			g.get("/")
-			return g.proxy.Instances()[1].State == "failing"
+		g.setPolicy("routes: {/: {upstream: [%q, %q]}}", startUpstream(t, http.NotFound), closing)
+
+		var status int
+		testkit.Eventually(t, "the instance gets a request", func() bool {
+			status = g.do(method + " / HTTP/1.1\r\nHost: x\r\n\r\n").StatusCode
+			return arrived.Load() > 0
 		})
-		if state := g.proxy.Instances()[0].State; state != "up" || failed.Load() != 3 {
-			t.Errorf("%s: after %d failures in %d requests, the other one is %s", name, failed.Load(), requests, state)
+		if state := g.proxy.Instances()[1].State; status != want || state != "unreachable" {
+			t.Errorf("%s: status %d, want %d; the instance is %s", method, status, want, state)
 		}
 	}
 }

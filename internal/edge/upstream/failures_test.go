@@ -81,3 +81,47 @@ func TestPool_KeepsInstancesAfterRequestsThatFailEverywhere(t *testing.T) {
 		}
 	})
 }
+
+// drop sends a request whose connection is closed without a response. It reports whether the instance is then skipped.
+func (n *network) drop(c *Conn) bool {
+	skipped := n.Avoid(c)
+	n.Release(c, false)
+	time.Sleep(avoidClosing)
+	n.Expire(time.Hour)
+	return skipped
+}
+
+func TestPool_SkipsAnInstanceThatClosesNewConnections(t *testing.T) {
+	simulate(t, "127.0.0.1 127.0.0.2", func(t *testing.T, n *network) {
+		if !n.drop(n.get()) {
+			t.Error("the first instance isn't skipped")
+		}
+		if n.drop(n.get()) {
+			t.Error("the last usable instance is skipped")
+		}
+		if got := n.serve(4, ""); got != "2222" {
+			t.Errorf("during the pause: %s", got)
+		}
+
+		time.Sleep(skipRefusing)
+		if got := n.serve(4, ""); got != "1212" {
+			t.Errorf("after the pause: %s", got)
+		}
+	})
+}
+
+// Otherwise a client that knows a request which makes the service close its connection could take instances out.
+func TestPool_KeepsAnInstanceThatClosesAConnectionButServesOthers(t *testing.T) {
+	simulate(t, "127.0.0.1 127.0.0.2", func(t *testing.T, n *network) {
+		n.serve(2, "")
+		fresh, err := n.Connect(t.Context())
+		if err != nil || n.drop(fresh) {
+			t.Errorf("skipped right after a success; error: %v", err)
+		}
+
+		time.Sleep(signOfLife)
+		if n.drop(n.Idle()) {
+			t.Error("skipped for closing a kept connection")
+		}
+	})
+}

@@ -23,6 +23,9 @@ const ageSpread = 2 * time.Second
 // avoidClosing is long enough for an instance that shuts down to close all its sockets.
 const avoidClosing = 100 * time.Millisecond
 
+// signOfLife is how long a successful request shows that an instance is up.
+const signOfLife = time.Second
+
 // Pool has the instances of a service, and keeps idle connections to them. It is safe for concurrent use.
 type Pool struct {
 	Roots *x509.CertPool // verify the instances' certificates; nil: the system's
@@ -76,6 +79,9 @@ func (p *Pool) Release(c *Conn, reusable bool) {
 	i := c.instance
 	i.active--
 	p.count(i, c.Outcome)
+	if c.Outcome == Succeeded {
+		i.succeededAt = c.idleSince
+	}
 	c.Outcome = 0
 	keep := reusable && !p.closed && !i.removed && c.idleSince.Before(c.retires)
 	if keep {
@@ -87,12 +93,26 @@ func (p *Pool) Release(c *Conn, reusable bool) {
 	}
 }
 
-// Avoid briefly prefers other instances to the one that has closed this connection. It may be shutting down, and
-// would then drop the requests on its other connections too, even on new ones.
-func (p *Pool) Avoid(c *Conn) {
+// Avoid briefly prefers other instances to the one that has closed this connection without a response. It may be
+// shutting down, and would then drop the requests on its other connections too, even on new ones.
+//
+// A port forwarder accepts connections and closes them when the server behind it is down. So an instance that closes
+// a new connection is skipped like one that refuses it, if another can take over. Avoid reports whether that's the case.
+// An instance that has just served a request isn't skipped: then the request is more likely the cause.
+func (p *Pool) Avoid(c *Conn) (skipped bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	c.instance.closedAt = time.Now()
+	i := c.instance
+	i.closedAt = time.Now()
+
+	seemsDown := !c.IsKept() && time.Since(i.succeededAt) >= signOfLife
+	canTakeOver := func(other *instance) bool { return other != i && !other.isSkipped() }
+	if !seemsDown || !slices.ContainsFunc(p.instances, canTakeOver) {
+		return false
+	}
+
+	i.skipUntil = time.Now().Add(skipRefusing)
+	return true
 }
 
 // Expire closes the idle connections that are too old, or have been idle for longer than timeout. It also ends the

@@ -116,11 +116,12 @@ func TestPool_SkipsUnreachableInstances(t *testing.T) {
 
 func TestPool_AvoidsInstanceThatClosesConnections(t *testing.T) {
 	simulate(t, "127.0.0.1 127.0.0.2", func(_ *testing.T, n *network) {
+		n.want("12", "12", 0)
 		closed := n.get()
 		n.Avoid(closed)
 		n.Release(closed, false)
 		n.Expire(time.Hour)
-		n.want("222", "2", 0)
+		n.want("222", "", 0)
 		time.Sleep(avoidClosing)
 		n.Expire(time.Hour)
 		n.want("121", "1", 0)

@@ -11,15 +11,16 @@ type instance struct {
 	host    string // as in the URL
 	address string // IP:PORT
 
-	fallback  bool      // it's used only while the host's other addresses are skipped
-	removed   bool      // the host no longer has this address
-	active    int       // requests under way
-	turn      uint64    // number of the last request it got
-	skipUntil time.Time // zero: the last attempt to connect succeeded
-	closedAt  time.Time // when it closed a connection unexpectedly; zero: not within avoidClosing
-	failures  int       // see failures.go
-	nextProbe time.Time // when it gets a request although it's failing
-	idle      []*Conn   // the one used last is at the end, and is used first, so that the others can expire
+	fallback    bool      // it's used only while the host's other addresses are skipped
+	removed     bool      // the host no longer has this address
+	active      int       // requests under way
+	turn        uint64    // number of the last request it got
+	skipUntil   time.Time // zero: the last attempt to connect succeeded
+	closedAt    time.Time // when it closed a connection unexpectedly; zero: not within avoidClosing
+	failures    int       // see failures.go
+	nextProbe   time.Time // when it gets a request although it's failing
+	succeededAt time.Time // when a request last succeeded
+	idle        []*Conn   // the one used last is at the end, and is used first, so that the others can expire
 }
 
 // best returns the instance with the fewest requests under way, in turn when equal. It returns one that is

@@ -7,7 +7,7 @@ const (
 	Unused      = "unused"      // it has had no request yet
 	Up          = "up"          // nothing is known against it
 	Failing     = "failing"     // it responds with errors where other instances don't
-	Unreachable = "unreachable" // the last attempt to connect failed
+	Unreachable = "unreachable" // it refused the last new connection, or closed it without a response
 )
 
 // Status is what a pool knows about one instance.
