@@ -44,7 +44,7 @@ func cause(url string) string {
 		}
 	}
 	if hasQuery && shape.MatchString(start) && !strings.Contains(query, "@") {
-		return ": an option isn't NAME=VALUE"
+		return ": " + optionMistake(query)
 	}
 	return ""
 }

@@ -20,6 +20,7 @@ func TestRedact(t *testing.T) {
 		"postgres://db/locks&password=secret":                      "",
 		"postgres://db/locks?sslmode=require?password=secret":      "",
 		"postgres://db/locks?password=a&secret":                    "",
+		"postgres://db/locks?password=a&my-secret=b":               "",
 		"postgres://db?password=a@secret":                          "",
 		"host=db password=secret":                                  "",
 		"":                                                         "",
@@ -33,13 +34,17 @@ func TestRedact(t *testing.T) {
 
 func TestRedact_NamesTheMistake(t *testing.T) {
 	for url, want := range map[string]string{
-		"postgres://me:secret@db/locks/":                 "followed by a slash",
-		"postgres://db/locks/?sslmode=require":           "followed by a slash",
-		"postgres://db/locks&password=secret":            "follows & instead of ?",
-		"postgres://db/locks?sslmode=require?password=a": "follows ? instead of &",
-		"postgres://me:a@secret@db/locks":                "has to be %40",
-		"postgres://db/locks?sslmode":                    "isn't NAME=VALUE",
-		"postgres://me:1/secret@db/locks":                "invalid URL; use",
+		"postgres://me:secret@db/locks/":                   "followed by a slash",
+		"postgres://db/locks/?sslmode=require":             "followed by a slash",
+		"postgres://db/locks&password=secret":              "follows & instead of ?",
+		"postgres://db/locks?sslmode=require?password=a":   "follows ? instead of &",
+		"postgres://me:a@secret@db/locks":                  "has to be %40",
+		"postgres://db/locks?sslmode":                      "isn't NAME=VALUE",
+		"postgres://me:1/secret@db/locks":                  "invalid URL; use",
+		"postgres://db/locks?ssl-mode=disable":             "unknown option ssl-mode: write sslmode",
+		"postgres://db/locks?password=a&Connect-Timeout=5": "unknown option Connect-Timeout: write connect_timeout",
+		"postgres://db/locks?lock-timeout=5":               "unknown option lock-timeout: write its name with _",
+		"postgres://db/locks?options=-c%20a=b":             "= in the value of options has to be %3D",
 	} {
 		if _, err := Redact(url); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v, want %q", url, err, want)

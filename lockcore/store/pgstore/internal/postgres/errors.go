@@ -7,6 +7,8 @@ import (
 	"strings"
 
 	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/project-locks/gateway/internal/setup/pgurl"
 )
 
 // Error codes of PostgreSQL.
@@ -45,6 +47,23 @@ func explain(err error) error {
 		return fmt.Errorf("%w; %s", err, text)
 	}
 	return err
+}
+
+// explainConnect is explain for a failure to connect. The driver passes options that it doesn't know on to the
+// server, so only the server's error shows that one is misspelled.
+func (db *DB) explainConnect(err error) error {
+	if Code(err) == "" {
+		return err
+	}
+
+	for name := range db.pool.Config().ConnConfig.RuntimeParams {
+		known := pgurl.Spelling(name)
+		isMisspelled := known != "" && known != name
+		if isMisspelled && strings.Contains(err.Error(), name) {
+			return fmt.Errorf("%w; in the URL, write %s instead of %s", err, known, name)
+		}
+	}
+	return explain(err)
 }
 
 // rephrased is an error with another text.

@@ -90,10 +90,7 @@ func parse(url string) (*pgxpool.Config, error) {
 	if invalid, ok := errors.AsType[*pgconn.ParseConfigError](err); ok {
 		invalid.ConnString = "" // pgx doesn't promise to hide the password
 		cause := strings.TrimPrefix(invalid.Error(), "cannot parse ``: ")
-		if strings.Contains(cause, "sslmode is invalid") {
-			cause = "sslmode is invalid; use disable, allow, prefer, require, verify-ca or verify-full"
-		}
-		return nil, fmt.Errorf("invalid URL: %s", cause)
+		return nil, fmt.Errorf("invalid URL: %s", pgurl.ExplainValue(cause))
 	}
 	return config, err
 }
@@ -109,7 +106,7 @@ func mayBeClosed(_ context.Context, p pgxpool.ShouldPingParams) bool {
 func (db *DB) With(ctx context.Context, do func(*pgx.Conn) error) error {
 	lent, err := db.pool.Acquire(ctx)
 	if err != nil {
-		return explain(fmt.Errorf("no connection to PostgreSQL: %w", withoutRefusedTLS(err)))
+		return db.explainConnect(fmt.Errorf("no connection to PostgreSQL: %w", withoutRefusedTLS(err)))
 	}
 	defer lent.Release()
 	conn := lent.Conn()

@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"net"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,6 +13,40 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
 )
+
+func TestOpen_SaysWhatToWriteForAnInvalidValue(t *testing.T) {
+	t.Parallel()
+	for option, want := range map[string]string{
+		"connect_timeout=5s":           "connect_timeout is invalid; use a whole number of seconds",
+		"sslmode=on":                   "sslmode is invalid; use disable, ",
+		"sslcertmode=on":               "sslcertmode is invalid; use disable, ",
+		"channel_binding=on":           "channel_binding is invalid; use disable, ",
+		"target_session_attrs=master":  "target_session_attrs is invalid; use any",
+		"min_protocol_version=2":       "min_protocol_version is invalid; use 3.0",
+		"port=none":                    "port is invalid; use a number",
+		"pool_max_conns=0":             "pool_max_conns is invalid; leave it out",
+		"pool_max_conn_lifetime=5":     "pool_max_conn_lifetime is invalid; leave it out",
+		"statement_cache_capacity=off": "statement_cache_capacity is invalid; leave it out",
+	} {
+		if _, err := Open("postgres://127.0.0.1/locks?"+option, 1, time.Second); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%s: %v, want %q", option, err, want)
+		}
+	}
+}
+
+func TestConnect_NamesAMisspelledOption(t *testing.T) {
+	t.Parallel()
+	db, err := Open(pgtest.Start(t).URL()+"&connectTimeout=5", 1, time.Minute)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+
+	err = db.With(t.Context(), func(*pgx.Conn) error { return nil })
+	if err == nil || !strings.Contains(err.Error(), "write connect_timeout instead of connectTimeout") {
+		t.Errorf("got %v", err)
+	}
+}
 
 func TestConnect_ReachesThePrimary(t *testing.T) {
 	t.Parallel()
