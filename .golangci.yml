@@ -42,8 +42,8 @@ linters:
               desc: "it makes the program 16 MB larger: use github.com/DataDog/datadog-agent/pkg/template/html"
             - pkg: text/template
               desc: "it makes the program 16 MB larger: use github.com/DataDog/datadog-agent/pkg/template/text"
-        # Imports run one way: cmd/gateway → gateway → proxy, console → middleware → store → lockcore, ratelimit;
-        # cmd/gateway → stores → the three stores → store; and proxy → routing → configs.
+        # Imports run one way: cmd/gateway → gateway → proxy, admin → middleware → store → lockcore, ratelimit;
+        # cmd/gateway → stores → the three stores → store; and admin → records → setup, edge.
         # The compiler refuses cycles; these rules refuse the other imports that go up or sideways.
         rules:
           files: ["${base-path}/lockcore/*.go", "${base-path}/ratelimit/*.go", "!$test"]
@@ -54,15 +54,23 @@ linters:
           deny:
             - {pkg: github.com/project-locks/gateway$, desc: stores are below it}
             - {pkg: github.com/project-locks/gateway/proxy, desc: stores are below it}
-            - {pkg: github.com/project-locks/gateway/internal/admin/console, desc: stores are below it}
+            - {pkg: github.com/project-locks/gateway/internal/admin/, desc: stores are below it}
             - {pkg: github.com/project-locks/gateway/middleware, desc: stores are below it}
             - {pkg: github.com/project-locks/gateway/configs, desc: stores are below it}
             - {pkg: github.com/project-locks/gateway/auth, desc: stores are below it}
-        services:
-          files: ["${base-path}/proxy/**", "${base-path}/internal/admin/console/**", "!$test"]
+        admin:
+          files: ["${base-path}/internal/admin/**", "!$test"]
           deny:
             - {pkg: github.com/project-locks/gateway/proxy, desc: only the root package joins them}
-            - {pkg: github.com/project-locks/gateway/internal/admin/console, desc: only the root package joins them}
+        below-admin:
+          files: ["${base-path}/proxy/**", "${base-path}/middleware/**", "${base-path}/internal/**", "!${base-path}/internal/admin/**", "!$test"]
+          deny:
+            - {pkg: github.com/project-locks/gateway/internal/admin$, desc: the admin listener is above it}
+            - {pkg: github.com/project-locks/gateway/internal/admin/, desc: the admin listener is above it}
+        below-records:
+          files: ["${base-path}/internal/setup/**", "${base-path}/internal/edge/**", "${base-path}/configs/**", "!$test"]
+          deny:
+            - {pkg: github.com/project-locks/gateway/internal/records, desc: the records are above it}
         plumbing:
           files: ["${base-path}/internal/**", "!$test"]
           deny:

@@ -15,8 +15,8 @@ func (g *Gateway) newConsole() *console.Console {
 	return console.New(console.Config{
 		Gateway: build.Instance(), Version: build.Version, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
 		Lister: lister, Recoverer: recoverer, Policy: g.policy.Current, PolicyStatus: g.policy.Status, Logger: g.log,
-		AuditProblem: g.audit.Err, Archive: g.archive, Served: g.audit.Projects, Waiting: g.queues.Waiting,
-		Usage: g.usage, Jobs: g.jobs, Gateways: g.fleet.List, Alone: !g.sharedRows, Edge: g.edge,
+		Archive: g.records.History, Served: g.audit.Projects, Waiting: g.queues.Waiting,
+		Usage: g.records.Usage, Jobs: g.records.Jobs, Gateways: g.records.Fleet.List, Alone: !g.records.Shared, Edge: g.edge,
 		AuditForwarded: func() string { return g.auditSearch().Forwarded },
 		Free:           func(f middleware.Freeing) (string, error) { return middleware.Free(g.app, f) },
 	})

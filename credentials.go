@@ -2,10 +2,7 @@ package gateway
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/project-locks/gateway/auth"
@@ -58,25 +55,12 @@ func (g *Gateway) keyURLProblem() error {
 	if g.keyURL == nil {
 		return nil
 	}
-	return neverFetched("GATEWAY_JWKS_URL", g.keyURL.Status())
-}
 
-// issuerProblems names the issuers that have no keys yet. They don't make the gateway unready: a reload
-// reaches all gateways at once, so one wrong issuer would take them all out of service.
-func (g *Gateway) issuerProblems() error {
-	var all []error
-	status := g.issuers.Status()
-	for _, name := range slices.Sorted(maps.Keys(status)) {
-		all = append(all, neverFetched("issuer "+name, status[name]))
-	}
-	return errors.Join(all...)
-}
-
-func neverFetched(source string, keys auth.KeyURLStatus) error {
+	keys := g.keyURL.Status()
 	if keys.Version != "" {
 		return nil
 	}
-	return fmt.Errorf("%s: the key set has not been fetched yet: %s", source, cmp.Or(keys.LastError, "waiting for "+keys.Host))
+	return fmt.Errorf("GATEWAY_JWKS_URL: the key set has not been fetched yet: %s", cmp.Or(keys.LastError, "waiting for "+keys.Host))
 }
 
 // keySets is the response of /jwks.

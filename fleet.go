@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"context"
 	"maps"
 	"slices"
 	"sync"
@@ -10,33 +9,25 @@ import (
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/internal/records/fleet"
-	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // joinFleet starts reporting this gateway to the others. Call it when all other parts exist.
 func (g *Gateway) joinFleet() {
 	name := build.Instance()
 	var cache warningCache
-	describe := func() fleet.Gateway {
+
+	g.records.JoinFleet(func() fleet.Gateway {
+		var problems []string
+		for _, problem := range g.problems() {
+			problems = append(problems, problem.String())
+		}
+
 		return fleet.Gateway{
 			Name: name, Version: build.Version, PolicyVersion: g.policy.Status().Version,
-			Warnings:  slices.Concat(g.troubles(), g.settings.Warnings, cache.get(g)),
+			Warnings: slices.Concat(problems, g.settings.Warnings, cache.get(g)), Problems: len(problems),
 			Instances: g.failingInstances(), Issuers: g.failingIssuers(),
 		}
-	}
-	g.fleet = fleet.Start(fleet.Config{Lists: g.lists, Private: !g.sharedRows, Describe: describe, Logger: g.log})
-	g.closeLater(g.fleet)
-}
-
-// silentGateways returns the gateways that have stopped reporting.
-func (g *Gateway) silentGateways(ctx context.Context) (silent []usage.Silence, err error) {
-	all, err := g.fleet.List(ctx)
-	for _, other := range all {
-		if other.Silent {
-			silent = append(silent, usage.Silence{Gateway: other.Name, LastReport: other.Reported})
-		}
-	}
-	return silent, err
+	})
 }
 
 // warningCache has the warnings about the current policy, which take time to work out.
@@ -51,7 +42,7 @@ type warningCache struct {
 func (c *warningCache) get(g *Gateway) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	current, serving := g.policy.Current(), g.serving.Load()
+	current, serving := g.policy.Current(), g.isServing()
 	if !c.known || c.policy != current || c.serving != serving {
 		c.known = true
 		c.policy = current
@@ -59,16 +50,6 @@ func (c *warningCache) get(g *Gateway) []string {
 		c.warnings = g.policyWarnings()
 	}
 	return c.warnings
-}
-
-// troubles returns what goes wrong at the moment.
-func (g *Gateway) troubles() (texts []string) {
-	for _, err := range []error{g.room.warning(), g.policyProblem(), g.audit.Err(), g.archive.Err(), g.usage.Err()} {
-		if err != nil {
-			texts = append(texts, err.Error())
-		}
-	}
-	return texts
 }
 
 func (g *Gateway) failingInstances() (failing []fleet.Instance) {
@@ -86,7 +67,7 @@ func (g *Gateway) failingInstances() (failing []fleet.Instance) {
 func (g *Gateway) failingIssuers() (failing []fleet.Issuer) {
 	sets := g.keySets()
 	if sets.LastError != "" {
-		failing = append(failing, fleet.Issuer{Name: "GATEWAY_JWKS_URL", Error: sets.LastError})
+		failing = append(failing, fleet.Issuer{Name: fleet.OwnKeys, Error: sets.LastError})
 	}
 	for _, name := range slices.Sorted(maps.Keys(sets.Issuers)) {
 		if problem := sets.Issuers[name].LastError; problem != "" {

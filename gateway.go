@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io"
 	"log/slog"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -19,11 +18,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/console"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
-	"github.com/project-locks/gateway/internal/records/auditlog"
-	"github.com/project-locks/gateway/internal/records/fleet"
-	"github.com/project-locks/gateway/internal/records/jobs"
-	"github.com/project-locks/gateway/internal/records/lists"
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/records"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/password"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -41,19 +36,16 @@ type Gateway struct {
 	policy   *policy.File
 	keyURL   *auth.KeyURL // nil without GATEWAY_JWKS_URL
 	issuers  *auth.Issuers
-	store    store.Store
-	opened   store.Store // without the decorators, for its optional interfaces
-	room     *roomWatch
-	archive  *auditlog.Archive
-	audit    *middleware.Audit
-	queues   *middleware.Queues // of requests that wait for locks
-	proxy    *proxy.Proxy       // nil without an upstream or a policy file
 
-	usage      *usage.Meter
-	jobs       *jobs.Watcher
-	lists      lists.Storage // small rows beside the audit history
-	sharedRows bool          // false if usage and lists are in this gateway's memory
-	fleet      *fleet.Fleet
+	store     store.Store
+	opened    store.Store // without the decorators, for its optional interfaces
+	breaker   *store.CircuitBreaker
+	fullStore *fullStoreWatch
+	queues    *middleware.Queues // of requests that wait for locks
+
+	records *records.Records
+	audit   *middleware.Audit
+	proxy   *proxy.Proxy // nil without an upstream or a policy file
 
 	usageInMemory  atomic.Bool // for reloads of the policy, which begin before usage is opened
 	warnAboutUsage sync.Once
@@ -62,12 +54,12 @@ type Gateway struct {
 	app         *fiber.App // of the public listener
 	embedded    middleware.Embedded
 	console     *console.Console
-	passwords   password.Set // of the admin listener
+	passwords   *password.Set // of the admin listener; nil if it has none
 
 	reload       []func()
 	closers      []func() error // in the order of opening
 	closed       sync.Once
-	serving      atomic.Bool
+	servedAdmin  atomic.Pointer[string] // address of the admin listener; nil until Serve
 	shuttingDown atomic.Bool
 	shutdownEnd  func() time.Time // the first call starts the shutdown timeout
 }
@@ -106,23 +98,23 @@ func (g *Gateway) open(config Config) error {
 	if err := g.openPasswords(); err != nil {
 		return err
 	}
-	breaker, err := g.openStore(config.Store)
-	if err != nil {
+
+	if err := g.openStore(config.Store); err != nil {
 		return err
 	}
 	g.warnAboutMissingParts(config.AuditHistory != nil)
-	if err := g.openHistory(config.AuditHistory); err != nil {
+	if err := g.openRecords(config.AuditHistory); err != nil {
 		return err
 	}
-	g.watchJobs()
 	if err := g.openAudit(config.AuditLog); err != nil {
 		return err
 	}
+
 	g.assemble(&middleware.Admission{
 		Credentials: credentials, Policy: g.policy.Current, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
-		Patience: middleware.NewPatience(breaker.Wait, clientconn.PublicLimit()/2), // the others still get through
+		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // the others still get through
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
-		Trusted: g.settings.TrustedProxies, Usage: g.usage,
+		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage,
 	})
 	g.joinFleet()
 	g.console = g.newConsole()
@@ -138,7 +130,9 @@ func (g *Gateway) assemble(admission *middleware.Admission) {
 		g.closeLater(g.proxy)
 		forward = g.proxy.Handle
 	}
-	observer, locks := g.observer(admission), middleware.Locks{Admission: admission, Audit: g.audit, Queues: g.queues, Lines: g.lines(), Jobs: g.jobs}
+
+	observer := g.observer(admission)
+	locks := middleware.Locks{Admission: admission, Audit: g.audit, Queues: g.queues, Lines: g.lines(), Jobs: g.records.Jobs}
 	g.app = middleware.NewApp(observer, forward)
 	locks.AddRoutes(g.app)
 	g.embedded = middleware.Embedded{Observer: observer, Locks: locks}
@@ -159,20 +153,4 @@ func (g *Gateway) follow(file interface {
 }) {
 	g.closeLater(file)
 	g.reload = append(g.reload, file.Reload)
-}
-
-func (g *Gateway) closeLater(c io.Closer) { g.onClose(c.Close) }
-
-func (g *Gateway) onClose(closer func() error) { g.closers = append(g.closers, closer) }
-
-// Close writes the last audit lines and closes the store. Leases stay valid. Shut the server down first: later
-// lock requests get 503. Closing again does nothing.
-func (g *Gateway) Close() (err error) {
-	g.closed.Do(func() {
-		g.shuttingDown.Store(true)
-		for _, closer := range slices.Backward(g.closers) {
-			err = errors.Join(err, closer())
-		}
-	})
-	return err
 }

@@ -19,13 +19,13 @@ import (
 // [Gateway.Admin] on admin. When ctx ends, it finishes the requests in flight and closes both listeners. It can be
 // called only once.
 func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
-	if g.serving.Swap(true) {
+	if !g.servedAdmin.CompareAndSwap(nil, new(admin.Addr().String())) {
 		return errors.New("this gateway has served before: create another one")
 	}
 	clients, adminServer := g.limitPublic(public), g.newAdminServer()
 	g.warn(g.mismatches(g.policy.Current()))
 	g.log.Info("serving", "public", public.Addr().String(), "admin", admin.Addr().String(), "settings", g.settings)
-	g.warnWithoutPassword(admin.Addr())
+
 	failed := make(chan error, 2)
 	go func() { failed <- g.app.Listener(clients) }()
 	go func() { failed <- adminServer.Serve(g.limit(admin, clientconn.AdminLimit())) }()
@@ -40,6 +40,9 @@ func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 	g.finish(clients)
 	return errors.Join(err, adminServer.Close())
 }
+
+// isServing reports whether the gateway is a server of its own, and not embedded in an app.
+func (g *Gateway) isServing() bool { return g.servedAdmin.Load() != nil }
 
 func (g *Gateway) openCertificate() (err error) {
 	g.certificate = &configs.Certificate{} // follows nothing

@@ -23,22 +23,23 @@ type measuring interface {
 }
 
 // openStore opens the store, and puts a circuit breaker, metrics and the cache of refusals in front of it.
-func (g *Gateway) openStore(opener store.Opener) (*store.CircuitBreaker, error) {
+func (g *Gateway) openStore(opener store.Opener) error {
 	g.queues = middleware.NewQueues(clientconn.PublicLimit() / 4)
 	options := store.Options{Timeout: g.settings.StoreTimeout, Released: g.queues.Released, Reserved: g.queues.Reserved, Logger: g.log}
 	opened, err := opener(options)
 	if err != nil {
-		return nil, err
+		return err
 	}
+
 	g.opened = opened
-	breaker := store.NewCircuitBreakerWith(opened, options)
-	g.room = &roomWatch{Store: g.measure(opened, breaker)}
-	g.store = store.NewDenyCache(g.room)
+	g.breaker = store.NewCircuitBreakerWith(opened, options)
+	g.fullStore = &fullStoreWatch{Store: g.measure(opened, g.breaker)}
+	g.store = store.NewDenyCache(g.fullStore)
 	g.onClose(func() error {
 		g.queues.Close()
 		return g.store.Close()
 	})
-	return breaker, nil
+	return nil
 }
 
 // measure puts metrics and traces in front of a store and its circuit breaker.

@@ -1,7 +1,6 @@
 package gateway
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/project-locks/gateway/configs/policy"
@@ -17,14 +16,25 @@ func (g *Gateway) warn(warnings []string) {
 // mismatches returns the warnings about a policy together with the settings. An embedded gateway has few: there,
 // limits and issuers work without an upstream.
 func (g *Gateway) mismatches(p *policy.Policy) []string {
-	if !g.serving.Load() {
+	if !g.isServing() {
 		return g.usageWarnings(p)
 	}
-	warnings := ineffective.Settings(g.settings, p)
+
+	settings := g.settings
+	settings.AdminAddr = *g.servedAdmin.Load() // an app may listen elsewhere than its settings say
+	warnings := ineffective.Settings(settings, p)
 	if !g.settings.AuditHistory.Memory { // the app may have a history of its own
 		warnings = append(warnings, g.usageWarnings(p)...)
 	}
 	return warnings
+}
+
+// usageWarnings returns the warnings about a policy if usage is in memory.
+func (g *Gateway) usageWarnings(p *policy.Policy) []string {
+	if !g.usageInMemory.Load() {
+		return nil
+	}
+	return ineffective.UsageInMemory(p)
 }
 
 // policyWarnings returns all warnings about the current policy.
@@ -41,15 +51,4 @@ type policyStatus struct {
 
 func (g *Gateway) policyStatus() policyStatus {
 	return policyStatus{g.policy.Status(), g.policyWarnings()}
-}
-
-// policyProblem returns an error while the file differs from the current policy because it was refused. It leaves the
-// reason to /policy, which is behind the admin password.
-func (g *Gateway) policyProblem() error {
-	status := g.policy.Status()
-	if status.LastError == "" {
-		return nil
-	}
-	return fmt.Errorf("GATEWAY_POLICY_FILE: the changed file was refused, so version %s still applies; "+
-		"see /policy or the service log, and correct the file", status.Version)
 }

@@ -3,7 +3,6 @@ package e2e
 import (
 	"net/http"
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -85,7 +84,8 @@ func TestKubernetes_EdgeBuilds(t *testing.T) {
 	if err != nil || !settings.Upstream.IsSet() {
 		t.Errorf("%+v, %v", settings, err)
 	}
-	if warnings := slices.Concat(settings.Warnings, settings.Policy.Warnings(), ineffective.Settings(settings, settings.Policy)); len(warnings) > 0 {
+	settings.AdminPasswordFile = "password" // the operator adds it
+	if warnings := ineffective.All(settings); len(warnings) > 0 {
 		t.Errorf("check --strict would fail: %q", warnings)
 	}
 	if r := call(t, environment, "", "policy", "check", settings.PolicyFile); !strings.Contains(r.stdout, "no credential needed for: no path") {

@@ -28,7 +28,7 @@ func (p process) check(ctx context.Context, args []string) error {
 		return err
 	}
 	report, storeErr := checkStores(ctx, settings)
-	warnings := slices.Concat(settings.Warnings, report.warnings, settings.Policy.Warnings(), ineffective.Settings(settings, settings.Policy))
+	warnings := slices.Concat(ineffective.All(settings), report.warnings)
 	p.warn(warnings)
 	if err := errors.Join(open.CheckKeys(ctx, settings), checkTracing(ctx), checkAudit(settings), storeErr, checkUpstream(ctx, settings)); err != nil {
 		return err

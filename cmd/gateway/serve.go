@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"os/signal"
+	"sync"
 	"syscall"
 
 	"github.com/project-locks/gateway"
@@ -58,7 +59,9 @@ func (p process) run(ctx context.Context, settings configs.Settings, ready func(
 	if err != nil {
 		return err
 	}
-	defer closeTraces(traces)
+	flushTraces := sync.OnceFunc(func() { closeTraces(traces) })
+	defer flushTraces()
+
 	settings.Policy = nil // the gateway follows the file; don't keep its first version
 	config := gateway.Config{Settings: &settings, Stores: stores.FromSettings, Traces: traces.Provider, Propagator: traces.Propagator}
 	if settings.AuditLog == "stdout" {
@@ -73,7 +76,10 @@ func (p process) run(ctx context.Context, settings configs.Settings, ready func(
 			g.Reload()
 		}
 	}()
-	return errors.Join(server{Gateway: g, settings: settings}.listenAndServe(ctx, ready), g.Close())
+
+	err = server{Gateway: g, settings: settings}.listenAndServe(ctx, ready)
+	go flushTraces() // beside Close, so that a slow collector and a slow store don't add up
+	return errors.Join(err, g.Close())
 }
 
 func (s server) listenAndServe(ctx context.Context, ready func(server)) (err error) {

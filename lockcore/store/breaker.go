@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -44,6 +45,7 @@ type circuit struct {
 	log    *slog.Logger
 	start  sync.Once
 	outage atomic.Pointer[outage]    // nil while the part is up
+	probed atomic.Pointer[error]     // result of the last probe
 	failed chan struct{}             // triggers a probe
 	logged atomic.Pointer[time.Time] // when logFailure last wrote a line
 }
@@ -173,6 +175,21 @@ func (b *CircuitBreaker) Down() bool {
 	return slices.ContainsFunc(slices.Collect(b.all()), func(c *circuit) bool { return c.outage.Load() != nil })
 }
 
+// Err returns why lock requests fail, for at least one part of the store: the cause of an outage, or the error of the
+// last probe. It doesn't ask the store.
+func (b *CircuitBreaker) Err() error {
+	var failedProbe error
+	for c := range b.all() {
+		if o := c.outage.Load(); o != nil {
+			return o.cause
+		}
+		if err := c.probed.Load(); err != nil && !errors.Is(*err, ErrGone) {
+			failedProbe = cmp.Or(failedProbe, *err)
+		}
+	}
+	return failedProbe
+}
+
 func (b *CircuitBreaker) all() func(yield func(*circuit) bool) {
 	return func(yield func(*circuit) bool) {
 		b.circuits.Range(func(_, c any) bool { return yield(c.(*circuit)) }) //nolint:errcheck,forcetypeassert // as above
@@ -223,6 +240,7 @@ func (b *CircuitBreaker) probe(c *circuit) error {
 	defer cancel()
 	err := c.part.Ping(ctx)
 	if b.ctx.Err() == nil {
+		c.probed.Store(&err)
 		c.set(err)
 	}
 	return err

@@ -47,7 +47,6 @@ type Config struct {
 	StoreTimeout time.Duration         // for all that one page reads
 	Policy       func() *policy.Policy // the current one
 	PolicyStatus func() policy.Status
-	AuditProblem func() error // while audit lines can't be written
 	Archive      *auditlog.Archive
 	Served       func() []uuid.UUID                      // projects that this gateway served, the latest first
 	Waiting      func(project uuid.UUID, key string) int // requests that wait for a lock at this gateway
@@ -66,7 +65,6 @@ type Config struct {
 type UsageReader interface {
 	Read(context.Context, usage.Query) (usage.Answer, error)
 	NearLimits() []usage.Share
-	Err() error
 }
 
 // Console serves the pages.

@@ -28,7 +28,6 @@ import (
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
-	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
@@ -46,9 +45,6 @@ type fixture struct {
 	history audit.History
 	freed   []middleware.Freeing
 	freeErr error
-
-	auditErr  error
-	policyErr string
 
 	usage    *usage.Meter
 	gateways []fleet.Gateway
@@ -116,11 +112,8 @@ func newFixture(t *testing.T) *fixture {
 		Edge:           func() Edge { return f.edge },
 		AuditForwarded: func() string { return configs.AuditErrors },
 		Gateway:        "gateway-1", Version: "v1", Store: f.store, StoreTimeout: time.Minute,
-		Policy: func() *policy.Policy { return nil },
-		PolicyStatus: func() policy.Status {
-			return policy.Status{Path: "p.yaml", Status: reload.Status{LastError: f.policyErr}}
-		},
-		AuditProblem: func() error { return f.auditErr },
+		Policy:       func() *policy.Policy { return nil },
+		PolicyStatus: func() policy.Status { return policy.Status{Path: "p.yaml"} },
 		Archive:      archive, Lister: opened,
 		Served:  func() []uuid.UUID { return nil },
 		Waiting: func(uuid.UUID, string) int { return 0 },
@@ -448,8 +441,17 @@ func TestOverview_ShowsRecovery(t *testing.T) {
 
 func TestOverview_ShowsOtherProblems(t *testing.T) {
 	f := newFixture(t)
-	f.auditErr, f.policyErr = errors.New("disk full"), "line 3: unknown field"
-	f.want("/", http.StatusOK, "The store is ready", "disk full", "line 3: unknown field")
+	issuer := fleet.Issuer{Name: "ci", Error: "no route to host"}
+	f.gateways = []fleet.Gateway{
+		{Name: "a", Warnings: []string{"the audit log can't be written: disk full", issuer.Problem().String()}, Problems: 2, Issuers: []fleet.Issuer{issuer}},
+		{Name: "b", Warnings: []string{"the audit log can't be written: broken pipe", "a setting has no effect"}, Problems: 1},
+	}
+	f.want("/", http.StatusOK, "The store is ready", "disk full", "no route to host (at a)", "a setting has no effect (at b)")
+	for _, title := range []string{"The audit log can't be written", "The keys of issuer ci can't be read"} {
+		if count := strings.Count(html.UnescapeString(f.do(http.MethodGet, "/", "").Body.String()), title); count != 1 {
+			t.Errorf("%q is shown %d times", title, count)
+		}
+	}
 }
 
 func TestStart_ShowsKeyOnlyOnSameMachine(t *testing.T) {

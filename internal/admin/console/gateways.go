@@ -8,7 +8,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
+	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
@@ -51,49 +53,77 @@ func appendNew(list []string, text string) []string {
 
 // trouble returns what any gateway reports, each thing once.
 func (f Fleet) trouble() []Trouble {
-	return slices.Concat(few(f.Failing(), "/routes"), few(f.differences(), "/status"), few(f.warnings(), "/status"))
+	failures := f.collect(func(g fleet.Gateway) []Trouble { return slices.Concat(failingAt(g), problemsAt(g)) })
+	return slices.Concat(few(failures, "/status"), few(f.differences(), "/status"), few(f.collect(warningsAt), "/status"))
 }
 
 // Failing returns the instances and issuers that fail at any gateway.
-func (f Fleet) Failing() []Trouble {
-	return f.collect(func(g fleet.Gateway) (found []Trouble) {
-		for _, instance := range g.Instances {
-			title := fmt.Sprintf("The instance %s is %s", cmp.Or(instance.Address, instance.Host), instance.State)
-			found = append(found, Trouble{Bad: true, Kind: "Upstream", Title: title, Text: instance.Service, Link: "/routes"})
-		}
-		for _, issuer := range g.Issuers {
-			found = append(found, Trouble{Bad: true, Kind: "Issuer", Title: "The keys of " + issuer.Name + " can't be read", Text: issuer.Error, Link: "/routes"})
-		}
-		return found
-	})
+func (f Fleet) Failing() []Trouble { return f.collect(failingAt) }
+
+func failingAt(g fleet.Gateway) (found []Trouble) {
+	for _, instance := range g.Instances {
+		title := fmt.Sprintf("The instance %s is %s", cmp.Or(instance.Address, instance.Host), instance.State)
+		found = append(found, Trouble{Bad: true, Kind: "Upstream", Title: title, Text: instance.Service, Link: "/routes"})
+	}
+
+	for _, issuer := range g.Issuers {
+		problem := issuer.Problem()
+		found = append(found, Trouble{Bad: true, Kind: "Issuer", Title: sentence(problem.Title), Text: problem.Details, Link: "/routes"})
+	}
+	return found
 }
 
-func (f Fleet) warnings() []Trouble {
-	return f.collect(func(g fleet.Gateway) (found []Trouble) {
-		for _, warning := range g.Warnings {
-			found = append(found, Trouble{Kind: "Warning", Text: warning, Link: "/status"})
+func problemsAt(g fleet.Gateway) (found []Trouble) {
+	for i, text := range g.Warnings {
+		if i < g.Problems {
+			problem := health.Parse(text)
+			found = append(found, Trouble{Bad: true, Kind: "Problem", Title: sentence(problem.Title), Text: problem.Details, Link: "/status"})
 		}
-		return found
-	})
+	}
+	return found
 }
 
-// collect merges what several gateways report alike. Unless all of them do, it says which.
+func warningsAt(g fleet.Gateway) (found []Trouble) {
+	for i, text := range g.Warnings {
+		if i >= g.Problems {
+			found = append(found, Trouble{Kind: "Warning", Text: text, Link: "/status"})
+		}
+	}
+	return found
+}
+
+// sentence returns a phrase with a capital first letter.
+func sentence(phrase string) string {
+	first, size := utf8.DecodeRuneInString(phrase)
+	return strings.ToUpper(string(first)) + phrase[size:]
+}
+
+// collect merges what several gateways report under one title. Unless all of them do, it says which.
 func (f Fleet) collect(of func(fleet.Gateway) []Trouble) (all []Trouble) {
-	names := map[Trouble][]string{}
+	titleOf := func(t Trouble) string { return cmp.Or(t.Title, t.Text) }
+
+	names := map[string][]string{}
 	for _, g := range f.Gateways {
 		if g.Silent {
 			continue
 		}
+
+		seen := map[string]bool{}
 		for _, t := range of(g) {
-			if names[t] == nil {
+			title := titleOf(t)
+			if names[title] == nil {
 				all = append(all, t)
 			}
-			names[t] = append(names[t], g.Name)
+			if !seen[title] {
+				seen[title] = true
+				names[title] = append(names[title], g.Name)
+			}
 		}
 	}
+
 	for i, t := range all {
-		if len(names[t]) < f.Reporting {
-			all[i].Text += " (at " + strings.Join(names[t], ", ") + ")"
+		if at := names[titleOf(t)]; len(at) < f.Reporting {
+			all[i].Text += " (at " + strings.Join(at, ", ") + ")"
 		}
 	}
 	return all

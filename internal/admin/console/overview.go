@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
@@ -15,12 +16,13 @@ const overviewLocks = 10
 
 type overviewData struct {
 	locksData
-	Trouble  []Trouble
-	Usage    *Usage
-	LastDay  Sum
-	Traffic  Chart
-	Fleet    Fleet
-	MoreRows bool // the page of all locks has more
+	Trouble     []Trouble
+	Usage       *Usage
+	LastDay     Sum
+	Traffic     Chart
+	Fleet       Fleet
+	StoreListed bool // Trouble says that the store is unavailable
+	MoreRows    bool // the page of all locks has more
 }
 
 func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
@@ -40,7 +42,8 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	})
 	all.Wait()
 
-	data.Trouble = slices.Concat(c.ownTrouble(), c.overdueJobs(), data.Fleet.trouble(), atLimit)
+	data.Trouble = slices.Concat(data.Fleet.trouble(), c.recoveries(), c.overdueJobs(), atLimit)
+	data.StoreListed = slices.ContainsFunc(data.Trouble, func(t Trouble) bool { return t.Title == sentence(health.StoreUnavailable) })
 	data.MoreRows = data.More || data.Elsewhere || len(data.Rows) > overviewLocks
 	data.Rows = data.Rows[:min(len(data.Rows), overviewLocks)]
 	data.Done = data.Done[:min(len(data.Done), overviewLocks)]

@@ -31,23 +31,7 @@ func few(all []Trouble, link string) []Trouble {
 	return append(all[:maxTrouble:maxTrouble], rest)
 }
 
-// ownTrouble returns what this gateway knows without asking a server.
-func (c *Console) ownTrouble() (all []Trouble) {
-	if err := c.AuditProblem(); err != nil {
-		all = append(all, Trouble{Bad: true, Kind: "Audit", Title: "Requests aren't logged", Text: err.Error()})
-	}
-	if err := c.Archive.Err(); err != nil {
-		all = append(all, Trouble{Kind: "Audit", Title: "Other gateways don't see this gateway's latest requests", Text: err.Error()})
-	}
-	if err := c.Usage.Err(); err != nil {
-		all = append(all, Trouble{Kind: "Usage", Title: "This gateway's usage waits in its memory", Text: err.Error()})
-	}
-	if problem := c.PolicyStatus().LastError; problem != "" {
-		all = append(all, Trouble{Bad: true, Kind: "Policy", Title: "The policy file has a mistake, so the last good version still applies", Text: problem})
-	}
-	return append(all, c.recoveries()...)
-}
-
+// recoveries tells of this gateway's last recovery of the store.
 func (c *Console) recoveries() []Trouble {
 	if c.Recoverer == nil {
 		return nil

@@ -185,12 +185,11 @@ func (f *Fleet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // Close takes the gateway off the list. If the store doesn't respond at once, the gateway falls silent instead.
-func (f *Fleet) Close() error {
+func (f *Fleet) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
 	close(f.closing)
 	context.AfterFunc(ctx, f.abort) // not at once: a report on its way could arrive after the removal
 	<-f.stopped
 	_, _ = lists.Merge(ctx, f.config.Lists, list, 0, []lists.Key{f.key}, func(lists.Key, []byte) []byte { return nil })
-	return nil
 }

@@ -60,7 +60,7 @@ func TestFleet_FollowsGateways(t *testing.T) {
 		shared := lists.InMemory()
 		a, b, twin := join(shared, "a"), join(shared, "b"), join(shared, "b")
 		a.want(t, "a v0 0", "b v0 0", "b v0 0")
-		_ = twin.Close()
+		twin.Close()
 		a.policy.Add(1)
 		time.Sleep(pollInterval)
 		b.want(t, "a v1 2", "b v0 2")
@@ -82,7 +82,8 @@ func TestFleet_FollowsGateways(t *testing.T) {
 		a.link.cut.Store(false)
 		time.Sleep(pollInterval)
 		b.want(t, "a v1 3676", "b v0 3676")
-		_, _ = a.Close(), b.Close()
+		a.Close()
+		b.Close()
 	})
 }
 

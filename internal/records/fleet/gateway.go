@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"time"
+
+	"github.com/project-locks/gateway/internal/health"
 )
 
 // Gateway is what a gateway says about itself. It's an element of /gateways.
@@ -11,7 +13,8 @@ type Gateway struct {
 	Name          string     `json:"name"` // as in the audit log
 	Version       string     `json:"version"`
 	PolicyVersion string     `json:"policy_version"` // empty without a policy file
-	Warnings      []string   `json:"warnings"`
+	Warnings      []string   `json:"warnings"`       // current problems, then warnings about the settings
+	Problems      int        `json:"problem_count"`  // number of warnings that are problems
 	Instances     []Instance `json:"failing_instances"`
 	Issuers       []Issuer   `json:"failing_issuers"`
 
@@ -36,6 +39,18 @@ type Issuer struct {
 	Error string `json:"error"`
 }
 
+// OwnKeys is the name of the Issuer that stands for the gateway's own key set.
+const OwnKeys = "GATEWAY_JWKS_URL"
+
+// Problem describes the failure.
+func (i Issuer) Problem() health.Problem {
+	source := "issuer " + i.Name
+	if i.Name == OwnKeys {
+		source = OwnKeys
+	}
+	return health.Problem{Title: "the keys of " + source + " can't be read", Details: i.Error}
+}
+
 // Limits of a report.
 const (
 	maxElements = 50  // of each list
@@ -46,6 +61,7 @@ const (
 func (g Gateway) bounded() Gateway {
 	omitted := max(0, len(g.Warnings)-maxElements) + max(0, len(g.Instances)-maxElements) + max(0, len(g.Issuers)-maxElements)
 	g.Warnings = first(g.Warnings)
+	g.Problems = min(g.Problems, len(g.Warnings))
 	g.Instances = first(g.Instances)
 	g.Issuers = first(g.Issuers)
 	for i, warning := range g.Warnings {

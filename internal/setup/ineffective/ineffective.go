@@ -12,6 +12,11 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
+// All returns the warnings that a gateway logs when it starts to serve with these settings.
+func All(s configs.Settings) []string {
+	return slices.Concat(s.Warnings, s.Policy.Warnings(), Settings(s, s.Policy))
+}
+
 // Settings returns a warning for each setting, or field of the policy, that a serving gateway would ignore, and for
 // each check that a client could get around.
 func Settings(s configs.Settings, p *policy.Policy) []string {
@@ -19,6 +24,7 @@ func Settings(s configs.Settings, p *policy.Policy) []string {
 	f.forwarding()
 	f.store()
 	f.keys()
+	f.admin()
 	return f.warnings
 }
 

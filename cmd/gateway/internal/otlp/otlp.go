@@ -27,7 +27,7 @@ import (
 )
 
 // closeTimeout limits Close, so that an unreachable collector can't delay the exit for long.
-const closeTimeout = 3 * time.Second
+const closeTimeout = 2 * time.Second
 
 // The variables that the gateway reads itself. The SDK reads them too, and all others.
 const (

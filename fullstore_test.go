@@ -20,17 +20,17 @@ func (s failingStore) Decide(context.Context, ratelimit.Charge, lockcore.Command
 	return store.Decision{}, s.err
 }
 
-func TestRoomWatch_WarnsForAWhileAfterARefusal(t *testing.T) {
+func TestFullStoreWatch_WarnsForAWhileAfterARefusal(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		for err, want := range map[error]bool{nil: false, store.ErrDown: false, store.ErrFull: true} {
-			w := &roomWatch{Store: failingStore{err: err}}
+			w := &fullStoreWatch{Store: failingStore{err: err}}
 			_, _ = w.Decide(t.Context(), ratelimit.Charge{}, lockcore.Command{})
-			if got := w.warning(); (got != nil) != want {
+			if got := w.refusedRecently(); got != want {
 				t.Errorf("after %v: %v", err, got)
 			}
 			time.Sleep(fullWarningLength)
-			if got := w.warning(); got != nil {
-				t.Errorf("later: %v", got)
+			if w.refusedRecently() {
+				t.Errorf("after %v: the warning doesn't end", err)
 			}
 		}
 	})

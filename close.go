@@ -1,0 +1,46 @@
+package gateway
+
+import (
+	"errors"
+	"io"
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records"
+	"github.com/project-locks/gateway/internal/wait"
+)
+
+// leastCloseTime is the time that a part gets for closing, even if earlier parts have used up all of it.
+const leastCloseTime = 200 * time.Millisecond
+
+// Close writes the last audit lines and closes the store. Leases stay valid. Shut the server down first: later
+// lock requests get 503. Closing again does nothing.
+//
+// If a store doesn't respond, Close returns at most 2.5 seconds after the shutdown timeout.
+func (g *Gateway) Close() (err error) {
+	g.closed.Do(func() {
+		g.shuttingDown.Store(true)
+		err = g.closeParts()
+	})
+	return err
+}
+
+// closeParts closes the parts in the reverse order of their opening. It doesn't wait long for one that hangs.
+func (g *Gateway) closeParts() (all error) {
+	left := max(0, time.Until(g.shutdownEnd()))
+	end := time.Now().Add(left + records.LastWriteTime + leastCloseTime)
+
+	for _, closer := range slices.Backward(g.closers) {
+		var err error
+		if wait.For(max(time.Until(end), leastCloseTime), func() { err = closer() }) {
+			all = errors.Join(all, err)
+		} else {
+			g.log.Warn("shutting down: a store doesn't respond, so the gateway stops without waiting for it")
+		}
+	}
+	return all
+}
+
+func (g *Gateway) closeLater(c io.Closer) { g.onClose(c.Close) }
+
+func (g *Gateway) onClose(closer func() error) { g.closers = append(g.closers, closer) }

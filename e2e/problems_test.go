@@ -1,0 +1,51 @@
+package e2e
+
+import (
+	"html"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestProblems_AreShownOnceEverywhere(t *testing.T) {
+	t.Parallel()
+	const problem = "store is unavailable, so lock requests get 503"
+	history, lost := startRedis(t), startRedis(t)
+	cut := start(t, settings{"GATEWAY_STORE": lost.URL(), "GATEWAY_AUDIT_HISTORY": history.URL()})
+	other := start(t, settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_AUDIT_HISTORY": history.URL()})
+	mentions := func(g *gateway, path string) int {
+		_, body := g.adminGet(path)
+		return strings.Count(html.UnescapeString(body), problem)
+	}
+
+	lost.Kill()
+	cut.client(t, uuid.New()).read("key").want(http.StatusServiceUnavailable, "lock_service_unavailable")
+	testkit.Eventually(t, "the other gateway knows", func() bool { return mentions(other, "/gateways") > 0 })
+	for _, place := range []struct {
+		g    *gateway
+		path string
+	}{{cut, "/readyz"}, {cut, "/gateways"}, {cut, "/"}, {other, "/gateways"}, {other, "/"}, {other, "/status"}} {
+		if count := mentions(place.g, place.path); count != 1 {
+			t.Errorf("%s%s names the problem %d times", place.g.admin, place.path, count)
+		}
+	}
+
+	lost.Restart(t)
+	testkit.Eventually(t, "the problem has ended", func() bool {
+		_, page := other.adminGet("/")
+		return strings.Contains(page, "All is well") && mentions(cut, "/readyz") == 0
+	})
+}
+
+func TestCheck_WarnsAboutOpenAdminListenerLikeServe(t *testing.T) {
+	t.Parallel()
+	const warning = "isn't on loopback and has no password"
+	given := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": boltURL(t), "GATEWAY_ADMIN_ADDR": ":9090"}
+	if r := call(t, given, "", "check", "--strict"); r.code != 1 || !strings.Contains(r.stderr, warning) {
+		t.Errorf("%+v", r)
+	}
+}

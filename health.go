@@ -1,0 +1,80 @@
+package gateway
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/lockcore/store"
+)
+
+// problems returns everything that is wrong with this gateway at the moment. It does no I/O.
+func (g *Gateway) problems() []health.Problem {
+	return slices.Concat(
+		g.storeProblems(),
+		health.Of("the audit log can't be written", g.audit.Err()),
+		g.policyProblems(),
+		g.keyProblems(),
+		g.records.Problems(),
+	)
+}
+
+func (g *Gateway) storeProblems() []health.Problem {
+	err := g.breaker.Err()
+	if err != nil && !errors.Is(err, store.ErrFull) {
+		return health.Of(health.StoreUnavailable, err)
+	}
+
+	if err != nil || g.fullStore.refusedRecently() {
+		return []health.Problem{{Title: "the store was too full to write a lock", Details: "free some space on it, or give it more"}}
+	}
+	return nil
+}
+
+// policyProblems has an entry while the file differs from the current policy because it was refused.
+func (g *Gateway) policyProblems() []health.Problem {
+	status := g.policy.Status()
+	if status.LastError == "" {
+		return nil
+	}
+
+	title := fmt.Sprintf("the changed GATEWAY_POLICY_FILE was refused, so version %s still applies", status.Version)
+	return []health.Problem{{Title: title, Details: status.LastError}}
+}
+
+// keyProblems has an entry for each key set that can't be fetched. An issuer's keys don't make the gateway unready: a
+// reload reaches all gateways at once, so one wrong issuer would take them all out of service.
+func (g *Gateway) keyProblems() (all []health.Problem) {
+	for _, issuer := range g.failingIssuers() {
+		all = append(all, issuer.Problem())
+	}
+	return all
+}
+
+// running returns an error while the process shuts down.
+func (g *Gateway) running() error {
+	if g.shuttingDown.Load() {
+		return errors.New("the gateway is shutting down")
+	}
+	return nil
+}
+
+// ready returns an error while lock requests would fail.
+func (g *Gateway) ready(ctx context.Context) error {
+	if err := cmp.Or(g.running(), g.keyURLProblem()); err != nil {
+		return err
+	}
+	if err := g.audit.Err(); err != nil && g.settings.AuditRequired {
+		return err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, g.settings.StoreTimeout)
+	defer cancel()
+	if err := g.store.Ping(ctx); err != nil {
+		return fmt.Errorf("%s: %w", health.StoreUnavailable, err)
+	}
+	return nil
+}

@@ -1,0 +1,63 @@
+package admin
+
+import (
+	"net"
+	"net/http"
+	"net/netip"
+	"net/url"
+
+	"github.com/project-locks/gateway/configs"
+)
+
+// checkHost refuses requests for unknown hosts. Otherwise a web page could read this listener from a
+// browser that can reach it, by pointing the page's own host name to the listener (DNS rebinding). That takes a
+// name, so all IP addresses pass: behind a port mapping, health checks send one that isn't ours.
+func (c Config) checkHost(next http.Handler) http.Handler {
+	bound, _, _ := net.SplitHostPort(c.Addr) // configs.Load has checked it
+	known := append(configs.Hosts{"", "localhost", bound}, c.Hosts...)
+
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		host := (&url.URL{Host: r.Host}).Hostname() // some health checks send none, but browsers always do
+		if _, err := netip.ParseAddr(host); err != nil && !known.Contains(host) {
+			forbid(w, "This host name isn't accepted: use the IP address, or add the name to GATEWAY_ADMIN_HOSTS.")
+			return
+		}
+		next.ServeHTTP(w, r)
+	})
+}
+
+// checkOrigin refuses writes that a page of another website sends.
+func checkOrigin(next http.Handler) http.Handler {
+	protection := http.NewCrossOriginProtection()
+	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		forbid(w, "Refused: a page of another website sent this request.")
+	}))
+	return protection.Handler(next)
+}
+
+// checkPassword asks for the admin password, if there is one. Any user name will do.
+func (c Config) checkPassword(next http.Handler) http.Handler {
+	if c.Passwords == nil {
+		return next
+	}
+
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, sent, tried := r.BasicAuth()
+		if c.Passwords.Accepts(sent) {
+			next.ServeHTTP(w, r)
+			return
+		}
+
+		if tried { // a browser first asks without a password
+			c.Passwords.Failures.Log(c.Logger, r.RemoteAddr)
+		}
+		w.Header().Set("WWW-Authenticate", `Basic realm="gateway admin", charset="UTF-8"`)
+		writeJSON(w, http.StatusUnauthorized, map[string]string{
+			"error": "The admin password is missing or wrong. Send it with HTTP Basic authentication, with any user name.", "code": "unauthorized",
+		})
+	})
+}
+
+func forbid(w http.ResponseWriter, text string) {
+	writeJSON(w, http.StatusForbidden, map[string]string{"error": text})
+}

@@ -1,0 +1,29 @@
+package admin
+
+import (
+	"log/slog"
+	"net/http"
+	"net/http/httptest"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/setup/password"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestAdmin_LogsWrongPasswords(t *testing.T) {
+	log := &testkit.Log{}
+	config := Config{Passwords: &password.Set{}, Logger: slog.New(slog.NewTextHandler(log, nil))}
+	if err := config.Passwords.Load([]byte("right")); err != nil {
+		t.Fatal(err)
+	}
+	for _, sent := range []string{"", "right", "guess"} {
+		r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/policy", nil)
+		if sent != "" {
+			r.SetBasicAuth(sent, sent)
+		}
+		config.checkPassword(http.NotFoundHandler()).ServeHTTP(httptest.NewRecorder(), r)
+	}
+	if log.Count("wrong admin password", "192.0.2.1") != 1 || log.Count("guess") != 0 {
+		t.Errorf("the log has %q", log)
+	}
+}

@@ -1,0 +1,82 @@
+// Package admin serves the admin listener: health checks, metrics, the console, and the records as JSON.
+package admin
+
+import (
+	"context"
+	"encoding/json"
+	"log/slog"
+	"net/http"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/admin/api"
+	"github.com/project-locks/gateway/internal/admin/console"
+	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/setup/password"
+)
+
+// Config is what the admin listener needs from its gateway.
+type Config struct {
+	Addr      string        // host and port of the listener
+	Hosts     configs.Hosts // further names that requests may use for it
+	Passwords *password.Set // nil if no password is required
+
+	Running  func() error                // fails while the gateway shuts down
+	Ready    func(context.Context) error // fails while lock requests would fail
+	Problems func() []health.Problem
+
+	Records      *records.Records
+	Policy       func() *policy.Policy  // returns the current policy
+	AuditSearch  func() auditlog.Search // serves /audit
+	PolicyStatus func() any             // returns the body of /policy
+	KeySets      func() any             // returns the body of /jwks
+
+	Metrics http.Handler
+	Console *console.Console
+	Logger  *slog.Logger
+}
+
+// New returns the handler of the admin listener.
+func New(c Config) http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /healthz", func(w http.ResponseWriter, _ *http.Request) { writeHealth(w, nil, nil) })
+	mux.HandleFunc("GET /readyz", c.serveReady)
+	mux.HandleFunc("GET /readyz/forwarding", func(w http.ResponseWriter, _ *http.Request) { writeHealth(w, c.Running(), nil) })
+	mux.Handle("GET /metrics", c.Metrics)
+	mux.Handle("/", c.checkPassword(c.privateRoutes()))
+
+	return c.checkHost(checkOrigin(console.RedirectPrefix(mux)))
+}
+
+// privateRoutes returns all routes but those for probes and scrapers.
+func (c Config) privateRoutes() http.Handler {
+	mux := http.NewServeMux()
+	mux.HandleFunc("GET /policy", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.PolicyStatus()) })
+	mux.HandleFunc("GET /jwks", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.KeySets()) })
+	mux.HandleFunc("GET /openapi.yaml", serveOpenAPI)
+
+	mux.HandleFunc("GET /audit", func(w http.ResponseWriter, r *http.Request) { c.AuditSearch().ServeHTTP(w, r) })
+	mux.Handle("GET /usage", usageapi.Handler{Meter: c.Records.Usage, Policy: c.Policy})
+	mux.Handle("GET /gateways", c.Records.Fleet)
+	mux.HandleFunc("GET /jobs", c.serveJobs)
+
+	c.Console.AddRoutes(mux)
+	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
+		writeJSON(w, http.StatusNotFound, map[string]string{"error": "Not found. This is the admin address; for locks, use the one in GATEWAY_ADDR."})
+	})
+	return mux
+}
+
+func serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Content-Type", "application/yaml")
+	_, _ = w.Write(api.Document) // the client may have left
+}
+
+func writeJSON(w http.ResponseWriter, status int, body any) {
+	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
+	_ = json.NewEncoder(w).Encode(body) // the client may have left
+}

@@ -1,0 +1,36 @@
+package admin
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/project-locks/gateway/internal/health"
+)
+
+// serveReady serves GET /readyz.
+func (c Config) serveReady(w http.ResponseWriter, r *http.Request) {
+	err := c.Ready(r.Context())
+	writeHealth(w, err, c.Problems())
+}
+
+// writeHealth responds with 503 after an error, and otherwise with 200. The titles of other problems are a warning.
+func writeHealth(w http.ResponseWriter, err error, problems []health.Problem) {
+	status := http.StatusOK
+	body := map[string]string{"status": "ok"}
+	if err != nil {
+		status = http.StatusServiceUnavailable
+		body = map[string]string{"status": "unavailable", "error": err.Error()}
+	}
+
+	var titles []string
+	for _, problem := range problems {
+		if !strings.HasPrefix(body["error"], problem.Title) {
+			titles = append(titles, problem.Title)
+		}
+	}
+	if len(titles) > 0 {
+		body["warning"] = strings.Join(titles, "\n")
+	}
+
+	writeJSON(w, status, body)
+}

@@ -1,0 +1,147 @@
+// Package records opens and closes what a gateway remembers about its work: the audit history, usage, the watched
+// jobs and the list of gateways. Each has a package below this one.
+//
+// No request waits for a record. They are written in the background, to the server that has the audit history. Without
+// such a server, they stay in the gateway's memory.
+package records
+
+import (
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/build"
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/telemetry"
+)
+
+// LastWriteTime is the time that Close gives the last write, even if requests have used up the shutdown timeout.
+const LastWriteTime = 2 * time.Second
+
+// Config says where the records are kept.
+type Config struct {
+	Keeper    audit.Keeper // nil keeps them in memory
+	Retention audit.Retention
+	Policy    func() *policy.Policy // returns the current policy
+	Metrics   prometheus.Registerer
+	Logger    *slog.Logger
+}
+
+// Records are the open records of one gateway.
+type Records struct {
+	History *auditlog.Archive
+	Usage   *usage.Meter
+	Jobs    *jobs.Watcher
+	Fleet   *fleet.Fleet // nil until JoinFleet
+	Shared  bool         // false if usage and the lists are only in this gateway's memory
+
+	config Config
+	lists  lists.Storage
+}
+
+// Open opens the records and registers their metrics.
+func Open(config Config) (*Records, error) {
+	r := &Records{config: config, History: auditlog.InMemory()}
+
+	var stored audit.History
+	if config.Keeper != nil {
+		var err error
+		if stored, err = config.Keeper.OpenHistory(config.Retention); err != nil {
+			return nil, fmt.Errorf("GATEWAY_AUDIT_HISTORY: %w", err)
+		}
+		r.History = auditlog.Shared(stored, build.Instance(), config.Logger)
+	}
+	config.Metrics.MustRegister(telemetry.NewHistory(r.History), telemetry.NewHistoryReach(r.History))
+
+	rows := history.RowsBeside(stored)
+	r.lists = rows.Lists
+	r.Shared = rows.Shared
+	r.startUsage(rows)
+
+	r.Jobs = jobs.Watch(r.lists, config.Logger)
+	config.Metrics.MustRegister(r.Jobs)
+
+	return r, nil
+}
+
+func (r *Records) startUsage(rows history.Rows) {
+	current := r.config.Policy
+	r.Usage = usage.Start(usage.Config{
+		Storage: rows.Usage, Lists: rows.Lists, Private: !rows.Shared, Room: rows.UsageRoom, Logger: r.config.Logger,
+		Silent: r.silentGateways,
+		Allowed: func(project uuid.UUID) (day, month int64) {
+			limits := current().Project(project).Limits
+			return limits.RequestsPerDay, limits.RequestsPerMonth
+		},
+		HasLimits: func() bool {
+			p := current()
+			return p.Sets("requests_per_day") || p.Sets("requests_per_month")
+		},
+	})
+
+	nameOf := func(project uuid.UUID) string { return current().Project(project).Name }
+	r.config.Metrics.MustRegister(telemetry.NewUsage(r.Usage, nameOf)...)
+}
+
+// silentGateways returns the gateways that have stopped reporting.
+func (r *Records) silentGateways(ctx context.Context) (silent []usage.Silence, err error) {
+	all, err := r.Fleet.List(ctx)
+	for _, other := range all {
+		if other.Silent {
+			silent = append(silent, usage.Silence{Gateway: other.Name, LastReport: other.Reported})
+		}
+	}
+	return silent, err
+}
+
+// JoinFleet starts reporting this gateway to the others. It's a step of its own, because describe needs all parts of
+// the gateway, and some of those need the records.
+func (r *Records) JoinFleet(describe func() fleet.Gateway) {
+	r.Fleet = fleet.Start(fleet.Config{Lists: r.lists, Private: !r.Shared, Describe: describe, Logger: r.config.Logger})
+}
+
+// Problems returns what is wrong with the records at the moment. It does no I/O.
+func (r *Records) Problems() []health.Problem {
+	return slices.Concat(
+		health.Of("the audit history can't be written", r.History.Err()),
+		health.Of("usage can't be written", r.Usage.Err()),
+	)
+}
+
+// Close writes what is left. Usage waits for an unavailable store until shutdownEnd, because people bill by it.
+func (r *Records) Close(shutdownEnd time.Time) {
+	brief, cancelBrief := context.WithTimeout(context.Background(), LastWriteTime)
+	defer cancelBrief()
+	patient, cancelPatient := context.WithTimeout(context.Background(), max(time.Until(shutdownEnd), LastWriteTime))
+	defer cancelPatient()
+
+	// The last writes run side by side, so that none uses up the time of another.
+	var writes sync.WaitGroup
+	writes.Go(func() { r.Jobs.Close(brief) })
+	writes.Go(func() { r.Usage.Close(patient) })
+	writes.Wait()
+
+	// A gateway leaves the list only after its last usage is written.
+	if r.Fleet != nil {
+		r.Fleet.Close()
+	}
+
+	// The history is last, because the other records use its connections.
+	if err := r.History.Close(); err != nil {
+		r.config.Logger.Warn("the last audit events are only in the audit log", "error", err)
+	}
+}

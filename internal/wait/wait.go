@@ -1,0 +1,21 @@
+// Package wait has ways to wait for a limited time.
+package wait
+
+import "time"
+
+// For calls a function, and reports whether it returned within the limit. If not, the function goes on in the
+// background. That's for calls that can't be interrupted, such as a read from a frozen Redis.
+func For(limit time.Duration, call func()) bool {
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		call()
+	}()
+
+	select {
+	case <-done:
+		return true
+	case <-time.After(limit):
+		return false
+	}
+}

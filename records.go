@@ -1,0 +1,39 @@
+package gateway
+
+import (
+	"errors"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records"
+	"github.com/project-locks/gateway/lockcore/store"
+)
+
+// openRecords opens the audit history, and the records beside it. Without a keeper, the settings say where they are.
+func (g *Gateway) openRecords(keeper audit.Keeper) (err error) {
+	place := g.settings.AuditHistory
+	if keeper == nil && place.URL.IsSet() {
+		return errors.New("gateway.Config.AuditHistory: missing, although GATEWAY_AUDIT_HISTORY is a URL; " +
+			"use Config.Stores with stores.FromSettings")
+	}
+	if keeper == nil && !place.Memory {
+		keeper, _ = store.As[audit.Keeper](g.opened)
+	}
+
+	g.records, err = records.Open(records.Config{
+		Keeper:    keeper,
+		Retention: audit.Retention{Age: g.settings.AuditHistoryAge, Size: int64(g.settings.AuditHistorySize)},
+		Policy:    g.policy.Current,
+		Metrics:   g.metrics,
+		Logger:    g.log,
+	})
+	if err != nil {
+		return err
+	}
+
+	g.usageInMemory.Store(!g.records.Shared)
+	g.onClose(func() error {
+		g.records.Close(g.shutdownEnd())
+		return nil
+	})
+	return nil
+}
