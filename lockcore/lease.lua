@@ -15,9 +15,13 @@
 local MARGIN, GRACE = 1000, 1000
 local TAKEOVER_WINDOW = 5 * 60 * 1000
 local MAX_LIFETIME = 90 * 24 * 60 * 60 * 1000
+local NEXT_IN_LINE = 'next in line'
+
+local function is_reservation(lease) return lease.expires == lease.acquired and lease.holder == NEXT_IN_LINE end
 
 local function phase(lease, ms)
   if not lease or ms >= lease.expires + GRACE then return 'free' end
+  if ms < lease.acquired and is_reservation(lease) then return 'free' end -- the clock was set back
   if ms >= lease.expires then return 'grace' end
   if ms >= lease.expires - MARGIN then return 'closing' end
   return 'held'

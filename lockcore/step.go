@@ -74,6 +74,7 @@ type Command struct {
 	// Slots makes Acquire take one of the locks Key.slot-1 to Key.slot-N, instead of Key. At most 100.
 	Slots int
 	// Waiter is the fingerprint of the lock token, 16 hexadecimal digits in lower case; for commands with Slots or a Poll.
+	// With it, a Release also ends the wait of its lock token.
 	Waiter string
 	// Poll is set if the caller waits in the line.
 	Poll Poll
@@ -130,7 +131,7 @@ const (
 
 func (l Lease) phase(now time.Time) phase {
 	switch {
-	case l == Lease{} || !now.Before(l.FreeAt()):
+	case l == Lease{} || !now.Before(l.FreeAt()) || l.isFutureReservation(now):
 		return free
 	case !now.Before(l.ExpiresAt):
 		return grace

@@ -112,6 +112,75 @@ func TestLine_SkipsClientsThatHaveLeft(t *testing.T) {
 	}
 }
 
+// A load balancer may keep the connection of a client that has left.
+func TestLine_ReleaseEndsTheWaitAtOnce(t *testing.T) {
+	testWaiting(t, func(t *testing.T, w *waitingTest) {
+		owner, first, quitter := uuid.New(), uuid.New(), uuid.New()
+		<-w.acquire(owner, "")
+		front, hidden, behind := w.acquire(first, "wait=50"), w.acquire(quitter, "wait=50"), w.acquire(uuid.New(), "wait=50")
+
+		if got := <-w.send(pipe(), "DELETE", quitter, ""); got.body["code"] != CodeOwnershipLost {
+			t.Errorf("the release: %v", got)
+		}
+		if got := <-hidden; got.body["code"] != CodeLockHeld || got.after != 0 || got.retry != "1" {
+			t.Errorf("the request that was still waiting: %v, Retry-After %s", got, got.retry)
+		}
+
+		w.release(owner)
+		<-front
+		w.release(first)
+		if got := <-behind; got.status != 201 || got.after != 0 {
+			t.Errorf("the waiter behind it: %v", got)
+		}
+	})
+}
+
+func TestLine_ClientThatLeftBeforeItsRequestWasRead(t *testing.T) {
+	testBothStores(t, func(t *testing.T, w *waitingTest) {
+		conn := closableConn{pipe(), &closableSocket{}}
+		conn.socket.closed.Store(true)
+		if got := <-w.send(conn, "POST", uuid.New(), "wait=50"); got.status != 409 || !strings.Contains(got.quota, "r=599") {
+			t.Errorf("an acquire that waits: %v, %s", got, got.quota)
+		}
+		if got := <-w.send(conn, "POST", uuid.New(), ""); got.status != 201 {
+			t.Errorf("an acquire that doesn't wait: %v", got)
+		}
+	})
+}
+
+func TestLine_StalePlacesForOtherSlotsTimeOutTogether(t *testing.T) {
+	testWaiting(t, func(t *testing.T, w *waitingTest) {
+		w.body = `{"ttl_seconds": 60, "slots": 3}`
+		holders := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
+		for _, holder := range holders {
+			<-w.acquire(holder, "")
+		}
+		w.body = `{"ttl_seconds": 60, "slots": 2}`
+		var failing []<-chan answer
+		for range 10 {
+			failing = append(failing, w.acquire(uuid.New(), "wait=50"))
+		}
+
+		w.intercept(func(_ *ratelimit.Charge, command lockcore.Command) error {
+			if command.Slots == 2 {
+				return store.ErrNotApplied
+			}
+			return nil
+		})
+		for _, answers := range failing {
+			<-answers
+		}
+
+		w.body = `{"ttl_seconds": 60, "slots": 3}`
+		last := w.acquire(uuid.New(), "wait=50")
+		w.path = "/locks/a.slot-1/lease"
+		w.release(holders[0])
+		if got := <-last; got.status != 201 || got.after > 2*time.Second {
+			t.Errorf("the waiter behind ten stale places: %v", got)
+		}
+	})
+}
+
 // A request that hasn't heard from the store yet may have the first place, from its last poll.
 func TestLine_NewRequestKeepsEarlierPlacesPresent(t *testing.T) {
 	testWaiting(t, func(t *testing.T, w *waitingTest) {

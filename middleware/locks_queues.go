@@ -19,7 +19,7 @@ import (
 type Queues struct {
 	closed  context.Context // ends all waiting
 	close   context.CancelFunc
-	gateway uint32 // names this gateway in lines; new at each start
+	gateway uint32 // from which its queues derive their names in lines; new at each start
 
 	mu     sync.Mutex
 	shares shares.Shares[uuid.UUID] // requests of each project
@@ -36,7 +36,6 @@ type lineID struct {
 type localLine struct {
 	queues   map[slots.Range]*queue
 	byWaiter map[string][]*seat // a client that repeats its request has several
-	size     int
 }
 
 // NewQueues lets up to limit requests wait.
@@ -45,7 +44,7 @@ func NewQueues(limit int) *Queues {
 	return &Queues{
 		closed:  closed,
 		close:   closeAll,
-		gateway: 1 + rand.Uint32N(math.MaxUint32), //nolint:gosec // not a secret
+		gateway: 1 + rand.Uint32N(math.MaxUint32-math.MaxUint16), //nolint:gosec // not a secret
 		shares:  shares.New[uuid.UUID](limit),
 		lines:   map[lineID]*localLine{},
 		local:   newLocalTickets(limit),
@@ -67,7 +66,7 @@ func (q *Queues) Released(project uuid.UUID, key string) {
 	q.eachQueue(project, key, func(waiting *queue) { waiting.seats[0].summon() })
 }
 
-// Reserved makes the requests of a waiter claim the lock that the store keeps for it.
+// Reserved makes the requests of a waiter ask the store, which keeps a lock for it or has ended its wait.
 func (q *Queues) Reserved(project uuid.UUID, key, waiter string) {
 	q.summon(lineID{project, slots.RangeOf(key, 0).Line()}, waiter)
 }

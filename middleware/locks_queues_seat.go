@@ -35,7 +35,7 @@ type seat struct {
 type standing struct {
 	oldest   bool
 	allKnown bool // every request of its queue knows its ticket
-	others   int  // requests in its line
+	others   int  // requests in its queue
 }
 
 // join returns a seat in the queue for some locks, or nil if too many requests are waiting.
@@ -60,11 +60,10 @@ func (q *Queues) join(project uuid.UUID, locks slots.Range, waiter string) *seat
 	}
 	s.queue.seats = append(s.queue.seats, s)
 	l.byWaiter[waiter] = append(l.byWaiter[waiter], s)
-	l.size++
 	return s
 }
 
-// leave returns the number of requests that remain in the line.
+// leave returns the number of requests that remain in the queue.
 func (s *seat) leave() (others int) {
 	q, l := s.queues, s.line
 	q.mu.Lock()
@@ -84,10 +83,16 @@ func (s *seat) leave() (others int) {
 	if len(l.byWaiter[s.waiter]) == 0 {
 		delete(l.byWaiter, s.waiter)
 	}
-	if l.size--; l.size == 0 {
+	if len(l.queues) == 0 {
 		delete(q.lines, s.id)
 	}
-	return l.size
+	return len(s.queue.seats)
+}
+
+// queueID names the request's queue in the store's line. Each queue sends its own signs of life, so the places of one
+// that is gone time out together.
+func (s *seat) queueID() uint32 {
+	return s.queues.gateway + uint32(s.locks.First<<8|s.locks.Last) //nolint:gosec // at most slots.Max each
 }
 
 // setTicket moves the request to where its ticket belongs.
@@ -111,7 +116,7 @@ func (s *seat) standing() standing {
 	s.queues.mu.Lock()
 	defer s.queues.mu.Unlock()
 	seats := s.queue.seats
-	return standing{oldest: seats[0] == s, allKnown: seats[len(seats)-1].ticket != noTicket, others: s.line.size - 1}
+	return standing{oldest: seats[0] == s, allKnown: seats[len(seats)-1].ticket != noTicket, others: len(seats) - 1}
 }
 
 // summonNext makes the request behind this one ask the store.

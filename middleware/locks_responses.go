@@ -81,6 +81,9 @@ func lockHeld(d store.Decision) *Problem {
 		RetryAfter: ratelimit.CeilSeconds(d.Lease.AvailableAt().Sub(d.At)),
 	}
 	switch {
+	case d.Turn.Ended:
+		p.Text = "A release with this lock token has ended the wait. Ask again to start a new one."
+		p.RetryAfter = 1
 	case d.Lease.Reserved():
 		p.Text = "This lock is kept for the next client in line."
 	case d.Turn.Slot > 0:

@@ -42,6 +42,10 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *Caller, charge ratelimit.Charg
 	if command.Op != lockcore.Acquire || longest == 0 {
 		return l.Count(c.Context(), caller, charge, command)
 	}
+	if hasLeft(c.Context()) { // for example, while this gateway was frozen
+		return l.refuseDeparted(c, caller, charge)
+	}
+
 	// The request joins the queue before it's sent to the store, so no reservation is missed.
 	s := l.Queues.join(charge.Project, slots.RangeOf(command.Key, command.Slots), command.Waiter)
 	if s == nil {
@@ -53,4 +57,17 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *Caller, charge ratelimit.Charg
 	w := waiter{locks: l, c: c, record: RecordOf(c.Context()), seat: s, longest: longest, charge: charge, command: command}
 	defer w.leave()
 	return w.acquire(caller)
+}
+
+// refuseDeparted counts the waiting acquire of a client that has left, without taking the lock.
+func (l Locks) refuseDeparted(c *fiber.Ctx, caller *Caller, charge ratelimit.Charge) (store.Decision, error) {
+	d, err := l.Count(c.Context(), caller, charge, lockcore.Command{Op: lockcore.NoOp})
+	if err != nil {
+		return d, err
+	}
+
+	return d, &Problem{
+		Status: fiber.StatusConflict, Code: CodeLockHeld, RetryAfter: 1, AvailableAt: timestamp(d.At),
+		Text: "The client has closed its connection, so it doesn't get the lock. Keep the connection open while you wait.",
+	}
 }

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// heartbeat is how often the oldest request of a queue asks the store. That's its gateway's sign of life, and it finds a
+	// heartbeat is how often the oldest request of a queue asks the store. That's the queue's sign of life, and it finds a
 	// reservation within its second even if the notification was lost.
 	heartbeat = 750 * time.Millisecond
 
@@ -43,7 +43,7 @@ type waiter struct {
 	command lockcore.Command
 
 	last      store.Decision // zero if the store has failed
-	isOver    bool           // the last command was sent after the time was up
+	isOver    bool           // the last command was sent after the time was up, or a release has ended the wait
 	due       time.Time      // of the next command, if this is the oldest request by then
 	changedAt time.Time      // when it first saw the current lease
 }
@@ -138,7 +138,7 @@ func (w *waiter) prepare() standing {
 		w.command.Waiting = lockcore.First
 	}
 	w.command.Poll = lockcore.Poll{
-		Gateway: w.locks.Queues.gateway,
+		Gateway: w.seat.queueID(),
 		Ticket:  ticket,
 		Left:    (max(left, 0) + time.Millisecond - 1).Truncate(time.Millisecond),
 		Others:  at.others,
@@ -161,6 +161,7 @@ func (w *waiter) note(d store.Decision, at standing) {
 		w.changedAt = time.Now()
 	}
 	w.last = d
+	w.isOver = w.isOver || d.Turn.Ended
 
 	w.due = time.Now()
 	// A request without a place asks as soon as it has become the oldest.
@@ -200,13 +201,13 @@ func (w *waiter) leave() {
 	if repeated := w.locks.Queues.summon(w.seat.id, w.seat.waiter); repeated || granted {
 		return
 	}
-	// If this fails, the next request in the queue makes the place absent, or the gateway's silence does.
+	// If this fails, the next request in the queue makes the place absent, or the queue's silence does.
 	_, _ = w.locks.attempt(w.record, w.charge.Repeat(), lockcore.Command{
 		Op:     lockcore.Release,
 		Key:    w.command.Key,
 		Slots:  w.command.Slots,
 		Waiter: w.command.Waiter,
-		Poll:   lockcore.Poll{Gateway: w.locks.Queues.gateway, Others: others, Long: w.hasWaitedLong()},
+		Poll:   lockcore.Poll{Gateway: w.seat.queueID(), Others: others, Long: w.hasWaitedLong()},
 	})
 	w.locks.Queues.summon(w.seat.id, w.seat.waiter) // a request that has arrived meanwhile needs the place again
 }

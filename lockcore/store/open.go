@@ -16,7 +16,7 @@ type Options struct {
 	Released func(project uuid.UUID, key string) // called for a released lock that requests wait for
 	Logger   *slog.Logger
 
-	// Reserved is called by a LineKeeper for a lock that is kept for a waiter; see lockcore.Command.Waiter. If it's nil,
-	// Released is called instead.
+	// Reserved is called by a LineKeeper for a lock that is kept for a waiter, and when a release has ended a wait; see
+	// lockcore.Command.Waiter. The waiter's requests then have to ask the store. If it's nil, Released is called instead.
 	Reserved func(project uuid.UUID, key, waiter string)
 }

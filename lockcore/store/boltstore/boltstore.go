@@ -154,13 +154,13 @@ func (s *Store) Close() error {
 
 // run decides a batch in one transaction.
 func (s *Store) run(calls []*store.Call) {
-	reservations := map[*store.Call][]line.Reservation{}
+	notices := map[*store.Call][]line.Notice{}
 	err := s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		for _, call := range calls {
 			o, c, err := s.decide(tx, call.Charge, call.Command)
 			call.Decision, call.Err = o.Decision, err
-			if err == nil && o.Reservations != nil {
-				reservations[call] = o.Reservations
+			if err == nil && o.Notices != nil {
+				notices[call] = o.Notices
 			}
 			changed = changed || c
 		}
@@ -170,9 +170,9 @@ func (s *Store) run(calls []*store.Call) {
 		switch {
 		case err != nil:
 			call.Decision, call.Err = store.Decision{}, err
-		case reservations[call] != nil:
-			for _, r := range reservations[call] {
-				line.Announce(s.options, call.Charge.Project, r)
+		case notices[call] != nil:
+			for _, n := range notices[call] {
+				line.Announce(s.options, call.Charge.Project, n)
 			}
 		case call.Decision.Lease.Verdict == lockcore.Released:
 			s.options.Released(call.Charge.Project, call.Command.Key)

@@ -81,7 +81,7 @@ func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp
 	tx.scope = scopeOf(b.calls)
 	tx.change = b.decide
 	err := s.transact(ctx, tx)
-	if errors.Is(err, store.ErrFull) && len(b.reservations) > 0 && !b.skipsLines {
+	if errors.Is(err, store.ErrFull) && len(b.notices) > 0 && !b.skipsLines {
 		b.skipsLines = true
 		return s.attempt(ctx, tx, b)
 	}
@@ -92,8 +92,8 @@ func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp
 	case err != nil:
 		b.fail(err)
 	default:
-		for _, r := range b.reservations { // faster than the notification, which a pooler doesn't pass on
-			line.Announce(s.options, r.project, r.Reservation)
+		for _, n := range b.notices { // faster than the notification, which a pooler doesn't pass on
+			line.Announce(s.options, n.project, n.Notice)
 		}
 	}
 	return false
@@ -115,14 +115,14 @@ func (s *pgStore) report(calls []*store.Call) {
 
 // batch is the calls that share a transaction.
 type batch struct {
-	calls        []*store.Call
-	reservations []reservation // that the last attempt has made
-	skipsLines   bool          // releases reserve nothing, because the disk is full
+	calls      []*store.Call
+	notices    []notice // that the last attempt has made
+	skipsLines bool     // releases change no line, because the disk is full
 }
 
-type reservation struct {
+type notice struct {
 	project uuid.UUID
-	line.Reservation
+	line.Notice
 }
 
 // addLateCalls adds the calls that arrived while the transaction waited, and returns what they need. Reading more records
@@ -136,12 +136,12 @@ func (b *batch) addLateCalls(r *records, grow store.Grow) scope {
 
 // decide applies the rules to each call in turn. The decisions count only if the commit succeeds.
 func (b *batch) decide(r *records) error {
-	b.reservations = nil
+	b.notices = nil
 	for _, call := range b.calls {
 		o, err := r.decide(call.Charge, call.Command, b.skipsLines)
 		call.Decision, call.Err = o.Decision, err
-		for _, made := range o.Reservations {
-			b.reservations = append(b.reservations, reservation{call.Charge.Project, made})
+		for _, made := range o.Notices {
+			b.notices = append(b.notices, notice{call.Charge.Project, made})
 		}
 	}
 	return nil

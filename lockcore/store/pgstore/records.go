@@ -110,8 +110,8 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	for i, key := range keys {
 		r.keepLease(store.LockID{Project: charge.Project, Key: key}, o.Leases[i], command, o.Decision.Lease)
 	}
-	for _, reserved := range o.Reservations {
-		r.released = append(r.released, notification(store.LockID{Project: charge.Project, Key: reserved.Key})+" "+reserved.Waiter)
+	for _, n := range o.Notices {
+		r.released = append(r.released, notification(store.LockID{Project: charge.Project, Key: n.Key})+" "+n.Waiter)
 	}
 	return o, nil
 }

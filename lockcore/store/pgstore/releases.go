@@ -25,7 +25,7 @@ const (
 
 var errPooled = errors.New("behind a pooler, a client that waits for a lock gets it up to 0.25 s after its release at another gateway")
 
-// notification announces a release. For a reservation, a space and the waiter follow, so older gateways find no such lock.
+// notification announces a release. For a line.Notice, a space and the waiter follow, so older gateways find no such lock.
 func notification(lock store.LockID) string { return lock.Project.String() + " " + lock.Key }
 
 func (s *pgStore) noteWaiting() {
@@ -91,7 +91,7 @@ func (s *pgStore) receive(ctx context.Context, conn *pgx.Conn) error {
 	switch id, err := uuid.Parse(project); {
 	case err != nil:
 	case isReserved:
-		line.Announce(s.options, id, line.Reservation{Key: key, Waiter: waiter})
+		line.Announce(s.options, id, line.Notice{Key: key, Waiter: waiter})
 	default:
 		s.options.Released(id, key)
 	}

@@ -103,6 +103,8 @@ func option(c *lockcore.Command) string {
 		return "first"
 	case c.Op == lockcore.Acquire && c.Waiting == lockcore.Queued:
 		return "queued"
+	case c.Op == lockcore.Release:
+		return c.Waiter
 	case c.Op == lockcore.ForceRelease && c.FencingToken != 0:
 		return strconv.FormatInt(c.FencingToken, 10)
 	case c.Op == lockcore.List:

@@ -94,7 +94,7 @@ func subscribe(ctx context.Context, messages *redis.PubSub) error {
 	return messages.Subscribe(ctx, releasesChannel)
 }
 
-// deliver passes on a release or a reservation from commit.lua, or a message of announce_freed in write.lua.
+// deliver passes on a release or a line.Notice from commit.lua, or a message of announce_freed in write.lua.
 func (r *releases) deliver(message string) {
 	rest, isFreed := strings.CutPrefix(message, "freed ")
 	if !isFreed {
@@ -102,7 +102,7 @@ func (r *releases) deliver(message string) {
 		switch lock, ok := parseLeaseKey(key); {
 		case !ok:
 		case isReserved:
-			line.Announce(store.Options{Released: r.released, Reserved: r.reserved}, lock.Project, line.Reservation{Key: lock.Key, Waiter: waiter})
+			line.Announce(store.Options{Released: r.released, Reserved: r.reserved}, lock.Project, line.Notice{Key: lock.Key, Waiter: waiter})
 		default:
 			r.released(lock.Project, lock.Key)
 		}

@@ -183,6 +183,7 @@ func (r *reader) turn() lockcore.Turn {
 		Returned:     r.number() == 1,
 		Free:         r.number() == 1,
 		Claimed:      r.number() == 1,
+		Ended:        r.number() == 1,
 		Reservations: int(r.number()),
 	}
 }

@@ -62,7 +62,7 @@ func drawLineCommand(r *rapid.T, clients []*poller, key string) (*poller, lockco
 		c.Key = "key"
 		c.Slots = rapid.IntRange(1, 2).Draw(r, "slots")
 	}
-	plain := lockcore.Command{Key: key, Owner: c.Owner, TTL: c.TTL}
+	plain := lockcore.Command{Key: key, Owner: c.Owner, Waiter: c.Waiter, TTL: c.TTL}
 	switch rapid.SampledFrom([]string{"poll", "poll", "poll", "poll", "release", "release", "leave", "try", "other"}).Draw(r, "kind") {
 	case "leave":
 		c.Op = lockcore.Release

@@ -21,6 +21,10 @@ var lineTests = []test{
 	{"a dead gateway's waiters time out together", testDeadGateway},
 	{"a lock token keeps its place at any gateway", testKeptPlace},
 	{"a waiter that leaves passes its turn on", testLeave},
+	{"a release ends the wait of its lock token", testEndedWait},
+	{"a release lets its reservation lapse", testEndedReservation},
+	{"a release of one slot ends the wait for all", testEndedWaitForSlots},
+	{"a reservation from the future has lapsed", testFutureReservation},
 	{"the oldest request ends its gateway's stale places", testStalePlaces},
 	{"a waiter puts a lost place back", testReturn},
 	{"a full line", testFullLine},
@@ -28,6 +32,7 @@ var lineTests = []test{
 	{"a reservation at the lease limit", testReservationAtLimit},
 	{"slots", testSlots},
 	{"slots share a line", testSlotsInLine},
+	{"free slots go to those who can use them", testSeveralFreeSlots},
 	{"parallel acquires of slots", testParallelSlots},
 	{"random histories with lines match the rule", testRandomLines},
 }
@@ -98,7 +103,7 @@ func (p *poller) leave() {
 	p.d.t.Helper()
 	p.d.run(ratelimit.Peek(p.d.project, ratelimit.Locks), lockcore.Command{
 		Op: lockcore.Release, Key: p.command.Key, Slots: p.command.Slots, Waiter: p.command.Waiter,
-		Poll: lockcore.Poll{Gateway: p.command.Poll.Gateway},
+		Poll: lockcore.Poll{Gateway: p.command.Poll.Gateway, Long: p.command.Poll.Long},
 	})
 }
 
@@ -107,6 +112,25 @@ func (p *poller) release(slot int) {
 	if got := p.d.decideKey(p.d.project, slots.Key("key", slot), lockcore.Release, p.command.Owner, 0); !got.Ended.Held() {
 		p.d.t.Fatalf("waiter %s doesn't hold slot %d", p.command.Waiter, slot)
 	}
+}
+
+// givesUp sends a release, as a client does that stops waiting.
+func (p *poller) givesUp(slot int, want lockcore.Verdict) {
+	p.d.t.Helper()
+	release := lockcore.Command{Op: lockcore.Release, Key: slots.Key("key", slot), Owner: p.command.Owner, Waiter: p.command.Waiter}
+	if got := p.d.run(ratelimit.Charge{Project: p.d.project, Limit: p.d.limit}, release).Lease.Verdict; got != want {
+		p.d.t.Fatalf("the release of waiter %s: %v, want %v", p.command.Waiter, got, want)
+	}
+}
+
+// findsEnded repeats the request of a client that has given up.
+func (p *poller) findsEnded() {
+	p.d.t.Helper()
+	ticket := p.command.Poll.Ticket
+	if got := p.waits().Turn; !got.Ended || got.Placed {
+		p.d.t.Fatalf("waiter %s has given up, but got %+v", p.command.Waiter, got)
+	}
+	p.command.Poll.Ticket = ticket
 }
 
 // queue lets Me hold the lock, and returns a waiter for each gateway, in the order of their arrival.
@@ -218,6 +242,72 @@ func testLeave(_ *testing.T, d *driver) {
 	w[2].release(0)
 	w[3].leave()
 	moved.claims(lockcore.Granted)
+}
+
+func testEndedWait(_ *testing.T, d *driver) {
+	w := d.queue(time.Minute, 1, 2, 2)
+	w[0].givesUp(0, lockcore.OwnershipLost)
+	w[1].expectPosition(1)
+	w[0].findsEnded()
+	w[0].command.Poll.Ticket = 0 // a new request
+	w[0].expectPosition(3)
+
+	for _, waiter := range w {
+		waiter.givesUp(0, lockcore.OwnershipLost)
+	}
+	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	d.at(50 * time.Second)
+	w[1].command.Poll.Long = true
+	w[1].leave()
+	w[1].findsEnded()
+	w[1].findsEnded() // a second request of this lock token
+	d.expectHeld(false)
+
+	d.expect(lockcore.Granted, lockcore.Acquire, w[2].command.Owner, ttl)
+	w[2].findsEnded() // it doesn't even extend its own lease
+}
+
+func testEndedReservation(_ *testing.T, d *driver) {
+	w := d.queue(time.Minute, 1, 1, 1)
+	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	w[0].givesUp(0, lockcore.OwnershipLost)
+	w[1].claims(lockcore.Granted)
+	w[1].release(0)
+	w[2].givesUp(0, lockcore.OwnershipLost)
+	d.expectHeld(false)
+	w[2].findsEnded()
+}
+
+func testEndedWaitForSlots(_ *testing.T, d *driver) {
+	holder, first, second := d.taker(12, 0, 2), d.taker(1, 1, 2), d.taker(2, 1, 2)
+	d.taker(11, 0, 2).expectSlot(lockcore.Granted, 1)
+	holder.expectSlot(lockcore.Granted, 2)
+	first.waits()
+	second.waits()
+
+	holder.release(2)
+	first.givesUp(1, lockcore.OwnershipLost)
+	first.findsEnded() // and passes slot 2 on
+	second.claims(lockcore.Granted)
+}
+
+func testFutureReservation(t *testing.T, d *driver) {
+	d.at(time.Hour)
+	d.queue(time.Minute, 1)
+	d.expect(lockcore.Released, lockcore.Release, Me, 0)
+	d.decideKey(d.project, "real", lockcore.Acquire, Me, ttl)
+
+	d.at(0)
+	read := d.decide(lockcore.Read, uuid.Nil, 0)
+	if wentBack := read.At.Equal(d.now); read.Lease.Held() == wentBack { // the local store's clock never does
+		t.Fatalf("at T%+v, the lock is %+v", read.At.Sub(T), read.Lease)
+	}
+	if !read.Lease.Held() {
+		d.poller(1, 1).expect(lockcore.Granted)
+	}
+	if got := d.decideKey(d.project, "real", lockcore.Acquire, Other, ttl).Lease; got.Verdict != lockcore.LockHeld {
+		t.Fatalf("a real lease from the future was replaced by %+v", got)
+	}
 }
 
 func testStalePlaces(_ *testing.T, d *driver) {
@@ -351,6 +441,27 @@ func testSlotsInLine(_ *testing.T, d *driver) {
 	wide.expectSlot(lockcore.Granted, 3)
 	exact.claims(lockcore.Granted)
 	narrow.expectSlot(lockcore.Granted, 1)
+}
+
+func testSeveralFreeSlots(_ *testing.T, d *driver) {
+	for n := range 3 {
+		holder := d.taker(10+n, 0, 3)
+		holder.command.TTL = ttl
+		holder.expect(lockcore.Granted)
+	}
+	d.at(ttl)
+	exact, narrow, unlucky, wide, last := d.poller(1, 1), d.taker(2, 1, 1), d.taker(3, 1, 1), d.taker(4, 1, 3), d.taker(5, 1, 3)
+	exact.command.Key = "key.slot-3"
+	for _, waiter := range []*poller{exact, narrow, unlucky, wide, last} {
+		waiter.waits()
+	}
+
+	d.at(ttl + lockcore.Grace)
+	last.waits() // finds all three free
+	unlucky.waits()
+	exact.claims(lockcore.TakenOver)
+	narrow.claims(lockcore.TakenOver)
+	wide.expectSlot(lockcore.TakenOver, 2)
 }
 
 func testParallelSlots(t *testing.T, d *driver) {

@@ -16,8 +16,17 @@
 // all waiters of a dead gateway time out together. An absent place is kept for 65 seconds, which is longer than any
 // Retry-After.
 //
+// A gateway has a different id for each range of slots. So if the requests for one range end without telling the store,
+// their places time out together too, although the gateway has other requests in the line.
+//
 // After a poll has ended, its place is paused for five seconds. A paused place doesn't count against the 256 places of a
 // line. It carries the ticket, and the right to a free poll, to whichever gateway gets the next request.
+//
+// # Ended waits
+//
+// A load balancer may hide from the gateway that a client has left. So a client that gives up sends a release, which marks
+// its place as ended. Deleting the place wouldn't do, because the request that still waits would put it back. That request
+// is told, finds the place ended, and is refused. The first command of a later request starts a new wait.
 //
 // # Slots
 //

@@ -44,11 +44,18 @@ const (
 	unfinished state = iota // it's still running, or was cut off
 	finished                // its time was up
 	earnedFree              // it was long, so the next one is free
+	ended                   // a release of its lock token has ended the whole wait
 )
 
 func (p *place) canUse(slot int) bool { return int(p.first) <= slot && slot <= int(p.last) }
 
 func (p *place) isPaused(ms int64) bool { return p.state != unfinished && ms < p.until+pause }
+
+// isBetweenPolls reports whether the waiter is likely to ask again in a moment.
+func (p *place) isBetweenPolls(ms int64) bool {
+	timeWasUp := p.state == finished || p.state == earnedFree
+	return timeWasUp && ms < p.until+shortPause
+}
 
 func (p *place) makeAbsent(ms int64) { p.until = min(p.until, ms) }
 
@@ -105,11 +112,33 @@ func (l *line) see(g gateway) {
 	}
 }
 
-// next returns the index of the first present place that can use a slot, or -1. It skips those in served.
-func (l *line) next(slot int, ms int64, served []int) int {
-	for i := range l.places {
-		if p := &l.places[i]; p.canUse(slot) && l.isPresent(p, ms) && !slices.Contains(served, i) {
+// dealer assigns slots to present places, in one pass over the line. It has to get the slots in rising order.
+type dealer struct {
+	line    *line
+	ms      int64
+	visited int   // number of places
+	passed  []int // present places that wait for a higher slot
+}
+
+// next returns the index of the first present place that can use a slot and hasn't got an earlier one, or -1.
+func (d *dealer) next(slot int) int {
+	places := d.line.places
+	for n, i := range d.passed {
+		if places[i].canUse(slot) {
+			d.passed = slices.Delete(d.passed, n, n+1)
 			return i
+		}
+	}
+
+	for d.visited < len(places) {
+		i := d.visited
+		d.visited++
+		switch p := &places[i]; {
+		case !d.line.isPresent(p, d.ms):
+		case p.canUse(slot):
+			return i
+		case slot < int(p.first):
+			d.passed = append(d.passed, i)
 		}
 	}
 	return -1
@@ -121,8 +150,7 @@ func (l *line) position(index int, ms int64) int {
 	for i := range index {
 		p := &l.places[i]
 		competes := p.first <= own.last && own.first <= p.last
-		betweenPolls := p.state != unfinished && ms < p.until+shortPause
-		if competes && (betweenPolls || l.isPresent(p, ms)) {
+		if competes && (p.isBetweenPolls(ms) || l.isPresent(p, ms)) {
 			position++
 		}
 	}

@@ -6,18 +6,16 @@
 -- A turn is {leases =, first =, last =, record =, waiter =, poll =, counts =, now =}:
 --   leases  of the slots first to last, from index 1; false if nothing is recorded
 --   record  of the line, as in record.go; false if there is none
+--   waiter  fingerprint of the lock token; nil unless the request waits, takes a slot or is a release
 --   poll    {gateway =, ticket =, left =, others =, oldest =, long =}, left in milliseconds; nil unless the request waits
 --   counts  true if a read asks for the number of waiters
 --
 -- choose(turn, command) -> the lease that step gets to see. It changes the command, and sets turn.chosen.
---   turn.lapsed is set if that lease is the caller's reservation, which it has ended.
+--   turn.claimed is set if that lease is the caller's reservation, and turn.ended if the caller's wait has ended.
 -- settle(turn, verdict, lease, last, may_reserve) -> last. It takes the results of step, and sets turn.reservations.
---   turn.end_ms is set if turn.record has changed.
+--   turn.end_ms is set if turn.record has changed, and turn.ends_wait if a release has ended the wait of its lock token.
+--   turn.lapsed is the index of the caller's reservation in turn.leases, if that has lapsed and no lease has replaced it.
 -- waiting(record, slot, ms) -> number of waiters
-
-local NEXT_IN_LINE = 'next in line'
-
-local function is_reservation(lease) return lease.expires == lease.acquired and lease.holder == NEXT_IN_LINE end
 
 -- hides_expiry reports whether a reservation has replaced the record of a lease that expired.
 local function hides_expiry(reservation) return string.sub(reservation.owner, -1) == '1' end
@@ -31,7 +29,7 @@ end
 local function load_line_rule()
   local SILENCE, LONGEST_POLL, KEEP_ABSENT, PAUSE, SHORT_PAUSE = 2000, 60000, 65000, 5000, 500
   local MAX_PLACES, MAX_ENTRIES = 256, 1024
-  local UNFINISHED, FINISHED, EARNED_FREE = 0, 1, 2
+  local UNFINISHED, FINISHED, EARNED_FREE, ENDED = 0, 1, 2, 3
   local FORMAT, HEADER, GATEWAY, FACTS = 1, '>BBH', '>I4dI4', '>BddI4BB'
   local HEADER_SIZE, GATEWAY_SIZE, WAITER_SIZE, PLACE_SIZE = 4, 16, 16, 39
   local decode, sub = struct.unpack, string.sub
@@ -139,10 +137,23 @@ local function load_line_rule()
     line.alive[g.id] = true
   end
 
-  -- next_for returns the index of the first present place that can use a slot and isn't in the set served.
-  local function next_for(line, slot, ms, served)
-    for i = 1, count(line) do
-      if not served[i] and awaits(line, i, slot, ms) then return i end
+  -- dealer returns a function that assigns slots to present places, in one pass over the line. It has to get the slots in
+  -- rising order, and returns the index of the first present place that can use one and hasn't got an earlier one.
+  local function dealer(line, ms)
+    local visited, passed = 0, {} -- passed has the present places that wait for a higher slot
+    return function(slot)
+      for n, p in ipairs(passed) do
+        if p.first <= slot and slot <= p.last then return table.remove(passed, n).index end
+      end
+
+      for i = visited + 1, count(line) do
+        visited = i
+        local _, ends, _, gateway, first, last = facts(line, i)
+        if ms < ends and line.alive[gateway] and slot <= last then
+          if first <= slot then return i end
+          passed[#passed + 1] = {index = i, first = first, last = last}
+        end
+      end
     end
   end
 
@@ -152,7 +163,7 @@ local function load_line_rule()
       local state, ends, _, gateway, first, last = facts(line, i)
       local competes = first <= own.last and own.first <= last
       local is_present = ms < ends and line.alive[gateway]
-      local between_polls = state ~= UNFINISHED and ms < ends + SHORT_PAUSE
+      local between_polls = (state == FINISHED or state == EARNED_FREE) and ms < ends + SHORT_PAUSE
       if competes and (is_present or between_polls) then position = position + 1 end
     end
     return position
@@ -201,10 +212,15 @@ local function load_line_rule()
     end
   end
 
-  local function lapsed(reservation, ms)
-    return {
-      owner = reservation.owner, fence = reservation.fence, expires = ms - GRACE, acquired = ms - GRACE, holder = NEXT_IN_LINE,
-    }
+  -- drop_reservation lets the caller's reservation lapse, and returns its index, if it has one.
+  local function drop_reservation(turn)
+    local i = own_reservation(turn)
+    if not i then return nil end
+
+    local reservation, past = turn.leases[i], turn.ms - GRACE
+    turn.leases[i] = {owner = reservation.owner, fence = reservation.fence, expires = past, acquired = past, holder = NEXT_IN_LINE}
+    turn.lapsed = i
+    return i
   end
 
   local function reserve(lease, last, waiter, now, ms)
@@ -227,13 +243,21 @@ local function load_line_rule()
     end
   end
 
+  local function has_ended(line, i) return i and facts(line, i) == ENDED end
+
   local function enter(turn)
     local poll, line = turn.poll, turn.line
     local p = {
       waiter = turn.waiter, state = UNFINISHED, ends = turn.ms + poll.left, ticket = poll.ticket, gateway = poll.gateway,
       first = turn.first, last = turn.last,
     }
+
     turn.own = find(line, p.waiter)
+    if has_ended(line, turn.own) then -- the new wait starts at the back
+      splice(line, turn.own, 1)
+      turn.own = nil
+    end
+
     if turn.own then
       local old = get(line, turn.own)
       turn.free = poll.ticket == 0 and old.state == EARNED_FREE and is_paused(old.state, old.ends, turn.ms)
@@ -254,13 +278,12 @@ local function load_line_rule()
     for i, lease in ipairs(leases) do
       if not is_free(lease, ms) and lease.owner == command.owner then return i, false end
     end
-    local reserved = own_reservation(turn)
+    local reserved = drop_reservation(turn)
     if reserved then
       turn.claimed = true
-      turn.lapsed = true
       return reserved, false
     end
-    local served, soonest, soonest_expiry = {}, 1, math.huge
+    local next_for, soonest, soonest_expiry = dealer(turn.line, ms), 1, math.huge
     for i, lease in ipairs(leases) do
       local expiry = lease and lease.expires or 0
       if expiry < soonest_expiry then
@@ -268,41 +291,45 @@ local function load_line_rule()
         soonest_expiry = expiry
       end
       if is_free(lease, ms) then
-        local first = next_for(turn.line, turn.first + i - 1, ms, served)
+        local first = next_for(turn.first + i - 1)
         if not first or first >= turn.own then return i, false end
-        served[first] = true
       end
     end
     return soonest, true
   end
 
-  -- leave returns the index of the caller's reservation, if that has to lapse.
   local function leave(turn)
     local own = find(turn.line, turn.waiter)
     if own then
       local p = get(turn.line, own)
-      if p.gateway ~= turn.poll.gateway then return nil end
-      if turn.poll.long then p.state = EARNED_FREE end
+      if p.gateway ~= turn.poll.gateway then return end
+      if turn.poll.long and p.state ~= ENDED then p.state = EARNED_FREE end
       make_absent(turn.line, own, p, turn.ms)
     end
-    return own_reservation(turn)
+    drop_reservation(turn)
   end
 
   local function choose(turn, command)
     turn.ms = math.floor(turn.now / 1000)
     turn.line = open(turn.record, turn.ms)
     turn.chosen = 1
-    if command.op == 'acquire' then
+
+    local is_repeat = command.op == 'acquire' and turn.poll and turn.poll.ticket ~= 0
+    if is_repeat and has_ended(turn.line, find(turn.line, turn.waiter)) then
+      turn.ended = true
+      drop_reservation(turn)
+      command.owner = '' -- with that, step refuses it whatever the state of the lock
+      command.queued = true
+    elseif command.op == 'acquire' then
       if turn.poll then enter(turn) end
       turn.chosen, command.queued = pick(turn, command)
     elseif turn.poll then
-      local reserved = leave(turn)
-      turn.chosen = reserved or 1
-      turn.lapsed = reserved ~= nil
+      leave(turn)
       command.op = 'none'
+    else
+      turn.releases = command.op == 'release' and turn.waiter
     end
-    local lease = turn.leases[turn.chosen] or nil
-    return turn.lapsed and lapsed(lease, turn.ms) or lease
+    return turn.leases[turn.chosen] or nil
   end
 
   -- After step
@@ -317,9 +344,21 @@ local function load_line_rule()
     end
   end
 
+  local function end_wait(turn)
+    local own = find(turn.line, turn.waiter)
+    if not own or has_ended(turn.line, own) then return end
+
+    local p = get(turn.line, own)
+    p.state = ENDED
+    make_absent(turn.line, own, p, turn.ms)
+    drop_reservation(turn)
+    turn.ends_wait = true
+  end
+
   local function reserve_free_locks(turn, last)
+    local next_for = dealer(turn.line, turn.ms)
     for i, lease in ipairs(turn.leases) do
-      local first = is_free(lease, turn.ms) and next_for(turn.line, turn.first + i - 1, turn.ms, {})
+      local first = is_free(lease, turn.ms) and next_for(turn.first + i - 1)
       local p = first and get(turn.line, first)
       if p and not string.match(p.waiter, '^[0-9a-f]*$') then -- it would damage the record of the lease
         turn.line.places = ''
@@ -327,6 +366,7 @@ local function load_line_rule()
         make_absent(turn.line, first, p, turn.ms)
         turn.leases[i], last = reserve(lease or nil, last, p.waiter, turn.now, turn.ms)
         turn.reservations[#turn.reservations + 1] = {index = i, waiter = p.waiter}
+        if turn.lapsed == i then turn.lapsed = nil end
       end
     end
     return last
@@ -339,10 +379,14 @@ local function load_line_rule()
     local before = line.places
     if turn.own then update_own_place(turn, refused) end
     if poll then
-      local stays = refused and poll.left > 0
+      local stays = refused and turn.own and poll.left > 0
       see(line, {id = poll.gateway, seen = turn.ms, waiters = poll.others + (stays and 1 or 0)})
     end
-    local may_have_freed = poll or verdict == 'released'
+    if turn.releases then end_wait(turn) end
+    turn.claimed = turn.claimed and verdict ~= 'lease_limit_reached'
+    if turn.claimed then turn.lapsed = nil end
+
+    local may_have_freed = poll or turn.ends_wait or verdict == 'released'
     if may_reserve and may_have_freed then last = reserve_free_locks(turn, last) end
     if poll or line.places ~= before then
       trim(line, turn.ms)
@@ -353,7 +397,6 @@ local function load_line_rule()
       end
     end
     turn.placed = refused and turn.own and find(line, turn.waiter)
-    turn.claimed = turn.claimed and verdict ~= 'lease_limit_reached'
     if turn.counts and not is_free(lease, turn.ms) then turn.waiting = count_waiters(line, turn.first, turn.ms) end
     return last
   end

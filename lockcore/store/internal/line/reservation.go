@@ -15,8 +15,8 @@ import (
 
 const holder = "next in line" // as lockcore.Result.Reserved expects it
 
-// Reservation says that a lock is kept for a waiter.
-type Reservation struct {
+// Notice says that a waiter has to ask the store: a lock is reserved for it, or its wait has ended.
+type Notice struct {
 	Key    string
 	Waiter string // fingerprint of the lock token
 }
@@ -29,7 +29,7 @@ func isReservedFor(l lockcore.Lease, waiter string, now time.Time) bool {
 	return isReservation(l) && !isFree(l, now) && hex.EncodeToString(l.Owner[:8]) == waiter
 }
 
-func isFree(l lockcore.Lease, now time.Time) bool { return !now.Before(l.FreeAt()) }
+func isFree(l lockcore.Lease, now time.Time) bool { return !store.Observe(l, now).Held() }
 
 // hidesExpiry reports whether a reservation has replaced the record of a lease that expired.
 func hidesExpiry(reservation lockcore.Lease) bool { return reservation.Owner[15] == 1 }
@@ -61,11 +61,11 @@ func reserve(s lockcore.State, waiter string, now time.Time) lockcore.State {
 	return s
 }
 
-// Announce tells a gateway of a reservation.
-func Announce(o store.Options, project uuid.UUID, r Reservation) {
+// Announce passes a notice to a gateway.
+func Announce(o store.Options, project uuid.UUID, n Notice) {
 	if o.Reserved == nil {
-		o.Released(project, r.Key)
+		o.Released(project, n.Key)
 		return
 	}
-	o.Reserved(project, r.Key, r.Waiter)
+	o.Reserved(project, n.Key, n.Waiter)
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/project-locks/gateway/internal/mark"
 	"github.com/project-locks/gateway/internal/slots"
 	"github.com/project-locks/gateway/lockcore"
@@ -29,10 +31,10 @@ type Records struct {
 
 // Outcome is a decision, and what the store has to do about it.
 type Outcome struct {
-	Records                    // the store saves those that differ, and deletes a Line that is empty
-	LineEnd      time.Time     // when a changed Line can be deleted
-	Reservations []Reservation // the store announces them to all gateways
-	Decision     store.Decision
+	Records            // the store saves those that differ, and deletes a Line that is empty
+	LineEnd  time.Time // when a changed Line can be deleted
+	Notices  []Notice  // the store announces them to all gateways
+	Decision store.Decision
 }
 
 // Keys returns the locks that a command reads. The mark of a job comes last.
@@ -133,6 +135,11 @@ func (t *turn) choose() (int, lockcore.State, lockcore.Command) {
 	case t.leaves():
 		t.leave()
 		step = lockcore.Command{Op: lockcore.NoOp}
+	case t.polls() && t.findsWaitEnded():
+		t.report.Ended = true
+		t.dropReservation()
+		step.Owner = uuid.Nil // with that, Step refuses it whatever the state of the lock
+		step.Waiting = lockcore.Queued
 	case t.polls():
 		t.enter()
 		chosen, step.Waiting = t.pick()
@@ -158,7 +165,7 @@ func (t *turn) pick() (int, lockcore.Waiting) {
 		t.report.Claimed = true
 		return i, lockcore.First
 	}
-	var served []int // places in front that get one of the free locks
+	inFront := dealer{line: &t.line, ms: t.ms}
 	soonest := 0
 	for i, lease := range t.Leases {
 		if lease.ExpiresAt.Before(t.Leases[soonest].ExpiresAt) {
@@ -167,11 +174,9 @@ func (t *turn) pick() (int, lockcore.Waiting) {
 		if !isFree(lease, t.now) {
 			continue
 		}
-		next := t.line.next(t.locks.First+i, t.ms, served)
-		if next < 0 || next >= t.own {
+		if next := inFront.next(t.locks.First + i); next < 0 || next >= t.own {
 			return i, lockcore.First
 		}
-		served = append(served, next)
 	}
 	return soonest, lockcore.Queued
 }
@@ -179,6 +184,36 @@ func (t *turn) pick() (int, lockcore.Waiting) {
 // reservation returns the index of the lock that is reserved for the caller, or -1.
 func (t *turn) reservation() int {
 	return slices.IndexFunc(t.Leases, func(l lockcore.Lease) bool { return isReservedFor(l, t.command.Waiter, t.now) })
+}
+
+// dropReservation lets the caller's reservation lapse, if it has one.
+func (t *turn) dropReservation() {
+	if i := t.reservation(); i >= 0 {
+		t.Leases[i] = lapsed(t.Leases[i], t.now)
+	}
+}
+
+// findsWaitEnded reports whether the command repeats a request whose wait a release has ended.
+func (t *turn) findsWaitEnded() bool {
+	isRepeat := t.command.Poll.Ticket != 0
+	i := t.line.find(t.command.Waiter)
+	return isRepeat && i >= 0 && t.line.places[i].state == ended
+}
+
+// endWait ends the wait of a release's lock token, and reports whether it had one. If another slot is reserved for it, the
+// waiting request lets that lapse.
+func (t *turn) endWait() bool {
+	i := t.line.find(t.command.Waiter)
+	if i < 0 || t.line.places[i].state == ended {
+		return false
+	}
+
+	p := &t.line.places[i]
+	p.state = ended
+	p.makeAbsent(t.ms)
+	t.dropReservation()
+	t.Notices = append(t.Notices, Notice{Key: t.command.Key, Waiter: p.waiter})
+	return true
 }
 
 // enter adds or updates the caller's place.
@@ -192,7 +227,14 @@ func (t *turn) enter() {
 		first:   uint8(t.locks.First), //nolint:gosec // at most slots.Max
 		last:    uint8(t.locks.Last),  //nolint:gosec // likewise
 	}
-	if t.own = l.find(p.waiter); t.own >= 0 {
+
+	t.own = l.find(p.waiter)
+	if t.own >= 0 && l.places[t.own].state == ended { // the new wait starts at the back
+		l.places = slices.Delete(l.places, t.own, t.own+1)
+		t.own = -1
+	}
+
+	if t.own >= 0 {
 		old := l.places[t.own]
 		t.report.Free = poll.Ticket == 0 && old.state == earnedFree && old.isPaused(t.ms)
 		p.ticket = old.ticket
@@ -204,6 +246,7 @@ func (t *turn) enter() {
 		}
 		t.own = l.insert(p)
 	}
+
 	t.report.Ticket = p.ticket
 	if poll.Oldest {
 		t.dropStale()
@@ -230,37 +273,46 @@ func (t *turn) leave() {
 			return
 		}
 		p.makeAbsent(t.ms)
-		if t.command.Poll.Long {
+		if t.command.Poll.Long && p.state != ended {
 			p.state = earnedFree
 		}
 	}
-	if i := t.reservation(); i >= 0 {
-		t.Leases[i] = lapsed(t.Leases[i], t.now)
-	}
+	t.dropReservation()
 }
 
 // settle updates the line after Step has decided about the chosen lock.
 func (t *turn) settle(chosen int) {
 	result := &t.Decision.Lease
 	refused := result.Verdict == lockcore.LockHeld
-	if t.polls() {
+	hasPlace := t.own >= 0
+	if hasPlace {
 		t.updateOwnPlace(refused)
 	}
+
 	waits := t.polls() || t.leaves()
 	if waits {
-		t.line.see(t.signOfLife(refused))
+		t.line.see(t.signOfLife(hasPlace && refused))
 	}
-	if waits || result.Verdict == lockcore.Released {
+
+	endsWait := !waits && t.command.Op == lockcore.Release && t.endWait()
+	if waits || endsWait || result.Verdict == lockcore.Released {
 		t.reserveFreeLocks()
 	}
-	if waits || len(t.Reservations) > 0 {
+	if waits || len(t.Notices) > 0 {
 		t.line.trim(t.ms)
 		t.Line = t.line.encode()
 		t.LineEnd = time.UnixMilli(t.line.end()).UTC()
 	}
-	if t.polls() && refused {
-		t.report.Placed = t.line.find(t.command.Waiter) >= 0
-		*result = store.Observe(t.Leases[chosen], t.now) // if the lock was free, it's reserved by now
+
+	t.describe(chosen)
+}
+
+// describe adds to the decision what the caller learns of the line.
+func (t *turn) describe(chosen int) {
+	result := &t.Decision.Lease
+	if t.polls() && result.Verdict == lockcore.LockHeld {
+		t.report.Placed = !t.report.Ended && t.line.find(t.command.Waiter) >= 0
+		*result = store.Observe(t.Leases[chosen], t.now) // if the lock was free, it may be reserved by now
 		result.Verdict = lockcore.LockHeld
 	}
 	if t.command.Op == lockcore.Read && t.command.CountWaiters && result.Held() {
@@ -270,7 +322,6 @@ func (t *turn) settle(chosen int) {
 		t.report.Slot = t.locks.First + chosen
 	}
 	t.report.Claimed = t.report.Claimed && result.Held()
-	t.report.Reservations = len(t.Reservations)
 	t.Decision.Turn = t.report
 }
 
@@ -290,10 +341,10 @@ func (t *turn) updateOwnPlace(refused bool) {
 	}
 }
 
-func (t *turn) signOfLife(refused bool) gateway {
+func (t *turn) signOfLife(keepsPlace bool) gateway {
 	poll := t.command.Poll
 	g := gateway{id: poll.Gateway, seen: t.ms, waiters: uint32(poll.Others)} //nolint:gosec // bounded by the connections
-	if refused && poll.Left.Milliseconds() > 0 {
+	if keepsPlace && poll.Left.Milliseconds() > 0 {
 		g.waiters++
 	}
 	return g
@@ -302,12 +353,13 @@ func (t *turn) signOfLife(refused bool) gateway {
 // reserveFreeLocks gives each free lock to the first present place that can use it. That place becomes absent, so a
 // waiter that doesn't claim its lock delays the others only once.
 func (t *turn) reserveFreeLocks() {
+	waiters := dealer{line: &t.line, ms: t.ms}
 	for i, lease := range t.Leases {
 		if !isFree(lease, t.now) {
 			continue
 		}
 		slot := t.locks.First + i
-		next := t.line.next(slot, t.ms, nil)
+		next := waiters.next(slot)
 		if next < 0 {
 			continue
 		}
@@ -316,6 +368,7 @@ func (t *turn) reserveFreeLocks() {
 		state := reserve(lockcore.State{Lease: lease, LastFencingToken: t.LastFencingToken}, p.waiter, t.now)
 		t.Leases[i] = state.Lease
 		t.LastFencingToken = state.LastFencingToken
-		t.Reservations = append(t.Reservations, Reservation{Key: slots.Key(t.locks.Base, slot), Waiter: p.waiter})
+		t.Notices = append(t.Notices, Notice{Key: slots.Key(t.locks.Base, slot), Waiter: p.waiter})
+		t.report.Reservations++
 	}
 }

@@ -1,8 +1,8 @@
 -- Writes what decide.lua has decided, and returns its replies.
 --
 -- An error in Lua doesn't undo earlier writes, so the writes that can fail come before those of leases and counts.
--- The channel 'locks:released' gets '<lease key> <waiter>' for a reservation. Without one, it gets the lease key of a lock
--- that is released while a client is waiting for it.
+-- The channel 'locks:released' gets '<lease key> <waiter>' for a reservation, and for a wait that has ended. Without a
+-- reservation, it gets the lease key of a lock that is released while a client is waiting for it.
 
 if grants > 0 then
   redis.call('SET', fence_key, format('%d', fence)) -- first, so that a full server refuses new leases
@@ -40,7 +40,7 @@ for i = 1, #ended do
   end
 end
 for i = 1, #turns do write_line(turns[i]) end
-for i = 1, #reserved do redis.pcall('PUBLISH', 'locks:released', reserved[i]) end
+for i = 1, #notices do redis.pcall('PUBLISH', 'locks:released', notices[i]) end
 
 -- Even an unchanged count is written: on Valkey, WAIT only waits after a write.
 if any_admitted then write_window(quota_key, window, window ~= old_window) end

@@ -7,12 +7,13 @@
 --       4 checked and 5 given, as in guard.lua; '' without recovery
 --       Then for each request: operation, owner, holder, ttl in milliseconds, leases per project, option, turn.
 --       The option is 'first' or 'queued' for an acquire that waits, a fencing token for a force release of that lease
---       only, and that of list.lua for list, whose prefix takes the place of the lock key. turns.lua describes the turn.
+--       only, the waiter for a release, and that of list.lua for list, whose prefix takes the place of the lock key.
+--       turns.lua describes the turn.
 --       A job has two more: the period and how long ago its run has ended, in milliseconds.
 -- Returns for each request '<seconds> <microseconds> <admitted, 1 or 0> <count> <verdict> <leases>', and if there is a
 -- lease to report, ' <fencing token> <expiry> <acquired at> <holder>'. A release reports the lease that it ended.
 -- If the line has a part in it, the reply starts with 'turn <slot> <ticket> <position> <placed> <returned> <free> <claimed>
--- <reservations> <waiters> '.
+-- <ended> <reservations> <waiters> '.
 -- For a job, the next line has the verdict of marks.lua, and the mark like a lease.
 -- For list, the page follows on the next line. An error means that no request was counted or run.
 
@@ -31,7 +32,7 @@ if stale then return redis.error_reply('STALE ' .. stale) end
 local old_fence, old_window = whole(records[1] or '0', 'fence record'), read_window(records[2])
 local fence, window = old_fence, old_window
 local changed, ended = {}, {} -- leases
-local reserved, turns = {}, {} -- announcements, and the turns that have changed their line
+local notices, turns = {}, {} -- announcements, and the turns that have changed their line
 local replies, grants, claims, any_admitted = {}, 0, 0, false
 
 -- The requests are concurrent, so held may count the leases as if all releases and reservations came last.
@@ -47,19 +48,21 @@ end
 
 -- settle passes the results of step to the line, and notes what that has changed.
 local function settle(turn, verdict, old, lease)
-  if turn.lapsed and lease == old then
-    old.key = KEYS[turn.index + turn.chosen - 1]
-    changed[#changed + 1] = old
-  end
   -- A reservation's fencing token would beat a lease that a recovery is about to put back.
   local may_reserve = now >= paused_until
   fence = line_rule().settle(turn, verdict, lease, fence, may_reserve)
+  if turn.lapsed then
+    local reservation = turn.leases[turn.lapsed]
+    reservation.key = KEYS[turn.index + turn.lapsed - 1]
+    changed[#changed + 1] = reservation
+  end
+  if turn.ends_wait then notices[#notices + 1] = KEYS[turn.index] .. ' ' .. turn.waiter end
   for _, made in ipairs(turn.reservations) do
     local reservation = turn.leases[made.index]
     reservation.key = KEYS[turn.index + made.index - 1]
     reservation.fence = format('%d', reservation.fence)
     changed[#changed + 1] = reservation
-    reserved[#reserved + 1] = reservation.key .. ' ' .. made.waiter
+    notices[#notices + 1] = reservation.key .. ' ' .. made.waiter
     if made.index == turn.chosen and old then old.replaced = true end
   end
   if turn.end_ms then turns[#turns + 1] = turn end
@@ -89,6 +92,7 @@ for i = 1, (#ARGV - 5) / 7 do
   local turn = uses_line and open_turn(op, request, i + 5, records, is_exhausted(), now)
   local old
   if turn then
+    if op == 'release' and option ~= '' then turn.waiter = option end
     old = line_rule().choose(turn, command)
     key = KEYS[i + 4 + turn.chosen]
     if turn.claimed then claims = claims + 1 end
@@ -116,7 +120,7 @@ for i = 1, (#ARGV - 5) / 7 do
   elseif verdict == 'extended' then
     lease.key, lease.awaited = key, old.awaited
     changed[#changed + 1] = lease
-  elseif verdict == 'lock_held' and option == 'first' and reported and not old.awaited then
+  elseif verdict == 'lock_held' and option == 'first' and reported and not old.awaited and not (turn and turn.ended) then
     old.awaited = true
     changed[#changed + 1] = old
   elseif verdict == 'released' and old then
@@ -134,7 +138,10 @@ for i = 1, (#ARGV - 5) / 7 do
   end
   if turn and admitted then
     settle(turn, verdict, old, lease)
-    if verdict == 'lock_held' then reported = turn.leases[turn.chosen] end -- if the lock was free, it's reserved by now
+    if verdict == 'lock_held' then -- if the lock was free, it may be reserved by now
+      local current = turn.leases[turn.chosen]
+      reported = phase(current, ms) ~= 'free' and current
+    end
     start = describe_turn(turn)
   end
   if reported then details = describe(reported) end

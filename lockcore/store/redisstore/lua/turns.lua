@@ -75,8 +75,9 @@ end
 local function describe_turn(turn)
   local slot = turn.takes_slot and turn.chosen or 0
   local placed = turn.placed and turn.reachable
-  return format('turn %d %d %d %d %d %d %d %d %d ', slot, turn.ticket or 0, turn.position or 0, placed and 1 or 0,
-    turn.returned and 1 or 0, turn.free and 1 or 0, turn.claimed and 1 or 0, #turn.reservations, turn.waiting or 0)
+  return format('turn %d %d %d %d %d %d %d %d %d %d ', slot, turn.ticket or 0, turn.position or 0, placed and 1 or 0,
+    turn.returned and 1 or 0, turn.free and 1 or 0, turn.claimed and 1 or 0, turn.ended and 1 or 0,
+    #turn.reservations, turn.waiting or 0)
 end
 
 -- count_waiters returns the number of waiters for a lock in a list. records has the lines that were read before.
