@@ -13,14 +13,16 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storeerr"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Pauses between probes, while the store is up and while it's down.
+// Pauses between probes.
 const (
-	probePause     = 10 * time.Second
-	probePauseDown = 50 * time.Millisecond
+	probePause        = 10 * time.Second      // while the store is up
+	probePauseDown    = 50 * time.Millisecond // while it's down
+	probePauseLasting = 2 * time.Second       // while a setting is wrong: that can take days, and some services charge for each command
 )
 
 // CircuitBreaker fails fast while a store is down, so that requests don't all wait
@@ -214,7 +216,10 @@ func (b *CircuitBreaker) probeUntilGone(c *circuit, err error) {
 			b.findParts()
 		}
 		pause := probePause
-		if isOutage(err) {
+		switch {
+		case storeerr.IsLasting(err):
+			pause = probePauseLasting
+		case isOutage(err):
 			pause = probePauseDown
 		}
 		select {

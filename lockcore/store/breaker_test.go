@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/storeerr"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -103,6 +104,25 @@ func TestCircuitBreaker_NoticesOutageWithoutRequests(t *testing.T) {
 		time.Sleep(time.Minute)
 		if err := decide(); !errors.Is(err, store.ErrDown) {
 			t.Errorf("a minute into the outage: %v, want %v", err, store.ErrDown)
+		}
+	})
+}
+
+func TestCircuitBreaker_ProbesRarelyWhileASettingIsWrong(t *testing.T) {
+	testBreaker(t, func(t *testing.T, f *fakeStore, decide func() error) {
+		f.fail(storeerr.Lasting(errOutage))
+		for range 600 {
+			_ = decide() // requests must not cause probes
+			time.Sleep(100 * time.Millisecond)
+		}
+		if _, pings := f.counts(); pings > 35 {
+			t.Errorf("%d probes in a minute", pings)
+		}
+
+		f.fail(nil)
+		time.Sleep(3 * time.Second)
+		if err := decide(); err != nil {
+			t.Errorf("3 s after the correction: %v", err)
 		}
 	})
 }

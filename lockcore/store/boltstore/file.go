@@ -11,6 +11,8 @@ import (
 
 	"go.etcd.io/bbolt"
 	bolterrors "go.etcd.io/bbolt/errors"
+
+	"github.com/project-locks/gateway/internal/storeerr"
 )
 
 var errDamaged = errors.New("the store file is damaged: stop the gateway, move the file away, and restore a backup or start without it")
@@ -44,7 +46,7 @@ func openFile(path string) (db *bbolt.DB, err error) {
 	})
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
-		return nil, fmt.Errorf("store file %s is in use by another process: stop that process, choose another file, or use a shared store", path)
+		return nil, fmt.Errorf("store file %s is %w: stop that process, choose another file, or use a shared store", path, storeerr.ErrInUse)
 	case errors.Is(err, bolterrors.ErrInvalid), errors.Is(err, bolterrors.ErrChecksum), errors.Is(err, bolterrors.ErrVersionMismatch):
 		err = fmt.Errorf("%w (%w)", errDamaged, err)
 	}

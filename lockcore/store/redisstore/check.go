@@ -10,6 +10,9 @@ import (
 	"syscall"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/project-locks/gateway/internal/storeerr"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )
 
 var (
@@ -23,13 +26,20 @@ type info = map[string]map[string]string
 // checkServer returns an error if the store can't work with a server, and warns about settings that put leases at risk.
 func (s *Store) checkServer(ctx context.Context, server *redis.Client) error {
 	found, err := server.InfoMap(ctx).Result()
+	if redis.IsAuthError(err) || redis.HasErrorPrefix(err, "NOPERM") || errors.Is(err, redisconn.ErrProtectedMode) {
+		return storeerr.Lasting(err)
+	}
 	if err != nil {
 		return s.explain(err)
 	}
-	if s.cluster == nil && found["Cluster"]["cluster_enabled"] == "1" && redirects(ctx, server) {
-		return errOneNode
+
+	if s.cluster == nil && found["Cluster"]["cluster_enabled"] == "1" && s.redirects(ctx, server) {
+		return storeerr.Lasting(errOneNode)
 	}
-	return s.checkInfo(found)
+	if err := s.checkInfo(found); err != nil {
+		return storeerr.Lasting(err)
+	}
+	return nil
 }
 
 func (s *Store) checkInfo(found info) error {
@@ -59,15 +69,31 @@ func isTooOld(version string) bool {
 
 // redirects reports whether a node leaves some of a sample of slots to others. A cluster with one
 // shard works in single mode. The user may have no right to ask for the slots.
-func redirects(ctx context.Context, server *redis.Client) bool {
+func (s *Store) redirects(ctx context.Context, server *redis.Client) bool {
+	// While the key that was redirected last time still is, one command is enough.
+	if key := s.redirected.Load(); key != nil && redis.HasErrorPrefix(server.Exists(ctx, *key).Err(), "MOVED") {
+		return true
+	}
+
+	var keys []string
 	pipe := server.Pipeline()
 	for project := range probes {
-		if pipe.Exists(ctx, hashTag(project)+":fence"); pipe.Len() == 64 {
+		key := hashTag(project) + ":fence"
+		keys = append(keys, key)
+		if pipe.Exists(ctx, key); pipe.Len() == 64 {
 			break
 		}
 	}
-	_, err := pipe.Exec(ctx)
-	return redis.HasErrorPrefix(err, "MOVED")
+
+	replies, _ := pipe.Exec(ctx) // each reply has its own error
+	for i, reply := range replies {
+		if redis.HasErrorPrefix(reply.Err(), "MOVED") {
+			s.redirected.Store(&keys[i])
+			return true
+		}
+	}
+	s.redirected.Store(nil)
+	return false
 }
 
 const setCertificate = "set GATEWAY_REDIS_TLS_CERT and GATEWAY_REDIS_TLS_KEY"

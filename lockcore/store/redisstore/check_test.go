@@ -71,6 +71,9 @@ func testClusterChecks(t *testing.T, c *clusterScene) {
 	for _, node := range c.Nodes {
 		single := openStore(t, node.URL())
 		wantText(t, ping(single), "GATEWAY_REDIS_MODE=cluster")
+		if single.redirected.Load() == nil {
+			t.Error("the next probe would try the whole sample again")
+		}
 		_, err := single.Export(t.Context())
 		wantText(t, err, "GATEWAY_REDIS_MODE=cluster")
 	}

@@ -28,7 +28,7 @@ var (
 // Export implements store.Copier. It searches for the records themselves, because format 1 has no sorted sets.
 func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 	all := store.NewSnapshot()
-	if only, ok := s.client.(*redis.Client); ok && redirects(ctx, only) {
+	if only, ok := s.client.(*redis.Client); ok && s.redirects(ctx, only) {
 		return all, errOneNode // its keys would pass for the whole store
 	}
 	hash, err := s.loadScript(ctx, exportScript)

@@ -53,6 +53,8 @@ type Store struct {
 	database int
 	hasSlots atomic.Bool // all keys of a command have to be in one slot
 
+	redirected atomic.Pointer[string] // a key that the node leaves to another; see redirects
+
 	recovery *recovery // nil if it's off
 
 	cluster *redis.ClusterClient // nil if there is only one primary

@@ -53,6 +53,15 @@ func Open(c Config) (redis.UniversalClient, error) {
 	o.DisableIdentity = true
 	o.MaintNotificationsConfig = &maintnotifications.Config{Mode: maintnotifications.ModeDisabled}
 	client := redis.NewUniversalClient(o)
-	dropIdleAfterTimeout(client)
+	if cluster, ok := client.(*redis.ClusterClient); ok {
+		cluster.OnNewNode(func(node *redis.Client) { addHooks(node) })
+	} else {
+		addHooks(client)
+	}
 	return client, nil
+}
+
+func addHooks(node redis.UniversalClient) {
+	node.AddHook(new(silence))
+	node.AddHook(refusals{})
 }

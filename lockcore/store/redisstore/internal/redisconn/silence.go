@@ -16,14 +16,6 @@ var errSuspect = errors.New("another connection to this server has timed out")
 // they fall silent together, and trying each in turn would take longer than the pause of a recovery.
 type silence struct{ timeouts atomic.Uint64 }
 
-func dropIdleAfterTimeout(client redis.UniversalClient) {
-	if cluster, ok := client.(*redis.ClusterClient); ok {
-		cluster.OnNewNode(func(node *redis.Client) { node.AddHook(new(silence)) })
-	} else {
-		client.AddHook(new(silence))
-	}
-}
-
 func (s *silence) note(err error) error {
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
 		s.timeouts.Add(1)

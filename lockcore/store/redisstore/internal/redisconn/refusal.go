@@ -1,0 +1,40 @@
+package redisconn
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// ErrProtectedMode means that Redis accepts only clients on its own machine. Its own text goes on for 1,000 characters.
+var ErrProtectedMode = errors.New("DENIED Redis is running in protected mode, where it accepts only local connections: " +
+	"give its default user a password, or turn that user off and set protected-mode to no")
+
+// refusals reports why a server has refused a connection. The server sends the reason and closes the connection.
+// go-redis would take that reply to HELLO for a sign of an old server, go on, and fail with "broken pipe".
+type refusals struct{}
+
+func (refusals) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
+	return func(ctx context.Context, command redis.Cmder) error {
+		err := next(ctx, command)
+		if err == nil || command.Name() != "hello" {
+			return err
+		}
+
+		switch {
+		case redis.HasErrorPrefix(err, "DENIED"):
+			return ErrProtectedMode
+		case redis.HasErrorPrefix(err, "max number of clients"):
+			return fmt.Errorf("%s: raise maxclients of Redis", err.Error()) // not %w: go-redis must not see a reply
+		}
+		return err
+	}
+}
+
+func (refusals) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
+	return next
+}
+
+func (refusals) DialHook(next redis.DialHook) redis.DialHook { return next }

@@ -1,0 +1,54 @@
+package redisstore
+
+import (
+	"io"
+	"net"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/storeerr"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// startProtected starts a server that treats each connection as a Redis in protected mode treats a remote one.
+func startProtected(t *testing.T) (url string) {
+	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	t.Cleanup(func() { _ = listener.Close() })
+
+	go func() {
+		for {
+			conn, err := listener.Accept()
+			if err != nil {
+				return
+			}
+			_, _ = io.WriteString(conn, "-DENIED Redis is running in protected mode because protected mode is enabled\r\n")
+			_ = conn.Close()
+		}
+	}()
+	return "redis://" + listener.Addr().String()
+}
+
+func TestPing_SaysWhyItIsRefusedAndWhetherThatLasts(t *testing.T) {
+	t.Parallel()
+	full := redistest.Start(t)
+	must(t, full.Client(t).ConfigSet(t.Context(), "maxclients", "1").Err()) // this client stays connected
+	evicting := redistest.Start(t, "--maxmemory-policy", "volatile-lru")
+
+	for _, c := range []struct {
+		url, cause string
+		lasts      bool
+	}{
+		{startProtected(t), "protected mode", true},
+		{evicting.URL(), "volatile-lru", true},
+		{"redis://stranger:wrong@" + evicting.Addr, "WRONGPASS", true},
+		{full.URL(), "max number of clients", false},
+		{"redis://" + redistest.FreeAddr(t), "connection refused", false},
+	} {
+		err := ping(openStore(t, c.url))
+		wantText(t, err, c.cause)
+		if storeerr.IsLasting(err) != c.lasts {
+			t.Errorf("%v: counts as lasting: %t", err, !c.lasts)
+		}
+	}
+}
