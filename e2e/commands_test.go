@@ -105,7 +105,7 @@ func TestCheck(t *testing.T) {
 func createKey(t *testing.T, s settings, args ...string) string {
 	t.Helper()
 	r := call(t, s, "", append([]string{"key", "create"}, args...)...)
-	if r.code != 0 || r.stderr != "" || strings.Count(r.stdout, "\n") != 1 {
+	if r.code != 0 || !strings.HasPrefix(r.stderr, "Created ") || strings.Count(r.stdout, "\n") != 1 {
 		t.Fatalf("key create %q: exit code %d, stdout %q, stderr %q", args, r.code, r.stdout, r.stderr)
 	}
 	return strings.TrimSpace(r.stdout)

@@ -8,18 +8,20 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
 func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	flags := p.flags("locks free-all")
-	id := flags.String("project", "", "project UUID; required")
+	id := flags.String("project", "", "`UUID` of the project, or its name in the policy; required")
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
-	project, err := uuid.Parse(*id)
+	project, err := p.projectToFree(input.Clean(*id))
 	if err != nil {
-		return fmt.Errorf("--project: %w: add the UUID of the project", err)
+		return err
 	}
 	settings, err := p.loadStore(p.environ)
 	if err != nil {
@@ -35,4 +37,22 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	}
 	_, err = fmt.Fprintf(p.stdout, "freed %d locks of project %s in %s\n", freed, project, settings.Store)
 	return err
+}
+
+// projectToFree reads the policy only for a name, so that a broken file can't keep an operator from freeing locks.
+func (p process) projectToFree(text string) (uuid.UUID, error) {
+	if text == "" {
+		return uuid.Nil, errors.New("--project is missing: add the UUID or the name of the project")
+	}
+
+	file := input.Clean(p.environ["GATEWAY_POLICY_FILE"])
+	if file == "" || uuid.Validate(text) == nil {
+		return projectFlag(nil, text)
+	}
+
+	names, err := policy.Read(file)
+	if err != nil {
+		return uuid.Nil, fmt.Errorf("--project: a name needs a valid GATEWAY_POLICY_FILE; use the project's UUID, or correct this:\n%w", err)
+	}
+	return projectFlag(names, text)
 }

@@ -47,6 +47,7 @@ var (
 
 	storeVariable  = cli.Variable{Name: "GATEWAY_STORE", Meaning: "where locks are stored: a bolt://, redis:// or postgres:// URL"}
 	policyVariable = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with quotas, routes, issuers and revoked keys"}
+	namesVariable  = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with the names of projects"}
 )
 
 const exampleProject = "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11"
@@ -69,7 +70,7 @@ var commandHelp = map[string]cli.Help{
 	"locks free":    {Example: "gateway locks free nightly-report", Reads: clientVariables},
 	"locks free-all": {
 		Example: "gateway locks free-all --project " + exampleProject,
-		Reads:   slices.Concat([]cli.Variable{storeVariable}, storeVariables),
+		Reads:   slices.Concat([]cli.Variable{storeVariable, namesVariable}, storeVariables),
 	},
 	"jobs":        {Example: "gateway jobs --overdue", Reads: adminVariables},
 	"jobs forget": {Example: "gateway jobs forget nightly-report", Reads: clientVariables},
@@ -89,7 +90,7 @@ var commandHelp = map[string]cli.Help{
 	},
 	"key create": {
 		Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway key create --project " + exampleProject + " --permissions locks.manage",
-		Reads:   slices.Concat(secretVariables, claimVariables),
+		Reads:   slices.Concat(secretVariables, claimVariables, []cli.Variable{namesVariable}),
 	},
 	"key inspect": {
 		Example: `echo "$LOCKS_KEY" | gateway key inspect --data gateway-data`,

@@ -9,6 +9,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -18,72 +19,144 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/setup/permission"
 )
 
+// keyFlags is the command line of gateway key create.
+type keyFlags struct {
+	data, project, role, id string
+	permissions             []string  // the value of each --permissions
+	now, expires            time.Time // expires is zero for the default
+}
+
 func (p process) keyCreate(_ context.Context, args []string) error {
-	flags := p.flags("key create")
-	data := flags.String("data", "", "sign with the secret that gateway dev created in this folder")
-	project := flags.String("project", "", "UUID of the project, any that you choose; required, except for the role platform")
-	role := flags.String("role", string(auth.ServiceRole), "service_role, anon, authenticated, anonymous or platform")
-	permissions := flags.String("permissions", "", `permissions, separated by commas (default for service_role: "*", which allows everything)`)
-	id := flags.String("id", "", "key id, for the audit log and for revoking the key (default: generated)")
-	var expires time.Duration
-	flags.Var((*input.Duration)(&expires), "expires", "`lifetime`, for example 24h or 90d (default: unlimited; 1h for authenticated and anonymous)")
-	if err := cli.Parse(flags, args); err != nil {
+	p.unqueueStderr()
+	f, err := p.parseKeyCreate(args)
+	if err != nil {
 		return err
 	}
-	settings, err := p.keySettings(*data)
+
+	settings, err := p.keySettings(f.data)
 	if err != nil {
 		return err
 	}
 	if len(settings.Secrets) == 0 {
 		return errors.New("no secret to sign with: set GATEWAY_JWT_SECRET or GATEWAY_JWT_SECRET_FILE, or use --data")
 	}
-	grant, err := newGrant(settings, input.Clean(*project), input.Clean(*role), input.Trim(*id), expires)
+
+	grant, err := f.grant(settings)
 	if err != nil {
 		return err
 	}
-	if isSet(flags, "permissions") {
-		grant.Permissions = strings.FieldsFunc(input.Clean(*permissions), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
-		for _, warning := range permission.Warnings(grant.Kind, grant.Permissions) {
-			p.warn([]string{"--permissions: " + warning})
-		}
-	}
+	p.warn(f.warnings(grant))
+
 	credential, err := auth.Mint(settings.Secrets[0].Bytes(), grant)
 	if err != nil {
 		return err
 	}
-	_, err = fmt.Fprintln(p.stdout, credential)
-	return err
+	if _, err := fmt.Fprintln(p.stdout, credential); err != nil {
+		return err
+	}
+	fmt.Fprintln(p.stderr, describeGrant(grant, settings.Policy))
+	return nil
 }
 
-var errProject = errors.New("--project: not a UUID; use for example 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11")
+func (p process) parseKeyCreate(args []string) (keyFlags, error) {
+	f := keyFlags{now: time.Now().Truncate(time.Second)}
+	flags := p.flags("key create")
+	flags.StringVar(&f.data, "data", "", "sign with the secret that gateway dev created in this folder")
+	flags.StringVar(&f.project, "project", "", "`UUID` of the project, any that you choose, or its name in the policy; required, except for the role platform")
+	flags.StringVar(&f.role, "role", string(auth.ServiceRole), "service_role, anon, authenticated, anonymous or platform")
+	flags.StringVar(&f.id, "id", "", "key id, for the audit log and for revoking the key (default: generated)")
 
-func newGrant(settings configs.Settings, project, role, id string, expires time.Duration) (auth.Grant, error) {
-	grant := auth.Grant{
-		Kind: auth.Kind(role), KeyID: cmp.Or(id, "key_"+uuid.NewString()),
-		Issuer: settings.JWTIssuer, Audience: settings.JWTAudience, IssuedAt: time.Now(),
+	const permissionsUsage = "`list` of permissions, separated by commas (default for service_role: \"*\", which allows everything)"
+	flags.Func("permissions", permissionsUsage, func(text string) error {
+		f.permissions = append(f.permissions, text)
+		return nil
+	})
+
+	const expiresUsage = "`lifetime` like 24h, 90d, 2w, 6mo or 1y, or a date in UTC (default: unlimited; 1h for authenticated and anonymous)"
+	flags.Func("expires", expiresUsage, func(text string) (err error) {
+		f.expires, err = parseExpiry(text, f.now)
+		return err
+	})
+
+	err := cli.Parse(flags, args)
+	return f, err
+}
+
+func (f keyFlags) grant(settings configs.Settings) (grant auth.Grant, err error) {
+	grant = auth.Grant{
+		Kind: auth.Kind(input.Clean(f.role)), KeyID: cmp.Or(input.Trim(f.id), "key_"+uuid.NewString()),
+		Issuer: settings.JWTIssuer, Audience: settings.JWTAudience, IssuedAt: f.now,
 	}
-	if project != "" {
-		var err error
-		if grant.Project, err = uuid.Parse(project); err != nil {
-			return grant, errProject
+
+	if len(f.permissions) > 0 {
+		last := input.Clean(f.permissions[len(f.permissions)-1])
+		grant.Permissions = strings.FieldsFunc(last, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+	}
+
+	if input.Clean(f.project) != "" {
+		if grant.Project, err = projectFlag(settings.Policy, f.project); err != nil {
+			return grant, err
 		}
 	} else if grant.Kind != auth.Platform {
-		return grant, errors.New("--project is missing: add the UUID of the project; for a new project, any UUID will do")
+		return grant, errors.New("--project is missing: add the UUID or the name of the project; for a new project, any UUID will do")
 	}
-	if expires < 0 || expires%time.Second != 0 {
-		return grant, errors.New("--expires: use whole seconds, for example 24h")
+
+	grant.ExpiresAt, err = f.expiry(grant.Kind)
+	return grant, err
+}
+
+func (f keyFlags) expiry(kind auth.Kind) (time.Time, error) {
+	isUser := kind == auth.AuthUser || kind == auth.Guest
+	switch {
+	case f.expires.IsZero() && isUser:
+		return f.now.Add(time.Hour), nil
+	case f.expires.IsZero():
+		return time.Time{}, nil
+	case !f.expires.After(f.now):
+		return time.Time{}, errors.New("--expires: the key would have expired already; use a lifetime above zero, or a later date")
+	case f.expires.Nanosecond() != 0:
+		return time.Time{}, errors.New("--expires: use whole seconds, for example 24h")
 	}
-	if expires == 0 && (grant.Kind == auth.AuthUser || grant.Kind == auth.Guest) {
-		expires = time.Hour
+	return f.expires, nil
+}
+
+func (f keyFlags) warnings(grant auth.Grant) (warnings []string) {
+	if len(f.permissions) == 0 {
+		return nil
 	}
-	if expires > 0 {
-		grant.ExpiresAt = grant.IssuedAt.Add(expires)
+
+	if len(f.permissions) > 1 {
+		warnings = append(warnings, "--permissions: it's given more than once, and only the last one counts; give one list, separated by commas")
 	}
-	return grant, nil
+	for _, warning := range permission.Warnings(grant.Kind, grant.Permissions) {
+		warnings = append(warnings, "--permissions: "+warning)
+	}
+	return warnings
+}
+
+// describeGrant says what was created, so that a wrong flag is noticed before the key is handed out.
+func describeGrant(grant auth.Grant, names *policy.Policy) string {
+	project := ""
+	if grant.Project != uuid.Nil {
+		project = " for project " + describeProject(names, grant.Project)
+	}
+
+	hasDefault := grant.Kind == auth.ServiceRole && grant.Permissions == nil
+	permissions := "no permissions"
+	switch {
+	case hasDefault || slices.Contains(grant.Permissions, "*"):
+		permissions = "all permissions"
+	case len(grant.Permissions) > 0:
+		permissions = "the permissions " + plain(strings.Join(grant.Permissions, ", "))
+	}
+
+	return fmt.Sprintf("Created %s with the id %q%s. It has %s. %s",
+		grant.Kind.Describe(), grant.KeyID, project, permissions, describeExpiry(grant.ExpiresAt, grant.IssuedAt))
 }
 
 func (p process) keySettings(data string) (configs.Settings, error) {

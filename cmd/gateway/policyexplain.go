@@ -23,7 +23,7 @@ import (
 
 func (p process) policyExplain(_ context.Context, args []string) error {
 	flags := p.flags("policy explain")
-	project := flags.String("project", "", "show the limits of the project with this `UUID` (default: the credential's, or one that isn't listed)")
+	project := flags.String("project", "", "show the limits of the project with this UUID or `name` (default: the credential's, or one that isn't listed)")
 	path := flags.String("path", "", "show the route of this `path`, for example /orders/7")
 	credential := flags.String("credential", "", "say whether this `key` or token gets in; - reads it from stdin, which keeps it out of the list of processes")
 	data := flags.String("data", "", "verify the credential with the secret that gateway dev created in this `folder`")
@@ -31,14 +31,14 @@ func (p process) policyExplain(_ context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	id, err := uuid.Parse(cmp.Or(input.Clean(*project), uuid.Nil.String()))
-	if err != nil {
-		return errProject
-	}
 	if *data != "" && !isSet(flags, "credential") {
 		return errors.New("--data: has no effect without --credential; add that, or remove it")
 	}
 	read, err := p.readPolicy(file)
+	if err != nil {
+		return err
+	}
+	id, err := projectFlag(read, cmp.Or(input.Clean(*project), uuid.Nil.String()))
 	if err != nil {
 		return err
 	}

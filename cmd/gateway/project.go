@@ -1,0 +1,31 @@
+package main
+
+import (
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// projectFlag returns the project that --project names: by its UUID, or by its name in the policy, which may be nil.
+func projectFlag(names *policy.Policy, text string) (uuid.UUID, error) {
+	project, err := adminapi.Project(names, input.Clean(text))
+	switch {
+	case err != nil && names == nil:
+		return uuid.Nil, fmt.Errorf("--project: not a UUID; use for example %s, or set GATEWAY_POLICY_FILE to use a project's name", exampleProject)
+	case err != nil:
+		return uuid.Nil, fmt.Errorf("--project: %w", err)
+	}
+	return project, nil
+}
+
+// describeProject returns a project's id, after its name if it has one.
+func describeProject(names *policy.Policy, project uuid.UUID) string {
+	if name := names.Project(project).Name; name != "" {
+		return fmt.Sprintf("%s (%s)", plain(name), project)
+	}
+	return project.String()
+}
