@@ -192,6 +192,15 @@ func TestUnit_PassesSystemdAnalyze(t *testing.T) {
 	}
 }
 
+func TestUnit_ReportsAFailedStartAndKeepsTrying(t *testing.T) {
+	lines := strings.Split(read(t, "deploy/systemd/gateway.service"), "\n")
+	for _, want := range []string{"Type=notify", "Restart=on-failure", "StartLimitIntervalSec=0"} {
+		if !slices.Contains(lines, want) {
+			t.Errorf("the unit lacks %s", want)
+		}
+	}
+}
+
 func TestUnit_LetsTheJournalKeepEveryAuditLine(t *testing.T) {
 	limit := regexp.MustCompile(`(?m)^LogRateLimitIntervalSec=(.+)\nLogRateLimitBurst=(.+)$`).FindStringSubmatch(read(t, "deploy/systemd/gateway.service"))
 	if limit == nil {

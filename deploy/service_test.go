@@ -8,8 +8,11 @@ import (
 	"os/exec"
 	"os/user"
 	"path/filepath"
+	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/project-locks/gateway/configs"
 )
 
 // machine is a folder that stands for the root of a machine with the package. Its gateway is a script.
@@ -69,7 +72,7 @@ func TestServiceCommand_HasTheUserAndTheSettingsOfTheUnit(t *testing.T) {
 	if got, want := variables(m.asService("env"), ""), systemd(t, "(?:Environment=)?").environment; !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)
 	}
-	if got := m.asService(`id -un; pwd; echo "$@"; touch locks.db`); got != m.user+"\n/var/lib/gateway\ncheck" {
+	if got := m.asService(`id -un; echo "$@"; touch /var/lib/gateway/locks.db`); got != m.user+"\ncheck" {
 		t.Errorf("got %q", got)
 	}
 	if !strings.Contains(read(t, "deploy/systemd/gateway.service"), "\nUser=_gateway\n") {
@@ -87,6 +90,43 @@ func TestServiceCommand_ReadsValuesAsSystemdDoes(t *testing.T) {
 	out, err := exec.CommandContext(t.Context(), m.root+"/usr/bin/gateway-service", "check").CombinedOutput() //nolint:gosec // our own script
 	if err == nil || !strings.Contains(string(out), "A has a backslash") || strings.Contains(string(out), "secret") {
 		t.Errorf("got %v, %s", err, out)
+	}
+}
+
+func TestServiceCommand_ArgumentsAreRelativeToTheCaller(t *testing.T) {
+	m := newMachine(t)
+	m.write("/usr/bin/gateway", "#!/bin/sh -e\ncat $3", 0o755)
+
+	t.Chdir(filepath.Dir(writeFile(t, "policy.new", "a draft that only its owner can read")))
+	if got := m.run("gateway-service", "policy", "check", "policy.new"); !strings.HasPrefix(got, "a draft") {
+		t.Errorf("got %q", got)
+	}
+}
+
+func TestServiceCommand_SettingsAreRelativeToTheService(t *testing.T) {
+	const home = "/var/lib/gateway/"
+	cases := [][3]string{ // name, as written, as passed on
+		{"GATEWAY_STORE", "bolt://data/locks.db", "bolt://" + home + "data/locks.db"},
+		{"GATEWAY_STORE", "bolt:///srv/locks.db", "bolt:///srv/locks.db"},
+		{"GATEWAY_STORE", "", "bolt://" + home + "gateway-data/locks.db"},
+		{"GATEWAY_STORE", "postgres://db/a?sslrootcert=system&sslkey=k&sslcert=/c", "postgres://db/a?sslrootcert=system&sslkey=" + home + "k&sslcert=/c"},
+		{"GATEWAY_AUDIT_LOG", "stdout", "stdout"},
+		{"GATEWAY_POLICY_FILE", "", ""},
+		{"GATEWAY_JWT_ISSUER", "issuer", "issuer"},
+		{"PGPASSFILE", "pgpass", home + "pgpass"},
+	}
+	for field := range reflect.TypeFor[configs.Settings]().Fields() {
+		if field.Tag.Get("path") != "" {
+			cases = append(cases, [3]string{field.Tag.Get("env"), "file", home + "file"})
+		}
+	}
+
+	m := newMachine(t)
+	for _, c := range cases {
+		m.write("/etc/gateway/gateway.env", c[0]+"="+c[1], 0o600)
+		if got := m.asService("printenv " + c[0]); got != c[2] {
+			t.Errorf("%s=%s: got %q, want %q", c[0], c[1], got, c[2])
+		}
 	}
 }
 
@@ -111,7 +151,7 @@ func TestPackage_LetsTheServiceReadItsSecrets(t *testing.T) {
 
 func TestPackage_PurgeSaysWhatItLeaves(t *testing.T) {
 	m := newMachine(t)
-	m.asService("touch locks.db")
+	m.asService("true")
 	if out := m.run("postrm", "remove"); out != "" {
 		t.Errorf("remove: %s", out)
 	}

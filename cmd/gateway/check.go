@@ -33,7 +33,7 @@ func (p process) check(ctx context.Context, args []string) error {
 	if err := errors.Join(open.CheckKeys(ctx, settings), checkTracing(ctx), checkAudit(settings), storeErr, checkUpstream(ctx, settings)); err != nil {
 		return err
 	}
-	fmt.Fprintf(p.stdout, "configuration, policy and keys are valid; store %s is ready\n", settings.Store)
+	fmt.Fprintf(p.stdout, "configuration, policy and keys are valid; store %s %s\n", settings.Store, report.state())
 	for _, line := range report.lines {
 		fmt.Fprintln(p.stdout, "  -", line)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/storeerr"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/stores"
 )
@@ -22,6 +23,7 @@ const inspectTimeout = 10 * time.Second
 type storeReport struct {
 	lines    []string
 	warnings []string
+	skipped  bool // another process has the local store, usually the running gateway
 }
 
 // checkStores takes a lock and writes to the history. It reports which failures leases survive, and what the history keeps.
@@ -30,15 +32,20 @@ func checkStores(ctx context.Context, settings configs.Settings) (storeReport, e
 	_, keeper := stores.FromSettings(settings)
 	var logged storeLog
 	s, err := openStoreWith(settings, slog.New(&logged))
-	if err == nil {
+	switch {
+	case errors.Is(err, storeerr.ErrInUse):
+		r.skipped = true
+		err = nil
+	case err == nil:
 		err = r.checkLocks(ctx, settings, s)
 	}
+
 	switch {
 	case keeper != nil:
 		err = errors.Join(err, r.checkHistory(ctx, settings, keeper))
 	case settings.AuditHistory.Memory:
 		r.lines = append(r.lines, "the audit history has only each gateway's latest events, until it stops")
-	case err == nil:
+	case err == nil && !r.skipped:
 		keeper, _ = store.As[audit.Keeper](s) // each of our stores is one
 		if failed := r.checkHistory(ctx, settings, keeper); failed != nil {
 			r.warnings = append(r.warnings, failed.Error()+"; locks work without the history")
@@ -49,6 +56,14 @@ func checkStores(ctx context.Context, settings configs.Settings) (storeReport, e
 	}
 	r.warnings = append(logged.warnings(), r.warnings...)
 	return r, err
+}
+
+// state says what the check has found out about a store that had no error.
+func (r *storeReport) state() string {
+	if r.skipped {
+		return "was skipped, because another process is using it"
+	}
+	return "is ready"
 }
 
 func (r *storeReport) checkLocks(ctx context.Context, settings configs.Settings, s store.Store) error {

@@ -27,7 +27,7 @@ func (p process) serve(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	return p.run(ctx, settings, func(server) {})
+	return p.run(ctx, settings, func(server) { p.notifyReady() })
 }
 
 // load reads the configuration and sets up the service log.

@@ -1,6 +1,8 @@
 package main
 
 import (
+	"log/slog"
+	"net"
 	"os"
 	"path/filepath"
 	"strings"
@@ -22,4 +24,21 @@ func (p process) serviceHint() string {
 		}
 	}
 	return ""
+}
+
+// notifyReady tells systemd that the gateway serves, if it was started by a unit with Type=notify. See sd_notify(3).
+func (p process) notifyReady() {
+	path := p.environ["NOTIFY_SOCKET"]
+	if path == "" {
+		return
+	}
+
+	conn, err := net.DialUnix("unixgram", nil, &net.UnixAddr{Name: path})
+	if err == nil {
+		defer conn.Close() //nolint:errcheck // the message has left, or Write has failed
+		_, err = conn.Write([]byte("READY=1"))
+	}
+	if err != nil {
+		slog.Warn("systemd can't be told that the gateway is ready, so it may stop it: check NOTIFY_SOCKET", "error", err)
+	}
 }
