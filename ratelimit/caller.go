@@ -11,34 +11,59 @@ const MaxCallers = 100_000
 type Windows struct {
 	Project Window
 	Caller  Window // only used if the charge has a CallerLimit
+	Day     Day    // only used if the charge has a CallerDayLimit
 }
 
-// TakeCaller is [Take] for a request that may also have a limit per caller. If either limit refuses the
-// request, neither window counts it. So a caller's flood costs the project only that caller's limit.
+// TakeCaller is [Take] for a request that may also have limits per caller. If any limit refuses the
+// request, no window counts it. So a caller's flood costs the project only that caller's limit.
 func TakeCaller(w Windows, c Charge, holder bool, now time.Time) (Windows, Result) {
+	if c.CallerDayLimit != Unlimited {
+		return takeDay(w, c, holder, now)
+	}
+	return takeMinute(w, c, holder, now)
+}
+
+// takeMinute applies the project's and the caller's limit per window.
+func takeMinute(w Windows, c Charge, holder bool, now time.Time) (Windows, Result) {
 	var result Result
 	if c.CallerLimit == Unlimited {
 		w.Project, result = Take(w.Project, c, holder, now)
 		return w, result
 	}
-	project, caller := w.Project.at(now), w.Caller.at(now)
-	if caller.Count < c.CallerLimit {
-		w.Project, result = Take(project, c, holder, now)
-	} else {
-		result = NewResult(false, c.Limit, project.Count+project.Reserve, now)
+
+	caller := w.Caller.at(now)
+	if caller.Count >= c.CallerLimit {
+		return w, refuseCaller(w, c, now)
 	}
-	if result.Admitted && (caller.Count > 0 || project.Callers < MaxCallers) {
+
+	w.Project, result = Take(w.Project, c, holder, now)
+	canBeCounted := caller.Count > 0 || w.Project.Callers < MaxCallers
+	if result.Admitted && canBeCounted {
 		if caller.Count == 0 {
 			w.Project.Callers++
 		}
 		caller.Count++
 		w.Caller = caller
 	}
-	result.CallerLimit, result.CallerUsed = c.CallerLimit, caller.Count
+
+	result.CallerLimit = c.CallerLimit
+	result.CallerUsed = caller.Count
 	return w, result
 }
 
-// OverCallerLimit reports whether the caller's limit refused the request, rather than the project's.
+// refuseCaller returns the minute's counts for a request that a limit per caller refuses.
+func refuseCaller(w Windows, c Charge, now time.Time) Result {
+	project := w.Project.at(now)
+	result := NewResult(false, c.Limit, project.Count+project.Reserve, now)
+	if c.CallerLimit != Unlimited {
+		result.CallerLimit = c.CallerLimit
+		result.CallerUsed = w.Caller.at(now).Count
+	}
+	return result
+}
+
+// OverCallerLimit reports whether one of the caller's limits refused the request, rather than the project's.
 func (r Result) OverCallerLimit() bool {
-	return !r.Admitted && r.CallerLimit != Unlimited && r.CallerUsed >= r.CallerLimit
+	minuteIsUsed := r.CallerLimit != Unlimited && r.CallerUsed >= r.CallerLimit
+	return (!r.Admitted && minuteIsUsed) || r.OverCallerDayLimit()
 }

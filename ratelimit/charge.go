@@ -1,6 +1,10 @@
 package ratelimit
 
-import "github.com/google/uuid"
+import (
+	"time"
+
+	"github.com/google/uuid"
+)
 
 // Counter selects what is counted. Each counter has its own windows.
 type Counter uint8
@@ -22,8 +26,15 @@ type Charge struct {
 	Reserve int64 // further requests per window for holders; see Take
 
 	// Only the counter Requests has limits per caller; see TakeCaller.
-	Caller      uuid.UUID // hash of the sender's user id or address
-	CallerLimit int64     // the caller's requests per window, or Unlimited
+	Caller         uuid.UUID // hash of the sender's user id or address
+	CallerLimit    int64     // the caller's requests per window, or Unlimited
+	CallerDayLimit int64     // the caller's requests per UTC day, or Unlimited
+
+	// A busy gateway has a block of forwarded requests counted ahead, and admits them from memory. It returns the
+	// rest with a charge whose Limit is Unlimited. A store may ignore these fields; it then decides every request.
+	Ahead     int64     // further requests to count if this one is admitted; see LargestBlock
+	Unused    int64     // requests to take back
+	CountedIn time.Time // start of the window in which they were counted
 }
 
 // Peek returns a charge that only reads a counter. Its use is in Result.Used.

@@ -11,8 +11,11 @@
 // with the lease rule of package lockcore in one transaction, so each request is
 // counted exactly once.
 //
-// [TakeCaller] adds a second limit, for each user or address within a project.
+// [TakeCaller] adds limits for each user or address within a project: one per minute, and one per UTC day.
 //
-// Most stores call these functions; Redis runs the same rule in window.lua. Both must
-// pass the cases in testdata/window.json.
+// A charge can also have further requests counted ahead, or return those that weren't used. So a busy gateway
+// doesn't have to ask the store about each forwarded request, and still never admits more than the limit.
+//
+// Most stores call these functions; Redis runs the same rule in window.lua and forwarded.lua. Both must
+// pass the cases in testdata/window.json, and those for callers in package storetest.
 package ratelimit

@@ -13,6 +13,12 @@ const Length = time.Minute
 //go:embed window.lua
 var Script string
 
+// ForwardedScript is the Lua version of the limit per caller and day, and of blocks. It runs after Script. It's
+// separate, so that a script for lock requests doesn't pay for it.
+//
+//go:embed forwarded.lua
+var ForwardedScript string
+
 // Window is the number of requests since Start. The zero Window is empty.
 type Window struct {
 	Start   time.Time
@@ -35,8 +41,10 @@ type Result struct {
 	Limit    int64
 	Used     int64     // requests counted in this window, including this one if admitted; above Limit if holders used the reserve
 	Reset    time.Time // end of the window
+	Ahead    int64     // the part of Used that was counted for the charge's Ahead
 
-	CallerLimit, CallerUsed int64 // like Limit and Used, if the charge has a CallerLimit
+	CallerLimit, CallerUsed       int64 // like Limit and Used, if the charge has a CallerLimit
+	CallerDayLimit, CallerDayUsed int64 // the same for the day, if it has a CallerDayLimit
 }
 
 // Take counts one request at now. A refused request leaves the count unchanged.
@@ -45,18 +53,24 @@ type Result struct {
 // only such requests are admitted, up to the reserve. So a runaway worker can't cost the
 // project's other workers their locks.
 func Take(w Window, c Charge, holder bool, now time.Time) (Window, Result) {
-	w = w.at(now)
+	w = w.at(now).withoutUnused(c)
 	admitted := true
+	var ahead int64
 	switch {
 	case c.Limit == Unlimited:
 	case w.Count < c.Limit:
 		w.Count++
+		ahead = min(max(0, c.Ahead), LargestBlock(c.Limit, w.Count))
+		w.Count += ahead
 	case holder && w.Reserve < c.Reserve:
 		w.Reserve++
 	default:
 		admitted = false
 	}
-	return w, NewResult(admitted, c.Limit, w.Count+w.Reserve, now)
+
+	result := NewResult(admitted, c.Limit, w.Count+w.Reserve, now)
+	result.Ahead = ahead
+	return w, result
 }
 
 // NewResult returns the Result for the window that contains now.

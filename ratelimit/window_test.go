@@ -13,6 +13,7 @@ func TestTake(t *testing.T) {
 		t.Run(c.Name, func(t *testing.T) {
 			after, result := ratelimit.Take(c.Before, c.Charge, c.Holder, c.Now)
 			want := ratelimit.NewResult(c.Admitted, c.Charge.Limit, c.Used, c.Now)
+			want.Ahead = c.Ahead
 			if result != want {
 				t.Errorf("result %+v, want %+v", result, want)
 			}

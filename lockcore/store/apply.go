@@ -10,7 +10,7 @@ import (
 // Records are what one decision reads and changes. A record that doesn't exist is zero.
 type Records struct {
 	Lock  lockcore.State
-	Quota ratelimit.Windows
+	Quota ratelimit.Windows // a store that doesn't keep a caller's Window or Day never refuses by that limit
 }
 
 // Apply applies both rules to one request, for stores that decide in Go. In one transaction, the store

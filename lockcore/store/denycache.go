@@ -22,7 +22,7 @@ type DenyCache struct {
 	store Store
 
 	mu      sync.RWMutex
-	reset   time.Time                    // end of the window of all entries
+	reset   time.Time                    // end of the window of all entries, even of those for a day
 	entries map[ratelimit.Charge]*denial // by the whole charge, so a changed limit applies at once
 }
 
@@ -111,7 +111,9 @@ func (c *DenyCache) lookup(charge ratelimit.Charge) *denial {
 }
 
 func withoutCaller(charge ratelimit.Charge) ratelimit.Charge {
-	charge.Caller, charge.CallerLimit = uuid.Nil, ratelimit.Unlimited
+	charge.Caller = uuid.Nil
+	charge.CallerLimit = ratelimit.Unlimited
+	charge.CallerDayLimit = ratelimit.Unlimited
 	return charge
 }
 
@@ -144,7 +146,8 @@ func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lo
 func (c *DenyCache) add(charge ratelimit.Charge, d *denial) allowances {
 	ofProject := !d.quota.OverCallerLimit()
 	if ofProject {
-		charge, d.quota.CallerLimit, d.quota.CallerUsed = withoutCaller(charge), ratelimit.Unlimited, 0
+		charge = withoutCaller(charge)
+		d.quota = ratelimit.Result{Admitted: d.quota.Admitted, Limit: d.quota.Limit, Used: d.quota.Used, Reset: d.quota.Reset}
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -153,11 +153,12 @@ type ruleStore struct {
 	fakeStore
 	window  ratelimit.Window
 	callers map[uuid.UUID]ratelimit.Window
+	days    map[uuid.UUID]ratelimit.Day
 	locks   map[string]lockcore.State
 }
 
 func newRuleStore() *ruleStore {
-	return &ruleStore{callers: map[uuid.UUID]ratelimit.Window{}, locks: map[string]lockcore.State{}}
+	return &ruleStore{callers: map[uuid.UUID]ratelimit.Window{}, days: map[uuid.UUID]ratelimit.Day{}, locks: map[string]lockcore.State{}}
 }
 
 func (s *ruleStore) Decide(_ context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
@@ -165,7 +166,9 @@ func (s *ruleStore) Decide(_ context.Context, charge ratelimit.Charge, command l
 	defer s.mu.Unlock()
 	s.decisions++
 	before := store.Records{Lock: s.locks[command.Key], Quota: ratelimit.Windows{Project: s.window, Caller: s.callers[charge.Caller]}}
+	before.Quota.Day = s.days[charge.Caller]
 	after, d := store.Apply(before, charge, command, time.Now())
+	s.days[charge.Caller] = after.Quota.Day
 	s.locks[command.Key], s.window, s.callers[charge.Caller] = after.Lock, after.Quota.Project, after.Quota.Caller
 	return d, nil
 }
@@ -232,6 +235,40 @@ func TestDenyCache_TellsCallersFromTheirProject(t *testing.T) {
 			d, err := c.Decide(t.Context(), charge, lockcore.Command{})
 			if asked, _ := s.counts(); err != nil || d.Quota.Admitted != want.admitted || d.Quota.OverCallerLimit() != want.overCaller || asked != want.asked {
 				t.Fatalf("request %d: %+v, %v after %d calls of the store; want %+v", i+1, d.Quota, err, asked, want)
+			}
+		}
+	})
+}
+
+func TestDenyCache_RefusesACallersDayUntilMidnight(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newRuleStore()
+		c := store.NewDenyCache(s)
+		time.Sleep(ratelimit.DayLength - 200*time.Millisecond) // a bubble starts at midnight
+		for _, want := range []struct {
+			name              string
+			pause             time.Duration
+			caller            byte
+			admitted, overDay bool
+			today             int64
+			asked             int
+		}{
+			{"first request", 0, 1, true, false, 1, 1},
+			{"over the day", 0, 1, false, true, 1, 2},
+			{"again, from memory", 100 * time.Millisecond, 1, false, true, 1, 2},
+			{"another caller", 0, 2, true, false, 1, 3},
+			{"over the project's minute", 0, 3, false, false, 0, 4},
+			{"the project's refusal, from memory", 0, 4, false, false, 0, 4},
+			{"midnight", 100 * time.Millisecond, 1, true, false, 1, 5},
+		} {
+			time.Sleep(want.pause)
+			charge := ratelimit.Charge{Counter: ratelimit.Requests, Limit: 2, Caller: uuid.UUID{want.caller}, CallerDayLimit: 1}
+			d, err := c.Decide(t.Context(), charge, lockcore.Command{})
+
+			asked, _ := s.counts()
+			isRight := d.Quota.Admitted == want.admitted && d.Quota.OverCallerDayLimit() == want.overDay && d.Quota.CallerDayUsed == want.today
+			if err != nil || !isRight || asked != want.asked {
+				t.Fatalf("%+v, %v after %d calls of the store; want %+v", d.Quota, err, asked, want)
 			}
 		}
 	})

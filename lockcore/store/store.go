@@ -26,7 +26,8 @@ import (
 type Store interface {
 	// Decide counts one request and, if the quota admits it, runs the command. Both
 	// happen atomically, at one time of the store's clock. When Decide returns, the
-	// result is as durable as the store can make it. A charge with a limit per caller always comes with lockcore.NoOp.
+	// result is as durable as the store can make it. A charge with a limit per caller, or with a block,
+	// always comes with lockcore.NoOp.
 	//
 	// When a lock is released while a request waits for it, at any gateway, the store calls the
 	// function that it was opened with, at all gateways.

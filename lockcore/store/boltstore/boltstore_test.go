@@ -56,6 +56,7 @@ func TestConformance(t *testing.T) {
 	}
 	storetest.Run(t, harness)
 	storetest.RunOptional(t, harness)
+	storetest.RunCounting(t, func(t *testing.T) []storetest.Harness { return []storetest.Harness{harness(t)} })
 }
 
 func TestOpen_FailsIfFileIsInUse(t *testing.T) {

@@ -18,6 +18,7 @@ type quotas struct {
 	minute  time.Time // start of the window of all counters
 	written time.Time // the minute of the counters in the file
 	windows map[ratelimit.Key]*counter
+	days    days
 }
 
 type counter struct {
@@ -46,11 +47,16 @@ func (q *quotas) get(charge ratelimit.Charge, now time.Time) ratelimit.Windows {
 		q.minute = minute
 		clear(q.windows)
 	}
-	c := q.windows[charge.Key()]
-	if c == nil {
-		return ratelimit.Windows{}
+
+	var w ratelimit.Windows
+	if c := q.windows[charge.Key()]; c != nil {
+		w.Project = c.now
+		w.Caller = ratelimit.Window{Start: q.minute, Count: c.callers[charge.Caller]}
 	}
-	return ratelimit.Windows{Project: c.now, Caller: ratelimit.Window{Start: q.minute, Count: c.callers[charge.Caller]}}
+	if charge.CallerDayLimit != ratelimit.Unlimited {
+		w.Day = q.days.get(charge, now)
+	}
+	return w
 }
 
 // set saves the windows of a request and reports whether it changed the file.
@@ -61,6 +67,7 @@ func (q *quotas) set(tx *bbolt.Tx, charge ratelimit.Charge, w ratelimit.Windows)
 		q.windows[charge.Key()] = c
 	}
 	c.now = w.Project
+	q.days.set(charge, w.Day)
 	if w.Caller.Count > 0 {
 		if c.callers == nil {
 			c.callers = map[uuid.UUID]int64{}
@@ -80,7 +87,8 @@ func (q *quotas) set(tx *bbolt.Tx, charge ratelimit.Charge, w ratelimit.Windows)
 
 // ahead returns the count for the file. Its lead doubles with each write, so a million requests need about 25.
 func ahead(count, loaded, limit int64) int64 {
-	return min(count+min(count-loaded, limit/10), max(count, limit))
+	longestLead := limit/10 - ratelimit.LargestBlock(limit, 0) // a restart also loses the gateway's block
+	return min(count+min(count-loaded, longestLead), max(count, limit))
 }
 
 // write puts a counter into the file, and drops those of earlier minutes.

@@ -80,7 +80,12 @@ func byProject(a, b *store.Call) int { return bytes.Compare(a.Charge.Project[:],
 func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp bool) {
 	tx.scope = scopeOf(b.calls)
 	tx.change = b.decide
+	b.isFull = s.wasFullLately()
 	err := s.transact(ctx, tx)
+	if errors.Is(err, store.ErrFull) && b.changesDays && !b.skipsDays {
+		b.skipsDays = true
+		return s.attempt(ctx, tx, b)
+	}
 	if errors.Is(err, store.ErrFull) && len(b.notices) > 0 && !b.skipsLines {
 		b.skipsLines = true
 		return s.attempt(ctx, tx, b)
@@ -118,6 +123,11 @@ type batch struct {
 	calls      []*store.Call
 	notices    []notice // that the last attempt has made
 	skipsLines bool     // releases change no line, because the disk is full
+
+	// The counts of callers' days must not fail the lock requests that share their transaction.
+	isFull      bool // no caller is added
+	changesDays bool // in the last attempt
+	skipsDays   bool // the counts are checked but not written, because that has failed for lack of space
 }
 
 type notice struct {
@@ -137,6 +147,7 @@ func (b *batch) addLateCalls(r *records, grow store.Grow) scope {
 // decide applies the rules to each call in turn. The decisions count only if the commit succeeds.
 func (b *batch) decide(r *records) error {
 	b.notices = nil
+	r.isFull = b.isFull
 	for _, call := range b.calls {
 		o, err := r.decide(call.Charge, call.Command, b.skipsLines)
 		call.Decision, call.Err = o.Decision, err
@@ -144,6 +155,11 @@ func (b *batch) decide(r *records) error {
 			b.notices = append(b.notices, notice{call.Charge.Project, made})
 		}
 	}
+
+	if b.skipsDays {
+		clear(r.days)
+	}
+	b.changesDays = r.changesDays()
 	return nil
 }
 

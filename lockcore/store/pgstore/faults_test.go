@@ -74,7 +74,7 @@ func leaveOpen(t *testing.T, db pgtest.Database, statement string) (end func()) 
 
 func testBlockedProject(t *testing.T, db pgtest.Database) {
 	g, known := start(t, db.URL()), ratelimit.Charge{Project: uuid.New()}
-	caller := ratelimit.Charge{Project: known.Project, Counter: ratelimit.Requests, Caller: uuid.New(), CallerLimit: 9}
+	caller := ratelimit.Charge{Project: known.Project, Counter: ratelimit.Requests, Caller: uuid.New(), CallerLimit: 9, CallerDayLimit: 9}
 	g.want(lockcore.Granted, known.Project, acquire("key", me))
 	_, err := g.Decide(t.Context(), caller, lockcore.Command{})
 	must(t, errors.Join(err, g.Ping(t.Context())))
@@ -88,6 +88,7 @@ func testBlockedProject(t *testing.T, db pgtest.Database) {
 		{"UPDATE projects SET leases = leases", &store.Call{Charge: known}}, // the probe's too
 		{"DELETE FROM leases", &store.Call{Charge: known, Command: release("key", me)}},
 		{"SELECT FROM callers FOR SHARE", &store.Call{Charge: caller}},
+		{"SELECT FROM days FOR SHARE", &store.Call{Charge: caller}},
 		{"UPDATE leases SET key = 'new'", &store.Call{Charge: known, Command: acquire("new", me)}},
 		{"INSERT INTO projects VALUES ('" + uuid.Max.String() + "')", &store.Call{Charge: ratelimit.Charge{Project: uuid.Max}}},
 	} {

@@ -34,6 +34,7 @@ func (r *records) load(b *pgx.Batch, projects array, wanted scope, fixedNow *tim
 	r.loadLeases(b, wanted.locks)
 	loadLines(b, wanted.lines, r.lines)
 	r.loadCallers(b, wanted.callers)
+	r.loadDays(b, wanted.days)
 }
 
 func (r *records) loadProjects(b *pgx.Batch, ids array, fixedNow *time.Time) {

@@ -39,4 +39,5 @@ func (r *records) lock(b *pgx.Batch, projects array, tx transaction) {
 	eachRow(tx.scope.locks.queue(b, findBlockedLeases), targets, drop)
 	eachRow(tx.scope.lines.queue(b, findBlockedLines), targets, drop)
 	eachRow(tx.scope.callers.queue(b, findBlockedCallers), targets, drop)
+	eachRow(tx.scope.days.queue(b, findBlockedDays), targets, drop)
 }

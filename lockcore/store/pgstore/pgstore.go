@@ -80,6 +80,7 @@ type pgStore struct {
 	setbacks  atomic.Uint64             // times that it went back
 	listening atomic.Bool               // notifications of releases arrive
 	refused   atomic.Bool               // a write was refused for lack of room; the history resets it
+	lastFull  atomic.Pointer[time.Time] // when that last happened; nil if never
 	readOnly  atomic.Pointer[source]    // nil unless a copy has found that no host can write
 	probe     atomic.Uint32             // number of the project that Ping uses
 	blocks    atomic.Uint64             // times that a batch had to leave out a request

@@ -18,6 +18,7 @@ type scope struct {
 	locks    columns // project, key
 	lines    columns // project, name
 	callers  columns // project, caller
+	days     columns // project, caller
 }
 
 func (s *scope) addProject(id uuid.UUID) {
@@ -41,6 +42,9 @@ func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 	if charge.CallerLimit != ratelimit.Unlimited {
 		s.callers.add(charge.Project, charge.Caller)
 	}
+	if charge.CallerDayLimit != ratelimit.Unlimited {
+		s.addDay(charge)
+	}
 }
 
 // records are the rows of a transaction in memory, where each request sees the changes of those before it.
@@ -51,6 +55,8 @@ type records struct {
 	leases   table[store.LockID, lease]
 	lines    table[store.LockID, lineRow]
 	callers  table[callerID, ratelimit.Window]
+	days     table[callerID, dayRow]
+	isFull   bool      // no caller is added to a day
 	released []string  // notifications to send
 	more     pgx.Batch // further statements to run before the commit
 }
@@ -74,6 +80,7 @@ func newRecords() *records {
 		leases:   table[store.LockID, lease]{},
 		lines:    table[store.LockID, lineRow]{},
 		callers:  table[callerID, ratelimit.Window]{},
+		days:     table[callerID, dayRow]{},
 	}
 }
 
@@ -93,6 +100,9 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 		Held:             p.leases,
 		Quota:            ratelimit.Windows{Project: p.windows[charge.Counter], Caller: r.callers.get(caller)},
 	}
+	if charge.CallerDayLimit != ratelimit.Unlimited {
+		before.Quota.Day = r.dayOf(charge)
+	}
 	if skipsLines && command.Poll.Gateway == 0 {
 		before.Line = ""
 	}
@@ -104,6 +114,9 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	p.lastFencingToken = o.LastFencingToken
 	p.windows[charge.Counter] = o.Quota.Project
 	r.callers.set(caller, o.Quota.Caller)
+	if o.Quota.Day != before.Quota.Day {
+		r.setDay(charge, o.Quota.Day)
+	}
 	if o.Line != before.Line {
 		r.lines.set(lineID, lineRow{o.Line, o.LineEnd})
 	}

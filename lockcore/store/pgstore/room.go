@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 
@@ -19,6 +20,7 @@ var _ history.Clearer = (*historyTables)(nil)
 func (s *pgStore) noteIfFull(err error) {
 	if postgres.Code(err) == postgres.DiskFull {
 		s.refused.Store(true)
+		s.lastFull.Store(new(time.Now()))
 	}
 }
 

@@ -13,6 +13,7 @@ func (r *records) save(b *pgx.Batch) {
 	r.saveLeases(b)
 	r.saveLines(b)
 	r.saveCallers(b)
+	r.saveDays(b)
 	if r.released != nil {
 		b.Queue(notifyReleased, r.released)
 		b.Queue("SET LOCAL lock_timeout = 0") // commits that notify take turns

@@ -40,7 +40,7 @@ func (s *Store) prepare(ctx context.Context, a *attempt) {
 		code = &script.code
 		perCall = 8
 	}
-	const shared = 13
+	const shared = 14
 	args := append(make([]any, 0, shared+perCall*len(a.calls)), "evalsha", &code.hash)
 	if a.lacksScript() {
 		args[0], args[1] = "eval", code.source

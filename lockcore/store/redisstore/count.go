@@ -8,18 +8,46 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-//go:embed lua/count.lua
-var countScript string
+var (
+	//go:embed lua/callers.lua
+	callersScript string
+	//go:embed lua/count.lua
+	countScript string
+)
 
-// countArguments appends the keys and arguments of count.lua.
+// counting is the part of a charge that only count.lua reads.
+type counting struct {
+	callerLimit, dayLimit int64
+	ahead, unused         int64
+	countedInMicros       int64
+}
+
+func countingOf(c *ratelimit.Charge) counting {
+	return counting{
+		callerLimit: c.CallerLimit, dayLimit: c.CallerDayLimit,
+		ahead: c.Ahead, unused: c.Unused, countedInMicros: c.CountedIn.UnixMicro(),
+	}
+}
+
+// countArguments appends the keys and arguments of count.lua. It names only the keys that the script needs: one that
+// doesn't exist would make the command fail while its slot moves.
 func (a *attempt) countArguments(args []any) []any {
 	tag := hashTag(a.project)
-	if a.callerLimit == ratelimit.Unlimited { // a key that doesn't exist would make the command fail while its slot moves
-		return append(args, 1, tag+quotaKeys[a.counter], &a.limit, &a.callerLimit, len(a.calls), epochArgument{a})
+	keys := []any{tag + quotaKeys[a.counter]}
+	if a.callerLimit != ratelimit.Unlimited {
+		keys = append(keys, tag+":callers")
 	}
-	args = append(args, 2, tag+quotaKeys[a.counter], tag+":callers", &a.limit, &a.callerLimit, len(a.calls), epochArgument{a})
-	for _, call := range a.calls {
-		args = append(args, call.Charge.Caller[:])
+	if a.dayLimit != ratelimit.Unlimited {
+		keys = append(keys, tag+":day")
+	}
+
+	args = append(args, len(keys))
+	args = append(args, keys...)
+	args = append(args, &a.limit, &a.callerLimit, &a.dayLimit, &a.ahead, &a.unused, &a.countedInMicros, len(a.calls), epochArgument{a})
+	if countsCallers := len(keys) > 1; countsCallers {
+		for _, call := range a.calls {
+			args = append(args, call.Charge.Caller[:])
+		}
 	}
 	return args
 }
@@ -31,5 +59,8 @@ func (a *attempt) parseCount(reply string, limit int64) (store.Decision, error) 
 	quota := ratelimit.NewResult(r.number() == 1, limit, r.number(), now)
 	quota.CallerLimit = a.callerLimit
 	quota.CallerUsed = r.number()
+	quota.CallerDayLimit = a.dayLimit
+	quota.CallerDayUsed = r.number()
+	quota.Ahead = r.number()
 	return store.Decision{At: now, Quota: quota}, r.err
 }

@@ -21,11 +21,14 @@ func TestCount_OneRunDecidesLikeTheRule(t *testing.T) {
 		charge := ratelimit.Charge{
 			Project: uuid.New(), Counter: ratelimit.Requests,
 			Limit: rapid.Int64Range(0, 12).Draw(t, "limit"), CallerLimit: rapid.Int64Range(0, 4).Draw(t, "limit per caller"),
+			CallerDayLimit: rapid.Int64Range(0, 6).Draw(t, "limit per caller and day"),
 		}
 		var project ratelimit.Window
 		callers := map[uuid.UUID]ratelimit.Window{}
-		for round := range 4 {
-			now := storetest.T.Add(time.Duration(round) * 25 * time.Second)
+		days := map[uuid.UUID]ratelimit.Day{}
+		midnight := ratelimit.DayStart(storetest.T)
+		for round := range 6 {
+			now := midnight.Add(time.Duration(round-4) * 25 * time.Second)
 			s.setNow(now)
 			var batch []*store.Call
 			for _, id := range rapid.SliceOfN(rapid.ByteRange(1, 4), 1, 10).Draw(t, "callers") {
@@ -37,7 +40,9 @@ func TestCount_OneRunDecidesLikeTheRule(t *testing.T) {
 			}
 			s.run(batch)
 			for i, got := range batch {
-				after, want := ratelimit.TakeCaller(ratelimit.Windows{Project: project, Caller: callers[got.Charge.Caller]}, got.Charge, false, now)
+				before := ratelimit.Windows{Project: project, Caller: callers[got.Charge.Caller], Day: days[got.Charge.Caller]}
+				after, want := ratelimit.TakeCaller(before, got.Charge, false, now)
+				days[got.Charge.Caller] = after.Day
 				project = after.Project
 				callers[got.Charge.Caller] = after.Caller
 				if got.Err != nil || got.Decision.Quota != want {

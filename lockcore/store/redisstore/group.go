@@ -19,7 +19,7 @@ type kind struct {
 	project        uuid.UUID
 	counter        ratelimit.Counter
 	limit, reserve int64
-	callerLimit    int64
+	counting
 
 	locks   bool // they are lock operations, and not only counted
 	guarded bool // recovery protects them
@@ -28,7 +28,7 @@ type kind struct {
 func (s *Store) kindOf(call *store.Call) kind {
 	c, locks := &call.Charge, call.Command.Op != lockcore.NoOp
 	return kind{
-		project: c.Project, counter: c.Counter, limit: c.Limit, reserve: c.Reserve, callerLimit: c.CallerLimit, locks: locks,
+		project: c.Project, counter: c.Counter, limit: c.Limit, reserve: c.Reserve, counting: countingOf(c), locks: locks,
 		guarded: locks && s.recovery != nil && !store.IsProbe(c.Project),
 	}
 }

@@ -87,7 +87,9 @@ func TestLua_QuotaCases(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if want := ratelimit.NewResult(c.Admitted, c.Charge.Limit, c.Used, c.Now); got.Quota != want {
+			want := ratelimit.NewResult(c.Admitted, c.Charge.Limit, c.Used, c.Now)
+			want.Ahead = c.Ahead
+			if got.Quota != want {
 				t.Errorf("result %+v, want %+v", got.Quota, want)
 			}
 			if !c.Admitted { // nothing is written

@@ -54,6 +54,7 @@ type TakeCase struct {
 	After    ratelimit.Window
 	Admitted bool
 	Used     int64
+	Ahead    int64
 }
 
 // In the files, times are relative to T: in milliseconds for leases, in
@@ -82,13 +83,14 @@ type (
 	}
 	jsonWindow struct{ Start, Count, Reserve int64 }
 	jsonTake   struct {
-		Name                string
-		Window              *jsonWindow
-		Limit, Reserve, Now int64
-		Holder              bool
-		Want                struct {
-			Admitted bool
-			Used     int64
+		Name                     string
+		Window                   *jsonWindow
+		Limit, Reserve, Now      int64
+		Ahead, Unused, CountedIn int64
+		Holder                   bool
+		Want                     struct {
+			Admitted    bool
+			Used, Ahead int64
 		}
 		After jsonWindow
 	}
@@ -145,7 +147,12 @@ func TakeCases(t *testing.T, path string) []TakeCase {
 		c := TakeCase{
 			Name: j.Name, Now: micros(j.Now), Charge: ratelimit.Charge{Limit: j.Limit, Reserve: j.Reserve}, Holder: j.Holder,
 			After:    j.After.window(),
-			Admitted: j.Want.Admitted, Used: j.Want.Used,
+			Admitted: j.Want.Admitted, Used: j.Want.Used, Ahead: j.Want.Ahead,
+		}
+		c.Charge.Ahead = j.Ahead
+		if j.Unused != 0 {
+			c.Charge.Unused = j.Unused
+			c.Charge.CountedIn = micros(j.CountedIn)
 		}
 		if j.Window != nil {
 			c.Before = j.Window.window()

@@ -1,0 +1,91 @@
+package pgstore
+
+import (
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/jackc/pgx/v5"
+
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// fullPause is how long no caller is added to a day after the server has refused a write for lack of space.
+const fullPause = 10 * time.Minute
+
+// dayRow is a row of the table of days.
+type dayRow struct {
+	start time.Time
+	count int64
+}
+
+// allCallers names the row that counts the callers of a project's day.
+func allCallers(project uuid.UUID) callerID { return callerID{project, uuid.Max} }
+
+const (
+	selectDays = `SELECT project, caller, day, count FROM unnest($1::uuid[], $2::uuid[]) wanted(p, c),
+		LATERAL (SELECT * FROM gateway_locks.days WHERE project = p AND caller = c LIMIT 1) found`
+
+	upsertDays = `INSERT INTO gateway_locks.days (project, caller, day, count)
+		SELECT unnest($1::uuid[]), unnest($2::uuid[]), unnest($3::timestamptz[]), unnest($4::bigint[])
+		ON CONFLICT (project, caller) DO UPDATE SET day = excluded.day, count = excluded.count`
+
+	findBlockedDays = `SELECT p FROM unnest($1::uuid[], $2::uuid[]) wanted(p, c)
+		WHERE (SELECT true FROM gateway_locks.days WHERE project = p AND caller = c)
+		AND NOT EXISTS (SELECT FROM gateway_locks.days WHERE project = p AND caller = c FOR UPDATE SKIP LOCKED)`
+
+	purgeDays = withClock + `DELETE FROM gateway_locks.days WHERE ctid = ANY(ARRAY(
+		SELECT ctid FROM gateway_locks.days WHERE day < (SELECT cutoff FROM clock) ORDER BY day LIMIT $3 FOR UPDATE SKIP LOCKED))`
+)
+
+// addDay adds the rows that a request with a limit per day needs.
+func (s *scope) addDay(charge ratelimit.Charge) {
+	s.days.add(charge.Project, charge.Caller)
+	s.days.add(charge.Project, allCallers(charge.Project).caller)
+}
+
+func (r *records) loadDays(b *pgx.Batch, wanted columns) {
+	if wanted == nil {
+		return
+	}
+
+	var id callerID
+	var row dayRow
+	targets := []any{intoUUID(&id.project), intoUUID(&id.caller), intoUTC{&row.start}, &row.count}
+	eachRow(wanted.queue(b, selectDays), targets, func() { r.days.load(id, row) })
+}
+
+// dayOf returns the day of a request's caller.
+func (r *records) dayOf(charge ratelimit.Charge) ratelimit.Day {
+	project := r.days.get(allCallers(charge.Project))
+	day := ratelimit.Day{Start: project.start, Callers: project.count, Full: r.isFull}
+	if caller := r.days.get(callerID{charge.Project, charge.Caller}); caller.start.Equal(day.Start) {
+		day.Count = caller.count
+	}
+	return day
+}
+
+func (r *records) setDay(charge ratelimit.Charge, day ratelimit.Day) {
+	r.days.set(allCallers(charge.Project), dayRow{day.Start, day.Callers})
+	r.days.set(callerID{charge.Project, charge.Caller}, dayRow{day.Start, day.Count})
+}
+
+func (r *records) changesDays() bool {
+	for range r.days.changed {
+		return true
+	}
+	return false
+}
+
+func (r *records) saveDays(b *pgx.Batch) {
+	var rows columns
+	for id, row := range r.days.changed {
+		rows.add(id.project, id.caller, row.start, row.count)
+	}
+	rows.queue(b, upsertDays)
+}
+
+// wasFullLately reports whether the space that is left, or that the history has given up, has to be kept for leases.
+func (s *pgStore) wasFullLately() bool {
+	last := s.lastFull.Load()
+	return last != nil && time.Since(*last) < fullPause
+}

@@ -1,0 +1,82 @@
+package pgstore
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+func TestCounting(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Start(t)
+	open := harness(server.URL())
+	storetest.RunCounting(t, func(t *testing.T) []storetest.Harness { return []storetest.Harness{open(t), open(t)} })
+
+	t.Run("a day is purged only after its end", func(t *testing.T) { testDaysArePurged(t, server.NewDatabase(t)) })
+	t.Run("a day never costs a lock", func(t *testing.T) { testDayOnAFullDisk(t, server.NewDatabase(t)) })
+}
+
+func dayCharge(project, caller uuid.UUID) ratelimit.Charge {
+	return ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: caller, CallerDayLimit: 9}
+}
+
+// wantToday counts a request, and checks its caller's count for the day.
+func (g gateway) wantToday(project, caller uuid.UUID, want int64) {
+	g.t.Helper()
+	d, err := g.Decide(g.t.Context(), dayCharge(project, caller), lockcore.Command{})
+	if err != nil || !d.Quota.Admitted || d.Quota.CallerDayUsed != want {
+		g.t.Fatalf("%+v, %v; want the caller's count for the day to be %d", d.Quota, err, want)
+	}
+}
+
+func testDaysArePurged(t *testing.T, db pgtest.Database) {
+	g := start(t, db.URL())
+	project := uuid.New()
+	midnight := ratelimit.DayStart(storetest.T)
+	purgeAt := func(offset time.Duration) {
+		g.setNow(midnight.Add(offset))
+		must(t, g.purge(t.Context()))
+	}
+
+	g.setNow(midnight)
+	g.wantToday(project, me, 1)
+	g.wantToday(project, other, 1)
+	purgeAt(ratelimit.DayLength - time.Microsecond) // deletes the row of the idle project
+	g.wantToday(project, me, 2)
+
+	g.setNow(midnight.Add(ratelimit.DayLength))
+	g.wantToday(project, me, 1)
+	purgeAt(ratelimit.DayLength + time.Hour)
+	wantRows(t, db, "days", 2) // the project, and the caller that came back
+	g.wantToday(project, me, 2)
+}
+
+func testDayOnAFullDisk(t *testing.T, db pgtest.Database) {
+	g := start(t, db.URL())
+	project := uuid.New()
+	g.setNow(storetest.T)
+	g.wantToday(project, me, 1)
+
+	db.Exec(t, `CREATE FUNCTION public.no_room() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
+		CREATE TRIGGER no_room BEFORE INSERT ON gateway_locks.days EXECUTE FUNCTION public.no_room()`)
+	visitor := &store.Call{Charge: dayCharge(project, other)}
+	worker := &store.Call{Charge: ratelimit.Charge{Project: project}, Command: acquire("key", me)}
+	g.run([]*store.Call{visitor, worker}, func(func(*store.Call) bool) []*store.Call { return nil })
+	if visitor.Err != nil || worker.Err != nil || worker.Decision.Lease.Verdict != lockcore.Granted {
+		t.Fatalf("in one transaction: the visitor got %v, and the worker %v, %v", visitor.Err, worker.Decision.Lease.Verdict, worker.Err)
+	}
+
+	db.Exec(t, "DROP FUNCTION public.no_room CASCADE")
+	g.wantToday(project, other, 0)
+	g.wantToday(project, me, 2)
+
+	g.lastFull.Store(new(time.Now().Add(-fullPause)))
+	g.wantToday(project, other, 1)
+}

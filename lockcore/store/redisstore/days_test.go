@@ -1,0 +1,69 @@
+package redisstore
+
+import (
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+func TestCounting(t *testing.T) {
+	t.Parallel()
+	url := redistest.Start(t, "--appendonly", "no").URL()
+	storetest.RunCounting(t, func(t *testing.T) (gateways []storetest.Harness) {
+		for range 2 {
+			s := openStore(t, url)
+			gateways = append(gateways, storetest.NewHarness(s, s.setNow))
+		}
+		return gateways
+	})
+}
+
+func TestDay_LeavesMemoryToLeases(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no")
+	s := openStore(t, server.URL())
+	client := server.Client(t)
+	project := uuid.New()
+	wantToday := func(caller uuid.UUID, want int64) {
+		t.Helper()
+		charge := ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: caller, CallerDayLimit: 9}
+		if got := decide(t, s, charge, lockcore.Command{}).Quota; !got.Admitted || got.CallerDayUsed != want {
+			t.Fatalf("%+v, want the caller's count for the day to be %d", got, want)
+		}
+	}
+	fillTo := func(percent int) {
+		used, err := strconv.Atoi(client.InfoMap(t.Context(), "memory").Item("Memory", "used_memory"))
+		must(t, err)
+		must(t, client.ConfigSet(t.Context(), "maxmemory", strconv.Itoa(used*100/percent)).Err())
+	}
+	s.setNow(storetest.T)
+	must(t, client.SetRange(t.Context(), "ballast", 20<<20, "x").Err()) // so that buffers hardly change the percentage
+
+	fillTo(80)
+	wantToday(storetest.Me, 1)
+	midnight := ratelimit.DayStart(storetest.T).Add(ratelimit.DayLength)
+	if left := client.TTL(t.Context(), hashTag(project)+":day").Val(); (left - time.Until(midnight)).Abs() > 10*time.Minute {
+		t.Errorf("the record expires in %v, want it to at %v", left, midnight)
+	}
+
+	fillTo(90)
+	wantToday(storetest.Other, 0)
+	wantToday(storetest.Me, 2)
+	lock := lockcore.Command{Op: lockcore.Acquire, Key: "key", Owner: storetest.Me, TTL: time.Minute}
+	decide(t, s, ratelimit.Charge{Project: project}, lock)
+
+	t.Log("a server that hides its limit")
+	fillTo(200)
+	must(t, client.Do(t.Context(), "ACL", "SETUSER", "default", "-info").Err())
+	wantToday(storetest.Other, 0)
+	wantToday(storetest.Me, 3)
+	must(t, client.ConfigSet(t.Context(), "maxmemory", "0").Err())
+	wantToday(storetest.Other, 1)
+}
