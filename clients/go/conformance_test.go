@@ -22,6 +22,9 @@ type scenario struct {
 	Once, Cancel          float64
 	Every, Overdue        float64
 	Slots, Slot, Position int
+	DefaultTTL            float64 `json:"default_ttl"`
+	CorrectedOverdue      float64 `json:"corrected_overdue"`
+	OffSchedule           bool    `json:"off_schedule"`
 	NewKey                float64 `json:"new_key"`
 	OnWait                bool    `json:"on_wait"`
 	WorkTimeout           float64 `json:"work_timeout"`
@@ -29,6 +32,7 @@ type scenario struct {
 	Work                  struct {
 		Takes       float64
 		Fails       bool
+		ExitCode    int  `json:"exit_code"`
 		IgnoresLoss bool `json:"ignores_loss"`
 	}
 	WallClock []struct{ At, Moves float64 } `json:"wall_clock"`
@@ -61,9 +65,19 @@ func TestConformance(t *testing.T) {
 
 var errWork = errors.New("the work failed")
 
+// exitError is like the error of a process that has failed.
+type exitError struct {
+	error
+	code int
+}
+
+func (e exitError) ExitCode() int { return e.code }
+func (e exitError) Unwrap() error { return e.error }
+
 func (s scenario) play(t *testing.T, responses map[string]response) {
-	s.TTL = cmp.Or(s.TTL, 30)
-	gateway := &scriptedGateway{t: t, start: time.Now(), ttl: s.TTL, once: s.Once + s.Every/2, overdue: cmp.Or(s.Overdue, 1.5*s.Every), tokens: map[string]string{}, steps: s.Requests, responses: responses}
+	ttl := cmp.Or(s.TTL, s.DefaultTTL, 30)
+	overdue := cmp.Or(s.CorrectedOverdue, s.Overdue, 1.5*s.Every)
+	gateway := &scriptedGateway{t: t, start: time.Now(), ttl: ttl, once: s.Once + s.Every/2, overdue: overdue, tokens: map[string]string{}, steps: s.Requests, responses: responses}
 	gateway.newKey = s.NewKey
 	gateway.slots = s.Slots
 	client := newClient("https://gateway.example.com", func() (string, error) { return gateway.key(), nil })
@@ -109,7 +123,7 @@ func (s scenario) call(t *testing.T, client *Client, work func(context.Context, 
 }
 
 func (s scenario) checkRun(t *testing.T, run Run) {
-	ok := run.Ran == (s.Work.Takes > 0) && run.Unwatched == (s.Result == "unwatched")
+	ok := run.Ran == (s.Work.Takes > 0) && run.Unwatched == (s.Result == "unwatched") && run.OffSchedule == s.OffSchedule
 	switch s.Result {
 	case "ok":
 		ok = ok && run.By == "cron-1" && !run.EndedAt.IsZero()
@@ -124,7 +138,10 @@ func (s scenario) checkRun(t *testing.T, run Run) {
 }
 
 func (s scenario) options() (options []Option) {
-	options = append(options, TTL(seconds(s.TTL)), WorkTimeout(seconds(s.WorkTimeout)))
+	options = append(options, WorkTimeout(seconds(s.WorkTimeout)))
+	if s.TTL > 0 {
+		options = append(options, TTL(seconds(s.TTL)))
+	}
 	if s.Wait != nil {
 		options = append(options, Wait(seconds(*s.Wait)))
 	}
@@ -160,6 +177,9 @@ func (s scenario) work(ctx context.Context, gateway *scriptedGateway) error {
 			return nil
 		}
 		<-done
+	}
+	if s.Work.ExitCode > 0 {
+		return exitError{errWork, s.Work.ExitCode}
 	}
 	if s.Work.Fails {
 		return errWork

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"slices"
 	"time"
 )
@@ -22,6 +23,10 @@ type Run struct {
 
 	// Unwatched says that the gateway won't notice if the job is overdue, because its project has too many jobs.
 	Unwatched bool
+
+	// OffSchedule says that [Client.Every] has left the turn to a run that began more than a tenth of the interval
+	// before the call. That run was probably started by hand, so it's worth a line in your log.
+	OffSchedule bool
 }
 
 // Every runs one turn of a job that several machines start on the same schedule, such as a crontab. The
@@ -32,17 +37,33 @@ type Run struct {
 //
 //   - [Wait] is a third of the interval by default, and has to be less than half of it.
 //   - If the wait ends while another worker is still running this turn, Every returns that run without an error.
-//   - [Overdue] is one and a half times the interval by default.
+//   - [TTL] is by default a third of the interval less 5 seconds, from 10 to 30 seconds. So if the worker dies, its
+//     lease ends while a standby still waits.
+//   - [Overdue] is one and a half times the interval by default, and then counts from the start of the last success.
+//     If it's shorter than the interval, Every adds the interval to it, and logs a warning with [slog.Default].
 func (c *Client) Every(ctx context.Context, key string, interval time.Duration, work func(context.Context, *Lease) error, opts ...Option) (Run, error) {
-	opts = slices.Concat([]Option{Wait(interval / 3), Overdue(interval + interval/2)}, opts)
+	opts = slices.Concat([]Option{TTL(defaultTTL(interval)), Wait(interval / 3), Overdue(interval + interval/2)}, opts)
+	given := newOptions(opts)
 	period := interval / 2
 	switch {
 	case period < shortestPeriod || period > longestLease:
 		return Run{}, inLock(key, errors.New("invalid interval: use 10 seconds to 180 days"))
-	case newOptions(opts).wait >= period:
+	case given.wait >= period:
 		return Run{}, inLock(key, errors.New("the wait is too long: keep it below half the interval, or a late run would count for the next turn"))
 	}
+
+	if given.overdue > 0 && given.overdue < interval { // the job would be overdue before each turn
+		meant := interval + given.overdue
+		slog.WarnContext(ctx, fmt.Sprintf("locks: Overdue counts from the last success, so %v is too short for an interval of %v; using %v, which you should pass instead",
+			given.overdue, interval, meant), "lock", key)
+		opts = append(opts, Overdue(meant))
+	}
 	return c.Once(ctx, key, period, work, append(opts, func(o *options) { o.inTurns = true })...)
+}
+
+// defaultTTL returns a TTL that is over before the default wait is, unless the interval is very short.
+func defaultTTL(interval time.Duration) time.Duration {
+	return min(max(interval/3-5*time.Second, 10*time.Second), 30*time.Second)
 }
 
 // Once is like [Client.WithLock], but doesn't run work if the job is done: if a successful run has
@@ -90,11 +111,14 @@ func (a *acquisition) runIfDue(ctx context.Context, work func(context.Context, *
 		return Run{}, err
 	}
 	if a.isCoveredBy(last) {
-		return markedRun(last), nil
+		return a.covering(markedRun(last), a.waitedSince), nil
 	}
-	err = a.do(func(ctx context.Context, lease *Lease) error {
+
+	err = a.do(func(ctx context.Context, lease *Lease) (err error) {
 		run = Run{Ran: true, By: workerName(a.holder), StartedAt: a.grantedAt}
-		defer func() { a.finished = &finishedRun{Run: run, ended: a.client.now()} }()
+		defer func() {
+			a.finished = &finishedRun{Run: run, ended: a.client.now(), reason: failureReason(ctx, err), expected: a.job != nil}
+		}()
 		if err := work(ctx, lease); err != nil {
 			return err
 		}
@@ -125,14 +149,23 @@ func (a *acquisition) isCoveredBy(mark Lock) bool {
 // otherRun returns the run that makes up for not getting the lock, if there is one.
 func (a *acquisition) otherRun(err error) (run Run, ok bool) {
 	if a.isDoneAtLimit(err) {
-		return markedRun(a.job.Mark), true
+		return a.covering(markedRun(a.job.Mark), a.waitedSince), true
 	}
 	held, ok := errors.AsType[*HeldError](err)
 	if !ok || !a.inTurns || errors.Is(err, ErrNested) || held.isReserved() { // a reservation may lapse
 		return Run{}, false
 	}
-	turnBegan := held.at.Add(-time.Since(a.started) - a.period)
-	return Run{By: held.Holder, StartedAt: held.AcquiredAt}, !held.at.IsZero() && held.AcquiredAt.After(turnBegan)
+
+	called := held.at.Add(-time.Since(a.started))
+	isThisTurn := !held.at.IsZero() && held.AcquiredAt.After(called.Add(-a.period))
+	return a.covering(Run{By: held.Holder, StartedAt: held.AcquiredAt}, called), isThisTurn
+}
+
+// covering describes the run that makes this call unnecessary. The time of the call is on the gateway's clock.
+func (a *acquisition) covering(run Run, called time.Time) Run {
+	interval := 2 * a.period
+	run.OffSchedule = a.inTurns && !run.StartedAt.IsZero() && called.Sub(run.StartedAt) > interval/10
+	return run
 }
 
 // isDoneAtLimit reports whether the project has no room for the lease, but the job is done anyway. Its mark

@@ -56,8 +56,8 @@ func newOptions(opts []Option) options {
 }
 
 // TTL sets how long the lock stays taken if this process dies: 5 seconds to 90 days, in whole
-// seconds. The default is 30 seconds. With a longer TTL, the work also survives longer outages of the
-// gateway.
+// seconds. The default is 30 seconds, or less for [Client.Every]. With a longer TTL, the work also
+// survives longer outages of the gateway.
 func TTL(d time.Duration) Option {
 	return func(o *options) { o.ttl = wholeSeconds(d) }
 }

@@ -55,7 +55,8 @@ func (l *Lease) doRelease(ctx context.Context, limit time.Duration) error {
 	left := l.check()
 	l.stop()
 	if lost := context.Cause(l.active); errors.Is(lost, ErrLost) {
-		if isLost(lost) && !l.maybeReleased {
+		owesReport := l.hasFailed() && l.finished.expected
+		if isLost(lost) && !l.maybeReleased && !owesReport {
 			return lost
 		}
 		_ = l.free(ctx, 0) // a renewal without a response may have extended it
@@ -86,7 +87,7 @@ func (l *Lease) free(ctx context.Context, limit time.Duration) error {
 	defer cancel()
 	for first := !l.maybeReleased; ; first = false {
 		r.timeout = max(shortTimeout, min(r.timeout, time.Until(until)))
-		if l.finished != nil && !l.succeeded.Load() {
+		if l.hasFailed() {
 			l.addReport(r, "failed")
 		}
 		err := l.client.send(ctx, r, nil)

@@ -13,6 +13,7 @@ const (
 	headerHolder   = "X-Volcano-Lock-Holder"
 	headerJob      = "X-Volcano-Job"
 	headerRecorded = "X-Volcano-Job-Recorded"
+	headerReason   = "X-Volcano-Job-Reason"
 
 	// headerJobToken replaces headerToken when a release reports a success. During an upgrade, that release can
 	// reach an older gateway, which has to refuse it: it would free the lock without writing the mark.
@@ -31,8 +32,32 @@ type jobState struct {
 // finishedRun is a run whose work has returned.
 type finishedRun struct {
 	Run
-	ended instant
+	ended    instant
+	reason   string // why it has failed; may be empty
+	expected bool   // the gateway has shown that it takes reports
 }
+
+// failureReason says why work has failed, given its context and its error. It's never the text of the error, which may
+// contain secrets.
+func failureReason(ctx context.Context, err error) string {
+	stopped := ctx.Err()
+	why := errors.Join(err, context.Cause(ctx))
+	var process interface{ ExitCode() int }
+	switch {
+	case errors.Is(why, ErrWorkTimeout), errors.Is(stopped, context.DeadlineExceeded):
+		return "timed out"
+	case errors.Is(why, ErrLost):
+		return "lock lost"
+	case errors.As(err, &process) && process.ExitCode() > 0:
+		return fmt.Sprintf("exit code %d", process.ExitCode())
+	case stopped != nil:
+		return "interrupted"
+	}
+	return ""
+}
+
+// hasFailed reports whether the work of a job has returned without a success.
+func (l *Lease) hasFailed() bool { return l.finished != nil && !l.succeeded.Load() }
 
 // jobHeader returns the value of headerJob that starts with this text.
 func (l *Lease) jobHeader(text string) string {
@@ -48,6 +73,9 @@ func (l *Lease) addReport(r request, result string) {
 	r.header[headerJob] = l.jobHeader(fmt.Sprintf("%s; started=%s; ago=%.3f", result, timestamp(l.finished.StartedAt), ago.Seconds()))
 	if l.finished.By != "" {
 		r.header[headerHolder] = l.finished.By
+	}
+	if l.finished.reason != "" {
+		r.header[headerReason] = l.finished.reason
 	}
 }
 

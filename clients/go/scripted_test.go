@@ -28,6 +28,7 @@ type step struct {
 	At     window
 	Again  bool
 	Prefer string
+	Reason string
 	TTL    float64
 	Until  float64
 	Every  window
@@ -194,6 +195,9 @@ func (g *scriptedGateway) checkHeaders(r *http.Request, s step) {
 	id, token := r.Header.Get("X-Volcano-Request-Id"), r.Header.Get("X-Volcano-Lock-Token")+r.Header.Get("X-Volcano-Job-Token")
 	if job, want := r.Header.Get("X-Volcano-Job"), g.jobHeader(s.Send); job != want {
 		g.t.Errorf("%s has X-Volcano-Job: %q, want %q", s.Send, job, want)
+	}
+	if reason := r.Header.Get("X-Volcano-Job-Reason"); reason != s.Reason {
+		g.t.Errorf("%s has the reason %q, want %q", s.Send, reason, s.Reason)
 	}
 	if again := id == g.requestID; again != (s.Again || g.repeating) || !uuidPattern.MatchString(id) {
 		g.t.Errorf("%s has the request id %s after %s", s.Send, id, g.requestID)

@@ -150,9 +150,17 @@ export interface EveryOptions extends LockOptions {
    * a `period` of half that time.
    */
   every: number
+  /**
+   * As in {@link LockOptions}. The default is a third of `every` less 5 seconds, from 10 to 30. So if the worker
+   * dies, its lease ends while a standby still waits.
+   */
+  ttl?: number
   /** How many seconds to wait for the lock: less than half of `every`. The default is a third. */
   wait?: number
-  /** As in {@link OnceOptions}. The default is 1.5 times `every`; with 0, this call doesn't ask for it. */
+  /**
+   * As in {@link OnceOptions}. The default is 1.5 times `every`, and counts from the start of the last success. With 0,
+   * this call doesn't ask for it. If it's less than `every`, that is added to it, and the process gets a warning.
+   */
   overdue?: number
 }
 
@@ -169,6 +177,8 @@ export interface Run {
 /** A run by another worker. It has either succeeded, or is still going. */
 export interface OtherRun extends Omit<Run, 'endedAt'> {
   endedAt: Date | undefined
+  /** The run began more than a tenth of `every` before this call. It was probably started by hand, so it's worth a line in your log. */
+  offSchedule?: true
 }
 
 export type Work<T> = (held: { signal: AbortSignal, lease: Lease }) => T | PromiseLike<T>

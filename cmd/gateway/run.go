@@ -61,15 +61,15 @@ const slotsUsage = "let this `number` of holders have the lock at once, from 1 t
 // parseRun parses the arguments of gateway run, and its process id.
 func (p process) parseRun(supervisor string, args []string) (o run.Options, err error) {
 	flags := p.flags("run")
-	o.TTL = 30 * time.Second
-	flags.Var((*input.Duration)(&o.TTL), "ttl", "`duration` for which the lock stays taken if this machine dies")
+	o.TTL = o.DefaultTTL()
+	flags.Var((*input.Duration)(&o.TTL), "ttl", "`duration` for which the lock stays taken if this machine dies; with a short --every, the default is lower")
 	flags.Var((*input.Duration)(&o.Wait), "wait", "longest `duration` to wait for the lock; 0 tries once (default: no limit, or a third of --every)")
 	flags.Var((*input.Duration)(&o.Every), "every", "shortest `duration` between two starts of the schedule, like 24h: each turn runs on one machine, and the gateway notices if none succeeds")
-	flags.Var((*input.Duration)(&o.Overdue), "overdue", "report the job as overdue this `duration` after its last success (default: 1.5 times --every)")
+	flags.Var((*input.Duration)(&o.Overdue), "overdue", "report the job as overdue this `duration` after the end of its last success (default: 1.5 times --every, from its start)")
 	flags.Var((*input.Duration)(&o.Once), "once", "do nothing if a successful run has started within this `duration`, on any machine; for a schedule use --every, since --once 24h would skip many nights")
 	flags.Var((*input.Duration)(&o.Timeout), "timeout", "stop the command after this `duration`, with exit code 124 (default: no limit)")
 	flags.IntVar(&o.Slots, "slots", 0, slotsUsage+"; the command finds its slot in LOCK_SLOT")
-	flags.BoolVar(&o.Quiet, "quiet", false, "say nothing about waiting or skipping; failures are still reported")
+	flags.BoolVar(&o.Quiet, "quiet", false, "say nothing about waiting or skipping; failures, and a turn lost to an early run, are still reported")
 	flags.IntVar(&o.BusyExit, "busy-exit", 75, "exit code if another holder has the lock")
 	flags.Var((*input.Duration)(&o.Grace), "grace", "`duration` between SIGTERM and SIGKILL after a lost lock or a timeout (default: a sixth of the TTL, up to 10s)")
 	flags.StringVar(&o.Holder, "holder", "", "name that others see while the command runs (default: host, process id and command)")
@@ -85,12 +85,18 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 	if !isSet(flags, "wait") {
 		o.Wait = run.NoWaitGiven
 	}
+	if !isSet(flags, "ttl") {
+		o.TTL = o.DefaultTTL() // it depends on other flags
+	}
 	if !isSet(flags, "grace") {
 		o.Grace = min(10*time.Second, o.TTL/6) // leaves time for a second attempt to renew the lock
 	}
 	if err := cmp.Or(checkNotZero(flags, o), o.Check()); err != nil {
 		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
 		return o, cli.ErrUsage
+	}
+	if warning := o.CorrectOverdue(); warning != "" {
+		fmt.Fprintf(p.stderr, "gateway run: warning: %s\n", warning)
 	}
 	return o, nil
 }

@@ -24,6 +24,10 @@ func TestRun_ParsesFlagsBeforeAndAfterTheName(t *testing.T) {
 		"report --ttl 10m --grace 1m --once 20h": func(o *run.Options) { o.TTL, o.Grace, o.Once = 10*time.Minute, time.Minute, 20*time.Hour },
 		"report --timeout 1d --quiet":            func(o *run.Options) { o.Timeout, o.Quiet = 24*time.Hour, true },
 		"--ttl 10m report":                       func(o *run.Options) { o.TTL, o.Grace = 10*time.Minute, 10*time.Second },
+		"report --every 1m":                      func(o *run.Options) { o.Every, o.TTL, o.Grace = time.Minute, 15*time.Second, 2500*time.Millisecond },
+		"report --every 12s --grace 1s":          func(o *run.Options) { o.Every, o.TTL, o.Grace = 12*time.Second, 10*time.Second, time.Second },
+		"report --every 1m --grace 10s":          func(o *run.Options) { o.Every, o.Grace = time.Minute, 10*time.Second },
+		"report --every 1h --overdue 1h":         func(o *run.Options) { o.Every, o.Overdue = time.Hour, time.Hour },
 		"--wait 0 report --busy-exit 0":          func(o *run.Options) { o.Wait, o.BusyExit = 0, 0 },
 		"-wait=5m report --holder cron-2 --ttl 6s": func(o *run.Options) {
 			o.Wait, o.Holder, o.TTL, o.Grace = 5*time.Minute, "cron-2", 6*time.Second, time.Second
@@ -34,6 +38,18 @@ func TestRun_ParsesFlagsBeforeAndAfterTheName(t *testing.T) {
 		got, err := process{}.parseRun("4711", append(strings.Fields(args), "--", "bin/report.sh", "--ttl", "x"))
 		if err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %+v, %v, want %+v", args, got, err, want)
+		}
+	}
+}
+
+func TestRun_TakesAShortOverdueAsTheTimeAfterATurn(t *testing.T) {
+	for overdue, want := range map[string]string{"1h": "25h", "10m": "24h10m", "30s": "24h0m30s"} {
+		var stderr bytes.Buffer
+		got, err := process{stderr: &stderr}.parseRun("4711", []string{"report", "--every", "24h", "--overdue", overdue, "--", "true"})
+
+		meant, _ := time.ParseDuration(want)
+		if err != nil || got.Overdue != meant || !strings.Contains(stderr.String(), "write --overdue "+want+",") {
+			t.Errorf("%s: got %v, %v and %q", overdue, got.Overdue, err, &stderr)
 		}
 	}
 }

@@ -31,7 +31,10 @@ export class Claim {
   renewed // the time before the last successful request
   working // the start of the work, while it runs
   succeeded = false // the work has succeeded in time, so the lease may run out
-  /** @type {any} the run of a job, once its work has returned: by, startedAt, and the moment when it ended */
+  /**
+   * @type {any} the run of a job, once its work has returned: by, startedAt, the moment when it ended, the reason of a
+   * failure, and whether a report is expected by the gateway
+   */
   finished
   maybeReleased = false // a release that has reported a success may have been applied
   /** @type {{ lost?: unknown } | undefined} the result of such a release, if no other one is needed */
@@ -83,9 +86,14 @@ export class Claim {
 
   // report returns the headers with which a release says how the run has ended, and how long ago.
   report(result) {
-    const { by, startedAt, ended } = this.finished
+    const { by, startedAt, ended, reason } = this.finished
     const text = `${result}; started=${startedAt.toJSON()}; ago=${(since(ended) / 1000).toFixed(3)}`
-    return { 'X-Volcano-Job': this.job.header(text), ...(by && { 'X-Volcano-Lock-Holder': by }) }
+    return { 'X-Volcano-Job': this.job.header(text), ...(by && { 'X-Volcano-Lock-Holder': by }), ...(reason && { 'X-Volcano-Job-Reason': reason }) }
+  }
+
+  // hasFailed reports whether the work of a job has returned without a success.
+  hasFailed() {
+    return Boolean(this.finished) && !this.succeeded
   }
 
   // extend sends a request that acquires or renews the lease. It returns the time on the gateway's clock, and
@@ -126,7 +134,7 @@ export class Claim {
     const end = performance.now() + Math.min(time, longestRelease)
     for (let first = !this.maybeReleased; ; first = false) {
       const timeout = Math.max(briefly, Math.min(request.timeout, end - performance.now()))
-      const failure = this.finished && !this.succeeded && this.report('failed')
+      const failure = this.hasFailed() && this.report('failed')
       try {
         await this.#gateway.send({ ...request, headers: { ...request.headers, ...failure }, timeout }, signal)
         return undefined

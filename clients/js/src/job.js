@@ -2,7 +2,7 @@
 
 import { hostname } from 'node:os'
 
-import { LockHeldError, nextInLine } from './errors.js'
+import { LockHeldError, LockLostError, nextInLine, WorkTimeoutError } from './errors.js'
 import { markedRun, markSuffix, maxName } from './mark.js'
 
 /** @import { Acquisition } from './acquire.js' */
@@ -24,6 +24,8 @@ export class Job {
     this.period = every === undefined ? Number(period) : every / 2
     this.overdue = overdue
     this.wait = wait
+    // If the worker dies, its lease should end while a standby still waits.
+    this.defaultTtl = every === undefined ? undefined : Math.min(Math.max(every / 3 - 5, 10), 30)
     if (this.#inTurns && period !== undefined) throw new TypeError('every stands for a period: use only one of them')
     if (!(this.period >= 5 && this.period <= 90 * day)) {
       throw new TypeError(this.#inTurns ? 'every has to be 10 to 15552000 seconds (180 days)' : 'period has to be 5 to 7776000 seconds (90 days)')
@@ -31,6 +33,11 @@ export class Job {
     if (this.#inTurns && wait >= this.period) throw new TypeError('wait has to be less than half of every, or a late run would count for the next turn')
     if (!(overdue >= 0 && overdue <= 400 * day)) throw new TypeError('overdue has to be a number of seconds, up to 34560000 (400 days)')
     if ((name + markSuffix).length > maxName) throw new TypeError(`the name is too long for once: use up to ${maxName - markSuffix.length} characters`)
+
+    if (every !== undefined && overdue > 0 && overdue < every) { // the job would be overdue before each turn
+      this.overdue = every + overdue
+      process.emitWarning(`${name}: overdue counts from the last success, so ${overdue} is too short for every: ${every}; using ${this.overdue}, which you should pass instead`)
+    }
   }
 
   /**
@@ -50,7 +57,19 @@ export class Job {
     if (!mark?.held) return undefined
     const run = markedRun(mark)
     const isDue = grantedAt - run.startedAt.getTime() >= this.period * 1000 && run.endedAt.getTime() <= waitedSince
-    return isDue ? undefined : run
+    return isDue ? undefined : this.#covering(run, waitedSince)
+  }
+
+  /**
+   * Describes the run that makes a call unnecessary.
+   * @template {{ startedAt: Date }} R
+   * @param {R} run
+   * @param {number} called the time of the call, on the gateway's clock
+   */
+  #covering(run, called) {
+    const interval = 2 * this.period * 1000
+    const isOffSchedule = this.#inTurns && called - run.startedAt.getTime() > interval / 10
+    return isOffSchedule ? { ...run, offSchedule: true } : run
   }
 
   /**
@@ -63,9 +82,26 @@ export class Job {
     if (error?.code === 'lease_limit_reached') return this.coveringRun(acquisition.jobState?.mark, acquisition)
     if (!(error instanceof LockHeldError) || !this.#inTurns || acquisition.nested) return undefined
     if (error.holder === nextInLine) return undefined // a reservation may lapse
-    const turnBegan = error.respondedAt - acquisition.waited() - this.period * 1000
-    return error.acquiredAt > turnBegan ? { by: error.holder, startedAt: error.acquiredAt, endedAt: undefined } : undefined
+
+    const called = error.respondedAt - acquisition.waited()
+    const isThisTurn = error.acquiredAt > called - this.period * 1000
+    return isThisTurn ? this.#covering({ by: error.holder, startedAt: error.acquiredAt, endedAt: undefined }, called) : undefined
   }
+}
+
+/**
+ * Says why work has failed, if that is known. It's never the message of the error, which may contain secrets.
+ * @param {AbortSignal} signal of the work
+ * @param {any} error what the work has thrown
+ */
+export function failureReason(signal, error) {
+  const stopped = signal.aborted ? signal.reason : undefined
+  if (stopped instanceof WorkTimeoutError || stopped?.name === 'TimeoutError') return 'timed out'
+  if (stopped instanceof LockLostError) return 'lock lost'
+
+  const exitCode = error?.cmd ? error.code : error?.exitCode // the first is from exec or execFile
+  if (Number.isInteger(exitCode) && exitCode > 0) return `exit code ${exitCode}`
+  return signal.aborted ? 'interrupted' : undefined
 }
 
 /**

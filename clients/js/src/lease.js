@@ -63,7 +63,8 @@ export class Lease {
       if (error) throw new LockLostError(this.name, error.message, error)
       return
     }
-    if (isLost(this.#lost.cause) && !this.#claim.maybeReleased) throw this.#lost
+    const owesReport = this.#claim.hasFailed() && this.#claim.finished.expected
+    if (isLost(this.#lost.cause) && !this.#claim.maybeReleased && !owesReport) throw this.#lost
     await this.#claim.free() // a renewal without a response may have extended the lease
     if (!this.#claim.succeeded) throw this.#lost
   }

@@ -3,7 +3,7 @@ import { Claim } from './claim.js'
 import { now } from './clock.js'
 import { NotRecordedError, toDate } from './errors.js'
 import { Gateway, lockPath } from './gateway.js'
-import { Job, workerName } from './job.js'
+import { failureReason, Job, workerName } from './job.js'
 import { Lease } from './lease.js'
 import { readMark, writeMark } from './mark.js'
 import { releaseAsDone } from './report.js'
@@ -27,7 +27,7 @@ export class Locks {
   async once(name, { period, every, overdue, ...options }, work) {
     checkWork(work)
     const job = new Job(name, { period, every, overdue, wait: options.wait })
-    const { claim, acquisition } = this.#prepare(name, { ...options, wait: job.wait }, job)
+    const { claim, acquisition } = this.#prepare(name, { ...options, ttl: options.ttl ?? job.defaultTtl, wait: job.wait }, job)
     try {
       await acquisition.run()
     } catch (error) {
@@ -48,7 +48,14 @@ export class Locks {
 
     lease.signal.throwIfAborted()
     const run = { by: workerName(claim.holder), startedAt: new Date(acquisition.grantedAt) }
-    const result = await timed(claim, lease, work).finally(() => { claim.finished = { ...run, ended: now() } })
+    const finish = (error) => {
+      claim.finished = { ...run, ended: now(), reason: failureReason(lease.signal, error), expected: Boolean(jobState) }
+    }
+    const result = await timed(claim, lease, work).catch((error) => {
+      finish(error)
+      throw error
+    })
+    finish()
     lease.signal.throwIfAborted() // work that was told to stop may have left something undone
     claim.succeeded = true
 

@@ -41,12 +41,12 @@ const isResult = {
 // Node's timers take at least a millisecond.
 const isWithin = (time, [from, to]) => time > from - 0.01 && time < to + 0.01
 
-async function play({ ttl = 30, wait, once, every, overdue, slots, work = {}, ...scenario }, clock) {
+async function play({ ttl, wait, once, every, overdue, slots, work = {}, ...scenario }, clock) {
   const problems = [] // The client would catch errors that the gateway throws.
   const check = (ok, problem) => { if (!ok) problems.push(`after ${clock.time} s: ${problem}`) }
   for (const { at, moves } of scenario.wall_clock ?? []) setTimeout(() => { clock.offset = moves }, at * 1000)
-  const job = { period: once ?? every / 2, overdue: overdue ?? 1.5 * every, failed: false }
-  const gateway = scriptedGateway(scenario.requests, { ttl, job, slots }, clock, check)
+  const job = { period: once ?? every / 2, overdue: scenario.corrected_overdue ?? overdue ?? 1.5 * every, failed: false }
+  const gateway = scriptedGateway(scenario.requests, { ttl: ttl ?? scenario.default_ttl ?? 30, job, slots }, clock, check)
   writeFileSync(keyFile, 'sk-key')
   if (scenario.new_key) setTimeout(() => writeFileSync(keyFile, 'sk-new'), scenario.new_key * 1000)
   const locks = new Locks({ url: 'https://gateway.example.com', keyFile, fetch: gateway.fetch })
@@ -61,6 +61,7 @@ async function play({ ttl = 30, wait, once, every, overdue, slots, work = {}, ..
     const run = await locks.once('nightly-report', { ...options, period: once, every, overdue, holder: 'cron-1' }, action)
     const by = { done: 'cron-2', running: 'cron-2 pid 4711' }[scenario.result] ?? 'cron-1'
     check(run.ran === (by === 'cron-1') && run.by === by && Boolean(run.unwatched) === (scenario.result === 'unwatched'), JSON.stringify(run))
+    check(run.offSchedule === scenario.off_schedule, JSON.stringify(run))
     check(scenario.result === 'running' ? run.startedAt && !run.endedAt : run.startedAt <= run.endedAt, JSON.stringify(run))
   }
 
@@ -72,7 +73,7 @@ async function play({ ttl = 30, wait, once, every, overdue, slots, work = {}, ..
     await sleep(work.takes * 1000, { signal: work.ignores_loss ? undefined : signal })
     ignore()
     Object.assign(job, { ended: clock.time, failed: work.fails || scenario.told })
-    if (work.fails) throw errorOfWork
+    if (work.fails) throw Object.assign(errorOfWork, { exitCode: work.exit_code })
   }).catch((error) => error)
 
   check(isResult[scenario.result](error, scenario.status), `got ${error}, want the result "${scenario.result}"`)
@@ -114,9 +115,10 @@ function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
     check(!ago || (isWithin(clock.time - ago, [job.ended, job.ended]) && worker === 'cron-1'), `${worker} says that the run ended ${ago} s ago`)
   }
 
-  function checkLeaseRequest({ send: operation, again, prefer, ttl: seconds = ttl }, url, headers, body) {
+  function checkLeaseRequest({ send: operation, again, prefer, reason, ttl: seconds = ttl }, url, headers, body) {
     const { 'X-Volcano-Request-Id': id, 'X-Volcano-Lock-Token': token = headers['X-Volcano-Job-Token'], 'X-Volcano-Lock-Holder': holder } = headers
     checkJob(operation, headers)
+    check(headers['X-Volcano-Job-Reason'] === reason, `${operation} has the reason ${headers['X-Volcano-Job-Reason']}, want ${reason}`)
     const isMark = operation === 'write mark'
     check(uuid.test(id) && (repeating || Boolean(again)) === (id === last.id), `${operation} has the request id ${id} after ${last.id}`)
     check(uuid.test(token) && token === (tokens[url] ??= token), `${operation} has the lock token ${token} after ${tokens[url]}`)

@@ -25,7 +25,8 @@ try {
 const run = await new Locks({ url, keyFile: 'token' }).once('report', { period: 72_000, workTimeout: 7200 }, () => written)
 console.log(run.ran ? run.result.toFixed() : run.by, run.startedAt, run.endedAt)
 
-const turn = await locks.once('report', { every: 86_400, overdue: 345_600 }, () => written)
+const turn = await locks.once('report', { every: 86_400, overdue: 345_600, ttl: 15 }, () => written)
+if (!turn.ran && turn.offSchedule) console.log(turn.by)
 console.log(turn.ran ? turn.endedAt.getTime() : turn.endedAt?.getTime(), turn.unwatched)
 await locks.forget('report')
 

@@ -39,9 +39,11 @@ type command struct {
 func (c *command) execute(ctx context.Context) error {
 	exited, err := c.holder.Start(ctx, c.Command, c.environment())
 	if err != nil {
-		return startError{err}
+		text, code := explain(err, c.Command[0])
+		return startError{text, code}
 	}
 	c.started = time.Now()
+
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
 	var late <-chan time.Time
@@ -55,6 +57,19 @@ func (c *command) execute(ctx context.Context) error {
 		case <-ticker.C:
 			c.protect(ctx)
 		}
+	}
+	return nil
+}
+
+// failure returns why a command that was started doesn't count as done, or nil.
+func (c *command) failure() error {
+	switch {
+	case c.stopped == exitTimeout:
+		return locks.ErrWorkTimeout
+	case c.stopped == exitLost:
+		return locks.ErrLost
+	case c.code != 0:
+		return exitError(c.code)
 	}
 	return nil
 }
@@ -81,7 +96,7 @@ func (c *command) protect(ctx context.Context) {
 	case ctx.Err() != nil:
 		c.holder.Kill()
 	case c.stopped != 0:
-		if time.Now().After(c.killAt) || left == 0 && !c.freed {
+		if time.Now().After(c.killAt) || (left == 0 && !c.freed) {
 			c.holder.Kill()
 		}
 	case left <= c.Grace:
@@ -106,7 +121,8 @@ func (c *command) whyTimedOut() string {
 }
 
 func (c *command) stop(code int, why string) {
-	c.stopped, c.killAt = code, time.Now().Add(c.Grace)
+	c.stopped = code
+	c.killAt = time.Now().Add(c.Grace)
 	c.say("%s", why)
 	c.holder.Terminate()
 }

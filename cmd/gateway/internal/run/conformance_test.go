@@ -34,6 +34,7 @@ type scenario struct {
 	TTL, Once, Cancel     float64
 	Every, Overdue        float64
 	Slots, Slot, Position int
+	OffSchedule           bool    `json:"off_schedule"`
 	NewKey                float64 `json:"new_key"`
 	OnWait                bool    `json:"on_wait"`
 	Wait                  *float64
@@ -52,9 +53,9 @@ type work struct {
 }
 
 type step struct {
-	Send, Get    string
-	At           window
-	After, Until float64
+	Send, Get, Reason string
+	At                window
+	After, Until      float64
 }
 
 type window [2]float64
@@ -138,6 +139,9 @@ func (p *player) play() {
 	r := lockedRun{Options: p.options(), stderr: &stderr, holder: p, client: p.client()}
 	r.client.HTTPClient.Transport = p
 	code, want := r.run(ctx), results[p.Result]
+	if p.OffSchedule {
+		want.says = "started the job early"
+	}
 	said, _, _ := strings.Cut(stderr.String(), "nightly-report: the lock couldn't be released")
 	noisy := r.Quiet && want.says == "" && said != ""
 	if code != want.code || !strings.Contains(said, want.says) || noisy {
@@ -172,9 +176,10 @@ func (p *player) client() *locks.Client {
 func (s scenario) options() Options {
 	o := Options{
 		Name: "nightly-report", Command: []string{"report.sh"}, Quiet: !s.OnWait, BusyExit: 75,
-		TTL: seconds(cmp.Or(s.TTL, 30)), Wait: NoWaitGiven, Once: seconds(s.Once), Timeout: seconds(s.WorkTimeout),
+		TTL: seconds(s.TTL), Wait: NoWaitGiven, Once: seconds(s.Once), Timeout: seconds(s.WorkTimeout),
 		Every: seconds(s.Every), Overdue: seconds(s.Overdue), Slots: s.Slots,
 	}
+	o.TTL = cmp.Or(o.TTL, o.DefaultTTL())
 	if s.Wait != nil {
 		o.Wait = seconds(*s.Wait)
 	}
@@ -240,6 +245,9 @@ func (p *player) RoundTrip(r *http.Request) (*http.Response, error) {
 		operation = "report success"
 	}
 	s := p.next(operation)
+	if reason := r.Header.Get("X-Volcano-Job-Reason"); s.Reason != "" && reason != s.Reason {
+		p.t.Errorf("%s has the reason %q, want %q", operation, reason, s.Reason)
+	}
 	if err := failures[s.Get]; err != nil {
 		return nil, err
 	}

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io/fs"
 	"os/exec"
+	"strconv"
 	"syscall"
 )
 
@@ -16,8 +17,20 @@ const (
 	exitNotFound  = 127
 )
 
+// exitError is the exit code of a command that has failed. The client reports it to the gateway, as it does that of a startError.
+type exitError int
+
+func (e exitError) Error() string { return "exit code " + strconv.Itoa(int(e)) }
+func (e exitError) ExitCode() int { return int(e) }
+
 // startError means that the command couldn't be started.
-type startError struct{ error }
+type startError struct {
+	text string
+	code int
+}
+
+func (e startError) Error() string { return e.text }
+func (e startError) ExitCode() int { return e.code }
 
 // explain returns why the command can't be started, and the exit code.
 func explain(err error, command string) (text string, code int) {

@@ -24,6 +24,20 @@ func (r *lockedRun) note(format string, args ...any) {
 	}
 }
 
+// saySkipped names the run that makes this one unnecessary.
+func (r *lockedRun) saySkipped(other locks.Run) {
+	started := timetext.Clock(other.StartedAt)
+	switch {
+	case other.OffSchedule: // the turn is lost, so --quiet doesn't hide it
+		r.say("nothing to do: this turn is skipped, because %s started the job early, at %s. "+
+			"To repeat a job by hand without skipping its next turn, use --once 5s instead of --every", other.By, started)
+	case other.EndedAt.IsZero() && r.Every > 0:
+		r.note("%s has been running this turn since %s, nothing to do", other.By, started)
+	default:
+		r.note("done by %s at %s, nothing to do", other.By, timetext.Clock(other.EndedAt))
+	}
+}
+
 func (r *lockedRun) waiting(reason error) { r.note("%s", WhyWaiting(reason)) }
 
 // WhyWaiting says why the lock isn't available yet, given the reason of [locks.OnWait].

@@ -6,6 +6,7 @@ import (
 	"math"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/project-locks/gateway/internal/mark"
@@ -30,6 +31,41 @@ type Options struct {
 	BusyExit                        int
 	Slots                           int // 0: the lock itself
 	Holder                          string
+}
+
+// DefaultTTL returns the TTL without that flag. For a job on a schedule, it's over before a standby's wait is, as in the
+// client packages. But it leaves enough time for the grace period.
+func (o Options) DefaultTTL() time.Duration {
+	const usual = 30 * time.Second
+	if o.Every == 0 {
+		return usual
+	}
+	forStandby := min(max(o.Every/3-5*time.Second, 10*time.Second), usual)
+	return max(forStandby, 3*o.Grace)
+}
+
+// CorrectOverdue takes an Overdue that is shorter than Every as the time after a turn, since the job would otherwise be
+// overdue before each turn. It returns a warning if it has done so.
+func (o *Options) CorrectOverdue() (warning string) {
+	if o.Overdue == 0 || o.Overdue >= o.Every {
+		return ""
+	}
+	given := o.Overdue
+	o.Overdue += o.Every
+	return fmt.Sprintf("--overdue counts from the last success, so %s is too short for --every %s: write --overdue %s, which is used instead",
+		spell(given), spell(o.Every), spell(o.Overdue))
+}
+
+// spell writes a duration as one would in a flag: 25h, not 25h0m0s.
+func spell(d time.Duration) string {
+	text := d.String()
+	if d%time.Minute == 0 {
+		text = strings.TrimSuffix(text, "0s")
+	}
+	if d%time.Hour == 0 {
+		text = strings.TrimSuffix(text, "0m")
+	}
+	return text
 }
 
 func isTTL(d time.Duration) bool { return d >= lockcore.MinTTL && d <= lockcore.MaxTTL }
@@ -102,6 +138,9 @@ func (o Options) checkJob() error {
 
 // isJob reports whether a success keeps other machines from running the command.
 func (o Options) isJob() bool { return o.Once != 0 || o.Every != 0 }
+
+// isWatched reports whether this run asks the gateway to watch the job.
+func (o Options) isWatched() bool { return o.Every != 0 || o.Overdue != 0 }
 
 // shownAs returns the name that others see while the command runs.
 func (o Options) shownAs() string {

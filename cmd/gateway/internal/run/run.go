@@ -11,7 +11,6 @@ import (
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/cmd/gateway/internal/job"
-	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
 )
 
 // lockedRun runs a command while it holds a lock.
@@ -26,25 +25,46 @@ type lockedRun struct {
 // processes of a service, and the command may exit with 0 before this process has its signal.
 const signalDelay = 100 * time.Millisecond
 
-// errUnsuccessful keeps a command that has failed from counting as done.
-var errUnsuccessful = errors.New("the command has failed")
-
 // Hold acquires the lock, runs the command and releases the lock. It returns the exit code.
 // It takes over the signals and the children of this process.
 func Hold(ctx context.Context, client *locks.Client, o Options, stderr io.Writer) int {
+	var unusable exitError
 	if _, err := exec.LookPath(o.Command[0]); err != nil { // now, not after waiting for the lock
 		text, code := explain(err, o.Command[0])
 		fmt.Fprintf(stderr, "gateway run: %s\n", text)
-		return code
+		if !o.isWatched() {
+			return code
+		}
+		unusable = exitError(code)
 	}
+
 	r := &lockedRun{Options: o, client: client, stderr: stderr}
 	r.holder, ctx = job.Attach(ctx, o.Supervisor)
+	if unusable != 0 {
+		return r.failTurn(ctx, unusable)
+	}
 	return r.run(ctx)
+}
+
+// failTurn takes the turn of a job whose command can't be started. So the gateway watches the job, and learns of the
+// failure if the job is due.
+func (r *lockedRun) failTurn(ctx context.Context, failure exitError) int {
+	_, err := r.withLock(ctx, func(context.Context, *locks.Lease) error { return failure })
+
+	_, isHeld := errors.AsType[*locks.HeldError](err)
+	switch {
+	case ctx.Err() != nil:
+		return r.fail(ctx, err)
+	case err != nil && !isHeld && !errors.Is(err, failure):
+		r.sayError(err)
+	}
+	return failure.ExitCode()
 }
 
 func (r *lockedRun) run(ctx context.Context) int {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+
 	c := &command{lockedRun: r}
 	done, err := r.withLock(ctx, func(_ context.Context, lease *locks.Lease) error {
 		c.lease = lease
@@ -52,14 +72,15 @@ func (r *lockedRun) run(ctx context.Context) int {
 		if r.holder.WasInterrupted() {
 			cancel() // the job doesn't count as done, and the release is short
 		}
-		if c.code != 0 || c.stopped != 0 {
-			return errUnsuccessful
+		if failure := c.failure(); failure != nil {
+			return failure
 		}
 		if r.isJob() && ctx.Err() == nil {
 			time.Sleep(signalDelay)
 		}
 		return err
 	})
+
 	if done.Unwatched {
 		r.say("this job isn't watched, because its project has too many: remove retired ones with gateway jobs forget")
 	}
@@ -68,11 +89,8 @@ func (r *lockedRun) run(ctx context.Context) int {
 		return c.report(ctx, err)
 	case err != nil:
 		return r.fail(ctx, err)
-	case done.EndedAt.IsZero() && r.Every > 0:
-		r.note("%s has been running this turn since %s, nothing to do", done.By, timetext.Clock(done.StartedAt))
-	default:
-		r.note("done by %s at %s, nothing to do", done.By, timetext.Clock(done.EndedAt))
 	}
+	r.saySkipped(done)
 	return 0
 }
 
@@ -93,6 +111,7 @@ func (r *lockedRun) withLock(ctx context.Context, work func(context.Context, *lo
 	if r.Timeout > 0 {
 		options = append(options, locks.WorkTimeout(r.Timeout+r.TTL)) // for a command that can't be killed
 	}
+
 	if r.Every > 0 {
 		return r.client.Every(ctx, r.Name, r.Every, work, options...)
 	}
@@ -112,10 +131,10 @@ func (r *lockedRun) fail(ctx context.Context, err error) int {
 		return r.BusyExit
 	}
 	if e, ok := errors.AsType[startError](err); ok {
-		text, code := explain(e.error, r.Command[0])
-		r.say("%s", text)
-		return code
+		r.say("%s", e.text)
+		return e.code
 	}
+
 	r.sayError(err)
 	if errors.Is(err, locks.ErrLost) {
 		return exitLost
