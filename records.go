@@ -22,6 +22,7 @@ func (g *Gateway) openRecords(keeper audit.Keeper) (err error) {
 	g.records, err = records.Open(records.Config{
 		Keeper:    keeper,
 		Retention: audit.Retention{Age: g.settings.AuditHistoryAge, Size: int64(g.settings.AuditHistorySize)},
+		Store:     g.store,
 		Policy:    g.policy.Current,
 		Metrics:   g.metrics,
 		Logger:    g.log,

@@ -3,6 +3,7 @@ package e2e
 import (
 	"encoding/json"
 	"fmt"
+	"maps"
 	"net/http"
 	"net/http/httptest"
 	"net/http/httputil"
@@ -30,9 +31,11 @@ func forgetJob(name string) request {
 type jobRow struct {
 	Project     uuid.UUID `json:"project_id"`
 	Name        string
+	State       string
 	Overdue     bool
-	LastSuccess *struct{ Worker string } `json:"last_success"`
-	LastFailure *struct{ Worker string } `json:"last_failure"`
+	Running     *struct{ Worker string }
+	LastSuccess *struct{ Worker string }         `json:"last_success"`
+	LastFailure *struct{ Worker, Reason string } `json:"last_failure"`
 }
 
 func (g *gateway) jobs(t *testing.T, flags ...string) (rows []jobRow, exitCode int) {
@@ -85,7 +88,7 @@ func TestJobs_OverdueUntilTheNextSuccess(t *testing.T) {
 		g.stop()
 		g.run()
 		c = g.client(t, project)
-		testkit.Eventually(t, "the log names the job", func() bool { return strings.Contains(g.stderr.String(), `"lock":"report"`) })
+		testkit.Eventually(t, "the log names the job", func() bool { return strings.Contains(g.stderr.String(), `"lock":"report","since"`) })
 		rows, code := g.jobs(t, "--overdue")
 		if code != 1 || len(rows) != 1 || rows[0].Project != project || rows[0].LastSuccess != nil || rows[0].LastFailure.Worker != "cron-1" {
 			t.Fatalf("exit code %d, %+v", code, rows)
@@ -112,6 +115,117 @@ func TestJobs_OverdueUntilTheNextSuccess(t *testing.T) {
 	})
 }
 
+// wantStates waits until gateway jobs shows these states by name, each with its worker or the reason of its failure.
+func (g *gateway) wantStates(t *testing.T, want map[string]string) {
+	t.Helper()
+	got := map[string]string{}
+	defer func() { t.Logf("the states were %q", got) }()
+	testkit.Eventually(t, fmt.Sprintf("the states are %q", want), func() bool {
+		clear(got)
+		rows, _ := g.jobs(t)
+		for _, row := range rows {
+			got[row.Name] = row.State
+			if row.Running != nil {
+				got[row.Name] += " on " + row.Running.Worker
+			} else if row.State == "failed" {
+				got[row.Name] += ": " + row.LastFailure.Reason
+			}
+		}
+		return maps.Equal(got, want)
+	})
+}
+
+// startHangingJob starts a job that runs until the function is called, and then succeeds.
+func startHangingJob(t *testing.T, c *client, args ...string) (finish func()) {
+	t.Helper()
+	file := writeFile(t, "finished", "")
+	r := startRun(t, c, append(args, "--", "sh", "-c", `echo ready; until [ -s "$0" ]; do sleep 0.1; done`, file)...)
+	r.untilPrinted("ready")
+	return func() {
+		t.Helper()
+		rewrite(t, file, "yes")
+		r.wantExit(0)
+	}
+}
+
+func TestJobs_ShowTheirTrueState(t *testing.T) {
+	t.Parallel()
+	eachStore(t, func(t *testing.T, g *gateway) {
+		c := g.client(t, uuid.New())
+		startRun(t, c, "exits", "--every", "24h", "--", "sh", "-c", "exit 3").wantExit(3)
+		startRun(t, c, "slow", "--every", "24h", "--timeout", "0.1s", "--", "sleep", "600").wantExit(124)
+		startRun(t, c, "missing", "--every", "24h", "--", "missing-command").wantExit(127, "command not found")
+		finish := startHangingJob(t, c, "hangs", "--every", "24h", "--holder", "cron-1")
+		startHangingJob(t, c, "late", "--once", "1h", "--overdue", "1s", "--holder", "cron-2")
+		want := map[string]string{
+			"exits": "failed: exit code 3", "slow": "failed: timed out", "missing": "failed: exit code 127",
+			"hangs": "running on cron-1", "late": "overdue on cron-2",
+		}
+		g.wantStates(t, want)
+
+		// A machine that lacks the script reports no failure if the job isn't due.
+		finish()
+		startRun(t, c, "hangs", "--every", "24h", "--", "missing-command").wantExit(127, "command not found")
+		want["hangs"] = "ok"
+		g.wantStates(t, want)
+	})
+}
+
+func TestJobs_StayForgottenUntilANewRun(t *testing.T) {
+	t.Parallel()
+	eachStore(t, func(t *testing.T, g *gateway) {
+		c := g.client(t, uuid.New())
+		finish := startHangingJob(t, c, "report", "--every", "24h")
+		standby := startRun(t, c, "report", "--every", "24h", "--", "false")
+		testkit.Eventually(t, "the standby is in line", func() bool { return strings.Contains(c.read("report").String(), `"waiting":1`) })
+		c.do(forgetJob("report")).want(http.StatusNoContent, "")
+
+		finish()
+		standby.wantExit(0, "nothing to do")
+		if rows, _ := g.jobs(t); len(rows) > 0 {
+			t.Errorf("the last run has brought the job back: %+v", rows)
+		}
+
+		c.do(request{method: http.MethodDelete, path: "/locks/report.done"}).want(http.StatusNoContent, "")
+		startHangingJob(t, c, "report", "--every", "24h", "--holder", "cron-1")
+		g.wantStates(t, map[string]string{"report": "running on cron-1"})
+	})
+}
+
+func TestJobs_OfARemovedCustomerRaiseNothing(t *testing.T) {
+	t.Parallel()
+	project := uuid.New()
+	policy := writeFile(t, "policy.yaml", "unlisted_projects: deny\nprojects: {"+project.String()+": {name: shop}}\n")
+	g := start(t, settings{"GATEWAY_POLICY_FILE": policy})
+	c := g.client(t, project)
+	startRun(t, c, "late", "--once", "1h", "--overdue", "1s", "--", "false").wantExit(1)
+	startRun(t, c, "exits", "--every", "24h", "--", "false").wantExit(1)
+	g.wantStates(t, map[string]string{"late": "overdue", "exits": "failed: exit code 1"})
+
+	rewrite(t, policy, "unlisted_projects: deny\nprojects: {"+uuid.NewString()+": {name: other}}\n")
+	g.wantStates(t, map[string]string{"late": "ok", "exits": "ok"})
+	p := newPrometheus(t)
+	p.scrape(g)
+	if alerts := p.firing(readAlerts(t)); len(alerts) > 0 {
+		t.Errorf("firing: %v", alerts)
+	}
+}
+
+func TestPreviousRelease_TakesAFailureWithAReason(t *testing.T) {
+	t.Parallel()
+	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL()}
+	previous, current := startPrevious(t, shared), start(t, shared)
+	project := uuid.New()
+	startRun(t, current.client(t, project), "at-current", "--every", "24h", "--", "false").wantExit(1)
+	startRun(t, previous.client(t, project), "at-previous", "--every", "24h", "--", "false").wantExit(1)
+
+	if lock := current.client(t, project).read("at-previous").String(); !strings.Contains(lock, `"held":false`) {
+		t.Errorf("the lock is still held: %s", lock)
+	}
+	current.wantStates(t, map[string]string{"at-current": "failed: exit code 1", "at-previous": "failed: "})
+	previous.wantStates(t, map[string]string{"at-current": "failed: ", "at-previous": "failed: "})
+}
+
 func causeOverdueJob(t *testing.T, p *prometheus) {
 	g := start(t, nil)
 	makeJobOverdue(t, g)
@@ -124,6 +238,22 @@ func makeJobOverdue(t *testing.T, g *gateway) {
 	testkit.Eventually(t, "the job is overdue", func() bool {
 		_, text := g.adminGet("/metrics")
 		return strings.Contains(text, `gateway_job_overdue{lock="report"`)
+	})
+}
+
+func causeFailedJob(t *testing.T, p *prometheus) {
+	g := start(t, nil)
+	makeJobFail(t, g)
+	p.scrape(g)
+}
+
+func makeJobFail(t *testing.T, g *gateway) {
+	t.Helper()
+	failure := release("invoices", uuid.New()).with(jobHeader, "failed; started=2020-12-17T02:00:04.120Z; overdue=3600")
+	g.client(t, uuid.New()).do(failure).want(http.StatusNoContent, "")
+	testkit.Eventually(t, "the job has failed", func() bool {
+		_, text := g.adminGet("/metrics")
+		return strings.Contains(text, `gateway_job_failed{lock="invoices"`)
 	})
 }
 

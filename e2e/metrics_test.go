@@ -282,6 +282,7 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 		{[]string{"GatewayPostgresTimelineWentBack"}, causeTimelineSetback},
 		{[]string{"GatewayStoreSlow"}, causeSlowStore},
 		{[]string{"GatewayQuotaNearlyUsed"}, causeHighUsage},
+		{[]string{"GatewayJobFailed"}, causeFailedJob},
 		{[]string{"GatewayJobOverdue"}, causeOverdueJob},
 		{[]string{"GatewayLeaseLimitReached"}, causeManyLeases},
 		{[]string{"GatewayLeasesTakenOver", "GatewayQuotaExhausted"}, causeTakeoverAndRefusal},
@@ -453,6 +454,7 @@ func TestMetrics_AreDocumented(t *testing.T) {
 	g := start(t, allFeatures(t))
 	sendUsualRequests(t, g)
 	makeJobOverdue(t, g)
+	makeJobFail(t, g)
 	nearlyReachQuota(t, g)
 	useUpMonth(t, g)
 	_, metrics := g.adminGet("/metrics")

@@ -22,6 +22,7 @@ const operationForgetJob = "forget_job"
 type jobRequest struct {
 	jobHeader
 	worker    string // who has run the job; for a release
+	reason    string // why the run has failed
 	unwatched bool   // there is no room to watch it
 }
 
@@ -45,6 +46,9 @@ func parseJob(c *fiber.Ctx, command *lockcore.Command) (job jobRequest, err erro
 		if job.worker, err = holder(header.PeekAll(HeaderHolder)); err != nil {
 			return jobRequest{}, err
 		}
+	}
+	if job.event == jobFailed {
+		job.reason = jobReason(header.Peek(headerJobReason))
 	}
 	command.Job = lockcore.Job{Marked: job.event != jobFailed, Period: job.period, Ago: job.ago}
 	return job, nil
@@ -75,8 +79,10 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 	case r.job.event == jobFailed:
 		news.setRun(r.job.worker, r.job.started, d.At.Add(-r.job.ago))
 		news.Failed = true
+		news.Reason = r.job.reason
 	case r.job.event != "":
 		news.setMark(d.Mark)
+		news.Begins = beginsRun(r, d)
 	case mark.Is(command.Key) && d.Lease.Held() && !d.Lease.Reserved(): // a client that reads and writes marks itself
 		news.Name = mark.JobOf(command.Key)
 		news.setMark(d.Lease)
@@ -85,6 +91,9 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 	}
 	if r.job.event == jobSucceeded && d.Mark.Held() {
 		setHeader(c, headerJobRecorded, timestamp(d.Mark.AcquiredAt))
+	}
+	if d.Mark.Verdict == lockcore.Granted {
+		news.Period = r.job.period
 	}
 	if news.Failed || d.Mark.Verdict == lockcore.Granted { // not a repeat
 		r.jobResult = r.job.event
@@ -95,8 +104,16 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 	}
 }
 
+// beginsRun reports whether a worker has got the lock of a job, other than a standby that has waited for a success.
+func beginsRun(r *Record, d store.Decision) bool {
+	gotLock := d.Lease.Verdict == lockcore.Granted || d.Lease.Verdict == lockcore.TakenOver
+	isStandby := r.waited > 0 && d.Mark.Held()
+	return gotLock && !isStandby
+}
+
 func (n *JobNews) setMark(m lockcore.Result) {
 	if m.Held() {
+		n.Period = m.ExpiresAt.Sub(m.AcquiredAt)
 		n.setRun(mark.By(m.Holder), mark.Started(m.Holder, m.AcquiredAt), m.AcquiredAt)
 	}
 }
@@ -174,9 +191,12 @@ type JobNews struct {
 	Name    string
 	At      time.Time
 	Overdue time.Duration // 0: the news only matters if the job is watched already
+	Begins  bool          // a worker has got the lock, and most likely begins a run
 
 	// A run that has ended. Without one, EndedAt is zero.
 	Worker             string
 	StartedAt, EndedAt time.Time
 	Failed             bool
+	Reason             string        // why it failed, in printable ASCII; may be empty
+	Period             time.Duration // period of a success; too long by the delay of its report if it's only known from the mark
 }

@@ -61,6 +61,16 @@ func TestJobHeader_MistakesAreNamed(t *testing.T) {
 	}
 }
 
+func TestJobReason_IsMadeShortAndPrintable(t *testing.T) {
+	for given, want := range map[string]string{
+		"exit code 3": "exit code 3", "\x1b[2J\xff": "?[2J?", strings.Repeat("a", 100): strings.Repeat("a", maxReason),
+	} {
+		if got := jobReason([]byte(given)); got != want {
+			t.Errorf("%q: got %q", given, got)
+		}
+	}
+}
+
 // A store of a user knows nothing of marks. Without a confirmation, clients acquire them as they always have.
 func TestJob_IsNotConfirmedIfTheStoreIgnoresIt(t *testing.T) {
 	for method, verdict := range map[string]lockcore.Verdict{http.MethodPost: lockcore.Granted, http.MethodDelete: lockcore.Released} {

@@ -16,6 +16,9 @@ const (
 	headerJob         = "X-Volcano-Job"
 	headerJobRecorded = "X-Volcano-Job-Recorded"
 
+	// headerJobReason says why a run has failed. It can't be a parameter of headerJob: an older gateway would refuse the release.
+	headerJobReason = "X-Volcano-Job-Reason"
+
 	// headerJobToken can replace HeaderLockToken in a release that reports a success. A gateway that doesn't keep marks
 	// then refuses the release, instead of freeing the lock without one.
 	headerJobToken = "X-Volcano-Job-Token" //nolint:gosec // a header name, not a secret
@@ -30,6 +33,19 @@ const (
 
 // maxAgo is how long ago a reported run may have ended.
 const maxAgo = 24 * time.Hour
+
+// maxReason is how many characters of headerJobReason are kept.
+const maxReason = 64
+
+// jobReason makes a reason short and printable. Refusing a bad one would leave the lock held.
+func jobReason(value []byte) string {
+	return strings.Map(func(r rune) rune {
+		if r < ' ' || r > '~' {
+			return '?'
+		}
+		return r
+	}, string(value[:min(len(value), maxReason)]))
+}
 
 // jobHeader is a headerJob, such as "succeeded; period=43200; started=2026-12-17T02:00:04.120Z; ago=0.002".
 type jobHeader struct {

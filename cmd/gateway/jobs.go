@@ -61,8 +61,14 @@ func (p process) fetchJobs(ctx context.Context, admin *adminFlags, query url.Val
 	if err != nil {
 		return nil, adminError(base, err)
 	}
-	if lacks := header.Get(jobs.HeaderIncomplete); lacks != "" {
+	for _, lacks := range header.Values(jobs.HeaderIncomplete) {
 		fmt.Fprintln(p.stderr, "warning:", plain(lacks))
+	}
+
+	for i := range rows {
+		if rows[i].State == "" { // from an older gateway
+			rows[i].SetState()
+		}
 	}
 	return rows, nil
 }
@@ -71,20 +77,41 @@ func printJobs(out io.Writer, rows []jobs.Row) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "JOB\tSTATE\tLAST SUCCESS\tLAST FAILURE\tPROJECT")
 	for _, r := range rows {
-		state := "ok until " + timetext.Clock(r.OverdueAt)
-		if r.Overdue {
-			state = "OVERDUE for " + timetext.Short(time.Since(r.OverdueAt))
-		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", plain(r.Name), state, describeRun(r.LastSuccess), describeRun(r.LastFailure), r.Project)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", plain(r.Name), describeState(r), describeRun(r.LastSuccess), describeRun(r.LastFailure), r.Project)
 	}
 	return table.Flush()
+}
+
+func describeState(r jobs.Row) string {
+	running := ""
+	if r.Running != nil {
+		running = fmt.Sprintf("running on %s since %s", plain(r.Running.Worker), timetext.Clock(r.Running.StartedAt))
+	}
+
+	switch {
+	case r.State == jobs.Overdue && running != "":
+		return "OVERDUE for " + timetext.Short(time.Since(r.OverdueAt)) + ", " + running
+	case r.State == jobs.Overdue:
+		return "OVERDUE for " + timetext.Short(time.Since(r.OverdueAt))
+	case running != "":
+		return running
+	case r.State == jobs.Failed:
+		return "FAILED"
+	case r.Suspended:
+		return "project suspended"
+	}
+	return "ok until " + timetext.Clock(r.OverdueAt)
 }
 
 func describeRun(r *jobs.Run) string {
 	if r == nil {
 		return "none"
 	}
-	return fmt.Sprintf("%s by %s, took %s", timetext.Clock(r.EndedAt), plain(r.Worker), timetext.Short(r.Duration()))
+	text := fmt.Sprintf("%s by %s, took %s", timetext.Clock(r.EndedAt), plain(r.Worker), timetext.Short(r.Duration()))
+	if r.Reason != "" {
+		text += ": " + plain(r.Reason)
+	}
+	return text
 }
 
 func (p process) jobsForget(ctx context.Context, args []string) error {
@@ -99,6 +126,6 @@ func (p process) jobsForget(ctx context.Context, args []string) error {
 	if err := client.Forget(ctx, name); err != nil {
 		return err
 	}
-	fmt.Fprintf(p.stdout, "Forgot %s. If it starts again with --every or --overdue, it's watched again.\n", name)
+	fmt.Fprintf(p.stdout, "Forgot %s. If a new run starts with --every or --overdue, it's watched again.\n", name)
 	return nil
 }

@@ -55,7 +55,9 @@ func watchJobsIn(t *testing.T, path string, use func(*jobs.Watcher)) {
 		t.Fatal(err)
 	}
 	defer opened.Close() //nolint:errcheck // likewise
-	watcher := jobs.Watch(history.RowsBeside(opened).Lists, slog.New(slog.DiscardHandler))
+	watcher := jobs.Watch(jobs.Config{
+		Storage: history.RowsBeside(opened).Lists, Store: s, Suspended: func(uuid.UUID) bool { return false }, Log: slog.New(slog.DiscardHandler),
+	})
 	defer watcher.Close(t.Context())
 	use(watcher)
 }

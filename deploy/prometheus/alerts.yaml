@@ -152,7 +152,21 @@ groups:
           summary: The job {{ $labels.lock }} of project {{ $labels.project }} is overdue
           description: >-
             It hasn't succeeded in time: it fails, hangs, or is no longer started. gateway jobs shows its last runs.
-            If it was retired, remove it with gateway jobs forget.
+            If it was retired, remove it with gateway jobs forget. Only ten jobs of a project get this alert;
+            gateway_project_jobs counts all.
+
+      # A job that is running or overdue doesn't count as failed. So this waits for standbys, and ends when the alert above fires.
+      - alert: GatewayJobFailed
+        expr: min by (project, lock) (last_over_time(gateway_job_failed[5m])) == 1
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: The job {{ $labels.lock }} of project {{ $labels.project }} has failed
+          description: >-
+            Its last run has failed, and no other machine is running it. gateway jobs shows the worker and the reason.
+            To run it again, use gateway run with --once 5s. Only ten jobs of a project get this alert;
+            gateway_project_jobs counts all.
 
       - alert: GatewayLeasesTakenOver
         expr: sum(increase(gateway_lease_decisions_total{verdict="taken_over"}[10m])) > 0

@@ -43,3 +43,14 @@ tests:
       - {expr: *firing, eval_time: 5m, exp_samples: &overdue [{labels: '{alertname="GatewayJobOverdue",project="a"}', value: 1}]}
       - {expr: *firing, eval_time: 13m, exp_samples: *overdue}
       - {expr: *firing, eval_time: 25m, exp_samples: []}
+
+  - name: a failed job is one alert after ten minutes, unless a standby takes over
+    interval: 1m
+    input_series:
+      - {series: 'gateway_job_failed{instance="one",project="a",lock="report"}', values: 1x20 0x10}
+      - {series: 'gateway_job_failed{instance="two",project="a",lock="report"}', values: 1x21 0x9}
+      - {series: 'gateway_job_failed{instance="one",project="b",lock="taken-over"}', values: 1 0x10}
+    promql_expr_test:
+      - {expr: &failed 'count by (project) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: []}
+      - {expr: *failed, eval_time: 10m, exp_samples: [{labels: '{project="a"}', value: 1}]}
+      - {expr: *failed, eval_time: 21m, exp_samples: []}

@@ -1,6 +1,7 @@
 package admin
 
 import (
+	"errors"
 	"net/http"
 
 	"github.com/google/uuid"
@@ -22,7 +23,8 @@ func (c Config) serveJobs(w http.ResponseWriter, r *http.Request) {
 	}
 
 	rows, err := c.Records.Jobs.List(r.Context(), project)
-	if err != nil {
+	locksUnread := errors.Is(err, jobs.ErrLocksUnread)
+	if err != nil && !locksUnread {
 		c.Logger.Warn("the list of jobs can't be read", "error", err)
 		adminapi.Refuse(w, http.StatusServiceUnavailable, "unavailable", "The list of jobs can't be read; the gateway's log has the cause.")
 		return
@@ -32,6 +34,10 @@ func (c Config) serveJobs(w http.ResponseWriter, r *http.Request) {
 	if !c.Records.Shared {
 		w.Header().Set(jobs.HeaderIncomplete, "This gateway keeps jobs only in its memory, so the list lacks what other gateways "+
 			"have seen, and what happened before its start. See GATEWAY_AUDIT_HISTORY.")
+	}
+	if locksUnread {
+		w.Header().Add(jobs.HeaderIncomplete, "The locks of some jobs can't be read from the store, so a job that is running "+
+			"may be shown in another state.")
 	}
 	writeJSON(w, http.StatusOK, rows)
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/telemetry"
+	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // LastWriteTime is the time that Close gives the last write, even if requests have used up the shutdown timeout.
@@ -36,6 +37,7 @@ const LastWriteTime = 2 * time.Second
 type Config struct {
 	Keeper    audit.Keeper // nil keeps them in memory
 	Retention audit.Retention
+	Store     store.Store           // has the locks of the jobs
 	Policy    func() *policy.Policy // returns the current policy
 	Metrics   prometheus.Registerer
 	Logger    *slog.Logger
@@ -72,7 +74,10 @@ func Open(config Config) (*Records, error) {
 	r.Shared = rows.Shared
 	r.startUsage(rows)
 
-	r.Jobs = jobs.Watch(r.lists, config.Logger)
+	r.Jobs = jobs.Watch(jobs.Config{
+		Storage: r.lists, Store: config.Store, Log: config.Logger,
+		Suspended: func(project uuid.UUID) bool { return config.Policy().Project(project).Blocked() },
+	})
 	config.Metrics.MustRegister(r.Jobs)
 
 	return r, nil

@@ -171,6 +171,7 @@ paths:
         While the lock store is unavailable, the request waits for it up to 5 seconds.
       parameters:
         - $ref: "#/components/parameters/JobResult"
+        - $ref: "#/components/parameters/JobReason"
         - $ref: "#/components/parameters/Holder"
       responses:
         "204":
@@ -216,7 +217,7 @@ paths:
       operationId: forgetJob
       tags: [lock]
       summary: Stop watching a scheduled job.
-      description: For a job that was retired, so that it's no longer overdue. Its lock and its mark stay as they are.
+      description: For a job that was retired, so that it's no longer overdue. It's watched again when a new run starts. Its lock and its mark stay as they are.
       responses:
         "204":
           description: The job is no longer watched.
@@ -431,6 +432,7 @@ components:
       description: |
         `start` says that the lock is that of a scheduled job, and asks for its mark: the lock `{key}.done`, which records
         the last success. With `; overdue=N`, the gateway reports the job if it doesn't succeed for N seconds, up to 400 days.
+        They count from the end of the last success, or from its start if N is three times its `period`.
         The key may have up to 123 characters, and the request no `slots`.
       schema: {type: string}
       example: start; overdue=129600
@@ -452,6 +454,14 @@ components:
         older gateway then responds with `400`, and doesn't free the lock without the mark.
       schema: {type: string}
       example: succeeded; period=43200; started=2026-12-17T02:00:04.120Z; ago=0.002
+    JobReason:
+      name: X-Volcano-Job-Reason
+      in: header
+      description: >-
+        Why the run has failed, if `X-Volcano-Job` says `failed`. It's shown to operators. The gateway keeps the first 64
+        characters, and replaces those that aren't printable ASCII.
+      schema: {type: string}
+      example: exit code 3
     IfMatch:
       name: If-Match
       in: header

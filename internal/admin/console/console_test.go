@@ -56,8 +56,8 @@ type jobRows []jobs.Row
 
 func (r *jobRows) List(context.Context, uuid.UUID) ([]jobs.Row, error) { return *r, nil }
 
-func (r *jobRows) Overdue() []jobs.Row {
-	return slices.DeleteFunc(slices.Clone(*r), func(row jobs.Row) bool { return !row.Overdue })
+func (r *jobRows) Troubled() []jobs.Row {
+	return slices.DeleteFunc(slices.Clone(*r), func(row jobs.Row) bool { return row.State != jobs.Overdue && row.State != jobs.Failed })
 }
 
 // countingStore counts what is read.
@@ -273,7 +273,10 @@ func TestPages_NeverShowTextOfClientsAsMarkup(t *testing.T) {
 	project := "/projects/" + f.project.String()
 	f.use(time.Now(), usage.Caller{Kind: "user", ID: script}, usage.Admitted, 0, 1)
 	f.use(time.Now(), usage.Caller{Kind: "user", ID: script}, usage.Refused, usage.PerMinute, 1)
-	f.jobs = jobRows{{Project: f.project, Name: "report", Overdue: true, LastSuccess: &jobs.Run{Worker: script}}}
+	f.jobs = jobRows{{
+		Project: f.project, Name: "report", State: jobs.Failed,
+		Running: &jobs.Attempt{Worker: script}, LastSuccess: &jobs.Run{Worker: script}, LastFailure: &jobs.Run{Worker: script, Reason: script},
+	}}
 	f.gateways = []fleet.Gateway{{Name: script, Version: script, Warnings: []string{script}, Issuers: []fleet.Issuer{{Name: script, Error: script}}}}
 	for _, path := range []string{"/", "/requests", "/requests?user=" + url.QueryEscape(script), "/projects?name=" + url.QueryEscape(script),
 		"/scheduled", project + "/jobs/" + url.PathEscape(script), "/status", "/routes", "/requests/" + id, "/?q=" + url.QueryEscape(script), project, project + "/locks/report", project + "/locks/" + url.PathEscape(script)} {
@@ -329,7 +332,7 @@ func TestPages_UnderPathPrefix(t *testing.T) {
 	f.acquire("a:b", "cron-1")
 	f.log(audit.Event{RequestID: id, Time: time.Now(), CredentialKind: "service_role", LockKey: "a:b"})
 	f.use(time.Now(), usage.Caller{Kind: "user", ID: "ada"}, usage.Refused, usage.PerMinute, 1)
-	f.jobs = jobRows{{Project: f.project, Name: "report", Overdue: true}}
+	f.jobs = jobRows{{Project: f.project, Name: "report", State: jobs.Overdue}}
 	lock := "/ops" + lockPath(f.project, "a:b")
 
 	links := regexp.MustCompile(` (?:href|src|action|data-url)="([^"]+)"`)

@@ -2,6 +2,7 @@ package console
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/url"
 	"slices"
@@ -22,7 +23,7 @@ const (
 // JobList is what the console needs of the watched jobs.
 type JobList interface {
 	List(ctx context.Context, project uuid.UUID) ([]jobs.Row, error)
-	Overdue() []jobs.Row
+	Troubled() []jobs.Row
 }
 
 // JobRow is a job with the name of its project.
@@ -32,9 +33,11 @@ type JobRow struct {
 }
 
 type jobsData struct {
-	Rows    []JobRow // overdue ones first
+	Rows    []JobRow // overdue and failed ones first
 	More    int      // number of jobs that aren't shown
 	Problem error
+
+	LocksProblem error // the rows may be wrong about which jobs are running
 }
 
 type jobData struct {
@@ -55,7 +58,12 @@ func (c *Console) readJobs(ctx context.Context, project uuid.UUID, name string) 
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
 	rows, err := c.jobRows.get(project, func() ([]jobs.Row, error) { return c.Jobs.List(ctx, project) })
-	data.Problem = err
+	if errors.Is(err, jobs.ErrLocksUnread) {
+		data.LocksProblem = err
+	} else {
+		data.Problem = err
+	}
+
 	for _, row := range rows {
 		switch {
 		case name != "" && row.Name != name:
@@ -99,14 +107,23 @@ func durationChart(runs []*audit.Entry) Chart {
 	return newChart("Duration of each run, in seconds", []Series{{"used", "seconds, succeeded"}, {"failed", "seconds, failed"}}, columns, 0, "")
 }
 
-func (c *Console) overdueJobs() (all []Trouble) {
+func (c *Console) troubledJobs() (all []Trouble) {
 	now := time.Now()
-	for _, row := range c.Jobs.Overdue() {
+	for _, row := range c.Jobs.Troubled() {
 		text := "It has never succeeded."
 		if row.LastSuccess != nil {
 			text = "Its last success was " + span(now.Sub(row.LastSuccess.EndedAt)) + " ago."
 		}
-		title := row.Name + " of " + c.named(row.Project).Label() + " is overdue"
+
+		title := row.Name + " of " + c.named(row.Project).Label()
+		switch {
+		case row.State == jobs.Overdue:
+			title += " is overdue"
+		case row.LastFailure.Reason != "":
+			title += " has failed: " + row.LastFailure.Reason
+		default:
+			title += " has failed"
+		}
 		all = append(all, Trouble{Bad: true, Kind: "Job", Title: title, Text: text, Link: jobPath(row.Project, row.Name)})
 	}
 	return few(all, "/scheduled")

@@ -42,7 +42,7 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	})
 	all.Wait()
 
-	data.Trouble = slices.Concat(data.Fleet.trouble(), c.recoveries(), c.overdueJobs(), atLimit)
+	data.Trouble = slices.Concat(data.Fleet.trouble(), c.recoveries(), c.troubledJobs(), atLimit)
 	data.StoreListed = slices.ContainsFunc(data.Trouble, func(t Trouble) bool { return t.Title == sentence(health.StoreUnavailable) })
 	data.MoreRows = data.More || data.Elsewhere || len(data.Rows) > overviewLocks
 	data.Rows = data.Rows[:min(len(data.Rows), overviewLocks)]

@@ -56,19 +56,23 @@ issuers:
 		"https://login.test", "audience api, token_use access → authenticated of", "status 500", "!All other paths")
 }
 
-func TestJobs_ShowOverdueOnesAndTheirRuns(t *testing.T) {
+func TestJobs_ShowTheirStatesAndRuns(t *testing.T) {
 	f := newFixture(t)
 	ended := time.Now().Add(-40 * time.Hour)
 	f.jobs = jobRows{
-		{Project: f.project, Name: "report", Overdue: true, OverdueAt: ended.Add(36 * time.Hour), LastSuccess: &jobs.Run{Worker: "cron-1", StartedAt: ended.Add(-time.Minute), EndedAt: ended}},
-		{Project: f.project, Name: "backup"},
+		{Project: f.project, Name: "report", State: jobs.Overdue, OverdueAt: ended.Add(36 * time.Hour), LastSuccess: &jobs.Run{Worker: "cron-1", StartedAt: ended.Add(-time.Minute), EndedAt: ended}},
+		{Project: f.project, Name: "invoices", State: jobs.Failed, LastFailure: &jobs.Run{Reason: "exit code 3"}},
+		{Project: f.project, Name: "import", State: jobs.Running, Running: &jobs.Attempt{Worker: "cron-3", StartedAt: ended}},
+		{Project: f.project, Name: "backup", State: jobs.OK},
+		{Project: f.project, Name: "cleanup", State: jobs.OK, Suspended: true},
 	}
 	release := audit.Event{RequestID: uuid.NewString(), Time: ended, Operation: "release", LockKey: "report", Status: 204, FencingToken: 1, Holder: "standby"}
 	f.log(release)
 	release.JobResult, release.JobSeconds, release.Holder = "failed", 75.6, "cron-2"
 	f.log(release)
-	f.wantOrder("/", "report of", "is overdue", "1 d 16 h ago", "!backup")
-	f.wantOrder("/scheduled", "report", "overdue for 4 h", "1 min 0 s", "cron-1", "backup", "never")
+	f.wantOrder("/", "report of", "is overdue", "1 d 16 h ago", "invoices of", "has failed: exit code 3", "!backup")
+	f.wantOrder("/scheduled", "report", "overdue for 4 h", "1 min 0 s", "cron-1", "invoices", ">failed<", "exit code 3",
+		"import", ">running<", "on cron-3 since", "backup", ">ok<", "never", "cleanup", "project suspended")
 	f.wantOrder(jobPath(f.project, "report"), "overdue for", "75 seconds, failed", "Latest runs", "failed", "1 min 15 s", "cron-2", "!standby", "!backup")
 }
 

@@ -1,40 +1,63 @@
 package jobs
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
 
 // The label is lock, because job is Prometheus's own. Jobs that are fine have no series, since there can be many.
 var (
-	overdueDesc = prometheus.NewDesc("gateway_job_overdue",
-		"1 for a scheduled job that is overdue, and then 0 for ten minutes. All gateways report all jobs.", []string{"project", "lock"}, nil)
+	jobDescs = map[State]*prometheus.Desc{
+		Overdue: prometheus.NewDesc("gateway_job_overdue",
+			"1 for a scheduled job that is overdue, and then 0 for ten minutes. Up to ten jobs of each project.", []string{"project", "lock"}, nil),
+		Failed: prometheus.NewDesc("gateway_job_failed",
+			"1 for a scheduled job whose last run has failed, and then 0 for ten minutes. Up to ten jobs of each project.", []string{"project", "lock"}, nil),
+	}
+	countDesc = prometheus.NewDesc("gateway_project_jobs",
+		"Scheduled jobs of a project that are overdue, or have failed. All gateways report all projects.", []string{"project", "state"}, nil)
 	watchedDesc = prometheus.NewDesc("gateway_jobs_watched", "Scheduled jobs that are watched, in all projects.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (w *Watcher) Describe(to chan<- *prometheus.Desc) {
-	to <- overdueDesc
+	for _, desc := range jobDescs {
+		to <- desc
+	}
+	to <- countDesc
 	to <- watchedDesc
 }
 
 // Collect implements prometheus.Collector.
 func (w *Watcher) Collect(to chan<- prometheus.Metric) {
-	values, watched := w.samples()
-	for job, value := range values {
-		to <- prometheus.MustNewConstMetric(overdueDesc, prometheus.GaugeValue, value, job.project.String(), job.name)
+	for _, s := range w.samples() {
+		to <- prometheus.MustNewConstMetric(s.desc, prometheus.GaugeValue, float64(s.value), s.labels...)
 	}
-	to <- prometheus.MustNewConstMetric(watchedDesc, prometheus.GaugeValue, float64(watched))
 }
 
-func (w *Watcher) samples() (overdue map[id]float64, watched int) {
+type sample struct {
+	desc   *prometheus.Desc
+	value  int
+	labels []string
+}
+
+func (w *Watcher) samples() []sample {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	overdue = map[id]float64{}
-	for job := range w.view.recovered {
-		overdue[job] = 0
-	}
-	for job, row := range w.view.jobs {
-		if row.Overdue {
-			overdue[job] = 1
+	w.view.report(time.Now())
+
+	all := []sample{{desc: watchedDesc, value: len(w.view.jobs)}}
+	for _, a := range w.view.alarms {
+		for id, p := range a.projects {
+			project := id.String()
+			all = append(all, sample{countDesc, len(p.deadlines), []string{project, string(a.state)}})
+			for _, name := range p.named {
+				all = append(all, sample{jobDescs[a.state], 1, []string{project, name}})
+			}
+			for _, r := range p.recovered {
+				all = append(all, sample{jobDescs[a.state], 0, []string{project, r.name}})
+			}
 		}
 	}
-	return overdue, len(w.view.jobs)
+	return all
 }

@@ -1,7 +1,8 @@
-// Package jobs notices when a scheduled job stops succeeding.
+// Package jobs notices when a scheduled job fails, or stops succeeding.
 //
 // A job is watched once a worker has said when it's overdue. It then has one row in a list that all gateways share.
-// Each gateway adds what its requests have shown, in the background, and reads the list once a minute. The rows only
+// Each gateway adds what its requests have shown, in the background, and reads the list once a minute. Whether a job
+// is running isn't in its row, since a worker can die without a word: that is read from the job's lock. The rows only
 // inform: the mark of a job decides whether it runs.
 package jobs
 
@@ -9,26 +10,73 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/records/lists"
-	"github.com/project-locks/gateway/middleware"
 )
 
 // HeaderIncomplete is a header of /jobs that says what the list lacks.
 const HeaderIncomplete = "X-Jobs-Incomplete"
 
+// State says how a job is doing.
+type State string
+
+// A job has the first of these states that applies.
+const (
+	Overdue State = "overdue" // its deadline has passed
+	Running State = "running" // a worker holds its lock
+	Failed  State = "failed"  // its last run has failed
+	OK      State = "ok"
+)
+
 // Row describes a job.
 type Row struct {
 	Project     uuid.UUID `json:"project_id"`
 	Name        string    `json:"name"`
+	State       State     `json:"state"`
+	Running     *Attempt  `json:"running"`      // nil unless a worker holds the lock; an overdue job can be running too
 	LastSuccess *Run      `json:"last_success"` // nil if there was none
-	LastFailure *Run      `json:"last_failure"` // likewise
+	LastFailure *Run      `json:"last_failure"` // nil if there was none
 	Overdue     bool      `json:"overdue"`
-	OverdueAt   time.Time `json:"overdue_at"` // unless it succeeds before
+	OverdueAt   time.Time `json:"overdue_at"` // the deadline, unless the job succeeds before
+
+	// Suspended says that the policy suspends or denies the project. The job can't run, so it's neither overdue nor failed.
+	Suspended bool `json:"suspended,omitempty"`
+}
+
+// SetState works out State from the other fields.
+func (r *Row) SetState() {
+	switch {
+	case r.Overdue:
+		r.State = Overdue
+	case r.Running != nil:
+		r.State = Running
+	case r.lastRunFailed() && !r.Suspended:
+		r.State = Failed
+	default:
+		r.State = OK
+	}
+}
+
+func (r *Row) lastRunFailed() bool {
+	failure, success := r.LastFailure, r.LastSuccess
+	if failure == nil || success == nil {
+		return failure != nil
+	}
+
+	// A worker that has lost its lock may report its failure after its successor has succeeded.
+	wasSuperseded := failure.StartedAt.Before(success.StartedAt)
+	return failure.EndedAt.After(success.EndedAt) && !wasSuperseded
+}
+
+// Attempt is a run that hasn't ended. Its time is on the store's clock.
+type Attempt struct {
+	Worker    string    `json:"worker"`
+	StartedAt time.Time `json:"started_at"`
 }
 
 // Run is a run that has ended. The times are on the store's clock.
@@ -36,6 +84,7 @@ type Run struct {
 	Worker    string    `json:"worker"`
 	StartedAt time.Time `json:"started_at"`
 	EndedAt   time.Time `json:"ended_at"`
+	Reason    string    `json:"reason,omitempty"` // why it failed, such as "exit code 3", if the worker has said so
 }
 
 // Duration returns how long the run took.
@@ -50,15 +99,15 @@ func (r Run) MarshalJSON() ([]byte, error) {
 	}{plain(r), float64(r.Duration().Milliseconds()) / 1000}) // Seconds would give 3.3449999999999998
 }
 
-// compareRows puts overdue jobs first.
+// listOrder puts the jobs that need attention first.
+var listOrder = []State{Overdue, Failed, Running, OK}
+
 func compareRows(a, b Row) int {
-	switch {
-	case a.Overdue && !b.Overdue:
-		return -1
-	case b.Overdue && !a.Overdue:
-		return 1
-	}
-	return cmp.Or(bytes.Compare(a.Project[:], b.Project[:]), strings.Compare(a.Name, b.Name))
+	return cmp.Or(
+		slices.Index(listOrder, a.State)-slices.Index(listOrder, b.State),
+		bytes.Compare(a.Project[:], b.Project[:]),
+		strings.Compare(a.Name, b.Name),
+	)
 }
 
 // id identifies a job.
@@ -74,84 +123,10 @@ func idOf(key lists.Key) id {
 	return id{project, key.Name}
 }
 
-// record is the stored form of a row, or a part of it that is yet to be added.
-type record struct {
-	FirstAttempt   time.Time `json:"first_attempt"`
-	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in a part that doesn't ask to watch the job
-	OverdueSet     time.Time `json:"overdue_set"`     // when a worker last asked for that
-	LastSuccess    *Run      `json:"last_success,omitempty"`
-	LastFailure    *Run      `json:"last_failure,omitempty"`
-}
-
-func recordOf(news middleware.JobNews) record {
-	r := record{FirstAttempt: stored(news.At)}
-	if news.Overdue > 0 {
-		r.OverdueSeconds = int64(news.Overdue / time.Second)
-		r.OverdueSet = stored(news.At)
+func keysOf(jobs []id) []lists.Key {
+	keys := make([]lists.Key, len(jobs))
+	for i, job := range jobs {
+		keys[i] = job.key()
 	}
-	run := &Run{Worker: news.Worker, StartedAt: stored(news.StartedAt), EndedAt: stored(news.EndedAt)}
-	switch {
-	case news.EndedAt.IsZero():
-	case news.Failed:
-		r.LastFailure = run
-	default:
-		r.LastSuccess = run
-	}
-	return r
-}
-
-func stored(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
-
-// parse returns the zero record for a row that is missing or damaged. The job's next run writes it again.
-func parse(value []byte) (r record) {
-	if json.Unmarshal(value, &r) != nil {
-		return record{}
-	}
-	return r
-}
-
-func (r record) encode() []byte {
-	value, _ := json.Marshal(r) // can't fail: the middleware has checked the times
-	return value
-}
-
-func (r record) isWatched() bool { return r.OverdueSeconds > 0 }
-
-// with adds another part. Neither their order nor a repetition matters.
-func (r record) with(other record) record {
-	if r.FirstAttempt.IsZero() || other.FirstAttempt.Before(r.FirstAttempt) {
-		r.FirstAttempt = other.FirstAttempt
-	}
-	if other.OverdueSet.After(r.OverdueSet) {
-		r.OverdueSeconds = other.OverdueSeconds
-		r.OverdueSet = other.OverdueSet
-	}
-	r.LastSuccess = later(r.LastSuccess, other.LastSuccess)
-	r.LastFailure = later(r.LastFailure, other.LastFailure)
-	return r
-}
-
-func later(a, b *Run) *Run {
-	if a == nil {
-		return b
-	}
-	if b != nil && b.EndedAt.After(a.EndedAt) {
-		return b
-	}
-	return a
-}
-
-func (r record) overdueAt() time.Time {
-	since := r.FirstAttempt
-	if r.LastSuccess != nil {
-		since = r.LastSuccess.EndedAt
-	}
-	return since.Add(time.Duration(r.OverdueSeconds) * time.Second)
-}
-
-func (r record) row(job id, now time.Time) Row {
-	return Row{
-		Project: job.project, Name: job.name, LastSuccess: r.LastSuccess, LastFailure: r.LastFailure,
-		Overdue: !now.Before(r.overdueAt()), OverdueAt: r.overdueAt(),
-	}
+	return keys
 }

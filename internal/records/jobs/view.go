@@ -10,28 +10,23 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
-const (
-	// recoveredFor is how long the metric says that a job is no longer overdue. That ends its alert at once.
-	recoveredFor = 10 * time.Minute
+// warningPause is the time between two warnings about the number of a project's jobs.
+const warningPause = time.Hour
 
-	// warningPause is the time between two warnings that a project has too many jobs.
-	warningPause = time.Hour
-)
-
-// view is what this gateway knows about all jobs. It logs each change of whether one is overdue.
+// view is what this gateway knows about all jobs.
 type view struct {
-	log       *slog.Logger
-	jobs      map[id]Row
-	expected  map[id]bool       // jobs whose first row is yet to be written
-	sizes     map[uuid.UUID]int // number of both in each project
-	recovered map[id]time.Time  // when jobs stopped being overdue
-	warned    map[uuid.UUID]time.Time
+	log      *slog.Logger
+	jobs     map[id]Row
+	expected map[id]bool       // jobs whose first row is yet to be written
+	sizes    map[uuid.UUID]int // number of both in each project
+	warned   map[uuid.UUID]time.Time
+	alarms   []alarm
 }
 
 func newView(log *slog.Logger) view {
 	return view{
-		log: log, jobs: map[id]Row{}, expected: map[id]bool{}, sizes: map[uuid.UUID]int{},
-		recovered: map[id]time.Time{}, warned: map[uuid.UUID]time.Time{},
+		log: log, jobs: map[id]Row{}, expected: map[id]bool{}, sizes: map[uuid.UUID]int{}, warned: map[uuid.UUID]time.Time{},
+		alarms: []alarm{newAlarm(Overdue, log), newAlarm(Failed, log)},
 	}
 }
 
@@ -63,29 +58,31 @@ func (v *view) refuse(job id) {
 		"project_id", job.project, "lock", job.name, "limit_per_project", PerProject)
 }
 
-// set replaces a job's row with one that was current at now. The zero record removes it.
-func (v *view) set(job id, r record, now time.Time) {
-	wasOverdue := v.jobs[job].Overdue
+// set replaces a job's row with one that was current at now. The zero status removes it.
+func (v *view) set(job id, s status, now time.Time) {
 	if v.counts(job) {
 		v.sizes[job.project]--
 	}
 	delete(v.jobs, job)
 	delete(v.expected, job)
-	if r.isWatched() {
-		v.jobs[job] = r.row(job, now)
+
+	if s.isWatched() {
+		v.jobs[job] = s.row(job, now)
 		v.sizes[job.project]++
 	}
 	if v.sizes[job.project] == 0 {
 		delete(v.sizes, job.project)
 	}
 
-	switch row := v.jobs[job]; {
-	case row.Overdue && !wasOverdue:
-		delete(v.recovered, job)
-		v.log.Warn("a job is overdue; gateway jobs shows its last runs", "project_id", job.project, "lock", job.name, "since", row.OverdueAt)
-	case wasOverdue && !row.Overdue:
-		v.recovered[job] = now
-		v.log.Info("a job is no longer overdue", "project_id", job.project, "lock", job.name)
+	for _, a := range v.alarms {
+		a.set(job, v.jobs[job].State, s.deadline())
+	}
+}
+
+// report brings the log and the metrics up to date.
+func (v *view) report(now time.Time) {
+	for _, a := range v.alarms {
+		a.report(now)
 	}
 }
 
@@ -94,17 +91,24 @@ func (v *view) keepOnly(project uuid.UUID, found map[id]record, now time.Time) {
 	for job := range v.jobs {
 		wasRead := project == uuid.Nil || job.project == project
 		if wasRead && !found[job].isWatched() {
-			v.set(job, record{}, now)
+			v.set(job, status{}, now)
 		}
 	}
-	maps.DeleteFunc(v.recovered, func(_ id, at time.Time) bool { return now.Sub(at) > recoveredFor })
 	maps.DeleteFunc(v.warned, func(_ uuid.UUID, at time.Time) bool { return now.Sub(at) > warningPause })
 }
 
-// due returns the jobs that have become overdue, unless their rows have changed.
-func (v *view) due(now time.Time) (jobs []id) {
+// due returns the jobs whose state has to be checked: their deadline has passed, or the policy has changed for their project.
+func (v *view) due(now time.Time, isSuspended func(uuid.UUID) bool) (jobs []id) {
+	suspended := map[uuid.UUID]bool{}
+	for project := range v.sizes {
+		if isSuspended(project) {
+			suspended[project] = true
+		}
+	}
+
 	for job, row := range v.jobs {
-		if !row.Overdue && !now.Before(row.OverdueAt) {
+		hasBecomeOverdue := !row.Overdue && !row.Suspended && !now.Before(row.OverdueAt)
+		if hasBecomeOverdue || row.Suspended != suspended[job.project] {
 			jobs = append(jobs, job)
 		}
 	}

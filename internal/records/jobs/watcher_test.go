@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -13,6 +14,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/middleware"
@@ -44,14 +46,20 @@ func (s *countedStorage) Get(ctx context.Context, list string, keys []lists.Key)
 // gateway is a Watcher with its service log.
 type gateway struct {
 	*Watcher
-	t      *testing.T
-	logged sync.Mutex
-	lines  strings.Builder
+	t         *testing.T
+	suspended atomic.Bool
+	logged    sync.Mutex
+	lines     strings.Builder
 }
 
-func start(t *testing.T, storage lists.Storage) *gateway {
+func start(t *testing.T, storage lists.Storage) *gateway { return startWith(t, storage, &lockStore{}) }
+
+func startWith(t *testing.T, storage lists.Storage, locks *lockStore) *gateway {
 	g := &gateway{t: t}
-	g.Watcher = Watch(storage, slog.New(slog.NewTextHandler(g, nil)))
+	g.Watcher = Watch(Config{
+		Storage: storage, Store: locks, Log: slog.New(slog.NewTextHandler(g, nil)),
+		Suspended: func(uuid.UUID) bool { return g.suspended.Load() },
+	})
 	t.Cleanup(func() { g.Close(context.Background()) })
 	synctest.Wait()
 	return g
@@ -72,17 +80,28 @@ func (g *gateway) wantLogged(text string, times int) {
 	}
 }
 
-// wantMetric checks the series of the job "report". -1 means that there is none.
-func (g *gateway) wantMetric(want float64) {
-	g.t.Helper()
+// series returns the values of a metric by their last label.
+func (g *gateway) series(desc *prometheus.Desc) map[string]int {
 	synctest.Wait()
-	values, _ := g.samples()
-	got, ok := values[id{project, "report"}]
+	values := map[string]int{}
+	for _, s := range g.samples() {
+		if s.desc == desc {
+			values[s.labels[1]] = s.value
+		}
+	}
+	return values
+}
+
+// wantMetric checks the series of the job "report" for a state. -1 means that there is none.
+func (g *gateway) wantMetric(state State, want int) {
+	g.t.Helper()
+	got, ok := g.series(jobDescs[state])["report"]
 	if !ok {
 		got = -1
 	}
-	if got != want || (len(g.Overdue()) > 0) != (want == 1) {
-		g.t.Errorf("the metric is %v, want %v; overdue: %v", got, want, g.Overdue())
+	isListed := slices.ContainsFunc(g.Troubled(), func(r Row) bool { return r.State == state })
+	if got != want || isListed != (want == 1) {
+		g.t.Errorf("the metric for %s is %v, want %v; troubled: %v", state, got, want, g.Troubled())
 	}
 }
 
@@ -117,20 +136,20 @@ func TestWatcher_JobIsOverdueUntilItSucceedsAnywhere(t *testing.T) {
 		failure := run("cron-1")
 		failure.Failed = true
 		a.Note(failure)
-		b.wantMetric(-1)
+		b.wantMetric(Overdue, -1)
 
 		time.Sleep(time.Minute + 2*tick)
-		a.wantMetric(1)
-		b.wantMetric(1)
-		start(t, storage).wantMetric(1)
+		a.wantMetric(Overdue, 1)
+		b.wantMetric(Overdue, 1)
+		start(t, storage).wantMetric(Overdue, 1)
 
 		b.Note(run("cron-2"))
 		time.Sleep(2 * tick)
-		b.wantMetric(0)
+		b.wantMetric(Overdue, 0)
 		time.Sleep(readPause)
-		a.wantMetric(0)
+		a.wantMetric(Overdue, 0)
 		time.Sleep(recoveredFor + 2*readPause)
-		a.wantMetric(-1)
+		a.wantMetric(Overdue, -1)
 		a.wantLogged("project_id="+project.String()+" lock=report since=", 1)
 		a.wantLogged("no longer overdue", 1)
 		if row := a.list()[0]; row.LastSuccess.Worker != "cron-2" || row.LastSuccess.Duration() != time.Minute || row.LastFailure.Worker != "cron-1" {
@@ -219,8 +238,8 @@ func TestWatcher_ForgottenJobIsNoLongerOverdue(t *testing.T) {
 			}
 		}
 		time.Sleep(readPause + tick)
-		a.wantMetric(0)
-		b.wantMetric(0)
+		a.wantMetric(Overdue, 0)
+		b.wantMetric(Overdue, 0)
 	})
 }
 

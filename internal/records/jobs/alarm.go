@@ -1,0 +1,150 @@
+package jobs
+
+import (
+	"cmp"
+	"log/slog"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+const (
+	// namedPerProject is how many jobs of a project the log and the metrics name for one state. The others are only counted.
+	namedPerProject = 10
+
+	// recoveredFor is how long a metric says that a job has left its state. That ends its alert at once.
+	recoveredFor = 10 * time.Minute
+)
+
+// alarm reports the jobs that are in one bad state.
+type alarm struct {
+	state    State
+	log      *slog.Logger
+	projects map[uuid.UUID]*affected
+}
+
+// affected has the jobs of one project that are in that state, or were lately.
+type affected struct {
+	deadlines map[string]time.Time // the deadline of each job that is in the state, by name
+	entered   map[string]bool      // jobs that have entered the state since the last report
+	changed   bool                 // true if deadlines has changed since the last report
+
+	named     []string   // jobs that the metrics name
+	logged    []string   // jobs that the log has named
+	recovered []recovery // named jobs that have left the state, the latest last
+	counted   time.Time  // last time that the log gave the number of jobs
+}
+
+func (p *affected) has(name string) bool {
+	_, found := p.deadlines[name]
+	return found
+}
+
+type recovery struct {
+	name string
+	at   time.Time
+}
+
+func newAlarm(state State, log *slog.Logger) alarm {
+	return alarm{state: state, log: log, projects: map[uuid.UUID]*affected{}}
+}
+
+// set notes the state and the deadline of a job, for the next report.
+func (a alarm) set(job id, state State, deadline time.Time) {
+	p := a.projects[job.project]
+	if p == nil && state != a.state {
+		return
+	}
+	if p == nil {
+		p = &affected{deadlines: map[string]time.Time{}, entered: map[string]bool{}}
+		a.projects[job.project] = p
+	}
+
+	wasIn := p.has(job.name)
+	switch {
+	case state == a.state:
+		p.deadlines[job.name] = deadline
+		p.changed = true
+		if !wasIn {
+			p.entered[job.name] = true
+		}
+	case wasIn:
+		delete(p.deadlines, job.name)
+		p.changed = true
+	}
+}
+
+// report chooses the jobs to name, and logs what has changed.
+func (a alarm) report(now time.Time) {
+	for project, p := range a.projects {
+		if p.changed {
+			p.rename(now)
+			a.logChanges(project, p, now)
+			p.changed = false
+		}
+
+		p.recovered = slices.DeleteFunc(p.recovered, func(r recovery) bool {
+			return now.Sub(r.at) > recoveredFor || slices.Contains(p.named, r.name)
+		})
+		p.recovered = p.recovered[max(0, len(p.recovered)-namedPerProject):]
+		if len(p.deadlines) == 0 && len(p.recovered) == 0 {
+			delete(a.projects, project)
+		}
+	}
+}
+
+// rename names the jobs with the earliest deadlines. So all gateways name the same ones, and a new case rarely displaces one.
+func (p *affected) rename(now time.Time) {
+	all := slices.SortedFunc(maps.Keys(p.deadlines), func(x, y string) int {
+		return cmp.Or(p.deadlines[x].Compare(p.deadlines[y]), strings.Compare(x, y))
+	})
+
+	for _, name := range p.named {
+		if !p.has(name) {
+			p.recovered = append(p.recovered, recovery{name, now})
+		}
+	}
+	p.named = all[:min(len(all), namedPerProject)]
+}
+
+// logChanges leaves out jobs that have only moved up among the named. Otherwise, each would get its line in the end.
+func (a alarm) logChanges(project uuid.UUID, p *affected, now time.Time) {
+	for _, name := range p.logged {
+		if !p.has(name) {
+			a.logRecovery(id{project, name})
+		}
+	}
+	p.logged = slices.DeleteFunc(p.logged, func(name string) bool { return !p.has(name) })
+
+	for _, name := range p.named {
+		if p.entered[name] && len(p.logged) < namedPerProject && !slices.Contains(p.logged, name) {
+			p.logged = append(p.logged, name)
+			a.logCase(id{project, name}, p.deadlines[name])
+		}
+	}
+	clear(p.entered)
+
+	if len(p.deadlines) > len(p.logged) && now.Sub(p.counted) >= warningPause {
+		p.counted = now
+		a.log.Warn("a project has more jobs in this state than the log names; gateway jobs lists all",
+			"project_id", project, "state", a.state, "jobs", len(p.deadlines))
+	}
+}
+
+func (a alarm) logCase(job id, deadline time.Time) {
+	if a.state == Overdue {
+		a.log.Warn("a job is overdue; gateway jobs shows its last runs", "project_id", job.project, "lock", job.name, "since", deadline)
+	} else {
+		a.log.Warn("a job has failed; gateway jobs shows its last runs", "project_id", job.project, "lock", job.name)
+	}
+}
+
+// logRecovery says nothing about a job that had failed: it may just be running again, or be overdue by now.
+func (a alarm) logRecovery(job id) {
+	if a.state == Overdue {
+		a.log.Info("a job is no longer overdue", "project_id", job.project, "lock", job.name)
+	}
+}

@@ -1,0 +1,126 @@
+package jobs
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+// forgottenList says when jobs were forgotten. A run that began earlier doesn't bring its job back. It's a list of
+// its own, so that forgetting a job makes space for another.
+const forgottenList = "forgotten"
+
+// forgotten is a row of that list.
+type forgotten struct {
+	At time.Time `json:"at"` // time on the store's clock
+}
+
+// forgottenAt returns the zero time for a row that is missing or damaged.
+func forgottenAt(value []byte) time.Time {
+	var row forgotten
+	_ = json.Unmarshal(value, &row)
+	return row.At
+}
+
+// Forget implements middleware.JobWatcher.
+func (w *Watcher) Forget(ctx context.Context, project uuid.UUID, name string) (found bool, err error) {
+	err = w.inTurn(ctx, func(ctx context.Context) (err error) {
+		found, err = w.forget(ctx, id{project, name})
+		return err
+	})
+	return found, err
+}
+
+func (w *Watcher) forget(ctx context.Context, job id) (found bool, err error) {
+	keys := []lists.Key{job.key()}
+	values, err := w.Storage.Get(ctx, listName, keys)
+	if err != nil {
+		return false, err
+	}
+	w.mu.Lock()
+	found = values[0] != nil || w.unsent.parts[job].isWatched()
+	w.mu.Unlock()
+
+	if found {
+		// The job is removed all the same: a store that is full can still delete its row.
+		if err := w.noteForgotten(ctx, job); err != nil {
+			w.Log.Warn("a run that is still going may bring a forgotten job back; if so, forget it again",
+				"project_id", job.project, "lock", job.name, "error", err)
+		}
+		if _, err := lists.Merge(ctx, w.Storage, listName, PerProject, keys, removeRow); err != nil {
+			return false, err
+		}
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.unsent.remove(job)
+	w.view.set(job, status{}, time.Now())
+	return found, nil
+}
+
+func removeRow(lists.Key, []byte) []byte { return nil }
+
+func (w *Watcher) noteForgotten(ctx context.Context, job id) error {
+	clock, err := w.locks.ask(ctx, job.project, lockcore.Command{Op: lockcore.NoOp})
+	if err != nil {
+		return err
+	}
+	if err := w.pruneForgotten(ctx, job.project, clock.At); err != nil {
+		return err
+	}
+
+	value, _ := json.Marshal(forgotten{At: stored(clock.At)}) // can't fail: it's the current time
+	refused, err := lists.Merge(ctx, w.Storage, forgottenList, PerProject, []lists.Key{job.key()}, func(lists.Key, []byte) []byte { return value })
+	if err == nil && len(refused) > 0 {
+		return errors.New("too many jobs were forgotten lately")
+	}
+	return err
+}
+
+// pruneForgotten removes the rows of a project that have outlasted every run, and the oldest one if there is no space for another.
+func (w *Watcher) pruneForgotten(ctx context.Context, project uuid.UUID, now time.Time) error {
+	rows, err := w.Storage.Rows(ctx, forgottenList, project.String())
+	if err != nil {
+		return err
+	}
+
+	var outdated []lists.Key
+	for _, row := range rows {
+		if now.Sub(forgottenAt(row.Value)) > lockcore.MaxLifetime {
+			outdated = append(outdated, row.Key)
+		}
+	}
+	if len(outdated) == 0 && len(rows) >= PerProject {
+		oldest := slices.MinFunc(rows, func(a, b lists.Row) int { return forgottenAt(a.Value).Compare(forgottenAt(b.Value)) })
+		outdated = append(outdated, oldest.Key)
+	}
+
+	_, err = lists.Merge(ctx, w.Storage, forgottenList, PerProject, outdated, removeRow)
+	return err
+}
+
+// withoutForgotten returns the jobs that were never forgotten, or have begun a run since.
+func (w *Watcher) withoutForgotten(ctx context.Context, jobs []id, parts map[id]record) (others []id, err error) {
+	if len(jobs) == 0 {
+		return nil, nil
+	}
+	values, err := w.Storage.Get(ctx, forgottenList, keysOf(jobs))
+	if err != nil {
+		return nil, err
+	}
+
+	for i, job := range jobs {
+		if at := forgottenAt(values[i]); at.IsZero() || parts[job].lastStart.After(at) {
+			others = append(others, job)
+		}
+	}
+	return others, nil
+}

@@ -1,0 +1,149 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/mark"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+const (
+	projectsAtOnce = 8 // whose locks are being read; lock requests share the store
+	locksPerPage   = 1000
+	locksTimeout   = 5 * time.Second // time limit for the locks of all projects
+)
+
+// ErrLocksUnread means that a list of jobs is complete, but may be wrong about which of them are running.
+var ErrLocksUnread = errors.New("the locks of some jobs can't be read, so a job that is running may be shown in another state")
+
+// leases are the lock and the mark of a job, as a read shows them.
+type leases struct{ lock, mark lockcore.Result }
+
+// running returns nil unless a worker holds the lock.
+func (l leases) running() *Attempt {
+	if !l.lock.Held() || l.lock.Reserved() {
+		return nil
+	}
+	return &Attempt{Worker: l.lock.Holder, StartedAt: stored(l.lock.AcquiredAt)}
+}
+
+// success returns the part of a row that the mark stands for. The gateway that wrote the mark may not have added it yet.
+func (l leases) success() (part record, ok bool) {
+	if !l.mark.Held() || l.mark.Reserved() {
+		return part, false
+	}
+
+	ended := stored(l.mark.AcquiredAt)
+	started := stored(mark.Started(l.mark.Holder, ended))
+	if started.After(ended) { // only the client vouches for the start
+		started = ended
+	}
+	return record{
+		FirstAttempt:  ended,
+		LastSuccess:   &Run{Worker: mark.By(l.mark.Holder), StartedAt: started, EndedAt: ended},
+		PeriodSeconds: int64(l.mark.ExpiresAt.Sub(ended) / time.Second),
+	}, true
+}
+
+// lockReader reads the lock store, without using the quota of a project.
+type lockReader struct{ store store.Store }
+
+func (r lockReader) ask(ctx context.Context, project uuid.UUID, command lockcore.Command) (store.Decision, error) {
+	return r.store.Decide(ctx, ratelimit.Peek(project, ratelimit.Locks), command)
+}
+
+// read returns the leases of these jobs. After an error, those of some projects are missing.
+func (r lockReader) read(ctx context.Context, jobs []id) (all map[id]leases, problem error) {
+	ctx, cancel := context.WithTimeout(ctx, locksTimeout)
+	defer cancel()
+
+	names := map[uuid.UUID][]string{}
+	for _, job := range jobs {
+		names[job.project] = append(names[job.project], job.name)
+	}
+	projects := make(chan uuid.UUID, len(names))
+	for project := range names {
+		projects <- project
+	}
+	close(projects)
+
+	all = make(map[id]leases, len(jobs))
+	var mu sync.Mutex
+	var readers sync.WaitGroup
+	for range min(projectsAtOnce, len(names)) {
+		readers.Go(func() {
+			for project := range projects {
+				found, err := r.readProject(ctx, project, names[project])
+				mu.Lock()
+				maps.Copy(all, found)
+				if err != nil && problem == nil {
+					problem = fmt.Errorf("%w: %w", ErrLocksUnread, err)
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	readers.Wait()
+	return all, problem
+}
+
+// readProject usually needs one call: a page of the project's locks. If there are more, it reads those of the jobs one by one.
+func (r lockReader) readProject(ctx context.Context, project uuid.UUID, names []string) (map[id]leases, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	limit := min(locksPerPage, 50+2*len(names)) // a lock and a mark for each job, and a few other locks
+	d, err := r.ask(ctx, project, lockcore.Command{Op: lockcore.List, Key: commonPrefix(names), Limit: limit})
+	if err != nil {
+		return nil, err
+	}
+	if d.Page == nil || d.Page.Next != "" {
+		return r.readEach(ctx, project, names)
+	}
+
+	held := map[string]lockcore.Result{}
+	for _, lock := range d.Page.Locks {
+		held[lock.Key] = lock.Result
+	}
+	found := make(map[id]leases, len(names))
+	for _, name := range names {
+		found[id{project, name}] = leases{lock: held[name], mark: held[name+mark.Suffix]}
+	}
+	return found, nil
+}
+
+func (r lockReader) readEach(ctx context.Context, project uuid.UUID, names []string) (map[id]leases, error) {
+	found := make(map[id]leases, len(names))
+	for _, name := range names {
+		// The lock comes first: once it's free, the mark of its run has been written.
+		lock, err := r.ask(ctx, project, lockcore.Command{Op: lockcore.Read, Key: name})
+		if err != nil {
+			return found, err
+		}
+		done, err := r.ask(ctx, project, lockcore.Command{Op: lockcore.Read, Key: name + mark.Suffix})
+		if err != nil {
+			return found, err
+		}
+		found[id{project, name}] = leases{lock: lock.Lease, mark: done.Lease}
+	}
+	return found, nil
+}
+
+func commonPrefix(names []string) string {
+	first, last := slices.Min(names), slices.Max(names)
+	n := 0
+	for n < len(first) && first[n] == last[n] {
+		n++
+	}
+	return first[:n]
+}

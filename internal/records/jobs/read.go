@@ -1,0 +1,98 @@
+package jobs
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// lockChoice reports whether to read the lock and the mark of a job.
+type lockChoice func(s status, now time.Time) bool
+
+func everyLock(status, time.Time) bool { return true }
+
+// read replaces the view of a project, or of all for uuid.Nil.
+func (w *Watcher) read(ctx context.Context, project uuid.UUID, needsLock lockChoice) error {
+	group := ""
+	if project != uuid.Nil {
+		group = project.String()
+	}
+	asked := time.Now()
+	rows, err := w.Storage.Rows(ctx, listName, group)
+	if err != nil {
+		return err
+	}
+
+	found := make(map[id]record, len(rows))
+	for _, row := range rows {
+		found[idOf(row.Key)] = parse(row.Value)
+	}
+	w.mu.Lock()
+	w.view.keepOnly(project, found, asked)
+	w.mu.Unlock()
+	return w.show(ctx, found, asked, needsLock)
+}
+
+// checkDue reads the rows whose time has come. Most likely, their jobs have succeeded at another gateway.
+func (w *Watcher) checkDue(ctx context.Context) error {
+	asked := time.Now()
+	w.mu.Lock()
+	due := w.view.due(asked, w.Suspended)
+	w.mu.Unlock()
+
+	for jobs := range slices.Chunk(due, rowsPerCall) {
+		values, err := w.Storage.Get(ctx, listName, keysOf(jobs))
+		if err != nil {
+			return err
+		}
+		found := make(map[id]record, len(jobs))
+		for i, job := range jobs {
+			found[job] = parse(values[i])
+		}
+		_ = w.show(ctx, found, asked, status.dependsOnLock) // the gateway reports an unavailable store itself
+	}
+	return nil
+}
+
+// show puts rows into the view that were current at the time asked. Its only error is [ErrLocksUnread]: the jobs
+// that were running then count as still running.
+func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time, needsLock lockChoice) error {
+	statuses := make(map[id]status, len(found))
+	var uncertain []id
+	w.mu.Lock()
+	for job, r := range found {
+		s := status{record: w.withUnsent(job, r), suspended: w.Suspended(job.project)}
+		if s.isWatched() && needsLock(s, asked) {
+			s.running = w.view.jobs[job].Running
+			uncertain = append(uncertain, job)
+		}
+		statuses[job] = s
+	}
+	w.mu.Unlock()
+
+	current, err := w.locks.read(ctx, uncertain)
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for job, s := range statuses {
+		if leases, wasRead := current[job]; wasRead {
+			s.running = leases.running()
+			if part, ok := leases.success(); ok && endsLater(part.LastSuccess, s.LastSuccess) {
+				w.unsent.add(job, part, true) // the mark expires, and its gateway may have died
+			}
+		}
+		s.record = w.withUnsent(job, s.record)
+		w.view.set(job, s, asked)
+	}
+	return err
+}
+
+// withUnsent adds what couldn't be written yet to a stored row. The caller holds mu.
+func (w *Watcher) withUnsent(job id, r record) record {
+	if part, ok := w.unsent.parts[job]; ok && r.isWatched() {
+		return r.with(part)
+	}
+	return r
+}

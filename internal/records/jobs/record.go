@@ -1,0 +1,137 @@
+package jobs
+
+import (
+	"encoding/json"
+	"time"
+
+	"github.com/project-locks/gateway/middleware"
+)
+
+// record is the stored form of a row, or a part of it that is yet to be added.
+//
+// An older gateway drops PeriodSeconds and the reason of a failure when it rewrites the row. The deadline then counts
+// from the end of the last success, which is never too early.
+type record struct {
+	FirstAttempt   time.Time `json:"first_attempt"`
+	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in a part that doesn't ask to watch the job
+	OverdueSet     time.Time `json:"overdue_set"`     // last time that a worker asked for that
+	LastSuccess    *Run      `json:"last_success,omitempty"`
+	LastFailure    *Run      `json:"last_failure,omitempty"`
+	PeriodSeconds  int64     `json:"period_seconds,omitempty"` // period of the last success; 0 if it isn't known
+
+	lastStart time.Time // start of the latest run that a part knows of; not stored
+}
+
+func recordOf(news middleware.JobNews) record {
+	r := record{FirstAttempt: stored(news.At), lastStart: stored(news.StartedAt)}
+	if news.Begins {
+		r.lastStart = stored(news.At)
+	}
+	if news.Overdue > 0 {
+		r.OverdueSeconds = int64(news.Overdue / time.Second)
+		r.OverdueSet = stored(news.At)
+	}
+
+	run := &Run{Worker: news.Worker, StartedAt: stored(news.StartedAt), EndedAt: stored(news.EndedAt), Reason: news.Reason}
+	switch {
+	case news.EndedAt.IsZero():
+	case news.Failed:
+		r.LastFailure = run
+	default:
+		r.LastSuccess = run
+		r.PeriodSeconds = int64(news.Period / time.Second)
+	}
+	return r
+}
+
+func stored(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
+
+// parse returns the zero record for a row that is missing or damaged. The job's next run writes it again.
+func parse(value []byte) (r record) {
+	if json.Unmarshal(value, &r) != nil {
+		return record{}
+	}
+	return r
+}
+
+func (r record) encode() []byte {
+	value, _ := json.Marshal(r) // can't fail: the middleware has checked the times
+	return value
+}
+
+func (r record) isWatched() bool { return r.OverdueSeconds > 0 }
+
+// with adds another part. Neither their order nor a repetition matters.
+func (r record) with(other record) record {
+	if r.FirstAttempt.IsZero() || other.FirstAttempt.Before(r.FirstAttempt) {
+		r.FirstAttempt = other.FirstAttempt
+	}
+	if other.OverdueSet.After(r.OverdueSet) {
+		r.OverdueSeconds = other.OverdueSeconds
+		r.OverdueSet = other.OverdueSet
+	}
+	if other.lastStart.After(r.lastStart) {
+		r.lastStart = other.lastStart
+	}
+	if endsLater(other.LastFailure, r.LastFailure) {
+		r.LastFailure = other.LastFailure
+	}
+
+	// A period that was read from a mark can be too long, so the shortest one of a run is right.
+	isSameSuccess := !endsLater(r.LastSuccess, other.LastSuccess)
+	hasBetterPeriod := other.PeriodSeconds > 0 && (r.PeriodSeconds == 0 || other.PeriodSeconds < r.PeriodSeconds)
+	switch {
+	case endsLater(other.LastSuccess, r.LastSuccess):
+		r.LastSuccess = other.LastSuccess
+		r.PeriodSeconds = other.PeriodSeconds
+	case isSameSuccess && hasBetterPeriod:
+		r.PeriodSeconds = other.PeriodSeconds
+	}
+	return r
+}
+
+// endsLater reports whether a ends after b. A run that is nil ends before all others.
+func endsLater(a, b *Run) bool { return a != nil && (b == nil || a.EndedAt.After(b.EndedAt)) }
+
+// deadline returns when the job is overdue if it isn't running.
+func (r record) deadline() time.Time {
+	// The default for a job on a schedule is three periods. Clients round both numbers up to whole seconds.
+	isDefault := (r.OverdueSeconds+2)/3 == r.PeriodSeconds
+	switch {
+	case r.LastSuccess == nil:
+		return r.FirstAttempt.Add(r.overdue())
+	case isDefault:
+		return r.LastSuccess.StartedAt.Add(r.overdue())
+	}
+	return r.LastSuccess.EndedAt.Add(r.overdue())
+}
+
+// latestDeadline returns how far a run that has begun in time can postpone the deadline.
+func (r record) latestDeadline() time.Time { return stored(r.deadline().Add(r.overdue() / 3)) }
+
+func (r record) overdue() time.Duration { return time.Duration(r.OverdueSeconds) * time.Second }
+
+// status is what is known about a job at one time.
+type status struct {
+	record
+	running   *Attempt // nil if the lock is free, or wasn't read
+	suspended bool
+}
+
+func (s status) row(job id, now time.Time) Row {
+	row := Row{
+		Project: job.project, Name: job.name, Running: s.running, Suspended: s.suspended,
+		LastSuccess: s.LastSuccess, LastFailure: s.LastFailure, OverdueAt: s.deadline(),
+	}
+	if s.running != nil && s.running.StartedAt.Before(s.deadline()) {
+		row.OverdueAt = s.latestDeadline()
+	}
+	row.Overdue = !s.suspended && !now.Before(row.OverdueAt)
+	row.SetState()
+	return row
+}
+
+// dependsOnLock reports whether the job looks overdue or failed, but its lock or its mark may show otherwise.
+func (s status) dependsOnLock(now time.Time) bool {
+	return s.row(id{}, now).State != OK && now.Before(s.latestDeadline())
+}

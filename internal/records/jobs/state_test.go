@@ -1,0 +1,340 @@
+package jobs
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/internal/mark"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// lockStore has the locks of one project. They stay until a test changes them.
+type lockStore struct {
+	store.Store
+	mu    sync.Mutex
+	held  map[string]lockcore.Result
+	calls int
+	down  bool
+}
+
+func (s *lockStore) Decide(_ context.Context, _ ratelimit.Charge, c lockcore.Command) (store.Decision, error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.calls++
+	if s.down {
+		return store.Decision{}, store.ErrDown
+	}
+
+	d := store.Decision{At: time.Now(), Lease: s.held[c.Key], Page: &store.Page{}}
+	for key, lease := range s.held {
+		switch {
+		case !strings.HasPrefix(key, c.Key):
+		case len(d.Page.Locks) == c.Limit:
+			d.Page.Next = "more"
+		default:
+			d.Page.Locks = append(d.Page.Locks, store.Lock{Key: key, Result: lease})
+		}
+	}
+	return d, nil
+}
+
+// hold begins a lease now.
+func (s *lockStore) hold(key, holder string, ttl time.Duration) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.held == nil {
+		s.held = map[string]lockcore.Result{}
+	}
+	s.held[key] = lockcore.Result{Holder: holder, AcquiredAt: time.Now(), ExpiresAt: time.Now().Add(ttl)}
+}
+
+func (s *lockStore) free(key string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	delete(s.held, key)
+}
+
+func failure(name string) middleware.JobNews {
+	news := run("cron-1")
+	news.Name = name
+	news.Failed = true
+	news.Reason = "exit code 3"
+	return news
+}
+
+func TestStatus_StateAndDeadline(t *testing.T) {
+	zero := time.Date(2026, 12, 17, 2, 0, 0, 0, time.UTC)
+	at := func(minute int) time.Time { return zero.Add(time.Duration(minute) * time.Minute) }
+	ran := func(from, to int) *Run { return &Run{StartedAt: at(from), EndedAt: at(to)} }
+	since := func(minute int) *Attempt { return &Attempt{StartedAt: at(minute)} }
+
+	// The job runs every 20 minutes. Its overdue is 30 minutes, and its period 600 seconds by default.
+	for name, c := range map[string]struct {
+		success, failure *Run
+		period           int64
+		running          *Attempt
+		suspended        bool
+		now              int
+
+		want     State
+		deadline int
+	}{
+		"never ran":                    {now: 29, want: OK, deadline: 30},
+		"never succeeded":              {failure: ran(0, 1), now: 2, want: Failed, deadline: 30},
+		"failed for too long":          {failure: ran(0, 1), now: 30, want: Overdue, deadline: 30},
+		"a standby tries":              {failure: ran(0, 1), running: since(1), now: 2, want: Running, deadline: 40},
+		"a standby has succeeded":      {failure: ran(0, 1), success: ran(1, 2), now: 3, want: OK, deadline: 32},
+		"failed after a success":       {success: ran(0, 1), failure: ran(20, 21), now: 22, want: Failed, deadline: 31},
+		"an earlier run reports late":  {failure: ran(0, 5), success: ran(1, 2), now: 6, want: OK, deadline: 32},
+		"missed turn after a long run": {success: ran(0, 13), period: 600, now: 30, want: Overdue, deadline: 30},
+		"an explicit overdue":          {success: ran(0, 13), period: 300, now: 30, want: OK, deadline: 43},
+		"a long run after a short one": {success: ran(0, 0), period: 600, running: since(20), now: 35, want: Running, deadline: 40},
+		"a run hangs":                  {success: ran(0, 0), period: 600, running: since(20), now: 40, want: Overdue, deadline: 40},
+		"a run began too late":         {success: ran(0, 0), period: 600, running: since(30), now: 31, want: Overdue, deadline: 30},
+		"suspended":                    {failure: ran(0, 1), suspended: true, now: 99, want: OK, deadline: 30},
+	} {
+		r := record{FirstAttempt: zero, OverdueSeconds: 1800, LastSuccess: c.success, LastFailure: c.failure, PeriodSeconds: c.period}
+		got := status{r, c.running, c.suspended}.row(id{}, at(c.now))
+		if got.State != c.want || got.Overdue != (c.want == Overdue) || !got.OverdueAt.Equal(at(c.deadline)) {
+			t.Errorf("%s: got %s with the deadline at minute %v", name, got.State, got.OverdueAt.Sub(zero).Minutes())
+		}
+	}
+}
+
+func TestRecord_KnowsTheDefaultOfEveryInterval(t *testing.T) {
+	started := time.Now()
+	for halfSeconds := int64(20); halfSeconds < 40; halfSeconds++ {
+		r := record{PeriodSeconds: (halfSeconds + 3) / 4, OverdueSeconds: (3*halfSeconds + 3) / 4}
+		r.LastSuccess = &Run{StartedAt: started, EndedAt: started.Add(time.Second)}
+		if got := r.deadline().Sub(started); got != r.overdue() {
+			t.Errorf("every %v s: the deadline is %v after the start", float64(halfSeconds)/2, got)
+		}
+	}
+}
+
+func TestRecord_KeepsTheExactPeriodInAnyOrder(t *testing.T) {
+	success := &Run{EndedAt: time.Now()}
+	reported := record{LastSuccess: success, PeriodSeconds: 600}
+	for name, other := range map[string]record{
+		"a late mark":               {LastSuccess: success, PeriodSeconds: 603},
+		"a row of an older gateway": {LastSuccess: success},
+		"an earlier run":            {LastSuccess: &Run{}, PeriodSeconds: 5},
+		"no run":                    {},
+	} {
+		if a, b := reported.with(other), other.with(reported); a.PeriodSeconds != 600 || b.PeriodSeconds != 600 {
+			t.Errorf("%s: got %d and %d", name, a.PeriodSeconds, b.PeriodSeconds)
+		}
+	}
+}
+
+func TestWatcher_JobHasFailedUnlessAStandbyRunsIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		locks := &lockStore{}
+		g := startWith(t, lists.InMemory(), locks)
+		locks.hold("report", "next in line", 0)
+		g.Note(failure("report"))
+		time.Sleep(2 * tick)
+		g.wantMetric(Failed, 1)
+		if row := g.list()[0]; row.State != Failed || row.LastFailure.Reason != "exit code 3" {
+			t.Errorf("with a reservation: %+v", row)
+		}
+
+		locks.hold("report", "cron-2", time.Minute)
+		time.Sleep(readPause)
+		g.wantMetric(Failed, 0)
+		if row := g.list()[0]; row.State != Running || row.Running.Worker != "cron-2" {
+			t.Errorf("with a standby: %+v", row)
+		}
+
+		locks.free("report") // it has died
+		time.Sleep(readPause + tick)
+		g.wantMetric(Failed, 1)
+
+		time.Sleep(time.Hour)
+		g.wantMetric(Overdue, 1)
+		if g.series(jobDescs[Failed])["report"] != 0 {
+			t.Error("an overdue job has two alerts")
+		}
+	})
+}
+
+func TestWatcher_LongRunIsNeverOverdueAtAnotherGateway(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		locks := &lockStore{}
+		g := startWith(t, lists.InMemory(), locks)
+		g.Note(run("cron-1"))
+		time.Sleep(40 * time.Minute)
+		started := time.Now()
+		locks.hold("report", "cron-2", time.Minute)
+		time.Sleep(30 * time.Minute)
+
+		// The gateway that writes this mark dies before it has written the row.
+		locks.hold("report.done", mark.Holder("cron-2", started), 20*time.Minute)
+		locks.free("report")
+		time.Sleep(20 * time.Minute)
+		locks.free("report.done")
+		time.Sleep(5 * time.Minute)
+
+		g.wantLogged("overdue", 0)
+		if row := g.list()[0]; row.LastSuccess.Worker != "cron-2" || row.OverdueAt.Sub(started) != time.Hour {
+			t.Errorf("got %+v", row)
+		}
+	})
+}
+
+func TestWatcher_ReadsFewLocks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		locks := &lockStore{}
+		g := startWith(t, lists.InMemory(), locks)
+		for i := range 100 {
+			g.Note(attempt(fmt.Sprint(i)))
+		}
+		time.Sleep(30 * time.Minute)
+		if g.list(); locks.calls != 1 {
+			t.Errorf("%d calls to the store, want one for the list", locks.calls)
+		}
+	})
+}
+
+func TestWatcher_FindsARunAmongManyLocks(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		locks := &lockStore{}
+		g := startWith(t, lists.InMemory(), locks)
+		for i := range 5000 {
+			locks.hold(fmt.Sprint("report:", i), "another worker", time.Minute)
+		}
+		locks.hold("report", "cron-1", time.Minute)
+		g.Note(attempt("report"))
+		if row := g.list()[0]; row.State != Running {
+			t.Errorf("got %+v", row)
+		}
+	})
+}
+
+func TestWatcher_SaysThatLocksAreUnread(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := startWith(t, lists.InMemory(), &lockStore{down: true})
+		g.Note(attempt("report"))
+		if rows, err := g.List(t.Context(), project); len(rows) != 1 || !errors.Is(err, ErrLocksUnread) {
+			t.Errorf("got %+v, %v", rows, err)
+		}
+		time.Sleep(time.Hour + 2*tick)
+		g.wantMetric(Overdue, 1)
+	})
+}
+
+func TestWatcher_SuspendedProjectKeepsItsRowsAndRaisesNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage := &countedStorage{Storage: lists.InMemory()}
+		g := start(t, storage)
+		g.Note(failure("report"))
+		time.Sleep(2 * tick)
+		g.suspended.Store(true)
+		time.Sleep(2 * tick)
+		g.wantMetric(Failed, 0)
+
+		time.Sleep(2 * time.Hour)
+		g.wantMetric(Overdue, -1)
+		if row := g.list()[0]; row.State != OK || row.Overdue || !row.Suspended || storage.reads.Load() > 150 {
+			t.Errorf("got %+v after %d reads", row, storage.reads.Load())
+		}
+
+		g.suspended.Store(false)
+		time.Sleep(2 * tick)
+		g.wantMetric(Overdue, 1)
+	})
+}
+
+func TestWatcher_NamesTenJobsOfAProject(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := start(t, lists.InMemory())
+		for i := range 50 {
+			g.Note(failure(fmt.Sprint(99 - i)))
+			time.Sleep(tick)
+		}
+		for _, state := range []State{Failed, Overdue} {
+			time.Sleep(readPause)
+			named := g.series(jobDescs[state])
+			if count := g.series(countDesc)[string(state)]; len(named) != 10 || named["99"] != 1 || count != 50 {
+				t.Errorf("%s: %d jobs, of which these are named: %v", state, count, named)
+			}
+			time.Sleep(time.Hour)
+		}
+		g.wantLogged("a job is overdue", 10)
+		g.wantLogged("a job has failed", 10)
+		g.wantLogged("state=overdue jobs=11", 1)
+
+		for i := range 40 {
+			_, _ = g.Forget(t.Context(), project, fmt.Sprint(99-i))
+			time.Sleep(tick)
+		}
+		if named := g.series(jobDescs[Overdue]); len(named) != 20 || named["50"] != 1 || named["60"] != 0 {
+			t.Errorf("want the last ten, and ten that have recovered: %v", named)
+		}
+	})
+}
+
+func TestWatcher_JobStaysForgottenUntilANewRun(t *testing.T) {
+	begins := func() middleware.JobNews {
+		news := attempt("report")
+		news.Begins = true
+		return news
+	}
+	for name, newRun := range map[string]func() middleware.JobNews{"its start": begins, "its report": func() middleware.JobNews { return run("cron-2") }} {
+		synctest.Test(t, func(t *testing.T) {
+			storage := lists.InMemory()
+			a, b := start(t, storage), start(t, storage)
+			a.Note(begins())
+			time.Sleep(30 * time.Second)
+			if found, err := b.Forget(t.Context(), project, "report"); !found || err != nil {
+				t.Fatalf("got %v, %v", found, err)
+			}
+
+			time.Sleep(30 * time.Second)
+			for _, news := range []middleware.JobNews{attempt("report"), run("cron-1"), failure("report")} {
+				if a.Note(news); len(a.list()) > 0 {
+					t.Fatalf("the job is back after %+v", news)
+				}
+			}
+
+			time.Sleep(time.Hour)
+			if a.Note(newRun()); len(a.list()) != 1 {
+				t.Errorf("a new run isn't watched after %s", name)
+			}
+		})
+	}
+}
+
+func TestWatcher_RemembersALimitedNumberOfForgottenJobs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage := lists.InMemory()
+		for i := range PerProject {
+			row := lists.Row{Key: id{project, fmt.Sprint(i)}.key(), Value: fmt.Appendf(nil, `{"at":%q}`, time.Now().Format(time.RFC3339))}
+			if _, err := storage.Swap(t.Context(), forgottenList, PerProject, []lists.Change{{Key: row.Key, New: row.Value}}); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		for _, want := range []int{PerProject, 1} {
+			g := start(t, storage)
+			g.Note(attempt("report"))
+			_, _ = g.Forget(t.Context(), project, "report")
+			g.wantLogged("may bring", 0)
+			if rows, _ := storage.Rows(t.Context(), forgottenList, ""); len(rows) != want {
+				t.Errorf("%d rows, want %d", len(rows), want)
+			}
+			g.Close(t.Context())
+			time.Sleep(lockcore.MaxLifetime + time.Hour)
+		}
+	})
+}

@@ -1,0 +1,81 @@
+package jobs
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+// write adds the unsent parts to their rows. After an error, some of them stay unsent.
+func (w *Watcher) write(ctx context.Context) (err error) {
+	w.mu.Lock()
+	parts := maps.Clone(w.unsent.parts)
+	var first, last []id
+	for job := range parts {
+		if w.view.counts(job) {
+			first = append(first, job)
+		} else {
+			last = append(last, job) // it must not take the room that another job was promised
+		}
+	}
+	w.mu.Unlock()
+
+	began := time.Now()
+	written := map[id]record{}
+	for jobs := range slices.Chunk(append(first, last...), rowsPerCall) {
+		var rows map[id]record
+		if rows, err = w.writeRows(ctx, jobs, parts); err != nil {
+			break
+		}
+		maps.Copy(written, rows)
+	}
+
+	w.mu.Lock()
+	for job := range written {
+		w.unsent.sent(job, parts[job])
+	}
+	w.mu.Unlock()
+	_ = w.show(ctx, written, began, status.dependsOnLock) // the gateway reports an unavailable store itself
+	return err
+}
+
+// writeRows returns the new row of each job, which is zero if the job isn't watched.
+func (w *Watcher) writeRows(ctx context.Context, jobs []id, parts map[id]record) (map[id]record, error) {
+	rows := map[id]record{}
+	merge := func(jobs []id, mayAdd bool) (refused []lists.Key, err error) {
+		return lists.Merge(ctx, w.Storage, listName, PerProject, keysOf(jobs), func(key lists.Key, old []byte) []byte {
+			job := idOf(key)
+			rows[job] = parse(old)
+			if !rows[job].isWatched() && !mayAdd {
+				return old
+			}
+			rows[job] = rows[job].with(parts[job])
+			return rows[job].encode()
+		})
+	}
+	if _, err := merge(jobs, false); err != nil {
+		return nil, err
+	}
+
+	// A job that has no row may have been forgotten.
+	missing := slices.DeleteFunc(slices.Clone(jobs), func(job id) bool { return rows[job].isWatched() || !parts[job].isWatched() })
+	missing, err := w.withoutForgotten(ctx, missing, parts)
+	if err != nil {
+		return nil, err
+	}
+	refused, err := merge(missing, true)
+	if err != nil {
+		return nil, err
+	}
+
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	for _, key := range refused {
+		rows[idOf(key)] = record{}
+		w.view.refuse(idOf(key))
+	}
+	return rows, nil
+}
