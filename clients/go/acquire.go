@@ -38,6 +38,7 @@ type acquisition struct {
 	sent      time.Time // time of the last request
 	requestID string    // stays the same until a response says that another worker holds the lock
 	waiting   bool      // requests may wait at the gateway
+	hasWaited bool      // a request has asked for that
 	inDoubt   bool      // a request without a response may have acquired the lock
 	reason    error     // why there is no lease yet
 	failures  int       // failed requests in a row; a held lock isn't a failure
@@ -69,10 +70,14 @@ func (c *Client) acquire(ctx context.Context, key string, opts []Option) (*acqui
 	return a, inLock(key, err)
 }
 
-// abandon releases the lock in case it was acquired. If that fails, the lock expires.
+// abandon releases the lock in case it was acquired. If that fails, the lock expires. The release also ends a request
+// that still waits at the gateway, because a load balancer hides that the client has left.
 func (a *acquisition) abandon(ctx context.Context) {
 	ctx = context.WithoutCancel(ctx)
 	if a.slots > 0 && a.Slot == 0 {
+		if a.mayStillWait() {
+			a.endWaitForSlots(ctx)
+		}
 		a.abandonSlot(ctx)
 		return
 	}
@@ -80,6 +85,9 @@ func (a *acquisition) abandon(ctx context.Context) {
 	r.timeout = abandonTimeout
 	_ = a.client.send(ctx, r, nil)
 }
+
+// mayStillWait reports whether a request may be waiting at the gateway. Its time is rounded up by less than a second.
+func (a *acquisition) mayStillWait() bool { return a.hasWaited && a.left() > -time.Second }
 
 func (a *acquisition) newRequest() {
 	a.requestID, a.acquired = newUUID(), a.client.now()
@@ -123,14 +131,24 @@ func (a *acquisition) isFinal(err error) bool {
 // left returns how much longer to wait for the lock.
 func (a *acquisition) left() time.Duration { return a.wait - time.Since(a.started) }
 
+// nextWait returns how long the next request may wait at the gateway, which takes only whole seconds.
+func (a *acquisition) nextWait() time.Duration {
+	isShort := 0 < a.wait && a.wait < time.Second
+	if isShort && !a.hasWaited && a.left() > 0 { // without a place in the line, it would never get a busy lock
+		return time.Second
+	}
+	return min(a.left(), longestWait).Round(time.Second)
+}
+
 func (a *acquisition) attempt(ctx context.Context) error {
 	a.sent = time.Now()
 	r, afterCancel := a.request(http.MethodPost, a.requestID), acquireLinger
 	r.timeout = responseTimeout
-	if wait := min(a.left(), longestWait).Round(time.Second); a.waiting && wait > 0 {
+	if wait := a.nextWait(); a.waiting && wait > 0 {
+		a.hasWaited = true
 		r.header["Prefer"] = "wait=" + strconv.Itoa(int(wait/time.Second))
 		r.timeout += wait
-		afterCancel /= 10 // it only has to arrive: the gateway notices when a waiting client leaves
+		afterCancel /= 10 // it only has to arrive: the release that follows ends its wait
 	}
 	lingering, cancel := linger(ctx, afterCancel)
 	defer cancel()

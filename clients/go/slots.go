@@ -14,7 +14,7 @@ import (
 const (
 	maxSlots = 100
 
-	// findSlotTimeout is for each of the two requests that free an unknown slot.
+	// findSlotTimeout is for each of the requests that give up an unknown slot.
 	findSlotTimeout = 450 * time.Millisecond
 )
 
@@ -61,6 +61,14 @@ func (l *Lease) takeSlot(ctx context.Context, r request) (grant, error) {
 		}
 	}
 	return grant{}, errNoSlot
+}
+
+// endWaitForSlots releases the first slot, which ends the wait for all of them.
+func (l *Lease) endWaitForSlots(ctx context.Context) {
+	release := l.request(http.MethodDelete, newUUID())
+	release.path = lockPath(slotKey(l.key, 1)) + "/lease"
+	release.timeout = findSlotTimeout
+	_ = l.client.send(ctx, release, nil)
 }
 
 // abandonSlot frees the slot that a request without a response may have taken. Only another acquire tells which one that

@@ -17,7 +17,7 @@ const longestPoll = 5000
 const overtime = 2000
 const abandonTimeout = 700
 
-// findSlotTimeout is for each of the two requests that free an unknown slot.
+// findSlotTimeout is for each of the requests that give up an unknown slot.
 const findSlotTimeout = 450
 const shortestTTL = 5000
 
@@ -44,6 +44,8 @@ export class Acquisition {
   #sent // time of the last request
   #request // a new one whenever another worker turned out to hold the lock
   #waiting // requests may wait at the gateway
+  #hasWaited = false // a request has asked for that
+  #isShort // the caller waits, but for less than a second
   #inDoubt = false // the lock may be ours: a request had no response
   #reason // why the last attempt failed
   #failures = 0 // attempts in a row that failed, not counting those while the lock is held
@@ -56,6 +58,7 @@ export class Acquisition {
     this.#signal = signal
     this.#onWait = onWait
     this.#end = this.#started + wait * 1000
+    this.#isShort = wait > 0 && wait < 1
     // Usually the first request doesn't wait, so that the caller knows at once who holds the lock. But many
     // jobs start at the same time, and have to share the quota.
     this.#waiting = Boolean(claim.job) && !onWait && enclosingTokens(claim.lock, signal).length === 0
@@ -78,14 +81,35 @@ export class Acquisition {
     }
   }
 
-  // abandon releases the lock in case it was acquired. If that fails, the lock expires.
+  // abandon releases the lock in case it was acquired. If that fails, the lock expires. The release also ends a
+  // request that still waits at the gateway, because a load balancer hides that the client has left.
   async #abandon() {
     const claim = this.#claim
     const findsSlot = claim.slots && !claim.slot
     const timeout = findsSlot ? findSlotTimeout : abandonTimeout
+    if (findsSlot && this.#mayStillWait()) await this.#endWaitForSlots().catch(() => {})
+
     // Only another acquire tells which slot a lost response has named. Its own response may be lost too.
     if (findsSlot) await claim.extend({ ...claim.request('POST', shortestTTL), timeout })
     await this.#gateway.send({ ...claim.request('DELETE'), timeout })
+  }
+
+  /** Reports whether a request may be waiting at the gateway. Its time is rounded up by less than a second. */
+  #mayStillWait() {
+    return this.#hasWaited && this.left() > -1000
+  }
+
+  /** Releases the first slot, which ends the wait for all of them. */
+  async #endWaitForSlots() {
+    const [first] = candidates(this.#claim.name, this.#claim.slots)
+    await this.#gateway.send({ ...this.#claim.request('DELETE'), path: `${lockPath(first)}/lease`, timeout: findSlotTimeout })
+  }
+
+  /** Returns how long the next request may wait at the gateway, which takes only whole seconds. */
+  #nextWait() {
+    // Without a place in the line, a short wait would never get a busy lock.
+    if (this.#isShort && !this.#hasWaited && this.left() > 0) return 1
+    return Math.round(Math.min(this.left(), longestWait) / 1000)
   }
 
   #newRequest() {
@@ -98,11 +122,12 @@ export class Acquisition {
     const headers = { ...this.#request.headers }
     let timeout = patience
     let afterCancel = acquireLinger
-    const wait = Math.round(Math.min(this.left(), longestWait) / 1000)
+    const wait = this.#nextWait()
     if (this.#waiting && wait > 0) {
+      this.#hasWaited = true
       headers.Prefer = `wait=${wait}`
       timeout += wait * 1000
-      afterCancel /= 10 // it only has to arrive: the gateway notices when a waiting client leaves
+      afterCancel /= 10 // it only has to arrive: the release that follows ends its wait
     }
     await linger(this.#signal, afterCancel, (signal) => this.#send({ ...this.#request, headers, timeout }, signal))
     this.#signal?.throwIfAborted()
