@@ -15,6 +15,8 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/locklist"
 	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
 	"github.com/project-locks/gateway/internal/mark"
+	"github.com/project-locks/gateway/internal/slots"
+	"github.com/project-locks/gateway/middleware"
 )
 
 // findLock reads the arguments of a command about one lock, and the state of the lock.
@@ -30,15 +32,44 @@ func (p process) findLock(ctx context.Context, flags *flag.FlagSet, args []strin
 	return client, lock, err
 }
 
+// heldSlots returns the held slots of a lock that is free itself. Users know their lock by that name, but each slot is
+// a lock of its own.
+func (p process) heldSlots(ctx context.Context, client *locks.Client, lock locks.Lock) (held []locks.Lock) {
+	canHaveSlots := len(slots.Key(lock.Key, 1)) <= middleware.MaxKey
+	if lock.Held || !canHaveSlots {
+		return nil
+	}
+
+	for other, err := range client.List(ctx, slots.Prefix(lock.Key)) {
+		if err != nil {
+			fmt.Fprintf(p.stderr, "warning: slots of %s may be held, but can't be listed: %v\n", lock.Key, err)
+			break
+		}
+		if base, _ := slots.Split(other.Key); base == lock.Key {
+			held = append(held, other)
+		}
+	}
+	return held
+}
+
 func (p process) locksShow(ctx context.Context, args []string) error {
 	flags := p.flags("locks show")
 	asJSON := flags.Bool("json", false, "print JSON")
-	_, lock, err := p.findLock(ctx, flags, args)
-	switch {
-	case err != nil:
+	client, lock, err := p.findLock(ctx, flags, args)
+	if err != nil {
 		return err
+	}
+
+	held := p.heldSlots(ctx, client, lock)
+	switch {
 	case *asJSON:
+		if len(held) > 0 {
+			fmt.Fprintf(p.stderr, "Slots of %s are held. To list them: gateway locks --json --prefix %s\n", lock.Key, slots.Prefix(lock.Key))
+		}
 		return locklist.PrintJSON(p.stdout, lock)
+	case len(held) > 0:
+		fmt.Fprintf(p.stdout, "These slots of %s are held:\n", lock.Key)
+		return locklist.PrintTable(p.stdout, held)
 	case !lock.Held:
 		fmt.Fprintln(p.stdout, lock.Key, "is free")
 		return nil
@@ -63,6 +94,11 @@ func (p process) locksFree(ctx context.Context, args []string) error {
 	client, lock, err := p.findLock(ctx, flags, args)
 	if err != nil {
 		return err
+	}
+
+	if held := p.heldSlots(ctx, client, lock); len(held) > 0 {
+		fmt.Fprintf(p.stdout, "Nothing was freed: each slot of %s is a lock of its own. Free one of these by its name:\n", lock.Key)
+		return locklist.PrintTable(p.stdout, held)
 	}
 	if !lock.Held {
 		fmt.Fprintln(p.stdout, lock.Key, "is free already.")

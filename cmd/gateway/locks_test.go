@@ -13,7 +13,7 @@ func TestLocks_ListShowAndFree(t *testing.T) {
 	g := startGateway(t, nil)
 	url := "http://" + g.public.Addr().String()
 	client := locks.New(url, g.key)
-	for _, name := range []string{"import", "report:7", "nightly.done"} {
+	for _, name := range []string{"import", "report:7", "nightly.done", "build.slot-2", "build.slot-10", "build.slot-x"} {
 		lease, err := client.Acquire(t.Context(), name, locks.Holder("cron-3"))
 		if err != nil {
 			t.Fatal(err)
@@ -37,6 +37,9 @@ func TestLocks_ListShowAndFree(t *testing.T) {
 		{"locks import", "", []string{cli.ErrUsage.Error()}, ""},
 		{"locks show import", "", []string{"import is held by cron-3\n", "fencing token  "}, ""},
 		{"locks show import --json", "", []string{`"holder":"cron-3"`}, ""},
+		{"locks show build", "", []string{"slots of build are held", "\nbuild.slot-2 ", "\nbuild.slot-10 "}, "slot-x"},
+		{"locks show build --json", "", []string{`{"key":"build","held":false}`}, "slot"},
+		{"locks free build --yes", "", []string{"Nothing was freed", "\nbuild.slot-2 "}, "is free"},
 		{"locks show", "", []string{cli.ErrUsage.Error()}, ""},
 		{"locks free import", "\n", []string{"Held by cron-3 for ", "Free it? [y/N] ", "not freed"}, "Freed"},
 		{"locks free import", "", []string{"use --yes in scripts"}, "Freed"},

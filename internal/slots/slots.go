@@ -21,6 +21,9 @@ func Key(base string, slot int) string {
 	return base + infix + strconv.Itoa(slot)
 }
 
+// Prefix returns what the lock keys of all slots start with.
+func Prefix(base string) string { return base + infix }
+
 // Split is the inverse of Key. For a key that isn't a slot's, it returns the key and 0.
 func Split(key string) (base string, slot int) {
 	i := strings.LastIndex(key, infix)

@@ -83,6 +83,9 @@ func bySlot(a, b locks.Lock) int {
 	return cmp.Or(cmp.Compare(aBase, bBase), cmp.Compare(aSlot, bSlot))
 }
 
+// PrintTable prints held locks as the list does.
+func PrintTable(out io.Writer, held []locks.Lock) error { return printTable(out, held, nil) }
+
 func printTable(out io.Writer, held, marks []locks.Lock) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	if len(held) == 0 {
