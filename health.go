@@ -15,6 +15,7 @@ import (
 func (g *Gateway) problems() []health.Problem {
 	return slices.Concat(
 		g.storeProblems(),
+		g.recoveryProblems(),
 		health.Of("the audit log can't be written", g.audit.Err()),
 		g.policyProblems(),
 		g.keyProblems(),
@@ -32,6 +33,20 @@ func (g *Gateway) storeProblems() []health.Problem {
 		return []health.Problem{{Title: "the store was too full to write a lock", Details: "free some space on it, or give it more"}}
 	}
 	return nil
+}
+
+// recoveryProblems has an entry while the store lacks leases that this gateway remembers.
+func (g *Gateway) recoveryProblems() []health.Problem {
+	recoverer, ok := store.As[store.Recoverer](g.opened)
+	if !ok {
+		return nil
+	}
+
+	failure := recoverer.Recoveries().Failure
+	if failure == "" {
+		return nil
+	}
+	return []health.Problem{{Title: "leases can't be put back into Redis, so their locks can get a second owner", Details: failure}}
 }
 
 // policyProblems has an entry while the file differs from the current policy because it was refused.

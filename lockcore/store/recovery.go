@@ -23,6 +23,7 @@ type Recoveries struct {
 	Last       Recovery // zero if Count is 0
 	Remembered int      // leases and releases in the gateway's memory
 	Forgotten  uint64   // leases that were dropped before their end, because that memory was full
+	Failure    string   // the error that keeps leases from being put back right now, or ""
 }
 
 // Recovery is one gateway's part in a recovery.

@@ -31,7 +31,7 @@ func (r *recovery) remember(attempts []*attempt, sent ledger.Ticket) {
 	}
 }
 
-// appendChanges appends what a decision has changed. Recovery protects nothing else.
+// appendChanges appends what a decision has changed, or has confirmed to its client. Recovery protects nothing else.
 func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 	d := &call.Decision
 	lock := store.LockID{Project: call.Charge.Project, Key: slots.Key(call.Command.Key, d.Turn.Slot)}
@@ -41,7 +41,10 @@ func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 	case d.Ended.Held() && !d.Ended.Reserved():
 		changes = append(changes, ledger.Release(lock, &d.Ended))
 	}
-	if d.Mark.Verdict == lockcore.Granted {
+
+	// A repeated release finds only its own mark. The reply to the first one may have been lost, so no gateway knows it yet.
+	confirmsMark := call.Command.Op == lockcore.Release && d.Mark.Held() && !d.Ended.Held()
+	if d.Mark.Verdict == lockcore.Granted || confirmsMark {
 		lock.Key += mark.Suffix
 		changes = append(changes, ledger.Lease(lock, call.Command.Owner, &d.Mark))
 	}

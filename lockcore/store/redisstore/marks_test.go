@@ -32,3 +32,36 @@ func TestRecovery_PutsBackTheMarkOfAJob(t *testing.T) {
 		t.Errorf("the mark is %+v, want %+v", got, written)
 	}
 }
+
+func TestRecovery_PutsBackAMarkThatOnlyARepeatConfirmed(t *testing.T) {
+	t.Parallel()
+	server, first, second := startPair(t)
+	w := newWorker(uuid.New()).acquires(t, first)
+	w.job(t, first, lockcore.Release)
+	must(t, first.Close()) // it knows no more than if its reply had been lost
+	confirmed := w.job(t, second, lockcore.Release)
+
+	do(t, server, "flushall")
+	endPause(t, server, second)
+	if got := w.rival().job(t, second, lockcore.Acquire); got != confirmed || !got.Held() {
+		t.Errorf("the mark is %+v, want %+v", got, confirmed)
+	}
+}
+
+func TestRecovery_GivesNoMarkToAnotherOwner(t *testing.T) {
+	t.Parallel()
+	server, a, b := startPair(t)
+	later := newWorker(uuid.New()).acquires(t, a)
+	later.job(t, a, lockcore.Release)
+	must(t, a.Close())
+
+	call := later.rival().acquires(t, b).call(lockcore.Release)
+	call.Command.Job = lockcore.Job{Marked: true, Period: time.Hour, Ago: time.Hour}
+	decide(t, b, call.Charge, call.Command) // it reports an older run, and is shown the other worker's mark
+
+	do(t, server, "flushall")
+	endPause(t, server, b)
+	if got := later.rival().job(t, b, lockcore.Acquire); got.Held() {
+		t.Errorf("the mark %+v was put back by a gateway that doesn't know its owner", got)
+	}
+}

@@ -141,7 +141,14 @@ func (s *Store) Recoveries() store.Recoveries {
 	defer r.mu.Unlock()
 	r.report.Remembered = stats.Size
 	r.report.Forgotten = stats.Forgotten
-	return r.report
+
+	report := r.report
+	for _, w := range r.watchers {
+		if failure := w.failure.Load(); failure != nil {
+			report.Failure = *failure
+		}
+	}
+	return report
 }
 
 func (r *recovery) reportLoss(e *epoch) {

@@ -38,6 +38,7 @@ type watcher struct {
 	latest    atomic.Pointer[epoch]
 	trusted   atomic.Pointer[epoch] // the latest, once everything is back; nil after a failed check
 	restoring atomic.Bool
+	failure   atomic.Pointer[string] // why leases can't be put back; nil if none are due
 }
 
 // trustedEpoch returns the epoch to decide with. Each new connection calls for a new check, and so

@@ -1,14 +1,14 @@
 -- Puts back what a gateway remembers of some locks of a project. Runs after merge.lua.
 --
 -- KEYS  1 to 3 as in write.lua, then the lease of each lock
--- ARGV  1 start of the epoch in microseconds, then the record of each lock
--- Returns the time in microseconds, the number of leases put back, and the number of conflicts.
+-- ARGV  1 start of the epoch in microseconds  2 '1' if there is memory for releases; then the record of each lock
+-- Returns the time in microseconds, and the numbers of leases put back, of conflicts, and of releases left out.
 
 local seconds, micros = clock()
 local now = seconds * 1000000 + micros
 local ms = math.floor(now / 1000)
 local last = whole(redis.call('GET', fence_key) or '0', 'fence record')
-local restored, conflicts = 0, 0
+local restored, conflicts, omitted = 0, 0, 0
 
 -- granted_again reports whether the lock of a remembered lease went to another owner in this epoch.
 local function granted_again(remembered, found)
@@ -22,6 +22,10 @@ local function restore(found, remembered)
   if granted_again(remembered, found) and not is_mark then conflicts = conflicts + 1 end
   last = math.max(last, tonumber(remembered.fence))
   local lease = merge(found, remembered)
+  if lease.expires == 0 and not found and ARGV[2] ~= '1' then -- one that replaces a record needs no memory
+    omitted = omitted + 1
+    return
+  end
   if lease.expires == 0 then
     if found then unindex(lock) end
     return mark_released(lease)
@@ -38,8 +42,8 @@ write_even_if_full()
 for i, value in ipairs(redis.call('MGET', unpack(KEYS, 4))) do
   local key = KEYS[i + 3]
   local intact, found = pcall(read_lease, key, value) -- a damaged record keeps its lock from being granted
-  if intact then restore(found, read_lease(key, ARGV[i + 1])) end
+  if intact then restore(found, read_lease(key, ARGV[i + 2])) end
 end
 redis.call('SET', fence_key, format('%d', last))
 keep_indexes(ms)
-return {now, restored, conflicts}
+return {now, restored, conflicts, omitted}

@@ -1,0 +1,27 @@
+package redisstore
+
+import (
+	"strconv"
+
+	"github.com/redis/go-redis/v9"
+)
+
+// memory is what INFO says about a server's memory, in bytes. A number that it doesn't show is negative.
+type memory struct{ limit, used int64 }
+
+func memoryOf(info *redis.InfoCmd) memory {
+	number := func(name string) int64 {
+		n, err := strconv.ParseInt(info.Item("Memory", name), 10, 64)
+		if err != nil {
+			return -1
+		}
+		return n
+	}
+	return memory{limit: number("maxmemory"), used: number("used_memory")}
+}
+
+func (m memory) isUnlimited() bool { return m.limit == 0 }
+func (m memory) isKnown() bool     { return m.limit >= 0 && m.used >= 0 }
+
+// spare returns how much can be added until a share of the limit is used.
+func (m memory) spare(percent int64) int64 { return m.limit/100*percent - m.used }
