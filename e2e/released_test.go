@@ -67,6 +67,7 @@ func TestReleased_Routes(t *testing.T) {
 	t.Parallel()
 	g, project, owner := start(t, nil), uuid.New(), uuid.New()
 	c := g.client(t, project)
+	c.do(acquire("nightly", owner, 600).with(jobHeader, "start; overdue=3600")).want(http.StatusCreated, "")
 	fill := strings.NewReplacer("{project}", project.String(), "{request}", c.read("key").header.Get(requestIDHeader))
 	listeners := map[string]*client{"public": c, "admin": (&gateway{public: g.admin, traffic: g.traffic}).clientWith(t, "")}
 	for _, line := range released(t, "routes") {
@@ -85,7 +86,9 @@ func TestReleased_Metrics(t *testing.T) {
 	t.Parallel()
 	g := start(t, allFeatures(t))
 	sendUsualRequests(t, g)
+	makeJobOverdue(t, g)
 	nearlyReachQuota(t, g)
+	useUpMonth(t, g)
 	_, metrics := g.adminGet("/metrics")
 	onPostgres := start(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()})
 	sendUsualRequests(t, onPostgres)

@@ -34,11 +34,15 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 				t.Run(name, func(t *testing.T) {
 					shareALease(t, pair[0], pair[1])
 					handOverALock(t, pair[0], pair[1])
+					shareALine(t, pair[0], pair[1])
 					shareAQuota(t, pair[0], pair[1])
 					shareTheHistory(t, pair[0], pair[1])
 				})
 			}
 			raceForLocks(t, previous, current)
+			shareUsage(t, previous, current)
+			shareTheJobs(t, previous, current)
+			listEachOther(t, previous, current)
 
 			held = current.client(t, project).renew("upgrade", owner, 900).granted(http.StatusOK)
 			current.stop()

@@ -1,5 +1,6 @@
 // Package released checks that a store opens what a released gateway has written. A store's folder testdata has
-// that data, the gateway's responses (NAME.json), and its audit log (NAME.audit.jsonl).
+// that data, the gateway's responses (NAME.json), its audit log (NAME.audit.jsonl), and what its admin listener
+// showed (NAME.records.json).
 package released
 
 import (
@@ -21,6 +22,9 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
+
+// longEnough is an age for the history at which it keeps all saved events.
+const longEnough = 200 * 365 * 24 * time.Hour
 
 // Read returns a file in testdata.
 func Read(t *testing.T, name string) []byte {
@@ -70,6 +74,17 @@ func Responses(t *testing.T, name string) Acknowledged {
 	return all
 }
 
+func (a Acknowledged) locksByProject() map[uuid.UUID]int64 {
+	counts := map[uuid.UUID]int64{}
+	for project := range a.Fences {
+		counts[project] = 0
+	}
+	for id := range a.Leases {
+		counts[id.Project]++
+	}
+	return counts
+}
+
 // Store is a store that can show all its content.
 type Store interface {
 	store.Store
@@ -84,8 +99,8 @@ func (a Acknowledged) WantLeases(t *testing.T, s Store) {
 	if got, err := s.Export(t.Context()); err != nil || !maps.Equal(got.Leases, a.Leases) || !maps.Equal(got.Fences, a.Fences) {
 		t.Errorf("content %+v, %v; want %+v", got, err, a.Snapshot)
 	}
-	if got, err := s.Projects(t.Context()); err != nil || !slices.Equal(slices.Sorted(maps.Values(got)), []int64{0, 1, 3}) {
-		t.Errorf("projects %v, %v; want three, with 0, 1 and 3 locks", got, err)
+	if got, err := s.Projects(t.Context()); err != nil || !maps.Equal(got, a.locksByProject()) {
+		t.Errorf("projects %v, %v; want %v", got, err, a.locksByProject())
 	}
 	decide := func(project uuid.UUID, command lockcore.Command) store.Decision {
 		d, err := s.Decide(t.Context(), ratelimit.Charge{Project: project, Limit: 600}, command)
@@ -118,7 +133,6 @@ func (a Acknowledged) WantLeases(t *testing.T, s Store) {
 // got new events.
 func WantHistory(t *testing.T, name string, keeper audit.Keeper) {
 	t.Helper()
-	const longEnough = 200 * 365 * 24 * time.Hour
 	h := historytest.Open(t, keeper, audit.Retention{Age: longEnough})
 	var all []*audit.Entry
 	queries := []audit.Query{{Limit: 1000}}

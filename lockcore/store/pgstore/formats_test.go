@@ -7,13 +7,30 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/released"
 )
 
+// openRelease returns a store with the tables of a release, at the time of its last acquire.
+func openRelease(t *testing.T, release string) gateway {
+	t.Helper()
+	db := pgtest.Start(t)
+	db.Exec(t, "SET ROLE gateway;"+string(released.Read(t, release+".sql")))
+	g := start(t, db.URL())
+	g.setNow(released.Responses(t, release).End)
+	return g
+}
+
 func TestReleasedTables_OpenWhole(t *testing.T) {
 	t.Parallel()
-	db := pgtest.Start(t)
-	db.Exec(t, "SET ROLE gateway;"+string(released.Read(t, "cb5295e.sql")))
-	g := start(t, db.URL())
-	want := released.Responses(t, "cb5295e")
-	g.setNow(want.End)
-	want.WantLeases(t, g)
-	released.WantHistory(t, "cb5295e", g)
+	for _, release := range []string{"cb5295e", "215a077"} {
+		t.Run(release, func(t *testing.T) {
+			g := openRelease(t, release)
+			released.Responses(t, release).WantLeases(t, g)
+			released.WantHistory(t, release, g)
+		})
+	}
+}
+
+func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
+	t.Parallel()
+	g := openRelease(t, "215a077")
+	released.WantLine(t, "215a077", g)
+	released.WantRecords(t, "215a077", g)
 }

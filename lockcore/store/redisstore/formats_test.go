@@ -92,23 +92,39 @@ func TestReleasedFormats_AreFreedAndKeepTheirFence(t *testing.T) {
 	}
 }
 
-// The append-only file has every change, and also the audit history.
-func TestReleasedKeys_OpenWhole(t *testing.T) {
-	t.Parallel()
+// openRelease returns a store with the append-only file of a release, at the time of its last acquire.
+func openRelease(t *testing.T, release string) *Store {
+	t.Helper()
 	server := redistest.Start(t)
 	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", server.Addr)
 	must(t, err)
 	defer conn.Close() //nolint:errcheck // read to its end
-	_, err = conn.Write(append(released.Unpack(t, "cb5295e.aof.gz"), "QUIT\r\n"...))
+	_, err = conn.Write(append(released.Unpack(t, release+".aof.gz"), "QUIT\r\n"...))
 	must(t, err)
 	if replies, err := io.ReadAll(conn); err != nil || bytes.Contains(replies, []byte("\n-")) {
 		t.Fatalf("replaying the commands: %s, %v", replies, err)
 	}
 
 	s := openStore(t, server.URL())
-	want := released.Responses(t, "cb5295e")
-	s.setNow(want.End)
+	s.setNow(released.Responses(t, release).End)
 	testkit.Eventually(t, "the store is ready", func() bool { return ping(s) == nil })
-	want.WantLeases(t, s)
-	released.WantHistory(t, "cb5295e", s)
+	return s
+}
+
+func TestReleasedKeys_OpenWhole(t *testing.T) {
+	t.Parallel()
+	for _, release := range []string{"cb5295e", "215a077"} {
+		t.Run(release, func(t *testing.T) {
+			s := openRelease(t, release)
+			released.Responses(t, release).WantLeases(t, s)
+			released.WantHistory(t, release, s)
+		})
+	}
+}
+
+func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
+	t.Parallel()
+	s := openRelease(t, "215a077")
+	released.WantLine(t, "215a077", s)
+	released.WantRecords(t, "215a077", s)
 }

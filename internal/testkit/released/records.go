@@ -1,0 +1,179 @@
+package released
+
+import (
+	"encoding/json"
+	"log/slog"
+	"maps"
+	"reflect"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// records is the content of NAME.records.json: who was waiting, and the last answers of the admin listener.
+type records struct {
+	Line struct {
+		Project uuid.UUID
+		Key     string
+		Waiters []uuid.UUID // their lock tokens, in the order of their arrival
+	}
+	Usage    []usageapi.Row // has a row for each project, all of the same hour
+	Callers  []usageapi.Row
+	Jobs     []jobs.Row
+	Gateways []fleet.Gateway
+}
+
+func readRecords(t *testing.T, name string) (r records) {
+	t.Helper()
+	must(t, json.Unmarshal(Read(t, name+".records.json"), &r))
+	return r
+}
+
+// WantLine checks that the waiters of NAME.records.json keep their places when they return to another gateway.
+// The store's clock has to stand at the End of the responses.
+func WantLine(t *testing.T, name string, s store.Store) {
+	t.Helper()
+	line := readRecords(t, name).Line
+	ask := func(token uuid.UUID) store.Decision {
+		poll := lockcore.Command{
+			Op: lockcore.Acquire, Key: line.Key, Owner: token, TTL: time.Minute,
+			Waiter: middleware.Fingerprint(token), Poll: lockcore.Poll{Gateway: 1, Left: time.Minute / 2},
+		}
+		d, err := s.Decide(t.Context(), ratelimit.Charge{Project: line.Project, Limit: 600}, poll)
+		must(t, err)
+		return d
+	}
+
+	// The last returns first, so that a new line would have another order.
+	for _, token := range slices.Backward(line.Waiters) {
+		ask(token)
+	}
+	for i, token := range line.Waiters {
+		if d := ask(token); d.Lease.Verdict != lockcore.LockHeld || d.Turn.Position != i+1 {
+			t.Errorf("waiter %d gets %v, and the position %d", i+1, d.Lease.Verdict, d.Turn.Position)
+		}
+	}
+}
+
+// Keeper is a store that also has the history and the records.
+type Keeper interface {
+	store.Store
+	audit.Keeper
+}
+
+// WantRecords checks that a store has exactly the usage, the jobs and the gateways of NAME.records.json.
+func WantRecords(t *testing.T, name string, s Keeper) {
+	t.Helper()
+	want := readRecords(t, name)
+	h := historytest.Open(t, s, audit.Retention{Age: longEnough})
+	rows := history.RowsBeside(h)
+
+	want.checkUsage(t, rows.Usage)
+	want.checkJobs(t, rows.Lists, s)
+	want.checkGateways(t, rows.Lists)
+	must(t, h.Close()) // a local file can only be open once
+}
+
+// checkUsage reads the storage itself, because a usage.Meter would remove the data for its age.
+func (r records) checkUsage(t *testing.T, s usage.Storage) {
+	t.Helper()
+	type caller struct {
+		project uuid.UUID
+		usage.Caller
+	}
+	wantSums := map[uuid.UUID]usage.Sums{}
+	var total usage.Counts
+	for _, row := range r.Usage {
+		wantSums[row.ProjectID] = sumsOf(row)
+		total.Add(row.Counts)
+	}
+	wantCallers := map[caller]usage.Counts{}
+	for _, row := range r.Callers {
+		wantCallers[caller{row.ProjectID, usage.Caller{Kind: row.CallerKind, ID: row.Caller}}] = row.Counts
+	}
+
+	periods, err := s.Periods(t.Context())
+	if err != nil || len(periods) != 3 {
+		t.Fatalf("periods %+v, %v; want an hour, a day and a month", periods, err)
+	}
+	callers := map[caller]usage.Counts{}
+	for _, p := range periods {
+		sums := map[uuid.UUID]usage.Sums{}
+		selection := usage.Selection{Periods: []usage.Period{p.Period}, Callers: p.Unit == usage.Hour}
+		must(t, s.Read(t.Context(), selection, func(_ usage.Period, e usage.Entry) {
+			sums[e.Project] = e.Sums
+			for _, c := range e.Callers {
+				callers[caller{e.Project, c.Caller}] = c.Counts
+			}
+		}))
+		if p.Period != p.Unit.At(r.Usage[0].Time) || p.Counts != total || !maps.Equal(sums, wantSums) {
+			t.Errorf("%+v has the sums %+v, want %+v", p, sums, wantSums)
+		}
+	}
+	if !maps.Equal(callers, wantCallers) {
+		t.Errorf("callers %+v, want %+v", callers, wantCallers)
+	}
+}
+
+func sumsOf(row usageapi.Row) usage.Sums {
+	sums := usage.Sums{Counts: row.Counts}
+	for limit := range usage.Limits {
+		sums.Hits[limit] = row.LimitsHit[limit.String()]
+	}
+	return sums
+}
+
+func (r records) checkJobs(t *testing.T, rows lists.Storage, s store.Store) {
+	t.Helper()
+	watcher := jobs.Watch(jobs.Config{
+		Storage: rows, Store: s, Suspended: func(uuid.UUID) bool { return false }, Log: slog.New(slog.DiscardHandler),
+	})
+	defer watcher.Close(t.Context())
+	listed, err := watcher.List(t.Context(), uuid.Nil)
+	must(t, err)
+
+	// Whether a job is overdue, and so the order of the rows, depends on when the test runs.
+	facts := func(rows []jobs.Row) map[string][]any {
+		byName := map[string][]any{}
+		for _, row := range rows {
+			byName[row.Name] = []any{row.Project, row.LastSuccess, row.LastFailure, row.OverdueAt}
+		}
+		return byName
+	}
+	if got, want := facts(listed), facts(r.Jobs); !reflect.DeepEqual(got, want) {
+		t.Errorf("jobs %+v, want %+v", got, want)
+	}
+}
+
+// checkGateways reads the list itself, because a fleet.Fleet would remove the row for its age.
+func (r records) checkGateways(t *testing.T, s lists.Storage) {
+	t.Helper()
+	rows, err := s.Rows(t.Context(), "gateways", "")
+	if err != nil || len(rows) != 1 {
+		t.Fatalf("%d gateways, %v; want one", len(rows), err)
+	}
+	var got fleet.Gateway
+	must(t, json.Unmarshal(rows[0].Value, &got))
+
+	want := r.Gateways[0]
+	want.Reported = got.Reported // a gateway lists itself as it is, and not as it last reported
+	want.UptimeSeconds = got.UptimeSeconds
+	if got.Reported.Before(got.Started) || !reflect.DeepEqual(got, want) {
+		t.Errorf("gateway %+v, want %+v", got, want)
+	}
+}
