@@ -136,6 +136,11 @@ func process(t testing.TB, s settings, args ...string) *exec.Cmd {
 func (g *gateway) kill() {
 	g.t.Helper()
 	g.killed, g.ended = time.Now(), true
+	defer func() { _ = g.process.Kill() }()                                      // if the wait fails
+	testkit.Eventually(g.t, "the older requests have audit lines", func() bool { // at once, unless the machine is busy
+		return len(g.unaudited(g.traffic.answeredSoFar())) == 0
+	})
+
 	if err := g.process.Kill(); err != nil {
 		g.t.Fatal(err)
 	}

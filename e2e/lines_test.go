@@ -5,7 +5,9 @@ import (
 	"fmt"
 	"net"
 	"net/http"
+	"regexp"
 	"slices"
+	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -87,7 +89,9 @@ func TestLines_EqualTurns(t *testing.T) {
 				c := clients[i%len(clients)]
 				for token := uuid.New(); c.waitFor("key", token); token = uuid.New() {
 					isOver := taken.Add(1) > total
-					time.Sleep(5 * time.Millisecond)
+					if !isOver { // a worker that is slow to ask again would rightly miss its turn
+						c.untilWaiting("key", workers-1)
+					}
 					if c.release("key", token); isOver {
 						return
 					}
@@ -96,12 +100,10 @@ func TestLines_EqualTurns(t *testing.T) {
 			})
 		}
 		clients[0].untilWaiting("key", workers)
-		began := time.Now()
 		clients[0].release("key", first)
 		all.Wait()
-		t.Logf("turns %v, %v for each", turns, (time.Since(began) / total).Round(time.Millisecond))
 		if slices.Min(turns) < total/workers*9/10 {
-			t.Error("the turns aren't equal")
+			t.Errorf("the turns aren't equal: %v", turns)
 		}
 	})
 }
@@ -177,25 +179,44 @@ func TestLines_ThousandWaitersGoAway(t *testing.T) {
 				conns = append(conns, conn)
 			}
 			clients[0].untilWaiting(how, crowd)
-			granted := make(chan bool)
+			granted := make(chan bool, 1)
 			go func() { granted <- clients[0].waitFor(how, uuid.New()) }()
 			clients[0].untilWaiting(how, crowd+1)
 
+			reservedBefore := clients[0].gateway.reservations(t)
 			if how == "killed" {
 				c.gateway.kill()
 			}
 			for _, conn := range conns {
 				_ = conn.Close()
 			}
-			released := time.Now()
 			clients[0].release(how, first).want(http.StatusNoContent, "")
-			ok, delay := <-granted, time.Since(released)
-			t.Logf("%s: the next one waited %v", how, delay.Round(time.Millisecond))
-			if !ok || delay > 2500*time.Millisecond {
-				t.Error("that's too long")
+
+			// If each of the crowd kept the lock reserved for its second, this would take a quarter of an hour.
+			testkit.Eventually(t, "the next one has its response", func() bool { return len(granted) > 0 })
+			if !<-granted {
+				t.Errorf("%s: the next one didn't get the lock", how)
+			}
+
+			// A dead gateway counts for two more seconds, in which up to three of its waiters get a reservation.
+			const ownAndOfTheDead = 1 + 3
+			if reserved := clients[0].gateway.reservations(t) - reservedBefore; how == "killed" && reserved > ownAndOfTheDead {
+				t.Errorf("the lock was reserved %d times after the gateway had died", reserved)
 			}
 		}
 	})
+}
+
+// reservations returns how often the gateway has kept a free lock for a waiter.
+func (g *gateway) reservations(t *testing.T) int {
+	t.Helper()
+	_, metrics := g.adminGet("/metrics")
+	match := regexp.MustCompile(`(?m)^gateway_lock_reservations_total (\d+)$`).FindStringSubmatch(metrics)
+	if match == nil {
+		t.Fatalf("no metric of reservations: %.200s", metrics)
+	}
+	count, _ := strconv.Atoi(match[1]) // digits
+	return count
 }
 
 // TestLines_StandbysLeaveTheQuota takes five minutes. Each standby sends its requests to the gateways in turn.
@@ -225,18 +246,28 @@ func TestLines_StandbysLeaveTheQuota(t *testing.T) {
 	defer all.Wait()
 	defer stop()
 
-	time.Sleep(time.Minute)
-	used := map[string]int{} // by the end of the minute
+	time.Sleep(time.Minute) // the first request of each standby counts
+	last := clients[0].read("other").want(http.StatusOK, "").quota()
+	counted := 0 // requests of standbys
 	for i := range 240 {
-		r := clients[i%2].read("other").want(http.StatusOK, "")
-		used[r.header.Get("X-RateLimit-Reset")] = 600 - r.quota().remaining
 		time.Sleep(time.Second)
+		next := clients[i%2].read("other").want(http.StatusOK, "").quota()
+		if next.reset != last.reset {
+			last.remaining = next.limit
+		}
+		counted += last.remaining - next.remaining - 1
+		last = next
 	}
+
+	// They have sent about 3,000 requests. One counts if a busy machine delays it by five seconds, and that can
+	// happen to all standbys at once.
+	if counted > standbys {
+		t.Errorf("%d requests of standbys were counted", counted)
+	}
+
 	clients[0].untilWaiting("leader", standbys)
-	released := time.Now()
 	clients[0].release("leader", leader).want(http.StatusNoContent, "")
-	<-elected
-	t.Logf("counted requests, with a read each second: %v; the successor took %v", used, time.Since(released))
+	testkit.Eventually(t, "a standby takes over", func() bool { return len(elected) > 0 })
 }
 
 type roundRobin struct {

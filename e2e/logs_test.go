@@ -3,6 +3,7 @@ package e2e
 import (
 	"bytes"
 	"encoding/json"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -89,6 +90,12 @@ func (tr *traffic) addAnswered(requestID string) {
 	tr.answered = append(tr.answered, answer{requestID, time.Now()})
 }
 
+func (tr *traffic) answeredSoFar() []answer {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	return slices.Clone(tr.answered)
+}
+
 func (tr *traffic) takeAnswered() (all []answer) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
@@ -163,25 +170,39 @@ func (g *gateway) checkLogs() {
 			g.t.Errorf("the service log has a line that isn't JSON: %s", line)
 		}
 	}
+	for _, id := range g.unaudited(g.traffic.takeAnswered()) {
+		g.t.Errorf("request %s got a response, but has no audit line", id)
+	}
+	if secret := g.traffic.findSecret(stdout + stderr); secret != "" {
+		g.t.Errorf("the secret %q is in the logs:\n%s%s", secret, stdout, stderr)
+	}
+}
+
+// unaudited returns the ids of the requests that lack an audit line, but for those of the last second before a kill.
+func (g *gateway) unaudited(answered []answer) (ids []string) {
+	g.t.Helper()
+	if g.command[0] != "serve" {
+		return nil
+	}
 	audited, summarized := map[string]bool{}, 0
-	for _, line := range completeLines(stdout) {
+	for _, line := range completeLines(g.stdout.String()) {
 		if n := summarizedRequests(line); n > 0 {
 			summarized += n
 		} else {
 			audited[auditedID(g.t, line)] = true
 		}
 	}
-	for _, a := range g.traffic.takeAnswered() {
-		if g.settings["GATEWAY_AUDIT_LOG"] != "" || audited[a.requestID] || g.killed.Sub(a.at) < time.Second && !g.killed.IsZero() {
+
+	for _, a := range answered {
+		isCutShort := !g.killed.IsZero() && g.killed.Sub(a.at) < time.Second
+		if g.settings["GATEWAY_AUDIT_LOG"] != "" || audited[a.requestID] || isCutShort {
 			continue
 		}
 		if summarized--; summarized < 0 {
-			g.t.Errorf("request %s got a response, but has no audit line", a.requestID)
+			ids = append(ids, a.requestID)
 		}
 	}
-	if secret := g.traffic.findSecret(stdout + stderr); secret != "" {
-		g.t.Errorf("the secret %q is in the logs:\n%s%s", secret, stdout, stderr)
-	}
+	return ids
 }
 
 // summarizedRequests returns the number of requests that an audit line summarizes, or 0 if it is about

@@ -16,24 +16,24 @@ import (
 )
 
 const (
-	scheduleStarts   = 30
-	scheduleInterval = 15 * time.Second
-	scheduleOnce     = 9 // seconds
+	scheduleStarts = 30
+	scheduleOnce   = 9 // seconds
 )
 
 // scheduleRounds are played in turn. Their number isn't a multiple of three, so each meets every client.
 var scheduleRounds = []struct {
 	takes            int // seconds
 	sigterm, restart bool
-	runs             int // that must complete
+	overruns         bool // the next round starts before this one has ended
+	runs             int  // that must complete
 }{
 	{takes: 0, runs: 1},
 	{takes: 8, runs: 1}, // its mark is still there at the next start
 	{takes: 5, sigterm: true, runs: 1},
 	{takes: 11, runs: 1}, // longer than the period
 	{takes: 3, restart: true, runs: 1},
-	{takes: 22, runs: 1}, // still running at the next start,
-	{takes: 0, runs: 0},  // which is skipped, as documented
+	{takes: 22, overruns: true, runs: 1}, // still running at the next start,
+	{takes: 0, runs: 0},                  // which is skipped, as documented
 }
 
 // TestSchedule starts three workers, one for each client, like cron on machines whose clocks differ.
@@ -48,10 +48,9 @@ func TestSchedule(t *testing.T) {
 	}
 	g := start(t, settings{"GATEWAY_ADDR": redistest.FreeAddr(t)})
 	c, log, drift := g.client(t, uuid.New()), writeFile(t, "log", ""), rand.New(rand.NewPCG(1, 2))
-	workers, begin := map[string]*example{}, time.Now()
+	workers := map[string]*example{} // that may still be running
 	for n := range scheduleStarts {
 		round := scheduleRounds[n%len(scheduleRounds)]
-		time.Sleep(time.Until(begin.Add(time.Duration(n) * scheduleInterval)))
 		for i := range programs {
 			time.Sleep(time.Duration(drift.IntN(900)) * time.Millisecond)
 			worker := (n + i) % len(programs)
@@ -70,9 +69,17 @@ func TestSchedule(t *testing.T) {
 			time.Sleep(3 * time.Second) // the job ends meanwhile
 			g.run()
 		}
-	}
-	for _, worker := range workers {
-		worker.wantSuccess()
+
+		// The next round begins when this run's period is over, however late the run has started.
+		left := scheduleOnce + 1
+		if !round.overruns {
+			for _, worker := range workers {
+				worker.wantSuccess()
+			}
+			clear(workers)
+			left -= round.takes
+		}
+		time.Sleep(time.Duration(left) * time.Second)
 	}
 	checkSchedule(t, contents(t, log))
 }

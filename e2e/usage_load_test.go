@@ -163,6 +163,8 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 	s := settings{
 		"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "2s", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required",
 		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", fmt.Sprintf("projects: {%s: {requests_per_minute: 500, locks_per_minute: 100}}", limited)),
+
+		"GATEWAY_SHUTDOWN_TIMEOUT": "50s", // a gateway that stops has to outlast the outage, also on a busy machine
 	}
 	gateways := []*gateway{start(t, s), start(t, s), start(t, s)}
 	var stops []func()
@@ -172,6 +174,7 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 	restartGateway := func(i int) {
 		stops[i]()
 		gateways[i].stop()
+		t.Logf("gateway %d has stopped:\n%s", i, gateways[i].stderr) // it says if sums were left unwritten
 		gateways[i].run()
 		stops[i] = clients.start(t, gateways[i])
 	}
@@ -198,7 +201,13 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 	for _, stop := range stops {
 		stop()
 	}
-	time.Sleep(11 * time.Second)
+
+	var sent int64
+	for _, counts := range clients.counts {
+		t.Logf("the clients counted %+v", *counts)
+		sent += counts.All()
+	}
+	untilUsageHas(t, gateways[0], sent)
 
 	for _, g := range gateways {
 		for _, by := range []string{"project", "day", "hour", "caller"} {
@@ -209,11 +218,19 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 			}
 		}
 	}
-	for _, counts := range clients.counts {
-		t.Logf("%+v", *counts)
-	}
 	if t.Logf("%d replies were cut off", cutter.cuts.Load()); cutter.cuts.Load() == 0 {
 		t.Error("no reply was cut off")
+	}
+}
+
+// untilUsageHas waits until all gateways have written their sums. The caller reports if they never do.
+func untilUsageHas(t *testing.T, g *gateway, requests int64) {
+	t.Helper()
+	for range maxWait / time.Second {
+		if g.usageTotal(t, "--since", "2d").All() >= requests {
+			return
+		}
+		time.Sleep(time.Second)
 	}
 }
 

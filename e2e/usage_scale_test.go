@@ -67,7 +67,7 @@ func TestUsageScenario_MillionCallers(t *testing.T) {
 		})
 	}
 	senders.Wait()
-	time.Sleep(11 * time.Second)
+	untilUsageHas(t, gateways[0], sent.Load()+projects) // with the acquires
 
 	if total := gateways[0].usageTotal(t, "--since", "2d", "--by", "day"); total.Requests != sent.Load() || next.Load() < callers {
 		t.Errorf("usage has %d of %d requests, from about %d callers", total.Requests, sent.Load(), next.Load())

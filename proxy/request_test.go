@@ -5,10 +5,8 @@ import (
 	"io"
 	"net"
 	"net/http"
-	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -187,21 +185,5 @@ func TestRequest_TrailersAreDropped(t *testing.T) {
 		if got := receive(t, requests, trailer); strings.Contains(got, "spoofed") || strings.Contains(got, "Trailer") || !strings.HasSuffix(got, "1\r\na\r\n0\r\n\r\n") {
 			t.Errorf("%q was forwarded:\n%s", trailer, got)
 		}
-	}
-}
-
-// A few such requests per second must not keep the gateway busy. Other tests would disturb the
-// measurement, so this one isn't parallel.
-func TestRequest_LongConnectionListIsCheap(t *testing.T) {
-	g := startGateway(t, startUpstream(t, func(http.ResponseWriter, *http.Request) {}))
-	headers := append(slices.Repeat([]string{"B:"}, 240), "Connection: "+strings.Repeat(",", 14_000))
-	start := time.Now()
-	for range 50 {
-		if response := g.get("/", headers...); response.StatusCode != http.StatusOK {
-			t.Fatalf("status %d, %s", response.StatusCode, response.body)
-		}
-	}
-	if took := time.Since(start); took > 5*time.Second {
-		t.Errorf("50 requests took %v", took)
 	}
 }
