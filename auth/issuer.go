@@ -26,6 +26,7 @@ type Issuer struct {
 	Subjects     []string
 	Claims       map[string][]string
 	Permissions  []string
+	Scopes       []string
 
 	JWKSFile string       // file with its key set, which is followed
 	Rules    []IssuerRule // the first that matches a token decides; without a match, the token is refused
@@ -47,7 +48,7 @@ func (i Issuer) AllRules() []IssuerRule {
 
 func (i Issuer) ownRule() IssuerRule {
 	return IssuerRule{
-		Audiences: i.Audiences, Subjects: i.Subjects, Claims: i.Claims,
+		Audiences: i.Audiences, Subjects: i.Subjects, Claims: i.Claims, Scopes: i.Scopes,
 		Project: i.Project, ProjectClaim: i.ProjectClaim, Role: i.Role, Permissions: i.Permissions,
 	}
 }

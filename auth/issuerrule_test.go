@@ -67,6 +67,27 @@ func TestRules_FirstMatchDecides(t *testing.T) {
 	})
 }
 
+func TestScopes_TokenNeedsAll(t *testing.T) {
+	const rule = "{audience: api, project: PROJECT, scopes: [orders:write, openid]}"
+	for _, entry := range []string{rule, "rules: [" + rule + "]"} {
+		synctest.Test(t, func(t *testing.T) {
+			v, _ := (&issuer{handler: provider(login, setOf(t, "EdDSA"))}).trust(t, issuersIn(entry)...)
+			for _, members := range []string{
+				`"scope":"openid email orders:write"`, `"scp":"orders:write openid"`,
+				`"scope":["openid","orders:write"]`, `"scp":["openid","orders:write"]`,
+			} {
+				accepted(t, v, issuedWith(t, `"aud":"api",`+members))
+			}
+			for _, members := range []string{
+				`"sub":"u"`, `"scope":"openid"`, `"scope":"openid orders:writer"`, `"scope":"openid Orders:Write"`,
+				`"scope":"openid,orders:write"`, `"scope":"openid\torders:write"`, `"scopes":"openid orders:write"`, `"scope":null`,
+			} {
+				refused(t, v, issuedWith(t, `"aud":"api",`+members), "lacks a scope")
+			}
+		})
+	}
+}
+
 func TestIssuers_EmptyListAdmitsNobody(t *testing.T) {
 	for _, entry := range []string{
 		"{audience: api, project: PROJECT, subjects: []}",

@@ -52,15 +52,34 @@ func (p *parser) ruleFields(rule *auth.IssuerRule, word func(*yaml.Node) string)
 		"project_claim": func(n *yaml.Node) { rule.ProjectClaim = word(n) },
 		"role":          func(n *yaml.Node) { rule.Role = oneOf(p, n, auth.AuthUser, auth.Guest, auth.ServiceRole) },
 		"permissions":   func(n *yaml.Node) { rule.Permissions = listOf(p, n, p.permission) },
+		"scopes":        func(n *yaml.Node) { rule.Scopes = p.scopeList(n) },
 		"claims": func(n *yaml.Node) {
 			rule.Claims = map[string][]string{}
 			before := p.errs.count
-			p.mapping(n, func(key, value *yaml.Node) { rule.Claims[p.exact(key)] = choices(value, p.claimValue) })
+			p.mapping(n, func(key, value *yaml.Node) { rule.Claims[p.claimName(key)] = choices(value, p.claimValue) })
 			if len(rule.Claims) == 0 && p.errs.count == before {
 				p.errorf(n.Line, "names no claim, so it would match every token; write for example {groups: admins}")
 			}
 		},
 	}
+}
+
+func (p *parser) scopeList(n *yaml.Node) []string {
+	isEmptyList := n.Kind == yaml.SequenceNode && len(n.Content) == 0
+	if isEmptyList || isEmpty(n) {
+		p.errorf(n.Line, "is empty, so it restricts nothing; name those that a token needs, as in [orders:write]")
+		return nil
+	}
+	return boundedList(p, n, p.exact)
+}
+
+func (p *parser) claimName(n *yaml.Node) string {
+	name := p.exact(n)
+	if (name == "scope" || name == "scp") && !isTagged(n) {
+		p.warnf(n.Line, "a claim is compared whole, so a token that has several scopes in one text gets 401; "+
+			"list the needed ones in the field scopes, beside claims")
+	}
+	return name
 }
 
 // claimValue returns a value as the text that a token's claim is compared with.
@@ -120,6 +139,9 @@ func hides(first, later auth.IssuerRule) bool {
 		return false
 	}
 	if len(first.Subjects) > 0 && !includes(first.Subjects, later.Subjects) {
+		return false
+	}
+	if len(first.Scopes) > 0 && !includes(later.Scopes, first.Scopes) {
 		return false
 	}
 	for name, values := range first.Claims {

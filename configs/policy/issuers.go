@@ -62,6 +62,7 @@ func withRule(issuer auth.Issuer, rule auth.IssuerRule) auth.Issuer {
 	issuer.Audiences = rule.Audiences
 	issuer.Subjects = rule.Subjects
 	issuer.Claims = rule.Claims
+	issuer.Scopes = rule.Scopes
 	issuer.Project = rule.Project
 	issuer.ProjectClaim = rule.ProjectClaim
 	issuer.Role = rule.Role

@@ -14,8 +14,8 @@ const (
 	minutesPerMonth = 31 * minutesPerDay // in the longest month
 )
 
-// scope is a project, a plan or the default that sets limits.
-type scope struct {
+// level is a project, a plan or the default that sets limits.
+type level struct {
 	path []string
 	line int
 	plan string
@@ -24,47 +24,47 @@ type scope struct {
 
 func (p *parser) noteLimits(n *yaml.Node, own Limits, plan string) {
 	if own != (Limits{}) {
-		p.scopes = append(p.scopes, scope{slices.Clone(p.path), n.Line, plan, own})
+		p.levels = append(p.levels, level{slices.Clone(p.path), n.Line, plan, own})
 	}
 }
 
-// checkLimits runs last, because a limit may be inherited from further down in the file. A scope gets a warning only
+// checkLimits runs last, because a limit may be inherited from further down in the file. A level gets a warning only
 // if it sets one of the fields concerned, so that a plan's mistake isn't repeated for each of its projects.
 func (p *parser) checkLimits() {
-	for _, s := range p.scopes {
-		all := s.own
-		all.inherit(p.policy.plans[s.plan])
+	for _, at := range p.levels {
+		all := at.own
+		all.inherit(p.policy.plans[at.plan])
 		all.inherit(p.policy.defaults)
 
-		p.path = s.path
-		project, caller := s.quotas(all)
-		p.checkReachable(s, project)
-		p.checkReachable(s, caller)
-		p.checkCallerMinute(s, project[0], caller[0])
-		p.checkCallerDay(s, project[1:], caller[0], caller[1])
-		p.checkRefusal(s, all)
+		p.path = at.path
+		project, caller := at.quotas(all)
+		p.checkReachable(at, project)
+		p.checkReachable(at, caller)
+		p.checkCallerMinute(at, project[0], caller[0])
+		p.checkCallerDay(at, project[1:], caller[0], caller[1])
+		p.checkRefusal(at, all)
 	}
 	p.path = nil
 }
 
-// quota is one limit on forwarded requests, as it applies in a scope.
+// quota is one limit on forwarded requests, as it applies at a level.
 type quota struct {
 	field   string
 	minutes int64 // length of its period
 	limit   int64 // 0: none
-	isOwn   bool  // the scope sets it itself
+	isOwn   bool  // the level sets it itself
 }
 
 // quotas returns the limits of a project and those of one caller, each from the shortest period to the longest.
-func (s scope) quotas(all Limits) (project, caller []quota) {
+func (at level) quotas(all Limits) (project, caller []quota) {
 	project = []quota{
-		{"requests_per_minute", 1, all.RequestsPerMinute, s.own.RequestsPerMinute > 0},
-		{"requests_per_day", minutesPerDay, all.RequestsPerDay, s.own.RequestsPerDay > 0},
-		{"requests_per_month", minutesPerMonth, all.RequestsPerMonth, s.own.RequestsPerMonth > 0},
+		{"requests_per_minute", 1, all.RequestsPerMinute, at.own.RequestsPerMinute > 0},
+		{"requests_per_day", minutesPerDay, all.RequestsPerDay, at.own.RequestsPerDay > 0},
+		{"requests_per_month", minutesPerMonth, all.RequestsPerMonth, at.own.RequestsPerMonth > 0},
 	}
 	caller = []quota{
-		{"caller_requests_per_minute", 1, all.CallerRequestsPerMinute, s.own.CallerRequestsPerMinute > 0},
-		{"caller_requests_per_day", minutesPerDay, all.CallerRequestsPerDay, s.own.CallerRequestsPerDay > 0},
+		{"caller_requests_per_minute", 1, all.CallerRequestsPerMinute, at.own.CallerRequestsPerMinute > 0},
+		{"caller_requests_per_day", minutesPerDay, all.CallerRequestsPerDay, at.own.CallerRequestsPerDay > 0},
 	}
 	return project, caller
 }
@@ -75,8 +75,8 @@ func (q quota) restricts() bool { return 0 < q.limit && q.limit < MaxPerMinute }
 // most returns how many requests the quota admits in a period.
 func (q quota) most(minutes int64) int64 { return q.limit * max(1, minutes/q.minutes) }
 
-// checkReachable warns if an inherited limit is always hit before one that the scope sets for another period.
-func (p *parser) checkReachable(s scope, quotas []quota) {
+// checkReachable warns if an inherited limit is always hit before one that the level sets for another period.
+func (p *parser) checkReachable(at level, quotas []quota) {
 	for _, own := range quotas {
 		if !own.isOwn || !own.restricts() {
 			continue
@@ -84,22 +84,22 @@ func (p *parser) checkReachable(s scope, quotas []quota) {
 
 		for _, inherited := range quotas {
 			if !inherited.isOwn && inherited.restricts() && inherited.most(own.minutes) < own.limit {
-				p.warnf(s.line, "%s (%d) can't be reached, because the inherited %s (%d) allows only %d; set %[3]s here too",
+				p.warnf(at.line, "%s (%d) can't be reached, because the inherited %s (%d) allows only %d; set %[3]s here too",
 					own.field, own.limit, inherited.field, inherited.limit, inherited.most(own.minutes))
 			}
 		}
 	}
 }
 
-func (p *parser) checkCallerMinute(s scope, project, caller quota) {
+func (p *parser) checkCallerMinute(at level, project, caller quota) {
 	setsEither := project.isOwn || caller.isOwn
 	if setsEither && project.restricts() && caller.restricts() && project.limit <= caller.limit {
-		p.warnf(s.line, "%s (%d) has no effect; make it lower than %s (%d)", caller.field, caller.limit, project.field, project.limit)
+		p.warnf(at.line, "%s (%d) has no effect; make it lower than %s (%d)", caller.field, caller.limit, project.field, project.limit)
 	}
 }
 
 // checkCallerDay warns if callers are limited, but one of them can still use up the project's day or month in a day.
-func (p *parser) checkCallerDay(s scope, longer []quota, callerMinute, callerDay quota) {
+func (p *parser) checkCallerDay(at level, longer []quota, callerMinute, callerDay quota) {
 	caller := callerDay
 	if callerDay.limit == 0 {
 		caller = callerMinute
@@ -111,7 +111,7 @@ func (p *parser) checkCallerDay(s scope, longer []quota, callerMinute, callerDay
 	for _, project := range longer {
 		setsEither := project.isOwn || caller.isOwn
 		if setsEither && project.restricts() && project.limit <= caller.most(minutesPerDay) {
-			p.warnf(s.line, "one user or visitor can use up %s (%d) within a day, despite %s (%d); set caller_requests_per_day below %[2]d",
+			p.warnf(at.line, "one user or visitor can use up %s (%d) within a day, despite %s (%d); set caller_requests_per_day below %[2]d",
 				project.field, project.limit, caller.field, caller.limit)
 			return
 		}
@@ -119,11 +119,11 @@ func (p *parser) checkCallerDay(s scope, longer []quota, callerMinute, callerDay
 }
 
 // checkRefusal warns where when_store_unavailable looks as if it protected a limit per day or month.
-func (p *parser) checkRefusal(s scope, all Limits) {
+func (p *parser) checkRefusal(at level, all Limits) {
 	hasLongLimit := cmp.Or(all.RequestsPerDay, all.RequestsPerMonth) > 0
-	setsEither := s.own.WhenUnavailable == Refuse || cmp.Or(s.own.RequestsPerDay, s.own.RequestsPerMonth) > 0
+	setsEither := at.own.WhenUnavailable == Refuse || cmp.Or(at.own.RequestsPerDay, at.own.RequestsPerMonth) > 0
 	if setsEither && hasLongLimit && all.WhenUnavailable == Refuse && all.WhenUsageUnavailable == "" {
-		p.warnf(s.line, "when_store_unavailable: refuse doesn't cover requests_per_day and requests_per_month, so they can be exceeded "+
+		p.warnf(at.line, "when_store_unavailable: refuse doesn't cover requests_per_day and requests_per_month, so they can be exceeded "+
 			"while usage is unavailable; add when_usage_unavailable: refuse, or allow if that is meant")
 	}
 }

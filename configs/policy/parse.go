@@ -62,7 +62,7 @@ type parser struct {
 	expanded  int              // values visited, with aliases expanded
 	planUses  map[string]place // the first use of each plan, which may come before its definition
 	misplaced []pastedKey      // revoked keys that are listed under another project than their own
-	scopes    []scope          // where limits are set
+	levels    []level          // where limits are set
 }
 
 func (p *parser) sections(root *yaml.Node) {
