@@ -17,19 +17,25 @@ type Explanation struct {
 
 // Explain returns all limits of a project, as [Policy.Project] finds them.
 func (p *Policy) Explain(id uuid.UUID) []Explanation {
+	project := p.orDefault().projects[id]
+	return override(p.ExplainPlan(project.Plan), project.explain("project"))
+}
+
+// ExplainPlan is like Explain, for a project that has this plan and no limits of its own. The name may be empty.
+func (p *Policy) ExplainPlan(name string) []Explanation {
 	p = p.orDefault()
-	project := p.projects[id]
-	all := builtIn.explain("built in")
-	for _, overrides := range [][]Explanation{
-		p.defaults.explain("default"), p.plans[project.Plan].explain("plan " + project.Plan), project.explain("project"),
-	} {
-		for i, limit := range overrides {
-			if limit.Value != unlimited && limit.Value != "" {
-				all[i] = limit
-			}
+	defaults := override(builtIn.explain("built in"), p.defaults.explain("default"))
+	return override(defaults, p.plans[name].explain("plan "+name))
+}
+
+// override replaces the inherited limits with those that are set.
+func override(inherited, own []Explanation) []Explanation {
+	for i, limit := range own {
+		if limit.Value != unlimited && limit.Value != "" {
+			inherited[i] = limit
 		}
 	}
-	return all
+	return inherited
 }
 
 // Plans returns the names of the plans, in order.

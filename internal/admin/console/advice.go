@@ -2,8 +2,8 @@ package console
 
 import (
 	"cmp"
+	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/google/uuid"
@@ -25,16 +25,22 @@ type Hit struct {
 // Advice says how to raise a limit that was hit.
 type Advice struct {
 	Hit
-	Value, Source string // as in policy.Explanation
-	Suggested     int64  // 0 if the limit has been removed since
+	Value, Source string     // as in policy.Explanation
+	Plan          *PlanOffer // nil if no plan fits
+	Suggested     int64      // for a limit of the project's own; 0 if the limit has been removed since
+	IsOwn         bool       // the project's entry sets the limit
+	IsPerCaller   bool       // the limit is for one user or visitor
 	Edit          PolicyEdit
 	Dominant      *Dominant // nil if no caller dominates, or if the project has a limit per caller
 }
+
+func isPerCaller(field string) bool { return strings.HasPrefix(field, "caller_") }
 
 // Dominant is the user or visitor that sent most of a project's forwarded requests.
 type Dominant struct {
 	ID      string
 	Percent int64
+	Field   string // the limit per caller that would have stopped it
 }
 
 // hitsIn returns the limits that were hit in a period, the one with the most refusals first.
@@ -74,23 +80,57 @@ func (c *Console) advise(data *projectData) (all []Advice) {
 	text, err := input.ReadText(data.PolicyFile)
 	canEdit := err == nil || data.PolicyFile == ""
 	for _, hit := range hits {
-		limit := explain(c.Policy(), data.ID, hit.Field)
-		current, _ := strconv.ParseInt(limit.Value, 10, 64) // 0 if it's unlimited
-		advice := Advice{Hit: hit, Value: limit.Value, Source: limit.Source, Suggested: 2 * current}
-		if canEdit && current > 0 {
-			advice.Edit = setLimit(string(text), data.ID, hit.Field, advice.Suggested)
-		}
-		if strings.HasPrefix(hit.Field, "requests_") && data.Policy.CallerRequestsPerMinute == 0 {
-			advice.Dominant = dominant(data.Usage.Callers)
+		advice := c.adviceFor(hit, data)
+		if canEdit && advice.Suggested > 0 {
+			advice.Edit = setLimit(string(text), data.ID, advice.Field, advice.Suggested)
 		}
 		all = append(all, advice)
 	}
 	return all
 }
 
+func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
+	hasOnlyCallerDay := data.Policy.CallerRequestsPerMinute == 0 && data.Policy.CallerRequestsPerDay > 0
+	if isPerCaller(hit.Field) && hasOnlyCallerDay { // usage counts the refusals of both under one name
+		hit.Field = "caller_requests_per_day"
+	}
+
+	limit := explain(c.Policy(), data.ID, hit.Field)
+	advice := Advice{Hit: hit, Value: limit.Value, Source: limit.Source, IsOwn: limit.Source == "project", IsPerCaller: isPerCaller(hit.Field)}
+	if field := missingCallerLimit(hit.Field, data.Policy.Limits); field != "" {
+		advice.Dominant = dominant(data.Usage.Callers, field)
+	}
+
+	current := amount(limit)
+	if current == math.MaxInt64 {
+		return advice
+	}
+
+	// After a downgrade, the project may have used far more than its limit.
+	needed := max(current, data.Usage.spent[hit.Field])
+	advice.Plan = fittingPlan(c.Policy(), data.Policy.Plan, hit.Field, needed)
+	advice.Suggested = 2 * current
+	for advice.Suggested <= needed {
+		advice.Suggested *= 2
+	}
+	return advice
+}
+
+// missingCallerLimit returns the limit per caller that would protect a limit that was hit, unless the project has it.
+func missingCallerLimit(hit string, limits policy.Limits) (field string) {
+	isLong := hit == "requests_per_day" || hit == "requests_per_month"
+	switch {
+	case hit == "requests_per_minute" && limits.CallerRequestsPerMinute == 0:
+		return "caller_requests_per_minute"
+	case isLong && limits.CallerRequestsPerDay == 0:
+		return "caller_requests_per_day"
+	}
+	return ""
+}
+
 // dominant may return nil. It leaves out keys, which have no limit per caller, and lock requests, which have a quota of
 // their own.
-func dominant(callers []CallerRow) *Dominant {
+func dominant(callers []CallerRow, field string) *Dominant {
 	var all int64
 	for _, row := range callers {
 		all += row.Requests
@@ -98,7 +138,7 @@ func dominant(callers []CallerRow) *Dominant {
 	for _, row := range callers {
 		isPerson := row.Caller.Kind == usage.User || row.Caller.Kind == usage.Address
 		if percent := 100 * row.Requests / max(all, 1); isPerson && percent >= dominantPercent {
-			return &Dominant{row.Caller.ID, percent}
+			return &Dominant{row.Caller.ID, percent, field}
 		}
 	}
 	return nil
@@ -106,10 +146,5 @@ func dominant(callers []CallerRow) *Dominant {
 
 // explain returns a limit of a project, by its field.
 func explain(p *policy.Policy, project uuid.UUID, field string) policy.Explanation {
-	for _, limit := range p.Explain(project) {
-		if limit.Field == field {
-			return limit
-		}
-	}
-	return policy.Explanation{}
+	return find(p.Explain(project), field)
 }

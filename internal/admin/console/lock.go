@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/slots"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -35,7 +36,8 @@ type lockData struct {
 	Freed    *audit.Entry // the request that has just freed a lease here
 	NotFreed string       // why a lease wasn't freed
 
-	Suspended, Exhausted bool // the project is suspended; its quota is used up
+	Policy    policy.Project
+	Exhausted bool // the project's quota is used up
 
 	History  *History
 	Until    *time.Time // end of the past that is shown; nil: now
@@ -84,9 +86,9 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 	data.Lease, data.Problem = Lease{Result: d.Lease, At: d.At}, err
 	data.Waiting = c.waiting(store.LockID{Project: project, Key: key}, d.Lease)
 	data.Slots = c.readSlots(limited, project, key)
-	limits := c.Policy().Project(project)
-	data.Invalid, data.Suspended = middleware.CheckKey(key), limits.Suspended
-	data.Exhausted = Quota{d.Quota.Used, limits.LocksPerMinute}.Exhausted()
+	data.Policy = c.Policy().Project(project)
+	data.Invalid = middleware.CheckKey(key)
+	data.Exhausted = Quota{d.Quota.Used, data.Policy.LocksPerMinute}.Exhausted()
 	ev, now := data.readEvents(ctx, audit.Position{}), time.Now() // after the store, so that they explain what it said
 	if err == nil {
 		ev.current, now = &data.Lease, d.At

@@ -69,7 +69,7 @@ type projectData struct {
 	projectState
 	Policy     policy.Project
 	PolicyFile string // empty without one
-	Limits     []policy.Explanation
+	Limits     []LimitRow
 	Usage      ProjectUsage
 	Advice     []Advice
 	Errors     []EventRow // the latest first
@@ -104,7 +104,7 @@ func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 	}
 	ctx, h := r.Context(), c.history()
 	data := projectData{
-		Policy: c.Policy().Project(project), Limits: c.Policy().Explain(project), PolicyFile: c.PolicyStatus().Path,
+		Policy: c.Policy().Project(project), Limits: limitRows(c.Policy(), project), PolicyFile: c.PolicyStatus().Path,
 		After: r.FormValue("after"), History: h,
 	}
 	var both sync.WaitGroup // so that a store that is down costs one timeout

@@ -34,6 +34,7 @@ type ProjectRow struct {
 	usage.Counts
 	Plan      string
 	Suspended bool
+	Denied    bool   // as in policy.Project
 	Quota     *Quota // for the period; nil if it has none
 }
 
@@ -88,6 +89,7 @@ func (c *Console) addPolicy(row *ProjectRow, period Period) {
 	project := c.Policy().Project(row.ID)
 	row.Plan = project.Plan
 	row.Suspended = project.Suspended
+	row.Denied = project.Denied
 	row.Quota = quotaFor(period, row.Requests, project.Limits)
 }
 

@@ -33,6 +33,8 @@ type ProjectUsage struct {
 	Chosen  bool   // the address names that period
 	Callers []CallerRow
 	hits    []Hit // in that period
+
+	spent map[string]int64 // of the limits per day and month, by their field
 }
 
 // Tile is the usage of a billing period.
@@ -70,6 +72,9 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 		sum := sumOf(byDay, period)
 		u.Tiles = append(u.Tiles, Tile{sum, quotaFor(period, sum.Requests, limits)})
 	}
+
+	today, month := billing[0], billing[2]
+	u.spent = map[string]int64{"requests_per_day": sumOf(byDay, today).Requests, "requests_per_month": sumOf(byDay, month).Requests}
 	u.Days = newChart("Requests by day", trafficSeries, u.linkedColumns(project, byDay, days), limits.RequestsPerDay, "requests_per_day")
 
 	byHour := u.read(ctx, usage.Query{Project: project, Since: hourOf(now).End.Add(-keptHours * time.Hour), By: usage.ByHour})
