@@ -28,6 +28,7 @@ import (
 )
 
 const accessPolicy = `
+unlisted_projects: deny
 routes:
   /off:       {auth: off}
   /optional:  {auth: optional}
@@ -35,7 +36,7 @@ routes:
   /service:   {auth: service_role}
   /users:     {auth: {roles: [authenticated]}}
   /visitors:  {auth: {roles: [anon, anonymous]}, preflight: refuse}
-  /ours:      {auth: {roles: [service_role, authenticated], projects: [OURS, SUSPENDED]}}
+  /ours:      {auth: {roles: [service_role, authenticated], projects: [OURS, SUSPENDED, PARTLY, FULLY, UNLISTED]}}
   /admin:     {auth: {roles: [service_role], projects: [OURS], permissions: [admin, audit]}}
   /dashboard: {auth: {roles: [service_role]}, preflight: forward}
   /noroles:   {auth: {roles: []}}
@@ -51,7 +52,10 @@ issuers:
       - {audience: api, project: OURS}
 projects:
   OURS:      {revoked_keys: [revoked]}
+  THEIRS:    {}
   SUSPENDED: {suspended: true}
+  PARTLY:    {suspended: partly}
+  FULLY:     {suspended: fully}
 `
 
 // In these tables, "in" means that the request reaches the API. Each row is a credential, and each column a route.
@@ -76,12 +80,18 @@ const (
 	halfAdmin   in  in       in       in      403   403      in   403   in        403     403       403
 	adminKey    in  in       in       in      403   403      in   in    in        403     403       403
 	theirKey    in  in       in       in      403   403      403  403   in        403     403       403
-	suspended   in  in       in       in      403   403      403  403   403       403     403       403`
+	suspended   in  in       in       in      403   403      403  403   403       403     403       403
+	partly      in  in       in       in      403   403      403  403   403       403     403       403
+	fully       in  403      403      403     403   403      403  403   403       403     403       403
+	fullyUser   in  403      403      403     403   403      403  403   403       403     403       403
+	unlisted    in  403      403      403     403   403      403  403   403       403     403       403
+	unlistedWeb in  403      403      403     403   403      403  403   403       403     403       403`
 
 	// Event streams and WebSockets are like plain requests, except for this.
 	streams = `
 	            off optional required service users visitors ours admin dashboard noroles noproject deny
-	suspended   in  403      403      403     403   403      403  403   403       403     403       403`
+	suspended   in  403      403      403     403   403      403  403   403       403     403       403
+	partly      in  403      403      403     403   403      403  403   403       403     403       403`
 
 	// Each names the current lease of its project, if that can have one.
 	fencedRequests = `
@@ -104,7 +114,12 @@ const (
 	halfAdmin   403 403      403      403     403   403      403  403   403       403     403       403
 	adminKey    403 403      403      403     403   403      403  403   403       403     403       403
 	theirKey    in  in       in       in      403   403      403  403   in        403     403       403
-	suspended   403 403      403      403     403   403      403  403   403       403     403       403`
+	suspended   403 403      403      403     403   403      403  403   403       403     403       403
+	partly      403 403      403      403     403   403      403  403   403       403     403       403
+	fully       403 403      403      403     403   403      403  403   403       403     403       403
+	fullyUser   403 403      403      403     403   403      403  403   403       403     403       403
+	unlisted    403 403      403      403     403   403      403  403   403       403     403       403
+	unlistedWeb 403 403      403      403     403   403      403  403   403       403     403       403`
 
 	// "cors" means that the client gets only the status and the CORS headers. These routes forward preflights whatever
 	// the credential is. To the others, and to every guard, a preflight is a plain request.
@@ -217,6 +232,7 @@ func (d *doors) fenceOf(credential string) string {
 
 func openDoors(t *testing.T) *doors {
 	ours, theirs, suspended := uuid.New(), uuid.New(), uuid.New()
+	partly, fully, unlisted := uuid.New(), uuid.New(), uuid.New()
 	keys, sign := startIssuer(t)
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Upgrade") != "" {
@@ -228,7 +244,10 @@ func openDoors(t *testing.T) *doors {
 		_, _ = io.WriteString(w, "content") // also after OPTIONS, like http.FileServer
 	}))
 	t.Cleanup(api.Close)
-	text := strings.NewReplacer("OURS", ours.String(), "SUSPENDED", suspended.String(), "KEYS", "'"+keys+"'").Replace(accessPolicy)
+	text := strings.NewReplacer(
+		"OURS", ours.String(), "THEIRS", theirs.String(), "SUSPENDED", suspended.String(),
+		"PARTLY", partly.String(), "FULLY", fully.String(), "UNLISTED", unlisted.String(), "KEYS", "'"+keys+"'",
+	).Replace(accessPolicy)
 	settings, err := configs.Load(map[string]string{
 		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writePolicy(t, text),
 	})
@@ -274,6 +293,11 @@ func openDoors(t *testing.T) *doors {
 		"adminKey":    mint(auth.ServiceRole, ours, "k", time.Hour, "audit", "admin"),
 		"theirKey":    mint(auth.ServiceRole, theirs, "k", time.Hour),
 		"suspended":   mint(auth.ServiceRole, suspended, "k", time.Hour),
+		"partly":      mint(auth.ServiceRole, partly, "k", time.Hour),
+		"fully":       mint(auth.ServiceRole, fully, "k", time.Hour),
+		"fullyUser":   mint(auth.AuthUser, fully, "k", time.Hour),
+		"unlisted":    mint(auth.ServiceRole, unlisted, "k", time.Hour),
+		"unlistedWeb": mint(auth.Anon, unlisted, "k", time.Hour),
 	}
 	for _, key := range []string{"key", "theirKey"} {
 		d.fences[key] = "job=" + acquireJob(t, d.proxy, d.credentials[key])

@@ -25,7 +25,7 @@ func (g *Gateway) Handler() fiber.Handler { return g.embedded.Handler() }
 // Guard lets a request pass only if it has a valid credential of a project and is within that project's quota. If
 // it names a lease in X-Volcano-Fence, that lease must be current. Guard responds to all other requests itself.
 //
-// Anon keys and users' tokens pass too. To admit fewer callers, use [Gateway.GuardFor].
+// Anon keys and users' tokens pass too, and so do partly suspended projects. To admit fewer callers, use [Gateway.GuardFor].
 func (g *Gateway) Guard() fiber.Handler { return g.guard(nil) }
 
 // GuardFor is like [Gateway.Guard], but admits only callers who meet a requirement, as a route of the policy does.
@@ -68,7 +68,7 @@ type Caller struct {
 	LockKey      string    // lock that the sender held when the request passed; empty without X-Volcano-Fence
 	FencingToken int64     // fencing token of that lease
 	LeaseEnd     time.Time // when that lease expires at the earliest, on this machine's clock
-	Suspended    bool      // the policy has suspended the project
+	Suspended    bool      // the policy has suspended the project partly
 }
 
 // CallerOf returns the sender of a request. It reports false if the request hasn't passed [Gateway.Guard].

@@ -8,6 +8,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/project-locks/gateway/internal/build"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/middleware"
@@ -37,7 +38,10 @@ func (g *Gateway) observer(admission *middleware.Admission) middleware.Observer 
 			prometheus.WrapRegistererWith(prometheus.Labels{"kind": kind}, g.metrics).MustRegister(telemetry.NewSlots(read))
 		}
 	}
-	return middleware.Observer{Requests: requests, Tracing: g.tracing, Audit: g.audit, Logger: g.log, MaxHeader: g.settings.MaxHeaderBytes}
+	return middleware.Observer{
+		Requests: requests, Tracing: g.tracing, Audit: g.audit, Logger: g.log, MaxHeader: g.settings.MaxHeaderBytes,
+		IgnoreForwardedFor: !clientconn.Believes(g.settings.TrustedHeaders, "X-Forwarded-For"),
+	}
 }
 
 // expectedErrors returns the errors that operators have alerts for. Their counters start at 0, so that

@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"slices"
 	"strings"
 
 	"golang.org/x/net/http/httpguts"
@@ -11,8 +12,13 @@ func (p *problems) checkTrustedHeaders(s *Settings) {
 	for i, header := range s.TrustedHeaders {
 		header = strings.TrimSpace(header)
 		s.TrustedHeaders[i] = header
+
+		bare, hasMinus := strings.CutPrefix(header, "-")
+		isSame := func(other string) bool { return strings.EqualFold(strings.TrimSpace(other), bare) }
 		switch lower := strings.ToLower(header); {
-		case !httpguts.ValidHeaderFieldName(header) || strings.Contains(header, "*"):
+		case hasMinus && slices.ContainsFunc(s.TrustedHeaders, isSame):
+			p.add(name, "has both %s and %s; keep the first if the proxy sets this header, and otherwise the second", bare, header)
+		case !httpguts.ValidHeaderFieldName(bare) || strings.Contains(header, "*"):
 			p.add(name, "%q is not the name of a header; use for example X-Forwarded-For,X-Real-IP", header)
 		case lower == "forwarded" || strings.HasPrefix(lower, "x-volcano-"):
 			p.add(name, "the gateway never passes %s on from a proxy; remove it", header)

@@ -12,6 +12,9 @@ func TestLoad_TrustedHeadersAndUnixSockets(t *testing.T) {
 		"X-Real-IP X-Forwarded-For":  "not the name of a header",
 		"X-Forwarded-*":              "not the name of a header",
 		"X-Real-IP,":                 "not the name of a header",
+		"-X-Forwarded-For":           `["-X-Forwarded-For"]`,
+		"-X-Real-IP, x-real-ip":      "has both",
+		"-":                          "not the name of a header",
 		"X-Volcano-Role":             "never passes",
 	} {
 		s, err := Load(map[string]string{"GATEWAY_JWT_SECRET": strings.Repeat("s", 32), "GATEWAY_TRUSTED_PROXIES": "unix", "GATEWAY_TRUSTED_HEADERS": value})

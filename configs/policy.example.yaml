@@ -2,6 +2,8 @@
 # mistake, the gateway keeps the last good version. To change the file safely, write a new one and
 # rename it over this one.
 
+unlisted_projects: deny      # a project without an entry below gets 403; default: allow
+
 default:
   locks_per_minute: 600      # for every project that doesn't set its own; 1 to 1000000000
   # holder_reserve: 600      # more requests a minute for renewals and releases that succeed; 0 to 1000000000
@@ -12,7 +14,9 @@ default:
 #   pro:
 #     requests_per_minute: 30000
 #     caller_requests_per_minute: 300 # for each user
+#     caller_requests_per_day: 20000 # so that one user can't use up the project's day or month
 #     requests_per_month: 5000000 # in UTC; there is requests_per_day too
+#     when_usage_unavailable: refuse # 503 while the day and month can't be counted; default: allow
 
 # docs/edge.md shows routes, and docs/issuers.md identity providers.
 
@@ -25,4 +29,4 @@ projects:
     revoked_keys:            # ids (jti) of keys that no longer work
       - key_2026_01
   0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22:
-    suspended: true          # 403 for locks, streams and routes with roles; other requests are still forwarded
+    suspended: fully         # 403 for all its requests; partly: only for locks, streams and routes with roles

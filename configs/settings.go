@@ -60,7 +60,7 @@ type Settings struct {
 	ProxyHost             string        `env:"GATEWAY_PROXY_HOST" envDefault:"pass" doc:"Host header sent to the upstream: pass (the client's) or rewrite (the host in the upstream's URL)."`
 	MaxHeaderBytes        int           `env:"GATEWAY_MAX_HEADER_BYTES" envDefault:"16384" doc:"Maximum size of the request line and all headers, 1024 to 1048576 bytes. Larger requests get 431. Each open connection has a buffer of this size."`
 	TrustedProxies        Networks      `env:"GATEWAY_TRUSTED_PROXIES" doc:"Networks of proxies whose X-Forwarded-For, -Proto and -Host headers are trusted, in CIDR notation, separated by commas; unix stands for the peers of a Unix socket. Unset: none."`
-	TrustedHeaders        []string      `env:"GATEWAY_TRUSTED_HEADERS" doc:"Headers that the trusted proxies set, like X-Forwarded-For,X-Real-IP. Others that could forge an address, a path or a user are removed. Unset: all pass from these proxies."`
+	TrustedHeaders        []string      `env:"GATEWAY_TRUSTED_HEADERS" doc:"Headers that the trusted proxies set, like X-Forwarded-For,X-Real-IP. Others that could forge an address, a path or a user are removed. A minus before X-Forwarded-For, -Proto or -Host says that the proxies don't set it. Unset: all pass from these proxies."`
 
 	// The audit history, and access to it.
 

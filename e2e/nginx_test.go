@@ -55,11 +55,15 @@ func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
 	given["GATEWAY_UPSTREAM"], given["GATEWAY_PROXY_AUTH"], given["GATEWAY_AUDIT_FORWARDED"] = api.URL, "required", "all"
 	g := start(t, given)
 	front := redistest.FreeAddr(t)
-	startNginx(t, "", strings.NewReplacer("listen 80", "listen "+front, "127.0.0.1:8080", strings.TrimPrefix(g.public, "http://")).Replace(edgeManual(t, "nginx")))
+	adapt := strings.NewReplacer(
+		"listen 80", "listen "+front, "127.0.0.1:8080", strings.TrimPrefix(g.public, "http://"),
+		"rate=100r/s", "rate=1r/m", "burst=100", "burst=1", // two requests pass
+	)
+	startNginx(t, "", adapt.Replace(edgeManual(t, "nginx")))
 
 	visitor := &http.Client{Transport: &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}).DialContext}}
-	send := func(header http.Header) *http.Response {
-		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+front+"/orders", nil)
+	send := func(path string, header http.Header) *http.Response {
+		request, err := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+front+path, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -79,15 +83,21 @@ func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
 	} {
 		forged[name] = []string{"forged"}
 	}
-	body, _ := io.ReadAll(send(forged).Body) // compared below
+	body, _ := io.ReadAll(send("/orders", forged).Body) // compared below
 	received := string(body)
 	for _, want := range []string{"X-Forwarded-For: 127.0.0.2, 127.0.0.1\r", "X-Real-Ip: 127.0.0.2\r", "X-Forwarded-Proto: http\r", "X-Volcano-Permissions: *\r"} {
 		if !strings.Contains(received, want) || strings.Contains(received, "forged") || strings.Contains(received, "203.0.113.9") {
 			t.Fatalf("the API got:\n%s", received)
 		}
 	}
-	if status := send(http.Header{"Connection": {"Upgrade"}, "Upgrade": {"websocket"}}).StatusCode; status != http.StatusSwitchingProtocols {
+	if status := send("/orders", http.Header{"Connection": {"Upgrade"}, "Upgrade": {"websocket"}}).StatusCode; status != http.StatusSwitchingProtocols {
 		t.Errorf("a WebSocket gets %d", status)
 	}
 	testkit.Eventually(t, "the audit has the visitor's address", func() bool { return strings.Count(g.stdout.String(), `"client":"127.0.0.2"`) == 2 })
+
+	for path, want := range map[string]int{"/orders": http.StatusTooManyRequests, "/locks/a": http.StatusOK} {
+		if status := send(path, http.Header{}).StatusCode; status != want {
+			t.Errorf("over the limit of its address, %s gets %d", path, status)
+		}
+	}
 }

@@ -35,6 +35,7 @@ var asAPerson = []string{
 	"gateway dev\n", "gateway dev & until [ -s gateway-data/env ]; do kill -0 $!; sleep 0.1; done; kill $!; wait $!\n",
 	"> redis.log &\n", "> redis.log &\nuntil grep -q 'Ready to accept' redis.log; do kill -0 $!; sleep 0.1; done\n",
 	"2> gateway-1.log &\n", "2> gateway-1.log & FIRST=$!\n",
+	"requests_per_month: 1000000\n", "requests_per_month: 1000000\n  0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22:\n    name: later\n",
 }
 
 // afterThePath checks what the page says about the result. The revoked key has to fail at both gateways. Then the

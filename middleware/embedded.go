@@ -46,6 +46,7 @@ func (e Embedded) Handler() fiber.Handler {
 
 // begin starts the record of the copy c of a host's request.
 func (e Embedded) begin(host *fiber.Ctx, c *fasthttp.RequestCtx, proxies *hostProxies) *Record {
+	e.Observer.dropUntrusted(c)
 	viaProxy := proxies.resolveClient(host.App(), c, e.Locks.Trusted)
 	r := e.Observer.begin(c)
 	if viaProxy {

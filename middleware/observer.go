@@ -24,6 +24,15 @@ type Observer struct {
 	Logger   *slog.Logger        // nil: the default logger
 
 	MaxHeader int // bytes of the request line and all headers that NewApp accepts; 0: [MaxHeader]
+
+	IgnoreForwardedFor bool // the trusted proxies don't set X-Forwarded-For, so only a client can have sent it
+}
+
+// dropUntrusted removes X-Forwarded-For before limits, usage, the audit log or the proxy can read it.
+func (o Observer) dropUntrusted(c *fasthttp.RequestCtx) {
+	if o.IgnoreForwardedFor {
+		c.Request.Header.Del(fiber.HeaderXForwardedFor)
+	}
 }
 
 // wrap observes the requests that next handles.
@@ -71,6 +80,8 @@ func (o Observer) refuseMalformed(c *fasthttp.RequestCtx, err error) {
 
 // newRecord starts the record of a request, and sets the headers that every response has.
 func (o Observer) newRecord(c *fasthttp.RequestCtx, has Headers) *Record {
+	o.dropUntrusted(c)
+
 	r := unusedRecords.Get().(*Record) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	r.Time, r.Method, r.Has, r.Operation, r.Context = time.Now(), method(c), has, telemetry.None, context.Background()
 	r.log = cmp.Or(o.Logger, slog.Default())

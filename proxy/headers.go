@@ -3,6 +3,7 @@ package proxy
 import (
 	"bytes"
 	"slices"
+	"strings"
 
 	"github.com/gofiber/fiber/v2/utils"
 	"golang.org/x/net/http/httpguts"
@@ -11,7 +12,8 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// trustedHeaders has the headers that the trusted proxies set, by their normalized names. nil: they may set any.
+// trustedHeaders has the headers that the trusted proxies set, by their normalized names. One that is listed with a
+// minus has no spelling, and so never passes. nil: they may set any.
 type trustedHeaders map[string][]string
 
 func newTrustedHeaders(names []string) trustedHeaders {
@@ -21,7 +23,11 @@ func newTrustedHeaders(names []string) trustedHeaders {
 	trusted := trustedHeaders{}
 	for _, name := range names {
 		normalized := string(clientconn.NormalizeHeader(nil, []byte(name)))
-		trusted[normalized] = append(trusted[normalized], name)
+		spellings := trusted[normalized]
+		if !strings.HasPrefix(name, "-") {
+			spellings = append(spellings, name)
+		}
+		trusted[normalized] = spellings
 	}
 	return trusted
 }
@@ -47,6 +53,12 @@ func (t trustedHeaders) mayPass(name, normalized []byte, fromTrustedProxy bool) 
 	}
 	// A proxy that overwrites X-Real-IP leaves a client's X_Real_IP alone.
 	return fromTrustedProxy && slices.ContainsFunc(spellings, func(s string) bool { return middleware.IsHeader(name, s) })
+}
+
+// isSetByProxy reports whether a header that may pass comes from a trusted proxy, and not from its client.
+func (t trustedHeaders) isSetByProxy(normalized []byte) bool {
+	_, listed := t[string(normalized)]
+	return listed || describesOriginal(normalized)
 }
 
 // describesOriginal reports whether proxies use a header to describe the original request. Frameworks believe these.

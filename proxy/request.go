@@ -102,8 +102,8 @@ func (x *exchange) appendClientHeaders(b []byte) []byte {
 		}
 		if string(normalized) == "authorization" {
 			x.logsIn = x.logsIn || authenticatesConnection(value)
-		} else if named[string(normalized)] {
-			continue // it concerns this connection only
+		} else if named[string(normalized)] && !x.proxy.trustedHeaders.isSetByProxy(normalized) {
+			continue // it concerns this connection only; but haproxy passes on a client's Connection, which must not remove its headers
 		}
 		if len(x.trace) > 0 && (string(normalized) == "traceparent" || string(normalized) == "tracestate") {
 			continue
@@ -133,20 +133,27 @@ func namedInConnection(header *fasthttp.RequestHeader) (named map[string]bool) {
 	return named
 }
 
+// reported returns what a trusted proxy says in one of its headers, or "".
+func (x *exchange) reported(name string) string {
+	if !x.fromTrustedProxy || !clientconn.Believes(x.proxy.settings.TrustedHeaders, name) {
+		return ""
+	}
+	return clientconn.AgreedValue(&x.client.Request.Header, name)
+}
+
 // appendForwarded tells the upstream where the request comes from.
 func (x *exchange) appendForwarded(b, host []byte) []byte {
-	header, proto := &x.client.Request.Header, "http"
+	proto := "http"
 	if x.client.IsTLS() {
 		proto = "https"
 	}
-	if x.fromTrustedProxy {
-		if reported := strings.ToLower(clientconn.AgreedValue(header, fiber.HeaderXForwardedProto)); slices.Contains([]string{"http", "https", "ws", "wss"}, reported) {
-			proto = reported
-		}
-		if reported := clientconn.AgreedValue(header, fiber.HeaderXForwardedHost); reported != "" && isHost(reported) {
-			host = []byte(reported)
-		}
+	if reported := strings.ToLower(x.reported(fiber.HeaderXForwardedProto)); slices.Contains([]string{"http", "https", "ws", "wss"}, reported) {
+		proto = reported
 	}
+	if reported := x.reported(fiber.HeaderXForwardedHost); reported != "" && isHost(reported) {
+		host = []byte(reported)
+	}
+
 	b = append(b, "X-Forwarded-For: "...)
 	for i, hop := range x.hops {
 		if i > 0 {

@@ -26,6 +26,7 @@ func TestTrustedHeaders_OnlyListedOnesPass(t *testing.T) {
 		"x-real-ip x_real_ip x-forwarded-user x-own-user x-other": trusting("127.0.0.0/8"),
 		"x-real-ip x-own-user x-other":                            trusting("127.0.0.0/8", "X-Real-IP", "X-Own-User"),
 		"x-own-user x-other":                                      trusting("127.0.0.0/8", "X-Forwarded-For"),
+		"x-real-ip x-other":                                       trusting("127.0.0.0/8", "X-Real-IP", "-X-Own-User"),
 		"x-other":                                                 trusting("10.0.0.0/8", "X-Real-IP", "X-Own-User"),
 	} {
 		startGateway(t, upstream, option).get("/", strings.Join(sent, ": a\r\n")+": a")
@@ -38,6 +39,17 @@ func TestTrustedHeaders_OnlyListedOnesPass(t *testing.T) {
 		}
 		if strings.Join(got, " ") != want {
 			t.Errorf("got %v, want %s", got, want)
+		}
+	}
+}
+
+func TestTrustedHeaders_ClientCannotRemoveThemWithConnection(t *testing.T) {
+	t.Parallel()
+	upstream, heads := startRecorder(t)
+	for _, option := range []func(*configs.Settings){trusting("127.0.0.0/8"), trusting("127.0.0.0/8", "X-Real-IP")} {
+		startGateway(t, upstream, option).get("/", "Connection: X-Real-IP, X-Hop", "X-Real-IP: a", "X-Hop: a")
+		if _, headers := parseHead(receive(t, heads, "the request")); headers["x-real-ip"] == nil || headers["x-hop"] != nil {
+			t.Errorf("got %v", headers)
 		}
 	}
 }

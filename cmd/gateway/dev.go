@@ -123,6 +123,9 @@ func (p process) printQuickStart(g server, data string) {
 	if len(g.settings.Secrets) == 0 {
 		return // there is only a key set, which can't sign
 	}
+	if g.settings.Policy.Project(devProject).Blocked() {
+		fmt.Fprintf(p.stdout, "The policy refuses the key below. To use it, list its project %s, without a suspension.\n\n", devProject)
+	}
 	key, err := auth.Mint(g.settings.Secrets[0].Bytes(), auth.Grant{
 		Kind: auth.ServiceRole, Project: devProject, KeyID: "dev",
 		Issuer: g.settings.JWTIssuer, Audience: g.settings.JWTAudience, IssuedAt: time.Now(),

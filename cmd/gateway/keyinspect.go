@@ -24,6 +24,7 @@ type inspection struct {
 	auth.Principal
 	ManageLocks bool `json:"can_manage_locks"`
 	Suspended   bool `json:"project_suspended,omitempty"`
+	Denied      bool `json:"project_denied,omitempty"` // it's fully suspended or unlisted, so the credential gets 403
 }
 
 func (p process) keyInspect(_ context.Context, args []string) error {
@@ -96,10 +97,10 @@ func isFirstFetch(keys *auth.KeyURL, issuers *auth.Issuers) bool {
 
 func applyPolicy(policy *policy.Policy, principal auth.Principal) inspection {
 	project := policy.Project(principal.Project)
-	i := inspection{Valid: true, Principal: principal, Suspended: project.Suspended}
+	i := inspection{Valid: true, Principal: principal, Suspended: project.Suspended, Denied: project.Denied}
 	if project.Revoked(principal.KeyID) {
 		i.Valid, i.Reason = false, "this key was revoked"
 	}
-	i.ManageLocks = i.Valid && !i.Suspended && principal.CanManageLocks()
+	i.ManageLocks = i.Valid && !project.Blocked() && principal.CanManageLocks()
 	return i
 }

@@ -72,6 +72,13 @@ func (s *sender) atRoute(r *routing.Route) string {
 	case !s.Valid && r.Auth != policy.AuthDeny:
 		return "It gets 401, by " + decider + ", because it's not accepted."
 	}
+
+	if s.Denied && s.Kind != auth.Platform && r.Auth != policy.AuthDeny {
+		decider = "unlisted_projects"
+		if s.policy.Listed() {
+			decider = fmt.Sprintf("its project in line %d", s.policy.Line)
+		}
+	}
 	return verdict(middleware.PermitRoute(&middleware.Caller{Principal: s.Principal, Policy: s.policy}, &r.Route), ", by "+decider)
 }
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -118,6 +117,9 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 	if route.StripPrefix {
 		row("strip_prefix", "true", true, "")
 	}
+	if route.Unbilled {
+		row("billable", "false", true, "")
+	}
 	fmt.Fprintf(table, "Admitted: %s.\n", route.Admits())
 	if route.Auth == configs.ProxyAuthOff {
 		fmt.Fprintln(table, "No limit applies to this path: without authentication, requests have no project.")
@@ -139,15 +141,20 @@ func notForwarded(path string, err error) string {
 func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
 	project := read.Project(id)
 	switch {
-	case slices.Contains(read.IDs(), id):
+	case project.Listed():
 		fmt.Fprintln(table, strings.TrimSpace(fmt.Sprintf("Project %s %s", id, project.Name)))
 	case id == uuid.Nil:
 		fmt.Fprintln(table, "Any project that isn't listed")
 	default:
 		fmt.Fprintf(table, "Project %s isn't listed\n", id)
 	}
+
+	if !project.Listed() && read.DeniesUnlisted() {
+		fmt.Fprintln(table, "  gets 403, because unlisted_projects is deny")
+		return
+	}
 	if project.Suspended {
-		fmt.Fprintln(table, "  suspended\ttrue\tproject")
+		fmt.Fprintf(table, "  suspended\t%s\tproject\n", project.Suspension)
 	}
 	for _, limit := range read.Explain(id) {
 		fmt.Fprintf(table, "  %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)

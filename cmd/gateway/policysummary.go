@@ -22,11 +22,17 @@ func summarize(out io.Writer, settings configs.Settings) error {
 		issuers = append(issuers, issuer.Name)
 	}
 	for _, id := range read.IDs() {
-		projects = append(projects, cmp.Or(read.Project(id).Name, id.String()))
+		if project := read.Project(id); project.Listed() {
+			projects = append(projects, cmp.Or(project.Name, id.String()))
+		}
 	}
+
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(table, "valid policy for %d projects\n", read.Projects())
 	fmt.Fprintf(table, "projects: %s\nplans: %s\nissuers: %s\n", listed(projects), listed(read.Plans()), listed(issuers))
+	if read.DeniesUnlisted() {
+		fmt.Fprintln(table, "unlisted projects: denied")
+	}
 	summarizeRoutes(table, routing.New(settings, read).Routes())
 	return table.Flush()
 }
@@ -40,6 +46,9 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 			name, source = "all other paths", "GATEWAY_PROXY_AUTH is "+r.Auth
 		} else if r.Given.Auth == "" {
 			source += ", GATEWAY_PROXY_AUTH is " + r.Auth
+		}
+		if r.Unbilled {
+			source += ", not billable"
 		}
 		if i < maxSummarized {
 			fmt.Fprintf(table, "  %s\t%s\t%s\n", name, source, r.Admits())

@@ -173,3 +173,39 @@ func TestErrors_NameTheCause(t *testing.T) {
 		}
 	}
 }
+
+func TestAnchors_WarnIfTheyIncludeNothing(t *testing.T) {
+	const strict = "x-strict: &strict {auth: service_role}\n"
+	const admin = strict + "routes:\n  /admin:\n    "
+	wantWarnings(t, map[string]string{
+		admin + "<<: &strict":                             "4: write *strict",
+		admin + "<<: &strict\n    upstream: http://a":     "4: write *strict",
+		admin + "{<<: [&strict ], upstream: http://a}":    "4: write *strict",
+		admin + "<<:\n    upstream: http://a":             "4: << has no value",
+		admin + "<<: #strict":                             "4: << has no value",
+		strict + "routes:\n  /a: &strict\n    auth: off":  "3: replaces the anchor of line 1",
+		strict + "x-admin: &admin {<<: &strict }":         "2: write *strict",
+		"x-strict: &strict\nroutes: {/a: {<<: *strict}}":  "1: indent its fields",
+		inProject("revoked_keys: &leaked"):                "3: write *leaked",
+		admin + "<<: *strict":                             "",
+		admin + "<<: &own {auth: deny}\n  /b: {<<: *own}": "",
+	})
+}
+
+func TestScopes_Mistakes(t *testing.T) {
+	const rule = "\n    - {audience: api, project: PROJECT, scopes: "
+	wantWarnings(t, map[string]string{
+		inRule("audience: a, claims: {scope: orders:write}"): "4: the field scopes",
+		inRule("audience: a, claims: {scp: [a, b]}"):         "4: the field scopes",
+		inIssuer("rules:" + rule + "[a, b]}" + rule + "a}"):  "",
+	})
+	wantErrors(t, map[string]string{
+		inIssuer("rules:" + rule + "a}" + rule + "[a, b]}"):  "5: matches all its tokens first",
+		inRule("audience: a, scopes: []"):                    "4: restricts nothing",
+		inRule("audience: a, scopes: a b"):                   "4: as a list",
+		inRule("audience: a, scopes: 'a b'"):                 "4: a scope is one word",
+		inRule("audience: a, scopes: ['orders:*']"):          "4: wildcard",
+		inRule("audience: a, scopes: a, role: service_role"): "4: needs subjects or claims",
+		inIssuer("scopes: a\n    rules:" + rule + "a}"):      "3: can't stand beside rules",
+	})
+}

@@ -760,7 +760,7 @@ components:
             properties:
               code: {const: unauthorized}
     Forbidden:
-      description: The credential doesn't allow managing locks, or the project is suspended. Not counted.
+      description: The credential doesn't allow managing locks, or the project is suspended or denied as unlisted. Not counted.
       headers:
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
@@ -948,7 +948,7 @@ components:
     ForwardForbidden:
       description: |
         The request has an `X-Volcano-Fence` header, and its credential can't manage locks. Or it asks for a
-        WebSocket, and the project is suspended.
+        WebSocket, and the project is suspended. Or the project is fully suspended, or denied as unlisted.
       headers:
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
       content:

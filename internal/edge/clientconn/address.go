@@ -46,6 +46,15 @@ func HopsIn(header string, hops []netip.Addr, c *fasthttp.RequestCtx, trusted co
 	return hops
 }
 
+// Believes reports whether the gateway believes a trusted proxy's X-Forwarded-For, -Proto or -Host. It does, unless
+// GATEWAY_TRUSTED_HEADERS has the name with a minus before it.
+func Believes(trustedHeaders []string, header string) bool {
+	return !slices.ContainsFunc(trustedHeaders, func(name string) bool {
+		bare, hasMinus := strings.CutPrefix(name, "-")
+		return hasMinus && strings.EqualFold(bare, header)
+	})
+}
+
 // addressOf returns a peer's address. The peers of a Unix socket have none, and count as 0.0.0.0, as in Fiber.
 func addressOf(peer net.Addr) netip.Addr {
 	tcp, ok := peer.(*net.TCPAddr)

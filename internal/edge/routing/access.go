@@ -122,7 +122,7 @@ func (known accesses) share(a access) *access {
 // Admits says in words who gets in.
 func (r *Route) Admits() string {
 	if r.closedBy != nil {
-		return "nobody, because its paths belong to " + r.closedBy.route.name()
+		return "nobody, because its paths belong to " + r.closedBy.route.Name()
 	}
 	return r.callers()
 }

@@ -37,6 +37,8 @@ type modelRoute struct {
 	host, base string
 	strip      bool
 	plain      bool
+	free       bool // billable: false
+	billed     bool // its callers pay
 }
 
 func (r modelRoute) atUpstream(path string) string {
@@ -67,7 +69,7 @@ func pathsUpTo(n int) (paths []string) {
 func pick[T any](random *rand.Rand, from ...T) T { return from[random.IntN(len(from))] }
 
 func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes []modelRoute, text string) {
-	routes = []modelRoute{{passes: forms[proxyAuth], host: "local"}}
+	routes = []modelRoute{{passes: forms[proxyAuth], host: "local", billed: proxyAuth != "off"}}
 	text = "routes:\n"
 	prefixes := pathsUpTo(2)
 	random.Shuffle(len(prefixes), func(i, j int) { prefixes[i], prefixes[j] = prefixes[j], prefixes[i] })
@@ -78,6 +80,10 @@ func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes [
 		if r.auth != "" {
 			fields = append(fields, "auth: "+r.auth)
 		}
+		if r.free = random.IntN(4) == 0; r.free {
+			fields = append(fields, "billable: false")
+		}
+		r.billed = !r.free && cmp.Or(r.auth, proxyAuth) != "off"
 		if r.strip {
 			fields = append(fields, "strip_prefix: true")
 		}
@@ -131,15 +137,16 @@ func unexplainedLeak(routes []modelRoute, r modelRoute, path string) string {
 	for _, owner := range owners(others, r.host, r.atUpstream(path)) {
 		isNarrower := len(r.root()) > len(owner.root())
 		isException := isNarrower && (saysSo || len(r.base) > len(owner.root()))
-		if exceeds(owner) && !isException {
+		evadesBill := r.free && r.passes != "" && owner.billed && !isNarrower // a narrower route says itself what is free
+		if exceeds(owner) && !isException || evadesBill {
 			return "it reaches " + r.atUpstream(path) + ", which belongs to " + cmp.Or(owner.prefix, "the default route")
 		}
 	}
 	return ""
 }
 
-// No request reaches a path of the upstream with less than that path's route asks for, unless the policy says so or
-// there is a warning about the route that it took.
+// No request reaches a path of the upstream with less than that path's route asks for, or without the bill that it
+// asks for, unless the policy says so or there is a warning about the route that it took.
 func TestTable_RandomPoliciesHaveNoSilentWayAroundACheck(t *testing.T) {
 	random, paths := rand.New(rand.NewPCG(34, 1)), pathsUpTo(4)
 	auths := slices.Sorted(maps.Keys(forms))

@@ -129,3 +129,8 @@ func (r *Route) NeedsCredential() bool { return !r.access.everyone }
 // AdmitsBrowsers reports whether the route admits callers other than service-role keys. Only then does
 // GATEWAY_PROXY_PREFLIGHT apply to it.
 func (r *Route) AdmitsBrowsers() bool { return r.access.admitsBrowsers() }
+
+// AdmitsSuspended reports whether the route forwards the credentials of a partly suspended project as such.
+func (r *Route) AdmitsSuspended() bool {
+	return r.access.suspended || r.Auth == configs.ProxyAuthOptional
+}

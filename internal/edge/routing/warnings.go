@@ -38,7 +38,7 @@ func closedWarning(r *Route) *Warning {
 	}
 	_, ofStricter := contrast(r, stricter)
 	return &Warning{r, fmt.Sprintf("all its requests get 400, because strip_prefix turns them into those of %s, which %s; %s",
-		stricter.name(), ofStricter, advice)}
+		stricter.Name(), ofStricter, advice)}
 }
 
 // aboveWarning is for a route that is weaker than the one above it only because routes inherit nothing.
@@ -48,7 +48,7 @@ func (t *Table) aboveWarning(r *Route) *Warning {
 		return nil
 	}
 	return &Warning{r, fmt.Sprintf("%s, although %s above it %s; a route inherits nothing, so give it an auth of its own",
-		r.difference(above), above.name(), above.difference(r))}
+		r.difference(above), above.Name(), above.difference(r))}
 }
 
 // hostWarning is for a route that reaches the paths of a stricter one at a host. Those that lie deeper than its own
@@ -84,7 +84,7 @@ func detour(r *Route, c *claim) *Warning {
 	}
 	return &Warning{about, fmt.Sprintf("%s %s, but the upstream's %s can also be reached through %s, which %s; "+
 		"give both the same %s, or different paths at the upstream",
-		c.route.name(), ofStricter, cmp.Or(r.atUpstream(), "/"), r.name(), ofWeaker, fields)}
+		c.route.Name(), ofStricter, cmp.Or(r.atUpstream(), "/"), r.Name(), ofWeaker, fields)}
 }
 
 // isExceptionTo reports whether the policy means r to open a part of the paths that another route claims.
@@ -106,7 +106,8 @@ func (r *Route) saysItExceeds(other *Route) bool {
 	return explainsPreflights && !r.access.hasOtherCallers(other.access) // billable: false is always spelled out
 }
 
-func (r *Route) name() string {
+// Name names the route in a sentence.
+func (r *Route) Name() string {
 	if r.Prefix == "" {
 		return "the default route (GATEWAY_PROXY_AUTH)"
 	}

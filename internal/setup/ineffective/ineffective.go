@@ -83,6 +83,7 @@ func (f *finder) forwarding() {
 		f.refusals()
 	}
 	f.trust()
+	f.suspensions(routes)
 	if f.Upstream.IsSet() && !slices.ContainsFunc(routes, func(r *routing.Route) bool { return r.Upstream == nil }) {
 		f.warn("GATEWAY_UPSTREAM", "the routes cover all paths, and each has its own upstream or denies")
 	}

@@ -1,12 +1,14 @@
 package ineffective
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
 )
 
 func TestSettings(t *testing.T) {
@@ -14,6 +16,9 @@ func TestSettings(t *testing.T) {
 		limits = "plans: {pro: {requests_per_minute: 9, caller_requests_per_minute: 1}}\n"
 		issuer = "issuers: {https://a: {audience: api, project_claim: tid}}"
 		api    = "UPSTREAM=http://a "
+
+		proxied     = api + "TRUSTED_PROXIES=10.0.0.1 TRUSTED_HEADERS="
+		unmentioned = "GATEWAY_TRUSTED_HEADERS: X-Forwarded-%s is missing, but the gateway believes it"
 	)
 	for _, test := range []struct{ settings, policy, want string }{
 		{"", "{}", ""},
@@ -27,7 +32,13 @@ func TestSettings(t *testing.T) {
 		{"", "routes: {/a: {auth: deny}, /b: {upstream: http://b}}", ""},
 		{api, "routes: {/a: {auth: deny, key_header: k}, /b: {preflight: refuse}}", "1: key_header of route /a, 1: preflight of route /b"},
 		{"TRUSTED_PROXIES=10.0.0.1", "{}", ""},
-		{api + "TRUSTED_PROXIES=10.0.0.1 TRUSTED_HEADERS=X-Forwarded-For", "{}", ""},
+		{proxied + "x-forwarded-for,X-Forwarded-Proto,-X-Forwarded-Host", limits, ""},
+		{proxied + "X-Real-IP", "{}", fmt.Sprintf(unmentioned+", "+unmentioned+", "+unmentioned, "For", "Proto", "Host")},
+		{proxied + "-X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host", "{}", ""},
+		{proxied + "-X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host", limits, "GATEWAY_TRUSTED_HEADERS: has -X-Forwarded-For"},
+		{api, "default: {when_usage_unavailable: refuse, requests_per_minute: 1}", "1: when_usage_unavailable"},
+		{api, "default: {when_store_unavailable: refuse, caller_requests_per_day: 1}", ""},
+		{api, "routes: {/a: {auth: off, billable: false}, /b: {billable: false}}", "1: billable of route /a"},
 		{api + "TRUSTED_PROXIES=10.0.0.1", "{}", "GATEWAY_TRUSTED_HEADERS: not set"},
 		{api + "TRUSTED_HEADERS=X-Real-IP", "{}", "GATEWAY_TRUSTED_HEADERS: no proxy is trusted"},
 		{api + "JWT_SECRET= JWT_AUDIENCE=api", issuer, "GATEWAY_JWT_AUDIENCE"},
@@ -54,6 +65,28 @@ func TestSettings(t *testing.T) {
 		}
 		if got := strings.Join(names, ", "); got != test.want {
 			t.Errorf("%s with %s: got %q, want %q", test.settings, test.policy, got, test.want)
+		}
+	}
+}
+
+func TestSuspended_TrueWarnsIfARouteAdmitsTheProject(t *testing.T) {
+	const closed = "routes: {/: {auth: deny}, /hooks: {auth: off}, /a: {auth: {roles: [anon]}}"
+	for _, test := range []struct{ suspended, routes, want string }{
+		{"true", "", "the default route (GATEWAY_PROXY_AUTH) still admits it; write suspended: fully to refuse all its requests, or suspended: partly"},
+		{"true", closed + ", /b: {auth: service_role}}", "route /b (line 2) still admits it"},
+		{"true", closed + "}", ""},
+		{"partly", "", ""},
+		{"fully", "", ""},
+	} {
+		p, err := policy.Parse("p", []byte("projects: {6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11: {suspended: "+test.suspended+"}}\n"+test.routes))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		f := finder{Settings: configs.Settings{ProxyAuth: "optional", Upstream: configs.UpstreamURL{Scheme: "http", Host: "a"}}, policy: p}
+		f.suspensions(f.routes())
+		if got := strings.Join(f.warnings, "\n"); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+			t.Errorf("%v: got %q", test, got)
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// maxRouteWarnings is how many are shown. One mistake in a generated policy can repeat for every route.
-const maxRouteWarnings = 20
+// maxWarnings is how many are shown about a section. One mistake in a generated policy can repeat for every entry.
+const maxWarnings = 20
 
 // routes warns about fields of routes without effect, and about ways around a route's check. It returns the routes
 // that forward requests, including the one for all other paths.
@@ -26,10 +26,15 @@ func (f *finder) routes() (forwarding []*routing.Route) {
 			f.route(route)
 		}
 	}
-	if more := len(f.warnings) - before - maxRouteWarnings; more > 0 {
-		f.warnings = append(f.warnings[:before+maxRouteWarnings], f.policy.Warning(0, "routes", fmt.Sprintf("and %d more warnings", more)))
-	}
+	f.shorten(before, "routes")
 	return forwarding
+}
+
+// shorten keeps maxWarnings of those from an index on, and counts the others.
+func (f *finder) shorten(from int, section string) {
+	if more := len(f.warnings) - from - maxWarnings; more > 0 {
+		f.warnings = append(f.warnings[:from+maxWarnings], f.policy.Warning(0, section, fmt.Sprintf("and %d more warnings", more)))
+	}
 }
 
 func (f *finder) route(r *routing.Route) {
@@ -41,22 +46,12 @@ func (f *finder) route(r *routing.Route) {
 	if r.KeyHeader != "" && (denies || !authenticates(r)) {
 		f.warnAt(r.Line, "key_header of "+name, "its auth is "+r.Auth+"; remove one of the two")
 	}
+	if r.Unbilled && (denies || !authenticates(r)) {
+		f.warnAt(r.Line, "billable of "+name, "its auth is "+r.Auth+", so its requests belong to no project; remove billable")
+	}
 	if r.Given.Preflight == policy.PreflightRefuse && !r.NeedsCredential() {
 		f.warnAt(r.Line, "preflight of "+name, "a request without a credential passes too; use auth: required, or remove it")
 	}
 }
 
 func authenticates(route *routing.Route) bool { return route.Auth != configs.ProxyAuthOff }
-
-// trust warns about the settings for proxies in front of the gateway.
-func (f *finder) trust() {
-	hasProxies, hasHeaders := len(f.TrustedProxies) > 0, len(f.TrustedHeaders) > 0
-	switch {
-	case hasProxies && !hasHeaders:
-		f.warnings = append(f.warnings, "GATEWAY_TRUSTED_HEADERS: not set, so clients can send the API headers like X-Real-IP and "+
-			"X-Forwarded-User through a trusted proxy; list the headers that it sets, like X-Forwarded-For,X-Forwarded-Proto")
-	case hasHeaders && !hasProxies:
-		f.warnings = append(f.warnings, "GATEWAY_TRUSTED_HEADERS: no proxy is trusted, so these headers never reach the API; "+
-			"set GATEWAY_TRUSTED_PROXIES, or remove it")
-	}
-}

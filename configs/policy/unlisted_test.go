@@ -1,0 +1,89 @@
+package policy
+
+import (
+	"fmt"
+	"log/slog"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+)
+
+const denyUnlisted = "unlisted_projects: deny\n"
+
+func TestProject_SuspendedOrDenied(t *testing.T) {
+	pasted, err := auth.Mint(make([]byte, 32), auth.Grant{Kind: auth.ServiceRole, Project: billing, KeyID: "a"})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	type state struct{ listed, suspended, denied bool }
+	for text, want := range map[string]state{
+		"{}":                           {},
+		"unlisted_projects: allow":     {},
+		denyUnlisted:                   {denied: true},
+		denyUnlisted + inProject("{}"): {listed: true},
+		inProject("suspended: false"):  {listed: true},
+		inProject("suspended: true"):   {listed: true, suspended: true},
+		inProject("suspended: partly"): {listed: true, suspended: true},
+		inProject("suspended: fully"):  {listed: true, suspended: true, denied: true},
+
+		denyUnlisted + "projects: {" + other.String() + ": {revoked_keys: [" + pasted + "]}}": {denied: true},
+	} {
+		policy := parse(t, text)
+		got := policy.Project(billing)
+		if (state{got.Listed(), got.Suspended, got.Denied}) != want || got.Blocked() != (want.suspended || want.denied) {
+			t.Errorf("%s: got %+v", text, got)
+		}
+		if policy.Project(uuid.Nil).Blocked() {
+			t.Errorf("%s blocks requests without a project", text)
+		}
+	}
+
+	wantErrors(t, map[string]string{
+		"unlisted_projects: false":    "1: must be allow or deny",
+		"unlisted_projects:":          "1: must be allow or deny",
+		inProject("suspended: Fully"): "3: must be fully, partly or false",
+	})
+}
+
+func TestUnlisted_WarnsAboutProjectsNamedElsewhere(t *testing.T) {
+	route := "routes:\n  /a: {auth: {roles: [anon], projects: [" + billing.String() + "]}}\n"
+	wantWarnings(t, map[string]string{
+		route + denyUnlisted:                                        "2: gets 403, because unlisted_projects is deny",
+		inRule("audience: a") + denyUnlisted:                        "4: gets 403",
+		inIssuer("{audience: a, project: PROJECT}") + denyUnlisted:  "2: gets 403",
+		inIssuer("{audience: a, project_claim: id}") + denyUnlisted: "",
+		route: "",
+		route + denyUnlisted + inProject("suspended: fully"): "",
+	})
+}
+
+func TestFile_WarnsIfAReloadLetsSomebodyBackIn(t *testing.T) {
+	for _, test := range []struct{ before, after, want string }{
+		{inProject("{name: shop, revoked_keys: [a]}"), "{}", "(shop) was suspended or had revoked keys"},
+		{inProject("suspended: fully"), "{}", "all its keys work again"},
+		{denyUnlisted, "{}", "no longer deny"},
+		{inProject("revoked_keys: [a]"), denyUnlisted, ""},
+		{inProject("suspended: fully"), inProject("{}"), ""},
+		{inProject("name: shop"), "{}", ""},
+	} {
+		var log strings.Builder
+		path := filepath.Join(t.TempDir(), "policy.yaml")
+		write(t, path, test.before)
+		f, err := OpenWith(path, slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelWarn})), func(*Policy) error { return nil })
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		write(t, path, test.after)
+		f.Reload()
+		_ = f.Close() // never fails
+		if got := log.String(); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+			t.Errorf("%s: logged %q", fmt.Sprint(test), got)
+		}
+	}
+}

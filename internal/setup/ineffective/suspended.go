@@ -1,0 +1,27 @@
+package ineffective
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/project-locks/gateway/internal/edge/routing"
+)
+
+// suspensions warns about suspended: true if a route still forwards the project's requests. That may be meant, so
+// suspended: partly does the same without a warning.
+func (f *finder) suspensions(routes []*routing.Route) {
+	open := slices.IndexFunc(routes, (*routing.Route).AdmitsSuspended)
+	if open < 0 {
+		return
+	}
+
+	before := len(f.warnings)
+	for _, id := range f.policy.IDs() {
+		if project := f.policy.Project(id); project.Suspension == "true" {
+			text := fmt.Sprintf("suspended: true doesn't shut the project out, because %s still admits it; "+
+				"write suspended: fully to refuse all its requests, or suspended: partly if that is meant", routes[open].Name())
+			f.warnings = append(f.warnings, f.policy.Warning(project.Line, "projects."+id.String(), text))
+		}
+	}
+	f.shorten(before, "projects")
+}

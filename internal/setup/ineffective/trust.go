@@ -1,0 +1,52 @@
+package ineffective
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+)
+
+// forwardedHeaders are those that the gateway believes from a trusted proxy even if they aren't listed, with what a
+// visitor gains if the proxy doesn't overwrite them.
+var forwardedHeaders = []struct{ name, gain string }{
+	{"X-Forwarded-For", "choose its address, and evade its limit"},
+	{"X-Forwarded-Proto", "choose the scheme that the API sees"},
+	{"X-Forwarded-Host", "choose the host that the API sees"},
+}
+
+// trust warns about the settings for proxies in front of the gateway.
+func (f *finder) trust() {
+	hasProxies := len(f.TrustedProxies) > 0
+	hasHeaders := len(f.TrustedHeaders) > 0
+	switch {
+	case hasProxies && hasHeaders:
+		f.forwardedHeaders()
+	case hasProxies:
+		f.warnAboutHeaders("not set, so clients can send the API headers like X-Real-IP and X-Forwarded-User through a trusted proxy; " +
+			"list the headers that it sets, like X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host")
+	case hasHeaders:
+		f.warnAboutHeaders("no proxy is trusted, so these headers never reach the API; set GATEWAY_TRUSTED_PROXIES, or remove it")
+	}
+}
+
+func (f *finder) forwardedHeaders() {
+	for _, header := range forwardedHeaders {
+		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })
+		if !isListed && clientconn.Believes(f.TrustedHeaders, header.name) {
+			f.warnAboutHeaders(fmt.Sprintf("%s is missing, but the gateway believes it, so a visitor may be able to %s; "+
+				"add %[1]s if the proxy sets it, and otherwise -%[1]s", header.name, header.gain))
+		}
+	}
+
+	limitsCallers := f.policy.Sets("caller_requests_per_minute") || f.policy.Sets("caller_requests_per_day")
+	if limitsCallers && !clientconn.Believes(f.TrustedHeaders, "X-Forwarded-For") {
+		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller; " +
+			"let the proxy set X-Forwarded-For, and remove the minus")
+	}
+}
+
+func (f *finder) warnAboutHeaders(text string) {
+	f.warnings = append(f.warnings, "GATEWAY_TRUSTED_HEADERS: "+text)
+}
