@@ -1,8 +1,11 @@
 package e2e
 
 import (
+	"fmt"
 	"net/http"
+	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -16,59 +19,94 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// TestKubernetes_EdgeBuilds builds the edge tier as `kubectl apply -k` does, and checks the gateway's settings.
-func TestKubernetes_EdgeBuilds(t *testing.T) {
-	t.Parallel()
-	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../deploy/edge")
+// manifest has the fields of all kinds of resources that the tests look at.
+type manifest struct {
+	Data map[string]string
+	Spec struct {
+		Ports    []struct{ Port int }
+		Template struct{ Spec workloadPod }
+		Ingress  []struct {
+			Ports []struct{ Port string }
+			From  []any
+		}
+	}
+}
+
+// kustomize builds a folder of deploy/ as `kubectl apply -k` does. The keys are like "Service gateway".
+func kustomize(t *testing.T, folder string) map[string]manifest {
+	t.Helper()
+	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../deploy/"+folder)
 	if err != nil {
 		t.Fatal(err)
 	}
-	var environment map[string]string
-	var ports []int
-	var policy string
-	kinds := map[string]int{}
+
+	manifests := map[string]manifest{}
 	for _, resource := range built.Resources() {
-		kinds[resource.GetKind()]++
-		text, err := resource.AsYAML()
-		if err != nil {
+		var m manifest
+		if err := yaml.Unmarshal([]byte(resource.MustYaml()), &m); err != nil {
 			t.Fatal(err)
 		}
-		var manifest struct {
-			Data map[string]string
-			Spec struct {
-				Ports    []struct{ Port int }
-				Template struct {
-					Spec struct {
-						Containers []struct {
-							Env []struct{ Name, Value string }
-						}
-					}
-				}
+		manifests[resource.GetKind()+" "+resource.GetName()] = m
+	}
+	return manifests
+}
+
+func (m manifest) environment() map[string]string {
+	environment := map[string]string{}
+	for _, v := range m.Spec.Template.Spec.Containers[0].Env {
+		environment[v.Name] = v.Value
+	}
+	return environment
+}
+
+// The cases run one after the other, because kustomize has global state.
+func TestKubernetes_EveryBuildIsSafe(t *testing.T) {
+	files, _ := filepath.Glob("../deploy/*/kustomization.yaml")
+	var edges []string
+	for _, file := range files {
+		folder := filepath.Base(filepath.Dir(file))
+		t.Run(folder, func(t *testing.T) {
+			manifests := kustomize(t, folder)
+			checkAdminPortIsClosed(t, manifests["NetworkPolicy gateway"])
+			if manifests["Deployment gateway"].environment()["GATEWAY_UPSTREAM"] != "" {
+				edges = append(edges, folder)
+				checkEdge(t, manifests)
 			}
-		}
-		if err := yaml.Unmarshal(text, &manifest); err != nil {
-			t.Fatal(err)
-		}
-		switch resource.GetKind() {
-		case "ConfigMap":
-			policy = manifest.Data["policy.yaml"]
-		case "Service":
-			for _, p := range manifest.Spec.Ports {
-				ports = append(ports, p.Port)
-			}
-		case "Deployment":
-			environment = map[string]string{}
-			for _, v := range manifest.Spec.Template.Spec.Containers[0].Env {
-				environment[v.Name] = v.Value
-			}
+		})
+	}
+	if len(edges) < 2 {
+		t.Errorf("only %v have an upstream", edges)
+	}
+}
+
+func checkAdminPortIsClosed(t *testing.T, networkPolicy manifest) {
+	t.Helper()
+	var open []string
+	for _, rule := range networkPolicy.Spec.Ingress {
+		if len(rule.From) == 0 {
+			open = append(open, fmt.Sprint(rule.Ports))
 		}
 	}
-	if len(ports) != 1 || ports[0] != 443 || kinds["NetworkPolicy"] != 1 {
-		t.Errorf("ports %v, %v", ports, kinds)
+	if !slices.Equal(open, []string{"[{http}]"}) {
+		t.Errorf("the network policy opens %v to every pod, want only http", open)
+	}
+}
+
+// checkEdge checks the settings and the policy of a build that forwards requests.
+func checkEdge(t *testing.T, manifests map[string]manifest) {
+	t.Helper()
+	environment := manifests["Deployment gateway"].environment()
+	policy := manifests["ConfigMap gateway-policy"].Data["policy.yaml"]
+	if !strings.Contains(policy, "\n  /: {auth: deny}") {
+		t.Errorf("paths that the policy doesn't list aren't denied:\n%s", policy)
+	}
+	if ports := manifests["Service gateway"].Spec.Ports; len(ports) != 1 || ports[0].Port != 443 {
+		t.Errorf("ports %v", ports)
 	}
 	if trusted := environment["GATEWAY_TRUSTED_PROXIES"]; trusted != "" {
 		t.Errorf("%s is trusted, but a load balancer that passes TLS on can't set X-Forwarded-For", trusted)
 	}
+
 	pair := certtest.Valid(t)
 	for name, path := range map[string]string{
 		"GATEWAY_TLS_CERT": writeFile(t, "tls.crt", pair.Cert), "GATEWAY_TLS_KEY": writeFile(t, "tls.key", pair.Key),
@@ -81,8 +119,8 @@ func TestKubernetes_EdgeBuilds(t *testing.T) {
 		environment[name] = path
 	}
 	settings, err := configs.Load(environment)
-	if err != nil || !settings.Upstream.IsSet() {
-		t.Errorf("%+v, %v", settings, err)
+	if err != nil {
+		t.Fatal(err)
 	}
 	settings.AdminPasswordFile = "password" // the operator adds it
 	if warnings := ineffective.All(settings); len(warnings) > 0 {

@@ -3,11 +3,8 @@ package e2e
 import (
 	"path"
 	"slices"
+	"strings"
 	"testing"
-
-	"go.yaml.in/yaml/v4"
-	"sigs.k8s.io/kustomize/api/krusty"
-	"sigs.k8s.io/kustomize/kyaml/filesys"
 
 	"github.com/project-locks/gateway/configs/policy"
 )
@@ -50,23 +47,18 @@ func (p workloadPod) file(t *testing.T, variable string) (workloadVolume, string
 }
 
 func TestKubernetes_WorkloadsFitThePolicy(t *testing.T) {
-	t.Parallel()
-	built, err := krusty.MakeKustomizer(krusty.MakeDefaultOptions()).Run(filesys.MakeFsOnDisk(), "../deploy/workloads")
-	if err != nil {
-		t.Fatal(err)
+	for _, folder := range []string{"workloads", "edge-workloads"} {
+		t.Run(folder, func(t *testing.T) { checkWorkloads(t, kustomize(t, folder)) })
 	}
-	type manifest struct {
-		Data map[string]string
-		Spec struct{ Template struct{ Spec workloadPod } }
+}
+
+func checkWorkloads(t *testing.T, manifests map[string]manifest) {
+	t.Helper()
+	hasTLS := manifests["Deployment gateway"].environment()["GATEWAY_TLS_CERT"] != ""
+	if url := manifests["Deployment worker"].environment()["LOCKS_URL"]; strings.HasPrefix(url, "https:") != hasTLS {
+		t.Errorf("the worker calls %s; the gateway has TLS: %t", url, hasTLS)
 	}
-	manifests := map[string]manifest{}
-	for _, resource := range built.Resources() {
-		var m manifest
-		if err := yaml.Unmarshal([]byte(resource.MustYaml()), &m); err != nil {
-			t.Fatal(err)
-		}
-		manifests[resource.GetKind()+" "+resource.GetName()] = m
-	}
+
 	read, err := policy.Parse("policy.yaml", []byte(manifests["ConfigMap gateway-policy"].Data["policy.yaml"]))
 	if err != nil || len(read.Warnings()) > 0 || len(read.Issuers()) != 1 {
 		t.Fatal(err, read.Warnings())

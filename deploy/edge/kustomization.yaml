@@ -9,7 +9,6 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - ../kubernetes
-  - network-policy.yaml
   # - pod-monitor.yaml # with the Prometheus Operator
 patches:
   - path: policy.yaml

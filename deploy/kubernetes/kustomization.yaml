@@ -3,6 +3,7 @@ apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - gateway.yaml
+  - network-policy.yaml
   - policy.yaml
 images:
   - name: gateway

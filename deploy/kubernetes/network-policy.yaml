@@ -1,4 +1,5 @@
-# Clients reach the gateway, but only Prometheus reaches its admin port. The probes of the node always get through.
+# Clients reach the gateway, but only Prometheus reaches its admin port, which has every project's audit history.
+# The probes of the node and kubectl port-forward always get through.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
