@@ -1,7 +1,7 @@
 # The image contains only a static binary and the public CA certificates. It has no shell and no
 # HEALTHCHECK: check /healthz and /readyz on port 9090 from outside.
 #
-#   docker build --build-arg VERSION="$(git describe --tags --always)" -t gateway .
+#   docker build --build-arg VERSION="$(deploy/version)" -t gateway .
 
 FROM --platform=$BUILDPLATFORM golang:1.26 AS build
 WORKDIR /src
@@ -11,7 +11,7 @@ RUN go mod download
 COPY . .
 ARG TARGETOS
 ARG TARGETARCH
-ARG VERSION=development
+ARG VERSION
 RUN CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH go build -tags grpcnotrace -buildvcs=false -trimpath -ldflags "-s -w -X main.version=$VERSION" -o /out/gateway ./cmd/gateway
 RUN mkdir /out/data
 

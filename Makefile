@@ -7,7 +7,7 @@ GOLANGCI_LINT := .tools/bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
 NFPM_VERSION := v2.47.0
 NFPM := .tools/bin/nfpm-$(NFPM_VERSION)
 
-VERSION := $(shell git describe --tags --always --dirty 2>/dev/null || echo development)
+VERSION := $(shell deploy/version)
 SUDO := $(if $(filter-out 0,$(shell id -u)),sudo)
 
 # The flags of a release. Each other set of flags compiles all dependencies again, which takes minutes, so these are in
@@ -139,10 +139,11 @@ OUTPUT := gateway
 build: ## Build the static binary ./gateway
 	go build -ldflags "-s -w -X main.version=$(VERSION)" -o $(OUTPUT) ./cmd/gateway
 
+# What make dist builds. A shorter list has to include this machine's platform.
 PLATFORMS := linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64 windows-arm64
 
 dist: $(NFPM) ## Build the archives and Debian packages of a release in dist/
-	@command -v zip >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=zip
+	@$(if $(filter windows-%,$(PLATFORMS)),command -v zip >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=zip)
 	rm -rf dist
 	for platform in $(PLATFORMS); do \
 		GOOS=$${platform%-*} GOARCH=$${platform#*-} $(MAKE) --no-print-directory build OUTPUT=dist/build/$$platform/ || exit 1; done

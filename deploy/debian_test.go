@@ -1,9 +1,6 @@
 package deploy
 
 import (
-	"os"
-	"os/exec"
-	"path/filepath"
 	"testing"
 
 	"go.yaml.in/yaml/v4"
@@ -28,33 +25,5 @@ func TestInstalledPolicies_NameNoProject(t *testing.T) {
 		if err := yaml.Unmarshal([]byte(text), &policy); err != nil || len(policy.Projects) > 0 {
 			t.Errorf("projects: %v, %v", policy.Projects, err)
 		}
-	}
-}
-
-func TestDebianVersions_Rise(t *testing.T) {
-	if _, err := exec.LookPath("dpkg"); err != nil {
-		t.Skip("dpkg is not installed")
-	}
-	script, err := filepath.Abs("debian/version")
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Chdir(t.TempDir())
-	t.Setenv("GIT_CONFIG_GLOBAL", os.DevNull)
-	run(t, "git", "init")
-	last := "0.0.0~48c5697" // a released package
-	for _, tag := range []string{"", "", "", "", "v1.0.0-rc1", "", "v1.0.0", "", "", "v1.0.1"} {
-		run(t, "git", "-c", "user.name=test", "-c", "user.email=test@example.com", "commit", "--allow-empty", "--message=change")
-		if tag != "" {
-			run(t, "git", "tag", tag)
-		}
-		for _, suffix := range []string{"", "-dirty"} {
-			next := run(t, script, run(t, "git", "describe", "--tags", "--always")+suffix)
-			run(t, "dpkg", "--compare-versions", last, "lt", next)
-			last = next
-		}
-	}
-	if got := run(t, script, "v1.0.1"); got != "1.0.1" {
-		t.Errorf("a release has the version %s", got)
 	}
 }

@@ -3,6 +3,8 @@ package build
 
 import (
 	"cmp"
+	_ "embed"
+	"fmt"
 	"os"
 	"regexp"
 	"runtime/debug"
@@ -12,44 +14,82 @@ import (
 
 const module = "github.com/project-locks/gateway"
 
-// Version is the version of the gateway's module, whether it's the program or a dependency. The command replaces
-// it at its start if the linker was given one.
-var Version = moduleVersion(info())
+// next is the number of the next release. deploy/version reads the same file.
+//
+//go:embed next.txt
+var next string
+
+// Version is the version of the gateway's module, whether it's the program or a dependency: like 0.5.0 for a release, and
+// 0.5.0-dev.g1234abc for a commit before it. The command replaces it at its start if the linker was given one.
+var Version = version(info())
+
+var (
+	releaseVersion = regexp.MustCompile(`^v\d+\.\d+\.\d+$`)
+	pseudoVersion  = regexp.MustCompile(`\d{14}-([0-9a-f]{12})$`)
+	devVersion     = regexp.MustCompile(`-dev\.g([0-9a-f]+)(\.dirty)?$`)
+)
 
 func info() *debug.BuildInfo {
 	info, _ := debug.ReadBuildInfo()
 	return cmp.Or(info, &debug.BuildInfo{})
 }
 
+func version(info *debug.BuildInfo) string {
+	if tag := moduleVersion(info); releaseVersion.MatchString(tag) {
+		return strings.TrimPrefix(tag, "v")
+	}
+
+	text := strings.TrimSpace(next) + "-dev"
+	hash, modified := revision(info)
+	if hash != "" {
+		text += fmt.Sprintf(".g%.7s", hash)
+	}
+	if modified {
+		text += ".dirty"
+	}
+	return text
+}
+
+// moduleVersion returns what Go has recorded as the version of the gateway's module, or "".
 func moduleVersion(info *debug.BuildInfo) string {
 	for _, m := range append(info.Deps, &info.Main) {
-		if m.Path == module && m.Replace == nil && strings.HasPrefix(m.Version, "v") {
+		if m.Path == module && m.Replace == nil {
 			return m.Version
 		}
 	}
-	return "development"
+	return ""
 }
 
-// Commit returns the commit that the gateway was built from, or "unknown".
-func Commit() string { return commit(info()) }
-
-var pseudoVersion = regexp.MustCompile(`\d{14}-([0-9a-f]{12})$`)
-
-func commit(info *debug.BuildInfo) string {
+// revision returns the commit that Go has recorded, or "".
+func revision(info *debug.BuildInfo) (hash string, modified bool) {
 	settings := map[string]string{}
 	for _, setting := range info.Settings {
 		settings[setting.Key] = setting.Value
 	}
-	if revision := settings["vcs.revision"]; revision != "" && info.Main.Path == module {
-		if settings["vcs.modified"] == "true" {
-			return revision + ", modified"
-		}
-		return revision
+	if hash := settings["vcs.revision"]; hash != "" && info.Main.Path == module {
+		return hash, settings["vcs.modified"] == "true"
 	}
+
 	if match := pseudoVersion.FindStringSubmatch(moduleVersion(info)); match != nil { // from go install or go get
-		return match[1]
+		return match[1], false
 	}
-	return "unknown"
+	return "", false
+}
+
+// Commit returns the commit that the gateway was built from, or "unknown".
+func Commit() string { return commit(info(), Version) }
+
+func commit(info *debug.BuildInfo, version string) string {
+	hash, modified := revision(info)
+	if match := devVersion.FindStringSubmatch(version); hash == "" && match != nil { // built without git, as in the image
+		hash = match[1]
+		modified = match[2] != ""
+	}
+
+	if modified {
+		return hash + ", modified"
+	}
+	return cmp.Or(hash, "unknown")
 }
 
 // Instance returns the name of this process in the audit log and in traces.

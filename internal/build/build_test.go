@@ -2,26 +2,43 @@ package build
 
 import (
 	"runtime/debug"
+	"strings"
 	"testing"
 )
 
 func TestVersionAndCommit(t *testing.T) {
+	dev := strings.TrimSpace(next) + "-dev"
 	installed := debug.Module{Path: module, Version: "v0.0.0-20261225063000-0123456789ab"}
-	checkout := []debug.BuildSetting{{Key: "vcs.revision", Value: "fedcba"}}
+	checkout := []debug.BuildSetting{{Key: "vcs.revision", Value: "fedcba987"}}
+	modified := append([]debug.BuildSetting{{Key: "vcs.modified", Value: "true"}}, checkout...)
 	for name, c := range map[string]struct {
 		info            debug.BuildInfo
 		version, commit string
 	}{
-		"go install": {debug.BuildInfo{Main: installed}, installed.Version, "0123456789ab"},
-		"a checkout": {debug.BuildInfo{Main: debug.Module{Path: module, Version: "(devel)"}, Settings: checkout}, "development", "fedcba"},
+		"go install": {debug.BuildInfo{Main: installed}, dev + ".g0123456", "0123456789ab"},
+		"a release":  {debug.BuildInfo{Main: debug.Module{Path: module, Version: "v0.4.0"}, Settings: checkout}, "0.4.0", "fedcba987"},
+		"a checkout": {debug.BuildInfo{Main: debug.Module{Path: module, Version: "(devel)"}, Settings: checkout}, dev + ".gfedcba9", "fedcba987"},
+		"a modified release": {
+			debug.BuildInfo{Main: debug.Module{Path: module, Version: "v0.4.0+dirty"}, Settings: modified},
+			dev + ".gfedcba9.dirty", "fedcba987, modified",
+		},
 		"a user's app": {
 			debug.BuildInfo{Main: debug.Module{Path: "app", Version: "v2.0.0"}, Deps: []*debug.Module{&installed}, Settings: checkout},
-			installed.Version, "0123456789ab",
+			dev + ".g0123456", "0123456789ab",
 		},
-		"no information": {debug.BuildInfo{}, "development", "unknown"},
+		"no information": {debug.BuildInfo{}, dev, "unknown"},
 	} {
-		if version, commit := moduleVersion(&c.info), commit(&c.info); version != c.version || commit != c.commit {
-			t.Errorf("%s: version %s, commit %s", name, version, commit)
+		got := version(&c.info)
+		if commit := commit(&c.info, got); got != c.version || commit != c.commit {
+			t.Errorf("%s: version %s, commit %s", name, got, commit)
+		}
+	}
+}
+
+func TestCommit_ComesFromTheLinkersVersionWithoutGit(t *testing.T) {
+	for given, want := range map[string]string{"0.5.0-dev.g1234abc": "1234abc", "0.5.0-dev.g1234abc.dirty": "1234abc, modified", "0.5.0": "unknown"} {
+		if got := commit(&debug.BuildInfo{}, given); got != want {
+			t.Errorf("%s: got %q, want %q", given, got, want)
 		}
 	}
 }
