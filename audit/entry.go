@@ -3,8 +3,6 @@ package audit
 import (
 	"encoding/json"
 	"fmt"
-
-	"github.com/project-locks/gateway/internal/jsonline"
 )
 
 // Entry is an event with its line, so that it's encoded only once. Entries are shared: don't change them.
@@ -16,7 +14,7 @@ type Entry struct {
 // NewEntry encodes an event.
 func NewEntry(e Event) *Entry {
 	entry := &Entry{Event: e}
-	entry.Line = jsonline.Encode(&entry.Event)
+	entry.Line = entry.encode()
 	return entry
 }
 
