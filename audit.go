@@ -6,7 +6,6 @@ import (
 
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/records/auditlog"
-	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -22,11 +21,12 @@ func (g *Gateway) auditSearch() auditlog.Search {
 // openAudit starts the audit log. Without a writer, it opens the one that the settings name.
 func (g *Gateway) openAudit(out io.Writer) error {
 	if out == nil {
-		file, err := open.AuditLog(g.settings.AuditLog)
+		file, err := auditlog.OpenFile(g.settings.AuditLog, g.log)
 		if err != nil {
 			return err
 		}
-		g.closeLater(file)
+		g.follow(file)
+		g.auditFile = file
 		out = file
 	}
 	g.audit = middleware.NewAudit(out, middleware.AuditConfig{

@@ -19,6 +19,7 @@ import (
 	"github.com/project-locks/gateway/internal/admin/console"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/records"
+	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/password"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -43,9 +44,10 @@ type Gateway struct {
 	fullStore *fullStoreWatch
 	queues    *middleware.Queues // of requests that wait for locks
 
-	records *records.Records
-	audit   *middleware.Audit
-	proxy   *proxy.Proxy // nil without an upstream or a policy file
+	records   *records.Records
+	audit     *middleware.Audit
+	auditFile *auditlog.File // nil with Config.AuditLog
+	proxy     *proxy.Proxy   // nil without an upstream or a policy file
 
 	usageInMemory  atomic.Bool // for reloads of the policy, which begin before usage is opened
 	warnAboutUsage sync.Once
@@ -138,8 +140,8 @@ func (g *Gateway) assemble(admission *middleware.Admission) {
 	g.embedded = middleware.Embedded{Observer: observer, Locks: locks}
 }
 
-// Reload reads the policy, the keys and the certificate again at once. Without it, a changed file takes effect
-// within a few seconds.
+// Reload reads the policy, the keys and the certificate again at once, and opens a rotated audit log again. Without
+// it, a changed file takes effect within a few seconds.
 func (g *Gateway) Reload() {
 	for _, reload := range g.reload {
 		reload()

@@ -5,9 +5,12 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/valyala/fasthttp"
+
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 func TestAudit_ChoosesForwardedRequests(t *testing.T) {
@@ -39,6 +42,43 @@ func TestAudit_ChoosesForwardedRequests(t *testing.T) {
 				}
 			}
 			_ = a.Close(t.Context())
+		}
+	}
+}
+
+func TestAudit_SumsUpAnonymousFloodsOnlyInTheHistory(t *testing.T) {
+	const sent = 4 * strangerLines
+	customer := Caller{Principal: auth.Principal{Kind: auth.ServiceRole}}
+	for name, test := range map[string]struct {
+		record         Record
+		logged, stored int
+	}{
+		"a preflight":              {Record{Status: 204}, sent, strangerLines + 1},
+		"a failure":                {Record{Status: 502, Code: CodeUpstream}, sent, strangerLines + 1},
+		"a made-up platform token": {Record{Status: 200, Kind: auth.Platform}, sent, strangerLines + 1},
+		"an ignored, revoked key":  {Record{Status: 200, Kind: auth.Anon, ProjectID: "p"}, sent, strangerLines + 1},
+		"a refusal":                {Record{Status: 401, Code: CodeUnauthorized}, strangerLines + 1, strangerLines + 1},
+		"a customer":               {Record{Status: 200, Caller: customer}, sent, sent},
+	} {
+		var out testkit.Log
+		a := NewAudit(&out, AuditConfig{Forwarded: configs.AuditAll})
+		r := &test.record
+		r.Operation = audit.Forward
+		r.Client = "203.0.113.7"
+		c := &fasthttp.RequestCtx{}
+		c.SetUserValue(recordKey{}, r)
+
+		for range sent {
+			a.write(c, r)
+		}
+		_ = a.Close(t.Context())
+
+		var requests int64
+		for _, e := range a.archive.Recent() {
+			requests += max(1, e.Requests)
+		}
+		if out.Count("") != test.logged || len(a.Recent()) != test.stored || requests != sent {
+			t.Errorf("%s: %d lines, and %d events for %d requests", name, out.Count(""), len(a.Recent()), requests)
 		}
 	}
 }

@@ -19,7 +19,7 @@ const (
 	maxCallerEvents = 2000 // of all floods in a period
 )
 
-// Flood is a group of refused requests that no quota limits. Only the first ones in a period get an event, and a
+// Flood is a group of requests that no quota limits. Only the first ones in a period get an event, and a
 // summary counts the rest. Otherwise anyone could fill the disk.
 //
 // The zero Flood has the lock requests of callers who may not use locks.
@@ -28,7 +28,8 @@ type Flood struct {
 	ProjectID string
 	Status    int
 
-	logged bool // the audit log has each request, and only the history is spared
+	logged    bool // the audit log has each request, and only the history is spared
+	anonymous bool // the requests have no credential
 }
 
 // Caller tells the senders of one flood apart.
@@ -118,6 +119,8 @@ func (f Flood) describe() string {
 	switch {
 	case f == Flood{}:
 		return "requests without permission to use locks"
+	case f.anonymous:
+		return fmt.Sprintf("requests without a credential and with status %d", f.Status)
 	case f.logged:
 		return fmt.Sprintf("lock requests with status %d", f.Status)
 	}

@@ -41,8 +41,17 @@ func (l *Log) Add(e audit.Event) {
 // AddOverQuota records a lock request that was refused with 429. The log gets each of them. The history gets only the
 // first ones of a project and a summary, so that one project can't push out the events of all others.
 func (l *Log) AddOverQuota(e audit.Event, caller Caller) {
+	l.addToFlood(e, Flood{ProjectID: e.ProjectID, Status: e.Status, logged: true}, caller)
+}
+
+// AddAnonymous is like AddOverQuota, for a request without a credential. Anyone can send those, without a quota.
+func (l *Log) AddAnonymous(e audit.Event, caller Caller) {
+	l.addToFlood(e, Flood{Operation: e.Operation, Status: e.Status, logged: true, anonymous: true}, caller)
+}
+
+func (l *Log) addToFlood(e audit.Event, flood Flood, caller Caller) {
 	entry := audit.NewEntry(e)
-	if l.Admit(Flood{ProjectID: e.ProjectID, Status: e.Status, logged: true}, caller) {
+	if l.Admit(flood, caller) {
 		l.config.Keep(entry)
 	}
 	l.write(entry)

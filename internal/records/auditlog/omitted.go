@@ -25,6 +25,12 @@ func Omitted(forwarded string, q audit.Query, found audit.Page) (sentences []str
 	if oneRequest || hidesSummaries(q) {
 		sentences = append(sentences, "In a flood of refusals, only each caller's first requests have an event.")
 	}
+
+	searchesAllCallersByPath := q.PathPrefix != "" && q.ProjectID == "" && q.UserID == "" && q.KeyID == ""
+	recordsForwarded := forwarded == configs.AuditAll || forwarded == configs.AuditErrors
+	if recordsForwarded && (oneRequest || searchesAllCallersByPath) {
+		sentences = append(sentences, "In a flood of requests without a credential, most are only in the audit log.")
+	}
 	return sentences
 }
 

@@ -17,6 +17,8 @@ func TestOmitted_MentionsFloodsIfTheQueryHidesTheirSummaries(t *testing.T) {
 		{audit.Query{KeyID: "web", Status: 429}, true},
 		{audit.Query{PathPrefix: "/orders", Status: 4}, true},
 		{audit.Query{LockKey: "import", Status: 429}, true},
+		{audit.Query{PathPrefix: "/orders", Status: 200}, true},
+		{audit.Query{PathPrefix: "/orders", Status: 200, ProjectID: "p"}, false},
 		{audit.Query{LockKey: "import"}, false},
 		{audit.Query{UserID: "ada", Status: 5}, false},
 		{audit.Query{UserID: "ada", Status: 200}, false},

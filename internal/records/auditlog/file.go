@@ -1,0 +1,155 @@
+package auditlog
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/project-locks/gateway/internal/setup/open"
+)
+
+// createPause is the time that logrotate gets to create the new file. It fails if that exists already.
+const createPause = 100 * time.Millisecond
+
+// File is the audit log that the settings name. If that's a regular file, it follows the path: once the file has
+// been renamed or deleted, the next lines go to a new one. It's safe for concurrent use.
+type File struct {
+	path   string // empty for a stream, a pipe or a device
+	log    *slog.Logger
+	out    atomic.Pointer[output]
+	closed atomic.Bool
+	err    atomic.Pointer[error] // why the path can't be opened
+
+	// writing keeps a file from being replaced during a write. Only Write waits for it, because a disk can hang.
+	writing sync.Mutex
+}
+
+type output struct {
+	io.WriteCloser
+	info fs.FileInfo // nil unless it's a regular file
+}
+
+// OpenFile opens the value of GATEWAY_AUDIT_LOG.
+func OpenFile(name string, log *slog.Logger) (*File, error) {
+	out, err := openOutput(name)
+	if err != nil {
+		return nil, err
+	}
+
+	f := &File{log: log}
+	f.out.Store(out)
+	if out.info == nil {
+		return f, nil
+	}
+
+	if f.path, err = filepath.Abs(name); err != nil { // an app that embeds the gateway may change its directory
+		return nil, errors.Join(fmt.Errorf("GATEWAY_AUDIT_LOG: %w", err), out.Close())
+	}
+	return f, nil
+}
+
+func openOutput(name string) (*output, error) {
+	opened, err := open.AuditLog(name)
+	if err != nil {
+		return nil, err
+	}
+
+	out := &output{WriteCloser: opened}
+	if file, ok := opened.(*os.File); ok {
+		if info, err := file.Stat(); err == nil && info.Mode().IsRegular() {
+			out.info = info
+		}
+	}
+	return out, nil
+}
+
+// Write writes whole lines. If the path can't be opened, they go to the old file, unless that was deleted.
+func (f *File) Write(lines []byte) (int, error) {
+	f.writing.Lock()
+	defer f.writing.Unlock()
+
+	f.follow()
+	out := f.out.Load()
+	if err := f.Err(); err != nil && isDeleted(out.WriteCloser) {
+		return 0, fmt.Errorf("its file was deleted, and a new one can't be opened: %w", err)
+	}
+	return out.Write(lines)
+}
+
+// Reload opens the path again without waiting for a line, so that an idle gateway lets go of the old file too.
+func (f *File) Reload() {
+	if f.writing.TryLock() { // otherwise lines are being written, which checks the path anyway
+		defer f.writing.Unlock()
+		f.follow()
+	}
+}
+
+// follow opens the path if it no longer names the open file. The caller holds writing.
+func (f *File) follow() {
+	old := f.out.Load()
+	if old.info == nil || f.closed.Load() {
+		return
+	}
+
+	named, err := os.Stat(f.path)
+	if err == nil && os.SameFile(named, old.info) {
+		f.report(nil)
+		return
+	}
+	if errors.Is(err, fs.ErrNotExist) && f.Err() == nil {
+		time.Sleep(createPause)
+	}
+
+	next, err := openOutput(f.path)
+	f.report(err)
+	if err != nil {
+		return
+	}
+
+	f.out.Store(next)
+	if err := old.Close(); err != nil && !f.closed.Load() {
+		f.log.Error("the rotated audit log may lack its last lines", "error", err)
+	}
+	if f.closed.Load() { // meanwhile, and perhaps only the old file
+		_ = next.Close() // nothing was written to it
+	}
+}
+
+// report logs the start and the end of a problem with the path.
+func (f *File) report(err error) {
+	hadProblem := f.Err() != nil
+	switch {
+	case err != nil:
+		f.err.Store(new(err))
+		if !hadProblem {
+			f.log.Error("the audit log can't be opened again, so its lines still go to the old file", "error", err)
+		}
+	case hadProblem:
+		f.err.Store(nil)
+		f.log.Info("the audit log was opened again")
+	}
+}
+
+// Err returns an error while the path can't be opened again. f may be nil.
+func (f *File) Err() error {
+	if f == nil {
+		return nil
+	}
+	if err := f.err.Load(); err != nil {
+		return *err
+	}
+	return nil
+}
+
+// Close closes the file. It leaves stdout and stderr open.
+func (f *File) Close() error {
+	f.closed.Store(true)
+	return f.out.Load().Close()
+}

@@ -1,0 +1,105 @@
+//go:build unix
+
+package auditlog
+
+import (
+	"errors"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// logFile is a File in a folder of its own.
+type logFile struct {
+	*File
+	t      *testing.T
+	logged testkit.Log
+}
+
+func openLogFile(t *testing.T) *logFile {
+	t.Helper()
+	f := &logFile{t: t}
+	var err error
+	f.File, err = OpenFile(filepath.Join(t.TempDir(), "audit.jsonl"), slog.New(slog.NewTextHandler(&f.logged, nil)))
+	f.must(err)
+	t.Cleanup(func() { f.must(f.Close()) })
+	return f
+}
+
+func (f *logFile) must(errs ...error) {
+	f.t.Helper()
+	if err := errors.Join(errs...); err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+func (f *logFile) write(line string) error {
+	_, err := io.WriteString(f, line)
+	return err
+}
+
+// want checks the file whose name has this suffix.
+func (f *logFile) want(suffix, want string) {
+	f.t.Helper()
+	if got, err := os.ReadFile(f.path + suffix); err != nil || string(got) != want {
+		f.t.Errorf("audit.jsonl%s has %q, %v; want %q", suffix, got, err, want)
+	}
+}
+
+func TestFile_FollowsItsPath(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := openLogFile(t)
+		f.must(f.write("a"), os.Rename(f.path, f.path+".1"), f.write("b"))
+		f.want(".1", "a")
+		f.want("", "b")
+
+		f.must(os.Remove(f.path), f.write("c"))
+		f.want("", "c")
+
+		f.must(os.Truncate(f.path, 0), f.write("d"))
+		f.want("", "d")
+
+		f.must(os.Rename(f.path, f.path+".2"))
+		f.Reload()
+		f.want("", "")
+	})
+}
+
+func TestFile_LetsLogrotateCreateTheNewOne(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := openLogFile(t)
+		f.must(os.Rename(f.path, f.path+".1"))
+		written := make(chan error)
+		go func() { written <- f.write("a") }()
+
+		time.Sleep(createPause / 2)
+		created, err := os.OpenFile(f.path, os.O_CREATE|os.O_EXCL, 0o600)
+		f.must(err, created.Close(), <-written)
+		f.want("", "a")
+	})
+}
+
+func TestFile_KeepsTheOldOneUntilThePathCanBeOpened(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := openLogFile(t)
+		f.must(os.Rename(f.path, f.path+".1"), os.Mkdir(f.path, 0o700), f.write("a"), f.write("b"))
+		f.want(".1", "ab")
+		if f.Err() == nil || f.logged.Count("can't be opened again") != 1 {
+			t.Errorf("got %v, and logged %s", f.Err(), &f.logged)
+		}
+
+		f.must(os.Remove(f.path + ".1"))
+		if err := f.write("c"); err == nil {
+			t.Error("a line was written to a deleted file")
+		}
+
+		f.must(os.Remove(f.path), f.write("c"), f.Err())
+		f.want("", "c")
+	})
+}

@@ -1,0 +1,24 @@
+//go:build unix
+
+package auditlog
+
+import (
+	"io"
+	"os"
+	"syscall"
+)
+
+// isDeleted reports whether out is a file without a name, so that what is written to it is lost.
+func isDeleted(out io.Writer) bool {
+	file, ok := out.(*os.File)
+	if !ok {
+		return false
+	}
+
+	info, err := file.Stat()
+	if err != nil {
+		return false // the write will fail too
+	}
+	stat, ok := info.Sys().(*syscall.Stat_t)
+	return ok && stat.Nlink == 0
+}
