@@ -17,6 +17,7 @@ func (g *Gateway) problems() []health.Problem {
 		g.storeProblems(),
 		g.recoveryProblems(),
 		health.Of("the audit log can't be written", g.audit.Err()),
+		health.Of("the audit log can't be opened again", g.auditFile.Err()),
 		g.policyProblems(),
 		g.keyProblems(),
 		g.records.Problems(),

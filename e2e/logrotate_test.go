@@ -1,0 +1,137 @@
+package e2e
+
+import (
+	"compress/gzip"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"os/user"
+	"path/filepath"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestAuditLog_IsOpenedAgainOnSIGHUP(t *testing.T) {
+	t.Parallel()
+	path := filepath.Join(t.TempDir(), "audit.jsonl")
+	g := start(t, settings{"GATEWAY_AUDIT_LOG": path})
+	if err := os.Rename(path, path+".1"); err != nil {
+		t.Fatal(err)
+	}
+	if err := os.Mkdir(path, 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	const problem = "the audit log can't be opened again"
+	g.signal(syscall.SIGHUP)
+	testkit.Eventually(t, "the failure is logged", func() bool { return g.hasLoggedError(problem) })
+	g.wantAdmin("/readyz", 200, problem)
+
+	if err := os.Remove(path); err != nil {
+		t.Fatal(err)
+	}
+	g.signal(syscall.SIGHUP)
+	testkit.Eventually(t, "the problem has ended", func() bool {
+		_, body := g.adminGet("/readyz")
+		return !strings.Contains(body, problem)
+	})
+	if _, err := os.Stat(path); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestAuditLog_LosesNoLineToLogrotate(t *testing.T) {
+	testkit.Long(t)
+	const rotations = 20
+	path := filepath.Join(t.TempDir(), "audit.jsonl")
+	config := writeFile(t, "logrotate.conf", logrotateExample(t, path))
+	project := uuid.New()
+	g := start(t, settings{
+		"GATEWAY_AUDIT_LOG": path, "GATEWAY_AUDIT_REQUIRED": "true",
+		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", lockQuota(project, 100_000_000)),
+	})
+
+	var stops []func()
+	for range 4 {
+		stops = append(stops, readEvery(t, g.client(t, project), time.Millisecond))
+	}
+	for i := range rotations {
+		testkit.Eventually(t, "the new file has lines", func() bool {
+			info, err := os.Stat(path)
+			return err == nil && info.Size() > 100<<10
+		})
+		logrotate := exec.CommandContext(t.Context(), "logrotate", "--force", "--state", config+".state", config) //nolint:gosec // our own arguments
+		if out, err := logrotate.CombinedOutput(); err != nil || len(out) > 0 {
+			t.Errorf("logrotate: %v: %s", err, out)
+			break
+		}
+		if i%2 == 0 { // as with a postrotate script
+			g.signal(syscall.SIGHUP)
+		}
+	}
+	for _, stop := range stops {
+		stop()
+	}
+
+	answered := g.traffic.takeAnswered()
+	g.stop()
+	files, _ := filepath.Glob(path + "*")
+	lines := map[string]int{} // by request id
+	for _, file := range files {
+		for _, line := range completeLines(uncompressed(t, file)) {
+			lines[auditedID(t, line)]++
+		}
+	}
+
+	t.Logf("%d requests, %d files", len(answered), len(files))
+	for _, a := range answered {
+		if lines[a.requestID] != 1 {
+			t.Fatalf("request %s has %d lines; %d of %d requests have any", a.requestID, lines[a.requestID], len(lines), len(answered))
+		}
+	}
+	if len(files) < rotations {
+		t.Errorf("only these files: %s", files)
+	}
+}
+
+// logrotateExample returns the package's file, for another path and the current user.
+func logrotateExample(t *testing.T, path string) string {
+	t.Helper()
+	me, err := user.Current()
+	if err != nil {
+		t.Fatal(err)
+	}
+	group, err := user.LookupGroupId(me.Gid)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	return strings.NewReplacer(
+		"/var/log/gateway/audit.jsonl", path,
+		"su _gateway _gateway", fmt.Sprintf("su %s %s", me.Username, group.Name),
+	).Replace(contents(t, "../deploy/debian/logrotate.conf"))
+}
+
+func uncompressed(t *testing.T, path string) string {
+	t.Helper()
+	if filepath.Ext(path) != ".gz" {
+		return contents(t, path)
+	}
+
+	reader, err := gzip.NewReader(strings.NewReader(contents(t, path)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	text, err := io.ReadAll(reader)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(text)
+}
