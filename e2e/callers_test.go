@@ -3,12 +3,14 @@ package e2e
 import (
 	"net/http"
 	"net/http/httptest"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
 func TestCallerLimit_FloodSparesOtherUsers(t *testing.T) {
@@ -40,4 +42,52 @@ func TestCallerLimit_FloodSparesOtherUsers(t *testing.T) {
 			t.Fatalf("another user: %v", r)
 		}
 	}
+}
+
+func TestCallerDay_IsSharedAndSparesOthers(t *testing.T) {
+	t.Parallel()
+	eachStoreURL(t, func(t *testing.T, url string) {
+		shared := settings{
+			"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": url, "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"),
+			"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {caller_requests_per_day: 5}\nroutes: {/pay: {billable: false}}"),
+		}
+		project := uuid.New()
+		gateways := []*gateway{start(t, shared)}
+		if isShared := !strings.HasPrefix(url, "bolt:"); isShared {
+			gateways = append(gateways, start(t, shared))
+		}
+		visitor := func(i int) *client {
+			g := gateways[i%len(gateways)]
+			return g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.Anon, Project: project}))
+		}
+
+		sent := map[int]int{} // by the end of the day
+		for i := range 12 {
+			r := visitor(i).do(get("/orders"))
+			midnight := r.quota().reset
+			sent[midnight]++
+			if sent[midnight] > 5 {
+				r.want(http.StatusTooManyRequests, "rate_limited").mentions("all 5 requests for this day")
+			} else if r.status != http.StatusOK || r.quota().remaining != 5-sent[midnight] || midnight%86400 != 0 {
+				t.Fatalf("request %d of the day: %v with %+v", sent[midnight], r, r.quota())
+			}
+		}
+
+		service := gateways[0].client(t, project)
+		for name, r := range map[string]response{"the page to pay": visitor(0).do(get("/pay")), "the service key": service.do(get("/orders"))} {
+			if r.status != http.StatusOK {
+				t.Errorf("%s: %v", name, r)
+			}
+		}
+		service.acquire("key", uuid.New(), 60).granted(http.StatusCreated)
+	})
+}
+
+// eachStoreURL runs a test with an empty store of each kind, in parallel.
+func eachStoreURL(t *testing.T, test func(t *testing.T, url string)) {
+	cases := together(t)
+	defer cases.wait()
+	cases.run("bolt", func(t *testing.T) { test(t, boltURL(t)) })
+	cases.run("redis", func(t *testing.T) { test(t, startRedis(t).URL()) })
+	cases.run("postgres", func(t *testing.T) { test(t, pgtest.Start(t).URL()) })
 }

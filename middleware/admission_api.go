@@ -57,7 +57,7 @@ func (a *Admission) Permit(c *fasthttp.RequestCtx, r *Record) error {
 // matters more than its quota.
 func (a *Admission) countRequest(c *fasthttp.RequestCtx, r *Record) (store.Decision, error) {
 	charge := a.chargeOf(c, &r.Caller)
-	isUnlimited := charge.Limit == ratelimit.Unlimited && charge.CallerLimit == ratelimit.Unlimited
+	isUnlimited := charge.Limit == ratelimit.Unlimited && !charge.LimitsCaller()
 	if charge.Project == uuid.Nil || isUnlimited {
 		return store.Decision{}, nil
 	}
@@ -79,9 +79,17 @@ func (a *Admission) countRequest(c *fasthttp.RequestCtx, r *Record) (store.Decis
 // chargeOf returns the charge for a request to the API. Service keys have no limit per caller.
 func (a *Admission) chargeOf(c *fasthttp.RequestCtx, caller *Caller) ratelimit.Charge {
 	charge := ratelimit.Charge{Project: caller.Project, Counter: ratelimit.Requests, Limit: caller.Policy.RequestsPerMinute}
-	if limit := caller.Policy.CallerRequestsPerMinute; limit != ratelimit.Unlimited && caller.Kind != auth.ServiceRole {
+	if caller.Kind == auth.ServiceRole {
+		return charge
+	}
+
+	charge.CallerLimit = caller.Policy.CallerRequestsPerMinute
+	if !RecordOf(c).unbilled {
+		charge.CallerDayLimit = caller.Policy.CallerRequestsPerDay
+	}
+	if charge.LimitsCaller() {
 		hash := sha256.Sum256([]byte(a.callerName(c, caller))) // has a fixed size, and keeps user ids out of the store
-		charge.Caller, charge.CallerLimit = uuid.UUID(hash[:16]), limit
+		charge.Caller = uuid.UUID(hash[:16])
 	}
 	return charge
 }

@@ -2,6 +2,8 @@ package middleware
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"net"
 	"strings"
 	"testing"
@@ -21,10 +23,12 @@ type windowStore struct {
 	store.Store
 	project ratelimit.Window
 	callers map[uuid.UUID]ratelimit.Window
+	day     ratelimit.Day // of the only caller that has one
 }
 
 func (s *windowStore) Decide(_ context.Context, charge ratelimit.Charge, _ lockcore.Command) (store.Decision, error) {
-	w, quota := ratelimit.TakeCaller(ratelimit.Windows{Project: s.project, Caller: s.callers[charge.Caller]}, charge, false, storetest.T)
+	w, quota := ratelimit.TakeCaller(ratelimit.Windows{Project: s.project, Caller: s.callers[charge.Caller], Day: s.day}, charge, false, storetest.T)
+	s.day = w.Day
 	s.project, s.callers[charge.Caller] = w.Project, w.Caller
 	return store.Decision{At: storetest.T, Quota: quota}, nil
 }
@@ -81,5 +85,55 @@ func TestPermit_LimitsEachCaller(t *testing.T) {
 	}
 	if got := a.CallerRefusals.Load(); got != 5 {
 		t.Errorf("%d refusals of callers were counted, want 5", got)
+	}
+}
+
+func TestPermit_LimitsACallersDay(t *testing.T) {
+	a := &Admission{Store: &windowStore{callers: map[uuid.UUID]ratelimit.Window{}}}
+	midnight := ratelimit.DayStart(storetest.T).Unix() + 86400
+	untilMidnight := midnight - storetest.T.Unix()
+	day := func(limit, remaining int) string {
+		return fmt.Sprintf(`"caller-day";q=%d;w=86400 "caller-day";r=%d;t=%d %d`, limit, remaining, untilMidnight, midnight)
+	}
+	minute := func(limit, remaining int) string {
+		return fmt.Sprintf(`"caller";q=%d;w=60 "caller";r=%d;t=60 %d`, limit, remaining, storetest.T.Unix()+60)
+	}
+	const overDay, overMinute = "This user or address has used all 3 requests for this day (UTC).", "This user or address has used all 1 requests for this minute."
+
+	for _, row := range []struct {
+		name              string
+		kind              auth.Kind
+		unbilled          bool
+		perMinute, perDay int64
+		headers, refusal  string
+		retryAfter        int64
+	}{
+		{name: "only a limit per day", kind: auth.Anon, perDay: 3, headers: day(3, 2)},
+		{name: "the minute is tighter", kind: auth.Anon, perMinute: 1, perDay: 3, headers: minute(1, 0)},
+		{name: "over the minute", kind: auth.Anon, perMinute: 1, perDay: 3, headers: minute(1, 0), refusal: overMinute, retryAfter: 60},
+		{name: "the day is tighter", kind: auth.Anon, perMinute: 9, perDay: 3, headers: day(3, 0)},
+		{name: "over the day", kind: auth.Anon, perMinute: 9, perDay: 3, headers: day(3, 0), refusal: overDay, retryAfter: untilMidnight},
+		{name: "over both", kind: auth.Anon, perMinute: 1, perDay: 3, headers: day(3, 0), refusal: overDay, retryAfter: untilMidnight},
+		{name: "a route that isn't billable", kind: auth.Anon, unbilled: true, perMinute: 9, perDay: 3, headers: minute(9, 6)},
+		{name: "a service key", kind: auth.ServiceRole, perDay: 3, headers: "  "},
+		{name: "neither has counted for the day", kind: auth.Anon, perDay: 5, headers: day(5, 1)},
+	} {
+		r := &Record{Context: t.Context(), Caller: Caller{Principal: auth.Principal{Kind: row.kind, Project: uuid.Max}}, unbilled: row.unbilled}
+		r.Caller.Policy.CallerRequestsPerMinute = row.perMinute
+		r.Caller.Policy.CallerRequestsPerDay = row.perDay
+		c := requestFrom("192.0.2.1", r)
+
+		problem, refused := errors.AsType[*Problem](a.Permit(c, r))
+		if !refused {
+			problem = &Problem{}
+		}
+		if problem.Text != row.refusal || problem.RetryAfter != row.retryAfter {
+			t.Errorf("%s: %q with Retry-After %d, want %q with %d", row.name, problem.Text, problem.RetryAfter, row.refusal, row.retryAfter)
+		}
+
+		header := c.Response.Header.Peek
+		if got := fmt.Sprintf("%s %s %s", header("RateLimit-Policy"), header("RateLimit"), header("X-RateLimit-Reset")); got != row.headers {
+			t.Errorf("%s: the headers are %s, want %s", row.name, got, row.headers)
+		}
 	}
 }

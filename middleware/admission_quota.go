@@ -1,8 +1,10 @@
 package middleware
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
@@ -17,43 +19,65 @@ var quotas = [...]struct{ name, code, requests string }{
 	ratelimit.Requests: {"requests", CodeForwardLimited, "requests"},
 }
 
-// tighter returns the quota that has fewer requests left: the project's or the caller's.
-func tighter(project ratelimit.Result) (quota ratelimit.Result, ofCaller bool) {
-	caller := project
-	caller.Limit, caller.Used = project.CallerLimit, project.CallerUsed
-	if caller.Limit == ratelimit.Unlimited || project.Limit != ratelimit.Unlimited && project.Remaining() < caller.Remaining() {
-		return project, false
+// quotaScope says whose requests a limit counts, and for how long.
+type quotaScope struct {
+	name    string // in the header RateLimit; empty for the name of the project's quota
+	seconds string // length of its window
+	who     string // in a refusal
+	period  string // likewise
+}
+
+var (
+	projectMinute = &quotaScope{seconds: "60", who: "The project", period: "this minute"}
+	callerMinute  = &quotaScope{name: "caller", seconds: "60", who: "This user or address", period: "this minute"}
+	callerDay     = &quotaScope{name: "caller-day", seconds: "86400", who: "This user or address", period: "this day (UTC)"}
+)
+
+// tighter returns the quota that has the fewest requests left: the project's, or one of the caller's. If several have
+// none left, it's the one to wait for.
+func tighter(all ratelimit.Result) (quota ratelimit.Result, of *quotaScope) {
+	quota = all
+	of = projectMinute
+	consider := func(other *quotaScope, limit, used int64, reset time.Time) {
+		candidate := ratelimit.Result{Admitted: all.Admitted, Limit: limit, Used: used, Reset: reset}
+		if quota.Limit == ratelimit.Unlimited || candidate.Remaining() <= quota.Remaining() {
+			quota = candidate
+			of = other
+		}
 	}
-	return caller, true
+
+	if all.CallerLimit != ratelimit.Unlimited {
+		consider(callerMinute, all.CallerLimit, all.CallerUsed, all.Reset)
+	}
+	if all.CallerDayLimit != ratelimit.Unlimited {
+		today := ratelimit.DayStart(all.Reset.Add(-ratelimit.Length))
+		consider(callerDay, all.CallerDayLimit, all.CallerDayUsed, today.Add(ratelimit.DayLength))
+	}
+	return quota, of
 }
 
 // setQuotaHeaders sets the usual headers for the state of a quota, and those of the IETF's
 // draft-ietf-httpapi-ratelimit-headers. A request that isn't counted gets none.
 func setQuotaHeaders(c *fasthttp.RequestCtx, counter ratelimit.Counter, d store.Decision) {
-	quota, ofCaller := tighter(d.Quota)
+	quota, of := tighter(d.Quota)
 	if quota.Limit == ratelimit.Unlimited {
 		return
 	}
-	name := `"` + quotas[counter].name + `"`
-	if ofCaller {
-		name = `"caller"`
-	}
+
+	name := `"` + cmp.Or(of.name, quotas[counter].name) + `"`
 	limit, remaining := strconv.FormatInt(quota.Limit, 10), strconv.FormatInt(quota.Remaining(), 10)
 	setHeader(c, "X-Ratelimit-Limit", limit)
 	setHeader(c, "X-Ratelimit-Remaining", remaining)
 	setHeader(c, "X-Ratelimit-Reset", strconv.FormatInt(quota.Reset.Unix(), 10)) // Unix seconds of the window's end
-	setHeader(c, "Ratelimit-Policy", name+";q="+limit+";w=60")
+	setHeader(c, "Ratelimit-Policy", name+";q="+limit+";w="+of.seconds)
 	setHeader(c, "Ratelimit", name+";r="+remaining+";t="+strconv.FormatInt(quota.RetryAfter(d.At), 10))
 }
 
 // overQuota is the response to a request that a quota has refused.
 func overQuota(counter ratelimit.Counter, d store.Decision) *Problem {
-	who, limit := "The project", d.Quota.Limit
-	if d.Quota.OverCallerLimit() {
-		who, limit = "This user or address", d.Quota.CallerLimit
-	}
+	quota, of := tighter(d.Quota)
 	return &Problem{
-		Status: fiber.StatusTooManyRequests, Code: quotas[counter].code, RetryAfter: d.Quota.RetryAfter(d.At),
-		Text: fmt.Sprintf("%s has used all %d %s for this minute.", who, limit, quotas[counter].requests),
+		Status: fiber.StatusTooManyRequests, Code: quotas[counter].code, RetryAfter: quota.RetryAfter(d.At),
+		Text: fmt.Sprintf("%s has used all %d %s for %s.", of.who, quota.Limit, quotas[counter].requests, of.period),
 	}
 }

@@ -37,6 +37,11 @@ type Charge struct {
 	CountedIn time.Time // start of the window in which they were counted
 }
 
+// LimitsCaller reports whether the charge has a limit per caller, for the minute or the day.
+func (c Charge) LimitsCaller() bool {
+	return c.CallerLimit != Unlimited || c.CallerDayLimit != Unlimited
+}
+
 // Peek returns a charge that only reads a counter. Its use is in Result.Used.
 func Peek(project uuid.UUID, counter Counter) Charge {
 	return Charge{Project: project, Counter: counter, Limit: Unlimited}
