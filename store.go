@@ -6,6 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/edge/blocks"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -22,7 +23,8 @@ type measuring interface {
 	Metrics() prometheus.Collector
 }
 
-// openStore opens the store, and puts a circuit breaker, metrics and the cache of refusals in front of it.
+// openStore opens the store, and puts a circuit breaker, metrics, blocks of counted requests and the cache of refusals
+// in front of it.
 func (g *Gateway) openStore(opener store.Opener) error {
 	g.queues = middleware.NewQueues(clientconn.PublicLimit() / 4)
 	options := store.Options{Timeout: g.settings.StoreTimeout, Released: g.queues.Released, Reserved: g.queues.Reserved, Logger: g.log}
@@ -33,8 +35,9 @@ func (g *Gateway) openStore(opener store.Opener) error {
 
 	g.opened = opened
 	g.breaker = store.NewCircuitBreakerWith(opened, options)
-	g.fullStore = &fullStoreWatch{Store: g.measure(opened, g.breaker)}
-	g.store = store.NewDenyCache(g.fullStore)
+	measured := g.measure(opened, g.breaker)
+	g.fullStore = &fullStoreWatch{Store: measured}
+	g.store = store.NewDenyCache(blocks.New(g.fullStore, options.Timeout, measured.CountFromBlock))
 	g.onClose(func() error {
 		g.queues.Close()
 		return g.store.Close()

@@ -129,11 +129,15 @@ func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command loc
 	if verdict == lockcore.TakenOver && mark.Is(command.Key) {
 		verdict = lockcore.Granted // a mark is meant to expire
 	}
-	if counter, known := s.verdicts[verdictOf{command.Op, verdict}]; known && d.Quota.Admitted {
+	isRequest := charge.Unused == 0 // and not the rest of a block
+	if counter, known := s.verdicts[verdictOf{command.Op, verdict}]; known && d.Quota.Admitted && isRequest {
 		counter.Inc()
 	}
 	return d, nil
 }
+
+// CountFromBlock counts a forwarded request that the store had counted ahead, as if it had decided it now.
+func (s *Store) CountFromBlock() { s.verdicts[verdictOf{lockcore.NoOp, lockcore.NoResult}].Inc() }
 
 // Ping implements store.Store.
 func (s *Store) Ping(ctx context.Context) error { return s.breaker.Ping(ctx) }

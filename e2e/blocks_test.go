@@ -1,0 +1,138 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+const blocksLimit = 8000
+
+// TestBlocks_LastGatewayAdmitsExactlyTheRest has four gateways, of which one is the previous release. The local store can
+// have only one.
+func TestBlocks_LastGatewayAdmitsExactlyTheRest(t *testing.T) {
+	testkit.Long(t)
+	eachStoreURL(t, func(t *testing.T, url string) {
+		shared := blocksSettings(t, url)
+		gateways := []*gateway{start(t, shared)}
+		if isShared := !strings.HasPrefix(url, "bolt:"); isShared {
+			gateways = append(gateways, startPrevious(t, shared), start(t, shared), start(t, shared))
+		}
+
+		// On a busy machine, a round may not fit into its minute.
+		for range 5 {
+			if now := time.Now(); now.Second() > 20 {
+				time.Sleep(now.Truncate(time.Minute).Add(time.Minute).Sub(now))
+			}
+			if useUpQuota(t, gateways) {
+				return
+			}
+		}
+		t.Error("no round has ended within its minute")
+	})
+}
+
+func blocksSettings(t *testing.T, store string) settings {
+	policy := fmt.Sprintf("default: {requests_per_minute: %d, when_store_unavailable: refuse}", blocksLimit)
+	return settings{
+		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s",
+		"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy),
+	}
+}
+
+// useUpQuota sends some requests to all gateways, and then the rest to the first. It reports whether that took only
+// one window, and then checks the sum.
+func useUpQuota(t *testing.T, gateways []*gateway) (inOneWindow bool) {
+	project := uuid.New()
+	last := gateways[0].client(t, project)
+	window := last.do(get("/orders")).quota().reset
+
+	var admitted atomic.Int64
+	admitted.Add(1)
+	var all sync.WaitGroup
+	for _, g := range gateways {
+		c := g.client(t, project)
+		all.Go(func() { admitted.Add(sendMany(c, 300)) })
+	}
+	all.Wait()
+
+	time.Sleep(3 * time.Second)
+	rest := blocksLimit - admitted.Load()
+	got := sendMany(last, rest+100)
+	if r := last.do(get("/orders")); r.quota().reset != window {
+		return false
+	}
+	if got != rest {
+		t.Errorf("the last gateway has admitted %d requests, want %d", got, rest)
+	}
+	return true
+}
+
+// sendMany sends requests on several connections, and returns how many were admitted.
+func sendMany(c *client, requests int64) int64 {
+	var sent, admitted atomic.Int64
+	var all sync.WaitGroup
+	for range 16 {
+		all.Go(func() {
+			for sent.Add(1) <= requests {
+				switch r, err := c.send(get("/orders")); {
+				case err == nil && r.status == http.StatusOK:
+					admitted.Add(1)
+				case err != nil || r.status != http.StatusTooManyRequests:
+					c.t.Errorf("%v, %v", r, err)
+					return
+				}
+			}
+		})
+	}
+	all.Wait()
+	return admitted.Load()
+}
+
+func TestBlocks_SpareTheStoreAndGoBackAtAStop(t *testing.T) {
+	t.Parallel()
+	shared := blocksSettings(t, startRedis(t).URL())
+	staying := start(t, shared)
+
+	testkit.Eventually(t, "a gateway has used a block, and has stopped in the same minute", func() bool {
+		const requests = 200
+		project := uuid.New()
+		stopping := start(t, shared)
+		reader := staying.client(t, project)
+		before := reader.do(get("/orders")).quota()
+
+		sendMany(stopping.client(t, project), requests)
+		_, metrics := stopping.adminGet("/metrics")
+		stopping.stop()
+		after := reader.do(get("/orders")).quota()
+
+		if got := metricValue(t, metrics, `gateway_lease_decisions_total{operation="none",verdict="nothing"}`); got != requests {
+			t.Fatalf("the metric shows %d requests, want %d", got, requests)
+		}
+		if after.reset == before.reset && after.remaining != before.remaining-requests-1 {
+			t.Fatalf("%d requests have changed the quota from %+v to %+v", requests+1, before, after)
+		}
+		return after.reset == before.reset && metricValue(t, metrics, "gateway_store_decision_duration_seconds_count") < requests
+	})
+}
+
+// metricValue returns the whole number that one series has.
+func metricValue(t *testing.T, metrics, series string) int {
+	t.Helper()
+	found := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + ` (\d+)$`).FindStringSubmatch(metrics)
+	if found == nil {
+		t.Fatalf("the metrics lack %s", series)
+	}
+	value, _ := strconv.Atoi(found[1]) // it has only digits
+	return value
+}

@@ -1,0 +1,116 @@
+package blocks
+
+import (
+	"time"
+
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// busyRate is the number of requests per second from which a project gets a block. Below it, returning the rest would
+// cost the store about as much as the block has saved.
+const busyRate = 10
+
+// block is what a gateway has had counted ahead for one project.
+type block struct {
+	limit       int64
+	left        int64 // requests that are counted in the window of latest, but not admitted yet
+	latest      reply
+	rate        rate
+	isRefilling bool
+	expiry      *time.Timer
+}
+
+// reply is a decision of the store, with the times of its call on the gateway's clock.
+type reply struct {
+	sent, received time.Time
+	at             time.Time // on the store's clock
+	quota          ratelimit.Result
+}
+
+// isAfter reports whether the store decided r later than other, whose reply came first. The store's times matter only
+// for calls that overlap, because its clock can be set back.
+func (r reply) isAfter(other reply) bool {
+	if !r.sent.Before(other.received) {
+		return true
+	}
+	if r.at.Equal(other.at) { // in one transaction
+		return r.quota.Used > other.quota.Used
+	}
+	return r.at.After(other.at)
+}
+
+// startRefill returns how many requests the next call has to count ahead. Unless that is 0, endRefill has to follow.
+func (b *block) startRefill(now time.Time) int64 {
+	perSecond := b.rate.perSecond(now)
+	wanted := min(perSecond, ratelimit.LargestBlock(b.limit, b.latest.quota.Used))
+	isHalfEmpty := 2*b.left < wanted
+	if perSecond < busyRate || !isHalfEmpty || b.isRefilling {
+		return 0
+	}
+
+	b.isRefilling = true
+	return wanted - b.left
+}
+
+// endRefill takes the error of the call. The store may have counted a refill that failed, so the next ones start
+// small again. Otherwise a store that loses its replies would use up the quota.
+func (b *block) endRefill(err error) {
+	b.isRefilling = false
+	if err != nil {
+		b.rate = rate{}
+	}
+}
+
+// add notes a reply and the requests that it has counted ahead. It returns the quota as the client should see it.
+func (b *block) add(r reply) ratelimit.Result {
+	if r.quota.Admitted {
+		b.rate.add(r.received)
+	}
+
+	if r.isAfter(b.latest) {
+		if !r.quota.Reset.Equal(b.latest.quota.Reset) {
+			b.left = 0
+		}
+		b.latest = r
+	}
+	if !r.quota.Reset.Equal(b.latest.quota.Reset) { // a late reply from a window that has ended
+		return r.quota
+	}
+
+	if r.quota.Ahead > 0 {
+		b.left += r.quota.Ahead
+		b.expiry.Reset(lifetime)
+	}
+	if !r.quota.Admitted {
+		return r.quota
+	}
+	return b.admittedQuota()
+}
+
+// canAdmit reports whether a request is left, and its window can't have ended. It assumes the latest possible time on the
+// store's clock.
+func (b *block) canAdmit(now time.Time) bool {
+	latestPossible := b.latest.at.Add(now.Sub(b.latest.sent))
+	return b.left > 0 && latestPossible.Before(b.latest.quota.Reset)
+}
+
+// admit takes one request. Its time is the earliest possible one, so that the time until the reset is never too short.
+func (b *block) admit(now time.Time) store.Decision {
+	b.left--
+	b.rate.add(now)
+	return store.Decision{At: b.latest.at.Add(now.Sub(b.latest.received)), Quota: b.admittedQuota()}
+}
+
+// admittedQuota is the result of an admitted request. What is left of the block isn't used yet.
+func (b *block) admittedQuota() ratelimit.Result {
+	used := max(1, b.latest.quota.Used-b.left) // the store may have lost its count
+	return ratelimit.Result{Admitted: true, Limit: b.limit, Used: used, Reset: b.latest.quota.Reset}
+}
+
+// empty takes all that is left, and returns it with the start of its window.
+func (b *block) empty() (unused int64, countedIn time.Time) {
+	unused = b.left
+	b.left = 0
+	return unused, b.latest.quota.Reset.Add(-ratelimit.Length)
+}

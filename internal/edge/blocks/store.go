@@ -1,0 +1,148 @@
+package blocks
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+const (
+	lifetime  = time.Second // of a block, from its last refill
+	maxBlocks = 10_000      // the requests of further projects go to the store
+)
+
+// Store wraps a store, and decides forwarded requests from blocks where it can.
+type Store struct {
+	store.Store
+	timeout  time.Duration // for returning one block
+	admitted func()
+
+	mu      sync.Mutex                  // also guards the blocks themselves
+	blocks  map[ratelimit.Charge]*block // by the whole charge, so a changed limit applies at once
+	closed  bool
+	returns sync.WaitGroup
+}
+
+// New wraps s. It calls admitted for each request that it admits from a block.
+func New(s store.Store, timeout time.Duration, admitted func()) *Store {
+	return &Store{Store: s, timeout: timeout, admitted: admitted, blocks: map[ratelimit.Charge]*block{}}
+}
+
+// Decide implements store.Store. No request waits for another one.
+func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+	if command.Op != lockcore.NoOp || !canHaveBlock(charge) {
+		return s.Store.Decide(ctx, charge, command)
+	}
+
+	now := time.Now()
+	s.mu.Lock()
+	b := s.blockOf(charge)
+	charge.Ahead = b.startRefill(now)
+	if charge.Ahead == 0 && b.canAdmit(now) {
+		defer s.mu.Unlock()
+		return s.admitFrom(b, now), nil
+	}
+	s.mu.Unlock()
+
+	return s.ask(ctx, b, charge)
+}
+
+func canHaveBlock(charge ratelimit.Charge) bool {
+	isLargeEnough := ratelimit.LargestBlock(charge.Limit, 1) > 0
+	return charge.Counter == ratelimit.Requests && isLargeEnough && !charge.LimitsCaller()
+}
+
+// blockOf returns the block of a charge. If it can't keep a new one, that serves only one request, and so stays empty.
+func (s *Store) blockOf(charge ratelimit.Charge) *block {
+	if b := s.blocks[charge]; b != nil {
+		return b
+	}
+
+	b := &block{limit: charge.Limit}
+	if !s.closed && len(s.blocks) < maxBlocks {
+		b.expiry = time.AfterFunc(lifetime, func() { s.expire(charge, b) })
+		s.blocks[charge] = b
+	}
+	return b
+}
+
+func (s *Store) admitFrom(b *block, now time.Time) store.Decision {
+	s.admitted()
+	return b.admit(now)
+}
+
+// ask sends a request to the store. If that refuses it or fails, the block may still have a request that is counted.
+func (s *Store) ask(ctx context.Context, b *block, charge ratelimit.Charge) (store.Decision, error) {
+	r := reply{sent: time.Now()}
+	d, err := s.Store.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp})
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	now := time.Now()
+	if charge.Ahead > 0 {
+		b.endRefill(err)
+	}
+	if err == nil {
+		r.received = now
+		r.at = d.At
+		r.quota = d.Quota
+		d.Quota = b.add(r)
+	}
+
+	isAdmitted := err == nil && d.Quota.Admitted
+	if !isAdmitted && b.canAdmit(now) {
+		return s.admitFrom(b, now), nil
+	}
+	return d, err
+}
+
+// expire returns the rest of a block, and forgets it.
+func (s *Store) expire(charge ratelimit.Charge, b *block) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.blocks[charge] != b {
+		return
+	}
+
+	s.returnRest(charge, b)
+	if b.isRefilling { // what it gets has to be returned too
+		b.expiry.Reset(lifetime)
+	} else {
+		delete(s.blocks, charge)
+	}
+}
+
+// returnRest empties a block, and then tells the store in the background. It never tries twice: the store may have
+// applied the first attempt, and would then take back requests that were admitted.
+func (s *Store) returnRest(charge ratelimit.Charge, b *block) {
+	rest := ratelimit.Peek(charge.Project, charge.Counter)
+	rest.Unused, rest.CountedIn = b.empty()
+	if rest.Unused == 0 {
+		return
+	}
+
+	s.returns.Go(func() {
+		ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
+		defer cancel()
+		_, _ = s.Store.Decide(ctx, rest, lockcore.Command{Op: lockcore.NoOp}) // the store's metrics and log show a failure
+	})
+}
+
+// Close returns all blocks, and then closes the store.
+func (s *Store) Close() error {
+	s.mu.Lock()
+	s.closed = true
+	for charge, b := range s.blocks {
+		b.expiry.Stop()
+		s.returnRest(charge, b)
+	}
+	clear(s.blocks)
+	s.mu.Unlock()
+
+	s.returns.Wait()
+	return s.Store.Close()
+}

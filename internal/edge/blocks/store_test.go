@@ -1,0 +1,244 @@
+package blocks
+
+import (
+	"context"
+	"encoding/binary"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// ruleStore counts the requests of one project. Its clock is hours away from the gateways'.
+type ruleStore struct {
+	store.Store
+
+	mu     sync.Mutex
+	offset time.Duration
+	window ratelimit.Window
+	calls  int
+}
+
+func newRuleStore() *ruleStore { return &ruleStore{offset: 17 * time.Hour} }
+
+func (s *ruleStore) now() time.Time {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return time.Now().Add(s.offset)
+}
+
+func (s *ruleStore) Decide(_ context.Context, charge ratelimit.Charge, _ lockcore.Command) (store.Decision, error) {
+	d := store.Decision{At: s.now()}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.calls++
+	s.window, d.Quota = ratelimit.Take(s.window, charge, false, d.At)
+	return d, nil
+}
+
+func (s *ruleStore) Close() error { return nil }
+
+func (s *ruleStore) state() (count int64, calls int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.window.Count, s.calls
+}
+
+// link is the way from a gateway to the store.
+type link func(ratelimit.Charge) (store.Decision, error)
+
+func (l link) Decide(_ context.Context, charge ratelimit.Charge, _ lockcore.Command) (store.Decision, error) {
+	return l(charge)
+}
+func (link) Ping(context.Context) error { return nil }
+func (link) Close() error               { return nil }
+
+func open(t *testing.T, s store.Store) *Store {
+	blocks := New(s, time.Second, func() {})
+	t.Cleanup(func() { _ = blocks.Close() }) // the fakes don't fail
+	return blocks
+}
+
+func forwarded(limit int64) ratelimit.Charge {
+	return ratelimit.Charge{Counter: ratelimit.Requests, Limit: limit}
+}
+
+// send sends requests with a pause after each, and returns how many were admitted.
+func send(s store.Store, charge ratelimit.Charge, requests int, pause time.Duration) (admitted int64) {
+	for range requests {
+		if d, err := s.Decide(context.Background(), charge, lockcore.Command{}); err == nil && d.Quota.Admitted {
+			admitted++
+		}
+		time.Sleep(pause)
+	}
+	return admitted
+}
+
+func TestBlocks_OneGatewayIsExactWithFewCalls(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const limit = 50_000
+		s := newRuleStore()
+		fromBlocks := 0
+		blocks := New(s, time.Second, func() { fromBlocks++ })
+
+		for want := int64(1); want <= limit; want++ {
+			d, err := blocks.Decide(t.Context(), forwarded(limit), lockcore.Command{})
+			if err != nil || d.Quota != ratelimit.NewResult(true, limit, want, s.now()) || !d.At.Equal(s.now()) {
+				t.Fatalf("request %d: %+v, %v", want, d, err)
+			}
+			if want%100 == 0 {
+				time.Sleep(10 * time.Millisecond)
+			}
+		}
+
+		if _, calls := s.state(); calls > limit/5 || calls+fromBlocks != limit {
+			t.Errorf("%d calls of the store and %d requests from blocks, want %d in all and few calls", calls, fromBlocks, limit)
+		}
+		if send(blocks, forwarded(limit), 1, 0) > 0 {
+			t.Error("a request over the limit was admitted")
+		}
+	})
+}
+
+func TestBlocks_OtherRequestsGoToTheStore(t *testing.T) {
+	const limit = 1_000_000
+	for name, c := range map[string]struct {
+		charge ratelimit.Charge
+		op     lockcore.Op
+		pause  time.Duration
+	}{
+		"a quiet project":            {charge: forwarded(limit), pause: 110 * time.Millisecond},
+		"a limit of 1,000":           {charge: forwarded(1000)},
+		"a fenced request":           {charge: forwarded(limit), op: lockcore.Read},
+		"an invalid lock request":    {charge: ratelimit.Charge{Counter: ratelimit.Locks, Limit: limit}},
+		"a limit per caller":         {charge: ratelimit.Charge{Counter: ratelimit.Requests, Limit: limit, CallerLimit: limit}},
+		"a limit per caller and day": {charge: ratelimit.Charge{Counter: ratelimit.Requests, Limit: limit, CallerDayLimit: limit}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newRuleStore()
+			blocks := open(t, s)
+			for sent := 1; sent <= 100; sent++ {
+				_, err := blocks.Decide(t.Context(), c.charge, lockcore.Command{Op: c.op})
+				if count, calls := s.state(); err != nil || calls != sent || count != int64(sent) {
+					t.Fatalf("%s: %d requests made %d calls, which counted %d; error %v", name, sent, calls, count, err)
+				}
+				time.Sleep(c.pause)
+			}
+		})
+	}
+}
+
+func TestBlocks_RestGoesBack(t *testing.T) {
+	for name, end := range map[string]func(*Store){
+		"after a second": func(*Store) { time.Sleep(lifetime + time.Millisecond) },
+		"at a stop":      func(s *Store) { _ = s.Close() },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			s := newRuleStore()
+			blocks := open(t, s)
+			send(blocks, forwarded(1_000_000), 100, time.Millisecond)
+			before, _ := s.state()
+
+			end(blocks)
+			if after, _ := s.state(); before <= 100 || after != 100 {
+				t.Errorf("%s: the count went from %d to %d, want 100 in the end", name, before, after)
+			}
+		})
+	}
+}
+
+func TestBlocks_SlowRefillGoesBackToo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newRuleStore()
+		blocks := open(t, link(func(charge ratelimit.Charge) (store.Decision, error) {
+			if charge.Ahead > 0 {
+				time.Sleep(lifetime * 3 / 2)
+			}
+			return s.Decide(t.Context(), charge, lockcore.Command{})
+		}))
+
+		send(blocks, forwarded(1_000_000), busyRate+1, 0)
+		time.Sleep(2 * lifetime)
+		if count, _ := s.state(); count != busyRate+1 {
+			t.Errorf("the count is %d, want %d", count, busyRate+1)
+		}
+	})
+}
+
+func TestBlocks_LoweredLimitAppliesAtOnce(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		blocks := open(t, newRuleStore())
+		send(blocks, forwarded(1_000_000), 3000, 0)
+		if admitted := send(blocks, forwarded(2000), 10, 0); admitted > 0 {
+			t.Errorf("%d requests were admitted over the new limit", admitted)
+		}
+	})
+}
+
+func TestBlocks_ServeWhileTheStoreFails(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newRuleStore()
+		fails := false
+		blocks := open(t, link(func(charge ratelimit.Charge) (store.Decision, error) {
+			d, err := s.Decide(t.Context(), charge, lockcore.Command{})
+			if fails {
+				return store.Decision{}, store.ErrUnknown
+			}
+			return d, err
+		}))
+		send(blocks, forwarded(1_000_000), 500, 0)
+		counted, _ := s.state()
+
+		fails = true
+		if admitted := send(blocks, forwarded(1_000_000), 1000, 0); admitted != counted-500 {
+			t.Errorf("%d requests were admitted, want the %d of the block", admitted, counted-500)
+		}
+		if after, _ := s.state(); after-counted > 2000 {
+			t.Errorf("1000 requests with lost replies have used %d of the quota", after-counted)
+		}
+	})
+}
+
+func TestBlocks_FollowAClockThatIsSetBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newRuleStore()
+		blocks := open(t, s)
+		send(blocks, forwarded(1_000_000), 100, time.Millisecond)
+
+		s.offset -= time.Hour
+		send(blocks, forwarded(1_000_000), 500, time.Millisecond)
+		time.Sleep(2 * lifetime)
+		if count, _ := s.state(); count < 400 || count > 500 {
+			t.Errorf("the count is %d, want 500 less the old window's block", count)
+		}
+	})
+}
+
+func TestBlocks_AreBoundedAndForgotten(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		blocks := open(t, newRuleStore())
+		size := func() int {
+			blocks.mu.Lock()
+			defer blocks.mu.Unlock()
+			return len(blocks.blocks)
+		}
+
+		charge := forwarded(1_000_000)
+		for i := range uint32(maxBlocks + 1) {
+			binary.BigEndian.PutUint32(charge.Project[:], i)
+			send(blocks, charge, 1, 0)
+		}
+		if admitted := send(blocks, charge, 100, 0); admitted != 100 || size() != maxBlocks {
+			t.Errorf("a further project got %d requests, beside %d blocks; want 100 and %d", admitted, size(), maxBlocks)
+		}
+
+		time.Sleep(2 * lifetime)
+		if size() > 0 {
+			t.Errorf("%d blocks are left", size())
+		}
+	})
+}
