@@ -151,7 +151,7 @@ func TestBlocks_RestGoesBack(t *testing.T) {
 	}
 }
 
-func TestBlocks_SlowRefillGoesBackToo(t *testing.T) {
+func TestBlocks_GoBackOnceDuringSlowRefills(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newRuleStore()
 		blocks := open(t, link(func(charge ratelimit.Charge) (store.Decision, error) {
@@ -161,10 +161,25 @@ func TestBlocks_SlowRefillGoesBackToo(t *testing.T) {
 			return s.Decide(t.Context(), charge, lockcore.Command{})
 		}))
 
-		send(blocks, forwarded(1_000_000), busyRate+1, 0)
+		send(blocks, forwarded(1_000_000), 100, 0)
 		time.Sleep(2 * lifetime)
-		if count, _ := s.state(); count != busyRate+1 {
-			t.Errorf("the count is %d, want %d", count, busyRate+1)
+		if count, _ := s.state(); count != 100 {
+			t.Errorf("the count is %d, want 100", count)
+		}
+	})
+}
+
+func TestBlocks_AreUsedUpAfterTheStoreRefuses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const limit = 20_000
+		s := newRuleStore()
+		gateway := store.NewDenyCache(open(t, s))
+
+		admitted := send(gateway, forwarded(limit), 100, 0)
+		admitted += send(s, forwarded(limit), limit, 0) // at other gateways
+		rest := send(gateway, forwarded(limit), 100, 0)
+		if rest == 0 || admitted+rest != limit {
+			t.Errorf("%d requests and then %d from the block were admitted, want %d in all", admitted, rest, limit)
 		}
 	})
 }
