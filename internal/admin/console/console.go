@@ -74,6 +74,8 @@ type Console struct {
 
 	pages map[string]*template.Template
 
+	searching chan struct{} // has an element while a search reads all projects
+
 	// Caches, because pages refresh all the time.
 	list       projectList
 	extensions *lru.Cache[store.LockID, *audit.Entry] // a recent acquire or renewal of each lock
@@ -102,7 +104,7 @@ var sections = map[string]string{
 // New returns a Console.
 func New(config Config) *Console {
 	config.Logger = cmp.Or(config.Logger, slog.Default())
-	c := &Console{Config: config, pages: map[string]*template.Template{}}
+	c := &Console{Config: config, pages: map[string]*template.Template{}, searching: make(chan struct{}, 1)}
 	c.extensions, _ = lru.New[store.LockID, *audit.Entry](cacheSize) // fails only for the size 0
 	c.quotaUse, _ = lru.New[projectMinute, int64](cacheSize)
 	c.sums = newCache[usage.Query, usage.Answer]()
@@ -188,6 +190,10 @@ func (c *Console) notFound(w http.ResponseWriter, r *http.Request, title, text s
 // ask asks the store about a project, without using its quota. If the command has an invalid name, it only reads the
 // quota, because stores expect valid names.
 func (c *Console) ask(ctx context.Context, project uuid.UUID, command lockcore.Command) (store.Decision, error) {
+	if ctx.Err() != nil { // the page has given up, which says nothing about the store
+		return store.Decision{}, context.Cause(ctx)
+	}
+
 	if !canStartName(command.Key) || !canStartName(command.After) {
 		command = lockcore.Command{Op: lockcore.NoOp}
 	}

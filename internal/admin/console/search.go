@@ -1,13 +1,14 @@
 package console
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"net/http"
 	"slices"
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -18,8 +19,11 @@ import (
 
 const (
 	maxNamedProjects = 10
-	parallelReads    = 16 // of a search in all projects
+	parallelReads    = 64 // of a search in all projects
+	searchTimeout    = 20 * time.Second
 )
+
+var errSlowSearch = errors.New("there wasn't enough time to search all of them")
 
 // search serves the search field: an id opens its project or request, and any other text finds projects and locks.
 func (c *Console) search(w http.ResponseWriter, r *http.Request) {
@@ -68,28 +72,63 @@ func (c *Console) findEverywhere(ctx context.Context, key string, projects []uui
 	if middleware.CheckKey(key) != nil {
 		return nil, nil //nolint:nilerr // no lock can have this name
 	}
-	return c.exactLocks.get(key, func() ([]store.LockID, error) {
-		ctx, cancel := context.WithTimeout(ctx, 2*c.StoreTimeout)
-		defer cancel()
-		held := make([]bool, len(projects))
-		problems := make([]error, parallelReads)
-		var all sync.WaitGroup
-		for reader := range parallelReads {
-			all.Go(func() {
-				for i := reader; i < len(projects); i += parallelReads {
-					d, err := c.ask(ctx, projects[i], lockcore.Command{Op: lockcore.Read, Key: key})
-					held[i] = d.Lease.Held()
-					problems[reader] = cmp.Or(problems[reader], err)
+
+	// Searches take turns, so that they leave the store to lock requests. A page that refreshes then finds the result cached.
+	ctx, cancel := withPatience(ctx, searchTimeout)
+	defer cancel()
+	select {
+	case c.searching <- struct{}{}:
+		defer func() { <-c.searching }()
+	case <-ctx.Done():
+		return nil, context.Cause(ctx)
+	}
+
+	return c.exactLocks.get(key, func() ([]store.LockID, error) { return c.readEverywhere(ctx, key, projects) })
+}
+
+// readEverywhere reads a lock in each of the projects. It stops at the first error.
+func (c *Console) readEverywhere(ctx context.Context, key string, projects []uuid.UUID) ([]store.LockID, error) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+
+	held := make([]bool, len(projects))
+	var all sync.WaitGroup
+	for reader := range parallelReads {
+		all.Go(func() {
+			for i := reader; i < len(projects) && ctx.Err() == nil; i += parallelReads {
+				var err error
+				if held[i], err = c.isHeld(ctx, projects[i], key); err != nil {
+					stop(err)
 				}
-			})
-		}
-		all.Wait()
-		var found []store.LockID
-		for i, project := range projects {
-			if held[i] {
-				found = append(found, store.LockID{Project: project, Key: key})
 			}
+		})
+	}
+	all.Wait()
+
+	var found []store.LockID
+	for i, project := range projects {
+		if held[i] {
+			found = append(found, store.LockID{Project: project, Key: key})
 		}
-		return found, cmp.Or(problems...)
-	})
+	}
+	return found, context.Cause(ctx)
+}
+
+func (c *Console) isHeld(ctx context.Context, project uuid.UUID, key string) (bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, c.StoreTimeout)
+	defer cancel()
+
+	d, err := c.ask(ctx, project, lockcore.Command{Op: lockcore.Read, Key: key})
+	return d.Lease.Held(), err
+}
+
+// withPatience returns a context that is canceled after a time. Unlike a deadline, that doesn't count as a failure of
+// the store.
+func withPatience(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	timer := time.AfterFunc(limit, func() { cancel(errSlowSearch) })
+	return ctx, func() {
+		timer.Stop()
+		cancel(nil)
+	}
 }
