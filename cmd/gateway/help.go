@@ -75,7 +75,7 @@ var commandHelp = map[string]cli.Help{
 	"jobs":        {Example: "gateway jobs --overdue", Reads: adminVariables},
 	"jobs forget": {Example: "gateway jobs forget nightly-report", Reads: clientVariables},
 	"audit":       {Example: "gateway audit --project billing --status 429 --since 2h", Reads: adminVariables},
-	"usage":       {Example: "gateway usage --project billing --by day --since 30d --csv", Reads: adminVariables},
+	"usage":       {Example: "gateway usage --month last --csv", Reads: adminVariables},
 	"serve":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway serve", Reads: serverVariables},
 	"check":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway check --strict", Reads: serverVariables},
 

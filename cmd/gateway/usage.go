@@ -20,7 +20,7 @@ const usageTimeout = time.Minute
 // usageFlags is the command line of gateway usage.
 type usageFlags struct {
 	query         url.Values
-	asked         usage.Query // without its project
+	asked         usageapi.Query // without its project
 	admin         *adminFlags
 	asJSON, asCSV bool
 }
@@ -35,6 +35,7 @@ func (p process) showUsage(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	target := admin.JoinPath("usage")
 	target.RawQuery = f.query.Encode()
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
@@ -44,27 +45,47 @@ func (p process) showUsage(ctx context.Context, args []string) error {
 	if err != nil {
 		return adminError(admin, err)
 	}
+
+	err = p.printUsage(f, header, rows)
+	p.explainUsage(f, header, rows)
+
+	isIncompleteBill := f.asked.Month != "" && header.Get(usageapi.HeaderIncomplete) != ""
+	if err == nil && isIncompleteBill {
+		return cli.ExitCode(1)
+	}
+	return err
+}
+
+func (p process) printUsage(f usageFlags, header http.Header, rows []usageapi.Row) error {
 	switch {
 	case f.asJSON:
-		err = usageapi.WriteJSON(p.stdout, len(rows), func(i int) usageapi.Row { return rows[i] })
+		return usageapi.WriteJSON(p.stdout, slices.Values(rows))
 	case f.asCSV:
-		err = printUsageCSV(p.stdout, f.asked.By, rows)
+		return usageapi.WriteCSV(p.stdout, f.asked, slices.Values(rows))
 	case len(rows) == 0:
-		_, err = fmt.Fprintf(p.stdout, "No usage %s.\n", usageTime(header))
-	default:
-		fmt.Fprintf(p.stdout, "Usage %s\n\n", usageTime(header))
-		err = printUsageTable(p.stdout, f.asked.By, rows)
+		_, err := fmt.Fprintf(p.stdout, "No usage %s.\n", usageTime(header))
+		return err
 	}
-	if hasHeading := !f.asJSON && !f.asCSV; !hasHeading && coversMore(header, f.asked) {
+
+	fmt.Fprintf(p.stdout, "Usage %s\n\n", usageTime(header))
+	return printUsageTable(p.stdout, f.asked, rows)
+}
+
+// explainUsage says on stderr where an answer differs from what was asked for.
+func (p process) explainUsage(f usageFlags, header http.Header, rows []usageapi.Row) {
+	if hasHeading := !f.asJSON && !f.asCSV; !hasHeading && coversMore(header, f.asked.Query) {
 		fmt.Fprintf(p.stderr, "note: This is the usage %s, because it's kept by whole hours and days.\n", usageTime(header))
 	}
+	if _, until := covered(header); f.asked.Month != "" && until.Before(f.asked.Until) {
+		fmt.Fprintf(p.stderr, "note: The month %s hasn't ended, so this is its usage so far.\n", f.asked.Month)
+	}
+
 	for _, lack := range header.Values(usageapi.HeaderIncomplete) {
 		fmt.Fprintln(p.stderr, "warning:", plain(lack))
 	}
 	if slices.ContainsFunc(rows, func(r usageapi.Row) bool { return r.Estimate }) {
 		fmt.Fprintln(p.stderr, "note: Some callers are estimates, because there were many. Each sent at least this much; the total of a project is exact.")
 	}
-	return err
 }
 
 // covered returns the time that a response covers.
@@ -93,6 +114,7 @@ func (p process) parseUsage(args []string) (usageFlags, error) {
 	flags := p.flags("usage")
 	queryFlag(flags, f.query, "project", "only the project with this UUID or `name`")
 	queryFlag(flags, f.query, "by", "a row for each `unit`: project, day, hour or caller (default project)")
+	queryFlag(flags, f.query, "month", "the bill for this `month`: last, this, or for example 2026-11; exits with 1 if something is missing")
 	queryFlag(flags, f.query, "since", "from this `time`, for example 2026-12-01, yesterday or 3h (default: this month; 24 hours for --by hour and caller)")
 	queryFlag(flags, f.query, "until", "up to this `time`, which isn't included (default: now)")
 	f.admin = addAdminFlags(flags)
@@ -101,7 +123,8 @@ func (p process) parseUsage(args []string) (usageFlags, error) {
 	if err := cli.Parse(flags, args); err != nil {
 		return f, err
 	}
-	q, err := usageapi.ParseTimesAndGrouping(f.query)
+
+	q, err := usageapi.ParseWithoutProject(f.query, time.Now())
 	if f.asJSON && f.asCSV {
 		err = errors.New("use either --json or --csv")
 	}
@@ -110,6 +133,7 @@ func (p process) parseUsage(args []string) (usageFlags, error) {
 		flags.Usage()
 		return f, cli.ErrUsage
 	}
+
 	f.asked = q
 	return f, nil
 }

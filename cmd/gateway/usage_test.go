@@ -38,7 +38,7 @@ func TestUsageTable_EndsWithTheTotal(t *testing.T) {
 	}
 	for _, by := range []usage.Grouping{usage.ByProject, usage.ByDay, usage.ByCaller} {
 		var out bytes.Buffer
-		err := printUsageTable(&out, by, rows)
+		err := printUsageTable(&out, usageapi.Query{Query: usage.Query{By: by}}, rows)
 		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
 		if last := strings.Join(strings.Fields(lines[len(lines)-1]), " "); err != nil || last != "total 30 1 5 4 5" {
 			t.Errorf("by %s: %v\n%s", by, err, &out)

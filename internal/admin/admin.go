@@ -59,7 +59,7 @@ func (c Config) privateRoutes() http.Handler {
 	mux.HandleFunc("GET /openapi.yaml", serveOpenAPI)
 
 	mux.HandleFunc("GET /audit", func(w http.ResponseWriter, r *http.Request) { c.AuditSearch().ServeHTTP(w, r) })
-	mux.Handle("GET /usage", usageapi.Handler{Meter: c.Records.Usage, Policy: c.Policy})
+	mux.Handle("GET /usage", usageapi.New(c.Records.Usage, c.Policy))
 	mux.Handle("GET /gateways", c.Records.Fleet)
 	mux.HandleFunc("GET /jobs", c.serveJobs)
 

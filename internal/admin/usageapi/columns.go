@@ -1,61 +1,104 @@
-package main
+package usageapi
 
 import (
-	"bufio"
-	"cmp"
-	"errors"
 	"fmt"
-	"io"
 	"slices"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
-	"github.com/project-locks/gateway/internal/admin/usageapi"
 	"github.com/project-locks/gateway/internal/records/usage"
-	"github.com/project-locks/gateway/internal/safecsv"
 )
 
-// usageColumn is a column of the table and of the CSV. Its name is that of the JSON.
-type usageColumn struct {
-	name    string
-	cell    func(usageapi.Row) string
-	isCount bool
+// Column is a column of the command's table and of the CSV.
+type Column struct {
+	Name    string // as in the JSON
+	Cell    func(Row) string
+	IsCount bool // the cells can be added up
 }
 
-func usageColumns(by usage.Grouping, hourLayout string) []usageColumn {
-	count := func(name string, field int) usageColumn {
-		return usageColumn{name: name, isCount: true, cell: func(r usageapi.Row) string { return strconv.FormatInt(*r.Fields()[field], 10) }}
+// Columns are the columns of one answer.
+type Columns []Column
+
+var (
+	projectColumns = Columns{
+		{Name: "project_id", Cell: func(r Row) string { return r.ProjectID.String() }},
+		{Name: "project_name", Cell: func(r Row) string { return r.ProjectName }},
 	}
-	start := func(layout string) []usageColumn {
-		return []usageColumn{{name: "time", cell: func(r usageapi.Row) string { return r.Time.UTC().Format(layout) }}}
+	billColumns = Columns{
+		{Name: "month", Cell: func(r Row) string { return r.Month }},
+		{Name: "plan", Cell: func(r Row) string { return r.Plan }},
+		{Name: "requests_per_month", Cell: monthlyLimit},
 	}
-	project := []usageColumn{
-		{name: "project_id", cell: func(r usageapi.Row) string { return r.ProjectID.String() }},
-		{name: "project_name", cell: func(r usageapi.Row) string { return r.ProjectName }},
+	callerColumns = Columns{
+		{Name: "caller_kind", Cell: func(r Row) string { return r.CallerKind }},
+		{Name: "caller", Cell: func(r Row) string { return r.Caller }},
 	}
-	counts := []usageColumn{count("requests", 0), count("failed", 1), count("limited", 2), count("lock_requests", 3), count("lock_limited", 4)}
-	limits := []usageColumn{{name: "limits_hit", cell: limitsHit}}
-	switch by {
-	case usage.ByDay:
-		return slices.Concat(project, start(time.DateOnly), counts, limits)
-	case usage.ByHour:
-		return slices.Concat(project, start(hourLayout), counts, limits)
-	case usage.ByCaller:
-		caller := []usageColumn{
-			{name: "caller_kind", cell: func(r usageapi.Row) string { return r.CallerKind }},
-			{name: "caller", cell: func(r usageapi.Row) string { return r.Caller }},
-		}
-		estimate := []usageColumn{{name: "estimate", cell: func(r usageapi.Row) string { return strconv.FormatBool(r.Estimate) }}}
-		return slices.Concat(project, caller, counts, estimate)
+	countColumns = Columns{count("requests", 0), count("failed", 1), count("limited", 2), count("lock_requests", 3), count("lock_limited", 4)}
+
+	limitsColumn   = Column{Name: "limits_hit", Cell: limitsHit}
+	estimateColumn = Column{Name: "estimate", Cell: func(r Row) string { return strconv.FormatBool(r.Estimate) }}
+)
+
+// ColumnsOf returns the columns for a query. Hours are formatted with hourLayout.
+func ColumnsOf(q Query, hourLayout string) Columns {
+	first := projectColumns
+	if q.Month != "" {
+		first = slices.Concat(projectColumns, billColumns)
+	}
+
+	var group Columns
+	last := limitsColumn
+	switch q.By {
 	case usage.ByProject:
+	case usage.ByDay:
+		group = Columns{timeColumn(time.DateOnly)}
+	case usage.ByHour:
+		group = Columns{timeColumn(hourLayout)}
+	case usage.ByCaller:
+		group = callerColumns
+		last = estimateColumn
 	}
-	return slices.Concat(project, counts, limits)
+
+	return slices.Concat(first, group, countColumns, Columns{last})
+}
+
+// Names returns the name of each column.
+func (columns Columns) Names() []string {
+	names := make([]string, len(columns))
+	for i, column := range columns {
+		names[i] = column.Name
+	}
+	return names
+}
+
+// Cells returns the text of a row in each column.
+func (columns Columns) Cells(row Row) []string {
+	cells := make([]string, len(columns))
+	for i, column := range columns {
+		cells[i] = column.Cell(row)
+	}
+	return cells
+}
+
+func count(name string, field int) Column {
+	return Column{Name: name, IsCount: true, Cell: func(r Row) string { return strconv.FormatInt(*r.Fields()[field], 10) }}
+}
+
+func timeColumn(layout string) Column {
+	return Column{Name: "time", Cell: func(r Row) string { return r.Time.UTC().Format(layout) }}
+}
+
+// monthlyLimit is empty for a project without a limit.
+func monthlyLimit(r Row) string {
+	if r.RequestsPerMonth == 0 {
+		return ""
+	}
+	return strconv.FormatInt(r.RequestsPerMonth, 10)
 }
 
 // limitsHit returns a text like "requests_per_day:12 max_leases:1".
-func limitsHit(r usageapi.Row) string {
+func limitsHit(r Row) string {
 	var parts []string
 	for limit := range usage.Limits {
 		if n := r.LimitsHit[limit.String()]; n > 0 {
@@ -63,60 +106,4 @@ func limitsHit(r usageapi.Row) string {
 		}
 	}
 	return strings.Join(parts, " ")
-}
-
-// eachUsageLine calls write with the names of the columns, and then with the cells of each row.
-func eachUsageLine(columns []usageColumn, rows []usageapi.Row, write func(cells []string, isHead bool)) {
-	cells := make([]string, len(columns))
-	for i, column := range columns {
-		cells[i] = column.name
-	}
-	write(cells, true)
-	for _, row := range rows {
-		for i, column := range columns {
-			cells[i] = column.cell(row)
-		}
-		write(cells, false)
-	}
-}
-
-func printUsageCSV(out io.Writer, by usage.Grouping, rows []usageapi.Row) error {
-	csv := safecsv.NewWriter(out)
-	eachUsageLine(usageColumns(by, time.RFC3339), rows, func(cells []string, _ bool) { csv.Write(cells...) })
-	return csv.Flush()
-}
-
-func printUsageTable(out io.Writer, by usage.Grouping, rows []usageapi.Row) error {
-	buffered := bufio.NewWriter(out)
-	table := tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0)
-	columns := usageColumns(by, "2006-01-02 15:04")
-	eachUsageLine(columns, rows, func(cells []string, isHead bool) {
-		for i, cell := range cells {
-			if isHead {
-				cell = strings.ToUpper(strings.ReplaceAll(cell, "_", " "))
-			}
-			cells[i] = cmp.Or(plain(cell), "-")
-		}
-		fmt.Fprintln(table, strings.Join(cells, "\t"))
-	})
-	if len(rows) > 1 {
-		fmt.Fprintln(table, strings.Join(totalCells(columns, rows), "\t"))
-	}
-	return errors.Join(table.Flush(), buffered.Flush())
-}
-
-// totalCells returns the last line of the table, so that the days of a month needn't be added up by hand.
-func totalCells(columns []usageColumn, rows []usageapi.Row) []string {
-	var total usageapi.Row
-	for _, row := range rows {
-		total.Add(row.Counts)
-	}
-	cells := make([]string, len(columns))
-	cells[0] = "total"
-	for i, column := range columns {
-		if column.isCount {
-			cells[i] = column.cell(total)
-		}
-	}
-	return cells
 }

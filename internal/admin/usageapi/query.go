@@ -1,0 +1,127 @@
+package usageapi
+
+import (
+	"errors"
+	"fmt"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+const monthLayout = "2006-01"
+
+// Query is what a request asks for.
+type Query struct {
+	usage.Query
+	Month string // like 2026-11, if the query is for the bill of a month
+	AsCSV bool
+}
+
+func parseQuery(raw string, p *policy.Policy) (q Query, err error) {
+	values, err := adminapi.ParseQuery(raw, "project", "month", "since", "until", "by", "format")
+	if err != nil {
+		return q, err
+	}
+	if q, err = ParseWithoutProject(values, time.Now()); err != nil || !values.Has("project") {
+		return q, err
+	}
+
+	if q.Project, err = adminapi.Project(p, values.Get("project")); err == nil && q.Project == uuid.Nil {
+		err = errors.New("no project has the id of all zeros; leave project out to get all")
+	}
+	return q, err
+}
+
+// ParseWithoutProject reads the parameters that need no policy.
+func ParseWithoutProject(values url.Values, now time.Time) (q Query, err error) {
+	q.By = usage.ByProject
+	if values.Has("by") {
+		q.By = usage.Grouping(values.Get("by"))
+	}
+	if !slices.Contains([]usage.Grouping{usage.ByProject, usage.ByDay, usage.ByHour, usage.ByCaller}, q.By) {
+		return q, fmt.Errorf("by must be project, day, hour or caller, not %.40q", q.By)
+	}
+
+	format := values.Get("format")
+	if values.Has("format") && format != "json" && format != "csv" {
+		return q, fmt.Errorf("format must be json or csv, not %.40q", format)
+	}
+	q.AsCSV = format == "csv"
+
+	if values.Has("month") {
+		err = q.readMonth(values, now)
+	} else {
+		err = q.readTimes(values, now)
+	}
+	return q, err
+}
+
+func (q *Query) readMonth(values url.Values, now time.Time) error {
+	if values.Has("since") || values.Has("until") {
+		return errors.New("month can't be combined with since or until; leave those out")
+	}
+
+	current := usage.Month.At(now).Start()
+	switch text := strings.ToLower(strings.TrimSpace(values.Get("month"))); text {
+	case "this":
+		q.Since = current
+	case "last":
+		q.Since = current.AddDate(0, -1, 0)
+	default:
+		var err error
+		if q.Since, err = time.Parse(monthLayout, text); err != nil || q.Since.Unix() < 0 {
+			return fmt.Errorf("month must be last, this, or a month like %s, not %.40q", current.Format(monthLayout), text)
+		}
+	}
+
+	q.Month = q.Since.Format(monthLayout)
+	q.Until = q.Since.AddDate(0, 1, 0)
+	if q.Since.After(now) {
+		return fmt.Errorf("month %s hasn't begun; months are in UTC", q.Month)
+	}
+	return nil
+}
+
+func (q *Query) readTimes(values url.Values, now time.Time) (err error) {
+	if q.Since, err = parseTime(values, "since", now); err != nil {
+		return err
+	}
+	if q.Until, err = parseTime(values, "until", now); err != nil {
+		return err
+	}
+
+	switch {
+	case q.Since.After(now):
+		return errors.New("since is in the future; times without a zone are in UTC")
+	case values.Has("until") && !q.Since.Before(q.Until):
+		return errors.New("since must be before until, which isn't included; for one day, give the next as until")
+	}
+	return nil
+}
+
+// parseTime returns the zero time for a missing parameter.
+func parseTime(values url.Values, name string, now time.Time) (time.Time, error) {
+	if !values.Has(name) {
+		return time.Time{}, nil
+	}
+
+	t, err := input.ParseTime(values.Get(name), now)
+	if err != nil {
+		return t, fmt.Errorf("%s must be %w", name, err)
+	}
+	if epoch := time.Unix(0, 0); t.Before(epoch) { // the year 1 would look like a missing parameter
+		return epoch, nil
+	}
+	return t, nil
+}
+
+// isLarge reports whether the answer can have many rows for each of many projects.
+func (q *Query) isLarge() bool { return q.Project == uuid.Nil && q.By != usage.ByProject }

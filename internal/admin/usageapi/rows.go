@@ -1,0 +1,99 @@
+package usageapi
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"iter"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/safecsv"
+)
+
+// Row is an element of the response.
+type Row struct {
+	ProjectID   uuid.UUID `json:"project_id"`
+	ProjectName string    `json:"project_name,omitempty"`
+
+	// Only the rows of a month's bill have these. The plan and the limit are those of the current policy.
+	Month            string `json:"month,omitempty"`
+	Plan             string `json:"plan,omitempty"`
+	RequestsPerMonth int64  `json:"requests_per_month,omitempty"`
+
+	Time       time.Time `json:"time,omitzero"`
+	Caller     string    `json:"caller,omitempty"`
+	CallerKind string    `json:"caller_kind,omitempty"`
+	Estimate   bool      `json:"estimate,omitempty"`
+	usage.Counts
+	LimitsHit map[string]int64 `json:"limits_hit,omitempty"` // refusals by each field of the policy
+}
+
+// rowsOf converts the rows of an answer one by one, so that a large answer isn't in memory twice.
+func rowsOf(answer usage.Answer, q Query, p *policy.Policy) iter.Seq[Row] {
+	return func(yield func(Row) bool) {
+		for _, r := range answer.Rows {
+			if !yield(newRow(r, q.Month, p.Project(r.Project))) {
+				return
+			}
+		}
+	}
+}
+
+func newRow(r usage.Row, month string, project policy.Project) Row {
+	row := Row{
+		ProjectID: r.Project, ProjectName: project.Name, Time: r.Time,
+		Caller: r.Caller.ID, CallerKind: r.Caller.Kind, Estimate: r.Estimate, Counts: r.Counts,
+	}
+	if r.Caller.Kind == usage.Others {
+		row.Caller = usage.Others
+	}
+	if month != "" {
+		row.Month = month
+		row.Plan = project.Plan
+		row.RequestsPerMonth = project.RequestsPerMonth
+	}
+
+	for limit := range usage.Limits {
+		if r.Hits[limit] == 0 {
+			continue
+		}
+		if row.LimitsHit == nil {
+			row.LimitsHit = map[string]int64{}
+		}
+		row.LimitsHit[limit.String()] = r.Hits[limit]
+	}
+	return row
+}
+
+// WriteJSON writes an array, with one row on each line.
+func WriteJSON(to io.Writer, rows iter.Seq[Row]) error {
+	out := bufio.NewWriter(to)
+	separator := "\n"
+
+	fmt.Fprint(out, "[")
+	for row := range rows {
+		text, _ := json.Marshal(row) // can't fail: all members are plain
+		fmt.Fprintf(out, "%s%s", separator, text)
+		separator = ",\n"
+	}
+	fmt.Fprint(out, "\n]\n")
+
+	return out.Flush()
+}
+
+// WriteCSV writes the names of the columns, and then the rows.
+func WriteCSV(to io.Writer, q Query, rows iter.Seq[Row]) error {
+	columns := ColumnsOf(q, time.RFC3339)
+	csv := safecsv.NewWriter(to)
+
+	csv.Write(columns.Names()...)
+	for row := range rows {
+		csv.Write(columns.Cells(row)...)
+	}
+	return csv.Flush()
+}

@@ -1,0 +1,117 @@
+package usageapi
+
+import (
+	"context"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+type readerFunc func(usage.Query) usage.Answer
+
+func (f readerFunc) Read(_ context.Context, q usage.Query) (usage.Answer, error) { return f(q), nil }
+
+func get(t *testing.T, h http.Handler, query string) *httptest.ResponseRecorder {
+	response := httptest.NewRecorder()
+	h.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/usage?"+query, nil))
+	return response
+}
+
+func TestMonth_CoversExactlyOneMonthInUTC(t *testing.T) {
+	now := time.Date(2027, 4, 1, 1, 0, 0, 0, time.FixedZone("", 2*3600)) // still 31 March in UTC
+	for query, want := range map[string]string{
+		"month=last":                  "2027-02-01 2027-03-01",
+		"month=this":                  "2027-03-01 2027-04-01",
+		"month=2026-12":               "2026-12-01 2027-01-01",
+		"month=2027-04":               "hasn't begun",
+		"month=2026-11-30":            "month must be",
+		"month=11":                    "month must be",
+		"month=0001-01":               "month must be",
+		"month=":                      "month must be",
+		"month=last&until=2027-02-28": "can't be combined",
+		"month=last&format=xml":       "format must be",
+	} {
+		values, _ := url.ParseQuery(query)
+		q, err := ParseWithoutProject(values, now)
+		got := q.Since.Format(time.DateOnly) + " " + q.Until.Format(time.DateOnly)
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.Contains(got, want) {
+			t.Errorf("%s: got %q, want %q", query, got, want)
+		}
+	}
+}
+
+func TestBill_NamesMonthPlanAndWhatIsMissing(t *testing.T) {
+	shop, unlisted := uuid.New(), uuid.New()
+	p, err := policy.Parse("p.yaml", []byte("plans: {pro: {requests_per_month: 5000}}\nprojects: {"+shop.String()+": {name: =shop, plan: pro}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var lacks []string
+	h := New(readerFunc(func(q usage.Query) usage.Answer {
+		rows := []usage.Row{{Project: shop, Counts: usage.Counts{Requests: 7}}, {Project: unlisted, Counts: usage.Counts{LockRequests: 2}}}
+		return usage.Answer{Rows: rows, Since: q.Since, Until: q.Until, Lacks: lacks}
+	}), func() *policy.Policy { return p })
+
+	want := "project_id,project_name,month,plan,requests_per_month,requests,failed,limited,lock_requests,lock_limited,limits_hit\n" +
+		shop.String() + ",'=shop,2020-11,pro,5000,7,0,0,0,0,\n" + unlisted.String() + ",,2020-11,,,0,0,0,2,0,\n"
+	for _, name := range []string{`"usage-2020-11.csv"`, `"usage-2020-11-incomplete.csv"`} {
+		r := get(t, h, "month=2020-11&format=csv")
+		if file := r.Header().Get("Content-Disposition"); r.Body.String() != want || !strings.HasSuffix(file, name) {
+			t.Errorf("%s:\n%s", file, r.Body)
+		}
+		lacks = []string{"A gateway has crashed."}
+	}
+
+	if body := get(t, h, "since=2020-11&until=2020-12").Body.String(); strings.Contains(body, "month") || strings.Contains(body, "plan") {
+		t.Errorf("without month: %s", body)
+	}
+}
+
+func TestLargeAnswers_AreBuiltOneAtATime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var reading, refused atomic.Int64
+		h := New(readerFunc(func(q usage.Query) usage.Answer {
+			if q.By == usage.ByDay {
+				if reading.Add(1) > 1 {
+					t.Error("two large answers at once")
+				}
+				time.Sleep(10 * time.Second)
+				reading.Add(-1)
+			}
+			return usage.Answer{}
+		}), func() *policy.Policy { return nil })
+
+		var all sync.WaitGroup
+		for range 6 {
+			all.Go(func() {
+				if get(t, h, "by=day").Code == http.StatusServiceUnavailable {
+					refused.Add(1)
+				}
+			})
+		}
+		synctest.Wait()
+		began := time.Now()
+		if r := get(t, h, "month=this"); r.Code != http.StatusOK || time.Since(began) > 0 {
+			t.Errorf("a small answer got %d after %v", r.Code, time.Since(began))
+		}
+
+		all.Wait()
+		if refused.Load() != 1 { // five can begin within the timeout
+			t.Errorf("%d were refused", refused.Load())
+		}
+	})
+}
