@@ -48,8 +48,8 @@ func (w *Watcher) samples() []sample {
 
 	all := []sample{{desc: watchedDesc, value: len(w.view.jobs)}}
 	for _, a := range w.view.alarms {
-		for id, p := range a.projects {
-			project := id.String()
+		for projectID, p := range a.projects {
+			project := projectID.String()
 			all = append(all, sample{countDesc, len(p.deadlines), []string{project, string(a.state)}})
 			for _, name := range p.named {
 				all = append(all, sample{jobDescs[a.state], 1, []string{project, name}})

@@ -77,9 +77,9 @@ func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	for job, s := range statuses {
-		if leases, wasRead := current[job]; wasRead {
-			s.running = leases.running()
-			if part, ok := leases.success(); ok && endsLater(part.LastSuccess, s.LastSuccess) {
+		if held, wasRead := current[job]; wasRead {
+			s.running = held.running()
+			if part, ok := held.success(); ok && s.learnsFrom(part) {
 				w.unsent.add(job, part, true) // the mark expires, and its gateway may have died
 			}
 		}

@@ -9,8 +9,8 @@ import (
 
 // record is the stored form of a row, or a part of it that is yet to be added.
 //
-// An older gateway drops PeriodSeconds and the reason of a failure when it rewrites the row. The deadline then counts
-// from the end of the last success, which is never too early.
+// An older gateway drops PeriodSeconds and the reason of a failure when it rewrites the row. The period is then read
+// from the mark. If that has expired, the deadline counts from the end of the last success, which is never too early.
 type record struct {
 	FirstAttempt   time.Time `json:"first_attempt"`
 	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in a part that doesn't ask to watch the job
@@ -90,6 +90,12 @@ func (r record) with(other record) record {
 	return r
 }
 
+// learnsFrom reports whether a part has a later success, or knows more about the last one.
+func (r record) learnsFrom(part record) bool {
+	merged := r.with(part)
+	return merged.LastSuccess != r.LastSuccess || merged.PeriodSeconds != r.PeriodSeconds
+}
+
 // endsLater reports whether a ends after b. A run that is nil ends before all others.
 func endsLater(a, b *Run) bool { return a != nil && (b == nil || a.EndedAt.After(b.EndedAt)) }
 
@@ -131,7 +137,12 @@ func (s status) row(job id, now time.Time) Row {
 	return row
 }
 
-// dependsOnLock reports whether the job looks overdue or failed, but its lock or its mark may show otherwise.
+// dependsOnLock reports whether the job's lock or its mark could change its state or its deadline.
 func (s status) dependsOnLock(now time.Time) bool {
-	return s.row(id{}, now).State != OK && now.Before(s.latestDeadline())
+	mayBeFalseAlarm := s.row(id{}, now).State != OK && now.Before(s.latestDeadline())
+
+	// The period only matters if it's a third of the overdue time, and then the mark lasts that long.
+	lacksPeriod := s.LastSuccess != nil && s.PeriodSeconds == 0
+	markMayHaveIt := lacksPeriod && now.Sub(s.LastSuccess.EndedAt) < s.overdue()/3
+	return mayBeFalseAlarm || markMayHaveIt
 }

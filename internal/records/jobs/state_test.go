@@ -192,6 +192,25 @@ func TestWatcher_LongRunIsNeverOverdueAtAnotherGateway(t *testing.T) {
 	})
 }
 
+func TestWatcher_RestoresThePeriodThatAnOlderGatewayHasDropped(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage, locks := lists.InMemory(), &lockStore{}
+		success := run("cron-1")
+		locks.hold("report.done", mark.Holder("cron-1", success.StartedAt), 20*time.Minute)
+		withoutPeriod := lists.Change{Key: id{project, "report"}.key(), New: recordOf(success).encode()}
+		if _, err := storage.Swap(t.Context(), listName, PerProject, []lists.Change{withoutPeriod}); err != nil {
+			t.Fatal(err)
+		}
+
+		g := startWith(t, storage, locks)
+		time.Sleep(20 * time.Minute)
+		locks.free("report.done")
+		if row := g.list()[0]; row.OverdueAt.Sub(success.StartedAt) != time.Hour {
+			t.Errorf("the deadline doesn't count from the start: %+v", row)
+		}
+	})
+}
+
 func TestWatcher_ReadsFewLocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		locks := &lockStore{}
