@@ -27,6 +27,7 @@ type client struct {
 	token      uuid.UUID
 	ttl        time.Duration
 	wait       bool  // for the lock, when acquiring
+	givesUp    bool  // its release ends a wait
 	slots      int   // for acquiring; 0: the lock itself
 	ifMatch    int64 // fencing token, for a force release
 }
@@ -47,6 +48,7 @@ func (c client) name() string { return c.token.String()[24:] }
 func (c client) send(op history.Op, gateway int) history.Request {
 	r := history.Request{Op: op, Key: c.key, Owner: c.name(), TTL: c.ttl, IfMatch: c.ifMatch, Gateway: gateway, Sent: time.Since(c.round.start)}
 	r.Waits = c.wait && op == history.Acquire
+	r.GivesUp = c.givesUp && op == history.Release
 	if c.slots > 0 {
 		r.Pool, r.Slots = c.key, c.slots
 	}
@@ -109,6 +111,7 @@ var outcomes = map[string]history.Outcome{
 func (c client) interpret(r *history.Request, response *http.Response, text []byte) bool {
 	var body struct {
 		Code, Outcome, Holder string
+		Waiting               int
 		Token                 int64     `json:"fencing_token"`
 		ExpiresAt             time.Time `json:"expires_at"`
 		AvailableAt           time.Time `json:"available_at"`
@@ -117,6 +120,7 @@ func (c client) interpret(r *history.Request, response *http.Response, text []by
 		return false
 	}
 	r.Outcome = outcomes[cmp.Or(body.Outcome, body.Code)]
+	r.Waiting = body.Waiting
 	if r.Granted() && c.slots > 0 {
 		r.Key = strings.TrimSuffix(strings.TrimPrefix(response.Header.Get("Location"), "/locks/"), "/lease")
 		if base, slot := slots.Split(r.Key); base != c.key || slot < 1 || slot > c.slots {

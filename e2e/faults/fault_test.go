@@ -28,23 +28,28 @@ type fault struct {
 	unrecoverable bool
 	// overlaps says that gateways use two primaries for a moment, so responses of the old one are stale.
 	overlaps bool
+	// skipsLines says that releases may be decided without their line, so that they end no wait.
+	skipsLines bool
 	// final says that the servers have other roles afterwards, so the trial ends.
 	final bool
 }
 
 // excuses returns the violations that docs/guarantees.md allows for this fault.
 func (f fault) excuses(s setup) []history.Kind {
+	afterAnyLoss := []history.Kind{history.QuotaExceeded, history.RolledBack, history.StillTaken}
 	switch {
+	case f.loses == nothing && f.skipsLines:
+		return []history.Kind{history.StillTaken}
 	case f.loses == nothing, f.loses == unconfirmed && s.confirmed:
 		return nil
 	case f.loses == unusedQuota:
 		return []history.Kind{history.QuotaWasted}
 	case f.unrecoverable:
-		return []history.Kind{history.QuotaExceeded, history.RolledBack, history.NotLinearizable, history.ReleaseUndone, history.LeaseLost, history.SecondOwner}
+		return append(afterAnyLoss, history.NotLinearizable, history.ReleaseUndone, history.LeaseLost, history.SecondOwner)
 	case f.overlaps:
-		return []history.Kind{history.QuotaExceeded, history.RolledBack, history.NotLinearizable, history.ReleaseUndone}
+		return append(afterAnyLoss, history.NotLinearizable, history.ReleaseUndone)
 	}
-	return []history.Kind{history.QuotaExceeded, history.RolledBack}
+	return afterAnyLoss
 }
 
 var gatewayFaults = []fault{

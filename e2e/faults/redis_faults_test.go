@@ -45,7 +45,7 @@ var sentinelFaults = slices.Concat(gatewayFaults, redisFaults, failoverFaults, [
 
 var clusterFaults = slices.Concat(gatewayFaults, redisFaults, failoverFaults, []fault{
 	{name: "planned-failover", inject: func(r *round) { switchOver(r, r.redis.replicas[0], "cluster", "failover") }, final: true},
-	{name: "slot-moved", inject: moveSlot, final: true},
+	{name: "slot-moved", inject: moveSlot, skipsLines: true, final: true},
 })
 
 func command(words ...any) func(*round) {

@@ -21,32 +21,52 @@ type counts struct {
 	faults, requests, unknown, leases int
 	secondOwners, violations          int // that the fault doesn't excuse
 	excusedOwners                     int
+	endedWaits                        int           // by a confirmed release
+	unchecked                         int           // locks that were too complex for the search for an order
 	slowest                           time.Duration // from the end of a fault until all gateways grant locks
 }
 
 func (c counts) String() string {
-	return fmt.Sprintf("%d requests (%d unknown), %d leases, %d violations, %d second owners (%d more excused), granting after %.1f s",
-		c.requests, c.unknown, c.leases, c.violations, c.secondOwners, c.excusedOwners, c.slowest.Seconds())
+	return fmt.Sprintf("%d requests (%d unknown), %d leases, %d ended waits, %d violations, %d second owners (%d more excused), "+
+		"%d locks too complex to check, granting after %.1f s",
+		c.requests, c.unknown, c.leases, c.endedWaits, c.violations, c.secondOwners, c.excusedOwners, c.unchecked, c.slowest.Seconds())
+}
+
+// count counts what a check has found, and reports whether it's a failure of the product.
+func (c *counts) count(kind history.Kind, excused []history.Kind) (isFailure bool) {
+	switch {
+	case kind == history.Unchecked:
+		c.unchecked++
+		return false
+	case slices.Contains(excused, kind):
+		if kind == history.SecondOwner {
+			c.excusedOwners++
+		}
+		return false
+	case kind == history.SecondOwner:
+		c.secondOwners++
+	}
+	c.violations++
+	return true
+}
+
+func TestCounts_TooComplexIsNoFailure(t *testing.T) {
+	var c counts
+	if c.count(history.Unchecked, nil) || !c.count(history.StillTaken, nil) || c != (counts{unchecked: 1, violations: 1}) {
+		t.Errorf("got %v", c)
+	}
 }
 
 // judge fails the test if the history has violations that the fault doesn't excuse.
 func (r *round) judge(s setup, f fault) counts {
 	c := counts{
 		faults: 1, requests: len(r.history), leases: len(r.history.Where(history.Request.Granted)), slowest: r.resumed - r.ended,
-		unknown: len(r.history.Where(func(r history.Request) bool { return r.Outcome == history.Unknown })),
+		unknown:    len(r.history.Where(func(r history.Request) bool { return r.Outcome == history.Unknown })),
+		endedWaits: len(r.history.Where(func(r history.Request) bool { return r.GivesUp && r.Decided() })),
 	}
 	h, timeline := r.history, r.timeline()
-	for _, v := range slices.Concat(h.Check(), h.CheckRecovery(timeline), h.CheckTurns(timeline, r.longestTurn())) {
-		if slices.Contains(f.excuses(s), v.Kind) {
-			if v.Kind == history.SecondOwner {
-				c.excusedOwners++
-			}
-			continue
-		}
-		if v.Kind == history.SecondOwner {
-			c.secondOwners++
-		}
-		if c.violations++; c.violations <= maxReported {
+	for _, v := range slices.Concat(h.Check(), h.CheckReleases(), h.CheckRecovery(timeline), h.CheckTurns(timeline, r.longestTurn())) {
+		if c.count(v.Kind, f.excuses(s)) && c.violations <= maxReported {
 			r.report(f, v)
 		}
 	}
@@ -117,7 +137,7 @@ func (s *summary) add(setup string, c counts) {
 	s.setups[setup] = counts{
 		sum.faults + c.faults, sum.requests + c.requests, sum.unknown + c.unknown, sum.leases + c.leases,
 		sum.secondOwners + c.secondOwners, sum.violations + c.violations, sum.excusedOwners + c.excusedOwners,
-		max(sum.slowest, c.slowest),
+		sum.endedWaits + c.endedWaits, sum.unchecked + c.unchecked, max(sum.slowest, c.slowest),
 	}
 }
 

@@ -54,7 +54,7 @@ const quotaTrigger = `CREATE FUNCTION public.no_room() RETURNS trigger LANGUAGE 
 	CREATE TRIGGER no_room BEFORE INSERT ON gateway_locks.leases EXECUTE FUNCTION public.no_room()`
 
 var smallPostgresFaults = []fault{
-	{name: "full", final: true, inject: func(r *round) {
+	{name: "full", skipsLines: true, final: true, inject: func(r *round) {
 		r.flood(10_000)
 		time.Sleep(2 * time.Second) // until the events are written
 		var size int64

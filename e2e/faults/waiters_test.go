@@ -2,6 +2,7 @@ package faults
 
 import (
 	"math/rand/v2"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -53,6 +54,37 @@ func (r *round) takeTurn(c client) (granted bool) {
 	time.Sleep(rand.N(200 * time.Millisecond))
 	c.send(history.Release, r.anyGateway())
 	return true
+}
+
+// waitAndGiveUp lets a waiter give up while its connection stays open, as behind a load balancer that hides the end of
+// the client's. Then the lock becomes free, and must stay so.
+func (r *round) waitAndGiveUp() {
+	holder := r.newClient(r.credentials[0], newKey("abandoned"), holderTTL)
+	if !holder.send(history.Acquire, r.anyGateway()).Granted() {
+		return
+	}
+
+	waiter := r.rival(holder)
+	waiter.wait = true
+	waiter.givesUp = true
+	var answered atomic.Bool
+	var waiting sync.WaitGroup
+	waiting.Go(func() {
+		waiter.send(history.Acquire, r.gatewayWithLines())
+		answered.Store(true)
+	})
+
+	reader := r.rival(holder)
+	for ; !answered.Load(); time.Sleep(50 * time.Millisecond) {
+		if reader.send(history.Read, r.gatewayWithLines()).Waiting > 0 {
+			waiter.send(history.Release, r.gatewayWithLines())
+			break
+		}
+	}
+
+	holder.send(history.Release, r.anyGateway())
+	waiting.Wait()
+	reader.send(history.Read, r.anyGateway())
 }
 
 // gatewayWithLines leaves out a gateway of another version.

@@ -39,6 +39,7 @@ func (r *round) underLoad(during func()) {
 	r.repeat(func() { r.anyHolder().send(history.Renew, r.anyGateway()) })
 	r.repeat(func() { r.rival(r.anyHolder()).send(history.Acquire, r.anyGateway()) })
 	r.addWaiters()
+	r.repeat(r.waitAndGiveUp)
 	r.repeat(r.acquireAndRelease)
 	r.repeat(func() { r.counter.send(history.Count, r.anyGateway()) })
 	during()

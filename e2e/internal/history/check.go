@@ -23,7 +23,8 @@ const (
 	Applied       Kind = "applied despite not_applied"
 	QuotaExceeded Kind = "quota counted too little"
 	QuotaWasted   Kind = "quota counted too much"
-	Unchecked     Kind = "too complex to check"
+	// Unchecked isn't a broken promise: the search for an order has timed out. All other checks still cover the lock.
+	Unchecked Kind = "too complex to check"
 )
 
 // Violation is a broken promise.

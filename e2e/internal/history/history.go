@@ -54,7 +54,7 @@ type Quota struct{ Window, Used int64 }
 
 // Request is a request with its response. Times count from the start of the history.
 //
-// An owner stands for one lock token. It uses one lock and one TTL, sends one request at a time, and
+// An owner stands for one lock token. It uses one lock and one TTL, sends one request at a time unless it GivesUp, and
 // doesn't acquire again after it has got the lock.
 type Request struct {
 	Op      Op
@@ -63,6 +63,8 @@ type Request struct {
 	TTL     time.Duration `json:",omitzero"`
 	IfMatch int64         `json:",omitzero"` // fencing token, for ForceRelease
 	Waits   bool          `json:",omitzero"` // it's an acquire that waits in line
+	GivesUp bool          `json:",omitzero"` // it's a release, sent after a read has shown its owner's only acquire in the line
+	Waiting int           `json:",omitzero"` // number of waiters that a read has shown
 
 	// An acquire with slots has the Pool as its Key, unless it was granted.
 	Pool  string `json:",omitzero"`

@@ -27,13 +27,25 @@ func checkLinearizable(lock History, report reporter) {
 	lock = withoutFreedReservations(lock)
 	changes := lock.Where(Request.mayHaveChanged)
 	uncertain := slices.ContainsFunc(changes, func(r Request) bool { return r.Outcome == Unknown })
-	switch result := search(operations(lock)); {
-	case result == porcupine.Ok:
-	case result == porcupine.Unknown:
+
+	result := search(operations(lock))
+	if result == porcupine.Illegal && uncertain {
+		switch search(operations(ofGrantedLeases(changes))) {
+		case porcupine.Ok:
+			report(RolledBack, "no order of the requests explains the reads and refusals")
+			return
+		case porcupine.Unknown: // the weaker violation is certain
+			report(RolledBack, "no order of the requests explains their responses")
+			result = porcupine.Unknown
+		case porcupine.Illegal:
+		}
+	}
+
+	switch result {
+	case porcupine.Ok:
+	case porcupine.Unknown:
 		report(Unchecked, "no result within %v", searchTimeout)
-	case uncertain && search(operations(ofGrantedLeases(changes))) == porcupine.Ok:
-		report(RolledBack, "no order of the requests explains the reads and refusals")
-	default:
+	case porcupine.Illegal:
 		report(NotLinearizable, "no order of the requests explains their responses")
 	}
 }

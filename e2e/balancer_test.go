@@ -1,0 +1,256 @@
+package e2e
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/slots"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// balancers start a load balancer with its default options in front of two gateways, and return its address.
+var balancers = map[string]func(t *testing.T, one, two string) string{
+	// Without option abortonclose, haproxy keeps the gateway's connection open after the client has closed its own.
+	"haproxy": func(t *testing.T, one, two string) string {
+		address := redistest.FreeAddr(t)
+		config := writeFile(t, "haproxy.cfg", fmt.Sprintf(`
+			defaults
+				mode http
+				maxconn 100
+				timeout connect 5s
+				timeout client 1m
+				timeout server 1m
+			listen gateways
+				bind %s
+				server one %s
+				server two %s`+"\n", address, one, two))
+		return startPeer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", config), address).address //nolint:gosec // our own arguments
+	},
+	"nginx": func(t *testing.T, one, two string) string {
+		upstream := fmt.Sprintf("upstream gateways { server %s; server %s; }", one, two)
+		return startNginx(t, "location / { proxy_pass http://gateways; }", upstream).address
+	},
+}
+
+// eachBalancer runs a test behind each balancer. The client talks to one of the gateways directly.
+func eachBalancer(t *testing.T, store string, test func(t *testing.T, direct *client, url string)) {
+	project := uuid.New()
+	shared, _ := lineStores[store](t)
+	shared["GATEWAY_JWT_SECRET"] = newSecret()
+	shared["GATEWAY_POLICY_FILE"] = unlimited(t, project)
+	one, two := start(t, shared), start(t, shared)
+
+	for name, startBalancer := range balancers {
+		t.Run(store+"/"+name, func(t *testing.T) {
+			address := startBalancer(t, strings.TrimPrefix(one.public, "http://"), strings.TrimPrefix(two.public, "http://"))
+			test(t, one.client(t, project), "http://"+address)
+		})
+	}
+}
+
+// The callers of TestBalancer_CallersWithADeadline.
+const (
+	callersPerLanguage = 3
+	callerDeadline     = 1500 * time.Millisecond
+	callerWork         = 10 * time.Millisecond
+)
+
+// deadlineCallers take a lock again and again, and give up when their deadline has passed.
+type deadlineCallers struct {
+	url, credential, key string
+	slots                int
+
+	mu    sync.Mutex
+	calls map[string][]deadlineCall // by language
+}
+
+type deadlineCall struct {
+	started time.Time
+	gotLock bool
+}
+
+func (d *deadlineCallers) add(language string, call deadlineCall) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.calls[language] = append(d.calls[language], call)
+}
+
+// count returns the numbers of calls that began after a time, and of those that have failed.
+func (d *deadlineCallers) count(language string, after time.Time) (all, failed int) {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	for _, call := range d.calls[language] {
+		if !call.started.After(after) {
+			continue
+		}
+		all++
+		if !call.gotLock {
+			failed++
+		}
+	}
+	return all, failed
+}
+
+// runInGo is one caller. It finishes its call when ctx ends.
+func (d *deadlineCallers) runInGo(ctx context.Context, t *testing.T) {
+	client := locks.New(d.url, d.credential)
+	var options []locks.Option
+	if d.slots > 0 {
+		options = append(options, locks.Slots(d.slots))
+	}
+
+	for ctx.Err() == nil {
+		call := deadlineCall{started: time.Now()}
+		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), callerDeadline)
+		err := client.WithLock(limited, d.key, func(context.Context, *locks.Lease) error {
+			call.gotLock = true
+			time.Sleep(callerWork)
+			return nil
+		}, options...)
+		cancel()
+		if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+			t.Error(err)
+			return
+		}
+		d.add("Go", call)
+	}
+}
+
+// runInJavaScript is all callers of that language. They finish their calls when their input ends, with ctx.
+func (d *deadlineCallers) runInJavaScript(ctx context.Context, t *testing.T) {
+	input, endInput := io.Pipe()
+	context.AfterFunc(ctx, func() { _ = endInput.Close() })
+	node := exec.CommandContext(t.Context(), "node", "testdata/deadline/main.mjs")
+	node.Stdin = input
+	node.Stderr = os.Stderr
+	node.Env = append(os.Environ(), "LOCKS_URL="+d.url, "LOCKS_KEY="+d.credential, "LOCK="+d.key,
+		fmt.Sprint("SLOTS=", d.slots), fmt.Sprint("CALLERS=", callersPerLanguage),
+		fmt.Sprint("DEADLINE_MS=", callerDeadline.Milliseconds()), fmt.Sprint("WORK_MS=", callerWork.Milliseconds()))
+	output, err := node.StdoutPipe()
+	if err = errors.Join(err, node.Start()); err != nil {
+		t.Error(err)
+		return
+	}
+
+	for lines := bufio.NewScanner(output); lines.Scan(); {
+		var started int64
+		var gotLock bool
+		if _, err := fmt.Sscan(lines.Text(), &started, &gotLock); err != nil {
+			t.Errorf("node has printed %q", lines.Text())
+		}
+		d.add("JavaScript", deadlineCall{time.UnixMilli(started), gotLock})
+	}
+	if err := node.Wait(); err != nil {
+		t.Errorf("node: %v", err)
+	}
+}
+
+// One slow holder must not stall the lock: each of its successors may have given up.
+func TestBalancer_CallersWithADeadline(t *testing.T) {
+	testkit.Long(t)
+	for _, store := range []string{"redis", "postgres"} {
+		eachBalancer(t, store, func(t *testing.T, direct *client, url string) {
+			for _, count := range []int{0, 2} {
+				t.Run(fmt.Sprint(count, " slots"), func(t *testing.T) {
+					callers := &deadlineCallers{url: url, credential: direct.credential, key: uuid.NewString(), slots: count}
+					callers.outlastSlowHolder(t, direct)
+				})
+			}
+		})
+	}
+}
+
+func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *client) {
+	slow, keys := uuid.New(), slots.RangeOf(d.key, d.slots).Keys()
+	for _, key := range keys {
+		direct.acquire(key, slow, 600).granted(http.StatusCreated)
+	}
+
+	d.calls = map[string][]deadlineCall{}
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	defer running.Wait()
+	defer stop()
+	running.Go(func() { d.runInJavaScript(ctx, t) })
+	for range callersPerLanguage {
+		running.Go(func() { d.runInGo(ctx, t) })
+	}
+
+	time.Sleep(3 * time.Second)
+	testkit.Eventually(t, "callers in JavaScript have given up too", func() bool {
+		_, failed := d.count("JavaScript", time.Time{})
+		return failed >= callersPerLanguage
+	})
+	for _, key := range keys {
+		direct.release(key, slow).want(http.StatusNoContent, "")
+	}
+	released := time.Now()
+
+	for _, language := range []string{"Go", "JavaScript"} {
+		var all, failed int
+		testkit.Eventually(t, "there are enough calls", func() bool {
+			all, failed = d.count(language, released)
+			return all >= 100 || failed > 5
+		})
+		t.Logf("%s: %d of %d calls got the lock", language, all-failed, all)
+		if failed*100 > all*5 {
+			t.Error("that's less than 95 %")
+		}
+	}
+}
+
+func TestBalancer_InterruptedCommandGetsNoLock(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	eachBalancer(t, "redis", func(t *testing.T, direct *client, url string) {
+		holder := uuid.New()
+		direct.acquire("deploy", holder, 600).granted(http.StatusCreated)
+		waiter := process(t, settings{"LOCKS_URL": url, "LOCKS_KEY": direct.credential},
+			"locks", "acquire", "deploy", "--ttl", "30m", "--wait", "1h", "--save", filepath.Join(t.TempDir(), "lease"))
+		if err := waiter.Start(); err != nil {
+			t.Fatal(err)
+		}
+		direct.untilWaiting("deploy", 1)
+
+		if err := waiter.Process.Signal(syscall.SIGINT); err != nil {
+			t.Fatal(err)
+		}
+		if waiter.Wait() == nil {
+			t.Error("the interrupted command has succeeded")
+		}
+		direct.release("deploy", holder).want(http.StatusNoContent, "")
+		direct.read("deploy").free()
+	})
+}
+
+func TestWaiting_ClientLeavesAFrozenGateway(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	g := start(t, nil)
+	c, id := g.client(t, uuid.New()), uuid.NewString()
+	g.signal(syscall.SIGSTOP)
+	conn := connect(t, g)
+	fmt.Fprintf(conn, "POST /locks/key/lease HTTP/1.1\r\nHost: gateway\r\nPrefer: wait=55\r\n%s: %s\r\n%s: Bearer %s\r\n%s: %s\r\n%s\r\n%s",
+		requestIDHeader, id, authorization, c.credential, lockTokenHeader, uuid.New(), lengthOf(ttlBody(600)), ttlBody(600))
+	_ = conn.Close()
+	g.signal(syscall.SIGCONT)
+
+	g.auditLines(t, id, 1)[0].wantMembers(t, record{"code": "lock_held"})
+	c.read("key").free()
+}
