@@ -66,7 +66,8 @@ func TTL(d time.Duration) Option {
 func wholeSeconds(d time.Duration) time.Duration { return (d + time.Second - 1).Truncate(time.Second) }
 
 // Wait limits how long to wait for the lock. With 0, there is only one attempt. By default, the wait
-// ends only with the context. If the gateway doesn't respond, the call takes up to 3 seconds longer.
+// ends only with the context. The gateway waits in whole seconds, so a shorter wait can last one. If the
+// gateway doesn't respond, the call takes up to 3 seconds longer.
 func Wait(d time.Duration) Option {
 	return func(o *options) { o.wait = max(0, d) }
 }

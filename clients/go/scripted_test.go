@@ -103,6 +103,7 @@ var operations = map[string]string{
 	"POST /lease": "acquire", "PATCH /lease": "renew", "DELETE /lease": "release", "GET ": "read",
 	"GET .done": "read mark", "DELETE .done": "free mark", "POST .done/lease": "write mark",
 	"PATCH .slot-2/lease": "renew slot 2", "DELETE .slot-2/lease": "release slot 2", "GET .slot-1": "read slot 1",
+	"DELETE .slot-1/lease": "release slot 1",
 }
 
 func (g *scriptedGateway) RoundTrip(r *http.Request) (*http.Response, error) {
@@ -202,7 +203,7 @@ func (g *scriptedGateway) checkHeaders(r *http.Request, s step) {
 	if again := id == g.requestID; again != (s.Again || g.repeating) || !uuidPattern.MatchString(id) {
 		g.t.Errorf("%s has the request id %s after %s", s.Send, id, g.requestID)
 	}
-	path := strings.Replace(r.URL.Path, ".slot-2", "", 1)
+	path := strings.NewReplacer(".slot-1", "", ".slot-2", "").Replace(r.URL.Path)
 	if last := g.tokens[path]; last != "" && token != last || !uuidPattern.MatchString(token) {
 		g.t.Errorf("%s has the lock token %s after %s", s.Send, token, last)
 	}

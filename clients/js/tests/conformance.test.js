@@ -90,7 +90,8 @@ const uuid = /^[0-9a-f]{8}-[0-9a-f]{4}-4[0-9a-f]{3}-[89ab][0-9a-f]{3}-[0-9a-f]{1
 const operations = {
   'POST /lease': 'acquire', 'PATCH /lease': 'renew', 'DELETE /lease': 'release', 'GET ': 'read',
   'GET .done': 'read mark', 'DELETE .done': 'free mark', 'POST .done/lease': 'write mark',
-  'PATCH .slot-2/lease': 'renew slot 2', 'DELETE .slot-2/lease': 'release slot 2', 'GET .slot-1': 'read slot 1'
+  'PATCH .slot-2/lease': 'renew slot 2', 'DELETE .slot-2/lease': 'release slot 2', 'GET .slot-1': 'read slot 1',
+  'DELETE .slot-1/lease': 'release slot 1'
 }
 
 const failures = {
@@ -145,7 +146,7 @@ function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
     check(isOnTime, `${operation}, want it at ${step.at}`)
     check(headers.Authorization === `Bearer ${readFileSync(keyFile)}` && redirect === 'manual', `${operation} has the wrong credential, or follows redirects`)
     check(operation !== 'free mark' || headers['If-Match'] === '"7"', 'it frees any mark')
-    if (url.endsWith('/lease')) checkLeaseRequest(step, url.replace('.slot-2', ''), headers, body)
+    if (url.endsWith('/lease')) checkLeaseRequest(step, url.replace(/\.slot-\d/, ''), headers, body)
 
     repeating = step.until !== undefined
     if (!repeating) next++

@@ -230,6 +230,7 @@ var operations = map[string]string{
 	"POST /lease": "acquire", "PATCH /lease": "renew", "DELETE /lease": "release", "GET ": "read",
 	"GET .done": "read mark", "DELETE .done": "free mark", "POST .done/lease": "write mark",
 	"PATCH .slot-2/lease": "renew slot 2", "DELETE .slot-2/lease": "release slot 2", "GET .slot-1": "read slot 1",
+	"DELETE .slot-1/lease": "release slot 1",
 }
 
 var failures = map[string]error{
