@@ -168,6 +168,9 @@ paths:
         The lock is free at once. Releasing a free lock succeeds too. Safe to retry: it never affects another
         owner's lease.
 
+        It also ends the wait of your lock token, even if the response is `409`: an acquire that still waits gets
+        `409 lock_held`. Releasing any slot of a key ends the wait for all its slots.
+
         While the lock store is unavailable, the request waits for it up to 5 seconds.
       parameters:
         - $ref: "#/components/parameters/JobResult"
