@@ -12,9 +12,10 @@ import (
 func (g *Gateway) newConsole() *console.Console {
 	lister, _ := store.As[store.ProjectLister](g.opened)
 	recoverer, _ := store.As[store.Recoverer](g.opened)
+	lines, _ := store.As[store.LineReader](g.opened)
 	return console.New(console.Config{
 		Gateway: build.Instance(), Version: build.Version, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
-		Lister: lister, Recoverer: recoverer, Policy: g.policy.Current, PolicyStatus: g.policy.Status, Logger: g.log,
+		Lister: lister, Recoverer: recoverer, Lines: lines, Policy: g.policy.Current, PolicyStatus: g.policy.Status, Logger: g.log,
 		Archive: g.records.History, Served: g.audit.Projects, Waiting: g.queues.Waiting,
 		Usage: g.records.Usage, Jobs: g.records.Jobs, Gateways: g.records.Fleet.List, Alone: !g.records.Shared, Edge: g.edge,
 		AuditForwarded: func() string { return g.auditSearch().Forwarded },

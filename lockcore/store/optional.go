@@ -27,6 +27,19 @@ type LineKeeper interface {
 	Notified() bool
 }
 
+// LineReader is a LineKeeper that can say who waits.
+type LineReader interface {
+	// Waiters returns those who have a place in the line and can use a lock, the first in line first. now is a recent
+	// time on the store's clock, such as that of a Decision.
+	Waiters(ctx context.Context, lock LockID, now time.Time) ([]Waiter, error)
+}
+
+// Waiter is a client that waits for a lock.
+type Waiter struct {
+	Fingerprint string    // of its lock token
+	Since       time.Time // on the store's clock
+}
+
 // Describer is a Store that can tell an operator how safe its leases are.
 type Describer interface {
 	// Durability says which failures leases survive with the server's current configuration, and which

@@ -44,6 +44,7 @@ type Config struct {
 	Store        store.Store
 	Lister       store.ProjectLister   // nil if the store isn't one
 	Recoverer    store.Recoverer       // likewise
+	Lines        store.LineReader      // likewise
 	StoreTimeout time.Duration         // for all that one page reads
 	Policy       func() *policy.Policy // the current one
 	PolicyStatus func() policy.Status

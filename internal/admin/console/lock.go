@@ -1,9 +1,7 @@
 package console
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"net/http"
 	"slices"
 	"strings"
@@ -39,6 +37,10 @@ type lockData struct {
 	Policy    policy.Project
 	Exhausted bool // the project's quota is used up
 
+	Line          []waitingClient // the first in line first
+	LineProblem   error
+	WaitsForSlots bool // the Line is that of this lock's slots
+
 	History  *History
 	Until    *time.Time // end of the past that is shown; nil: now
 	Older    *time.Time // Until of the page with older events; nil if there are none
@@ -46,13 +48,6 @@ type lockData struct {
 	Partial  bool // older renewals and refusals weren't read
 	Refused  []refusedClient
 	Events   []*audit.Entry // the latest first
-}
-
-// refusedClient is a client that asked for the lock while another owner held it.
-type refusedClient struct {
-	Name, KeyID, Client string
-	Times               int
-	Last                time.Time
 }
 
 func (c *Console) lock(w http.ResponseWriter, r *http.Request) {
@@ -89,6 +84,8 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 	data.Policy = c.Policy().Project(project)
 	data.Invalid = middleware.CheckKey(key)
 	data.Exhausted = Quota{d.Quota.Used, data.Policy.LocksPerMinute}.Exhausted()
+	c.readLine(limited, data)
+
 	ev, now := data.readEvents(ctx, audit.Position{}), time.Now() // after the store, so that they explain what it said
 	if err == nil {
 		ev.current, now = &data.Lease, d.At
@@ -98,6 +95,7 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 			data.By = e
 		}
 	}
+	data.nameWaiters(ctx, ev.events)
 	data.showPast(ev, now)
 	return data
 }
@@ -134,27 +132,11 @@ func (data *lockData) readEvents(ctx context.Context, before audit.Position) evi
 
 func (data *lockData) showPast(ev evidence, end time.Time) {
 	data.Timeline = newTimeline(ev.tenures(), ev.events, end)
-	data.Refused = refusedClients(ev.events)
+	data.Refused = refusedClients(ev.events, data.Line)
 	older := max(0, len(ev.events)-maxEvents)
 	if older > 0 {
 		data.Older = new(ev.events[older-1].End())
 	}
 	data.Events = slices.Clone(ev.events[older:])
 	slices.Reverse(data.Events)
-}
-
-// refusedClients returns the clients that were refused most often.
-func refusedClients(events []*audit.Entry) []refusedClient {
-	found := map[[3]string]refusedClient{}
-	for _, e := range events {
-		if e.Code == middleware.CodeLockHeld {
-			name := cmp.Or(e.Requester, e.Holder) // the event names the sender only if the two differ
-			id := [3]string{name, e.KeyID, e.Client}
-			found[id] = refusedClient{name, e.KeyID, e.Client, found[id].Times + 1, e.End()}
-		}
-	}
-	all := slices.SortedFunc(maps.Values(found), func(a, b refusedClient) int {
-		return cmp.Or(cmp.Compare(b.Times, a.Times), b.Last.Compare(a.Last))
-	})
-	return all[:min(len(all), 10)]
 }

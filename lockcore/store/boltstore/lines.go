@@ -1,6 +1,7 @@
 package boltstore
 
 import (
+	"context"
 	"time"
 
 	"github.com/google/uuid"
@@ -12,7 +13,7 @@ import (
 )
 
 // lines are kept in memory, so that waiting costs no write to the disk. The file gets a copy within a second, which keeps the
-// order across a restart. They are only used within write transactions, so they need no mutex.
+// order across a restart. Store.writing guards them.
 type lines map[store.LockID]*keptLine
 
 type keptLine struct {
@@ -87,6 +88,13 @@ func (l lines) countWaiters(project uuid.UUID, locks []store.Lock, now time.Time
 	for i, lock := range locks {
 		locks[i].Waiting = line.Waiting(l.get(project, line.NameOf(lock.Key)), lock.Key, now)
 	}
+}
+
+// Waiters implements store.LineReader.
+func (s *Store) Waiters(_ context.Context, lock store.LockID, now time.Time) ([]store.Waiter, error) {
+	s.writing.Lock()
+	defer s.writing.Unlock()
+	return line.Waiters(s.lines.get(lock.Project, line.NameOf(lock.Key)), lock.Key, now), nil
 }
 
 // Notified implements store.LineKeeper.

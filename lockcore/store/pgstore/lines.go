@@ -63,22 +63,42 @@ func (s *pgStore) countWaiters(ctx context.Context, project uuid.UUID, locks []s
 	if len(locks) == 0 {
 		return nil
 	}
+
 	var wanted columns
 	for _, lock := range locks {
 		wanted.add(project, line.NameOf(lock.Key))
 	}
-	lines := table[store.LockID, lineRow]{}
-	var b pgx.Batch
-	b.Queue(useIndexes)
-	loadLines(&b, wanted, lines)
-	if err := s.send(ctx, &b); err != nil {
+	lines, err := s.readLines(ctx, wanted)
+	if err != nil {
 		return err
 	}
+
 	for i, lock := range locks {
 		row := lines.get(store.LockID{Project: project, Key: line.NameOf(lock.Key)})
 		locks[i].Waiting = line.Waiting(row.record, lock.Key, now)
 	}
 	return nil
+}
+
+// Waiters implements store.LineReader.
+func (s *pgStore) Waiters(ctx context.Context, lock store.LockID, now time.Time) ([]store.Waiter, error) {
+	id := store.LockID{Project: lock.Project, Key: line.NameOf(lock.Key)}
+	var wanted columns
+	wanted.add(id.Project, id.Key)
+	lines, err := s.readLines(ctx, wanted)
+	if err != nil {
+		return nil, err
+	}
+	return line.Waiters(lines.get(id).record, lock.Key, now), nil
+}
+
+// readLines reads lines by project and name, outside of a decision.
+func (s *pgStore) readLines(ctx context.Context, wanted columns) (table[store.LockID, lineRow], error) {
+	lines := table[store.LockID, lineRow]{}
+	var b pgx.Batch
+	b.Queue(useIndexes)
+	loadLines(&b, wanted, lines)
+	return lines, s.send(ctx, &b)
 }
 
 // Notified implements store.LineKeeper.

@@ -2,6 +2,7 @@ package storetest
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -27,6 +28,7 @@ var lineTests = []test{
 	{"a reservation from the future has lapsed", testFutureReservation},
 	{"the oldest request ends its gateway's stale places", testStalePlaces},
 	{"a waiter puts a lost place back", testReturn},
+	{"waiters can be read in their order", testWaiters},
 	{"a full line", testFullLine},
 	{"a long wait makes one poll free", testFreePoll},
 	{"a reservation at the lease limit", testReservationAtLimit},
@@ -326,6 +328,29 @@ func testReturn(t *testing.T, d *driver) {
 	}
 	if got := w[0].waits().Turn; got.Returned || got.Position != 2 {
 		t.Errorf("a waiter with a place: %+v", got)
+	}
+}
+
+func testWaiters(t *testing.T, d *driver) {
+	reader, ok := store.As[store.LineReader](d.Store)
+	if !ok {
+		t.Skip("the store can't say who waits")
+	}
+	w := d.queue(time.Minute, 1, 2, 1)
+	w[0].end(false) // it's about to ask again
+	w[1].givesUp(0, lockcore.OwnershipLost)
+
+	for key, want := range map[string][]store.Waiter{
+		"key": {
+			{Fingerprint: w[0].command.Waiter, Since: d.now},
+			{Fingerprint: w[2].command.Waiter, Since: d.now.Add(2 * time.Microsecond)},
+		},
+		"key.slot-1": nil,
+	} {
+		got, err := reader.Waiters(t.Context(), store.LockID{Project: d.project, Key: key}, d.now)
+		if err != nil || !slices.Equal(got, want) {
+			t.Errorf("%s has the waiters %v, %v; want %v", key, got, err, want)
+		}
 	}
 }
 

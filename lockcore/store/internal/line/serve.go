@@ -68,6 +68,21 @@ func Waiting(record, key string, now time.Time) int {
 	return l.waiting(slot, now.UnixMilli())
 }
 
+// Waiters implements store.LineReader, given the record of a lock's line.
+func Waiters(record, key string, now time.Time) (all []store.Waiter) {
+	_, slot := slots.Split(key)
+	ms := now.UnixMilli()
+	l := open(record, ms)
+
+	for i := range l.places {
+		p := &l.places[i]
+		if p.canUse(slot) && (l.isPresent(p, ms) || p.isBetweenPolls(ms)) {
+			all = append(all, store.Waiter{Fingerprint: p.waiter, Since: time.UnixMicro(p.ticket).UTC()})
+		}
+	}
+	return all
+}
+
 // Serve is store.Apply for a store with lines.
 func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) Outcome {
 	t := turn{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}

@@ -1,0 +1,80 @@
+package console
+
+import (
+	"context"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// fixedClock keeps waiters present, however long the test takes.
+type fixedClock struct {
+	store.LineReader
+	now time.Time
+}
+
+func (c fixedClock) Waiters(ctx context.Context, lock store.LockID, _ time.Time) ([]store.Waiter, error) {
+	return c.LineReader.Waiters(ctx, lock, c.now)
+}
+
+// joinLine lets a client wait, whose fingerprint is one digit repeated.
+func (f *fixture) joinLine(key string, slots int, digit string) {
+	f.t.Helper()
+	d, err := f.store.Store.Decide(f.t.Context(), ratelimit.Charge{Project: f.project, Limit: 1e6}, lockcore.Command{
+		Op: lockcore.Acquire, Key: key, Slots: slots, Owner: uuid.New(), TTL: time.Hour, Waiter: strings.Repeat(digit, 16),
+		Poll: lockcore.Poll{Gateway: 1, Left: time.Minute},
+	})
+	if err != nil {
+		f.t.Fatal(err)
+	}
+	reader, _ := store.As[store.LineReader](f.store.Store)
+	f.console.Lines = fixedClock{reader, d.At}
+}
+
+func (f *fixture) logAcquire(key, digit, name, code string) {
+	f.t.Helper()
+	status := 201
+	if code != "" {
+		status = 409
+	}
+	f.log(audit.Event{
+		RequestID: uuid.NewString(), Time: time.Now(), CredentialKind: "service_role", Operation: "acquire", LockKey: key,
+		Owner: strings.Repeat(digit, 16), Requester: name, FencingToken: 1, Status: status, Code: code,
+	})
+}
+
+func TestLock_ListsWaitersInTheirOrder(t *testing.T) {
+	f := newFixture(t)
+	f.acquire("report", "holder")
+	for _, digit := range []string{"3", "1", "2"} {
+		f.joinLine("report", 0, digit)
+	}
+	for digit, name := range map[string]string{"2": "last-worker", "3": "first-worker", "4": "impatient", "5": "served"} {
+		f.logAcquire("report", digit, name, middleware.CodeLockHeld)
+	}
+	f.logAcquire("report", "5", "served", "")
+
+	page := lockPath(f.project, "report")
+	f.wantOrder(page, "Waiting clients", "first-worker", "1111111111111111", "last-worker", "Refused clients", "impatient", "!served")
+	if body := f.do("GET", page, "").Body.String(); strings.Count(body, "first-worker") != 1 {
+		t.Errorf("a waiter is also listed as refused:\n%s", body)
+	}
+}
+
+func TestLock_ListsWaitersForSlots(t *testing.T) {
+	f := newFixture(t)
+	f.acquire("build.slot-1", "holder")
+	f.joinLine("build", 1, "1")
+	f.logAcquire("build", "1", "builder", middleware.CodeLockHeld)
+
+	f.wantOrder(lockPath(f.project, "build.slot-1"), "Waiting clients", "builder")
+	f.wantOrder(lockPath(f.project, "build"), "Waiting for a slot", "builder", "!Refused clients")
+}
