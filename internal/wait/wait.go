@@ -1,7 +1,20 @@
 // Package wait has ways to wait for a limited time.
 package wait
 
-import "time"
+import (
+	"context"
+	"time"
+)
+
+// Sleep waits for a time, and reports whether all of it passed before ctx ended.
+func Sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}
 
 // For calls a function, and reports whether it returned within the limit. If not, the function goes on in the
 // background. That's for calls that can't be interrupted, such as a read from a frozen Redis.
