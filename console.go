@@ -17,7 +17,8 @@ func (g *Gateway) newConsole() *console.Console {
 		Gateway: build.Instance(), Version: build.Version, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
 		Lister: lister, Recoverer: recoverer, Lines: lines, Policy: g.policy.Current, PolicyStatus: g.policy.Status, Logger: g.log,
 		Archive: g.records.History, Served: g.audit.Projects, Waiting: g.queues.Waiting,
-		Usage: g.records.Usage, Jobs: g.records.Jobs, Gateways: g.records.Fleet.List, Alone: !g.records.Shared, Edge: g.edge,
+		Usage: g.records.Usage, Jobs: g.records.Jobs, Keys: g.records.Keys.List,
+		Gateways: g.records.Fleet.List, Alone: !g.records.Shared, Edge: g.edge,
 		AuditForwarded: func() string { return g.auditSearch().Forwarded },
 		Free:           func(f middleware.Freeing) (string, error) { return middleware.Free(g.app, f) },
 	})

@@ -116,7 +116,7 @@ func (g *Gateway) open(config Config) error {
 		Credentials: credentials, Policy: g.policy.Current, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
 		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // the others still get through
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
-		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage,
+		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, OnCredential: g.records.Keys.Note,
 	})
 	g.joinFleet()
 	g.console = g.newConsole()

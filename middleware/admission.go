@@ -32,6 +32,9 @@ type Admission struct {
 	Trusted      configs.Networks // proxies that report the client's address, for limits per caller
 	Usage        any              // only for package gateway; without it, there is no usage, and no limit per day or month
 
+	// OnCredential gets each valid credential, with the arrival of its request. It must not block, and may be nil.
+	OnCredential func(p auth.Principal, revoked bool, at time.Time)
+
 	OldSecrets     atomic.Int64 // requests whose credential was signed with an old secret
 	CallerRefusals atomic.Int64 // requests over their caller's limit
 	Uncounted      atomic.Int64 // requests to the API that passed uncounted because the store was unavailable
@@ -80,7 +83,11 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 	}
 	r.setPrincipal(principal) // a revoked key appears in the audit log too
 	caller := Caller{principal, a.Policy().Project(principal.Project)}
-	if caller.Policy.Revoked(principal.KeyID) {
+	revoked := caller.Policy.Revoked(principal.KeyID)
+	if a.OnCredential != nil {
+		a.OnCredential(principal, revoked, r.Time)
+	}
+	if revoked {
 		return Caller{}, Unauthorized("Not accepted: this key was revoked.")
 	}
 	return caller, nil

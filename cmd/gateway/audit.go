@@ -46,7 +46,7 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 		}
 		return pages.add(page)
 	})
-	printer, notes := f.output(p)
+	printer, notes := f.output(ctx, p)
 	if err = errors.Join(err, pages.print(printer)); err != nil {
 		return adminError(f.question.Admin, err)
 	}
@@ -62,14 +62,14 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 }
 
 // output returns the printer of events, and where notes for people go.
-func (f auditFlags) output(p process) (eventPrinter, io.Writer) {
+func (f auditFlags) output(ctx context.Context, p process) (eventPrinter, io.Writer) {
 	switch {
 	case f.asJSON:
 		return newEventLines(p.stdout), p.stderr
 	case f.asCSV:
 		return newEventCSV(p.stdout), p.stderr
 	}
-	return newEventTable(p.stdout), p.stdout
+	return newEventTable(p.stdout, func() projectNames { return p.fetchNames(ctx, f.admin) }), p.stdout
 }
 
 func explainNoEvents(ctx context.Context, out io.Writer, q auditlog.Question, answer auditlog.Answer) {

@@ -33,6 +33,7 @@ func (p process) commands() []cli.Command {
 		{Name: "store copy", Args: "FROM TO", Run: p.storeCopy, Does: "copy leases and usage to another store or a backup; stop the gateways first"},
 		{Name: "key create", Run: p.keyCreate, Does: "print a new credential"},
 		{Name: "key inspect", Run: p.keyInspect, Does: "read a credential from stdin and show what it allows"},
+		{Name: "key list", Run: p.keyList, Does: "list the keys that gateways have seen, with their last use"},
 		{},
 		{Name: "completion", Args: "SHELL", Run: p.completion, Suggest: cli.SuggestShells, Does: "print a script that completes commands in bash, zsh or fish"},
 		{Name: "version", Run: p.version, Does: "print version, commit and Go version"},

@@ -75,7 +75,7 @@ func TestComplete(t *testing.T) {
 	}{
 		{[]string{""}, "dev run locks jobs audit usage serve check policy store key completion version"},
 		{[]string{"ke"}, "key"},
-		{[]string{"key", ""}, "create inspect"},
+		{[]string{"key", ""}, "create inspect list"},
 		{[]string{"key", "create", ""}, ""},
 		{[]string{"key", "create", "--p"}, "--permissions --project"},
 		{[]string{"run", "report", "--b"}, "--busy-exit"},

@@ -8,6 +8,7 @@ import (
 	"io"
 	"strconv"
 	"strings"
+	"sync"
 	"text/tabwriter"
 	"unicode"
 	"unicode/utf16"
@@ -27,11 +28,13 @@ type eventTable struct {
 	buffered *bufio.Writer
 	table    *tabwriter.Writer
 	started  bool
+	names    func() projectNames
 }
 
-func newEventTable(out io.Writer) *eventTable {
+// newEventTable calls names at the first event.
+func newEventTable(out io.Writer, names func() projectNames) *eventTable {
 	buffered := bufio.NewWriter(out)
-	return &eventTable{buffered: buffered, table: tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0)}
+	return &eventTable{buffered: buffered, table: tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0), names: sync.OnceValue(names)}
 }
 
 func (t *eventTable) print(e *audit.Entry) {
@@ -40,7 +43,8 @@ func (t *eventTable) print(e *audit.Entry) {
 		t.started = true
 	}
 	cells := []string{
-		e.End().UTC().Format("2006-01-02 15:04:05.000"), e.RequestID, e.Gateway, e.ProjectID, e.Operation, eventTarget(e), eventCaller(e),
+		e.End().UTC().Format("2006-01-02 15:04:05.000"), e.RequestID, e.Gateway, t.names().label(e.ProjectID),
+		e.Operation, eventTarget(e), eventCaller(e),
 		strings.TrimPrefix(strconv.Itoa(e.Status), "0"), auditlog.Result(e) + eventLease(e) + eventReason(e),
 	}
 	for i, cell := range cells {

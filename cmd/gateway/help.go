@@ -96,6 +96,7 @@ var commandHelp = map[string]cli.Help{
 		Example: `echo "$LOCKS_KEY" | gateway key inspect --data gateway-data`,
 		Reads:   slices.Concat(secretVariables, keySetVariables, claimVariables, []cli.Variable{policyVariable}),
 	},
+	"key list":   {Example: "gateway key list --project billing --unused 30d", Reads: adminVariables},
 	"completion": {Example: "source <(gateway completion bash)"},
 	"version":    {Example: "gateway version"},
 }

@@ -40,7 +40,7 @@ func (p process) jobsList(ctx context.Context, args []string) error {
 	case len(rows) == 0:
 		_, err = fmt.Fprintln(p.stdout, none)
 	default:
-		err = printJobs(p.stdout, rows)
+		err = printJobs(p.stdout, rows, p.fetchNames(ctx, admin))
 	}
 	if err == nil && *onlyOverdue && len(rows) > 0 {
 		return cli.ExitCode(1)
@@ -73,11 +73,12 @@ func (p process) fetchJobs(ctx context.Context, admin *adminFlags, query url.Val
 	return rows, nil
 }
 
-func printJobs(out io.Writer, rows []jobs.Row) error {
+func printJobs(out io.Writer, rows []jobs.Row, names projectNames) error {
 	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
 	fmt.Fprintln(table, "JOB\tSTATE\tLAST SUCCESS\tLAST FAILURE\tPROJECT")
 	for _, r := range rows {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", plain(r.Name), describeState(r), describeRun(r.LastSuccess), describeRun(r.LastFailure), r.Project)
+		project := names.label(r.Project.String())
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", plain(r.Name), describeState(r), describeRun(r.LastSuccess), describeRun(r.LastFailure), project)
 	}
 	return table.Flush()
 }

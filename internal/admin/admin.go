@@ -55,6 +55,7 @@ func New(c Config) http.Handler {
 func (c Config) privateRoutes() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /policy", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.PolicyStatus()) })
+	mux.HandleFunc("GET /policy/names", c.serveNames)
 	mux.HandleFunc("GET /jwks", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.KeySets()) })
 	mux.HandleFunc("GET /openapi.yaml", serveOpenAPI)
 
@@ -62,6 +63,7 @@ func (c Config) privateRoutes() http.Handler {
 	mux.Handle("GET /usage", usageapi.New(c.Records.Usage, c.Policy))
 	mux.Handle("GET /gateways", c.Records.Fleet)
 	mux.HandleFunc("GET /jobs", c.serveJobs)
+	mux.Handle("GET /keys", c.Records.Keys)
 
 	c.Console.AddRoutes(mux)
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {

@@ -1,5 +1,5 @@
 // Package records opens and closes what a gateway remembers about its work: the audit history, usage, the watched
-// jobs and the list of gateways. Each has a package below this one.
+// jobs, and the lists of keys and gateways. Each has a package below this one.
 //
 // No request waits for a record. They are written in the background, to the server that has the audit history. Without
 // such a server, they stay in the gateway's memory.
@@ -24,6 +24,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -48,6 +49,7 @@ type Records struct {
 	History *auditlog.Archive
 	Usage   *usage.Meter
 	Jobs    *jobs.Watcher
+	Keys    *keys.Recorder
 	Fleet   *fleet.Fleet // nil until JoinFleet
 	Shared  bool         // false if usage and the lists are only in this gateway's memory
 
@@ -79,6 +81,11 @@ func Open(config Config) (*Records, error) {
 		Suspended: func(project uuid.UUID) bool { return config.Policy().Project(project).Blocked() },
 	})
 	config.Metrics.MustRegister(r.Jobs)
+
+	r.Keys = keys.Start(keys.Config{
+		Lists: r.lists, Private: !r.Shared, Policy: config.Policy, Logger: config.Logger,
+		Short: func() bool { return rows.UsageRoom().Short },
+	})
 
 	return r, nil
 }
@@ -137,6 +144,7 @@ func (r *Records) Close(shutdownEnd time.Time) {
 	// The last writes run side by side, so that none uses up the time of another.
 	var writes sync.WaitGroup
 	writes.Go(func() { r.Jobs.Close(brief) })
+	writes.Go(func() { r.Keys.Close(brief) })
 	writes.Go(func() { r.Usage.Close(patient) })
 	writes.Wait()
 

@@ -27,6 +27,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -59,6 +60,7 @@ type Config struct {
 	Gateways       func(context.Context) ([]fleet.Gateway, error)
 	Alone          bool // Gateways knows only this one
 	Jobs           JobList
+	Keys           func(context.Context) (keys.List, error)
 	Edge           func() Edge
 }
 
@@ -85,6 +87,7 @@ type Console struct {
 	errors     cache[uuid.UUID, []*audit.Entry] // by project
 	exactLocks cache[string, []store.LockID]    // by name
 	jobRows    cache[uuid.UUID, []jobs.Row]     // by project
+	keyList    cache[struct{}, keys.List]       // of all projects
 }
 
 const cacheSize = 4096
@@ -112,6 +115,7 @@ func New(config Config) *Console {
 	c.errors = newCache[uuid.UUID, []*audit.Entry]()
 	c.exactLocks = newCache[string, []store.LockID]()
 	c.jobRows = newCache[uuid.UUID, []jobs.Row]()
+	c.keyList = newCache[struct{}, keys.List]()
 	layout := template.Must(template.New("layout.html").Funcs(functions).ParseFS(files, "pages/layout.html", "pages/parts.html"))
 	for name := range sections {
 		c.pages[name] = template.Must(template.Must(layout.Clone()).ParseFS(files, "pages/"+name+".html"))

@@ -26,6 +26,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore"
@@ -50,6 +51,8 @@ type fixture struct {
 	gateways []fleet.Gateway
 	jobs     jobRows
 	edge     Edge
+	keys     keys.List
+	keysErr  error
 }
 
 type jobRows []jobs.Row
@@ -109,6 +112,7 @@ func newFixture(t *testing.T) *fixture {
 	f.console = New(Config{
 		Usage: f.usage, Jobs: &f.jobs,
 		Gateways:       func(context.Context) ([]fleet.Gateway, error) { return f.gateways, nil },
+		Keys:           func(context.Context) (keys.List, error) { return f.keys, f.keysErr },
 		Edge:           func() Edge { return f.edge },
 		AuditForwarded: func() string { return configs.AuditErrors },
 		Gateway:        "gateway-1", Version: "v1", Store: f.store, StoreTimeout: time.Minute,

@@ -71,6 +71,7 @@ type projectData struct {
 	PolicyFile string // empty without one
 	Limits     []LimitRow
 	Usage      ProjectUsage
+	Keys       ProjectKeys
 	Advice     []Advice
 	Errors     []EventRow // the latest first
 	Forwarded  *Quota     // nil without a limit, or if it can't be read
@@ -107,10 +108,11 @@ func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 		Policy: c.Policy().Project(project), Limits: limitRows(c.Policy(), project), PolicyFile: c.PolicyStatus().Path,
 		After: r.FormValue("after"), History: h,
 	}
-	var both sync.WaitGroup // so that a store that is down costs one timeout
-	both.Go(func() { c.readStore(ctx, project, &data) })
-	both.Go(func() { data.Usage = c.readUsage(ctx, project, period) })
-	both.Wait()
+	var reads sync.WaitGroup // so that a store that is down costs one timeout
+	reads.Go(func() { c.readStore(ctx, project, &data) })
+	reads.Go(func() { data.Usage = c.readUsage(ctx, project, period) })
+	reads.Go(func() { data.Keys = c.readKeys(ctx, project) })
+	reads.Wait()
 	data.Advice = c.advise(&data)
 	data.Errors = c.eventRows(c.latestErrors(ctx, h, project))
 	c.readLockRequests(ctx, &data)

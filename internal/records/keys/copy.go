@@ -1,0 +1,37 @@
+package keys
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+// Read returns the rows of all keys, for [Add].
+func Read(ctx context.Context, from lists.Storage) ([]lists.Row, error) {
+	return from.Rows(ctx, listName, "")
+}
+
+// Add adds the rows of another storage. Each key keeps its first and its last use, so it's safe to repeat.
+func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
+	added := combine(rows, nil)
+	keepListed(added)
+
+	keys := listKeys(slices.Collect(maps.Keys(added)))
+	refused, err := lists.Merge(ctx, to, listName, overdraft*perProject, keys, func(key lists.Key, old []byte) []byte {
+		return parse(old).with(added[idOf(key)]).encode()
+	})
+	if err != nil {
+		return err
+	}
+
+	if _, _, err := trim(ctx, to, nil); err != nil {
+		return err
+	}
+	if len(refused) > 0 {
+		return fmt.Errorf("the target had no space for %d of the keys", len(refused))
+	}
+	return nil
+}

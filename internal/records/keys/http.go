@@ -1,0 +1,82 @@
+package keys
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// Headers of /keys.
+const (
+	HeaderSince      = "X-Keys-Since"      // List.Since
+	HeaderIncomplete = "X-Keys-Incomplete" // once for each of List.Lacks
+)
+
+// query is the query of /keys. A zero field matches all keys.
+type query struct {
+	project *uuid.UUID
+	unused  time.Duration
+}
+
+// ServeHTTP serves GET /keys.
+func (r *Recorder) ServeHTTP(w http.ResponseWriter, request *http.Request) {
+	q, err := r.parseQuery(request.URL.RawQuery)
+	if err != nil {
+		adminapi.RefuseQuery(w, err)
+		return
+	}
+
+	list, err := r.List(request.Context())
+	if err != nil {
+		r.config.Logger.Warn("a request for /keys has failed", "error", err)
+		adminapi.Refuse(w, http.StatusServiceUnavailable, "unavailable", "The list of keys can't be read; the gateway's log has the cause.")
+		return
+	}
+
+	if q.project != nil {
+		list = list.Of(*q.project)
+	}
+	if q.unused > 0 {
+		list = list.UnusedSince(time.Now().Add(-q.unused))
+	}
+
+	adminapi.SetHeaders(w)
+	w.Header().Set(HeaderSince, list.Since.UTC().Format(time.RFC3339))
+	for _, sentence := range list.Lacks() {
+		w.Header().Add(HeaderIncomplete, sentence)
+	}
+	_ = json.NewEncoder(w).Encode(list.Rows) // the client may have left
+}
+
+func (r *Recorder) parseQuery(raw string) (q query, err error) {
+	values, err := adminapi.ParseQuery(raw, "project", "unused")
+	if err != nil {
+		return q, err
+	}
+
+	if values.Has("project") {
+		project, err := adminapi.Project(r.config.Policy(), values.Get("project"))
+		if err != nil {
+			return q, err
+		}
+		q.project = &project
+	}
+
+	if values.Has("unused") {
+		q.unused, err = input.ParseDuration(values.Get("unused"))
+		if err != nil {
+			return q, fmt.Errorf("unused must be a duration: %w", err)
+		}
+		if q.unused < time.Hour {
+			return q, errors.New("unused must be at least 1h, because the last use of a key is only known to the hour; for days, write 30d")
+		}
+	}
+	return q, nil
+}

@@ -1,0 +1,139 @@
+package keys
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+)
+
+// maxNamed is the most projects in Row.UsedBy.
+const maxNamed = 5
+
+// List is the list of keys at one moment. Its methods don't change it.
+type List struct {
+	Rows  []Row     // by project and id
+	Since time.Time // keys that weren't used since then are missing
+
+	lacks []string  // sentences about all projects
+	full  []Project // projects at their limit
+}
+
+// List returns the keys of all projects. It has this gateway's uses at once.
+func (r *Recorder) List(ctx context.Context) (List, error) {
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
+	defer cancel()
+
+	unwritten := r.seen.unwritten() // first, so that uses that are written meanwhile aren't missed
+	stored, err := r.config.Lists.Rows(ctx, listName, "")
+	if err != nil {
+		return List{}, fmt.Errorf("the list of keys can't be read: %w", err)
+	}
+
+	all := combine(stored, unwritten)
+	keepListed(all)
+
+	list := newList(all, r.config.Policy())
+	list.lacks = r.lacks(len(all))
+	return list, nil
+}
+
+func (r *Recorder) lacks(keys int) (sentences []string) {
+	if r.config.Private {
+		sentences = append(sentences, "This gateway keeps keys only in its memory, so the list lacks what other gateways have seen. "+
+			"See GATEWAY_AUDIT_HISTORY.")
+	}
+	if r.failing.Load() {
+		sentences = append(sentences, "The list can't be written now, so it may lack recent uses.")
+	}
+	if r.config.Short() {
+		sentences = append(sentences, "The store is short of memory, so the list may lack new keys.")
+	}
+	if keys == inAll {
+		sentences = append(sentences, fmt.Sprintf("The list is at its limit of %d keys, so it lacks those that were unused longest.", inAll))
+	}
+	return sentences
+}
+
+func newList(all map[id]record, current *policy.Policy) List {
+	list := List{Rows: []Row{}, Since: time.Now()}
+	named := func(project uuid.UUID) Project { return Project{project, current.Project(project).Name} }
+	revoked := revokedIn(current)
+
+	sizes := map[uuid.UUID]int{}
+	users := map[string][]Project{} // by key id
+	for _, key := range slices.SortedFunc(maps.Keys(all), id.compare) {
+		project := named(key.project)
+		isRevoked := revoked[key] || current.Project(key.project).Revoked(key.name)
+		list.Rows = append(list.Rows, all[key].row(project, key.name, isRevoked))
+
+		if first := all[key].FirstUsed; first.Before(list.Since) {
+			list.Since = first
+		}
+		if len(users[key.name]) < maxNamed {
+			users[key.name] = append(users[key.name], project)
+		}
+		sizes[key.project]++
+		if sizes[key.project] == perProject {
+			list.full = append(list.full, project)
+		}
+	}
+
+	for key := range revoked {
+		if _, isUsed := all[key]; !isUsed {
+			row := record{}.row(named(key.project), key.name, true)
+			row.UsedBy = users[key.name]
+			list.Rows = append(list.Rows, row)
+		}
+	}
+
+	sortRows(list.Rows)
+	return list
+}
+
+func revokedIn(current *policy.Policy) map[id]bool {
+	revoked := map[id]bool{}
+	for _, project := range current.IDs() {
+		for _, keyID := range current.Project(project).RevokedIDs() {
+			revoked[id{project, nameOf(keyID)}] = true
+		}
+	}
+	return revoked
+}
+
+// Of returns the list of one project.
+func (l List) Of(project uuid.UUID) List {
+	l.full = slices.DeleteFunc(slices.Clone(l.full), func(p Project) bool { return p.ProjectID != project })
+	return l.only(func(r Row) bool { return r.ProjectID == project })
+}
+
+// UnusedSince returns the list of the keys whose last use was before a time.
+func (l List) UnusedSince(t time.Time) List {
+	return l.only(func(r Row) bool { return r.LastUsed != nil && r.LastUsed.Before(t) })
+}
+
+func (l List) only(match func(Row) bool) List {
+	rows := []Row{}
+	for _, row := range l.Rows {
+		if match(row) {
+			rows = append(rows, row)
+		}
+	}
+	l.Rows = rows
+	return l
+}
+
+// Lacks returns a sentence for each reason why keys or uses after Since may be missing.
+func (l List) Lacks() []string {
+	sentences := slices.Clone(l.lacks)
+	for _, project := range l.full { // there can't be more than ten
+		sentences = append(sentences, fmt.Sprintf("Project %s is at its limit of %d keys, so the list lacks those that were unused longest.",
+			project.ProjectID, perProject))
+	}
+	return sentences
+}

@@ -1,0 +1,70 @@
+package keys
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/auth"
+)
+
+func TestList_ShowsRevocationsThatHitNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		whole, err := auth.Mint([]byte(strings.Repeat("k", 32)), auth.Grant{Kind: auth.ServiceRole, Project: shop, KeyID: "pasted"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c := newCluster(t)
+		c.setPolicy(`
+projects:
+  ` + shop.String() + `: {name: shop, revoked_keys: [acme_1, blog-1, ` + whole + `, x_` + whole[3:] + `]}
+  ` + blog.String() + `: {name: blog}`)
+
+		r := c.start()
+		expiring := key(blog, "blog-1")
+		expiring.ExpiresAt = time.Now().Add(time.Second)
+		use(r, expiring)
+		use(r, key(shop, "acme-1"))
+		pass(tick)
+
+		c.want("blog-1: expired | acme-1: ok | acme_1: revoked, but never used | " +
+			"blog-1: revoked, but never used in this project; used by blog | pasted: revoked, but never used")
+	})
+}
+
+func TestServeHTTP(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.setPolicy("projects: {" + shop.String() + ": {name: shop, revoked_keys: [typo]}}")
+		r := c.start()
+		use(r, key(shop, "old"))
+		pass(2 * time.Hour)
+		use(r, key(blog, "new")) // not written yet
+
+		const old = `{"project_id":"6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11","project_name":"shop","key_id":"old","role":"service_role",` +
+			`"permissions":["locks.manage","orders"],"expires_at":null,"first_used":"2000-01-01T00:00:00Z","last_used":"2000-01-01T00:00:00Z",` +
+			`"revoked":false,"still_tried":false,"old_secret":false}`
+		for query, want := range map[string]string{
+			"":                         `"key_id":"new"`,
+			"project=shop":             "[" + old + `,{"project_id":"6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11","project_name":"shop","key_id":"typo"`,
+			"unused=1h":                "[" + old + "]",
+			"unused=30d":               "[]\n",
+			"project=" + blog.String(): `"old_secret":false}]`,
+			"project=shp":              `use \"shop\"`,
+			"unused=12m":               "at least 1h",
+			"unused=30":                "add a unit",
+			"revoked=true":             "not a parameter",
+		} {
+			response := httptest.NewRecorder()
+			r.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/keys?"+query, nil))
+
+			saysSince := response.Header().Get(HeaderSince) == "2000-01-01T00:00:00Z"
+			if !strings.Contains(response.Body.String(), want) || saysSince != (response.Code == http.StatusOK) {
+				t.Errorf("%s: %d %v %s, want %s", query, response.Code, response.Header(), response.Body, want)
+			}
+		}
+	})
+}

@@ -1,0 +1,154 @@
+package keys
+
+import (
+	"cmp"
+	"context"
+	"log/slog"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+const (
+	tick         = 5 * time.Second // between two checks for uses to write
+	storeTimeout = 20 * time.Second
+)
+
+// Config configures a Recorder.
+type Config struct {
+	Lists   lists.Storage
+	Private bool                  // Lists is in this gateway's memory
+	Short   func() bool           // reports whether the store is short of memory; then no row is added
+	Policy  func() *policy.Policy // the current one
+	Logger  *slog.Logger          // nil: the default logger
+}
+
+// Recorder keeps the list of keys. It's safe for concurrent use.
+type Recorder struct {
+	config  Config
+	seen    *seen
+	stop    context.CancelFunc
+	stopped chan struct{}
+
+	failing   atomic.Bool // the last write has failed
+	needsTrim bool        // rows were added since the last trim; only for write
+}
+
+// Start starts a Recorder. Close it before the storage.
+func Start(c Config) *Recorder {
+	c.Logger = cmp.Or(c.Logger, slog.Default())
+	ctx, stop := context.WithCancel(context.Background())
+
+	r := &Recorder{config: c, seen: newSeen(), stop: stop, stopped: make(chan struct{})}
+	go r.run(ctx)
+	return r
+}
+
+// Note notes that a request had a valid credential, and whether the policy has revoked it. It does no I/O.
+func (r *Recorder) Note(p auth.Principal, revoked bool, at time.Time) {
+	isKey := (p.Kind == auth.ServiceRole || p.Kind == auth.Anon) && p.Issuer == ""
+	if !isKey || p.KeyID == "" {
+		return
+	}
+
+	use := detailsOf(&p, revoked)
+	r.seen.add(id{p.Project, nameOf(p.KeyID)}, &use, at)
+}
+
+// Close writes the remaining uses, until ctx ends.
+func (r *Recorder) Close(ctx context.Context) {
+	r.stop()
+	<-r.stopped
+
+	if err := r.write(ctx, time.Now().Add(rewritePause)); err != nil {
+		r.config.Logger.Warn("the last uses of some keys couldn't be saved, so the list of keys lacks them", "error", err)
+	}
+}
+
+func (r *Recorder) run(ctx context.Context) {
+	defer close(r.stopped)
+	ticker := time.NewTicker(tick)
+	defer ticker.Stop()
+
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-ticker.C:
+		}
+
+		err := r.write(ctx, time.Now())
+		wasFailing := r.failing.Swap(err != nil)
+		if err != nil && !wasFailing && ctx.Err() == nil {
+			r.config.Logger.Warn("the list of keys can't be updated; trying again", "error", err)
+		}
+	}
+}
+
+// write writes the uses that are due by a time, and keeps the list within its limits.
+func (r *Recorder) write(ctx context.Context, by time.Time) error {
+	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
+	defer cancel()
+
+	r.seen.trim()
+	short := r.config.Short()
+	due := r.seen.records(func(e *entry) bool {
+		waitsForSpace := e.needsSpace && short
+		return !e.isWritten() && !e.due.After(by) && !waitsForSpace
+	})
+
+	for some := range slices.Chunk(slices.Collect(maps.Keys(due)), rowsPerCall) {
+		if err := r.merge(ctx, some, due, short); err != nil {
+			return err
+		}
+	}
+	if !r.needsTrim {
+		return nil
+	}
+
+	deleted, done, err := trim(ctx, r.config.Lists, r.seen.unwritten())
+	r.seen.forget(deleted)
+	r.needsTrim = !done
+	return err
+}
+
+// merge adds the uses of some keys to their rows. Those that it can't write stay due.
+func (r *Recorder) merge(ctx context.Context, some []id, uses map[id]record, short bool) error {
+	isNew := map[id]bool{}
+	refused, err := lists.Merge(ctx, r.config.Lists, listName, overdraft*perProject, listKeys(some), func(listKey lists.Key, old []byte) []byte {
+		key := idOf(listKey)
+		isNew[key] = old == nil
+		if isNew[key] && short {
+			return nil
+		}
+
+		r.needsTrim = r.needsTrim || isNew[key]
+		return parse(old).with(uses[key]).encode()
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, key := range some {
+		switch {
+		case isNew[key] && short:
+			r.seen.markNeedsSpace(key)
+		case !slices.Contains(refused, key.key()):
+			r.seen.markWritten(key, uses[key])
+		}
+	}
+	return nil
+}
+
+func listKeys(keys []id) []lists.Key {
+	converted := make([]lists.Key, len(keys))
+	for i, key := range keys {
+		converted[i] = key.key()
+	}
+	return converted
+}

@@ -1,0 +1,416 @@
+package keys
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strconv"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+var (
+	shop = uuid.MustParse("6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11")
+	blog = uuid.MustParse("7a2d2b63-8a53-4c2b-9a0e-0d3d6d0f4a22")
+)
+
+// cluster is what the gateways of a test share. It counts the calls of its storage, which can fail.
+type cluster struct {
+	lists.Storage
+	t           testing.TB
+	policy      atomic.Pointer[policy.Policy]
+	calls       atomic.Int64
+	down, short atomic.Bool
+}
+
+func newCluster(t testing.TB) *cluster { return &cluster{Storage: lists.InMemory(), t: t} }
+
+func (c *cluster) call() error {
+	c.calls.Add(1)
+	if c.down.Load() {
+		return errors.New("down")
+	}
+	return nil
+}
+
+func (c *cluster) Rows(ctx context.Context, list, group string) ([]lists.Row, error) {
+	if err := c.call(); err != nil {
+		return nil, err
+	}
+	return c.Storage.Rows(ctx, list, group)
+}
+
+func (c *cluster) Get(ctx context.Context, list string, keys []lists.Key) ([][]byte, error) {
+	if err := c.call(); err != nil {
+		return nil, err
+	}
+	return c.Storage.Get(ctx, list, keys)
+}
+
+func (c *cluster) start() *Recorder {
+	r := Start(Config{
+		Lists: c, Short: c.short.Load, Policy: c.policy.Load, Logger: slog.New(slog.DiscardHandler),
+	})
+	c.t.Cleanup(func() { r.Close(context.Background()) })
+	return r
+}
+
+func (c *cluster) setPolicy(text string) {
+	c.t.Helper()
+	parsed, err := policy.Parse("policy.yaml", []byte(text))
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	c.policy.Store(parsed)
+}
+
+// list returns what a gateway without uses of its own shows.
+func (c *cluster) list() List {
+	c.t.Helper()
+	list, err := c.start().List(c.t.Context())
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	return list
+}
+
+// want compares the id and state of each row.
+func (c *cluster) want(want string) {
+	c.t.Helper()
+	var got []string
+	for _, row := range c.list().Rows {
+		got = append(got, row.KeyID+": "+row.State(time.Now()))
+	}
+	if strings.Join(got, " | ") != want {
+		c.t.Errorf("got  %s\nwant %s", strings.Join(got, " | "), want)
+	}
+}
+
+func (c *cluster) storedRows(group string) int {
+	rows, _ := c.Storage.Rows(c.t.Context(), listName, group) // memory doesn't fail
+	return len(rows)
+}
+
+func key(project uuid.UUID, id string) auth.Principal {
+	return auth.Principal{Kind: auth.ServiceRole, Project: project, KeyID: id, Permissions: []string{"locks.manage", "orders"}}
+}
+
+func use(r *Recorder, p auth.Principal) { r.Note(p, false, time.Now()) }
+
+func pass(d time.Duration) {
+	time.Sleep(d)
+	synctest.Wait()
+}
+
+func TestRecorder_ListsOnlyKeysWithAnID(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.start()
+		for _, p := range []auth.Principal{
+			{Kind: auth.ServiceRole, KeyID: "service"},
+			{Kind: auth.Anon, KeyID: "anon"},
+			{Kind: auth.ServiceRole},
+			{Kind: auth.ServiceRole, KeyID: "issued", Issuer: "https://login.test"},
+			{Kind: auth.AuthUser, KeyID: "user"},
+			{Kind: auth.Guest, KeyID: "guest"},
+			{Kind: auth.Platform, KeyID: "platform"},
+		} {
+			p.Project = shop
+			use(r, p)
+		}
+
+		pass(10 * time.Second)
+		c.want("anon: ok | service: ok")
+	})
+}
+
+func TestRecorder_KeepsTheLastUseToTheHourWithLittleIO(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.start()
+		pass(time.Hour)
+		if calls := c.calls.Load(); calls != 0 {
+			t.Errorf("%d calls without a request", calls)
+		}
+
+		first := time.Now()
+		var last time.Time
+		for range 100 {
+			last = time.Now()
+			use(r, key(shop, "k"))
+			pass(time.Minute)
+		}
+		if calls := c.calls.Load(); calls > 5 {
+			t.Errorf("%d calls in 100 minutes", calls)
+		}
+		if row := c.list().Rows[0]; last.Sub(*row.LastUsed) > time.Hour {
+			t.Errorf("last used at %v, want about %v", row.LastUsed, last)
+		}
+
+		pass(time.Hour)
+		if row := c.list().Rows[0]; !row.FirstUsed.Equal(first) || !row.LastUsed.Equal(last) {
+			t.Errorf("used from %v to %v, want from %v to %v", row.FirstUsed, row.LastUsed, first, last)
+		}
+
+		c.calls.Store(0)
+		pass(2 * time.Hour)
+		if calls := c.calls.Load(); calls != 0 {
+			t.Errorf("%d calls while idle", calls)
+		}
+	})
+}
+
+func TestRecorder_ShowsTheLastUseOfAllGateways(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.setPolicy("projects: {" + shop.String() + ": {revoked_keys: [k]}}")
+		a, b := c.start(), c.start()
+		old := key(shop, "k")
+		old.OldSecret = true
+
+		use(a, key(shop, "k"))
+		pass(tick)
+		use(a, key(shop, "k")) // it's written last, but isn't the last use
+		pass(time.Second)
+		use(b, old)
+		pass(tick)
+		c.want("k: revoked, old secret")
+
+		pass(time.Hour)
+		c.want("k: revoked, old secret")
+
+		use(a, key(shop, "k"))
+		pass(tick)
+		c.want("k: revoked")
+
+		a.Note(key(shop, "k"), true, time.Now())
+		pass(tick)
+		c.want("k: revoked, still tried")
+
+		c.setPolicy("projects: {" + shop.String() + ": {name: shop}}")
+		c.want("k: ok")
+	})
+}
+
+func TestRecorder_WritesTheLastUsesWhenItCloses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.start()
+		use(r, key(shop, "k"))
+		pass(time.Minute)
+
+		use(r, key(shop, "k"))
+		r.Close(t.Context())
+		if row := c.list().Rows[0]; !row.LastUsed.Equal(time.Now()) {
+			t.Errorf("last used at %v, want now", row.LastUsed)
+		}
+	})
+}
+
+func TestRecorder_CatchesUpAfterAnOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.start()
+		c.down.Store(true)
+		use(r, key(shop, "k"))
+		pass(time.Minute)
+		if _, err := r.List(t.Context()); err == nil {
+			t.Error("a list without the store")
+		}
+
+		c.down.Store(false)
+		if list, _ := r.List(t.Context()); len(list.Rows) != 1 || !strings.Contains(fmt.Sprint(list.Lacks()), "can't be written") {
+			t.Errorf("before the next write: %+v", list)
+		}
+
+		pass(tick)
+		c.want("k: ok")
+	})
+}
+
+func TestRecorder_AddsNoRowWhileMemoryIsShort(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		use(c.start(), key(shop, "known"))
+		pass(tick)
+
+		c.short.Store(true)
+		r := c.start()
+		known := key(shop, "known")
+		known.OldSecret = true
+		use(r, known)
+		use(r, key(shop, "new"))
+		pass(tick)
+		c.want("known: old secret")
+		if lacks := fmt.Sprint(c.list().Lacks()); !strings.Contains(lacks, "short of memory") {
+			t.Errorf("the list lacks %s", lacks)
+		}
+
+		c.calls.Store(0)
+		pass(time.Minute)
+		if calls := c.calls.Load(); calls != 0 {
+			t.Errorf("%d calls while it waits for space", calls)
+		}
+
+		c.short.Store(false)
+		pass(tick)
+		c.want("known: old secret | new: ok")
+	})
+}
+
+func TestRecorder_BoundsAFloodOfOneProject(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { flood(t, 1, perProject) })
+}
+
+func TestRecorder_BoundsAFloodOfManyProjects(t *testing.T) {
+	testkit.Long(t)
+	synctest.Test(t, func(t *testing.T) { flood(t, 50, inAll) })
+}
+
+// flood uses 100,000 different keys, beside one that is busy and one that isn't.
+func flood(t *testing.T, projects byte, limit int) {
+	c := newCluster(t)
+	r := c.start()
+	first := time.Now()
+	use(r, key(uuid.UUID{1}, "busy"))
+	use(r, key(uuid.UUID{1}, "unused"))
+	pass(tick + time.Second)
+
+	for round := range 2 {
+		project := uuid.UUID{1}
+		for i := range 50_000 {
+			use(r, key(project, strconv.Itoa(round)+"-"+strconv.Itoa(i)))
+			project[1] = (project[1] + 1) % projects
+		}
+		pass(time.Second)
+		use(r, key(uuid.UUID{1}, "busy"))
+		inMemory := len(r.seen.records(func(*entry) bool { return true }))
+
+		pass(tick - time.Second)
+		if stored := c.storedRows(""); inMemory > overdraft*limit || stored != limit {
+			t.Fatalf("%d keys in memory, and %d in the store", inMemory, stored)
+		}
+	}
+
+	list := c.list()
+	if older := list.UnusedSince(first.Add(time.Second)).Rows; len(older) != 1 || older[0].KeyID != "busy" {
+		t.Errorf("of the first keys, the store has %+v; want only the busy one", older)
+	}
+	if lacks := fmt.Sprint(list.Lacks()); !strings.Contains(lacks, fmt.Sprintf("limit of %d keys", limit)) {
+		t.Errorf("the list lacks %s", lacks)
+	}
+}
+
+func TestRecorder_FloodsAtSeveralGatewaysSpareOtherProjects(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		use(c.start(), key(blog, "quiet"))
+		pass(tick)
+
+		for gateway := range 3 {
+			r := c.start()
+			for i := range perProject {
+				use(r, key(shop, fmt.Sprint(gateway, "-", i)))
+			}
+		}
+
+		pass(4 * tick)
+		other := c.list().Of(blog)
+		if stored := c.storedRows(shop.String()); stored != perProject || len(other.Rows) != 1 || len(other.Lacks()) > 0 {
+			t.Errorf("%d rows of the flood; the other project has %+v", stored, other)
+		}
+
+		c.calls.Store(0)
+		pass(time.Minute)
+		if calls := c.calls.Load(); calls != 0 {
+			t.Errorf("%d calls after the flood", calls)
+		}
+	})
+}
+
+func TestRecorder_ShortensLongClaims(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.start()
+		long := "a" + strings.Repeat("é", 2000)
+		c.setPolicy("projects: {" + shop.String() + ": {revoked_keys: [" + long + "1]}}")
+		for _, id := range []string{long + "1", long + "2", "nul\x00"} {
+			p := key(shop, id)
+			p.Permissions = strings.Fields(strings.Repeat("orders ", 500))
+			use(r, p)
+		}
+		pass(tick)
+
+		stored, _ := Read(t.Context(), c)
+		for _, row := range stored {
+			if len(row.Name)+len(row.Value) > 1000 || strings.Contains(row.Name, "\x00") {
+				t.Errorf("stored %q: %s", row.Name, row.Value)
+			}
+		}
+
+		revoked := 0
+		rows := c.list().Rows
+		for _, row := range rows {
+			if row.Revoked {
+				revoked++
+			}
+		}
+		if len(rows) != 3 || revoked != 1 || rows[0].Permissions[len(rows[0].Permissions)-1] != "…" {
+			t.Errorf("got %+v", rows)
+		}
+	})
+}
+
+func TestAdd_KeepsTheFirstAndTheLastUse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		from, to := newCluster(t), newCluster(t)
+		first := time.Now()
+		use(from.start(), key(shop, "both"))
+		use(from.start(), key(shop, "moved"))
+		pass(time.Hour)
+		last := time.Now()
+		use(to.start(), key(shop, "both"))
+		pass(tick)
+
+		rows, _ := Read(t.Context(), from)
+		if err := errors.Join(Add(t.Context(), to, rows), Add(t.Context(), to, rows)); err != nil {
+			t.Fatal(err)
+		}
+
+		to.want("both: ok | moved: ok")
+		if row := to.list().Rows[0]; !row.FirstUsed.Equal(first) || !row.LastUsed.Equal(last) {
+			t.Errorf("used from %v to %v", row.FirstUsed, row.LastUsed)
+		}
+	})
+}
+
+// BenchmarkNote measures all that the list adds to a request with a known key.
+func BenchmarkNote(b *testing.B) {
+	for _, count := range []int{1, inAll} {
+		b.Run(fmt.Sprint(count, " keys"), func(b *testing.B) {
+			r := newCluster(b).start()
+			keys := make([]auth.Principal, count)
+			for i := range keys {
+				keys[i] = key(uuid.New(), "key_"+uuid.NewString())
+				use(r, keys[i])
+			}
+
+			now := time.Now()
+			b.ReportAllocs()
+			for i := 0; b.Loop(); i++ {
+				r.Note(keys[i%count], false, now)
+			}
+		})
+	}
+}

@@ -1,0 +1,96 @@
+package keys
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+)
+
+// Row describes a key as of its last use, or a revoked id that its project hasn't used. It's an element of /keys.
+type Row struct {
+	Project
+	KeyID       string     `json:"key_id"`
+	Role        auth.Kind  `json:"role,omitempty"`
+	Permissions []string   `json:"permissions"` // ends with "…" if there were too many to keep
+	ExpiresAt   *time.Time `json:"expires_at"`  // nil: never, or unknown without a use
+	FirstUsed   *time.Time `json:"first_used"`  // nil without a use
+	LastUsed    *time.Time `json:"last_used"`   // likewise
+	Revoked     bool       `json:"revoked"`
+	StillTried  bool       `json:"still_tried"` // it was revoked before its last use
+	OldSecret   bool       `json:"old_secret"`
+	UsedBy      []Project  `json:"used_by,omitempty"` // without a use: some other projects that have a key with this id
+}
+
+// Project is a project with its name in the policy, which may be empty.
+type Project struct {
+	ProjectID   uuid.UUID `json:"project_id"`
+	ProjectName string    `json:"project_name,omitempty"`
+}
+
+// Label returns the project's name, or else its id.
+func (p Project) Label() string { return cmp.Or(p.ProjectName, p.ProjectID.String()) }
+
+func (r record) row(project Project, keyID string, revoked bool) Row {
+	row := Row{
+		Project: project, KeyID: keyID, Role: r.Role, Permissions: append([]string{}, r.Permissions...),
+		ExpiresAt: shown(r.ExpiresAt), FirstUsed: shown(r.FirstUsed), LastUsed: shown(r.LastUsed),
+		Revoked: revoked, StillTried: revoked && r.Revoked, OldSecret: r.OldSecret,
+	}
+	if r.MorePermissions {
+		row.Permissions = append(row.Permissions, "…")
+	}
+	return row
+}
+
+func shown(t time.Time) *time.Time {
+	if t.IsZero() {
+		return nil
+	}
+	return new(t.UTC().Truncate(time.Second))
+}
+
+// State says in a few words what an operator should know about the key.
+func (r Row) State(now time.Time) string {
+	if r.LastUsed == nil {
+		return r.stateWithoutUse()
+	}
+
+	var notes []string
+	switch {
+	case r.StillTried:
+		notes = append(notes, "revoked, still tried")
+	case r.Revoked:
+		notes = append(notes, "revoked")
+	}
+	if r.ExpiresAt != nil && !now.Before(*r.ExpiresAt) {
+		notes = append(notes, "expired")
+	}
+	if r.OldSecret {
+		notes = append(notes, "old secret")
+	}
+	return cmp.Or(strings.Join(notes, ", "), "ok")
+}
+
+func (r Row) stateWithoutUse() string {
+	if len(r.UsedBy) == 0 {
+		return "revoked, but never used"
+	}
+
+	var others []string
+	for _, project := range r.UsedBy {
+		others = append(others, project.Label())
+	}
+	return "revoked, but never used in this project; used by " + strings.Join(others, ", ")
+}
+
+// sortRows orders rows by project and id. That puts a misspelled id near the right one.
+func sortRows(rows []Row) {
+	slices.SortFunc(rows, func(a, b Row) int {
+		return cmp.Or(strings.Compare(a.ProjectName, b.ProjectName), id{a.ProjectID, a.KeyID}.compare(id{b.ProjectID, b.KeyID}))
+	})
+}

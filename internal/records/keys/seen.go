@@ -1,0 +1,139 @@
+package keys
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// rewritePause is the time between two writes of a key whose details stay the same.
+const rewritePause = 30 * time.Minute
+
+// seen has the keys that were used at this gateway. It's safe for concurrent use.
+type seen struct {
+	mu      sync.Mutex
+	entries map[id]*entry
+	sizes   map[uuid.UUID]int // number of entries of each project
+	overrun bool              // an entry has exceeded a limit since the last trim
+}
+
+type entry struct {
+	record               // FirstUsed is the first unwritten use, or zero if all are written
+	due        time.Time // earliest time of the next write
+	needsSpace bool      // it has no row, and memory was too short to add one
+}
+
+func (e *entry) isWritten() bool { return e.FirstUsed.IsZero() }
+
+func newSeen() *seen { return &seen{entries: map[id]*entry{}, sizes: map[uuid.UUID]int{}} }
+
+// add notes a use. In a flood of new keys, it ignores further ones until the next trim.
+func (s *seen) add(key id, use *details, at time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	e := s.entries[key]
+	if e == nil {
+		e = s.newEntry(key)
+	}
+	if e == nil || at.Before(e.LastUsed) {
+		return
+	}
+
+	if !e.equal(use) {
+		e.details = *use
+		e.Permissions = slices.Clone(use.Permissions) // frees those that were left out
+		e.due = time.Time{}
+	}
+	if e.isWritten() {
+		e.FirstUsed = at
+	}
+	e.LastUsed = at
+}
+
+// newEntry returns nil if there is no space. The caller holds mu.
+func (s *seen) newEntry(key id) *entry {
+	if s.sizes[key.project] >= overdraft*perProject || len(s.entries) >= overdraft*inAll {
+		return nil
+	}
+
+	s.entries[key] = &entry{}
+	s.sizes[key.project]++
+	s.overrun = s.overrun || s.sizes[key.project] > perProject || len(s.entries) > inAll
+	return s.entries[key]
+}
+
+// records returns copies of the entries that match.
+func (s *seen) records(match func(*entry) bool) map[id]record {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	found := map[id]record{}
+	for key, e := range s.entries {
+		if match(e) {
+			found[key] = e.record
+		}
+	}
+	return found
+}
+
+func (s *seen) unwritten() map[id]record {
+	return s.records(func(e *entry) bool { return !e.isWritten() })
+}
+
+// markWritten notes that uses are in the store. Later ones may have been added meanwhile.
+func (s *seen) markWritten(key id, uses record) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	e := s.entries[key]
+	e.needsSpace = false
+	if !e.equal(&uses.details) {
+		return
+	}
+
+	e.due = time.Now().Add(rewritePause)
+	if e.LastUsed.Equal(uses.LastUsed) {
+		e.FirstUsed = time.Time{}
+	} else {
+		e.FirstUsed = e.LastUsed
+	}
+}
+
+func (s *seen) markNeedsSpace(key id) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.entries[key].needsSpace = true
+}
+
+// trim forgets the keys that exceed the limits. It sorts without the mutex, so that requests don't wait.
+func (s *seen) trim() {
+	s.mu.Lock()
+	overrun := s.overrun
+	s.overrun = false
+	s.mu.Unlock()
+
+	if overrun {
+		s.forget(surplus(s.records(func(*entry) bool { return true })))
+	}
+}
+
+// forget makes keys new again, so that their next use is written at once.
+func (s *seen) forget(keys []id) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for _, key := range keys {
+		if s.entries[key] == nil {
+			continue
+		}
+
+		delete(s.entries, key)
+		s.sizes[key.project]--
+		if s.sizes[key.project] == 0 {
+			delete(s.sizes, key.project)
+		}
+	}
+}
