@@ -110,16 +110,7 @@ func TestForwarding_WebSocketsEndWithKeyAndProcess(t *testing.T) {
 	path := writeFile(t, "policy.yaml", lockQuota(project, 100))
 	g := start(t, settings{"GATEWAY_POLICY_FILE": path, "GATEWAY_UPSTREAM": startSilentUpstream(t)})
 	open := func(key string) *bufio.Reader {
-		conn := connect(t, g)
-		credential := g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: key})
-		if _, err := io.WriteString(conn, webSocketRequest+"Authorization: Bearer "+credential+"\r\n\r\n"); err != nil {
-			t.Fatal(err)
-		}
-		in := bufio.NewReader(conn)
-		if r, err := http.ReadResponse(in, nil); err != nil || r.StatusCode != http.StatusSwitchingProtocols {
-			t.Fatalf("got %v, %v", r, err)
-		}
-		return in
+		return openWebSocket(t, g, g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: key}))
 	}
 	revoked, other := open("key_a"), open("key_b")
 	rewrite(t, path, lockQuota(project, 100)+"    revoked_keys: [key_a]\n")

@@ -16,11 +16,8 @@ import (
 )
 
 // edgeManual returns the code of docs/edge.md in a language.
-func edgeManual(t *testing.T, language string) (code string) {
-	for _, block := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(contents(t, "../docs/edge.md"), -1) {
-		code += block[1]
-	}
-	return code
+func edgeManual(t *testing.T, language string) string {
+	return strings.Join(codeBlocks(t, "../docs/edge.md", language), "")
 }
 
 // exportedByEdgeManual returns the settings that the manual exports.

@@ -22,9 +22,9 @@ import (
 
 const productionPage = "../docs/production.md"
 
-// productionBlocks returns the page's code blocks in a language.
-func productionBlocks(t *testing.T, language string) (blocks []string) {
-	for _, match := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(contents(t, productionPage), -1) {
+// codeBlocks returns a page's code blocks in a language.
+func codeBlocks(t *testing.T, page, language string) (blocks []string) {
+	for _, match := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(contents(t, page), -1) {
 		blocks = append(blocks, match[1])
 	}
 	return blocks
@@ -86,7 +86,7 @@ func followProductionPath(t *testing.T, otherStore string, replacements ...strin
 	}
 
 	var script strings.Builder
-	for _, block := range productionBlocks(t, "sh") {
+	for _, block := range codeBlocks(t, productionPage, "sh") {
 		if !strings.Contains(block, otherStore) {
 			script.WriteString(block)
 		}
@@ -142,7 +142,7 @@ func runShell(t *testing.T, script string, environ ...string) string {
 
 func TestProduction_PrometheusAcceptsTheConfiguration(t *testing.T) {
 	t.Parallel()
-	config := writeFile(t, "prometheus.yml", strings.Join(productionBlocks(t, "yaml"), ""))
+	config := writeFile(t, "prometheus.yml", strings.Join(codeBlocks(t, productionPage, "yaml"), ""))
 	rewrite(t, filepath.Join(filepath.Dir(config), "alerts.yaml"), contents(t, "../deploy/prometheus/alerts.yaml"))
 	promtool, err := exec.LookPath("promtool")
 	if err != nil {

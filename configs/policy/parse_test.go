@@ -60,7 +60,7 @@ func TestParse_Errors(t *testing.T) {
 		"projects with null tag":          {"projects: !!null x", "policy.yaml:1: projects: must be a mapping, not x"},
 		"number as name":                  {inProject("name: 12"), project + "name: " + text + "12"},
 		"date as name":                    {inProject("name: 2026-01-02"), project + "name: " + text + "2026-01-02"},
-		"name with line break":            {inProject(`name: "a\nb"`), project + longName},
+		"name with line break":            {inProject(`name: "a\nb"`), project + "name: has the invisible character U+000A, which logs and metrics can't show; write the name without it"},
 		"name of 101 characters":          {inProject("name: " + strings.Repeat("ü", 101)), project + longName},
 		"suspended without value":         {inProject("suspended:"), project + "suspended: must be fully, partly or false, not nothing"},
 		"suspended as text":               {inProject(`suspended: "true"`), project + `suspended: must be fully, partly or false, not the text "true"`},

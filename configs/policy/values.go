@@ -127,7 +127,10 @@ func (p *parser) projectID(n *yaml.Node) uuid.UUID {
 // name accepts what logs and metrics can show.
 func (p *parser) name(n *yaml.Node) string {
 	name, _ := p.text(n)
-	if utf8.RuneCountInString(name) > maxNameLength || strings.ContainsFunc(name, unprintable) {
+	if i := strings.IndexFunc(name, unprintable); i >= 0 {
+		invisible, _ := utf8.DecodeRuneInString(name[i:])
+		p.errorf(n.Line, "has the invisible character %U, which logs and metrics can't show; write the name without it", invisible)
+	} else if utf8.RuneCountInString(name) > maxNameLength {
 		p.errorf(n.Line, "must be at most %d printable characters", maxNameLength)
 	}
 	p.checkName(n)

@@ -16,3 +16,4 @@ data:
 
     default:
       locks_per_minute: 600
+    # unlisted_projects: deny # refuses every project that has no entry under projects; list yours first

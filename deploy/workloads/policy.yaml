@@ -13,3 +13,4 @@ data:
         project: 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11      # any UUID that you choose
         role: service_role
         permissions: [locks.manage]
+    # unlisted_projects: deny # refuses every project that has no entry under projects; list yours first
