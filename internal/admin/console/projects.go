@@ -20,6 +20,7 @@ const pageProjects = 50
 type projectsData struct {
 	Periods    []Period
 	Period     Period
+	Month      string // like 2026-11, if Period is a month
 	Name, Sort string // as in the query
 	Usage      *Usage
 	Rows       []ProjectRow
@@ -46,7 +47,12 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 		c.notFound(w, r, "No such list", "The periods are today, yesterday, month and last-month. The only other order is sort=limited.")
 		return
 	}
+
 	data.Period = data.Periods[chosen]
+	if strings.HasSuffix(data.Period.ID, "month") {
+		data.Month = data.Period.Start.Format("2006-01")
+	}
+
 	rows := c.projectRows(r.Context(), &data)
 	if data.Sort != "" {
 		slices.SortStableFunc(rows, func(a, b ProjectRow) int { return cmp.Compare(b.Limited+b.LockLimited, a.Limited+a.LockLimited) })

@@ -89,6 +89,13 @@ func TestProject_ShowsItsLatestErrors(t *testing.T) {
 	f.wantOrder(projectPath(f.project), "!/fine")
 }
 
+func TestProjects_LinkToTheFileOfTheirPeriod(t *testing.T) {
+	f := newFixture(t)
+	last := usage.Month.At(time.Now()).Start().AddDate(0, -1, 0).Format("2006-01")
+	f.want("/projects?period=last-month", http.StatusOK, `href="/usage?month=`+last+`&format=csv"`, "gateway usage --month "+last+" --csv")
+	f.want("/projects?period=yesterday", http.StatusOK, `href="/usage?since=`, "gateway usage --since")
+}
+
 func TestProjects_AreOrderedByUseAndFoundByName(t *testing.T) {
 	f := newFixture(t)
 	text := "projects:\n"
