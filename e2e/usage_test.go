@@ -17,11 +17,11 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// usageText returns what gateway usage prints. It fails the test after a warning.
+// usageText returns what gateway usage prints. It fails the test after any warning but that the store is new.
 func (g *gateway) usageText(t *testing.T, args ...string) string {
 	t.Helper()
 	r := call(t, nil, "", append([]string{"usage", "--admin", g.admin}, args...)...)
-	if r.code != 0 || strings.Contains(r.stderr, "warning") {
+	if r.code != 0 || strings.Count(r.stderr, "warning") > strings.Count(r.stderr, "warning: Counting began") {
 		t.Fatalf("gateway usage %v: %+v", args, r)
 	}
 	return r.stdout

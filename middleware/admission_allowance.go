@@ -11,6 +11,12 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
+// errUsageUnavailable has no cause, because the meter logs that once for all requests.
+var errUsageUnavailable = &Problem{
+	Status: fasthttp.StatusServiceUnavailable, Code: CodeQuotaUnavailable,
+	Text: "The project's quota per day or month is unavailable; the request was not forwarded. Try again.",
+}
+
 // allowance is the state of a limit per day or month.
 type allowance struct {
 	limit         usage.Limit
@@ -21,15 +27,21 @@ type allowance struct {
 // allowances are those of the day and the month.
 type allowances [2]allowance
 
-func allowancesOf(of account, limits *policy.Limits) allowances {
+// allowancesOf returns the last known allowances. If they can't be enforced, and the policy refuses requests then, it
+// returns an error too.
+func allowancesOf(of account, limits *policy.Limits) (all allowances, err error) {
 	if limits.RequestsPerDay == 0 && limits.RequestsPerMonth == 0 {
-		return allowances{}
+		return all, nil
 	}
+	if limits.WhenUsageUnavailable == policy.Refuse && of.meter.Unavailable() != nil { // first: it may wait for the balances
+		err = errUsageUnavailable
+	}
+
 	spent, day := of.meter.Spent(of.project)
 	return allowances{
 		{usage.PerDay, day, spent.Today, limits.RequestsPerDay},
 		{usage.PerMonth, usage.Month.At(day.Start()), spent.ThisMonth, limits.RequestsPerMonth},
-	}
+	}, err
 }
 
 func (a *allowance) remaining() int64 { return max(0, a.allowed-a.used) }
@@ -63,7 +75,14 @@ func (all *allowances) usedUp() *allowance {
 	return nil
 }
 
-func (all *allowances) spend() {
+// reserve takes one request from each allowance.
+func (all *allowances) reserve(in *account) {
+	if all.tightest() == nil {
+		return
+	}
+
+	in.meter.Reserve(in.project)
+	in.reserved = true
 	for i := range all {
 		all[i].used++
 	}

@@ -2,6 +2,7 @@ package middleware
 
 import (
 	"errors"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
@@ -17,6 +18,10 @@ type account struct {
 	meter   *usage.Meter
 	project uuid.UUID
 	caller  usage.Caller
+
+	// For a request to the API.
+	reserved bool      // it holds a place in the project's balance
+	sentAt   time.Time // zero while it wasn't sent
 }
 
 func (a *Admission) accountOf(c *fasthttp.RequestCtx, caller *Caller) account {
@@ -33,28 +38,48 @@ func (a *Admission) accountOf(c *fasthttp.RequestCtx, caller *Caller) account {
 	default:
 		who = usage.Caller{Kind: usage.Address, ID: clientconn.Client(clientconn.Address(c, a.Trusted)).String()}
 	}
-	return account{meter, caller.Project, who}
+	return account{meter: meter, project: caller.Project, caller: who}
 }
 
-func (a account) add(r *Record, outcome usage.Outcome) {
-	a.meter.Add(usage.Request{Time: r.Time, Project: a.project, Caller: a.caller, Outcome: outcome})
+func (a *account) add(at time.Time, outcome usage.Outcome) {
+	a.meter.Add(usage.Request{Time: at, Project: a.project, Caller: a.caller, Outcome: outcome, Reserved: a.reserved})
+	a.reserved = false
 }
 
-func (a account) addRefusal(r *Record, by usage.Limit) {
+func (a *account) addRefusal(r *Record, by usage.Limit) {
 	a.meter.Add(usage.Request{Time: r.Time, Project: a.project, Caller: a.caller, Outcome: usage.Refused, Limit: by})
 }
 
-// meter checks a request to the API against the limits per day and month, then calls count for the other checks, and
-// adds the outcome to the usage. It does so at once, because an admitted request may last for hours.
+// release gives back the reservation of a request that ends without being sent.
+func (a *account) release() {
+	if a.reserved {
+		a.meter.Release(a.project)
+		a.reserved = false
+	}
+}
+
+// MarkSent says that an admitted request may have reached the API, so that it's usage from now on. That can't wait for
+// the response, which may take hours. Further calls do nothing.
+func (r *Record) MarkSent() {
+	if a := &r.account; a.meter != nil && a.sentAt.IsZero() {
+		a.sentAt = time.Now()
+		a.add(a.sentAt, usage.Admitted)
+	}
+}
+
+// meter checks a request to the API against the limits per day and month, and then calls count for the other checks.
+// A refusal is usage at once. An admitted request only has a reservation until it's sent.
 func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, count func() (store.Decision, error)) error {
 	account := a.accountOf(c, caller)
 	if account.meter == nil {
 		_, err := count()
 		return err
 	}
+
 	var left allowances
+	var unavailable error
 	if !r.unbilled {
-		left = allowancesOf(account, &caller.Policy.Limits)
+		left, unavailable = allowancesOf(account, &caller.Policy.Limits)
 	}
 	if usedUp := left.usedUp(); usedUp != nil {
 		account.addRefusal(r, usedUp.limit)
@@ -62,14 +87,17 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 		left.setHeaders(c, r)
 		return usedUp.problem(r.Time)
 	}
+	if unavailable != nil {
+		return unavailable
+	}
+
 	d, err := count()
 	problem, _ := errors.AsType[*Problem](err)
 	switch {
 	case err == nil && r.unbilled:
 	case err == nil:
-		account.add(r, usage.Admitted)
 		r.account = account
-		left.spend()
+		left.reserve(&r.account)
 	case problem == nil || problem.Code != CodeForwardLimited:
 	case d.Quota.OverCallerLimit():
 		account.addRefusal(r, usage.CallerPerMinute)
@@ -80,18 +108,20 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 	return err
 }
 
-// addUsage adds what only the response shows: the outcome of a lock request, or the failure of an admitted one.
+// addUsage adds what only the response shows: the outcome of a lock request, or the failure of one that was sent.
 func (r *Record) addUsage() {
 	switch isForLocks := r.permitted; {
 	case r.account.meter == nil:
+	case !isForLocks && r.account.sentAt.IsZero():
+		r.account.release()
 	case !isForLocks && r.Status >= fasthttp.StatusInternalServerError:
-		r.account.add(r, usage.Failed)
+		r.account.add(r.account.sentAt, usage.Failed)
 	case !isForLocks:
 	case r.Code == CodeRateLimited:
 		r.account.addRefusal(r, usage.LocksPerMinute)
 	case r.Code == CodeLeaseLimit:
 		r.account.addRefusal(r, usage.MaxLeases)
 	default:
-		r.account.add(r, usage.LockPermitted)
+		r.account.add(r.Time, usage.LockPermitted)
 	}
 }

@@ -42,6 +42,7 @@ func (e Embedded) GuardFor(needs *policy.Requirement, admitted func(*fiber.Ctx, 
 		if err := e.admit(c, g.record, route); err != nil {
 			return g.refuse(host, err)
 		}
+		g.record.MarkSent()
 		copyHeaders(c, host)
 		admitted(host, g.record)
 		host.Locals(key, g)

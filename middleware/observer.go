@@ -125,6 +125,7 @@ func (o Observer) end(c *fasthttp.RequestCtx, r *Record, now time.Time) {
 // Close implements io.Closer. The server calls it when it has sent the response, so the client doesn't wait
 // for the metrics and the trace. Then another request may use the record.
 func (r *Record) Close() error {
+	r.account.release() // the client may never have sent the body that it announced
 	r.report()
 	*r = Record{}
 	unusedRecords.Put(r)

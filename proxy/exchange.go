@@ -41,6 +41,7 @@ type exchange struct {
 	*buffers        // nil until a response is expected
 	response response
 	upload   *upload     // nil if the request has no body, or was sent with it
+	begun    bool        // some of the request was sent, in any attempt
 	sent     atomic.Bool // the request was sent to its end
 	received bool        // the response was read to its end
 

@@ -40,7 +40,7 @@ func (x *exchange) problem(err error) error {
 		return problem
 	}
 	switch {
-	case errors.Is(err, errUnsent):
+	case errors.Is(err, errUnsent) && !x.begun:
 		return upstreamUnavailable("The upstream can't be reached; the request was not sent. Try again.", err)
 	case errors.Is(err, os.ErrDeadlineExceeded):
 		return fiber.ErrRequestTimeout

@@ -99,7 +99,7 @@ func (x *exchange) connect(fresh bool) (err error) {
 
 // try sends the request on the exchange's connection and reads the head of the response.
 func (x *exchange) try() error {
-	n, err := x.conn.Send(x.request, x.kind != kindUpload)
+	n, err := x.conn.Send(x.request, x.kind != kindUpload, x)
 	x.sent.Store(err == nil && x.kind != kindUpload)
 	switch {
 	case n == 0 && err != nil:
@@ -118,6 +118,12 @@ func (x *exchange) try() error {
 		return fmt.Errorf("%w: %w", errNoResponse, err)
 	}
 	return x.readResponse()
+}
+
+// MarkSent implements socket.Witness.
+func (x *exchange) MarkSent() {
+	x.begun = true
+	x.record.MarkSent()
 }
 
 // tracedURL returns where the request went, without its query.

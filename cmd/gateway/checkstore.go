@@ -94,7 +94,8 @@ func pingAndDescribe(ctx context.Context, s store.Store, pingTimeout time.Durati
 	return describer.Durability(describing)
 }
 
-// checkHistory returns an error if the history can't be read. If it can't be written, that's a warning.
+// checkHistory returns an error if the history can't be read. If it can't be written, that's a warning, and so is
+// any problem of the usage beside it.
 func (r *storeReport) checkHistory(ctx context.Context, settings configs.Settings, keeper audit.Keeper) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*inspectTimeout)
 	defer cancel()
@@ -107,11 +108,22 @@ func (r *storeReport) checkHistory(ctx context.Context, settings configs.Setting
 	if _, err := opened.Reach(ctx); err != nil {
 		return fmt.Errorf("%s: %w", place, err)
 	}
-	retention, err := opened.(*history.History).Check(ctx) //nolint:errcheck,forcetypeassert // all our keepers return one
-	if err != nil {
+
+	kept := opened.(*history.History) //nolint:errcheck,forcetypeassert // all our keepers return one
+	if retention, err := kept.Check(ctx); err != nil {
 		r.warnings = append(r.warnings, fmt.Sprintf("%s: the history can't be written: %v", place, err))
-		return nil
+	} else {
+		r.lines = append(r.lines, "the audit history "+retention)
 	}
-	r.lines = append(r.lines, "the audit history "+retention)
+
+	risks, err := kept.CheckUsage(ctx)
+	for _, risk := range risks {
+		r.warnings = append(r.warnings, place+": "+risk)
+	}
+	if err != nil {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s: usage can't be read and written: %v", place, err))
+	} else {
+		r.lines = append(r.lines, "usage can be read and written")
+	}
 	return nil
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/records/history"
@@ -12,13 +13,17 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/stores"
 )
 
 // copyRows copies what lives beside the history of one store to another: the days of usage, and the watched jobs.
-func copyRows(ctx context.Context, from, to store.Store, progress io.Writer) (err error) {
+func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
+	keepers, err := p.rowKeepers(from, to)
+	if err != nil {
+		return err
+	}
 	var sides []history.Rows
-	for _, s := range []store.Store{from, to} {
-		keeper, _ := store.As[audit.Keeper](s) // all stores are
+	for _, keeper := range keepers {
 		opened, failed := keeper.OpenHistory(audit.Retention{})
 		if failed != nil {
 			return failed
@@ -26,26 +31,60 @@ func copyRows(ctx context.Context, from, to store.Store, progress io.Writer) (er
 		defer func() { err = errors.Join(err, opened.Close()) }()
 		sides = append(sides, history.RowsBeside(opened))
 	}
-	if err := copyUsage(ctx, sides[0], sides[1], progress); err != nil {
+
+	if err := copyUsage(ctx, sides[0], sides[1], p.stderr); err != nil {
 		return fmt.Errorf("the leases were copied and verified, but not all usage; it's safe to run the command again: %w", err)
 	}
-	if err := copyJobs(ctx, sides[0].Lists, sides[1].Lists, progress); err != nil {
+	if err := copyJobs(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
 		return fmt.Errorf("the leases were copied and verified, but not all watched jobs; it's safe to run the command again: %w", err)
 	}
 	return nil
 }
 
+// rowKeepers returns where the rows of the source and of the target are. Those of GATEWAY_STORE are on the history's
+// own server, if it has one.
+func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err error) {
+	sides := []*copySide{from, to}
+	for i, side := range sides {
+		keepers[i], _ = store.As[audit.Keeper](side.store) // all stores are
+	}
+
+	place := from.settings.AuditHistory
+	server := copySide{name: "GATEWAY_AUDIT_HISTORY", url: string(place.URL.Bytes()), redisMode: place.RedisMode}
+	if !place.URL.IsSet() || server.url == from.url || server.url == to.url {
+		return keepers, nil
+	}
+	i := slices.IndexFunc(sides, func(side *copySide) bool { return side.url == p.environ["GATEWAY_STORE"] })
+	if i < 0 {
+		fmt.Fprintf(p.stderr, "warning: usage and the lists in GATEWAY_AUDIT_HISTORY (%s) are left out, because neither FROM nor TO is GATEWAY_STORE\n", place)
+		return keepers, nil
+	}
+
+	if err := server.load(p); err != nil {
+		return keepers, err
+	}
+	fmt.Fprintf(p.stderr, "usage and the lists of %s are in GATEWAY_AUDIT_HISTORY (%s)\n", sides[i].name, place)
+	_, keepers[i] = stores.FromSettings(server.settings)
+	return keepers, nil
+}
+
 func copyUsage(ctx context.Context, from, to history.Rows, progress io.Writer) error {
-	periods, err := from.Usage.Periods(ctx)
-	if err != nil { // for example a read-only database from before there was usage
-		fmt.Fprintf(progress, "warning: no usage was copied, because the source has none that can be read: %v\n", err)
-		return nil
-	}
-	if err := usage.CopyGaps(ctx, from.Lists, to.Lists); err != nil || len(periods) == 0 {
+	lacks, err := usage.Copy(ctx, from.UsagePlace(), to.UsagePlace())
+	switch {
+	case errors.Is(err, usage.ErrNoUsage):
+		fmt.Fprintf(progress, "no usage was copied, because %v; if the gateways have GATEWAY_AUDIT_HISTORY, set it for this command too\n", err)
+	case errors.Is(err, usage.ErrUnreadable): // for example a read-only database from before there was usage
+		fmt.Fprintf(progress, "warning: no usage was copied, because %v\n", err)
+	case err != nil:
 		return err
+	default:
+		fmt.Fprintln(progress, "copied the days and months of usage")
 	}
-	fmt.Fprintln(progress, "copying the days of usage")
-	return usage.Copy(ctx, from.Usage, to.Usage)
+
+	for _, lack := range lacks {
+		fmt.Fprintln(progress, "warning:", lack)
+	}
+	return nil
 }
 
 // copyJobs keeps the jobs watched. Otherwise nobody would hear of one that never runs again after the move.

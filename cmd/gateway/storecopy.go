@@ -20,6 +20,7 @@ type copySide struct {
 	name, url, redisMode string
 	open                 func(configs.Settings) (store.Store, error)
 	settings             configs.Settings
+	store                store.Store // once it's open
 }
 
 func (p process) storeCopy(ctx context.Context, args []string) (err error) {
@@ -41,13 +42,14 @@ func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 			return side.blame(failed)
 		}
 		defer func() { err = errors.Join(err, s.Close()) }()
+		side.store = s
 		opened = append(opened, s.(storecopy.Store)) //nolint:errcheck,forcetypeassert // all stores can
 	}
 	totals, err := storecopy.Copy(ctx, opened[0], opened[1], p.stderr)
 	if err != nil {
 		return err
 	}
-	if err := copyRows(ctx, opened[0], opened[1], p.stderr); err != nil {
+	if err := p.copyRows(ctx, from, to); err != nil {
 		return err
 	}
 	_, err = fmt.Fprintf(p.stdout, "copied and verified %s to %s (leases: %d, projects: %d)\n",

@@ -25,7 +25,8 @@ func TestUsageCommand_SaysWhenAFileCoversMoreThanWasAskedFor(t *testing.T) {
 	} {
 		var stderr bytes.Buffer
 		err := process{stdout: io.Discard, stderr: &stderr}.command(t.Context(), strings.Fields("usage --admin "+g.admin.Addr().String()+" "+args))
-		if said := stderr.String(); err != nil || !strings.Contains(said, want) || (said == "") != (want == "") {
+		said, _, _ := strings.Cut(stderr.String(), "warning: Counting began") // the store is new
+		if err != nil || !strings.Contains(said, want) || (said == "") != (want == "") {
 			t.Errorf("usage %s: %q, %v; want %q", args, said, err, want)
 		}
 	}

@@ -1041,7 +1041,7 @@ components:
               code: {const: upstream_unavailable}
     ForwardUnavailable:
       description: |
-        The store is unavailable, so the quota (`quota_unavailable`) or the lease in the `X-Volcano-Fence`
+        The store or usage is unavailable, so the quota (`quota_unavailable`) or the lease in the `X-Volcano-Fence`
         header (`lock_service_unavailable`) can't be checked. Or the key that signed the credential hasn't been fetched
         yet (`lock_service_unavailable`, with `Retry-After`). The request was not forwarded.
       headers:

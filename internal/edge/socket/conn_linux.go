@@ -90,11 +90,13 @@ func (c *Conn) wrap(op string, err error) error {
 
 // Ask writes a request, and waits until a response arrives. With quiet, it first makes sure that the other
 // side has neither closed the connection nor sent anything. Otherwise it sends nothing and returns ErrNotQuiet.
-func (c *Conn) Ask(request []byte, quiet bool) (int, error) {
+// It tells the witness as soon as any byte is written.
+func (c *Conn) Ask(request []byte, quiet bool, witness Witness) (int, error) {
 	q := &c.question
-	*q = question{request: request, quiet: quiet}
+	*q = question{request: request, quiet: quiet, witness: witness}
 	err := c.in.wait(c.attempt)
 	q.request = nil
+	q.witness = nil
 	if q.asked {
 		err = q.err // if waiting has failed, the next read does too
 	}
@@ -105,6 +107,7 @@ func (c *Conn) Ask(request []byte, quiet bool) (int, error) {
 type question struct {
 	request []byte
 	quiet   bool
+	witness Witness
 	asked   bool
 	n       int
 	err     error
@@ -126,6 +129,9 @@ func (c *Conn) ask(fd uintptr) bool {
 		q.n = max(q.n, 0)
 		n, err := c.Write(q.request[q.n:]) // waits, or returns the error
 		q.n, q.err = q.n+n, err
+	}
+	if q.n > 0 {
+		q.witness.MarkSent()
 	}
 	return unread || q.err != nil
 }

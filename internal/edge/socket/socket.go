@@ -7,6 +7,9 @@ import (
 	"net"
 )
 
+// Witness is told that a request may have reached the other side.
+type Witness interface{ MarkSent() }
+
 // ErrNotQuiet is returned if the other side has closed the connection, or sent unsolicited data.
 var ErrNotQuiet = errors.New("the connection was closed, or has unsolicited data")
 

@@ -31,20 +31,25 @@ func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
 
 // Send writes a request, or the first part of one. It returns ErrNotQuiet instead if the upstream has closed
 // the connection or sent something since the last response. If the request is complete, Send may wait for the
-// response.
-func (c *Conn) Send(request []byte, complete bool) (int, error) {
+// response. Before that, it tells the witness if it has written anything.
+func (c *Conn) Send(request []byte, complete bool, witness socket.Witness) (int, error) {
 	if plain, ok := c.Conn.(asker); ok && complete {
-		return plain.Ask(request, c.IsKept())
+		return plain.Ask(request, c.IsKept(), witness)
 	}
 	if c.IsKept() && (socket.Readable(c.Conn) || c.hasLeftovers()) {
 		return 0, socket.ErrNotQuiet
 	}
-	return c.Write(request)
+
+	n, err := c.Write(request)
+	if n > 0 {
+		witness.MarkSent()
+	}
+	return n, err
 }
 
 // asker is a [socket.Conn], which not every system has.
 type asker interface {
-	Ask(request []byte, quiet bool) (int, error)
+	Ask(request []byte, quiet bool, witness socket.Witness) (int, error)
 }
 
 // hasLeftovers reports whether TLS has decrypted data that wasn't read yet. With an expired deadline, a read

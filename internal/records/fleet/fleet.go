@@ -37,6 +37,16 @@ type Config struct {
 	Private  bool           // Lists is in this gateway's memory
 	Describe func() Gateway // is called every few seconds, so it does no I/O
 	Logger   *slog.Logger   // nil: the default logger
+
+	// Forget is called before a silent gateway leaves the list, if it's of a release whose usage has no heartbeat.
+	// After an error, the gateway stays. It may be nil.
+	Forget func(context.Context, Gateway) error
+}
+
+// storedGateway is the row of a gateway.
+type storedGateway struct {
+	Gateway
+	HasHeartbeat bool `json:"has_usage_heartbeat"`
 }
 
 // Fleet reports one gateway, and lists all. It's safe for concurrent use.
@@ -91,7 +101,7 @@ func (f *Fleet) run(ctx context.Context) {
 func (f *Fleet) report(ctx context.Context, g Gateway, isFirst bool) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	value, _ := json.Marshal(f.stamped(g)) // can't fail: all members are plain
+	value, _ := json.Marshal(storedGateway{Gateway: f.stamped(g), HasHeartbeat: true}) // can't fail: all members are plain
 	if err := f.config.Lists.Put(ctx, list, lists.Row{Key: f.key, Value: value}); err != nil || !isFirst {
 		return err
 	}
@@ -129,13 +139,13 @@ func (f *Fleet) List(ctx context.Context) ([]Gateway, error) {
 func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 	rows, err := f.config.Lists.Rows(ctx, list, "")
 	type report struct {
-		Gateway
+		storedGateway
 		row lists.Row
 	}
 	var reports []report
 	for _, row := range rows {
 		r := report{row: row}
-		_ = json.Unmarshal(row.Value, &r.Gateway) // a damaged row looks old
+		_ = json.Unmarshal(row.Value, &r.storedGateway) // a damaged row looks old
 		if row.Key != f.key {
 			reports = append(reports, r)
 		}
@@ -152,7 +162,10 @@ func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 		} else {
 			r.UptimeSeconds += int64(max(0, age.Seconds()))
 		}
-		if age > leaveAge || silent > maxSilent {
+		r.withoutHeartbeat = !r.HasHeartbeat
+
+		leaves := age > leaveAge || silent > maxSilent
+		if leaves && f.forget(ctx, r.Gateway) == nil {
 			gone = append(gone, lists.Change{Key: r.row.Key, Old: r.row.Value})
 		} else {
 			others = append(others, r.Gateway)
@@ -162,6 +175,19 @@ func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 		_, _ = f.config.Lists.Swap(ctx, list, 0, gone[:min(len(gone), maxSilent)]) // a later call removes what is left
 	}
 	return others, err
+}
+
+func (f *Fleet) forget(ctx context.Context, g Gateway) error {
+	if f.config.Forget == nil || !g.withoutHeartbeat || g.Reported.IsZero() {
+		return nil
+	}
+	return f.config.Forget(ctx, g)
+}
+
+// SilentWithoutHeartbeat returns the silent gateways that usage wouldn't notice, because they're of an older release.
+func (f *Fleet) SilentWithoutHeartbeat(ctx context.Context) ([]Gateway, error) {
+	others, err := f.others(ctx)
+	return slices.DeleteFunc(others, func(g Gateway) bool { return !g.Silent || !g.withoutHeartbeat }), err
 }
 
 // ServeHTTP serves GET /gateways.

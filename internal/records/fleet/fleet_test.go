@@ -87,6 +87,34 @@ func TestFleet_FollowsGateways(t *testing.T) {
 	})
 }
 
+func TestFleet_HandsOverOlderGatewaysThatFellSilent(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		shared := lists.InMemory()
+		older := fmt.Appendf(nil, `{"name":"older","reported_at":%q}`, time.Now().Format(time.RFC3339))
+		_ = shared.Put(t.Context(), list, lists.Row{Key: lists.Key{Group: "all", Name: "older"}, Value: older})
+		current := join(shared, "current")
+		current.link.cut.Store(true)
+		defer current.Close()
+
+		var handed []string
+		refusal := errors.New("the gap can't be stored")
+		f := Start(Config{Lists: shared, Describe: func() Gateway { return Gateway{} }, Forget: func(_ context.Context, g Gateway) error {
+			handed = append(handed, g.Name)
+			return refusal
+		}})
+		defer f.Close()
+
+		time.Sleep(leaveAge + time.Minute)
+		if silent, _ := f.SilentWithoutHeartbeat(t.Context()); len(silent) != 1 || silent[0].Name != "older" {
+			t.Errorf("while its gap can't be stored: %+v", silent)
+		}
+		refusal = nil
+		if silent, _ := f.SilentWithoutHeartbeat(t.Context()); len(silent) != 0 || !slices.Equal(handed, []string{"older", "older"}) {
+			t.Errorf("afterwards: %+v; handed over: %q", silent, handed)
+		}
+	})
+}
+
 func TestGateway_ReportIsBounded(t *testing.T) {
 	g := Gateway{Warnings: slices.Repeat([]string{strings.Repeat("é", 1000)}, 60), Instances: make([]Instance, 51)}.bounded()
 	if len(g.Warnings) != 51 || len(g.Warnings[0]) > 510 || !strings.HasPrefix(g.Warnings[50], "11 more") || g.Issuers == nil {

@@ -23,6 +23,8 @@ type Gateway struct {
 	Reported      time.Time `json:"reported_at"`
 	UptimeSeconds int64     `json:"uptime_seconds"` // of a silent gateway: until its last report
 	Silent        bool      `json:"silent"`         // it has missed two reports
+
+	withoutHeartbeat bool // see storedGateway
 }
 
 // Instance is an instance of an upstream that fails, or can't be reached.

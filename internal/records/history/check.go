@@ -8,6 +8,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
@@ -39,6 +40,16 @@ func (h *History) Check(ctx context.Context) (retention string, err error) {
 		retention += fmt.Sprintf("; that's its size before the upgrade, and the default here is %s", sizeText(room.DefaultSize))
 	}
 	return retention, h.tryWrites(ctx)
+}
+
+// CheckUsage reads and writes the usage beside the history, and returns warnings about its server.
+func (h *History) CheckUsage(ctx context.Context) (risks []string, err error) {
+	if assessor, ok := h.storage.(Assessor); ok {
+		if risks, err = assessor.UsageRisks(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return risks, usage.Check(ctx, RowsBeside(h).UsagePlace())
 }
 
 // tryWrites uses a segment that has expired, so that a gateway removes it if this process doesn't.

@@ -5,8 +5,10 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"log/slog"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
@@ -22,6 +24,7 @@ type History struct {
 	retention audit.Retention // without a Size, the storage has a default
 	receipt   receipt
 	usageRoom usageRoom
+	log       atomic.Pointer[slog.Logger] // nil: the default logger
 
 	writing  sync.Mutex // guards the following
 	failed   bool       // the last Append
@@ -40,6 +43,13 @@ func New(storage Storage, r audit.Retention) *History {
 		retention: r,
 		receipt:   receipt{name: receiptPrefix + rand.Text(), opened: time.Now()},
 		removed:   map[audit.Class]int64{},
+	}
+}
+
+// SetLogger sets where a history of this package logs the deletion of usage.
+func SetLogger(of audit.History, log *slog.Logger) {
+	if h, ok := of.(*History); ok {
+		h.log.Store(log)
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"strconv"
 	"time"
 
@@ -150,6 +151,6 @@ func (h *History) shed(ctx context.Context) error {
 		return nil
 	}
 	h.usageRoom.noteShed()
-	_, err := shedder.Shed(ctx)
+	_, err := shedder.Shed(ctx, cmp.Or(h.log.Load(), slog.Default()))
 	return err
 }

@@ -3,6 +3,7 @@ package history_test
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"maps"
 	"slices"
 	"strings"
@@ -61,7 +62,7 @@ func (s *server) SetNote(_ context.Context, name, text string) error {
 	return nil
 }
 
-func (s *server) Shed(context.Context) (bool, error) {
+func (s *server) Shed(context.Context, *slog.Logger) (bool, error) {
 	s.sheds++
 	return true, nil
 }

@@ -23,10 +23,12 @@ type Rows struct {
 	Shared    bool // false: in this gateway's memory
 }
 
+// UsagePlace returns the parts that usage consists of.
+func (r Rows) UsagePlace() usage.Place { return usage.Place{Usage: r.Usage, Lists: r.Lists} }
+
 // The least room that usage gets, and what it gets in memory, in bytes.
 const (
 	leastHourBytes  = 2 << 20
-	leastDayBytes   = 4 << 20
 	memoryHourBytes = 16 << 20
 	memoryDayBytes  = 32 << 20
 )
@@ -58,13 +60,9 @@ func (u *usageRoom) get() usage.Room {
 	return room
 }
 
-// set gives hours half as much as the history, whose size and used bytes it gets. Days have a limit only on a
-// server that may be tiny.
+// set gives hours half as much as the history, whose size and used bytes it gets.
 func (u *usageRoom) set(server Room, size, used int64) {
 	room := usage.Room{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, leastHourBytes)}
-	if server.DefaultSize <= leastDayBytes {
-		room.DayBytes = max(size, leastDayBytes)
-	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	u.room = room

@@ -3,6 +3,7 @@ package history
 import (
 	"context"
 	"errors"
+	"log/slog"
 	"math"
 )
 
@@ -65,7 +66,13 @@ type Exclusive interface{ Exclusive() }
 type Shedder interface {
 	// Shed removes the least valuable part of that data, and reports whether there was any. It's called
 	// while the history is empty and room is still short, so it has to work in a full database.
-	Shed(ctx context.Context) (removed bool, err error)
+	Shed(ctx context.Context, log *slog.Logger) (removed bool, err error)
+}
+
+// Assessor is a Storage whose server may be set up in a way that loses usage.
+type Assessor interface {
+	// UsageRisks returns a warning for each such setting.
+	UsageRisks(ctx context.Context) ([]string, error)
 }
 
 // Unlimited is the spare room of a Storage that knows of no limit.

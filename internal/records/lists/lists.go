@@ -14,7 +14,7 @@ import (
 const MaxRows = 100_000
 
 // Storage keeps lists for any number of gateways. Implementations are safe for concurrent use.
-// The name of a list is a lower-case word.
+// The name of a list has lower-case letters and underscores.
 type Storage interface {
 	// Rows returns the rows of one group, or all if group is empty, in any order.
 	Rows(ctx context.Context, list, group string) ([]Row, error)
@@ -30,6 +30,10 @@ type Storage interface {
 	// ignores the limits, and its rows may not count towards them.
 	Put(ctx context.Context, list string, row Row) error
 }
+
+// IsEssential reports whether a Storage should apply a Swap in this list even when its server is full. These few rows
+// say what usage lacks, and a full server is one of the reasons.
+func IsEssential(list string) bool { return strings.HasPrefix(list, "usage_") }
 
 // Key names a row. Both parts are valid UTF-8 without NUL. Group has no slash, and isn't empty.
 type Key struct{ Group, Name string }

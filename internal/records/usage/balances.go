@@ -76,8 +76,30 @@ func (all balances) spend(project uuid.UUID) {
 	}
 }
 
-// Spent returns what a project has used, and today's date, without waiting for the Storage. It has this gateway's requests at once,
-// and those of the others after a few seconds. While the Storage can't be read, their last known sums stay.
+// Reserve counts a request in what Spent returns, but not in the sums, which never go down. Either Release or a
+// [Request] that is Reserved has to follow.
+func (m *Meter) Reserve(project uuid.UUID) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.reserved[project]++
+}
+
+// Release ends the reservation of a request that was never sent.
+func (m *Meter) Release(project uuid.UUID) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.release(project)
+}
+
+func (m *Meter) release(project uuid.UUID) {
+	if m.reserved[project]--; m.reserved[project] <= 0 {
+		delete(m.reserved, project)
+	}
+}
+
+// Spent returns what a project has used or reserved, and today's date, without waiting for the Storage. It has this
+// gateway's requests at once, and those of the others after a few seconds. While the Storage can't be read, their last
+// known sums stay.
 func (m *Meter) Spent(project uuid.UUID) (spent Spent, today Period) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -90,7 +112,9 @@ func (m *Meter) Spent(project uuid.UUID) (spent Spent, today Period) {
 		}
 	}
 	b.wanted = true
-	return b.Spent, b.day
+
+	reserved := m.reserved[project]
+	return Spent{Today: b.Today + reserved, ThisMonth: b.ThisMonth + reserved}, b.day
 }
 
 // loading is what a Meter remembers about reading all balances.
@@ -124,6 +148,7 @@ func (m *Meter) refreshBalances(ctx context.Context) {
 		defer m.mu.Unlock()
 		clear(m.balances)
 		m.loading = loading{}
+		m.reads = outcomes{}
 		return
 	}
 	if now := time.Now(); !now.Before(m.loading.next) {
@@ -174,6 +199,7 @@ func (m *Meter) readBalances(ctx context.Context, projects []uuid.UUID) (map[uui
 		}
 		stored[e.Project] = spent
 	})
+	m.noteRead(err)
 	if err != nil {
 		return nil, err
 	}

@@ -3,53 +3,161 @@ package usage
 import (
 	"context"
 	"crypto/rand"
-	"slices"
+	"errors"
+	"fmt"
+	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/lists"
 )
 
-// Copy raises each count of each day in to, so that it's at least that in from. So a second copy adds only what is new,
-// and so does a copy back.
-func Copy(ctx context.Context, from, to Storage) error {
-	stored, err := readPeriods(ctx, from)
+// A source that gateways haven't used for longer is taken for a backup, after which they went on.
+const longestMove = time.Hour
+
+// Errors about the source of a copy, after which no usage was copied.
+var (
+	ErrNoUsage    = errors.New("the source has none")
+	ErrUnreadable = errors.New("the source has none that can be read")
+)
+
+// Place is where usage is kept.
+type Place struct {
+	Usage Storage
+	Lists lists.Storage
+}
+
+// Copy raises each count of each day and month in to, so that it's at least that in from. So a second copy adds only
+// what is new, and so does a copy back. What from lacks, to lacks too. Copy returns sentences about the gaps that the
+// copy itself leaves.
+func Copy(ctx context.Context, from, to Place) (lacks []string, err error) {
+	source, err := readSide(ctx, from)
 	if err != nil {
-		return err
+		return nil, fmt.Errorf("%w: %w", ErrUnreadable, err)
 	}
-	// Months come last: by then, they lack only what the source has in days that gave way.
-	for _, s := range slices.Concat(stored[Day], stored[Month]) {
-		entries, err := lacking(ctx, from, to, s.Period)
+	if err := storeAll(ctx, to.Lists, source.gaps); err != nil {
+		return nil, err
+	}
+	if source.isEmpty() {
+		return nil, ErrNoUsage
+	}
+	target, err := readSide(ctx, to)
+	if err != nil {
+		return nil, err
+	}
+
+	// What is missing comes first, so that an interrupted copy never looks complete.
+	between := gapsBetween(source, target)
+	if err := storeAll(ctx, to.Lists, between); err != nil {
+		return nil, err
+	}
+	err = changeOrigin(ctx, to.Lists, func(o *origin) {
+		*o = origin{Began: earlier(source.began, target.began).UTC(), Copied: time.Now().UTC(), SourceUsed: source.used, Unfinished: true}
+	})
+	if err != nil {
+		return nil, err
+	}
+	if err := copyHeartbeats(ctx, source, target); err != nil {
+		return nil, err
+	}
+
+	for _, month := range source.stored[Month] {
+		if err := copyMonth(ctx, source, target, month.Period); err != nil {
+			return nil, err
+		}
+	}
+	for _, g := range between {
+		lacks = append(lacks, g.String())
+	}
+	return lacks, changeOrigin(ctx, to.Lists, func(o *origin) { o.Unfinished = source.Unfinished })
+}
+
+// copyHeartbeats takes along the gateways that haven't written everything, and the time until which the source was used.
+func copyHeartbeats(ctx context.Context, source, target side) error {
+	lastUse := lists.Key{Group: heartbeats, Name: rand.Text()}
+	values := map[lists.Key][]byte{lastUse: encode(heartbeat{Reported: source.used, Written: source.used, Complete: true})}
+	keys := []lists.Key{lastUse}
+
+	_, apart := countedApart(source, target)
+	for _, b := range source.beats {
+		// The source is a backup of the target, from while this gateway ran. So the target knows how it went on.
+		targetKnows := !apart && b.Ended.IsZero() && target.used.After(b.Reported)
+		if !b.Complete && !targetKnows {
+			values[b.row.Key] = b.row.Value
+			keys = append(keys, b.row.Key)
+		}
+	}
+
+	_, err := lists.Merge(ctx, target.Lists, stateList, lists.MaxRows, keys, func(key lists.Key, old []byte) []byte {
+		if old != nil && !decode[heartbeat](values[key]).Reported.After(decode[heartbeat](old).Reported) {
+			return old
+		}
+		return values[key]
+	})
+	return err
+}
+
+// copyMonth raises each day by itself, because the month may still have what its days have lost. Then it raises the
+// month to the source's total, and to the sum of its days.
+func copyMonth(ctx context.Context, source, target side, month Period) error {
+	for _, day := range source.stored.within(Day, month.Start(), month.End()) {
+		wanted, err := readSums(ctx, source.Usage, day.Period)
 		if err != nil {
 			return err
 		}
-		if err := addAll(ctx, to, s.Period, entries); err != nil {
+		if err := raise(ctx, target.Usage, day.Period, wanted); err != nil {
 			return err
 		}
 	}
-	return nil
+
+	var days []Period
+	for day := Day.At(month.Start()); day.Start().Before(month.End()); day = Day.At(day.End()) {
+		days = append(days, day)
+	}
+	ofDays, err := readSums(ctx, target.Usage, days...)
+	if err != nil {
+		return err
+	}
+	if err := raise(ctx, target.Usage, month, ofDays); err != nil {
+		return err
+	}
+
+	total, err := readSums(ctx, source.Usage, month)
+	if err != nil {
+		return err
+	}
+	return raise(ctx, target.Usage, month, total)
 }
 
-// lacking returns what from has more than to in a period.
-func lacking(ctx context.Context, from, to Storage, p Period) (entries []Entry, err error) {
-	selection := Selection{Periods: []Period{p}}
-	present := map[uuid.UUID]Sums{}
-	if err := to.Read(ctx, selection, func(_ Period, e Entry) { present[e.Project] = e.Sums }); err != nil {
-		return nil, err
+// readSums adds up some periods for each project.
+func readSums(ctx context.Context, s Storage, periods ...Period) (map[uuid.UUID]*Sums, error) {
+	sums := byProject{}
+	return sums, s.Read(ctx, Selection{Periods: periods}, sums.add)
+}
+
+// raise adds to one period what it has less than is wanted.
+func raise(ctx context.Context, s Storage, p Period, wanted map[uuid.UUID]*Sums) error {
+	present, err := readSums(ctx, s, p)
+	if err != nil {
+		return err
 	}
-	err = from.Read(ctx, selection, func(_ Period, e Entry) {
-		has := present[e.Project]
-		subtract(e.Fields(), has.Fields())
+
+	var entries []Entry
+	for project, sums := range wanted {
+		e := Entry{Project: project, Sums: *sums}
+		if has := present[project]; has != nil {
+			subtract(e.Fields(), has.Fields())
+		}
 		if e.Sums != (Sums{}) {
 			entries = append(entries, e)
 		}
-	})
-	return entries, err
+	}
+	return addOnly(ctx, s, p, entries)
 }
 
-func addAll(ctx context.Context, s Storage, p Period, entries []Entry) error {
-	if len(entries) == 0 {
-		return nil
-	}
-	b := Batch{Writer: rand.Text(), Hour: Hour.At(p.Start()), Finest: p.Unit}
+// addOnly adds entries to one period, and not to the longer ones.
+func addOnly(ctx context.Context, s Storage, p Period, entries []Entry) error {
+	b := Batch{Writer: rand.Text(), Hour: Hour.At(p.Start()), Finest: p.Unit, Only: true}
 	for rest := entries; len(rest) > 0; rest = entries[b.After:] {
 		b.Entries = rest[:min(len(rest), batchSize)]
 		position, err := s.Add(ctx, b)

@@ -2,7 +2,6 @@ package usage
 
 import (
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -13,59 +12,87 @@ import (
 
 // The list of gaps has a group for each cause, with a row for each day on which one began.
 const (
-	gapsList = "usage_gaps"
-	maxGaps  = 500 // of one cause
-
-	causeDropped = "dropped" // a gateway had no room for more sums
-	causeLost    = "lost"    // the store has lost sums
+	gapsList    = "usage_gaps"
+	maxGaps     = 500    // of one cause...
+	furtherGaps = "more" // ...and a group with one row for all further ones
 )
 
-// gap is a time of which some usage is missing.
+// The causes of stored gaps.
+const (
+	causeDropped = "dropped" // a gateway had no room for more sums
+	causeLost    = "lost"    // the store has lost sums
+	causeEnded   = "ended"   // a gateway has ended without its last write
+	causeCopy    = "copy"    // a copy was older than its target
+	causeApart   = "apart"   // both sides of a copy had counted, and only the higher counts are kept
+)
+
+// The causes of gaps that end when their gateway writes.
+const (
+	causeSilent  = "silent"
+	causeFailing = "failing"
+	causeLate    = "late"
+)
+
+// gap is a time of which some usage may be missing.
 type gap struct {
-	Cause string    `json:"cause"`
-	From  time.Time `json:"from"`
-	Until time.Time `json:"until"`
+	Cause   string    `json:"cause"`
+	From    time.Time `json:"from"`
+	Until   time.Time `json:"until"`             // included
+	Gateway string    `json:"gateway,omitempty"` // empty if it's about several, or about the store
 }
 
 func (g gap) joined(other gap) gap {
-	if other.From.IsZero() {
+	if other.Cause == "" {
 		return g
 	}
-	if other.From.Before(g.From) {
-		g.From = other.From
-	}
-	if other.Until.After(g.Until) {
-		g.Until = other.Until
+	g.From = earlier(g.From, other.From)
+	g.Until = later(g.Until, other.Until)
+	if other.Gateway != g.Gateway {
+		g.Gateway = ""
 	}
 	return g
 }
 
-func (g gap) String() string {
-	why := "the store has lost it"
-	if g.Cause == causeDropped {
-		why = "a gateway had more sums than it can keep in memory"
-	}
-	return fmt.Sprintf("Some usage from %s to %s is missing: %s.", timeText(g.From), timeText(g.Until), why)
+func (g gap) overlaps(since, until time.Time) bool {
+	return !g.Until.Before(since) && g.From.Before(until)
 }
 
-// Silence is a gateway that has stopped reporting. If it still runs, it has sums that it can't write.
+func (g gap) String() string {
+	from := timeText(g.From)
+	span := "from " + from + " to " + timeText(g.Until)
+	who := "Gateway " + g.Gateway
+	if g.Gateway == "" {
+		who = "A gateway"
+	}
+
+	switch g.Cause {
+	case causeDropped:
+		return "Some usage " + span + " is missing: a gateway had more sums than it can keep in memory."
+	case causeEnded:
+		return fmt.Sprintf("%s has crashed, or stopped before its last write, so its usage %s may be missing.", who, span)
+	case causeCopy:
+		return "Usage " + span + " may be missing: the store was filled from a copy that has none of that time."
+	case causeApart:
+		return "Usage " + span + " may be too low: two stores had counted it, and the copy kept only the higher counts."
+	case causeSilent:
+		return fmt.Sprintf("%s has crashed or can't reach the store, so its usage after %s may be missing.", who, from)
+	case causeFailing:
+		return fmt.Sprintf("%s can't write its usage, so its requests since %s still wait in its memory.", who, from)
+	case causeLate:
+		return fmt.Sprintf("%s hasn't written its usage after %s yet; ask again in a few seconds.", who, from)
+	}
+	return "Some usage " + span + " is missing: the store has lost it."
+}
+
+// Silence is a gateway of an older release that has stopped reporting. Such gateways store no heartbeat.
 type Silence struct {
 	Gateway    string
 	LastReport time.Time
 }
 
-// silenceText returns a sentence about the gateways that fell silent before a time, or "" if there are none.
-func silenceText(all []Silence, until time.Time) string {
-	all = slices.DeleteFunc(all, func(s Silence) bool { return !s.LastReport.Before(until) })
-	if len(all) == 0 {
-		return ""
-	}
-	first := slices.MinFunc(all, func(a, b Silence) int { return a.LastReport.Compare(b.LastReport) })
-	text := fmt.Sprintf("Gateway %s has crashed or can't reach the store, so its usage after %s may be missing", first.Gateway, timeText(first.LastReport))
-	if len(all) > 1 {
-		text += fmt.Sprintf(", and so may that of %d more", len(all)-1)
-	}
-	return text + "."
+// Store turns the silence into a gap, before the gateway is forgotten.
+func (s Silence) Store(ctx context.Context, in lists.Storage) error {
+	return gap{Cause: causeEnded, Gateway: s.Gateway, From: s.LastReport.Add(-writeInterval), Until: s.LastReport.Add(endedAge)}.store(ctx, in)
 }
 
 // gaps has one gap for each cause.
@@ -73,8 +100,51 @@ type gaps map[string]gap
 
 func (all gaps) note(g gap) { all[g.Cause] = g.joined(all[g.Cause]) }
 
+// noteLoss notes that the store has lost usage that it had confirmed.
+func (m *Meter) noteLoss(from, until time.Time) {
+	m.config.Logger.Warn("the store has lost usage that it had confirmed; answers about that time say so", "since", from, "until", until)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.gaps.note(gap{Cause: causeLost, From: from, Until: until})
+}
+
+// periods reads the stored periods, and notes a gap if the total of a month has gone down.
+func (m *Meter) periods(ctx context.Context) (periods, error) {
+	before := m.lastPeriods.Load() // first, so that it's never the newer one
+	stored, err := readPeriods(ctx, m.config.Storage)
+	if err != nil {
+		return nil, err
+	}
+
+	now := time.Now()
+	if before != nil {
+		for _, month := range before.shrunk(stored, Month, now.AddDate(0, 0, 1-keptDays), Month.At(now).End()) {
+			lost := before.shrunk(stored, Day, month.Start(), month.End())
+			if len(lost) == 0 {
+				lost = []Period{month}
+			}
+			m.noteLoss(lost[0].Start(), earlier(lost[len(lost)-1].last(), now))
+		}
+	}
+	m.lastPeriods.Store(&stored) // last, so that no answer misses both the decrease and its gap
+	return stored, nil
+}
+
+// shrunk returns the periods within a time of which after has less.
+func (stored periods) shrunk(after periods, u Unit, since, until time.Time) (found []Period) {
+	for _, s := range stored.within(u, since, until) {
+		if s.minus(countsOf(after.within(u, s.Start(), s.End()))) != (Counts{}) {
+			found = append(found, s.Period)
+		}
+	}
+	return found
+}
+
 // storeGaps tells all gateways about this one's gaps.
 func (m *Meter) storeGaps(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+
 	for _, g := range m.ownGaps() {
 		if err := g.store(ctx, m.config.Lists); err != nil {
 			return err
@@ -89,25 +159,19 @@ func (m *Meter) storeGaps(ctx context.Context) error {
 }
 
 func (g gap) store(ctx context.Context, in lists.Storage) error {
+	merge := func(_ lists.Key, old []byte) []byte { return encode(g.joined(decode[gap](old))) }
 	key := lists.Key{Group: g.Cause, Name: g.From.UTC().Format(time.DateOnly)}
-	_, err := lists.Merge(ctx, in, gapsList, maxGaps, []lists.Key{key}, func(_ lists.Key, old []byte) []byte {
-		merged, _ := json.Marshal(g.joined(parseGap(old))) // can't fail: all members are plain
-		return merged
-	})
+	refused, err := lists.Merge(ctx, in, gapsList, maxGaps, []lists.Key{key}, merge)
+	if len(refused) > 0 {
+		_, err = lists.Merge(ctx, in, gapsList, maxGaps, []lists.Key{{Group: furtherGaps, Name: g.Cause}}, merge)
+	}
 	return err
 }
 
-// CopyGaps takes along what is known to be missing, so that a copy of usage doesn't look complete.
-func CopyGaps(ctx context.Context, from, to lists.Storage) error {
-	rows, err := from.Rows(ctx, gapsList, "")
-	if err != nil {
-		return err
-	}
-	for _, row := range rows {
-		if g := parseGap(row.Value); g.Cause != "" {
-			if err := g.store(ctx, to); err != nil {
-				return err
-			}
+func storeAll(ctx context.Context, in lists.Storage, all []gap) error {
+	for _, g := range all {
+		if err := g.store(ctx, in); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -119,20 +183,13 @@ func (m *Meter) ownGaps() []gap {
 	return slices.Collect(maps.Values(m.gaps))
 }
 
-func parseGap(text []byte) (g gap) {
-	_ = json.Unmarshal(text, &g) // a missing or damaged row is no gap
-	return g
-}
-
-// gapsWithin returns the gaps of all gateways that overlap a time, the earliest first.
-func (m *Meter) gapsWithin(ctx context.Context, since, until time.Time) ([]gap, error) {
-	rows, err := m.config.Lists.Rows(ctx, gapsList, "")
-	all := m.ownGaps()
+func readGaps(ctx context.Context, in lists.Storage) (all []gap, err error) {
+	rows, err := in.Rows(ctx, gapsList, "")
 	for _, row := range rows {
-		all = append(all, parseGap(row.Value))
+		if g := decode[gap](row.Value); g.Cause != "" {
+			all = append(all, g)
+		}
 	}
-	all = slices.DeleteFunc(all, func(g gap) bool { return g.Until.Before(since) || !g.From.Before(until) })
-	slices.SortFunc(all, func(a, b gap) int { return a.From.Compare(b.From) })
 	return all, err
 }
 
@@ -144,7 +201,7 @@ func (m *Meter) removeGaps(ctx context.Context, before time.Time) error {
 	}
 	var old []lists.Key
 	for _, row := range rows {
-		if parseGap(row.Value).Until.Before(before) {
+		if decode[gap](row.Value).Until.Before(before) {
 			old = append(old, row.Key)
 		}
 	}

@@ -3,6 +3,7 @@ package usage
 import (
 	"cmp"
 	"context"
+	"log/slog"
 	"slices"
 	"time"
 )
@@ -70,7 +71,7 @@ func (m *Meter) keepHouse(ctx context.Context) {
 
 func (m *Meter) tidy(ctx context.Context, room Room) error {
 	s, now := m.config.Storage, time.Now()
-	stored, err := readPeriods(ctx, s)
+	stored, err := m.periods(ctx)
 	if err != nil {
 		return err
 	}
@@ -80,8 +81,7 @@ func (m *Meter) tidy(ctx context.Context, room Room) error {
 		return err
 	}
 	if i := slices.IndexFunc(surplus, func(p Period) bool { return p.Unit == Day }); i >= 0 {
-		m.config.Logger.Warn("days of usage were removed for lack of room; the totals of their months stay. If the store has room, raise GATEWAY_AUDIT_HISTORY_SIZE",
-			"first", surplus[i].Start(), "last", surplus[len(surplus)-1].Start())
+		logRemovedDays(m.config.Logger, surplus[i:])
 	}
 	var hourBytes int64
 	for _, hour := range stored[Hour] {
@@ -94,10 +94,21 @@ func (m *Meter) tidy(ctx context.Context, room Room) error {
 		}
 	}
 	m.keeping.hoursFull = room.HourBytes > 0 && hourBytes > room.HourBytes
-	if slices.ContainsFunc(expired, func(p Period) bool { return p.Unit == Day }) {
-		err = cmp.Or(err, m.removeGaps(ctx, now.AddDate(0, 0, -keptDays)))
+
+	// Gaps last as long as the total of their month.
+	var oldest time.Time
+	for _, p := range expired {
+		if p.Unit == Month {
+			oldest = p.End()
+			err = cmp.Or(err, m.removeGaps(ctx, oldest))
+		}
 	}
-	return err
+	return cmp.Or(err, m.sweepHeartbeats(ctx, oldest))
+}
+
+func logRemovedDays(log *slog.Logger, days []Period) {
+	log.Warn("days of usage were deleted, because memory is short; the totals of their months stay",
+		"first", dateText(days[0]), "last", dateText(days[len(days)-1]))
 }
 
 func remove(ctx context.Context, s Storage, all []Period) error {
@@ -173,24 +184,36 @@ func bytesOf(all []Summary) (bytes int64) {
 	return bytes
 }
 
-// Shed makes room for locks in a full store, and reports whether it has removed anything. It removes the older half of
-// the hours, or else the days of the oldest month. The days of this month stay, and so do the totals of all months.
-func Shed(ctx context.Context, s Storage) (removed bool, err error) {
+// ShedHours makes room for locks by removing the older half of the hours. It reports whether there were any.
+func ShedHours(ctx context.Context, s Storage) (removed bool, err error) {
 	stored, err := readPeriods(ctx, s)
 	if err != nil {
 		return false, err
 	}
+
 	var old []Period
 	for _, hour := range stored[Hour][:(len(stored[Hour])+1)/2] {
 		old = append(old, hour.Period)
 	}
-	if days := stored[Day]; len(old) == 0 && len(days) > 0 {
-		end := min(Month.At(days[0].Start()).End().Unix(), Month.At(time.Now()).start)
-		for _, day := range days {
-			if day.start < end {
-				old = append(old, day.Period)
-			}
-		}
-	}
 	return len(old) > 0, remove(ctx, s, old)
+}
+
+// ShedDays removes the days of the oldest past month, if those of all past months take more than so many bytes.
+// Otherwise it would gain too little. The totals of months always stay.
+func ShedDays(ctx context.Context, s Storage, worthwhile int64, log *slog.Logger) (removed bool, err error) {
+	stored, err := readPeriods(ctx, s)
+	if err != nil {
+		return false, err
+	}
+	past := stored.within(Day, time.Time{}, Month.At(time.Now()).Start())
+	if bytesOf(past) <= worthwhile {
+		return false, nil
+	}
+
+	var old []Period
+	for _, day := range stored.within(Day, time.Time{}, Month.At(past[0].Start()).End()) {
+		old = append(old, day.Period)
+	}
+	logRemovedDays(log, old) // first: after an error, some are gone
+	return true, remove(ctx, s, old)
 }

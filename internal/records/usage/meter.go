@@ -3,13 +3,16 @@ package usage
 import (
 	"cmp"
 	"context"
-	"fmt"
+	"crypto/rand"
+	"errors"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
@@ -24,6 +27,7 @@ type Config struct {
 	Storage Storage
 	Lists   lists.Storage // for the times of which usage is incomplete
 	Private bool          // the Storage is in this gateway's memory
+	Gateway string        // its name in answers
 	Room    func() Room
 	Logger  *slog.Logger
 
@@ -31,7 +35,7 @@ type Config struct {
 	Allowed func(project uuid.UUID) (day, month int64)
 	// HasLimits reports whether any project has such a limit.
 	HasLimits func() bool
-	// Silent returns the gateways that have stopped reporting.
+	// Silent returns the gateways of an older release that have stopped reporting.
 	Silent func(context.Context) ([]Silence, error)
 }
 
@@ -39,27 +43,34 @@ type Config struct {
 type Meter struct {
 	config  Config
 	started time.Time
+	tried   chan struct{} // is closed after the first calls of the Storage
 	stale   chan struct{} // a request has found a balance out of date
 	stop    context.CancelFunc
 	stopped chan struct{}
 
-	mu       sync.Mutex // guards the following
-	open     *tally
-	balances balances
-	gaps     gaps      // that aren't stored yet
-	dropped  int64     // requests since the start
-	err      error     // of the last write
-	behind   time.Time // since when writes fail
+	lastPeriods atomic.Pointer[periods] // as they were read last
 
-	turn    chan struct{} // is held while the following are used
-	queue   queue
-	keeping housekeeping
-	loading loading
+	mu            sync.Mutex // guards the following
+	open          *tally
+	balances      balances
+	reserved      map[uuid.UUID]int64 // requests that are admitted, but not sent yet
+	gaps          gaps                // that aren't stored yet
+	dropped       int64               // requests since the start
+	written       time.Time           // all that was counted before is stored, or in a stored gap
+	reads, writes outcomes
+
+	turn     chan struct{} // is held while the following are used
+	queue    queue
+	pulse    pulse
+	lastCopy time.Time // into the store, as far as this gateway has noticed
+	keeping  housekeeping
+	loading  loading
 }
 
 // Start returns a Meter that writes in the background until it's closed.
 func Start(c Config) *Meter {
 	c.Logger = cmp.Or(c.Logger, slog.Default())
+	c.Gateway = cmp.Or(c.Gateway, build.Instance())
 	if c.Lists == nil {
 		c.Lists = lists.InMemory()
 	}
@@ -72,10 +83,13 @@ func Start(c Config) *Meter {
 	if c.Silent == nil {
 		c.Silent = func(context.Context) ([]Silence, error) { return nil, nil }
 	}
+
 	ctx, stop := context.WithCancel(context.Background())
+	now := time.Now()
 	m := &Meter{
-		config: c, started: time.Now(), stale: make(chan struct{}, 1), stop: stop, stopped: make(chan struct{}),
-		open: newTally(), balances: balances{}, gaps: gaps{}, turn: make(chan struct{}, 1),
+		config: c, started: now, tried: make(chan struct{}), stale: make(chan struct{}, 1), stop: stop, stopped: make(chan struct{}),
+		open: newTally(), balances: balances{}, reserved: map[uuid.UUID]int64{}, gaps: gaps{}, written: now,
+		turn: make(chan struct{}, 1), pulse: pulse{key: lists.Key{Group: heartbeats, Name: rand.Text()}},
 	}
 	go m.run(ctx)
 	return m
@@ -86,6 +100,9 @@ func (m *Meter) Add(r Request) {
 	r.Caller = r.Caller.cleaned()
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if r.Reserved {
+		m.release(r.Project)
+	}
 	if r.Outcome == Admitted {
 		m.balances.spend(r.Project)
 	}
@@ -99,7 +116,13 @@ func (m *Meter) run(ctx context.Context) {
 	defer close(m.stopped)
 	ticker := time.NewTicker(writeInterval)
 	defer ticker.Stop()
-	m.inTurn(ctx, m.refreshBalances)
+
+	m.inTurn(ctx, func(ctx context.Context) {
+		_ = m.checkStore(ctx) // the first tick tries again, and reports it
+		m.refreshBalances(ctx)
+	})
+	close(m.tried)
+
 	for {
 		select {
 		case <-ctx.Done():
@@ -132,33 +155,66 @@ func (m *Meter) inTurn(ctx context.Context, do func(context.Context)) {
 
 func (m *Meter) tick(ctx context.Context) {
 	err := m.write(ctx)
+	if errors.Is(err, errBeatRefused) { // another gateway has changed the row, or the store has lost it
+		err = m.write(ctx)
+	}
 	if ctx.Err() == nil {
-		m.report(err)
+		m.reportWrite(err)
 	}
 	m.refreshBalances(ctx)
 	m.keepHouse(ctx)
 }
 
-// Flush writes what has been counted so far.
-func (m *Meter) Flush(ctx context.Context) error {
-	err := context.DeadlineExceeded // if it doesn't get its turn
-	m.inTurn(ctx, func(ctx context.Context) { err = m.write(ctx) })
+// write writes the sums, and the heartbeat if it's due. An idle gateway sends only that.
+func (m *Meter) write(ctx context.Context) error {
+	if !m.pulse.known || m.hasUnwritten() || m.queue.written > 0 {
+		if err := m.checkStore(ctx); err != nil {
+			m.pulse.known = false
+			return err
+		}
+	}
+	err := m.writeSums(ctx)
+	if next := m.heartbeat(err); m.pulse.isDue(next) {
+		err = cmp.Or(err, m.beat(ctx, next))
+	}
 	return err
 }
 
-// write writes what waits from before, and then the open sums. Those stay open while writes fail, so that they
+// Flush writes what has been counted so far.
+func (m *Meter) Flush(ctx context.Context) error {
+	err := context.DeadlineExceeded // if it doesn't get its turn
+	m.inTurn(ctx, func(ctx context.Context) {
+		if err = m.checkStore(ctx); err == nil {
+			err = m.writeSums(ctx)
+		}
+	})
+	return err
+}
+
+// writeSums writes what waits from before, and then the open sums. Those stay open while writes fail, so that they
 // go on adding up instead of growing in number.
-func (m *Meter) write(ctx context.Context) error {
-	if err := m.drain(ctx); err != nil {
+func (m *Meter) writeSums(ctx context.Context) error {
+	var taken time.Time
+	err := m.drain(ctx)
+	if err == nil {
+		taken = time.Now()
+		m.queue.push(m.takeOpen().entries(), taken)
+		err = m.confirmAndDrain(ctx)
+	}
+	if err := cmp.Or(err, m.storeGaps(ctx)); err != nil { // a full Redis still accepts gaps
 		return err
 	}
-	if entries := m.takeOpen().entries(); len(entries) > 0 {
-		m.queue.push(entries, time.Now())
-	}
-	if err := m.drain(ctx); err != nil {
-		return err
-	}
-	return m.storeGaps(ctx)
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.written = taken
+	return nil
+}
+
+func (m *Meter) hasUnwritten() bool {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.queue.waiting()) > 0 || len(m.open.sums) > 0 || len(m.gaps) > 0
 }
 
 func (m *Meter) takeOpen() *tally {
@@ -169,8 +225,18 @@ func (m *Meter) takeOpen() *tally {
 	return taken
 }
 
+// confirmAndDrain calls the store even if nothing waits, as long as there are entries that it may have lost.
+func (m *Meter) confirmAndDrain(ctx context.Context) error {
+	if m.queue.written > 0 {
+		if err := m.writeBatch(ctx); err != nil {
+			return err
+		}
+	}
+	return m.drain(ctx)
+}
+
 func (m *Meter) drain(ctx context.Context) error {
-	for len(m.queue.waiting()) > 0 || m.queue.needsCheck(time.Now()) {
+	for len(m.queue.waiting()) > 0 {
 		if err := m.writeBatch(ctx); err != nil {
 			return err
 		}
@@ -195,38 +261,13 @@ func (m *Meter) writeBatch(ctx context.Context) error {
 	}
 	m.keeping.noteWritten(b, m.queue.base+int64(m.queue.written)-written)
 	if !lostFrom.IsZero() {
-		m.config.Logger.Warn("the store has lost usage that it had confirmed; the last minute is written again", "since", lostFrom)
+		m.noteLoss(lostFrom, time.Now())
+	}
+
+	if len(b.Entries) > 0 { // a full store accepts an empty batch
 		m.mu.Lock()
 		defer m.mu.Unlock()
-		m.gaps.note(gap{Cause: causeLost, From: lostFrom, Until: time.Now()})
-	}
-	return nil
-}
-
-// report logs the start and the end of an outage.
-func (m *Meter) report(err error) {
-	m.mu.Lock()
-	before := m.err
-	m.err = err
-	if before == nil {
-		m.behind = time.Now().Add(-writeInterval)
-	}
-	dropped := m.dropped
-	m.mu.Unlock()
-	switch {
-	case err != nil && before == nil:
-		m.config.Logger.Warn("usage waits in memory until it can be written", "error", err)
-	case err == nil && before != nil:
-		m.config.Logger.Info("usage is written again", "requests_dropped_since_start", dropped)
-	}
-}
-
-// Err returns an error while usage can't be written.
-func (m *Meter) Err() error {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.err != nil {
-		return fmt.Errorf("usage can't be written: %w", m.err)
+		m.writes.succeeded = time.Now()
 	}
 	return nil
 }
@@ -236,47 +277,4 @@ func (m *Meter) Dropped() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.dropped
-}
-
-// Close writes the last sums. It tries until ctx ends, and then logs those that may be missing.
-func (m *Meter) Close(ctx context.Context) {
-	m.stop()
-	<-m.stopped
-	m.turn <- struct{}{}
-	defer func() { <-m.turn }()
-	err := m.write(ctx)
-	if err != nil && m.hasUnwritten() {
-		m.config.Logger.Warn("shutting down: the last usage waits for the store, until the shutdown timeout", "error", err)
-	}
-	for err != nil && ctx.Err() == nil && m.hasUnwritten() {
-		pause(ctx, retryInterval)
-		if ctx.Err() == nil {
-			err = m.write(ctx)
-		}
-	}
-	if err != nil {
-		m.logUnwritten(err)
-	}
-}
-
-func (m *Meter) hasUnwritten() bool {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return len(m.queue.waiting()) > 0 || len(m.open.sums) > 0
-}
-
-const maxLoggedSums = 1000
-
-// logUnwritten leaves the operator what is needed to correct a bill.
-func (m *Meter) logUnwritten(err error) {
-	unwritten := append(m.queue.waiting(), m.takeOpen().entries()...)
-	if len(unwritten) == 0 {
-		return
-	}
-	log := m.config.Logger
-	log.Error("the last usage could not be written in time", "error", err, "sums", len(unwritten))
-	for _, e := range unwritten[:min(len(unwritten), maxLoggedSums)] {
-		log.Warn("usage that may be missing", "project_id", e.Project.String(), "hour", e.hour.Start(),
-			"requests", e.Requests, "failed", e.Failed, "limited", e.Limited, "lock_requests", e.LockRequests, "lock_limited", e.LockLimited)
-	}
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -37,14 +38,17 @@ type server struct {
 	storage Storage
 	added   []Batch
 	fault   func() (before, after error) // nil: none
+	full    bool                         // it adds no entries
 	calls   int
 	room    Room
 	perDay  int64
+
+	gateways []*Meter // nil for one that has ended
 }
 
 func inBubble(t *testing.T, test func(*testing.T, *server)) {
 	t.Parallel()
-	synctest.Test(t, func(t *testing.T) { test(t, &server{t: t, lists: lists.InMemory(), storage: InMemory()}) })
+	synctest.Test(t, func(t *testing.T) { test(t, newServer(t)) })
 }
 
 func (s *server) set(change func()) {
@@ -78,7 +82,12 @@ func (s *server) call(do func(Storage) error) error {
 
 func (s *server) Add(ctx context.Context, b Batch) (position int64, err error) {
 	err = s.call(func(to Storage) (err error) {
-		s.added = append(s.added, b)
+		if s.full && len(b.Entries) > 0 {
+			return errAway
+		}
+		if len(b.Entries) > 0 {
+			s.added = append(s.added, b)
+		}
 		position, err = to.Add(ctx, b)
 		return err
 	})
@@ -130,13 +139,26 @@ func (s *server) gateway() *Meter {
 		return day, 2 * day
 	}
 	m := Start(Config{
-		Storage: s, Lists: s.lists, Logger: slog.New(slog.NewTextHandler(&s.log, nil)), Allowed: allowed,
+		Storage: s, Lists: s.lists, Gateway: fmt.Sprint("g", len(s.gateways)+1), Logger: slog.New(slog.NewTextHandler(&s.log, nil)), Allowed: allowed,
 		HasLimits: func() bool { day, _ := allowed(billing); return day > 0 },
 		Room:      func() (room Room) { s.set(func() { room = s.room }); return room },
 	})
-	s.t.Cleanup(func() { m.Close(s.t.Context()) })
+	i := len(s.gateways)
+	s.gateways = append(s.gateways, m)
+	s.t.Cleanup(func() {
+		if s.gateways[i] != nil {
+			m.Close(s.t.Context())
+		}
+	})
 	synctest.Wait()
 	return m
+}
+
+// forget ends a Meter as a crash would, unless it's closed.
+func (s *server) forget(m *Meter) {
+	m.stop()
+	<-m.stopped
+	s.gateways[slices.Index(s.gateways, m)] = nil
 }
 
 func admit(m *Meter, project uuid.UUID, caller Caller, n int) {
@@ -194,7 +216,7 @@ func TestMeter_CountsOnceThroughFaultsAndRestarts(t *testing.T) {
 		s.setAway(false)
 		sleep(writeInterval)
 		for _, by := range []Grouping{ByProject, ByDay, ByHour, ByCaller} {
-			wantRequests(t, gateways[0], Query{By: by}, steps, "")
+			wantRequests(t, gateways[0], Query{By: by, Since: newYear}, steps, "")
 		}
 	})
 }
@@ -210,15 +232,14 @@ func TestMeter_WritesAgainWhatTheStoreHasLost(t *testing.T) {
 		}
 		serve(1000)
 		s.rollBack(5)
-		sleep(keepWritten + writeInterval) // no further request shows it
+		sleep(writeInterval) // no further request shows it
 		wantRequests(t, s.gateway(), Query{}, 1000, "")
 
 		serve(100)
 		s.rollBack(50)
 		serve(1)
 		const writtenAgain = 13 // those of the last minute
-		wantRequests(t, s.gateway(), Query{}, 1051+writtenAgain, "from 2000-01-01 01:00:00 UTC to 2000-01-01 01:32:50 UTC is missing: the store has lost it")
-		wantRequests(t, m, Query{Since: newYear, Until: newYear.Add(time.Hour)}, 720, "")
+		wantRequests(t, s.gateway(), Query{}, 1051+writtenAgain, "from 2000-01-01 01:00:00 UTC to 2000-01-01 01:31:50 UTC is missing: the store has lost it")
 	})
 }
 
@@ -248,16 +269,19 @@ func TestMeter_CloseWaitsForTheStoreAndThenLogsTheSums(t *testing.T) {
 		for _, outage := range []time.Duration{9 * time.Second, 11 * time.Second} {
 			m := s.gateway()
 			admit(m, billing, ada, 7)
+			for range 1500 {
+				m.Add(Request{Time: time.Now(), Project: uuid.New(), Outcome: LockPermitted})
+			}
 			s.setAway(true)
 			time.AfterFunc(outage, func() { s.setAway(false) })
 			ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 			m.Close(ctx)
 			cancel()
-			m.queue = queue{} // the cleanup closes it again
+			s.forget(m)
 		}
 		sleep(time.Minute)
-		wantRequests(t, s.gateway(), Query{}, 7, "")
-		if s.log.Count("project_id="+billing.String()+" hour=2000-01-01T00:00:00.000Z requests=7") != 1 {
+		wantRequests(t, s.gateway(), Query{}, 7, "Gateway g2 has crashed, or stopped before its last write, so its usage from 2000-01-01 00:00:09 UTC")
+		if s.log.Count("project_id="+billing.String()+" hour=2000-01-01T00:00:00.000Z requests=7") != 1 || s.log.Count("usage that may be missing") != 1501 {
 			t.Errorf("log:\n%s", &s.log)
 		}
 	})
@@ -297,7 +321,7 @@ func TestMeter_FindsBusyCallersAmongVeryMany(t *testing.T) {
 		if top := rows[0]; len(rows) != TopCallers+1 || top.Caller != ada || !top.Estimate || top.Requests > sent || top.Requests < sent*9/10 {
 			t.Errorf("%d rows, the first is %+v", len(rows), top)
 		}
-		wantRequests(t, gateways[0], Query{By: ByCaller}, visitors+sent, "")
+		wantRequests(t, gateways[0], Query{By: ByCaller, Since: newYear}, visitors+sent, "")
 	})
 }
 

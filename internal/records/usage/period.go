@@ -51,6 +51,9 @@ func (p Period) End() time.Time {
 	return p.Start().AddDate(0, 1, 0)
 }
 
+// last returns the last moment of the period.
+func (p Period) last() time.Time { return p.End().Add(-time.Nanosecond) }
+
 // String returns a name like hour:2026-12-25T14, day:2026-12-25 or month:2026-12.
 func (p Period) String() string { return string(p.Unit) + ":" + p.Start().Format(layouts[p.Unit]) }
 

@@ -50,6 +50,13 @@ func earlier(a, b time.Time) time.Time {
 	return b
 }
 
+func later(a, b time.Time) time.Time {
+	if a.After(b) {
+		return a
+	}
+	return b
+}
+
 func (p *plan) widen(u Unit) {
 	p.since = u.At(p.since).Start()
 	p.until = ceiling(u, p.until)
@@ -139,15 +146,9 @@ func (stored periods) isComplete(parent Period, since time.Time) bool {
 	if parent.Unit == Month {
 		unit = Day
 	}
-	var total, ofParts Counts
-	for _, s := range stored.within(parent.Unit, parent.Start(), parent.End()) {
-		total = s.Counts
-	}
+	total := countsOf(stored.within(parent.Unit, parent.Start(), parent.End()))
 	parts := stored.within(unit, parent.Start(), parent.End())
-	for _, s := range parts {
-		ofParts.Add(s.Counts)
-	}
-	if total == ofParts {
+	if total == countsOf(parts) {
 		return true
 	}
 	hasOldest := len(parts) > 0 && parts[0].Period == stored[unit][0].Period

@@ -1,6 +1,7 @@
 package usage
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -32,6 +33,7 @@ type queue struct {
 	base      int64 // number of the writer's entries before the first one here
 	entries   []queued
 	written   int // how many of them the store has confirmed
+	sent      int // how many of them the store may have got
 	lastWrite time.Time
 	marks     []mark // where the writer's hours begin, to tell from when a store has lost entries
 }
@@ -53,7 +55,10 @@ func (q *queue) waiting() []queued { return q.entries[q.written:] }
 
 // push adds entries to a queue in which none wait.
 func (q *queue) push(entries []queued, now time.Time) {
-	if now.Sub(q.lastWrite) > writerPause {
+	if len(entries) == 0 {
+		return
+	}
+	if len(q.entries) == 0 && now.Sub(q.lastWrite) > writerPause {
 		*q = queue{writer: rand.Text(), lastWrite: now}
 	}
 	q.entries = append(q.entries, entries...)
@@ -84,6 +89,7 @@ func (q *queue) nextBatch(now time.Time) Batch {
 // write writes a batch from nextBatch. If the store has lost entries that the queue no longer has, it returns the
 // start of their first hour.
 func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Time, err error) {
+	q.sent = max(q.sent, q.written+len(b.Entries))
 	position, err := s.Add(ctx, b)
 	now := time.Now()
 	switch {
@@ -93,7 +99,7 @@ func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Ti
 		return lostFrom, errNoProgress
 	case position < q.base:
 		lostFrom = q.hourAt(position).Start()
-		*q = queue{writer: rand.Text(), entries: q.entries, lastWrite: now}
+		*q = queue{writer: rand.Text(), entries: q.entries, sent: q.sent, lastWrite: now}
 		return lostFrom, nil
 	}
 	written := min(int(position-q.base), len(q.entries))
@@ -106,10 +112,29 @@ func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Ti
 	return lostFrom, nil
 }
 
-// needsCheck reports whether written entries are due to be forgotten, so that the store has to confirm them once more.
-func (q *queue) needsCheck(now time.Time) bool {
-	return q.written > 0 && now.Sub(q.entries[q.written-1].writtenAt) > keepWritten
+// dropUnconfirmed drops the entries that were sent, but that the store doesn't confirm now. If there are any, it
+// returns the start of their first hour, and those that the queue still had.
+func (q *queue) dropUnconfirmed(ctx context.Context, s Storage) (lostFrom time.Time, dropped []queued, err error) {
+	if q.sent == 0 {
+		return lostFrom, nil, nil
+	}
+	now := time.Now()
+	end := q.base + int64(q.sent)
+	position, err := s.Add(ctx, Batch{Writer: q.writer, After: end, Hour: Hour.At(now), Finest: Hour})
+	if err != nil || position >= end {
+		return lostFrom, nil, err
+	}
+
+	dropped = q.entries[max(0, position-q.base):q.sent]
+	lostFrom = slices.MinFunc(dropped, byHour).hour.Start()
+	if position < q.base {
+		lostFrom = q.hourAt(position).Start()
+	}
+	*q = queue{writer: rand.Text(), entries: q.entries[q.sent:], lastWrite: now}
+	return lostFrom, dropped, nil
 }
+
+func byHour(a, b queued) int { return cmp.Compare(a.hour.start, b.hour.start) }
 
 // forget drops the written entries that are too old or too many.
 func (q *queue) forget(now time.Time) {
@@ -128,6 +153,7 @@ func (q *queue) forget(now time.Time) {
 	q.entries = q.entries[n:]
 	q.base += int64(n)
 	q.written -= n
+	q.sent -= n
 	if len(q.entries) == 0 {
 		q.entries = nil
 	}

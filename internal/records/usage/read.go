@@ -23,59 +23,56 @@ var ErrTooManyRows = errors.New("the answer would have more than 320,000 rows; a
 // Read returns the usage of all gateways. It has this gateway's requests up to now, and those of the others up to
 // a few seconds ago.
 func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
-	lacks := m.flushForRead(ctx)
-	stored, err := readPeriods(ctx, m.config.Storage)
+	now := time.Now() // before the flush, which then has written everything up to it
+	own := m.flushForRead(ctx)
+	s, err := readState(ctx, m.config.Lists)
 	if err != nil {
 		return Answer{}, unreadable(err)
 	}
-	p := stored.plan(q, time.Now())
+	s.beats = slices.DeleteFunc(s.beats, func(b storedBeat) bool { return b.row.Key == m.pulse.key })
+	s.beats = append(s.beats, storedBeat{heartbeat: own})
+
+	stored, err := m.periods(ctx)
+	if err != nil {
+		return Answer{}, unreadable(err)
+	}
+	p := stored.plan(q, now)
 	rows, err := m.rows(ctx, q, p.periods)
 	if err != nil {
 		return Answer{}, err
 	}
-	losses, err := m.lossesWithin(ctx, p.since, p.until)
+
+	lacks, err := m.lacksWithin(ctx, p, s, stored, now)
 	if err != nil {
 		return Answer{}, unreadable(err)
 	}
-	if m.config.Private {
-		lacks = append(lacks, "Usage is kept in memory, so this is only what this gateway has served since "+timeText(m.started)+".")
+	if q.Project == uuid.Nil && fallsShort(rows, p.periods) {
+		lacks = append(lacks, "The rows don't add up to the stored totals: the store has evicted or deleted some sums.")
 	}
-	return Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(lacks, p.lacks, losses)}, nil
+	return Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(p.lacks, lacks)}, nil
 }
 
-// lossesWithin returns sentences about the usage of a time that never reached the Storage, or was lost there.
-func (m *Meter) lossesWithin(ctx context.Context, since, until time.Time) (losses []string, err error) {
-	gaps, err := m.gapsWithin(ctx, since, until)
-	if err != nil {
-		return nil, err
+// fallsShort reports whether the rows of all projects have less than the periods, which were read before them.
+func fallsShort(rows []Row, periods []Summary) bool {
+	var total Counts
+	for _, row := range rows {
+		total.Add(row.Counts)
 	}
-	const maxGapsShown = 5
-	for _, g := range gaps[:min(len(gaps), maxGapsShown)] {
-		losses = append(losses, g.String())
-	}
-	if len(gaps) > maxGapsShown {
-		losses = append(losses, fmt.Sprintf("There are %d later gaps.", len(gaps)-maxGapsShown))
-	}
-	silent, err := m.config.Silent(ctx)
-	if text := silenceText(silent, until); text != "" {
-		losses = append(losses, text)
-	}
-	return losses, err
+	return countsOf(periods).minus(total) != Counts{}
 }
 
 func unreadable(err error) error { return fmt.Errorf("usage can't be read: %w", err) }
 
-// flushForRead writes this gateway's sums, or says that they are missing.
-func (m *Meter) flushForRead(ctx context.Context) (lacks []string) {
+// flushForRead writes this gateway's sums, and returns how far they are stored.
+func (m *Meter) flushForRead(ctx context.Context) heartbeat {
 	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
+
 	err := m.Flush(ctx)
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if err == nil || m.err == nil { // a few seconds may always be missing
-		return nil
+	if err != nil && ctx.Err() != nil {
+		err = m.Err() // it may only be slow, and a few seconds may always be missing
 	}
-	return []string{"Usage can't be written, so the requests since " + timeText(m.behind) + " still wait in the gateways."}
+	return m.heartbeat(err)
 }
 
 func (m *Meter) rows(ctx context.Context, q Query, periods []Summary) ([]Row, error) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/rand"
 	"fmt"
+	"log/slog"
 	"slices"
 	"testing"
 	"time"
@@ -43,7 +44,7 @@ func TestRead_CoversTheTimeOrSaysWhatItLacks(t *testing.T) {
 		}{
 			{Query{}, 9*24 + 13, ""},
 			{Query{Until: at("2000-02-01 00:00")}, 31 * 24, ""},
-			{Query{Since: at("1999-01-01 00:00")}, 40*24 + 13, ""},
+			{Query{Since: at("1999-01-01 00:00")}, 40*24 + 13, "Counting began at 2000-01-01 00:00:00 UTC"},
 			{Query{Since: at("2000-01-30 00:00"), Until: at("2000-02-08 03:00")}, 9*24 + 3, ""},
 			{Query{Since: at("2000-02-09 14:10"), Until: at("2000-02-09 14:20")}, 1, ""},
 			{Query{Since: at("2000-02-03 14:00"), Until: at("2000-02-04 01:00")}, 11, ""},
@@ -60,7 +61,7 @@ func TestRead_CoversTheTimeOrSaysWhatItLacks(t *testing.T) {
 	})
 }
 
-func TestRead_NamesGatewaysThatMayStillHaveSums(t *testing.T) {
+func TestRead_NamesSilentGatewaysOfAnOlderRelease(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		m := s.gateway()
 		m.config.Silent = func(context.Context) ([]Silence, error) {
@@ -69,7 +70,7 @@ func TestRead_NamesGatewaysThatMayStillHaveSums(t *testing.T) {
 		sleep(4 * time.Hour)
 		wantRequests(t, m, Query{Until: at("2000-01-01 02:00")}, 0, "")
 		wantRequests(t, m, Query{Until: at("2000-01-01 03:00")}, 0, "Gateway early has crashed or can't reach the store, so its usage after 2000-01-01 02:30:00 UTC may be missing.")
-		wantRequests(t, m, Query{}, 0, "may be missing, and so may that of 1 more.")
+		wantRequests(t, m, Query{}, 0, "Gateway late has crashed")
 	})
 }
 
@@ -162,7 +163,10 @@ func TestShed_KeepsThisMonthAndAllTotals(t *testing.T) {
 		var steps []string
 		for removed := true; removed; {
 			var err error
-			if removed, err = Shed(t.Context(), s); err != nil {
+			if removed, err = ShedHours(t.Context(), s); err == nil && !removed {
+				removed, err = ShedDays(t.Context(), s, 20*keyBytes, slog.New(slog.NewTextHandler(&s.log, nil)))
+			}
+			if err != nil {
 				t.Fatal(err)
 			}
 			stored, _ := readPeriods(t.Context(), s)
@@ -172,30 +176,8 @@ func TestShed_KeepsThisMonthAndAllTotals(t *testing.T) {
 		if !slices.Equal(steps, want) {
 			t.Errorf("hours, days and months after each step: %q", steps)
 		}
+		if s.log.Count("days of usage were deleted") != 2 || s.log.Count("first=2000-02-01 last=2000-02-29") != 1 {
+			t.Errorf("log:\n%s", &s.log)
+		}
 	})
-}
-
-func TestCopy_AddsOnlyWhatIsNew(t *testing.T) {
-	a, b := InMemory(), InMemory()
-	fill(t, a, at("2000-01-31 00:00"), at("2000-02-02 00:00"), time.Hour)
-	if err := a.Remove(t.Context(), Day.At(at("2000-01-31 00:00"))); err != nil { // only its month has it
-		t.Fatal(err)
-	}
-	copyAndWant := func(from, to Storage, want string) {
-		t.Helper()
-		err := Copy(t.Context(), from, to)
-		stored, _ := readPeriods(t.Context(), to)
-		var got []int64
-		for _, s := range slices.Concat(stored[Day], stored[Month]) {
-			got = append(got, s.Requests)
-		}
-		if err != nil || fmt.Sprint(got) != want {
-			t.Errorf("days and months have %v, want %s; error %v", got, want, err)
-		}
-	}
-	copyAndWant(a, b, "[24 24 24]")
-	copyAndWant(a, b, "[24 24 24]")
-	fill(t, b, at("2000-02-01 23:00"), at("2000-02-02 02:00"), time.Hour)
-	copyAndWant(a, b, "[25 2 24 27]")
-	copyAndWant(b, a, "[25 2 24 27]")
 }

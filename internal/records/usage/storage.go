@@ -43,12 +43,16 @@ type Batch struct {
 	Writer  string // never used by two at once
 	After   int64  // number of the writer's entries before these
 	Hour    Period
-	Finest  Unit // the entries are added to the periods of this unit and the longer ones
+	Finest  Unit // the entries are added to the periods of this unit and the longer ones...
+	Only    bool // ...or only to that of this unit
 	Entries []Entry
 }
 
 // Periods returns the periods that the entries are added to, the longest first.
 func (b Batch) Periods() (periods []Period) {
+	if b.Only {
+		return []Period{b.Finest.At(b.Hour.Start())}
+	}
 	for _, unit := range []Unit{Month, Day, Hour} {
 		periods = append(periods, unit.At(b.Hour.Start()))
 		if unit == b.Finest {
@@ -80,5 +84,5 @@ type Selection struct {
 type Room struct {
 	Short     bool  // the audit history has given way, and that isn't enough
 	HourBytes int64 // for all hours
-	DayBytes  int64 // for all days, but those of this month always stay
+	DayBytes  int64 // for all days in a gateway's memory, but those of this month always stay
 }

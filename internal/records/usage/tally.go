@@ -18,11 +18,13 @@ const (
 
 // Request is a fact about a request.
 type Request struct {
-	Time    time.Time // of arrival
+	Time    time.Time
 	Project uuid.UUID
 	Caller  Caller
 	Outcome Outcome
 	Limit   Limit // that has refused it
+
+	Reserved bool // it takes the place of a reservation
 }
 
 // Outcome is what happened to a request.
@@ -30,7 +32,7 @@ type Outcome int
 
 // The outcomes.
 const (
-	Admitted      Outcome = iota // to the API
+	Admitted      Outcome = iota // to the API, and perhaps sent to it
 	Failed                       // after it was admitted, so such a request is added twice
 	LockPermitted                // and within the limits
 	Refused                      // by a limit
@@ -151,6 +153,6 @@ func (t *tally) entries() []queued {
 		}
 		all = append(all, queued{hour: Period{Hour, key.hour}, Entry: e})
 	}
-	slices.SortFunc(all, func(a, b queued) int { return cmp.Compare(a.hour.start, b.hour.start) })
+	slices.SortFunc(all, byHour)
 	return all
 }

@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"encoding/json"
+	"log/slog"
 	"time"
 
 	"github.com/google/uuid"
@@ -15,7 +16,7 @@ import (
 func (h *historyTables) Usage() usage.Storage { return usageTables{h} }
 
 // Shed implements history.Shedder. It removes all hours, and no days: deleting rows would give locks no room.
-func (h *historyTables) Shed(ctx context.Context) (removed bool, err error) {
+func (h *historyTables) Shed(ctx context.Context, _ *slog.Logger) (removed bool, err error) {
 	err = h.db.With(ctx, func(conn *pgx.Conn) error {
 		return conn.QueryRow(ctx, `SELECT EXISTS (SELECT FROM gateway_audit.usage_hours)`).Scan(&removed)
 	})

@@ -75,7 +75,7 @@ func (l listKeys) Get(ctx context.Context, list string, keys []lists.Key) ([][]b
 }
 
 func (l listKeys) Swap(ctx context.Context, list string, perGroup int, changes []lists.Change) ([]lists.Outcome, error) {
-	args := []any{perGroup, lists.MaxRows}
+	args := []any{perGroup, lists.MaxRows, lists.IsEssential(list)}
 	for _, c := range changes {
 		args = append(args, c.String(), c.Old, c.New)
 	}

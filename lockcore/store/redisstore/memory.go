@@ -1,23 +1,21 @@
 package redisstore
 
-import (
-	"strconv"
-
-	"github.com/redis/go-redis/v9"
-)
+import "strconv"
 
 // memory is what INFO says about a server's memory, in bytes. A number that it doesn't show is negative.
 type memory struct{ limit, used int64 }
 
-func memoryOf(info *redis.InfoCmd) memory {
+func memoryOf(found info) memory {
 	number := func(name string) int64 {
-		n, err := strconv.ParseInt(info.Item("Memory", name), 10, 64)
+		n, err := strconv.ParseInt(found["Memory"][name], 10, 64)
 		if err != nil {
 			return -1
 		}
 		return n
 	}
-	return memory{limit: number("maxmemory"), used: number("used_memory")}
+
+	buffers := max(0, number("mem_not_counted_for_evict")) // of replicas and the AOF; Redis doesn't compare those with its limit
+	return memory{limit: number("maxmemory"), used: number("used_memory") - buffers}
 }
 
 func (m memory) isUnlimited() bool { return m.limit == 0 }

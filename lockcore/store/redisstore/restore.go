@@ -142,7 +142,7 @@ func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []l
 	}
 
 	t.releaseBytes += size
-	switch m := memoryOf(server.InfoMap(ctx, "memory")); {
+	switch m := memoryOf(server.InfoMap(ctx, "memory").Val()); {
 	case m.isUnlimited():
 		return true
 	case !m.isKnown():

@@ -3,13 +3,16 @@ package redisstore
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // Default sizes of the history, in bytes. A Redis that hides its limit may have only 30 MB, and evict leases beyond it.
@@ -21,35 +24,90 @@ const (
 // Shares of maxmemory, in percent.
 const (
 	historyPercent = 75 // if Redis uses more, the history shrinks
-	fullPercent    = 95 // if it uses more, usage gives way too
+	fullPercent    = 95 // if it uses more, the hours of usage are deleted too
+	daysPercent    = 5  // the days of past months are deleted only if they take more
 )
 
-// Room implements history.Storage.
-func (h historyKeys) Room(ctx context.Context) (room history.Room, err error) {
+const (
+	smallestMemory = 30 << 20         // bytes; the least that a Redis which hides its limit is taken to have
+	evictionAge    = 10 * time.Second // for so long after an eviction, Redis counts as evicting
+)
+
+var (
+	_ history.Shedder  = historyKeys{}
+	_ history.Assessor = historyKeys{}
+)
+
+// info returns the INFO of the history's server. It's empty if that is forbidden.
+func (h historyKeys) info(ctx context.Context) (_ info, err error) {
 	server := h.client
 	if cluster, ok := server.(*redis.ClusterClient); ok {
 		if server, err = cluster.MasterForKey(ctx, segmentsKey); err != nil {
-			return room, err
+			return nil, err
 		}
 	}
-	reply := server.InfoMap(ctx)
-	if err := reply.Err(); err != nil && !isInfoForbidden(err) {
-		return room, err
+	found, err := server.InfoMap(ctx).Result()
+	if err != nil && !isInfoForbidden(err) {
+		return nil, err
 	}
-	number := func(name string) (int64, bool) {
-		n, err := strconv.ParseInt(reply.Item("Memory", name), 10, 64)
-		return n, err == nil
+	return found, nil
+}
+
+// memory also reports whether the server has evicted keys since the last look.
+func (h historyKeys) memory(ctx context.Context) (m memory, evicted bool, err error) {
+	found, err := h.info(ctx)
+	if err != nil {
+		return m, false, err
 	}
-	limit, showsLimit := number("maxmemory")
-	used, showsUse := number("used_memory")
+	return memoryOf(found), h.evictions.haveRisen(found["Server"]["run_id"], found["Stats"]["evicted_keys"]), nil
+}
+
+// Room implements history.Storage.
+func (h historyKeys) Room(ctx context.Context) (history.Room, error) {
+	m, evicted, err := h.memory(ctx)
 	switch {
-	case showsLimit && limit == 0:
+	case err != nil:
+		return history.Room{}, err
+	case m.isUnlimited():
 		return history.Room{Spare: history.Unlimited, DefaultSize: historySize}, nil
-	case !showsLimit || !showsUse:
-		evicts := h.evictions.haveRisen(reply.Item("Server", "run_id"), reply.Item("Stats", "evicted_keys"))
-		return history.Room{Spare: history.Unlimited, Full: evicts, DefaultSize: hiddenHistorySize}, nil
+	case !m.isKnown():
+		return history.Room{Spare: history.Unlimited, Full: evicted, DefaultSize: hiddenHistorySize}, nil
 	}
-	return history.Room{Spare: limit/100*historyPercent - used, Full: used > limit/100*fullPercent, DefaultSize: historySize}, nil
+	return history.Room{Spare: m.spare(historyPercent), Full: m.spare(fullPercent) < 0, DefaultSize: historySize}, nil
+}
+
+// Shed implements history.Shedder. People bill by days, so those stay until locks really suffer.
+func (h historyKeys) Shed(ctx context.Context, log *slog.Logger) (bool, error) {
+	if removed, err := usage.ShedHours(ctx, h.Usage()); removed || err != nil {
+		return removed, err
+	}
+	m, _, err := h.memory(ctx)
+	if err != nil || m.isUnlimited() {
+		return false, err
+	}
+
+	// A server that hides its limit has just refused a write or evicted a key: there are no other signs.
+	refuses := !m.isKnown() || m.used > m.limit
+	if !refuses && !h.evictions.areRecent() {
+		return false, nil
+	}
+	size := m.limit
+	if !m.isKnown() {
+		size = max(m.used, smallestMemory)
+	}
+	return usage.ShedDays(ctx, h.Usage(), size/100*daysPercent, log)
+}
+
+// UsageRisks implements history.Assessor.
+func (h historyKeys) UsageRisks(ctx context.Context) (risks []string, err error) {
+	found, err := h.info(ctx)
+	if policy := found["Memory"]["maxmemory_policy"]; policy != "" && policy != "noeviction" {
+		risks = append(risks, fmt.Sprintf("this Redis evicts keys, so usage can be lost: set its maxmemory-policy to noeviction (it is %s)", policy))
+	}
+	if found["Persistence"]["aof_enabled"] == "0" {
+		risks = append(risks, "this Redis loses usage when it restarts, or all since its last snapshot: set appendonly to yes")
+	}
+	return risks, err
 }
 
 // isInfoForbidden tells a Redis without INFO from one that is only unavailable for a moment.
@@ -63,6 +121,7 @@ type evictions struct {
 	known  bool
 	server string // another one has a count of its own
 	count  int64
+	rose   time.Time // when it last did
 }
 
 // haveRisen reports whether the server has evicted keys since the last call.
@@ -74,7 +133,16 @@ func (e *evictions) haveRisen(server, digits string) bool {
 	e.known = err == nil
 	e.server = server
 	e.count = count
+	if risen {
+		e.rose = time.Now()
+	}
 	return risen
+}
+
+func (e *evictions) areRecent() bool {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return time.Since(e.rose) < evictionAge
 }
 
 // markFull makes an error about lack of memory a history.ErrFull. Redis 6 puts the script's name before the code.

@@ -33,9 +33,6 @@ var (
 // Usage implements history.Host.
 func (h historyKeys) Usage() usage.Storage { return usageKeys{h.client} }
 
-// Shed implements history.Shedder.
-func (h historyKeys) Shed(ctx context.Context) (bool, error) { return usage.Shed(ctx, h.Usage()) }
-
 // usageKeys implements usage.Storage.
 type usageKeys struct{ client redis.UniversalClient }
 

@@ -1,13 +1,23 @@
 package redisstore
 
 import (
+	"context"
+	"crypto/rand"
+	"fmt"
+	"log/slog"
+	"net"
+	"strings"
 	"testing"
+	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/records/usage/usagetest"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -25,7 +35,7 @@ func TestUsage_GivesWayInAFullRedis(t *testing.T) {
 		}
 	}
 	wantRoom(server.URL(), usage.Room{HourBytes: 32 << 20})
-	wantRoom("redis://"+relay.HideLimit(t, server.Addr), usage.Room{HourBytes: 2 << 20, DayBytes: 4 << 20})
+	wantRoom("redis://"+relay.HideLimit(t, server.Addr), usage.Room{HourBytes: 2 << 20})
 
 	keys := newHistoryKeys(client)
 	usagetest.FillPastAndPresent(t, keys.Usage())
@@ -34,4 +44,127 @@ func TestUsage_GivesWayInAFullRedis(t *testing.T) {
 	}
 	wantRoom(server.URL(), usage.Room{Short: true, HourBytes: 32 << 20})
 	usagetest.WantAfterShedding(t, keys.Usage(), keys.Shed, usage.Day, usage.Month, usage.Month)
+}
+
+func TestUsage_DaysAreNotDeletedInVain(t *testing.T) {
+	t.Parallel()
+	client := redistest.Start(t, "--appendonly", "no").Client(t)
+	keys := newHistoryKeys(client)
+	addPastDay := func(projects int) {
+		b := usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(time.Now().AddDate(0, -2, 0)), Finest: usage.Day}
+		for range projects {
+			b.Entries = append(b.Entries, usagetest.Requests(uuid.New(), 1))
+		}
+		usagetest.AddAll(t, keys.Usage(), b)
+	}
+	var log testkit.Log
+	shedsAt := func(percent int64) bool {
+		t.Helper()
+		client.ConfigSet(t.Context(), "maxmemory", fmt.Sprint(usedMemory(t, client)*100/percent))
+		defer client.ConfigSet(t.Context(), "maxmemory", "0")
+		removed, err := keys.Shed(t.Context(), slog.New(slog.NewTextHandler(&log, nil)))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return removed
+	}
+
+	client.Set(t.Context(), "other data", strings.Repeat("x", 8<<20), 0)
+	addPastDay(100)
+	if shedsAt(110) {
+		t.Error("a full Redis has lost days that take next to nothing")
+	}
+	addPastDay(5000)
+	if shedsAt(96) {
+		t.Error("days were deleted although Redis accepts writes")
+	}
+	if !shedsAt(110) || log.Count("days of usage were deleted") != 1 {
+		t.Errorf("large days stay in a full Redis; log:\n%s", &log)
+	}
+	usagetest.WantAfterShedding(t, keys.Usage(), keys.Shed, usage.Month)
+}
+
+func TestRoom_IgnoresTheBufferOfAStalledReplica(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "16mb", "--repl-diskless-sync-delay", "0")
+	client := server.Client(t)
+	replica, err := new(net.Dialer).DialContext(t.Context(), "tcp", server.Addr)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer replica.Close() //nolint:errcheck // it never reads
+	fmt.Fprint(replica, "SYNC\r\n")
+	testkit.Eventually(t, "the replica is connected", func() bool {
+		return client.InfoMap(t.Context()).Item("Replication", "connected_slaves") == "1"
+	})
+
+	value := strings.Repeat("x", 1<<20)
+	testkit.Eventually(t, "the replica's buffer is larger than the limit", func() bool {
+		client.Set(t.Context(), "data", value, 0)
+		return usedMemory(t, client) > 16<<20
+	})
+	if room, err := newHistoryKeys(client).Room(t.Context()); err != nil || room.Full || room.Spare < 0 {
+		t.Errorf("room %+v, error %v", room, err)
+	}
+}
+
+func TestUsage_FullRedisLearnsWhatIsMissing(t *testing.T) {
+	t.Parallel()
+	keys := newHistoryKeys(redistest.Start(t, "--appendonly", "no", "--maxmemory", "1").Client(t))
+	start := func(name string) *usage.Meter {
+		return usage.Start(usage.Config{Storage: keys.Usage(), Lists: keys.Lists(), Gateway: name, Logger: slog.New(slog.DiscardHandler)})
+	}
+	other := start("other")
+	defer other.Close(t.Context())
+
+	stopping := start("stopping")
+	stopping.Add(usage.Request{Time: time.Now(), Project: uuid.New()})
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	go stopping.Close(ctx)
+	testkit.Eventually(t, "answers name the gateway that can't write its last usage", func() bool {
+		answer, _ := other.Read(t.Context(), usage.Query{})
+		return strings.Contains(fmt.Sprint(answer.Lacks), "Gateway stopping has crashed, or stopped before its last write")
+	})
+}
+
+func TestUsage_MonthIsExactOrSaysSo(t *testing.T) {
+	t.Parallel()
+	usagetest.RunFaults(t, [2]usagetest.Server{faultyServer(t), faultyServer(t)}, 2)
+}
+
+func TestUsage_MonthIsExactOrSaysSoForManySeeds(t *testing.T) {
+	testkit.Long(t)
+	usagetest.RunFaults(t, [2]usagetest.Server{faultyServer(t), faultyServer(t)}, 50)
+}
+
+func faultyServer(t *testing.T) usagetest.Server {
+	ctx := t.Context()
+	client := redistest.Start(t, "--appendonly", "no").Client(t)
+	keys := newHistoryKeys(client)
+	check := func(err error) {
+		if err != nil {
+			t.Error(err)
+		}
+	}
+
+	return usagetest.Server{
+		Place: usage.Place{Usage: keys.Usage(), Lists: keys.Lists()},
+		Empty: func() { check(client.FlushAll(ctx).Err()) },
+		Snapshot: func() func() {
+			dumps := map[string]string{}
+			for _, key := range client.Keys(ctx, "*").Val() {
+				dumps[key] = client.Dump(ctx, key).Val()
+			}
+			return func() {
+				check(client.FlushAll(ctx).Err())
+				for key, dump := range dumps {
+					check(client.Restore(ctx, key, 0, dump).Err())
+				}
+			}
+		},
+		SetFull: func(full bool) {
+			check(client.ConfigSet(ctx, "maxmemory", map[bool]string{true: "1", false: "0"}[full]).Err())
+		},
+	}
 }

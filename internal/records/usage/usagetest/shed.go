@@ -3,6 +3,7 @@ package usagetest
 import (
 	"context"
 	"crypto/rand"
+	"log/slog"
 	"slices"
 	"testing"
 	"time"
@@ -23,11 +24,11 @@ func FillPastAndPresent(t *testing.T, s usage.Storage) {
 }
 
 // WantAfterShedding calls shed until it removes nothing, and checks the units of the periods that are left, sorted by name.
-func WantAfterShedding(t *testing.T, s usage.Storage, shed func(context.Context) (bool, error), want ...usage.Unit) {
+func WantAfterShedding(t *testing.T, s usage.Storage, shed func(context.Context, *slog.Logger) (bool, error), want ...usage.Unit) {
 	t.Helper()
 	for removed := true; removed; {
 		var err error
-		if removed, err = shed(t.Context()); err != nil {
+		if removed, err = shed(t.Context(), slog.New(slog.DiscardHandler)); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -32,6 +32,7 @@ func Run(t *testing.T, s usage.Storage) {
 		run  func(checker)
 	}{
 		{"adds to hour, day and month", checker.addsToPeriods},
+		{"adds to one period only", checker.addsToOnePeriod},
 		{"a repeated write counts once", checker.countsOnce},
 		{"writers at the same time", checker.concurrentWriters},
 		{"keeps the busiest callers", checker.keepsBusiestCallers},
@@ -140,6 +141,22 @@ func (c checker) addsToPeriods() {
 		want.Requests += 5
 		if got := c.summary(p); got.Counts != want.Counts || got.Bytes < 200 || got.Bytes > 2000 {
 			c.Errorf("the summary of %s has %v and %d bytes", p, got.Counts, got.Bytes)
+		}
+	}
+}
+
+func (c checker) addsToOnePeriod() {
+	project := uuid.New()
+	requests := map[usage.Unit]int64{usage.Hour: 1, usage.Day: 2, usage.Month: 4}
+	for unit, n := range requests {
+		b := c.batch(Requests(project, n))
+		b.Finest = unit
+		b.Only = true
+		AddAll(c, c.s, b)
+	}
+	for _, p := range c.batch().Periods() {
+		if got, total := c.read(p)[project].Requests, c.summary(p).Requests; got != requests[p.Unit] || total != got {
+			c.Errorf("%s has %d requests, and a total of %d", p, got, total)
 		}
 	}
 }

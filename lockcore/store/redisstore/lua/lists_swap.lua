@@ -2,7 +2,8 @@
 --
 -- KEYS  1 {audit}{lists}:<list>        hash: '<group>/<name>' -> JSON
 --       2 {audit}{lists}:<list>:sizes  hash: group -> number of its rows
--- ARGV  1 most rows of a group  2 most rows of the list  3... key, old value and new value of each row; '' for none
+-- ARGV  1 most rows of a group  2 most rows of the list  3 '1' to write even if Redis is full
+--       4... key, old value and new value of each row; '' for none
 -- Returns for each row: 0 applied, 1 outdated, 2 no room.
 
 local function swap(key, old, new)
@@ -30,8 +31,12 @@ local function swap(key, old, new)
   return 0
 end
 
+if ARGV[3] == '1' then
+  redis.call('PERSIST', KEYS[1]) -- a full server refuses the first write of a script, unless it needs no memory, but none after it
+end
+
 local outcomes = {}
-for i = 3, #ARGV, 3 do
+for i = 4, #ARGV, 3 do
   outcomes[#outcomes + 1] = swap(ARGV[i], ARGV[i + 1], ARGV[i + 2])
 end
 return outcomes

@@ -7,7 +7,8 @@
 --       3 {audit}{usage}:periods         hash: period -> the five counts of all projects, bytes, entries since compaction
 --       4 {audit}{usage}:callers:<hour>  hash: project -> a line for each caller, the busiest first: its five counts,
 --                                        the requests that it may have sent before, its kind and its id
---       5... {audit}{usage}:<period>     hash: project -> its numbers; the month, perhaps the day, perhaps the hour
+--       5... {audit}{usage}:<period>     hash: project -> its numbers; the month, perhaps the day, perhaps the hour.
+--                                        A copy names only one of them
 -- ARGV  1 writer  2 number of its entries before these  3 seconds to remember a writer  4 callers of a project
 --       5... project, numbers and callers of each entry
 -- Returns how many of the writer's entries were added so far.

@@ -1,0 +1,72 @@
+package usage
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+)
+
+// Calls may fail for so long before usage counts as unavailable. Limits lag by as much anyway.
+const tolerance = 10 * time.Second
+
+// outcomes follows the reads or the writes of a Meter.
+type outcomes struct {
+	err       error // of the last one
+	succeeded time.Time
+}
+
+// lasting returns the last error, unless there was a success a short time ago.
+func (o outcomes) lasting() error {
+	if time.Since(o.succeeded) < tolerance {
+		return nil
+	}
+	return o.err
+}
+
+// Unavailable returns an error while limits per day and month can't be enforced, because usage can't be read or
+// written. Right after the start, it waits for the first attempt.
+func (m *Meter) Unavailable() error {
+	<-m.tried
+
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if err := cmp.Or(m.writes.lasting(), m.reads.lasting()); err != nil {
+		return fmt.Errorf("usage is unavailable: %w", err)
+	}
+	return nil
+}
+
+func (m *Meter) noteRead(err error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.reads.err = err
+	if err == nil {
+		m.reads.succeeded = time.Now()
+	}
+}
+
+// reportWrite notes the result of a write, and logs the start and the end of an outage.
+func (m *Meter) reportWrite(err error) {
+	m.mu.Lock()
+	before := m.writes.err
+	m.writes.err = err
+	dropped := m.dropped
+	m.mu.Unlock()
+
+	switch {
+	case err != nil && before == nil:
+		m.config.Logger.Warn("usage waits in memory until it can be written", "error", err)
+	case err == nil && before != nil:
+		m.config.Logger.Info("usage is written again", "requests_dropped_since_start", dropped)
+	}
+}
+
+// Err returns an error while usage can't be written.
+func (m *Meter) Err() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.writes.err != nil {
+		return fmt.Errorf("usage can't be written: %w", m.writes.err)
+	}
+	return nil
+}

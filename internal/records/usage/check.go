@@ -1,0 +1,24 @@
+package usage
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// Check reads and writes usage, but stores neither a count nor the start of counting. It writes zeros to an hour that
+// has expired, so that a gateway removes it if this process doesn't.
+func Check(ctx context.Context, p Place) error {
+	if _, err := readSide(ctx, p); err != nil {
+		return err
+	}
+
+	hour := Hour.At(time.Unix(0, 0))
+	if err := addOnly(ctx, p.Usage, hour, []Entry{{Project: uuid.Max}}); err != nil {
+		return err
+	}
+	_, err := readSums(ctx, p.Usage, hour)
+	return errors.Join(err, p.Usage.Remove(ctx, hour))
+}

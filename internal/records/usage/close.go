@@ -1,0 +1,63 @@
+package usage
+
+import (
+	"cmp"
+	"context"
+	"slices"
+)
+
+// Close writes the last sums, and tells the other gateways that there are no more. It tries until ctx ends, and then
+// logs the sums that may be missing.
+func (m *Meter) Close(ctx context.Context) {
+	m.stop()
+	<-m.stopped
+	m.turn <- struct{}{}
+	defer func() { <-m.turn }()
+
+	if !m.pulse.sent && !m.hasUnwritten() {
+		return
+	}
+	err := m.writeLast(ctx)
+	if err != nil {
+		m.config.Logger.Warn("shutting down: the last usage waits for the store, until the shutdown timeout", "error", err)
+	}
+	for err != nil && ctx.Err() == nil {
+		pause(ctx, retryInterval)
+		if ctx.Err() == nil {
+			err = m.writeLast(ctx)
+		}
+	}
+	if err == nil {
+		return
+	}
+
+	unwritten := slices.Concat(m.queue.waiting(), m.takeOpen().entries())
+	if len(unwritten) == 0 {
+		m.config.Logger.Warn("the store wasn't told that this gateway's usage is written, so answers will say that some may be missing", "error", err)
+		return
+	}
+	m.config.Logger.Error("the last usage could not be written in time", "error", err, "sums", len(unwritten))
+	m.logSums(unwritten)
+}
+
+// writeLast stores a last heartbeat after each attempt, because there may be no time for another. A full Redis
+// accepts that.
+func (m *Meter) writeLast(ctx context.Context) error {
+	if err := m.checkStore(ctx); err != nil {
+		return err
+	}
+	err := m.writeSums(ctx)
+
+	last := m.heartbeat(err)
+	last.Ended = last.Reported
+	last.Complete = err == nil
+	return cmp.Or(err, m.beat(ctx, last))
+}
+
+// logSums leaves the operator what is needed to correct a bill.
+func (m *Meter) logSums(sums []queued) {
+	for _, e := range sums {
+		m.config.Logger.Warn("usage that may be missing", "project_id", e.Project.String(), "hour", e.hour.Start(),
+			"requests", e.Requests, "failed", e.Failed, "limited", e.Limited, "lock_requests", e.LockRequests, "lock_limited", e.LockLimited)
+	}
+}

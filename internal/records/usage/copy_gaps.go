@@ -1,0 +1,111 @@
+package usage
+
+import (
+	"context"
+	"slices"
+	"time"
+)
+
+// side is the source or the target of a copy, as it was before.
+type side struct {
+	Place
+	state
+	stored periods
+	gaps   []gap
+	began  time.Time // now if it's empty
+	used   time.Time // by a gateway, for the last time; zero if it's empty
+}
+
+func readSide(ctx context.Context, p Place) (s side, err error) {
+	s.Place = p
+	if s.state, err = readState(ctx, p.Lists); err != nil {
+		return s, err
+	}
+	if s.stored, err = readPeriods(ctx, p.Usage); err != nil {
+		return s, err
+	}
+	if s.gaps, err = readGaps(ctx, p.Lists); err != nil {
+		return s, err
+	}
+
+	s.began = s.stored.began(s.origin, time.Now())
+	s.used = s.Began
+	if len(s.beats) > 0 {
+		s.used = s.beats[0].Reported
+	}
+	for _, unit := range []Unit{Hour, Day, Month} { // older gateways leave only their sums
+		if all := s.stored[unit]; len(all) > 0 {
+			if last := all[len(all)-1]; last.Start().After(s.used) {
+				s.used = last.End()
+			}
+			break
+		}
+	}
+	return s, nil
+}
+
+func (s side) isEmpty() bool { return s.used.IsZero() }
+
+// gapsBetween returns the times of which the target may lack usage after a copy, although neither side has a gap.
+func gapsBetween(source, target side) (found []gap) {
+	first, second := source, target
+	if target.began.Before(source.began) {
+		first, second = target, source
+	}
+
+	uncounted := func(from, until time.Time) {
+		if until.Sub(from) > longestMove {
+			found = append(found, gap{Cause: causeCopy, From: from, Until: until})
+		}
+	}
+	uncounted(first.used, second.began)
+	if !target.isEmpty() && target.began.After(source.began) { // it may have been tried once, long ago
+		uncounted(later(source.used, target.used), time.Now())
+	}
+
+	if since, apart := countedApart(source, target); apart {
+		if g, overlap := countedByBoth(source.stored, target.stored, since); overlap {
+			found = append(found, g)
+		}
+	}
+	return found
+}
+
+// countedApart reports whether each side may have usage that the other lacks, and since when.
+func countedApart(source, target side) (since time.Time, apart bool) {
+	isRepeat := target.SourceUsed.Equal(source.used)
+	switch {
+	case target.isEmpty() || isRepeat:
+		return since, false
+	case !source.began.Equal(target.began):
+		return since, true
+	}
+
+	lastCopy := later(source.SourceUsed, target.SourceUsed)
+	return lastCopy, !lastCopy.IsZero() && source.used.After(lastCopy) && target.used.After(lastCopy)
+}
+
+// countedByBoth returns the time in which both sides have usage. Its counts can't be added, because one side may
+// have those of the other.
+func countedByBoth(a, b periods, since time.Time) (g gap, found bool) {
+	ofB := b.finest()
+	for _, p := range a.finest() {
+		overlaps := func(other Summary) bool { return other.Start().Before(p.End()) && p.Start().Before(other.End()) }
+		if p.End().After(since) && slices.ContainsFunc(ofB, overlaps) {
+			g = gap{Cause: causeApart, From: p.Start(), Until: p.last()}.joined(g)
+		}
+	}
+	return g, g.Cause != ""
+}
+
+// finest returns the days of each month, or the month itself if some of them are gone.
+func (stored periods) finest() (all []Summary) {
+	for _, month := range stored[Month] {
+		days := stored.within(Day, month.Start(), month.End())
+		if countsOf(days) != month.Counts {
+			days = []Summary{month}
+		}
+		all = append(all, days...)
+	}
+	return all
+}

@@ -1,0 +1,161 @@
+package usage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+func newServer(t *testing.T) *server {
+	return &server{t: t, lists: lists.InMemory(), storage: InMemory()}
+}
+
+func (s *server) copyTo(to *server) (lacks string) {
+	s.t.Helper()
+	said, err := Copy(s.t.Context(), Place{s, s.lists}, Place{to, to.lists})
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return strings.Join(said, " ")
+}
+
+// serve runs a gateway for a moment.
+func (s *server) serve(requests int) {
+	m := s.gateway()
+	admit(m, billing, ada, requests)
+	time.Sleep(time.Second)
+	m.Close(s.t.Context())
+	s.forget(m)
+}
+
+func TestCopy_AddsOnlyWhatIsNew(t *testing.T) {
+	inBubble(t, func(t *testing.T, a *server) {
+		b := newServer(t)
+		copyAndWant := func(from, to *server, want string) {
+			t.Helper()
+			from.copyTo(to)
+			stored, _ := readPeriods(t.Context(), to)
+			var got []int64
+			for _, s := range slices.Concat(stored[Day], stored[Month]) {
+				got = append(got, s.Requests)
+			}
+			if fmt.Sprint(got) != want {
+				t.Errorf("days and months have %v, want %s", got, want)
+			}
+		}
+		lastOfJanuary := Day.At(at("2000-01-31 00:00"))
+
+		fill(t, a, at("2000-01-31 00:00"), at("2000-02-02 00:00"), time.Hour)
+		copyAndWant(a, b, "[24 24 24 24]")
+		copyAndWant(a, b, "[24 24 24 24]")
+		_ = a.Remove(t.Context(), lastOfJanuary) // only its month has it
+		copyAndWant(a, newServer(t), "[24 24 24]")
+		copyAndWant(b, a, "[24 24 24 24]")
+
+		fill(t, a, at("2000-02-03 00:00"), at("2000-02-03 01:00"), time.Hour)
+		fill(t, b, at("2000-02-01 23:00"), at("2000-02-02 02:00"), time.Hour)
+		copyAndWant(a, b, "[24 25 2 1 24 28]")
+		copyAndWant(b, a, "[24 25 2 1 24 28]")
+	})
+}
+
+func TestCopy_SaysWhatTheTargetLacks(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, c := range map[string]struct {
+		before func(from, to *server) // from has 10 requests
+		want   int64
+		lacks  string
+	}{
+		"a move": {func(*server, *server) { time.Sleep(longestMove) }, 10, ""},
+		"a move back": {func(from, to *server) {
+			to.serve(0)
+			from.copyTo(to)
+			to.serve(1)
+			to.copyTo(from)
+			from.serve(1)
+		}, 12, ""},
+		"an old backup into an empty store": {func(*server, *server) { time.Sleep(day) }, 10, "from 2000-01-01 00:00:01 UTC to 2000-01-02 00:00:01 UTC may be missing"},
+		"an old backup into a store that began later": {func(_, to *server) {
+			time.Sleep(day)
+			to.serve(3)
+		}, 13, "filled from a copy"},
+		"an old backup into a store that was tried before it": {func(from, to *server) {
+			to.serve(0)
+			from.serve(0)
+			time.Sleep(day)
+		}, 10, "filled from a copy"},
+		"an old backup into its own store": {func(from, to *server) {
+			from.copyTo(to)
+			running := to.gateway()
+			to.copyTo(from)
+			time.Sleep(day)
+			admit(running, billing, ada, 3)
+			running.Close(to.t.Context())
+			to.forget(running)
+			sleep(2 * silentAge)
+			m := to.gateway() // it removes the heartbeat that the backup still has
+			sleep(writeInterval)
+			m.Close(to.t.Context())
+		}, 13, ""},
+		"both have counted the same day": {func(_, to *server) { to.serve(3) }, 10, "to 2000-01-01 23:59:59 UTC may be too low"},
+		"both have counted since the last copy": {func(from, to *server) {
+			from.copyTo(to)
+			from.serve(1)
+			to.serve(2)
+		}, 12, "may be too low"},
+		"a crash in the source": {func(from, _ *server) {
+			from.forget(from.gateway())
+			time.Sleep(2 * silentAge)
+		}, 10, "Gateway g2 has crashed"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, from *server) {
+				to := newServer(t)
+				from.serve(10)
+				c.before(from, to)
+				for range 2 {
+					from.copyTo(to)
+				}
+				wantRequests(t, to.gateway(), Query{}, c.want, c.lacks)
+			})
+		})
+	}
+}
+
+func TestCopy_InterruptedSaysSo(t *testing.T) {
+	inBubble(t, func(t *testing.T, from *server) {
+		to := newServer(t)
+		from.serve(10)
+		to.full = true
+		if _, err := Copy(context.Background(), Place{from, from.lists}, Place{to, to.lists}); !errors.Is(err, errAway) {
+			t.Fatal(err)
+		}
+		m := to.gateway()
+		wantRequests(t, m, Query{}, 0, "A copy into this store hasn't finished")
+
+		to.set(func() { to.full = false })
+		from.copyTo(to)
+		wantRequests(t, m, Query{}, 10, "")
+	})
+}
+
+func TestCopy_RunningGatewayDoesNotAddWhatWasCopied(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		m := s.gateway()
+		admit(m, billing, ada, 10)
+		sleep(writeInterval)
+
+		backup := newServer(t)
+		s.copyTo(backup)
+		s.set(func() { s.storage = InMemory() })
+		backup.copyTo(s)
+		admit(m, billing, ada, 1)
+		wantRequests(t, m, Query{}, 11, "the store has lost it")
+	})
+}

@@ -1,0 +1,214 @@
+package usage
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/kv"
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		crashed := s.gateway()
+		admit(crashed, billing, ada, 3)
+		sleep(beatInterval + time.Second)
+		admit(crashed, billing, ada, 1)
+		s.forget(crashed)
+
+		m := s.gateway()
+		sleep(silentAge)
+		wantRequests(t, m, Query{}, 3, "Gateway g1 has crashed or can't reach the store, so its usage after 2000-01-01 00:00:30 UTC may be missing.")
+		sleep(3 * time.Hour)
+		s.forget(m) // its own gap ends when the next gateway starts
+
+		fill(t, s, at("2000-02-01 00:00"), at("2001-03-01 00:00"), 10*24*time.Hour)
+		january := Query{Until: at("2000-02-01 00:00")}
+		for _, step := range []struct {
+			at    string
+			want  int64
+			lacks string
+		}{
+			{"2000-01-08 00:00", 3, "Gateway g1 has crashed, or stopped before its last write, so its usage from 2000-01-01 00:00:30 UTC to 2000-01-01 01:00"},
+			{"2001-02-20 00:00", 3, "Gateway g1 has crashed"},
+		} {
+			time.Sleep(time.Until(at(step.at)))
+			m = s.gateway()
+			sleep(writeInterval)
+			wantRequests(t, m, january, step.want, step.lacks)
+			m.Close(t.Context())
+			s.forget(m)
+		}
+
+		time.Sleep(time.Until(at("2001-04-01 00:00")))
+		m = s.gateway()
+		wantRequests(t, m, Query{Since: at("2000-02-01 00:00")}, 40, "")
+		fill(t, s, time.Now(), time.Now().Add(time.Hour), time.Hour)
+		sleep(2 * silentAge)
+		if left, err := readState(t.Context(), s.lists); err != nil || len(left.beats) > 2 {
+			t.Errorf("after the month has expired, there are the heartbeats %+v; error %v", left.beats, err)
+		}
+	})
+}
+
+func TestHeartbeat_GapEndsWhenItsGatewayHasWritten(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		full := &server{t: t, lists: s.lists, storage: s.storage}
+		m, other := full.gateway(), s.gateway()
+		full.setAway(true)
+		admit(m, billing, ada, 5)
+		sleep(writeInterval)
+		wantRequests(t, other, Query{}, 0, "Gateway g1 can't write its usage, so its requests since 2000-01-01 00:00:00 UTC still wait")
+
+		sleep(3 * time.Hour)
+		wantRequests(t, other, Query{Since: at("2000-01-01 02:00")}, 0, "still wait")
+		full.setAway(false)
+		sleep(writeInterval)
+		wantRequests(t, other, Query{}, 5, "")
+	})
+}
+
+func TestHeartbeat_MonthIsCompleteOnceAllHaveWrittenIt(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		s.gateway().Close(t.Context())
+		time.Sleep(time.Until(at("2000-02-01 00:00")) - time.Second)
+		m, other := s.gateway(), s.gateway()
+		admit(other, billing, ada, 1)
+
+		january := Query{Until: at("2000-02-01 00:00")}
+		sleep(2 * time.Second)
+		wantRequests(t, m, january, 0, "Gateway g3 hasn't written its usage after 2000-01-31 23:59:59 UTC yet")
+		sleep(writeInterval)
+		wantRequests(t, m, january, 1, "")
+	})
+}
+
+func TestHeartbeat_CrashLoopLeavesFewRows(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		for range maxUnfinished + 30 {
+			s.forget(s.gateway())
+			time.Sleep(time.Second)
+		}
+		sleep(silentAge)
+		m := s.gateway()
+		sleep(writeInterval)
+
+		wantRequests(t, m, Query{}, 0, "A gateway has crashed, or stopped before its last write, so its usage from 2000-01-01 00:00:00 UTC")
+		if left, err := readState(t.Context(), s.lists); err != nil || len(left.beats) != maxUnfinished+1 {
+			t.Errorf("%d heartbeats; error %v", len(left.beats), err)
+		}
+	})
+}
+
+func TestMeter_SendsNothingAgainAfterAWeekWithoutTheStore(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		m := s.gateway()
+		admit(m, billing, ada, 5)
+		sleep(writeInterval)
+		s.setAway(true)
+		s.forget(m) // without its ticks, the week passes at once
+		time.Sleep(WriterAge + time.Hour)
+		s.setAway(false)
+		fill(t, s, time.Now(), time.Now().Add(time.Hour), time.Hour) // a new writer makes the store forget the old ones
+
+		wantRequests(t, m, Query{}, 6, "the store has lost it")
+	})
+}
+
+func TestGaps_BeyondTheLimitAreJoined(t *testing.T) {
+	in := lists.InMemory()
+	for day := range maxGaps + 2 {
+		from := newYear.AddDate(0, 0, day)
+		if err := (gap{Cause: causeLost, From: from, Until: from}).store(t.Context(), in); err != nil {
+			t.Fatal(err)
+		}
+	}
+	all, err := readGaps(t.Context(), in)
+	all = joinOverlapping(all)
+	if last := all[len(all)-1]; err != nil || len(all) != maxGaps+1 || last.Until.Sub(last.From) != 24*time.Hour {
+		t.Errorf("%d gaps, the last is %+v; error %v", len(all), last, err)
+	}
+}
+
+func TestRead_SaysWhenCountingBegan(t *testing.T) {
+	for name, c := range map[string]struct {
+		before func(*testing.T, *server)
+		want   int64
+		lacks  string
+	}{
+		"a new store": {func(*testing.T, *server) {}, 0, "Counting began at 2000-01-20 12:30:00 UTC"},
+		"after a check": {func(t *testing.T, s *server) {
+			if err := Check(t.Context(), Place{s, s.lists}); err != nil {
+				t.Fatal(err)
+			}
+		}, 0, "Counting began at 2000-01-20 12:30:00 UTC"},
+		"days of an older release": {func(t *testing.T, s *server) {
+			fill(t, s, at("2000-01-10 09:00"), at("2000-01-12 00:00"), 24*time.Hour)
+		}, 2, "Counting began at 2000-01-10 00:00:00 UTC"},
+		"whose first days are gone": {func(t *testing.T, s *server) {
+			fill(t, s, at("2000-01-10 09:00"), at("2000-01-12 00:00"), 24*time.Hour)
+			_ = s.Remove(t.Context(), Day.At(at("2000-01-10 09:00")))
+		}, 2, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, s *server) {
+				c.before(t, s)
+				time.Sleep(time.Until(at("2000-01-20 12:30")))
+				s.gateway().Close(t.Context())
+				time.Sleep(time.Hour)
+				m := s.gateway()
+				wantRequests(t, m, Query{}, c.want, c.lacks)
+				wantRequests(t, m, Query{Since: at("2000-01-20 13:00")}, 0, "")
+			})
+		})
+	}
+}
+
+func TestRead_NoticesSumsThatAreDeleted(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		fill(t, s, newYear, at("2000-01-04 00:00"), 24*time.Hour)
+		time.Sleep(time.Until(at("2000-01-20 00:00")))
+		m := s.gateway()
+
+		month := Month.At(newYear)
+		db := s.storage.(local).db //nolint:errcheck,forcetypeassert // InMemory returns one
+		_ = db.Update(func(tx kv.Tx) { tx.Drop(sumsBucket(month)) })
+		wantRequests(t, m, Query{}, 0, "The rows don't add up to the stored totals")
+
+		_ = s.Remove(t.Context(), month)
+		_ = s.Remove(t.Context(), Day.At(at("2000-01-02 00:00")))
+		sleep(2 * writeInterval)
+		sleep(idleInterval)
+		wantRequests(t, s.gateway(), Query{}, 0, "Some usage from 2000-01-02 00:00:00 UTC to 2000-01-02 23:59:59 UTC is missing")
+	})
+}
+
+func TestUnavailable_AfterTenSecondsOfFailures(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		s.perDay = 1000
+		m := s.gateway()
+		serve := func(when string, want error) {
+			t.Helper()
+			admit(m, billing, ada, 1)
+			sleep(writeInterval)
+			if err := m.Unavailable(); !errors.Is(err, want) {
+				t.Errorf("%s: %v", when, err)
+			}
+		}
+
+		serve("at first", nil)
+		s.setAway(true)
+		serve("after one failure", nil)
+		serve("after 10 s", errAway)
+		if err := s.gateway().Unavailable(); !errors.Is(err, errAway) {
+			t.Errorf("at a gateway that starts meanwhile: %v", err)
+		}
+		s.setAway(false)
+		serve("afterwards", nil)
+
+		s.set(func() { s.full = true })
+		serve("after one failed write", nil)
+		serve("while only reads work", errAway)
+	})
+}

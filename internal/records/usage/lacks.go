@@ -1,0 +1,75 @@
+package usage
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+)
+
+const maxGapsShown = 5
+
+// lacksWithin returns sentences about the usage of a plan's time that never reached the Storage, or was lost there.
+// The state has to be from before the rows were read. Otherwise it could vouch for sums that came later.
+func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods, now time.Time) (lacks []string, err error) {
+	switch began := stored.began(s.origin, now); {
+	case m.config.Private:
+		lacks = append(lacks, "Usage is kept in memory, so this is only what this gateway has served since "+timeText(m.started)+".")
+	case p.since.Before(began):
+		lacks = append(lacks, "Counting began at "+timeText(began)+"; if there were earlier requests, they aren't included.")
+	}
+	if s.Unfinished {
+		lacks = append(lacks, "A copy into this store hasn't finished; if it was interrupted, run gateway store copy again.")
+	}
+
+	all, err := m.allGaps(ctx, s, p.until, now)
+	if err != nil {
+		return nil, err
+	}
+	all = joinOverlapping(slices.DeleteFunc(all, func(g gap) bool { return !g.overlaps(p.since, p.until) }))
+	for _, g := range all[:min(len(all), maxGapsShown)] {
+		lacks = append(lacks, g.String())
+	}
+	if len(all) > maxGapsShown {
+		lacks = append(lacks, fmt.Sprintf("There are %d later gaps.", len(all)-maxGapsShown))
+	}
+	return lacks, nil
+}
+
+// allGaps returns the gaps of all gateways, for an answer that ends at until.
+func (m *Meter) allGaps(ctx context.Context, s state, until, now time.Time) ([]gap, error) {
+	own := m.ownGaps() // first: a gap that is stored meanwhile must not be missed
+	all, err := readGaps(ctx, m.config.Lists)
+	if err != nil {
+		return nil, err
+	}
+	all = append(all, own...)
+
+	for _, b := range s.beats {
+		if g, found := b.gap(until, now); found {
+			all = append(all, g)
+		}
+	}
+
+	silent, err := m.config.Silent(ctx)
+	for _, older := range silent {
+		all = append(all, gap{Cause: causeSilent, Gateway: older.Gateway, From: older.LastReport, Until: now})
+	}
+	return all, err
+}
+
+// joinOverlapping sorts gaps, the earliest first. Several gateways may have noticed the same loss.
+func joinOverlapping(all []gap) (joined []gap) {
+	slices.SortStableFunc(all, func(a, b gap) int { return a.From.Compare(b.From) })
+	for _, g := range all {
+		same := slices.IndexFunc(joined, func(other gap) bool {
+			return other.Cause == g.Cause && other.Gateway == g.Gateway && !other.Until.Before(g.From)
+		})
+		if same < 0 {
+			joined = append(joined, g)
+		} else {
+			joined[same] = g.joined(joined[same])
+		}
+	}
+	return joined
+}

@@ -1,0 +1,73 @@
+package usage
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+var originKey = lists.Key{Group: "store", Name: "origin"}
+
+// origin says where the usage in a store comes from.
+type origin struct {
+	Began time.Time `json:"began"` // when counting did
+
+	// The last copy into the store.
+	Copied     time.Time `json:"copied,omitzero"`      // when it started
+	SourceUsed time.Time `json:"source_used,omitzero"` // until when gateways had used its source
+	Unfinished bool      `json:"unfinished,omitzero"`
+}
+
+func changeOrigin(ctx context.Context, in lists.Storage, change func(*origin)) error {
+	_, err := lists.Merge(ctx, in, stateList, lists.MaxRows, []lists.Key{originKey}, func(_ lists.Key, old []byte) []byte {
+		o := decode[origin](old)
+		change(&o)
+		return encode(o)
+	})
+	return err
+}
+
+// begin stores when counting began, unless the store knows.
+func begin(ctx context.Context, in lists.Storage, began time.Time) error {
+	return changeOrigin(ctx, in, func(o *origin) { o.Began = cmp.Or(o.Began, began.UTC()) })
+}
+
+// began returns when counting began. Older gateways didn't store that, so their first day has to tell.
+func (stored periods) began(o origin, now time.Time) time.Time {
+	months := stored[Month]
+	switch {
+	case !o.Began.IsZero():
+		return o.Began
+	case len(months) == 0:
+		return now
+	}
+
+	first := months[0]
+	days := stored.within(Day, first.Start(), first.End())
+	if len(days) == 0 || countsOf(days) != first.Counts {
+		return first.Start()
+	}
+	return days[0].Start()
+}
+
+// lastBefore returns a time up to which a store is complete, if it's a snapshot from before t.
+func (stored periods) lastBefore(t, began time.Time) time.Time {
+	for _, unit := range []Unit{Hour, Day} {
+		for _, s := range slices.Backward(stored[unit]) {
+			if !s.End().After(t) {
+				return s.Start()
+			}
+		}
+	}
+	return earlier(cmp.Or(began, t), t)
+}
+
+func countsOf(all []Summary) (total Counts) {
+	for _, s := range all {
+		total.Add(s.Counts)
+	}
+	return total
+}

@@ -1,0 +1,237 @@
+package usagetest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+// Server is a real server, with the faults that it can have.
+type Server struct {
+	usage.Place
+	Empty    func()
+	Snapshot func() (restore func())
+	SetFull  func(bool)
+}
+
+// events can happen to a deployment, in any order. Each leaves it with running gateways and a working store.
+var events = []struct {
+	name     string
+	harmless bool // no answer may warn afterwards
+	happen   func(*deployment)
+}{
+	{"a rolling restart", true, (*deployment).restartInTurn},
+	{"a short outage", true, (*deployment).shortOutage},
+	{"lost replies", true, (*deployment).loseReplies},
+	{"a store that is full for a while", true, (*deployment).fullForAWhile},
+	{"a move with store copy", true, (*deployment).moveWithCopy},
+	{"a backup that is restored over its own store", true, (*deployment).restoreOverItself},
+	{"a killed gateway", false, (*deployment).killOne},
+	{"a gateway that stops while it's cut off", false, (*deployment).stopCutOff},
+	{"a gateway that stops while the store is full", false, (*deployment).stopWhileFull},
+	{"an emptied store", false, (*deployment).emptyStore},
+	{"an old snapshot", false, (*deployment).restoreSnapshot},
+	{"a moved history", false, (*deployment).moveWithoutCopy},
+	{"a restored backup", false, (*deployment).restoreBackup},
+}
+
+// RunFaults checks through random events that a month's answer is never too high, and that it's either exact or says
+// that it's incomplete. After harmless events, it's exact and says nothing. Each round has each event once as its
+// first. The servers are emptied.
+func RunFaults(t *testing.T, servers [2]Server, rounds int) {
+	outside, stop := startOutside()
+	defer stop()
+
+	for seed := range rounds * len(events) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			servers[0].Empty()
+			synctest.Test(t, func(t *testing.T) {
+				random := rand.New(rand.NewPCG(uint64(seed), 1)) //nolint:gosec // repeatable
+				d := &deployment{t: t, random: random, outside: outside, servers: servers, sent: map[monthOf]int64{}}
+				defer d.killAll()
+				d.live(seed % len(events))
+			})
+		})
+	}
+}
+
+func (d *deployment) live(first int) {
+	// Counting begins with the year, and the events are around the end of January.
+	january := usage.Month.At(time.Now())
+	d.startAll()
+	d.serve(time.Minute)
+	d.stopAll()
+	time.Sleep(time.Until(january.End()) - d.upTo(10*time.Minute))
+	d.startAll()
+
+	harmless := true
+	for next, more := first, true; more; next, more = d.random.IntN(len(events)), d.oneIn(2) {
+		d.serve(d.upTo(time.Minute))
+		d.t.Log(time.Now().UTC(), events[next].name)
+		events[next].happen(d)
+		harmless = harmless && events[next].harmless
+	}
+	d.serve(d.upTo(time.Minute))
+
+	// The gateways that answer have seen none of it.
+	for _, pause := range []time.Duration{90 * time.Second, 7 * 24 * time.Hour} {
+		d.stopAll()
+		time.Sleep(pause)
+		d.startAll()
+		d.wait(6 * time.Second)
+		d.checkMonth(january, harmless)
+		d.checkMonth(usage.Month.At(january.End()), harmless)
+	}
+}
+
+func (d *deployment) restartInTurn() {
+	for i := range d.gateways {
+		d.gateways[i].stop()
+		d.gateways[i] = d.start()
+		d.serve(d.upTo(20 * time.Second))
+	}
+}
+
+// shortOutage also restarts a gateway, which has to wait for the store.
+func (d *deployment) shortOutage() {
+	links := d.links()
+	setCut := func(cut bool) {
+		for _, l := range links {
+			l.cut.Store(cut)
+		}
+	}
+
+	setCut(true)
+	d.serve(d.upTo(3 * time.Minute))
+	time.AfterFunc(shutdownTimeout/2, func() { setCut(false) })
+	d.gateways[0].stop()
+	d.gateways[0] = d.start()
+}
+
+func (d *deployment) loseReplies() {
+	for _, l := range d.links() {
+		l.lossy.Store(true)
+	}
+	d.serve(d.upTo(time.Minute))
+	d.restartInTurn()
+}
+
+func (d *deployment) fullForAWhile() {
+	d.setFull(true)
+	d.serve(d.upTo(3 * time.Minute))
+	d.setFull(false)
+}
+
+func (d *deployment) moveWithCopy() {
+	d.stopAll()
+	from := d.link()
+	d.move()
+	d.copy(from.place(), d.link().place())
+	d.startAll()
+}
+
+// restoreOverItself loses a day in between, as a full Redis does.
+func (d *deployment) restoreOverItself() {
+	backup := d.backUp()
+	d.serve(d.upTo(time.Minute))
+	d.stopAll()
+	d.must(d.link().Remove(d.t.Context(), usage.Day.At(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))))
+	d.copy(backup, d.link().place())
+	d.startAll()
+}
+
+func (d *deployment) killOne() {
+	d.gateways[0].kill()
+	d.gateways[0] = d.start()
+}
+
+func (d *deployment) stopCutOff() {
+	d.gateways[0].link.cut.Store(true)
+	d.serve(d.upTo(10 * time.Minute))
+	d.gateways[0].stop()
+	d.gateways[0] = d.start()
+}
+
+func (d *deployment) stopWhileFull() {
+	d.setFull(true)
+	d.serve(d.upTo(time.Minute))
+	d.gateways[0].stop()
+	d.setFull(false)
+	d.gateways[0] = d.start()
+}
+
+func (d *deployment) emptyStore() {
+	d.serve(d.upTo(3 * time.Minute))
+	d.somehowDuring(func() { d.outside.run(d.servers[0].Empty) })
+}
+
+// restoreSnapshot goes back far enough for the gateways to have been replaced.
+func (d *deployment) restoreSnapshot() {
+	var restore func()
+	d.outside.run(func() { restore = d.servers[0].Snapshot() })
+	if d.oneIn(2) {
+		d.restartInTurn()
+	}
+	d.serve(2*time.Minute + d.upTo(3*time.Minute))
+	d.somehowDuring(func() { d.outside.run(restore) })
+}
+
+// moveWithoutCopy may make up for the copy later.
+func (d *deployment) moveWithoutCopy() {
+	d.stopAll()
+	from := d.link()
+	d.move()
+	d.startAll()
+	if d.oneIn(2) {
+		d.serve(d.upTo(3 * time.Minute))
+		d.copy(from.place(), d.link().place())
+	}
+}
+
+func (d *deployment) restoreBackup() {
+	backup := d.backUp()
+	d.serve(d.upTo(3 * time.Minute))
+	d.stopAll()
+	time.Sleep(time.Hour) // a younger backup looks like a move
+	d.startAll()
+	d.serve(d.upTo(time.Minute))
+
+	d.somehowDuring(func() {
+		d.outside.run(d.servers[0].Empty)
+		if d.oneIn(2) {
+			d.wait(d.upTo(time.Minute))
+		}
+		d.copy(backup, d.link().place())
+	})
+}
+
+// backUp stops the gateways meanwhile, as the manual says, or doesn't.
+func (d *deployment) backUp() usage.Place {
+	if d.oneIn(2) {
+		d.stopAll()
+		defer d.startAll()
+	}
+	backup := usage.Place{Usage: usage.InMemory(), Lists: lists.InMemory()}
+	d.copy(d.link().place(), backup)
+	return backup
+}
+
+// somehowDuring lets a fault happen while the gateways run, are stopped, or have been killed.
+func (d *deployment) somehowDuring(fault func()) {
+	switch d.random.IntN(3) {
+	case 0:
+		fault()
+		return
+	case 1:
+		d.stopAll()
+	default:
+		d.killAll()
+	}
+	fault()
+	d.startAll()
+}

@@ -1,0 +1,106 @@
+package usagetest
+
+import (
+	"context"
+	"errors"
+	"sync"
+	"sync/atomic"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+// outside runs functions outside of a synctest bubble. So real servers can be used from one, whose clock stands still
+// meanwhile.
+type outside struct {
+	mu    sync.Mutex
+	calls chan func()
+	done  chan struct{}
+}
+
+func startOutside() (o *outside, stop func()) {
+	o = &outside{calls: make(chan func()), done: make(chan struct{})}
+	go func() {
+		for call := range o.calls {
+			func() {
+				defer func() { o.done <- struct{}{} }() // also if it ends the test
+				call()
+			}()
+		}
+	}()
+	return o, func() { close(o.calls) }
+}
+
+func (o *outside) run(call func()) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	o.calls <- call
+	<-o.done
+}
+
+var errCut = errors.New("the link to the store is cut")
+
+// link is a gateway's way to a server. It implements usage.Storage, and what usage needs of lists.Storage.
+type link struct {
+	lists.Storage
+
+	outside *outside
+	to      usage.Place
+	cut     atomic.Bool
+	lossy   atomic.Bool // every third reply to a write is lost
+	writes  atomic.Int64
+}
+
+func (l *link) place() usage.Place { return usage.Place{Usage: l, Lists: l} }
+
+func call[T any](l *link, do func(context.Context) (T, error)) (result T, err error) {
+	if l.cut.Load() {
+		return result, errCut
+	}
+	l.outside.run(func() { result, err = do(context.Background()) })
+	return result, err
+}
+
+func write[T any](l *link, do func(context.Context) (T, error)) (T, error) {
+	result, err := call(l, do)
+	if l.lossy.Load() && l.writes.Add(1)%3 == 0 {
+		var none T
+		return none, errCut
+	}
+	return result, err
+}
+
+func (l *link) Add(_ context.Context, b usage.Batch) (int64, error) {
+	return write(l, func(ctx context.Context) (int64, error) { return l.to.Usage.Add(ctx, b) })
+}
+
+func (l *link) Periods(context.Context) ([]usage.Summary, error) { return call(l, l.to.Usage.Periods) }
+
+func (l *link) Read(_ context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
+	_, err := call(l, func(ctx context.Context) (any, error) { return nil, l.to.Usage.Read(ctx, s, visit) })
+	return err
+}
+
+func (l *link) Compact(_ context.Context, hour usage.Period) error {
+	_, err := write(l, func(ctx context.Context) (any, error) { return nil, l.to.Usage.Compact(ctx, hour) })
+	return err
+}
+
+func (l *link) Remove(_ context.Context, p usage.Period) error {
+	_, err := write(l, func(ctx context.Context) (any, error) { return nil, l.to.Usage.Remove(ctx, p) })
+	return err
+}
+
+func (l *link) Rows(_ context.Context, list, group string) ([]lists.Row, error) {
+	return call(l, func(ctx context.Context) ([]lists.Row, error) { return l.to.Lists.Rows(ctx, list, group) })
+}
+
+func (l *link) Get(_ context.Context, list string, keys []lists.Key) ([][]byte, error) {
+	return call(l, func(ctx context.Context) ([][]byte, error) { return l.to.Lists.Get(ctx, list, keys) })
+}
+
+func (l *link) Swap(_ context.Context, list string, perGroup int, changes []lists.Change) ([]lists.Outcome, error) {
+	return write(l, func(ctx context.Context) ([]lists.Outcome, error) {
+		return l.to.Lists.Swap(ctx, list, perGroup, changes)
+	})
+}
