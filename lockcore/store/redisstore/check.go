@@ -54,7 +54,8 @@ func (s *Store) checkInfo(found info) error {
 	case policy != "noeviction":
 		return fmt.Errorf("%w (it is %s)", errMayEvict, policy)
 	}
-	if found["Persistence"]["aof_enabled"] == "0" {
+	// While Redis loads its append-only file, it reports that it has none.
+	if persistence := found["Persistence"]; persistence["aof_enabled"] == "0" && persistence["loading"] != "1" {
 		s.warnOnce("this Redis loses its leases when it restarts, so a lock may get two owners: set appendonly to yes")
 	}
 	return nil

@@ -43,6 +43,18 @@ func TestCheckInfo(t *testing.T) {
 	}
 }
 
+func TestCheckInfo_WarnsOfLostLeasesOnlyAfterLoading(t *testing.T) {
+	t.Parallel()
+	for loading, want := range map[string]bool{"0": true, "1": false} {
+		log := &testkit.Log{}
+		s := &Store{log: slog.New(slog.NewTextHandler(log, nil))}
+		must(t, s.checkInfo(info{"Persistence": {"aof_enabled": "0", "loading": loading}}))
+		if strings.Contains(log.String(), "appendonly") != want {
+			t.Errorf("loading:%s: %s", loading, log)
+		}
+	}
+}
+
 func TestExplain_SuggestsAClientCertificateOnlyWithTLS(t *testing.T) {
 	t.Parallel()
 	for url, want := range map[string]bool{"rediss://host": true, "redis://host": false} {
