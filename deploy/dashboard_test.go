@@ -9,8 +9,11 @@ import (
 
 type dashboard struct {
 	Panels []struct {
-		Title   string
-		Targets []struct{ Expr, LegendFormat string }
+		Type, Title string
+		Targets     []struct{ Expr, LegendFormat string }
+		FieldConfig struct {
+			Defaults struct{ Thresholds struct{ Steps []any } }
+		}
 	}
 	Templating struct {
 		List []struct{ Name, Query string }
@@ -71,5 +74,16 @@ func TestDashboard_KeySetPanelsShowIssuers(t *testing.T) {
 	}
 	if panels == 0 {
 		t.Error("no panel shows key sets")
+	}
+}
+
+func TestDashboard_AvoidsMisleadingDefaultsOfGrafana(t *testing.T) {
+	for _, panel := range readDashboard(t).Panels {
+		if panel.Type == "stat" && len(panel.FieldConfig.Defaults.Thresholds.Steps) == 0 {
+			t.Errorf("%s has no thresholds, so it turns red at 80", panel.Title)
+		}
+		if panel.Type == "table" && len(panel.Targets) > 1 {
+			t.Errorf("%s shows only one of its queries at a time: join them", panel.Title)
+		}
 	}
 }

@@ -142,7 +142,7 @@ func allFeatures(t *testing.T) settings {
 		"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"),
 		"GATEWAY_JWKS_URL": publish(t, http.StatusOK, keySet),
 		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {locks_per_minute: 10}\n"+ // little, so that it's nearly reached soon
-			issuer+lockQuota(smallPlan, 100)+"    requests_per_month: 1\n"),
+			issuer+lockQuota(smallPlan, 100)+"    requests_per_day: 1\n    requests_per_month: 1\n"),
 	}
 }
 
@@ -160,7 +160,7 @@ func sendUsualRequests(t *testing.T, g *gateway) {
 	}
 }
 
-// smallPlan is a project that allFeatures gives one request a month.
+// smallPlan is a project that allFeatures gives one request a day and a month.
 var smallPlan = uuid.New()
 
 func useUpMonth(t *testing.T, g *gateway) {
@@ -191,6 +191,17 @@ func TestDashboard_HasDataInEveryPanel(t *testing.T) {
 		nearlyReachQuota(t, g)
 		p.scrape(g, onPostgres)
 	}
+	if alerts := p.firing(readAlerts(t)); len(alerts) > 0 {
+		t.Errorf("alerts fire on a normal day: %v", alerts)
+	}
+
+	// Some panels are empty on a normal day.
+	makeJobOverdue(t, g)
+	makeJobFail(t, g)
+	nearlyReachQuota(t, g)
+	useUpMonth(t, g)
+	p.scrape(g, onPostgres)
+
 	var dashboard struct {
 		Panels []struct {
 			Title   string
@@ -230,9 +241,6 @@ func TestDashboard_HasDataInEveryPanel(t *testing.T) {
 		if v.Type == "query" && len(p.query(query)) == 0 {
 			t.Errorf("the variable %s has no values", v.Query)
 		}
-	}
-	if alerts := p.firing(readAlerts(t)); len(alerts) > 0 {
-		t.Errorf("alerts fire on a normal day: %v", alerts)
 	}
 }
 
