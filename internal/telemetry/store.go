@@ -25,6 +25,7 @@ type Store struct {
 	failures             *prometheus.CounterVec
 	decisions            *prometheus.CounterVec
 	verdicts             map[verdictOf]prometheus.Counter // the series of decisions; spares a lookup by labels
+	onlyCounted          prometheus.Counter               // the series of requests without a command
 	reservations, claims prometheus.Counter
 	clock                *clock
 }
@@ -95,6 +96,7 @@ func NewStore(breaker *store.CircuitBreaker, tracing *Tracing) *Store {
 			s.verdicts[verdictOf{op, verdict}] = s.decisions.WithLabelValues(op.String(), verdict.String())
 		}
 	}
+	s.onlyCounted = s.verdicts[verdictOf{lockcore.NoOp, lockcore.NoResult}]
 	return s
 }
 
@@ -137,7 +139,7 @@ func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command loc
 }
 
 // CountFromBlock counts a forwarded request that the store had counted ahead, as if it had decided it now.
-func (s *Store) CountFromBlock() { s.verdicts[verdictOf{lockcore.NoOp, lockcore.NoResult}].Inc() }
+func (s *Store) CountFromBlock() { s.onlyCounted.Inc() }
 
 // Ping implements store.Store.
 func (s *Store) Ping(ctx context.Context) error { return s.breaker.Ping(ctx) }

@@ -100,7 +100,8 @@ func (s *Store) ask(ctx context.Context, b *block, charge ratelimit.Charge) (sto
 	return d, err
 }
 
-// expire returns the rest of a block, and forgets it.
+// expire returns the rest of a block. It forgets the block unless the project is still busy, so that the next burst gets
+// a whole block at once.
 func (s *Store) expire(charge ratelimit.Charge, b *block) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -109,7 +110,8 @@ func (s *Store) expire(charge ratelimit.Charge, b *block) {
 	}
 
 	s.returnRest(charge, b)
-	if b.isRefilling { // what it gets has to be returned too
+	isBusy := b.rate.perSecond(time.Now()) >= busyRate
+	if isBusy || b.isRefilling { // what a refill gets has to be returned too
 		b.expiry.Reset(lifetime)
 	} else {
 		delete(s.blocks, charge)

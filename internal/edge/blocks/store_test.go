@@ -111,7 +111,7 @@ func TestBlocks_OtherRequestsGoToTheStore(t *testing.T) {
 		op     lockcore.Op
 		pause  time.Duration
 	}{
-		"a quiet project":            {charge: forwarded(limit), pause: 110 * time.Millisecond},
+		"a quiet project":            {charge: forwarded(limit), pause: 125 * time.Millisecond},
 		"a limit of 1,000":           {charge: forwarded(1000)},
 		"a fenced request":           {charge: forwarded(limit), op: lockcore.Read},
 		"an invalid lock request":    {charge: ratelimit.Charge{Counter: ratelimit.Locks, Limit: limit}},
@@ -165,6 +165,21 @@ func TestBlocks_GoBackOnceDuringSlowRefills(t *testing.T) {
 		time.Sleep(2 * lifetime)
 		if count, _ := s.state(); count != 100 {
 			t.Errorf("the count is %d, want 100", count)
+		}
+	})
+}
+
+func TestBlocks_NextBurstGetsAWholeBlock(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newRuleStore()
+		blocks := open(t, s)
+		send(blocks, forwarded(1_000_000), 500, 0)
+		time.Sleep(lifetime * 3 / 2)
+
+		_, before := s.state()
+		send(blocks, forwarded(1_000_000), 200, 0)
+		if _, after := s.state(); after != before+1 {
+			t.Errorf("the second burst made %d calls, want 1", after-before)
 		}
 	})
 }
@@ -252,6 +267,8 @@ func TestBlocks_AreBoundedAndForgotten(t *testing.T) {
 		}
 
 		time.Sleep(2 * lifetime)
+		send(blocks, charge, 100, 0) // a busy project is remembered for longer
+		time.Sleep(3 * lifetime)
 		if size() > 0 {
 			t.Errorf("%d blocks are left", size())
 		}
