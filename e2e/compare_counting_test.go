@@ -7,45 +7,93 @@ import (
 	"os/exec"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// TestCompareCounting prints what a quota and an audit of every request add to forwarding a request with a
-// credential, and what haproxy needs for the same work. The last row is the base of the ratios: the gateway given with
-// -against, or else this one, with neither of them.
+// TestCompareCounting prints what a quota and an audit of every request cost.
 func TestCompareCounting(t *testing.T) {
 	if !*compare {
-		t.Skip("takes a minute; run it with make compare")
+		t.Skip("takes over a minute; run it with make compare")
 	}
 	needTools(t, "nginx", "wrk", "haproxy")
-	upstream := startNginx(t, `location / { return 200 "`+kibibyte+`"; }`, "")
-	shared := settings{"GATEWAY_UPSTREAM": "http://" + upstream.address, "GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_AUDIT_LOG": os.DevNull}
-	t.Setenv("CREDENTIAL", command(t, shared).client(t, uuid.New()).credential)
-	quota := writeFile(t, "policy.yaml", "default: {requests_per_minute: 1000000000, when_store_unavailable: refuse}")
+	t.Run("cpu", compareCountingCPU)
+	t.Run("latency", compareCountingLatency)
+}
 
-	names := []string{"haproxy: jwt_verify, stick table and log line"}
-	servers := []server{startHAProxy(t, upstream, shared["GATEWAY_JWT_SECRET"])}
-	addGateway := func(path, name string, given settings) {
-		redis := startRedis(t)
-		given["GATEWAY_STORE"] = redis.URL()
-		maps.Copy(given, shared)
-		s := startMeasured(t, path, given)
-		s.storePID = pidOf(t, redis)
+// countingBench starts gateways that forward to one upstream, each with a Redis of its own.
+type countingBench struct {
+	t        *testing.T
+	upstream server
+	shared   settings
+	quota    string // path of a policy with a limit that is never reached
+}
+
+func newCountingBench(t *testing.T) countingBench {
+	b := countingBench{t: t}
+	b.upstream = startNginx(t, `location / { return 200 "`+kibibyte+`"; }`, "")
+	b.shared = settings{"GATEWAY_UPSTREAM": "http://" + b.upstream.address, "GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_AUDIT_LOG": os.DevNull}
+	b.quota = writeFile(t, "policy.yaml", "default: {requests_per_minute: 1000000000, when_store_unavailable: refuse}")
+	t.Setenv("CREDENTIAL", command(t, b.shared).client(t, uuid.New()).credential)
+	return b
+}
+
+// start starts a gateway. Each round trip to its Redis takes longer by delay.
+func (b countingBench) start(path string, delay time.Duration, given settings) server {
+	redis := startRedis(b.t)
+	given["GATEWAY_STORE"] = redis.URL()
+	if delay > 0 {
+		given["GATEWAY_STORE"] = "redis://" + relay.Distant(b.t, redis.Addr, delay)
+	}
+	maps.Copy(given, b.shared)
+
+	s := startMeasured(b.t, path, given)
+	s.storePID = pidOf(b.t, redis)
+	return s
+}
+
+// eachBinary calls do for this gateway, and for the one given with -against.
+func eachBinary(do func(name, path string)) {
+	do("gateway", binary)
+	if *against != "" {
+		do("other gateway", *against)
+	}
+}
+
+// compareCountingLatency prints how much later a request with a quota gets its response, if the store is 1 ms away.
+// Both gateways of a row audit every request. The one without a quota is the base of the ratios.
+func compareCountingLatency(t *testing.T) {
+	b := newCountingBench(t)
+	printRow("median latency, 1 ms to the store", "with a quota", "without")
+	eachBinary(func(name, path string) {
+		servers := []server{
+			b.start(path, time.Millisecond, settings{"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_POLICY_FILE": b.quota}),
+			b.start(path, time.Millisecond, settings{"GATEWAY_AUDIT_FORWARDED": "all"}),
+		}
+		printRow(name, latencyOnOneConnection(t, servers, setCredential)...)
+	})
+}
+
+// compareCountingCPU prints what a quota and an audit of every request add to forwarding a request with a
+// credential. The base of the ratios is what haproxy needs for all that work.
+func compareCountingCPU(t *testing.T) {
+	b := newCountingBench(t)
+	var names []string
+	var servers []server
+	add := func(name string, s server) {
 		names = append(names, name)
 		servers = append(servers, s)
 	}
-	addAll := func(path, name string) {
-		addGateway(path, name+": quota and audit", settings{"GATEWAY_POLICY_FILE": quota, "GATEWAY_AUDIT_FORWARDED": "all"})
-		addGateway(path, name+": quota", settings{"GATEWAY_POLICY_FILE": quota})
-		addGateway(path, name+": only a credential", settings{})
-	}
-	addAll(binary, "gateway")
-	if *against != "" {
-		addAll(*against, "other gateway")
-	}
+	eachBinary(func(name, path string) {
+		add(name+": only a credential", b.start(path, 0, settings{}))
+		add(name+": quota", b.start(path, 0, settings{"GATEWAY_POLICY_FILE": b.quota}))
+		add(name+": quota and audit", b.start(path, 0, settings{"GATEWAY_POLICY_FILE": b.quota, "GATEWAY_AUDIT_FORWARDED": "all"}))
+	})
+	add("haproxy: jwt_verify, stick table and log line", startHAProxy(t, b.upstream, b.shared["GATEWAY_JWT_SECRET"]))
 
 	var alone [][]float64 // by round
 	withRedis := inRounds("%.1f µs", func() (costs []float64) {

@@ -102,12 +102,7 @@ func TestCompareWithNginx(t *testing.T) {
 	for _, scenario := range scenarios {
 		printRow("CPU time per request, "+scenario.name, cpuPerRequest(t, servers, scenario.script)...)
 	}
-	printRow("latency on one connection", inRounds("%.0f µs", func() (latencies []float64) {
-		for _, s := range servers { // each alone: wrk would count the others' turns as latency
-			latencies = append(latencies, float64(takeTurns(t, []server{s}, 1, "")[0].latency.Microseconds()))
-		}
-		return latencies
-	})...)
+	printRow("latency on one connection", latencyOnOneConnection(t, servers, "")...)
 	var empty, idle, busy []any
 	for _, start := range starts {
 		s := start(t)
@@ -168,6 +163,15 @@ func cpuPerRequest(t *testing.T, servers []server, script string) (cells []any) 
 			costs = append(costs, float64(result.cpuTime.Microseconds())/result.requests)
 		}
 		return costs
+	})
+}
+
+func latencyOnOneConnection(t *testing.T, servers []server, script string) (cells []any) {
+	return inRounds("%.0f µs", func() (latencies []float64) {
+		for _, s := range servers { // each alone: wrk would count the others' turns as latency
+			latencies = append(latencies, float64(takeTurns(t, []server{s}, 1, script)[0].latency.Microseconds()))
+		}
+		return latencies
 	})
 }
 
