@@ -18,14 +18,17 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 	if len(routes.services) == 0 && len(routes.policy.Routes()) == 0 { // the gateway serves only locks
 		return nil, cmp.Or[error](p.admission.Enter(c), fiber.ErrNotFound)
 	}
+
 	r.Operation = telemetry.Forward
 	if err := p.admission.Enter(c); err != nil {
 		return nil, err
 	}
+
 	path, err := checkTarget(&c.Request.Header)
 	if err != nil {
 		return nil, err
 	}
+
 	route, err := routes.find(path)
 	if err != nil {
 		return nil, err
@@ -34,10 +37,12 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 	if route.service != nil {
 		r.Upstream = route.service.hosts
 	}
+
 	return route, p.admission.Admit(c, r, route.Route.Route)
 }
 
-// checkTarget checks the request's target and host. The path that it returns is valid as long as the request.
+// checkTarget checks the request's target and host, and returns the path. The path shares the request's memory, so
+// it's valid only as long as the request is.
 func checkTarget(header *fasthttp.RequestHeader) (path string, err error) {
 	target := utils.UnsafeString(header.RequestURI())
 	if target[0] != '/' || header.IsConnect() {
@@ -46,18 +51,20 @@ func checkTarget(header *fasthttp.RequestHeader) (path string, err error) {
 	if !isHost(utils.UnsafeString(header.Host())) {
 		return "", middleware.Invalid("The Host header is not a host name with an optional port.")
 	}
+
 	path, _, _ = strings.Cut(target, "?")
 	return path, nil
 }
 
-// isHost accepts host names and addresses with an optional port, and "", which HTTP/1.0 allows.
+// isHost reports whether host is a host name or an address, with an optional port. It also accepts "", which HTTP/1.0
+// allows.
 func isHost(host string) bool {
 	return !strings.ContainsFunc(host, func(c rune) bool {
-		isLetterOrDigit := 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9'
-		return !isLetterOrDigit && !strings.ContainsRune(".-_:[]", c)
+		isLetter := 'a' <= c|0x20 && c|0x20 <= 'z' // c|0x20 is the lower case of an ASCII letter
+		isDigit := '0' <= c && c <= '9'
+		return !isLetter && !isDigit && !strings.ContainsRune(".-_:[]", c)
 	})
 }
 
-// Uncounted returns the number of requests forwarded without being counted although the policy
-// limits them.
+// Uncounted returns the number of requests that have a quota in the policy, but were forwarded without being counted.
 func (p *Proxy) Uncounted() int64 { return p.admission.Uncounted.Load() }

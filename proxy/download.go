@@ -20,10 +20,10 @@ import (
 // download is a response body on its way to the client. The server sends it after the handler has
 // returned.
 type download struct {
-	io.Reader // of the body
+	io.Reader // the body, as it arrives from the upstream
 
 	x    *exchange
-	to   io.Writer
+	to   io.Writer // where the body is written
 	pace pace
 }
 
@@ -40,17 +40,21 @@ func (x *exchange) stream() {
 		d.Reader = x.reader
 		r.keepAlive = false // the body ends when the connection closes
 	}
-	if r.length < 0 && !x.isHTTP11 { // likewise for the client
+
+	if r.length < 0 && !x.isHTTP11 {
+		// HTTP/1.0 has no chunks, so the gateway has to end this body by closing the client's connection.
 		x.client.SetConnectionClose()
 		x.hijack(func(client net.Conn) {
-			// The server has removed the deadline of an upload that waits for the client.
-			_ = client.SetReadDeadline(time.Now().Add(x.proxy.bodyIdleTimeout)) // if it fails, writing does too
+			// When the server hands over the connection, it removes the read deadline. An upload that still waits for
+			// the client needs one.
+			_ = client.SetReadDeadline(time.Now().Add(x.proxy.bodyIdleTimeout)) // if this fails, so does the next write
 			if _, err := d.WriteTo(client); err != nil {
 				clientconn.Reset(x.clientConn)
 			}
 		})
 		return
 	}
+
 	x.startStreaming()
 	x.client.Response.ImmediateHeaderFlush = true
 	x.client.Response.SetBodyStream(d, int(r.length))
@@ -61,38 +65,47 @@ var _ fasthttp.BodyWriterTo = (*download)(nil)
 // SupportsBodyWriteTo makes the server use WriteTo.
 func (*download) SupportsBodyWriteTo() bool { return true }
 
-// WriteTo sends each part of the body as it arrives. The server flushes each chunk, but would hold
-// back up to 4 KiB of a body of known length. So that one goes straight to the connection, after
-// the headers, which have been flushed.
+// WriteTo sends each part of the body as it arrives. The server flushes each chunk of a chunked body, but would hold
+// back up to 4 KiB of a body of known length. So a body of known length is written straight to the connection.
+// The server has already flushed the headers.
 func (d *download) WriteTo(w io.Writer) (total int64, err error) {
 	defer func() {
-		if value := recover(); value != nil { // the server would recover too, but let an upload go on for too long
+		// The server would recover too, but it wouldn't stop a running upload soon enough.
+		if value := recover(); value != nil {
 			err = fmt.Errorf("panic: %v\n%s", value, debug.Stack())
 			cmp.Or(d.x.proxy.Logger, slog.Default()).Error("sending a response failed", "error", err)
 		}
 	}()
-	if d.to = w; d.x.response.length >= 0 {
+
+	d.to = w
+	if d.x.response.length >= 0 {
 		d.to = d.x.clientConn
 	}
+
 	buffer := transferBuffers.Get().(*transferBuffer) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	defer transferBuffers.Put(buffer)
+
 	total, err = io.CopyBuffer(d, d.Reader, buffer[:])
 	if err == nil {
 		err = d.complete(total)
 	}
+
 	if err == nil || d.x.endsNormally() {
 		err = d.pace.extend(d.x.clientConn.SetWriteDeadline) // the server still has to send the end of a chunked body
 	}
 	if err != nil && !d.wasAbandoned(err) {
 		middleware.AuditIncomplete(d.x.client)
 	}
+
 	return total, err
 }
 
-// wasAbandoned reports whether the client has left a response of unknown length. That's how event streams end.
+// wasAbandoned reports whether the client disconnected during a response of unknown length. That's the normal way
+// for an event stream to end.
 func (d *download) wasAbandoned(err error) bool {
 	failed, ok := errors.AsType[*net.OpError](err)
-	left := errors.Is(d.x.cancelled(), errClientLeft) || ok && failed.Op == "write" && !failed.Timeout()
+	writeFailed := ok && failed.Op == "write" && !failed.Timeout()
+	left := errors.Is(d.x.cancelled(), errClientLeft) || writeFailed
 	return left && d.x.response.length < 0
 }
 
@@ -101,13 +114,14 @@ func (d *download) Write(part []byte) (n int, err error) {
 	if err = d.pace.extend(d.x.clientConn.SetWriteDeadline); err != nil {
 		return 0, err
 	}
+
 	if n, err = d.to.Write(part); err == nil {
 		err = d.pace.add(n)
 	}
 	return n, err
 }
 
-// complete returns an error if something is missing at the end of the body.
+// complete is called after the last part of the body. It reads the trailers, and returns an error if the body was cut off.
 func (d *download) complete(total int64) (err error) {
 	switch r := &d.x.response; {
 	case r.chunked:
@@ -115,12 +129,14 @@ func (d *download) complete(total int64) (err error) {
 	case r.length >= 0 && total != r.length:
 		err = io.ErrUnexpectedEOF
 	case r.length < 0 && d.x.upload != nil:
-		// The system reports a reset only once. If the upload got that error, the response seems complete.
+		// The operating system reports a reset only once. If the upload got that error, the download saw a normal
+		// end, although the body may be cut off.
 		d.x.conn.Abort()
 		if d.x.upload.stop(); d.x.upload.reset {
 			err = io.ErrUnexpectedEOF
 		}
 	}
+
 	d.x.received = err == nil
 	return err
 }

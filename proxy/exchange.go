@@ -19,54 +19,61 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// exchange is one forwarded request and its response. It ends with the handler or, if the server streams the
-// body after that, when the response has been sent. After Close, its memory may serve another exchange.
+// exchange is one forwarded request and its response. It ends when the handler returns or, if the body is streamed
+// after that, when the response has been sent. After Close, its memory may be reused for another exchange.
 type exchange struct {
 	proxy            *Proxy
 	client           *fasthttp.RequestCtx
 	clientConn       net.Conn
 	record           *middleware.Record
-	hops             []netip.Addr // the client first; see clientconn.Hops
+	hops             []netip.Addr // the client's address, then those of trusted proxies; see clientconn.Hops
 	fromTrustedProxy bool
-	isHTTP11         bool // the client understands interim responses
+	isHTTP11         bool // false for an HTTP/1.0 client, which understands neither chunks nor interim responses
 	route            *route
 	kind             kind
-	trace            propagation.MapCarrier // headers for the upstream; nil without tracing
-	slots            *slots                 // nil until the exchange has one of them
+	trace            propagation.MapCarrier // tracing headers for the upstream; nil without tracing
+	slots            *slots                 // the set in which the exchange holds a slot; nil until it has one
 
 	conn     *upstream.Conn
-	request  []byte // as sent to the upstream: the head and, if it's small, the body
-	headSize int    // of the request, in bytes; 0: it isn't built yet
-	logsIn   bool   // the request authenticates its connection
+	request  []byte // the bytes for the upstream: the head and, if it's small, the body
+	headSize int    // size of the head in request, in bytes; 0 until it's built
+	logsIn   bool   // true if the credential logs in the whole connection, as NTLM does
 	*buffers        // nil until a response is expected
 	response response
-	upload   *upload     // nil if the request has no body, or was sent with it
-	begun    bool        // some of the request was sent, in any attempt
-	sent     atomic.Bool // the request was sent to its end
-	received bool        // the response was read to its end
+	upload   *upload     // nil if the request has no body, or the body was sent with the head
+	begun    bool        // true once any byte of the request was sent, in any attempt
+	sent     atomic.Bool // true once the whole request was sent
+	received bool        // true once the whole response was read
 
-	mu    sync.Mutex
-	cause error  // why it was cancelled
-	abort func() // interrupts whatever the exchange waits for
+	mu    sync.Mutex // guards cause and abort
+	cause error      // why the exchange was cancelled; nil if it wasn't
+	abort func()     // interrupts whatever the exchange waits for
 
 	// What the supervisor needs to know; see supervisor.go.
-	index      int          // in the list of all exchanges
-	supervised bool         // the supervisor may still look at it
-	started    time.Time    // as in the record, which may belong to another request when the supervisor looks
-	deadline   atomic.Int64 // for the response, in nanoseconds since start; 0: none
-	halfClosed atomic.Bool  // the client stopped sending before the response began
-	streaming  atomic.Bool  // the response goes on after the handler; set after halfClosed
-	open       atomic.Pointer[stream]
-	writing    sync.Mutex // held while writing to the client
-	nextPoll   time.Time
+	index      int                    // position in the list of all exchanges
+	supervised bool                   // true if the supervisor may still hold a pointer to it, so it can't be reused
+	started    time.Time              // a copy of record.Time, because the record may be reused while the supervisor reads this
+	deadline   atomic.Int64           // when the response must have begun, in nanoseconds since start; 0 means no deadline
+	halfClosed atomic.Bool            // true if the client closed its sending side before the response began
+	streaming  atomic.Bool            // true if the response continues after the handler has returned; set after halfClosed
+	open       atomic.Pointer[stream] // nil unless a WebSocket or an event stream is open
+	writing    sync.Mutex             // held while writing to the client
+	nextPoll   time.Time              // when to check again whether the client is still connected
 }
 
 func (p *Proxy) newExchange(client *fasthttp.RequestCtx, r *middleware.Record, route *route) *exchange {
 	x := unusedExchanges.Get().(*exchange) //nolint:errcheck,forcetypeassert // the pool has nothing else
-	x.proxy, x.client, x.clientConn, x.record, x.started = p, client, client.Conn(), r, r.Time
-	x.route, x.kind, x.isHTTP11 = route, kindOf(client, r), client.Request.Header.IsHTTP11()
+	x.proxy = p
+	x.client = client
+	x.clientConn = client.Conn()
+	x.record = r
+	x.started = r.Time
+	x.route = route
+	x.kind = kindOf(client, r)
+	x.isHTTP11 = client.Request.Header.IsHTTP11()
 	x.hops = clientconn.Hops(x.hops, client, p.settings.TrustedProxies)
 	x.fromTrustedProxy = p.settings.TrustedProxies.Contains(x.hops[len(x.hops)-1])
+
 	x.expectResponse()
 	p.exchanges.add(x)
 	return x
@@ -76,31 +83,39 @@ func (p *Proxy) newExchange(client *fasthttp.RequestCtx, r *middleware.Record, r
 func (x *exchange) run() error {
 	defer func() {
 		if !x.streaming.Load() {
-			x.end() // before the response is sent: a client that doesn't read it must not keep others waiting
+			// End the exchange before the server sends the response, so that a client that doesn't read it
+			// can't keep other requests waiting.
+			x.end()
 		}
 	}()
+
 	err := x.acquireSlot()
 	if err == nil {
 		err = x.send()
 	}
-	x.writing.Lock() // for good: the server is about to respond
+
+	x.writing.Lock() // never unlocked: from here on, the supervisor must not write to the client
 	if x.kind == kindUpload && (x.upload == nil || !x.upload.isComplete()) {
 		x.client.SetConnectionClose() // the rest of the body would look like the next request
 	}
+
 	if err != nil {
 		err = x.problem(err)
-		x.judgeInstance(err)
+		x.recordOutcome(err)
 		return err
 	}
-	x.judgeInstance(nil)
+
+	x.recordOutcome(nil)
 	return x.respond()
 }
 
-// judgeInstance tells the pool how the instance has done. If the client or a fence ended the exchange, it can't tell.
-func (x *exchange) judgeInstance(err error) {
+// recordOutcome notes for the pool whether the upstream's instance succeeded or failed. It notes nothing if the
+// exchange failed for another reason, such as a client that left or a fence that was refused.
+func (x *exchange) recordOutcome(err error) {
 	if x.conn == nil {
 		return
 	}
+
 	status := x.response.status
 	if err != nil {
 		problem, ok := errors.AsType[*middleware.Problem](err)
@@ -110,6 +125,7 @@ func (x *exchange) judgeInstance(err error) {
 		}
 		status = problem.Status
 	}
+
 	x.conn.Outcome = upstream.Succeeded
 	if status >= fiber.StatusInternalServerError {
 		x.conn.Outcome = upstream.Failed
@@ -123,6 +139,7 @@ func (x *exchange) acquireSlot() error {
 		x.proxy.withoutSlot[x.kind].Add(1)
 		return errNoSlot
 	}
+
 	x.slots = slots
 	return nil
 }
@@ -132,10 +149,11 @@ func (x *exchange) acquireSlot() error {
 func (x *exchange) hijack(serve func(client net.Conn)) {
 	head := slices.Clone(x.client.Response.Header.Header())
 	x.startStreaming()
-	x.client.HijackSetNoResponse(true) // or the server may decide not to hand over the connection
+	x.client.HijackSetNoResponse(true) // otherwise the server may decide not to hand over the connection
+
 	x.client.Hijack(func(client net.Conn) {
 		defer x.end()
-		_ = client.SetWriteDeadline(time.Now().Add(x.proxy.bodyIdleTimeout)) // if it fails, writing does too
+		_ = client.SetWriteDeadline(time.Now().Add(x.proxy.bodyIdleTimeout)) // if this fails, so does the next write
 		if _, err := client.Write(head); err == nil {
 			serve(client)
 		}
@@ -170,10 +188,11 @@ func (x *exchange) cancelled() error {
 	return x.cause
 }
 
-// end frees everything that others may be waiting for. When it returns, the request is no longer read.
+// end releases the upstream connection and the slot. When it returns, nothing reads the request body anymore.
 func (x *exchange) end() {
-	cancelled := x.onCancel(nil) != nil // a later cancel must not hit the connection's next user
+	cancelled := x.onCancel(nil) != nil // a later cancel must not close the connection while another exchange uses it
 	x.proxy.exchanges.remove(x)
+
 	if x.conn != nil {
 		x.route.service.pool.Release(x.conn, !cancelled && x.isReusable())
 	}
@@ -183,25 +202,26 @@ func (x *exchange) end() {
 	if x.slots != nil {
 		x.slots.release(x.hops[0])
 	}
+
 	x.client.SetUserValue(exchangeKey{}, x) // the server calls Close when it no longer needs the response
 }
 
-// isReusable reports whether another exchange can use the connection: everything was sent and
-// received, nothing is left, and the upstream doesn't remember a user.
+// isReusable reports whether another exchange can use the connection. That needs a request and a response that are
+// complete, no unread bytes, and an upstream that doesn't tie the connection to a user.
 func (x *exchange) isReusable() bool {
 	return x.sent.Load() && x.received && x.response.keepAlive && x.reader.Buffered() == 0 && !x.logsIn
 }
 
 const (
-	usualRequest = 4 << 10  // bytes; the memory of larger ones isn't kept
+	usualRequest = 4 << 10  // bytes; a larger request buffer isn't reused
 	readerSize   = 16 << 10 // bytes; a response that fits is read in one piece
 )
 
-// buffers have room for the beginning of a response. Most exchanges take them when it arrives, so few are in use
-// at a time, and they stay in the processor's cache.
+// buffers holds the memory for the beginning of a response. Most exchanges take it only when the response arrives,
+// so few are in use at a time, and they stay in the processor's cache.
 type buffers struct {
 	reader  *bufio.Reader
-	headers [12]header // they point into the reader's buffer
+	headers [12]header // initial space for the parsed headers, which point into the reader's buffer
 }
 
 var (
@@ -211,13 +231,14 @@ var (
 
 type exchangeKey struct{}
 
-// Close lets other exchanges use the memory.
+// Close returns the exchange's memory to the pools, for other exchanges to reuse.
 func (x *exchange) Close() error {
 	if b := x.buffers; b != nil && b.reader.Size() == readerSize {
 		x.buffers = nil
 		b.reader.Reset(nil)
 		unusedBuffers.Put(b)
 	}
+
 	if !x.supervised && cap(x.request) <= usualRequest {
 		*x = exchange{request: x.request, hops: x.hops}
 		unusedExchanges.Put(x)

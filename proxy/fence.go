@@ -6,10 +6,11 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// A request with a fence is only forwarded while its sender holds a lock. The upstream gets both headers.
+// A request with a fence is forwarded only while its sender holds the lock that it names. The upstream then gets both
+// of these headers.
 const (
 	HeaderFence        = middleware.HeaderFence
-	HeaderFenceExpires = "X-Volcano-Fence-Expires" // when the lease ends
+	HeaderFenceExpires = "X-Volcano-Fence-Expires" // the time at which the lease ends
 )
 
 func (x *exchange) appendFence(b []byte) []byte {

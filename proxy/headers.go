@@ -12,14 +12,16 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// trustedHeaders has the headers that the trusted proxies set, by their normalized names. One that is listed with a
-// minus has no spelling, and so never passes. nil: they may set any.
+// trustedHeaders holds GATEWAY_TRUSTED_HEADERS: the headers that trusted proxies set. It maps each normalized name
+// to the spellings that may pass. A name that is listed with a minus has no spellings, so it never passes.
+// If the map is nil, trusted proxies may set any header.
 type trustedHeaders map[string][]string
 
 func newTrustedHeaders(names []string) trustedHeaders {
 	if len(names) == 0 {
 		return nil
 	}
+
 	trusted := trustedHeaders{}
 	for _, name := range names {
 		normalized := string(clientconn.NormalizeHeader(nil, []byte(name)))
@@ -32,18 +34,19 @@ func newTrustedHeaders(names []string) trustedHeaders {
 	return trusted
 }
 
-// mayPass reports whether a header of a request is meant for the upstream. Names are compared without case and
-// punctuation: CGI and its descendants don't distinguish X-Real-IP and X_Real_IP, for example.
+// mayPass reports whether a request header may be forwarded to the upstream. Names are compared without case and
+// punctuation, because CGI and servers like it don't distinguish X-Real-IP from X_Real_IP.
 func (t trustedHeaders) mayPass(name, normalized []byte, fromTrustedProxy bool) bool {
 	switch string(normalized) {
 	case "connection", "proxyconnection", "keepalive", "proxyauthenticate", "proxyauthorization", "te", "trailer", "transferencoding",
-		"upgrade", "contentlength", "http2settings", "host", "expect", // they concern this connection only
+		"upgrade", "contentlength", "http2settings", "host", "expect", // hop-by-hop headers, and those that describe this message
 		"xvolcanoprojectid", "xvolcanorole", "xvolcanokeyid", "xvolcanouserid", "xvolcanofence", "xvolcanofenceexpires", "xvolcanorequestid",
 		"xvolcanoissuer", "xvolcanopermissions", "xvolcanocredentialexpires", "xvolcanoprojectsuspended",
-		"xforwardedfor", "xforwardedproto", "xforwardedhost", "forwarded", // the gateway sets its own
-		"proxy", "scriptname", "pathinfo": // variables that CGI takes for its own
+		"xforwardedfor", "xforwardedproto", "xforwardedhost", "forwarded", // the gateway sets these itself
+		"proxy", "scriptname", "pathinfo": // a CGI program would mistake these for its own variables
 		return false
 	}
+
 	if t == nil {
 		return fromTrustedProxy || !describesOriginal(normalized)
 	}
@@ -51,7 +54,8 @@ func (t trustedHeaders) mayPass(name, normalized []byte, fromTrustedProxy bool) 
 	if !listed {
 		return !describesOriginal(normalized)
 	}
-	// A proxy that overwrites X-Real-IP leaves a client's X_Real_IP alone.
+
+	// Only the listed spelling passes: a proxy that overwrites X-Real-IP would still pass on a client's X_Real_IP.
 	return fromTrustedProxy && slices.ContainsFunc(spellings, func(s string) bool { return middleware.IsHeader(name, s) })
 }
 
@@ -61,7 +65,8 @@ func (t trustedHeaders) isSetByProxy(normalized []byte) bool {
 	return listed || describesOriginal(normalized)
 }
 
-// describesOriginal reports whether proxies use a header to describe the original request. Frameworks believe these.
+// describesOriginal reports whether proxies use a header to describe the original request. Web frameworks trust these
+// headers, so a client must not be able to set them.
 func describesOriginal(normalized []byte) bool {
 	switch string(normalized) {
 	case // the client's address
@@ -84,12 +89,12 @@ func describesOriginal(normalized []byte) bool {
 	return false
 }
 
-// authenticatesConnection reports whether a credential or a list of challenges has a scheme that logs in the
-// connection, not the request. The next client on that connection would be the same user.
+// authenticatesConnection reports whether an Authorization or WWW-Authenticate value has a scheme that logs in the
+// whole connection instead of one request. The upstream would treat the next client on that connection as the same user.
 func authenticatesConnection(value []byte) bool {
 	for item := range bytes.SplitSeq(value, []byte(",")) {
 		item = bytes.TrimSpace(item)
-		for _, scheme := range [...]string{"NTLM", "Nego", "Kerberos"} { // Negotiate and Nego2
+		for _, scheme := range [...]string{"NTLM", "Nego", "Kerberos"} { // "Nego" matches Negotiate and Nego2
 			if len(item) >= len(scheme) && middleware.IsHeader(item[:len(scheme)], scheme) {
 				return true
 			}
@@ -98,18 +103,19 @@ func authenticatesConnection(value []byte) bool {
 	return false
 }
 
-// cutLine cuts off the first line, without its end. It reports whether the line has one.
+// cutLine returns the first line without its line ending, and the rest. complete is false if there's no line ending.
 func cutLine(lines []byte) (line, rest []byte, complete bool) {
 	line, rest, complete = bytes.Cut(lines, []byte("\n"))
 	return bytes.TrimSuffix(line, []byte("\r")), rest, complete
 }
 
-// parseHeader returns the name and the value in a line. Without a colon, there's no name.
+// parseHeader splits a header line into its name and its trimmed value. Both are nil if the line has no colon.
 func parseHeader(line []byte) (name, value []byte) {
 	name, value, found := bytes.Cut(line, []byte(":"))
 	if !found {
 		return nil, nil
 	}
+
 	for len(value) > 0 && isBlank(value[0]) {
 		value = value[1:]
 	}

@@ -9,25 +9,26 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// What the gateway tells the upstream about a verified credential.
+// These headers tell the upstream about a verified credential.
 const (
 	HeaderProjectID = "X-Volcano-Project-Id"
 	HeaderRole      = "X-Volcano-Role"
 	HeaderKeyID     = "X-Volcano-Key-Id"
 	HeaderUserID    = "X-Volcano-User-Id"
 
-	HeaderIssuer      = "X-Volcano-Issuer"             // one of the policy; user ids are unique only within it
-	HeaderPermissions = "X-Volcano-Permissions"        // separated by commas; * stands for all
-	HeaderExpires     = "X-Volcano-Credential-Expires" // RFC 3339
-	HeaderSuspended   = "X-Volcano-Project-Suspended"  // true, or absent
+	HeaderIssuer      = "X-Volcano-Issuer"             // the token's issuer, from the policy; user ids are unique only per issuer
+	HeaderPermissions = "X-Volcano-Permissions"        // a comma-separated list; * stands for all permissions
+	HeaderExpires     = "X-Volcano-Credential-Expires" // a time in RFC 3339 format
+	HeaderSuspended   = "X-Volcano-Project-Suspended"  // "true" for a suspended project, otherwise absent
 )
 
-// appendIdentity tells the upstream who sent the request, and everything that restricts them.
+// appendIdentity appends the headers that say who sent the request, and which restrictions apply to that caller.
 func (x *exchange) appendIdentity(b []byte) []byte {
 	caller := &x.record.Caller
 	if caller.Project == uuid.Nil {
 		return b
 	}
+
 	b = appendHeader(b, HeaderProjectID, x.record.ProjectID)
 	b = appendHeader(b, HeaderRole, string(caller.Kind))
 	if caller.KeyID != "" {
@@ -39,6 +40,7 @@ func (x *exchange) appendIdentity(b []byte) []byte {
 	if caller.Issuer != "" {
 		b = appendHeader(b, HeaderIssuer, caller.Issuer)
 	}
+
 	if len(caller.Permissions) > 0 || caller.Kind == auth.ServiceRole {
 		b = appendPermissions(b, caller.Permissions)
 	}
@@ -50,10 +52,12 @@ func (x *exchange) appendIdentity(b []byte) []byte {
 	if caller.Policy.Suspended {
 		b = appendHeader(b, HeaderSuspended, "true")
 	}
+
 	return b
 }
 
-// appendPermissions percent-encodes what would break the list or the header: "a,*" is one permission, and not *.
+// appendPermissions appends the header with the list of permissions. It percent-encodes characters that would break
+// the list or the header. Otherwise the single permission "a,*" would be read as two, one of them the wildcard.
 func appendPermissions(b []byte, permissions []string) []byte {
 	b = append(b, HeaderPermissions+": "...)
 	for i, permission := range permissions {

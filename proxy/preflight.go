@@ -8,24 +8,25 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// isUnverified reports whether the request has passed without the credential that its route needs, which only a
-// preflight can. Anyone can send one, and many servers respond to OPTIONS as they do to GET.
+// isUnverified reports whether the request was admitted without the credential that its route requires. Only a CORS
+// preflight can be. Its response must be filtered: anyone can send one, and many servers treat OPTIONS like GET.
 func (x *exchange) isUnverified() bool {
 	return x.route.NeedsCredential() && x.record.Caller.Kind == ""
 }
 
-// respondToPreflight passes on what a browser needs, and nothing of the content.
+// respondToPreflight passes on the status and the headers that a browser needs, but no other header and no body.
 func (x *exchange) respondToPreflight() {
 	r, to := &x.response, &x.client.Response.Header
 	to.SetStatusCode(r.status)
 	for _, h := range slices.DeleteFunc(r.headers, func(h header) bool { return !isForPreflight(h.name) }) {
 		to.AddBytesKV(h.name, h.value)
 	}
+
 	switch {
 	case r.forbidsBody():
 		x.received = r.length <= 0 && !r.chunked
 	case r.length >= 0 && r.length <= int64(x.reader.Buffered()):
-		_, _ = x.reader.Discard(int(r.length)) // has been read
+		_, _ = x.reader.Discard(int(r.length)) // can't fail: the bytes are buffered
 		x.received = true
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// Why an exchange failed. All requests share these values, so never change them.
+// The reasons why an exchange can fail. All requests share these values, so never modify them.
 var (
 	errClientLeft     = middleware.Invalid("The client closed the connection.")
 	errIncompleteBody = middleware.Invalid("The request body was incomplete.")
@@ -29,16 +29,20 @@ var (
 	errNoResponse  = errors.New("the upstream closed the connection")
 )
 
-// problem returns the error for the client.
+// problem turns the error of a failed exchange into the error that the client gets.
 func (x *exchange) problem(err error) error {
 	cause := x.onCancel(nil)
-	waitedInVain := (errors.Is(err, errNoSlot) || errors.Is(err, syscall.ECONNREFUSED)) && errors.Is(cause, errResponseTimeout)
-	if cause != nil && !waitedInVain {
-		err = cause // err is only its consequence
+
+	// If the response timeout ran out before the request could be sent, err says more than the timeout does.
+	timedOutUnsent := (errors.Is(err, errNoSlot) || errors.Is(err, syscall.ECONNREFUSED)) && errors.Is(cause, errResponseTimeout)
+	if cause != nil && !timedOutUnsent {
+		err = cause // err is only a consequence of the cancellation
 	}
+
 	if problem, ok := errors.AsType[*middleware.Problem](err); ok {
 		return problem
 	}
+
 	switch {
 	case errors.Is(err, errUnsent) && !x.begun:
 		return upstreamUnavailable("The upstream can't be reached; the request was not sent. Try again.", err)

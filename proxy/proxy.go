@@ -14,24 +14,25 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/internal/telemetry"
+	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/middleware"
 )
 
 // Proxy forwards requests to the upstream, with a verified identity.
 type Proxy struct {
-	Logger *slog.Logger // nil: the default logger; set it before the first request
+	Logger *slog.Logger // nil means the default logger; set it before the first request
 
 	settings        configs.Settings
 	trustedHeaders  trustedHeaders
 	admission       *middleware.Admission
-	tracing         *telemetry.Tracing // nil: no traces
-	bodyIdleTimeout time.Duration      // while a body is transferred; shorter in tests
-	lastPartTimeout time.Duration      // for the last part of an upload whose response has arrived; longer in tests
+	tracing         *telemetry.Tracing // nil without tracing
+	bodyIdleTimeout time.Duration      // longest pause while a body is transferred; tests shorten it
+	lastPartTimeout time.Duration      // time to finish sending an upload's last part after the response has arrived; tests extend it
 
 	current     atomic.Pointer[routes]
 	reloading   sync.Mutex // held while current is replaced
 	exchanges   exchanges
-	withoutSlot [len(kindNames)]atomic.Int64 // exchanges that got none
+	withoutSlot [len(kindNames)]atomic.Int64 // number of exchanges that failed to get a slot, by kind
 	closed      chan struct{}
 }
 
@@ -47,6 +48,7 @@ func New(settings configs.Settings, admission *middleware.Admission, tracing *te
 		closed:          make(chan struct{}),
 	}
 	p.current.Store(p.newRoutes(p.policy(), nil))
+
 	go p.supervise()
 	go p.every(recheckInterval, p.recheckStreams)
 	return p
@@ -63,39 +65,43 @@ type routeKey struct{}
 func (p *Proxy) Handle(c *fasthttp.RequestCtx) error {
 	r := middleware.RecordOf(c)
 	clientconn.SetUnread(c.Conn(), c.Request.Header.ContentLength() != 0 && c.RequestBodyStream() != nil)
+
+	// A request with "Expect: 100-continue" is handled twice. This is the second time, and it's already admitted.
 	if admitted, ok := c.UserValue(routeKey{}).(*route); ok {
 		return p.newExchange(c, r, admitted).run()
 	}
+
 	route, err := p.admit(c, r)
 	if err != nil {
 		return err
 	}
+
 	if c.Request.MayContinue() {
 		r.Continued = true
-		c.SetUserValue(routeKey{}, route)     // the policy may change meanwhile
-		c.SetStatusCode(fiber.StatusContinue) // the request comes again, with its body
+		c.SetUserValue(routeKey{}, route)     // keep the route, because the policy may change before the body arrives
+		c.SetStatusCode(fiber.StatusContinue) // the server calls Handle again when the client sends the body
 		return nil
 	}
 	return p.newExchange(c, r, route).run()
 }
 
-// Drain ends WebSockets and event streams, and waits for all exchanges until ctx ends. At shutdown, the server
-// doesn't wait for those on hijacked connections.
+// Drain ends WebSockets and event streams, and waits until all exchanges are over or ctx ends. The server's own
+// shutdown doesn't wait for exchanges on hijacked connections.
 func (p *Proxy) Drain(ctx context.Context) {
 	for {
 		inProgress := p.exchanges.startedBefore(time.Now())
 		if len(inProgress) == 0 {
 			return
 		}
+
 		for _, x := range inProgress {
 			if s := x.open.Load(); s != nil && s.resumable {
 				x.endStream(s, closeGoingAway, "the gateway is shutting down")
 			}
 		}
-		select {
-		case <-ctx.Done():
+
+		if !wait.Sleep(ctx, 10*time.Millisecond) {
 			return
-		case <-time.After(10 * time.Millisecond):
 		}
 	}
 }

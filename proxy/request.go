@@ -15,16 +15,19 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// buildRequest prepares what is sent first: the head and, if it's small, the body. Each attempt needs its own head,
-// which depends on the instance and the fence.
+// buildRequest prepares the bytes that are sent first: the head and, if it's small, the body. On a retry it replaces
+// only the head, which depends on the instance and the fence.
 func (x *exchange) buildRequest() error {
 	if x.headSize > 0 {
 		head := x.appendHead(nil)
-		x.request, x.headSize = slices.Replace(x.request, 0, x.headSize, head...), len(head)
+		x.request = slices.Replace(x.request, 0, x.headSize, head...)
+		x.headSize = len(head)
 		return nil
 	}
+
 	x.request = x.appendHead(x.request[:0])
 	x.headSize = len(x.request)
+
 	length := x.client.Request.Header.ContentLength()
 	if length <= 0 || x.kind == kindUpload {
 		return nil
@@ -49,6 +52,7 @@ func (x *exchange) appendHead(b []byte) []byte {
 	} else {
 		b = appendHeader(b, fiber.HeaderHost, host)
 	}
+
 	b = x.appendClientHeaders(b)
 	b = x.appendForwarded(b, host)
 	b = x.appendIdentity(b)
@@ -69,7 +73,8 @@ func (x *exchange) appendHead(b []byte) []byte {
 	return append(b, "\r\n\r\n"...)
 }
 
-// hasBodyByDefault reports whether a server may expect a length even if there's no body.
+// hasBodyByDefault reports whether requests with this method usually have a body. A server may then expect
+// Content-Length even if the body is empty.
 func hasBodyByDefault(method string) bool {
 	return method == fiber.MethodPost || method == fiber.MethodPut || method == fiber.MethodPatch
 }
@@ -89,6 +94,7 @@ func (x *exchange) appendClientHeaders(b []byte) []byte {
 	if x.record.Has.Connection {
 		named = namedInConnection(header)
 	}
+
 	var buffer [64]byte
 	for line := range bytes.Lines(header.RawHeaders()) {
 		line, _, _ = cutLine(line)
@@ -96,6 +102,7 @@ func (x *exchange) appendClientHeaders(b []byte) []byte {
 		if len(name) == 0 {
 			continue // the empty line at the end
 		}
+
 		normalized := clientconn.NormalizeHeader(buffer[:0], name)
 		if !x.proxy.trustedHeaders.mayPass(name, normalized, x.fromTrustedProxy) {
 			continue
@@ -103,21 +110,25 @@ func (x *exchange) appendClientHeaders(b []byte) []byte {
 		if string(normalized) == "authorization" {
 			x.logsIn = x.logsIn || authenticatesConnection(value)
 		} else if named[string(normalized)] && !x.proxy.trustedHeaders.isSetByProxy(normalized) {
-			continue // it concerns this connection only; but haproxy passes on a client's Connection, which must not remove its headers
+			// A header that Connection names is hop-by-hop. Headers set by a trusted proxy are exempt: haproxy passes
+			// on a client's Connection header, and the client must not be able to remove them that way.
+			continue
 		}
+
 		if len(x.trace) > 0 && (string(normalized) == "traceparent" || string(normalized) == "tracestate") {
 			continue
 		}
 		b = appendHeader(b, name, value)
 	}
+
 	for name, value := range x.trace {
 		b = appendHeader(b, name, value)
 	}
 	return b
 }
 
-// namedInConnection returns the headers that the Connection header lists, normalized. Searching the
-// list for every header would take long: a client can fill both.
+// namedInConnection returns the normalized names that the Connection header lists. They are a set because searching
+// the list once for each header would take quadratic time, and the client controls the size of both.
 func namedInConnection(header *fasthttp.RequestHeader) (named map[string]bool) {
 	for _, list := range header.PeekAll(fiber.HeaderConnection) {
 		if bytes.EqualFold(list, []byte("keep-alive")) {
@@ -133,7 +144,7 @@ func namedInConnection(header *fasthttp.RequestHeader) (named map[string]bool) {
 	return named
 }
 
-// reported returns what a trusted proxy says in one of its headers, or "".
+// reported returns the value of an X-Forwarded header, or "" unless a trusted proxy has set it.
 func (x *exchange) reported(name string) string {
 	if !x.fromTrustedProxy || !clientconn.Believes(x.proxy.settings.TrustedHeaders, name) {
 		return ""
@@ -166,8 +177,9 @@ func (x *exchange) appendForwarded(b, host []byte) []byte {
 	if len(host) > 0 {
 		b = appendHeader(b, fiber.HeaderXForwardedHost, host)
 	}
+
 	if x.route.Stripped != "" {
-		b = appendHeader(b, "X-Forwarded-Prefix", x.route.Stripped) // after that of a trusted proxy
+		b = appendHeader(b, "X-Forwarded-Prefix", x.route.Stripped) // if a trusted proxy sent a prefix too, this one follows it
 	}
 	return b
 }

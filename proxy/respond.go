@@ -25,21 +25,23 @@ func (x *exchange) respond() error {
 		x.respondToPreflight()
 		return nil
 	}
+
 	isComplete := r.length >= 0 && r.length <= int64(x.reader.Buffered())
 	if !isComplete && !x.hasNoBody() && r.isEventStream() {
 		if err := x.beginEventStream(); err != nil {
 			return err
 		}
 	}
+
 	x.setHeaders()
 	switch {
 	case x.hasNoBody():
 		// A faulty upstream may still send a body, which would look like the next response. So the connection
-		// isn't used again after HEAD, or if the headers announce a body.
+		// isn't reused after a HEAD request, or if the headers announce a body.
 		x.received = r.forbidsBody() && r.length <= 0 && !r.chunked
 	case isComplete:
-		body, _ := x.reader.Peek(int(r.length)) // has been read
-		x.client.Response.SetBodyRaw(body)      // valid until Close
+		body, _ := x.reader.Peek(int(r.length)) // can't fail: the bytes are buffered
+		x.client.Response.SetBodyRaw(body)      // the buffer stays valid until Close
 		_, _ = x.reader.Discard(len(body))
 		x.received = true
 	default:
@@ -63,14 +65,15 @@ func (r *response) isEventStream() bool {
 	})
 }
 
-// chooseQuotaHeaders keeps the gateway's quota headers, unless the upstream has refused the request for a limit of
-// its own. Then they would tell the client that it has requests left.
+// chooseQuotaHeaders decides whose quota headers the client gets. Normally the gateway's replace the upstream's.
+// If the upstream responds with 429, the gateway's are removed, because they would say that requests are left.
 func (x *exchange) chooseQuotaHeaders() {
 	r, to := &x.response, &x.client.Response.Header
 	if r.status != http.StatusTooManyRequests {
 		r.headers = slices.DeleteFunc(r.headers, func(h header) bool { return len(to.PeekBytes(h.name)) > 0 })
 		return
 	}
+
 	for _, name := range [...]string{"X-RateLimit-Limit", "X-RateLimit-Remaining", "X-RateLimit-Reset", "RateLimit", "RateLimit-Policy"} {
 		to.Del(name)
 	}
@@ -82,47 +85,54 @@ func (x *exchange) setHeaders() {
 	if string(r.reason) != http.StatusText(r.status) {
 		to.SetStatusMessage(r.reason)
 	}
+
 	if x.record.QuotaLimit > 0 {
 		x.chooseQuotaHeaders()
 	}
 	for _, h := range r.headers {
-		if len(to.ContentEncoding()) > 0 && bytes.EqualFold(h.name, []byte("Content-Encoding")) { // fasthttp keeps only one
+		if len(to.ContentEncoding()) > 0 && bytes.EqualFold(h.name, []byte("Content-Encoding")) {
+			// fasthttp keeps only one Content-Encoding header, so join the values.
 			to.SetContentEncoding(fmt.Sprintf("%s, %s", to.ContentEncoding(), h.value))
 		} else {
 			to.AddBytesKV(h.name, h.value)
 		}
 	}
+
 	if len(r.upgrade) > 0 && (r.status == http.StatusUpgradeRequired || r.status == http.StatusSwitchingProtocols) {
 		to.Set(fiber.HeaderConnection, "Upgrade")
 		to.SetBytesV(fiber.HeaderUpgrade, r.upgrade)
 	}
+
 	switch {
 	case x.hasNoBody() && r.length >= 0:
 		to.Set("Content-Length", strconv.FormatInt(r.length, 10))
 	case r.chunked && r.trailers != nil:
 		for name := range bytes.SplitSeq(r.trailers, []byte(",")) {
-			if name = bytes.TrimSpace(name); len(to.PeekBytes(name)) == 0 { // or fasthttp would send that header as a trailer
+			// Skip a name that is also a header: fasthttp would move that header into the trailers.
+			if name = bytes.TrimSpace(name); len(to.PeekBytes(name)) == 0 {
 				_ = to.AddTrailerBytes(name) // fails for names that must not be trailers
 			}
 		}
 	}
 }
 
-// passInformational passes a response like 103 (Early Hints) on at once. The server has sent 100
-// (Continue) already, if the client wanted one.
+// passInformational sends an interim response, such as 103 Early Hints, to the client at once. It drops 100 Continue,
+// because the server has already sent that if the client asked for it.
 func (x *exchange) passInformational() error {
 	r := &x.response
 	if r.status == http.StatusContinue || !x.isHTTP11 || x.isUnverified() {
 		return nil
 	}
+
 	b := fmt.Appendf(nil, "HTTP/1.1 %d %s\r\n", r.status, r.reason)
 	for _, h := range r.headers {
 		b = appendHeader(b, h.name, h.value)
 	}
 	b = append(b, "\r\n"...)
+
 	x.writing.Lock()
 	defer x.writing.Unlock()
-	_ = x.clientConn.SetWriteDeadline(time.Now().Add(x.proxy.bodyIdleTimeout)) // if it fails, writing does too
+	_ = x.clientConn.SetWriteDeadline(time.Now().Add(x.proxy.bodyIdleTimeout)) // if this fails, so does the next write
 	_, err := x.clientConn.Write(b)
 	return err
 }

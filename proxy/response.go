@@ -19,59 +19,61 @@ import (
 )
 
 const (
-	maxResponseHead = 256 << 10             // bytes; browsers accept no more either
-	bodyPause       = 10 * time.Millisecond // between the head of a response and a small body that is sent with it
+	maxResponseHead = 256 << 10             // bytes; the same limit as in browsers
+	bodyPause       = 10 * time.Millisecond // how long to wait for a small body, in order to send it together with the head
 )
 
 // response is the head of the upstream's response. Its slices are valid until the next read.
 type response struct {
 	status    int
 	reason    []byte
-	headers   []header // meant for the client
-	size      int      // of the whole head, in bytes; 0: it hasn't arrived completely
-	length    int64    // of the body; -1: unknown
+	headers   []header // the headers to pass on to the client
+	size      int      // size of the whole head in bytes; 0 if it hasn't arrived completely
+	length    int64    // length of the body in bytes; -1 if unknown
 	chunked   bool
-	keepAlive bool // the connection may be used again when the body has been read
+	keepAlive bool // true if the connection may be reused after the body has been read
 
-	connection []string // lists of headers that concern this connection only
+	connection []string // values of the Connection headers, which name the hop-by-hop headers
 	upgrade    []byte   // protocols that the upstream offers or has switched to
-	trailers   []byte   // announced names
+	trailers   []byte   // the names that the Trailer headers announce, separated by commas
 }
 
 type header struct{ name, value []byte }
 
 var errInvalidResponse = errors.New("invalid HTTP response")
 
-// readResponse reads the head of the final response. It also waits for a small body, but not for long: most
-// arrive together with the head, or right after it, and can then be sent in one piece.
+// readResponse reads the head of the final response. It also waits briefly for a small body. Most small bodies
+// arrive with the head or right after it, and the client can then get both in one write.
 func (x *exchange) readResponse() (err error) {
 	r := &x.response
 	for waited := false; ; {
-		received, _ := x.reader.Peek(x.reader.Buffered()) // has been read
+		received, _ := x.reader.Peek(x.reader.Buffered()) // can't fail: the bytes are buffered
 		if *r, err = parseResponse(received, x.headers[:0]); err != nil {
 			return err
 		}
+
 		isFinal := r.status >= http.StatusOK || r.status == http.StatusSwitchingProtocols
 		if isFinal {
 			x.deadline.Store(0) // the response has begun in time
 		}
+
 		awaitsBody := !waited && len(received) == r.size && r.length > 0 && r.length <= readerSize/2 && !x.hasNoBody()
 		switch {
 		case r.size == 0:
 			err = x.readMore(received)
 		case isFinal && awaitsBody:
 			waited = true
-			_ = x.conn.SetReadDeadline(time.Now().Add(bodyPause)) // if it fails, reading does too
+			_ = x.conn.SetReadDeadline(time.Now().Add(bodyPause)) // if this fails, so does the next read
 			if err = x.readMore(received); errors.Is(err, os.ErrDeadlineExceeded) {
 				err = nil // send the head without the body
 			}
 			_ = x.conn.SetReadDeadline(time.Time{})
 		case isFinal:
-			_, _ = x.reader.Discard(r.size) // has been read
+			_, _ = x.reader.Discard(r.size)
 			return nil
 		default:
 			err = x.passInformational()
-			_, _ = x.reader.Discard(r.size) // has been read
+			_, _ = x.reader.Discard(r.size)
 		}
 		if err != nil {
 			return err
@@ -79,7 +81,8 @@ func (x *exchange) readResponse() (err error) {
 	}
 }
 
-// readMore waits until the reader has more than what was received. Then received is no longer valid.
+// readMore waits until the reader has more bytes than received, which is invalid afterwards. It enlarges the reader's
+// buffer if that is full.
 func (x *exchange) readMore(received []byte) error {
 	switch {
 	case len(received) >= maxResponseHead:
@@ -88,12 +91,13 @@ func (x *exchange) readMore(received []byte) error {
 		larger := io.MultiReader(bytes.NewReader(bytes.Clone(received)), x.conn)
 		x.reader = bufio.NewReaderSize(larger, 4*len(received))
 	}
+
 	_, err := x.reader.Peek(len(received) + 1)
 	return err
 }
 
-// parseResponse parses what has been received, and appends the headers to a list. The result has no size if
-// that isn't the whole head.
+// parseResponse parses the head of a response from the bytes received so far, and appends its headers to headers.
+// If the head is still incomplete, the result's size is 0.
 //
 // It is strict, because a client that parsed the response differently could take a part of it for
 // another one (response splitting).
@@ -102,13 +106,17 @@ func parseResponse(received []byte, headers []header) (response, error) {
 	if !complete {
 		return response{}, nil
 	}
+
 	version, rest, _ := bytes.Cut(line, []byte(" "))
 	code, reason, _ := bytes.Cut(rest, []byte(" "))
-	status, err := strconv.Atoi(string(code)) // with a sign, it would be too small
+	status, err := strconv.Atoi(string(code)) // Atoi accepts a sign, but three characters like +99 are then below 100
 	isHTTP11 := string(version) == "HTTP/1.1"
-	if err != nil || len(code) != 3 || status < 100 || !isHTTP11 && string(version) != "HTTP/1.0" || !httpguts.ValidHeaderFieldValue(utils.UnsafeString(reason)) {
+	isKnownVersion := isHTTP11 || string(version) == "HTTP/1.0"
+	isValidStatus := err == nil && len(code) == 3 && status >= 100
+	if !isKnownVersion || !isValidStatus || !httpguts.ValidHeaderFieldValue(utils.UnsafeString(reason)) {
 		return response{}, errInvalidResponse
 	}
+
 	r := response{status: status, reason: reason, headers: headers, length: -1, keepAlive: isHTTP11}
 	for {
 		if line, lines, complete = cutLine(lines); !complete {
@@ -121,8 +129,9 @@ func parseResponse(received []byte, headers []header) (response, error) {
 			return response{}, errInvalidResponse
 		}
 	}
+
 	if r.chunked && (r.length >= 0 || !isHTTP11) {
-		return response{}, errInvalidResponse // two kinds of framing, or chunks in HTTP/1.0, which has none
+		return response{}, errInvalidResponse // the body has both chunks and a length, or has chunks in HTTP/1.0
 	}
 	if r.connection != nil {
 		r.keepAlive = r.keepAlive && !httpguts.HeaderValuesContainsToken(r.connection, "close")
@@ -130,17 +139,18 @@ func parseResponse(received []byte, headers []header) (response, error) {
 			return httpguts.HeaderValuesContainsToken(r.connection, string(h.name))
 		})
 	}
+
 	r.size = len(received) - len(lines)
 	return r, nil
 }
 
-// add notes what a header says about the connection and the body, and keeps it if it's meant for the client. It
-// reports whether the header is valid.
+// add processes one header. It notes what the header says about the connection and the body, and keeps it if the
+// client should get it. It reports whether the header is valid.
 func (r *response) add(name, value []byte) bool {
 	switch is := func(header string) bool { return middleware.IsHeader(name, header) }; {
 	case is("Content-Length"):
 		length, err := strconv.ParseUint(string(value), 10, 63)
-		if err != nil || r.length >= 0 && r.length != int64(length) {
+		if err != nil || (r.length >= 0 && r.length != int64(length)) { // a repeated header must have the same value
 			return false
 		}
 		r.length = int64(length)
@@ -158,7 +168,7 @@ func (r *response) add(name, value []byte) bool {
 	case is("Trailer"):
 		r.trailers = append(append(r.trailers, value...), ',')
 	case is("Keep-Alive"), is("Proxy-Connection"), is("Proxy-Authenticate"), is("Proxy-Authorization"), is("TE"), is("HTTP2-Settings"),
-		is("Date"), is(middleware.HeaderRequestID): // the gateway sets these two
+		is("Date"), is(middleware.HeaderRequestID): // the gateway sets Date and the request id itself
 	case is("WWW-Authenticate") && authenticatesConnection(value), is("Persistent-Auth") && bytes.EqualFold(value, []byte("true")):
 		r.keepAlive = false
 		fallthrough
@@ -168,7 +178,7 @@ func (r *response) add(name, value []byte) bool {
 	return true
 }
 
-// readTrailers reads what follows the last chunk. The server sends it after the body.
+// readTrailers reads the trailers that follow the last chunk. The server sends them to the client after the body.
 func (x *exchange) readTrailers() error {
 	to := &x.client.Response.Header
 	for size := 0; ; {
@@ -176,14 +186,17 @@ func (x *exchange) readTrailers() error {
 		if err != nil {
 			return err
 		}
+
 		size += len(line)
 		if line, _, _ = cutLine(line); len(line) == 0 {
 			return nil
 		}
+
 		name, value := parseHeader(line)
 		if size > readerSize || !isValidHeader(name, value) {
 			return errInvalidResponse
 		}
+
 		trailer := response{}
 		isForClient := trailer.add(name, value) && len(trailer.headers) > 0
 		if isForClient && to.AddTrailerBytes(name) == nil { // fails for names that must not be trailers

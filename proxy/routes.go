@@ -11,19 +11,19 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// route is a route of the table, with the state of its upstream.
+// route is a route of the routing table, together with the state of its upstream.
 type route struct {
 	*routing.Route
 
-	service *service // nil: it forwards nothing
+	service *service // nil if the route forwards nothing
 }
 
-// routes are those of one version of the policy. They never change.
+// routes holds the routes of one version of the policy. It never changes: a reload replaces it.
 type routes struct {
 	policy   *policy.Policy
 	table    *routing.Table
-	all      []route             // in the order of the table
-	services map[string]*service // by upstream.URL.Service
+	all      []route             // in the same order as in table
+	services map[string]*service // keyed by upstream.URL.Service
 }
 
 var (
@@ -57,14 +57,18 @@ func (p *Proxy) routes() *routes {
 	if rs := p.current.Load(); rs.policy == p.policy() {
 		return rs
 	}
+
 	p.reloading.Lock()
 	defer p.reloading.Unlock()
 	old, latest := p.current.Load(), p.policy()
 	if old.policy == latest {
 		return old
 	}
+
 	rs := p.newRoutes(latest, old.services)
 	p.current.Store(rs)
+
+	// Close the connections to upstreams that the new policy no longer has.
 	for name, s := range old.services {
 		if rs.services[name] == nil {
 			s.pool.Close()
@@ -74,13 +78,13 @@ func (p *Proxy) routes() *routes {
 }
 
 func (p *Proxy) policy() *policy.Policy {
-	if p.admission == nil || p.admission.Policy == nil { // enough for requests without a credential
+	if p.admission == nil || p.admission.Policy == nil { // a proxy without a policy can still forward requests that need no credential
 		return nil
 	}
 	return p.admission.Policy()
 }
 
-// newRoutes gives each route its service. Known services keep their connections and slots.
+// newRoutes builds the routes of a policy. It reuses the known services, so they keep their connections and slots.
 func (p *Proxy) newRoutes(from *policy.Policy, known map[string]*service) *routes {
 	rs := &routes{policy: from, table: routing.New(p.settings, from), services: map[string]*service{}}
 	for _, r := range rs.table.Routes() {

@@ -17,13 +17,14 @@ import (
 	"github.com/project-locks/gateway/internal/mask"
 )
 
-// send sends the request and reads the head of the response. It starts again only as mayRetry allows.
+// send sends the request and reads the head of the response. It retries only if mayRetry allows that.
 func (x *exchange) send() (err error) {
 	if x.proxy.tracing != nil {
 		x.trace = propagation.MapCarrier{}
 		end := x.proxy.tracing.Upstream(x.record.Context, x.record.Method, x.trace)
 		defer func() { end(x.tracedURL(), x.response.status, err) }()
 	}
+
 	pool := x.route.service.pool
 	for lastAttempt := false; ; {
 		if err := x.connect(lastAttempt); err != nil {
@@ -35,12 +36,14 @@ func (x *exchange) send() (err error) {
 		if err := x.buildRequest(); err != nil {
 			return err
 		}
+
 		err := x.try()
 		unsent := errors.Is(err, errUnsent)
 		closedByUpstream := unsent || errors.Is(err, errNoResponse)
 		if !closedByUpstream || x.cancelled() != nil {
 			return err
 		}
+
 		instanceIsDown := pool.Avoid(x.conn)
 		if lastAttempt || !x.mayRetry(unsent, instanceIsDown) {
 			return err
@@ -48,8 +51,9 @@ func (x *exchange) send() (err error) {
 		if instanceIsDown {
 			x.conn.Outcome = upstream.Failed
 		}
-		// Kept connections that turn out to be closed cost nothing, however many there are. After any other failure,
-		// there is one more attempt, on a new connection.
+
+		// A kept connection that turns out to be closed doesn't count as an attempt, however many there are. After any
+		// other failure, there is one more attempt, on a new connection.
 		wasStale := unsent && x.conn.IsKept()
 		lastAttempt = !wasStale
 		pool.Release(x.conn, false)
@@ -57,18 +61,20 @@ func (x *exchange) send() (err error) {
 	}
 }
 
-// mayRetry reports whether the request may start again after its connection ended before any byte of a response.
-// A request with an effect is never sent twice: even after a reset, the upstream may have read it.
+// mayRetry reports whether the request may be tried again after its connection closed without any response.
+// A request that has an effect is never sent twice: even after a reset, the upstream may have read it.
 func (x *exchange) mayRetry(unsent, instanceIsDown bool) bool {
 	if unsent {
 		return true
+
 	}
-	// The upstream may have closed a kept connection just as the request was on its way.
+	// A retry can help if the upstream closed a kept connection just as the request was on its way, or if another
+	// instance takes over.
 	mayGoBetter := x.conn.IsKept() || instanceIsDown
 	return mayGoBetter && x.isRepeatable()
 }
 
-// isRepeatable reports whether the request has no effect that repeating it could double.
+// isRepeatable reports whether the request is safe to send twice.
 func (x *exchange) isRepeatable() bool {
 	switch x.record.Method {
 	case http.MethodGet, http.MethodHead, http.MethodOptions:
@@ -77,7 +83,7 @@ func (x *exchange) isRepeatable() bool {
 	return false
 }
 
-// connect gives the exchange a connection: a kept one if possible, unless it has to be fresh.
+// connect gives the exchange a connection to the upstream. It prefers an idle one, unless fresh is true.
 func (x *exchange) connect(fresh bool) (err error) {
 	pool := x.route.service.pool
 	if !fresh {
@@ -93,6 +99,7 @@ func (x *exchange) connect(fresh bool) (err error) {
 			return fmt.Errorf("%w: %w", errUnsent, httperr.Redact(err))
 		}
 	}
+
 	x.record.Upstream = x.conn.Host()
 	return x.onCancel(x.conn.Abort)
 }
@@ -105,11 +112,12 @@ func (x *exchange) try() error {
 	case n == 0 && err != nil:
 		return fmt.Errorf("%w: %w", errUnsent, err)
 	case err != nil:
-		// The upstream may have responded before it closed the connection. Look for that, but not for long.
+		// The upstream may have responded before it closed the connection. Try to read that response, for up to a second.
 		defer time.AfterFunc(time.Second, x.conn.Abort).Stop()
 	case x.kind == kindUpload:
 		x.startUpload()
 	}
+
 	if x.buffers == nil {
 		x.buffers = unusedBuffers.Get().(*buffers) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	}
@@ -130,6 +138,6 @@ func (x *exchange) MarkSent() {
 func (x *exchange) tracedURL() *url.URL {
 	path, _, _ := strings.Cut(string(x.client.Request.Header.RequestURI()), "?")
 	path = mask.Tokens(path)
-	host, _, _ := strings.Cut(x.record.Upstream, ",") // all instances, if none could be reached
+	host, _, _ := strings.Cut(x.record.Upstream, ",") // if no instance could be reached, the record lists all hosts
 	return &url.URL{Scheme: x.route.service.scheme, Host: host, Opaque: "//" + host + x.route.Target.Path + strings.TrimPrefix(path, x.route.Stripped)}
 }

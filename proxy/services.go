@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// kind is a kind of exchange. Each has its own slots, so that long ones can't block the others.
+// kind is a kind of exchange. Each kind has its own slots, so that long exchanges can't block short ones.
 type kind int
 
 const (
@@ -36,9 +36,9 @@ func kindOf(c *fasthttp.RequestCtx, r *middleware.Record) kind {
 	return kindRequest
 }
 
-// service is the state of one upstream. Routes to the same hosts share it, and it outlives a reload.
+// service is the state of one upstream. Routes to the same hosts share it, and it survives a reload of the policy.
 type service struct {
-	scheme, hosts string // as in the URL
+	scheme, hosts string // as written in the upstream's URL
 	pool          *upstream.Pool
 	slots         [len(kindNames)]*slots
 }
@@ -62,10 +62,10 @@ func (p *Proxy) limit(k kind) int {
 // Instance is the state of one address of an upstream, as this gateway sees it.
 type Instance struct {
 	Service string // scheme and hosts of the upstream; routes to the same hosts share their instances
-	Host    string // as in the URL
+	Host    string // the host as written in the upstream's URL
 	Address string // IP:PORT; empty while the host hasn't been looked up
 	State   string // unused (no request yet), up, failing (it responds with errors) or unreachable
-	Active  int    // requests under way, with open WebSockets and event streams
+	Active  int    // number of requests in progress, including open WebSockets and event streams
 }
 
 // Instances returns the instances of all upstreams, ordered by service.
@@ -79,8 +79,8 @@ func (p *Proxy) Instances() (all []Instance) {
 	return all
 }
 
-// Slots returns how many exchanges of each kind are in progress, and may be. With several upstreams, it describes
-// the fullest: a sum would hide that one of them has no slot left.
+// Slots returns, for each kind of exchange, how many are in progress and how many are allowed. With several
+// upstreams it describes the busiest one, because a sum would hide that one of them has no slot left.
 func (p *Proxy) Slots() map[string]func() telemetry.Slots {
 	all := map[string]func() telemetry.Slots{}
 	for k, name := range kindNames {

@@ -10,28 +10,28 @@ import (
 	"github.com/project-locks/gateway/internal/edge/shares"
 )
 
-// slots limits how many exchanges of one kind are in progress; others wait. One client can't take
-// them all.
+// slots limits how many exchanges of one kind are in progress. Further exchanges wait, and free slots go to the
+// waiting clients in rotation. One client can't take all slots.
 type slots struct {
-	mu     sync.Mutex
-	shares shares.Shares[netip.Addr]
-	queues map[netip.Addr]*queue // of the clients that wait
-	turns  list.List             // the queues, in the order in which they get a slot
+	mu       sync.Mutex
+	shares   shares.Shares[netip.Addr]
+	queues   map[netip.Addr]*queue // one queue for each client that waits
+	rotation list.List             // the same queues, in the order in which they get a slot
 }
 
-// queue has the exchanges of one client that wait.
+// queue holds the waiting exchanges of one client.
 type queue struct {
 	client  netip.Addr
-	turn    *list.Element
-	waiting []chan bool // each gets whether a slot was granted
+	element *list.Element // its entry in slots.rotation
+	waiting []chan bool   // one channel for each exchange, which receives whether it got a slot
 }
 
 func newSlots(limit int) *slots {
 	return &slots{shares: shares.New[netip.Addr](limit), queues: map[netip.Addr]*queue{}}
 }
 
-// acquire waits for a slot, or until the exchange is cancelled. It reports whether it got one. onCancel
-// is like exchange.onCancel.
+// acquire waits until it gets a slot or the exchange is cancelled, and reports whether it got one. Pass
+// exchange.onCancel as onCancel.
 func (s *slots) acquire(address netip.Addr, onCancel func(abort func()) error) bool {
 	client := clientconn.Client(address)
 	s.mu.Lock()
@@ -39,10 +39,11 @@ func (s *slots) acquire(address netip.Addr, onCancel func(abort func()) error) b
 		s.mu.Unlock()
 		return true
 	}
+
 	q := s.queues[client]
 	if q == nil {
 		q = &queue{client: client}
-		q.turn = s.turns.PushBack(q)
+		q.element = s.rotation.PushBack(q)
 		s.queues[client] = q
 	}
 	granted := make(chan bool, 1)
@@ -52,7 +53,7 @@ func (s *slots) acquire(address netip.Addr, onCancel func(abort func()) error) b
 	abort := func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if i := slices.Index(q.waiting, granted); i >= 0 { // otherwise it was granted at the same moment
+		if i := slices.Index(q.waiting, granted); i >= 0 { // if it isn't in the queue, it has just got a slot
 			s.leave(q, i)
 			granted <- false
 		}
@@ -73,23 +74,24 @@ func (s *slots) tryAcquire(address netip.Addr) bool {
 // leave removes an exchange from its queue.
 func (s *slots) leave(q *queue, i int) {
 	if q.waiting = slices.Delete(q.waiting, i, i+1); len(q.waiting) == 0 {
-		s.turns.Remove(q.turn)
+		s.rotation.Remove(q.element)
 		delete(s.queues, q.client)
 	}
 }
 
-// release frees a slot. The next client in turn gets it, unless that one has used up its share.
+// release frees a slot. The next client in the rotation gets it, unless that client has used up its share.
 func (s *slots) release(address netip.Addr) {
 	client := clientconn.Client(address)
 	s.mu.Lock()
 	defer s.mu.Unlock()
+
 	s.shares.Release(client)
-	for turn := s.turns.Front(); turn != nil && s.shares.Used < s.shares.Limit; {
-		q := turn.Value.(*queue) //nolint:errcheck,forcetypeassert // the list has nothing else
-		turn = turn.Next()
+	for next := s.rotation.Front(); next != nil && s.shares.Used < s.shares.Limit; {
+		q := next.Value.(*queue) //nolint:errcheck,forcetypeassert // the list has nothing else
+		next = next.Next()
 		if s.shares.Take(q.client) {
 			q.waiting[0] <- true
-			s.turns.MoveToBack(q.turn)
+			s.rotation.MoveToBack(q.element)
 			s.leave(q, 0)
 		}
 	}

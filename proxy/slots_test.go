@@ -70,7 +70,7 @@ func TestSlots_ClientsTakeTurns(t *testing.T) {
 			client = next.client
 		}
 		s.release(client)
-		if len(s.shares.Clients)+len(s.queues)+s.turns.Len()+s.shares.Used > 0 {
+		if len(s.shares.Clients)+len(s.queues)+s.rotation.Len()+s.shares.Used > 0 {
 			t.Errorf("left over: %+v", s)
 		}
 	})

@@ -12,16 +12,17 @@ import (
 // recheckInterval is how often the open streams are checked against the current keys and policy.
 const recheckInterval = 500 * time.Millisecond
 
-// stream is an open WebSocket or event stream. It has no end of its own, so the gateway ends it when it would no
-// longer admit its request, and at shutdown. It shares no memory with the request: it may be checked after its end.
+// stream is an open WebSocket or event stream. It can stay open forever, so the gateway ends it at shutdown, and when
+// its request would no longer be admitted. It shares no memory with the request, because a check may still be running
+// after the request has ended.
 type stream struct {
 	path      string
 	recheck   func(policy.Route) (reason string)
 	webSocket *webSocket // nil for an event stream
-	resumable bool       // the client can connect again without repeating an action
+	resumable bool       // true if the client can reconnect without repeating an action
 
-	routes *routes // those of the last check
-	route  *route  // the path's route among them; nil: none
+	routes *routes // the routes at the time of the last check
+	route  *route  // the path's route at that time; nil if it had none
 }
 
 func (x *exchange) newStream(w *webSocket) *stream {
@@ -29,8 +30,8 @@ func (x *exchange) newStream(w *webSocket) *stream {
 	return &stream{path: path, recheck: x.proxy.admission.Recheck(x.record), webSocket: w, resumable: w != nil || x.record.Method == http.MethodGet}
 }
 
-// beginEventStream is called when the response turns out to be an event stream. If the request didn't say so, it
-// changes to a slot for streams. It can't wait for one, because it has a connection.
+// beginEventStream is called when the response turns out to be an event stream. If the request didn't ask for one,
+// the exchange trades its slot for a stream's slot. It doesn't wait for that, because it already holds a connection.
 func (x *exchange) beginEventStream() error {
 	if x.kind != kindEventStream {
 		streams := x.route.service.slots[kindEventStream]
@@ -41,12 +42,13 @@ func (x *exchange) beginEventStream() error {
 		x.slots.release(x.hops[0])
 		x.slots = streams
 	}
+
 	x.open.Store(x.newStream(nil))
 	return nil
 }
 
-// recheckStreams ends the streams that are no longer admitted. The supervisor can't do that, because verifying a
-// credential may wait for a key set.
+// recheckStreams ends the streams that would no longer be admitted. It doesn't run in the supervisor, because
+// verifying a credential may have to wait for a key set to be fetched.
 func (p *Proxy) recheckStreams(now time.Time) {
 	for _, x := range p.exchanges.startedBefore(now.Add(-minPoll)) {
 		if s := x.open.Load(); s != nil {
@@ -63,6 +65,7 @@ func (s *stream) refusal(current *routes) string {
 		s.routes = current
 		s.route, _ = current.find(s.path)
 	}
+
 	if s.route == nil {
 		return "path no longer forwarded"
 	}

@@ -8,13 +8,14 @@ import (
 	"github.com/project-locks/gateway/internal/edge/socket"
 )
 
-// How often the supervisor checks whether the client of an exchange is still there: after minPoll
-// for the first time, then less and less often.
+// The supervisor checks whether the client of an exchange is still connected. The interval starts at minPoll, and
+// grows to maxPoll as the exchange gets older.
 const (
 	minPoll = 200 * time.Millisecond
 	maxPoll = time.Second
 )
 
+// start is the time from which exchange.deadline counts.
 var start = time.Now()
 
 // expectResponse starts the response timeout. It is paused while the client is still sending.
@@ -22,7 +23,7 @@ func (x *exchange) expectResponse() {
 	x.deadline.Store(int64(time.Since(start) + x.proxy.settings.UpstreamTimeout))
 }
 
-// exchanges are those in progress.
+// exchanges is the list of exchanges in progress.
 type exchanges struct {
 	mu  sync.Mutex
 	all []*exchange
@@ -38,13 +39,17 @@ func (e *exchanges) add(x *exchange) {
 func (e *exchanges) remove(x *exchange) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
+	// Move the last exchange into the gap.
 	last := len(e.all) - 1
-	e.all[x.index], e.all[last].index = e.all[last], x.index
+	moved := e.all[last]
+	moved.index = x.index
+	e.all[x.index] = moved
 	e.all[last] = nil
 	e.all = e.all[:last]
 }
 
-// startedBefore returns the exchanges that started before t.
+// startedBefore returns the exchanges that started before t. Their memory is never reused, so the caller may keep them.
 func (e *exchanges) startedBefore(t time.Time) (older []*exchange) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -57,8 +62,8 @@ func (e *exchanges) startedBefore(t time.Time) (older []*exchange) {
 	return older
 }
 
-// supervise looks after all exchanges, so that none needs timers of its own: most have ended before
-// it looks for the first time. It also closes connections that have been idle for too long.
+// supervise watches all exchanges, so that none needs a timer of its own. Most exchanges end before their first
+// check. It also closes upstream connections that have been idle for too long.
 func (p *Proxy) supervise() {
 	interval := min(p.settings.UpstreamTimeout/10, p.settings.UpstreamIdleTimeout/4, minPoll)
 	p.every(max(interval, time.Millisecond), func(now time.Time) {
@@ -91,13 +96,15 @@ func (x *exchange) check(now time.Time) {
 		x.cancel(errResponseTimeout)
 		return
 	}
+
 	age := now.Sub(x.started)
 	if age < minPoll || now.Before(x.nextPoll) {
 		return
 	}
 	x.nextPoll = now.Add(min(max(minPoll, age/10), maxPoll))
+
 	if s := x.open.Load(); s != nil && s.webSocket != nil {
-		return // reading shows whether the client has left
+		return // the WebSocket's own reads notice a client that has left
 	}
 	if x.clientLeft() {
 		x.cancel(errClientLeft)
@@ -105,8 +112,8 @@ func (x *exchange) check(now time.Time) {
 }
 
 // clientLeft reports whether the client no longer waits for the response. A client that has closed only
-// its sending side still waits. To tell the two apart, probeClient sends something: a client that has
-// left resets the connection.
+// its sending side still waits, but looks the same as one that has left. So probeClient sends it something. If the
+// client has left, that causes a reset, which the next check sees.
 func (x *exchange) clientLeft() bool {
 	streaming := x.streaming.Load()
 	switch {
@@ -117,6 +124,7 @@ func (x *exchange) clientLeft() bool {
 	case streaming || !x.isHTTP11:
 		return true
 	}
+
 	x.halfClosed.Store(true)
 	go x.probeClient()
 	return false

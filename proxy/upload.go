@@ -15,23 +15,23 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// hasStreamedBody reports whether the request has a body that has to be copied to the upstream. A
-// small one is sent together with the head.
+// hasStreamedBody reports whether the request body is chunked or large, and so has to be streamed to the upstream.
+// A small body is sent together with the head.
 func hasStreamedBody(c *fasthttp.RequestCtx) bool {
 	length := c.Request.Header.ContentLength()
 	return c.RequestBodyStream() != nil && (length < 0 || length > middleware.SmallBody)
 }
 
-// upload copies a request body to the upstream. It has the only goroutine that an exchange ever
-// starts; meanwhile the handler waits for the response, so the upstream may respond early.
+// upload copies a request body to the upstream, on a goroutine of its own. Meanwhile the handler waits for the
+// response, so the upstream can respond before it has read the whole body.
 type upload struct {
 	x        *exchange
 	left     int64 // bytes still to come; negative for a chunked body
 	pace     pace
-	stopping atomic.Bool // no new read may start
-	ending   atomic.Bool // the last part is being sent
-	reset    bool        // the upstream reset the connection
-	stopped  chan struct{}
+	stopping atomic.Bool   // true once no further read may start
+	ending   atomic.Bool   // true once the last part is being sent
+	reset    bool          // true if the upstream reset the connection
+	stopped  chan struct{} // closed when the goroutine has ended
 }
 
 func (x *exchange) startUpload() {
@@ -40,6 +40,7 @@ func (x *exchange) startUpload() {
 		pace: pace{limit: x.proxy.bodyIdleTimeout}, stopped: make(chan struct{}),
 	}
 	x.upload = u
+
 	go func() {
 		defer close(u.stopped)
 		switch err := u.copy(); {
@@ -51,24 +52,24 @@ func (x *exchange) startUpload() {
 		case errors.Is(err, errIncompleteBody), errors.Is(err, os.ErrDeadlineExceeded):
 			x.cancel(err)
 		}
-		// If the upstream stopped reading, its response says why.
+		// Any other error means that the upstream stopped reading. Its response will say why.
 	}()
 }
 
-// stop waits until the request body is no longer read. The server is about to reuse it.
+// stop interrupts the upload, and waits until it no longer reads the request body, which the server is about to reuse.
 func (u *upload) stop() {
 	u.stopping.Store(true)
 	_ = u.x.client.SetReadDeadline(time.Unix(1, 0)) // fails only on a closed connection, where no read waits
 	<-u.stopped
 }
 
-// isComplete reports whether the whole body was sent. If the last part is being sent, which the response can
-// overtake, it waits a moment.
+// isComplete reports whether the whole body was sent. The response can arrive just before the last write returns, so
+// it waits a moment for that write.
 func (u *upload) isComplete() bool {
 	if u.ending.Load() {
 		select {
 		case <-u.stopped:
-		case <-time.After(u.x.proxy.lastPartTimeout): // the upstream may not read it
+		case <-time.After(u.x.proxy.lastPartTimeout): // the upstream may never read the last part
 		}
 	}
 	return u.x.sent.Load()
@@ -81,7 +82,7 @@ const (
 	lastChunk   = "0\r\n\r\n"
 )
 
-// transferBuffer has room for a part of a body, as a chunk, and the last chunk.
+// transferBuffer is large enough for one part of a body in chunked encoding, followed by the last chunk.
 type transferBuffer [chunkPrefix + maxPart + len("\r\n") + len(lastChunk)]byte
 
 var transferBuffers = sync.Pool{New: func() any { return new(transferBuffer) }}
@@ -95,10 +96,12 @@ func (u *upload) copy() error {
 		if err != nil && !last {
 			return err
 		}
+
 		part := buffer[chunkPrefix : chunkPrefix+n]
 		if u.left < 0 {
 			part = frame(buffer, n, last)
 		}
+
 		u.ending.Store(last)
 		if _, err := u.x.conn.Write(part); err != nil {
 			return err
@@ -109,7 +112,7 @@ func (u *upload) copy() error {
 	}
 }
 
-// frame adds the chunked encoding to the n bytes after the prefix.
+// frame turns the n bytes at buffer[chunkPrefix:] into a chunk, in place. If last is true, it appends the last chunk.
 func frame(buffer *transferBuffer, n int, last bool) []byte {
 	start, end := chunkPrefix, chunkPrefix+n
 	if n > 0 {
@@ -124,19 +127,23 @@ func frame(buffer *transferBuffer, n int, last bool) []byte {
 	return buffer[start:end]
 }
 
-// read returns io.EOF with the last part.
+// read reads the next part of the body from the client. It returns io.EOF together with the last part.
 func (u *upload) read(p []byte) (int, error) {
-	u.x.deadline.Store(0) // paused: the client has to send something
-	// This sets the deadline, then checks stopping; stop does it the other way round. So no read waits
-	// after stop was called.
+	u.x.deadline.Store(0) // pause the response timeout while waiting for the client
+
+	// The order matters. This sets the deadline and then checks stopping, while stop sets stopping and then the
+	// deadline. So no read can block after stop was called.
 	if err := u.pace.extend(u.x.client.SetReadDeadline); err != nil || u.stopping.Load() {
 		return 0, errIncompleteBody
 	}
+
 	n, err := u.x.client.RequestBodyStream().Read(p)
-	u.x.expectResponse() // now the upstream has to take this part, or respond
+	u.x.expectResponse() // now the upstream has to accept this part, or respond
+
 	if slow := u.pace.add(n); slow != nil {
 		return n, slow
 	}
+
 	if u.left > 0 {
 		u.left -= int64(n)
 	}
@@ -152,27 +159,28 @@ func (u *upload) read(p []byte) (int, error) {
 // pace detects clients that are too slow: while the gateway waits for a client, at least minRate bytes
 // have to be transferred per second on average.
 type pace struct {
-	limit   time.Duration // for how long the client may be slower
-	started time.Time     // the current wait
-	waited  time.Duration
-	bytes   int
+	limit   time.Duration // the waiting time over which the average is taken; also the limit for one wait
+	started time.Time     // when the current wait began
+	waited  time.Duration // total waiting time since the last check of the average
+	bytes   int           // bytes transferred since that check
 }
 
 const minRate = 128 // bytes per second
 
-// extend starts a wait.
+// extend starts a wait for the client, and sets the deadline for it.
 func (p *pace) extend(setDeadline func(time.Time) error) error {
 	p.started = time.Now()
 	return setDeadline(p.started.Add(p.limit))
 }
 
-// add ends a wait in which n bytes were transferred.
+// add ends a wait in which n bytes were transferred. It returns an error if the client is too slow.
 func (p *pace) add(n int) error {
 	p.waited += time.Since(p.started)
 	p.bytes += n
 	if p.waited < p.limit {
 		return nil
 	}
+
 	slow := p.bytes < int(minRate*p.limit.Seconds())
 	p.waited, p.bytes = 0, 0
 	if slow {

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// Why the gateway closes a WebSocket, as in RFC 6455.
+// The status codes of RFC 6455 with which the gateway closes a WebSocket.
 const (
 	closeGoingAway       = 1001
 	closePolicyViolation = 1008
@@ -19,7 +19,7 @@ const (
 // closeTimeout is how long client and upstream have to close a WebSocket once the gateway closes it.
 const closeTimeout = time.Second
 
-// webSocket relays a WebSocket. Only this protocol can be upgraded to: with h2c, for example, a
+// webSocket relays a WebSocket. The gateway allows no upgrade to another protocol: with h2c, for example, a
 // client could send the upstream requests that the gateway never checks.
 type webSocket struct {
 	x       *exchange
@@ -28,26 +28,27 @@ type webSocket struct {
 	mu         sync.Mutex // held while writing to the client
 	frame      frameReader
 	closeFrame []byte // set when the gateway closes the WebSocket
-	closed     bool   // closeFrame was sent
+	closed     bool   // true once closeFrame was sent
 }
 
-// upgrade connects client and upstream.
+// upgrade handles a 101 response: it takes over the client's connection, and relays the WebSocket.
 func (x *exchange) upgrade() error {
 	if x.kind != kindWebSocket || !bytes.EqualFold(x.response.upgrade, []byte("websocket")) {
 		return upstreamUnavailable("The upstream switched to a protocol the client did not request.", errors.New("unexpected status 101"))
 	}
+
 	x.setHeaders()
 	s := x.newStream(&webSocket{x: x})
 	x.hijack(func(client net.Conn) {
-		x.open.Store(s) // from here on it may be closed
+		x.open.Store(s) // from here on, a recheck or a shutdown may close the WebSocket
 		s.webSocket.relay(client)
 	})
 	return nil
 }
 
-// relay copies both ways until one side closes. It reads from the hijacked connection, which may have
-// buffered something, but writes to the one below, because close may still write after the server has
-// reused the hijacked one.
+// relay copies in both directions until one side closes. It reads from client, the server's wrapper for a hijacked
+// connection, because that may have buffered some bytes. But it writes to the underlying connection, because close
+// may still write after the server has reused the wrapper.
 func (w *webSocket) relay(client net.Conn) {
 	var both sync.WaitGroup
 	both.Go(func() { w.copy(w.x.conn, client, w.x.conn.Write) })
@@ -55,16 +56,16 @@ func (w *webSocket) relay(client net.Conn) {
 	both.Wait()
 }
 
-// copy copies until an error, which then ends the other direction too. Each write has a deadline,
-// because a stuck peer would hide that the other side is gone. The buffer is small: so are most
-// messages, and there are many connections.
+// copy copies one direction until an error occurs, and then ends the other direction too. Each write has a deadline,
+// because a blocked write would hide that the sender has disconnected. The buffer is small, because most
+// messages are small and there are many connections.
 func (w *webSocket) copy(to net.Conn, from io.Reader, write func([]byte) (int, error)) {
 	defer w.abort()
 	buffer := make([]byte, 4<<10)
 	for {
 		n, err := from.Read(buffer)
 		if n > 0 {
-			_ = to.SetWriteDeadline(time.Now().Add(w.x.proxy.bodyIdleTimeout)) // if it fails, writing does too
+			_ = to.SetWriteDeadline(time.Now().Add(w.x.proxy.bodyIdleTimeout)) // if this fails, so does the next write
 			if _, err := write(buffer[:n]); err != nil {
 				return
 			}
@@ -78,21 +79,24 @@ func (w *webSocket) copy(to net.Conn, from io.Reader, write func([]byte) (int, e
 // abort closes both connections.
 func (w *webSocket) abort() {
 	w.x.conn.Abort()
-	_ = w.x.clientConn.Close() // a second time at worst
+	_ = w.x.clientConn.Close() // it may be closed already
 }
 
-// writeToClient sends what comes from the upstream: everything, or only the rest of the current frame
-// once the gateway closes the WebSocket.
+// writeToClient passes the upstream's bytes on to the client. Once the gateway is closing the WebSocket, it passes
+// on only the rest of the current frame, and then sends the close frame.
 func (w *webSocket) writeToClient(b []byte) (int, error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	if w.closed {
 		return len(b), nil // the upstream may still be closing its side
 	}
+
 	end := w.frame.advance(b)
 	for w.closeFrame == nil && end < len(b) {
 		end += w.frame.advance(b[end:])
 	}
+
 	n, err := w.x.clientConn.Write(b[:end])
 	if err != nil || w.closeFrame == nil {
 		return n, err
@@ -109,9 +113,9 @@ func (w *webSocket) sendClose() (err error) {
 	return err
 }
 
-// close tells the client why the gateway closes the WebSocket. The client's response reaches the
-// upstream, which then closes the connection; if not, the gateway does after closeTimeout. Only the
-// first call has an effect. It doesn't wait.
+// close sends the client a close frame with the reason. The client's reply reaches the upstream, which then closes
+// the connection. If it doesn't, the gateway closes both connections after closeTimeout. Only the first call has an
+// effect, and no call blocks.
 func (w *webSocket) close(code uint16, reason string) {
 	w.closing.Do(func() {
 		time.AfterFunc(closeTimeout, w.abort) // also ends a write that is stuck
@@ -127,8 +131,8 @@ func (w *webSocket) close(code uint16, reason string) {
 	})
 }
 
-// frameReader follows the frames sent to the client, so that the gateway's own doesn't end up inside
-// another.
+// frameReader tracks the boundaries of the frames sent to the client, so that the gateway never inserts its close
+// frame in the middle of another frame.
 type frameReader struct {
 	header  []byte // the part of a frame's header that was sent; at most 10 bytes
 	payload uint64 // bytes of the frame still to come
@@ -136,7 +140,8 @@ type frameReader struct {
 
 func (f *frameReader) atBoundary() bool { return len(f.header) == 0 && f.payload == 0 }
 
-// advance follows b to the end of the current frame, or of b, and returns how far that is.
+// advance consumes b up to the end of the current frame, or all of b if the frame is longer. It returns the number of
+// bytes consumed.
 func (f *frameReader) advance(b []byte) (end int) {
 	for f.payload == 0 && end < len(b) {
 		f.header = append(f.header, b[end])
@@ -144,6 +149,8 @@ func (f *frameReader) advance(b []byte) (end int) {
 		if len(f.header) < 2 {
 			continue
 		}
+
+		// The second byte holds the length, or says that it follows in 2 or 8 bytes.
 		switch length := f.header[1] & 0x7f; {
 		case length < 126:
 			f.payload = uint64(length)
@@ -152,12 +159,14 @@ func (f *frameReader) advance(b []byte) (end int) {
 		case length == 127 && len(f.header) == 10:
 			f.payload = binary.BigEndian.Uint64(f.header[2:])
 		default:
-			continue
+			continue // the header is still incomplete
 		}
+
 		if f.header = f.header[:0]; f.payload == 0 {
 			return end
 		}
 	}
+
 	n := min(f.payload, uint64(len(b)-end)) //nolint:gosec // not negative
 	f.payload -= n
 	return end + int(n) //nolint:gosec // at most len(b)
