@@ -14,13 +14,13 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 )
 
-// WantsWebSocket reports whether the client asks for a WebSocket, and nothing else.
+// WantsWebSocket reports whether the request asks for an upgrade to WebSocket, and to no other protocol.
 func WantsWebSocket(h *fasthttp.RequestHeader) bool {
 	return h.IsHTTP11() && !hasBody(h) && strings.EqualFold(clientconn.JoinHeader(h, fasthttp.HeaderUpgrade), "websocket") &&
 		httpguts.HeaderValuesContainsToken([]string{clientconn.JoinHeader(h, fasthttp.HeaderConnection)}, fasthttp.HeaderUpgrade)
 }
 
-// WantsEventStream reports whether the client accepts server-sent events by name.
+// WantsEventStream reports whether the Accept header names server-sent events. A wildcard doesn't count.
 func WantsEventStream(h *fasthttp.RequestHeader) bool {
 	for mediaType := range bytes.SplitSeq(h.Peek(fasthttp.HeaderAccept), []byte(",")) {
 		if IsEventStream(mediaType) {
@@ -36,13 +36,14 @@ func IsEventStream(mediaType []byte) bool {
 	return bytes.EqualFold(bytes.TrimSpace(mediaType), []byte("text/event-stream"))
 }
 
-// QueryCredential returns the credential in the query of a WebSocket or an EventSource. It returns nil for all
-// other requests, and for a repeated parameter: the API might read the other value.
+// QueryCredential returns the credential in the query of a WebSocket or EventSource request. It returns nil for all
+// other requests. It also returns nil if the parameter is repeated, because the API might read the other value.
 func QueryCredential(h *fasthttp.RequestHeader) []byte {
 	mayHaveOne := bytes.IndexByte(h.RequestURI(), '?') >= 0 && h.IsGet() && !hasBody(h) && (WantsEventStream(h) || WantsWebSocket(h))
 	if !mayHaveOne || OverridesMethod(h) {
 		return nil
 	}
+
 	parameters := query(h)
 	values := parameters["access_token"]
 	if values == nil {
@@ -54,7 +55,7 @@ func QueryCredential(h *fasthttp.RequestHeader) []byte {
 	return []byte(values[0])
 }
 
-// IsPreflight reports whether a request is a CORS preflight that the API can't take for anything else.
+// IsPreflight reports whether a request is a CORS preflight that the API can't mistake for another kind of request.
 func IsPreflight(h *fasthttp.RequestHeader) bool {
 	return h.IsOptions() && len(h.Peek(fasthttp.HeaderOrigin)) > 0 && len(h.Peek(fasthttp.HeaderAccessControlRequestMethod)) > 0 &&
 		!hasBody(h) && !OverridesMethod(h) && !WantsWebSocket(h)
@@ -71,17 +72,17 @@ func OverridesMethod(h *fasthttp.RequestHeader) bool {
 	return query(h).Has("_method")
 }
 
-// exposed are the headers of the gateway's errors that a page can't read by default.
+// exposed lists the headers of the gateway's errors that a browser hides from a page unless they are exposed.
 const exposed = "Retry-After, WWW-Authenticate, X-Volcano-Request-Id, X-RateLimit-Limit, X-RateLimit-Remaining, X-RateLimit-Reset, RateLimit, RateLimit-Policy"
 
-// AllowOrigin lets the calling page read the response. It's only for the gateway's own errors: cookies don't
-// authenticate anyone at the gateway, so its errors reveal nothing about the page's visitor.
+// AllowOrigin sets the CORS headers that let the calling page read the response. Use it only for the gateway's own
+// errors. Those reveal nothing about the page's visitor, because the gateway doesn't authenticate by cookies.
 func AllowOrigin(c *fasthttp.RequestCtx) {
 	allow(&c.Response.Header, string(c.Request.Header.Peek(fasthttp.HeaderOrigin)))
 }
 
-// AllowOriginOfMalformed is AllowOrigin for a request that couldn't be parsed. If its origin is unknown, it allows
-// any, which browsers accept only for requests without cookies.
+// AllowOriginOfMalformed is like AllowOrigin, for a request that couldn't be parsed. If the origin is unknown, it
+// allows every origin. Browsers accept that only for requests without cookies.
 func AllowOriginOfMalformed(c *fasthttp.RequestCtx) {
 	origin := cmp.Or(string(c.Request.Header.Peek(fasthttp.HeaderOrigin)), clientconn.Origin(c.Conn()))
 	if origin == "" || !httpguts.ValidHeaderFieldValue(origin) {
@@ -100,7 +101,7 @@ func allow(to *fasthttp.ResponseHeader, origin string) {
 }
 
 func hasBody(h *fasthttp.RequestHeader) bool {
-	return h.ContentLength() > 0 || h.ContentLength() == -1 // in chunks
+	return h.ContentLength() > 0 || h.ContentLength() == -1 // -1 means a chunked body
 }
 
 // query parses the query leniently: invalid parameters are kept.
@@ -108,6 +109,7 @@ func query(h *fasthttp.RequestHeader) url.Values {
 	_, raw, _ := bytes.Cut(h.RequestURI(), []byte("?"))
 	var args fasthttp.Args
 	args.ParseBytes(raw)
+
 	values := url.Values{}
 	for name, value := range args.All() {
 		values.Add(string(name), string(value))

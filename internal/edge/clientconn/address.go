@@ -17,10 +17,11 @@ func Address(c *fasthttp.RequestCtx, trusted configs.Networks) netip.Addr {
 	return Hops(nil, c, trusted)[0]
 }
 
-// Hops returns the addresses that a request came through, the client first and the peer last;
-// there is always one. All but the first are trusted proxies, each of which reported the one before
-// it in X-Forwarded-For. Entries of that header before the last untrusted address are ignored: the
-// client may have made them up. The result uses the memory of the given slice, which may be nil.
+// Hops returns the addresses that a request came through, from the client to the gateway's direct peer. The result
+// has at least one address, and reuses the memory of hops, which may be nil.
+//
+// All addresses but the first are trusted proxies, and each of them reported the previous one in X-Forwarded-For.
+// Entries of that header to the left of the last untrusted address are ignored: the client may have made them up.
 func Hops(hops []netip.Addr, c *fasthttp.RequestCtx, trusted configs.Networks) []netip.Addr {
 	return HopsIn("X-Forwarded-For", hops, c, trusted)
 }
@@ -31,6 +32,7 @@ func HopsIn(header string, hops []netip.Addr, c *fasthttp.RequestCtx, trusted co
 	if !trusted.Contains(hops[0]) {
 		return hops
 	}
+
 	reported := strings.Split(JoinHeader(&c.Request.Header, header), ",")
 	for _, text := range slices.Backward(reported) {
 		address, ok := parseHop(strings.TrimSpace(text))
@@ -42,12 +44,13 @@ func HopsIn(header string, hops []netip.Addr, c *fasthttp.RequestCtx, trusted co
 			break
 		}
 	}
+
 	slices.Reverse(hops)
 	return hops
 }
 
-// Believes reports whether the gateway believes a trusted proxy's X-Forwarded-For, -Proto or -Host. It does, unless
-// GATEWAY_TRUSTED_HEADERS has the name with a minus before it.
+// Believes reports whether the gateway accepts X-Forwarded-For, -Proto or -Host from a trusted proxy. It does, unless
+// GATEWAY_TRUSTED_HEADERS lists that header with a minus in front.
 func Believes(trustedHeaders []string, header string) bool {
 	return !slices.ContainsFunc(trustedHeaders, func(name string) bool {
 		bare, hasMinus := strings.CutPrefix(name, "-")
@@ -64,8 +67,8 @@ func addressOf(peer net.Addr) netip.Addr {
 	return tcp.AddrPort().Addr().Unmap().WithZone("")
 }
 
-// Client returns what counts as one client: an IPv4 address, or the IPv6 /64 network that a provider
-// gives to each customer.
+// Client returns the address under which a client is counted. That's the whole address for IPv4. For IPv6 it's the
+// /64 network, because providers give one to each customer.
 func Client(address netip.Addr) netip.Addr {
 	switch {
 	case !address.Is6(), localTranslation.Contains(address):
@@ -77,10 +80,10 @@ func Client(address netip.Addr) netip.Addr {
 	return network.Addr()
 }
 
-// Each address of these networks stands for an IPv4 client behind a translator.
+// Each address in these networks stands for one IPv4 client behind a NAT64 translator.
 var (
-	translation      = netip.MustParsePrefix("64:ff9b::/96")   // RFC 6052: it ends with the IPv4 address
-	localTranslation = netip.MustParsePrefix("64:ff9b:1::/48") // RFC 8215: the operator chooses where that is
+	translation      = netip.MustParsePrefix("64:ff9b::/96")   // RFC 6052: the last four bytes are the IPv4 address
+	localTranslation = netip.MustParsePrefix("64:ff9b:1::/48") // RFC 8215: the position of the IPv4 address varies
 )
 
 // parseHop accepts an address with or without a port, as proxies write it.
@@ -110,7 +113,7 @@ func AgreedValue(h *fasthttp.RequestHeader, name string) string {
 	return first
 }
 
-// NormalizeHeader appends the lower-case letters and digits of a header's name.
+// NormalizeHeader appends a header's name to dst in lower case, leaving out everything but letters and digits.
 func NormalizeHeader(dst, name []byte) []byte {
 	for _, b := range name {
 		switch {

@@ -14,27 +14,28 @@ import (
 )
 
 const (
-	lingerTime   = 10 * time.Second // for a client to notice an early response; a busy one may need seconds
-	requestGrace = 5 * time.Second  // for a client to send a request once it has connected or begun
+	lingerTime   = 10 * time.Second // time for a client to notice an early response; a busy client may need seconds
+	requestGrace = 5 * time.Second  // time for a client to send its request, after connecting or after the first byte
 )
 
-// Conn is a client's connection. If the client is still sending a request when Close is called,
-// Close reads the rest of it first, for a while. Otherwise the system would reset the connection,
-// and many clients would lose a response they haven't read yet.
+// Conn is a client's connection. If the client is still sending a request when Close is called, Close first reads
+// and discards the rest, for up to lingerTime. Otherwise the operating system would reset the connection,
+// and many clients would lose a response that they haven't read yet.
 type Conn struct {
 	net.Conn
 
 	requestLine
 
 	listener  *Listener
-	client    netip.Addr // as in Client; the zero Addr has no limit
-	unread    atomic.Bool
-	idleSince atomic.Int64 // on clock: from then on, the connection is idle; or one of the values below
+	client    netip.Addr   // the result of Client; zero if the limit per client doesn't apply
+	unread    atomic.Bool  // true if the client may still be sending a request
+	idleSince atomic.Int64 // the clock() from which the connection counts as idle, or isHandling or isClosing
 }
 
+// The special values of Conn.idleSince.
 const (
 	isHandling = math.MinInt64     // a request is being handled
-	isClosing  = math.MinInt64 + 1 // the listener closes the connection
+	isClosing  = math.MinInt64 + 1 // the listener is closing the connection
 )
 
 var started = time.Now()
@@ -42,12 +43,12 @@ var started = time.Now()
 // clock returns the nanoseconds since the process started.
 func clock() int64 { return int64(time.Since(started)) }
 
-// StateChanged tells the connection when a request begins and ends. It is for
-// fasthttp.Server.ConnState.
+// StateChanged tells the connection when a request begins and ends. Use it as fasthttp.Server.ConnState.
 func StateChanged(c net.Conn, state fasthttp.ConnState) {
 	if l, ok := c.(interface{ stateChanged(fasthttp.ConnState) }); ok {
 		l.stateChanged(state)
 	}
+
 	client, ok := socket.Unwrap[*Conn](c)
 	switch {
 	case !ok:
@@ -59,8 +60,8 @@ func StateChanged(c net.Conn, state fasthttp.ConnState) {
 	}
 }
 
-// Touch records that something happened on a connection. It is for servers that don't call
-// BeginRequest: all their connections count as idle.
+// Touch restarts a connection's idle time. It's for servers that don't call BeginRequest, whose connections
+// always count as idle.
 func Touch(c net.Conn) {
 	if client, ok := socket.Unwrap[*Conn](c); ok {
 		client.setIdleSince(clock())
@@ -87,10 +88,10 @@ func IsRetired(c net.Conn) bool {
 	return ok && client.listener.retired.Load()
 }
 
-// expectRequest gives the client some time to send a request.
+// expectRequest gives the client requestGrace to send a request before the connection counts as idle.
 func (c *Conn) expectRequest() { c.setIdleSince(clock() + int64(requestGrace)) }
 
-// setIdleSince returns false if the listener has closed the connection.
+// setIdleSince sets idleSince. It changes nothing and returns false if the listener has closed the connection.
 func (c *Conn) setIdleSince(t int64) bool {
 	if c.idleSince.Swap(t) == isClosing {
 		c.idleSince.Store(isClosing)
@@ -103,9 +104,10 @@ func (c *Conn) setIdleSince(t int64) bool {
 func (c *Conn) Close() error {
 	half, ok := socket.Unwrap[interface{ CloseWrite() error }](c.Conn)
 	if ok && c.unread.Swap(false) && half.CloseWrite() == nil && c.SetReadDeadline(time.Now().Add(lingerTime)) == nil {
-		c.expectRequest()                  // others may need its place more
+		c.expectRequest()                  // count as idle, so that the listener can close it to accept another
 		_, _ = io.Copy(io.Discard, c.Conn) // ends when the client has closed its side
 	}
+
 	err := c.Conn.Close()
 	c.listener.mu.Lock()
 	defer c.listener.mu.Unlock()
@@ -113,8 +115,8 @@ func (c *Conn) Close() error {
 	return err
 }
 
-// Write implements net.Conn. If the client doesn't read, Close then resets the connection: the system
-// would keep the data and try to send it for minutes.
+// Write implements net.Conn. After a failed write, as when the client doesn't read, Close resets the connection.
+// Otherwise the operating system would keep the unsent data, and try to deliver it for minutes.
 func (c *Conn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
 	if err != nil {
@@ -127,8 +129,8 @@ func (c *Conn) Write(p []byte) (int, error) {
 // NetConn returns the wrapped connection, as tls.Conn does.
 func (c *Conn) NetConn() net.Conn { return c.Conn }
 
-// Reset resets the connection, so that the client can't mistake a truncated body for a complete one. Close
-// would let the client finish its request first, and end a TLS connection properly.
+// Reset resets the connection, so that the client can't mistake a truncated body for a complete one. Close won't do
+// for that: it lets the client finish its request first, and ends a TLS connection cleanly.
 func Reset(c net.Conn) {
 	if tcp := socket.ResetOnClose(c); tcp != nil {
 		_ = tcp.Close() // fails only if it's closed already

@@ -16,24 +16,25 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/wait"
 )
 
 const (
-	acceptPause   = 50 * time.Millisecond // before trying again, when there is no room or the system is out of resources
-	drainPause    = 10 * time.Millisecond // between two checks for idle connections at shutdown
-	warnPause     = time.Minute           // between two warnings about refused connections
-	unreadTimeout = 30 * time.Second      // for a client that accepts no data
+	acceptPause   = 50 * time.Millisecond // pause before a retry, when the listener is full or the system is out of resources
+	drainPause    = 10 * time.Millisecond // pause between two checks for idle connections at shutdown
+	warnPause     = time.Minute           // shortest time between two warnings about refused connections
+	unreadTimeout = 30 * time.Second      // how long a client may accept no data before it's disconnected
 )
 
 // Listener limits the number of open connections, so that they can't use up the process's memory, or
-// the file descriptors it needs for the store. When all places are taken, it closes idle connections to
-// make room for new ones. One client can't use all places. Its connections are of type [*Conn], or wrap one.
+// the file descriptors it needs for the store. At the limit, it closes idle connections in order to accept new ones.
+// One client can have only a share of the connections. Accept returns a [*Conn], or a connection that wraps one.
 type Listener struct {
 	net.Listener
 
 	// Set these before the first Accept.
-	Trusted configs.Networks // load balancers: they may use all places
-	TLS     *tls.Config      // nil: no TLS
+	Trusted configs.Networks // load balancers, to which the limit per client doesn't apply
+	TLS     *tls.Config      // nil without TLS
 	Logger  *slog.Logger
 
 	limit   int
@@ -74,12 +75,12 @@ func (l *Listener) Accept() (net.Conn, error) {
 				}
 				return c, nil
 			}
-			_ = accepted.Close() // refused
+			_ = accepted.Close() // admit has refused it
 		case isTemporary(err):
 			l.Logger.Error("accept failed, retrying", "error", err)
 			time.Sleep(acceptPause)
 		case l.retired.Load():
-			return nil, net.ErrClosed // see refuseNew
+			return nil, net.ErrClosed // Shutdown has stopped the socket, in refuseNew
 		default:
 			return nil, err
 		}
@@ -89,7 +90,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 // clientOf returns the client of a connection, as in [Client], or the zero Addr if it has no limit.
 func (l *Listener) clientOf(c net.Conn) netip.Addr {
 	address := addressOf(c.RemoteAddr())
-	if l.Trusted.Contains(address) || address.IsUnspecified() { // on a Unix socket, all peers look alike
+	if l.Trusted.Contains(address) || address.IsUnspecified() { // the peers of a Unix socket can't be told apart
 		return netip.Addr{}
 	}
 	return Client(address)
@@ -105,17 +106,18 @@ func isTemporary(err error) bool {
 // share is how many connections one client may have: three quarters of all.
 func (l *Listener) share() int { return max(1, l.limit*3/4) }
 
-// admit gives a new connection a place, unless its client has used its share. It waits while all places
-// are taken by connections that are in use, and gives up soon after the listener was closed.
+// admit adds a new connection to the open ones, and reports whether it did. It refuses a client that has used up its
+// share. If the listener is full and no connection is idle, it waits until that changes or the listener is closed.
 func (l *Listener) admit(c *Conn) bool {
 	for {
 		l.mu.Lock()
-		if l.clients[c.client] >= l.share() && !l.makeRoom(c.client) {
+		if l.clients[c.client] >= l.share() && !l.evictIdle(c.client) {
 			defer l.mu.Unlock()
 			l.warn(c.client)
 			return false
 		}
-		if len(l.open) < l.limit || l.makeRoom(netip.Addr{}) {
+
+		if len(l.open) < l.limit || l.evictIdle(netip.Addr{}) {
 			defer l.mu.Unlock()
 			l.open[c] = struct{}{}
 			if c.client.IsValid() {
@@ -124,6 +126,7 @@ func (l *Listener) admit(c *Conn) bool {
 			return true
 		}
 		l.mu.Unlock()
+
 		time.Sleep(acceptPause)
 		if l.closed.Load() {
 			return false
@@ -131,7 +134,7 @@ func (l *Listener) admit(c *Conn) bool {
 	}
 }
 
-// warn logs that connections are refused, but not each of them.
+// warn logs that a client's connections are refused, at most once per warnPause.
 func (l *Listener) warn(client netip.Addr) {
 	if now := time.Now(); now.Sub(l.warned) > warnPause {
 		l.warned = now
@@ -140,14 +143,15 @@ func (l *Listener) warn(client netip.Addr) {
 	}
 }
 
-// makeRoom closes idle connections: those of one client or, if that is the zero Addr, of all. The
-// longer a connection is idle and the more its client has, the sooner it's closed. Several are closed
-// at a time, because finding them takes long. It reports whether there was one.
-func (l *Listener) makeRoom(client netip.Addr) bool {
+// evictIdle closes some idle connections of a client, or of any client if that is the zero Addr. It reports whether
+// it closed one. It prefers connections that have been idle for long, and clients that have many. It closes several
+// at a time, because the search is slow.
+func (l *Listener) evictIdle(client netip.Addr) bool {
 	type candidate struct {
 		*Conn
 		since, weight int64
 	}
+
 	var idle []candidate
 	now := clock()
 	for c := range l.open {
@@ -156,6 +160,7 @@ func (l *Listener) makeRoom(client netip.Addr) bool {
 		}
 	}
 	slices.SortFunc(idle, func(a, b candidate) int { return cmp.Compare(b.weight, a.weight) })
+
 	closed := false
 	for _, c := range idle[:min(len(idle), 1+l.limit/64)] {
 		if closed && c.since > now {
@@ -166,21 +171,23 @@ func (l *Listener) makeRoom(client netip.Addr) bool {
 	return closed
 }
 
-// closeIfIdle closes a connection in the background, if it is still idle since then.
+// closeIfIdle closes a connection in the background, unless its idleSince has changed. It reports whether it did.
 func (l *Listener) closeIfIdle(c *Conn, since int64) bool {
 	if !c.idleSince.CompareAndSwap(since, isClosing) {
 		return false
 	}
+
 	l.remove(c)
 	go c.Conn.Close() //nolint:errcheck // there is nothing to do if it fails
 	return true
 }
 
-// remove frees the place of a connection, if it has one.
+// remove stops counting a connection as open. Calling it again does nothing.
 func (l *Listener) remove(c *Conn) {
 	if _, isOpen := l.open[c]; !isOpen {
 		return
 	}
+
 	delete(l.open, c)
 	if c.client.IsValid() {
 		if l.clients[c.client]--; l.clients[c.client] == 0 {
@@ -206,18 +213,18 @@ func (l *Listener) Shutdown(ctx context.Context) error {
 	l.Retire()
 	l.refuseNew(ctx)
 	err := l.Close()
+
 	for l.closeIdle() > 0 {
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, drainPause) {
 			return ctx.Err()
-		case <-time.After(drainPause):
 		}
 	}
 	return err
 }
 
-// refuseNew makes the system refuse new connections as soon as none is waiting to be accepted: closing the
-// listener would reset those. Under constant load there may always be one, so it stops trying after a second.
+// refuseNew waits until no connection is waiting to be accepted, and then makes the operating system refuse new ones.
+// Just closing the listener would reset the waiting connections. Under constant load some may always be waiting, so it
+// stops trying after a second.
 func (l *Listener) refuseNew(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
@@ -235,16 +242,16 @@ func (l *Listener) closeIdle() (left int) {
 	now := clock()
 	for c := range l.open {
 		since := c.idleSince.Load()
-		if since > isClosing && since <= now && !socket.Readable(c.Conn) { // a request may have arrived
+		if since > isClosing && since <= now && !socket.Readable(c.Conn) { // a readable connection may have a new request
 			l.closeIfIdle(c, since)
 		}
 	}
 	return len(l.open)
 }
 
-// PublicLimit is the limit for the public listener. Each connection takes some 40 KB. It leaves half of
-// the process's file descriptors for everything else.
+// PublicLimit returns the connection limit of the public listener. Each connection takes about 40 KB. The limit leaves
+// half of the process's file descriptors for everything else.
 func PublicLimit() int { return max(1, min(16<<10, socket.MaxOpen()/2)) }
 
-// AdminLimit is the limit for the admin listener: enough for monitoring.
+// AdminLimit returns the connection limit of the admin listener, which is enough for monitoring.
 func AdminLimit() int { return max(1, min(64, socket.MaxOpen()/8)) }

@@ -8,7 +8,7 @@ import (
 const maxOrigin = 300 // bytes; enough for a scheme, any host name and a port
 
 // originFinder remembers the Origin header of a request whose head doesn't arrive in one read. If the head turns out
-// to be too large or too slow, the server discards all its headers.
+// to be too large or too slow, the server discards all its headers, but the error response still needs the origin.
 type originFinder struct {
 	searching bool
 	origin    string
@@ -19,6 +19,7 @@ func (f *originFinder) search(part []byte, first bool) {
 	if first {
 		f.searching = !bytes.Contains(part, []byte("\r\n\r\n"))
 	}
+
 	for f.searching {
 		line, rest, complete := bytes.Cut(part, []byte("\n"))
 		if !complete {
@@ -27,7 +28,8 @@ func (f *originFinder) search(part []byte, first bool) {
 		if name, value, _ := bytes.Cut(line, []byte(":")); bytes.EqualFold(name, []byte("Origin")) && len(value) <= maxOrigin {
 			f.origin = string(bytes.TrimSpace(value))
 		}
-		part, f.searching = rest, f.origin == "" && len(line) > len("\r")
+		part = rest
+		f.searching = f.origin == "" && len(line) > len("\r") // an empty line ends the head
 	}
 }
 

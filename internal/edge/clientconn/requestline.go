@@ -18,9 +18,9 @@ import (
 var ErrBareLF = errors.New("a line of the request ends with a bare LF")
 
 const (
-	// RequestTimeout is for receiving a request's headers and a small body, and for sending a response.
+	// RequestTimeout is the time limit for receiving a request's headers and a small body, and for sending a response.
 	RequestTimeout = 10 * time.Second
-	// IdleTimeout is for the time before each request on a connection. Load balancers keep idle connections
+	// IdleTimeout is how long a connection may be idle before a request. Load balancers keep idle connections
 	// for up to 10 minutes. If the gateway closed one earlier, just when the load balancer sends a request
 	// on it, the client would get a 502.
 	IdleTimeout = 620 * time.Second
@@ -30,22 +30,26 @@ const (
 type requestLine struct {
 	originFinder
 
-	isNew    bool // there was no request yet
-	expected bool // the next read returns the beginning of a request
-	bareLF   bool
+	isNew    bool // true until the first read on the connection
+	expected bool // true if the next read returns the beginning of a request
+	bareLF   bool // true if the first line ended with LF instead of CR LF
 }
 
 func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 	if l.bareLF {
 		return 0, ErrBareLF
 	}
+
 	read := net.Conn.Read
 	if l.isNew {
-		l.isNew, read = false, readFirst
+		l.isNew = false
+		read = readFirst
 	} else if l.expected {
-		runtime.Gosched() // while others are served, the request may arrive: then there's no need to wait for it
+		// Let other goroutines run first. If the request arrives meanwhile, the read doesn't have to wait, which is cheaper.
+		runtime.Gosched()
 	}
 	n, err := read(from, p)
+
 	l.search(p[:n], l.expected)
 	if l.expected {
 		l.expected = false
@@ -85,7 +89,7 @@ func (l *requestLine) stateChanged(state fasthttp.ConnState) {
 		*l = requestLine{expected: true, isNew: state == fasthttp.StateNew}
 	case fasthttp.StateActive:
 		l.expected = false // the server may have read the beginning with the previous request
-	case fasthttp.StateHijacked, fasthttp.StateClosed: // others may be reading
+	case fasthttp.StateHijacked, fasthttp.StateClosed: // other goroutines may be reading, so change nothing
 	}
 }
 

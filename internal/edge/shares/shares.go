@@ -1,20 +1,20 @@
-// Package shares divides a limited number of places among clients, so that none can take them all.
+// Package shares divides a limited number of slots among clients, so that no client can take them all.
 package shares
 
-// Shares counts who uses the places. A client may have at most three times as many as are free: alone,
-// it gets three quarters of them. Callers must lock it.
+// Shares counts the slots that each client uses. A client gets another slot only while it has fewer than three times
+// as many as are free. So a single client gets three quarters of them. Shares isn't safe for concurrent use.
 type Shares[Client comparable] struct {
-	Limit   int // places
-	Used    int
-	Clients map[Client]int // places used by each client
+	Limit   int            // number of slots
+	Used    int            // number of slots in use
+	Clients map[Client]int // number of slots that each client uses
 }
 
-// New returns limit free places.
+// New returns Shares with limit free slots.
 func New[Client comparable](limit int) Shares[Client] {
 	return Shares[Client]{Limit: limit, Clients: map[Client]int{}}
 }
 
-// Take takes a place if the client may have one.
+// Take takes a slot if the client may have one, and reports whether it did.
 func (s *Shares[Client]) Take(client Client) bool {
 	if s.Clients[client] >= 3*(s.Limit-s.Used) {
 		return false
@@ -24,7 +24,7 @@ func (s *Shares[Client]) Take(client Client) bool {
 	return true
 }
 
-// Release frees a place of the client.
+// Release frees one of the client's slots.
 func (s *Shares[Client]) Release(client Client) {
 	s.Used--
 	if s.Clients[client]--; s.Clients[client] == 0 {

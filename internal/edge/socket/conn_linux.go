@@ -15,8 +15,8 @@ import (
 // Conn is a TCP connection that takes less CPU time than the one of package net:
 //
 //   - Its system calls never block, so it doesn't tell Go's scheduler about them.
-//   - Postponing a deadline costs nothing until the old one has passed.
-//   - [Conn.Ask] reads a response only when there is one.
+//   - Moving a deadline to a later time costs nothing until the earlier one has passed.
+//   - [Conn.Ask] waits until the response has arrived, which saves a read that would find nothing.
 //
 // Setting a deadline may return nil on a closed connection. The next read or write returns the error.
 type Conn struct {
@@ -25,7 +25,7 @@ type Conn struct {
 	raw      rawConn
 	in, out  direction
 	question question
-	attempt  func(fd uintptr) bool // ask, allocated only once
+	attempt  func(fd uintptr) bool // the method value c.ask, stored so that it's allocated only once
 }
 
 // New returns a Conn for c if that is a TCP connection, and c itself otherwise.
@@ -34,12 +34,15 @@ func New(c net.Conn) net.Conn {
 	if !ok {
 		return c
 	}
+
 	raw, _ := tcp.SyscallConn() // can't fail
 	s := &Conn{Conn: c}
 	s.raw = rawConn{raw, s}
 	s.in = direction{call: unix.SYS_RECVFROM, whenReady: raw.Read, arm: tcp.SetReadDeadline}
 	s.out = direction{call: unix.SYS_SENDTO, whenReady: raw.Write, arm: tcp.SetWriteDeadline}
-	s.in.attempt, s.out.attempt, s.attempt = s.in.try, s.out.try, s.ask
+	s.in.attempt = s.in.try
+	s.out.attempt = s.out.try
+	s.attempt = s.ask
 	return s
 }
 
@@ -49,7 +52,7 @@ func (c *Conn) NetConn() net.Conn { return c.Conn }
 // SyscallConn implements syscall.Conn.
 func (c *Conn) SyscallConn() (syscall.RawConn, error) { return &c.raw, nil }
 
-// rawConn is the socket. Unlike the one of package net, it respects postponed deadlines.
+// rawConn gives access to the socket. Unlike the syscall.RawConn of package net, it respects postponed deadlines.
 type rawConn struct {
 	syscall.RawConn
 	c *Conn
@@ -76,7 +79,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 	return n, c.wrap("write", err)
 }
 
-// wrap describes an error as package net does.
+// wrap gives an error the same form that package net would.
 func (c *Conn) wrap(op string, err error) error {
 	if e, ok := errors.AsType[*net.OpError](err); ok {
 		e.Op = op // not "raw-read"
@@ -88,9 +91,9 @@ func (c *Conn) wrap(op string, err error) error {
 	return err
 }
 
-// Ask writes a request, and waits until a response arrives. With quiet, it first makes sure that the other
-// side has neither closed the connection nor sent anything. Otherwise it sends nothing and returns ErrNotQuiet.
-// It tells the witness as soon as any byte is written.
+// Ask writes a request, and waits until a response arrives. If quiet is true, it first checks that the other side has
+// neither closed the connection nor sent anything. If that check fails, it sends nothing and returns ErrNotQuiet.
+// It notifies the witness as soon as it has written any byte.
 func (c *Conn) Ask(request []byte, quiet bool, witness Witness) (int, error) {
 	q := &c.question
 	*q = question{request: request, quiet: quiet, witness: witness}
@@ -98,7 +101,7 @@ func (c *Conn) Ask(request []byte, quiet bool, witness Witness) (int, error) {
 	q.request = nil
 	q.witness = nil
 	if q.asked {
-		err = q.err // if waiting has failed, the next read does too
+		err = q.err // an error from waiting is dropped: the next read returns it again
 	}
 	return q.n, err
 }
@@ -113,22 +116,26 @@ type question struct {
 	err     error
 }
 
-// ask is called when the system has begun to watch for a response, and again when there is one.
+// ask is called twice. The first call comes when Go has begun to watch the socket, and sends the request. The second
+// comes when the response has arrived. It reports whether the wait is over.
 func (c *Conn) ask(fd uintptr) bool {
 	q := &c.question
 	if q.asked {
 		return true
 	}
 	q.asked = true
+
 	unread := poll(fd, readable)
 	if unread && q.quiet {
 		q.err = ErrNotQuiet
 		return true
 	}
-	if q.n, _ = transfer(unix.SYS_SENDTO, fd, q.request); q.n != len(q.request) { // usually, there's room for all of it
+
+	if q.n, _ = transfer(unix.SYS_SENDTO, fd, q.request); q.n != len(q.request) { // usually the socket's buffer takes all of it
 		q.n = max(q.n, 0)
-		n, err := c.Write(q.request[q.n:]) // waits, or returns the error
-		q.n, q.err = q.n+n, err
+		n, err := c.Write(q.request[q.n:]) // waits for space in the buffer, or returns the error
+		q.n += n
+		q.err = err
 	}
 	if q.n > 0 {
 		q.witness.MarkSent()
@@ -138,7 +145,8 @@ func (c *Conn) ask(fd uintptr) bool {
 
 // SetDeadline implements net.Conn.
 func (c *Conn) SetDeadline(t time.Time) error {
-	return errors.Join(c.out.setDeadline(t), c.in.setDeadline(t)) // so both are set when a read returns
+	// Set the write deadline first, so that both are set by the time the read deadline interrupts a read.
+	return errors.Join(c.out.setDeadline(t), c.in.setDeadline(t))
 }
 
 // SetReadDeadline implements net.Conn.
@@ -154,19 +162,23 @@ type direction struct {
 	arm       func(time.Time) error                     // sets the real deadline
 
 	transferring sync.Mutex
-	data         []byte // left to transfer
+	data         []byte // the bytes still to send, or the space still to fill
 	n            int    // bytes transferred
 	errno        syscall.Errno
-	attempt      func(fd uintptr) bool // try, allocated only once
+	attempt      func(fd uintptr) bool // the method value d.try, stored so that it's allocated only once
 
-	deadlines     sync.Mutex
-	wanted, armed time.Time // the deadline, and the real one, which may be earlier
+	deadlines sync.Mutex
+	wanted    time.Time // the deadline that the caller has set
+	armed     time.Time // the deadline that is set on the socket, which may be earlier
 }
 
 func (d *direction) transfer(p []byte) (int, error) {
 	d.transferring.Lock()
 	defer d.transferring.Unlock()
-	d.data, d.n, d.errno = p, 0, 0
+
+	d.data = p
+	d.n = 0
+	d.errno = 0
 	err := d.wait(d.attempt)
 	d.data = nil
 	if err == nil && d.errno != 0 {
@@ -175,8 +187,8 @@ func (d *direction) transfer(p []byte) (int, error) {
 	return d.n, err
 }
 
-// try transfers what it can without waiting. It reports whether the transfer is complete: a write when
-// everything was sent, a read as soon as there was something.
+// try transfers what it can without waiting, and reports whether the transfer is complete. A write is complete when
+// everything was sent, and a read as soon as it has received anything.
 func (d *direction) try(fd uintptr) bool {
 	for {
 		n, errno := transfer(d.call, fd, d.data)
@@ -190,6 +202,7 @@ func (d *direction) try(fd uintptr) bool {
 			d.errno = errno
 			return true
 		}
+
 		d.n += n
 		d.data = d.data[n:]
 		if d.call == unix.SYS_RECVFROM || len(d.data) == 0 {
@@ -210,15 +223,18 @@ func (d *direction) wait(attempt func(fd uintptr) bool) error {
 func (d *direction) setDeadline(t time.Time) error {
 	d.deadlines.Lock()
 	defer d.deadlines.Unlock()
+
 	d.wanted = t
-	if t.IsZero() || !d.armed.IsZero() && !t.Before(d.armed) {
-		return nil // rearm does the rest, if it's ever needed
+	isPostponed := !d.armed.IsZero() && !t.Before(d.armed)
+	if t.IsZero() || isPostponed {
+		return nil // if the armed deadline ever passes, rearm sets the wanted one
 	}
+
 	d.armed = t
 	return d.arm(t)
 }
 
-// rearm sets the real deadline again after it has passed. It reports whether there is time left.
+// rearm sets the wanted deadline on the socket, after the armed one has passed. It reports whether there is time left.
 func (d *direction) rearm() bool {
 	d.deadlines.Lock()
 	defer d.deadlines.Unlock()

@@ -8,8 +8,8 @@ import (
 	"syscall"
 )
 
-// peek returns the state of a connection, with system calls that every Unix has. Linux has a better way, but
-// compiles this one too, so that it's tested.
+// peek returns the state of a connection, using system calls that every Unix has. Linux uses poll instead, but
+// compiles this function too, so that its tests run there.
 func peek(c net.Conn) (s state) {
 	if err := control(c, func(fd uintptr) { s = peekSocket(int(fd)) }); err != nil {
 		return broken
@@ -18,9 +18,10 @@ func peek(c net.Conn) (s state) {
 }
 
 func peekSocket(fd int) state {
-	if _, err := syscall.Getpeername(fd); err != nil { // receiving doesn't show a reset after the end of the data
+	if _, err := syscall.Getpeername(fd); err != nil { // recvfrom wouldn't show a reset that came after the end of the data
 		return broken
 	}
+
 	n, _, err := syscall.Recvfrom(fd, make([]byte, 1), syscall.MSG_PEEK) // Go's sockets never block
 	switch {
 	case errors.Is(err, syscall.EAGAIN), errors.Is(err, syscall.EINTR):

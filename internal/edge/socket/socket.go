@@ -19,7 +19,7 @@ type state int
 const (
 	silent state = iota
 	hasData
-	peerClosed // at least for sending
+	peerClosed // the other side has closed at least its sending side
 	broken     // reset, or closed on both sides
 )
 
@@ -38,8 +38,8 @@ func Unwrap[T any](c net.Conn) (found T, ok bool) {
 	}
 }
 
-// ResetOnClose makes closing a connection drop what wasn't delivered, and reset the connection. It returns the
-// TCP connection that c is or wraps, or nil.
+// ResetOnClose makes a later Close reset the connection and discard unsent data. It returns the TCP connection that
+// c is or wraps, or nil if there is none.
 func ResetOnClose(c net.Conn) *net.TCPConn {
 	tcp, ok := Unwrap[*net.TCPConn](c)
 	if ok {

@@ -40,7 +40,7 @@ func poll(fd uintptr, events int16) bool {
 func StopListening(listener syscall.RawConn) (stopped bool) {
 	err := listener.Control(func(fd uintptr) {
 		if stopped = !poll(fd, unix.POLLIN); stopped {
-			_ = unix.Shutdown(int(fd), unix.SHUT_RDWR) // closing the socket follows
+			_ = unix.Shutdown(int(fd), unix.SHUT_RDWR) // the caller closes the socket next
 		}
 	})
 	return stopped || err != nil
@@ -56,11 +56,11 @@ func MaxOpen() int {
 	return int(min(limit.Cur, math.MaxInt32))
 }
 
-// LimitUnread makes the system drop the connection when the other side hasn't accepted any data for a
-// while. Otherwise what it never reads would stay in memory for minutes after Close.
+// LimitUnread makes the operating system drop the connection when the other side has accepted no data for timeout.
+// Otherwise, data that the other side never reads would stay in memory for minutes after Close.
 //
-// The system applies the same timeout to keep-alive probes. They begin after half of it, so the next ones have to
-// follow soon: otherwise a single lost packet would end a quiet connection.
+// The same timeout applies to keep-alive probes, and the first probe is sent after half of it. So this also sets the
+// interval between probes to one second. Otherwise a single lost packet would end a quiet connection.
 func LimitUnread(c net.Conn, timeout time.Duration) {
 	_ = control(c, func(fd uintptr) {
 		_ = unix.SetsockoptInt(int(fd), unix.IPPROTO_TCP, unix.TCP_USER_TIMEOUT, int(timeout.Milliseconds())) // every Linux has it

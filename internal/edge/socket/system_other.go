@@ -25,7 +25,7 @@ func Readable(c net.Conn) bool { return peek(c) >= hasData }
 // StopListening does nothing on this system.
 func StopListening(syscall.RawConn) bool { return true }
 
-// MaxOpen returns no limit: it's unknown on this system.
+// MaxOpen returns a very large number, because the limit is unknown on this system.
 func MaxOpen() int { return math.MaxInt32 }
 
 // LimitUnread can't do anything on this system.

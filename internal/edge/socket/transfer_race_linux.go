@@ -9,7 +9,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// transfer tells the race detector that a write happens before the read at the other end.
+// transfer receives or sends p through package syscall, which tells the race detector that a write happens before the
+// read at the other end.
 func transfer(call, fd uintptr, p []byte) (n int, errno syscall.Errno) {
 	do := syscall.Read
 	if call == unix.SYS_SENDTO {

@@ -10,23 +10,23 @@ import (
 	"github.com/project-locks/gateway/internal/edge/socket"
 )
 
-// Conn is a connection to an instance. It belongs to one request at a time. It isn't read between
-// two requests, so Send notices what arrives then.
+// Conn is a connection to an instance. It belongs to one request at a time. Nothing reads from it between
+// two requests, so Send checks whether anything has arrived meanwhile.
 type Conn struct {
 	net.Conn
 
 	Abort   func()  // closes the connection at once: a read or write in progress fails
-	Outcome Outcome // of the current request; set it before Release
+	Outcome Outcome // the outcome of the current request; set it before Release
 
 	instance  *instance
-	retires   time.Time
-	idleSince time.Time // zero: new
+	retires   time.Time // the time after which it gets no new requests
+	idleSince time.Time // when its last request ended; zero for a new connection
 }
 
 // Host returns the instance's host, as in the URL.
 func (c *Conn) Host() string { return c.instance.host }
 
-// IsKept reports whether the connection has served another request.
+// IsKept reports whether the connection was kept from an earlier request.
 func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
 
 // Send writes a request, or the first part of one. It returns ErrNotQuiet instead if the upstream has closed
@@ -47,7 +47,7 @@ func (c *Conn) Send(request []byte, complete bool, witness socket.Witness) (int,
 	return n, err
 }
 
-// asker is a [socket.Conn], which not every system has.
+// asker is implemented by [socket.Conn], which exists only on Linux.
 type asker interface {
 	Ask(request []byte, quiet bool, witness socket.Witness) (int, error)
 }
@@ -58,7 +58,7 @@ func (c *Conn) hasLeftovers() bool {
 	if _, encrypted := c.Conn.(*tls.Conn); !encrypted {
 		return false
 	}
-	_ = c.SetReadDeadline(time.Unix(1, 0)) // if it fails, reading does too
+	_ = c.SetReadDeadline(time.Unix(1, 0)) // if this fails, so does the read
 	n, err := c.Read(make([]byte, 1))
 	return n > 0 || !errors.Is(err, os.ErrDeadlineExceeded) || c.SetReadDeadline(time.Time{}) != nil
 }

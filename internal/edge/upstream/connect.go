@@ -11,17 +11,18 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/wait"
 )
 
 const (
-	connectTimeout  = 5 * time.Second         // for everything: lookup, all attempts, TLS
-	instanceTimeout = 1500 * time.Millisecond // for one instance, if there's another; enough for one lost packet
+	connectTimeout  = 5 * time.Second         // time limit for the DNS lookup, all attempts and TLS together
+	instanceTimeout = 1500 * time.Millisecond // time limit for one instance if another is left to try; allows for one lost packet
 
-	skipRefusing = 3 * time.Second  // for an instance that failed at once
-	skipSilent   = 30 * time.Second // for one that timed out: trying it again delays a request
+	skipRefusing = 3 * time.Second  // how long to skip an instance that failed at once
+	skipSilent   = 30 * time.Second // how long to skip one that timed out; longer, because each retry delays a request
 
-	restartTime  = 2 * time.Second       // requests wait this long for a service that has just gone down
-	restartPause = 50 * time.Millisecond // between their attempts
+	restartTime  = 2 * time.Second       // how long requests wait for a service that has just gone down
+	restartPause = 50 * time.Millisecond // pause between attempts to connect during that time
 	outageMemory = 30 * time.Second      // after this long without an attempt, a failure is a new outage
 )
 
@@ -30,15 +31,14 @@ const (
 func (p *Pool) Connect(ctx context.Context) (*Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, connectTimeout)
 	defer cancel()
+
 	for {
 		c, err := p.tryEach(ctx)
 		if !isRefusal(err) || !p.mayBeRestarting() {
 			return c, err
 		}
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, restartPause) {
 			return nil, err
-		case <-time.After(restartPause):
 		}
 	}
 }
@@ -57,13 +57,14 @@ func Check(ctx context.Context, u URL) (all error) {
 	return all
 }
 
-// isRefusal reports whether an error is one that a restart causes, unlike a wrong name or certificate.
+// isRefusal reports whether a restart of the service could have caused an error. A wrong name or certificate isn't
+// such an error.
 func isRefusal(err error) bool {
 	_, fromSystem := errors.AsType[*os.SyscallError](err)
-	return fromSystem || errors.Is(err, io.EOF) // during the TLS handshake
+	return fromSystem || errors.Is(err, io.EOF) // EOF means that it closed the connection during the TLS handshake
 }
 
-// mayBeRestarting notes that no instance can be reached, and reports whether that has only just begun.
+// mayBeRestarting records that no instance can be reached, and reports whether the outage began less than restartTime ago.
 func (p *Pool) mayBeRestarting() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -80,6 +81,7 @@ func (p *Pool) tryEach(ctx context.Context) (*Conn, error) {
 	if err := p.resolve(ctx); err != nil {
 		return nil, err
 	}
+
 	var tried []*instance
 	var failures error
 	for {
@@ -87,12 +89,14 @@ func (p *Pool) tryEach(ctx context.Context) (*Conn, error) {
 		if i == nil {
 			return nil, failures
 		}
+
 		c, err := p.open(ctx, i, timeout)
 		p.endAttempt(i, err)
 		if err == nil || ctx.Err() != nil {
 			return c, err
 		}
-		tried, failures = append(tried, i), errors.Join(failures, err)
+		tried = append(tried, i)
+		failures = errors.Join(failures, err)
 	}
 }
 
@@ -103,10 +107,12 @@ func (p *Pool) beginAttempt(tried []*instance) (i *instance, timeout time.Durati
 	if i = p.best(tried); i == nil {
 		return nil, 0
 	}
+
 	p.assign(i)
 	if !i.skipUntil.IsZero() {
-		i.skipUntil = time.Now().Add(skipRefusing) // one request is enough to find out whether it's back
+		i.skipUntil = time.Now().Add(skipRefusing) // other requests keep skipping it: one is enough to find out whether it's back
 	}
+
 	if len(tried)+1 < len(p.instances) {
 		return i, instanceTimeout
 	}
@@ -117,9 +123,12 @@ func (p *Pool) endAttempt(i *instance, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if err == nil {
-		i.skipUntil, p.downSince, p.downSeen = time.Time{}, time.Time{}, time.Time{}
+		i.skipUntil = time.Time{}
+		p.downSince = time.Time{}
+		p.downSeen = time.Time{}
 		return
 	}
+
 	i.active--
 	switch {
 	case errors.Is(err, context.Canceled): // not the instance's fault
@@ -137,7 +146,9 @@ func (p *Pool) open(ctx context.Context, i *instance, timeout time.Duration) (*C
 	if err != nil {
 		return nil, err
 	}
-	// Closing a TLS connection would first tell the other side, which can take seconds.
+
+	// Abort closes the TCP connection directly. Closing a TLS connection would first notify the other side, which can
+	// take seconds.
 	c := &Conn{Abort: func() { _ = carrier.Close() }, instance: i}
 	c.retires = time.Now().Add(maxAge - rand.N(ageSpread)) //nolint:gosec // not a secret
 	if c.Conn, err = p.handshake(ctx, carrier, i.host); err != nil {

@@ -2,12 +2,12 @@ package upstream
 
 import "time"
 
-// An instance that fails quickly has few requests under way, so it would get most of them. The pool therefore counts
-// failures, and passes over an instance that has clearly more than the others. Failures that all instances have are
-// the requests' fault, and don't count.
+// An instance that fails quickly has few requests in progress, so it would get most new ones. The pool therefore counts
+// failures, and skips an instance that has clearly more than the others. If all instances fail alike, the requests
+// are probably at fault, so those failures don't count.
 const (
-	failingAt  = 3           // failures, beyond the instance's successes and the failures of all others
-	probePause = time.Second // between the requests that find out whether a failing instance has recovered
+	failingAt  = 3           // an instance is failing when its count of failures reaches this
+	probePause = time.Second // pause between the requests that test whether a failing instance has recovered
 )
 
 // Outcome says how an instance has handled a request. The zero value means that it's unknown.
@@ -21,9 +21,10 @@ const (
 
 func (i *instance) isFailing() bool { return i.failures >= failingAt }
 
-// isResting reports whether the instance is failing, and isn't due for another request.
+// isResting reports whether the instance is failing, and its next test request isn't due yet.
 func (i *instance) isResting() bool { return i.isFailing() && time.Now().Before(i.nextProbe) }
 
+// count updates an instance's count of failures: a failure raises it, and a success lowers it.
 func (p *Pool) count(i *instance, outcome Outcome) {
 	switch outcome {
 	case Succeeded:
@@ -35,13 +36,14 @@ func (p *Pool) count(i *instance, outcome Outcome) {
 	}
 }
 
-// forgiveCommonFailure takes one failure from each instance, if all that could get a request have one.
+// forgiveCommonFailure subtracts one failure from each instance, if every usable instance has at least one.
 func (p *Pool) forgiveCommonFailure() {
 	for _, i := range p.instances {
 		if i.failures == 0 && p.isUsable(i) {
 			return
 		}
 	}
+
 	for _, i := range p.instances {
 		i.failures = max(0, i.failures-1)
 	}

@@ -10,12 +10,12 @@ import (
 )
 
 const (
-	lookupPause = time.Second            // between two lookups of a service's hosts
-	lookupWait  = 100 * time.Millisecond // for a lookup, if some addresses are known
+	lookupPause = time.Second            // shortest time between two DNS lookups of a service's hosts
+	lookupWait  = 100 * time.Millisecond // how long a request waits for a lookup if some addresses are already known
 )
 
-// resolve looks up the hosts, unless that has just been done. It's called for each new connection, and
-// connections are retired, so a busy pool follows DNS without a timer. Concurrent calls share one lookup.
+// resolve looks up the hosts in DNS, unless that has just been done. Concurrent calls share one lookup. It's called
+// for each new connection, and connections are replaced after maxAge, so a busy pool follows DNS without a timer.
 func (p *Pool) resolve(ctx context.Context) error {
 	done, started := p.startLookup()
 	for wait := lookupWait - time.Since(started); ; wait = lookupWait {
@@ -32,17 +32,19 @@ func (p *Pool) resolve(ctx context.Context) error {
 	}
 }
 
-// startLookup starts a lookup if one is due, and returns the latest.
+// startLookup starts a lookup if one is due. It returns the start time of the latest lookup, and a channel that is
+// closed when that lookup is done.
 func (p *Pool) startLookup() (done <-chan struct{}, started time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	select {
 	case <-p.lookupDone:
 		if time.Since(p.lookupStarted) >= lookupPause || len(p.instances) == 0 {
-			p.lookupDone, p.lookupStarted = make(chan struct{}), time.Now()
+			p.lookupDone = make(chan struct{})
+			p.lookupStarted = time.Now()
 			go p.lookUpAll(p.lookupDone)
 		}
-	default: // one is running
+	default: // a lookup is still running
 	}
 	return p.lookupDone, p.lookupStarted
 }
@@ -61,11 +63,13 @@ func (p *Pool) lookUpAll(done chan<- struct{}) {
 	defer close(done)
 	ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
 	defer cancel()
+
 	var all sync.WaitGroup
 	for _, host := range p.url.Hosts() {
 		all.Go(func() {
 			name, _ := p.url.split(host)
 			addresses, err := p.lookUp(ctx, name)
+
 			p.mu.Lock()
 			defer p.mu.Unlock()
 			if err != nil {
@@ -85,17 +89,22 @@ func lookUp(ctx context.Context, name string) ([]netip.Addr, error) {
 	return net.DefaultResolver.LookupNetIP(ctx, "ip", name)
 }
 
-// setAddresses replaces the instances of a host. Those that stay keep their state and their turn.
+// setAddresses replaces the instances of a host. An instance whose address is still listed keeps its state.
 func (p *Pool) setAddresses(host string, addresses []netip.Addr) {
 	for _, i := range p.instances {
 		i.removed = i.host == host
 	}
+
 	_, port := p.url.split(host)
 	for _, ip := range addresses {
 		i := p.instance(host, net.JoinHostPort(ip.Unmap().String(), port))
-		// A machine often has an address of each family. The resolver puts the better family first.
-		i.removed, i.fallback = false, ip.Unmap().Is4() != addresses[0].Unmap().Is4()
+		i.removed = false
+
+		// One machine often has both an IPv4 and an IPv6 address. The resolver lists the better family first, so
+		// addresses of the other family are only a fallback.
+		i.fallback = ip.Unmap().Is4() != addresses[0].Unmap().Is4()
 	}
+
 	p.closeIdle(func(c *Conn) bool { return c.instance.removed })
 	p.instances = slices.DeleteFunc(p.instances, func(i *instance) bool { return i.removed })
 }

@@ -13,22 +13,23 @@ import (
 	"github.com/project-locks/gateway/internal/edge/socket"
 )
 
-// maxAge is how long a connection gets new requests. Otherwise busy ones would stay with an address that the
-// service has left.
+// maxAge is how long a connection gets new requests. Without this limit, a busy connection would keep using an
+// address that the service no longer has in DNS.
 const maxAge = 15 * time.Second
 
-// ageSpread is how much earlier a connection may retire, so that those of one burst don't all reconnect at once.
+// ageSpread is the most by which maxAge is randomly shortened, so that connections opened in one burst aren't all
+// replaced at once.
 const ageSpread = 2 * time.Second
 
-// avoidClosing is long enough for an instance that shuts down to close all its sockets.
+// avoidClosing is how long Avoid lasts. That's enough for an instance that shuts down to close all its sockets.
 const avoidClosing = 100 * time.Millisecond
 
-// signOfLife is how long a successful request shows that an instance is up.
+// signOfLife is how long after a successful request an instance is assumed to be up.
 const signOfLife = time.Second
 
 // Pool has the instances of a service, and keeps idle connections to them. It is safe for concurrent use.
 type Pool struct {
-	Roots *x509.CertPool // verify the instances' certificates; nil: the system's
+	Roots *x509.CertPool // the authorities that verify the instances' certificates; nil means the system's
 
 	url    URL
 	lookUp func(ctx context.Context, name string) ([]netip.Addr, error)
@@ -36,14 +37,16 @@ type Pool struct {
 
 	mu        sync.Mutex
 	instances []*instance
-	turns     uint64 // requests so far
+	requests  uint64 // number of requests so far
 	closed    bool
 
 	lookupStarted time.Time
 	lookupDone    chan struct{}
 	lookupErr     error
 
-	downSince, downSeen time.Time // the first and the last time that no instance could be reached; zero: one can
+	// The first and the latest time in the current outage that no instance could be reached. Both are zero if there
+	// is no outage.
+	downSince, downSeen time.Time
 }
 
 // NewPool returns a pool without connections.
@@ -56,14 +59,17 @@ func NewPool(u URL) *Pool {
 	return p
 }
 
-// Idle returns a kept connection to the instance whose turn it is. If that has none, it returns nil: call Connect.
+// Idle returns an idle connection to the instance that should get the next request. If that instance has none, Idle
+// returns nil, and the caller should use Connect.
 func (p *Pool) Idle() *Conn {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	i := p.best(nil)
 	if i == nil || len(i.idle) == 0 {
 		return nil
 	}
+
 	p.assign(i)
 	last := len(i.idle) - 1
 	c := i.idle[last]
@@ -75,6 +81,7 @@ func (p *Pool) Idle() *Conn {
 // Call it once for each connection from Idle or Connect.
 func (p *Pool) Release(c *Conn, reusable bool) {
 	c.idleSince = time.Now()
+
 	p.mu.Lock()
 	i := c.instance
 	i.active--
@@ -83,22 +90,25 @@ func (p *Pool) Release(c *Conn, reusable bool) {
 		i.succeededAt = c.idleSince
 	}
 	c.Outcome = 0
+
 	keep := reusable && !p.closed && !i.removed && c.idleSince.Before(c.retires)
 	if keep {
 		i.idle = append(i.idle, c)
 	}
 	p.mu.Unlock()
+
 	if !keep {
 		c.Abort()
 	}
 }
 
-// Avoid briefly prefers other instances to the one that has closed this connection without a response. It may be
-// shutting down, and would then drop the requests on its other connections too, even on new ones.
+// Avoid is called when an instance has closed c without a response. It makes the pool prefer other instances for a
+// moment. The instance may be shutting down, and would then drop requests on its other connections too, even new ones.
 //
-// A port forwarder accepts connections and closes them when the server behind it is down. So an instance that closes
-// a new connection is skipped like one that refuses it, if another can take over. Avoid reports whether that's the case.
-// An instance that has just served a request isn't skipped: then the request is more likely the cause.
+// If c was a new connection and another instance can take over, the instance is also skipped, as if it had refused the
+// connection. That's because a port forwarder accepts connections and then closes them when the server behind it is
+// down. The exception is an instance that has just served a request: then this request is the more likely cause.
+// Avoid reports whether the instance is skipped.
 func (p *Pool) Avoid(c *Conn) (skipped bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -120,8 +130,10 @@ func (p *Pool) Avoid(c *Conn) (skipped bool) {
 func (p *Pool) Expire(timeout time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	now := time.Now()
 	p.closeIdle(func(c *Conn) bool { return now.Sub(c.idleSince) > timeout || now.After(c.retires) })
+
 	for _, i := range p.instances {
 		if !i.closedAt.IsZero() && now.Sub(i.closedAt) >= avoidClosing {
 			i.closedAt = time.Time{}

@@ -8,23 +8,24 @@ import (
 
 // instance is one address of a service. The pool's mutex guards the fields that change.
 type instance struct {
-	host    string // as in the URL
+	host    string // the host as written in the URL
 	address string // IP:PORT
 
-	fallback    bool      // it's used only while the host's other addresses are skipped
-	removed     bool      // the host no longer has this address
-	active      int       // requests under way
-	turn        uint64    // number of the last request it got
-	skipUntil   time.Time // zero: the last attempt to connect succeeded
-	closedAt    time.Time // when it closed a connection unexpectedly; zero: not within avoidClosing
-	failures    int       // see failures.go
-	nextProbe   time.Time // when it gets a request although it's failing
+	fallback    bool      // true if it's used only while the host's other addresses are skipped
+	removed     bool      // true if the host no longer has this address
+	active      int       // number of requests in progress
+	lastRequest uint64    // the value of Pool.requests when it last got a request
+	skipUntil   time.Time // until when it's skipped as unreachable; zero if the last attempt to connect succeeded
+	closedAt    time.Time // when it closed a connection unexpectedly; zero again after avoidClosing
+	failures    int       // count of recent failures; see failures.go
+	nextProbe   time.Time // when it gets its next test request, if it's failing
 	succeededAt time.Time // when a request last succeeded
-	idle        []*Conn   // the one used last is at the end, and is used first, so that the others can expire
+	idle        []*Conn   // idle connections; the newest is last and is reused first, so that the others can expire
 }
 
-// best returns the instance with the fewest requests under way, in turn when equal. It returns one that is
-// skipped, failing or avoided only if there's no other, and nil if all were tried.
+// best returns the untried instance with the fewest requests in progress. Among equals, it returns the one whose last
+// request is the oldest. It returns one that is skipped, failing or avoided only if there's no other, and nil if all
+// were tried.
 func (p *Pool) best(tried []*instance) (best *instance) {
 	for _, i := range p.instances {
 		if !slices.Contains(tried, i) && (best == nil || p.prefers(i, best)) {
@@ -44,7 +45,7 @@ func (p *Pool) prefers(a, b *instance) bool {
 	if a.closedAt.IsZero() != b.closedAt.IsZero() {
 		return a.closedAt.IsZero()
 	}
-	return cmp.Or(cmp.Compare(a.active, b.active), cmp.Compare(a.turn, b.turn)) < 0
+	return cmp.Or(cmp.Compare(a.active, b.active), cmp.Compare(a.lastRequest, b.lastRequest)) < 0
 }
 
 func (p *Pool) isUsable(i *instance) bool {
@@ -56,9 +57,9 @@ func (i *instance) isSkipped() bool { return !i.skipUntil.IsZero() && time.Now()
 
 // assign counts a request for an instance.
 func (p *Pool) assign(i *instance) {
-	p.turns++
+	p.requests++
 	i.active++
-	i.turn = p.turns
+	i.lastRequest = p.requests
 	if i.isFailing() {
 		i.nextProbe = time.Now().Add(probePause)
 	}

@@ -5,18 +5,18 @@ import "slices"
 // The states of an instance.
 const (
 	Unused      = "unused"      // it has had no request yet
-	Up          = "up"          // nothing is known against it
+	Up          = "up"          // no problem is known
 	Failing     = "failing"     // it responds with errors where other instances don't
 	Unreachable = "unreachable" // it refused the last new connection, or closed it without a response
 )
 
 // Status is what a pool knows about one instance.
 type Status struct {
-	Service string // see URL.Service
-	Host    string // as in the URL
+	Service string // the result of URL.Service
+	Host    string // the host as written in the URL
 	Address string // IP:PORT; empty if the host has no known address
 	State   string
-	Active  int // requests under way
+	Active  int // number of requests in progress
 }
 
 // Status describes each instance, in the order of the URL. A host without a known address appears once.
@@ -24,6 +24,7 @@ func (p *Pool) Status() (all []Status) {
 	service := p.url.Service()
 	p.mu.Lock()
 	defer p.mu.Unlock()
+
 	for _, host := range p.url.Hosts() {
 		for _, i := range p.instances {
 			if i.host == host {
@@ -43,7 +44,7 @@ func (i *instance) state() string {
 		return Unreachable
 	case i.isFailing():
 		return Failing
-	case i.turn == 0:
+	case i.lastRequest == 0:
 		return Unused
 	}
 	return Up

@@ -13,7 +13,7 @@ import (
 	"strings"
 )
 
-const maxHosts = 64 // in one URL
+const maxHosts = 64 // most hosts that one service may have
 
 // URL is the base URL of a service.
 type URL struct {
@@ -30,6 +30,7 @@ func Parse(urls ...string) (URL, error) {
 	if len(urls) == 1 {
 		return parseOne(urls[0])
 	}
+
 	var all URL
 	for i, text := range urls {
 		u, err := parseOne(text)
@@ -85,7 +86,7 @@ var oneHost = regexp.MustCompile(`^(\[[0-9a-fA-F:.%]+\]|[\w.-]+)(:[0-9]+)?$`)
 func parseOne(text string) (URL, error) {
 	parsed, err := url.Parse(text)
 	switch {
-	case err != nil || parsed.Scheme != "http" && parsed.Scheme != "https" || !oneHost.MatchString(parsed.Host):
+	case err != nil || (parsed.Scheme != "http" && parsed.Scheme != "https") || !oneHost.MatchString(parsed.Host):
 		return URL{}, errors.New("not an http or https URL; use for example http://HOST:PORT or https://HOST/PATH")
 	case !validPort(parsed.Port()):
 		return URL{}, errors.New("invalid port; use 1 to 65535")
@@ -94,6 +95,7 @@ func parseOne(text string) (URL, error) {
 	case strings.ContainsAny(text, "?#"):
 		return URL{}, errors.New("contains a query or fragment; remove it")
 	}
+
 	base := strings.TrimRight(parsed.EscapedPath(), "/")
 	if !plainPath(base) {
 		return URL{}, errors.New("unsupported base path; it must not begin with /locks, or contain //, /./, /../, %, ; or \\")
@@ -101,15 +103,20 @@ func parseOne(text string) (URL, error) {
 	return URL{Scheme: parsed.Scheme, Host: parsed.Host, Path: base}, nil
 }
 
-// validPort accepts an empty port, which means the default of the scheme.
+// validPort reports whether text is a port number, or is empty, which means the scheme's default port.
 func validPort(text string) bool {
 	port, err := strconv.ParseUint(text, 10, 16)
-	return text == "" || err == nil && port > 0
+	return text == "" || (err == nil && port > 0)
 }
 
-// plainPath rejects paths that servers interpret in different ways, and /locks, which would turn
-// every request into one for the upstream's own lock routes.
+// plainPath reports whether text can be a base path. It rejects paths that servers interpret in different ways. It
+// also rejects /locks, which would send every request to the upstream's own lock routes.
 func plainPath(text string) bool {
-	return text == "" || path.Clean(text) == text && !strings.ContainsAny(text, `%;\`) &&
-		!strings.HasPrefix(strings.ToLower(text)+"/", "/locks/")
+	if text == "" {
+		return true
+	}
+
+	isUnambiguous := path.Clean(text) == text && !strings.ContainsAny(text, `%;\`)
+	isBelowLocks := strings.HasPrefix(strings.ToLower(text)+"/", "/locks/")
+	return isUnambiguous && !isBelowLocks
 }
