@@ -86,6 +86,9 @@ func (p process) explainUsage(f usageFlags, header http.Header, rows []usageapi.
 	if slices.ContainsFunc(rows, func(r usageapi.Row) bool { return r.Estimate }) {
 		fmt.Fprintln(p.stderr, "note: Some callers are estimates, because there were many. Each sent at least this much; the total of a project is exact.")
 	}
+	if slices.ContainsFunc(rows, func(r usageapi.Row) bool { return r.LimitsHit[usage.CallerPerMinute.String()] > 0 }) {
+		fmt.Fprintln(p.stderr, "note: The refusals under caller_requests_per_minute include those by caller_requests_per_day.")
+	}
 }
 
 // covered returns the time that a response covers.

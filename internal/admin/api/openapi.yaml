@@ -532,7 +532,7 @@ components:
       schema: {$ref: "#/components/schemas/Count"}
     RateLimit:
       required: true
-      description: "The same in the form of an IETF draft: `r` requests are left, and `t` seconds of the period. Quotas per day and month are further members."
+      description: "The same in the form of an IETF draft: `r` requests are left, and `t` seconds of the period. A project's quotas per day and month are further members."
       schema: {$ref: "#/components/schemas/RateLimit"}
     RateLimitPolicy:
       required: true
@@ -561,8 +561,8 @@ components:
       pattern: "^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{12}$"
     Quota: {type: integer, minimum: 1}
     Count: {type: integer, minimum: 0}
-    RateLimit: {type: string, pattern: '^("(locks|requests|caller|day|month)";r=[0-9]+;t=[0-9]+(, |$))+$'}
-    RateLimitPolicy: {type: string, pattern: '^("(locks|requests|caller|day|month)";q=[0-9]+;w=[0-9]+(, |$))+$'}
+    RateLimit: {type: string, pattern: '^("(locks|requests|caller|caller-day|day|month)";r=[0-9]+;t=[0-9]+(, |$))+$'}
+    RateLimitPolicy: {type: string, pattern: '^("(locks|requests|caller|caller-day|day|month)";q=[0-9]+;w=[0-9]+(, |$))+$'}
     NoStore: {const: no-store}
     ETag: {type: string, pattern: '^"[1-9][0-9]{0,15}"$', examples: ['"1784556000000412"']}
     KeyPart: {type: string, maxLength: 128, pattern: "^[A-Za-z0-9._:-]*$"}
@@ -1006,7 +1006,7 @@ components:
             properties:
               code: {const: lease_ended}
     ForwardRateLimited:
-      description: The project has used up its quota for this minute, day or month. The request was not forwarded.
+      description: The project has used up its quota for this minute, day or month, or the caller has reached its limit per minute or day. The request was not forwarded.
       headers:
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
         X-RateLimit-Limit: {$ref: "#/components/headers/RateLimitLimit"}

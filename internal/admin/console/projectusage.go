@@ -80,7 +80,7 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	byHour := u.read(ctx, usage.Query{Project: project, Since: hourOf(now).End.Add(-keptHours * time.Hour), By: usage.ByHour})
 	columns := u.linkedColumns(project, byHour, latest(chartHours, hourOf, now))
 	u.Hours = newChart("Requests by hour", trafficSeries, columns, 60*limits.RequestsPerMinute, "60 × requests_per_minute")
-	u.HitHours = hitHours(project, byHour)
+	u.HitHours = c.hitHours(project, byHour)
 	u.hits = hitsIn(byHour, u.Period)
 	u.readCallers(ctx, project)
 	return u
@@ -114,10 +114,10 @@ func periodPath(project uuid.UUID, period Period) string {
 	return projectPath(project) + "?period=" + period.ID + "#callers"
 }
 
-func hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHour) {
+func (c *Console) hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHour) {
 	for _, row := range byHour {
 		if period := hourOf(row.Time); refusals(row) > 0 {
-			hours = append(hours, HitHour{period, limitsHit(row), refusals(row), periodPath(project, period)})
+			hours = append(hours, HitHour{period, c.limitsHit(project, row), refusals(row), periodPath(project, period)})
 		}
 	}
 	slices.SortFunc(hours, func(a, b HitHour) int { return b.Start.Compare(a.Start) })

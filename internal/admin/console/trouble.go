@@ -8,6 +8,9 @@ import (
 	"strings"
 	"time"
 
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
@@ -64,7 +67,7 @@ func (c *Console) projectsAtLimit(ctx context.Context, u *Usage) []Trouble {
 	var hit, near []Trouble
 	for _, row := range rows {
 		hit = append(hit, Trouble{
-			Bad: true, Kind: "Limit", Title: c.named(row.Project).Label() + " has hit " + strings.Join(limitsHit(row), " and "),
+			Bad: true, Kind: "Limit", Title: c.named(row.Project).Label() + " has hit " + strings.Join(c.limitsHit(row.Project, row), " and "),
 			Text: number(refusals(row)) + " refused since " + since.Format("15:04"), Link: projectPath(row.Project),
 		})
 	}
@@ -80,11 +83,26 @@ func (c *Console) projectsAtLimit(ctx context.Context, u *Usage) []Trouble {
 func refusals(row usage.Row) int64 { return row.Limited + row.LockLimited }
 
 // limitsHit returns the policy's fields for the limits that refused requests of a row.
-func limitsHit(row usage.Row) (fields []string) {
+func (c *Console) limitsHit(project uuid.UUID, row usage.Row) (fields []string) {
 	for limit := range usage.Limits {
-		if row.Hits[limit] > 0 {
+		switch {
+		case row.Hits[limit] == 0:
+		case limit == usage.CallerPerMinute:
+			fields = append(fields, callerLimits(c.Policy().Project(project).Limits))
+		default:
 			fields = append(fields, limit.String())
 		}
 	}
 	return fields
+}
+
+// callerLimits names the limits per caller that may have refused a request. Usage has one column for both.
+func callerLimits(limits policy.Limits) string {
+	switch {
+	case limits.CallerRequestsPerDay == 0:
+		return "caller_requests_per_minute"
+	case limits.CallerRequestsPerMinute == 0:
+		return "caller_requests_per_day"
+	}
+	return "caller_requests_per_minute or caller_requests_per_day"
 }
