@@ -39,8 +39,8 @@ func (c *Cache) Verify(credential []byte) (Principal, error) {
 	return result.Principal, nil
 }
 
-// Follow returns a function that is like Verify for one credential. It keeps its own result, so that polling more
-// credentials than the cache holds stays cheap. The function isn't safe for concurrent use.
+// Follow returns a function that verifies one credential again each time it's called. The function keeps its own
+// result, so it stays cheap even if more credentials are followed than the cache holds. It isn't safe for concurrent use.
 func (c *Cache) Follow(credential []byte) func() (Principal, error) {
 	credential = bytes.Clone(credential)
 	var result *verified
@@ -58,10 +58,12 @@ func (c *Cache) verify(credential []byte) (*verified, error) {
 	if len(credential) > MaxLength {
 		return nil, refuse(tooLong)
 	}
+
 	key := sha256.Sum256(credential)
 	if cached, _ := c.entries.Get(key); c.isValid(cached) {
 		return cached, nil
 	}
+
 	result, err := c.verifier.verify(string(credential))
 	if err != nil {
 		c.entries.Remove(key)

@@ -14,11 +14,11 @@ import (
 	"github.com/google/uuid"
 )
 
-// claims is the payload of a token, for Verify and Mint alike.
+// claims is the payload of a token. Both Verify and Mint use it.
 type claims struct {
 	Role        Kind      `json:"role"`
 	Project     projectID `json:"project_id,omitzero"`
-	Permissions []string  `json:"permissions,omitzero"` // nil: no such claim; empty: grants nothing
+	Permissions []string  `json:"permissions,omitzero"` // nil if the claim is absent; an empty list grants nothing
 	standardClaims
 }
 
@@ -32,7 +32,7 @@ type standardClaims struct {
 	NotBefore date             `json:"nbf,omitzero"`
 	IssuedAt  date             `json:"iat,omitzero"`
 
-	payload []byte // JSON, for claims whose name or type depends on the issuer
+	payload []byte // the raw JSON, for reading claims whose name or type depends on the issuer
 }
 
 var (
@@ -42,15 +42,15 @@ var (
 	_ json.Unmarshaler = (*claims)(nil)
 )
 
-// UnmarshalJSON is strict. The JWT library calls it with the decoded payload.
+// UnmarshalJSON parses the payload with [strict]. The JWT library calls it.
 func (c *claims) UnmarshalJSON(data []byte) error {
-	type plain claims // without this method
+	type plain claims // the same fields without this method, to avoid endless recursion
 	c.payload = slices.Clone(data)
 	return strict(data, claimMembers, (*plain)(c))
 }
 
-// principal checks role and project. The JWT library has verified the rest. If
-// the credential had a prefix, prefixed is the kind it stands for.
+// principal checks the role and the project, and returns the Principal. The JWT library has verified the rest.
+// prefixed is the kind that the credential's prefix stands for, or "" if it had no prefix.
 func (c *claims) principal(prefixed Kind) (Principal, error) {
 	switch {
 	case !slices.Contains([]Kind{ServiceRole, Anon, AuthUser, Guest, Platform}, c.Role):
@@ -62,6 +62,7 @@ func (c *claims) principal(prefixed Kind) (Principal, error) {
 	case c.Role.isUser() && c.ExpiresAt.IsZero():
 		return Principal{}, refuse("the access token has no expiry (exp)")
 	}
+
 	if c.Role.isUser() && c.UserID == "" {
 		c.UserID = c.text("user_id")
 	}
@@ -69,6 +70,7 @@ func (c *claims) principal(prefixed Kind) (Principal, error) {
 	if c.Role == ServiceRole && permissions == nil {
 		permissions = []string{everything}
 	}
+
 	return Principal{
 		Kind:        c.Role,
 		Project:     c.Project.UUID,
@@ -89,7 +91,8 @@ func (c *standardClaims) GetIssuer() (string, error)             { return c.Issu
 func (c *standardClaims) GetSubject() (string, error)            { return c.UserID, nil }
 func (c *standardClaims) GetAudience() (jwt.ClaimStrings, error) { return c.Audience, nil }
 
-// notBeforeLeeway allows for an issuer whose clock is ahead. The library's own leeway would extend exp too.
+// notBeforeLeeway allows for an issuer whose clock is ahead. The library has a leeway option, but that would also
+// extend exp.
 const notBeforeLeeway = 30 * time.Second
 
 func (c *standardClaims) GetNotBefore() (*jwt.NumericDate, error) {
@@ -99,7 +102,7 @@ func (c *standardClaims) GetNotBefore() (*jwt.NumericDate, error) {
 	return &jwt.NumericDate{Time: c.NotBefore.Add(-notBeforeLeeway)}, nil
 }
 
-// text returns a claim that is a string or a whole number, or else "".
+// text returns the value of a claim that is a string or a whole number. For any other claim it returns "".
 func (c *standardClaims) text(name string) (text string) {
 	value := member(c.payload, name)
 	if _, err := strconv.ParseUint(string(value), 10, 64); err == nil {
@@ -109,16 +112,19 @@ func (c *standardClaims) text(name string) (text string) {
 	return text
 }
 
-// values returns a claim as text, or each of its elements if it's an array. Objects and null have no text.
+// values returns a claim as text: one text for each element of an array, and otherwise a single one. It leaves out
+// objects, nested arrays and null.
 func (c *standardClaims) values(name string) (texts []string) {
 	decoder := json.NewDecoder(bytes.NewReader(member(c.payload, name)))
 	decoder.UseNumber() // ids may not fit a float64
 	var claim any
 	_ = decoder.Decode(&claim) // a missing claim stays nil
+
 	elements, isArray := claim.([]any)
 	if !isArray {
 		elements = []any{claim}
 	}
+
 	for _, element := range elements {
 		switch element.(type) {
 		case string, bool, json.Number:
@@ -128,14 +134,15 @@ func (c *standardClaims) values(name string) (texts []string) {
 	return texts
 }
 
-// member returns a member of a JSON object, or nil. If none is named a.b, it returns the member b of a. Both may
-// have dots of their own, as in kubernetes.io.namespace.
+// member returns a member of a JSON object, or nil. A name with dots can also be a path: if there is no member "a.b",
+// it returns the member "b" of the object "a". Each part may itself contain dots, as in kubernetes.io.namespace.
 func member(object []byte, name string) []byte {
 	var all map[string]json.RawMessage
 	_ = json.Unmarshal(object, &all) // other types have no members
 	if all[name] != nil {
 		return all[name]
 	}
+
 	for i, c := range name {
 		if c != '.' || all[name[:i]] == nil {
 			continue
@@ -163,12 +170,11 @@ func (a accepted) check(reason string, values ...string) error {
 	return nil
 }
 
-// date is a time in seconds since 1970, possibly with a fraction; zero if there
-// is no such claim. The library's type accepts strings and drops the fraction.
+// date is a time claim: seconds since 1970, possibly with a fraction. It's zero if the claim is absent. The library's
+// own type won't do, because it accepts strings and drops the fraction.
 type date struct{ jwt.NumericDate }
 
-// lastSecond is the end of the year 9999. The limit also catches times in
-// milliseconds.
+// lastSecond is the end of the year 9999. This limit also rejects times that were given in milliseconds by mistake.
 const lastSecond = 253402300799
 
 // UnmarshalJSON accepts a number from 0 to lastSecond.
@@ -180,6 +186,7 @@ func (d *date) UnmarshalJSON(data []byte) error {
 	if seconds < 0 || seconds > lastSecond {
 		return jsonError("has a time (exp, nbf, iat) out of range")
 	}
+
 	whole, fraction := math.Modf(seconds)
 	d.Time = time.Unix(int64(whole), int64(fraction*float64(time.Second))).UTC()
 	return nil

@@ -25,14 +25,14 @@ var prefixes = map[Kind]string{ServiceRole: "sk-", Anon: "ak-"}
 // Config configures a Verifier.
 type Config struct {
 	Secrets  [][]byte         // HS256 secrets of at least MinSecretBytes; any of them may have signed a token
-	JWKS     []byte           // JSON Web Key Set with more keys; nil: none
-	KeyURL   *KeyURL          // key set at a URL; nil: none
-	Issuer   string           // required value of iss; empty: any
-	Audience string           // required among the values of aud; empty: any
-	Now      func() time.Time // clock for exp and nbf; nil: time.Now
+	JWKS     []byte           // a JSON Web Key Set with more keys; optional
+	KeyURL   *KeyURL          // a key set that is fetched from a URL; optional
+	Issuer   string           // the value that iss must have; empty accepts any
+	Audience string           // a value that aud must contain; empty accepts any
+	Now      func() time.Time // the clock for exp and nbf; nil means time.Now
 
 	// Issuers verify the tokens that name one of them in iss. The keys, Issuer and Audience above
-	// are for all other credentials. nil: none.
+	// apply to all other credentials. It's optional.
 	Issuers *Issuers
 }
 
@@ -43,24 +43,26 @@ type Verifier struct {
 	issuers    *Issuers
 	parser     *jwt.Parser
 
-	// Pointers keep Verifier comparable.
+	// These are pointers so that Verifier stays comparable with ==.
 	issuer, audience *accepted
 	now              *func() time.Time
 }
 
-// NewVerifier returns an error if there is no key, or if any key is invalid; the
-// error lists every invalid one. A KeyURL or Issuers are enough, even before they
-// have any keys.
+// NewVerifier returns a Verifier. It returns an error if there is no key, or if any key is invalid; the error lists
+// every invalid one. A KeyURL or Issuers count as having a key, even before their first fetch.
 func NewVerifier(cfg Config) (*Verifier, error) {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
+
+	methods := slices.Concat(algorithms, issuerAlgorithms, []string{ed25519Name})
 	v := &Verifier{
-		now:    &cfg.Now,
-		keyURL: cfg.KeyURL, issuers: cfg.Issuers, issuer: new(bothForms(cfg.Issuer)), audience: new(bothForms(cfg.Audience)),
-		parser: jwt.NewParser(
-			jwt.WithValidMethods(slices.Concat(algorithms, issuerAlgorithms, []string{ed25519Name})), jwt.WithStrictDecoding(), jwt.WithTimeFunc(cfg.Now),
-		),
+		keyURL:   cfg.KeyURL,
+		issuers:  cfg.Issuers,
+		parser:   jwt.NewParser(jwt.WithValidMethods(methods), jwt.WithStrictDecoding(), jwt.WithTimeFunc(cfg.Now)),
+		issuer:   new(bothForms(cfg.Issuer)),
+		audience: new(bothForms(cfg.Audience)),
+		now:      &cfg.Now,
 	}
 	if err := v.SetKeys(cfg.Secrets, cfg.JWKS); err != nil {
 		return nil, err
@@ -68,8 +70,8 @@ func NewVerifier(cfg Config) (*Verifier, error) {
 	return v, nil
 }
 
-// bothForms accepts a setting with and without the quotes or spaces around it: keys may have been
-// created with either.
+// bothForms returns a setting both as it is and without the quotes or spaces around it. Existing credentials may have
+// been minted with either form.
 func bothForms(setting string) accepted {
 	if clean := input.Clean(setting); clean != "" {
 		return accepted{setting, clean}
@@ -88,6 +90,7 @@ func (v *Verifier) SetKeys(secrets [][]byte, jwks []byte) error {
 	if len(keys) == 0 && v.keyURL == nil && (v.issuers == nil || jwks != nil) {
 		return errors.New("no key to verify credentials with: configure a secret or a key set")
 	}
+
 	v.configured.Store(&keys)
 	return nil
 }
@@ -107,9 +110,9 @@ func (v *Verifier) Verify(credential string) (Principal, error) {
 type verified struct {
 	Principal
 
-	sets       keySets    // from before verifying: if they changed meanwhile, the result is stale
+	sets       keySets    // the key sets from before verification, so that a change during it makes the result stale
 	issuer     issuerKeys // nil unless the token is from one of the Issuers
-	issuerKeys *keyring
+	issuerKeys *keyring   // the key set of that issuer which verified the token
 }
 
 // isCurrent reports whether the keys behind a result are still the same.
@@ -130,10 +133,12 @@ func (v *Verifier) verify(credential string) (verified, error) {
 		result.Kind = Platform
 		return result, nil
 	}
+
 	t, err := v.readToken(credential)
 	if err != nil {
 		return result, err
 	}
+
 	if issuer := v.issuerOf(t, result.sets.issuers); issuer != nil {
 		result.issuer = issuer.keys
 		result.Principal, result.issuerKeys, err = v.verifyIssued(t, issuer)
@@ -151,6 +156,7 @@ func (v *Verifier) verifyIssued(t token, issuer *listedIssuer) (Principal, *keyr
 	if !slices.Contains(issuerAlgorithms, t.key.algorithm) {
 		return Principal{}, nil, refuse("the token's algorithm (alg) is not supported for the issuers of the policy; use " + strings.Join(issuerAlgorithms, ", "))
 	}
+
 	keys, err := v.lookUp(t, issuer.keys)
 	if err != nil {
 		return Principal{}, nil, err
@@ -158,6 +164,7 @@ func (v *Verifier) verifyIssued(t token, issuer *listedIssuer) (Principal, *keyr
 	if !keys.has(t.key) {
 		return Principal{}, nil, refuse("the token's issuer has no key with its key id (kid) and algorithm")
 	}
+
 	var c issuerClaims
 	err = v.readClaims(t, (*keys)[t.key], &c)
 	if v.keyWasReplaced(t, err, issuer.keys, keys) {
@@ -167,6 +174,7 @@ func (v *Verifier) verifyIssued(t token, issuer *listedIssuer) (Principal, *keyr
 	if err != nil {
 		return Principal{}, nil, err
 	}
+
 	p, err := issuer.principal(&c, t.prefixed)
 	return p, keys, err
 }
@@ -177,6 +185,7 @@ func (v *Verifier) verifyOwn(t token) (Principal, error) {
 	if err != nil {
 		return Principal{}, err
 	}
+
 	var c claims
 	err = v.readClaims(t, sets.find(t.key), &c)
 	if v.mayBePublished(t.key) && v.keyWasReplaced(t, err, v.keyURL, sets.published) {
@@ -185,21 +194,24 @@ func (v *Verifier) verifyOwn(t token) (Principal, error) {
 	if err != nil {
 		return Principal{}, err
 	}
+
 	if err := cmp.Or(v.issuer.check(wrongIssuer, c.Issuer), v.audience.check(wrongAudience, c.Audience...)); err != nil {
 		return Principal{}, err
 	}
+
 	p, err := c.principal(t.prefixed)
 	p.OldSecret = err == nil && v.usesOldSecret(t.text)
 	return p, err
 }
 
-// usesOldSecret reports whether a valid token was signed with a secret other than
-// the first, which signs new tokens. The first without its quotes or spaces isn't another.
+// usesOldSecret reports whether a valid token was signed with a secret other than the first, which signs new tokens.
+// The first secret without its quotes or spaces counts as the same secret.
 func (v *Verifier) usesOldSecret(token string) bool {
 	secrets := (*v.configured.Load())[keyName{algorithm: hs256}]
 	if len(secrets) < 2 {
 		return false
 	}
+
 	first, _ := secrets[0].([]byte)
 	clean := []byte(input.Clean(string(input.Text(first))))
 	end := strings.LastIndexByte(token, '.')
@@ -210,8 +222,8 @@ func (v *Verifier) usesOldSecret(token string) bool {
 	})
 }
 
-// SecretFingerprints identifies the configured secrets without revealing them, in
-// their order.
+// SecretFingerprints returns a short hash of each configured secret, in the order of the secrets. The hashes identify
+// the secrets without revealing them.
 func (v *Verifier) SecretFingerprints() (all []string) {
 	for _, secret := range (*v.configured.Load())[keyName{algorithm: hs256}] {
 		all = append(all, fmt.Sprintf("%.4x", sha256.Sum256(append([]byte("fingerprint of "), secret.([]byte)...)))) //nolint:errcheck,forcetypeassert // addSecret has added it

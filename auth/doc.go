@@ -34,7 +34,7 @@
 // the other ignores. So anything ambiguous is refused:
 //
 //   - duplicate members, also if they differ only in case (role and ROLE), and
-//     known members in the wrong case: JSON libraries disagree on which counts;
+//     known members in the wrong case: JSON libraries disagree on which one they use;
 //   - null, or a value of the wrong type, for a known member: some libraries
 //     treat that as missing, and a token without exp never expires;
 //   - times that aren't numbers, or outside the years 1970 to 9999;
@@ -60,7 +60,7 @@
 //
 // A [KeyURL] adds the keys published at a URL. Invalid, private and symmetric
 // keys are skipped there. If the set has a key with the same id and algorithm as
-// a configured one, the configured key counts.
+// a configured one, the configured key is used.
 //
 // # Issuers
 //

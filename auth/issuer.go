@@ -16,9 +16,9 @@ import (
 // Issuer is an identity provider whose tokens are accepted. Its keys verify only its own tokens.
 type Issuer struct {
 	Name    string // exact value of iss
-	JWKSURL string // URL of its key set; empty: JWKSFile, or else found by OpenID discovery at Name
+	JWKSURL string // URL of its key set; without this and JWKSFile, the URL is found by OpenID discovery at Name
 
-	// Without Rules, these are the issuer's only rule. [IssuerRule] describes them.
+	// If Rules is empty, these fields form the issuer's only rule. [IssuerRule] describes them.
 	Audiences    []string
 	Project      uuid.UUID
 	ProjectClaim string
@@ -28,18 +28,19 @@ type Issuer struct {
 	Permissions  []string
 	Scopes       []string
 
-	JWKSFile string       // file with its key set, which is followed
-	Rules    []IssuerRule // the first that matches a token decides; without a match, the token is refused
-	Disabled bool         // none of its tokens is accepted; then it needs no rule
-	Line     int          // in the policy file; 0: unknown
+	JWKSFile string       // path of a file with its key set; changes are reloaded
+	Rules    []IssuerRule // the first rule that matches a token applies; if none matches, the token is refused
+	Disabled bool         // true to refuse all its tokens; it then needs no rule
+	Line     int          // its line in the policy file; 0 if unknown
 }
 
-// AllRules returns Rules, or else the one rule in the issuer's own fields. Don't change them.
+// AllRules returns Rules or, if that is empty, the single rule that the issuer's own fields form. Don't modify the result.
 func (i Issuer) AllRules() []IssuerRule {
 	needsNoRule := i.Disabled && !i.hasOwnRule()
 	if len(i.Rules) > 0 || needsNoRule {
 		return i.Rules
 	}
+
 	own := i.ownRule()
 	own.Disabled = i.Disabled
 	own.Line = i.Line
@@ -65,6 +66,7 @@ func (i Issuer) Check() error {
 	case len(i.Rules) > 0 && i.hasOwnRule():
 		return errors.New("has a rule's field beside rules; move it into each rule that it's meant for")
 	}
+
 	for n, rule := range i.AllRules() {
 		if err := rule.Check(); err != nil && len(i.Rules) > 0 {
 			return fmt.Errorf("rule %d: %w", n+1, err)
@@ -72,6 +74,7 @@ func (i Issuer) Check() error {
 			return err
 		}
 	}
+
 	if i.JWKSFile != "" {
 		return nil
 	}
@@ -89,19 +92,19 @@ func (i Issuer) CheckKeys(ctx context.Context) error {
 
 func (i Issuer) keySource() keySource { return keySource{i.Name, i.JWKSURL} }
 
-// issuerClaims is the payload of an issuer's token. Its role, project_id and permissions are the
-// provider's own business, and may have any type.
+// issuerClaims is the payload of an issuer's token. It leaves out role, project_id and permissions, because a
+// provider may use those names for its own purposes, with values of any type.
 type issuerClaims struct{ standardClaims }
 
 var issuerClaimMembers = membersOf[issuerClaims]()
 
-// UnmarshalJSON is strict. The JWT library calls it with the decoded payload.
+// UnmarshalJSON parses the payload with [strict]. The JWT library calls it.
 func (c *issuerClaims) UnmarshalJSON(data []byte) error {
 	c.payload = slices.Clone(data)
 	return strict(data, issuerClaimMembers, &c.standardClaims)
 }
 
-// audience returns aud. The access tokens of Amazon Cognito have only the id of the client instead.
+// audience returns aud. Amazon Cognito's access tokens have no aud, so for them it returns client_id.
 func (c *issuerClaims) audience() []string {
 	if len(c.Audience) == 0 && c.text("token_use") == "access" {
 		return []string{c.text("client_id")}
@@ -109,13 +112,14 @@ func (c *issuerClaims) audience() []string {
 	return c.Audience
 }
 
-// principal applies the rules to a token whose signature and times are valid. If the credential had a
-// prefix, prefixed is the kind it stands for.
+// principal applies the rules to a token whose signature and times are valid. prefixed is the kind that the
+// credential's prefix stands for, or "" if it had no prefix.
 func (i Issuer) principal(c *issuerClaims, prefixed Kind) (Principal, error) {
 	rule, err := i.ruleFor(c)
 	if err != nil {
 		return Principal{}, err
 	}
+
 	granted := claims{Role: rule.Role, Project: projectID{rule.Project}, Permissions: rule.Permissions, standardClaims: c.standardClaims}
 	switch {
 	case c.ExpiresAt.IsZero():
@@ -123,6 +127,7 @@ func (i Issuer) principal(c *issuerClaims, prefixed Kind) (Principal, error) {
 	case rule.ProjectClaim != "" && granted.Project.UnmarshalText([]byte(c.text(rule.ProjectClaim))) != nil:
 		return Principal{}, refuse("the token has no project: its claim " + rule.ProjectClaim + " must be a UUID")
 	}
+
 	p, err := granted.principal(prefixed)
 	if err != nil {
 		return Principal{}, err
@@ -132,12 +137,14 @@ func (i Issuer) principal(c *issuerClaims, prefixed Kind) (Principal, error) {
 	return p, nil
 }
 
-// ruleFor returns the first rule that matches. The refusal is that of the first rule for the token's audience.
+// ruleFor returns the first rule that matches a token. If none does, it returns the refusal of the first rule for the
+// token's audience, or else a refusal of the audience.
 func (i Issuer) ruleFor(c *issuerClaims) (IssuerRule, error) {
 	const nobody = "the policy admits none of the issuer's tokens for this audience"
 	if i.Disabled {
 		return IssuerRule{}, refuse(nobody)
 	}
+
 	audience := c.audience()
 	var otherAudience, mismatch error
 	for _, rule := range i.AllRules() {
@@ -145,6 +152,7 @@ func (i Issuer) ruleFor(c *issuerClaims) (IssuerRule, error) {
 			otherAudience = err
 			continue
 		}
+
 		err := rule.match(c)
 		if rule.Disabled {
 			err = refuse(nobody)

@@ -9,25 +9,26 @@ import (
 	"github.com/google/uuid"
 )
 
-// IssuerRule says which of an [Issuer]'s tokens it's for, and what they get.
+// IssuerRule selects some of an [Issuer]'s tokens, and gives them a project, a role and permissions.
 type IssuerRule struct {
-	Audiences []string // a token must be for one of them
-	Subjects  []string // accepted values of sub; empty: any
+	Audiences []string // accepted values of aud; a token needs one of them
+	Subjects  []string // accepted values of sub; empty accepts any
 
-	// Claims has the accepted values of each claim that a token needs. An array must contain one of them. Booleans and
-	// numbers count as their text, such as true. A dot in a name reaches into an object.
+	// Claims maps each required claim to its accepted values. If the claim is an array, one of its elements must be
+	// accepted. Booleans and numbers are compared as text, such as "true". A dot in a name selects a member of an object.
 	Claims map[string][]string
 
-	// Scopes has those that a token needs all of, in its claims scope or scp: as a text with spaces, or as an array.
+	// Scopes lists the required scopes. A token needs all of them in its claim scope or scp, which may be an array or
+	// a text with spaces between the scopes.
 	Scopes []string
 
 	Project      uuid.UUID // project of the tokens, unless ProjectClaim is set
 	ProjectClaim string    // name of the claim with the project's UUID
-	Role         Kind      // AuthUser, Guest or ServiceRole, which needs Subjects or Claims
-	Permissions  []string  // nil: "*" for ServiceRole, and otherwise none
+	Role         Kind      // AuthUser, Guest or ServiceRole; ServiceRole requires Subjects or Claims
+	Permissions  []string  // nil means "*" for ServiceRole, and no permissions for other roles
 
-	Disabled bool // it matches no token, like a rule with an empty list in the policy file
-	Line     int  // in the policy file; 0: unknown
+	Disabled bool // true if it matches no token, like a rule with an empty list in the policy file
+	Line     int  // its line in the policy file; 0 if unknown
 }
 
 // Check returns an error if the rule is incomplete. It names fields as the policy file does.
@@ -50,12 +51,14 @@ func (r IssuerRule) Check() error {
 	return nil
 }
 
-// match returns a refusal unless the token has the rule's subject, claims and scopes. It names no accepted value.
+// match returns a refusal unless the token has the rule's subject, claims and scopes. The refusal doesn't reveal the
+// accepted values.
 func (r IssuerRule) match(c *issuerClaims) error {
 	isListed := c.UserID != "" && slices.Contains(r.Subjects, c.UserID)
 	if len(r.Subjects) > 0 && !isListed {
 		return refuse("the token's subject (sub) is not among the subjects of its issuer in the policy")
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(r.Claims)) {
 		isAccepted := func(value string) bool { return slices.Contains(r.Claims[name], value) }
 		if !slices.ContainsFunc(c.values(name), isAccepted) {

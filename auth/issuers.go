@@ -16,11 +16,11 @@ type Issuers struct {
 	log    *slog.Logger
 	client *http.Client
 
-	setting sync.Mutex
+	setting sync.Mutex // held while the table is replaced
 	table   atomic.Pointer[issuerTable]
 }
 
-// issuerTable is never changed once it is in use.
+// issuerTable is one version of the list of issuers. It's never changed once it is in use.
 type issuerTable struct {
 	list   []Issuer
 	byName map[string]*listedIssuer
@@ -35,10 +35,11 @@ type listedIssuer struct {
 type issuerKeys interface {
 	// current returns the last good set, or nil. Each new set has a new pointer.
 	current() *keyring
-	// lookUp returns a set that has the key, or one that rules the key out. If that isn't known yet, it returns
-	// a Refusal that is Unavailable.
+	// lookUp returns a set that has the key, or one that is recent enough to show that the key doesn't exist. If it
+	// has neither yet, it returns a Refusal with Unavailable set.
 	lookUp(name keyName) (*keyring, error)
-	// suspect is for a bad signature, which may mean that a key id has a new key. It may load a new set.
+	// suspect is called after a bad signature, which may mean that the issuer has reused a key id for a new key. It
+	// may load a new set.
 	suspect()
 
 	Refresh()
@@ -58,9 +59,9 @@ func (s *Issuers) current() *issuerTable {
 	return cmp.Or(s.table.Load(), &noIssuers)
 }
 
-// Set replaces all issuers; don't change the list afterwards. After an error, the old ones stay. An
-// issuer keeps its keys unless their URL or file has changed. Set reads files, but doesn't wait for
-// fetches: tokens that need them do, for up to a second.
+// Set replaces all issuers. Don't modify the list afterwards. After an error, the old issuers stay. An issuer keeps
+// its keys unless their URL or file name has changed. Set reads key files, but doesn't wait for keys to be fetched.
+// A token that needs those keys waits for up to a second.
 func (s *Issuers) Set(list []Issuer) error {
 	table := &issuerTable{list: list, byName: make(map[string]*listedIssuer, len(list))}
 	for _, issuer := range list {
@@ -78,10 +79,12 @@ func (s *Issuers) Set(list []Issuer) error {
 func (s *Issuers) replace(table *issuerTable) error {
 	s.setting.Lock()
 	defer s.setting.Unlock()
+
 	old := s.current()
 	if reflect.DeepEqual(table.list, old.list) {
 		return nil // a new table would invalidate every cached credential
 	}
+
 	for _, issuer := range table.list {
 		keys, err := s.openKeys(issuer, old.byName[issuer.Name])
 		if err != nil {
@@ -90,12 +93,14 @@ func (s *Issuers) replace(table *issuerTable) error {
 		}
 		table.byName[issuer.Name].keys = keys
 	}
+
 	s.table.Store(table)
 	old.closeKeys(table)
 	return nil
 }
 
-// openKeys returns the keys of the issuer's old entry, which may be nil, if they come from the same place.
+// openKeys opens an issuer's key set. It reuses that of the old entry, which may be nil, if the URL and the file name
+// are the same.
 func (s *Issuers) openKeys(issuer Issuer, old *listedIssuer) (issuerKeys, error) {
 	switch {
 	case old != nil && old.JWKSURL == issuer.JWKSURL && old.JWKSFile == issuer.JWKSFile:

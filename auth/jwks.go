@@ -13,7 +13,7 @@ import (
 
 const (
 	minRSABits = 2048
-	maxRSABits = 8192 // verifying takes 0.25 ms
+	maxRSABits = 8192 // verifying a signature with such a key takes 0.25 ms
 )
 
 // keySet is a JSON Web Key Set (RFC 7517).
@@ -34,6 +34,7 @@ func (r keyring) addSet(jwks []byte) (errs []error) {
 	if set.Keys == nil {
 		return []error{errors.New(`key set has no "keys" member`)}
 	}
+
 	for i, raw := range set.Keys {
 		var jwk jwkset.JWKMarshal
 		if err := strict(raw, jwkMembers, &jwk); err != nil {
@@ -45,8 +46,8 @@ func (r keyring) addSet(jwks []byte) (errs []error) {
 	return errs
 }
 
-// addJWK adds a key for those of the allowed algorithms that it can verify. It ignores a key that isn't
-// for verifying signatures.
+// addJWK adds a key under each allowed algorithm that it can verify. It ignores a key that isn't meant for verifying
+// signatures.
 func (r keyring) addJWK(jwk jwkset.JWKMarshal, allowed []string) error {
 	if !verifiesSignatures(jwk) {
 		return nil
@@ -55,7 +56,8 @@ func (r keyring) addJWK(jwk jwkset.JWKMarshal, allowed []string) error {
 	if err != nil {
 		return err
 	}
-	// Pass on the key alone: no certificates, and no URL to fetch them from.
+
+	// Give the library only the key itself, without certificates or a URL to fetch them from.
 	parsed, err := jwkset.NewJWKFromMarshal(
 		jwkset.JWKMarshal{KTY: jwk.KTY, CRV: jwk.CRV, X: jwk.X, Y: jwk.Y, N: jwk.N, E: jwk.E, K: jwk.K},
 		jwkset.JWKMarshalOptions{Private: true}, // required for symmetric keys
@@ -64,6 +66,7 @@ func (r keyring) addJWK(jwk jwkset.JWKMarshal, allowed []string) error {
 	if err != nil {
 		return err
 	}
+
 	switch key := parsed.Key().(type) {
 	case []byte:
 		return r.addSecret(keyName{jwk.KID, hs256}, key)
@@ -72,6 +75,7 @@ func (r keyring) addJWK(jwk jwkset.JWKMarshal, allowed []string) error {
 			return err
 		}
 	}
+
 	for _, algorithm := range usable {
 		if err := r.add(keyName{jwk.KID, algorithm}, parsed.Key()); err != nil {
 			return err
@@ -112,12 +116,13 @@ var algorithmsFor = map[keyType][]string{
 	{jwkset.KtyOKP, jwkset.CrvEd25519}: {eddsa},
 }
 
-// algorithmsOf returns the allowed algorithms of the key's type. A key with an alg has only that one.
+// algorithmsOf returns the allowed algorithms that fit the key's type. If the key names one in alg, it returns only that.
 func algorithmsOf(jwk jwkset.JWKMarshal, allowed []string) ([]string, error) {
 	usable := slices.DeleteFunc(slices.Clone(allowed), func(algorithm string) bool {
 		return !slices.Contains(algorithmsFor[keyType{jwk.KTY, jwk.CRV}], algorithm)
 	})
 	named := usualName(jwk.ALG.String())
+
 	switch {
 	case isPrivate(jwk):
 		return nil, errors.New("this is a private key; use only its public part")

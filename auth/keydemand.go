@@ -7,19 +7,20 @@ import (
 	"github.com/hashicorp/golang-lru/v2/simplelru"
 )
 
-// This file has what tokens can ask of a KeyURL. Anyone can send one, so all of it is bounded.
+// This file handles the fetches that tokens cause by naming an unknown key. Anyone can send such a token, so both the
+// number of fetches and the memory for unknown keys are limited.
 
 const (
 	demandInterval = 10 * time.Second // minimum time between fetches that tokens start
-	maxUnknownKeys = 1000             // remembered per key set; a forgotten one is new again
+	maxUnknownKeys = 1000             // most unknown keys to remember per key set; a forgotten one counts as new again
 )
 
 // unknownKeys remembers the keys that the current set lacks.
 type unknownKeys struct {
-	// firstSeen has the number of fetches that had started when a token first named the key. Names are hashed,
-	// because a key id can have kilobytes.
+	// firstSeen maps each key to the number of fetches that had started when a token first named it. The names are
+	// hashed, because a key id can be kilobytes long.
 	firstSeen *simplelru.LRU[[sha256.Size]byte, int]
-	// withdrawn has the keys of earlier sets. It's apart, so that made-up ids can't make the gateway unsure of them.
+	// withdrawn has the keys that earlier sets had. It's a separate cache, so that a flood of made-up ids can't evict them.
 	withdrawn *simplelru.LRU[keyName, struct{}]
 }
 
@@ -29,11 +30,13 @@ func newUnknownKeys() unknownKeys {
 	return unknownKeys{firstSeen, withdrawn}
 }
 
-// see returns how many fetches had started when the key was first seen. started is their number now.
+// see records that a token names an unknown key, and returns how many fetches had started when that first happened.
+// started is the number of fetches so far. For a withdrawn key it returns 0, because that needs no further fetch.
 func (u unknownKeys) see(name keyName, started int) int {
 	if u.withdrawn.Contains(name) {
 		return 0
 	}
+
 	hash := sha256.Sum256([]byte(name.algorithm + " " + name.id))
 	if first, known := u.firstSeen.Get(hash); known {
 		return first
@@ -59,16 +62,19 @@ func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 	if keys := k.current(); keys.has(name) {
 		return keys, nil
 	}
+
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if keys := k.current(); keys.has(name) { // a fetch has just ended
+	if keys := k.current(); keys.has(name) { // a fetch may have ended just now
 		return keys, nil
 	}
+
 	firstSeen := k.unknown.see(name, k.started)
-	if k.inFlight == nil || k.started == firstSeen { // otherwise the fetch in flight is recent enough
+	if k.inFlight == nil || k.started == firstSeen { // a fetch that started after the key was first seen is enough
 		k.ask()
 	}
 	k.awaitFetch()
+
 	switch keys := k.current(); {
 	case keys == nil:
 		return nil, &Refusal{Reason: noKeysYet, Unavailable: true, RetryAfter: k.retryAfter()}
@@ -86,19 +92,20 @@ func (k *KeyURL) suspect() {
 	k.awaitFetch()
 }
 
-// ask starts a fetch on behalf of a token: now if that's allowed, and otherwise as soon as it is. The caller
-// holds mu.
+// ask requests a fetch on behalf of a token. The fetch starts now if demandInterval allows it, and otherwise as soon
+// as it does. The caller holds mu.
 func (k *KeyURL) ask() {
 	if k.inFlight == nil && !time.Now().Before(k.nextDemand) {
 		k.beginOnDemand()
 	}
+
 	select {
 	case k.demand <- struct{}{}:
-	default: // another token has asked
+	default: // another token has already asked
 	}
 }
 
-// beginOnDemand is begin for a fetch that counts as started by a token. The caller holds mu.
+// beginOnDemand is like begin, but also makes the next fetch for a token wait for demandInterval. The caller holds mu.
 func (k *KeyURL) beginOnDemand() {
 	if k.inFlight == nil {
 		k.nextDemand = time.Now().Add(demandInterval)
@@ -110,7 +117,7 @@ func (k *KeyURL) beginOnDemand() {
 func (k *KeyURL) untilDemand() time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.inFlight != nil { // the token has begun it
+	if k.inFlight != nil { // ask has already begun the fetch
 		return 0
 	}
 	return time.Until(k.nextDemand)
@@ -125,7 +132,7 @@ func (k *KeyURL) awaitFetch() {
 	}
 }
 
-// retryAfter returns when the next fetch may have an answer. The caller holds mu.
+// retryAfter returns how long a client should wait until the next fetch may have finished. The caller holds mu.
 func (k *KeyURL) retryAfter() time.Duration {
 	if k.inFlight != nil {
 		return maxWait

@@ -16,18 +16,17 @@ import (
 )
 
 const (
-	maxSetBytes    = 1 << 20 // after decompression
+	maxSetBytes    = 1 << 20 // size limit of a key set, after decompression
 	maxHeaderBytes = 64 << 10
 	maxRedirects   = 3
 )
 
-// ParseKeyURL accepts the URLs that a key set may be fetched from: https, or
-// http on this machine, because anyone who can change the response can sign
-// credentials. Its errors never quote the URL, which may contain a token.
+// ParseKeyURL parses the URL of a key set. It accepts https, and http only on this machine, because anyone who can
+// change the response can forge credentials. Its errors never quote the URL, which may contain a token.
 func ParseKeyURL(address string) (*url.URL, error) {
 	u, err := url.Parse(address)
 	switch {
-	case err != nil || u.Scheme != "https" && u.Scheme != "http" || u.Hostname() == "":
+	case err != nil || (u.Scheme != "https" && u.Scheme != "http") || u.Hostname() == "":
 		return nil, errors.New("not the URL of a key set; use https://HOST/PATH")
 	case u.Scheme == "http" && !isLoopback(u.Hostname()):
 		return nil, errors.New("not safe: anyone on the network path could replace the keys; " +
@@ -42,7 +41,7 @@ func ParseKeyURL(address string) (*url.URL, error) {
 
 func isLoopback(host string) bool {
 	ip, err := netip.ParseAddr(host)
-	return err == nil && ip.IsLoopback() || strings.EqualFold(host, "localhost")
+	return (err == nil && ip.IsLoopback()) || strings.EqualFold(host, "localhost")
 }
 
 // CheckKeyURL fetches the key set once and returns an error if it is unusable.
@@ -74,6 +73,7 @@ func checkRedirect(to *http.Request, via []*http.Request) error {
 	if _, err := ParseKeyURL(to.URL.String()); err != nil {
 		return fmt.Errorf("%w: %w", errRedirect, err)
 	}
+
 	to.Header.Del("Referer") // the query may contain a token
 	return nil
 }
@@ -85,6 +85,7 @@ func fetchJSON(ctx context.Context, client *http.Client, from *url.URL) ([]byte,
 		return nil, redact(err)
 	}
 	request.Header.Set("Accept", "application/jwk-set+json, application/json")
+
 	response, err := client.Do(request)
 	if err != nil {
 		return nil, redact(err)
@@ -93,6 +94,7 @@ func fetchJSON(ctx context.Context, client *http.Client, from *url.URL) ([]byte,
 	if response.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("the response has status %d instead of 200", response.StatusCode)
 	}
+
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxSetBytes+1))
 	if err != nil {
 		return nil, fmt.Errorf("the response was cut short: %w", redact(err))

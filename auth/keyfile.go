@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// keyFile holds the keys in an issuer's JWKSFile, and follows the file until Close.
+// keyFile holds the keys in an issuer's JWKSFile, and reloads the file when it changes, until Close.
 type keyFile struct {
 	path  string
 	files *reload.Files
@@ -23,10 +23,12 @@ func openKeyFile(path string, log *slog.Logger) (*keyFile, error) {
 	var err error
 	f.files, err = reload.Follow(log, "key set", []string{path}, func(contents [][]byte) error {
 		set, err := parseKeyFile(contents[0])
-		withdrawn := errors.Is(err, errNoUsableKey) && f.set.Load() != nil // all keys, perhaps because they have leaked
+		// A new version without keys is accepted: the issuer may have withdrawn all keys because they leaked.
+		withdrawn := errors.Is(err, errNoUsableKey) && f.set.Load() != nil
 		if err != nil && !withdrawn {
 			return err
 		}
+
 		f.set.Store(&set)
 		log.Info("key set loaded", "file", path, "version", set.version, "keys", set.size)
 		set.logSkipped(log)
@@ -47,20 +49,22 @@ func checkKeyFile(path string, log *slog.Logger) error {
 	return f.Close()
 }
 
-// parseKeyFile reads the file as the set at a URL is read, because it's usually a copy of one.
+// parseKeyFile parses a key file by the same rules as a set from a URL, because the file is usually a copy of one.
 func parseKeyFile(data []byte) (publishedSet, error) {
 	if len(data) > maxSetBytes {
 		return publishedSet{}, fmt.Errorf("key set is larger than %d bytes", maxSetBytes)
 	}
+
 	text := input.Text(data)
-	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(any))); ok { // its message could quote a private key
+	// Report only the line of a syntax error, because the parser's message could quote a private key.
+	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(any))); ok {
 		return publishedSet{}, fmt.Errorf("line %d: invalid JSON; look for a missing or extra comma or bracket, or a comment",
 			input.LineAt(text, max(0, int(syntax.Offset)-1)))
 	}
 	return parseIssuerKeys(text)
 }
 
-// The methods of issuerKeys. A file is complete, so tokens never start a read.
+// These methods implement issuerKeys. A file is reloaded whenever it changes, so a token never causes a read.
 
 func (f *keyFile) current() *keyring                { return &f.set.Load().keys }
 func (f *keyFile) lookUp(keyName) (*keyring, error) { return f.current(), nil }
@@ -76,6 +80,7 @@ func (f *keyFile) Status() KeyURLStatus {
 		Fetches: 1 + file.Reloads + file.Failures, Failures: file.Failures, LastError: file.LastError,
 		LastAttemptAt: file.LastAttemptAt, LastSuccessAt: file.LoadedAt,
 	}
+
 	if set.size == 0 && status.LastError == "" {
 		status.LastError = errNoUsableKey.Error()
 	}

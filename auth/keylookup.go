@@ -2,7 +2,7 @@ package auth
 
 import "slices"
 
-// lookUp is from.lookUp, except that an expired token is refused without asking for its key.
+// lookUp calls from.lookUp, unless the token has expired and its key is unknown. That token is refused without a fetch.
 func (v *Verifier) lookUp(t token, from issuerKeys) (*keyring, error) {
 	if !from.current().has(t.key) && v.hasExpired(t) {
 		return nil, refuse(expired)
@@ -10,12 +10,13 @@ func (v *Verifier) lookUp(t token, from issuerKeys) (*keyring, error) {
 	return from.lookUp(t.key)
 }
 
-// keyWasReplaced reports whether a token that failed with the set used should be verified again, because its signature
-// was bad and there is a newer set now. Some providers give a new key the id of the old one.
+// keyWasReplaced reports whether a token should be verified again, because its signature was bad and there is now a
+// newer set than the one used. Some providers give a new key the id of the old one.
 func (v *Verifier) keyWasReplaced(t token, failure error, from issuerKeys, used *keyring) bool {
 	if !isRefusal(failure, badSignature) || v.hasExpired(t) {
 		return false
 	}
+
 	if from.current() == used {
 		from.suspect()
 	}
@@ -23,18 +24,19 @@ func (v *Verifier) keyWasReplaced(t token, failure error, from issuerKeys, used 
 	return latest != used && latest.has(t.key)
 }
 
-// mayBePublished reports whether a key of the gateway's own could come from its URL. That never has HS256 keys, and a
-// configured key hides one with the same id.
+// mayBePublished reports whether a key could come from the gateway's own KeyURL. That set never has HS256 keys, and a
+// configured key takes precedence over a published one with the same id.
 func (v *Verifier) mayBePublished(name keyName) bool {
 	isHidden := name.id != "" && v.configured.Load().has(name)
 	return v.keyURL != nil && name.algorithm != hs256 && !isHidden
 }
 
-// setsFor returns the gateway's own key sets, if they have the token's key.
+// setsFor returns the gateway's own key sets, or a refusal if they lack the token's key. It may fetch the published set.
 func (v *Verifier) setsFor(t token) (keySets, error) {
 	if !slices.Contains(algorithms, t.key.algorithm) {
 		return keySets{}, v.refuseKey(t.key, "the credential's algorithm (alg) is not supported; use HS256, RS256, ES256 or EdDSA")
 	}
+
 	sets := v.keySets()
 	mayBeNew := t.key.id != "" || sets.published == nil
 	if len(sets.find(t.key)) == 0 && mayBeNew && v.mayBePublished(t.key) {
@@ -43,6 +45,7 @@ func (v *Verifier) setsFor(t token) (keySets, error) {
 			return keySets{}, err
 		}
 	}
+
 	switch {
 	case len(sets.find(t.key)) > 0:
 		return sets, nil
@@ -52,7 +55,8 @@ func (v *Verifier) setsFor(t token) (keySets, error) {
 	return keySets{}, v.refuseKey(t.key, unknownKey)
 }
 
-// refuseKey also names the likelier cause if the token looks like that of an identity provider.
+// refuseKey refuses a token for its key or algorithm. If the token looks like that of an identity provider, the reason
+// starts with the more likely cause: its issuer isn't in the policy.
 func (v *Verifier) refuseKey(name keyName, reason string) error {
 	if len(v.issuers.current().list) > 0 && slices.Contains(issuerAlgorithms, name.algorithm) {
 		reason = "the policy doesn't list this exact issuer (iss), and " + reason

@@ -20,14 +20,14 @@ var (
 
 	rsaAlgorithms = []string{rs256, "RS384", "RS512", "PS256", "PS384", "PS512"}
 
-	algorithms       = []string{hs256, rs256, es256, eddsa} // of credentials that aren't from one of the Issuers
+	algorithms       = []string{hs256, rs256, es256, eddsa} // for credentials that aren't from one of the Issuers
 	issuerAlgorithms = slices.Concat(rsaAlgorithms, []string{es256, "ES384", "ES512", eddsa})
 )
 
-// ed25519Name is the newer name of EdDSA with the only curve that the gateway has for it (RFC 9864).
+// ed25519Name is RFC 9864's newer name for EdDSA with the curve Ed25519, which is the only one the gateway supports.
 const ed25519Name = "Ed25519"
 
-// The JWT library finds a token's algorithm in its global list, which lacks that name.
+// The JWT library looks up a token's algorithm in a global list, which lacks ed25519Name.
 func init() {
 	if jwt.GetSigningMethod(ed25519Name) == nil {
 		jwt.RegisterSigningMethod(ed25519Name, func() jwt.SigningMethod { return jwt.SigningMethodEdDSA })
@@ -42,7 +42,7 @@ func usualName(algorithm string) string {
 	return algorithm
 }
 
-// keyName is how a token refers to keys. The id is empty if it has none.
+// keyName is how a token refers to its key. The id is empty if the token has no kid.
 type keyName struct{ id, algorithm string }
 
 // keyring holds verification keys by name. Only keys without an id can share a
@@ -52,7 +52,7 @@ type keyring map[keyName][]jwt.VerificationKey
 // has reports whether there is a key with this name. A nil *keyring has none.
 func (r *keyring) has(name keyName) bool { return r != nil && len((*r)[name]) > 0 }
 
-// newKeyring reports all errors together.
+// newKeyring returns the keys from the secrets and a key set. Its error lists every invalid key.
 func newKeyring(secrets [][]byte, jwks []byte) (keyring, error) {
 	r := keyring{}
 	var errs []error
@@ -61,6 +61,7 @@ func newKeyring(secrets [][]byte, jwks []byte) (keyring, error) {
 			errs = append(errs, fmt.Errorf("secret %d of %d: %w", i+1, len(secrets), err))
 		}
 	}
+
 	if jwks != nil {
 		errs = append(errs, r.addSet(jwks)...)
 	}
@@ -89,11 +90,11 @@ type keySets struct {
 	issuers               *issuerTable
 }
 
-// find returns the keys with a name. A configured key hides a published one
-// with the same id. Keys without an id are all returned.
+// find returns the keys with a name. A configured key takes precedence over a published one with the same id. For a
+// name without an id, it returns the keys of both sets.
 func (s keySets) find(name keyName) []jwt.VerificationKey {
 	keys := (*s.configured)[name]
-	if s.published == nil || len(keys) > 0 && name.id != "" {
+	if s.published == nil || (len(keys) > 0 && name.id != "") {
 		return keys
 	}
 	return append(slices.Clip(keys), (*s.published)[name]...)

@@ -11,7 +11,7 @@ import (
 	"strings"
 )
 
-// keySource says where a key set is. Without an address, the issuer is asked for it.
+// keySource says where a key set is. If address is empty, the URL is found by OpenID discovery at the issuer.
 type keySource struct{ issuer, address string }
 
 // url returns the first URL to fetch: that of the key set, or of the issuer's OpenID configuration.
@@ -19,6 +19,7 @@ func (s keySource) url() (*url.URL, error) {
 	if s.address != "" || s.issuer == "" {
 		return ParseKeyURL(s.address)
 	}
+
 	u, err := ParseKeyURL(strings.TrimSuffix(s.issuer, "/") + "/.well-known/openid-configuration")
 	if err != nil || u.RawQuery != "" {
 		return nil, errors.New("OpenID discovery needs an issuer that is a plain https URL; add jwks_url or jwks_file")
@@ -34,7 +35,7 @@ func (s keySource) check(ctx context.Context) error {
 	return err
 }
 
-// logger adds the issuer, or else the setting, to every record.
+// logger returns a logger that names the issuer in every record. For the gateway's own key set, it names the setting.
 func (s keySource) logger(log *slog.Logger) *slog.Logger {
 	if s.issuer == "" {
 		return log.With("setting", "GATEWAY_JWKS_URL")
@@ -46,6 +47,7 @@ func (s keySource) logger(log *slog.Logger) *slog.Logger {
 func (s keySource) fetch(ctx context.Context, client *http.Client) (publishedSet, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
+
 	from, err := s.url()
 	if err != nil {
 		return publishedSet{}, err
@@ -55,6 +57,7 @@ func (s keySource) fetch(ctx context.Context, client *http.Client) (publishedSet
 			return publishedSet{}, fmt.Errorf("OpenID discovery: %w", err)
 		}
 	}
+
 	data, err := fetchJSON(ctx, client, from)
 	if err != nil {
 		return publishedSet{}, err
@@ -72,6 +75,7 @@ func (s keySource) discover(ctx context.Context, client *http.Client, from *url.
 	if err != nil {
 		return nil, err
 	}
+
 	var configuration struct {
 		Issuer string `json:"issuer"`
 		KeySet string `json:"jwks_uri"`
@@ -82,6 +86,7 @@ func (s keySource) discover(ctx context.Context, client *http.Client, from *url.
 	if configuration.Issuer != s.issuer {
 		return nil, fmt.Errorf("the provider calls itself %.200q; the issuer must be exactly the iss of its tokens", configuration.Issuer)
 	}
+
 	keySet, err := ParseKeyURL(configuration.KeySet)
 	switch {
 	case err != nil:

@@ -13,7 +13,7 @@ import (
 const (
 	refreshInterval = 15 * time.Minute
 	maxRetryDelay   = time.Minute
-	maxWait         = time.Second // for a fetch, from its start
+	maxWait         = time.Second // how long after the start of a fetch tokens still wait for it
 	fetchTimeout    = 10 * time.Second
 )
 
@@ -27,8 +27,8 @@ const (
 // these credentials share it, and wait for it until a second after its start. No
 // other credential waits.
 //
-// An unknown key is refused for good only by a set whose fetch started after the
-// key was first seen. Until then, its [Refusal] is Unavailable.
+// A credential with an unknown key id is finally refused only when a fetch that started
+// after the id was first seen has returned a set without it. Until then, its [Refusal] is Unavailable.
 //
 // A new set replaces the old one as a whole, without the entries that can't be
 // used. If a fetch fails, or returns anything but a key set, the last set stays.
@@ -45,18 +45,18 @@ type KeyURL struct {
 	demand  chan struct{} // has an element if a token has asked for another fetch
 
 	mu         sync.Mutex
-	inFlight   context.Context // ends with the fetch, or after maxWait; nil between fetches
-	finished   context.CancelFunc
-	started    int       // number of fetches so far, including the one in flight
-	answered   int       // number of the last fetch that returned a set
-	nextDemand time.Time // from which a token may start a fetch
+	inFlight   context.Context    // ends with the fetch, or after maxWait; nil between fetches
+	finished   context.CancelFunc // ends inFlight
+	started    int                // number of fetches so far, including the one in flight
+	answered   int                // value of started for the last fetch that returned a set
+	nextDemand time.Time          // earliest time at which a token may start another fetch
 	unknown    unknownKeys
 	status     KeyURLStatus
 }
 
 // KeyURLStatus is the state of a key set at a URL, or in an issuer's file. Times are in UTC.
 type KeyURLStatus struct {
-	Host          string    `json:"host"`                     // of the URL; the rest may be confidential
+	Host          string    `json:"host"`                     // host of the URL; the rest of the URL may be confidential
 	Version       string    `json:"version"`                  // start of the current set's SHA-256, in hex; empty before the first set
 	Keys          int       `json:"keys"`                     // number of keys in the current set
 	LoadedAt      time.Time `json:"loaded_at,omitzero"`       // when the current set was loaded
@@ -66,7 +66,7 @@ type KeyURLStatus struct {
 	LastError     string    `json:"last_error"`               // empty if the last fetch succeeded
 	LastAttemptAt time.Time `json:"last_attempt_at,omitzero"` // end of the last fetch
 	LastSuccessAt time.Time `json:"last_success_at,omitzero"` // end of the last successful fetch
-	File          string    `json:"file,omitempty"`           // instead of Host; then a fetch is the read of a new version
+	File          string    `json:"file,omitempty"`           // path of the file, instead of Host; reading a new version counts as a fetch
 }
 
 // OpenKeyURL starts fetching the key set at a URL that [ParseKeyURL] accepts.
@@ -90,7 +90,8 @@ func openKeyURL(address string, client *http.Client, log *slog.Logger) (*KeyURL,
 	return k, nil
 }
 
-// startKeyURL starts fetching from a source that has been checked. It also returns the first fetch.
+// startKeyURL starts fetching from a source whose URL is known to be valid. The context that it returns ends with the
+// first fetch, or after maxWait.
 func startKeyURL(source keySource, client *http.Client, log *slog.Logger) (k *KeyURL, first context.Context) {
 	u, _ := source.url()
 	k = &KeyURL{
@@ -99,6 +100,7 @@ func startKeyURL(source keySource, client *http.Client, log *slog.Logger) (k *Ke
 		status: KeyURLStatus{Host: u.Host},
 	}
 	k.ctx, k.cancel = context.WithCancel(context.Background())
+
 	first = k.begin()
 	k.started = 1
 	k.running.Go(k.run)
@@ -132,7 +134,7 @@ func (k *KeyURL) Refresh() {
 	}
 	select {
 	case k.refresh <- struct{}{}:
-	default: // it's due already
+	default: // a refresh is already pending
 	}
 }
 
@@ -144,7 +146,8 @@ func (k *KeyURL) current() *keyring {
 	return k.keys.Load()
 }
 
-// begin returns the fetch in flight, or begins one. The caller holds mu.
+// begin returns the context of the fetch in flight. If there is none, it creates one, and run then sends the request.
+// The caller holds mu.
 func (k *KeyURL) begin() context.Context {
 	if k.inFlight == nil {
 		k.inFlight, k.finished = context.WithTimeout(k.ctx, maxWait)
@@ -159,6 +162,7 @@ func (k *KeyURL) run() {
 			return
 		}
 		k.finish(set, err)
+
 		switch {
 		case err == nil:
 			wait = refreshInterval
@@ -167,6 +171,7 @@ func (k *KeyURL) run() {
 		default:
 			wait = min(2*wait, maxRetryDelay)
 		}
+
 		onDemand := k.sleep(wait)
 		if k.ctx.Err() != nil {
 			return
@@ -195,33 +200,40 @@ func (k *KeyURL) sleep(wait time.Duration) (onDemand bool) {
 	}
 }
 
-// start counts the fetch that run is about to send. It serves all tokens that have asked so far.
+// start counts the fetch that run is about to send. That fetch serves all tokens that have asked so far, so their
+// demand is cleared.
 func (k *KeyURL) start(onDemand bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
+
 	if onDemand {
 		k.beginOnDemand()
 	}
 	k.begin()
 	k.started++
+
 	select {
 	case <-k.demand:
 	default:
 	}
 }
 
-// finish ends the fetch in flight. It logs a new error at ERROR and repeats at
-// DEBUG.
+// finish records the result of the fetch in flight, and wakes the tokens that wait for it. It logs a new error at
+// level ERROR, and a repeated one at DEBUG.
 func (k *KeyURL) finish(set publishedSet, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
 	defer k.finished()
 	k.inFlight = nil
+
 	s := &k.status
 	previous := s.LastError
 	s.Fetches++
-	s.LastAttemptAt, s.LastError = time.Now().UTC(), ""
-	withdrawn := errors.Is(err, errNoUsableKey) && s.Version != "" // all keys, perhaps because they have leaked
+	s.LastAttemptAt = time.Now().UTC()
+	s.LastError = ""
+
+	// A new set without keys is accepted: the issuer may have withdrawn all keys because they leaked.
+	withdrawn := errors.Is(err, errNoUsableKey) && s.Version != ""
 	hasSet := err == nil || withdrawn
 	if hasSet {
 		k.answered = k.started
@@ -231,10 +243,12 @@ func (k *KeyURL) finish(set publishedSet, err error) {
 	} else if err == nil && previous != "" {
 		k.log.Info("key set fetched again; it has not changed", "version", s.Version)
 	}
+
 	if err == nil {
 		s.LastSuccessAt = s.LastAttemptAt
 		return
 	}
+
 	s.Failures++
 	s.LastError = err.Error()
 	level := slog.LevelError
@@ -250,9 +264,13 @@ func (k *KeyURL) load(set publishedSet) {
 	if s.Version != "" {
 		s.Reloads++
 	}
+
 	k.unknown.replace(k.current(), set.keys)
 	k.keys.Store(new(set.keys))
-	s.Version, s.Keys, s.LoadedAt = set.version, set.size, s.LastAttemptAt
+	s.Version = set.version
+	s.Keys = set.size
+	s.LoadedAt = s.LastAttemptAt
+
 	k.log.Info("key set loaded", "version", s.Version, "keys", s.Keys)
 	set.logSkipped(k.log)
 }

@@ -14,13 +14,13 @@ import (
 type Grant struct {
 	Kind        Kind
 	Project     uuid.UUID // required, except for a platform token
-	Permissions []string  // nil: no such claim; empty: grants nothing
+	Permissions []string  // nil omits the claim; an empty list grants nothing
 	KeyID       string
 	UserID      string
 	Issuer      string
 	Audience    string
-	IssuedAt    time.Time // like ExpiresAt, cut to whole seconds
-	ExpiresAt   time.Time // zero: never; required for a user access token
+	IssuedAt    time.Time // rounded down to whole seconds, as is ExpiresAt
+	ExpiresAt   time.Time // zero means never; required for a user access token
 }
 
 // Mint signs a credential with HS256 and adds the prefix for its kind. It
@@ -30,6 +30,7 @@ func Mint(secret []byte, g Grant) (string, error) {
 	if !utf8.ValidString(strings.Join(append([]string{g.KeyID, g.UserID}, g.Permissions...), "\n")) {
 		return "", errors.New("key id, user id and permissions must be valid UTF-8")
 	}
+
 	v, err := NewVerifier(Config{
 		Secrets:  [][]byte{secret},
 		Issuer:   g.Issuer,
@@ -39,6 +40,7 @@ func Mint(secret []byte, g Grant) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	token, err := jwt.NewWithClaims(jwt.SigningMethodHS256, g.claims()).SignedString(secret)
 	if err != nil {
 		return "", err

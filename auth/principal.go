@@ -10,7 +10,7 @@ import (
 // Kind is the kind of a credential, as in its role claim.
 type Kind string
 
-// The kinds; see the package documentation.
+// The kinds of credential. The package documentation describes them.
 const (
 	ServiceRole Kind = "service_role"
 	Anon        Kind = "anon"
@@ -48,11 +48,11 @@ type Principal struct {
 	Project     uuid.UUID `json:"project_id,omitzero"`  // the nil UUID for a platform token without one
 	KeyID       string    `json:"key_id,omitzero"`      // jti; empty if the credential has none
 	UserID      string    `json:"user_id,omitzero"`     // sub, or a user's user_id; empty if the credential has none
-	Issuer      string    `json:"issuer,omitzero"`      // iss, if it is one of the Issuers; user ids are unique only within it
+	Issuer      string    `json:"issuer,omitzero"`      // iss, if it is one of the Issuers; user ids are unique only per issuer
 	Permissions []string  `json:"permissions,omitzero"` // read-only: shared by all copies
-	ExpiresAt   time.Time `json:"expires_at,omitzero"`  // zero: never
-	OldSecret   bool      `json:"old_secret,omitzero"`  // signed with a secret other than the first
-	Line        int       `json:"policy_line,omitzero"` // of the issuer's rule that accepted the token; 0: unknown
+	ExpiresAt   time.Time `json:"expires_at,omitzero"`  // zero if it never expires
+	OldSecret   bool      `json:"old_secret,omitzero"`  // true if it was signed with a secret other than the first
+	Line        int       `json:"policy_line,omitzero"` // line in the policy of the issuer's rule that accepted the token; 0 if unknown
 }
 
 // Expired reports whether the credential has expired at now.

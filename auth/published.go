@@ -17,24 +17,26 @@ var errNoUsableKey = errors.New("key set has no key for verifying signatures wit
 // publishedSet is a key set from a URL, or from an issuer's file.
 type publishedSet struct {
 	keys    keyring
-	size    int     // usable entries
+	size    int     // number of usable entries
 	version string  // start of its SHA-256, in hex
 	skipped []error // one for each unusable entry
 }
 
-// parsePublished skips the entries that it can't use. Rejecting the set instead would keep the one
-// before it active, with keys that the issuer has withdrawn. It returns the set with errNoUsableKey too.
+// parsePublished parses a key set, and skips the entries that it can't use. Rejecting the whole set would keep the
+// previous one active, with keys that the issuer has withdrawn. With errNoUsableKey, it still returns the empty set.
 func parsePublished(data []byte, allowed []string) (publishedSet, error) {
 	var entries keySet
 	if json.Unmarshal(data, &entries) != nil || entries.Keys == nil {
 		return publishedSet{}, errors.New(`key set is not a JSON object with a list of "keys"`)
 	}
+
 	set := publishedSet{keys: keyring{}, version: fmt.Sprintf("%.6x", sha256.Sum256(data))}
 	for i, entry := range entries.Keys {
 		if id, err := set.add(entry, allowed); err != nil {
 			set.skipped = append(set.skipped, fmt.Errorf("keys[%d] (kid %.64q): %w", i, id, err))
 		}
 	}
+
 	if set.size == 0 {
 		return set, errors.Join(errNoUsableKey, joinFirst(set.skipped))
 	}
@@ -62,7 +64,7 @@ func (s *publishedSet) add(entry []byte, allowed []string) (id string, err error
 	return jwk.KID, err
 }
 
-// makeOnlyKeyDefault lets tokens leave out the key id if the set has one key, as OpenID Connect allows.
+// makeOnlyKeyDefault lets tokens leave out the key id if the set has only one key, as OpenID Connect allows.
 func (s *publishedSet) makeOnlyKeyDefault() {
 	if s.size != 1 {
 		return
@@ -78,7 +80,7 @@ func (s *publishedSet) logSkipped(log *slog.Logger) {
 	}
 }
 
-// joinFirst limits the number of errors reported.
+// joinFirst joins the first three errors, and says how many more there are.
 func joinFirst(errs []error) error {
 	const most = 3
 	if more := len(errs) - most; more > 0 {

@@ -12,15 +12,15 @@ import (
 // errors of parsers do quote it.
 type Refusal struct {
 	Reason string
-	// Unavailable means that the credential may be valid: the key set that it needs has never been fetched, or
-	// see NewKey.
+	// Unavailable means that the credential may be valid, but can't be verified yet. Either its key set has never
+	// been fetched, or NewKey is true.
 	Unavailable bool
 	// NewKey means that the key set lacks the credential's key, but hasn't been fetched since that key was first
 	// seen. Anyone can cause this, with a made-up key id.
 	NewKey bool
 
-	RetryAfter time.Duration // if Unavailable: when to try again
-	Issuer     string        // the listed issuer that the token names, perhaps falsely
+	RetryAfter time.Duration // how long to wait before trying again, if Unavailable is true
+	Issuer     string        // the listed issuer that the token names; the token may be forged
 }
 
 func (r *Refusal) Error() string { return r.Reason }
@@ -41,7 +41,7 @@ const (
 	malformed     = "the credential is neither a JSON Web Token nor a platform token"
 )
 
-// A token can fail several of the library's checks. The first match is reported.
+// libraryReasons translates the errors of the JWT library. If a token fails several checks, the first match is reported.
 var libraryReasons = []struct {
 	cause  error
 	reason string

@@ -10,8 +10,7 @@ import (
 	"unicode/utf8"
 )
 
-// jsonError completes a sentence such as "the header …". It never quotes the
-// input.
+// jsonError is the second half of a sentence that starts with a subject such as "the header". It never quotes the input.
 type jsonError string
 
 func (e jsonError) Error() string { return string(e) }
@@ -25,7 +24,7 @@ const (
 // few levels.
 const maxDepth = 32
 
-// members maps the folded names of known members to their exact names.
+// members maps the case-folded name of each known member to its exact name.
 type members map[string]string
 
 // membersOf returns the JSON names of a struct's fields.
@@ -39,12 +38,13 @@ func membersOf[T any]() members {
 	return known
 }
 
-// strict decodes exactly one JSON object. The package documentation lists what
-// it refuses and encoding/json would accept. Its errors are jsonErrors.
+// strict decodes exactly one JSON object, and refuses ambiguous input that encoding/json would accept. The package
+// documentation lists the cases. Its errors are jsonErrors.
 func strict(data []byte, known members, into any) error {
 	if !utf8.Valid(data) || !json.Valid(data) {
 		return notAnObject
 	}
+
 	dec := json.NewDecoder(bytes.NewReader(data))
 	dec.UseNumber() // unknown members may have numbers that don't fit a float64
 	if next(dec) != json.Delim('{') {
@@ -53,6 +53,7 @@ func strict(data []byte, known members, into any) error {
 	if err := checkObject(dec, known, 1); err != nil {
 		return err
 	}
+
 	err := json.Unmarshal(data, into)
 	if err == nil {
 		return nil
@@ -73,6 +74,7 @@ func checkObject(dec *json.Decoder, known members, depth int) error {
 		if known != nil {
 			key = fold(name)
 		}
+
 		exact, isKnown := known[key]
 		switch {
 		case seen[key]:
@@ -80,6 +82,7 @@ func checkObject(dec *json.Decoder, known members, depth int) error {
 		case isKnown && name != exact:
 			return jsonError("has a member name in the wrong case")
 		}
+
 		seen[key] = true
 		if err := checkValue(dec, isKnown, depth); err != nil {
 			return err

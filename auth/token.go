@@ -9,17 +9,18 @@ import (
 
 // token is a JWT whose header has been read. Nothing about it is verified.
 type token struct {
-	text     string // without the prefix
-	prefixed Kind   // what the credential's prefix stands for; empty without one
+	text     string // the JWT, without the credential's prefix
+	prefixed Kind   // the kind that the prefix stands for; empty without a prefix
 	key      keyName
 }
 
 func (v *Verifier) readToken(credential string) (t token, err error) {
 	t.text, t.prefixed = cutPrefix(credential)
-	// Base64 decoders skip line breaks, so one token would have many spellings.
+	// Refuse line breaks: Base64 decoders skip them, so one token would have many spellings.
 	if strings.Count(t.text, ".") != 2 || strings.ContainsAny(t.text, "\r\n") {
 		return t, refuse(malformed)
 	}
+
 	h, err := v.readHeader(t.text)
 	if err != nil {
 		return t, err
@@ -33,8 +34,8 @@ func (v *Verifier) readToken(credential string) (t token, err error) {
 	return t, nil
 }
 
-// peek reads members of a payload that isn't verified, and reports whether it could. This reading is lenient:
-// readClaims refuses a payload in which a known member is ambiguous.
+// peek decodes a token's payload without verifying it, and reports whether it could. It may be lenient, because
+// readClaims later refuses a payload in which a known member is ambiguous.
 func (v *Verifier) peek(t token, into any) bool {
 	payload, err := v.parser.DecodeSegment(strings.Split(t.text, ".")[1])
 	return err == nil && json.Unmarshal(payload, into) == nil
@@ -51,7 +52,8 @@ func (v *Verifier) issuerOf(t token, issuers *issuerTable) *listedIssuer {
 	return issuers.byName[named.Issuer]
 }
 
-// hasExpired reports whether a token says so itself. Then no key can make it valid, so it starts no fetch.
+// hasExpired reports whether the token's unverified exp has passed. No key can make such a token valid, so it must not
+// cause a fetch.
 func (v *Verifier) hasExpired(t token) bool {
 	var c struct {
 		ExpiresAt date `json:"exp"`
@@ -70,21 +72,22 @@ func (v *Verifier) readClaims(t token, keys []jwt.VerificationKey, into jwt.Clai
 
 type header struct {
 	Algorithm string          `json:"alg"`
-	KeyID     *string         `json:"kid"` // nil: no such member
-	Type      string          `json:"typ"` // any text
+	KeyID     *string         `json:"kid"` // nil if the header has no kid
+	Type      string          `json:"typ"` // any string is accepted
 	Critical  json.RawMessage `json:"crit"`
 }
 
 var headerMembers = membersOf[header]()
 
-// readHeader parses the header strictly. The JWT library parses it again, but it
-// can't misread a header that has passed.
+// readHeader parses the header strictly. The JWT library parses it again, but can't read it differently once it has
+// passed these checks.
 func (v *Verifier) readHeader(token string) (header, error) {
 	segment, _, _ := strings.Cut(token, ".")
 	data, err := v.parser.DecodeSegment(segment)
 	if err != nil {
 		return header{}, refuse(malformed)
 	}
+
 	var h header
 	if err := strict(data, headerMembers, &h); err != nil {
 		return header{}, refuse("the credential's header " + err.Error())
