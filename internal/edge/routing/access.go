@@ -14,20 +14,20 @@ import (
 
 // access is the set of requests that a route admits, in a form in which routes can be compared.
 type access struct {
-	everyone   bool // no credential is needed; the fields about callers are zero
-	preflights bool // they pass without a credential
-	unbilled   bool // the route has billable: false
-	bills      bool // the requests of its callers count for their day and month
+	everyone   bool // true if no credential is needed; the second group of fields is then zero
+	preflights bool // true if CORS preflights pass without a credential
+	unbilled   bool // true if the route has billable: false
+	bills      bool // true if requests count towards their project's daily and monthly usage
 
-	roles       []auth.Kind        // empty: no caller
-	projects    map[uuid.UUID]bool // nil: all
-	permissions []string
-	suspended   bool // suspended projects pass too
+	roles       []auth.Kind        // the admitted roles; empty admits no credential
+	projects    map[uuid.UUID]bool // the admitted projects; nil admits all
+	permissions []string           // a caller needs all of these
+	suspended   bool               // true if suspended projects are admitted too
 }
 
 var allRoles = []auth.Kind{auth.ServiceRole, auth.AuthUser, auth.Guest, auth.Anon}
 
-// accessOf returns the callers that a route admits. It leaves preflights to the caller.
+// accessOf returns the callers that a route admits. newRoute fills in the fields about preflights and billing.
 func accessOf(r *policy.Route) access {
 	switch r.Auth {
 	case configs.ProxyAuthOff, configs.ProxyAuthOptional:
@@ -50,6 +50,7 @@ func accessBy(r *policy.Requirement) access {
 	if len(r.Projects) == 0 {
 		return access{}
 	}
+
 	a.projects = map[uuid.UUID]bool{}
 	for _, id := range r.Projects {
 		a.projects[id] = true
@@ -57,12 +58,12 @@ func accessBy(r *policy.Requirement) access {
 	return a
 }
 
-// admitsBrowsers reports whether a has a role other than that of service keys, which don't belong in a browser.
+// admitsBrowsers reports whether a admits any caller other than a service-role key, which doesn't belong in a browser.
 func (a *access) admitsBrowsers() bool {
 	return a.everyone || slices.ContainsFunc(a.roles, func(role auth.Kind) bool { return role != auth.ServiceRole })
 }
 
-// exceeds reports whether a admits a request that b refuses, or one for free that b bills.
+// exceeds reports whether a is weaker than b: it admits a request that b refuses, or doesn't bill one that b bills.
 func (a *access) exceeds(b *access) bool {
 	return a != b && (a.evadesBill(b) || a.hasOtherPreflights(b) || a.hasOtherCallers(b))
 }
@@ -76,7 +77,7 @@ func (a *access) hasOtherPreflights(b *access) bool {
 	return a.preflights && !b.preflights && !b.everyone
 }
 
-// hasOtherCallers is like exceeds, but ignores preflights and the bill.
+// hasOtherCallers reports whether a admits a caller that b refuses. Unlike exceeds, it ignores preflights and billing.
 func (a *access) hasOtherCallers(b *access) bool {
 	switch {
 	case b.everyone:
@@ -88,6 +89,7 @@ func (a *access) hasOtherCallers(b *access) bool {
 	case a.suspended && !b.suspended:
 		return true
 	}
+
 	needsLess := !slices.Contains(a.permissions, "*") && !containsAll(a.permissions, b.permissions)
 	return needsLess || !containsAll(b.roles, a.roles) || a.hasOtherProjects(b)
 }
@@ -108,7 +110,7 @@ func containsAll[T comparable](list, wanted []T) bool {
 	return !slices.ContainsFunc(wanted, func(value T) bool { return !slices.Contains(list, value) })
 }
 
-// accesses lets routes that admit the same requests share one access, so that they are compared at once.
+// accesses lets routes that admit the same requests share one *access, so that comparing their pointers is enough.
 type accesses map[string]*access
 
 func (known accesses) share(a access) *access {
@@ -119,7 +121,7 @@ func (known accesses) share(a access) *access {
 	return known[key]
 }
 
-// Admits says in words who gets in.
+// Admits describes, for people, which callers the route admits.
 func (r *Route) Admits() string {
 	if r.closedBy != nil {
 		return "nobody, because its paths belong to " + r.closedBy.route.Name()
@@ -127,7 +129,7 @@ func (r *Route) Admits() string {
 	return r.callers()
 }
 
-// callers says in words who passes the route's own check.
+// callers describes, for people, which callers pass the route's own check.
 func (r *Route) callers() string {
 	switch a := r.access; {
 	case a.everyone:
@@ -139,6 +141,7 @@ func (r *Route) callers() string {
 	case r.Requirement == nil:
 		return "any service-role key"
 	}
+
 	text := "role " + join(r.Requirement.Roles, " or ")
 	if projects := r.Requirement.Projects; projects != nil {
 		text += ", of project " + join(projects, " or ")
@@ -149,7 +152,7 @@ func (r *Route) callers() string {
 	return text
 }
 
-// join lists the first few values.
+// join lists the first four values, and says how many more there are.
 func join[T any](values []T, separator string) string {
 	const shown = 4
 	var texts []string

@@ -10,54 +10,55 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// Routes that share a host can reach the same paths there: with a public /v1 that is stripped, /v1/admin is the
-// upstream's /admin. So each host has a tree of its own paths, which says what the routes ask for at each of them.
+// Routes that share a host can reach the same paths there. For example, if the public route /v1 strips its prefix,
+// /v1/admin arrives as /admin, and would bypass the check of the route /admin. So each host gets a tree of its own
+// paths, which records the routes whose checks apply to each path.
 
-// claim says that a route's check applies to a path of a host, and to everything below it.
-type claim struct {
+// area is a path at a host, with everything below it, and the route whose check applies there.
+type area struct {
 	route *Route
-	via   *Route // the route that leads there: the same, or the one above a route that denies
-	path  string // at the host
+	via   *Route // the route that forwards there: route itself or, if that denies, the route above it
+	path  string // the path as the host sees it
 }
 
-// claims are those to one path. Of several that are alike, it has the first.
-type claims []claim
+// areas lists the areas that begin at one path. Of several equivalent ones, it has only the first.
+type areas []area
 
-// refusing returns a claim that refuses a request which the route admits, or nil.
-func (cs *claims) refusing(r *Route) *claim {
-	for i := range *cs {
-		if c := &(*cs)[i]; r.access.exceeds(c.route.access) {
-			return c
+// refusing returns an area whose route is stricter than r, or nil.
+func (all *areas) refusing(r *Route) *area {
+	for i := range *all {
+		if a := &(*all)[i]; r.access.exceeds(a.route.access) {
+			return a
 		}
 	}
 	return nil
 }
 
-// opens reports whether a route that strips nothing lets everyone through whom r admits.
-func (cs *claims) opens(r *Route) bool {
-	return slices.ContainsFunc(*cs, func(c claim) bool { return c.via.Stripped == "" && !r.access.exceeds(c.route.access) })
+// opens reports whether everyone whom r admits can already get here through a route that strips no prefix.
+func (all *areas) opens(r *Route) bool {
+	return slices.ContainsFunc(*all, func(a area) bool { return a.via.Stripped == "" && !r.access.exceeds(a.route.access) })
 }
 
 // placement is where a route's paths begin at one of its hosts.
 type placement struct {
-	host *Tree[claims] // all paths
-	here *Tree[claims]
+	host *Tree[areas] // the root of the host's tree
+	here *Tree[areas] // the node at which the route's paths begin
 }
 
 // place fills in Route.places and Route.closedBy.
 func (t *Table) place() {
-	for _, sharing := range t.claimsByHost() {
+	for _, sharing := range t.areasByHost() {
 		host := treeOf(sharing)
-		for _, c := range sharing {
-			if r := c.route; r == c.via && r.Auth != policy.AuthDeny {
-				r.settle(placement{host, host.Below(c.path)})
+		for _, a := range sharing {
+			if r := a.route; r == a.via && r.Auth != policy.AuthDeny {
+				r.settle(placement{host, host.Below(a.path)})
 			}
 		}
 	}
 }
 
-// settle adds a placement. If stripping takes all paths of the route to those of a stricter one, it closes the route.
-// That would gain nothing if a route without stripping leaves the same paths open.
+// settle adds a placement to the route. If stripping the prefix turns all the route's paths into those of a stricter
+// route, it closes the route. It doesn't if another route, which strips nothing, leaves the same paths open anyway.
 func (r *Route) settle(p placement) {
 	r.places = append(r.places, p)
 	if r.Stripped == "" || r.closedBy != nil {
@@ -68,61 +69,67 @@ func (r *Route) settle(p placement) {
 	}
 }
 
-// mightReachStricter reports whether the upstream might take the rest of a path for that of a route which refuses
-// somebody whom r admits.
+// mightReachStricter reports whether the upstream might read a path as belonging to a route that is stricter than r.
+// rest is the path after r's prefix.
 func (r *Route) mightReachStricter(rest string) bool {
 	if r.closedBy != nil {
 		return true
 	}
-	isStricter := func(cs *claims) bool { return cs.refusing(r) != nil }
+	isStricter := func(all *areas) bool { return all.refusing(r) != nil }
 	return slices.ContainsFunc(r.places, func(p placement) bool { return p.here.mightReach(rest, isStricter) })
 }
 
-func treeOf(sharing []claim) *Tree[claims] {
+// treeOf arranges the areas of one host by their paths, and leaves out equivalent ones.
+func treeOf(sharing []area) *Tree[areas] {
 	type likeness struct {
-		node     *Tree[claims]
+		node     *Tree[areas]
 		access   *access
 		base     string
 		stripped bool
 	}
-	host, seen := &Tree[claims]{}, map[likeness]bool{}
-	for _, c := range sharing {
-		node := host.Below(c.path)
+
+	host := &Tree[areas]{}
+	seen := map[likeness]bool{}
+	for _, a := range sharing {
+		node := host.Below(a.path)
 		if node.value == nil {
-			node.value = &claims{}
+			node.value = &areas{}
 		}
-		if like := (likeness{node, c.route.access, c.via.Target.Path, c.via.Stripped != ""}); !seen[like] {
+		if like := (likeness{node, a.route.access, a.via.Target.Path, a.via.Stripped != ""}); !seen[like] {
 			seen[like] = true
-			*node.value = append(*node.value, c)
+			*node.value = append(*node.value, a)
 		}
 	}
 	return host
 }
 
-// claimsByHost returns the claims to each host. The hosts of a service usually have the same, and then appear once.
-func (t *Table) claimsByHost() (groups [][]claim) {
+// areasByHost returns the areas of each host. The hosts of one service usually have the same areas, and then share
+// one entry in the result.
+func (t *Table) areasByHost() (groups [][]area) {
 	var hosts []string // in a fixed order, so that the warnings don't change
-	byHost := map[string][]claim{}
+	byHost := map[string][]area{}
 	add := func(r, via *Route) {
-		c := claim{route: r, via: via, path: via.Target.Path + r.matched()[len(via.Stripped):]}
+		a := area{route: r, via: via, path: via.Target.Path + r.matched()[len(via.Stripped):]}
 		for _, host := range via.hosts() {
 			if byHost[host] == nil {
 				hosts = append(hosts, host)
 			}
-			byHost[host] = append(byHost[host], c)
+			byHost[host] = append(byHost[host], a)
 		}
 	}
+
 	for _, r := range t.routes {
 		add(r, r)
 		if r.Auth != policy.AuthDeny {
 			continue
 		}
-		// It usually names no upstream, and means the paths that it takes away from the route above.
+		// A route that denies usually names no upstream. It protects paths at the upstream of the route above it.
 		if above := t.forwardingAbove(r); above != nil {
 			add(r, above)
 		}
 	}
-	done := map[*Route][]claim{} // by their first route
+
+	done := map[*Route][]area{} // the groups so far, keyed by their first route
 	for _, host := range hosts {
 		if sharing := byHost[host]; !slices.Equal(done[sharing[0].route], sharing) {
 			done[sharing[0].route] = sharing
@@ -154,11 +161,12 @@ func (r *Route) hosts() []string {
 	return slices.Compact(hosts)
 }
 
-// canonical returns one name for all spellings of HOST:PORT. The names of this machine's loopback are one host. Other
-// aliases would take DNS, whose answers change.
+// canonical returns one name for all spellings of HOST:PORT. All names of this machine's loopback count as one host.
+// Other aliases aren't recognized, because that would need DNS, whose responses change.
 func canonical(address string) string {
-	name, port, _ := net.SplitHostPort(address) // it comes from JoinHostPort
+	name, port, _ := net.SplitHostPort(address) // can't fail: the address comes from JoinHostPort
 	name = strings.TrimSuffix(name, ".")
+
 	isLoopback := strings.HasSuffix(name, ".localhost") || slices.Contains(loopbackNames, name)
 	if ip, err := netip.ParseAddr(name); err == nil {
 		ip = ip.Unmap()
@@ -168,9 +176,10 @@ func canonical(address string) string {
 	if isLoopback {
 		name = "localhost"
 	}
+
 	number, _ := strconv.Atoi(port) // it may have leading zeros
 	return net.JoinHostPort(name, strconv.Itoa(number))
 }
 
-// loopbackNames are those that /etc/hosts usually has.
+// loopbackNames are the names that /etc/hosts usually gives to loopback.
 var loopbackNames = []string{"localhost", "localhost.localdomain", "localhost4", "localhost6", "ip6-localhost", "ip6-loopback"}

@@ -10,20 +10,24 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// maxDecodings is how often a path may be percent-encoded; more levels are treated as an attack.
+// maxDecodings is how many levels of percent-encoding a path may have. More are treated as an attack.
 const maxDecodings = 8
 
-// decodeFully returns a segment as the most lenient upstream would read it. It fails for too many levels of
-// encoding, and for a NUL: some upstreams cut the path there, others skip it.
+// decodeFully returns a segment as the most lenient upstream would read it. ok is false if it has too many levels of
+// encoding, or a NUL byte: some upstreams end the path at a NUL, and others skip it.
 func decodeFully(segment string) (_ string, ok bool) {
 	for range maxDecodings + 1 {
 		decoded := toASCII(decodeEscapes(segment))
 		if strings.Contains(decoded, "\x00") {
 			break
 		}
-		if decoded == segment { // last, because it also replaces incomplete characters
+
+		// Drop control characters only when nothing is left to decode, because strings.Map also replaces
+		// incomplete UTF-8 sequences.
+		if decoded == segment {
 			decoded = strings.Map(dropControls, segment)
 		}
+
 		if decoded == segment {
 			return segment, true
 		}
@@ -32,8 +36,8 @@ func decodeFully(segment string) (_ string, ok bool) {
 	return "", false
 }
 
-// nextName cuts the next name off a path, as the most lenient upstream would read it: without empty
-// segments, parameters, and dots at the end. It returns "" at the end of the path.
+// nextName returns the first name in a path, and the rest. Like the most lenient upstream, it skips empty segments,
+// and drops a name's parameters and trailing dots. The name is "" at the end of the path.
 func nextName(path string) (name, rest string) {
 	for name == "" && path != "" {
 		name, path, _ = strings.Cut(path, "/")
@@ -60,6 +64,7 @@ func toASCII(path string) string {
 	if !strings.ContainsFunc(path, func(r rune) bool { return r == '\\' || r >= utf8.RuneSelf }) {
 		return path
 	}
+
 	b := make([]byte, 0, len(path))
 	for i := 0; i < len(path); {
 		if path[i] < utf8.RuneSelf {
@@ -83,13 +88,14 @@ func isASCII(text []byte) bool {
 	return len(text) > 0 && !slices.ContainsFunc(text, func(c byte) bool { return c >= utf8.RuneSelf })
 }
 
-// overlong decodes an ASCII character that was encoded in two to six bytes. size is 0 if there is
-// none.
+// overlong decodes the start of text if that is an ASCII character in an overlong UTF-8 form, of two to six bytes.
+// Otherwise size is 0.
 func overlong(text string) (c byte, size int) {
 	size = bits.LeadingZeros8(^text[0]) // leading ones in the first byte
 	if size < 2 || size > 6 || len(text) < size {
 		return 0, 0
 	}
+
 	value := uint32(text[0]) & (0x7f >> size)
 	for _, next := range []byte(text[1:size]) {
 		if next&0xc0 != 0x80 {
@@ -108,6 +114,7 @@ func decodeEscapes(path string) string {
 	if !strings.Contains(path, "%") {
 		return path
 	}
+
 	b := make([]byte, 0, len(path))
 	for i := 0; i < len(path); {
 		if r, ok := unhex(path[i:], "%", 2); ok {

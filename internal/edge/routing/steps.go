@@ -5,7 +5,7 @@ import "strings"
 // step is a name that an upstream might find in a path, or "..".
 type step struct {
 	name     string
-	optional bool // another upstream might not find it, or drop it
+	optional bool // true if some upstreams might not see the name, or might drop it
 }
 
 // EscapesBase reports whether an upstream might resolve the path to something outside the base path
@@ -14,9 +14,10 @@ func EscapesBase(path string) bool {
 	if isPlain(path) {
 		return false
 	}
+
 	var buffer [16]step
 	steps, ok := appendSegments(buffer[:0], path)
-	depth := 0 // the lowest that any upstream can have reached
+	depth := 0 // the smallest depth below the base that any upstream can be at
 	for _, s := range steps {
 		switch {
 		case s.name == ".." && depth == 0:
@@ -30,17 +31,22 @@ func EscapesBase(path string) bool {
 	return !ok
 }
 
-// appendSteps is like appendSegments, but also marks the names that the rest of the path can remove: ".." removes
-// those before it, and after two slashes, the first may be taken for a host.
+// appendSteps is like appendSegments, but also makes the names optional that other parts of the path can remove.
+// A ".." can remove the names before it. And if the path begins with two slashes, the first name may be read as a host.
 func appendSteps(steps []step, path string) (_ []step, ok bool) {
 	steps, ok = appendSegments(steps, path)
+
 	climbs := false
 	for i := len(steps) - 1; i >= 0; i-- {
 		climbs = climbs || steps[i].name == ".."
 		steps[i].optional = steps[i].optional || climbs
 	}
-	for i, mayBeHost := 0, climbs || mayBeginWithTwoSlashes(path); mayBeHost && i < len(steps); i++ {
-		mayBeHost, steps[i].optional = steps[i].optional, true
+
+	// The host may be any name up to and including the first one that is certain.
+	mayBeHost := climbs || mayBeginWithTwoSlashes(path)
+	for i := 0; mayBeHost && i < len(steps); i++ {
+		mayBeHost = steps[i].optional
+		steps[i].optional = true
 	}
 	return steps, ok
 }
@@ -49,7 +55,7 @@ func appendSteps(steps []step, path string) (_ []step, ok bool) {
 func mayBeginWithTwoSlashes(path string) bool {
 	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
 		if segment != "." {
-			decoded, _ := decodeFully(segment) // "" if it fails
+			decoded, _ := decodeFully(segment) // empty if it can't be decoded
 			return !beginsWithName(decoded)
 		}
 	}
@@ -57,8 +63,8 @@ func mayBeginWithTwoSlashes(path string) bool {
 }
 
 // appendSegments appends every name that any upstream might find in the path. An upstream may decode some
-// characters and not others, so only the first name after a real slash is certain. It reports whether the path
-// can be decoded.
+// characters and not others, so only the first name after a literal slash is certain. ok is false if the path
+// can't be decoded.
 func appendSegments(steps []step, path string) (_ []step, ok bool) {
 	for segment := range strings.SplitSeq(path, "/") {
 		if segment == "" {
@@ -68,21 +74,26 @@ func appendSegments(steps []step, path string) (_ []step, ok bool) {
 			steps = append(steps, step{name: segment})
 			continue
 		}
+
 		if segment, ok = decodeFully(segment); !ok {
 			return steps, false
 		}
+
 		optional := !beginsWithName(segment)
 		for name, rest := nextName(segment); name != ""; name, rest = nextName(rest) {
-			steps, optional = append(steps, step{name, optional}), true
+			steps = append(steps, step{name, optional})
+			optional = true
 		}
 	}
 	return steps, true
 }
 
-// isPlain reports whether a path, or a part of one, has only characters that all upstreams read alike. Most do.
+// isPlain reports whether a path, or a part of one, has only characters that all upstreams read alike. Most paths are plain.
 func isPlain(path string) bool {
 	for _, c := range []byte(path) {
-		if plain := 'a' <= c|0x20 && c|0x20 <= 'z' || '0' <= c && c <= '9' || c == '/' || c == '-' || c == '_'; !plain {
+		isLetter := 'a' <= c|0x20 && c|0x20 <= 'z' // c|0x20 is the lower case of an ASCII letter
+		isDigit := '0' <= c && c <= '9'
+		if !isLetter && !isDigit && c != '/' && c != '-' && c != '_' {
 			return false
 		}
 	}

@@ -11,25 +11,26 @@ import (
 	"github.com/project-locks/gateway/internal/edge/upstream"
 )
 
-// Why a path isn't forwarded.
+// The reasons why a path isn't forwarded.
 var (
 	ErrNotFound   = errors.New("the path has no upstream, or the upstream might take it for /locks or a path outside its base path")
 	ErrAmbiguous  = errors.New("servers may read the path in ways that lead to different routes")
 	ErrOtherRoute = errors.New("at the upstream, the path belongs to a route with a stricter check")
 )
 
-// Route is a route of the policy, with the settings filled in. The one without a prefix gets all other requests.
+// Route is a route of the policy, with defaults from the settings filled in. The default route has no prefix, and gets
+// the requests that match no other.
 type Route struct {
 	policy.Route
 
-	Given    policy.Route // as in the policy; zero for the route without a prefix
-	Index    int          // in Table.Routes
-	Target   upstream.URL // zero: it has no upstream
-	Stripped string       // what is removed from the path
+	Given    policy.Route // the route as written in the policy; zero for the default route
+	Index    int          // its position in Table.Routes
+	Target   upstream.URL // its upstream; zero if it has none
+	Stripped string       // the prefix that is removed from the path; empty without strip_prefix
 
 	access   *access
-	places   []placement // at its hosts; empty: it forwards nothing
-	closedBy *claim      // a stricter route that all its paths belong to at the upstream; nil: none
+	places   []placement // one for each of its hosts; empty if it forwards nothing
+	closedBy *area       // if not nil, all its paths belong to this stricter route at the upstream, and are refused
 }
 
 // Table has the routes that result from the settings and one version of the policy. It never changes.
@@ -44,13 +45,16 @@ func New(settings configs.Settings, from *policy.Policy) *Table {
 	if !slices.ContainsFunc(given, func(r policy.Route) bool { return r.Prefix == "/" }) {
 		given = slices.Concat([]policy.Route{{}}, given)
 	}
-	t, known := &Table{}, accesses{}
+
+	t := &Table{}
+	known := accesses{}
 	for i, g := range given {
 		r := newRoute(&settings, g, known)
 		r.Index = i
 		t.routes = append(t.routes, r)
 		t.tree.Add(r.Prefix, r)
 	}
+
 	t.place()
 	return t
 }
@@ -64,12 +68,14 @@ func newRoute(settings *configs.Settings, given policy.Route, known accesses) *R
 	if r.StripPrefix {
 		r.Stripped = r.matched()
 	}
+
 	a := accessOf(&r.Route)
 	if a.admitsBrowsers() {
 		r.Preflight = cmp.Or(r.Preflight, settings.ProxyPreflight, policy.PreflightForward)
 	} else {
 		r.Preflight = cmp.Or(r.Preflight, policy.PreflightRefuse)
 	}
+
 	a.preflights = !a.everyone && r.Preflight == policy.PreflightForward
 	a.unbilled = r.Unbilled
 	a.bills = !r.Unbilled && r.Auth != configs.ProxyAuthOff
@@ -77,15 +83,16 @@ func newRoute(settings *configs.Settings, given policy.Route, known accesses) *R
 	return r
 }
 
-// Routes returns all routes: the one without a prefix, unless "/" replaces it, and then those of the policy in
-// their order. Don't change them.
+// Routes returns the default route, and then the routes of the policy in their order. If the policy has a route for
+// "/", there is no default route. Don't modify the result.
 func (t *Table) Routes() []*Route { return t.routes }
 
-// Find returns the route of a path. Unless that route denies all requests, it has an upstream.
+// Find returns the route of a path. That route either has an upstream, or denies all requests.
 func (t *Table) Find(path string) (*Route, error) {
 	if MightReachLocks(path) {
 		return nil, ErrNotFound
 	}
+
 	r, ambiguous := t.tree.Find(path)
 	rest := path[len(r.matched()):]
 	switch {
@@ -107,7 +114,7 @@ func (r *Route) Forwards() bool { return r.HasUpstream() && r.Auth != policy.Aut
 // HasUpstream reports whether the route or GATEWAY_UPSTREAM names an upstream.
 func (r *Route) HasUpstream() bool { return r.Target.Host != "" }
 
-// matched returns the part that all paths of the route begin with, without a trailing slash.
+// matched returns the route's prefix without a trailing slash.
 func (r *Route) matched() string { return strings.TrimSuffix(r.Prefix, "/") }
 
 // AppendTarget appends the request target for the upstream. What follows the prefix stays as it was sent.
@@ -120,7 +127,7 @@ func (r *Route) AppendTarget(b, target []byte) []byte {
 	return append(b, target...)
 }
 
-// atUpstream returns the path at which those of the route begin at the upstream, without a trailing slash.
+// atUpstream returns the route's prefix as the upstream sees it, without a trailing slash.
 func (r *Route) atUpstream() string { return r.Target.Path + r.matched()[len(r.Stripped):] }
 
 // NeedsCredential reports whether the route refuses a request without a credential, other than a preflight.
@@ -130,7 +137,7 @@ func (r *Route) NeedsCredential() bool { return !r.access.everyone }
 // GATEWAY_PROXY_PREFLIGHT apply to it.
 func (r *Route) AdmitsBrowsers() bool { return r.access.admitsBrowsers() }
 
-// AdmitsSuspended reports whether the route forwards the credentials of a partly suspended project as such.
+// AdmitsSuspended reports whether the route forwards requests of a partly suspended project with their verified identity.
 func (r *Route) AdmitsSuspended() bool {
 	return r.access.suspended || r.Auth == configs.ProxyAuthOptional
 }

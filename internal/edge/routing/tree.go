@@ -1,8 +1,8 @@
-// Package routing works out the routes that the settings and a policy result in, and finds the route of a path.
+// Package routing builds the routes from the settings and a policy, and finds the route of a path.
 //
 // Servers read paths differently: they may ignore case, decode once or more, resolve dots, or drop parameters.
-// The gateway forwards a path as it was sent, so it has to know where any of these readings can lead. In doubt,
-// the package assumes that a path does lead there.
+// The gateway forwards a path as it was sent, so it has to know where any of these readings can lead. When in doubt
+// whether a path can reach a prefix, the package assumes that it can.
 package routing
 
 import (
@@ -14,15 +14,16 @@ import (
 
 // Tree maps path prefixes to values. The zero Tree is empty. Reading it is safe for concurrent use.
 type Tree[T any] struct {
-	prefix   string              // as it was added, without a trailing slash
-	value    *T                  // nil: only longer prefixes were added
-	children map[string]*Tree[T] // by segment, in lower case
+	prefix   string              // the prefix as it was added, without a trailing slash
+	value    *T                  // nil if only longer prefixes were added
+	children map[string]*Tree[T] // keyed by the next segment, in lower case
 }
 
 // Add sets the value of a prefix. The prefix must be plain: every server reads it the same way, except for case.
 func (t *Tree[T]) Add(prefix string, value *T) {
 	t = t.Below(prefix)
-	t.prefix, t.value = strings.TrimSuffix(prefix, "/"), value
+	t.prefix = strings.TrimSuffix(prefix, "/")
+	t.value = value
 }
 
 // Below returns the part of the tree that begins at a prefix, and creates it if necessary.
@@ -48,12 +49,13 @@ func (t *Tree[T]) above(prefix string) (value *T) {
 	return value
 }
 
-// Find returns the value of the path's longest prefix, by whole segments, or nil. The path is ambiguous if another
-// way to read it might give another value.
+// Find returns the value of the longest prefix that matches whole segments of the path, or nil. ambiguous is true if
+// a server that reads the path differently might arrive at another prefix.
 func (t *Tree[T]) Find(path string) (value *T, ambiguous bool) {
 	if t.children == nil {
 		return t.value, false
 	}
+
 	found, node := t, t
 	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
 		if node = node.children[strings.ToLower(segment)]; node == nil {
@@ -63,23 +65,26 @@ func (t *Tree[T]) Find(path string) (value *T, ambiguous bool) {
 			found = node
 		}
 	}
+
 	rest := path[len(found.prefix):]
-	return found.value, found != t && EscapesBase(rest) || found.MightReach(rest)
+	mightLeavePrefix := found != t && EscapesBase(rest)
+	return found.value, mightLeavePrefix || found.MightReach(rest)
 }
 
-// MightReach reports whether an upstream might take the path for one that has a prefix of the tree, other than "/".
+// MightReach reports whether an upstream might read the path as starting with one of the tree's prefixes, other than "/".
 func (t *Tree[T]) MightReach(path string) bool {
 	return t.mightReach(path, func(*T) bool { return true })
 }
 
-// mightReach is like MightReach, but looks only at the prefixes whose value counts.
+// mightReach is like MightReach, but considers only the prefixes for whose value counts returns true.
 func (t *Tree[T]) mightReach(path string, counts func(*T) bool) bool {
 	if t.children == nil {
 		return false
 	}
-	if isPlain(path) && !strings.Contains(path, "//") { // most paths: only case is in doubt
+	if isPlain(path) && !strings.Contains(path, "//") { // a shortcut for most paths, in which only letter case can be read differently
 		return t.hasPrefixOf(path, counts)
 	}
+
 	var buffer [16]step
 	steps, ok := appendSteps(buffer[:0], path)
 	return !ok || t.follows(steps, counts)
@@ -103,15 +108,18 @@ var locks = Tree[bool]{children: map[string]*Tree[bool]{"locks": {value: new(tru
 // MightReachLocks reports whether an upstream might take the path for /locks or something below it.
 func MightReachLocks(path string) bool { return locks.MightReach(path) }
 
-// follows reports whether the steps lead to a value, if any of the optional ones may be left out.
+// follows reports whether the steps can lead to a value that counts. Each optional step may be taken or skipped, so it
+// tracks all nodes that can have been reached.
 func (t *Tree[T]) follows(steps []step, counts func(*T) bool) bool {
 	reached := append(make([]*Tree[T], 0, 8), t)
 	for _, s := range steps {
-		name, before := strings.Map(foldCase, s.name), len(reached)
-		kept := 0 // where the nodes begin that stay reached
+		name := strings.Map(foldCase, s.name)
+		before := len(reached)
+		kept := 0 // reached[kept:] remains after this step; the earlier nodes remain only if it's optional
 		if !s.optional {
 			kept = before
 		}
+
 		for _, node := range reached[:before] {
 			switch child := node.children[name]; {
 			case child == nil:
@@ -121,6 +129,7 @@ func (t *Tree[T]) follows(steps []step, counts func(*T) bool) bool {
 				reached = append(reached, child)
 			}
 		}
+
 		if reached = reached[kept:]; len(reached) == 0 {
 			break
 		}
@@ -128,5 +137,5 @@ func (t *Tree[T]) follows(steps []step, counts func(*T) bool) bool {
 	return false
 }
 
-// foldCase returns a letter in lower case. Some servers take the dotless ı for an i, because both become I.
+// foldCase returns a letter in lower case. It goes through upper case, as some servers do, so the dotless ı becomes i.
 func foldCase(r rune) rune { return unicode.ToLower(unicode.ToUpper(r)) }

@@ -6,14 +6,14 @@ import (
 	"slices"
 )
 
-// Warning is about a route that admits somebody by what is probably a mistake.
+// Warning describes a route that admits some callers, probably by mistake.
 type Warning struct {
-	Route *Route // one of the policy
-	Text  string // the effect, and what to write
+	Route *Route // always a route that is written in the policy
+	Text  string // the effect of the mistake, and how to correct it
 }
 
-// Warnings returns the ways around a route's check that the policy doesn't ask for, at most one for each route that
-// offers one.
+// Warnings finds the ways to bypass a route's check that the policy doesn't seem to intend. It returns at most one
+// warning for each route that offers such a way.
 func (t *Table) Warnings() (all []Warning) {
 	for _, r := range t.routes {
 		if len(r.places) == 0 { // it forwards nothing
@@ -31,6 +31,7 @@ func closedWarning(r *Route) *Warning {
 	if r.closedBy == nil {
 		return nil
 	}
+
 	stricter := r.closedBy.route
 	advice := "remove strip_prefix, or let upstream name the path that it may reach, like http://HOST" + r.Target.Path + r.Stripped
 	if stricter.matched() == "" && stricter.Upstream == nil {
@@ -41,7 +42,7 @@ func closedWarning(r *Route) *Warning {
 		stricter.Name(), ofStricter, advice)}
 }
 
-// aboveWarning is for a route that is weaker than the one above it only because routes inherit nothing.
+// aboveWarning warns if a route is weaker than the one above it only because routes inherit nothing.
 func (t *Table) aboveWarning(r *Route) *Warning {
 	above := t.tree.above(r.Prefix)
 	if above == nil || !r.access.exceeds(above.access) || r.saysItExceeds(above) {
@@ -51,49 +52,51 @@ func (t *Table) aboveWarning(r *Route) *Warning {
 		r.difference(above), above.Name(), above.difference(r))}
 }
 
-// hostWarning is for a route that reaches the paths of a stricter one at a host. Those that lie deeper than its own
-// need no warning: Find refuses them.
+// hostWarning warns if a route reaches the paths of a stricter route at one of its hosts. Stricter paths that lie
+// deeper than the route's own prefix need no warning, because Find refuses them.
 func hostWarning(r *Route) *Warning {
 	for _, p := range r.places {
-		if c := p.here.value.refusing(r); c != nil {
-			return detour(r, c)
+		if a := p.here.value.refusing(r); a != nil {
+			return detour(r, a)
 		}
+
 		above := p.host.above(r.atUpstream())
 		if above == nil {
 			continue
 		}
 		for i := range *above {
-			if c := &(*above)[i]; r.access.exceeds(c.route.access) && !r.isExceptionTo(c) {
-				return detour(r, c)
+			if a := &(*above)[i]; r.access.exceeds(a.route.access) && !r.isExceptionTo(a) {
+				return detour(r, a)
 			}
 		}
 	}
 	return nil
 }
 
-func detour(r *Route, c *claim) *Warning {
+// detour returns the warning that r is a way around the check of an area.
+func detour(r *Route, a *area) *Warning {
 	about := r
-	if r.Prefix == "" { // it has no line
-		about = c.route
+	if r.Prefix == "" { // the default route has no line in the policy to point to
+		about = a.route
 	}
 
-	ofWeaker, ofStricter := contrast(r, c.route)
+	ofWeaker, ofStricter := contrast(r, a.route)
 	fields := "auth"
-	if r.access.evadesBill(c.route.access) {
+	if r.access.evadesBill(a.route.access) {
 		fields = "auth and billable"
 	}
 	return &Warning{about, fmt.Sprintf("%s %s, but the upstream's %s can also be reached through %s, which %s; "+
 		"give both the same %s, or different paths at the upstream",
-		c.route.Name(), ofStricter, cmp.Or(r.atUpstream(), "/"), r.Name(), ofWeaker, fields)}
+		a.route.Name(), ofStricter, cmp.Or(r.atUpstream(), "/"), r.Name(), ofWeaker, fields)}
 }
 
-// isExceptionTo reports whether the policy means r to open a part of the paths that another route claims.
-func (r *Route) isExceptionTo(c *claim) bool {
-	if namesDeeperPath := len(r.Target.Path) > len(c.path); namesDeeperPath {
+// isExceptionTo reports whether the policy deliberately lets r open a part of another route's area.
+func (r *Route) isExceptionTo(a *area) bool {
+	if namesDeeperPath := len(r.Target.Path) > len(a.path); namesDeeperPath {
 		return true
 	}
-	prefixNamesPath := len(r.Target.Path) <= len(c.via.Target.Path)
-	return prefixNamesPath && r.saysItExceeds(c.route)
+	prefixNamesPath := len(r.Target.Path) <= len(a.via.Target.Path)
+	return prefixNamesPath && r.saysItExceeds(a.route)
 }
 
 // saysItExceeds reports whether the policy spells out the way in which r is weaker than another route.
@@ -106,7 +109,7 @@ func (r *Route) saysItExceeds(other *Route) bool {
 	return explainsPreflights && !r.access.hasOtherCallers(other.access) // billable: false is always spelled out
 }
 
-// Name names the route in a sentence.
+// Name returns a phrase that identifies the route in a message.
 func (r *Route) Name() string {
 	if r.Prefix == "" {
 		return "the default route (GATEWAY_PROXY_AUTH)"
@@ -114,7 +117,7 @@ func (r *Route) Name() string {
 	return fmt.Sprintf("route %.100s (line %d)", r.Prefix, r.Line)
 }
 
-// difference describes r where it differs from another route.
+// difference describes how r differs from another route, as in "forwards preflights".
 func (r *Route) difference(other *Route) string {
 	switch {
 	case r.access.hasOtherCallers(other.access):
@@ -127,7 +130,7 @@ func (r *Route) difference(other *Route) string {
 	return "refuses preflights"
 }
 
-// contrast describes how a route that exceeds a stricter one differs from it, and the other way round.
+// contrast returns two phrases for a warning: how the weaker route differs from the stricter one, and the reverse.
 func contrast(weaker, stricter *Route) (ofWeaker, ofStricter string) {
 	admitsMore := weaker.access.hasOtherCallers(stricter.access) || weaker.access.hasOtherPreflights(stricter.access)
 	if !admitsMore {
