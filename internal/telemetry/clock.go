@@ -12,8 +12,8 @@ import (
 // clockPeriod is how long an estimate stays before a less precise one may replace it.
 const clockPeriod = 10 * time.Second
 
-// clock estimates the offset of the store's clock as NTP does: half the round
-// trip is the error, so the fastest call of each period wins.
+// clock estimates the offset of the store's clock as NTP does. An estimate can be wrong by half the round trip, so
+// the fastest call of each period is used.
 type clock struct {
 	offset prometheus.Gauge
 	best   atomic.Pointer[roundTrip]

@@ -16,7 +16,7 @@ func NewHistory(a *auditlog.Archive) prometheus.Collector {
 	})
 }
 
-// historyReach has a Describe of its own, so that registering it doesn't read the history.
+// historyReach implements Describe itself. With prometheus.CollectorFunc, registering it would read the history.
 type historyReach struct {
 	meter *auditlog.ReachMeter
 	desc  *prometheus.Desc

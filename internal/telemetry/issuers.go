@@ -19,6 +19,7 @@ func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
 		lastSuccess = describe("last_success_timestamp_seconds", "Unix time of the last successful fetch of the issuer's key set, or 0 if there was none.")
 		allFailing  = prometheus.NewDesc("gateway_issuers_failing", "Issuers of the policy whose key set could not be fetched at the last attempt.", nil, nil)
 	)
+
 	collect := prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		failing := 0
 		for issuer, s := range read() {
@@ -33,6 +34,6 @@ func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
 		}
 		to <- prometheus.MustNewConstMetric(allFailing, prometheus.GaugeValue, float64(failing))
 	})
-	// The policy may gain its first issuer later, so the descriptions can't come from a first collection.
+	// List the descriptions explicitly. A first collection wouldn't show them if the policy has no issuer yet.
 	return &shared{Collector: collect, descriptions: []*prometheus.Desc{keys, fetches, failures, successful, lastSuccess, allFailing}}
 }

@@ -28,17 +28,17 @@ type projectValue struct {
 
 var _ prometheus.Collector = (*TopProjects)(nil)
 
-// NewLeases shows how many leases projects hold. The store counts them only for a new lease, so the
-// number is that of the last one.
+// NewLeases shows how many leases each project holds. The store counts them only when a project asks for a new lease,
+// so the value dates from the last such request.
 func NewLeases() *TopProjects {
 	return newTopProjects("gateway_project_leases",
-		"Leases that a project held when it last asked this gateway for a new one, by project name or id. Only the projects with the most.", time.Hour)
+		"Leases that a project held when it last asked this gateway for a new one, by project name or id. Exported only for the projects with the most leases.", time.Hour)
 }
 
 // NewQuotaUse shows how much of their quota for lock requests projects have used.
 func NewQuotaUse() *TopProjects {
 	return newTopProjects("gateway_project_quota_used_ratio",
-		"Share of this minute's lock requests that a project has used, by project name or id. Only projects above a half.", time.Minute)
+		"Fraction of a project's lock quota for this minute that is used, by project name or id. Exported above 0.5.", time.Minute)
 }
 
 func newTopProjects(name, help string, age time.Duration) *TopProjects {
@@ -47,13 +47,16 @@ func newTopProjects(name, help string, age time.Duration) *TopProjects {
 
 // Set records the value of a project. name may be empty.
 func (t *TopProjects) Set(project uuid.UUID, name string, value float64) {
-	if t == nil { // an Admission without metrics
+	if t == nil { // nil in an Admission without metrics
 		return
 	}
+
 	t.mu.Lock()
 	defer t.mu.Unlock()
+
 	p, known := t.top[project]
 	if !known {
+		// If the list is full, evict the project with the lowest value, unless the new one is no higher.
 		if len(t.top) == topProjects {
 			least, lowest := project, value
 			for id, p := range t.top {
@@ -66,11 +69,14 @@ func (t *TopProjects) Set(project uuid.UUID, name string, value float64) {
 			}
 			delete(t.top, least)
 		}
+
 		p.label = projectLabel(project, name, func(label string) bool {
 			return slices.ContainsFunc(slices.Collect(maps.Values(t.top)), func(p projectValue) bool { return p.label == label })
 		})
 	}
-	p.value, p.at = value, time.Now()
+
+	p.value = value
+	p.at = time.Now()
 	t.top[project] = p
 }
 

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	topProjects   = 20   // projects with a label of their own
-	maxCandidates = 1000 // projects that may get one in the next minute
+	topProjects   = 20   // number of projects that have a label of their own
+	maxCandidates = 1000 // most projects that are tracked as candidates for a label in the next minute
 	other         = "other"
 )
 
@@ -21,9 +21,9 @@ const (
 // most have a label of their own, which bounds the number of series; the rest
 // share the label "other".
 //
-// A project takes over another's label after a minute with about twice as many
-// refusals. Earlier counts don't move with it, so series never decrease. One
-// that disappears and returns starts from zero, as after a restart.
+// A project replaces the least refused one in that list after a minute in which it had about twice as many refusals.
+// Its earlier counts stay in "other", so no series ever decreases. A series that disappears and returns starts from
+// zero, as after a restart.
 type Refusals struct {
 	*prometheus.CounterVec
 
@@ -37,7 +37,7 @@ type Refusals struct {
 
 type topProject struct {
 	label  string
-	recent int // refusals, halved each minute
+	recent int // number of refusals, halved each minute
 }
 
 type candidate struct {
@@ -62,11 +62,13 @@ func NewRefusals(now func() time.Time) *Refusals {
 
 // Count counts a refusal. name may be empty.
 func (r *Refusals) Count(project uuid.UUID, name string) {
-	if r == nil { // an Admission without metrics
+	if r == nil { // nil in an Admission without metrics
 		return
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if minute := r.now().Truncate(time.Minute); !minute.Equal(r.minute) {
 		r.rank()
 		r.decay(minute)
@@ -74,11 +76,13 @@ func (r *Refusals) Count(project uuid.UUID, name string) {
 	if len(r.top) < topProjects && r.top[project] == nil {
 		r.promote(project, name)
 	}
+
 	if p := r.top[project]; p != nil {
 		p.recent++
 		r.WithLabelValues(p.label).Inc()
 		return
 	}
+
 	r.WithLabelValues(other).Inc()
 	if c, known := r.candidates[project]; known || len(r.candidates) < maxCandidates {
 		r.candidates[project] = candidate{name, c.recent + 1}
@@ -94,10 +98,11 @@ func (r *Refusals) rank() {
 		if c.recent <= r.top[least].recent {
 			break
 		}
+
 		r.DeleteLabelValues(r.top[least].label)
 		delete(r.top, least)
 		r.promote(project, c.name)
-		r.top[project].recent = 2 * c.recent // the value a project with this rate settles at
+		r.top[project].recent = 2 * c.recent // with halving each minute, a steady rate settles at twice that rate
 	}
 	clear(r.candidates)
 }

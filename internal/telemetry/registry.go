@@ -30,8 +30,8 @@ func NewRegistry() *prometheus.Registry {
 	return registry
 }
 
-// Handler serves the metrics of a process, and more. If one can't be collected, it logs the error and still serves
-// the others.
+// Handler serves the metrics of the process and of any further gatherers. If a metric can't be collected, it logs the
+// error and still serves the others.
 func Handler(log *slog.Logger, process *prometheus.Registry, more ...prometheus.Gatherer) http.Handler {
 	return promhttp.HandlerFor(append(prometheus.Gatherers{process}, more...), promhttp.HandlerOpts{
 		ErrorLog:      slog.NewLogLogger(log.Handler(), slog.LevelError),
@@ -47,6 +47,7 @@ func Share(metrics prometheus.Collector, with prometheus.Registerer) (remove fun
 		defer close(described)
 		metrics.Describe(described)
 	}()
+
 	s := &shared{Collector: metrics}
 	for description := range described {
 		s.descriptions = append(s.descriptions, description)
@@ -54,7 +55,7 @@ func Share(metrics prometheus.Collector, with prometheus.Registerer) (remove fun
 	return func() { with.Unregister(s) }, with.Register(s)
 }
 
-// shared keeps its first descriptions, because a registry identifies a collector by them.
+// shared is a collector with fixed descriptions. A registry identifies a collector by them, so they must not change.
 type shared struct {
 	prometheus.Collector
 	descriptions []*prometheus.Desc

@@ -25,13 +25,13 @@ type RequestLabels struct {
 
 // Requests counts requests and measures their duration.
 type Requests struct {
-	prometheus.Collector // of all these metrics
+	prometheus.Collector // collects all the metrics below
 
 	total    *prometheus.CounterVec
 	duration *prometheus.HistogramVec
 
 	mu     sync.RWMutex
-	series map[RequestLabels]requestSeries // looking up labels in the vectors is slower
+	series map[RequestLabels]requestSeries // a cache, because looking up labels in the vectors is slower
 }
 
 type requestSeries struct {
@@ -57,6 +57,7 @@ func NewRequests(expected ...RequestLabels) *Requests {
 		}, []string{"operation"}),
 		series: map[RequestLabels]requestSeries{},
 	}
+
 	for _, labels := range expected {
 		r.find(labels)
 	}
@@ -80,6 +81,7 @@ func (r *Requests) find(labels RequestLabels) requestSeries {
 	if known {
 		return s
 	}
+
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	s = requestSeries{

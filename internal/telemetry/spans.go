@@ -24,7 +24,7 @@ type Tracing struct {
 	propagator propagation.TextMapPropagator
 }
 
-// NewTracing returns nil without a provider. Without a propagator, it uses the traceparent header.
+// NewTracing returns a Tracing, or nil if provider is nil. If propagator is nil, it uses the traceparent header.
 func NewTracing(provider trace.TracerProvider, propagator propagation.TextMapPropagator) *Tracing {
 	if provider == nil {
 		return nil
@@ -60,7 +60,8 @@ func spanName(method string) string {
 	return "HTTP"
 }
 
-// clientText bounds a value from a client. Invalid UTF-8 would make the export of the whole batch fail.
+// clientText returns an attribute for text from a client. It cuts the text to 1024 bytes, and replaces invalid UTF-8,
+// which would make the export of the whole batch of spans fail.
 func clientText(name, value string) attribute.KeyValue {
 	return attribute.String(name, strings.ToValidUTF8(strings.Clone(value[:min(len(value), 1024)]), "?"))
 }
@@ -86,12 +87,14 @@ func EndRequest(span trace.Span, requestID string, labels RequestLabels, at time
 		attribute.String("gateway.operation", labels.Operation),
 		attribute.Int("http.response.status_code", labels.Status),
 	)
+
 	if labels.Code != None {
 		span.SetAttributes(attribute.String("gateway.code", labels.Code))
 	}
 	if labels.Status >= http.StatusInternalServerError {
 		setError(span, strconv.Itoa(labels.Status))
 	}
+
 	span.End(trace.WithTimestamp(at))
 }
 
@@ -124,6 +127,7 @@ func (t *Tracing) Upstream(ctx context.Context, method string, headers propagati
 			setError(span, "no_response")
 			return
 		}
+
 		span.SetAttributes(attribute.Int("http.response.status_code", status))
 		if status >= http.StatusBadRequest {
 			setError(span, strconv.Itoa(status))

@@ -51,7 +51,7 @@ func NewPolicy(read func() policy.Status) prometheus.Collector {
 	})
 }
 
-// NewFiles measures the reloads of files that are followed: "keys" or "certificate".
+// NewFiles measures the reloads of a group of files. name is "keys" or "certificate".
 func NewFiles(name string, read func() reload.Status) prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		s := read()
@@ -126,7 +126,7 @@ func NewForwarding(uncounted func() int64) prometheus.Collector {
 type Slots struct {
 	Limit  int
 	Used   int
-	Failed int // exchanges that waited for one but got none
+	Failed int // number of exchanges that failed to get a slot
 }
 
 // NewSlots measures slots. Register it with the label kind.

@@ -17,17 +17,18 @@ import (
 
 // Store measures and traces the decisions of a store.
 type Store struct {
-	prometheus.Collector // of all these metrics
+	prometheus.Collector // collects all the metrics below
 
-	breaker              *store.CircuitBreaker
-	tracing              *Tracing // nil: no traces
-	duration             prometheus.Histogram
-	failures             *prometheus.CounterVec
-	decisions            *prometheus.CounterVec
-	verdicts             map[verdictOf]prometheus.Counter // the series of decisions; spares a lookup by labels
-	onlyCounted          prometheus.Counter               // the series of requests without a command
-	reservations, claims prometheus.Counter
-	clock                *clock
+	breaker           *store.CircuitBreaker
+	tracing           *Tracing // nil without tracing
+	duration          prometheus.Histogram
+	failures          *prometheus.CounterVec
+	decisions         *prometheus.CounterVec
+	verdicts          map[verdictOf]prometheus.Counter // a cache of the series in decisions, which saves a lookup by labels
+	onlyCounted       prometheus.Counter               // the series for requests that are only counted, without a lock operation
+	reservations      prometheus.Counter
+	reservationsTaken prometheus.Counter
+	clock             *clock
 }
 
 var _ store.Store = (*Store)(nil)
@@ -60,6 +61,7 @@ func NewStore(breaker *store.CircuitBreaker, tracing *Tracing) *Store {
 		Name: "gateway_store_up",
 		Help: "0 while the circuit breaker is open and lock requests fail at once, otherwise 1. In a cluster: 0 if it's open for any primary.",
 	}, func() float64 { return boolToFloat(!breaker.Down()) })
+
 	s := &Store{
 		Collector: registry,
 		breaker:   breaker,
@@ -84,10 +86,11 @@ func NewStore(breaker *store.CircuitBreaker, tracing *Tracing) *Store {
 		Name: "gateway_lock_reservations_total",
 		Help: "Free locks that were kept for the next client in line.",
 	})
-	s.claims = metrics.NewCounter(prometheus.CounterOpts{
+	s.reservationsTaken = metrics.NewCounter(prometheus.CounterOpts{
 		Name: "gateway_lock_reservations_claimed_total",
-		Help: "Reservations that became a lease. The clients of the others had left, or their gateway didn't respond.",
+		Help: "Reservations that became a lease. The others expired, because the client had left or its gateway did not respond.",
 	})
+
 	for _, outcome := range []string{"not_applied", "damaged", "down", "unknown"} {
 		s.failures.WithLabelValues(outcome)
 	}
@@ -107,11 +110,13 @@ func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command loc
 		ctx, span = s.tracing.decision(ctx, command.Op)
 		defer func() { endDecision(span, d, err) }()
 	}
+
 	sent := time.Now()
 	d, err = s.breaker.Decide(ctx, charge, command)
 	if err != nil && errors.Is(ctx.Err(), context.Canceled) { // the caller has left; the store didn't fail
 		return d, err
 	}
+
 	took := time.Since(sent)
 	if !errors.Is(err, store.ErrDown) { // otherwise the store was not asked
 		s.duration.Observe(took.Seconds())
@@ -120,25 +125,27 @@ func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command loc
 		s.failures.WithLabelValues(outcome(err)).Inc()
 		return d, err
 	}
+
 	s.clock.observe(sent, took, d.At)
 	if d.Turn.Reservations > 0 {
 		s.reservations.Add(float64(d.Turn.Reservations))
 	}
 	if d.Turn.Claimed {
-		s.claims.Inc()
+		s.reservationsTaken.Inc()
 	}
+
 	verdict := d.Lease.Verdict
 	if verdict == lockcore.TakenOver && mark.Is(command.Key) {
 		verdict = lockcore.Granted // a mark is meant to expire
 	}
-	isRequest := charge.Unused == 0 // and not the rest of a block
+	isRequest := charge.Unused == 0 // false for a call that only returns the unused part of a block
 	if counter, known := s.verdicts[verdictOf{command.Op, verdict}]; known && d.Quota.Admitted && isRequest {
 		counter.Inc()
 	}
 	return d, nil
 }
 
-// CountFromBlock counts a forwarded request that the store had counted ahead, as if it had decided it now.
+// CountFromBlock counts a forwarded request that was admitted from a block, as if the store had decided it just now.
 func (s *Store) CountFromBlock() { s.onlyCounted.Inc() }
 
 // Ping implements store.Store.

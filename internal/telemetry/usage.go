@@ -8,7 +8,8 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
-// maxUsageShares bounds the series. It's high, because projects that have used all would hide those that reach 80 %.
+// maxUsageShares limits the number of series. It's high, because otherwise the projects that have used up their quota
+// would crowd out those that have just reached 80 %.
 const maxUsageShares = 1000
 
 type usageMetrics struct {
@@ -19,7 +20,7 @@ type usageMetrics struct {
 
 // NewUsage measures the writing of usage, and the projects that are near a limit per day or month. name may return "".
 func NewUsage(m *usage.Meter, name func(uuid.UUID) string) []prometheus.Collector {
-	const help = "Share of its requests per day or month that a project has used at all gateways, by project name or id. Only from 0.8."
+	const help = "Fraction of a project's daily or monthly quota that is used across all gateways, by project name or id. Exported at 0.8 or more."
 	return []prometheus.Collector{
 		usageMetrics{m, name, prometheus.NewDesc("gateway_project_usage_ratio", help, []string{"project", "period"}, nil)},
 		prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
@@ -42,6 +43,7 @@ func (u usageMetrics) Collect(to chan<- prometheus.Metric) {
 			return taken && owner != s.Project
 		})
 		owners[label] = s.Project
+
 		period := usage.Month
 		if s.Limit == usage.PerDay {
 			period = usage.Day
