@@ -26,10 +26,10 @@ import (
 
 // Gateway is a running gateway.
 type Gateway struct {
-	URL      string    // for clients, like LOCKS_URL
-	Key      string    // a service-role key, like LOCKS_KEY
+	URL      string    // the address for clients, as in LOCKS_URL
+	Key      string    // a service-role key, as in LOCKS_KEY
 	Project  uuid.UUID // the key's project
-	AdminURL string    // for the console and the metrics
+	AdminURL string    // the address of the console and the metrics
 }
 
 // Start starts a gateway on loopback, with an empty store of its own and a quota of a million lock requests a
@@ -37,23 +37,30 @@ type Gateway struct {
 // test's log.
 func Start(t testing.TB) *Gateway {
 	t.Helper()
-	secret, project, dir := rand.Text()+rand.Text(), uuid.New(), t.TempDir()
+	dir := t.TempDir()
+	secret := rand.Text() + rand.Text()
+	project := uuid.New()
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "test", IssuedAt: time.Now()})
 	check(t, err)
+
 	public, admin := listen(t), listen(t)
 	g, err := gateway.New(gateway.Config{
-		Store: boltstore.At(filepath.Join(dir, "locks.db")), Settings: settings(t, dir, secret), AuditLog: io.Discard,
-		Logger: slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
+		Store:    boltstore.At(filepath.Join(dir, "locks.db")),
+		Settings: settings(t, dir, secret),
+		AuditLog: io.Discard,
+		Logger:   slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
 	})
 	check(t, err)
 
-	ctx, stop := context.WithCancel(context.Background()) // t.Context ends before cleanups can release their locks
+	// Not t.Context: that ends before the test's cleanups run, and they may still have to release locks.
+	ctx, stop := context.WithCancel(context.Background())
 	ended := make(chan error)
 	go func() { ended <- errors.Join(g.Serve(ctx, public, admin), g.Close()) }()
 	t.Cleanup(func() {
 		stop()
 		check(t, <-ended)
 	})
+
 	return &Gateway{URL: "http://" + public.Addr().String(), Key: key, Project: project, AdminURL: "http://" + admin.Addr().String()}
 }
 
@@ -61,6 +68,7 @@ func settings(t testing.TB, dir, secret string) *configs.Settings {
 	t.Helper()
 	policy := filepath.Join(dir, "policy.yaml")
 	check(t, os.WriteFile(policy, []byte("default: {locks_per_minute: 1000000}\n"), 0o600))
+
 	s, err := configs.Load(map[string]string{
 		"GATEWAY_JWT_SECRET": secret, "GATEWAY_POLICY_FILE": policy,
 		"GATEWAY_STORE_TIMEOUT": "30s", // the disk of a busy test machine can be slow

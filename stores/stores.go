@@ -19,8 +19,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 
-// FromSettings returns the store in GATEWAY_STORE, with all of its settings, and the server in GATEWAY_AUDIT_HISTORY.
-// That is nil unless the history has a server of its own. Nothing is opened yet.
+// FromSettings returns an opener for the store in GATEWAY_STORE, with all its settings. It also returns the keeper for
+// GATEWAY_AUDIT_HISTORY, which is nil unless the history has a server of its own. It doesn't open either.
 func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 	opener := func(options store.Options) (store.Store, error) {
 		s, err := openLocks(settings, options)

@@ -17,12 +17,14 @@ const maxResponse = 256 << 20 // bytes
 // ErrPassword means that the admin listener has refused the password.
 var ErrPassword = errors.New("the admin password is missing or wrong")
 
-// Get decodes the JSON at a URL of an admin listener into result. The URL may have a password, which errors never show.
+// Get requests a URL of an admin listener, and decodes the JSON response into result. The URL may contain a password,
+// which errors never show.
 func Get(ctx context.Context, target *url.URL, result any) (http.Header, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target.String(), nil)
 	if err != nil {
 		return nil, httperr.Redact(err)
 	}
+
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("can't reach the admin listener: %w", httperr.Redact(err))

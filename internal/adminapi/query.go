@@ -1,5 +1,5 @@
-// Package adminapi has what the JSON routes of the admin listener share with each other, and with the commands that
-// call them: reading a query, refusing it, and getting a response.
+// Package adminapi has the code that the admin listener's JSON routes share: parsing a query and writing an error
+// response. It also has the client with which commands call those routes.
 package adminapi
 
 import (
@@ -23,6 +23,7 @@ func ParseQuery(raw string, known ...string) (url.Values, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w; separate parameters with &, and percent-encode their values", err)
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(values)) {
 		if !slices.Contains(known, name) {
 			return nil, unknownParameter(name, known)
@@ -51,6 +52,7 @@ func Project(p *policy.Policy, text string) (uuid.UUID, error) {
 	if id, err := uuid.Parse(text); err == nil {
 		return id, nil
 	}
+
 	var exact, otherCase []uuid.UUID
 	var names []string
 	for _, id := range p.IDs() {
@@ -64,6 +66,7 @@ func Project(p *policy.Policy, text string) (uuid.UUID, error) {
 			names = append(names, name)
 		}
 	}
+
 	found := exact
 	if len(found) == 0 {
 		found = otherCase
@@ -74,6 +77,7 @@ func Project(p *policy.Policy, text string) (uuid.UUID, error) {
 	case len(found) > 1:
 		return uuid.Nil, fmt.Errorf("%d projects are named %.100q; use a UUID, such as %s or %s", len(found), text, found[0], found[1])
 	}
+
 	if meant := input.Closest(text, names...); meant != "" {
 		return uuid.Nil, fmt.Errorf("the policy has no project named %.100q; use %q or a UUID", text, meant)
 	}

@@ -19,8 +19,9 @@ const module = "github.com/project-locks/gateway"
 //go:embed next.txt
 var next string
 
-// Version is the version of the gateway's module, whether it's the program or a dependency: like 0.5.0 for a release, and
-// 0.5.0-dev.g1234abc for a commit before it. The command replaces it at its start if the linker was given one.
+// Version is the version of the gateway's module, whether that is the main module or a dependency. It looks like 0.5.0
+// for a release, and like 0.5.0-dev.g1234abc for a commit before that release. If a version was set at link time, the
+// gateway command stores it here when it starts.
 var Version = version(info())
 
 var (
@@ -70,7 +71,7 @@ func revision(info *debug.BuildInfo) (hash string, modified bool) {
 		return hash, settings["vcs.modified"] == "true"
 	}
 
-	if match := pseudoVersion.FindStringSubmatch(moduleVersion(info)); match != nil { // from go install or go get
+	if match := pseudoVersion.FindStringSubmatch(moduleVersion(info)); match != nil { // go install and go get record only a pseudo-version
 		return match[1], false
 	}
 	return "", false
@@ -81,7 +82,7 @@ func Commit() string { return commit(info(), Version) }
 
 func commit(info *debug.BuildInfo, version string) string {
 	hash, modified := revision(info)
-	if match := devVersion.FindStringSubmatch(version); hash == "" && match != nil { // built without git, as in the image
+	if match := devVersion.FindStringSubmatch(version); hash == "" && match != nil { // a build without git, as in the container image
 		hash = match[1]
 		modified = match[2] != ""
 	}

@@ -19,13 +19,14 @@ var (
 	safe = []error{io.EOF, io.ErrUnexpectedEOF, context.Canceled, http.ErrSchemeMismatch}
 )
 
-// Redact returns err if it can't quote the URL or the response: errors of the
-// network and of TLS, a few others, and those in known. Any other error becomes
-// "invalid HTTP response". A *url.Error is reduced to its cause.
+// Redact returns an error that is safe to log. It keeps errors that can't quote the URL or the response: network and
+// TLS errors, those in safe, and those in known. Any other error becomes "invalid HTTP response". A *url.Error is
+// first replaced by its cause.
 func Redact(err error, known ...error) error {
 	if quotesURL, ok := errors.AsType[*url.Error](err); ok {
 		err = quotesURL.Err
 	}
+
 	_, network := errors.AsType[net.Error](err)
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	_, noTLS := errors.AsType[tls.RecordHeaderError](err)

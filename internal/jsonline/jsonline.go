@@ -6,8 +6,8 @@ import (
 	"encoding/json"
 )
 
-// Encode returns the JSON of v and a line feed. Unlike json.Marshal it leaves <, > and & as they are, so
-// people can read and search for names with them. v must have only members that can always be encoded.
+// Encode returns the JSON of v and a line feed. Unlike json.Marshal, it doesn't escape <, > and &, so people can read
+// and search for names that contain them. It ignores errors, so v must be a value that can always be encoded.
 func Encode(v any) []byte {
 	var line bytes.Buffer
 	encoder := json.NewEncoder(&line)

@@ -15,13 +15,13 @@ import (
 )
 
 const (
-	groupBytes = 4 << 10 // the system doesn't mix a write of this size with those of other processes
-	maxGroups  = 2 << 10 // waiting; together 8 MiB
+	groupBytes = 4 << 10 // size of a group of lines; a write of this size isn't interleaved with those of other processes
+	maxGroups  = 2 << 10 // most groups that may wait, which makes 8 MiB
 
-	gather     = 5 * time.Millisecond // after writing, so that lines gather
-	stuckAfter = 2 * time.Second      // time for one write
-	retryAfter = time.Second          // after a failed write
-	closeTime  = 100 * time.Millisecond
+	gather     = 5 * time.Millisecond   // pause after writing, so that more lines can collect
+	stuckAfter = 2 * time.Second        // a write that takes longer than this counts as stuck
+	retryAfter = time.Second            // pause after a failed write
+	closeTime  = 100 * time.Millisecond // extra time that Close allows after its context has ended
 )
 
 var buffers = sync.Pool{New: func() any { return new([groupBytes]byte) }}
@@ -41,17 +41,17 @@ type Queue struct {
 	done chan struct{} // closed when the goroutine has ended
 
 	mu      sync.Mutex
-	changed sync.Cond // there are groups, or the queue is closing
-	groups  [][]byte  // waiting; new lines join the last one
+	changed sync.Cond // signalled when there is a new group, or the queue is closing
+	groups  [][]byte  // the groups that wait to be written; new lines join the last one
 	closing bool
-	ended   bool // by Close, with nothing left to write
+	ended   bool // true once the queue is closed and everything is written
 	writing bool
 	err     error // why lines are late or lost
 	lost    uint64
 }
 
-// New returns a queue for lines that go to out. The name is for messages about it. They go to log,
-// or if that is nil, to the default logger of that moment, which may write to this queue.
+// New returns a queue for lines that go to out. Messages about the queue itself use name, and go to log. If log is
+// nil, they go to whichever logger is the default at that time, which may itself write to this queue.
 func New(name string, out io.Writer, log *slog.Logger) *Queue {
 	q := &Queue{name: name, out: out, log: log, quit: make(chan struct{}), done: make(chan struct{})}
 	q.changed.L = &q.mu
@@ -59,14 +59,15 @@ func New(name string, out io.Writer, log *slog.Logger) *Queue {
 	return q
 }
 
-// Write adds one line. It never waits: if the queue is full, the line is lost. Only after Close has
-// written everything, it writes the line itself.
+// Write adds one line to the queue. It doesn't block: if the queue is full, the line is lost. The exception is a call
+// after Close has written everything, which writes the line directly.
 func (q *Queue) Write(line []byte) (int, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
+
 	last := len(q.groups) - 1
 	switch {
-	case q.ended: // a request that finishes after the shutdown timeout
+	case q.ended: // for example, a request has finished after the shutdown timeout
 		return q.out.Write(line)
 	case last >= 0 && len(q.groups[last])+len(line) <= groupBytes:
 		q.groups[last] = append(q.groups[last], line...)
@@ -77,6 +78,7 @@ func (q *Queue) Write(line []byte) (int, error) {
 	case last+1 == maxGroups/2:
 		q.fail(errSlow)
 	}
+
 	buffer := buffers.Get().(*[groupBytes]byte) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	q.groups = append(q.groups, append(buffer[:0], line...))
 	q.changed.Signal()
@@ -97,23 +99,26 @@ func (q *Queue) Lost() uint64 {
 	return q.lost
 }
 
-// Close writes the lines that wait, until ctx ends. A log that works gets the time it needs in any
-// case.
+// Close writes the waiting lines. It times out shortly after ctx ends, so a working log is flushed even if ctx has
+// already ended.
 func (q *Queue) Close(ctx context.Context) error {
 	q.mu.Lock()
 	q.closing = true
 	q.changed.Signal()
 	q.mu.Unlock()
+
 	select {
 	case <-q.done:
 		return nil
 	case <-ctx.Done():
 	}
+
 	select {
 	case <-q.done:
 		return nil
 	case <-time.After(closeTime):
 	}
+
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.groups = nil
@@ -125,6 +130,7 @@ func (q *Queue) run() {
 	defer close(q.done)
 	stuck := time.AfterFunc(time.Hour, q.stuck)
 	defer stuck.Stop()
+
 	for ; q.wait(); time.Sleep(gather) {
 		for group := q.take(); group != nil; group = q.take() {
 			stuck.Reset(stuckAfter)
@@ -156,26 +162,32 @@ func (q *Queue) take() (group []byte) {
 	if len(q.groups) == 0 {
 		return nil
 	}
-	group, q.groups, q.writing = q.groups[0], q.groups[1:], true
+	group = q.groups[0]
+	q.groups = q.groups[1:]
+	q.writing = true
 	return group
 }
 
-// write writes a group, however often it takes. It returns false if Close has given up.
+// write writes a group, and retries until that succeeds. It returns false if Close has timed out.
 func (q *Queue) write(group []byte) bool {
 	for {
 		n, err := q.out.Write(group)
 		if err == nil {
 			return true
 		}
+
 		q.mu.Lock()
 		q.fail(err)
 		q.mu.Unlock()
-		// A line of which only a part was written is written again, on a line of its own.
+
+		// If only a part of a line was written, write that whole line again, on a new line.
 		complete := bytes.LastIndexByte(group[:n], '\n') + 1
 		torn := complete < n
-		if group = group[complete:]; torn {
+		group = group[complete:]
+		if torn {
 			group = append([]byte{'\n'}, group...)
 		}
+
 		select {
 		case <-time.After(retryAfter):
 		case <-q.quit:
@@ -184,7 +196,7 @@ func (q *Queue) write(group []byte) bool {
 	}
 }
 
-// written ends the write of a group. The log has recovered once most of the queue is free.
+// written is called after a group was written. It clears the error once three quarters of the queue are free.
 func (q *Queue) written(group []byte) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -208,8 +220,8 @@ func (q *Queue) stuck() {
 	}
 }
 
-// fail records why lines are late or lost. It logs the first error of an outage, from a goroutine:
-// the caller may be slog itself.
+// fail records why lines are late or lost, and logs the first error of an outage. It logs from a new goroutine,
+// because its caller may be the logger itself.
 func (q *Queue) fail(err error) {
 	if q.err == nil {
 		go q.logger().Error(q.name+" can't be written: lines wait in memory, and are lost when it is full", "error", err)

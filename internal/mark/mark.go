@@ -1,8 +1,9 @@
 // Package mark describes the marks of scheduled jobs.
 //
-// After a job has succeeded under the lock NAME, the lease NAME.done begins, and is left to expire. To the store,
-// that's a lease like any other. But no work runs under it, so it isn't shown as held, and its expiry isn't a sign of
-// a crash. It's acquired at the end of the run, and its holder looks like "cron-2 (started 2026-12-17T02:00:04.120Z)".
+// A mark records a job's last success. After a job has succeeded under the lock NAME, the lease NAME.done is acquired
+// and left to expire. To the store, that's a lease like any other. But no work runs under it, so it isn't shown as
+// held, and its expiry isn't a sign of a crash. Its holder names the worker and the start of the run, as in
+// "cron-2 (started 2026-12-17T02:00:04.120Z)".
 package mark
 
 import (
@@ -13,7 +14,7 @@ import (
 // Suffix turns the name of a job's lock into the name of its mark.
 const Suffix = ".done"
 
-// MaxOverdue is the longest time after which a job can be overdue.
+// MaxOverdue is the longest time that a job may allow between two successes before it counts as overdue.
 const MaxOverdue = 400 * 24 * time.Hour
 
 const (
@@ -41,12 +42,13 @@ func By(holder string) string {
 	return holder
 }
 
-// Started returns when the run began, given a mark's holder. A mark that names no start counts from its end.
+// Started returns when the run began, given a mark's holder. If the holder names no valid start, it returns ended.
 func Started(holder string, ended time.Time) time.Time {
 	i := strings.LastIndex(holder, beforeStart)
 	if i < 0 {
 		return ended
 	}
+
 	started, err := time.Parse(time.RFC3339+")", holder[i+len(beforeStart):])
 	if err != nil || !IsStart(started) {
 		return ended
@@ -54,5 +56,6 @@ func Started(holder string, ended time.Time) time.Time {
 	return started
 }
 
-// IsStart reports whether a time can be the start of a run. Others can't be written in UTC with four digits for the year.
+// IsStart reports whether a time can be the start of a run. It must be in the years 1970 to 9999 in UTC, so that the
+// holder can state it with a four-digit year.
 func IsStart(t time.Time) bool { return t.Unix() >= 0 && t.UTC().Year() <= 9999 }

@@ -11,7 +11,7 @@ import (
 	"syscall"
 )
 
-const maxSize = 64 << 20 // bytes of one file
+const maxSize = 64 << 20 // size limit of one file, in bytes
 
 // Read returns the content of a file of at most 64 MiB. It rejects pipes and devices, which could
 // block forever or never end. Its errors are of type [*fs.PathError].
@@ -30,7 +30,8 @@ type version struct {
 	err      error
 }
 
-// read leaves out the contents unless keep is set: most polls only need the id.
+// read returns the current version of the files. It includes their contents only if keep is true, because most polls
+// need only the id.
 func read(paths []string, keep bool) (v version) {
 	for _, path := range paths {
 		var content bytes.Buffer
@@ -39,6 +40,7 @@ func read(paths []string, keep bool) (v version) {
 		if keep {
 			to = io.MultiWriter(hash, &content)
 		}
+
 		if err := copyFile(to, path); err != nil {
 			return version{id: err.Error(), err: err}
 		}
@@ -54,6 +56,7 @@ func copyFile(to io.Writer, path string) error {
 		return err
 	}
 	defer file.Close() //nolint:errcheck // nothing was written
+
 	info, err := file.Stat()
 	switch {
 	case err != nil:
@@ -63,6 +66,7 @@ func copyFile(to io.Writer, path string) error {
 	case info.Size() > maxSize:
 		return &fs.PathError{Op: "read", Path: path, Err: fmt.Errorf("larger than %d MiB", maxSize>>20)}
 	}
-	_, err = io.Copy(to, io.LimitReader(file, maxSize)) // it may still grow
+
+	_, err = io.Copy(to, io.LimitReader(file, maxSize)) // the file may have grown since Stat
 	return err
 }

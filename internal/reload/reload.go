@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	interval = time.Second      // between two polls
-	patience = 10 * time.Second // before files that keep changing are applied anyway
+	interval = time.Second      // time between two polls
+	patience = 10 * time.Second // after this long, files that keep changing are applied anyway
 )
 
 // Files follows files that belong together, such as a certificate and its key. All methods are safe
@@ -29,11 +29,10 @@ type Files struct {
 	nextPoll *time.Timer
 	closed   bool
 
-	// Ids of contents.
-	active    string // applied last
-	tried     string // applied or rejected last
-	pending   string // new at the last poll, not tried yet
-	changedAt time.Time
+	active    string    // id of the version that was applied last
+	tried     string    // id of the version that was applied or rejected last
+	pending   string    // id of a new version that the last poll saw, but didn't try yet
+	changedAt time.Time // when a poll first saw the pending change
 }
 
 // Status is the state of the files and the result of all reloads so far. Times are in UTC.
@@ -49,19 +48,21 @@ type Status struct {
 // Otherwise it follows the files until Close, and calls apply with each new version: about two
 // seconds after the change, never concurrently, never after Close.
 //
-// A new version is applied only after two polls in a row have found it, so that half-written files
-// aren't. Files that keep changing are applied as they are after ten seconds. If apply returns an
-// error, it must keep the last good version. The new one is then logged as rejected, once; the message
-// begins with name.
+// A new version is applied only after two polls in a row have found it, so that a half-written file isn't used.
+// Files that keep changing are applied as they are after ten seconds. If apply returns an error, it must keep the
+// last good version. The rejection is logged once, in a message that begins with name.
 func Follow(log *slog.Logger, name string, paths []string, apply func(contents [][]byte) error) (*Files, error) {
 	f := &Files{log: log, name: name, paths: paths, apply: apply}
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	first := read(paths, true)
 	if err := f.use(first); err != nil {
 		return nil, err
 	}
-	f.active, f.tried = first.id, first.id
+
+	f.active = first.id
+	f.tried = first.id
 	now := time.Now().UTC()
 	f.status.Store(&Status{LoadedAt: now, LastAttemptAt: now})
 	f.nextPoll = time.AfterFunc(interval, f.poll)
@@ -109,12 +110,14 @@ func (f *Files) poll() {
 		return
 	}
 	defer f.nextPoll.Reset(interval)
+
 	v := read(f.paths, f.pending != "")
 	switch {
 	case v.id == f.tried:
 		f.pending = ""
 	case f.pending == "":
-		f.pending, f.changedAt = v.id, time.Now()
+		f.pending = v.id
+		f.changedAt = time.Now()
 	case v.id == f.pending || time.Since(f.changedAt) >= patience:
 		f.try(v)
 	default:
@@ -124,8 +127,11 @@ func (f *Files) poll() {
 
 func (f *Files) try(v version) {
 	s := f.Status()
-	s.LastAttemptAt, s.LastError = time.Now().UTC(), ""
-	f.tried, f.pending = v.id, ""
+	s.LastAttemptAt = time.Now().UTC()
+	s.LastError = ""
+	f.tried = v.id
+	f.pending = ""
+
 	if v.id == f.active {
 		f.log.Info(f.name+" unchanged", "files", f.paths)
 	} else if err := f.use(v); err != nil {
@@ -137,6 +143,7 @@ func (f *Files) try(v version) {
 		s.Reloads++
 		s.LoadedAt = s.LastAttemptAt
 	}
+
 	f.status.Store(&s)
 }
 

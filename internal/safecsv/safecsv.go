@@ -1,5 +1,5 @@
-// Package safecsv writes CSV that is safe to open in a spreadsheet and to print in a terminal, although clients chose
-// its text.
+// Package safecsv writes CSV that is safe to open in a spreadsheet and to print in a terminal, even if its text comes
+// from clients.
 package safecsv
 
 import (
@@ -15,7 +15,7 @@ const formulaStarts = "=+-@＝＋－＠"
 // Writer writes rows.
 type Writer struct{ csv *csv.Writer }
 
-// NewWriter returns a Writer. Call Flush in the end.
+// NewWriter returns a Writer. Call Flush after the last row.
 func NewWriter(out io.Writer) Writer { return Writer{csv.NewWriter(out)} }
 
 // Write writes a row. An error is kept for Flush.
@@ -24,7 +24,7 @@ func (w Writer) Write(cells ...string) {
 	for i, cell := range cells {
 		safe[i] = escape(cell)
 	}
-	_ = w.csv.Write(safe) // Flush returns it
+	_ = w.csv.Write(safe) // Flush returns the error
 }
 
 // Flush writes what is buffered, and returns the first error.
@@ -33,8 +33,8 @@ func (w Writer) Flush() error {
 	return w.csv.Error()
 }
 
-// escape replaces control characters, and puts an apostrophe before what could start a formula. That's also after a
-// semicolon: in many countries, spreadsheets split a line there.
+// escape replaces unprintable characters with "?", and puts an apostrophe before a character that could start a
+// formula. A formula can start a cell, or follow a semicolon, because in many countries spreadsheets split lines there.
 func escape(cell string) string {
 	var safe strings.Builder
 	atStart := true

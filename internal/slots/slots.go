@@ -24,12 +24,13 @@ func Key(base string, slot int) string {
 // Prefix returns what the lock keys of all slots start with.
 func Prefix(base string) string { return base + infix }
 
-// Split is the inverse of Key. For a key that isn't a slot's, it returns the key and 0.
+// Split is the inverse of Key. If the key isn't that of a slot, it returns the key itself and 0.
 func Split(key string) (base string, slot int) {
 	i := strings.LastIndex(key, infix)
 	if i < 1 {
 		return key, 0
 	}
+
 	digits := key[i+len(infix):]
 	number, err := strconv.ParseUint(digits, 10, 8)
 	if err != nil || number > Max || digits[0] == '0' {
@@ -38,10 +39,10 @@ func Split(key string) (base string, slot int) {
 	return key[:i], int(number)
 }
 
-// Range is the locks that a request can use, and the line in which it waits for them.
+// Range is the set of locks that a request may take. It also determines the line in which the request waits.
 type Range struct {
 	Base        string
-	First, Last int // both 0 for a lock that isn't a slot
+	First, Last int // the first and the last slot; both are 0 for a lock that isn't a slot
 }
 
 // RangeOf returns the range of a request for a key. count is the number of slots that it asks for, or 0.
@@ -53,7 +54,8 @@ func RangeOf(key string, count int) Range {
 	return Range{Base: base, First: slot, Last: slot}
 }
 
-// Line returns the name of the line. All slots of a base share one, whose name isn't a valid lock key.
+// Line returns the name of the line. All slots of a base share one line. Its name isn't a valid lock key, so it can't
+// collide with the line of another lock.
 func (r Range) Line() string {
 	if r.First == 0 {
 		return r.Base

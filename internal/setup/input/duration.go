@@ -17,10 +17,11 @@ func ParseDuration(text string) (time.Duration, error) {
 	text = days.ReplaceAllStringFunc(Clean(text), func(part string) string {
 		count, err := strconv.ParseFloat(part[:len(part)-1], 64)
 		if err != nil {
-			return part // rejected below
+			return part // time.ParseDuration rejects it below
 		}
 		return strconv.FormatFloat(math.Round(count*24*60*60*1000), 'f', 0, 64) + "ms"
 	})
+
 	if value, err := time.ParseDuration(text); err == nil {
 		return value, nil
 	}
@@ -30,7 +31,7 @@ func ParseDuration(text string) (time.Duration, error) {
 	return 0, errors.New("use the units ms, s, m, h and d without spaces, as in 30s, 1h30m or 90d, up to 292 years")
 }
 
-// Duration is a flag that [ParseDuration] parses: flags.Var((*input.Duration)(&ttl), …).
+// Duration is a flag.Value that uses [ParseDuration]. Use it as flags.Var((*input.Duration)(&ttl), …).
 type Duration time.Duration
 
 var _ flag.Value = (*Duration)(nil)

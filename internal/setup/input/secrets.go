@@ -2,10 +2,10 @@ package input
 
 import "regexp"
 
-// These rules are for all files with one secret per line. They take a line after [Trim].
+// These rules apply to every file with one secret per line. Pass each line through [Trim] first.
 
 const (
-	commentMark = `^(/{2,}|;+|-{2,}|/\*+)` // random text can begin with one too, as base64 can with //
+	commentMark = `^(/{2,}|;+|-{2,}|/\*+)` // not proof of a comment: a base64 secret can also begin with //
 	word        = `([A-Za-z][a-z]*|[A-Z]+)`
 )
 
@@ -21,18 +21,19 @@ var (
 		looks *regexp.Regexp
 	}{
 		{"an htpasswd entry or a hash", regexp.MustCompile(`^([\w.@-]+:)?(\$(2[abxy]|apr1|argon2\w*|[156y])\$|\{[A-Z0-9]+\})`)},
-		{"a comment", regexp.MustCompile(commentMark + `[A-Z]?[a-z\d_.,:/-]+\W*$|^[!%']\s`)}, // but people choose such passwords too
+		{"a comment", regexp.MustCompile(commentMark + `[A-Z]?[a-z\d_.,:/-]+\W*$|^[!%']\s`)}, // it could also be a password that someone chose
 		{"an assignment", regexp.MustCompile(`^(export +)?([A-Z][A-Z_]{2,}|[a-z][a-z_]{2,})(=[^=]| += |: )`)},
 		{"a user name with a password", regexp.MustCompile(`^[a-z][a-z0-9._@-]{2,31}:\S`)},
 		{"JSON, YAML or INI", regexp.MustCompile(`^(\{ *("|$)|[][}],?$|\[["\w ]+\]$|"\w+" *:|- |\w+:$)`)},
 	}
 )
 
-// IsComment reports whether a line is a comment in one of the usual formats, or the frame of a PEM block. All of these
-// are easy to guess, so they must never count as a secret.
+// IsComment reports whether a line is a comment in one of the usual formats, or the BEGIN or END line of a PEM block.
+// Such lines are easy to guess, so they must never be accepted as a secret.
 func IsComment(line string) bool { return secretComment.MatchString(line) }
 
-// OtherFormat returns the format that a line seems to have, if it doesn't look like a bare secret, or "".
+// OtherFormat returns the name of the format that a line seems to be in, such as "an assignment". It returns "" if the
+// line looks like a bare secret.
 func OtherFormat(line string) string {
 	for _, format := range otherFormats {
 		if format.looks.MatchString(line) {
@@ -42,7 +43,7 @@ func OtherFormat(line string) string {
 	return ""
 }
 
-// unexpanded is narrower than [CheckLiteral], because a random secret may contain anything.
+// unexpanded matches fewer values than [CheckLiteral] rejects, because a random secret may contain any characters.
 var unexpanded = regexp.MustCompile("^(\\$[A-Z_]+|\\$\\{.*\\}|\\$\\(.*\\)|`.* .*`|%[A-Z_]+%|\\{\\{.*\\}\\})$")
 
 // IsUnexpanded reports whether a secret is a variable or a command that should have been replaced by its value.

@@ -30,8 +30,8 @@ func Trim(text string) string {
 	return strings.TrimFunc(text, func(r rune) bool { return unicode.IsSpace(r) || unicode.Is(unicode.Cf, r) })
 }
 
-// CheckLiteral returns an error if a value that [Clean] has returned seems to be written for a shell.
-// That is a guess: a password may look the same. The error doesn't quote the value.
+// CheckLiteral returns an error if a value seems to be written for a shell, but no shell has expanded it. Pass the value
+// through [Clean] first. The check is a guess: a password may look the same. The error doesn't quote the value.
 func CheckLiteral(value string) error {
 	switch {
 	case variable.MatchString(value):

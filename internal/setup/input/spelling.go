@@ -5,8 +5,8 @@ import "strings"
 // maxTypos is how far a word may be from the one that was meant. Beyond that, it's another word.
 const maxTypos = 2
 
-// Closest returns the first of the words that typed is most likely a misspelling of, or "". Letter
-// case doesn't count.
+// Closest returns the word that typed is most likely a misspelling of, or "" if none is close. Of equally close words it
+// returns the first. It ignores letter case.
 func Closest(typed string, words ...string) (closest string) {
 	fewest := min(maxTypos, len(typed)/2) + 1
 	for _, word := range words {
@@ -14,7 +14,8 @@ func Closest(typed string, words ...string) (closest string) {
 			continue
 		}
 		if typos := Distance(strings.ToLower(typed), strings.ToLower(word)); typos < fewest {
-			closest, fewest = word, typos
+			closest = word
+			fewest = typos
 		}
 	}
 	return closest
@@ -22,10 +23,11 @@ func Closest(typed string, words ...string) (closest string) {
 
 // Distance returns the number of characters to insert, delete or replace to get from a to b.
 func Distance(a, b string) int {
-	row := make([]int, len(b)+1) // from the part of a so far to each start of b
+	row := make([]int, len(b)+1) // row[j] is the distance from a[:i] to b[:j]
 	for j := range row {
 		row[j] = j
 	}
+
 	for i := range len(a) {
 		diagonal := row[0]
 		row[0] = i + 1

@@ -24,15 +24,17 @@ func ReadText(path string) ([]byte, error) {
 }
 
 // Text returns the content of a text file in UTF-8, without byte order marks, and with \n at the end
-// of lines. It reads UTF-8, UTF-16 and UTF-32. Code pages can't be told apart, so their bytes stay as
-// they are; [CheckText] finds them. Text doesn't change data, but may return it.
+// of lines. It reads UTF-8, UTF-16 and UTF-32. Legacy code pages can't be told apart, so their bytes stay as
+// they are, and [CheckText] reports them. Text never modifies data, but its result may share data's memory.
 func Text(data []byte) []byte {
 	if wide := wideEncoding(data); wide != nil {
 		data, _ = wide.NewDecoder().Bytes(data) // never fails: invalid characters become U+FFFD
 	}
-	data = replace(data, bom, "") // files that were joined have several
+
+	data = replace(data, bom, "") // a file made by joining others has several
 	data = replace(data, "\r\r\n", "\n")
 	data = replace(data, "\r\n", "\n")
+
 	if !utf8.Valid(data) {
 		return data // in a binary secret, \r is just a byte
 	}
@@ -47,12 +49,13 @@ func replace(data []byte, old, with string) []byte {
 	return bytes.ReplaceAll(data, []byte(old), []byte(with))
 }
 
-// wideEncoding recognizes UTF-16 and UTF-32 by their zero bytes, because the byte order mark is
-// optional. It returns nil for anything else. All our formats are mostly ASCII.
+// wideEncoding recognizes UTF-16 and UTF-32, and returns nil for anything else. The byte order mark is optional, so
+// it looks for zero bytes. That works because all our file formats are mostly ASCII.
 func wideEncoding(data []byte) encoding.Encoding {
 	if len(data) < 4 || len(data)%2 != 0 || bytes.Count(data, []byte{0}) < len(data)/8 {
 		return nil
 	}
+
 	switch start := string(data[:2]); {
 	case start == "\x00\x00":
 		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)
@@ -66,12 +69,13 @@ func wideEncoding(data []byte) encoding.Encoding {
 	return nil
 }
 
-// CheckText returns the first line of a [Text] that isn't text, and why. The error doesn't quote it.
+// CheckText checks that a result of [Text] is valid UTF-8 without control characters. If not, it returns the number of
+// the first bad line, and an error that doesn't quote that line.
 func CheckText(text []byte) (line int, err error) {
 	for i := 0; i < len(text); {
 		r, size := utf8.DecodeRune(text[i:])
 		switch {
-		case r == 0 || r == utf8.RuneError && size == 1:
+		case r == 0 || (r == utf8.RuneError && size == 1):
 			return LineAt(text, i), fmt.Errorf("byte 0x%02X is not UTF-8 text; save the whole file as UTF-8", text[i])
 		case r < ' ' && r != '\n' && r != '\t' && r != '\r':
 			return LineAt(text, i), fmt.Errorf("control character %U; remove it", r)

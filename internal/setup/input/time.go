@@ -8,13 +8,13 @@ import (
 	"time"
 )
 
-// dateAndTime matches ISO 8601 and what programs print instead: a space for the T, no seconds, or UTC for the Z.
-// In a URL, an unescaped + arrives as a space.
+// dateAndTime matches ISO 8601, and the variants that programs print: a space for the T, no seconds, or UTC for the Z.
+// It also accepts a space for the + of a zone, because that's how an unescaped + in a URL arrives.
 var dateAndTime = regexp.MustCompile(`(?i)^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(:\d\d(?:[.,]\d+)?)? ?(?:Z|UTC|GMT|([-+ ])(\d\d):?(\d\d)?(?: UTC)?)?$`)
 
 // ParseTime reads a time from a flag or a query: a date, a month, a date with a time, a duration before now, or one of the
-// words now, today and yesterday. Without a zone, a time is in UTC. The error is a phrase that names these
-// choices, to follow "must be".
+// words now, today and yesterday. Without a zone, a time is in UTC. The error lists the accepted forms, and is worded
+// to follow "must be".
 func ParseTime(text string, now time.Time) (time.Time, error) {
 	text = Clean(text)
 	today := now.UTC().Truncate(24 * time.Hour)
@@ -26,11 +26,13 @@ func ParseTime(text string, now time.Time) (time.Time, error) {
 	case "yesterday":
 		return today.AddDate(0, 0, -1), nil
 	}
+
 	for _, layout := range []string{time.RFC3339, time.DateOnly, "2006-01"} {
 		if t, err := time.Parse(layout, asRFC3339(text)); err == nil {
 			return t, nil
 		}
 	}
+
 	ago, err := ParseDuration(strings.TrimSuffix(text, " ago"))
 	switch {
 	case err != nil:
@@ -47,6 +49,7 @@ func asRFC3339(text string) string {
 	if m == nil {
 		return text
 	}
+
 	zone := "Z"
 	if m[4] != "" {
 		zone = strings.Replace(m[4], " ", "+", 1) + m[5] + ":" + cmp.Or(m[6], "00")

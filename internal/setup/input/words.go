@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// DurationWords spells out the unit of a duration, like "6 minutes". People have meant months by "6m".
+// DurationWords spells out the unit of a duration, as in "6 minutes", because some people read "6m" as six months.
 func DurationWords(d time.Duration) string {
 	for _, unit := range []struct {
 		length time.Duration

@@ -16,7 +16,8 @@ func AuditLog(name string) (io.WriteCloser, error) {
 	case "stderr":
 		return nopCloser{os.Stderr}, nil
 	}
-	// Otherwise, opening a pipe would wait until something reads it.
+
+	// Without O_NONBLOCK, opening a named pipe would block until something reads it.
 	file, err := os.OpenFile(name, os.O_APPEND|os.O_CREATE|os.O_WRONLY|syscall.O_NONBLOCK, 0o600)
 	if errors.Is(err, syscall.ENXIO) {
 		return nil, fmt.Errorf("GATEWAY_AUDIT_LOG: nobody reads the pipe %s", name)

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// KeyURL returns nil without a URL.
+// KeyURL starts fetching the key set in GATEWAY_JWKS_URL. It returns nil if that isn't set.
 func KeyURL(settings configs.Settings, log *slog.Logger) (*auth.KeyURL, error) {
 	if !settings.JWKSURL.IsSet() {
 		return nil, nil
@@ -34,7 +34,7 @@ func Verifier(settings configs.Settings, keys *auth.KeyURL, issuers *auth.Issuer
 		Issuer:   settings.JWTIssuer,
 		Audience: settings.JWTAudience,
 	})
-	if err != nil && settings.JWKSFile != "" { // Load checks only its structure
+	if err != nil && settings.JWKSFile != "" { // configs.Load has checked only the file's structure, not its keys
 		return nil, fmt.Errorf("GATEWAY_JWKS_FILE: %s: %w", settings.JWKSFile, err)
 	}
 	return verifier, err
@@ -45,6 +45,7 @@ func CheckKeys(ctx context.Context, settings configs.Settings) error {
 	issuers := settings.Policy.Issuers()
 	ofIssuers := make([]error, len(issuers))
 	var fetches sync.WaitGroup
+
 	for i, issuer := range issuers {
 		fetches.Go(func() {
 			if err := issuer.CheckKeys(ctx); err != nil {
@@ -52,17 +53,20 @@ func CheckKeys(ctx context.Context, settings configs.Settings) error {
 			}
 		})
 	}
+
 	own := checkOwnKeys(ctx, settings)
 	fetches.Wait()
 	return errors.Join(own, errors.Join(ofIssuers...))
 }
 
-// checkOwnKeys gives the verifier sources without keys, as a gateway has them when it starts.
+// checkOwnKeys checks the keys that don't belong to an issuer. It gives the verifier a KeyURL or Issuers that have no
+// keys yet, just as a gateway does when it starts.
 func checkOwnKeys(ctx context.Context, settings configs.Settings) error {
 	if !settings.JWKSURL.IsSet() {
 		_, err := Verifier(settings, nil, new(auth.Issuers))
 		return err
 	}
+
 	_, err := Verifier(settings, new(auth.KeyURL), nil)
 	if fetched := auth.CheckKeyURL(ctx, string(settings.JWKSURL.Bytes())); fetched != nil {
 		err = errors.Join(err, fmt.Errorf("GATEWAY_JWKS_URL: %s: %w", settings.JWKSURL, fetched))

@@ -7,18 +7,18 @@ import (
 )
 
 const (
-	loggedFailures = 10 // in one period
+	loggedFailures = 10 // number of failures that are logged individually in one period
 	failurePeriod  = time.Minute
 )
 
-// Failures logs failed logins: the first of a minute one by one, and then their number. The zero value is ready, and
-// safe for concurrent use.
+// Failures logs failed logins. It logs the first ten of a minute individually, and then only the number of the rest.
+// The zero value is ready to use, and is safe for concurrent use.
 type Failures struct {
 	mu    sync.Mutex
-	count int // in this period; 0 between periods
+	count int // number of failures in this period; 0 between periods
 }
 
-// Log records a wrong password. It takes no user name, because people type their password there.
+// Log records a wrong password. It doesn't log the user name, because people sometimes type their password there.
 func (f *Failures) Log(log *slog.Logger, client string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()

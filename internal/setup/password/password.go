@@ -21,6 +21,7 @@ func Parse(file []byte) (passwords []string, err error) {
 	if line, err := input.CheckText(text); err != nil {
 		return nil, fmt.Errorf("line %d: %w", line, err)
 	}
+
 	for _, password := range lines(text) {
 		passwords = append(passwords, password)
 	}
@@ -31,7 +32,8 @@ func Parse(file []byte) (passwords []string, err error) {
 	return passwords, nil
 }
 
-// Warnings names the lines of a valid file that log in, but probably not as their author meant. They never quote it.
+// Warnings returns a warning for each line that works as a password, but probably not as its author meant. The file
+// must be valid. The warnings never quote it.
 func Warnings(file []byte) (warnings []string) {
 	const most = 20
 	for number, password := range lines(input.Text(file)) {
@@ -43,6 +45,7 @@ func Warnings(file []byte) (warnings []string) {
 	return warnings
 }
 
+// doubt returns why a password looks like a mistake, or "" if it doesn't.
 func doubt(password string) string {
 	switch format := input.OtherFormat(password); {
 	case format != "":
@@ -67,7 +70,7 @@ func lines(text []byte) iter.Seq2[int, string] {
 	}
 }
 
-// Set has the accepted passwords. Call Load first. It's safe for concurrent use.
+// Set holds the accepted passwords. Call Load before Accepts. It's safe for concurrent use.
 type Set struct {
 	Failures Failures
 

@@ -17,6 +17,7 @@ func Warnings(role auth.Kind, permissions []string) (warnings []string) {
 	if role != auth.ServiceRole && slices.Contains(permissions, manage) {
 		warnings = append(warnings, "only the role service_role can use locks")
 	}
+
 	for _, permission := range permissions {
 		subject, _, _ := strings.Cut(strings.ToLower(permission), ".")
 		isAboutLocks := subject == "lock" || subject == "locks" || strings.Contains(permission, manage) || input.Closest(permission, manage) != ""

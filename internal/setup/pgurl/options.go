@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// options has the driver's options. Where a value can be wrong, it says what to write.
+// options maps each of the driver's options to a description of its valid values. That's empty for options whose values
+// need no advice.
 var options = map[string]string{
 	"connect_timeout":      "a whole number of seconds, like connect_timeout=5",
 	"port":                 "a number from 1 to 65535",
@@ -32,7 +33,7 @@ func Spelling(name string) string {
 	return ""
 }
 
-// rejection finds the option in the driver's message about a value.
+// rejection extracts the option's name from the driver's message about an invalid value.
 var rejection = regexp.MustCompile(`(?:invalid|unknown|cannot parse) (\w+)|(\w+) (?:is invalid|too small)`)
 
 // ExplainValue rewrites the driver's message about an invalid value, so that it says what to write instead. It returns
@@ -58,8 +59,8 @@ var (
 	plainName   = regexp.MustCompile(`^[A-Za-z][\w-]{0,39}$`)
 )
 
-// optionMistake describes the first option that isn't NAME=VALUE. What follows a password may be a part of it, so there
-// it only names options that it knows.
+// optionMistake describes the first option that isn't a valid NAME=VALUE. Text after a password option may be part of
+// the password, so in that position only known options are named.
 func optionMistake(query string) string {
 	afterPassword := false
 	for pair := range strings.SplitSeq(query, "&") {

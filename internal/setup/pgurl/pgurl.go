@@ -8,14 +8,14 @@ import (
 	"strings"
 )
 
-// net/url rejects lists of hosts, and the path of a socket as a host.
+// URLs are matched with regular expressions, because net/url rejects a list of hosts, and a socket's path as the host.
 const (
 	host   = `(?:\[[\w:.%]+\]|[\w.%-]*)(?::\d+)?`
 	option = `[\w.]+=[^&=@]*`
 )
 
-// An "@" in an unexpected place usually means that the password contains "/", "?" or "@". Then a part of the password
-// would be taken for the host or the database, and appear in errors.
+// shape matches a valid URL. It allows only one "@", because another usually means that the password contains "/", "?"
+// or "@". A part of the password would then be taken for the host or the database, and appear in errors.
 var shape = regexp.MustCompile(`^(postgres(?:ql)?://)(?:[^@/?]*@)?(` + host + `(?:,` + host + `)*(?:/[^@/?&=]*)?)(?:\?(?:` + option + `(?:&|$))*)?$`)
 
 // Redact returns a URL without its user, password and options, or an error that doesn't quote it.
@@ -28,7 +28,7 @@ func Redact(url string) (string, error) {
 	return parts[1] + parts[2], nil
 }
 
-// cause names the mistake in an invalid URL, if mending that one makes it valid.
+// cause names the mistake in an invalid URL, if correcting that one mistake makes it valid. Otherwise it returns "".
 func cause(url string) string {
 	start, query, hasQuery := strings.Cut(url, "?")
 	for _, mistake := range []struct {
@@ -43,6 +43,7 @@ func cause(url string) string {
 			return ": " + mistake.text
 		}
 	}
+
 	if hasQuery && shape.MatchString(start) && !strings.Contains(query, "@") {
 		return ": " + optionMistake(query)
 	}
