@@ -43,6 +43,7 @@ func TestSlots_RunWaitsForOne(t *testing.T) {
 	if list := call(t, c.locking(), "", "locks").stdout; !regexp.MustCompile(`WAITING\nbuild.slot-1 .* 1\nbuild.slot-2 .* 1\n$`).MatchString(list) {
 		t.Errorf("gateway locks prints:\n%s", list)
 	}
+	g.wantAdmin("/projects/"+project.String()+"/locks/build.slot-1", http.StatusOK, "Waiting clients")
 	c.release("build.slot-2", second).want(http.StatusNoContent, "")
 	run.wantExit(0, "waiting")
 	if got := run.stdout.String(); got != "2 build.slot-2\n" {

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-const maxRefusedClients = 10 // that a page lists
+const maxRefusedClients = 10 // A page lists no more than these.
 
 // requester is the sender of a request for a lock.
 type requester struct{ Name, KeyID, Client string }

@@ -42,7 +42,7 @@ const (
 type tally struct {
 	sent, restored, conflicts uint64
 	omitted                   uint64 // releases for which Redis had no memory
-	releaseBytes              int64  // of the releases that were sent so far
+	releaseBytes              int64  // size of the releases that were sent so far
 }
 
 // restore puts back the changes that the primary may have lost.

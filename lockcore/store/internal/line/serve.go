@@ -146,6 +146,7 @@ func (t *turn) leaves() bool { return t.command.Poll.Gateway != 0 && t.command.O
 func (t *turn) choose() (int, lockcore.State, lockcore.Command) {
 	state := lockcore.State{LastFencingToken: t.LastFencingToken, Leases: t.Held}
 	chosen, step := 0, t.command
+
 	switch {
 	case t.leaves():
 		t.leave()
@@ -161,6 +162,7 @@ func (t *turn) choose() (int, lockcore.State, lockcore.Command) {
 	case step.Op == lockcore.Acquire && step.Slots > 0:
 		chosen, step.Waiting = t.pick()
 	}
+
 	state.Lease = t.Leases[chosen]
 	if t.report.Claimed {
 		state.Lease = lapsed(state.Lease, t.now)
@@ -180,6 +182,7 @@ func (t *turn) pick() (int, lockcore.Waiting) {
 		t.report.Claimed = true
 		return i, lockcore.First
 	}
+
 	inFront := dealer{line: &t.line, ms: t.ms}
 	soonest := 0
 	for i, lease := range t.Leases {

@@ -1,0 +1,30 @@
+package e2e
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestRecovery_FailureIsInTheListOfProblems(t *testing.T) {
+	t.Parallel()
+	server := startRedis(t)
+	redis := func(command ...any) {
+		if err := server.Client(t).Do(t.Context(), command...).Err(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	redis("acl", "setuser", "gateway", "on", "nopass", "~*", "&*", "+@all", "-script")
+	g := start(t, settings{"GATEWAY_STORE": "redis://gateway:any@" + server.Addr})
+	g.client(t, uuid.New()).acquire("key", uuid.New(), 600).granted(http.StatusCreated)
+
+	redis("flushall")
+	testkit.Eventually(t, "/readyz names the problem", func() bool {
+		_, body := g.adminGet("/readyz")
+		return strings.Contains(body, "leases can't be put back")
+	})
+}
