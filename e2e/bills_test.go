@@ -196,6 +196,20 @@ func TestBills_CountBesideThePreviousRelease(t *testing.T) {
 	}
 }
 
+func TestBills_RememberACrashOfThePreviousRelease(t *testing.T) {
+	t.Parallel()
+	server := startRedis(t)
+	client := server.Client(t)
+	row := fmt.Sprintf(`{"name":"old-1","version":"215a077","reported_at":%q}`, time.Now().Add(-2*time.Hour).Format(time.RFC3339))
+	client.HSet(t.Context(), "{audit}{lists}:gateways", "all/old", row)
+
+	g := start(t, settings{"GATEWAY_STORE": server.URL()})
+	testkit.Eventually(t, "it has left the list", func() bool { return !client.HExists(t.Context(), "{audit}{lists}:gateways", "all/old").Val() })
+	if r := call(t, nil, "", "usage", "--admin", g.admin, "--since", "1d"); !strings.Contains(r.stderr, "Gateway old-1 has crashed") {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestBills_NameAKilledGateway(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()

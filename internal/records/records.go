@@ -67,6 +67,7 @@ func Open(config Config) (*Records, error) {
 		if stored, err = config.Keeper.OpenHistory(config.Retention); err != nil {
 			return nil, fmt.Errorf("GATEWAY_AUDIT_HISTORY: %w", err)
 		}
+		history.SetLogger(stored, config.Logger)
 		r.History = auditlog.Shared(stored, build.Instance(), config.Logger)
 	}
 	config.Metrics.MustRegister(telemetry.NewHistory(r.History), telemetry.NewHistoryReach(r.History))
@@ -109,21 +110,26 @@ func (r *Records) startUsage(rows history.Rows) {
 	r.config.Metrics.MustRegister(telemetry.NewUsage(r.Usage, nameOf)...)
 }
 
-// silentGateways returns the gateways that have stopped reporting.
+// silentGateways returns the gateways of an older release that have stopped reporting.
 func (r *Records) silentGateways(ctx context.Context) (silent []usage.Silence, err error) {
-	all, err := r.Fleet.List(ctx)
-	for _, other := range all {
-		if other.Silent {
-			silent = append(silent, usage.Silence{Gateway: other.Name, LastReport: other.Reported})
-		}
+	older, err := r.Fleet.SilentWithoutHeartbeat(ctx)
+	for _, g := range older {
+		silent = append(silent, silenceOf(g))
 	}
 	return silent, err
+}
+
+func silenceOf(g fleet.Gateway) usage.Silence {
+	return usage.Silence{Gateway: g.Name, LastReport: g.Reported}
 }
 
 // JoinFleet starts reporting this gateway to the others. It's a step of its own, because describe needs all parts of
 // the gateway, and some of those need the records.
 func (r *Records) JoinFleet(describe func() fleet.Gateway) {
-	r.Fleet = fleet.Start(fleet.Config{Lists: r.lists, Private: !r.Shared, Describe: describe, Logger: r.config.Logger})
+	r.Fleet = fleet.Start(fleet.Config{
+		Lists: r.lists, Private: !r.Shared, Describe: describe, Logger: r.config.Logger,
+		Forget: func(ctx context.Context, g fleet.Gateway) error { return silenceOf(g).Store(ctx, r.lists) },
+	})
 }
 
 // Problems returns what is wrong with the records at the moment. It does no I/O.
