@@ -227,7 +227,8 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 func untilUsageHas(t *testing.T, g *gateway, requests int64) {
 	t.Helper()
 	for range maxWait / time.Second {
-		if g.usageTotal(t, "--since", "2d").All() >= requests {
+		r := call(t, nil, "", "usage", "--admin", g.admin) // until then, it may say that sums still wait
+		if !strings.Contains(r.stderr, "still wait") && g.usageTotal(t, "--since", "2d").All() >= requests {
 			return
 		}
 		time.Sleep(time.Second)
