@@ -10,10 +10,25 @@ import (
 // logs the sums that may be missing.
 func (m *Meter) Close(ctx context.Context) {
 	m.stop()
-	<-m.stopped
-	m.turn <- struct{}{}
-	defer func() { <-m.turn }()
+	m.mu.Lock()
+	m.closing = true
+	m.mu.Unlock()
 
+	select {
+	case <-m.stopped:
+		m.turn <- struct{}{}
+		defer func() { <-m.turn }()
+		m.finish(ctx)
+	case <-ctx.Done(): // a call to a frozen Redis can't be interrupted, and the process is about to exit
+		m.mu.Lock()
+		unconfirmed := m.unconfirmed
+		m.mu.Unlock()
+		m.logUnwritten(unconfirmed, ctx.Err())
+	}
+}
+
+// finish writes the last sums, or logs them.
+func (m *Meter) finish(ctx context.Context) {
 	if !m.pulse.sent && !m.hasUnwritten() {
 		return
 	}
@@ -27,11 +42,21 @@ func (m *Meter) Close(ctx context.Context) {
 			err = m.writeLast(ctx)
 		}
 	}
-	if err == nil {
-		return
+	if err != nil {
+		m.logUnwritten(m.queue.waiting(), err)
 	}
+}
 
-	unwritten := slices.Concat(m.queue.waiting(), m.takeOpen().entries())
+func (m *Meter) noteUnconfirmed() {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.unconfirmed = slices.Clone(m.queue.waiting())
+}
+
+// logUnwritten logs the entries that wait in the queue, and the open sums.
+func (m *Meter) logUnwritten(waiting []queued, err error) {
+	unwritten := slices.Concat(waiting, m.takeOpen().entries())
+	unwritten = slices.DeleteFunc(unwritten, func(e queued) bool { return e.Counts == Counts{} }) // these have only callers
 	if len(unwritten) == 0 {
 		m.config.Logger.Warn("the store wasn't told that this gateway's usage is written, so answers will say that some may be missing", "error", err)
 		return

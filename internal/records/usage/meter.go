@@ -58,6 +58,8 @@ type Meter struct {
 	dropped       int64               // requests since the start
 	written       time.Time           // all that was counted before is stored, or in a stored gap
 	reads, writes outcomes
+	closing       bool     // no callers are held back
+	unconfirmed   []queued // the waiting entries of the queue, for a Close that can't wait for a write
 
 	turn     chan struct{} // is held while the following are used
 	queue    queue
@@ -199,6 +201,7 @@ func (m *Meter) writeSums(ctx context.Context) error {
 	if err == nil {
 		taken = time.Now()
 		m.queue.push(m.takeOpen().entries(), taken)
+		m.noteUnconfirmed()
 		err = m.confirmAndDrain(ctx)
 	}
 	if err := cmp.Or(err, m.storeGaps(ctx)); err != nil { // a full Redis still accepts gaps
@@ -217,11 +220,17 @@ func (m *Meter) hasUnwritten() bool {
 	return len(m.queue.waiting()) > 0 || len(m.open.sums) > 0 || len(m.gaps) > 0
 }
 
+// takeOpen returns the sums that are due to be written.
 func (m *Meter) takeOpen() *tally {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	taken := m.open
-	m.open = newTally()
+	if m.closing {
+		m.open = newTally()
+	} else {
+		m.open = taken.holdCallersBack(time.Now())
+	}
 	return taken
 }
 
@@ -259,6 +268,7 @@ func (m *Meter) writeBatch(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	m.noteUnconfirmed()
 	m.keeping.noteWritten(b, m.queue.base+int64(m.queue.written)-written)
 	if !lostFrom.IsZero() {
 		m.noteLoss(lostFrom, time.Now())

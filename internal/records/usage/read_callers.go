@@ -40,6 +40,9 @@ func (g *byCaller) add(_ Period, e Entry) {
 	if partial {
 		p.partialHours++
 	}
+
+	// If the list wasn't cut, what it lacks is still held back by a gateway, or was lost with one.
+	isCut := len(e.Callers) == TopCallers || len(e.Callers) >= OpenCallers
 	for _, c := range e.Callers {
 		total := p.callers[c.Caller]
 		if total == nil {
@@ -48,7 +51,7 @@ func (g *byCaller) add(_ Period, e Entry) {
 			g.callers++
 		}
 		total.Add(c.Counts)
-		if partial && c.Missed == 0 && e.Unlisted == 0 {
+		if partial && isCut && c.Missed == 0 && e.Unlisted == 0 {
 			total.exactIn++
 		}
 	}

@@ -59,8 +59,9 @@ func (r Request) sums() (s Sums) {
 
 // tally adds up requests in bounded memory.
 type tally struct {
-	sums    map[projectHour]*openSums
-	callers int // in all sums
+	sums     map[projectHour]*openSums
+	callers  int    // in all sums
+	dueGroup uint32 // the group of projects whose callers are written next
 }
 
 type projectHour struct {

@@ -1,0 +1,60 @@
+package usage
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+func TestMeter_WritesTheCallersOfManyProjectsOnceAMinute(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const projects = 1200
+		storage := InMemory()
+		m := Start(Config{Storage: storage})
+		addToEach := func() {
+			for i := range projects {
+				m.Add(Request{Time: time.Now(), Project: uuid.UUID{1, byte(i), byte(i >> 8)}, Caller: ada})
+			}
+		}
+		stored := func() (requests, listed int64, estimates int) {
+			callers := byCaller{projects: map[uuid.UUID]*projectCallers{}}
+			if err := storage.Read(t.Context(), Selection{Periods: []Period{Hour.At(time.Now())}, Callers: true}, callers.add); err != nil {
+				t.Fatal(err)
+			}
+			for _, row := range callers.rows() {
+				requests += row.Requests
+				if row.Caller == ada {
+					listed += row.Requests
+				}
+				if row.Caller == ada && row.Estimate {
+					estimates++
+				}
+			}
+			return requests, listed, estimates
+		}
+
+		addToEach()
+		sleep(writeInterval)
+		if requests, listed, _ := stored(); requests != projects || listed == 0 || listed > projects/6 {
+			t.Errorf("after one write: %d requests, %d of them with their caller", requests, listed)
+		}
+
+		sleep(time.Minute - writeInterval)
+		if requests, listed, estimates := stored(); requests != projects || listed != projects || estimates != 0 {
+			t.Errorf("after a minute: %d requests, %d of them with their caller, %d estimates", requests, listed, estimates)
+		}
+
+		addToEach()
+		sleep(writeInterval)
+		if requests, listed, estimates := stored(); int64(estimates) != requests-listed || estimates == 0 {
+			t.Errorf("%d callers are late, but %d are marked as estimates", requests-listed, estimates)
+		}
+
+		m.Close(t.Context())
+		if requests, listed, _ := stored(); requests != 2*projects || listed != requests {
+			t.Errorf("after the stop: %d requests, %d of them with their caller", requests, listed)
+		}
+	})
+}
