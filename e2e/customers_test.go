@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"net/http/httptest"
 	"regexp"
 	"strings"
 	"testing"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 func TestCustomers_RemovalEndsEverythingAtBothGateways(t *testing.T) {
@@ -104,4 +106,32 @@ func startWaiting(t *testing.T, c *client, key string) <-chan response {
 		return regexp.MustCompile(`{operation="acquire",verdict="lock_held"} [1-9]`).MatchString(metrics)
 	})
 	return ended
+}
+
+// TestCustomers_PathOfTheManual runs all commands of docs/customers.md in one shell, with other ports.
+func TestCustomers_PathOfTheManual(t *testing.T) {
+	t.Parallel()
+	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	defer api.Close()
+	public, admin := redistest.FreeAddr(t), redistest.FreeAddr(t)
+
+	script := strings.Join(codeBlocks(t, "../docs/customers.md", "sh"), "")
+	script = strings.NewReplacer(
+		"http://127.0.0.1:3000", api.URL, "127.0.0.1:8080", public, "127.0.0.1:9090", admin, " && sleep 3", " && untilLoaded",
+	).Replace(script)
+
+	// A comment says what its command prints. A status is right at once, but lists may need some seconds.
+	checks := regexp.MustCompile(`(?m)^(.*?) +# (.*)$`)
+	if n := len(checks.FindAllString(script, -1)); n < 15 {
+		t.Fatalf("only %d commands say what they print", n)
+	}
+	script = regexp.MustCompile(`(?m)^(status .*?) +# (.*)$`).ReplaceAllString(script, `$1 | grep $2`)
+	script = checks.ReplaceAllString(script, `until $1 | grep -F -- '$2'; do sleep 1; done`)
+
+	untilLoaded := `untilLoaded() {
+		[ -e gateway.log ] || return 0
+		until curl -s http://` + admin + `/policy | grep -q "$(openssl dgst -sha256 -r policy.yaml | cut -c1-12)"; do sleep 0.3; done
+	}
+	`
+	runShell(t, untilLoaded+script, "GATEWAY_ADDR="+public, "GATEWAY_ADMIN_ADDR="+admin, "GATEWAY_STORE_TIMEOUT=20s")
 }

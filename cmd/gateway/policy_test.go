@@ -84,6 +84,23 @@ func TestPolicyExplain_SaysWhetherACredentialGetsIn(t *testing.T) {
 	}
 }
 
+func TestPolicyExplain_SaysWhyAProjectIsDenied(t *testing.T) {
+	environ := map[string]string{"GATEWAY_JWT_SECRET": strings.Repeat("k", 32), "GATEWAY_UPSTREAM": "http://api"}
+	key, err := auth.Mint([]byte(environ["GATEWAY_JWT_SECRET"]), auth.Grant{Kind: auth.ServiceRole, Project: devProject})
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for text, wants := range map[string][]string{
+		"unlisted_projects: deny":                                     {"It gets 403, by unlisted_projects.", "because unlisted_projects is deny"},
+		"projects: {" + devProject.String() + ": {suspended: fully}}": {"It gets 403, by its project in line 1.", "suspended fully"},
+	} {
+		environ["GATEWAY_POLICY_FILE"] = writePolicy(t, text)
+		wantTexts(t, printed(t, environ, key, "policy", "explain", environ["GATEWAY_POLICY_FILE"], "--path", "/a", "--credential", "-"), wants...)
+		wantTexts(t, printed(t, environ, key, "key", "inspect"), `"can_manage_locks": false`, `"project_denied": true`)
+	}
+}
+
 func TestPolicyCheck_SaysWhatItRead(t *testing.T) {
 	file := writePolicy(t, `routes:
   /hooks: {auth: off}

@@ -11,7 +11,7 @@ import (
 
 const (
 	minutesPerDay   = 24 * 60
-	minutesPerMonth = 31 * minutesPerDay // in the longest month
+	minutesPerMonth = 31 * minutesPerDay // the longest month has 31 days
 )
 
 // level is a project, a plan or the default that sets limits.

@@ -27,7 +27,7 @@ type Advice struct {
 	Hit
 	Value, Source string     // as in policy.Explanation
 	Plan          *PlanOffer // nil if no plan fits
-	Suggested     int64      // for a limit of the project's own; 0 if the limit has been removed since
+	Suggested     int64      // value for a limit of the project's own; 0 if the limit has been removed since
 	IsOwn         bool       // the project's entry sets the limit
 	IsPerCaller   bool       // the limit is for one user or visitor
 	Edit          PolicyEdit
@@ -62,6 +62,10 @@ func hitsIn(byHour []usage.Row, period Period) (hits []Hit) {
 
 // advise returns the advice for each limit that the project has hit in the page's period.
 func (c *Console) advise(data *projectData) (all []Advice) {
+	if data.Policy.Denied { // no limit helps, and a new entry would let a removed customer back in
+		return nil
+	}
+
 	hits := data.Usage.hits
 	addIfNew := func(field string) {
 		if !data.Usage.Chosen && !slices.ContainsFunc(hits, func(h Hit) bool { return h.Field == field }) {
@@ -77,6 +81,7 @@ func (c *Console) advise(data *projectData) (all []Advice) {
 	if len(hits) == 0 {
 		return nil
 	}
+
 	text, err := input.ReadText(data.PolicyFile)
 	canEdit := err == nil || data.PolicyFile == ""
 	for _, hit := range hits {

@@ -37,10 +37,11 @@ plans:
 
 func TestProject_SaysWhyItIsRefused(t *testing.T) {
 	f := newFixture(t)
+	f.use(time.Now(), ada, usage.Refused, usage.LocksPerMinute, 1)
 	for text, want := range map[string][]string{
-		"unlisted_projects: deny":                                     {"isn't listed", "all its requests get a 403"},
+		"unlisted_projects: deny":                                     {"isn't listed", "all its requests get a 403", "!was hit"},
 		"projects: {" + f.project.String() + ": {suspended: fully}}":  {"is suspended", "all its requests get a 403"},
-		"projects: {" + f.project.String() + ": {suspended: partly}}": {"is suspended", "still forwarded"},
+		"projects: {" + f.project.String() + ": {suspended: partly}}": {"is suspended", "still forwarded", "was hit"},
 	} {
 		f.setPolicy(text)
 		f.wantOrder(projectPath(f.project), want...)
