@@ -182,7 +182,8 @@ func (p *pace) add(n int) error {
 	}
 
 	slow := p.bytes < int(minRate*p.limit.Seconds())
-	p.waited, p.bytes = 0, 0
+	p.waited = 0
+	p.bytes = 0
 	if slow {
 		return os.ErrDeadlineExceeded
 	}

@@ -61,7 +61,8 @@ func (t *TopProjects) Set(project uuid.UUID, name string, value float64) {
 			least, lowest := project, value
 			for id, p := range t.top {
 				if p.value < lowest {
-					least, lowest = id, p.value
+					least = id
+					lowest = p.value
 				}
 			}
 			if least == project {

@@ -7,7 +7,7 @@ import (
 	"net"
 )
 
-// Witness is told that a request may have reached the other side.
+// Witness is notified when any part of a request has been written, and so may have reached the other side.
 type Witness interface{ MarkSent() }
 
 // ErrNotQuiet is returned if the other side has closed the connection, or sent unsolicited data.
