@@ -21,10 +21,10 @@ var quotas = [...]struct{ name, code, requests string }{
 
 // quotaScope says whose requests a limit counts, and for how long.
 type quotaScope struct {
-	name    string // in the header RateLimit; empty for the name of the project's quota
+	name    string // name in the header RateLimit; if it's empty, the project's quota has its counter's name
 	seconds string // length of its window
-	who     string // in a refusal
-	period  string // likewise
+	who     string // subject of a refusal
+	period  string // name of the window in a refusal
 }
 
 var (

@@ -24,7 +24,7 @@ type block struct {
 // reply is a decision of the store, with the times of its call on the gateway's clock.
 type reply struct {
 	sent, received time.Time
-	at             time.Time // on the store's clock
+	at             time.Time // time of the decision on the store's clock
 	quota          ratelimit.Result
 }
 
@@ -34,7 +34,7 @@ func (r reply) isAfter(other reply) bool {
 	if !r.sent.Before(other.received) {
 		return true
 	}
-	if r.at.Equal(other.at) { // in one transaction
+	if r.at.Equal(other.at) { // both were decided in one transaction
 		return r.quota.Used > other.quota.Used
 	}
 	return r.at.After(other.at)

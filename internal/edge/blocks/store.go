@@ -11,18 +11,18 @@ import (
 )
 
 const (
-	lifetime  = time.Second // of a block, from its last refill
+	lifetime  = time.Second // time from a block's last refill to its return
 	maxBlocks = 10_000      // the requests of further projects go to the store
 )
 
 // Store wraps a store, and decides forwarded requests from blocks where it can.
 type Store struct {
 	store.Store
-	timeout  time.Duration // for returning one block
+	timeout  time.Duration // time limit for returning one block
 	admitted func()
 
 	mu      sync.Mutex                  // also guards the blocks themselves
-	blocks  map[ratelimit.Charge]*block // by the whole charge, so a changed limit applies at once
+	blocks  map[ratelimit.Charge]*block // the key is the whole charge, so a changed limit applies at once
 	closed  bool
 	returns sync.WaitGroup
 }

@@ -14,8 +14,8 @@ const maxDayCallers = 1_000_000
 // days are today's counts of callers. Like those of the minute, they're only in memory.
 type days struct {
 	start   time.Time
-	counts  map[uuid.UUID]map[uuid.UUID]int64 // by project, then by caller
-	callers int                               // of all projects
+	counts  map[uuid.UUID]map[uuid.UUID]int64 // requests of each caller of each project
+	callers int                               // number of callers in all projects
 }
 
 // get returns the day of a request's caller. It drops the counts of another day.

@@ -58,7 +58,7 @@ func testDay(t *testing.T, g *gateways) {
 	const lastMoment = 24*time.Hour - time.Microsecond
 	for _, c := range []struct {
 		name     string
-		at       time.Duration // since midnight
+		at       time.Duration // time since midnight
 		caller   uuid.UUID
 		limits   perQuota
 		admitted bool
@@ -104,7 +104,7 @@ func testDay(t *testing.T, g *gateways) {
 func testParallelDays(t *testing.T, g *gateways) {
 	callers := [...]uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
 	for _, c := range []struct {
-		at   time.Duration // since midnight
+		at   time.Duration // time since midnight
 		want int64         // admitted for each caller
 	}{
 		{-time.Minute - time.Microsecond, 5},
