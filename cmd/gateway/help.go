@@ -44,6 +44,9 @@ var (
 		{Name: "GATEWAY_*", Meaning: "all other settings: see docs/configuration.md, or man gateway"},
 		{Name: "OTEL_*", Meaning: "where to send traces"},
 	})
+	serveVariables = slices.Concat(serverVariables, []cli.Variable{
+		{Name: "NOTIFY_SOCKET", Meaning: "where to report that it's ready; systemd sets it"},
+	})
 
 	storeVariable  = cli.Variable{Name: "GATEWAY_STORE", Meaning: "where locks are stored: a bolt://, redis:// or postgres:// URL"}
 	policyVariable = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with quotas, routes, issuers and revoked keys"}
@@ -76,7 +79,7 @@ var commandHelp = map[string]cli.Help{
 	"jobs forget": {Example: "gateway jobs forget nightly-report", Reads: clientVariables},
 	"audit":       {Example: "gateway audit --project billing --status 429 --since 2h", Reads: adminVariables},
 	"usage":       {Example: "gateway usage --month last --csv", Reads: adminVariables},
-	"serve":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway serve", Reads: serverVariables},
+	"serve":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway serve", Reads: serveVariables},
 	"check":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway check --strict", Reads: serverVariables},
 
 	"policy check": {Example: "gateway policy check --strict policy.yaml", Reads: routeVariables},
