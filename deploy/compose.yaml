@@ -3,7 +3,7 @@
 #   (umask 077 && echo "GATEWAY_JWT_SECRET=$(openssl rand -base64 48)" > .env)
 #   docker compose up --build --detach
 #   docker compose exec gateway /gateway key create --project 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11
-#   docker compose exec gateway /gateway check --strict
+#   docker compose exec gateway /gateway check
 #
 # The gateway listens on http://127.0.0.1:8080. It serves /locks/... itself and forwards everything else
 # to the API, which echoes its requests. The console is at http://127.0.0.1:9090.
