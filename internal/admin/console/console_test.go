@@ -345,7 +345,7 @@ func TestPages_UnderPathPrefix(t *testing.T) {
 		f.want(seen[i], http.StatusOK)
 		for _, link := range links.FindAllStringSubmatch(f.do(http.MethodGet, seen[i], "").Body.String(), -1) {
 			path, _, _ := strings.Cut(html.UnescapeString(link[1]), "#")
-			if !strings.HasSuffix(seen[i], ".js") && !slices.Contains(seen, path) {
+			if path != "" && !strings.HasSuffix(seen[i], ".js") && !slices.Contains(seen, path) {
 				seen = append(seen, path)
 			}
 		}

@@ -42,12 +42,25 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	})
 	all.Wait()
 
-	data.Trouble = slices.Concat(data.Fleet.trouble(), c.recoveries(), c.troubledJobs(), atLimit)
+	data.Trouble = slices.Concat(data.Fleet.trouble(), c.recoveries(), c.troubledJobs(), atLimit, data.unreadSources())
+	slices.SortStableFunc(data.Trouble, func(a, b Trouble) int { return compareBool(b.Bad, a.Bad) }) // a phone shows only the first
 	data.StoreListed = slices.ContainsFunc(data.Trouble, func(t Trouble) bool { return t.Title == sentence(health.StoreUnavailable) })
 	data.MoreRows = data.More || data.Elsewhere || len(data.Rows) > overviewLocks
 	data.Rows = data.Rows[:min(len(data.Rows), overviewLocks)]
 	data.Done = data.Done[:min(len(data.Done), overviewLocks)]
 	c.render(w, r, http.StatusOK, "overview", data)
+}
+
+// unreadSources returns an entry for each source of the overview that can't be read.
+func (data *overviewData) unreadSources() (all []Trouble) {
+	if err := data.History.Problem; err != nil {
+		text := "It only knows the latest requests at this gateway: " + err.Error()
+		all = append(all, Trouble{Kind: "Console", Title: "This page is incomplete", Text: text})
+	}
+	if err := data.Fleet.Problem; err != nil {
+		all = append(all, Trouble{Kind: "Console", Title: "Trouble at other gateways may be missing", Text: err.Error()})
+	}
+	return all
 }
 
 func (data *overviewData) readTraffic(ctx context.Context) {

@@ -10,12 +10,30 @@ let paused = false
 const isBusy = () => paused || document.hidden || document.querySelector(':popover-open') || isTextSelected(getSelection())
 const isTextSelected = selection => !selection.isCollapsed && selection.anchorNode.parentElement?.closest('[data-live]')
 
+/**
+ * Replaces the content of a part. The focus moves to the same link or button in the new content.
+ * @param {Element} part
+ * @param {Element} fresh
+ */
 function replace(part, fresh) {
-  const focused = part.contains(document.activeElement) ? document.activeElement : null
-  const selector = focused && `${focused.localName}[${focused.hasAttribute('href') ? `href="${CSS.escape(focused.getAttribute('href'))}"` : 'popovertarget'}]`
+  const focused = document.activeElement
+  const position = lookalikes(part, focused).indexOf(focused)
+
   part.replaceChildren(...fresh.childNodes)
-  part.querySelectorAll('[data-copy]').forEach(addCopyButton)
-  if (selector) part.querySelector(selector)?.focus({ preventScroll: true })
+  enhance(part)
+
+  lookalikes(part, focused)[position]?.focus({ preventScroll: true })
+}
+
+/**
+ * Returns the elements in a part that have the same tag and the same target as a given one.
+ * @param {Element} part
+ * @param {Element} element
+ * @returns {Element[]}
+ */
+function lookalikes(part, element) {
+  const withSameTag = [...part.querySelectorAll(element.localName)]
+  return withSameTag.filter(other => other.getAttribute('href') === element.getAttribute('href'))
 }
 
 async function refresh() {
@@ -67,4 +85,45 @@ function addCopyButton(text) {
   frame.append(text, button)
 }
 
-document.querySelectorAll('[data-copy]').forEach(addCopyButton)
+/**
+ * Makes a chart one stop for the Tab key. The arrow keys, Home and End move among the bars that are links.
+ * @param {Element} chart
+ */
+function addArrowKeys(chart) {
+  const bars = [...chart.querySelectorAll('a')]
+  if (bars.length === 0) return
+
+  const makeTabStop = stop => bars.forEach(bar => { bar.tabIndex = bar === stop ? 0 : -1 })
+  makeTabStop(chart.querySelector('.selected a') ?? bars.at(-1))
+
+  // Browsers show a bar's tooltip only to a mouse, so the caption repeats it.
+  const caption = document.createElement('span')
+  caption.className = 'focused'
+  chart.querySelector('figcaption').append(caption)
+  chart.addEventListener('focusin', ({ target }) => {
+    makeTabStop(target)
+    caption.textContent = `${target.textContent}. Use ← and → for other bars.`
+  })
+
+  chart.addEventListener('keydown', event => {
+    if (event.altKey || event.ctrlKey || event.metaKey) return // the browser's own shortcuts
+
+    const current = bars.indexOf(event.target)
+    const next = { ArrowLeft: current - 1, ArrowRight: current + 1, Home: 0, End: bars.length - 1 }[event.key]
+    if (next === undefined) return
+
+    event.preventDefault()
+    bars[next]?.focus()
+  })
+}
+
+/**
+ * Adds the features that need JavaScript to new content.
+ * @param {ParentNode} content
+ */
+function enhance(content) {
+  content.querySelectorAll('[data-copy]').forEach(addCopyButton)
+  content.querySelectorAll('.chart').forEach(addArrowKeys)
+}
+
+enhance(document)
