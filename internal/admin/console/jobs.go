@@ -50,28 +50,28 @@ type jobData struct {
 }
 
 func (c *Console) jobs(w http.ResponseWriter, r *http.Request) {
-	c.render(w, r, http.StatusOK, "jobs", c.readJobs(r.Context(), uuid.Nil, ""))
+	data := c.readJobs(r.Context(), uuid.Nil, maxJobs, func(all []jobs.Row) []jobs.Row { return all })
+	c.render(w, r, http.StatusOK, "jobs", data)
 }
 
-// readJobs reads the jobs of all projects, or the one with a name in a project.
-func (c *Console) readJobs(ctx context.Context, project uuid.UUID, name string) (data jobsData) {
+// readJobs reads the jobs of a project, or of all projects for uuid.Nil. It returns those that choose returns, up to a
+// limit. choose must not change its argument, which is cached.
+func (c *Console) readJobs(ctx context.Context, project uuid.UUID, limit int, choose func([]jobs.Row) []jobs.Row) (data jobsData) {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
-	rows, err := c.jobRows.get(project, func() ([]jobs.Row, error) { return c.Jobs.List(ctx, project) })
+
+	all, err := c.jobRows.get(project, func() ([]jobs.Row, error) { return c.Jobs.List(ctx, project) })
 	if errors.Is(err, jobs.ErrLocksUnread) {
 		data.LocksProblem = err
 	} else {
 		data.Problem = err
 	}
 
-	for _, row := range rows {
-		switch {
-		case name != "" && row.Name != name:
-		case len(data.Rows) == maxJobs:
-			data.More++
-		default:
-			data.Rows = append(data.Rows, JobRow{row, c.named(row.Project)})
-		}
+	chosen := choose(all)
+	shown := min(len(chosen), limit)
+	data.More = len(chosen) - shown
+	for _, row := range chosen[:shown] {
+		data.Rows = append(data.Rows, JobRow{row, c.named(row.Project)})
 	}
 	return data
 }
@@ -83,7 +83,9 @@ func (c *Console) job(w http.ResponseWriter, r *http.Request) {
 	}
 	ctx := r.Context()
 	data := jobData{Project: c.named(project), Name: r.PathValue("name"), History: c.history()}
-	data.jobsData = c.readJobs(ctx, project, data.Name)
+	data.jobsData = c.readJobs(ctx, project, 1, func(all []jobs.Row) []jobs.Row {
+		return slices.DeleteFunc(slices.Clone(all), func(row jobs.Row) bool { return row.Name != data.Name })
+	})
 	q := audit.Query{ProjectID: project.String(), LockKey: data.Name, Classes: []audit.Class{audit.Ownership}, Limit: maxRunEvents}
 	runs := slices.DeleteFunc(data.History.find(ctx, q).Entries, func(e *audit.Entry) bool { return e.JobResult == "" })
 	data.History.readCoverage(ctx)

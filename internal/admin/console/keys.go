@@ -12,37 +12,49 @@ import (
 
 const maxKeys = 50
 
-// ProjectKeys are the keys on a project's page.
-type ProjectKeys struct {
-	Rows    []KeyRow // the latest use first
-	More    int      // number of keys that aren't shown
-	Since   time.Time
-	Lacks   []string
-	Problem error
+// KeyTable is a list of keys on a page.
+type KeyTable struct {
+	Rows    []KeyRow
+	More    int       // number of keys that aren't shown
+	Since   time.Time // keys that weren't used since then are missing
+	Lacks   []string  // other reasons why keys may be missing
+	Problem error     // why the list can't be read
 }
 
 // KeyRow is a key with its state.
 type KeyRow struct {
 	keys.Row
+	In     Project
 	Status string
 }
 
-func (c *Console) readKeys(ctx context.Context, project uuid.UUID) ProjectKeys {
+// allKeys returns the keys of all projects. Callers share the list, so they must not change its rows.
+func (c *Console) allKeys(ctx context.Context) (keys.List, error) {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
-	all, err := c.keyList.get(struct{}{}, func() (keys.List, error) { return c.Keys(ctx) })
+	return c.keyList.get(struct{}{}, func() (keys.List, error) { return c.Keys(ctx) })
+}
+
+// readKeys returns the keys of a project, the most recently used first.
+func (c *Console) readKeys(ctx context.Context, project uuid.UUID) KeyTable {
+	all, err := c.allKeys(ctx)
 	if err != nil {
-		return ProjectKeys{Problem: err}
+		return KeyTable{Problem: err}
 	}
 
 	list := all.Of(project)
 	slices.SortStableFunc(list.Rows, func(a, b keys.Row) int { return lastUse(b).Compare(lastUse(a)) })
+	return c.keyTable(list, maxKeys)
+}
 
-	shown := ProjectKeys{More: max(0, len(list.Rows)-maxKeys), Since: list.Since.UTC(), Lacks: list.Lacks()}
-	for _, row := range list.Rows[:len(list.Rows)-shown.More] {
-		shown.Rows = append(shown.Rows, KeyRow{row, row.State(time.Now())})
+// keyTable returns the first keys of a list, up to a limit.
+func (c *Console) keyTable(list keys.List, limit int) KeyTable {
+	shown := min(len(list.Rows), limit)
+	table := KeyTable{More: len(list.Rows) - shown, Since: list.Since.UTC(), Lacks: list.Lacks()}
+	for _, row := range list.Rows[:shown] {
+		table.Rows = append(table.Rows, KeyRow{Row: row, In: c.named(row.ProjectID), Status: row.State(time.Now())})
 	}
-	return shown
+	return table
 }
 
 // lastUse returns the last use of a key, or the zero time.

@@ -29,7 +29,6 @@ const (
 // locksData is a list of the locks of several projects.
 type locksData struct {
 	Search  string
-	Named   []Project     // whose names match the search
 	Problem error         // of the store
 	Latency time.Duration // of the slowest read; 0 without projects
 	History *History

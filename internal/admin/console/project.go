@@ -29,8 +29,8 @@ var lockClasses = []audit.Class{audit.Ownership, audit.Renewal, audit.Unchanged}
 // Quota is how much of a project's quota is used in its period.
 type Quota struct{ Used, Limit int64 }
 
-// Percent returns how much is used, up to 100.
-func (q Quota) Percent() int64 { return min(100, 100*q.Used/max(q.Limit, 1)) }
+// Percent returns how much is used. It can be over 100, for example after the limit was lowered.
+func (q Quota) Percent() int64 { return 100 * q.Used / max(q.Limit, 1) }
 
 // Exhausted reports whether further requests are refused.
 func (q Quota) Exhausted() bool { return q.Used >= q.Limit }
@@ -71,7 +71,7 @@ type projectData struct {
 	PolicyFile string // empty without one
 	Limits     []LimitRow
 	Usage      ProjectUsage
-	Keys       ProjectKeys
+	Keys       KeyTable
 	Advice     []Advice
 	Errors     []EventRow // the latest first
 	Forwarded  *Quota     // nil without a limit, or if it can't be read

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"net/http"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -18,52 +17,53 @@ import (
 )
 
 const (
-	maxNamedProjects = 10
-	parallelReads    = 64 // of a search in all projects
-	searchTimeout    = 20 * time.Second
+	parallelReads = 64 // of a search in all projects
+	searchTimeout = 20 * time.Second
 )
 
 var errSlowSearch = errors.New("there wasn't enough time to search all of them")
 
-// search serves the search field: an id opens its project or request, and any other text finds projects and locks.
+type searchData struct {
+	locksData
+	Found Found
+}
+
+// search serves the search field and the list of locks. The id of a project or a request opens its page. Any other text
+// finds projects, keys, jobs and locks.
 func (c *Console) search(w http.ResponseWriter, r *http.Request) {
 	ctx := r.Context()
 	text := strings.TrimSpace(r.FormValue("q"))
-	// The name of a lock can look like an id. With "from", or without the dashes, it's a search for locks.
-	if id, err := uuid.Parse(text); err == nil && strings.Contains(text, "-") && !r.Form.Has("from") {
-		http.Redirect(w, r, root(r)+c.pathOf(ctx, id), http.StatusSeeOther) //nolint:gosec // a path of ours with a UUID
-		return
+
+	// The name of a lock or a job can be a UUID too. To find it, leave out the dashes or send the parameter "from".
+	id, err := uuid.Parse(text)
+	isID := err == nil && strings.Contains(text, "-") && !r.Form.Has("from")
+	if isID {
+		if path := c.pageOf(ctx, id); path != "" {
+			http.Redirect(w, r, root(r)+path, http.StatusSeeOther) //nolint:gosec // a path of ours with a UUID
+			return
+		}
 	}
+
 	from, _ := strconv.Atoi(r.FormValue("from")) // 0 if it's invalid
-	data := c.readLockList(ctx, text, from)
-	data.Named = c.projectsNamed(text)
+	var data searchData
+	var reads sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
+	reads.Go(func() { data.locksData = c.readLockList(ctx, text, from) })
+	reads.Go(func() { data.Found = c.findByName(ctx, text) })
+	reads.Wait()
+
 	c.render(w, r, http.StatusOK, "locks", data)
 }
 
-// pathOf returns the page about the project with this id, if there is one, or else about the request.
-func (c *Console) pathOf(ctx context.Context, id uuid.UUID) string {
-	if c.isProject(ctx, id) {
+// pageOf returns the path of the project with this id, or else that of the request. It returns "" for the id of a key,
+// because keys have no page of their own.
+func (c *Console) pageOf(ctx context.Context, id uuid.UUID) string {
+	switch {
+	case c.isProject(ctx, id):
 		return projectPath(id)
+	case len(c.findKeys(ctx, id.String()).Rows) > 0:
+		return ""
 	}
 	return "/requests/" + id.String()
-}
-
-// projectsNamed returns the first projects of the policy that match a text, those with exactly this name first.
-func (c *Console) projectsNamed(text string) []Project {
-	if text == "" {
-		return nil
-	}
-	var exact, others []Project
-	for _, id := range c.Policy().IDs() {
-		switch project := c.named(id); {
-		case strings.EqualFold(project.Name, text):
-			exact = append(exact, project)
-		case project.matches(text):
-			others = append(others, project)
-		}
-	}
-	all := slices.Concat(exact, others)
-	return all[:min(len(all), maxNamedProjects)]
 }
 
 // findEverywhere returns the locks with exactly this name, in all projects that hold locks. After an error, it returns

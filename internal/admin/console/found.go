@@ -1,0 +1,85 @@
+package console
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/keys"
+)
+
+// maxFound is how many projects, keys and jobs a search shows. Each kind has this limit.
+const maxFound = 10
+
+// Found is what a search has found besides locks.
+type Found struct {
+	Projects []Project
+	Keys     KeyTable
+	Jobs     jobsData
+}
+
+// findByName returns the projects, keys and jobs whose name or id contains a text, in any letter case.
+func (c *Console) findByName(ctx context.Context, text string) (found Found) {
+	if text == "" {
+		return found
+	}
+
+	var reads sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
+	reads.Go(func() { found.Keys = c.findKeys(ctx, text) })
+	reads.Go(func() { found.Jobs = c.findJobs(ctx, text) })
+	found.Projects = c.findProjects(text)
+	reads.Wait()
+	return found
+}
+
+// findProjects searches the policy, which is the only source of names.
+func (c *Console) findProjects(text string) []Project {
+	var found []Project
+	for _, id := range c.Policy().IDs() {
+		if project := c.named(id); project.matches(text) {
+			found = append(found, project)
+		}
+	}
+
+	exactMatchesFirst(found, text, func(p Project) string { return p.Name })
+	return found[:min(len(found), maxFound)]
+}
+
+func (c *Console) findKeys(ctx context.Context, text string) KeyTable {
+	list, err := c.allKeys(ctx)
+	if err != nil {
+		return KeyTable{Problem: err}
+	}
+
+	list.Rows = matching(list.Rows, text, func(row keys.Row) string { return row.KeyID })
+	return c.keyTable(list, maxFound)
+}
+
+func (c *Console) findJobs(ctx context.Context, text string) jobsData {
+	return c.readJobs(ctx, uuid.Nil, maxFound, func(all []jobs.Row) []jobs.Row {
+		return matching(all, text, func(row jobs.Row) string { return row.Name })
+	})
+}
+
+// matching returns a new slice with the items whose name contains a text, in any letter case. Exact matches come first.
+func matching[T any](all []T, text string, nameOf func(T) string) (found []T) {
+	lower := strings.ToLower(text)
+	for _, item := range all {
+		if strings.Contains(strings.ToLower(nameOf(item)), lower) {
+			found = append(found, item)
+		}
+	}
+
+	exactMatchesFirst(found, text, nameOf)
+	return found
+}
+
+func exactMatchesFirst[T any](items []T, text string, nameOf func(T) string) {
+	slices.SortStableFunc(items, func(a, b T) int {
+		return compareBool(strings.EqualFold(nameOf(b), text), strings.EqualFold(nameOf(a), text))
+	})
+}
