@@ -30,7 +30,10 @@ func few(all []Trouble, link string) []Trouble {
 	if len(all) <= maxTrouble+1 {
 		return all
 	}
-	rest := Trouble{Kind: all[0].Kind, Title: fmt.Sprintf("%d more like these", len(all)-maxTrouble), Link: link}
+
+	hidden := all[maxTrouble:]
+	isBad := slices.ContainsFunc(hidden, func(t Trouble) bool { return t.Bad })
+	rest := Trouble{Bad: isBad, Kind: all[0].Kind, Title: fmt.Sprintf("%d more like these", len(hidden)), Link: link}
 	return append(all[:maxTrouble:maxTrouble], rest)
 }
 
@@ -53,31 +56,72 @@ func (c *Console) recoveries() []Trouble {
 	return []Trouble{{Bad: r.Conflicts > 0, Kind: "Store", Title: "Recovery of the store at " + clock(time.Now(), r.Last.At), Text: text}}
 }
 
-// projectsAtLimit returns the projects that had requests refused in this hour or the last, and those that are close to
-// their quota for the day or the month.
+// projectsAtLimit returns the projects that had requests refused in this hour or the last, and those that have used most
+// of their quota for the day or the month. Each project has one entry.
 func (c *Console) projectsAtLimit(ctx context.Context, u *Usage) []Trouble {
 	since := hourOf(time.Now().Add(-time.Hour)).Start
-	var rows []usage.Row
+	var refused []usage.Row
 	for _, row := range u.read(ctx, usage.Query{Since: since, By: usage.ByProject}) {
 		if refusals(row) > 0 {
-			rows = append(rows, row)
+			refused = append(refused, row)
 		}
 	}
-	slices.SortStableFunc(rows, func(a, b usage.Row) int { return cmp.Compare(refusals(b), refusals(a)) })
-	var hit, near []Trouble
-	for _, row := range rows {
-		hit = append(hit, Trouble{
-			Bad: true, Kind: "Limit", Title: c.named(row.Project).Label() + " has hit " + strings.Join(c.limitsHit(row.Project, row), " and "),
-			Text: number(refusals(row)) + " refused since " + since.Format("15:04"), Link: projectPath(row.Project),
-		})
+	slices.SortStableFunc(refused, func(a, b usage.Row) int { return cmp.Compare(refusals(b), refusals(a)) })
+
+	shares := c.Usage.NearLimits()
+	unlisted := map[uuid.UUID][]usage.Share{} // shares of the projects that have no entry yet
+	for _, share := range shares {
+		unlisted[share.Project] = append(unlisted[share.Project], share)
 	}
-	for _, share := range c.Usage.NearLimits() {
-		near = append(near, Trouble{
-			Kind: "Limit", Title: fmt.Sprintf("%s has used %d%% of its %s", c.named(share.Project).Label(), 100*share.Used/share.Allowed, share.Limit),
-			Text: number(share.Used) + " of " + number(share.Allowed), Link: projectPath(share.Project),
-		})
+
+	var hit []Trouble
+	for _, row := range refused {
+		hit = append(hit, c.hitLimit(row, since, unlisted[row.Project]))
+		delete(unlisted, row.Project)
 	}
+
+	var near []Trouble
+	for _, share := range shares {
+		if own, ok := unlisted[share.Project]; ok {
+			near = append(near, c.nearLimit(own))
+			delete(unlisted, share.Project)
+		}
+	}
+
 	return slices.Concat(few(hit, "/projects?sort=limited&period=today"), few(near, "/projects"))
+}
+
+// hitLimit returns the entry of a project that had requests refused.
+func (c *Console) hitLimit(row usage.Row, since time.Time, shares []usage.Share) Trouble {
+	text := number(refusals(row)) + " refused since " + since.Format("15:04") + "."
+	if len(shares) > 0 {
+		text += " It has used " + describeShares(shares) + "."
+	}
+
+	title := c.named(row.Project).Label() + " has hit " + strings.Join(c.limitsHit(row.Project, row), " and ")
+	return Trouble{Bad: true, Kind: "Limit", Title: title, Text: text, Link: projectPath(row.Project)}
+}
+
+// nearLimit returns the entry of a project without recent refusals, given its shares.
+func (c *Console) nearLimit(shares []usage.Share) Trouble {
+	var amounts []string
+	for _, share := range shares {
+		amounts = append(amounts, number(share.Used)+" of "+number(share.Allowed))
+	}
+
+	project := shares[0].Project
+	title := c.named(project).Label() + " has used " + describeShares(shares)
+	return Trouble{Kind: "Limit", Title: title, Text: strings.Join(amounts, " and "), Link: projectPath(project)}
+}
+
+// describeShares returns a text like "93% of its requests_per_month".
+func describeShares(shares []usage.Share) string {
+	var parts []string
+	for _, share := range shares {
+		quota := Quota{Used: share.Used, Limit: share.Allowed}
+		parts = append(parts, fmt.Sprintf("%d%% of its %s", quota.Percent(), share.Limit))
+	}
+	return strings.Join(parts, " and ")
 }
 
 func refusals(row usage.Row) int64 { return row.Limited + row.LockLimited }

@@ -117,6 +117,31 @@ func TestProjects_AreOrderedByUseAndFoundByName(t *testing.T) {
 	f.want("/projects?period=week", http.StatusNotFound, "The periods are")
 }
 
+// nearLimits is usage with given shares.
+type nearLimits struct {
+	*usage.Meter
+	shares []usage.Share
+}
+
+func (u nearLimits) NearLimits() []usage.Share { return u.shares }
+
+func TestOverview_ListsAProjectAtItsLimitsOnce(t *testing.T) {
+	f := newFixture(t)
+	other := uuid.New()
+	f.setPolicy(fmt.Sprintf("projects: {%s: {name: shop, requests_per_month: 100}, %s: {name: blog}}", f.project, other))
+	f.use(time.Now(), ada, usage.Admitted, 0, 234)
+	f.use(time.Now(), ada, usage.Refused, usage.PerMonth, 7)
+	f.console.Usage = nearLimits{f.usage, []usage.Share{
+		{Project: f.project, Limit: usage.PerMonth, Used: 234, Allowed: 100},
+		{Project: other, Limit: usage.PerDay, Used: 9, Allowed: 10},
+		{Project: other, Limit: usage.PerMonth, Used: 80, Allowed: 100},
+	}}
+
+	f.wantOrder("/", "shop has hit requests_per_month", "7 refused", "It has used 234% of its requests_per_month", "!shop has used",
+		"blog has used 90% of its requests_per_day and 80% of its requests_per_month", "9 of 10 and 80 of 100", "!blog has used 80%")
+	f.wantOrder("/projects", "234% of 100")
+}
+
 type unreadableUsage struct{ *usage.Meter }
 
 func (unreadableUsage) Read(context.Context, usage.Query) (usage.Answer, error) {
