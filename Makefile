@@ -22,7 +22,7 @@ MODULES := . clients/go examples e2e compat
 # Exists when everything for the tests of the JavaScript client is installed.
 NODE_MODULES := clients/js/node_modules/.complete
 
-# Likewise for the Express server behind the gateway in the end-to-end tests.
+# Likewise for the end-to-end tests: Express as a server behind the gateway, and axe-core to check the console.
 EXPRESS := e2e/testdata/express/node_modules/.complete
 
 # Runs a command in every module, even if it fails in one.

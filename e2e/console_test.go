@@ -159,13 +159,18 @@ func TestConsole_ShowsAndFreesLock(t *testing.T) {
 	b.open(g.admin+"/requests/"+l.header.Get(requestIDHeader), "acquire", holder)
 }
 
+// devConsole returns the URL of the console that gateway dev has printed.
+func devConsole(g *gateway) string {
+	return regexp.MustCompile(`Console +(http://[\d.:]+)`).FindStringSubmatch(g.stdout.String())[1]
+}
+
 func TestConsole_ShowsHowToStart(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
 	g := command(t, settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""}, "dev", "--data", data)
 	g.runDev(t, data)
 	b := openBrowser(t)
-	b.open(regexp.MustCompile(`Console +(http://[\d.:]+)`).FindStringSubmatch(g.stdout.String())[1])
+	b.open(devConsole(g))
 	b.follow(`a[href="/start"]`)
 	b.do(chromedp.WaitVisible(`[data-copy]`))
 	b.wantText("export LOCKS_URL="+g.public, "export LOCKS_KEY=sk-")

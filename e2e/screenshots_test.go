@@ -3,13 +3,11 @@ package e2e
 import (
 	"context"
 	"flag"
-	"fmt"
 	"math"
 	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -25,10 +23,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 
-var (
-	screenshots = flag.Bool("screenshots", false, "run TestConsoleScreenshots, which replaces those in docs/")
-	otherPages  = flag.String("other-pages", "", "`folder` for screenshots of the pages that aren't in docs/")
-)
+var screenshots = flag.Bool("screenshots", false, "run TestConsoleScreenshots, which replaces those in docs/")
 
 // TestConsoleScreenshots takes the screenshots in the documentation. It takes a minute, because
 // something has to happen first.
@@ -40,7 +35,7 @@ func TestConsoleScreenshots(t *testing.T) {
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
 	store := startRedis(t).URL()
-	busyHour := inventUsage(t, store, billing, search)
+	busyHour := inventUsage(t, store, 35*24, billing, search)
 	g := start(t, settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", `plans:
   pro: {requests_per_minute: 60, requests_per_month: 600000}
 projects:
@@ -100,17 +95,10 @@ routes:
 	b.take("../docs/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1150, "light")
 	b.take("../docs/console-lock.png", g.admin+project+"/locks/nightly-report", 1280, 760, "light")
 	b.take("../docs/console-phone.png", g.admin, 390, 844, "dark")
-	if *otherPages == "" {
-		return
-	}
-	for i, path := range []string{"/projects", project, "/held", "/scheduled", "/routes", "/status", "/requests", "/requests/" + retried} {
-		b.take(filepath.Join(*otherPages, fmt.Sprint(i, ".png")), g.admin+path, 1280, 900, "light")
-		b.take(filepath.Join(*otherPages, fmt.Sprint(i, "-phone.png")), g.admin+path, 390, 844, "dark")
-	}
 }
 
-// inventUsage writes five weeks of usage. It returns the hour in which one user has used up the first project's quota.
-func inventUsage(t *testing.T, redisURL string, projects ...uuid.UUID) (busyHour time.Time) {
+// inventUsage writes the usage of the last hours. It returns the hour in which one user has used up the first project's quota.
+func inventUsage(t *testing.T, redisURL string, hours int, projects ...uuid.UUID) (busyHour time.Time) {
 	rows := history.RowsBeside(historytest.Open(t, redisstore.Config{URL: redisURL}, audit.Retention{}))
 	m := meter.Start(meter.Config{Storage: rows.Usage, Lists: rows.Lists, Room: rows.UsageRoom})
 	defer m.Close(t.Context())
@@ -121,7 +109,7 @@ func inventUsage(t *testing.T, redisURL string, projects ...uuid.UUID) (busyHour
 	}
 	user := func(id string) meter.Caller { return meter.Caller{Kind: "user", ID: id} }
 	random, now := rand.New(rand.NewPCG(1, 2)), time.Now().UTC().Truncate(time.Hour)
-	for ago := 35 * 24; ago >= 0; ago-- {
+	for ago := hours; ago >= 0; ago-- {
 		hour := now.Add(-time.Duration(ago) * time.Hour)
 		load := (1.2 - math.Cos(float64(hour.Hour()-2)/24*2*math.Pi)) * (0.8 + 0.4*random.Float64()) * (1 - float64(ago)/2000)
 		for i, project := range projects {
@@ -145,16 +133,28 @@ func inventUsage(t *testing.T, redisURL string, projects ...uuid.UUID) (busyHour
 	return busyHour
 }
 
-// take saves a screenshot.
+// take opens a page, and saves a screenshot.
 func (b browser) take(file, url string, width, height int64, colors string) {
+	b.t.Helper()
+	b.resize(width, height, colors)
+	b.do(chromedp.Navigate(url))
+	b.save(file, chromedp.CaptureScreenshot())
+}
+
+// resize sets the size of the screen, and whether the user prefers light or dark colors.
+func (b browser) resize(width, height int64, colors string) {
 	b.t.Helper()
 	b.do(chromedp.EmulateViewport(width, height), chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
 		_, err := chromedp.Call(ctx, emulation.SetEmulatedMedia, emulation.SetEmulatedMediaParams{
 			Features: []*emulation.MediaFeature{{Name: "prefers-color-scheme", Value: colors}},
 		})
 		return err
-	}), chromedp.Navigate(url))
-	png, err := chromedp.Run(b.ctx, chromedp.CaptureScreenshot())
+	}))
+}
+
+func (b browser) save(file string, screenshot chromedp.Action[[]byte]) {
+	b.t.Helper()
+	png, err := chromedp.Run(b.ctx, screenshot)
 	if err == nil {
 		err = os.WriteFile(file, png, 0o644) //nolint:gosec // part of the documentation
 	}

@@ -1,0 +1,209 @@
+package e2e
+
+import (
+	"flag"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+var pagesFolder = flag.String("pages", "", "`folder` in which TestConsole_IsAccessible saves a screenshot of each page")
+
+const (
+	desktopWidth = 1280
+	phoneWidth   = 390
+	phoneHeight  = 844
+)
+
+// evaluate returns the value of a JavaScript expression, or of the promise that it returns.
+func evaluate[T any](b browser, expression string) T {
+	b.t.Helper()
+	value, err := chromedp.Run(b.ctx, chromedp.Evaluate[T](expression, chromedp.EvalAwaitPromise))
+	if err != nil {
+		b.t.Fatal(err)
+	}
+	return value
+}
+
+// press presses a key, and checks which element has the focus then.
+func (b browser) press(key, wantFocus string) {
+	b.t.Helper()
+	b.do(chromedp.KeyEvent(key))
+	b.wantFocus(wantFocus)
+}
+
+func (b browser) wantFocus(selector string) {
+	b.t.Helper()
+	if !evaluate[bool](b, fmt.Sprintf("document.activeElement.matches(%q)", selector)) {
+		b.t.Fatalf("the focus is on %.200s, want %s", evaluate[string](b, "document.activeElement.outerHTML"), selector)
+	}
+}
+
+func TestConsole_WorksWithAKeyboard(t *testing.T) {
+	t.Parallel()
+	store, project := startRedis(t).URL(), uuid.New()
+	inventUsage(t, store, 4, project)
+	g := start(t, settings{"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s", "GATEWAY_REDIS_RECOVERY": "0"})
+	b := openBrowser(t)
+	b.open(g.admin+"/projects/"+project.String(), "By hour")
+
+	b.press(kb.Tab, ".skip")
+	b.press(kb.Enter, "main")
+	b.press(kb.Tab, ".crumb a")
+	b.press(kb.Tab, "h1 a")
+
+	const hours, days = ".panel:first-child .chart ", ".panel:last-child .chart "
+	b.press(kb.Tab, hours+"svg:nth-last-child(1 of :has(a)) > a")
+	b.press(kb.Home, hours+"svg:nth-child(1 of :has(a)) > a")
+	b.press(kb.ArrowRight, hours+"svg:nth-child(2 of :has(a)) > a")
+	evaluate[any](b, "refresh()")
+	b.wantFocus(hours + "svg:nth-child(2 of :has(a)) > a")
+	b.press(kb.Tab, days+"a")
+	b.press(kb.Enter, "*")
+	b.do(chromedp.WaitVisible("#callers a"))
+}
+
+func TestConsole_LeavesSpaceBelowTheNoticesOnAPhone(t *testing.T) {
+	t.Parallel()
+	g := start(t, nil)
+	c := g.client(t, uuid.New())
+	for i := range 6 {
+		failJob(c, fmt.Sprint("export-of-all-invoices-and-credit-notes-", i))
+	}
+	testkit.Eventually(t, "the overview has the jobs", func() bool {
+		_, page := g.adminGet("/")
+		return strings.Count(page, "has failed") == 6
+	})
+
+	b := openBrowser(t)
+	b.resize(phoneWidth, phoneHeight, "light")
+	b.open(g.admin, "notes-0")
+	if bottom := evaluate[float64](b, "document.querySelector('.tiles li').getBoundingClientRect().bottom"); bottom > phoneHeight*3/4 {
+		t.Errorf("the first figures end %.0f pixels from the top", bottom)
+	}
+
+	b.follow(".unfold")
+	evaluate[any](b, "refresh()")
+	b.wantText("notes-5", "It has never succeeded")
+}
+
+// failJob reports a failed run of a job.
+func failJob(c *client, name string) {
+	c.t.Helper()
+	token := uuid.New()
+	failure := "failed; overdue=86400; started=" + time.Now().UTC().Format(time.RFC3339)
+	c.do(acquire(name, token, 60).with(jobHeader, "start; overdue=86400").with(holderHeader, "cron-1")).want(http.StatusCreated, "")
+	c.do(release(name, token).with(jobHeader, failure).with(holderHeader, "cron-1")).want(http.StatusNoContent, "")
+}
+
+// TestConsole_IsAccessible runs axe-core on every page, with a desktop's and a phone's width, in light and dark.
+func TestConsole_IsAccessible(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	admin, project, requestID := startTroubledGateway(t)
+	data := t.TempDir()
+	dev := command(t, settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""}, "dev", "--data", data)
+	dev.runDev(t, data)
+	devAdmin := devConsole(dev)
+	axe := contents(t, "testdata/express/node_modules/axe-core/axe.min.js")
+
+	for _, page := range []struct{ name, url, text, script string }{
+		{name: "overview", url: admin, text: "billing has hit"},
+		{name: "empty", url: devAdmin, text: "Take your first one"},
+		{name: "start", url: devAdmin + "/start", text: "Hold your first lock"},
+		{name: "projects", url: admin + "/projects", text: "suspended"},
+		{name: "project", url: project, text: "was hit"},
+		{name: "locks", url: admin + "/held", text: "nightly-report"},
+		{name: "search", url: admin + "/?q=i", text: "key_billing"},
+		{name: "lock", url: project + "/locks/nightly-report", text: "Held by"},
+		{name: "free", url: project + "/locks/nightly-report", text: "Held by", script: "document.getElementById('free').showPopover()"},
+		{name: "jobs", url: admin + "/scheduled", text: "invoices"},
+		{name: "job", url: project + "/jobs/invoices", text: "Latest runs"},
+		{name: "routes", url: admin + "/routes", text: "/admin"},
+		{name: "gateways", url: admin + "/status", text: "Last report"},
+		{name: "audit", url: admin + "/requests?project=billing", text: "gateway audit"},
+		{name: "request", url: admin + "/requests/" + requestID, text: "Fencing token"},
+		{name: "problem", url: admin + "/projects/none", text: "No such project"},
+	} {
+		t.Run(page.name, func(t *testing.T) {
+			b := openTab(t)
+			b.resize(desktopWidth, phoneHeight, "light")
+			b.open(page.url, page.text)
+			evaluate[any](b, axe+"\npaused = true\n"+page.script)
+
+			for _, width := range []int64{desktopWidth, phoneWidth} {
+				for _, colors := range []string{"light", "dark"} {
+					b.resize(width, phoneHeight, colors)
+					b.wantAccessible(fmt.Sprintf("%s-%d-%s", page.name, width, colors))
+				}
+			}
+		})
+	}
+}
+
+// wantAccessible checks the page as it's shown now. axe-core has to be loaded.
+func (b browser) wantAccessible(view string) {
+	b.t.Helper()
+	const findViolations = `axe.run({ resultTypes: ['violations'] }).then(({ violations }) =>
+		violations.map(v => v.impact + ' ' + v.id + ' at ' + v.nodes.map(node => node.target).join(', ')))`
+	for _, violation := range evaluate[[]string](b, findViolations) {
+		b.t.Errorf("%s: %s", view, violation)
+	}
+
+	if evaluate[bool](b, "document.documentElement.scrollWidth > innerWidth") {
+		b.t.Errorf("%s is wider than the screen", view)
+	}
+	if *pagesFolder != "" {
+		b.save(filepath.Join(*pagesFolder, view+".png"), chromedp.FullScreenshot(100))
+	}
+}
+
+// startTroubledGateway starts a gateway that has something to show on every page. It returns the URLs of the console
+// and of a project, and the id of a request.
+func startTroubledGateway(t *testing.T) (adminURL, projectURL, requestID string) {
+	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(api.Close)
+	store, billing, former := startRedis(t).URL(), uuid.New(), uuid.New()
+	inventUsage(t, store, 60, billing, former)
+	g := start(t, settings{
+		"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s", "GATEWAY_REDIS_RECOVERY": "0", "GATEWAY_UPSTREAM": api.URL,
+		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", `plans:
+  free: {requests_per_minute: 60, requests_per_month: 2000}
+  pro: {requests_per_minute: 600, requests_per_month: 600000}
+projects:
+  `+billing.String()+`:
+    name: billing
+    plan: free
+    revoked_keys: [key_intern]
+  `+former.String()+`: {name: former-customer, suspended: true}
+routes:
+  /: {auth: required}
+  /health: {auth: "off"}
+  /admin: {auth: {roles: [service_role], permissions: [admin]}}
+`)})
+
+	c := g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: billing, KeyID: "key_billing"}))
+	c.overQuota(get("/orders"))
+	failJob(c, "invoices")
+	failJob(c, "reminders")
+	c.do(acquire("backup.done", uuid.New(), 3600).with(holderHeader, "cron-1 pid 4702 backup.sh"))
+	held := c.do(acquire("nightly-report", uuid.New(), 3600).with(holderHeader, "cron-1 pid 4711 report.sh"))
+	refused := c.do(acquire("nightly-report", uuid.New(), 60).with(holderHeader, "cron-2"))
+
+	testkit.Eventually(t, "the records have the requests", func() bool {
+		_, events := g.adminGet("/audit?project=billing")
+		return strings.Contains(events, refused.header.Get(requestIDHeader))
+	})
+	return g.admin, g.admin + "/projects/" + billing.String(), held.header.Get(requestIDHeader)
+}
