@@ -1,6 +1,7 @@
 package pgstore
 
 import (
+	"errors"
 	"testing"
 	"time"
 
@@ -67,10 +68,12 @@ func testDayOnAFullDisk(t *testing.T, db pgtest.Database) {
 	db.Exec(t, `CREATE FUNCTION public.no_room() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END';
 		CREATE TRIGGER no_room BEFORE INSERT ON gateway_locks.days EXECUTE FUNCTION public.no_room()`)
 	visitor := &store.Call{Charge: dayCharge(project, other)}
+	known := &store.Call{Charge: dayCharge(project, me)}
 	worker := &store.Call{Charge: ratelimit.Charge{Project: project}, Command: acquire("key", me)}
-	g.run([]*store.Call{visitor, worker}, func(func(*store.Call) bool) []*store.Call { return nil })
-	if visitor.Err != nil || worker.Err != nil || worker.Decision.Lease.Verdict != lockcore.Granted {
-		t.Fatalf("in one transaction: the visitor got %v, and the worker %v, %v", visitor.Err, worker.Decision.Lease.Verdict, worker.Err)
+	g.run([]*store.Call{visitor, known, worker}, func(func(*store.Call) bool) []*store.Call { return nil })
+	must(t, errors.Join(visitor.Err, known.Err, worker.Err))
+	if got := worker.Decision.Lease.Verdict; got != lockcore.Granted {
+		t.Fatalf("in the transaction of the callers, the worker got %v", got)
 	}
 
 	db.Exec(t, "DROP FUNCTION public.no_room CASCADE")
