@@ -11,7 +11,7 @@ import (
 // encode returns the event's line: exactly what jsonline.Encode returns, in a fraction of the time. Every audited
 // request pays for it. A new field of Event needs a line here, or a test fails.
 func (e *Event) encode() []byte {
-	o := append(make(object, 0, 1024), '{') // on the stack
+	o := append(make(object, 0, 1024), '{') // this buffer stays on the stack
 
 	o = o.text("request_id", e.RequestID)
 	o = o.text("summary", e.Summary)

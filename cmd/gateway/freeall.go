@@ -19,10 +19,12 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
+
 	project, err := p.projectToFree(input.Clean(*id))
 	if err != nil {
 		return err
 	}
+
 	settings, err := p.loadStore(p.environ)
 	if err != nil {
 		return err
@@ -31,6 +33,7 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	freed, err := opened.(store.Freer).FreeAll(ctx, project) //nolint:errcheck,forcetypeassert // all stores can
 	if err = errors.Join(err, opened.Close()); err != nil {
 		return fmt.Errorf("%d locks were freed, then: %w", freed, err)

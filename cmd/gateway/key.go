@@ -166,6 +166,7 @@ func (p process) keySettings(data string) (configs.Settings, error) {
 	if _, err := os.Stat(filepath.Join(data, secretName)); err != nil {
 		return configs.Settings{}, fmt.Errorf("--data: gateway dev has not created a secret there: %w", err)
 	}
+
 	environ := maps.Clone(p.environ)
 	for _, name := range []string{"GATEWAY_JWT_SECRET", "GATEWAY_JWT_SECRET_FILE"} {
 		if value := input.Clean(environ[name]); value != "" && !isSameFile(value, filepath.Join(data, secretName)) {

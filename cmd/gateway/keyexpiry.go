@@ -52,7 +52,7 @@ func addCalendarSpan(start time.Time, count int, unit string) time.Time {
 	}
 
 	end := start.AddDate(0, count, 0)
-	if end.Day() != start.Day() { // that month is too short, so take its last day
+	if end.Day() != start.Day() { // the month is too short, so take its last day
 		end = end.AddDate(0, 0, -end.Day())
 	}
 	return end

@@ -17,7 +17,7 @@ const maxNamed = 5
 
 // List is the list of keys at one moment. Its methods don't change it.
 type List struct {
-	Rows  []Row     // by project and id
+	Rows  []Row     // sorted by project and id
 	Since time.Time // keys that weren't used since then are missing
 
 	lacks []string  // sentences about all projects
@@ -66,7 +66,7 @@ func newList(all map[id]record, current *policy.Policy) List {
 	revoked := revokedIn(current)
 
 	sizes := map[uuid.UUID]int{}
-	users := map[string][]Project{} // by key id
+	users := map[string][]Project{} // the projects that use each key id
 	for _, key := range slices.SortedFunc(maps.Keys(all), id.compare) {
 		project := named(key.project)
 		isRevoked := revoked[key] || current.Project(key.project).Revoked(key.name)

@@ -19,7 +19,7 @@ const listName = "keys"
 // A token can have 8 KiB of claims, so a row keeps only the start of unusually long ones.
 const (
 	maxIDBytes         = 200
-	maxPermissionBytes = 500 // of all permissions
+	maxPermissionBytes = 500 // total size of the permissions
 )
 
 // id identifies a key.
@@ -79,7 +79,7 @@ func (d *details) equal(other *details) bool {
 
 // record is the stored form of a row, or uses that are yet to be added to it. The zero record has no uses.
 type record struct {
-	details             // of the last use
+	details             // the last use
 	FirstUsed time.Time `json:"first_used"`
 	LastUsed  time.Time `json:"last_used"`
 }

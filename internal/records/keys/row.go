@@ -19,7 +19,7 @@ type Row struct {
 	Permissions []string   `json:"permissions"` // ends with "…" if there were too many to keep
 	ExpiresAt   *time.Time `json:"expires_at"`  // nil: never, or unknown without a use
 	FirstUsed   *time.Time `json:"first_used"`  // nil without a use
-	LastUsed    *time.Time `json:"last_used"`   // likewise
+	LastUsed    *time.Time `json:"last_used"`   // nil without a use
 	Revoked     bool       `json:"revoked"`
 	StillTried  bool       `json:"still_tried"` // it was revoked before its last use
 	OldSecret   bool       `json:"old_secret"`
