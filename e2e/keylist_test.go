@@ -47,8 +47,8 @@ func (g *gateway) keyOf(t *testing.T, project uuid.UUID, id string) string {
 	return g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: id})
 }
 
-// TestKeyList_SurvivesARestart also follows the manual's steps for replacing the secret.
-func TestKeyList_SurvivesARestart(t *testing.T) {
+// TestKeyList_SurvivesARestartAndACopy also follows the manual's steps for replacing the secret.
+func TestKeyList_SurvivesARestartAndACopy(t *testing.T) {
 	t.Parallel()
 	eachStore(t, func(t *testing.T, g *gateway) {
 		project := uuid.New()
@@ -67,6 +67,14 @@ func TestKeyList_SurvivesARestart(t *testing.T) {
 		g.clientWith(t, leaked).read("job").want(http.StatusUnauthorized, "unauthorized")
 		g.clientWith(t, createKey(t, s, "--project", "shop", "--id", "new", "--permissions", "locks.manage")).read("job").free()
 		g.stop()
+
+		moved := boltURL(t)
+		if r := call(t, nil, "", "store", "copy", s["GATEWAY_STORE"], moved); r.code != 0 {
+			t.Fatalf("store copy: %+v", r)
+		}
+		if rows := start(t, settings{"GATEWAY_STORE": moved}).keyRows(t); len(rows) != 3 {
+			t.Errorf("the copy has %v", rows)
+		}
 
 		g.run()
 		rows := g.keyRows(t)
@@ -119,6 +127,29 @@ func eachKeyStore(t *testing.T, test func(t *testing.T, g *gateway, rows func() 
 			_ = conn.QueryRow(t.Context(), "SELECT count(*) FROM gateway_audit.lists WHERE list = 'keys'").Scan(&rows)
 			return rows
 		})
+	})
+}
+
+func TestKeyList_BesideThePreviousRelease(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	eachKeyStore(t, func(t *testing.T, a *gateway, stored func() int64) {
+		b, previous := start(t, a.settings), startPrevious(t, a.settings)
+		project := uuid.New()
+		for id, g := range map[string]*gateway{"at-a": a, "at-b": b, "at-previous": previous} {
+			g.clientWith(t, g.keyOf(t, project, id)).read("job").free()
+		}
+
+		testkit.Eventually(t, "two keys are stored", func() bool { return stored() == 2 })
+		if got := a.keyList(t); !strings.Contains(got, "at-b") || !strings.Contains(got, "warning: Some gateways are too old") {
+			t.Errorf("want the other gateway's key, and a warning: %s", got)
+		}
+
+		previous.stop()
+		a.kill()
+		if got := b.keyList(t); !strings.Contains(got, "at-a") || strings.Contains(got, "warning") {
+			t.Errorf("want the killed gateway's key, and no warning: %s", got)
+		}
 	})
 }
 

@@ -10,13 +10,15 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/stores"
 )
 
-// copyRows copies what lives beside the history of one store to another: the days of usage, and the watched jobs.
+// copyRows copies what lives beside the history of one store to another: the days of usage, the watched jobs, and
+// the list of keys.
 func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 	keepers, err := p.rowKeepers(from, to)
 	if err != nil {
@@ -37,6 +39,9 @@ func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 	}
 	if err := copyJobs(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
 		return fmt.Errorf("the leases were copied and verified, but not all watched jobs; it's safe to run the command again: %w", err)
+	}
+	if err := copyKeys(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
+		return fmt.Errorf("the leases were copied and verified, but not the whole list of keys; it's safe to run the command again: %w", err)
 	}
 	return nil
 }
@@ -99,4 +104,19 @@ func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) e
 	}
 	fmt.Fprintln(progress, "copying the watched jobs")
 	return jobs.Add(ctx, to, rows)
+}
+
+// copyKeys keeps each key's last use. Otherwise the list would lack exactly the keys that are no longer used.
+func copyKeys(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
+	rows, err := keys.Read(ctx, from)
+	if err != nil {
+		fmt.Fprintf(progress, "warning: the list of keys wasn't copied, because the source has none that can be read: %v\n", err)
+		return nil
+	}
+	if len(rows) == 0 {
+		return nil
+	}
+
+	fmt.Fprintln(progress, "copying the list of keys")
+	return keys.Add(ctx, to, rows)
 }

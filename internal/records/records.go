@@ -85,7 +85,8 @@ func Open(config Config) (*Records, error) {
 
 	r.Keys = keys.Start(keys.Config{
 		Lists: r.lists, Private: !r.Shared, Policy: config.Policy, Logger: config.Logger,
-		Short: func() bool { return rows.UsageRoom().Short },
+		Short:    func() bool { return rows.UsageRoom().Short },
+		HasOlder: func(ctx context.Context) (bool, error) { return r.Fleet.HasOlder(ctx) },
 	})
 
 	return r, nil

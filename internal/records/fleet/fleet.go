@@ -184,6 +184,12 @@ func (f *Fleet) forget(ctx context.Context, g Gateway) error {
 	return f.config.Forget(ctx, g)
 }
 
+// HasOlder reports whether the list has a gateway of a release without the heartbeat. Those don't record keys either.
+func (f *Fleet) HasOlder(ctx context.Context) (bool, error) {
+	others, err := f.others(ctx)
+	return slices.ContainsFunc(others, func(g Gateway) bool { return g.withoutHeartbeat }), err
+}
+
 // SilentWithoutHeartbeat returns the silent gateways that usage wouldn't notice, because they're of an older release.
 func (f *Fleet) SilentWithoutHeartbeat(ctx context.Context) ([]Gateway, error) {
 	others, err := f.others(ctx)

@@ -35,15 +35,24 @@ func (r *Recorder) List(ctx context.Context) (List, error) {
 		return List{}, fmt.Errorf("the list of keys can't be read: %w", err)
 	}
 
+	hasOlder, err := r.config.HasOlder(ctx)
+	if err != nil {
+		return List{}, fmt.Errorf("the list of gateways can't be read: %w", err)
+	}
+
 	all := combine(stored, unwritten)
 	keepListed(all)
 
 	list := newList(all, r.config.Policy())
-	list.lacks = r.lacks(len(all))
+	list.lacks = r.lacks(len(all), hasOlder)
 	return list, nil
 }
 
-func (r *Recorder) lacks(keys int) (sentences []string) {
+func (r *Recorder) lacks(keys int, hasOlder bool) (sentences []string) {
+	if hasOlder {
+		sentences = append(sentences, "Some gateways are too old to record keys, so the list lacks what only they have seen. "+
+			"/gateways shows their versions.")
+	}
 	if r.config.Private {
 		sentences = append(sentences, "This gateway keeps keys only in its memory, so the list lacks what other gateways have seen. "+
 			"See GATEWAY_AUDIT_HISTORY.")

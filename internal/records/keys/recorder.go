@@ -26,6 +26,9 @@ type Config struct {
 	Short   func() bool           // reports whether the store is short of memory; then no row is added
 	Policy  func() *policy.Policy // the current one
 	Logger  *slog.Logger          // nil: the default logger
+
+	// HasOlder reports whether gateways of a release that doesn't record keys share the store.
+	HasOlder func(context.Context) (bool, error)
 }
 
 // Recorder keeps the list of keys. It's safe for concurrent use.
