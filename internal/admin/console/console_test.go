@@ -342,6 +342,9 @@ func TestPages_UnderPathPrefix(t *testing.T) {
 	links := regexp.MustCompile(` (?:href|src|action|data-url)="([^"]+)"`)
 	seen := []string{lock + "/free", "/ops/gateways", "/ops/"} // the first two aren't pages
 	for i := 2; i < len(seen); i++ {
+		if strings.HasPrefix(seen[i], "/ops/usage?") { // a download, which the admin listener serves
+			continue
+		}
 		f.want(seen[i], http.StatusOK)
 		for _, link := range links.FindAllStringSubmatch(f.do(http.MethodGet, seen[i], "").Body.String(), -1) {
 			path, _, _ := strings.Cut(html.UnescapeString(link[1]), "#")

@@ -147,6 +147,13 @@ func (r records) checkJobs(t *testing.T, rows lists.Storage, s store.Store) {
 	listed, err := watcher.List(t.Context(), uuid.Nil)
 	must(t, err)
 
+	// The release counted the default deadline of --every from the end of the last success. It counts from its start.
+	for i, job := range r.Jobs {
+		if run := job.LastSuccess; run != nil {
+			r.Jobs[i].OverdueAt = job.OverdueAt.Add(-run.EndedAt.Sub(run.StartedAt))
+		}
+	}
+
 	// Whether a job is overdue, and so the order of the rows, depends on when the test runs.
 	facts := func(rows []jobs.Row) map[string][]any {
 		byName := map[string][]any{}
