@@ -9,9 +9,11 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// checkHost refuses requests for unknown hosts. Otherwise a web page could read this listener from a
-// browser that can reach it, by pointing the page's own host name to the listener (DNS rebinding). That takes a
-// name, so all IP addresses pass: behind a port mapping, health checks send one that isn't ours.
+// checkHost refuses requests for unknown host names. Otherwise a website could point its own name at this listener,
+// and read it through a visitor's browser (DNS rebinding).
+//
+// That attack needs a name, so every IP address is accepted. Behind a port mapping, health checks send an address that
+// isn't the listener's.
 func (c Config) checkHost(next http.Handler) http.Handler {
 	bound, _, _ := net.SplitHostPort(c.Addr) // configs.Load has checked it
 	known := append(configs.Hosts{"", "localhost", bound}, c.Hosts...)
@@ -35,7 +37,7 @@ func checkOrigin(next http.Handler) http.Handler {
 	return protection.Handler(next)
 }
 
-// checkPassword asks for the admin password, if there is one. Any user name will do.
+// checkPassword asks for the admin password, if there is one. It accepts any user name.
 func (c Config) checkPassword(next http.Handler) http.Handler {
 	if c.Passwords == nil {
 		return next
@@ -48,7 +50,7 @@ func (c Config) checkPassword(next http.Handler) http.Handler {
 			return
 		}
 
-		if tried { // a browser first asks without a password
+		if tried { // a browser's first request has no password, which isn't worth a log line
 			c.Passwords.Failures.Log(c.Logger, r.RemoteAddr)
 		}
 		w.Header().Set("WWW-Authenticate", `Basic realm="gateway admin", charset="UTF-8"`)

@@ -21,11 +21,11 @@ import (
 // Config is what the admin listener needs from its gateway.
 type Config struct {
 	Addr      string        // host and port of the listener
-	Hosts     configs.Hosts // further names that requests may use for it
+	Hosts     configs.Hosts // additional host names of the listener
 	Passwords *password.Set // nil if no password is required
 
-	Running  func() error                // fails while the gateway shuts down
-	Ready    func(context.Context) error // fails while lock requests would fail
+	Running  func() error                // returns an error while the gateway shuts down
+	Ready    func(context.Context) error // returns an error while lock requests would fail
 	Problems func() []health.Problem
 
 	Records      *records.Records
@@ -51,7 +51,7 @@ func New(c Config) http.Handler {
 	return c.checkHost(checkOrigin(console.RedirectPrefix(mux)))
 }
 
-// privateRoutes returns all routes but those for probes and scrapers.
+// privateRoutes returns the routes that the password protects: all except the health checks and the metrics.
 func (c Config) privateRoutes() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /policy", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.PolicyStatus()) })

@@ -13,7 +13,8 @@ func (c Config) serveReady(w http.ResponseWriter, r *http.Request) {
 	writeHealth(w, err, c.Problems())
 }
 
-// writeHealth responds with 503 after an error, and otherwise with 200. The titles of other problems are a warning.
+// writeHealth responds with 503 if err isn't nil, and otherwise with 200. The member "warning" lists the titles of the
+// problems, except the one that err already names.
 func writeHealth(w http.ResponseWriter, err error, problems []health.Problem) {
 	status := http.StatusOK
 	body := map[string]string{"status": "ok"}

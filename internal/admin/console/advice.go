@@ -13,23 +13,23 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// dominantPercent is the part of a project's requests from which one caller counts as the cause of a hit limit.
+// A caller that sends at least dominantPercent of a project's requests is named as the cause when a limit is hit.
 const dominantPercent = 50
 
 // Hit is a limit that refused requests.
 type Hit struct {
-	Field   string // in the policy
-	Refused int64  // 0 if usage doesn't have them yet
+	Field   string // name of the limit in the policy file
+	Refused int64  // number of refused requests; 0 if they aren't in the stored usage yet
 }
 
 // Advice says how to raise a limit that was hit.
 type Advice struct {
 	Hit
-	Value, Source string     // as in policy.Explanation
+	Value, Source string     // the limit's current value, and where the policy sets it
 	Plan          *PlanOffer // nil if no plan fits
 	Suggested     int64      // value for a limit of the project's own; 0 if the limit has been removed since
-	IsOwn         bool       // the project's entry sets the limit
-	IsPerCaller   bool       // the limit is for one user or visitor
+	IsOwn         bool       // true if the project's own entry sets the limit
+	IsPerCaller   bool       // true if the limit applies to each user or visitor
 	Edit          PolicyEdit
 	Dominant      *Dominant // nil if no caller dominates, or if the project has a limit per caller
 }
@@ -56,6 +56,7 @@ func hitsIn(byHour []usage.Row, period Period) (hits []Hit) {
 			hits = append(hits, hit)
 		}
 	}
+
 	slices.SortStableFunc(hits, func(a, b Hit) int { return cmp.Compare(b.Refused, a.Refused) })
 	return hits
 }
@@ -67,6 +68,8 @@ func (c *Console) advise(data *projectData) (all []Advice) {
 	}
 
 	hits := data.Usage.hits
+
+	// Usage is written in the background, so it may still lack a limit that was hit in this minute.
 	addIfNew := func(field string) {
 		if !data.Usage.Chosen && !slices.ContainsFunc(hits, func(h Hit) bool { return h.Field == field }) {
 			hits = append(hits, Hit{Field: field})
@@ -78,6 +81,7 @@ func (c *Console) advise(data *projectData) (all []Advice) {
 	if data.Forwarded != nil && data.Forwarded.Exhausted() {
 		addIfNew("requests_per_minute")
 	}
+
 	if len(hits) == 0 {
 		return nil
 	}
@@ -121,25 +125,27 @@ func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 	return advice
 }
 
-// missingCallerLimit returns the limit per caller that would protect a limit that was hit, unless the project has it.
+// missingCallerLimit returns the limit per caller that would keep one caller from using up the limit that was hit.
+// It returns "" if there is no such limit, or if the project already has it.
 func missingCallerLimit(hit string, limits policy.Limits) (field string) {
-	isLong := hit == "requests_per_day" || hit == "requests_per_month"
+	isDailyOrMonthly := hit == "requests_per_day" || hit == "requests_per_month"
 	switch {
 	case hit == "requests_per_minute" && limits.CallerRequestsPerMinute == 0:
 		return "caller_requests_per_minute"
-	case isLong && limits.CallerRequestsPerDay == 0:
+	case isDailyOrMonthly && limits.CallerRequestsPerDay == 0:
 		return "caller_requests_per_day"
 	}
 	return ""
 }
 
-// dominant may return nil. It leaves out keys, which have no limit per caller, and lock requests, which have a quota of
-// their own.
+// dominant returns the user or visitor that sent most of the forwarded requests, or nil. It never names a key, because
+// limits per caller don't apply to keys. It ignores lock requests, because they have a quota of their own.
 func dominant(callers []CallerRow, field string) *Dominant {
 	var all int64
 	for _, row := range callers {
 		all += row.Requests
 	}
+
 	for _, row := range callers {
 		isPerson := row.Caller.Kind == usage.User || row.Caller.Kind == usage.Address
 		if percent := 100 * row.Requests / max(all, 1); isPerson && percent >= dominantPercent {

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	pageEvents   = 100
+	pageEvents   = 100 // events on one page
 	minuteLayout = "2006-01-02 15:04"
 )
 
@@ -42,9 +42,9 @@ type auditData struct {
 	Invalid error
 	History *History
 	Events  []EventRow // the latest first
-	Older   string     // path of the next page; empty on the last
-	Omitted []string   // kinds of requests that get no event
-	Command string     // that exports all events of this search
+	Older   string     // path of the page with older events; empty if there are none
+	Omitted []string   // sentences about the kinds of requests that aren't recorded
+	Command string     // command line that exports all events of this search
 }
 
 func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
@@ -60,11 +60,13 @@ func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 		c.render(w, r, http.StatusBadRequest, "audit", data)
 		return
 	}
+
 	page := data.History.find(r.Context(), q)
 	data.History.readCoverage(r.Context())
 	data.Events = c.eventRows(page.Entries)
 	data.Omitted = auditlog.Omitted(c.AuditForwarded(), q, page)
 	data.Command = exportCommand(filters)
+
 	if !page.Next.IsZero() {
 		filters.Set("cursor", auditlog.FormatCursor(page.Next))
 		data.Older = "/requests?" + filters.Encode()
@@ -72,7 +74,7 @@ func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, http.StatusOK, "audit", data)
 }
 
-// fillIn puts the values into the form, and returns those that aren't empty: a form sends all its fields.
+// fillIn puts the values into the form. It returns those that aren't empty, because a browser also sends the empty fields.
 func (data *auditData) fillIn(values url.Values) url.Values {
 	filters := url.Values{}
 	for i, field := range data.Fields {
@@ -100,6 +102,7 @@ func exportCommand(filters url.Values) string {
 	if len(filters) == 0 {
 		return ""
 	}
+
 	words := []string{"gateway audit"}
 	for _, field := range auditFields {
 		switch value := shellQuote(filters.Get(field.Name)); {

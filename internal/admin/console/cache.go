@@ -6,15 +6,16 @@ import (
 	lru "github.com/hashicorp/golang-lru/v2"
 )
 
-// Pages refresh every two seconds, so what is expensive to read is kept for a while: the longer, the longer it took.
+// Pages refresh every two seconds, so the results of expensive reads are cached. A result is kept keepFactor times as long
+// as its read took, but between shortestKeep and longestKeep.
 const (
 	shortestKeep = 3 * time.Second
 	longestKeep  = time.Minute
 	keepFactor   = 20
-	keptResults  = 32
+	keptResults  = 32 // capacity of each cache
 )
 
-// cache keeps the results of a few recent reads. It keeps no errors.
+// cache keeps the results of a few recent reads. Errors aren't cached.
 type cache[K comparable, V any] struct {
 	results *lru.Cache[K, kept[V]]
 }
@@ -34,6 +35,7 @@ func (c cache[K, V]) get(key K, read func() (V, error)) (V, error) {
 	if found, ok := c.results.Get(key); ok && time.Now().Before(found.expires) {
 		return found.value, nil
 	}
+
 	start := time.Now()
 	value, err := read()
 	if err == nil {

@@ -7,12 +7,12 @@ import (
 
 // Chart is a plot of stacked bars. Positions and sizes are percentages.
 type Chart struct {
-	Label  string // for screen readers
+	Label  string // description for screen readers
 	Series []Series
 	Grid   []GridLine
 	Bars   []Stack
 	Limit  *GridLine // nil without a limit
-	Note   string    // about a limit that isn't drawn
+	Note   string    // text about a limit that is too high to draw
 }
 
 // Series is one kind of value in a Chart.
@@ -26,11 +26,11 @@ type GridLine struct {
 
 // Column is the data of one bar.
 type Column struct {
-	Name     string  // the period, for its tooltip
-	Tick     string  // text below it; usually empty
-	Link     string  // path of a page about it; may be empty
-	Selected bool    // that page is the current one
-	Values   []int64 // one for each Series
+	Name     string  // name of the period in the bar's tooltip
+	Tick     string  // text below the bar; usually empty
+	Link     string  // path of the page that the bar opens; may be empty
+	Selected bool    // true if Link is the current page
+	Values   []int64 // one value for each Series
 }
 
 // Stack is a Column as it's drawn.
@@ -47,27 +47,29 @@ type Part struct {
 	Y, Height float64
 }
 
-// thinnestPart keeps a single error visible among many requests, in percent of the height.
+// thinnestPart is the minimum height of a Part, in percent. It keeps a single error visible among many requests.
 const thinnestPart = 1.5
 
-// newChart draws columns against a limit. A limit of 0 draws no line.
+// newChart lays out the columns, with a line at the limit. A limit of 0 draws no line.
 func newChart(label string, series []Series, columns []Column, limit int64, limitName string) Chart {
 	chart := Chart{Label: label, Series: series}
 	highest := highestSum(columns)
 	switch text := limitName + ": " + number(limit); {
 	case limit == 0:
-	case highest > 0 && limit > 10*highest: // it would flatten all bars
+	case highest > 0 && limit > 10*highest: // drawing the limit would flatten all bars
 		chart.Note = text + ", far above"
 	default:
 		highest = max(highest, limit)
 		chart.Limit = &GridLine{Text: text}
 	}
+
 	top := roundUp(highest + highest/20)
 	height := func(n int64) float64 { return 100 * float64(n) / float64(top) }
 	if chart.Limit != nil {
 		chart.Limit.Y = 100 - height(limit)
 	}
 	chart.Grid = []GridLine{{0, shortNumber(top)}, {50, shortNumber(top / 2)}, {100, "0"}}
+
 	width := 100 / float64(len(columns))
 	for i, column := range columns {
 		bar := Stack{Column: column, X: float64(i) * width, Width: width, Title: describeColumn(column, series)}
@@ -114,6 +116,7 @@ func describeColumn(column Column, series []Series) string {
 			parts = append(parts, number(value)+" "+series[kind].Name)
 		}
 	}
+
 	if len(parts) == 0 {
 		return column.Name + ": nothing"
 	}

@@ -2,10 +2,12 @@
 // customer has used and which limit it has hit, what happened to a request, who holds a lock, whether a job has run,
 // and whether every gateway, upstream and issuer is well.
 //
-// Locks and the minute's quotas come from the store, past requests from the audit history, and sums from usage, so
-// every gateway shows the same. What only this gateway knows is marked as such, and what isn't known is never guessed.
-// Pages only read, at a cost that doesn't depend on the number of locks. The only write frees a lease, with
-// a key that the operator enters each time.
+// Every gateway shows the same data. Locks and the current minute's quotas come from the store, past requests from the
+// audit history, and sums from usage. A page says when it shows something that only this gateway knows, and when
+// something is unknown.
+//
+// The cost of a page doesn't depend on the number of locks. The only action that changes anything is freeing a lease,
+// and it needs a key that the operator enters each time.
 package console
 
 import (
@@ -40,25 +42,25 @@ var files embed.FS
 
 // Config is what a console shows, and how it frees a lease.
 type Config struct {
-	Gateway      string // name of this instance
-	Version      string // of the gateway
+	Gateway      string // name of this gateway
+	Version      string // version of this gateway
 	Store        store.Store
-	Lister       store.ProjectLister   // nil if the store isn't one
-	Recoverer    store.Recoverer       // likewise
-	Lines        store.LineReader      // likewise
-	StoreTimeout time.Duration         // for all that one page reads
-	Policy       func() *policy.Policy // the current one
+	Lister       store.ProjectLister   // nil if the store can't list projects
+	Recoverer    store.Recoverer       // nil if the store has no recovery
+	Lines        store.LineReader      // nil if the store can't list waiters
+	StoreTimeout time.Duration         // time limit for a page's reads from the store
+	Policy       func() *policy.Policy // returns the current policy
 	PolicyStatus func() policy.Status
 	Archive      *auditlog.Archive
-	Served       func() []uuid.UUID                      // projects that this gateway served, the latest first
-	Waiting      func(project uuid.UUID, key string) int // requests that wait for a lock at this gateway
+	Served       func() []uuid.UUID                      // returns the projects that this gateway served, the latest first
+	Waiting      func(project uuid.UUID, key string) int // counts the waiters for a lock at this gateway
 	Free         func(middleware.Freeing) (requestID string, err error)
 	Logger       *slog.Logger // nil: the default logger
 
-	AuditForwarded func() string // see auditlog.Omitted
+	AuditForwarded func() string // returns the setting that says which forwarded requests are audited
 	Usage          UsageReader
 	Gateways       func(context.Context) ([]fleet.Gateway, error)
-	Alone          bool // Gateways knows only this one
+	Alone          bool // true if Gateways can return only this gateway
 	Jobs           JobList
 	Keys           func(context.Context) (keys.List, error)
 	Edge           func() Edge
@@ -73,26 +75,26 @@ type UsageReader interface {
 // Console serves the pages.
 type Console struct {
 	Config
-	Start *Start // how to use this gateway; nil except in gateway dev
+	Start *Start // content of the start page; nil except in gateway dev
 
 	pages map[string]*template.Template
 
-	searching chan struct{} // has an element while a search reads all projects
+	searching chan struct{} // semaphore that lets one search at a time read all projects
 
-	// Caches, because pages refresh all the time.
+	// These caches keep the refreshes of open pages cheap.
 	list       projectList
 	extensions *lru.Cache[store.LockID, *audit.Entry] // a recent acquire or renewal of each lock
 	quotaUse   *lru.Cache[projectMinute, int64]
 	sums       cache[usage.Query, usage.Answer]
-	errors     cache[uuid.UUID, []*audit.Entry] // by project
-	exactLocks cache[string, []store.LockID]    // by name
-	jobRows    cache[uuid.UUID, []jobs.Row]     // by project
-	keyList    cache[struct{}, keys.List]       // of all projects
+	errors     cache[uuid.UUID, []*audit.Entry] // latest errors of each project
+	exactLocks cache[string, []store.LockID]    // held locks with a given name, in all projects
+	jobRows    cache[uuid.UUID, []jobs.Row]     // jobs of each project; uuid.Nil stands for all projects
+	keyList    cache[struct{}, keys.List]       // keys of all projects
 }
 
 const cacheSize = 4096
 
-// sections has each page, with the entry of the menu that it belongs to.
+// sections maps the name of each page to its entry in the menu.
 var sections = map[string]string{
 	"overview": "Overview",
 	"projects": "Projects", "project": "Projects",
@@ -109,6 +111,7 @@ var sections = map[string]string{
 func New(config Config) *Console {
 	config.Logger = cmp.Or(config.Logger, slog.Default())
 	c := &Console{Config: config, pages: map[string]*template.Template{}, searching: make(chan struct{}, 1)}
+
 	c.extensions, _ = lru.New[store.LockID, *audit.Entry](cacheSize) // fails only for the size 0
 	c.quotaUse, _ = lru.New[projectMinute, int64](cacheSize)
 	c.sums = newCache[usage.Query, usage.Answer]()
@@ -116,6 +119,7 @@ func New(config Config) *Console {
 	c.exactLocks = newCache[string, []store.LockID]()
 	c.jobRows = newCache[uuid.UUID, []jobs.Row]()
 	c.keyList = newCache[struct{}, keys.List]()
+
 	layout := template.Must(template.New("layout.html").Funcs(functions).ParseFS(files, "pages/layout.html", "pages/parts.html"))
 	for name := range sections {
 		c.pages[name] = template.Must(template.Must(layout.Clone()).ParseFS(files, "pages/"+name+".html"))
@@ -127,6 +131,7 @@ func New(config Config) *Console {
 func (c *Console) AddRoutes(mux *http.ServeMux) {
 	assets, _ := fs.Sub(files, "assets") // can't fail: the name is valid
 	mux.Handle("GET /assets/", secure(http.StripPrefix("/assets/", http.FileServerFS(assets))))
+
 	for pattern, handle := range map[string]http.HandlerFunc{
 		"GET /{$}":                                  c.overview,
 		"GET /projects/{project}":                   c.project,
@@ -138,7 +143,7 @@ func (c *Console) AddRoutes(mux *http.ServeMux) {
 		"GET /routes":                               c.routes,
 		"GET /start":                                c.start,
 
-		// The obvious paths of these pages are those of the API, or return JSON.
+		// The obvious paths for these pages are taken: /locks belongs to the lock API, and /jobs, /gateways and /audit return JSON.
 		"GET /held":      c.search,
 		"GET /scheduled": c.jobs,
 		"GET /status":    c.gateways,
@@ -148,8 +153,8 @@ func (c *Console) AddRoutes(mux *http.ServeMux) {
 	}
 }
 
-// secure lets a page load nothing but the console's own files, so that no text of a client can become
-// a script, a style or a request to another host.
+// secure adds headers that let a page load only the console's own files. So a text that a client has sent can never
+// become a script, a style or a request to another host.
 func secure(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		header := w.Header()
@@ -162,9 +167,9 @@ func secure(next http.Handler) http.Handler {
 	})
 }
 
-// page is what every page shows.
+// page is the input of a template: what the layout needs, and the Data of one page.
 type page struct {
-	Root             string // start of every link
+	Root             string // path prefix of every link
 	Gateway, Version string
 	Section          string // current entry of the menu
 	HasStart         bool
@@ -180,22 +185,23 @@ func (c *Console) render(w http.ResponseWriter, r *http.Request, status int, nam
 		http.Error(w, "The gateway failed to create this page; see its log.", http.StatusInternalServerError)
 		return
 	}
+
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.WriteHeader(status)
 	_, _ = body.WriteTo(w) // the client may have left
 }
 
-// problem is an error instead of a page.
+// problem is the content of an error page.
 type problem struct{ Title, Text string }
 
 func (c *Console) notFound(w http.ResponseWriter, r *http.Request, title, text string) {
 	c.render(w, r, http.StatusNotFound, "problem", problem{title, text})
 }
 
-// ask asks the store about a project, without using its quota. If the command has an invalid name, it only reads the
-// quota, because stores expect valid names.
+// ask sends a reading command to the store, without counting it against the project's quota. Stores expect valid lock
+// names, so for an invalid one, ask reads only the quota.
 func (c *Console) ask(ctx context.Context, project uuid.UUID, command lockcore.Command) (store.Decision, error) {
-	if ctx.Err() != nil { // the page has given up, which says nothing about the store
+	if ctx.Err() != nil { // the page's time is over, which must not count as a failure of the store
 		return store.Decision{}, context.Cause(ctx)
 	}
 
@@ -211,7 +217,7 @@ func canStartName(text string) bool {
 	return middleware.CheckKey(text) == nil || middleware.CheckKey(text+"a") == nil
 }
 
-// projectOf returns the project in the path. If it isn't valid, it responds.
+// projectOf returns the project id in the request's path. If the id isn't valid, it responds with an error page.
 func (c *Console) projectOf(w http.ResponseWriter, r *http.Request) (project uuid.UUID, ok bool) {
 	project, err := uuid.Parse(r.PathValue("project"))
 	if err != nil {
@@ -220,15 +226,15 @@ func (c *Console) projectOf(w http.ResponseWriter, r *http.Request) (project uui
 	return project, err == nil
 }
 
-// Project is a project with its name for people.
+// Project is a project's id with its display name.
 type Project struct {
 	ID   uuid.UUID
-	Name string // from the policy file; may be empty
+	Name string // name in the policy file; may be empty
 }
 
 func (c *Console) named(id uuid.UUID) Project { return Project{id, c.Policy().Project(id).Name} }
 
-// Label returns the name, or the start of the id.
+// Label returns the name or, without one, the start of the id.
 func (p Project) Label() string {
 	if p.Name != "" {
 		return p.Name

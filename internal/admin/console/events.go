@@ -11,25 +11,25 @@ import (
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
-// historyTimeout is the time for all that one page reads from the history.
+// historyTimeout is the time limit for all of a page's reads from the history together.
 const historyTimeout = 4 * time.Second
 
-// History is what one page knows about the audit history. If the history can't be read, the page goes on with this
+// History is what one page knows about the audit history. If the history can't be read, the page uses this
 // gateway's latest events, and says so.
 type History struct {
-	Shared   bool
-	Problem  error
-	Coverage auditlog.Coverage // after readCoverage
+	Shared   bool              // true if the history has the events of all gateways
+	Problem  error             // why the history can't be read
+	Coverage auditlog.Coverage // how far back the history goes; set by readCoverage
 
 	archive *auditlog.Archive
-	left    time.Duration // of historyTimeout
+	left    time.Duration // unused part of historyTimeout
 }
 
 func (c *Console) history() *History {
 	return &History{Shared: c.Archive.IsShared(), archive: c.Archive, left: historyTimeout}
 }
 
-// read calls do, unless the history has failed before. It reports whether all went well.
+// read calls do with the remaining time, unless an earlier read has failed. It reports whether do succeeded.
 func (h *History) read(ctx context.Context, do func(context.Context) error) bool {
 	if h.Problem == nil {
 		deadline := time.Now().Add(h.left)
@@ -41,9 +41,11 @@ func (h *History) read(ctx context.Context, do func(context.Context) error) bool
 	return h.Problem == nil
 }
 
-// hasTime reports whether the page can afford details that the next refresh could add.
+// hasTime reports whether there is time for optional reads, which the next refresh could also do. After a failure, reads
+// come from memory and take no time.
 func (h *History) hasTime() bool { return h.Problem != nil || h.left > historyTimeout/2 }
 
+// find searches the history. If that fails, it searches this gateway's latest events.
 func (h *History) find(ctx context.Context, q audit.Query) (page audit.Page) {
 	ok := h.read(ctx, func(ctx context.Context) (err error) {
 		page, err = h.archive.Find(ctx, q)
@@ -62,7 +64,7 @@ func (h *History) readCoverage(ctx context.Context) {
 	})
 }
 
-// completeSince returns the time from which a page has all events of a class, as far as the gateways know.
+// completeSince returns the time since which a search result has every event of a class, as far as the gateways know.
 func (h *History) completeSince(class audit.Class, page audit.Page) time.Time {
 	if !h.Shared || h.Problem != nil || h.archive.Err() != nil {
 		return time.Now()
@@ -76,7 +78,7 @@ func projectID(e *audit.Entry) uuid.UUID {
 	return id
 }
 
-// since returns the events from that time on.
+// since returns the events that ended after start. The events have to be in order, the oldest first.
 func since(events []*audit.Entry, start time.Time) []*audit.Entry {
 	if i := slices.IndexFunc(events, func(e *audit.Entry) bool { return e.End().After(start) }); i >= 0 {
 		return events[i:]

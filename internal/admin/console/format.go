@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
-// functions are those that pages call.
+// functions are the functions that templates can call.
 var functions = template.FuncMap{
 	"ago":         func(now, t time.Time) string { return span(now.Sub(t)) + " ago" },
 	"clock":       clock,
@@ -37,8 +37,8 @@ var functions = template.FuncMap{
 	"percent": func(x float64) string { return fmt.Sprintf("%.2f%%", x) },
 	"ms":      func(d time.Duration) string { return fmt.Sprintf("%.1f ms", float64(d)/float64(time.Millisecond)) },
 
-	// Pages can't call methods. With html/template they could, but then the linker would keep every exported method
-	// of every type. The program would be 11 MB larger.
+	// Our template package can't call methods, so they are listed as functions. html/template can, but it makes the linker
+	// keep every exported method of every type, which adds 11 MB to the program.
 	"endX":        Bar.EndX,
 	"ended":       Lease.Ended,
 	"ends":        (*audit.Entry).Ends,
@@ -79,8 +79,8 @@ func span(d time.Duration) string {
 
 // clock formats a time in UTC, as the logs do, with the date unless it's today.
 func clock(now, t time.Time) string {
-	now, t = now.UTC(), t.UTC()
-	if now.Format(time.DateOnly) == t.Format(time.DateOnly) {
+	t = t.UTC()
+	if now.UTC().Format(time.DateOnly) == t.Format(time.DateOnly) {
 		return t.Format(time.TimeOnly)
 	}
 	return t.Format("2 Jan 15:04:05")

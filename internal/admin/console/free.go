@@ -14,15 +14,16 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// maxForm is the size of the largest form, in bytes. It has room for the longest credential.
+// maxForm is the size of the largest form, in bytes. That is enough for the longest credential.
 const maxForm = 32 << 10
 
-// free frees the lease that the form names, with the key in it. The key is never stored.
+// free frees the lease that the form names, using the service-role key in the form. The key is never stored.
 func (c *Console) free(w http.ResponseWriter, r *http.Request) {
 	project, ok := c.projectOf(w, r)
 	if !ok {
 		return
 	}
+
 	r.Body = http.MaxBytesReader(w, r.Body, maxForm)
 	lock := r.PathValue("key")
 	fence, err := strconv.ParseInt(r.PostFormValue("fencing_token"), 10, 64)
@@ -31,6 +32,7 @@ func (c *Console) free(w http.ResponseWriter, r *http.Request) {
 		c.refuseFreeing(w, r, http.StatusBadRequest, "Enter a service-role key of this project.")
 		return
 	}
+
 	requestID, err := c.Free(middleware.Freeing{
 		Project: project, Key: lock, FencingToken: fence, Credential: credential, Client: clientOf(r),
 	})
@@ -38,11 +40,12 @@ func (c *Console) free(w http.ResponseWriter, r *http.Request) {
 		c.refuseFreeing(w, r, refusal.Status, refusal.Text)
 		return
 	}
+
 	http.Redirect(w, r, root(r)+lockPath(project, lock)+"?freed="+requestID, http.StatusSeeOther) //nolint:gosec // a path of ours
 }
 
 func (c *Console) refuseFreeing(w http.ResponseWriter, r *http.Request, status int, reason string) {
-	project, _ := uuid.Parse(r.PathValue("project")) // was checked
+	project, _ := uuid.Parse(r.PathValue("project")) // free has checked it
 	data := c.readLock(r.Context(), project, r.PathValue("key"), time.Time{})
 	data.NotFreed = reason
 	c.render(w, r, status, "lock", data)

@@ -18,11 +18,11 @@ import (
 type Fleet struct {
 	Gateways []fleet.Gateway
 	Problem  error // why other gateways may be missing
-	Alone    bool  // there is no shared list
+	Alone    bool  // true if the gateways share no list, so only this one is known
 
 	Reporting int      // number of gateways that aren't silent
-	Versions  []string // of those
-	Policies  []string // likewise
+	Versions  []string // distinct versions of the reporting gateways
+	Policies  []string // distinct policy versions of the reporting gateways
 }
 
 func (c *Console) gateways(w http.ResponseWriter, r *http.Request) {
@@ -32,6 +32,7 @@ func (c *Console) gateways(w http.ResponseWriter, r *http.Request) {
 func (c *Console) readFleet(ctx context.Context) Fleet {
 	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
 	defer cancel()
+
 	f := Fleet{Alone: c.Alone}
 	f.Gateways, f.Problem = c.Gateways(ctx)
 	for _, g := range f.Gateways {
@@ -51,7 +52,7 @@ func appendNew(list []string, text string) []string {
 	return append(list, text)
 }
 
-// trouble returns what any gateway reports, each thing once.
+// trouble returns the failures, differences and warnings of all gateways, without duplicates.
 func (f Fleet) trouble() []Trouble {
 	failures := f.collect(func(g fleet.Gateway) []Trouble { return slices.Concat(failingAt(g), problemsAt(g)) })
 	return slices.Concat(few(failures, "/status"), few(f.differences(), "/status"), few(f.collect(warningsAt), "/status"))
@@ -73,6 +74,7 @@ func failingAt(g fleet.Gateway) (found []Trouble) {
 	return found
 }
 
+// problemsAt returns a gateway's problems, which are the first g.Problems elements of g.Warnings.
 func problemsAt(g fleet.Gateway) (found []Trouble) {
 	for i, text := range g.Warnings {
 		if i < g.Problems {
@@ -98,7 +100,8 @@ func sentence(phrase string) string {
 	return strings.ToUpper(string(first)) + phrase[size:]
 }
 
-// collect merges what several gateways report under one title. Unless all of them do, it says which.
+// collect returns the trouble that a function finds at each reporting gateway. Entries with the same title are merged.
+// If only some gateways have an entry, its text names them.
 func (f Fleet) collect(of func(fleet.Gateway) []Trouble) (all []Trouble) {
 	titleOf := func(t Trouble) string { return cmp.Or(t.Title, t.Text) }
 
@@ -129,6 +132,7 @@ func (f Fleet) collect(of func(fleet.Gateway) []Trouble) (all []Trouble) {
 	return all
 }
 
+// differences returns entries for differing policies and versions, and for gateways that have stopped reporting.
 func (f Fleet) differences() (all []Trouble) {
 	if len(f.Policies) > 1 {
 		all = append(all, Trouble{Kind: "Gateways", Title: "The gateways have different policies", Text: strings.Join(f.Policies, ", "), Link: "/status"})
@@ -136,6 +140,7 @@ func (f Fleet) differences() (all []Trouble) {
 	if len(f.Versions) > 1 {
 		all = append(all, Trouble{Kind: "Gateways", Title: "The gateways have different versions", Text: strings.Join(f.Versions, ", "), Link: "/status"})
 	}
+
 	for _, g := range f.Gateways {
 		if g.Silent {
 			text := "Its last report was " + span(time.Since(g.Reported)) + " ago. It may have crashed, or lost its connection to the store."

@@ -17,7 +17,7 @@ import (
 const (
 	maxJobs      = 500
 	maxRuns      = 50
-	maxRunEvents = 2000 // standbys take the lock too, and find the job done
+	maxRunEvents = 2000 // more than maxRuns, because standby workers also take the lock without running the job
 )
 
 // JobList is what the console needs of the watched jobs.
@@ -37,11 +37,11 @@ type jobsData struct {
 	More    int      // number of jobs that aren't shown
 	Problem error
 
-	LocksProblem error // the rows may be wrong about which jobs are running
+	LocksProblem error // why the jobs' locks can't be read; then running jobs may show another state
 }
 
 type jobData struct {
-	jobsData // with one row, or none if the job isn't watched
+	jobsData // has the job's row, or none if the job isn't watched
 	Project  Project
 	Name     string
 	History  *History
@@ -81,17 +81,21 @@ func (c *Console) job(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
+
 	ctx := r.Context()
 	data := jobData{Project: c.named(project), Name: r.PathValue("name"), History: c.history()}
 	data.jobsData = c.readJobs(ctx, project, 1, func(all []jobs.Row) []jobs.Row {
 		return slices.DeleteFunc(slices.Clone(all), func(row jobs.Row) bool { return row.Name != data.Name })
 	})
+
 	q := audit.Query{ProjectID: project.String(), LockKey: data.Name, Classes: []audit.Class{audit.Ownership}, Limit: maxRunEvents}
 	runs := slices.DeleteFunc(data.History.find(ctx, q).Entries, func(e *audit.Entry) bool { return e.JobResult == "" })
 	data.History.readCoverage(ctx)
+
 	data.Runs = runs[max(0, len(runs)-maxRuns):]
 	data.Chart = durationChart(data.Runs)
 	slices.Reverse(data.Runs)
+
 	c.render(w, r, http.StatusOK, "job", data)
 }
 
@@ -106,6 +110,7 @@ func durationChart(runs []*audit.Entry) Chart {
 		}
 		columns = append(columns, column)
 	}
+
 	return newChart("Duration of each run, in seconds", []Series{{"used", "seconds, succeeded"}, {"failed", "seconds, failed"}}, columns, 0, "")
 }
 

@@ -7,17 +7,17 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// Holders renew after a third of the TTL. A lease is overdue when this much of its TTL has passed.
+// A lease is overdue when overduePercent of its TTL has passed. Holders normally renew after a third.
 const overduePercent = 60
 
-// shortTTL is the longest TTL with which we expect every holder to renew its lease.
+// A lease with a TTL up to shortTTL is expected to be renewed. The holder of a longer one may never intend to renew it.
 const shortTTL = time.Minute
 
 // Lease is a current lease.
 type Lease struct {
 	lockcore.Result
-	At  time.Time     // on the store's clock
-	TTL time.Duration // of the last extension; 0 if the history doesn't have it
+	At  time.Time     // when the lease was read, on the store's clock
+	TTL time.Duration // TTL of the last acquire or renewal; 0 if the history doesn't have it
 }
 
 // HeldFor returns how long the holder has had the lock.
@@ -46,13 +46,16 @@ func (l Lease) LastSign() time.Duration { return max(0, l.TTL-l.Left()) }
 
 // Overdue reports whether the holder should have renewed the lease by now.
 func (l Lease) Overdue() bool {
-	return (l.Renewed() || l.TTL > 0 && l.TTL <= shortTTL) && l.LeftPercent() < 100-overduePercent
+	isShort := l.TTL > 0 && l.TTL <= shortTTL
+	expectsRenewal := isShort || l.Renewed()
+	return expectsRenewal && l.LeftPercent() < 100-overduePercent
 }
 
 // Ended reports whether the lease has ended, but the lock isn't free yet.
 func (l Lease) Ended() bool { return !l.Reserved() && !l.At.Before(l.ExpiresAt) }
 
-// learnTTL takes the TTL from an event, which may be nil. It reports whether the event extended this lease.
+// learnTTL takes the TTL from an event that acquired or renewed this lease, and reports whether e is such an event.
+// e may be nil.
 func (l *Lease) learnTTL(e *audit.Entry) bool {
 	if e == nil || !e.Extends() || e.FencingToken != l.FencingToken {
 		return false

@@ -18,34 +18,34 @@ import (
 )
 
 const (
-	maxEvents     = 50  // that a page lists
-	maxLockEvents = 500 // that it reads of each class
+	maxEvents     = 50  // events that a page lists
+	maxLockEvents = 500 // events of each class that a page reads
 )
 
 type lockData struct {
 	Project  Project
 	Key      string
 	Invalid  error // why no lock can have this name
-	Problem  error // of the store; then Lease is empty
+	Problem  error // why the store can't be read; then Lease is empty
 	Lease    Lease
 	By       *audit.Entry // the holder's first known request, or nil
 	Waiting  int
-	Slots    []Row        // that are held, if this lock is a slot
+	Slots    []Row        // all held slots of the same key, if this lock is a slot
 	Freed    *audit.Entry // the request that has just freed a lease here
 	NotFreed string       // why a lease wasn't freed
 
 	Policy    policy.Project
-	Exhausted bool // the project's quota is used up
+	Exhausted bool // true if the project's quota is used up
 
-	Line          []waitingClient // the first in line first
+	Line          []waitingClient // the waiters, in their order
 	LineProblem   error
-	WaitsForSlots bool // the Line is that of this lock's slots
+	WaitsForSlots bool // true if the Line waits for a slot of this lock
 
 	History  *History
-	Until    *time.Time // end of the past that is shown; nil: now
+	Until    *time.Time // moment up to which the page shows the past; nil for the present
 	Older    *time.Time // Until of the page with older events; nil if there are none
 	Timeline Timeline
-	Partial  bool // older renewals and refusals weren't read
+	Partial  bool // true if older renewals and refusals weren't read
 	Refused  []refusedClient
 	Events   []*audit.Entry // the latest first
 }
@@ -55,8 +55,11 @@ func (c *Console) lock(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
+
 	until, _ := time.Parse(time.RFC3339, r.FormValue("until")) // zero if it's invalid
 	data := c.readLock(r.Context(), project, r.PathValue("key"), until)
+
+	// After freeing a lease, the page confirms it only if the history has that request.
 	if id := r.FormValue("freed"); id != "" {
 		for _, e := range data.History.find(r.Context(), audit.Query{RequestID: id, ProjectID: project.String(), LockKey: data.Key, Limit: 1}).Entries {
 			if e.Operation == lockcore.ForceRelease.String() && e.OK() {
@@ -64,6 +67,7 @@ func (c *Console) lock(w http.ResponseWriter, r *http.Request) {
 			}
 		}
 	}
+
 	c.render(w, r, http.StatusOK, "lock", data)
 }
 
@@ -75,10 +79,12 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 		data.showPast(data.readEvents(ctx, audit.Position{UnixNano: until.UnixNano() + 1}), until)
 		return data
 	}
+
 	limited, cancel := context.WithTimeout(ctx, c.StoreTimeout)
 	defer cancel()
 	d, err := c.ask(limited, project, lockcore.Command{Op: lockcore.Read, Key: key})
-	data.Lease, data.Problem = Lease{Result: d.Lease, At: d.At}, err
+	data.Lease = Lease{Result: d.Lease, At: d.At}
+	data.Problem = err
 	data.Waiting = c.waiting(store.LockID{Project: project, Key: key}, d.Lease)
 	data.Slots = c.readSlots(limited, project, key)
 	data.Policy = c.Policy().Project(project)
@@ -86,10 +92,14 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 	data.Exhausted = Quota{d.Quota.Used, data.Policy.LocksPerMinute}.Exhausted()
 	c.readLine(limited, data)
 
-	ev, now := data.readEvents(ctx, audit.Position{}), time.Now() // after the store, so that they explain what it said
+	// The history is read after the store, so that it has the events that led to the current lease.
+	ev := data.readEvents(ctx, audit.Position{})
+	now := time.Now()
 	if err == nil {
-		ev.current, now = &data.Lease, d.At
+		ev.current = &data.Lease
+		now = d.At
 	}
+
 	for _, e := range ev.events {
 		if data.Lease.learnTTL(e) && data.By == nil {
 			data.By = e
@@ -100,12 +110,13 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 	return data
 }
 
-// readSlots returns the held slots of the lock that key is a slot of, if any.
+// readSlots returns all held slots of a lock, given the name of one slot. It returns nil for any other name.
 func (c *Console) readSlots(ctx context.Context, project uuid.UUID, key string) []Row {
 	base, slot := slots.Split(key)
 	if slot == 0 {
 		return nil
 	}
+
 	prefix := strings.TrimRight(key, "0123456789")
 	rows := c.readProject(ctx, project, prefix, "").Rows
 	return inSlotOrder(slices.DeleteFunc(rows, func(row Row) bool {
@@ -114,25 +125,32 @@ func (c *Console) readSlots(ctx context.Context, project uuid.UUID, key string) 
 	}))
 }
 
-// readEvents reads the classes separately, so that a flood of refusals doesn't hide who held the lock.
+// readEvents reads the lock's latest events before a position. It reads each class of events separately, so that a flood
+// of refusals doesn't hide who held the lock.
 func (data *lockData) readEvents(ctx context.Context, before audit.Position) evidence {
 	h := data.History
 	find := func(limit int, classes ...audit.Class) audit.Page {
 		return h.find(ctx, audit.Query{ProjectID: data.Project.ID.String(), LockKey: data.Key, Classes: classes, Before: before, Limit: limit})
 	}
-	ownership, renewals := find(maxEvents+1, audit.Ownership), find(maxLockEvents, audit.Renewal)
+
+	ownership := find(maxEvents+1, audit.Ownership)
+	renewals := find(maxLockEvents, audit.Renewal)
 	others := find(maxLockEvents, audit.Unchanged, audit.Forwarded)
 	h.readCoverage(ctx)
+
 	data.Partial = !renewals.Next.IsZero() || !others.Next.IsZero()
 	return evidence{
 		events:        audit.Query{}.Select(slices.Concat(ownership.Entries, renewals.Entries, others.Entries)).Entries,
-		releasesSince: h.completeSince(audit.Ownership, ownership), renewalsSince: h.completeSince(audit.Renewal, renewals),
+		releasesSince: h.completeSince(audit.Ownership, ownership),
+		renewalsSince: h.completeSince(audit.Renewal, renewals),
 	}
 }
 
+// showPast fills in the timeline up to end, the refused clients and the latest requests.
 func (data *lockData) showPast(ev evidence, end time.Time) {
 	data.Timeline = newTimeline(ev.tenures(), ev.events, end)
 	data.Refused = refusedClients(ev.events, data.Line)
+
 	older := max(0, len(ev.events)-maxEvents)
 	if older > 0 {
 		data.Older = new(ev.events[older-1].End())

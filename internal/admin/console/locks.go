@@ -17,32 +17,32 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// These bound what a list of locks reads and shows.
+// Limits on what a list of locks reads and shows.
 const (
-	maxProjects  = 20
-	pageLocks    = 50 // of each project
-	maxContended = 20
-	maxRows      = 100
-	maxRefusals  = 1000
+	maxProjects  = 20   // projects on one page
+	pageLocks    = 50   // locks that are read in each project
+	maxContended = 20   // locks with the most refusals, which are read in addition
+	maxRows      = 100  // locks that are shown
+	maxRefusals  = 1000 // events that are read to count refusals
 )
 
 // locksData is a list of the locks of several projects.
 type locksData struct {
 	Search  string
-	Problem error         // of the store
-	Latency time.Duration // of the slowest read; 0 without projects
+	Problem error         // why the store is unavailable
+	Latency time.Duration // duration of the slowest read; 0 without projects
 	History *History
 
 	Projects    []projectState
 	From, Next  int           // positions of this page and the next among all projects; Next is 0 on the last page
 	ListProblem error         // why projects may be missing
-	ListAge     time.Duration // of the list of projects; 0 if it's fresh
-	Elsewhere   bool          // projects on other pages hold locks
+	ListAge     time.Duration // age of the list of projects; 0 if it's fresh
+	Elsewhere   bool          // true if projects on other pages hold locks
 	Held        int64         // number of locks and marks in all projects
 
-	Rows, Done []Row
-	More       bool // these projects have locks that aren't shown
-	Unread     bool // the locks of a project couldn't be read
+	Rows, Done []Row // locks, and marks of finished jobs
+	More       bool  // true if these projects have locks that aren't shown
+	Unread     bool  // true if the locks of a project couldn't be read
 }
 
 // readLockList reads the locks whose names start with a text, in a page of projects. A lock with exactly that name is
@@ -52,7 +52,10 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	data := locksData{Search: search, From: from, History: h}
 	stored := c.listProjects(ctx)
 	projects := data.choosePage(c.projectsByLocks(stored), stored)
-	refused := refusedByLock(h.find(ctx, audit.Query{Classes: []audit.Class{audit.Unchanged}, Since: time.Now().Add(-contention), Limit: maxRefusals}).Entries)
+
+	// Contended locks and exact matches are read by name, because they may not be among the first locks of their project.
+	recent := audit.Query{Classes: []audit.Class{audit.Unchanged}, Since: time.Now().Add(-contention), Limit: maxRefusals}
+	refused := refusedByLock(h.find(ctx, recent).Entries)
 	wanted := mostRefused(refused, search)
 	if data.Elsewhere {
 		exact, err := c.findEverywhere(ctx, search, stored.ids[:stored.holding])
@@ -63,10 +66,13 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 
 	rows, done := splitMarks(c.readLocks(ctx, &data, projects, wanted))
 	c.addDemand(rows, refused)
+
+	// The first sort decides which rows get a TTL if time runs out. The second is needed because TTLs change the urgency.
 	order := exactFirst(search)
-	slices.SortFunc(rows, order) // so that the first rows get their TTLs first
+	slices.SortFunc(rows, order)
 	c.addTTLs(ctx, h, rows)
 	slices.SortFunc(rows, order)
+
 	data.Rows = groupSlots(rows)[:min(len(rows), maxRows)]
 	data.Done = done[:min(len(done), maxRows)]
 	data.More = data.More || max(len(rows), len(done)) > maxRows
@@ -80,6 +86,7 @@ func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID 
 	if end < len(all) {
 		data.Next = end
 	}
+
 	onEarlierPage := stored.holding > 0 && data.From > 0
 	data.Elsewhere = onEarlierPage || stored.holding > end
 	data.ListProblem = stored.err
@@ -88,41 +95,45 @@ func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID 
 	return all[data.From:end]
 }
 
-// readLocks returns the first locks of the projects, and the contended ones. It notes the state of the store.
-func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uuid.UUID, contended []store.LockID) []Row {
+// readLocks returns the first locks of each project, and those of the wanted locks that are held. It notes the store's
+// errors and latency in data.
+func (c *Console) readLocks(ctx context.Context, data *locksData, projects []uuid.UUID, wanted []store.LockID) []Row {
 	ctx, cancel := context.WithTimeout(ctx, c.StoreTimeout)
 	defer cancel()
+
 	data.Projects = make([]projectState, len(projects))
-	pages := make([][]Row, len(contended))
+	pages := make([][]Row, len(wanted))
 	var all sync.WaitGroup
 	all.Go(func() { data.Problem = c.Store.Ping(ctx) })
 	for i, id := range projects {
 		all.Go(func() { data.Projects[i] = c.readProject(ctx, id, data.Search, "") })
 	}
-	for i, lock := range contended {
+	for i, lock := range wanted {
 		all.Go(func() { pages[i] = c.read(ctx, lock) })
 	}
 	all.Wait()
 
 	for _, p := range data.Projects {
 		pages = append(pages, p.Rows)
-		data.More, data.Unread = data.More || p.Next != "", data.Unread || p.Problem != nil
+		data.More = data.More || p.Next != ""
+		data.Unread = data.Unread || p.Problem != nil
 		data.Latency = max(data.Latency, p.Latency)
 	}
-	rows := map[store.LockID]Row{} // some may have been read twice
+
+	rows := map[store.LockID]Row{} // removes the locks that were read twice
 	for _, row := range slices.Concat(pages...) {
 		rows[row.id()] = row
 	}
 	return slices.Collect(maps.Values(rows))
 }
 
-// exactFirst orders by urgency, but puts the locks with a name first.
+// exactFirst returns an order that puts the locks with exactly this name first, and sorts by urgency otherwise.
 func exactFirst(name string) func(a, b Row) int {
 	return func(a, b Row) int { return cmp.Or(compareBool(b.Key == name, a.Key == name), byUrgency(a, b)) }
 }
 
-// byUrgency puts locks first that others want, then those whose holder may be gone, then those held
-// for the longest time.
+// byUrgency puts the locks that other clients want first. Next come those whose holder may have crashed, and then
+// those that have been held longest.
 func byUrgency(a, b Row) int {
 	return cmp.Or(
 		cmp.Compare(b.Waiting, a.Waiting),
@@ -133,6 +144,7 @@ func byUrgency(a, b Row) int {
 	)
 }
 
+// compareBool orders false before true.
 func compareBool(a, b bool) int {
 	switch {
 	case a == b:
@@ -152,8 +164,7 @@ func (c *Console) read(ctx context.Context, id store.LockID) []Row {
 	return []Row{{Project: c.named(id.Project), Key: id.Key, Lease: Lease{Result: d.Lease, At: d.At}}}
 }
 
-// mostRefused returns the locks that most requests were refused for. They may not be among the first
-// of their project.
+// mostRefused returns the locks with the most refused requests, among those whose names start with prefix.
 func mostRefused(refused map[store.LockID]int, prefix string) []store.LockID {
 	locks := slices.SortedFunc(maps.Keys(refused), func(a, b store.LockID) int {
 		return cmp.Or(cmp.Compare(refused[b], refused[a]), cmp.Compare(a.Key, b.Key))

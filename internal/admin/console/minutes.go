@@ -17,17 +17,18 @@ const plotMinutes = 60
 // Minute is the use of a project's quota for locks in one minute.
 type Minute struct {
 	Start   time.Time
-	Used    int64 // of the quota
+	Used    int64 // requests that counted against the quota
 	Refused int64 // requests over the quota
 }
 
+// projectMinute is the key under which the use of a quota in a past minute is cached.
 type projectMinute struct {
 	project uuid.UUID
 	start   int64 // Unix seconds
 }
 
-// readMinutes returns the last hour of a project, given its latest events. For each minute before them, it reads
-// only the last few events, which tell how much of the quota was used.
+// readMinutes returns a project's minutes of the last hour, given its latest events. In a busy project, those don't cover
+// the hour. For each earlier minute, it reads only the last few events, which record how much of the quota was used.
 func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID, latest audit.Page) []Minute {
 	current := time.Now().Truncate(time.Minute)
 	minutes := make([]Minute, plotMinutes)
@@ -39,6 +40,7 @@ func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID
 			m.count(latest.Entries)
 			continue
 		}
+
 		id := projectMinute{project, m.Start.Unix()}
 		if !c.quotaUse.Contains(id) && h.hasTime() {
 			sample := *m
@@ -52,7 +54,8 @@ func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID
 	return minutes
 }
 
-// count adds the requests that began and ended in this minute. Others may show another minute's quota.
+// count adds the requests that began and ended in this minute. A request that spans two minutes may record the quota
+// of the other one.
 func (m *Minute) count(events []*audit.Entry) {
 	for _, e := range events {
 		if e.Time.Before(m.Start) || e.End().Sub(m.Start) >= time.Minute {
@@ -65,9 +68,10 @@ func (m *Minute) count(events []*audit.Entry) {
 	}
 }
 
-// minuteChart draws the minutes. The last one's use of the quota comes from the store.
+// minuteChart draws the minutes. For the current minute it uses quota, which comes from the store.
 func minuteChart(minutes []Minute, quota Quota) Chart {
 	minutes[plotMinutes-1].Used = quota.Used
+
 	columns := make([]Column, len(minutes))
 	for i, m := range minutes {
 		columns[i] = Column{Name: m.Start.UTC().Format("15:04"), Values: []int64{m.Used, m.Refused}}
@@ -75,6 +79,7 @@ func minuteChart(minutes []Minute, quota Quota) Chart {
 			columns[i].Tick = columns[i].Name
 		}
 	}
+
 	series := []Series{{"locks", "used"}, {"refused", "over the quota"}}
 	return newChart("Lock requests per minute in the last hour", series, columns, quota.Limit, "locks_per_minute")
 }

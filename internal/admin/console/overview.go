@@ -21,8 +21,8 @@ type overviewData struct {
 	LastDay     Sum
 	Traffic     Chart
 	Fleet       Fleet
-	StoreListed bool // Trouble says that the store is unavailable
-	MoreRows    bool // the page of all locks has more
+	StoreListed bool // true if Trouble already says that the store is unavailable
+	MoreRows    bool // true if there are more locks than the overview shows
 }
 
 func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
@@ -30,10 +30,11 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 		c.search(w, r)
 		return
 	}
+
 	ctx := r.Context()
 	data := overviewData{Usage: c.usage()}
 	var atLimit []Trouble
-	var all sync.WaitGroup // so that a store that is down costs one timeout
+	var all sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
 	all.Go(func() { data.locksData = c.readLockList(ctx, "", 0) })
 	all.Go(func() { data.Fleet = c.readFleet(ctx) })
 	all.Go(func() {
@@ -43,11 +44,13 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	all.Wait()
 
 	data.Trouble = slices.Concat(data.Fleet.trouble(), c.recoveries(), c.troubledJobs(), atLimit, data.unreadSources())
-	slices.SortStableFunc(data.Trouble, func(a, b Trouble) int { return compareBool(b.Bad, a.Bad) }) // a phone shows only the first
+	slices.SortStableFunc(data.Trouble, func(a, b Trouble) int { return compareBool(b.Bad, a.Bad) }) // because a phone shows only the first three
 	data.StoreListed = slices.ContainsFunc(data.Trouble, func(t Trouble) bool { return t.Title == sentence(health.StoreUnavailable) })
+
 	data.MoreRows = data.More || data.Elsewhere || len(data.Rows) > overviewLocks
 	data.Rows = data.Rows[:min(len(data.Rows), overviewLocks)]
 	data.Done = data.Done[:min(len(data.Done), overviewLocks)]
+
 	c.render(w, r, http.StatusOK, "overview", data)
 }
 

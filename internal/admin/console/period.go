@@ -4,12 +4,12 @@ import (
 	"time"
 )
 
-// hourLayout is the form of an hour in a page's address. A day has the form of time.DateOnly.
+// hourLayout is the format of an hour in a page's URL. Days use time.DateOnly.
 const hourLayout = "2006-01-02T15"
 
 // Period is a span of whole hours, in UTC.
 type Period struct {
-	ID, Name   string // for an address, and for people
+	ID, Name   string // the period as a URL has it, and as a page shows it
 	Start, End time.Time
 }
 
@@ -50,7 +50,7 @@ func parsePeriod(id string) (p Period, ok bool) {
 	return Period{}, false
 }
 
-// latest returns the last n hours or days up to now, the oldest first.
+// latest returns the last n periods up to now, the oldest first. The function of is hourOf or dayOf.
 func latest(n int, of func(time.Time) Period, now time.Time) []Period {
 	periods := make([]Period, n)
 	for i := n - 1; i >= 0; i-- {
@@ -65,7 +65,7 @@ func last24Hours(now time.Time) Period {
 	return Period{Name: "the last 24 hours", Start: end.Add(-day), End: end}
 }
 
-// billingPeriods returns the periods that people ask about most.
+// billingPeriods returns today, yesterday, this month and last month, in this order.
 func billingPeriods(now time.Time) []Period {
 	today := dayOf(now)
 	month := today.Start.AddDate(0, 0, 1-today.Start.Day())

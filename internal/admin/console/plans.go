@@ -12,16 +12,17 @@ import (
 // LimitRow is a limit of a project.
 type LimitRow struct {
 	policy.Explanation
-	OfPlan string // the value of its plan, if the project's own is lower; otherwise empty
+	OfPlan string // the plan's value, if the project's own limit is lower; otherwise empty
 }
 
 // PlanOffer is a plan that has a higher limit than the one that was hit.
 type PlanOffer struct {
 	Name, Value string
-	IsCurrent   bool // the project has this plan, but its own limit overrides it
+	IsCurrent   bool // true if the project has this plan, but its own limit overrides it
 }
 
-// limitRows returns a project's limits. A limit of its own that is left over keeps a larger plan from taking effect.
+// limitRows returns a project's limits. It points out those that the project's entry sets lower than its plan, because
+// such a limit is easily forgotten after an upgrade.
 func limitRows(p *policy.Policy, project uuid.UUID) (rows []LimitRow) {
 	plan := p.Project(project).Plan
 	ofPlan := p.ExplainPlan(plan)
@@ -35,8 +36,8 @@ func limitRows(p *policy.Policy, project uuid.UUID) (rows []LimitRow) {
 	return rows
 }
 
-// fittingPlan returns the project's plan if that allows more than needed, and otherwise the smallest one that does
-// without lowering another limit. It may return nil.
+// fittingPlan returns a plan in which the limit field is higher than needed, or nil. It prefers the current plan. Otherwise
+// it chooses the smallest such plan that lowers no other limit.
 func fittingPlan(p *policy.Policy, current, field string, needed int64) (best *PlanOffer) {
 	present := p.ExplainPlan(current)
 	if limit := find(present, field); current != "" && amount(limit) > needed {
@@ -56,8 +57,8 @@ func fittingPlan(p *policy.Policy, current, field string, needed int64) (best *P
 	return best
 }
 
-// lowersAny reports whether a plan has less of anything than the present one. Limits per caller protect the project,
-// so they don't count.
+// lowersAny reports whether any limit of a plan is lower than in the present plan. It ignores limits per caller, because
+// they protect the project instead of restricting it.
 func lowersAny(plan, present []policy.Explanation) bool {
 	for i, limit := range plan {
 		if !isPerCaller(limit.Field) && amount(limit) < amount(present[i]) {
@@ -67,7 +68,7 @@ func lowersAny(plan, present []policy.Explanation) bool {
 	return false
 }
 
-// amount returns a limit as a number that can be compared. One that isn't a number limits nothing.
+// amount returns a limit as a number. A value that isn't a number means unlimited, and becomes math.MaxInt64.
 func amount(limit policy.Explanation) int64 {
 	number, err := strconv.ParseInt(limit.Value, 10, 64)
 	if err != nil {

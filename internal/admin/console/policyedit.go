@@ -19,23 +19,25 @@ const maxEditedPolicy = 256 << 10
 // lines can't change, such as with braces or anchors.
 type PolicyEdit struct {
 	Line    int  // the line to replace or to insert below, starting at 1; 0 for an empty file
-	Replace bool // otherwise insert
+	Replace bool // true to replace the line, false to insert below it
 	Text    string
 }
 
-// setLimit returns the edit that sets a project's limit. It fits the text as it is, because YAML
-// allows neither a key twice nor another indentation.
+// setLimit returns the edit that sets a project's limit in the text of a policy file. A fixed snippet wouldn't do, because
+// YAML rejects repeated keys and inconsistent indentation.
 func setLimit(text string, project uuid.UUID, field string, quota int64) PolicyEdit {
 	var document yaml.Node
 	if len(text) > maxEditedPolicy || yaml.Unmarshal([]byte(text), &document) != nil {
 		return PolicyEdit{}
 	}
+
 	keys := []string{"projects", project.String(), field}
 	edit := PolicyEdit{Text: nested(keys, 0, quota)}
 	if len(document.Content) > 0 {
 		edit = setValue(document.Content[0], keys, quota)
 	}
-	// Nodes don't say where they end, so a value of several lines can spoil the edit.
+
+	// Try the edit out. Nodes don't say where they end, so it can be wrong after a value that has several lines.
 	edited, err := policy.Parse("", []byte(edit.apply(text)))
 	if edit.Text == "" || err != nil || explain(edited, project, field).Value != strconv.FormatInt(quota, 10) {
 		return PolicyEdit{}
@@ -49,6 +51,7 @@ func setValue(mapping *yaml.Node, keys []string, quota int64) PolicyEdit {
 	if !isBlock || len(keys) == 0 {
 		return PolicyEdit{}
 	}
+
 	indent := mapping.Content[0].Column - 1
 	key, value := lookUp(mapping, keys[0])
 	switch {
@@ -62,7 +65,7 @@ func setValue(mapping *yaml.Node, keys []string, quota int64) PolicyEdit {
 	return setValue(value, keys[1:], quota)
 }
 
-// lookUp ignores case, as the policy does for project ids.
+// lookUp returns an entry of a mapping, or nil. It ignores letter case, as the policy does for project ids.
 func lookUp(mapping *yaml.Node, name string) (key, value *yaml.Node) {
 	for pair := range slices.Chunk(mapping.Content, 2) {
 		if strings.EqualFold(pair[0].Value, name) {
@@ -89,9 +92,10 @@ func nested(keys []string, indent int, value int64) string {
 	return fmt.Sprintf("%s %d", strings.Join(lines, "\n"), value)
 }
 
+// apply returns the text of the policy file after the edit.
 func (e PolicyEdit) apply(text string) string {
 	lines := strings.Split(text, "\n")
-	end := min(e.Line, len(lines)) // YAML also breaks lines at some Unicode characters
+	end := min(e.Line, len(lines)) // YAML may count more lines, because it also breaks at some Unicode characters
 	kept := end
 	if e.Replace {
 		kept--

@@ -12,6 +12,7 @@ func root(r *http.Request) string {
 	if err != nil {
 		return ""
 	}
+
 	prefix, found := strings.CutSuffix(sent.EscapedPath(), r.URL.EscapedPath())
 	if !found || strings.HasPrefix(prefix, "//") { // a link with two slashes would name another host
 		return ""
@@ -19,8 +20,8 @@ func root(r *http.Request) string {
 	return prefix
 }
 
-// RedirectPrefix redirects a request for just the prefix to the overview. A ServeMux would send it to the
-// host app's home page.
+// RedirectPrefix redirects a request for only the path prefix, such as /ops, to the overview at /ops/. A ServeMux would
+// redirect it to /, which is the host app's home page.
 func RedirectPrefix(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "" {

@@ -17,8 +17,8 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// callersPeriod is how far the tables of requests go back: long enough to see a pattern, short enough
-// that what has stopped disappears.
+// callersPeriod is how far back the tables of lock requests go. It's long enough to show a pattern, and short enough
+// that a caller disappears soon after it has stopped.
 const callersPeriod = 10 * time.Minute
 
 // maxProjectEvents is how many of the latest lock requests the page reads.
@@ -39,8 +39,8 @@ func (q Quota) Exhausted() bool { return q.Used >= q.Limit }
 type projectState struct {
 	Project
 	Quota
-	Problem error         // of the store; then there are no locks
-	Latency time.Duration // of the store
+	Problem error         // why the store can't be read; then Rows is empty
+	Latency time.Duration // duration of the read
 	Rows    []Row
 	Next    string // cursor of the next page
 }
@@ -55,9 +55,12 @@ func (c *Console) readProject(ctx context.Context, id uuid.UUID, prefix, after s
 		state.Problem = err
 		return state
 	}
-	if state.Used = d.Quota.Used; d.Page == nil {
+
+	state.Used = d.Quota.Used
+	if d.Page == nil {
 		return state
 	}
+
 	state.Next = d.Page.Next
 	for _, lock := range d.Page.Locks {
 		state.Rows = append(state.Rows, Row{Project: state.Project, Key: lock.Key, Lease: Lease{Result: lock.Result, At: d.At}})
@@ -68,19 +71,19 @@ func (c *Console) readProject(ctx context.Context, id uuid.UUID, prefix, after s
 type projectData struct {
 	projectState
 	Policy     policy.Project
-	PolicyFile string // empty without one
+	PolicyFile string // path of the policy file; empty without one
 	Limits     []LimitRow
 	Usage      ProjectUsage
 	Keys       KeyTable
 	Advice     []Advice
 	Errors     []EventRow // the latest first
-	Forwarded  *Quota     // nil without a limit, or if it can't be read
-	Done       []Row
+	Forwarded  *Quota     // this minute's quota for forwarded requests; nil if there is none, or if it can't be read
+	Done       []Row      // marks of finished jobs
 	History    *History
-	Partial    bool // the hour had more requests than were read
+	Partial    bool // true if the last hour had more lock requests than were read
 	Minutes    Chart
-	Since      time.Time // of the requests in the tables
-	Requests   int       // in the tables
+	Since      time.Time // time of the first request in ByKeyID and ByLock
+	Requests   int       // number of requests in ByKeyID and ByLock
 	ByKeyID    []Share
 	ByLock     []Share
 	After      string // cursor of this page of locks
@@ -90,7 +93,7 @@ type projectData struct {
 type Share struct {
 	Name              string
 	Requests, Refused int
-	Percent           int // of all requests
+	Percent           int // share of all requests
 }
 
 func (c *Console) project(w http.ResponseWriter, r *http.Request) {
@@ -98,21 +101,26 @@ func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 	if !ok {
 		return
 	}
+
 	period, ok := parsePeriod(r.FormValue("period"))
 	if !ok && r.Form.Has("period") {
 		c.notFound(w, r, "No such period", "A period is a day like 2026-12-17, or an hour like 2026-12-17T14.")
 		return
 	}
-	ctx, h := r.Context(), c.history()
+
+	ctx := r.Context()
+	h := c.history()
 	data := projectData{
 		Policy: c.Policy().Project(project), Limits: limitRows(c.Policy(), project), PolicyFile: c.PolicyStatus().Path,
 		After: r.FormValue("after"), History: h,
 	}
-	var reads sync.WaitGroup // so that a store that is down costs one timeout
+
+	var reads sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
 	reads.Go(func() { c.readStore(ctx, project, &data) })
 	reads.Go(func() { data.Usage = c.readUsage(ctx, project, period) })
 	reads.Go(func() { data.Keys = c.readKeys(ctx, project) })
 	reads.Wait()
+
 	data.Advice = c.advise(&data)
 	data.Errors = c.eventRows(c.latestErrors(ctx, h, project))
 	c.readLockRequests(ctx, &data)
@@ -121,13 +129,18 @@ func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 
 // readLockRequests adds what the history knows about the project's latest lock requests.
 func (c *Console) readLockRequests(ctx context.Context, data *projectData) {
-	h, project, now := data.History, data.ID, time.Now()
+	h := data.History
+	project := data.ID
+	now := time.Now()
 	hour := h.find(ctx, audit.Query{ProjectID: project.String(), Classes: lockClasses, Since: now.Add(-plotMinutes * time.Minute), Limit: maxProjectEvents})
+
 	c.addDemand(data.Rows, refusedByLock(hour.Entries))
 	c.addTTLs(ctx, h, data.Rows)
 	data.Rows = groupSlots(data.Rows)
+
 	data.Minutes = minuteChart(c.readMinutes(ctx, h, project, hour), data.Quota)
 	data.Partial = !hour.Next.IsZero()
+
 	latest := since(hour.Entries, now.Add(-callersPeriod))
 	data.Requests = len(latest)
 	if len(latest) > 0 {
@@ -141,8 +154,10 @@ func (c *Console) readLockRequests(ctx context.Context, data *projectData) {
 func (c *Console) readStore(ctx context.Context, project uuid.UUID, data *projectData) {
 	ctx, cancel := context.WithTimeout(ctx, c.StoreTimeout)
 	defer cancel()
+
 	data.projectState = c.readProject(ctx, project, "", data.After)
 	data.Rows, data.Done = splitMarks(data.Rows)
+
 	if limit := data.Policy.RequestsPerMinute; limit > 0 {
 		if d, err := c.Store.Decide(ctx, ratelimit.Peek(project, ratelimit.Requests), lockcore.Command{Op: lockcore.NoOp}); err == nil {
 			data.Forwarded = &Quota{Used: d.Quota.Used, Limit: limit}
@@ -150,7 +165,7 @@ func (c *Console) readStore(ctx context.Context, project uuid.UUID, data *projec
 	}
 }
 
-// lockOf returns the lock of a request. A list has none: its key is a prefix.
+// lockOf returns the name of the lock that a request was for. It returns "" for a listing, whose key is only a prefix.
 func lockOf(e *audit.Entry) string {
 	if e.Operation == lockcore.List.String() {
 		return ""
@@ -158,7 +173,7 @@ func lockOf(e *audit.Entry) string {
 	return e.LockKey
 }
 
-// shares groups requests by a name, those with the most first.
+// shares groups requests by a name, and returns the ten largest groups, the largest first.
 func shares(events []*audit.Entry, name func(*audit.Entry) string) []Share {
 	found := map[string]Share{}
 	for _, e := range events {
@@ -171,6 +186,7 @@ func shares(events []*audit.Entry, name func(*audit.Entry) string) []Share {
 		}
 		found[s.Name] = s
 	}
+
 	all := slices.SortedFunc(maps.Values(found), func(a, b Share) int {
 		return cmp.Or(cmp.Compare(b.Requests, a.Requests), cmp.Compare(a.Name, b.Name))
 	})

@@ -19,8 +19,8 @@ import (
 
 const (
 	listTimeout = time.Minute
-	listPause   = 20              // times as long as listing took, so that it takes little of the store's time
-	listFresh   = 5 * time.Second // pages mention the age of an older list
+	listPause   = 20              // a listing is reused this many times as long as it took, to keep the store's load low
+	listFresh   = 5 * time.Second // age from which pages say how old the list is
 )
 
 var (
@@ -28,12 +28,12 @@ var (
 	errSlowList = errors.New("the store is still listing them")
 )
 
-// listing is one attempt to list the store's projects. That may read the whole store, so pages share it, and it
-// goes on when a page stops waiting.
+// listing is one attempt to list the store's projects. That may read the whole store, so all pages share one listing.
+// It continues even if the page that started it stops waiting.
 type listing struct {
 	done    chan struct{} // closed when the other fields are set
-	ids     []uuid.UUID   // those with locks first
-	holding int           // number of those
+	ids     []uuid.UUID   // all projects, those that hold locks first
+	holding int           // number of projects that hold locks
 	locks   int64         // number of locks that they hold
 	err     error
 	started time.Time
@@ -48,23 +48,27 @@ func (l *listing) age() time.Duration {
 	return 0
 }
 
+// projectList caches the list of the store's projects.
 type projectList struct {
 	mu            sync.Mutex
-	last, running *listing // may be nil
+	last, running *listing // the last finished listing and the running one; either may be nil
 }
 
-// get returns a fresh listing or, if that takes until ctx ends, the last one.
+// get returns a fresh listing. If ctx ends before that is ready, it returns the last one.
 func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *listing {
 	if lister == nil {
 		return &listing{err: errNoList}
 	}
+
 	p.mu.Lock()
 	if p.running == nil && (p.last == nil || time.Now().After(p.last.expires)) {
 		p.running = &listing{done: make(chan struct{})}
-		go p.read(lister, p.running) //nolint:gosec // see read
+		go p.read(lister, p.running) //nolint:gosec // read says why it doesn't use ctx
 	}
-	wanted, last := cmp.Or(p.running, p.last), p.last
+	wanted := cmp.Or(p.running, p.last)
+	last := p.last
 	p.mu.Unlock()
+
 	select {
 	case <-wanted.done:
 		return wanted
@@ -73,12 +77,15 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 	}
 }
 
-// read doesn't use the page's context, not even its values: a Fiber host reuses it for another request.
+// read fills in a listing. It doesn't use the page's context, not even for its values, because an app built on Fiber
+// reuses that context for another request.
 func (p *projectList) read(lister store.ProjectLister, l *listing) {
 	ctx, cancel := context.WithTimeout(context.Background(), listTimeout)
 	defer cancel()
+
 	l.started = time.Now()
 	locks, err := lister.Projects(ctx)
+
 	var holding, idle []uuid.UUID
 	for _, id := range slices.SortedFunc(maps.Keys(locks), func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }) {
 		if locks[id] > 0 {
@@ -88,13 +95,18 @@ func (p *projectList) read(lister store.ProjectLister, l *listing) {
 			idle = append(idle, id)
 		}
 	}
-	l.ids, l.holding, l.err = slices.Concat(holding, idle), len(holding), err
+
+	l.ids = slices.Concat(holding, idle)
+	l.holding = len(holding)
+	l.err = err
 	if err == nil {
 		l.expires = time.Now().Add(min(listPause*time.Since(l.started), listTimeout))
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.last, p.running = l, nil
+	p.last = l
+	p.running = nil
 	close(l.done)
 }
 
@@ -104,13 +116,17 @@ func (c *Console) listProjects(ctx context.Context) *listing {
 	return c.list.get(ctx, c.Lister)
 }
 
-// projectsByLocks returns the store's projects with locks, those that this gateway served last, those of a short policy
-// file, and the store's other projects, in this order.
+// projectsByLocks returns each known project once, in this order:
+//   - the projects that hold locks
+//   - those that this gateway has served recently
+//   - those in the policy file, if they fit on one page
+//   - the store's other projects
 func (c *Console) projectsByLocks(stored *listing) []uuid.UUID {
 	var named []uuid.UUID
 	if current := c.Policy(); current.Projects() <= maxProjects {
 		named = current.IDs()
 	}
+
 	seen := map[uuid.UUID]bool{}
 	return slices.DeleteFunc(slices.Concat(stored.ids[:stored.holding], c.Served(), named, stored.ids[stored.holding:]), func(id uuid.UUID) bool {
 		repeated := seen[id]
@@ -121,7 +137,15 @@ func (c *Console) projectsByLocks(stored *listing) []uuid.UUID {
 
 // isProject reports whether the policy, the store, usage or the history knows a project with this id.
 func (c *Console) isProject(ctx context.Context, id uuid.UUID) bool {
-	return slices.Contains(c.Policy().IDs(), id) || slices.Contains(c.projectsByLocks(c.listProjects(ctx)), id) ||
-		len(c.usage().read(ctx, usage.Query{Project: id, Since: dayOf(time.Now()).Start.Add(-chartDays * day), By: usage.ByDay})) > 0 ||
-		len(c.history().find(ctx, audit.Query{ProjectID: id.String(), Limit: 1}).Entries) > 0
+	if slices.Contains(c.Policy().IDs(), id) || slices.Contains(c.projectsByLocks(c.listProjects(ctx)), id) {
+		return true
+	}
+
+	since := dayOf(time.Now()).Start.Add(-chartDays * day)
+	if days := c.usage().read(ctx, usage.Query{Project: id, Since: since, By: usage.ByDay}); len(days) > 0 {
+		return true
+	}
+
+	events := c.history().find(ctx, audit.Query{ProjectID: id.String(), Limit: 1})
+	return len(events.Entries) > 0
 }

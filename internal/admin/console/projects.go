@@ -20,12 +20,12 @@ const pageProjects = 50
 type projectsData struct {
 	Periods    []Period
 	Period     Period
-	Month      string // like 2026-11, if Period is a month
-	Name, Sort string // as in the query
+	Month      string // the month, like 2026-11; empty if Period is a day
+	Name, Sort string // the query parameters name and sort
 	Usage      *Usage
 	Rows       []ProjectRow
 	Total      int64  // number of projects that match
-	First      bool   // this is the first page
+	First      bool   // true on the first page
 	Next       string // path of the next page; empty on the last
 }
 
@@ -35,8 +35,8 @@ type ProjectRow struct {
 	usage.Counts
 	Plan      string
 	Suspended bool
-	Denied    bool   // as in policy.Project
-	Quota     *Quota // for the period; nil if it has none
+	Denied    bool   // true if the policy refuses all of the project's requests
+	Quota     *Quota // use of the quota for the period; nil if there is none
 }
 
 func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
@@ -57,23 +57,26 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	if data.Sort != "" {
 		slices.SortStableFunc(rows, func(a, b ProjectRow) int { return cmp.Compare(b.Limited+b.LockLimited, a.Limited+a.LockLimited) })
 	}
+
 	from, _ := strconv.Atoi(query.Get("from")) // 0 if it's invalid
 	from = min(max(from, 0), len(rows))
 	end := min(from+pageProjects, len(rows))
 	if end < len(rows) {
 		data.Next = "/projects?" + url.Values{"period": {data.Period.ID}, "name": {data.Name}, "sort": {data.Sort}, "from": {strconv.Itoa(end)}}.Encode()
 	}
+
 	data.Total = int64(len(rows))
 	data.First = from == 0
 	data.Rows = rows[from:end]
 	for i := range data.Rows {
 		c.addPolicy(&data.Rows[i], data.Period)
 	}
+
 	c.render(w, r, http.StatusOK, "projects", data)
 }
 
-// projectRows returns the projects that match, the busiest first. Those of the policy and the store that had no
-// requests follow.
+// projectRows returns the projects that match the name filter, the busiest first. It ends with the projects that are
+// in the policy or the store, but had no requests in the period.
 func (c *Console) projectRows(ctx context.Context, data *projectsData) (rows []ProjectRow) {
 	seen := map[uuid.UUID]bool{}
 	add := func(id uuid.UUID, counts usage.Counts) {
@@ -82,6 +85,7 @@ func (c *Console) projectRows(ctx context.Context, data *projectsData) (rows []P
 		}
 		seen[id] = true
 	}
+
 	for _, row := range data.Usage.read(ctx, usage.Query{Since: data.Period.Start, Until: data.Period.End, By: usage.ByProject}) {
 		add(row.Project, row.Counts)
 	}

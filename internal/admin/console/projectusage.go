@@ -16,10 +16,10 @@ import (
 )
 
 const (
-	keptHours    = 7 * 24 // of usage
+	keptHours    = 7 * 24 // how long usage is kept by the hour
 	maxHitHours  = 12
 	maxErrors    = 10
-	maxErrorScan = 20_000 // events
+	maxErrorScan = 20_000 // events that a search for a project's errors may read
 )
 
 // ProjectUsage is the part of a project's page that comes from usage.
@@ -29,12 +29,12 @@ type ProjectUsage struct {
 	Hours, Days Chart
 	HitHours    []HitHour // the latest first
 
-	Period  Period // of the callers and the advice
-	Chosen  bool   // the address names that period
+	Period  Period // period that the callers and the advice are for
+	Chosen  bool   // true if the URL names the Period
 	Callers []CallerRow
-	hits    []Hit // in that period
+	hits    []Hit // limits that were hit in the Period
 
-	spent map[string]int64 // of the limits per day and month, by their field
+	spent map[string]int64 // requests of today and of this month, by the field of their limit
 }
 
 // Tile is the usage of a billing period.
@@ -55,7 +55,7 @@ type HitHour struct {
 type CallerRow struct {
 	usage.Row
 	Percent int64
-	Link    string // path of its audit events; empty if there is no filter for it
+	Link    string // path of its audit events; empty if the audit can't be searched for this kind of caller
 }
 
 // readUsage reads a project's usage. Without a chosen period, the callers are those of the last 24 hours.
@@ -73,7 +73,8 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 		u.Tiles = append(u.Tiles, Tile{sum, quotaFor(period, sum.Requests, limits)})
 	}
 
-	today, month := billing[0], billing[2]
+	today := billing[0]
+	month := billing[2]
 	u.spent = map[string]int64{"requests_per_day": sumOf(byDay, today).Requests, "requests_per_month": sumOf(byDay, month).Requests}
 	u.Days = newChart("Requests by day", trafficSeries, u.linkedColumns(project, byDay, days), limits.RequestsPerDay, "requests_per_day")
 
@@ -98,7 +99,7 @@ func quotaFor(period Period, used int64, limits policy.Limits) *Quota {
 	return &Quota{Used: used, Limit: limit}
 }
 
-// linkedColumns returns columns that lead to the callers of their period, as far as those are kept.
+// linkedColumns returns a column for each period. It links to the period's callers, if those are still stored.
 func (u *ProjectUsage) linkedColumns(project uuid.UUID, rows []usage.Row, periods []Period) []Column {
 	columns := trafficColumns(rows, periods)
 	for i, period := range periods {
@@ -120,6 +121,7 @@ func (c *Console) hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHo
 			hours = append(hours, HitHour{period, c.limitsHit(project, row), refusals(row), periodPath(project, period)})
 		}
 	}
+
 	slices.SortFunc(hours, func(a, b HitHour) int { return b.Start.Compare(a.Start) })
 	return hours[:min(len(hours), maxHitHours)]
 }
@@ -130,6 +132,7 @@ func (u *ProjectUsage) readCallers(ctx context.Context, project uuid.UUID) {
 	for _, row := range rows {
 		all += row.Requests + row.LockRequests
 	}
+
 	for _, row := range rows {
 		caller := CallerRow{Row: row, Percent: 100 * (row.Requests + row.LockRequests) / max(all, 1)}
 		if filter := row.Caller.Kind; filter == "user" || filter == "key" {
@@ -148,14 +151,15 @@ func (c *Console) latestErrors(ctx context.Context, h *History, project uuid.UUI
 	events, _ := c.errors.get(project, func() ([]*audit.Entry, error) {
 		q := audit.Query{ProjectID: project.String(), Limit: 20 * maxErrors, MaxScan: maxErrorScan}
 		var found []*audit.Entry
-		for _, class := range []audit.Class{audit.Unchanged, audit.Forwarded} { // apart, or a busy lock would hide the API's errors
+		for _, class := range []audit.Class{audit.Unchanged, audit.Forwarded} { // separately, so that a busy lock doesn't hide the API's errors
 			q.Classes = []audit.Class{class}
-			for _, q.Status = range []int{4, 5} {
+			for _, q.Status = range []int{4, 5} { // 4xx and 5xx
 				found = append(found, h.find(ctx, q).Entries...)
 			}
 		}
+
 		found = slices.DeleteFunc(found, func(e *audit.Entry) bool { return e.Code == middleware.CodeLockHeld })
-		return audit.Query{Limit: maxErrors}.Select(found).Entries, h.Problem // the page shows that
+		return audit.Query{Limit: maxErrors}.Select(found).Entries, h.Problem // keeps an incomplete result out of the cache
 	})
 	return events
 }

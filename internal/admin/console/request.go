@@ -15,8 +15,8 @@ const maxAttempts = 500
 type requestData struct {
 	ID      string
 	Events  []*audit.Entry // the oldest first
-	More    bool           // there are older ones
-	Omitted []string       // kinds of requests that get no event
+	More    bool           // true if there are older events
+	Omitted []string       // sentences about the kinds of requests that aren't recorded
 	History *History
 }
 
@@ -26,14 +26,22 @@ func (c *Console) request(w http.ResponseWriter, r *http.Request) {
 		c.notFound(w, r, "No such request", "A request id is a UUID. Clients get it in the response header X-Volcano-Request-Id.")
 		return
 	}
-	h, status := c.history(), http.StatusOK
+
+	h := c.history()
 	q := audit.Query{RequestID: id.String(), Limit: maxAttempts}
 	found := h.find(r.Context(), q)
 	h.readCoverage(r.Context())
-	if len(found.Entries) == 0 {
-		if status = http.StatusNotFound; h.Problem != nil {
-			status = http.StatusServiceUnavailable
-		}
+
+	var status int
+	switch {
+	case len(found.Entries) > 0:
+		status = http.StatusOK
+	case h.Problem != nil:
+		status = http.StatusServiceUnavailable
+	default:
+		status = http.StatusNotFound
 	}
-	c.render(w, r, status, "request", requestData{id.String(), found.Entries, !found.Next.IsZero(), auditlog.Omitted(c.AuditForwarded(), q, found), h})
+
+	omitted := auditlog.Omitted(c.AuditForwarded(), q, found)
+	c.render(w, r, status, "request", requestData{ID: id.String(), Events: found.Entries, More: !found.Next.IsZero(), Omitted: omitted, History: h})
 }

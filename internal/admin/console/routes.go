@@ -16,8 +16,8 @@ import (
 type Edge struct {
 	Routes    []*routing.Route
 	Instances []upstream.Status
-	KeySets   map[string]auth.KeyURLStatus // by issuer
-	OwnKeySet auth.KeyURLStatus            // of GATEWAY_JWKS_URL; zero without one
+	KeySets   map[string]auth.KeyURLStatus // state of each issuer's keys, by its name
+	OwnKeySet auth.KeyURLStatus            // state of the keys at GATEWAY_JWKS_URL; zero if that isn't set
 }
 
 type routesData struct {
@@ -26,15 +26,16 @@ type routesData struct {
 	Fleet   Fleet
 }
 
-// RouteRow is a route for people.
+// RouteRow is a route as the page shows it.
 type RouteRow struct {
 	Path, Admits, Upstream string
-	Line                   int  // in the policy file; 0 for the route of all other paths
-	Open, Stripped         bool // it needs no credential; the upstream gets the path without the prefix
+	Line                   int  // line in the policy file; 0 for the route of all other paths
+	Open                   bool // true if the route needs no credential
+	Stripped               bool // true if the upstream gets the path without the prefix
 	Instances              []upstream.Status
 }
 
-// IssuerRow is an issuer for people.
+// IssuerRow is an issuer as the page shows it.
 type IssuerRow struct {
 	Name  string
 	Keys  auth.KeyURLStatus
@@ -49,6 +50,7 @@ func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 			data.Routes = append(data.Routes, edge.describe(route))
 		}
 	}
+
 	if edge.OwnKeySet.Host != "" {
 		data.Issuers = append(data.Issuers, IssuerRow{Name: "GATEWAY_JWKS_URL", Keys: edge.OwnKeySet, Rules: []string{"role and project as in each credential"}})
 	}
@@ -59,6 +61,7 @@ func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 		}
 		data.Issuers = append(data.Issuers, row)
 	}
+
 	c.render(w, r, http.StatusOK, "routes", data)
 }
 
@@ -67,6 +70,7 @@ func (e Edge) describe(route *routing.Route) RouteRow {
 	if !route.HasUpstream() {
 		return row
 	}
+
 	row.Upstream = route.Target.String()
 	for _, instance := range e.Instances {
 		if instance.Service == route.Target.Service() {
@@ -76,11 +80,12 @@ func (e Edge) describe(route *routing.Route) RouteRow {
 	return row
 }
 
-// describeRule says which tokens a rule matches, and what they become.
+// describeRule says which tokens a rule matches, and which role and project they get.
 func (c *Console) describeRule(rule auth.IssuerRule) string {
 	if rule.Disabled {
 		return "admits nobody"
 	}
+
 	conditions := []string{"audience " + strings.Join(rule.Audiences, " or ")}
 	if len(rule.Subjects) > 0 {
 		conditions = append(conditions, "subject "+strings.Join(rule.Subjects, " or "))
@@ -88,10 +93,12 @@ func (c *Console) describeRule(rule auth.IssuerRule) string {
 	for _, name := range slices.Sorted(maps.Keys(rule.Claims)) {
 		conditions = append(conditions, name+" "+strings.Join(rule.Claims[name], " or "))
 	}
+
 	project := c.named(rule.Project).Label()
 	if rule.ProjectClaim != "" {
 		project = "the project in " + rule.ProjectClaim
 	}
+
 	text := strings.Join(conditions, ", ") + " → " + string(cmp.Or(rule.Role, auth.AuthUser)) + " of " + project
 	if len(rule.Permissions) > 0 {
 		text += ", with " + strings.Join(rule.Permissions, " and ")

@@ -22,8 +22,8 @@ type Row struct {
 	Project Project
 	Key     string
 	Lease
-	Waiting int // requests at all gateways; of several slots, only the first has them
-	Refused int // recent requests
+	Waiting int // number of waiters at all gateways; for a lock with slots, only the first slot's row has it
+	Refused int // number of requests that were refused recently
 }
 
 func (r Row) id() store.LockID { return store.LockID{Project: r.Project.ID, Key: r.Key} }
@@ -37,6 +37,7 @@ func splitMarks(rows []Row) (locks, marks []Row) {
 			locks = append(locks, row)
 		}
 	}
+
 	slices.SortFunc(marks, func(a, b Row) int { return cmp.Or(b.AcquiredAt.Compare(a.AcquiredAt), cmp.Compare(a.Key, b.Key)) })
 	return locks, marks
 }
@@ -52,7 +53,7 @@ func refusedByLock(events []*audit.Entry) map[store.LockID]int {
 	return refused
 }
 
-// addDemand adds who else wants the locks.
+// addDemand adds the numbers of waiting and of refused requests to each row.
 func (c *Console) addDemand(rows []Row, refused map[store.LockID]int) {
 	for i, row := range rows {
 		rows[i].Waiting = c.waiting(row.id(), row.Result)
@@ -60,14 +61,13 @@ func (c *Console) addDemand(rows []Row, refused map[store.LockID]int) {
 	}
 }
 
-// waiting returns the number of requests that wait for a lock. A store without lines doesn't know it, and then it's the
-// number at this gateway.
+// waiting returns the number of requests that wait for a lock. If the store keeps no lines, it counts only those at
+// this gateway.
 func (c *Console) waiting(id store.LockID, read lockcore.Result) int {
 	return max(read.Waiting, c.Waiting(id.Project, id.Key))
 }
 
-// groupSlots moves all slots of a lock to the place of the first, in their order. They share one line, so only the
-// first shows who waits.
+// groupSlots puts the slots of each lock next to each other, at the position where the first of them was.
 func groupSlots(rows []Row) (grouped []Row) {
 	byLock := map[store.LockID][]Row{}
 	for _, row := range rows {
@@ -76,6 +76,7 @@ func groupSlots(rows []Row) (grouped []Row) {
 			byLock[id] = append(byLock[id], row)
 		}
 	}
+
 	for _, row := range rows {
 		base, slot := slots.Split(row.Key)
 		if slot == 0 {
@@ -89,6 +90,7 @@ func groupSlots(rows []Row) (grouped []Row) {
 	return grouped
 }
 
+// inSlotOrder sorts the slots of one lock by their number. They share one line, so only the first row shows the waiters.
 func inSlotOrder(rows []Row) []Row {
 	slices.SortFunc(rows, func(a, b Row) int { return cmp.Or(cmp.Compare(len(a.Key), len(b.Key)), cmp.Compare(a.Key, b.Key)) })
 	for i := 1; i < len(rows); i++ {
@@ -98,8 +100,10 @@ func inSlotOrder(rows []Row) []Row {
 	return rows
 }
 
-// addTTLs adds the TTLs, which the store doesn't know. Holders rarely change theirs, so the history is only asked
-// about new leases, and those that look odd. If there are many, the next refresh continues.
+// addTTLs adds each lease's TTL from the history, because the store doesn't keep it.
+//
+// Holders rarely change their TTL, so it's cached. The history is searched only for a new lease, or if the cached TTL
+// doesn't fit the time that is left. If there are too many such leases, the next refresh continues.
 func (c *Console) addTTLs(ctx context.Context, h *History, rows []Row) {
 	searches := 0
 	for i := range rows {
@@ -107,16 +111,25 @@ func (c *Console) addTTLs(ctx context.Context, h *History, rows []Row) {
 		if row.Reserved() {
 			continue
 		}
+
 		last, _ := c.extensions.Get(row.id())
 		row.learnTTL(last)
-		if row.TTL > 0 && (last.ExpiresAt.Time().Equal(row.ExpiresAt) || !row.Overdue() && row.Left() <= row.TTL) {
+		if row.TTL > 0 {
+			isUnchanged := last.ExpiresAt.Time().Equal(row.ExpiresAt)
+			isPlausible := !row.Overdue() && row.Left() <= row.TTL
+			if isUnchanged || isPlausible {
+				continue
+			}
+		}
+
+		searches++
+		if searches > maxRows || !h.hasTime() {
 			continue
 		}
-		if searches++; searches > maxRows || !h.hasTime() {
-			continue
-		}
+
+		// The latest event isn't enough, because the previous holder's release may have been recorded last.
 		q := audit.Query{ProjectID: row.Project.ID.String(), LockKey: row.Key, Classes: []audit.Class{audit.Ownership, audit.Renewal}, Limit: 3}
-		for _, e := range h.find(ctx, q).Entries { // the previous holder's release may have been recorded last
+		for _, e := range h.find(ctx, q).Entries {
 			if row.learnTTL(e) {
 				c.extensions.Add(row.id(), e)
 			}

@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	parallelReads = 64 // of a search in all projects
+	parallelReads = 64 // concurrent reads of a search in all projects
 	searchTimeout = 20 * time.Second
 )
 
@@ -73,8 +73,9 @@ func (c *Console) findEverywhere(ctx context.Context, key string, projects []uui
 		return nil, nil //nolint:nilerr // no lock can have this name
 	}
 
-	// Searches take turns, so that they leave the store to lock requests. A page that refreshes then finds the result cached.
-	ctx, cancel := withPatience(ctx, searchTimeout)
+	// Only one search runs at a time, to leave the store's capacity to lock requests. A repeated search that had to wait
+	// then finds its result in the cache.
+	ctx, cancel := cancelAfter(ctx, searchTimeout)
 	defer cancel()
 	select {
 	case c.searching <- struct{}{}:
@@ -122,9 +123,9 @@ func (c *Console) isHeld(ctx context.Context, project uuid.UUID, key string) (bo
 	return d.Lease.Held(), err
 }
 
-// withPatience returns a context that is canceled after a time. Unlike a deadline, that doesn't count as a failure of
-// the store.
-func withPatience(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
+// cancelAfter returns a context that is canceled after a time limit. It has no deadline, because the metrics would count
+// an exceeded deadline as a failure of the store.
+func cancelAfter(ctx context.Context, limit time.Duration) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	timer := time.AfterFunc(limit, func() { cancel(errSlowSearch) })
 	return ctx, func() {

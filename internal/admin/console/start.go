@@ -4,12 +4,12 @@ import "net/http"
 
 // Start is what the start page shows.
 type Start struct {
-	URL     string // of the public listener
+	URL     string // URL of the public listener
 	Key     string // a service-role key
-	Program string // path of the gateway, quoted for a shell
+	Program string // path of the gateway program, quoted for a shell
 }
 
-// start shows the key only to browsers on the same machine: there's no login.
+// start serves the start page. The page shows a key and needs no login, so only browsers on the same machine get it.
 func (c *Console) start(w http.ResponseWriter, r *http.Request) {
 	if c.Start == nil {
 		c.notFound(w, r, "Not found", "Only gateway dev has this page, because it shows a key.")

@@ -13,7 +13,7 @@ import (
 // Ending says how a lease ended.
 type Ending string
 
-// The endings.
+// The ways in which a lease can end.
 const (
 	NotEnded  Ending = ""
 	Released  Ending = "released"
@@ -30,20 +30,21 @@ type Tenure struct {
 	Holder   string
 	Acquire  *audit.Entry // nil if the history doesn't have it
 	Start    time.Time
-	End      time.Time // zero while it holds the lock
-	OrLater  bool      // End is the last time at which it's known to have held the lock
+	End      time.Time // zero while the lease lasts
+	OrLater  bool      // true if the lease lasted until End, but may have lasted longer
 	Ending   Ending
 	Renewals []time.Time
 
-	lastSeen, expiresAt time.Time
+	lastSeen  time.Time // end of the latest request that saw the lease
+	expiresAt time.Time // latest known expiry
 }
 
 // evidence is what's known about one lock.
 type evidence struct {
 	events  []*audit.Entry // the oldest first
-	current *Lease         // from the store; nil if it wasn't read
+	current *Lease         // the lock's state in the store; nil if the store wasn't read
 
-	// From these times on, no release and no renewal is missing in the events.
+	// The events include every release since releasesSince, and every renewal since renewalsSince.
 	releasesSince, renewalsSince time.Time
 }
 
@@ -53,6 +54,7 @@ func (ev evidence) tenures() []*Tenure {
 	if l := ev.current; l != nil && l.Held() && !l.Reserved() {
 		byFence[l.FencingToken] = &Tenure{Fence: l.FencingToken, Holder: l.Holder, Start: l.AcquiredAt}
 	}
+
 	for _, e := range ev.events {
 		if e.FencingToken == 0 || e.Operation == audit.Forward { // a fenced request may end long after its lease
 			continue
@@ -65,6 +67,7 @@ func (ev evidence) tenures() []*Tenure {
 		}
 		byFence[e.FencingToken].observe(e)
 	}
+
 	all := slices.SortedFunc(maps.Values(byFence), func(a, b *Tenure) int { return cmp.Compare(a.Fence, b.Fence) })
 	var next *Tenure
 	for _, t := range slices.Backward(all) {
@@ -83,10 +86,12 @@ func isReservation(e *audit.Entry) bool {
 
 // observe adds what an event says about the lease.
 func (t *Tenure) observe(e *audit.Entry) {
-	t.Holder, t.lastSeen = e.Holder, e.End()
+	t.Holder = e.Holder
+	t.lastSeen = e.End()
 	if e.Extends() || e.ExpiresAt.Time().After(t.expiresAt) { // a slow request may show an outdated expiry
 		t.expiresAt = e.ExpiresAt.Time()
 	}
+
 	switch {
 	case e.Ends() && e.Operation == lockcore.Release.String():
 		t.finish(e.End(), Released)
@@ -99,7 +104,7 @@ func (t *Tenure) observe(e *audit.Entry) {
 	}
 }
 
-// conclude ends a lease that no event has ended. next is the following lease, or nil.
+// conclude sets the end of a lease for which no release is recorded. next is the following lease, or nil.
 func (ev evidence) conclude(t, next *Tenure) {
 	switch how := ev.ending(t, next); how {
 	case Expired, TakenOver:
@@ -112,25 +117,32 @@ func (ev evidence) conclude(t, next *Tenure) {
 	}
 }
 
+// ending infers how a lease without a recorded release has ended.
 func (ev evidence) ending(t, next *Tenure) Ending {
-	var endedBy time.Time
+	var endedBy time.Time // a moment at which the lease is known to be over
 	switch {
 	case next != nil:
 		endedBy = next.Start
 	case ev.current == nil:
 		return Unseen
-	case ev.current.FencingToken == t.Fence || t.Start.After(ev.current.At): // it began after the store was read
+	case ev.current.FencingToken == t.Fence:
+		return NotEnded
+	case t.Start.After(ev.current.At): // the lease began after the store was read
 		return NotEnded
 	default:
 		endedBy = ev.current.At
 	}
-	soon := next != nil && next.Acquire != nil && endedBy.Before(t.expiresAt.Add(lockcore.Grace+lockcore.TakeoverWindow))
+
+	// The store reports a takeover only if the next acquire comes soon after the expiry.
+	takeoverEnd := t.expiresAt.Add(lockcore.Grace + lockcore.TakeoverWindow)
+	followedSoon := next != nil && next.Acquire != nil && endedBy.Before(takeoverEnd)
+
 	switch {
 	case endedBy.Before(t.expiresAt):
 		return Unknown
-	case soon && next.Acquire.TakenOver:
+	case followedSoon && next.Acquire.TakenOver:
 		return TakenOver
-	case soon && t.Acquire != nil && t.Acquire.Owner != next.Acquire.Owner: // the store would have reported a takeover
+	case followedSoon && t.Acquire != nil && t.Acquire.Owner != next.Acquire.Owner: // after an expiry, this would be a takeover
 		return Unknown
 	case ev.mayBeReleased(t):
 		return Unknown
@@ -140,14 +152,22 @@ func (ev evidence) ending(t, next *Tenure) Ending {
 
 // mayBeReleased reports whether the lease may have had a release that no event confirms.
 func (ev evidence) mayBeReleased(t *Tenure) bool {
-	return t.lastSeen.Before(ev.releasesSince) || slices.ContainsFunc(ev.events, func(e *audit.Entry) bool {
-		releases := e.Operation == lockcore.Release.String() || e.Operation == lockcore.ForceRelease.String()
-		return releases && (e.OK() || e.Outcome == "unknown") && e.FencingToken == 0 && e.Time.After(t.Start) && e.Time.Before(t.expiresAt)
+	if t.lastSeen.Before(ev.releasesSince) {
+		return true
+	}
+
+	return slices.ContainsFunc(ev.events, func(e *audit.Entry) bool {
+		isRelease := e.Operation == lockcore.Release.String() || e.Operation == lockcore.ForceRelease.String()
+		mayHaveSucceeded := e.OK() || e.Outcome == "unknown"
+		namesNoLease := e.FencingToken == 0
+		isDuringLease := e.Time.After(t.Start) && e.Time.Before(t.expiresAt)
+		return isRelease && mayHaveSucceeded && namesNoLease && isDuringLease
 	})
 }
 
 func (t *Tenure) finish(at time.Time, how Ending) {
-	t.End, t.Ending = at, how
+	t.End = at
+	t.Ending = how
 	if t.End.Before(t.Start) { // the clocks of the gateway and the store differ
 		t.End = t.Start
 	}

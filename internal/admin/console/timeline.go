@@ -8,27 +8,27 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// The part of the past that a timeline shows.
+// A timeline covers the latest maxTenures leases, and at least shortestTimeline.
 const (
 	shortestTimeline = 10 * time.Second
 	maxTenures       = 12
 )
 
-// thinnestBar keeps short leases visible, in percent of the width.
+// thinnestBar is the minimum width of a Bar, in percent. It keeps short leases visible.
 const thinnestBar = 0.5
 
 // Timeline is a drawing of who held a lock when. Positions are percentages of its width.
 type Timeline struct {
 	Start, End time.Time
 	Bars       []Bar     // the oldest first
-	Refusals   []float64 // requests that were refused because another owner held the lock
+	Refusals   []float64 // positions of the requests that were refused because another owner held the lock
 }
 
 // Bar is a lease in a Timeline.
 type Bar struct {
 	Tenure
 	X, Width float64
-	Ticks    []float64 // renewals
+	Ticks    []float64 // positions of the renewals
 }
 
 // EndX returns where the bar ends.
@@ -47,6 +47,7 @@ func newTimeline(all []*Tenure, events []*audit.Entry, now time.Time) Timeline {
 	if len(all) > 0 {
 		past = max(past, now.Sub(all[0].Start))
 	}
+
 	t := Timeline{Start: now.Add(-past), End: now}
 	for _, tenure := range all {
 		end := tenure.End
@@ -56,6 +57,7 @@ func newTimeline(all []*Tenure, events []*audit.Entry, now time.Time) Timeline {
 		x := min(t.position(tenure.Start), 100-thinnestBar)
 		t.Bars = append(t.Bars, Bar{Tenure: *tenure, X: x, Width: max(t.position(end)-x, thinnestBar), Ticks: t.ticks(tenure.Renewals)})
 	}
+
 	var refused []time.Time
 	for _, e := range events {
 		if e.Code == middleware.CodeLockHeld {
@@ -72,7 +74,7 @@ func (t Timeline) position(at time.Time) float64 {
 
 // ticks returns the positions of these moments, without those that would cover each other.
 func (t Timeline) ticks(moments []time.Time) []float64 {
-	const apart = 0.5
+	const apart = 0.5 // minimum distance, in percent
 	var ticks []float64
 	for _, at := range moments {
 		if at.Before(t.Start) {

@@ -11,7 +11,7 @@ import (
 const (
 	day = 24 * time.Hour
 
-	usageTimeout = 4 * time.Second // for all that one page reads
+	usageTimeout = 4 * time.Second // time limit for a page's reads of usage, and for each list
 	chartHours   = 48
 	chartDays    = 35
 )
@@ -29,16 +29,18 @@ type Usage struct {
 
 func (c *Console) usage() *Usage { return &Usage{console: c, deadline: time.Now().Add(usageTimeout)} }
 
-// read returns no rows if usage can't be read. Don't change them. The query's times should be whole hours, so that
-// the next refresh asks the same.
+// read returns the rows for a query, or none if usage can't be read. The rows are cached, so callers must not change them.
+// The query's times should be whole hours, so that the next refresh finds the result in the cache.
 func (u *Usage) read(ctx context.Context, q usage.Query) []usage.Row {
 	if u.Problem != nil {
 		return nil
 	}
+
 	ctx, cancel := context.WithDeadline(ctx, u.deadline)
 	defer cancel()
 	answer, err := u.console.sums.get(q, func() (usage.Answer, error) { return u.console.Usage.Read(ctx, q) })
 	u.Problem = err
+
 	for _, lack := range answer.Lacks {
 		if !slices.Contains(u.Lacks, lack) {
 			u.Lacks = append(u.Lacks, lack)
@@ -50,7 +52,7 @@ func (u *Usage) read(ctx context.Context, q usage.Query) []usage.Row {
 // Sum is the usage of a period.
 type Sum struct {
 	usage.Counts
-	Name string // of the period
+	Name string // name of the period
 }
 
 // sumOf adds up the rows of hours or days in a period.
@@ -64,7 +66,7 @@ func sumOf(rows []usage.Row, p Period) Sum {
 	return sum
 }
 
-// trafficColumns returns a column for each of some hours or days, the oldest first.
+// trafficColumns returns one column for each period, in the same order.
 func trafficColumns(rows []usage.Row, periods []Period) []Column {
 	columns := make([]Column, len(periods))
 	for i, p := range periods {

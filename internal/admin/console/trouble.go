@@ -19,13 +19,13 @@ const maxTrouble = 5
 
 // Trouble is something that needs an operator's attention.
 type Trouble struct {
-	Bad         bool // requests fail or work isn't done; otherwise it's a warning
+	Bad         bool // true if requests fail or work isn't done; false for a warning
 	Kind        string
 	Title, Text string
-	Link        string // path of the page with more; may be empty
+	Link        string // path of the page with the details; may be empty
 }
 
-// few returns the first entries, and one that counts the rest.
+// few shortens a long list to its first entries, and adds one that counts the rest and leads to link.
 func few(all []Trouble, link string) []Trouble {
 	if len(all) <= maxTrouble+1 {
 		return all
@@ -37,15 +37,17 @@ func few(all []Trouble, link string) []Trouble {
 	return append(all[:maxTrouble:maxTrouble], rest)
 }
 
-// recoveries tells of this gateway's last recovery of the store.
+// recoveries returns an entry for this gateway's last recovery of the store, if there was one.
 func (c *Console) recoveries() []Trouble {
 	if c.Recoverer == nil {
 		return nil
 	}
+
 	r := c.Recoverer.Recoveries()
 	if r.Count == 0 {
 		return nil
 	}
+
 	text := fmt.Sprintf("Cause: %s. Leases that this gateway put back: %d. Conflicts: %d.", r.Last.Cause, r.Last.Restored, r.Last.Conflicts)
 	if r.Count > 1 {
 		text += fmt.Sprintf(" In all %d recoveries since it started: %d put back, %d in conflict.", r.Count, r.Restored, r.Conflicts)
@@ -53,6 +55,7 @@ func (c *Console) recoveries() []Trouble {
 	if r.Conflicts > 0 {
 		text += " A lock in conflict may have had two owners: see the service log."
 	}
+
 	return []Trouble{{Bad: r.Conflicts > 0, Kind: "Store", Title: "Recovery of the store at " + clock(time.Now(), r.Last.At), Text: text}}
 }
 

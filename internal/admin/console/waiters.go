@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-const maxRefusedClients = 10 // A page lists no more than these.
+const maxRefusedClients = 10 // clients that a page lists
 
 // requester is the sender of a request for a lock.
 type requester struct{ Name, KeyID, Client string }
@@ -58,7 +58,7 @@ func (c *Console) readLine(ctx context.Context, data *lockData) {
 
 // nameWaiters adds what the history knows about the clients in the line, which has only their fingerprints.
 func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
-	if base, slot := slots.Split(data.Key); slot > 0 && len(data.Line) > 0 { // a request without a slot is recorded under that name
+	if base, slot := slots.Split(data.Key); slot > 0 && len(data.Line) > 0 { // a request that got no slot is recorded under the base name
 		query := audit.Query{ProjectID: data.Project.ID.String(), LockKey: base, Classes: []audit.Class{audit.Unchanged}, Limit: maxLockEvents}
 		events = slices.Concat(events, data.History.find(ctx, query).Entries)
 	}
@@ -74,8 +74,8 @@ func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
 	}
 }
 
-// refusedClients returns the clients that were refused most often. A wait has refusals too, so it leaves out the lock
-// tokens that are in the line, or have got the lock.
+// refusedClients returns the clients that were refused most often. Waiting also records refusals, so it leaves out the
+// clients that are in the line or got the lock later.
 func refusedClients(events []*audit.Entry, line []waitingClient) []refusedClient {
 	waited := map[string]bool{}
 	for _, waiter := range line {

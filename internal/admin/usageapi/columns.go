@@ -12,9 +12,9 @@ import (
 
 // Column is a column of the command's table and of the CSV.
 type Column struct {
-	Name    string // as in the JSON
+	Name    string // name of the member in the JSON response
 	Cell    func(Row) string
-	IsCount bool // the cells can be added up
+	IsCount bool // true if the cells can be added up
 }
 
 // Columns are the columns of one answer.
@@ -81,6 +81,7 @@ func (columns Columns) Cells(row Row) []string {
 	return cells
 }
 
+// count returns the column for one of the counts. field is its index in [usage.Counts.Fields].
 func count(name string, field int) Column {
 	return Column{Name: name, IsCount: true, Cell: func(r Row) string { return strconv.FormatInt(*r.Fields()[field], 10) }}
 }
@@ -89,7 +90,7 @@ func timeColumn(layout string) Column {
 	return Column{Name: "time", Cell: func(r Row) string { return r.Time.UTC().Format(layout) }}
 }
 
-// monthlyLimit is empty for a project without a limit.
+// monthlyLimit returns "" for a project without a limit.
 func monthlyLimit(r Row) string {
 	if r.RequestsPerMonth == 0 {
 		return ""

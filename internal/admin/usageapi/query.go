@@ -21,7 +21,7 @@ const monthLayout = "2006-01"
 // Query is what a request asks for.
 type Query struct {
 	usage.Query
-	Month string // like 2026-11, if the query is for the bill of a month
+	Month string // month of a bill, like 2026-11; empty for other queries
 	AsCSV bool
 }
 
@@ -30,17 +30,20 @@ func parseQuery(raw string, p *policy.Policy) (q Query, err error) {
 	if err != nil {
 		return q, err
 	}
-	if q, err = ParseWithoutProject(values, time.Now()); err != nil || !values.Has("project") {
+
+	q, err = ParseWithoutProject(values, time.Now())
+	if err != nil || !values.Has("project") {
 		return q, err
 	}
 
-	if q.Project, err = adminapi.Project(p, values.Get("project")); err == nil && q.Project == uuid.Nil {
+	q.Project, err = adminapi.Project(p, values.Get("project"))
+	if err == nil && q.Project == uuid.Nil {
 		err = errors.New("no project has the id of all zeros; leave project out to get all")
 	}
 	return q, err
 }
 
-// ParseWithoutProject reads the parameters that need no policy.
+// ParseWithoutProject reads all parameters except project, which needs the policy to resolve a name.
 func ParseWithoutProject(values url.Values, now time.Time) (q Query, err error) {
 	q.By = usage.ByProject
 	if values.Has("by") {

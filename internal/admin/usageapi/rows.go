@@ -30,7 +30,7 @@ type Row struct {
 	CallerKind string    `json:"caller_kind,omitempty"`
 	Estimate   bool      `json:"estimate,omitempty"`
 	usage.Counts
-	LimitsHit map[string]int64 `json:"limits_hit,omitempty"` // refusals by each field of the policy
+	LimitsHit map[string]int64 `json:"limits_hit,omitempty"` // number of refusals, by the limit's field in the policy
 }
 
 // rowsOf converts the rows of an answer one by one, so that a large answer isn't in memory twice.

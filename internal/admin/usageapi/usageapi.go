@@ -1,4 +1,4 @@
-// Package usageapi is GET /usage of the admin listener, for both the server and the command.
+// Package usageapi serves GET /usage on the admin listener. The command gateway usage shares its query, rows and columns.
 package usageapi
 
 import (
@@ -13,16 +13,16 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
-// The body is an array of rows, so everything else is in headers.
+// The response body is only an array of rows, so these headers describe it.
 const (
-	HeaderSince      = "X-Usage-Since"      // start of the time that the rows cover
-	HeaderUntil      = "X-Usage-Until"      // its end
-	HeaderIncomplete = "X-Usage-Incomplete" // once for each thing that is missing
+	HeaderSince      = "X-Usage-Since"      // start of the period that the rows cover
+	HeaderUntil      = "X-Usage-Until"      // end of that period
+	HeaderIncomplete = "X-Usage-Incomplete" // one reason why usage is missing; may be repeated
 )
 
 const (
-	readTimeout     = 45 * time.Second // includes the wait for other large answers
-	responseTimeout = time.Minute      // as on the admin listener; an app's own server may have no limit
+	readTimeout     = 45 * time.Second // time limit for reading, including the wait for other large responses
+	responseTimeout = time.Minute      // time limit for a large response, since an app's own server may have none
 )
 
 var errBusy = errors.New("the gateway is still sending other large answers about usage")
@@ -35,7 +35,7 @@ type Reader interface {
 type handler struct {
 	usage  Reader
 	policy func() *policy.Policy
-	large  chan struct{} // has an element while a large answer is in memory, which can take over 100 MB
+	large  chan struct{} // semaphore for one large response at a time, since each can take over 100 MB
 }
 
 // New returns the handler of GET /usage. The policy has the names, plans and limits of projects.
@@ -53,8 +53,9 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	ctx, cancel := context.WithTimeout(r.Context(), readTimeout)
 	defer cancel()
+
 	if q.isLarge() {
-		// A client that stops reading must not block the others for good.
+		// A client that stops reading must not block the others forever.
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(responseTimeout))
 
 		select {
@@ -97,7 +98,7 @@ func respond(w http.ResponseWriter, q Query, answer usage.Answer, p *policy.Poli
 	return WriteCSV(w, q, rowsOf(answer, q, p))
 }
 
-// fileName says if something is missing, because a browser doesn't show the headers of a download.
+// fileName returns the name of a CSV download. The name says if usage is missing, because a browser doesn't show the headers.
 func fileName(q Query, answer usage.Answer) string {
 	name := "usage"
 	if q.Month != "" {
