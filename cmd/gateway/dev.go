@@ -10,7 +10,6 @@ import (
 	"net"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -22,6 +21,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/shell"
 )
 
 // devProject is the project of the key that gateway dev prints.
@@ -139,13 +139,13 @@ func (p process) printQuickStart(g server, data string) {
 		return
 	}
 	program, _ := os.Executable()
-	g.ShowQuickStart(public, key, quote(program))
+	g.ShowQuickStart(public, key, shell.Quote(program))
 	fmt.Fprintf(p.stdout, `To hold a lock while a command runs, paste this into another terminal, in the same folder:
 
   source %s
   gateway run demo -- sleep 30
 
-`, quote(path))
+`, shell.Quote(path))
 }
 
 // localAddress returns the address of a listener for clients on this machine.
@@ -166,17 +166,9 @@ func writeEnv(path, url, key string) error {
 	}
 	program, _ := os.Executable()
 	_, err = fmt.Fprintf(file, "export LOCKS_URL=%s\nexport %s=%s\nexport PATH=\"$PATH\":%s\n",
-		quote(url), keyVariable, quote(key), quote(filepath.Dir(program)))
+		shell.Quote(url), keyVariable, shell.Quote(key), shell.Quote(filepath.Dir(program)))
 	if err = errors.Join(err, file.Close()); err == nil {
 		err = os.Rename(file.Name(), path)
 	}
 	return err
-}
-
-// quote quotes a text for a shell.
-func quote(text string) string {
-	if regexp.MustCompile(`^[\w./:-]+$`).MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

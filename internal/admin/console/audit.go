@@ -5,7 +5,6 @@ import (
 	"maps"
 	"net/http"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/shell"
 )
 
 const (
@@ -105,7 +105,9 @@ func exportCommand(filters url.Values) string {
 
 	words := []string{"gateway audit"}
 	for _, field := range auditFields {
-		switch value := shellQuote(filters.Get(field.Name)); {
+		// A link can put any text into a filter, and none of it may run when the command is pasted.
+		value := shell.Quote(printable(filters.Get(field.Name)))
+		switch {
 		case !filters.Has(field.Name):
 		case field.Name == "request_id":
 			words = append(words, value)
@@ -116,19 +118,12 @@ func exportCommand(filters url.Values) string {
 	return strings.Join(words, " ") + " --all --csv >audit.csv"
 }
 
-var plainWord = regexp.MustCompile(`^[\w./:@-]+$`)
-
-// shellQuote keeps a text from running as a command when somebody pastes it: a link can put anything into a filter.
-func shellQuote(text string) string {
-	if plainWord.MatchString(text) {
-		return text
-	}
-	printable := strings.Map(func(r rune) rune {
+// printable replaces control characters, which a terminal would act on even within quotes.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
 		if unicode.IsPrint(r) {
 			return r
 		}
 		return '?'
 	}, text)
-	// In fish, a backslash is special within single quotes too.
-	return "'" + strings.NewReplacer(`'`, `'\''`, `\`, `'\\'`).Replace(printable) + "'"
 }
