@@ -7,6 +7,7 @@ import (
 	"net/url"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/adminapi"
 )
 
 // checkHost refuses requests for unknown host names. Otherwise a website could point its own name at this listener,
@@ -21,7 +22,7 @@ func (c Config) checkHost(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		host := (&url.URL{Host: r.Host}).Hostname() // some health checks send none, but browsers always do
 		if _, err := netip.ParseAddr(host); err != nil && !known.Contains(host) {
-			forbid(w, "This host name isn't accepted: use the IP address, or add the name to GATEWAY_ADMIN_HOSTS.")
+			adminapi.Refuse(w, http.StatusForbidden, "", "This host name isn't accepted: use the IP address, or add the name to GATEWAY_ADMIN_HOSTS.")
 			return
 		}
 		next.ServeHTTP(w, r)
@@ -32,7 +33,7 @@ func (c Config) checkHost(next http.Handler) http.Handler {
 func checkOrigin(next http.Handler) http.Handler {
 	protection := http.NewCrossOriginProtection()
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		forbid(w, "Refused: a page of another website sent this request.")
+		adminapi.Refuse(w, http.StatusForbidden, "", "Refused: a page of another website sent this request.")
 	}))
 	return protection.Handler(next)
 }
@@ -54,12 +55,7 @@ func (c Config) checkPassword(next http.Handler) http.Handler {
 			c.Passwords.Failures.Log(c.Logger, r.RemoteAddr)
 		}
 		w.Header().Set("WWW-Authenticate", `Basic realm="gateway admin", charset="UTF-8"`)
-		writeJSON(w, http.StatusUnauthorized, map[string]string{
-			"error": "The admin password is missing or wrong. Send it with HTTP Basic authentication, with any user name.", "code": "unauthorized",
-		})
+		adminapi.Refuse(w, http.StatusUnauthorized, "unauthorized",
+			"The admin password is missing or wrong. Send it with HTTP Basic authentication, with any user name.")
 	})
-}
-
-func forbid(w http.ResponseWriter, text string) {
-	writeJSON(w, http.StatusForbidden, map[string]string{"error": text})
 }

@@ -3,7 +3,6 @@ package admin
 
 import (
 	"context"
-	"encoding/json"
 	"log/slog"
 	"net/http"
 
@@ -12,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/admin/api"
 	"github.com/project-locks/gateway/internal/admin/console"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records"
 	"github.com/project-locks/gateway/internal/records/auditlog"
@@ -54,9 +54,9 @@ func New(c Config) http.Handler {
 // privateRoutes returns the routes that the password protects: all except the health checks and the metrics.
 func (c Config) privateRoutes() http.Handler {
 	mux := http.NewServeMux()
-	mux.HandleFunc("GET /policy", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.PolicyStatus()) })
+	mux.HandleFunc("GET /policy", func(w http.ResponseWriter, _ *http.Request) { adminapi.Respond(w, http.StatusOK, c.PolicyStatus()) })
 	mux.HandleFunc("GET /policy/names", c.serveNames)
-	mux.HandleFunc("GET /jwks", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, http.StatusOK, c.KeySets()) })
+	mux.HandleFunc("GET /jwks", func(w http.ResponseWriter, _ *http.Request) { adminapi.Respond(w, http.StatusOK, c.KeySets()) })
 	mux.HandleFunc("GET /openapi.yaml", serveOpenAPI)
 
 	mux.HandleFunc("GET /audit", func(w http.ResponseWriter, r *http.Request) { c.AuditSearch().ServeHTTP(w, r) })
@@ -67,7 +67,7 @@ func (c Config) privateRoutes() http.Handler {
 
 	c.Console.AddRoutes(mux)
 	mux.HandleFunc("/", func(w http.ResponseWriter, _ *http.Request) {
-		writeJSON(w, http.StatusNotFound, map[string]string{"error": "Not found. This is the admin address; for locks, use the one in GATEWAY_ADDR."})
+		adminapi.Refuse(w, http.StatusNotFound, "", "Not found. This is the admin address; for locks, use the one in GATEWAY_ADDR.")
 	})
 	return mux
 }
@@ -75,10 +75,4 @@ func (c Config) privateRoutes() http.Handler {
 func serveOpenAPI(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "application/yaml")
 	_, _ = w.Write(api.Document) // the client may have left
-}
-
-func writeJSON(w http.ResponseWriter, status int, body any) {
-	w.Header().Set("Content-Type", "application/json")
-	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(body) // the client may have left
 }

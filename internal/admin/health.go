@@ -4,6 +4,7 @@ import (
 	"net/http"
 	"strings"
 
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/health"
 )
 
@@ -33,5 +34,5 @@ func writeHealth(w http.ResponseWriter, err error, problems []health.Problem) {
 		body["warning"] = strings.Join(titles, "\n")
 	}
 
-	writeJSON(w, status, body)
+	adminapi.Respond(w, status, body)
 }

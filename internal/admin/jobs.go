@@ -30,7 +30,6 @@ func (c Config) serveJobs(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	adminapi.SetHeaders(w)
 	if !c.Records.Shared {
 		w.Header().Set(jobs.HeaderIncomplete, "This gateway keeps jobs only in its memory, so the list lacks what other gateways "+
 			"have seen, and what happened before its start. See GATEWAY_AUDIT_HISTORY.")
@@ -39,5 +38,6 @@ func (c Config) serveJobs(w http.ResponseWriter, r *http.Request) {
 		w.Header().Add(jobs.HeaderIncomplete, "The locks of some jobs can't be read from the store, so a job that is running "+
 			"may be shown in another state.")
 	}
-	writeJSON(w, http.StatusOK, rows)
+
+	adminapi.Respond(w, http.StatusOK, rows)
 }

@@ -23,6 +23,5 @@ func (c Config) serveNames(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 
-	adminapi.SetHeaders(w)
-	writeJSON(w, http.StatusOK, names)
+	adminapi.Respond(w, http.StatusOK, names)
 }

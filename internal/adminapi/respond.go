@@ -14,11 +14,20 @@ func SetHeaders(w http.ResponseWriter) {
 	header.Set("Cache-Control", "no-store")
 }
 
-// Refuse writes an error response. code is for programs, and text is a sentence for people.
-func Refuse(w http.ResponseWriter, status int, code, text string) {
+// Respond writes a response with a JSON body.
+func Respond(w http.ResponseWriter, status int, body any) {
 	SetHeaders(w)
 	w.WriteHeader(status)
-	_, _ = w.Write(jsonline.Encode(map[string]string{"error": text, "code": code})) // the client may have left
+	_, _ = w.Write(jsonline.Encode(body)) // the client may have left
+}
+
+// Refuse writes an error response. text is a sentence for people. code is for programs, and is left out if it's empty.
+func Refuse(w http.ResponseWriter, status int, code, text string) {
+	body := map[string]string{"error": text}
+	if code != "" {
+		body["code"] = code
+	}
+	Respond(w, status, body)
 }
 
 // RefuseQuery responds with 400, and says what is wrong with the query.
