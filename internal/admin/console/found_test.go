@@ -15,10 +15,6 @@ import (
 func TestSearch_FindsKeysAndJobs(t *testing.T) {
 	f := newFixture(t)
 	f.setPolicy("projects: {" + f.project.String() + ": {name: billing}}")
-	f.keysErr = errors.New("no connection")
-	f.want("/?q=report", http.StatusOK, "Keys can't be searched now")
-
-	f.keysErr = nil
 	randomID := uuid.NewString()
 	names := []string{"backup", randomID}
 	for i := range maxFound + 1 {
@@ -29,6 +25,10 @@ func TestSearch_FindsKeysAndJobs(t *testing.T) {
 		f.jobs = append(f.jobs, jobs.Row{Project: f.project, Name: name, State: jobs.OK})
 	}
 
+	f.keysErr = errors.New("no connection")
+	f.want("/?q=report", http.StatusOK, "Keys can't be searched now")
+
+	f.keysErr = nil
 	f.wantOrder("/?q=Report", "<h2>Keys", "key=report", ">billing<", "key=daily-report-0", "There are 2 more",
 		"<h2>Jobs", jobPath(f.project, "report"), jobPath(f.project, "daily-report-0"), "There are 2 more", "!backup")
 	f.wantOrder("/?q="+randomID, "<h2>Keys", "key="+randomID)
