@@ -194,7 +194,8 @@ routes:
 `)})
 
 	c := g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: billing, KeyID: "key_billing"}))
-	c.overQuota(get("/orders"))
+	ada := auth.Grant{Kind: auth.AuthUser, Project: billing, UserID: "ada", ExpiresAt: time.Now().Add(time.Hour)}
+	g.clientWith(t, g.mint(t, ada)).overQuota(get("/orders")) // axe-core checks a link only if it's shorter than the text beside it
 	failJob(c, "invoices")
 	failJob(c, "reminders")
 	c.do(acquire("backup.done", uuid.New(), 3600).with(holderHeader, "cron-1 pid 4702 backup.sh"))
