@@ -67,6 +67,15 @@ func TestCompare(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) { printTable(t, c.title, connectAll(t, c.contenders, c.layout), c.workload) })
 	}
+	t.Run("versions", func(t *testing.T) {
+		if *against == "" {
+			t.Skip("needs another gateway: use -against")
+		}
+		for name, s := range map[string]lockStore{"Redis": redis, "PostgreSQL": postgres, "local": local} {
+			pair := []contender{s.behindBinary("the other gateway", *against), s.behind("this gateway")}
+			t.Run(name, func(t *testing.T) { printTable(t, "Two versions, "+name, connectAll(t, pair, layout{gateways: 1}), own) })
+		}
+	})
 	t.Run("leases", func(t *testing.T) {
 		services, held := connectAll(t, slices.Concat(shared, single), layout{gateways: 1}), 0
 		for _, thousands := range []int{10, 100} {
@@ -100,7 +109,7 @@ func printTable(t *testing.T, title string, services []service, w workload) {
 			results[i] = append(results[i], services[i].measure(t, w.work, w.turn))
 		}
 	}
-	fmt.Printf("\n| %s | Pairs/s | × etcd | Median | 99 %% | CPU, gateways | CPU, store |\n| --- | --: | --: | --: | --: | --: | --: |\n", title)
+	fmt.Printf("\n| %s | Pairs/s | × %s | Median | 99 %% | CPU, gateways | CPU, store |\n| --- | --: | --: | --: | --: | --: | --: |\n", title, services[0].name)
 	for i, s := range services {
 		printRow(s.name, results[i], results[0])
 	}
