@@ -10,7 +10,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
 func TestCallerLimit_FloodSparesOtherUsers(t *testing.T) {
@@ -81,13 +80,4 @@ func TestCallerDay_IsSharedAndSparesOthers(t *testing.T) {
 		}
 		service.acquire("key", uuid.New(), 60).granted(http.StatusCreated)
 	})
-}
-
-// eachStoreURL runs a test with an empty store of each kind, in parallel.
-func eachStoreURL(t *testing.T, test func(t *testing.T, url string)) {
-	cases := together(t)
-	defer cases.wait()
-	cases.run("bolt", func(t *testing.T) { test(t, boltURL(t)) })
-	cases.run("redis", func(t *testing.T) { test(t, startRedis(t).URL()) })
-	cases.run("postgres", func(t *testing.T) { test(t, pgtest.Start(t).URL()) })
 }

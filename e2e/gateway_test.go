@@ -283,6 +283,11 @@ func startRedis(t testing.TB) *redistest.Server { return redistest.Start(t, "--a
 
 // eachStore runs a test on a gateway with each kind of store, in parallel.
 func eachStore(t *testing.T, test func(t *testing.T, g *gateway)) {
+	eachStoreURL(t, func(t *testing.T, url string) { test(t, start(t, settings{"GATEWAY_STORE": url})) })
+}
+
+// eachStoreURL runs a test with an empty store of each kind, in parallel.
+func eachStoreURL(t *testing.T, test func(t *testing.T, url string)) {
 	stores := map[string]func(testing.TB) string{
 		"bolt": boltURL, "redis": func(t testing.TB) string { return startRedis(t).URL() },
 		"postgres": func(t testing.TB) string { return pgtest.Start(t).URL() },
@@ -290,9 +295,7 @@ func eachStore(t *testing.T, test func(t *testing.T, g *gateway)) {
 	cases := together(t)
 	defer cases.wait()
 	for _, kind := range slices.Sorted(maps.Keys(stores)) {
-		cases.run(kind, func(t *testing.T) {
-			test(t, start(t, settings{"GATEWAY_STORE": stores[kind](t)}))
-		})
+		cases.run(kind, func(t *testing.T) { test(t, stores[kind](t)) })
 	}
 }
 
