@@ -17,8 +17,8 @@ const (
 	// release the lock long before it expires.
 	longestPoll = 5 * time.Second
 
-	// overtime is how long a response may take after the wait is over, and abandonTimeout is for the
-	// release that follows if it doesn't come. Together they stay below 3 seconds.
+	// overtime is how long a response may take after the wait is over. abandonTimeout limits the release that
+	// follows if the response doesn't come. Together they stay below 3 seconds.
 	overtime       = 2 * time.Second
 	abandonTimeout = 700 * time.Millisecond
 
@@ -37,15 +37,15 @@ type acquisition struct {
 	started   time.Time
 	sent      time.Time // time of the last request
 	requestID string    // stays the same until a response says that another worker holds the lock
-	waiting   bool      // requests may wait at the gateway
-	hasWaited bool      // a request has asked for that
-	inDoubt   bool      // a request without a response may have acquired the lock
+	waiting   bool      // true if the next requests may wait at the gateway
+	hasWaited bool      // true once a request has asked the gateway to wait
+	inDoubt   bool      // true if a request may have acquired the lock
 	reason    error     // why there is no lease yet
-	failures  int       // failed requests in a row; a held lock isn't a failure
-	hostKnown bool      // an attempt has failed for another reason than an unknown host name
-	job       *jobState // from the response to the last acquire; nil if the gateway doesn't keep marks
+	failures  int       // number of failed requests in a row; a held lock isn't a failure
+	hostKnown bool      // true once an attempt has failed for a reason other than an unknown host name
+	job       *jobState // job state in the last acquire's response; nil if the gateway doesn't keep marks
 
-	// On the gateway's clock:
+	// These two times are on the gateway's clock.
 	grantedAt   time.Time // time of the last response
 	waitedSince time.Time // start of this call
 }
@@ -59,10 +59,12 @@ func (c *Client) acquire(ctx context.Context, key string, opts []Option) (*acqui
 	if err := a.validate(); err != nil {
 		return a, inLock(key, err)
 	}
-	// Usually the first request doesn't wait, so that the caller knows at once who holds the lock. But many
-	// jobs start at the same time, and have to share the quota.
+
+	// Usually the first request doesn't wait, so that the caller learns at once who holds the lock. A job's first
+	// request does wait: many jobs start at the same time, and each extra request uses up their quota.
 	a.waiting = a.period > 0 && a.onWait == nil && len(enclosingTokens(ctx, key)) == 0
 	a.newRequest()
+
 	err := a.run(ctx)
 	if err != nil && a.inDoubt {
 		a.abandon(ctx)
@@ -81,41 +83,50 @@ func (a *acquisition) abandon(ctx context.Context) {
 		a.abandonSlot(ctx)
 		return
 	}
+
 	r := a.request(http.MethodDelete, newUUID())
 	r.timeout = abandonTimeout
 	_ = a.client.send(ctx, r, nil)
 }
 
-// mayStillWait reports whether a request may be waiting at the gateway. Its time is rounded up by less than a second.
+// mayStillWait reports whether a request may still be waiting at the gateway. That can last up to a second longer
+// than the client's wait, because the gateway waits in whole seconds.
 func (a *acquisition) mayStillWait() bool { return a.hasWaited && a.left() > -time.Second }
 
+// newRequest makes the next attempt a new request, not a retry of the last one.
 func (a *acquisition) newRequest() {
-	a.requestID, a.acquired = newUUID(), a.client.now()
+	a.requestID = newUUID()
+	a.acquired = a.client.now()
 }
 
+// run makes attempts until one gets the lock, an error is final, or ctx ends.
 func (a *acquisition) run(ctx context.Context) error {
 	for ctx.Err() == nil {
 		err := a.attempt(ctx)
 		if err == nil {
 			return ctx.Err()
 		}
+
 		delay := a.note(err)
 		if ctx.Err() != nil {
 			break
 		}
+
 		if a.isFinal(err) {
 			return err
 		}
 		if hasCode(err, codeHeld) && a.isNested(ctx) {
 			return fmt.Errorf("%w: %w", ErrNested, err)
 		}
-		isNews := a.reason == nil || a.reason.Error() != err.Error()
-		if isNews && a.onWait != nil {
+
+		isNewReason := a.reason == nil || a.reason.Error() != err.Error()
+		if isNewReason && a.onWait != nil {
 			a.onWait(err)
 		}
 		a.reason = err
 		sleep(ctx, min(delay, a.left()))
 	}
+
 	if a.reason == nil {
 		return ctx.Err()
 	}
@@ -133,27 +144,32 @@ func (a *acquisition) left() time.Duration { return a.wait - time.Since(a.starte
 
 // nextWait returns how long the next request may wait at the gateway, which takes only whole seconds.
 func (a *acquisition) nextWait() time.Duration {
+	// A short wait is rounded up once. Without a place in the line, the client would never get a busy lock.
 	isShort := 0 < a.wait && a.wait < time.Second
-	if isShort && !a.hasWaited && a.left() > 0 { // without a place in the line, it would never get a busy lock
+	if isShort && !a.hasWaited && a.left() > 0 {
 		return time.Second
 	}
 	return min(a.left(), longestWait).Round(time.Second)
 }
 
+// attempt asks for the lock once. It returns nil if it has a lease with most of its time left.
 func (a *acquisition) attempt(ctx context.Context) error {
 	a.sent = time.Now()
-	r, afterCancel := a.request(http.MethodPost, a.requestID), acquireLinger
+	r := a.request(http.MethodPost, a.requestID)
+	afterCancel := acquireLinger
 	r.timeout = responseTimeout
 	if wait := a.nextWait(); a.waiting && wait > 0 {
 		a.hasWaited = true
 		r.header["Prefer"] = "wait=" + strconv.Itoa(int(wait/time.Second))
 		r.timeout += wait
-		afterCancel /= 10 // it only has to arrive: the release that follows ends its wait
+		afterCancel /= 10 // the request only has to arrive, since the release that follows ends its wait
 	}
+
 	lingering, cancel := linger(ctx, afterCancel)
 	defer cancel()
 	err := a.send(lingering, r)
-	// After a long wait, much of the lease may be over.
+
+	// After a long wait, much of the lease may be over, so renew it before the work starts.
 	for err == nil && a.client.since(a.renewed) > a.ttl/3 {
 		err = a.send(ctx, a.request(http.MethodPatch, newUUID()))
 	}
@@ -169,14 +185,17 @@ func (a *acquisition) withinWait(timeout time.Duration) time.Duration {
 func (a *acquisition) send(ctx context.Context, r request) error {
 	r.timeout = a.withinWait(r.timeout)
 	waited := time.Since(a.started)
+
 	send := a.extend
 	if r.method == http.MethodPost && a.slots > 0 {
 		send = a.takeSlot
 	}
 	granted, err := send(ctx, r)
+
 	if a.waiting { // the request may have waited at the gateway
 		waited = time.Since(a.started)
 	}
+
 	if refusal, ok := errors.AsType[*Error](err); ok && refusal.job != nil {
 		granted = grant{at: refusal.job.Now, job: refusal.job}
 	}
@@ -185,9 +204,11 @@ func (a *acquisition) send(ctx context.Context, r request) error {
 	}
 	a.grantedAt = granted.at
 	a.waitedSince = granted.at.Add(-waited)
+
 	if err != nil {
 		return err
 	}
+
 	a.FencingToken = granted.fencingToken
 	a.inDoubt = true
 	a.contact.reached = true
@@ -200,19 +221,30 @@ func (a *acquisition) note(err error) time.Duration {
 	if held, ok := errors.AsType[*HeldError](err); ok {
 		return a.noteHeld(held)
 	}
+
 	a.failures++
 	a.inDoubt = a.inDoubt || !hadNoEffect(err)
+	// A first request that waits gets no early response that proves the URL right. So count the gateway as reached
+	// if the request may have arrived, or has lasted a second.
 	if a.waiting && (a.inDoubt || time.Since(a.sent) >= time.Second) {
-		a.contact.reached = true // a first request that waits has no response to show for it
+		a.contact.reached = true
 	}
+
 	return retryDelay(err, a.left()) + time.Duration(min(a.failures-1, 4))*time.Second
 }
 
+// noteHeld records that another worker holds the lock, and returns the time until the next attempt.
 func (a *acquisition) noteHeld(held *HeldError) time.Duration {
-	// During its shutdown, the gateway responds at once.
-	again := !a.waiting || held.waited && time.Since(a.sent) >= time.Second
-	a.waiting, a.inDoubt, a.failures = true, false, 0
+	// Ask again at once if the request didn't ask to wait, or has really waited. A gateway that is shutting down
+	// responds without waiting, and asking it again at once would be a busy loop.
+	reallyWaited := held.waited && time.Since(a.sent) >= time.Second
+	again := !a.waiting || reallyWaited
+
+	a.waiting = true
+	a.inDoubt = false
+	a.failures = 0
 	a.newRequest()
+
 	if again {
 		return 0
 	}

@@ -15,7 +15,7 @@ type Client struct {
 	// TLS settings. Its Timeout is ignored, and redirects aren't followed.
 	HTTPClient *http.Client
 
-	url        string // without a slash at the end
+	url        string // the gateway's URL, without a slash at the end
 	err        error  // why the URL is invalid
 	serviceKey func() (string, error)
 	wallClock  func() time.Time
@@ -45,10 +45,10 @@ type Lock struct {
 	Key          string    `json:"key"`
 	Held         bool      `json:"held"`
 	Holder       string    `json:"holder,omitempty"`       // name of the holder, for people
-	AcquiredAt   time.Time `json:"acquired_at,omitzero"`   // on the gateway's clock
-	ExpiresAt    time.Time `json:"expires_at,omitzero"`    // likewise; later if it's renewed
-	FencingToken int64     `json:"fencing_token,omitzero"` // of the current lease
-	Waiting      int       `json:"waiting,omitzero"`       // number of clients that wait for it
+	AcquiredAt   time.Time `json:"acquired_at,omitzero"`   // start of the lease, on the gateway's clock
+	ExpiresAt    time.Time `json:"expires_at,omitzero"`    // end of the lease unless it's renewed, on the gateway's clock
+	FencingToken int64     `json:"fencing_token,omitzero"` // fencing token of the current lease
+	Waiting      int       `json:"waiting,omitzero"`       // number of clients that wait for the lock
 }
 
 // Get returns the state of a lock.

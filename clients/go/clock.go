@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// tick is how often the clocks are compared. After a machine was asleep, timers still wait for the
-// time that was left before.
+// tick is how often a lease checks the clocks. One long timer wouldn't do: timers don't count the time during
+// which the machine was asleep.
 const tick = 500 * time.Millisecond
 
 // instant is a moment on two clocks. The monotonic clock stands still while a Linux machine is
@@ -26,10 +26,11 @@ func (c *Client) since(t instant) time.Duration {
 	return max(now.monotonic.Sub(t.monotonic), now.wall.Sub(t.wall))
 }
 
-// sleep returns false if ctx ends first.
+// sleep waits for d, and reports whether ctx is still active after that. It returns early if ctx ends.
 func sleep(ctx context.Context, d time.Duration) bool {
 	timer := time.NewTimer(d)
 	defer timer.Stop()
+
 	select {
 	case <-timer.C:
 		return ctx.Err() == nil
@@ -58,8 +59,8 @@ func between(shortest, longest time.Duration) time.Duration {
 	return shortest + rand.N(longest-shortest+1) //nolint:gosec // delays aren't secret
 }
 
-// retryDelay returns how long to wait after a failed request: 100 ms to 1 s, in addition to the
-// Retry-After of the response if that leaves time for another attempt.
+// retryDelay returns how long to wait after a failed request: 100 ms to 1 s. It adds the response's Retry-After,
+// unless that would leave no time for another attempt.
 func retryDelay(err error, left time.Duration) time.Duration {
 	delay := between(100*time.Millisecond, time.Second)
 	if e, ok := errors.AsType[*Error](err); ok && e.retryAfter+delay < left {

@@ -10,7 +10,7 @@ import (
 // longestOutage is how long a failed request is repeated, if the caller has set no limit.
 const longestOutage = time.Minute
 
-// contact is what one call knows about its way to the gateway.
+// contact records whether one call has ever reached the gateway.
 //
 // At first, a response from something else, such as a proxy's 404, means that the URL is wrong. Once the call has
 // reached the gateway, the URL is right, and such a response is an outage.
@@ -25,13 +25,14 @@ func (c *contact) isHopeless(err error) bool {
 	return !c.reached && isPermanent(err)
 }
 
-// retry repeats a request during an outage, until the time is over.
+// retry calls send until it succeeds, retrying is pointless, or the time until has come.
 func (c *contact) retry(ctx context.Context, until time.Time, send func() error) error {
 	for {
 		err := send()
 		if err == nil || c.isHopeless(err) || hasCode(err, codeHeld) || isLost(err) {
 			return err
 		}
+
 		delay := retryDelay(err, time.Until(until))
 		if delay > time.Until(until) {
 			return err
@@ -49,6 +50,7 @@ func isFromGateway(err error) bool {
 	if !ok {
 		return false
 	}
+
 	switch e.Code {
 	case codeInvalid, codeHeld, codeLost, codeChanged, codeLeaseLimit, "unauthorized", "forbidden", "lock_rate_limited", "lock_service_unavailable":
 		return true

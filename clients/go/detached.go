@@ -8,15 +8,15 @@ import (
 	"time"
 )
 
-// Detached is a lease that nothing renews by itself, so that it can outlive the process that has acquired it.
+// Detached is a lease that isn't renewed automatically, so that it can outlive the process that has acquired it.
 // To hand it to another process, save it as JSON. That contains the lock token: keep it private.
 type Detached struct {
 	Key          string
 	FencingToken int64
-	TTL          time.Duration // for the next renewal
-	ExpiresAt    time.Time     // on the gateway's clock
+	TTL          time.Duration // lease time that the next renewal asks for
+	ExpiresAt    time.Time     // end of the lease, on the gateway's clock
 
-	token *string // a pointer, so that printing the lease doesn't show it
+	token *string // lock token; a pointer, so that printing the lease doesn't show it
 }
 
 type savedLease struct {
@@ -46,6 +46,7 @@ func (d *Detached) UnmarshalJSON(text []byte) error {
 	if s.Token == "" || s.Token != printable(s.Token) {
 		return errNotDetached
 	}
+
 	*d = Detached{s.Key, s.FencingToken, time.Duration(s.TTLSeconds) * time.Second, s.ExpiresAt, &s.Token}
 	return nil
 }
@@ -55,6 +56,7 @@ func (c *Client) AcquireDetached(ctx context.Context, key string, opts ...Option
 	if newOptions(opts).workTimeout != 0 {
 		return Detached{}, inLock(key, errors.New("a detached lease has no WorkTimeout: its TTL is the limit"))
 	}
+
 	a, err := c.acquire(ctx, key, opts)
 	if err != nil {
 		return Detached{}, err
@@ -68,6 +70,7 @@ func (c *Client) RenewDetached(ctx context.Context, d Detached) (Detached, error
 	if d.token == nil {
 		return d, errNotDetached
 	}
+
 	l := c.attach(d, d.TTL)
 	granted, err := l.renewDetached(ctx)
 	if err == nil {
@@ -82,12 +85,14 @@ func (c *Client) ReleaseDetached(ctx context.Context, d Detached) error {
 	if d.token == nil {
 		return errNotDetached
 	}
-	// Releasing a free lock succeeds, so only a renewal shows whether the lease has lasted. Its TTL allows for
-	// repeating it, and ends the lease soon if the release fails.
+
+	// Releasing a free lock succeeds, so only a renewal shows whether the lease has lasted. The renewal's TTL is
+	// long enough for retries, and short enough that the lease ends soon if the release fails.
 	l := c.attach(d, 2*longestOutage)
 	if _, err := l.renewDetached(ctx); err != nil {
 		return err
 	}
+
 	l.contact.reached = true
 	err := l.free(ctx, longestRelease)
 	if isLost(err) {
@@ -96,6 +101,7 @@ func (c *Client) ReleaseDetached(ctx context.Context, d Detached) error {
 	return inLock(d.Key, err)
 }
 
+// attach returns a Lease for sending requests about a detached lease. It doesn't start renewals.
 func (c *Client) attach(d Detached, ttl time.Duration) *Lease {
 	l := newLease(c, d.Key, []Option{TTL(ttl)})
 	l.token = *d.token
@@ -108,6 +114,7 @@ func (l *Lease) renewDetached(ctx context.Context) (granted grant, err error) {
 		granted, err = l.extend(ctx, r)
 		return err
 	})
+
 	if isLost(err) {
 		return granted, l.lost(errors.New("the lease has expired, or was released or freed"))
 	}

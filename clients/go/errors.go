@@ -30,11 +30,11 @@ type HeldError struct {
 	Holder      string // name of the holder, for people
 	AcquiredAt  time.Time
 	AvailableAt time.Time // when the lock becomes free if the holder does nothing
-	Position    int       // in the line after a wait, from 1; 0 if the gateway doesn't tell
+	Position    int       // position in the line after a wait, counted from 1; 0 if the gateway doesn't report it
 
 	response *Error
-	waited   bool      // the gateway supports waiting
-	at       time.Time // of the response, up to a second early; zero if it doesn't tell
+	waited   bool      // true if the gateway has confirmed the request to wait
+	at       time.Time // time of the response, up to a second early; zero if unknown
 }
 
 // Error implements error.
@@ -51,6 +51,7 @@ func (e *HeldError) Describe(format func(time.Time) string) string {
 	case !e.AcquiredAt.IsZero():
 		text += " since " + format(e.AcquiredAt)
 	}
+
 	if e.Position > 0 {
 		text += ", " + ordinal(e.Position) + " in line"
 	}
@@ -75,14 +76,14 @@ func (e *HeldError) Unwrap() error { return e.response }
 // Error is an error response.
 type Error struct {
 	Status    int    // HTTP status
-	Code      string // for programs, such as lock_rate_limited; empty if a proxy responded
-	Message   string // for people
-	RequestID string // to find the request in the gateway's audit log
+	Code      string // error code for programs, such as lock_rate_limited; empty if a proxy responded
+	Message   string // explanation for people
+	RequestID string // id under which the gateway's audit log has the request
 
-	retryAfter time.Duration // at most a minute; 0 if there is no such header
-	notApplied bool          // the gateway says that nothing has changed
-	oldKey     bool          // the key was refused, but its file has a new one by now
-	job        *jobState     // with lease_limit_reached, if the acquire has asked for it
+	retryAfter time.Duration // the Retry-After header, capped at a minute; 0 if there is none
+	notApplied bool          // true if the gateway says that the request has changed nothing
+	oldKey     bool          // true if the key was refused, but the key file has a new key by now
+	job        *jobState     // job state that comes with lease_limit_reached, if the acquire has asked for it
 }
 
 // Error implements error.
@@ -105,7 +106,8 @@ func newError(response *http.Response, body []byte) error {
 		AvailableAt                  time.Time `json:"available_at"`
 		Job                          *jobState
 	}
-	_ = json.Unmarshal(body, &b) // a proxy may respond with something else
+	_ = json.Unmarshal(body, &b) // a proxy's response may not be JSON
+
 	e := &Error{
 		Status:     response.StatusCode,
 		Code:       b.Code,
@@ -121,11 +123,12 @@ func newError(response *http.Response, body []byte) error {
 	if e.Code != codeHeld {
 		return e
 	}
+
 	held := &HeldError{
 		Holder: b.Holder, AcquiredAt: b.AcquiredAt, AvailableAt: b.AvailableAt,
 		response: e, waited: response.Header.Get("Preference-Applied") != "",
 	}
-	held.Position, _ = strconv.Atoi(response.Header.Get("X-Volcano-Lock-Position")) // 0 without one
+	held.Position, _ = strconv.Atoi(response.Header.Get("X-Volcano-Lock-Position")) // 0 without the header
 	if seconds, err := strconv.Atoi(response.Header.Get("Retry-After")); err == nil && !b.AvailableAt.IsZero() {
 		held.at = b.AvailableAt.Add(-time.Duration(seconds) * time.Second)
 	}

@@ -27,6 +27,7 @@ func isMismatch(err error) bool {
 			return strings.Contains(text, "certificate")
 		}
 	}
+
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
 	_, notTLS := errors.AsType[tls.RecordHeaderError](err)
 	notHTTP := strings.Contains(err.Error(), "malformed HTTP") // net/http has no type for it
@@ -48,6 +49,7 @@ func isPermanent(err error) bool {
 		_, ok = errors.AsType[setupError](err)
 		return ok
 	}
+
 	switch e.Status {
 	case http.StatusUnauthorized:
 		return !e.oldKey
@@ -72,6 +74,8 @@ func hadNoEffect(err error) bool {
 	if e, ok := errors.AsType[*Error](err); ok && (e.Status < 500 || e.notApplied) {
 		return true
 	}
+
 	e, ok := errors.AsType[*net.OpError](err)
-	return ok && e.Op == "dial" || isPermanent(err)
+	neverConnected := ok && e.Op == "dial"
+	return neverConnected || isPermanent(err)
 }

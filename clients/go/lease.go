@@ -13,7 +13,7 @@ const (
 	// margin is how much earlier a lease ends here than at the gateway.
 	margin = time.Second
 
-	// longestLease is when the gateway ends a lease, however often it was renewed.
+	// longestLease is the time after which the gateway ends a lease, however often it was renewed.
 	longestLease = 90 * 24 * time.Hour
 )
 
@@ -23,33 +23,33 @@ type Lease struct {
 	// your writes, so that the database can refuse those of an earlier holder.
 	FencingToken int64
 
-	// Slot is the slot that this lease has, from 1. It's 0 without the option [Slots].
+	// Slot is the number of the slot that this lease holds, counted from 1. It's 0 without the option [Slots].
 	Slot int
 
 	options
 	client *Client
-	key    string // as the caller gave it, without a slot
-	token  string // proves to the gateway who owns the lease
+	key    string // the lock's key as the caller gave it, without a slot
+	token  string // lock token, which proves to the gateway who owns the lease
 
-	ctx      context.Context // for the work: ends with the lease, or when the caller cancels it
+	ctx      context.Context // the work's context; ends with the lease, or when the caller cancels it
 	cancel   context.CancelCauseFunc
-	active   context.Context // ends only with the lease; its cause is the reason
+	active   context.Context // context that ends only with the lease; its cause says why
 	end      context.CancelCauseFunc
-	watchdog *time.Timer // calls watch
+	watchdog *time.Timer // timer that calls watch
 	renewals sync.WaitGroup
 
 	releasing     sync.Once
 	released      error        // result of Release
-	maybeReleased bool         // a release that has reported a success may have been applied
-	finished      *finishedRun // of a job; nil until its work has returned
-	contact       contact      // for all requests but renewals, which are repeated whatever the error
+	maybeReleased bool         // true if a request that reported a job's success may have released the lock
+	finished      *finishedRun // the job's run; nil until its work has returned
+	contact       contact      // decides on retries, except for renewals, which are retried after any error
 
-	working   atomic.Pointer[instant] // start of the work, while it runs
-	succeeded atomic.Bool             // the work has succeeded in time, so the lease may run out
+	working   atomic.Pointer[instant] // start of the work; nil unless the work is running
+	succeeded atomic.Bool             // true if a job's work has succeeded in time, so that losing the lease is harmless
 
-	acquired instant // before the first request that may have acquired the lock
+	acquired instant // time just before the first request that may have acquired the lock
 	mu       sync.Mutex
-	renewed  instant // before the last successful request
+	renewed  instant // time just before the last successful acquire or renewal
 	problem  error   // why the last attempt to renew failed
 }
 
@@ -62,6 +62,7 @@ func (l *Lease) start(ctx context.Context) {
 	l.active, l.end = context.WithCancelCause(context.WithoutCancel(ctx))
 	ctx, l.cancel = context.WithCancelCause(context.WithValue(ctx, enclosingLease{l.Key()}, l.FencingToken))
 	l.ctx = leaseContext{ctx, l}
+
 	l.watchdog = time.AfterFunc(longestLease, l.watch)
 	l.watch()
 	l.renewals.Go(l.keep)
@@ -72,11 +73,13 @@ func (l *Lease) do(work func(context.Context, *Lease) error) error {
 	if err := l.ctx.Err(); err != nil {
 		return err
 	}
+
 	l.startTimeout()
 	defer l.working.Store(nil)
 	return work(l.ctx, l)
 }
 
+// startTimeout starts the time that [WorkTimeout] limits.
 func (l *Lease) startTimeout() {
 	l.working.Store(new(l.client.now()))
 	l.watch()
@@ -116,7 +119,7 @@ func (l *Lease) RenewalError() error {
 	return l.problem
 }
 
-// watch ends the lease on time.
+// watch ends the lease if its time is over, and otherwise schedules the next check.
 func (l *Lease) watch() {
 	if left := l.check(); left > 0 {
 		l.watchdog.Reset(min(left, tick))
@@ -136,6 +139,7 @@ func (l *Lease) check() time.Duration {
 func (l *Lease) whyEnded() error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	switch {
 	case l.untilTimeout() <= 0:
 		return fmt.Errorf("%w after %v", ErrWorkTimeout, l.workTimeout)
@@ -156,8 +160,8 @@ func (l *Lease) finish(cause error) {
 	l.watchdog.Stop()
 }
 
-// leaseContext checks the clocks each time it's used. After a machine was asleep, the work can
-// continue before the watchdog does; this stops it at its next step.
+// leaseContext checks the clocks each time it's used. After a machine was asleep, the work can resume before the
+// watchdog does. The check then stops the work at its next step.
 type leaseContext struct {
 	context.Context
 	lease *Lease

@@ -24,6 +24,7 @@ func (c *Client) List(ctx context.Context, prefix string) iter.Seq2[Lock, error]
 				yield(Lock{}, err)
 				return
 			}
+
 			for _, lock := range page.Locks {
 				if !yield(lock, nil) {
 					return

@@ -21,6 +21,7 @@ func (c *Client) WithLock(ctx context.Context, key string, work func(context.Con
 	if err != nil {
 		return err
 	}
+
 	a.start(ctx)
 	defer func() { err = a.releaseAfter(ctx, err) }()
 	return a.do(work)
@@ -33,6 +34,7 @@ func (c *Client) Acquire(ctx context.Context, key string, opts ...Option) (*Leas
 	if err != nil {
 		return nil, err
 	}
+
 	a.start(context.WithoutCancel(ctx))
 	a.startTimeout()
 	return a.Lease, nil

@@ -12,22 +12,25 @@ import (
 // markSuffix turns the key of a job into that of its mark, which records the last success. A mark is a lease that
 // begins when the run ends, and is left to expire. Its holder looks like "cron-2 (started 2026-12-17T02:00:04.120Z)".
 //
-// The gateway reads and writes it along with the job's lock. If it doesn't confirm that, the client does it.
+// Normally the gateway reads and writes the mark along with the job's lock. If the gateway's response doesn't
+// confirm that, the client reads and writes the mark itself.
 const markSuffix = ".done"
 
 var markHolder = regexp.MustCompile(`^(.*?) ?\(started (\S+)\)$`)
 
-// markedRun returns the run that a mark describes. A mark that names no start counts from its end.
+// markedRun returns the run that a mark describes. If the mark has no start time, the run's end stands in for it.
 func markedRun(lock Lock) Run {
 	run := Run{By: lock.Holder, StartedAt: lock.AcquiredAt, EndedAt: lock.AcquiredAt}
 	if parts := markHolder.FindStringSubmatch(lock.Holder); parts != nil {
 		if started, err := time.Parse(time.RFC3339, parts[2]); err == nil {
-			run.By, run.StartedAt = parts[1], started
+			run.By = parts[1]
+			run.StartedAt = started
 		}
 	}
 	return run
 }
 
+// asHolder returns the holder text of the run's mark.
 func (r Run) asHolder() string {
 	started := " (started " + timestamp(r.StartedAt) + ")"
 	return r.By[:min(len(r.By), maxName-len(started))] + started
@@ -43,11 +46,12 @@ func workerName(holder string) string {
 
 func timestamp(t time.Time) string { return t.UTC().Format("2006-01-02T15:04:05.000Z") }
 
-// lastMark returns the job's mark. Reading it is a part of the wait.
+// lastMark returns the job's mark. If that takes a request, its time counts against the wait for the lock.
 func (a *acquisition) lastMark() (mark Lock, err error) {
 	if a.job != nil {
 		return a.job.Mark, nil
 	}
+
 	err = a.contact.retry(a.ctx, time.Now().Add(min(longestOutage, a.left())), func() error {
 		mark, err = a.readMark()
 		return err
@@ -58,8 +62,9 @@ func (a *acquisition) lastMark() (mark Lock, err error) {
 func (a *acquisition) readMark() (Lock, error) {
 	var state struct {
 		Lock
-		Held *bool `json:"held"` // missing if something else has responded
+		Held *bool `json:"held"` // nil if the response isn't from a gateway
 	}
+
 	key := a.key + markSuffix
 	err := a.client.send(a.ctx, request{method: http.MethodGet, path: lockPath(key), timeout: a.withinWait(responseTimeout)}, &state)
 	if err == nil && state.Held == nil {
@@ -68,23 +73,28 @@ func (a *acquisition) readMark() (Lock, error) {
 	if err != nil {
 		return Lock{}, inLock(key, err)
 	}
+
 	state.Lock.Held = *state.Held
 	return state.Lock, nil
 }
 
-// writeMark records the finished run instead of the last one, and returns the time on the gateway's clock.
+// writeMark replaces the last mark with one for the finished run. It returns the time of that on the gateway's
+// clock.
 func (a *acquisition) writeMark(ctx context.Context, last Lock) (at time.Time, err error) {
 	ctx, cancel := linger(ctx, acquireLinger) // without the mark, another worker would repeat the job
 	defer cancel()
+
 	mark := newLease(a.client, a.key+markSuffix, []Option{TTL(a.period), Holder(a.finished.asHolder())})
 	mark.token = a.token // a release without a response may have written the mark already, with this owner
+
 	if last.Held {
 		free := func() error { return a.client.Free(ctx, mark.key, last.FencingToken) }
 		err := a.contact.retry(ctx, time.Now().Add(longestOutage), free)
-		if err != nil && !hasCode(err, codeChanged) { // it has expired meanwhile
+		if err != nil && !hasCode(err, codeChanged) { // lock_changed means that the old mark has expired meanwhile
 			return at, err
 		}
 	}
+
 	r := mark.request(http.MethodPost, newUUID())
 	err = a.contact.retry(ctx, time.Now().Add(longestOutage), func() error {
 		granted, err := mark.extend(ctx, r)

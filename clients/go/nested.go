@@ -8,7 +8,8 @@ import (
 	"strings"
 )
 
-// enclosingLease is the context key for the fencing token of the lease on a lock.
+// enclosingLease is a context key. Its value is the fencing token of the lease on this lock that the caller runs
+// under.
 type enclosingLease struct{ key string }
 
 // enclosingTokens returns the fencing tokens of leases on a lock that the caller runs under: that of
@@ -18,6 +19,7 @@ func enclosingTokens(ctx context.Context, key string) (tokens []int64) {
 	if token, ok := ctx.Value(enclosingLease{key}).(int64); ok && ctx.Done() != nil {
 		tokens = append(tokens, token)
 	}
+
 	for lease := range strings.FieldsSeq(os.Getenv("LOCKS_HELD")) {
 		name, text, _ := strings.Cut(lease, "=")
 		if token, err := strconv.ParseInt(text, 10, 64); err == nil && name == key {
@@ -34,6 +36,7 @@ func (a *acquisition) isNested(ctx context.Context) bool {
 	if slices.ContainsFunc(keys, func(key string) bool { return len(enclosingTokens(ctx, key)) == 0 }) {
 		return false
 	}
+
 	limited, cancel := context.WithTimeout(ctx, overtime)
 	defer cancel()
 	for _, key := range keys {

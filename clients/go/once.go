@@ -16,7 +16,7 @@ const (
 
 // Run describes a run of a job. The times are those of the gateway's clock.
 type Run struct {
-	Ran       bool   // this call has run the work; otherwise it's another run
+	Ran       bool   // true if this call has run the work; otherwise the fields describe another run
 	By        string // name of the worker: its host, unless it has set [Holder]
 	StartedAt time.Time
 	EndedAt   time.Time // zero unless the run was recorded as a success
@@ -24,8 +24,9 @@ type Run struct {
 	// Unwatched says that the gateway won't notice if the job is overdue, because its project has too many jobs.
 	Unwatched bool
 
-	// OffSchedule says that [Client.Every] has left the turn to a run that began more than a tenth of the interval
-	// before the call. That run was probably started by hand, so it's worth a line in your log.
+	// OffSchedule says that [Client.Every] has skipped the work because of a run that began unusually early: more
+	// than a tenth of the interval before this call. That run was probably started by hand, so it's worth a line
+	// in your log.
 	OffSchedule bool
 }
 
@@ -37,14 +38,15 @@ type Run struct {
 //
 //   - [Wait] is a third of the interval by default, and has to be less than half of it.
 //   - If the wait ends while another worker is still running this turn, Every returns that run without an error.
-//   - [TTL] is by default a third of the interval less 5 seconds, from 10 to 30 seconds. So if the worker dies, its
-//     lease ends while a standby still waits.
+//   - [TTL] is by default a third of the interval minus 5 seconds, but at least 10 and at most 30 seconds. So if the
+//     worker dies, its lease ends while another worker is still waiting.
 //   - [Overdue] is one and a half times the interval by default, and then counts from the start of the last success.
 //     If it's shorter than the interval, Every adds the interval to it, and logs a warning with [slog.Default].
 func (c *Client) Every(ctx context.Context, key string, interval time.Duration, work func(context.Context, *Lease) error, opts ...Option) (Run, error) {
 	opts = slices.Concat([]Option{TTL(defaultTTL(interval)), Wait(interval / 3), Overdue(interval + interval/2)}, opts)
 	given := newOptions(opts)
 	period := interval / 2
+
 	switch {
 	case period < shortestPeriod || period > longestLease:
 		return Run{}, inLock(key, errors.New("invalid interval: use 10 seconds to 180 days"))
@@ -66,10 +68,11 @@ func defaultTTL(interval time.Duration) time.Duration {
 	return min(max(interval/3-5*time.Second, 10*time.Second), 30*time.Second)
 }
 
-// Once is like [Client.WithLock], but doesn't run work if the job is done: if a successful run has
-// started within the period, or has ended while this call waited. Then it returns that run. The period
-// is 5 seconds to 90 days. For a job on a schedule, use [Client.Every]: with a period as long as the time
-// between two starts, many of them would be skipped.
+// Once is like [Client.WithLock], but doesn't run work if the job is done. It's done if a successful run has
+// started within the period, or has ended while this call waited. Once then returns that run.
+//
+// The period is 5 seconds to 90 days. For a job on a schedule, use [Client.Every]: if the period were as long as
+// the time between two starts, many runs would be skipped.
 //
 // A run is successful if work returns nil before its context has ended. It leaves a mark, the lock
 // key + ".done", which the JavaScript client and gateway run understand too. If the mark
@@ -78,6 +81,7 @@ func (c *Client) Once(ctx context.Context, key string, period time.Duration, wor
 	if err := checkOnce(key, period); err != nil {
 		return Run{}, inLock(key, err)
 	}
+
 	a, err := c.acquire(ctx, key, append(slices.Clip(opts), func(o *options) { o.period = period }))
 	if err != nil {
 		if other, ok := a.otherRun(err); ok && ctx.Err() == nil {
@@ -85,6 +89,7 @@ func (c *Client) Once(ctx context.Context, key string, period time.Duration, wor
 		}
 		return Run{}, err
 	}
+
 	a.start(ctx)
 	defer func() { err = a.releaseAfter(ctx, err) }()
 
@@ -93,7 +98,7 @@ func (c *Client) Once(ctx context.Context, key string, period time.Duration, wor
 	return run, err
 }
 
-// checkOnce finds what the gateway would only refuse after the work has run.
+// checkOnce checks the key and period early. The gateway would refuse them only after the work has run.
 func checkOnce(key string, period time.Duration) error {
 	switch {
 	case period < shortestPeriod || period > longestLease:
@@ -127,6 +132,7 @@ func (a *acquisition) runIfDue(ctx context.Context, work func(context.Context, *
 	if err != nil {
 		return run, err
 	}
+
 	a.succeeded.Store(true)
 	if run.EndedAt, err = a.recordSuccess(ctx, last); err != nil {
 		return run, fmt.Errorf("%s: %w: %w", a.key, ErrNotRecorded, err)
@@ -139,18 +145,21 @@ func (a *acquisition) isCoveredBy(mark Lock) bool {
 	if !mark.Held {
 		return false
 	}
+
 	done := markedRun(mark)
-	if done.EndedAt.IsZero() { // a server that doesn't tell the time
+	if done.EndedAt.IsZero() { // the server doesn't report when the mark was written
 		return true
 	}
 	return a.grantedAt.Sub(done.StartedAt) < a.period || done.EndedAt.After(a.waitedSince)
 }
 
-// otherRun returns the run that makes up for not getting the lock, if there is one.
+// otherRun is for a call that didn't get the lock. It returns another run that makes this one unnecessary, if
+// there is one.
 func (a *acquisition) otherRun(err error) (run Run, ok bool) {
 	if a.isDoneAtLimit(err) {
 		return a.covering(markedRun(a.job.Mark), a.waitedSince), true
 	}
+
 	held, ok := errors.AsType[*HeldError](err)
 	if !ok || !a.inTurns || errors.Is(err, ErrNested) || held.isReserved() { // a reservation may lapse
 		return Run{}, false
@@ -161,15 +170,16 @@ func (a *acquisition) otherRun(err error) (run Run, ok bool) {
 	return a.covering(Run{By: held.Holder, StartedAt: held.AcquiredAt}, called), isThisTurn
 }
 
-// covering describes the run that makes this call unnecessary. The time of the call is on the gateway's clock.
+// covering sets OffSchedule in the run that makes this call unnecessary. called is when this call began, on the
+// gateway's clock.
 func (a *acquisition) covering(run Run, called time.Time) Run {
 	interval := 2 * a.period
 	run.OffSchedule = a.inTurns && !run.StartedAt.IsZero() && called.Sub(run.StartedAt) > interval/10
 	return run
 }
 
-// isDoneAtLimit reports whether the project has no room for the lease, but the job is done anyway. Its mark
-// may be what has taken the last room.
+// isDoneAtLimit reports whether the project has reached its limit of leases, but the job is done anyway. The job's
+// own mark may be the lease that has reached the limit.
 func (a *acquisition) isDoneAtLimit(err error) bool {
 	return hasCode(err, codeLeaseLimit) && a.job != nil && a.isCoveredBy(a.job.Mark)
 }

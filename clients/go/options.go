@@ -19,17 +19,17 @@ const noLimit time.Duration = math.MaxInt64
 type Option func(*options)
 
 type options struct {
-	ttl         time.Duration // whole seconds
+	ttl         time.Duration // lease time, in whole seconds
 	wait        time.Duration
-	workTimeout time.Duration // 0: no limit
+	workTimeout time.Duration // time limit for the work; 0 means none
 	holder      string
-	slots       int                // 0: the key itself
+	slots       int                // number of slots; 0 locks the key itself
 	onWait      func(reason error) // may be nil
 
-	// For jobs:
-	period  time.Duration // 0: it isn't one
-	overdue time.Duration // 0: the gateway doesn't watch it
-	inTurns bool          // the period is half the interval of a schedule
+	// The remaining options are for jobs.
+	period  time.Duration // how long a success counts; 0 if this isn't a job
+	overdue time.Duration // time after a success until the job is overdue; 0 if the gateway shouldn't watch it
+	inTurns bool          // true for Every, where the period is half the schedule's interval
 }
 
 // validate finds options that would have no effect, or that the gateway would refuse.
@@ -62,11 +62,11 @@ func TTL(d time.Duration) Option {
 	return func(o *options) { o.ttl = wholeSeconds(d) }
 }
 
-// wholeSeconds rounds up.
+// wholeSeconds rounds d up to whole seconds.
 func wholeSeconds(d time.Duration) time.Duration { return (d + time.Second - 1).Truncate(time.Second) }
 
-// Wait limits how long to wait for the lock. With 0, there is only one attempt. By default, the wait
-// ends only with the context. The gateway waits in whole seconds, so a shorter wait can last one. If the
+// Wait limits how long to wait for the lock. With 0, there is only one attempt. By default, the wait ends only
+// with the context. The gateway waits in whole seconds, so a wait below one second can last a second. If the
 // gateway doesn't respond, the call takes up to 3 seconds longer.
 func Wait(d time.Duration) Option {
 	return func(o *options) { o.wait = max(0, d) }
@@ -79,9 +79,9 @@ func WorkTimeout(d time.Duration) Option {
 	return func(o *options) { o.workTimeout = d }
 }
 
-// Overdue has the gateway watch a job of [Client.Every] or [Client.Once]. The job is overdue d after the end of
-// its last success, or else after its first attempt. The gateway then says so in its log and its metrics. With 0,
-// this call doesn't ask for that.
+// Overdue makes the gateway watch a job of [Client.Every] or [Client.Once]. The job is overdue when d has passed
+// since the end of its last success, or since its first attempt if it has never succeeded. The gateway reports
+// that in its log and its metrics. With 0, this call doesn't ask the gateway to watch the job.
 func Overdue(d time.Duration) Option {
 	return func(o *options) { o.overdue = d }
 }
@@ -104,7 +104,8 @@ func defaultHolder() string {
 	return printable(fmt.Sprintf("%s pid %d %s", host, os.Getpid(), filepath.Base(program)))
 }
 
-// printable replaces what isn't allowed in the name of a holder. An invalid name would cost the lock.
+// printable makes a text valid as a holder: short enough, and printable ASCII. The gateway would refuse an acquire
+// with an invalid holder.
 func printable(text string) string {
 	text = strings.Map(func(r rune) rune {
 		if r < ' ' || r > '~' {

@@ -11,7 +11,7 @@ const (
 	// longestRelease is how long a failed release is repeated.
 	longestRelease = time.Minute
 
-	// shortTimeout is for releasing a lock that we probably don't have.
+	// shortTimeout is the shortest timeout of a release. It applies when the lease is probably over already.
 	shortTimeout = 2 * time.Second
 
 	// releaseLinger is how long a release goes on after a cancellation, which is often a shutdown.
@@ -38,8 +38,8 @@ func (l *Lease) release(ctx context.Context, limit time.Duration) error {
 	return l.released
 }
 
-// releaseAfter releases the lock after the work has returned err. It adds the loss of the lock to
-// err, but not a failed release, which only delays the next worker.
+// releaseAfter releases the lock after the work has returned err. If the lock was lost, it adds that to err. It
+// ignores a failed release, which only delays the next worker.
 func (l *Lease) releaseAfter(ctx context.Context, err error) error {
 	lost := l.release(ctx, longestRelease)
 	if !errors.Is(lost, ErrLost) {
@@ -54,17 +54,21 @@ func (l *Lease) releaseAfter(ctx context.Context, err error) error {
 func (l *Lease) doRelease(ctx context.Context, limit time.Duration) error {
 	left := l.check()
 	l.stop()
+
 	if lost := context.Cause(l.active); errors.Is(lost, ErrLost) {
+		// Send no request if the gateway has said that the lease is lost, and nothing is left to report.
 		owesReport := l.hasFailed() && l.finished.expected
 		if isLost(lost) && !l.maybeReleased && !owesReport {
 			return lost
 		}
+
 		_ = l.free(ctx, 0) // a renewal without a response may have extended it
 		if l.succeeded.Load() {
 			return nil
 		}
 		return lost
 	}
+
 	err := l.free(ctx, min(left, limit))
 	if isLost(err) {
 		return l.lost(err)
@@ -78,22 +82,27 @@ func (l *Lease) stop() {
 	l.renewals.Wait()
 }
 
-// free releases the lock at the gateway, and repeats that up to limit if it fails. It returns
-// lock_ownership_lost only if the lock had been lost before.
+// free releases the lock at the gateway, and retries for as long as limit allows. It returns lock_ownership_lost
+// only if the lock was lost before the release.
 func (l *Lease) free(ctx context.Context, limit time.Duration) error {
 	r := l.request(http.MethodDelete, newUUID())
 	until := time.Now().Add(limit)
 	ctx, cancel := linger(ctx, releaseLinger)
 	defer cancel()
+
 	for first := !l.maybeReleased; ; first = false {
 		r.timeout = max(shortTimeout, min(r.timeout, time.Until(until)))
 		if l.hasFailed() {
 			l.addReport(r, "failed")
 		}
+
+		// If an earlier attempt may have released the lock, lock_ownership_lost only means that it has a new holder.
 		err := l.client.send(ctx, r, nil)
-		if err == nil || isLost(err) && !first {
+		releasedEarlier := isLost(err) && !first
+		if err == nil || releasedEarlier {
 			return nil
 		}
+
 		left := time.Until(until)
 		delay := retryDelay(err, left)
 		if isLost(err) || l.contact.isHopeless(err) || delay > left || !sleep(ctx, delay) {

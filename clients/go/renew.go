@@ -38,6 +38,7 @@ func (l *Lease) renew() {
 		if isLost(err) {
 			l.finish(l.lost(err))
 		}
+
 		l.mu.Lock()
 		l.problem = err
 		l.mu.Unlock()
@@ -45,7 +46,8 @@ func (l *Lease) renew() {
 	}
 }
 
-// request returns a request about the lease. To repeat it, send it again.
+// request builds a request that acquires (POST), renews (PATCH) or releases (DELETE) the lease. A retry sends the
+// same request again, with the same id.
 func (l *Lease) request(method, id string) request {
 	r := request{
 		method:  method,
@@ -53,12 +55,14 @@ func (l *Lease) request(method, id string) request {
 		header:  map[string]string{headerToken: l.token, "X-Volcano-Request-Id": id},
 		timeout: min(l.ttl/3, responseTimeout),
 	}
+
 	if method == http.MethodPost && l.holder != "" {
 		r.header[headerHolder] = l.holder
 	}
 	if method == http.MethodPost && l.period > 0 {
 		r.header[headerJob] = l.jobHeader("start")
 	}
+
 	if method != http.MethodDelete {
 		r.body = fmt.Appendf(nil, `{"ttl_seconds":%d}`, l.ttl/time.Second)
 	}
@@ -72,7 +76,7 @@ func (l *Lease) request(method, id string) request {
 // grant is the response to a request that has acquired or renewed a lease.
 type grant struct {
 	fencingToken int64
-	at           time.Time // on the gateway's clock
+	at           time.Time // time of the grant, on the gateway's clock
 	job          *jobState // nil unless the request has asked for it, and the gateway keeps marks
 }
 
@@ -89,8 +93,10 @@ func (l *Lease) extend(ctx context.Context, r request) (grant, error) {
 	if lease.FencingToken <= 0 {
 		return grant{}, errNoGateway
 	}
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.renewed, l.problem = sent, nil
+	l.renewed = sent
+	l.problem = nil
 	return grant{lease.FencingToken, lease.ExpiresAt.Add(-l.ttl), lease.Job}, nil
 }

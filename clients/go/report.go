@@ -24,7 +24,7 @@ var errLeaseEnded = errors.New("the lease had ended")
 
 // jobState is what a gateway that keeps marks says about a job, in its response to an acquire.
 type jobState struct {
-	Now       time.Time `json:"now"` // on the gateway's clock
+	Now       time.Time `json:"now"` // time of the response, on the gateway's clock
 	Mark      Lock      `json:"mark"`
 	Unwatched bool      `json:"unwatched"`
 }
@@ -33,8 +33,8 @@ type jobState struct {
 type finishedRun struct {
 	Run
 	ended    instant
-	reason   string // why it has failed; may be empty
-	expected bool   // the gateway has shown that it takes reports
+	reason   string // why the run has failed; may be empty
+	expected bool   // true if the gateway keeps marks, and so expects a report of the run
 }
 
 // failureReason says why work has failed, given its context and its error. It's never the text of the error, which may
@@ -43,6 +43,7 @@ func failureReason(ctx context.Context, err error) string {
 	stopped := ctx.Err()
 	why := errors.Join(err, context.Cause(ctx))
 	var process interface{ ExitCode() int }
+
 	switch {
 	case errors.Is(why, ErrWorkTimeout), errors.Is(stopped, context.DeadlineExceeded):
 		return "timed out"
@@ -59,7 +60,7 @@ func failureReason(ctx context.Context, err error) string {
 // hasFailed reports whether the work of a job has returned without a success.
 func (l *Lease) hasFailed() bool { return l.finished != nil && !l.succeeded.Load() }
 
-// jobHeader returns the value of headerJob that starts with this text.
+// jobHeader returns a value for headerJob: the text, and the overdue parameter if there is one.
 func (l *Lease) jobHeader(text string) string {
 	if l.overdue > 0 {
 		return fmt.Sprintf("%s; overdue=%d", text, wholeSeconds(l.overdue)/time.Second)
@@ -67,7 +68,8 @@ func (l *Lease) jobHeader(text string) string {
 	return text
 }
 
-// addReport makes a release say how the run has ended. Call it before each attempt, since it says how long ago.
+// addReport adds the result of the run to a release. Call it before each attempt, since the report says how long
+// ago the run ended.
 func (l *Lease) addReport(r request, result string) {
 	ago := l.client.since(l.finished.ended)
 	r.header[headerJob] = l.jobHeader(fmt.Sprintf("%s; started=%s; ago=%.3f", result, timestamp(l.finished.StartedAt), ago.Seconds()))
@@ -85,18 +87,23 @@ func (a *acquisition) recordSuccess(ctx context.Context, last Lock) (time.Time, 
 	if a.job == nil {
 		return a.writeMark(ctx, last)
 	}
+
 	lingering, cancel := linger(ctx, releaseLinger) // without the mark, another worker would repeat the job
 	defer cancel()
+
 	until := time.Now().Add(longestOutage)
 	inTime := a.check() > 0
 	endedAt, err := a.reportSuccess(lingering, until)
 	lostEarly := isLost(err) && inTime && !a.maybeReleased
+
+	// Only the holder can report a success, so a lease that has run out has to be acquired again.
 	if errors.Is(err, errLeaseEnded) && a.acquireAgain(lingering, until) {
 		endedAt, err = a.reportSuccess(lingering, until)
 	}
-	if hasCode(err, codeInvalid) { // from an older gateway
+	if hasCode(err, codeInvalid) { // an older gateway has refused the report
 		return a.writeMark(ctx, last)
 	}
+
 	a.releasing.Do(func() {
 		a.stop()
 		if lostEarly {
@@ -113,14 +120,16 @@ func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (ended
 	r.header[headerJobToken] = a.token
 	delete(r.header, headerToken)
 	r.onHeader = func(header http.Header) { endedAt, _ = time.Parse(time.RFC3339, header.Get(headerRecorded)) }
+
 	err = a.contact.retry(ctx, until, func() error {
 		a.addReport(r, fmt.Sprintf("succeeded; period=%d", wholeSeconds(a.period)/time.Second))
 		err := a.client.send(ctx, r, nil)
 		a.maybeReleased = a.maybeReleased || !hadNoEffect(err)
 		return err
 	})
+
 	switch {
-	case !endedAt.IsZero(): // a repeat is confirmed even if the lock has its next holder
+	case !endedAt.IsZero(): // the gateway confirms a retry even if the lock already has its next holder
 		return endedAt, nil
 	case err == nil:
 		return endedAt, errLeaseEnded
@@ -128,7 +137,7 @@ func (a *acquisition) reportSuccess(ctx context.Context, until time.Time) (ended
 	return endedAt, err
 }
 
-// acquireAgain takes the lock if it's still free after the lease has ended: only its holder can report a success.
+// acquireAgain takes the lock again after the lease has ended, and reports whether that has worked.
 func (a *acquisition) acquireAgain(ctx context.Context, until time.Time) bool {
 	r := a.request(http.MethodPost, newUUID())
 	err := a.contact.retry(ctx, until, func() error {

@@ -26,7 +26,7 @@ const (
 var defaultTransport = &http.Transport{
 	Proxy:               http.ProxyFromEnvironment,
 	Protocols:           http1(),
-	MaxIdleConnsPerHost: 100, // for as many leases
+	MaxIdleConnsPerHost: 100, // enough for 100 leases that renew at the same time
 	IdleConnTimeout:     90 * time.Second,
 	TLSHandshakeTimeout: 10 * time.Second, // a handshake goes on when its request has timed out
 }
@@ -41,7 +41,7 @@ type request struct {
 	method, path string
 	header       map[string]string
 	body         []byte
-	timeout      time.Duration     // 0: responseTimeout
+	timeout      time.Duration     // time limit for the response; 0 means responseTimeout
 	onHeader     func(http.Header) // gets the header of the response, whatever its status; may be nil
 }
 
@@ -51,13 +51,16 @@ func (c *Client) send(ctx context.Context, r request, result any) error {
 	if c.err != nil {
 		return setupError{c.err}
 	}
+
 	timeout := cmp.Or(r.timeout, responseTimeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("timed out after %v", timeout.Round(time.Second/10)))
 	defer cancel()
+
 	key, err := c.serviceKey()
 	if err != nil {
 		return setupError{err}
 	}
+
 	response, err := c.do(ctx, r, key)
 	if err != nil {
 		return err
@@ -66,6 +69,7 @@ func (c *Client) send(ctx context.Context, r request, result any) error {
 	if r.onHeader != nil {
 		r.onHeader(response.Header)
 	}
+
 	// Reading all of it lets the next request use the same connection.
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxBody))
 	switch {
@@ -81,10 +85,11 @@ func (c *Client) send(ctx context.Context, r request, result any) error {
 	return nil
 }
 
-// noteOldKey marks the refusal of a key that has been replaced since the request was sent, as during a long wait.
+// noteOldKey sets oldKey in a 401 if the key has been replaced since the request was sent, as can happen during a
+// long wait.
 func (c *Client) noteOldKey(err error, sent string) error {
 	if e, ok := errors.AsType[*Error](err); ok && e.Status == http.StatusUnauthorized {
-		current, _ := c.serviceKey() // it has worked before, so it keeps working
+		current, _ := c.serviceKey() // can't fail once it has returned a key
 		e.oldKey = current != sent
 	}
 	return err
@@ -99,14 +104,16 @@ func (c *Client) do(ctx context.Context, r request, key string) (*http.Response,
 	for name, value := range r.header {
 		req.Header.Set(name, value)
 	}
+
 	client := *c.HTTPClient
 	client.Timeout = 0 // requests that wait for a lock take longer than others
 	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+
 	response, err := client.Do(req)
 	if errors.Is(ctx.Err(), context.DeadlineExceeded) {
 		client.CloseIdleConnections() // they may lead to the same dead gateway
 	}
-	if e, ok := errors.AsType[*url.Error](err); ok { // it quotes the whole URL
+	if e, ok := errors.AsType[*url.Error](err); ok { // unwrap it, because it quotes the whole URL
 		if isMismatch(e.Err) {
 			return nil, setupError{fmt.Errorf("can't connect to %s://%s: %w", req.URL.Scheme, req.URL.Host, e.Err)}
 		}

@@ -27,14 +27,14 @@ func clean(text string) string {
 	return strings.TrimSpace(strings.Trim(strings.TrimSpace(text), `"'`))
 }
 
-// parseURL reports mistakes that would otherwise look like an outage. The error doesn't quote the
-// URL: if the arguments of New are mixed up, it's the key.
+// parseURL checks the gateway's URL for mistakes that would otherwise look like an outage. The error doesn't quote
+// the text, because that is the secret key if the caller has swapped the arguments of New.
 func parseURL(text string) (string, error) {
 	u, err := url.Parse(clean(text))
 	if err == nil && u.Port() != "" {
 		_, err = strconv.ParseUint(u.Port(), 10, 16)
 	}
-	if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	if err != nil || u.Host == "" || (u.Scheme != "http" && u.Scheme != "https") {
 		return "", errors.New("invalid gateway URL: it has to look like https://api.example.com")
 	}
 	return u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/"), nil
@@ -60,6 +60,7 @@ type keyFile struct {
 // the last key stays in use.
 func (f *keyFile) key() (string, error) {
 	key, err := readKey(f.path)
+
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if err == nil {
@@ -68,13 +69,15 @@ func (f *keyFile) key() (string, error) {
 	if f.last != "" {
 		return f.last, nil
 	}
+
 	if e, ok := errors.AsType[*os.PathError](err); ok {
-		err = e.Err // the path may be a key that was put in the wrong place
+		err = e.Err // leave out the path, which may be a key that was put in the wrong place
 	}
 	return "", fmt.Errorf("the key file can't be used: %w", err)
 }
 
-// toASCII decodes UTF-16, which Windows PowerShell writes, as far as a key needs it.
+// toASCII decodes UTF-16, which Windows PowerShell writes. It handles only ASCII characters, which is all that a
+// key has.
 var toASCII = strings.NewReplacer("\xff\xfe", "", "\xfe\xff", "", "\x00", "", "\r", "\n")
 
 func readKey(path string) (string, error) {
@@ -83,6 +86,7 @@ func readKey(path string) (string, error) {
 		return "", err
 	}
 	defer func() { _ = file.Close() }()
+
 	text, err := io.ReadAll(io.LimitReader(file, maxKeyFile+1))
 	if err != nil {
 		return "", err
@@ -90,6 +94,7 @@ func readKey(path string) (string, error) {
 	if len(text) > maxKeyFile {
 		return "", errors.New("it's larger than 64 KiB")
 	}
+
 	key, err := parseKey(toASCII.Replace(string(text)))
 	if key == "" && err == nil {
 		err = errors.New("it contains no key")

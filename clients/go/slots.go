@@ -14,7 +14,7 @@ import (
 const (
 	maxSlots = 100
 
-	// findSlotTimeout is for each of the requests that give up an unknown slot.
+	// findSlotTimeout limits each of the requests that find and release a slot after an acquire got no response.
 	findSlotTimeout = 450 * time.Millisecond
 )
 
@@ -54,6 +54,7 @@ func (l *Lease) takeSlot(ctx context.Context, r request) (grant, error) {
 	if err != nil {
 		return granted, err
 	}
+
 	for i, key := range l.candidates() {
 		if strings.HasSuffix(location, "/"+key+"/lease") { // a proxy may have put something in front
 			l.Slot = i + 1
@@ -63,7 +64,7 @@ func (l *Lease) takeSlot(ctx context.Context, r request) (grant, error) {
 	return grant{}, errNoSlot
 }
 
-// endWaitForSlots releases the first slot, which ends the wait for all of them.
+// endWaitForSlots sends a release for the first slot. At the gateway, that ends this client's wait for any slot.
 func (l *Lease) endWaitForSlots(ctx context.Context) {
 	release := l.request(http.MethodDelete, newUUID())
 	release.path = lockPath(slotKey(l.key, 1)) + "/lease"
@@ -71,8 +72,9 @@ func (l *Lease) endWaitForSlots(ctx context.Context) {
 	_ = l.client.send(ctx, release, nil)
 }
 
-// abandonSlot frees the slot that a request without a response may have taken. Only another acquire tells which one that
-// is. It has the shortest TTL, in case its response is lost too.
+// abandonSlot frees the slot that a request without a response may have taken. The only way to learn which slot
+// that is, is to acquire again with the same token. That acquire has the shortest TTL, in case its response is
+// lost too.
 func (l *Lease) abandonSlot(ctx context.Context) {
 	find := l.request(http.MethodPost, newUUID())
 	find.body = fmt.Appendf(nil, `{"ttl_seconds":5,"slots":%d}`, l.slots)
@@ -80,6 +82,7 @@ func (l *Lease) abandonSlot(ctx context.Context) {
 	if _, err := l.takeSlot(ctx, find); err != nil {
 		return
 	}
+
 	release := l.request(http.MethodDelete, newUUID())
 	release.timeout = findSlotTimeout
 	_ = l.client.send(ctx, release, nil)
