@@ -19,20 +19,24 @@ import (
 )
 
 // Admission decides which requests are admitted. Every request passes Enter. Then the lock endpoints call
-// Authenticate and Count, and the proxy and a host's guard call Admit.
+// Authenticate and Count. The proxy calls Admit, and so does the guard in an app that embeds the gateway.
 type Admission struct {
 	Credentials  *auth.Cache
-	Policy       func() *policy.Policy // the current one
+	Policy       func() *policy.Policy // returns the current policy
 	Store        store.Store
-	StoreTimeout time.Duration // for one decision
-	Patience     *Patience     // nil: all requests fail at once while the store is unavailable
+	StoreTimeout time.Duration // time limit for one decision
+	Patience     *Patience     // lets renewals and releases wait for an unavailable store; if nil, they fail at once
 	Refusals     *telemetry.Refusals
 	Leases       *telemetry.TopProjects
 	QuotaUse     *telemetry.TopProjects
 	Trusted      configs.Networks // proxies that report the client's address, for limits per caller
-	Usage        any              // only for package gateway; without it, there is no usage, and no limit per day or month
 
-	// OnCredential gets each valid credential, with the arrival of its request. It must not block, and may be nil.
+	// Usage is the usage meter, which only package gateway can set. Without it, usage isn't recorded, and a
+	// project's limits per day and month don't apply.
+	Usage any
+
+	// OnCredential is called with each valid credential and the time at which its request arrived. It must not
+	// block, and may be nil.
 	OnCredential func(p auth.Principal, revoked bool, at time.Time)
 
 	OldSecrets     atomic.Int64 // requests whose credential was signed with an old secret
@@ -40,7 +44,7 @@ type Admission struct {
 	Uncounted      atomic.Int64 // requests to the API that passed uncounted because the store was unavailable
 
 	deadlines    deadlines
-	awaitingKeys atomic.Int64 // renewals in verifyPatiently
+	awaitingKeys atomic.Int64 // number of renewals that are waiting in verifyPatiently
 }
 
 // Caller is the sender of a request, with the policy of their project. The zero Caller is anonymous.
@@ -69,6 +73,7 @@ func (a *Admission) Authenticate(c *fasthttp.RequestCtx) (Caller, error) {
 	return a.verifyPatiently(c, credential)
 }
 
+// verify checks a credential and notes it in the record. It refuses a key that the policy has revoked.
 func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
 	principal, err := a.Credentials.Verify(credential)
 	if refusal, ok := errors.AsType[*auth.Refusal](err); ok {
@@ -77,11 +82,14 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 	if err != nil {
 		return Caller{}, err
 	}
+
 	r := RecordOf(c)
-	if principal.OldSecret && !r.OldSecret { // a request that waits for a lock comes here again and again
+	// A request that waits for a lock is verified many times, but counted only once.
+	if principal.OldSecret && !r.OldSecret {
 		a.OldSecrets.Add(1)
 	}
-	r.setPrincipal(principal) // a revoked key appears in the audit log too
+	r.setPrincipal(principal) // before the check below, so that a revoked key appears in the audit log too
+
 	caller := Caller{principal, a.Policy().Project(principal.Project)}
 	revoked := caller.Policy.Revoked(principal.KeyID)
 	if a.OnCredential != nil {
@@ -103,6 +111,7 @@ func bearer(c *fasthttp.RequestCtx) ([]byte, error) {
 	default:
 		return nil, Unauthorized("There is more than one Authorization header; send one.")
 	}
+
 	scheme, credential, found := bytes.Cut(values[0], []byte(" "))
 	if !found || !bytes.EqualFold(scheme, []byte("Bearer")) || len(credential) == 0 {
 		return nil, Unauthorized("The Authorization header must be Bearer, one space and a service-role key.")
@@ -117,11 +126,15 @@ func (a *Admission) Count(c *fasthttp.RequestCtx, caller *Caller, charge ratelim
 	if err != nil {
 		return d, unavailable(err)
 	}
+
 	a.record(RecordOf(c), caller, d)
 	setQuotaHeaders(c, charge.Counter, d)
-	if charge.Counter == ratelimit.Locks && charge.Limit != ratelimit.Unlimited && 2*d.Quota.Used > d.Quota.Limit {
+	hasLockQuota := charge.Counter == ratelimit.Locks && charge.Limit != ratelimit.Unlimited
+	isOverHalf := 2*d.Quota.Used > d.Quota.Limit
+	if hasLockQuota && isOverHalf {
 		a.QuotaUse.Set(caller.Project, caller.Policy.Name, float64(d.Quota.Used)/float64(d.Quota.Limit))
 	}
+
 	if d.Quota.Admitted {
 		return d, nil
 	}
@@ -133,6 +146,7 @@ func (a *Admission) Count(c *fasthttp.RequestCtx, caller *Caller, charge ratelim
 	return d, overQuota(charge.Counter, d)
 }
 
+// record notes a decision in the request's record, and the project's number of leases in the metrics.
 func (a *Admission) record(r *Record, caller *Caller, d store.Decision) {
 	d.Quota, _ = tighter(d.Quota)
 	r.setDecision(d)

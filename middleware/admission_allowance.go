@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
-// errUsageUnavailable has no cause, because the meter logs that once for all requests.
+// errUsageUnavailable has no Cause to log, because the meter logs the failure once for all requests.
 var errUsageUnavailable = &Problem{
 	Status: fasthttp.StatusServiceUnavailable, Code: CodeQuotaUnavailable,
 	Text: "The project's quota per day or month is unavailable; the request was not forwarded. Try again.",
@@ -21,19 +21,21 @@ var errUsageUnavailable = &Problem{
 type allowance struct {
 	limit         usage.Limit
 	period        usage.Period
-	used, allowed int64 // allowed is 0 without a limit
+	used, allowed int64 // numbers of requests; allowed is 0 if there is no limit
 }
 
-// allowances are those of the day and the month.
+// allowances holds the allowance of the day, and that of the month.
 type allowances [2]allowance
 
-// allowancesOf returns the last known allowances. If they can't be enforced, and the policy refuses requests then, it
-// returns an error too.
+// allowancesOf returns the last known allowances. It also returns an error if usage is unavailable and the policy
+// says to refuse requests in that case.
 func allowancesOf(of account, limits *policy.Limits) (all allowances, err error) {
 	if limits.RequestsPerDay == 0 && limits.RequestsPerMonth == 0 {
 		return all, nil
 	}
-	if limits.WhenUsageUnavailable == policy.Refuse && of.meter.Unavailable() != nil { // first: it may wait for the balances
+
+	// Unavailable has to come before Spent, because it may wait until the balances are loaded.
+	if limits.WhenUsageUnavailable == policy.Refuse && of.meter.Unavailable() != nil {
 		err = errUsageUnavailable
 	}
 
@@ -46,7 +48,8 @@ func allowancesOf(of account, limits *policy.Limits) (all allowances, err error)
 
 func (a *allowance) remaining() int64 { return max(0, a.allowed-a.used) }
 
-// secondsLeft is rounded up, so that a client that waits so long finds the next period.
+// secondsLeft returns the time until the period ends. It's rounded up, so that a client that waits that long
+// retries in the next period.
 func (a *allowance) secondsLeft(now time.Time) int64 { return max(1, a.period.End().Unix()-now.Unix()) }
 
 func (a *allowance) problem(now time.Time) *Problem {
@@ -56,7 +59,8 @@ func (a *allowance) problem(now time.Time) *Problem {
 	}
 }
 
-// tightest returns the allowance with the fewest requests left, or nil. Of two with as many, it's the one that lasts longer.
+// tightest returns the allowance with the fewest requests left, or nil if there is no limit. In a tie, it returns
+// the month's.
 func (all *allowances) tightest() (tightest *allowance) {
 	for i := range all {
 		a := &all[i]
@@ -88,13 +92,14 @@ func (all *allowances) reserve(in *account) {
 	}
 }
 
-// setHeaders adds to the headers of setQuotaHeaders. Those with one value, and the record, get the quota with the
-// fewest requests left.
+// setHeaders adds the allowances to the headers that setQuotaHeaders has set. The X-Ratelimit headers and the
+// record can show only one quota, so they get the one with the fewest requests left.
 func (all *allowances) setHeaders(c *fasthttp.RequestCtx, r *Record) {
 	tightest := all.tightest()
 	if tightest == nil {
 		return
 	}
+
 	for i := range all {
 		if a := &all[i]; a.allowed > 0 {
 			window := int64(a.period.End().Sub(a.period.Start()).Seconds())
@@ -102,9 +107,11 @@ func (all *allowances) setHeaders(c *fasthttp.RequestCtx, r *Record) {
 			addMember(c, "Ratelimit", string(a.period.Unit), parameter{'r', a.remaining()}, parameter{'t', a.secondsLeft(r.Time)})
 		}
 	}
+
 	if r.QuotaLimit > 0 && r.QuotaLimit-r.QuotaUsed < tightest.remaining() {
 		return
 	}
+
 	r.QuotaUsed = tightest.used
 	r.QuotaLimit = tightest.allowed
 	setHeader(c, "X-Ratelimit-Limit", strconv.FormatInt(tightest.allowed, 10))
@@ -123,6 +130,7 @@ func addMember(c *fasthttp.RequestCtx, header, name string, parameters ...parame
 	if len(list) > 0 {
 		list = append(list, ", "...)
 	}
+
 	list = append(append(append(list, '"'), name...), '"')
 	for _, p := range parameters {
 		list = strconv.AppendInt(append(list, ';', p.name, '='), p.value, 10)

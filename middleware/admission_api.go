@@ -21,18 +21,19 @@ var errSuspendedStream = Forbidden("This project is suspended in the policy file
 	"only the gateway's operator can change that.")
 
 // Admit decides whether a request may reach the API: it checks the caller and the fence, and counts the request.
-// The proxy and a host's guard both call it, after Enter, with a route whose Auth is set.
+// The proxy and the embedded guard both call it, after Enter. route.Auth must be set.
 //
-// If the route forwards preflights, one passes without a caller, and isn't counted.
+// If the route forwards CORS preflights, a preflight passes without a credential, and isn't counted.
 func (a *Admission) Admit(c *fasthttp.RequestCtx, r *Record, route policy.Route) error {
 	takesPreflights := route.Preflight == policy.PreflightForward && route.Auth != policy.AuthDeny
-	if takesPreflights && !r.Has.Fence && browser.IsPreflight(&c.Request.Header) { // browsers send it without the credential
+	if takesPreflights && !r.Has.Fence && browser.IsPreflight(&c.Request.Header) { // browsers send preflights without a credential
 		return nil
 	}
+
 	if err := a.Identify(c, r, route); err != nil {
 		return err
 	}
-	if r.Caller.Policy.Suspended && opensStream(c, r) { // it would be ended at once
+	if r.Caller.Policy.Suspended && opensStream(c, r) { // the stream would be ended at once
 		return errSuspendedStream
 	}
 	return a.Permit(c, r)
@@ -61,11 +62,13 @@ func (a *Admission) countRequest(c *fasthttp.RequestCtx, r *Record) (store.Decis
 	if charge.Project == uuid.Nil || isUnlimited {
 		return store.Decision{}, nil
 	}
+
 	d, err := a.Count(c, &r.Caller, charge, lockcore.Command{Op: lockcore.NoOp})
 	problem, failed := errors.AsType[*Problem](err)
 	if !failed || problem.Code != CodeUnavailable {
 		return d, err
 	}
+
 	if r.Caller.Policy.WhenUnavailable == policy.Refuse {
 		return d, &Problem{
 			Status: http.StatusServiceUnavailable, Code: CodeQuotaUnavailable, Cause: problem.Cause,
@@ -88,13 +91,15 @@ func (a *Admission) chargeOf(c *fasthttp.RequestCtx, caller *Caller) ratelimit.C
 		charge.CallerDayLimit = caller.Policy.CallerRequestsPerDay
 	}
 	if charge.LimitsCaller() {
-		hash := sha256.Sum256([]byte(a.callerName(c, caller))) // has a fixed size, and keeps user ids out of the store
+		// The hash has a fixed size, and keeps user ids out of the store.
+		hash := sha256.Sum256([]byte(a.callerName(c, caller)))
 		charge.Caller = uuid.UUID(hash[:16])
 	}
 	return charge
 }
 
-// callerName tells the callers of a project apart. All visitors share an anon key, so its subject says nothing.
+// callerName returns a text that tells the callers of a project apart. All visitors share an anon key, so they are
+// named by their address, not by the key's subject.
 func (a *Admission) callerName(c *fasthttp.RequestCtx, caller *Caller) string {
 	if caller.Kind == auth.Anon || caller.UserID == "" {
 		return "address " + clientconn.Client(clientconn.Address(c, a.Trusted)).String()

@@ -22,6 +22,7 @@ func (d *deadlines) after(now time.Time, timeout time.Duration) context.Context 
 	if latest := d.latest.Load(); latest != nil && now.Before(latest.sharedUntil) {
 		return latest.ctx
 	}
+
 	ctx, cancel := context.WithDeadline(context.Background(), now.Add(timeout)) //nolint:gosec // it's shared, so only its timer ends it
 	_ = cancel
 	d.latest.Store(&deadline{ctx, now.Add(timeout / 100)})

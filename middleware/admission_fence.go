@@ -22,13 +22,15 @@ var errFenceEnded = &Problem{
 // fenceAge is how long a request may wait for the upstream before its fence is checked again.
 const fenceAge = 100 * time.Millisecond
 
-// CheckFence returns an error unless the request's sender has the lease that the request depends on. It counts
-// the request too. Before a request is sent, the fence is checked again if the request has waited, for its body or
-// for the upstream: meanwhile the lock may have a new owner, or the lease a new end.
+// CheckFence counts the request, and returns an error unless its sender holds the lease that its fence names.
+//
+// Call it again just before the request is sent. If the request has waited, for its body or for the upstream, the
+// lock may have a new owner by then, or the lease a new end. The repeated check isn't counted.
 func (a *Admission) CheckFence(c *fasthttp.RequestCtx, r *Record) (err error) {
 	if !r.Has.Fence || r.fenceJustConfirmed() {
 		return nil
 	}
+
 	caller := r.Caller
 	if caller.Kind == "" { // with GATEWAY_PROXY_AUTH=off, the credential wasn't checked yet
 		if caller, err = a.Authenticate(c); err != nil {
@@ -38,11 +40,13 @@ func (a *Admission) CheckFence(c *fasthttp.RequestCtx, r *Record) (err error) {
 	if err := PermitLocks(caller); err != nil {
 		return err
 	}
+
 	key, token, err := readFence(c)
 	if err != nil {
 		return err
 	}
 	r.LockKey = key
+
 	charge := a.chargeOf(c, &caller)
 	if countedBefore := !r.FencedUntil.IsZero(); countedBefore {
 		_, err := a.confirmFence(c, &caller, charge.Repeat(), key, token)
@@ -64,19 +68,21 @@ func (a *Admission) confirmFence(c *fasthttp.RequestCtx, caller *Caller, charge 
 	case err != nil:
 		return d, err
 	}
+
 	remaining := d.Lease.ExpiresAt.Sub(d.At) // on the store's clock
 	if d.Lease.FencingToken != token || remaining <= 0 {
 		return d, errFenceEnded
 	}
+
 	r := RecordOf(c)
 	r.FencedAt = time.Now()
-	r.FencedUntil = r.Sent.Add(remaining) // from before the store was asked, so never too late
+	r.FencedUntil = r.Sent.Add(remaining) // measured from before the store was asked, so it's never later than the real end
 	return d, nil
 }
 
 // fenceJustConfirmed reports whether the store's last confirmation of the fence still counts.
 func (r *Record) fenceJustConfirmed() bool {
-	if r.Continued { // the client has decided when to send the body
+	if r.Continued { // the client chose when to send the body, so it could have delayed it
 		return false
 	}
 	isRecent := time.Since(r.FencedAt) < fenceAge

@@ -21,15 +21,15 @@ var (
 	errFraming  = Invalid("The body length is ambiguous: send Content-Length or Transfer-Encoding: chunked, but not both.")
 )
 
-const maxHeaderLines = 256 // each takes many times its size in memory
+const maxHeaderLines = 256 // each header takes many times its size in memory
 
 var errManyLines = &Problem{
 	Status: fiber.StatusRequestHeaderFieldsTooLarge, Code: CodeHeadersTooLarge,
 	Text: fmt.Sprintf("The request has more than %d headers.", maxHeaderLines),
 }
 
-// Headers says which headers a request has, of those that the gateway reads. Most requests have few of them, and
-// searching for each one would take long.
+// Headers says which of the headers that the gateway reads are present in a request. Most requests have few of
+// them, so this saves a search for each one.
 type Headers struct{ RequestID, Authorization, Connection, Upgrade, Fence bool }
 
 // IsHeader reports whether name is the name of a header, ignoring case.
@@ -58,7 +58,7 @@ func inspect(h *fasthttp.RequestHeader) (Headers, error) {
 	switch {
 	case !h.IsHTTP11() && string(h.Protocol()) != "HTTP/1.0":
 		err = errVersion
-	case target[0] != '/', len(h.Host()) == 0 && bytes.HasPrefix(target, []byte("//")): // with two slashes, it could name a host
+	case target[0] != '/', len(h.Host()) == 0 && bytes.HasPrefix(target, []byte("//")): // without a Host header, a target like //x could name a host
 		err = errTarget
 	case bytes.IndexByte(target, '#') >= 0:
 		err = errFragment
@@ -66,10 +66,13 @@ func inspect(h *fasthttp.RequestHeader) (Headers, error) {
 	return has, err
 }
 
-// inspectLines looks at the headers as they were sent. The parsed ones don't show everything:
-// fasthttp joins folded lines, and drops lengths and encodings that it doesn't use.
+// inspectLines checks the headers as they were sent. The parsed ones don't show everything: fasthttp joins folded
+// lines, and drops lengths and encodings that it doesn't use.
+//
+// If it stops early, it sets RequestID, so that the caller still looks for that header.
 func inspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
-	length, encoding, lines := false, false, 0
+	var hasLength, hasEncoding bool
+	lines := 0
 	for line := range bytes.Lines(h.RawHeaders()) {
 		if lines++; lines > maxHeaderLines && len(line) > len("\r\n") {
 			return Headers{RequestID: true}, errManyLines
@@ -77,14 +80,15 @@ func inspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 		if line[0] == ' ' || line[0] == '\t' || !bytes.HasSuffix(line, []byte("\r\n")) {
 			return Headers{RequestID: true}, errLine
 		}
+
 		name, _, _ := bytes.Cut(line, []byte(":"))
 		switch {
 		case bytes.IndexByte(name, ' ') >= 0:
 			return Headers{RequestID: true}, errName
 		case IsHeader(name, fiber.HeaderContentLength):
-			length = true
+			hasLength = true
 		case IsHeader(name, fiber.HeaderTransferEncoding):
-			encoding = true
+			hasEncoding = true
 		case IsHeader(name, HeaderRequestID):
 			has.RequestID = true
 		case IsHeader(name, fiber.HeaderAuthorization):
@@ -97,7 +101,9 @@ func inspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 			has.Fence = true
 		}
 	}
-	if encoding && (length || len(h.Peek(fiber.HeaderTransferEncoding)) == 0) { // fasthttp keeps only chunked
+
+	// fasthttp keeps Transfer-Encoding only if it's chunked, so an empty value means another encoding.
+	if hasEncoding && (hasLength || len(h.Peek(fiber.HeaderTransferEncoding)) == 0) {
 		err = errFraming
 	}
 	return has, err

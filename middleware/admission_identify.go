@@ -25,6 +25,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	case policy.AuthDeny:
 		return errDenied
 	}
+
 	required := route.Auth != configs.ProxyAuthOptional
 	credential, inQuery, err := findCredential(c, r, route.KeyHeader)
 	switch {
@@ -35,17 +36,22 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	case len(credential) == 0:
 		return nil
 	}
+
 	caller, err := a.verify(c, credential)
 	if err == nil {
 		err = PermitRoute(&caller, &route)
 	}
+
+	// The API may have a query parameter of the same name. So if a route's credential is optional, a bad one in the
+	// query makes the request anonymous, unless it was clearly meant for the gateway.
 	isForGateway := isIssuersNewKey(err) || caller.Policy.Denied
-	mayBeForTheAPI := inQuery && !required && !isForGateway // the API may have a parameter of that name
+	mayBeForTheAPI := inQuery && !required && !isForGateway
 	switch {
 	case err != nil && mayBeForTheAPI:
 		return nil
-	case err == nil && caller.Kind != auth.Platform: // that one is anonymous, even if it names a project
-		r.Caller, r.credential = caller, credential
+	case err == nil && caller.Kind != auth.Platform: // a platform token counts as anonymous, even if it names a project
+		r.Caller = caller
+		r.credential = credential
 	}
 	return err
 }
@@ -58,6 +64,7 @@ func findCredential(c *fasthttp.RequestCtx, r *Record, keyHeader string) (creden
 			return credential, false, err
 		}
 	}
+
 	if keyHeader != "" {
 		switch sent := header.PeekAll(keyHeader); {
 		case len(sent) > 1:
@@ -66,6 +73,7 @@ func findCredential(c *fasthttp.RequestCtx, r *Record, keyHeader string) (creden
 			return sent[0], false, nil
 		}
 	}
+
 	return browser.QueryCredential(header), true, nil
 }
 

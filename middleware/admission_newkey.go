@@ -9,25 +9,29 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// maxAwaitingKeys bounds the renewals that wait for a key set. They have places of their own, because anyone can fill
-// them with made-up key ids.
+// maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the limit of [Patience],
+// because anyone can use it up with made-up key ids.
 const maxAwaitingKeys = 256
 
-// keyPause is the time between two attempts to verify. They cost no signature check while the key is unknown.
+// keyPause is the time between two attempts to verify. They are cheap: no signature is checked while the key is
+// unknown.
 const keyPause = 100 * time.Millisecond
 
-// verifyPatiently is verify, except that a renewal waits for a key that may be new, as it waits for the store: see
-// [Patience]. Its TTL is unknown yet, because the body is read only after the credential.
+// verifyPatiently is like verify, but lets a renewal wait if its token has an unknown signing key, which the
+// issuer may have just added. See [Patience] for why renewals wait. The wait can't depend on the TTL, because the
+// body is read only after the credential is accepted.
 func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
 	r := RecordOf(c)
 	caller, err := a.verify(c, credential)
 	if !isNewKey(err) || r.Operation != lockcore.Renew.String() || a.Patience == nil {
 		return caller, err
 	}
+
 	defer a.awaitingKeys.Add(-1)
 	if a.awaitingKeys.Add(1) > maxAwaitingKeys {
 		return caller, err
 	}
+
 	for isNewKey(err) && time.Since(r.Time) < renewPatience && !hasLeft(c) {
 		time.Sleep(keyPause)
 		caller, err = a.verify(c, credential)
@@ -35,6 +39,7 @@ func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (
 	return caller, err
 }
 
+// isNewKey reports whether a credential couldn't be verified because its signing key is unknown and may be new.
 func isNewKey(err error) bool {
 	p, ok := errors.AsType[*Problem](err)
 	return ok && p.unverified != nil && p.unverified.NewKey

@@ -12,6 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/edge/shares"
 	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -19,23 +20,23 @@ import (
 
 // How long a request may wait for the store, counted from its arrival.
 const (
-	renewPatience   = 10 * time.Second // and at most a third of the TTL
+	renewPatience   = 10 * time.Second // a renewal also waits no longer than a third of its TTL
 	releasePatience = 5 * time.Second
 )
 
 const (
-	firstPause    = 50 * time.Millisecond // before the first repetition; doubles up to longestPause
+	firstPause    = 50 * time.Millisecond // pause before the first retry; doubles up to longestPause
 	longestPause  = time.Second
-	presencePause = time.Second // between two checks whether the client is still connected
+	presencePause = time.Second // time between two checks whether the client is still connected
 )
 
 // Patience lets the holders of locks wait while the store is unavailable. Many clients abort their
 // work after a single failed renewal, although their lease is still valid.
 type Patience struct {
-	recovered func(context.Context, uuid.UUID) error // see NewPatience
+	recovered func(context.Context, uuid.UUID) error // waits until the store may be available to a project
 
 	mu      sync.Mutex
-	waiting shares.Shares[uuid.UUID] // requests of each project
+	waiting shares.Shares[uuid.UUID] // number of waiting requests of each project
 }
 
 // NewPatience lets up to limit requests wait. recovered waits until the store may be available to a
@@ -49,21 +50,29 @@ func NewPatience(recovered func(context.Context, uuid.UUID) error, limit int) *P
 func (a *Admission) decide(c *fasthttp.RequestCtx, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	r := RecordOf(c)
 	d, err := a.attempt(r, charge, command)
-	if err == nil || !repeatable(command.Op, err) || a.Patience == nil || !a.Patience.enter(charge.Project) {
+	if err == nil || !repeatable(command.Op, err) {
+		return d, err
+	}
+	if a.Patience == nil || !a.Patience.enter(charge.Project) {
 		return d, err
 	}
 	defer a.Patience.leave(charge.Project)
+
 	ctx, cancel := context.WithDeadline(r.Context, r.Time.Add(patience(command)))
 	defer cancel()
-	left := func() bool { return command.Op == lockcore.Renew && hasLeft(c) }
-	limit, unknown := charge.Limit, error(nil)
+
+	// A renewal is dropped once its client has left. A release is still worth sending.
+	abandoned := func() bool { return command.Op == lockcore.Renew && hasLeft(c) }
+	limit := charge.Limit
+	var unknownOutcome error // error of the last attempt that may have been applied
 	for pause := firstPause; repeatable(command.Op, err); pause = min(2*pause, longestPause) {
 		if !errors.Is(err, store.ErrNotApplied) {
-			unknown = err
+			unknownOutcome = err
 			charge = charge.Repeat() // the attempt may have been counted, so the next one isn't
 		}
-		// Some errors concern one project only, so the store may seem available.
-		if !pauseFor(ctx, pause) || !a.Patience.wait(ctx, charge.Project, left) {
+
+		// Always pause first: some errors concern only one project, so the store may seem available.
+		if !wait.Sleep(ctx, pause) || !a.Patience.wait(ctx, charge.Project, abandoned) {
 			break
 		}
 		if d, err = a.attemptWithin(ctx, r, charge, command); err == nil {
@@ -71,13 +80,13 @@ func (a *Admission) decide(c *fasthttp.RequestCtx, charge ratelimit.Charge, comm
 			return d, nil
 		}
 	}
-	return d, cmp.Or(unknown, err)
+	return d, cmp.Or(unknownOutcome, err)
 }
 
 // attempt asks the store once. It isn't canceled when the client disconnects: the store may already be
 // running the command.
 func (a *Admission) attempt(r *Record, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
-	if r.Context != context.Background() { // there is a trace to pass on
+	if r.Context != context.Background() { // the request has a trace, so it can't use a shared deadline
 		return a.attemptWithin(r.Context, r, charge, command)
 	}
 	r.noteSending(&command)
@@ -92,7 +101,8 @@ func (a *Admission) attemptWithin(ctx context.Context, r *Record, charge ratelim
 	return a.Store.Decide(ctx, charge, command)
 }
 
-// noteSending records the start of an attempt. The end of a job's run is as much longer ago as the request has waited.
+// noteSending records the start of an attempt. If the command reports how long ago a job's run ended, it adds the
+// time that the request has spent in the gateway.
 func (r *Record) noteSending(command *lockcore.Command) {
 	r.Sent = time.Now()
 	if command.Op == lockcore.Release && command.Job.Marked {
@@ -100,25 +110,16 @@ func (r *Record) noteSending(command *lockcore.Command) {
 	}
 }
 
-// pauseFor reports whether the time has passed before ctx was done.
-func pauseFor(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
-}
-
-// repeatable reports whether waiting may help, and the operation can be repeated. A release that was
-// applied can't: by now the lock may have another owner.
+// repeatable reports whether waiting may help, and the operation is safe to repeat. A release that may have been
+// applied isn't: by now the lock may have another owner.
 func repeatable(op lockcore.Op, err error) bool {
 	if errors.Is(err, store.ErrCorrupt) {
 		return false
 	}
-	return op == lockcore.Renew || op == lockcore.Release && errors.Is(err, store.ErrNotApplied)
+	return op == lockcore.Renew || (op == lockcore.Release && errors.Is(err, store.ErrNotApplied))
 }
 
+// patience returns how long a renewal or a release may wait for the store.
 func patience(command lockcore.Command) time.Duration {
 	if command.Op == lockcore.Renew {
 		return min(command.TTL/3, renewPatience)
@@ -126,14 +127,15 @@ func patience(command lockcore.Command) time.Duration {
 	return releasePatience
 }
 
-// hasLeft reports whether the client has closed its connection. With TLS, some clients announce it
-// first, and wait for the server to close its side. They send nothing else during a request.
+// hasLeft reports whether the client has closed its connection. With TLS, some clients only send a close alert,
+// and then wait for the server to close. They send nothing else during a request, so any readable data counts as
+// that alert.
 func hasLeft(c *fasthttp.RequestCtx) bool {
-	return socket.PeerClosed(c.Conn()) || c.IsTLS() && socket.Readable(c.Conn())
+	return socket.PeerClosed(c.Conn()) || (c.IsTLS() && socket.Readable(c.Conn()))
 }
 
-// wait reports whether the store may be available to a project before ctx is done and before the
-// client has left.
+// wait waits until the store may be available to a project, and then returns true. It returns false if ctx ends or
+// the client leaves first.
 func (p *Patience) wait(ctx context.Context, project uuid.UUID, left func() bool) bool {
 	for {
 		check, cancel := context.WithTimeout(ctx, presencePause)
@@ -148,7 +150,7 @@ func (p *Patience) wait(ctx context.Context, project uuid.UUID, left func() bool
 	}
 }
 
-// enter reports whether one more request of a project may wait.
+// enter reports whether one more request of a project may wait. If so, call leave when its wait is over.
 func (p *Patience) enter(project uuid.UUID) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()

@@ -21,9 +21,9 @@ var quotas = [...]struct{ name, code, requests string }{
 
 // quotaScope says whose requests a limit counts, and for how long.
 type quotaScope struct {
-	name    string // name in the header RateLimit; if it's empty, the project's quota has its counter's name
-	seconds string // length of its window
-	who     string // subject of a refusal
+	name    string // name in the RateLimit header; if it's empty, the counter's name is used
+	seconds string // length of the window
+	who     string // subject of the sentence in a refusal, like "The project"
 	period  string // name of the window in a refusal
 }
 
@@ -33,8 +33,8 @@ var (
 	callerDay     = &quotaScope{name: "caller-day", seconds: "86400", who: "This user or address", period: "this day (UTC)"}
 )
 
-// tighter returns the quota that has the fewest requests left: the project's, or one of the caller's. If several have
-// none left, it's the one to wait for.
+// tighter returns the quota that has the fewest requests left: the project's, or one of the caller's. If several
+// are used up, it returns the one that resets last, since the client has to wait for that one.
 func tighter(all ratelimit.Result) (quota ratelimit.Result, of *quotaScope) {
 	quota = all
 	of = projectMinute
@@ -65,10 +65,12 @@ func setQuotaHeaders(c *fasthttp.RequestCtx, counter ratelimit.Counter, d store.
 	}
 
 	name := `"` + cmp.Or(of.name, quotas[counter].name) + `"`
-	limit, remaining := strconv.FormatInt(quota.Limit, 10), strconv.FormatInt(quota.Remaining(), 10)
+	limit := strconv.FormatInt(quota.Limit, 10)
+	remaining := strconv.FormatInt(quota.Remaining(), 10)
+
 	setHeader(c, "X-Ratelimit-Limit", limit)
 	setHeader(c, "X-Ratelimit-Remaining", remaining)
-	setHeader(c, "X-Ratelimit-Reset", strconv.FormatInt(quota.Reset.Unix(), 10)) // Unix seconds of the window's end
+	setHeader(c, "X-Ratelimit-Reset", strconv.FormatInt(quota.Reset.Unix(), 10)) // end of the window, in Unix seconds
 	setHeader(c, "Ratelimit-Policy", name+";q="+limit+";w="+of.seconds)
 	setHeader(c, "Ratelimit", name+";r="+remaining+";t="+strconv.FormatInt(quota.RetryAfter(d.At), 10))
 }

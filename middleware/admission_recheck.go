@@ -12,21 +12,28 @@ import (
 
 const notAdmitted = "route no longer admits the caller"
 
-// Recheck is for requests that stay open, like WebSockets. Call it after Identify, before the handler returns.
+// Recheck returns a function that checks the caller again, for requests that stay open, like WebSockets. Call
+// Recheck after Identify, before the handler returns.
 //
-// The function that it returns says in a few words why a route no longer admits the caller, or returns "". It may wait
-// up to a second for a key set, and isn't safe for concurrent use.
+// The function says in a few words why a route no longer admits the caller, or returns "" if it still does. It may
+// wait up to a second for a key set, and isn't safe for concurrent use.
 func (a *Admission) Recheck(r *Record) func(policy.Route) (reason string) {
 	if r.Caller.Kind == "" {
 		return recheckAnonymous
 	}
-	caller, verify := r.Caller, a.Credentials.Follow(r.credential)
+
+	caller := r.Caller
+	verify := a.Credentials.Follow(r.credential)
 	return func(route policy.Route) string {
 		current, err := verify()
-		// Without a key set, it may well be valid. But its key isn't new: if a set lacks it, it was withdrawn.
+		// If the issuer's key set is unavailable, assume that the credential is still valid. If the set is there
+		// but lacks the signing key, the key was withdrawn: it can't be new, since it has verified this credential
+		// before.
 		if refusal, ok := errors.AsType[*auth.Refusal](err); ok && refusal.Unavailable && !refusal.NewKey {
-			current, err = caller.Principal, nil
+			current = caller.Principal
+			err = nil
 		}
+
 		switch project := a.Policy().Project(caller.Project); {
 		case caller.Expired(time.Now()):
 			return "credential expired"

@@ -32,6 +32,7 @@ func PermitRoute(caller *Caller, route *policy.Route) error {
 	case route.Auth == policy.AuthDeny:
 		return errDenied
 	case caller.Kind == auth.Platform && route.Auth == configs.ProxyAuthOptional:
+		// It's admitted as an anonymous caller.
 	case caller.Kind == auth.Platform:
 		return Unauthorized("This is a platform token; it belongs to no project. Send a credential of your project.")
 	case caller.Policy.Denied:
@@ -56,6 +57,7 @@ func checkRequirement(caller *Caller, needs *policy.Requirement) error {
 	case caller.Policy.Suspended:
 		return errSuspended
 	}
+
 	for _, permission := range needs.Permissions {
 		if !caller.Can(permission) {
 			return Forbidden(fmt.Sprintf("This path needs the permission %.100s, which the credential lacks.", permission))
@@ -64,7 +66,8 @@ func checkRequirement(caller *Caller, needs *policy.Requirement) error {
 	return nil
 }
 
-// fitsHeader reports whether a value arrives unchanged in a header: receivers trim spaces.
+// fitsHeader reports whether a value would arrive unchanged in a header. Spaces at its ends wouldn't, because
+// receivers trim them.
 func fitsHeader(value string) bool {
 	return strings.TrimSpace(value) == value && httpguts.ValidHeaderFieldValue(value)
 }

@@ -13,15 +13,15 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// account is whose usage a request is. The zero account counts nothing.
+// account says which project and caller a request's usage belongs to. The zero account counts nothing.
 type account struct {
 	meter   *usage.Meter
 	project uuid.UUID
 	caller  usage.Caller
 
-	// For a request to the API.
-	reserved bool      // it holds a place in the project's balance
-	sentAt   time.Time // zero while it wasn't sent
+	// These fields are only for requests to the API.
+	reserved bool      // true while the meter has set aside one of the project's remaining requests for it
+	sentAt   time.Time // when the request was sent to the API; zero until then
 }
 
 func (a *Admission) accountOf(c *fasthttp.RequestCtx, caller *Caller) account {
@@ -29,8 +29,9 @@ func (a *Admission) accountOf(c *fasthttp.RequestCtx, caller *Caller) account {
 	if meter == nil || caller.Project == uuid.Nil {
 		return account{}
 	}
+
 	who := usage.Caller{Kind: usage.User, ID: caller.UserID}
-	isShared := caller.Kind == auth.Anon // by all visitors, so its ids say nothing
+	isShared := caller.Kind == auth.Anon // all visitors share an anon key, so its ids don't identify a caller
 	switch {
 	case !isShared && caller.UserID != "":
 	case !isShared && caller.KeyID != "":
@@ -58,8 +59,8 @@ func (a *account) release() {
 	}
 }
 
-// MarkSent says that an admitted request may have reached the API, so that it's usage from now on. That can't wait for
-// the response, which may take hours. Further calls do nothing.
+// MarkSent records that an admitted request may have reached the API, so that it counts as usage from now on.
+// Counting can't wait for the response, which may take hours. Further calls do nothing.
 func (r *Record) MarkSent() {
 	if a := &r.account; a.meter != nil && a.sentAt.IsZero() {
 		a.sentAt = time.Now()
@@ -67,8 +68,9 @@ func (r *Record) MarkSent() {
 	}
 }
 
-// meter checks a request to the API against the limits per day and month, and then calls count for the other checks.
-// A refusal is usage at once. An admitted request only has a reservation until it's sent.
+// meter checks a request to the API against the limits per day and month, and then calls count for the other
+// checks. A refusal is recorded as usage at once. An admitted request is only reserved, and becomes usage when
+// it's sent.
 func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, count func() (store.Decision, error)) error {
 	account := a.accountOf(c, caller)
 	if account.meter == nil {
@@ -95,15 +97,18 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 	problem, _ := errors.AsType[*Problem](err)
 	switch {
 	case err == nil && r.unbilled:
+		// The route doesn't count as usage.
 	case err == nil:
 		r.account = account
 		left.reserve(&r.account)
 	case problem == nil || problem.Code != CodeForwardLimited:
+		// Only a refusal by a limit is recorded.
 	case d.Quota.OverCallerLimit():
 		account.addRefusal(r, usage.CallerPerMinute)
 	default:
 		account.addRefusal(r, usage.PerMinute)
 	}
+
 	left.setHeaders(c, r)
 	return err
 }
@@ -112,11 +117,13 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 func (r *Record) addUsage() {
 	switch isForLocks := r.permitted; {
 	case r.account.meter == nil:
+		// The request belongs to no account.
 	case !isForLocks && r.account.sentAt.IsZero():
 		r.account.release()
 	case !isForLocks && r.Status >= fasthttp.StatusInternalServerError:
 		r.account.add(r.account.sentAt, usage.Failed)
 	case !isForLocks:
+		// MarkSent has counted it.
 	case r.Code == CodeRateLimited:
 		r.account.addRefusal(r, usage.LocksPerMinute)
 	case r.Code == CodeLeaseLimit:

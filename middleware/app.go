@@ -17,8 +17,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 )
 
-// NewApp returns the Fiber app of the public listener, without routes. It gets requests for /locks and
-// what's below; all others go to forward, without a router. If forward is nil, they get a 404.
+// NewApp returns the Fiber app of the public listener, without routes. The app's router gets only requests for
+// /locks and the paths below it. All others go straight to forward, or get a 404 if forward is nil.
 func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 	o.MaxHeader = cmp.Or(o.MaxHeader, MaxHeader)
 	app := fiber.New(fiber.Config{
@@ -30,18 +30,20 @@ func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 		ReadTimeout:    clientconn.RequestTimeout, WriteTimeout: clientconn.RequestTimeout, IdleTimeout: clientconn.IdleTimeout,
 		ErrorHandler: writeError, DisableStartupMessage: true, DisableDefaultContentType: true,
 	})
+
 	server := app.Server()
 	serve := allowAnyMethod(app)
 	if forward != nil {
 		serve = forwardOthers(serve, forward)
 	}
 	server.Handler = trackConnection(o.wrap(recoverPanic(serve)))
+
 	server.ErrorHandler = func(c *fasthttp.RequestCtx, err error) {
 		browser.AllowOriginOfMalformed(c) // it may have been for the upstream
 		o.refuseMalformed(c, err)
 	}
 	server.HeaderReceived = streamForwardedBodies
-	server.LazyRequestTime = true // the Record has it
+	server.LazyRequestTime = true // the Record has the time of arrival
 	server.ConnState = clientconn.StateChanged
 	server.ExpectHandler = refuseBeforeBody(server.Handler)
 	return app
@@ -52,9 +54,10 @@ func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 func trackConnection(handle fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		if !clientconn.BeginRequest(c.Conn()) {
-			_ = c.Conn().Close() // the listener is about to; until then, the server could send an empty 200
+			_ = c.Conn().Close() // the listener is about to close it, but until then the server could send an empty 200
 			return
 		}
+
 		handle(c)
 		if clientconn.IsRetired(c.Conn()) && !c.Hijacked() {
 			c.SetConnectionClose()
@@ -94,10 +97,11 @@ func isForLocks(target []byte) bool {
 	return found && (len(rest) == 0 || rest[0] == '/' || rest[0] == '?')
 }
 
-// allowAnyMethod lets Fiber route methods it doesn't know, by calling them TRACE. So they get a JSON
-// error. The Record has the real method.
+// allowAnyMethod lets Fiber route methods that it doesn't know, so that they get a JSON error. It renames them to
+// TRACE. The Record keeps the real method.
 func allowAnyMethod(app *fiber.App) fasthttp.RequestHandler {
-	known, handle := app.Config().RequestMethods, app.Server().Handler
+	known := app.Config().RequestMethods
+	handle := app.Server().Handler
 	return func(c *fasthttp.RequestCtx) {
 		if !slices.Contains(known, RecordOf(c).Method) {
 			c.Request.Header.SetMethod(fiber.MethodTrace)
@@ -126,12 +130,12 @@ func parseError(err error, maxHeader int) error {
 	return fiber.ErrBadRequest
 }
 
-// SmallBody is the size of the largest forwarded body that the server reads before it calls the
-// handler, in bytes. So a client that sends it slowly doesn't keep the upstream busy.
+// SmallBody is the size in bytes up to which the server reads a forwarded body before it calls the handler. A
+// client that sends such a body slowly then doesn't keep the upstream busy.
 const SmallBody = 8 << 10
 
-// streamForwardedBodies hands a request with a larger body over as soon as its headers have arrived,
-// unless it is for a lock endpoint. By default the server waits for the first 4 KiB of the body.
+// streamForwardedBodies makes the server call the handler as soon as the headers have arrived, if a forwarded body
+// is larger than SmallBody. By default the server would wait for the first 4 KiB of the body.
 func streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp.RequestConfig {
 	switch {
 	case bytes.HasPrefix(header.RequestURI(), []byte("/locks/")):
@@ -146,15 +150,16 @@ func streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp.RequestConfi
 // responds with that status, the server passes it on, and calls handle again with the body.
 func refuseBeforeBody(handle fasthttp.RequestHandler) func(*fasthttp.RequestCtx) int {
 	return func(c *fasthttp.RequestCtx) int {
-		if bytes.HasPrefix(c.RequestURI(), []byte("/locks/")) { // the body is small
+		if bytes.HasPrefix(c.RequestURI(), []byte("/locks/")) { // a lock request's body is small, so just accept it
 			return fiber.StatusContinue
 		}
+
 		handle(c)
 		status := c.Response.StatusCode()
 		if status == fiber.StatusContinue {
 			c.SetStatusCode(fiber.StatusOK)
 		}
-		clientconn.SetUnread(c.Conn(), status != fiber.StatusContinue) // not every client waits for long
+		clientconn.SetUnread(c.Conn(), status != fiber.StatusContinue) // some clients send the body anyway, after a short wait
 		return status
 	}
 }

@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
-// servedProjects is how many projects an Audit remembers.
+// servedProjects is how many recently active projects an Audit remembers.
 const servedProjects = 100
 
 // Audit writes a line of JSON for each request to a lock endpoint, and for forwarded requests. The lines go
@@ -28,7 +28,7 @@ type Audit struct {
 	AuditConfig
 	log     *auditlog.Log
 	archive *auditlog.Archive
-	served  *lru.Cache[uuid.UUID, struct{}] // projects that used locks last
+	served  *lru.Cache[uuid.UUID, struct{}] // the projects that have used locks most recently
 }
 
 // AuditConfig configures an Audit.
@@ -36,10 +36,10 @@ type AuditConfig struct {
 	Gateway  string           // name of this instance
 	Trusted  configs.Networks // proxies that may report the client's address
 	Required bool             // refuse lock requests that can't be audited
-	Logger   *slog.Logger     // for problems of the audit log; nil: the default logger
+	Logger   *slog.Logger     // logger for problems of the audit log; nil means the default logger
 
 	Forwarded string             // which forwarded requests get a line; empty means configs.AuditErrors
-	Keep      func(*audit.Entry) // gets each event instead of the Audit's memory; it must not block
+	Keep      func(*audit.Entry) // if set, gets each event, and the Audit keeps none in memory; must not block
 }
 
 // NewAudit returns an Audit that writes to out.
@@ -74,7 +74,8 @@ func (a *Audit) sender(c *fasthttp.RequestCtx, r *Record) auditlog.Caller {
 }
 
 func (a *Audit) event(c *fasthttp.RequestCtx, r *Record) audit.Event {
-	r.Client, r.Gateway = a.client(c), a.Gateway
+	r.Client = a.client(c)
+	r.Gateway = a.Gateway
 	return r.event()
 }
 
@@ -119,7 +120,7 @@ func (a *Audit) Recent() (lines [][]byte) {
 	return lines
 }
 
-// Projects returns the projects that used locks last, the latest first.
+// Projects returns the projects that have used locks most recently, the latest first.
 func (a *Audit) Projects() []uuid.UUID {
 	ids := a.served.Keys()
 	slices.Reverse(ids)

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
-// Longer texts from a request are cut off in its event, in bytes.
+// Limits for texts from a request in its audit event, in bytes. Longer texts are cut off.
 const (
 	maxAuditedPath = 512
 	maxAuditedName = 128
@@ -26,9 +26,13 @@ func (a *Audit) writeForwarded(c *fasthttp.RequestCtx, r *Record) {
 	if !a.wants(c, r) {
 		return
 	}
+
 	e := a.event(c, r)
-	e.Route, e.Upstream, e.ProxyRequestID = r.Route, r.Upstream, r.proxyRequestID
-	e.Method, e.Path = shorten(r.Method, maxAuditedName), pathOf(c.Request.Header.RequestURI())
+	e.Route = r.Route
+	e.Upstream = r.Upstream
+	e.ProxyRequestID = r.proxyRequestID
+	e.Method = shorten(r.Method, maxAuditedName)
+	e.Path = pathOf(c.Request.Header.RequestURI())
 	a.addForwarded(c, r, e)
 }
 
@@ -39,8 +43,8 @@ func (a *Audit) writeMalformed(c *fasthttp.RequestCtx, r *Record) {
 	}
 }
 
-// addForwarded keeps requests without a credential from pushing the customers' events out of the history. Refusals
-// don't need that, because wants has limited them.
+// addForwarded writes an event. Events of anonymous requests are added separately, so that they can't push the
+// customers' events out of the history. Refusals don't need that, because wants has already limited their number.
 func (a *Audit) addForwarded(c *fasthttp.RequestCtx, r *Record, e audit.Event) {
 	isAnonymous := r.Caller.Kind == ""
 	if isAnonymous && a.wantsEach(r) {
@@ -50,7 +54,8 @@ func (a *Audit) addForwarded(c *fasthttp.RequestCtx, r *Record, e audit.Event) {
 	a.log.Add(e)
 }
 
-// wants reports whether a request that isn't for locks gets an event. It counts refusals towards their flood.
+// wants reports whether a request that isn't for locks gets an event. In a flood of similar refusals, only some
+// get one, and the others are just counted.
 func (a *Audit) wants(c *fasthttp.RequestCtx, r *Record) bool {
 	switch {
 	case a.Forwarded == configs.AuditOff:
@@ -63,9 +68,10 @@ func (a *Audit) wants(c *fasthttp.RequestCtx, r *Record) bool {
 	return a.log.Admit(auditlog.Flood{Operation: r.Operation, ProjectID: r.ProjectID, Status: r.Status}, a.sender(c, r))
 }
 
-// wantsEach reports whether all such requests get a line, however many there are.
+// wantsEach reports whether every request of this kind gets an event, even in a flood.
 func (a *Audit) wantsEach(r *Record) bool {
-	hasFailed := r.Status >= fasthttp.StatusInternalServerError && r.unverified == nil // anyone can make up a key id
+	// A 503 for an unverified credential isn't the gateway's failure: anyone can cause one with a made-up key id.
+	hasFailed := r.Status >= fasthttp.StatusInternalServerError && r.unverified == nil
 	isFromTheAPI := r.Code == ""
 	return hasFailed || (isFromTheAPI && (r.Has.Fence || a.Forwarded == configs.AuditAll))
 }
@@ -73,13 +79,14 @@ func (a *Audit) wantsEach(r *Record) bool {
 // AuditIncomplete records that the response to a forwarded request broke off after its headers were sent.
 func AuditIncomplete(c *fasthttp.RequestCtx) {
 	if r := RecordOf(c); r != nil && r.audit != nil {
-		r.Code, r.Duration = codeIncomplete, time.Since(r.Time)
+		r.Code = codeIncomplete
+		r.Duration = time.Since(r.Time)
 		r.audit.writeForwarded(c, r)
 	}
 }
 
-// pathOf returns the path of a request target. A query or a whole URL could contain a secret, and so could a
-// link like /verify/TOKEN.
+// pathOf returns the path of a request target, for the audit log. It leaves out what could contain a secret: the
+// query, a target that is a whole URL, and tokens in a path like /verify/TOKEN.
 func pathOf(target []byte) string {
 	if !bytes.HasPrefix(target, []byte("/")) {
 		return ""
@@ -90,7 +97,7 @@ func pathOf(target []byte) string {
 	return shorten(mask.Tokens(string(target)), maxAuditedPath)
 }
 
-// shorten returns the start of a text. It doesn't keep the memory of a longer one.
+// shorten cuts a text off after limit bytes. It copies a text that it cuts, so that the long one can be freed.
 func shorten[T string | []byte](text T, limit int) string {
 	if len(text) > limit {
 		return string(text[:limit]) + "…"

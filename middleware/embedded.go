@@ -7,8 +7,8 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// Embedded serves requests inside a Fiber app that isn't from NewApp, the host. Programs use it through package
-// gateway.
+// Embedded serves requests inside a Fiber app that isn't from NewApp. That app is called the host. Programs use
+// Embedded through package gateway.
 //
 // It works on a copy of each request. So the host's settings can't change how the request is read, and the host's
 // handlers see neither a changed request nor the pooled Record.
@@ -23,28 +23,32 @@ func (e Embedded) Handler() fiber.Handler {
 	e.Locks.AddRoutes(router)
 	router.Handler() // builds the routing tree
 	serve := recoverPanic(allowAnyMethod(router))
+
 	proxies := new(hostProxies)
 	return func(host *fiber.Ctx) error {
 		path := belowMount(host)
 		if !isForLocks(path) {
 			return host.Next()
 		}
+
 		c, err := copyHead(host, path)
 		if err != nil {
 			return err
 		}
 		shareBody(host, c)
+
 		r := e.begin(host, c, proxies)
 		defer c.ResetUserValues() // closes the record
 		r.hostStopping = host.Context().Done()
 		serve(c)
+
 		e.Observer.end(c, r, time.Now())
 		copyResponse(c, host)
 		return nil
 	}
 }
 
-// begin starts the record of the copy c of a host's request.
+// begin starts the record for c, which is the copy of a host's request.
 func (e Embedded) begin(host *fiber.Ctx, c *fasthttp.RequestCtx, proxies *hostProxies) *Record {
 	e.Observer.dropUntrusted(c)
 	viaProxy := proxies.resolveClient(host.App(), c, e.Locks.Trusted)

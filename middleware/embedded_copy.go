@@ -14,10 +14,13 @@ import (
 // if the path isn't below that prefix.
 func belowMount(host *fiber.Ctx) []byte {
 	path := host.Request().URI().PathOriginal()
-	for want := range strings.FieldsFuncSeq(strings.TrimSuffix(host.Route().Path, "*"), func(r rune) bool { return r == '/' }) {
+	isSlash := func(r rune) bool { return r == '/' }
+	for want := range strings.FieldsFuncSeq(strings.TrimSuffix(host.Route().Path, "*"), isSlash) {
+		// Compare whole segments, because Fiber also takes /v1 as a prefix of /v10.
 		segment, _, found := bytes.Cut(bytes.TrimPrefix(path, []byte("/")), []byte("/"))
 		isParameter := strings.Contains(want, ":")
-		if !found || !isParameter && !strings.EqualFold(string(segment), want) { // for Fiber, /v1 is a prefix of /v10
+		matches := isParameter || strings.EqualFold(string(segment), want)
+		if !found || !matches {
 			return nil
 		}
 		path = path[1+len(segment):]
@@ -31,10 +34,12 @@ func copyHead(host *fiber.Ctx, path []byte) (*fasthttp.RequestCtx, error) {
 	c := new(fasthttp.RequestCtx)
 	c.Init2(host.Context().Conn(), nil, false)
 	c.Response.Header.SetNoDefaultContentType(true)
+
 	head := host.Request().Header.AppendBytes(nil)
 	if c.Request.Header.Read(bufio.NewReaderSize(bytes.NewReader(head), len(head))) != nil {
 		return nil, fiber.ErrBadRequest // the parser's own error quotes the request
 	}
+
 	if query := host.Request().URI().QueryString(); len(query) > 0 {
 		path = slices.Concat(path, []byte("?"), query)
 	}
@@ -46,14 +51,15 @@ func copyHead(host *fiber.Ctx, path []byte) (*fasthttp.RequestCtx, error) {
 func shareBody(host *fiber.Ctx, c *fasthttp.RequestCtx) {
 	request := host.Request()
 	if length := request.Header.ContentLength(); request.IsBodyStream() && (length < 0 || length > MaxBody) {
-		c.Request.SetBodyStream(request.BodyStream(), length) // Body would read it without a limit
+		c.Request.SetBodyStream(request.BodyStream(), length) // request.Body would read the stream without a limit
 		return
 	}
+
 	body := request.Body()
 	c.Request.SetBodyStream(bytes.NewReader(body), len(body))
 }
 
-// copyResponse makes the response of c that of the host.
+// copyResponse copies the status, headers and body of c's response to the host's response.
 func copyResponse(c *fasthttp.RequestCtx, host *fiber.Ctx) {
 	copyHeaders(c, host)
 	host.Status(c.Response.StatusCode()).Response().SetBody(c.Response.Body())

@@ -21,27 +21,32 @@ func (e Embedded) Guard(admitted func(*fiber.Ctx, *Record)) fiber.Handler {
 // GuardFor is like Guard, but admits only callers who meet a requirement, unless that is nil. A request that passes
 // several guards has to meet all, and is counted and audited once.
 func (e Embedded) GuardFor(needs *policy.Requirement, admitted func(*fiber.Ctx, *Record)) fiber.Handler {
-	// Only the proxy can keep the content out of the response to a preflight.
+	// A guard refuses preflights. The host's handler might respond with real content, and only the proxy can strip
+	// that.
 	route := policy.Route{Auth: configs.ProxyAuthRequired, Preflight: policy.PreflightRefuse}
 	if needs != nil {
 		route.Auth = policy.AuthRequirement
 		route.Requirement = needs
 	}
+
 	proxies := new(hostProxies)
 	key := guardKey{e.Locks.Admission}
 	return func(host *fiber.Ctx) error {
-		if earlier, ok := host.Locals(key).(*guarded); ok && earlier.isRunning { // on a group and on its route
+		if earlier, ok := host.Locals(key).(*guarded); ok && earlier.isRunning { // a group and its route both have a guard
 			return earlier.passAgain(host, &route, admitted)
 		}
+
 		c, err := copyHead(host, host.Request().URI().PathOriginal())
 		if err != nil {
 			return err
 		}
 		g := &guarded{observer: e.Observer, request: c, record: e.begin(host, c, proxies), host: host.Context()}
 		defer g.end()
+
 		if err := e.admit(c, g.record, route); err != nil {
 			return g.refuse(host, err)
 		}
+
 		g.record.MarkSent()
 		copyHeaders(c, host)
 		admitted(host, g.record)
@@ -68,14 +73,14 @@ type guarded struct {
 	record   *Record
 	host     *fasthttp.RequestCtx
 
-	isRunning bool      // the handlers after the guard haven't returned
-	returned  time.Time // when they did
+	isRunning bool      // true until the handlers after the guard have returned
+	returned  time.Time // when those handlers returned
 }
 
 // run calls the handlers after the guard, and notes the status that they will probably lead to.
 func (g *guarded) run(host *fiber.Ctx) error {
 	g.isRunning = true
-	g.request.SetStatusCode(fiber.StatusInternalServerError) // if a handler panics
+	g.request.SetStatusCode(fiber.StatusInternalServerError) // this status stays if a handler panics
 	err := host.Next()
 	g.request.SetStatusCode(statusOf(host, err))
 	return err
@@ -96,9 +101,12 @@ func (g *guarded) refuse(host *fiber.Ctx, err error) error {
 	return nil
 }
 
-// end has the request audited with the status that the host sends. The host's error handler and its earlier
-// middleware can still change that, so this waits for the server, which closes a request's values after the response.
-// It can't wait for a stream, which may never end, nor without a server: Fiber's adaptor for net/http closes nothing.
+// end arranges for the request to be audited with the status that the host really sends. The host's error handler
+// and its earlier middleware can still change the status. So end stores a value in the request, which the server
+// closes after it has sent the response.
+//
+// In two cases, end audits at once: for a stream, which may never end, and under Fiber's adaptor for net/http,
+// which doesn't close such values.
 func (g *guarded) end() {
 	g.isRunning = false
 	g.returned = time.Now()
@@ -107,7 +115,8 @@ func (g *guarded) end() {
 		g.report()
 		return
 	}
-	g.request.SetRemoteAddr(g.request.RemoteAddr()) // the server may have reused the connection's memory by then
+
+	g.request.SetRemoteAddr(g.request.RemoteAddr()) // keep the address now: the server may reuse the connection's memory before Close
 	g.host.SetUserValue(g, afterResponse{g})
 }
 
@@ -116,6 +125,7 @@ func (g *guarded) report() {
 	g.request.ResetUserValues() // closes the record
 }
 
+// afterResponse audits a guarded request when the server closes it.
 type afterResponse struct{ *guarded }
 
 // Close implements io.Closer.
@@ -125,7 +135,7 @@ func (a afterResponse) Close() error {
 	return nil
 }
 
-// statusOf returns the status of the host's response, if it has Fiber's own error handler.
+// statusOf returns the status that the host will send, assuming that it uses Fiber's default error handler.
 func statusOf(host *fiber.Ctx, err error) int {
 	if err == nil {
 		return host.Response().StatusCode()

@@ -13,31 +13,37 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 )
 
-// hostProxies remembers which proxies the host trusts. A handler learns its app only with a request.
+// hostProxies caches which proxies the host trusts. It's filled by the first request, because a handler can't see
+// its app before that.
 type hostProxies struct{ last atomic.Pointer[hostTrust] }
 
 type hostTrust struct {
 	app      *fiber.App
-	networks configs.Networks // the host's and the gateway's; nil if the host lists none
-	header   string           // in which the host's proxies report the client
+	networks configs.Networks // the host's and the gateway's trusted proxies; nil if the host lists none
+	header   string           // header in which the host's proxies report the client
 }
 
-// resolveClient makes the client that the host's proxies report the peer of c, and reports whether there was such a
-// proxy. own are the proxies of GATEWAY_TRUSTED_PROXIES.
+// resolveClient reports whether the request came through a proxy that the host trusts. If so, it sets the remote
+// address of c to the client that the proxy reports. own lists the proxies of GATEWAY_TRUSTED_PROXIES.
 func (p *hostProxies) resolveClient(app *fiber.App, c *fasthttp.RequestCtx, own configs.Networks) bool {
 	trust := p.last.Load()
 	if trust == nil || trust.app != app {
 		trust = trustOf(app, own)
 		p.last.Store(trust)
 	}
+
 	peer := clientconn.Address(c, nil)
 	if !trust.networks.Contains(peer) {
 		return false
 	}
-	header := trust.header // a proxy that sets this one may pass a client's X-Forwarded-For on unchanged
+
+	// Read only the header that this proxy sets. A proxy that uses another header may pass on a client's
+	// X-Forwarded-For unchanged.
+	header := trust.header
 	if own.Contains(peer) {
 		header = fiber.HeaderXForwardedFor
 	}
+
 	client := clientconn.HopsIn(header, nil, c, trust.networks)[0]
 	c.SetRemoteAddr(&net.TCPAddr{IP: client.AsSlice()})
 	c.Request.Header.Del(fiber.HeaderXForwardedFor) // it must not be read a second time
@@ -47,11 +53,12 @@ func (p *hostProxies) resolveClient(app *fiber.App, c *fasthttp.RequestCtx, own 
 func trustOf(app *fiber.App, own configs.Networks) *hostTrust {
 	config := app.Config()
 	trust := &hostTrust{app: app, header: cmp.Or(config.ProxyHeader, fiber.HeaderXForwardedFor)}
-	if !config.EnableTrustedProxyCheck || len(config.TrustedProxies) == 0 { // without the check, Fiber believes everyone
+	if !config.EnableTrustedProxyCheck || len(config.TrustedProxies) == 0 { // without the check, Fiber trusts every peer
 		return trust
 	}
+
 	trust.networks = append(trust.networks, own...)
-	for _, text := range config.TrustedProxies { // Fiber ignores those that it can't parse, too
+	for _, text := range config.TrustedProxies { // like Fiber, ignore entries that can't be parsed
 		if address, err := netip.ParseAddr(text); err == nil {
 			address = address.Unmap()
 			trust.networks = append(trust.networks, netip.PrefixFrom(address, address.BitLen()))

@@ -16,8 +16,8 @@ type Locks struct {
 	*Admission
 	Audit  *Audit
 	Queues *Queues
-	Lines  store.LineKeeper // of the store; nil if it has none
-	Jobs   JobWatcher       // nil: no jobs are watched
+	Lines  store.LineKeeper // the store's lines of waiters; nil if the store keeps none
+	Jobs   JobWatcher       // watcher of scheduled jobs; nil if none are watched
 }
 
 // errForeignApp refuses a request that another app has routed: its settings could have changed the lock key.
@@ -44,11 +44,13 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 	if err != nil {
 		return err
 	}
+
 	r := RecordOf(c.Context())
 	command, err := parse(c, op)
 	if err == nil {
 		r.job, err = parseJob(c, &command)
 	}
+
 	command.MaxLeases = caller.Policy.MaxLeases
 	if command.Holder == "" && op == lockcore.Acquire {
 		command.Holder = defaultHolder(caller, l.Audit.client(c.Context()))
@@ -59,6 +61,8 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 	}
 	command.Waiter = r.Owner
 	command.CountWaiters = op == lockcore.Read || op == lockcore.List
+
+	// An invalid request goes to the store too, but only to be counted.
 	if err == nil && command.Slots > 0 && l.Lines == nil {
 		err = Invalid("This gateway's store doesn't support slots. Acquire one of several ordinary locks instead.")
 	}
@@ -68,6 +72,7 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 	if invalid != nil {
 		command = lockcore.Command{Op: lockcore.NoOp}
 	}
+
 	d, err := l.countAndWait(c, &caller, charge, command)
 	if err != nil {
 		return err
@@ -75,6 +80,7 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 	if invalid != nil {
 		return invalid
 	}
+
 	l.noteJob(c.Context(), caller.Project, command, d)
 	return respond(c.Context(), op, d)
 }
@@ -85,9 +91,11 @@ func (l Locks) admitToLocks(c *fiber.Ctx, operation string) (caller Caller, char
 	if r == nil {
 		return caller, charge, errForeignApp
 	}
+
 	setHeader(c.Context(), fiber.HeaderCacheControl, "no-store")
 	r.audit = l.Audit
 	r.setLock(operation, c.Params("key"))
+
 	if err := l.Enter(c.Context()); err != nil {
 		return caller, charge, err
 	}
@@ -102,11 +110,13 @@ func (l Locks) admitToLocks(c *fiber.Ctx, operation string) (caller Caller, char
 	if err := l.Audit.check(); err != nil {
 		return caller, charge, err
 	}
+
 	r.permitted = true
 	if !operator {
 		r.account = l.accountOf(c.Context(), &caller)
 	}
 	l.Audit.served.Add(caller.Project, struct{}{})
+
 	charge = ratelimit.Charge{
 		Project: caller.Project, Counter: ratelimit.Locks, Limit: caller.Policy.LocksPerMinute, Reserve: caller.Policy.HolderReserve,
 	}
@@ -151,11 +161,11 @@ func (l Locks) AddRoutes(app *fiber.App) {
 	app.Delete(job, l.forgetJob)
 	app.All(job, l.MethodNotAllowed("DELETE"))
 
-	app.Get(lock, l.Handle(lockcore.Read)) // and HEAD
+	app.Get(lock, l.Handle(lockcore.Read)) // also serves HEAD
 	app.Delete(lock, l.Handle(lockcore.ForceRelease))
 	app.All(lock, l.MethodNotAllowed("GET, HEAD, DELETE"))
 
-	app.Get(list, l.Handle(lockcore.List)) // and HEAD
+	app.Get(list, l.Handle(lockcore.List)) // also serves HEAD
 	app.All(list, l.MethodNotAllowed("GET, HEAD"))
 
 	app.Use(NotFound)

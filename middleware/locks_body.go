@@ -25,15 +25,18 @@ var (
 	errSlots  = errors.New("one JSON object whose slots, if it has that member, is a whole number, written as digits")
 )
 
-// decodeBody also accepts a body as Windows saves it. Only a body that isn't plain JSON pays for that.
+// decodeBody parses the body of an acquire or a renewal. It also accepts the encodings in which Windows saves
+// files, but tries them only if the body isn't plain JSON.
 func decodeBody(body []byte) (leaseBody, error) {
 	if decoded, err := decodeObject(body); err == nil {
 		return decoded, nil
 	}
+
 	text := input.Text(body)
 	if bytes.Contains(text, []byte("ttl_seconds")) && !bytes.Contains(text, []byte(`"`)) {
 		return leaseBody{}, errQuotes
 	}
+
 	decoded, err := decodeObject(text)
 	if errors.Is(err, errShape) && bytes.Contains(text, []byte("slot")) {
 		return decoded, errOthers
@@ -50,10 +53,13 @@ func decodeObject(body []byte) (decoded leaseBody, err error) {
 	if !opened || !closed {
 		return decoded, errShape
 	}
+
 	hasTTL := false
 	for member := range bytes.SplitSeq(members, []byte(",")) { // neither a valid name nor a number has a comma
 		name, value, _ := bytes.Cut(member, []byte(":"))
-		name, value = bytes.Trim(name, jsonSpace), bytes.Trim(value, jsonSpace)
+		name = bytes.Trim(name, jsonSpace)
+		value = bytes.Trim(value, jsonSpace)
+
 		switch {
 		case !json.Valid(value):
 			err = errShape
@@ -70,6 +76,7 @@ func decodeObject(body []byte) (decoded leaseBody, err error) {
 			return leaseBody{}, err
 		}
 	}
+
 	if !hasTTL {
 		return leaseBody{}, errShape
 	}
@@ -80,17 +87,18 @@ func wholeNumber(value []byte, invalid error) (int64, error) {
 	number, err := strconv.ParseInt(string(value), 10, 64)
 	switch {
 	case errors.Is(err, strconv.ErrRange):
-		return math.MaxInt64, nil // out of range either way
+		return math.MaxInt64, nil // the caller refuses this as out of range
 	case err != nil:
 		return 0, invalid
 	}
 	return number, nil
 }
 
+// isName reports whether a JSON string has this value.
 func isName(quoted []byte, want string) bool {
 	if string(quoted) == `"`+want+`"` {
 		return true
 	}
-	var name string // perhaps with escaped characters
+	var name string // the string may have escaped characters
 	return json.Unmarshal(quoted, &name) == nil && name == want
 }

@@ -18,15 +18,16 @@ import (
 // operationForgetJob is the operation of a request to stop watching a job, in the audit log and in metrics.
 const operationForgetJob = "forget_job"
 
-// jobRequest is what an acquire or a release says about a scheduled job. It's zero for most.
+// jobRequest is what an acquire or a release says about a scheduled job. It's zero for other requests.
 type jobRequest struct {
 	jobHeader
-	worker    string // who has run the job; for a release
+	worker    string // name of the worker that has run the job; only set for a release
 	reason    string // why the run has failed
-	unwatched bool   // there is no room to watch it
+	unwatched bool   // true if the job can't be watched, because there are too many
 }
 
-// parseJob reads that, and adds the mark to the command. Other operations ignore the header: it mustn't cost a renewal.
+// parseJob reads the job headers of an acquire or a release, and tells the command what to do with the job's mark.
+// Other operations ignore the headers, so that a bad one can't make a renewal fail.
 func parseJob(c *fiber.Ctx, command *lockcore.Command) (job jobRequest, err error) {
 	header := &c.Request().Header
 	switch command.Op { //nolint:exhaustive // see above
@@ -35,6 +36,7 @@ func parseJob(c *fiber.Ctx, command *lockcore.Command) (job jobRequest, err erro
 	case lockcore.Release:
 		job.jobHeader, err = parseJobHeader(header.PeekAll(headerJob), jobSucceeded, jobFailed)
 	}
+
 	switch {
 	case job.event == "":
 		return job, err
@@ -47,6 +49,7 @@ func parseJob(c *fiber.Ctx, command *lockcore.Command) (job jobRequest, err erro
 			return jobRequest{}, err
 		}
 	}
+
 	if job.event == jobFailed {
 		job.reason = jobReason(header.Peek(headerJobReason))
 	}
@@ -63,7 +66,8 @@ func lockTokens(header *fasthttp.RequestHeader, op lockcore.Op) [][]byte {
 	return values
 }
 
-// nameWorker sets the holder of the mark that a release writes. Without a name from the client, it uses this one.
+// nameWorker uses otherwise as the worker's name if the client has sent none. For a success, it sets the holder of
+// the mark that the release writes.
 func (j *jobRequest) nameWorker(command *lockcore.Command, otherwise string) {
 	j.worker = cmp.Or(j.worker, otherwise)
 	if j.event == jobSucceeded {
@@ -74,6 +78,7 @@ func (j *jobRequest) nameWorker(command *lockcore.Command, otherwise string) {
 // noteJob passes on what a decision has shown about a job: to the client, the audit log and the watcher.
 func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockcore.Command, d store.Decision) {
 	r := RecordOf(c)
+
 	news := JobNews{Project: project, Name: command.Key, At: d.At, Overdue: r.job.overdue}
 	switch {
 	case r.job.event == jobFailed:
@@ -83,28 +88,31 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 	case r.job.event != "":
 		news.setMark(d.Mark)
 		news.Begins = beginsRun(r, d)
-	case mark.Is(command.Key) && d.Lease.Held() && !d.Lease.Reserved(): // a client that reads and writes marks itself
+	case mark.Is(command.Key) && d.Lease.Held() && !d.Lease.Reserved(): // the request is for the mark itself, from a client that reads and writes marks on its own
 		news.Name = mark.JobOf(command.Key)
 		news.setMark(d.Lease)
 	default:
 		return
 	}
+
 	if r.job.event == jobSucceeded && d.Mark.Held() {
 		setHeader(c, headerJobRecorded, timestamp(d.Mark.AcquiredAt))
 	}
 	if d.Mark.Verdict == lockcore.Granted {
 		news.Period = r.job.period
 	}
-	if news.Failed || d.Mark.Verdict == lockcore.Granted { // not a repeat
+	if news.Failed || d.Mark.Verdict == lockcore.Granted { // a repeated report of a success isn't audited as a run again
 		r.jobResult = r.job.event
 		r.jobTime = news.EndedAt.Sub(news.StartedAt)
 	}
+
 	if l.Jobs != nil {
 		r.job.unwatched = !l.Jobs.Note(news)
 	}
 }
 
-// beginsRun reports whether a worker has got the lock of a job, other than a standby that has waited for a success.
+// beginsRun reports whether a worker has got a job's lock and will probably run the job. A worker that has waited
+// for the lock and then finds a mark won't.
 func beginsRun(r *Record, d store.Decision) bool {
 	gotLock := d.Lease.Verdict == lockcore.Granted || d.Lease.Verdict == lockcore.TakenOver
 	isStandby := r.waited > 0 && d.Mark.Held()
@@ -122,7 +130,7 @@ func (n *JobNews) setRun(worker string, started, ended time.Time) {
 	n.Worker = worker
 	n.StartedAt = started
 	n.EndedAt = ended.Truncate(time.Millisecond)
-	if started.After(n.EndedAt) { // only the client vouches for the start
+	if started.After(n.EndedAt) { // the start comes from the client, so it may be wrong
 		n.StartedAt = n.EndedAt
 	}
 }
@@ -130,7 +138,7 @@ func (n *JobNews) setRun(worker string, started, ended time.Time) {
 // jobBody is the member job in the response to an acquire. It confirms that the gateway keeps the job's mark.
 type jobBody struct {
 	Now       string `json:"now"`
-	Mark      any    `json:"mark"` // as a read shows it
+	Mark      any    `json:"mark"` // the mark, in the format of a read's response
 	Unwatched bool   `json:"unwatched,omitempty"`
 }
 
@@ -139,6 +147,7 @@ func newJobBody(r *Record, d store.Decision) *jobBody {
 	if r.job.event != jobStart || d.Mark.Verdict != lockcore.Observed {
 		return nil
 	}
+
 	body := &jobBody{Now: timestamp(d.At), Mark: map[string]bool{"held": false}, Unwatched: r.job.unwatched}
 	if d.Mark.Held() {
 		body.Mark = newLockBody("", d.Mark)
@@ -152,18 +161,21 @@ func (l Locks) forgetJob(c *fiber.Ctx) error {
 	if err != nil {
 		return err
 	}
+
 	r := RecordOf(c.Context())
 	key, invalid := decodeKey(c.Params("key"))
 	r.setCommand(lockcore.Command{Key: key})
 	if _, err := l.Count(c.Context(), &caller, charge, lockcore.Command{Op: lockcore.NoOp}); err != nil || invalid != nil {
 		return cmp.Or(err, invalid)
 	}
+
 	found := false
 	if l.Jobs != nil {
 		ctx, cancel := context.WithTimeout(r.Context, l.StoreTimeout)
 		defer cancel()
 		found, err = l.Jobs.Forget(ctx, caller.Project, key)
 	}
+
 	switch {
 	case err != nil:
 		p := unavailable(err)
@@ -176,9 +188,11 @@ func (l Locks) forgetJob(c *fiber.Ctx) error {
 	return nil
 }
 
-// JobWatcher keeps track of scheduled jobs. It only informs: a job's mark decides whether it runs.
+// JobWatcher keeps track of scheduled jobs, for monitoring. It never decides whether a job runs: the job's mark
+// does.
 type JobWatcher interface {
-	// Note must not block. It returns false if the news asks to watch a job, but there is no room for it.
+	// Note records what a request has shown. It must not block. It returns false if the request asks to watch a
+	// job, but too many jobs are watched already.
 	Note(JobNews) (ok bool)
 
 	// Forget stops watching a job, and reports whether it was watched.
@@ -190,13 +204,16 @@ type JobNews struct {
 	Project uuid.UUID
 	Name    string
 	At      time.Time
-	Overdue time.Duration // 0: the news only matters if the job is watched already
-	Begins  bool          // a worker has got the lock, and most likely begins a run
+	Overdue time.Duration // time after a success until the job is overdue; 0 doesn't start to watch the job
+	Begins  bool          // true if a worker has got the lock, and most likely begins a run
 
-	// A run that has ended. Without one, EndedAt is zero.
+	// These fields describe a run that has ended. If there is none, EndedAt is zero.
 	Worker             string
 	StartedAt, EndedAt time.Time
 	Failed             bool
-	Reason             string        // why it failed, in printable ASCII; may be empty
-	Period             time.Duration // period of a success; too long by the delay of its report if it's only known from the mark
+	Reason             string // why it failed, in printable ASCII; may be empty
+
+	// Period is how long a success counts. If it's only known from the mark, it's too long by the time that the
+	// success took to be reported.
+	Period time.Duration
 }

@@ -19,8 +19,8 @@ const (
 	// headerJobReason says why a run has failed. It can't be a parameter of headerJob: an older gateway would refuse the release.
 	headerJobReason = "X-Volcano-Job-Reason"
 
-	// headerJobToken can replace HeaderLockToken in a release that reports a success. A gateway that doesn't keep marks
-	// then refuses the release, instead of freeing the lock without one.
+	// headerJobToken can replace HeaderLockToken in a release that reports a success. A gateway that doesn't keep
+	// marks then refuses the release, instead of freeing the lock without writing the mark.
 	headerJobToken = "X-Volcano-Job-Token" //nolint:gosec // a header name, not a secret
 )
 
@@ -37,17 +37,18 @@ const maxAgo = 24 * time.Hour
 // maxReason is how many characters of headerJobReason are kept.
 const maxReason = 64
 
-// jobReason makes a reason short and printable. Refusing a bad one would leave the lock held.
+// jobReason makes a reason short and printable. It doesn't refuse a bad one, because the failed release would
+// leave the lock held.
 func jobReason(value []byte) string {
 	return strings.Map(func(r rune) rune {
-		if r < ' ' || r > '~' {
+		if isNotPrintableASCII(r) {
 			return '?'
 		}
 		return r
 	}, string(value[:min(len(value), maxReason)]))
 }
 
-// jobHeader is a headerJob, such as "succeeded; period=43200; started=2026-12-17T02:00:04.120Z; ago=0.002".
+// jobHeader is a parsed headerJob, such as "succeeded; period=43200; started=2026-12-17T02:00:04.120Z; ago=0.002".
 type jobHeader struct {
 	event                string // empty without the header
 	period, ago, overdue time.Duration
@@ -59,11 +60,13 @@ func parseJobHeader(values [][]byte, events ...string) (h jobHeader, err error) 
 	if len(values) == 0 {
 		return h, nil
 	}
+
 	parts := strings.Split(string(values[0]), ";")
 	h.event = strings.TrimSpace(parts[0])
 	if len(values) > 1 || !slices.Contains(events, h.event) {
 		return jobHeader{}, invalidJob("be sent once, and begin with " + strings.Join(events, " or "))
 	}
+
 	given := jobParameters{}
 	for _, part := range parts[1:] {
 		name, value, _ := strings.Cut(strings.TrimSpace(part), "=")
@@ -72,12 +75,14 @@ func parseJobHeader(values [][]byte, events ...string) (h jobHeader, err error) 
 		}
 		given[name] = value
 	}
+
 	if err := h.read(given); err != nil {
 		return jobHeader{}, err
 	}
 	return h, nil
 }
 
+// read takes the parameters that the event allows, and returns an error if one is invalid or any others are left.
 func (h *jobHeader) read(given jobParameters) error {
 	var invalidOverdue, invalidPeriod, invalidAgo, invalidStart error
 	allowed := "overdue"
@@ -93,13 +98,14 @@ func (h *jobHeader) read(given jobParameters) error {
 		allowed = "period, " + allowed
 		h.period, invalidPeriod = given.takeSeconds("period", minTTL, maxTTL)
 	}
+
 	if len(given) > 0 {
 		return invalidJob("have no parameters but " + allowed + " after " + h.event)
 	}
 	return cmp.Or(invalidPeriod, invalidStart, invalidAgo, invalidOverdue)
 }
 
-// jobParameters are those that haven't been read yet.
+// jobParameters holds the parameters of a job header that haven't been read yet.
 type jobParameters map[string]string
 
 func (p jobParameters) take(name string) string {
@@ -115,11 +121,12 @@ func (p jobParameters) takeSeconds(name string, least, most int64) (time.Duratio
 	return time.Duration(seconds) * time.Second, nil
 }
 
-// takeAgo returns 0 if the parameter is missing.
+// takeAgo reads the parameter ago. It returns 0 if that is missing.
 func (p jobParameters) takeAgo() (time.Duration, error) {
 	if _, ok := p["ago"]; !ok {
 		return 0, nil
 	}
+
 	seconds, err := strconv.ParseFloat(p.take("ago"), 64)
 	if inRange := seconds >= 0 && seconds <= maxAgo.Seconds(); err != nil || !inRange {
 		return 0, invalidJob(fmt.Sprintf("have ago in seconds, from 0 to %.f", maxAgo.Seconds()))

@@ -14,13 +14,13 @@ import (
 // Freeing is the request of an operator to free one lease.
 type Freeing struct {
 	Project      uuid.UUID
-	Key          string // of the lock
-	FencingToken int64  // of the lease
+	Key          string // key of the lock
+	FencingToken int64  // fencing token of the lease to free
 	Credential   string // a service-role key of the project
 	Client       net.Addr
 }
 
-// operatorKey marks the requests of operators. Its value is the project of the lock.
+// operatorKey is the key of a user value that only operators' requests have. The value is the project of the lock.
 type operatorKey struct{}
 
 // Free frees a lease by calling the public API within the process. So the request passes the same
@@ -30,6 +30,7 @@ func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 	conn, other := net.Pipe() // the handler sets deadlines, but sends nothing
 	defer conn.Close()        //nolint:errcheck // a pipe
 	defer other.Close()       //nolint:errcheck // a pipe
+
 	var c fasthttp.RequestCtx
 	c.Init2(operatorConn{conn, f.Client}, nil, false)
 	c.Request.Header.SetMethod(fiber.MethodDelete)
@@ -38,20 +39,22 @@ func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 	c.Request.Header.Set(fiber.HeaderAuthorization, "Bearer "+f.Credential)
 	c.Request.Header.Set(fiber.HeaderIfMatch, `"`+strconv.FormatInt(f.FencingToken, 10)+`"`)
 	c.SetUserValue(operatorKey{}, f.Project)
+
 	app.Handler() // builds the routing tree, because an embedded gateway's app never listens
 	app.Server().Handler(&c)
-	defer c.ResetUserValues() // as the server does it; see Record.Close
+	defer c.ResetUserValues() // closes the record, as the server would
 
 	requestID = string(c.Response.Header.Peek(HeaderRequestID))
 	if c.Response.StatusCode() == fiber.StatusNoContent {
 		return requestID, nil
 	}
+
 	refusal := &Problem{Status: c.Response.StatusCode()}
-	_ = json.Unmarshal(c.Response.Body(), refusal) // the gateway wrote it
+	_ = json.Unmarshal(c.Response.Body(), refusal) // can't fail: the gateway has written this JSON
 	return requestID, refusal
 }
 
-// operatorConn has the address of the operator.
+// operatorConn is a connection whose remote address is the operator's.
 type operatorConn struct {
 	net.Conn
 	client net.Addr

@@ -25,12 +25,12 @@ const (
 
 // Limits of a request.
 const (
-	MaxKey    = 128        // characters of a lock key
-	MaxHolder = 128        // characters of a holder
+	MaxKey    = 128        // length of a lock key, in characters
+	MaxHolder = 128        // length of a holder, in characters
 	MaxPage   = 1000       // locks that a client may ask for on a page of the list
-	MaxBody   = 4 << 10    // bytes of a lock request's body
-	MaxHeader = 16 << 10   // bytes of the request line and all headers
-	maxRawKey = 3 * MaxKey // a key with every character percent-encoded
+	MaxBody   = 4 << 10    // size of a lock request's body, in bytes
+	MaxHeader = 16 << 10   // size of the request line and all headers, in bytes
+	maxRawKey = 3 * MaxKey // length of a key with every character percent-encoded
 )
 
 const (
@@ -38,7 +38,7 @@ const (
 	maxTTL = int64(lockcore.MaxTTL / time.Second)
 )
 
-// parse reads the command of a request. After an error it still has the key, if that was valid.
+// parse reads the command of a request. Even after an error, the command has the key if that was valid.
 func parse(c *fiber.Ctx, op lockcore.Op) (command lockcore.Command, err error) {
 	command.Op = op
 	if op == lockcore.List {
@@ -47,6 +47,7 @@ func parse(c *fiber.Ctx, op lockcore.Op) (command lockcore.Command, err error) {
 	if command.Key, err = decodeKey(c.Params("key")); err != nil {
 		return command, err
 	}
+
 	switch op {
 	case lockcore.Acquire, lockcore.Renew, lockcore.Release:
 		if command.Owner, err = lockToken(lockTokens(&c.Request().Header, op)); err != nil {
@@ -56,6 +57,7 @@ func parse(c *fiber.Ctx, op lockcore.Op) (command lockcore.Command, err error) {
 		command.FencingToken, err = ifMatch(c.Request().Header.PeekAll(fiber.HeaderIfMatch))
 	case lockcore.Read, lockcore.List, lockcore.NoOp:
 	}
+
 	if op == lockcore.Acquire || op == lockcore.Renew {
 		if command.Holder, err = holder(c.Request().Header.PeekAll(HeaderHolder)); err != nil {
 			return command, err
@@ -65,8 +67,8 @@ func parse(c *fiber.Ctx, op lockcore.Op) (command lockcore.Command, err error) {
 	return command, err
 }
 
-// readPage is the most locks that a page has, even if the client asks for more. Hundreds of larger pages at once
-// would keep the store busy for seconds, and other projects waiting.
+// readPage is the largest number of locks on a page, even if the client asks for more. Hundreds of larger pages at
+// once would keep the store busy for seconds, while other projects wait.
 const readPage = 100
 
 // parseList reads the query of a list. The command's key is the prefix.
@@ -80,6 +82,7 @@ func parseList(c *fiber.Ctx) (command lockcore.Command, err error) {
 	if len(command.After) > MaxKey || strings.ContainsFunc(command.After, isNotKeyRune) {
 		return command, Invalid("The cursor is invalid: send the next_cursor of the page before, or none for the first page.")
 	}
+
 	if limit := string(query.Peek("limit")); limit != "" {
 		if command.Limit, err = strconv.Atoi(limit); err != nil || command.Limit < 1 || command.Limit > MaxPage {
 			return command, Invalid(fmt.Sprintf("The limit must be from 1 to %d.", MaxPage))
@@ -101,14 +104,18 @@ func holder(values [][]byte) (string, error) {
 }
 
 func isHolder(name string) bool {
-	return name != "" && len(name) <= MaxHolder && !strings.ContainsFunc(name, func(r rune) bool { return r < ' ' || r > '~' })
+	return name != "" && len(name) <= MaxHolder && !strings.ContainsFunc(name, isNotPrintableASCII)
 }
 
-// ifMatch reads the fencing token of the only lease that may be freed, or 0 if any may.
+func isNotPrintableASCII(r rune) bool { return r < ' ' || r > '~' }
+
+// ifMatch reads the If-Match header, which has the fencing token of the lease to free. Without the header, it
+// returns 0, which frees any lease.
 func ifMatch(values [][]byte) (int64, error) {
 	if len(values) == 0 {
 		return 0, nil
 	}
+
 	tag := values[0]
 	if len(values) == 1 && len(tag) > 2 && tag[0] == '"' && tag[len(tag)-1] == '"' {
 		if token, err := strconv.ParseUint(string(tag[1:len(tag)-1]), 10, 53); err == nil && token > 0 {
@@ -124,6 +131,7 @@ func decodeKey(raw string) (string, error) {
 	if len(raw) > maxRawKey {
 		return "", Invalid(fmt.Sprintf("The lock key is longer than %d characters.", MaxKey))
 	}
+
 	key, err := url.PathUnescape(raw)
 	if err != nil {
 		return "", Invalid("The lock key has invalid percent-encoding.")
@@ -148,8 +156,10 @@ func CheckKey(key string) error {
 }
 
 func isNotKeyRune(r rune) bool {
-	isLetterOrDigit := 'a' <= r|0x20 && r|0x20 <= 'z' || '0' <= r && r <= '9'
-	return !isLetterOrDigit && !strings.ContainsRune("._:-", r)
+	lower := r | 0x20 // the lower case of an ASCII letter
+	isLetter := 'a' <= lower && lower <= 'z'
+	isDigit := '0' <= r && r <= '9'
+	return !isLetter && !isDigit && !strings.ContainsRune("._:-", r)
 }
 
 // isUUID accepts only the 36-character form; uuid.ParseBytes accepts others too.
@@ -180,10 +190,12 @@ func readLease(c *fiber.Ctx, command *lockcore.Command) error {
 	if err != nil {
 		return Invalid("The body must be " + err.Error() + `, like {"ttl_seconds": 30}.`)
 	}
+
 	if decoded.ttlSeconds < minTTL || decoded.ttlSeconds > maxTTL {
 		return Invalid(fmt.Sprintf("ttl_seconds must be from %d to %d.", minTTL, maxTTL))
 	}
 	command.TTL = time.Duration(decoded.ttlSeconds) * time.Second
+
 	if !decoded.hasSlots {
 		return nil
 	}
@@ -208,6 +220,7 @@ func readBody(c *fiber.Ctx) ([]byte, error) {
 	if header.ContentLength() > MaxBody {
 		return nil, fiber.ErrRequestEntityTooLarge
 	}
+
 	stream := c.Context().RequestBodyStream()
 	if stream == nil {
 		return nil, nil
@@ -216,6 +229,7 @@ func readBody(c *fiber.Ctx) ([]byte, error) {
 	if err == nil && len(body) <= MaxBody {
 		return body, nil
 	}
+
 	c.Context().SetConnectionClose() // the rest of the body would look like the next request
 	switch {
 	case err == nil:
@@ -226,7 +240,8 @@ func readBody(c *fiber.Ctx) ([]byte, error) {
 	return nil, Invalid("The request body was incomplete.")
 }
 
-// readAll reads a body of this length, or at most one byte past the limit if the length is negative.
+// readAll reads a body of this length. If the length is unknown (negative), it reads up to one byte more than
+// MaxBody, so that the caller can tell that the body is too large.
 func readAll(body io.Reader, length int) ([]byte, error) {
 	if length < 0 {
 		return io.ReadAll(io.LimitReader(body, MaxBody+1))
@@ -243,11 +258,13 @@ func defaultHolder(caller Caller, address string) string {
 	if caller.Issuer != "" {
 		name = caller.UserID
 	}
+
 	const cut = "..."
 	place := " at " + address
-	if room := MaxHolder - len(place); len(name) > room && caller.Issuer != "" {
-		name = name[:room-len(cut)] + cut
+	if space := MaxHolder - len(place); len(name) > space && caller.Issuer != "" {
+		name = name[:space-len(cut)] + cut
 	}
+
 	if name != "" && isHolder(name+place) {
 		return name + place
 	}

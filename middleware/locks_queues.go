@@ -14,15 +14,16 @@ import (
 
 // Queues are the requests that wait for locks at this gateway.
 //
-// The store's line says whose turn it is. Here, requests for the same locks form a queue in the order of their tickets. Only
-// the oldest of a queue asks the store regularly. The others sleep until a lock is reserved for them.
+// The store's line decides who gets a lock next. At the gateway, requests for the same locks form a queue in the
+// order of their tickets. Only the oldest request of a queue asks the store regularly. The others sleep until a
+// lock is reserved for them.
 type Queues struct {
-	closed  context.Context // ends all waiting
+	closed  context.Context // ends when Close is called, which ends all waiting
 	close   context.CancelFunc
-	gateway uint32 // from which its queues derive their names in lines; new at each start
+	gateway uint32 // base of the ids that its queues have in the store's lines; new at each start
 
 	mu     sync.Mutex
-	shares shares.Shares[uuid.UUID] // requests of each project
+	shares shares.Shares[uuid.UUID] // number of waiting requests of each project
 	lines  map[lineID]*localLine
 	local  localTickets
 }
@@ -35,7 +36,7 @@ type lineID struct {
 // localLine is this gateway's part of a line.
 type localLine struct {
 	queues   map[slots.Range]*queue
-	byWaiter map[string][]*seat // a client that repeats its request has several
+	byWaiter map[string][]*seat // the requests of each waiter; a client that repeats its request has several
 }
 
 // NewQueues lets up to limit requests wait.
@@ -66,7 +67,8 @@ func (q *Queues) Released(project uuid.UUID, key string) {
 	q.eachQueue(project, key, func(waiting *queue) { waiting.seats[0].summon() })
 }
 
-// Reserved makes the requests of a waiter ask the store, which keeps a lock for it or has ended its wait.
+// Reserved makes the requests of a waiter ask the store. Call it when the store has reserved a lock for that
+// waiter, or has ended its wait.
 func (q *Queues) Reserved(project uuid.UUID, key, waiter string) {
 	q.summon(lineID{project, slots.RangeOf(key, 0).Line()}, waiter)
 }
@@ -80,6 +82,7 @@ func (q *Queues) Waiting(project uuid.UUID, key string) (count int) {
 // eachQueue calls do for the queues whose requests can use a lock.
 func (q *Queues) eachQueue(project uuid.UUID, key string, do func(*queue)) {
 	lock := slots.RangeOf(key, 0)
+
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if l := q.lines[lineID{project, lock.Line()}]; l != nil {
@@ -99,6 +102,7 @@ func (q *Queues) summon(id lineID, waiter string) bool {
 	if l == nil {
 		return false
 	}
+
 	for _, s := range l.byWaiter[waiter] {
 		s.summon()
 	}

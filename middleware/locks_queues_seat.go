@@ -11,10 +11,10 @@ import (
 	"github.com/project-locks/gateway/internal/slots"
 )
 
-// noTicket puts a request behind all that know their ticket.
+// noTicket is the ticket of a request that doesn't know its own yet. It sorts behind all real tickets.
 const noTicket = math.MaxInt64
 
-// queue has the requests for one range of locks, by ticket. It's never empty.
+// queue has the requests for one range of locks, sorted by ticket. It's never empty.
 type queue struct{ seats []*seat }
 
 // seat is one request in a queue.
@@ -27,15 +27,15 @@ type seat struct {
 	waiter string // fingerprint of the lock token
 	ticket int64  // guarded by queues.mu
 
-	wake     chan struct{} // it was summoned, or has become the oldest
-	summoned atomic.Bool   // it has to ask the store
+	wake     chan struct{} // signals that the request was summoned, or has become the oldest
+	summoned atomic.Bool   // true if the request has to ask the store again
 }
 
 // standing is where a request stands at its gateway.
 type standing struct {
 	oldest   bool
-	allKnown bool // every request of its queue knows its ticket
-	others   int  // requests in its queue
+	allKnown bool // true if every request of its queue knows its ticket
+	others   int  // number of other requests in its queue
 }
 
 // join returns a seat in the queue for some locks, or nil if too many requests are waiting.
@@ -45,6 +45,7 @@ func (q *Queues) join(project uuid.UUID, locks slots.Range, waiter string) *seat
 	if !q.shares.Take(project) {
 		return nil
 	}
+
 	id := lineID{project, locks.Line()}
 	l := q.lines[id]
 	if l == nil {
@@ -54,6 +55,7 @@ func (q *Queues) join(project uuid.UUID, locks slots.Range, waiter string) *seat
 	if l.queues[locks] == nil {
 		l.queues[locks] = &queue{}
 	}
+
 	s := &seat{
 		queues: q, id: id, line: l, locks: locks, queue: l.queues[locks], waiter: waiter, ticket: noTicket,
 		wake: make(chan struct{}, 1),
@@ -63,9 +65,10 @@ func (q *Queues) join(project uuid.UUID, locks slots.Range, waiter string) *seat
 	return s
 }
 
-// leave returns the number of requests that remain in the queue.
+// leave removes the request from its queue, and returns the number of requests that remain there.
 func (s *seat) leave() (others int) {
-	q, l := s.queues, s.line
+	q := s.queues
+	l := s.line
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.shares.Release(s.id.project)
@@ -89,8 +92,8 @@ func (s *seat) leave() (others int) {
 	return len(s.queue.seats)
 }
 
-// queueID names the request's queue in the store's line. Each queue sends its own signs of life, so the places of one
-// that is gone time out together.
+// queueID identifies the request's queue in the store's line. Each queue sends its own heartbeats, so when a queue
+// is gone, all its places time out together.
 func (s *seat) queueID() uint32 {
 	return s.queues.gateway + uint32(s.locks.First<<8|s.locks.Last) //nolint:gosec // at most slots.Max each
 }
@@ -102,11 +105,13 @@ func (s *seat) setTicket(ticket int64) {
 	if ticket == s.ticket {
 		return
 	}
+
 	from := s.index()
 	seats := slices.Delete(s.queue.seats, from, from+1)
 	s.ticket = ticket
 	to := sort.Search(len(seats), func(i int) bool { return seats[i].ticket > ticket })
 	s.queue.seats = slices.Insert(seats, to, s)
+
 	if from == 0 && to > 0 {
 		s.queue.seats[0].wakeUp()
 	}
@@ -128,13 +133,15 @@ func (s *seat) summonNext() {
 	}
 }
 
-// index doesn't scan the queue, because a thousand requests may leave at once.
+// index returns the request's position in its queue. It uses a binary search, because a thousand requests may
+// leave at once.
 func (s *seat) index() int {
 	seats := s.queue.seats
 	start := sort.Search(len(seats), func(i int) bool { return seats[i].ticket >= s.ticket })
 	return start + slices.Index(seats[start:], s)
 }
 
+// summon wakes the request, and makes it ask the store.
 func (s *seat) summon() {
 	s.summoned.Store(true)
 	s.wakeUp()

@@ -9,12 +9,13 @@ import (
 // keepLocalTicket is how long a lock token keeps its ticket after a request that didn't get the lock.
 const keepLocalTicket = 5 * time.Second
 
-// localTickets order the requests of one gateway, if the store has no lines that could give out tickets.
+// localTickets gives out tickets within one gateway, for a store that keeps no lines.
 type localTickets struct {
 	last int64
 	kept *simplelru.LRU[contender, keptTicket]
 }
 
+// contender identifies one lock token in one line.
 type contender struct {
 	line   lineID
 	waiter string
@@ -26,7 +27,7 @@ type keptTicket struct {
 }
 
 func newLocalTickets(limit int) localTickets {
-	kept, _ := simplelru.NewLRU[contender, keptTicket](max(1, limit), nil) // fails only without a size
+	kept, _ := simplelru.NewLRU[contender, keptTicket](max(1, limit), nil) // fails only for a size below 1
 	return localTickets{kept: kept}
 }
 
@@ -38,12 +39,14 @@ func (s *seat) localTicket() int64 {
 	if earliest := s.line.byWaiter[s.waiter][0]; earliest.ticket != noTicket {
 		return earliest.ticket
 	}
+
 	who := contender{s.id, s.waiter}
 	kept, found := q.local.kept.Peek(who)
 	q.local.kept.Remove(who)
 	if found && time.Now().Before(kept.until) {
 		return kept.ticket
 	}
+
 	q.local.last++
 	return q.local.last
 }

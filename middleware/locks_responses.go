@@ -17,13 +17,16 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// errLeaseEnded is the cause of a 503: a client must not believe that it has the lock.
+// errLeaseEnded turns a grant into a 503 if the lease has ended before the response is sent. The client must not
+// believe that it has the lock.
 var errLeaseEnded = fmt.Errorf("%w: the lease had ended when the response was ready", store.ErrUnknown)
 
 // respond writes the response to a valid, counted request.
 func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
-	r, status := RecordOf(c), fiber.StatusOK
+	r := RecordOf(c)
+	status := fiber.StatusOK
 	var body lockBody
+
 	switch d.Lease.Verdict {
 	case lockcore.Granted, lockcore.TakenOver, lockcore.Extended:
 		// The store decided after Sent, so the lease lasts at least until leaseEnd. The Observer checks
@@ -69,6 +72,7 @@ func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
 		}
 		return errors.New("the store returned no result for a command")
 	}
+
 	setHeader(c, "Etag", `"`+strconv.FormatInt(r.Fence, 10)+`"`) // for If-Match, to free exactly this lease
 	writeJSON(c, status, encode(body))
 	return nil
@@ -89,12 +93,15 @@ func lockHeld(d store.Decision) *Problem {
 	case d.Turn.Slot > 0:
 		p.Text = "Other owners hold all slots of this lock."
 	}
-	if !d.Lease.Held() { // it has just become free, but others wait in front, and the store has no lines
+
+	if !d.Lease.Held() { // only without lines in the store: the lock is free, but other requests wait in front
 		p.AvailableAt = timestamp(d.At)
 		return p
 	}
+
 	p.AvailableAt = timestamp(d.Lease.AvailableAt())
-	p.Holder, p.AcquiredAt = d.Lease.Holder, timestamp(d.Lease.AcquiredAt)
+	p.Holder = d.Lease.Holder
+	p.AcquiredAt = timestamp(d.Lease.AcquiredAt)
 	return p
 }
 

@@ -16,7 +16,7 @@ import (
 // longestWait is how long an acquire can wait for a lock. Many proxies give up after a minute.
 const longestWait = 55 * time.Second
 
-// headerPosition tells a client whose wait has ended where it stands in the line, from 1.
+// headerPosition tells a client that didn't get the lock its position in the line, counted from 1.
 const headerPosition = "X-Volcano-Lock-Position"
 
 // preferredWait returns how long a client wants to wait for the lock, from a header like
@@ -42,7 +42,7 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *Caller, charge ratelimit.Charg
 	if command.Op != lockcore.Acquire || longest == 0 {
 		return l.Count(c.Context(), caller, charge, command)
 	}
-	if hasLeft(c.Context()) { // for example, while this gateway was frozen
+	if hasLeft(c.Context()) { // it may have left while this gateway was frozen, for example
 		return l.refuseDeparted(c, caller, charge)
 	}
 
@@ -54,6 +54,7 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *Caller, charge ratelimit.Charg
 	if l.Lines == nil {
 		s.setTicket(s.localTicket())
 	}
+
 	w := waiter{locks: l, c: c, record: RecordOf(c.Context()), seat: s, longest: longest, charge: charge, command: command}
 	defer w.leave()
 	return w.acquire(caller)

@@ -13,11 +13,13 @@ import (
 )
 
 const (
-	// heartbeat is how often the oldest request of a queue asks the store. That's the queue's sign of life, and it finds a
-	// reservation within its second even if the notification was lost.
+	// heartbeat is how often the oldest request of a queue asks the store. That tells the store that the queue is
+	// still there. It's shorter than the second that a reservation lasts, so a reservation is found even if its
+	// notification was lost.
 	heartbeat = 750 * time.Millisecond
 
-	// Without notifications it asks more often, and most often while the lock changes hands.
+	// Without notifications from the store, the oldest request asks more often, at an interval between these two.
+	// The interval is shortest just after the lock has changed hands.
 	shortestUnnotified = 10 * time.Millisecond
 	longestUnnotified  = 250 * time.Millisecond
 
@@ -28,7 +30,8 @@ const (
 	// recoveryPause is the time between two attempts while the store recovers its leases.
 	recoveryPause = 100 * time.Millisecond
 
-	// longPoll is how long a request has to wait in vain to make the next one free.
+	// longPoll is how long a request has to wait without getting the lock, so that the client's next request isn't
+	// counted against the quota.
 	longPoll = 20 * time.Second
 )
 
@@ -42,10 +45,10 @@ type waiter struct {
 	charge  ratelimit.Charge
 	command lockcore.Command
 
-	last      store.Decision // zero if the store has failed
-	isOver    bool           // the last command was sent after the time was up, or a release has ended the wait
-	due       time.Time      // of the next command, if this is the oldest request by then
-	changedAt time.Time      // when it first saw the current lease
+	last      store.Decision // the store's last decision; zero if the store has failed
+	isOver    bool           // true if the last command was sent after the time was up, or a release has ended the wait
+	due       time.Time      // time of the next command, if this is the oldest request by then
+	changedAt time.Time      // when this request first saw the current lease
 }
 
 // acquire repeats the command while another owner holds the lock, until the client gets it or its time is up.
@@ -54,22 +57,25 @@ func (w *waiter) acquire(caller *Caller) (store.Decision, error) {
 	if err != nil {
 		return d, err
 	}
+
 	w.c.Set("Preference-Applied", "wait="+strconv.Itoa(int(w.longest/time.Second)))
 	for err == nil && d.Lease.Verdict == lockcore.LockHeld && !w.isOver {
 		due := w.untilDue()
 		if w.isStopping() {
 			refusal := lockHeld(d)
-			refusal.RetryAfter = 1 // at another gateway
+			refusal.RetryAfter = 1 // the retry will reach another gateway
 			return d, refusal
 		}
 		if hasLeft(w.c.Context()) {
-			return d, nil // it must not get the lock
+			return d, nil // don't ask again: a client that has left must not get the lock
 		}
-		// By now, the key may have expired or been revoked.
+
+		// Check the credential again: by now, it may have expired or been revoked.
 		if *caller, err = w.locks.caller(w.c); err == nil && due {
 			d, err = w.repeat(caller)
 		}
 	}
+
 	if err == nil && d.Turn.Position > 0 {
 		w.c.Set(headerPosition, strconv.Itoa(d.Turn.Position))
 	}
@@ -83,6 +89,7 @@ func (w *waiter) untilDue() bool {
 		pause = min(time.Until(w.due), pause)
 	}
 	w.sleep(pause)
+
 	heartbeatDue := w.seat.standing().oldest && !time.Now().Before(w.due)
 	return w.seat.summoned.Load() || heartbeatDue || w.left() <= 0
 }
@@ -93,6 +100,7 @@ func (w *waiter) repeat(caller *Caller) (store.Decision, error) {
 	if err != nil {
 		return d, unavailable(err)
 	}
+
 	d.Quota.Limit = w.charge.Limit
 	setQuotaHeaders(w.c.Context(), w.charge.Counter, d) // a new minute may have begun
 	w.locks.record(w.record, caller, d)
@@ -108,6 +116,7 @@ func (w *waiter) ask(decide func() (store.Decision, error)) (store.Decision, err
 			w.note(d, at)
 			return d, nil
 		}
+
 		if !errors.Is(err, store.ErrRecovering) || w.left() <= 0 {
 			w.last = store.Decision{}
 			return d, err
@@ -118,11 +127,13 @@ func (w *waiter) ask(decide func() (store.Decision, error)) (store.Decision, err
 	}
 }
 
-// prepare brings the command up to date.
+// prepare updates the command for the next attempt, and returns where the request stands.
 func (w *waiter) prepare() standing {
-	w.seat.summoned.Store(false) // this command sees all that has happened so far
-	at, left := w.seat.standing(), w.left()
+	w.seat.summoned.Store(false) // this attempt answers every summons so far
+	at := w.seat.standing()
+	left := w.left()
 	w.isOver = left <= 0
+
 	w.command.Waiting = lockcore.Queued
 	if w.locks.Lines == nil {
 		if at.oldest {
@@ -132,24 +143,26 @@ func (w *waiter) prepare() standing {
 	}
 
 	ticket := w.last.Turn.Ticket
-	// The line ignores First, except that it marks the lease, so that an older gateway announces its release too. That
-	// costs a write, which a short wait is spared.
+	// A store with lines doesn't need First for the order. But First flags the lease as awaited, so that an older
+	// gateway announces its release too. That costs a write, so it's left out until the request has a ticket.
 	if at.oldest && ticket != 0 {
 		w.command.Waiting = lockcore.First
 	}
+
 	w.command.Poll = lockcore.Poll{
 		Gateway: w.seat.queueID(),
 		Ticket:  ticket,
 		Left:    (max(left, 0) + time.Millisecond - 1).Truncate(time.Millisecond),
 		Others:  at.others,
-		// A request that doesn't know its ticket yet may own an earlier place, which must stay present.
+		// A request that doesn't know its ticket yet may own an earlier place. So this one counts as the oldest
+		// only if all tickets are known, or the store would treat that place as absent.
 		Oldest: at.oldest && at.allKnown,
 		Long:   w.hasWaitedLong(),
 	}
 	return at
 }
 
-// note takes in a decision. at is where the request stood when it asked.
+// note records a decision, and sets the time of the next command. at is where the request stood when it asked.
 func (w *waiter) note(d store.Decision, at standing) {
 	if d.Turn.Ticket != 0 {
 		w.seat.setTicket(d.Turn.Ticket)
@@ -157,6 +170,7 @@ func (w *waiter) note(d store.Decision, at standing) {
 	if placeWasLost := w.last.Turn.Placed && d.Turn.Returned; placeWasLost {
 		w.seat.summonNext() // the store may have lost the whole line
 	}
+
 	if d.Lease.FencingToken != w.last.Lease.FencingToken {
 		w.changedAt = time.Now()
 	}
@@ -164,7 +178,7 @@ func (w *waiter) note(d store.Decision, at standing) {
 	w.isOver = w.isOver || d.Turn.Ended
 
 	w.due = time.Now()
-	// A request without a place asks as soon as it has become the oldest.
+	// A request that has no place in the line gets no pause: it asks as soon as it has become the oldest.
 	if at.oldest || d.Turn.Placed {
 		w.due = w.due.Add(w.pause(d))
 	}
@@ -179,6 +193,7 @@ func (w *waiter) pause(d store.Decision) time.Duration {
 	case !w.locks.Lines.Notified():
 		pause = min(max(time.Since(w.changedAt)/4, shortestUnnotified), longestUnnotified)
 	}
+
 	if !d.Lease.Held() { // the store can't keep the line right now
 		return min(pause, recoveryPause)
 	}
@@ -192,16 +207,21 @@ func (w *waiter) leave() {
 		w.seat.keepLocalTicket()
 	}
 	others := w.seat.leave()
+
 	leavesEarly := refused && !w.isOver && w.last.Turn.Placed
 	granted := !refused && w.last.Lease.Held()
 	if !leavesEarly && !granted {
 		return
 	}
-	// If the client has repeated its request, that one takes over the place, or gets the same lease.
+
+	// If the client has sent another request with the same lock token, that one takes over the place, or gets the
+	// same lease.
 	if repeated := w.locks.Queues.summon(w.seat.id, w.seat.waiter); repeated || granted {
 		return
 	}
-	// If this fails, the next request in the queue makes the place absent, or the queue's silence does.
+
+	// Give up the place in the line. If this fails, the place still becomes absent: when the queue's next request
+	// asks the store, or when the queue's heartbeats stop.
 	_, _ = w.locks.attempt(w.record, w.charge.Repeat(), lockcore.Command{
 		Op:     lockcore.Release,
 		Key:    w.command.Key,
@@ -212,7 +232,7 @@ func (w *waiter) leave() {
 	w.locks.Queues.summon(w.seat.id, w.seat.waiter) // a request that has arrived meanwhile needs the place again
 }
 
-// sleep ends early if the request is woken, with the wait, and with the gateway.
+// sleep waits for d. It returns early if the request is woken, its time to wait is up, or the gateway shuts down.
 func (w *waiter) sleep(d time.Duration) {
 	start := time.Now()
 	select {
@@ -224,6 +244,7 @@ func (w *waiter) sleep(d time.Duration) {
 	w.record.waited += time.Since(start)
 }
 
+// left returns how much longer the client wants to wait.
 func (w *waiter) left() time.Duration { return w.longest - time.Since(w.record.Time) }
 
 func (w *waiter) hasWaitedLong() bool { return time.Since(w.record.Time) >= longPoll }

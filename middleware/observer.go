@@ -18,14 +18,14 @@ import (
 
 // Observer gives every request its Record, and reports it.
 type Observer struct {
-	Requests *telemetry.Requests // nil: no metrics
-	Tracing  *telemetry.Tracing  // nil: no traces
-	Audit    *Audit              // nil: only lock requests are audited
-	Logger   *slog.Logger        // nil: the default logger
+	Requests *telemetry.Requests // request metrics; nil turns them off
+	Tracing  *telemetry.Tracing  // nil turns tracing off
+	Audit    *Audit              // if nil, only lock requests are audited
+	Logger   *slog.Logger        // nil means the default logger
 
-	MaxHeader int // bytes of the request line and all headers that NewApp accepts; 0: [MaxHeader]
+	MaxHeader int // limit for the request line and all headers, in bytes; 0 means [MaxHeader]
 
-	IgnoreForwardedFor bool // the trusted proxies don't set X-Forwarded-For, so only a client can have sent it
+	IgnoreForwardedFor bool // true if the trusted proxies don't set X-Forwarded-For, so only a client can have sent it
 }
 
 // dropUntrusted removes X-Forwarded-For before limits, usage, the audit log or the proxy can read it.
@@ -39,19 +39,23 @@ func (o Observer) dropUntrusted(c *fasthttp.RequestCtx) {
 func (o Observer) wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		r := RecordOf(c)
-		if r == nil { // otherwise it comes again, now with its body; see refuseBeforeBody
+		if r == nil { // a request already has a record if it comes again with its body; see refuseBeforeBody
 			r = o.begin(c)
 		}
+
 		next(c)
 		if c.Response.StatusCode() == fiber.StatusContinue {
 			return
 		}
+
 		now := time.Now()
 		o.end(c, r, now)
-		// If a handler sets this, the server sends the response at once. Otherwise it might wait
-		// for the next request, to send both responses together.
+		// Setting a write deadline makes the server send the response at once. Otherwise it might wait for the
+		// next request, to send both responses together.
 		_ = c.SetWriteDeadline(now.Add(clientconn.RequestTimeout)) // fails only on a closed connection
-		if c.Response.IsBodyStream() || c.Hijacked() {             // it may go on for long
+
+		// A stream or a hijacked connection may stay open for long, so report it now.
+		if c.Response.IsBodyStream() || c.Hijacked() {
 			r.report()
 		} else {
 			DropLargeBuffers(c)
@@ -61,13 +65,14 @@ func (o Observer) wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 
 // refuseMalformed responds to a request that could not be parsed.
 func (o Observer) refuseMalformed(c *fasthttp.RequestCtx, err error) {
-	r := o.newRecord(c, Headers{RequestID: true}) // perhaps
+	r := o.newRecord(c, Headers{RequestID: true}) // the request may have an id, so look for it
 	writeProblem(c, problem(parseError(err, o.MaxHeader)))
 	clientconn.SetUnread(c.Conn(), c.Response.StatusCode() != fiber.StatusRequestTimeout)
 	if plain, ok := errors.AsType[tls.RecordHeaderError](err); ok && plain.Conn != nil {
 		c.SetConnectionClose()
-		_, _ = c.Response.WriteTo(plain.Conn) // the server would encrypt it
+		_, _ = c.Response.WriteTo(plain.Conn) // write it directly, because the server would encrypt it
 	}
+
 	r.Status = c.Response.StatusCode()
 	if o.Audit != nil {
 		o.Audit.writeMalformed(c, r)
@@ -83,23 +88,32 @@ func (o Observer) newRecord(c *fasthttp.RequestCtx, has Headers) *Record {
 	o.dropUntrusted(c)
 
 	r := unusedRecords.Get().(*Record) //nolint:errcheck,forcetypeassert // the pool has nothing else
-	r.Time, r.Method, r.Has, r.Operation, r.Context = time.Now(), method(c), has, telemetry.None, context.Background()
+	r.Time = time.Now()
+	r.Method = method(c)
+	r.Has = has
+	r.Operation = telemetry.None
+	r.Context = context.Background()
 	r.log = cmp.Or(o.Logger, slog.Default())
 	r.setRequestID(&c.Request.Header)
+
 	c.SetUserValue(recordKey{}, r)
 	setHeader(c, HeaderRequestID, r.RequestID)
 	return r
 }
 
+// begin starts the record and the span of a request that could be parsed.
 func (o Observer) begin(c *fasthttp.RequestCtx) *Record {
 	has, ambiguity := inspect(&c.Request.Header)
 	r := o.newRecord(c, has)
 	r.ambiguity = ambiguity
+
 	if o.Tracing != nil {
 		r.Context, r.span = o.Tracing.Request(traceHeaders{&c.Request.Header}, r.Method)
 	}
 	if o.Audit != nil && c.Request.Header.ContentLength() == -1 {
-		o.Audit.client(c) // now, because a chunked upload may still add trailers to the headers when the event is written
+		// Read the client's address now. A chunked upload may still be adding trailers to the headers when the
+		// event is written.
+		o.Audit.client(c)
 	}
 	return r
 }
@@ -109,11 +123,15 @@ func (o Observer) end(c *fasthttp.RequestCtx, r *Record, now time.Time) {
 	if !r.leaseEnd.IsZero() && !now.Before(r.leaseEnd) {
 		writeProblem(c, unavailable(errLeaseEnded))
 	}
-	r.Status, r.Duration, r.requests = c.Response.StatusCode(), now.Sub(r.Time), o.Requests
+
+	r.Status = c.Response.StatusCode()
+	r.Duration = now.Sub(r.Time)
+	r.requests = o.Requests
 	r.addUsage()
 	if r.span != nil {
 		r.describeSpan(c)
 	}
+
 	if r.Operation == telemetry.Forward {
 		r.audit = o.Audit
 	}
@@ -127,6 +145,7 @@ func (o Observer) end(c *fasthttp.RequestCtx, r *Record, now time.Time) {
 func (r *Record) Close() error {
 	r.account.release() // the client may never have sent the body that it announced
 	r.report()
+
 	*r = Record{}
 	unusedRecords.Put(r)
 	return nil
@@ -134,9 +153,10 @@ func (r *Record) Close() error {
 
 // report counts the request, and ends its span.
 func (r *Record) report() {
-	if r.requests == nil { // it had no response, couldn't be parsed, or was reported
+	if r.requests == nil { // the request had no response, couldn't be parsed, or was reported already
 		return
 	}
+
 	labels := r.labels()
 	r.requests.Count(labels, r.Duration-r.waited)
 	r.requests = nil
@@ -169,7 +189,7 @@ func method(c *fasthttp.RequestCtx) string {
 
 // DropLargeBuffers keeps the buffers of requests up to this size.
 const (
-	usualHeaderBytes = 4 << 10 // headers, and the request target
+	usualHeaderBytes = 4 << 10 // size of all headers, and separately of the request target
 	usualHeaderLines = 64
 )
 
@@ -178,8 +198,11 @@ const (
 func DropLargeBuffers(c *fasthttp.RequestCtx) {
 	header := &c.Request.Header
 	raw := header.RawHeaders()
-	if len(raw) > usualHeaderBytes || len(header.RequestURI()) > usualHeaderBytes || bytes.Count(raw, []byte("\n")) > usualHeaderLines {
+	isLarge := len(raw) > usualHeaderBytes || len(header.RequestURI()) > usualHeaderBytes
+	if isLarge || bytes.Count(raw, []byte("\n")) > usualHeaderLines {
 		c.Response.SkipBody = c.Response.SkipBody || c.IsHead() // the server may not have looked at the method yet
-		*header, *c.URI() = fasthttp.RequestHeader{}, fasthttp.URI{}
+		uri := c.URI()                                          // before the reset, since this parses the header
+		*header = fasthttp.RequestHeader{}
+		*uri = fasthttp.URI{}
 	}
 }

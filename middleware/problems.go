@@ -44,19 +44,19 @@ const (
 // Problem is the error sent to the client. Its JSON is the response body.
 type Problem struct {
 	Status int    `json:"-"`
-	Text   string `json:"error"` // for people; never quotes the request
+	Text   string `json:"error"` // explanation for people; never quotes the request
 	Code   string `json:"code"`
 
 	AvailableAt string `json:"available_at,omitempty"` // lock_held: when the lock becomes free at the latest
 	Holder      string `json:"holder,omitempty"`       // lock_held: who has the lock
-	AcquiredAt  string `json:"acquired_at,omitempty"`  // lock_held: by the holder
+	AcquiredAt  string `json:"acquired_at,omitempty"`  // lock_held: when the holder has acquired the lock
 	Outcome     string `json:"outcome,omitempty"`      // lock_service_unavailable: not_applied or unknown
 
-	RetryAfter int64  `json:"-"` // seconds; 0: no such header
+	RetryAfter int64  `json:"-"` // the Retry-After header, in seconds; 0 leaves it out
 	Allow      string `json:"-"` // the Allow header of method_not_allowed
-	Cause      error  `json:"-"` // goes to the log only
+	Cause      error  `json:"-"` // underlying error, which only the log gets
 
-	job *jobBody // lease_limit_reached: the job may be done, so that it needs no lease
+	job *jobBody // lease_limit_reached: the job's state, since a job that is done needs no lease
 
 	unverified *auth.Refusal // why the gateway can't tell yet whether the credential is valid
 }
@@ -86,7 +86,8 @@ func unavailable(err error) *Problem {
 		Text: "The lock service did not respond in time, so the operation may have been applied. Repeating it with the same lock token is safe; read the lock before you force-release it again.",
 	}
 	if errors.Is(err, store.ErrNotApplied) {
-		p.Outcome, p.Text = "not_applied", "The lock service is unavailable; the operation was not applied. Try again."
+		p.Outcome = "not_applied"
+		p.Text = "The lock service is unavailable; the operation was not applied. Try again."
 	}
 	return p
 }
@@ -138,11 +139,13 @@ func writeProblem(c *fasthttp.RequestCtx, p *Problem) {
 	if c.RequestBodyStream() != nil {
 		clientconn.SetUnread(c.Conn(), true)
 	}
+
 	r := RecordOf(c)
 	r.setProblem(p)
 	if p.Cause != nil {
 		r.log.Log(r.Context, logLevel(p.Cause), "request failed", "request_id", r.RequestID, "code", p.Code, "error", p.Cause)
 	}
+
 	header := &c.Response.Header
 	if p.Status == fiber.StatusUnauthorized {
 		header.Set(fiber.HeaderWWWAuthenticate, "Bearer")
@@ -153,6 +156,7 @@ func writeProblem(c *fasthttp.RequestCtx, p *Problem) {
 	if p.Allow != "" {
 		header.Set(fiber.HeaderAllow, p.Allow)
 	}
+
 	body, _ := json.Marshal(struct {
 		*Problem
 		Job *jobBody `json:"job,omitempty"`
@@ -167,7 +171,8 @@ func writeJSON(c *fasthttp.RequestCtx, status int, body []byte) {
 	c.Response.SetBodyRaw(body)
 }
 
-// logLevel hides causes that fail many requests at once. The store or its circuit breaker logs those.
+// logLevel returns the level at which to log the cause of a failed request. Causes that fail many requests at once
+// get the debug level, because the store or its circuit breaker logs them once.
 func logLevel(cause error) slog.Level {
 	if errors.Is(cause, store.ErrDown) || errors.Is(cause, store.ErrIsolated) ||
 		errors.Is(cause, store.ErrFull) || errors.Is(cause, store.ErrSlotMigrating) {

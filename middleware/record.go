@@ -29,62 +29,63 @@ import (
 // Its exported fields hold no secrets, only a fingerprint of the lock token.
 type Record struct {
 	RequestID  string
-	Time       time.Time // of arrival, on the gateway's clock
+	Time       time.Time // time of arrival, on the gateway's clock
 	ProjectID  string
 	KeyID      string
 	Kind       auth.Kind
 	OldSecret  bool // the credential was signed with an old secret
 	Operation  string
-	LockKey    string // if invalid: as sent, shortened
+	LockKey    string // the lock's key; an invalid one is kept as it was sent, but shortened
 	Owner      string // fingerprint of the lock token
-	Holder     string // who has the lock now
-	Requester  string // who would like to have it
-	AcquiredAt string // by the holder
+	Holder     string // name of the lock's current holder
+	Requester  string // holder name that this request has sent or was given
+	AcquiredAt string // when the current holder has acquired the lock
 	TTLSeconds int64
 	Status     int
 	Code       string // error code
-	Outcome    string // as in Problem
+	Outcome    string // not_applied or unknown, if the store was unavailable
 	Fence      int64
 	ExpiresAt  string
-	TakenOver  bool // from an owner whose lease had expired
+	TakenOver  bool // true if the lock was taken from an owner whose lease had expired
 	QuotaUsed  int64
 	QuotaLimit int64
 	Duration   time.Duration
-	Client     string // address
+	Client     string // the client's address
 	Gateway    string // name of this instance
 	Route      string // name of the route of a forwarded request
 	Upstream   string // host that a forwarded request was sent to
 
-	Method         string // as the client sent it
-	Has            Headers
-	Context        context.Context // carries the request's span; never canceled
-	Sent           time.Time       // when the store was asked last
-	FencedUntil    time.Time       // the end of the lease that a forwarded request depends on; zero: none
-	FencedAt       time.Time       // when the store confirmed that lease
-	Continued      bool            // it was admitted before its body arrived, and comes again with it
-	Caller         Caller          // the sender that the upstream is told about; zero: none
-	span           trace.Span      // nil without tracing
+	Method      string // HTTP method, as the client sent it
+	Has         Headers
+	Context     context.Context // carries the request's span; never canceled
+	Sent        time.Time       // when the last command was sent to the store
+	FencedUntil time.Time       // end of the lease that a forwarded request depends on; zero if there is none
+	FencedAt    time.Time       // when the store confirmed that lease
+	Continued   bool            // true if the request was admitted before its body arrived, and comes again with it
+	Caller      Caller          // the sender that the upstream is told about; zero if anonymous
+
+	span           trace.Span // the request's span; nil without tracing
 	requests       *telemetry.Requests
 	log            *slog.Logger
 	hostStopping   <-chan struct{} // closed when the app that embeds the gateway shuts down; nil without one
 	audit          *Audit          // nil if the request isn't audited
-	account        account         // set once the request is admitted, or may use locks
+	account        account         // whose usage the request is; set once it's admitted, or may use locks
 	userID         string
 	issuer         string
 	reason         string        // why the credential was refused
-	unverified     *auth.Refusal // as in Problem
+	unverified     *auth.Refusal // why the gateway can't tell yet whether the credential is valid
 	credential     []byte        // the Caller's credential, in the request's buffer; only for Recheck
 	proxyRequestID string        // X-Request-Id from a trusted proxy
-	permitted      bool          // the caller may use locks
-	unbilled       bool          // its route has billable: false, so it counts for no day or month, not even its caller's
-	ambiguity      error         // see inspect
+	permitted      bool          // true if this is a lock request whose caller may use locks
+	unbilled       bool          // true if the route has billable: false, so that no limit per day or month counts the request
+	ambiguity      error         // why another server could parse the request differently; see inspect
 	invalidID      bool          // the client sent an invalid request id
-	waited         time.Duration // for the lock
-	freePoll       bool          // it continues a long wait, so it isn't counted
+	waited         time.Duration // time spent waiting for the lock
+	freePoll       bool          // true if the request continues a long wait, so that it isn't counted
 	job            jobRequest
-	jobResult      string        // of the run that a release has reported, unless it's a repeat
-	jobTime        time.Duration // of that run
-	leaseEnd       time.Time     // of the lease in the response, on the gateway's clock; zero: none
+	jobResult      string        // result of the run that a release has reported; empty for a repeated report
+	jobTime        time.Duration // duration of the reported run
+	leaseEnd       time.Time     // end of the lease that the response grants, on the gateway's clock; zero if there is none
 }
 
 // event returns the audit event of a finished request.
@@ -135,7 +136,9 @@ func (r *Record) setRequestID(h *fasthttp.RequestHeader) {
 		r.RequestID = string(values[0])
 		return
 	}
-	r.RequestID, r.invalidID = newRequestID(), len(values) > 0
+
+	r.RequestID = newRequestID()
+	r.invalidID = len(values) > 0
 }
 
 // newRequestID returns a random UUID. It isn't a secret, so the fastest random numbers will do.
@@ -150,12 +153,15 @@ func newRequestID() string {
 
 func (r *Record) setLock(operation, rawKey string) {
 	r.Operation = operation
-	rawKey = mask.Tokens(rawKey) // a credential in place of the name
+	rawKey = mask.Tokens(rawKey) // a client may have put a credential where the lock key belongs
 	r.LockKey = strings.Clone(rawKey[:min(len(rawKey), MaxKey)])
 }
 
 func (r *Record) setPrincipal(p auth.Principal) {
-	r.Kind, r.KeyID, r.OldSecret, r.userID = p.Kind, p.KeyID, p.OldSecret, p.UserID
+	r.Kind = p.Kind
+	r.KeyID = p.KeyID
+	r.OldSecret = p.OldSecret
+	r.userID = p.UserID
 	r.issuer = p.Issuer
 	if p.Project != uuid.Nil {
 		r.ProjectID = p.Project.String()
@@ -176,21 +182,26 @@ func (r *Record) setCommand(c lockcore.Command) {
 func (r *Record) setDecision(d store.Decision) {
 	r.freePoll = r.freePoll || d.Turn.Free
 	if counted := d.Quota.Limit > 0 && !r.freePoll; counted {
-		r.QuotaUsed, r.QuotaLimit = d.Quota.Used, d.Quota.Limit
+		r.QuotaUsed = d.Quota.Used
+		r.QuotaLimit = d.Quota.Limit
 	}
+
 	if d.Turn.Slot > 0 {
 		if d.Lease.Verdict == lockcore.LockHeld || d.Lease.Verdict == lockcore.LimitReached {
-			return // it has no slot, and no single lease is in its way
+			return // the request got no slot, and there is no single lease to name as the cause
 		}
 		r.LockKey = slots.Key(r.LockKey, d.Turn.Slot)
 	}
+
 	lease := d.Lease
 	if d.Ended.Held() {
 		lease = d.Ended
 	}
 	if lease.Held() {
-		r.Fence, r.ExpiresAt = lease.FencingToken, timestamp(lease.ExpiresAt)
-		r.Holder, r.AcquiredAt = lease.Holder, timestamp(lease.AcquiredAt)
+		r.Fence = lease.FencingToken
+		r.ExpiresAt = timestamp(lease.ExpiresAt)
+		r.Holder = lease.Holder
+		r.AcquiredAt = timestamp(lease.AcquiredAt)
 		r.TakenOver = lease.Verdict == lockcore.TakenOver && !mark.Is(r.LockKey)
 	}
 }

@@ -12,8 +12,8 @@ import (
 // made-up key id. Clients get CodeUnavailable, the protocol's only code for that status.
 const codeKeyUnknown = "key_unknown"
 
-// notAccepted records a refused credential, and returns the response. If the credential may be valid, that's a 503:
-// after a 401, clients give up.
+// notAccepted records a refused credential, and returns the response. If the credential may be valid, the response
+// is a 503, because clients don't retry after a 401.
 func (r *Record) notAccepted(refusal *auth.Refusal) *Problem {
 	r.issuer = refusal.Issuer
 	if !refusal.Unavailable {
@@ -27,7 +27,8 @@ func (r *Record) notAccepted(refusal *auth.Refusal) *Problem {
 	}
 }
 
-// setProblem records the error that the gateway sends. The text of a refused credential is its reason in the audit log.
+// setProblem records the error that the gateway sends. If it's about the credential, its text becomes the reason
+// in the audit log.
 func (r *Record) setProblem(p *Problem) {
 	r.Code = p.Code
 	r.Outcome = p.Outcome

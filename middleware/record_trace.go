@@ -12,15 +12,19 @@ import (
 
 // describeSpan adds the target and the caller of a finished request to its span.
 func (r *Record) describeSpan(c *fasthttp.RequestCtx) {
-	scheme, target, route := "http", c.Request.Header.RequestURI(), r.Route
+	scheme := "http"
 	if c.IsTLS() {
 		scheme = "https"
 	}
+
+	target := c.Request.Header.RequestURI()
+	route := r.Route
 	path, _, _ := strings.Cut(string(target), "?")
 	if isForLocks(target) {
 		route = lockRoutes[min(strings.Count(path, "/"), len(lockRoutes))-1]
 		path = route // spans contain no lock keys
 	}
+
 	telemetry.SetTarget(r.span, r.Method, scheme, mask.Tokens(path), route)
 	if r.ProjectID != "" {
 		r.span.SetAttributes(attribute.String("gateway.project_id", r.ProjectID), attribute.String("gateway.key_id", r.KeyID))
