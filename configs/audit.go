@@ -22,9 +22,9 @@ const (
 
 // HistoryPlace is the value of GATEWAY_AUDIT_HISTORY. The zero value means the lock store.
 type HistoryPlace struct {
-	Memory    bool     // each gateway keeps only its own latest events
-	URL       StoreURL // of a server of its own
-	RedisMode string   // of that server, by the options in the URL
+	Memory    bool     // true if each gateway keeps only its own latest events, in memory
+	URL       StoreURL // URL of a separate server for the history
+	RedisMode string   // mode of that server if it's Redis, derived from the options in the URL
 }
 
 // UnmarshalText parses the value. Its errors never quote it, as it may contain a password.
@@ -33,12 +33,14 @@ func (h *HistoryPlace) UnmarshalText(text []byte) error {
 	if h.Memory || string(text) == "store" {
 		return nil
 	}
+
 	if !serverURL.Match(text) {
 		return errors.New("use store, memory, or a postgres:// or redis:// URL")
 	}
 	if err := h.URL.UnmarshalText(text); err != nil || h.URL.Scheme == SchemePostgres {
 		return err
 	}
+
 	switch {
 	case h.URL.option("master_name") != "":
 		h.RedisMode = "sentinel"
@@ -73,12 +75,14 @@ func (s *Size) UnmarshalText(text []byte) error {
 	if parts == nil {
 		return fmt.Errorf("%q is not a size; use for example 64MiB or 2GiB", text)
 	}
+
 	size, _ := strconv.ParseFloat(parts[1], 64) // the pattern has checked it
 	base := 1000.0
 	if parts[3] != "" {
 		base = 1024
 	}
 	size *= math.Pow(base, float64(strings.Index(" KMGT", parts[2])))
+
 	if size < 64<<10 || size > 1<<40 {
 		return fmt.Errorf("%q is out of range; use 64KiB to 1TiB", text)
 	}
@@ -93,6 +97,7 @@ func (p *problems) checkAudit(s *Settings) {
 		p.warn("GATEWAY_AUDIT_HISTORY_AGE", "this gateway removes all events older than %s from the history, also those of other gateways; "+
 			"for months, use days, like 180d", input.DurationWords(age))
 	}
+
 	p.checkSearchPaths(s)
 	parseFile(p, "GATEWAY_ADMIN_PASSWORD_FILE", s.AdminPasswordFile, func(file []byte) ([]string, error) {
 		p.warnings = append(p.warnings, password.Warnings(file)...)

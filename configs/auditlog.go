@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// checkAuditLog doesn't open the file, which would create it.
+// checkAuditLog checks GATEWAY_AUDIT_LOG. It doesn't open the file, because that would create it.
 func (p *problems) checkAuditLog(s *Settings) {
 	const name = "GATEWAY_AUDIT_LOG"
 	if lower := strings.ToLower(s.AuditLog); lower != s.AuditLog && isStream(lower) {

@@ -50,11 +50,15 @@ func (c *Certificate) Get(*tls.ClientHelloInfo) (*tls.Certificate, error) {
 }
 
 func logCertificate(log *slog.Logger, file string, certificate tls.Certificate) {
-	leaf, level, message := certificate.Leaf, slog.LevelInfo, "certificate loaded"
+	leaf := certificate.Leaf
+	level := slog.LevelInfo
+	message := "certificate loaded"
 	if time.Now().After(leaf.NotAfter) {
-		level, message = slog.LevelWarn, "certificate loaded, but it has expired"
+		level = slog.LevelWarn
+		message = "certificate loaded, but it has expired"
 	}
-	serial := fmt.Sprintf("%X", leaf.SerialNumber.Bytes()) // as openssl prints it
+
+	serial := fmt.Sprintf("%X", leaf.SerialNumber.Bytes()) // in the format that openssl prints
 	log.Log(context.Background(), level, message,
 		"file", file, "names", leaf.DNSNames, "serial", serial, "not_after", leaf.NotAfter)
 }
@@ -63,7 +67,8 @@ func (p *problems) checkTLS(s *Settings) {
 	p.readKeyPair("GATEWAY_TLS_CERT", s.TLSCert, "GATEWAY_TLS_KEY", s.TLSKey)
 }
 
-// readKeyPair takes the names and values of two settings. It returns their certificate, if they have one.
+// readKeyPair reads a certificate and its key. cert and key are the names of the two settings, for errors. It
+// returns nil if they aren't set, or are invalid.
 func (p *problems) readKeyPair(cert, certFile, key, keyFile string) []tls.Certificate {
 	switch {
 	case certFile == "" && keyFile == "":

@@ -31,6 +31,7 @@ func (p *problems) checkValues(s *Settings) {
 	p.checkAddresses(s)
 	p.checkTLS(s)
 	p.checkStore(s)
+
 	hasKeys := p.checkKeys(s)
 	s.Policy = parseFile(p, "GATEWAY_POLICY_FILE", s.PolicyFile, func(data []byte) (*policy.Policy, error) {
 		return policy.Parse(s.PolicyFile, data)
@@ -38,6 +39,7 @@ func (p *problems) checkValues(s *Settings) {
 	if !hasKeys && len(s.Policy.Issuers()) == 0 {
 		p.missingKeys()
 	}
+
 	p.inRange("GATEWAY_UPSTREAM_TIMEOUT", s.UpstreamTimeout, "10ms", "1h")
 	p.inRange("GATEWAY_UPSTREAM_IDLE_TIMEOUT", s.UpstreamIdleTimeout, "10ms", "1h")
 	for name, limit := range map[string]int{
@@ -48,6 +50,7 @@ func (p *problems) checkValues(s *Settings) {
 			p.add(name, "%d is out of range; use 1 to 100000", limit)
 		}
 	}
+
 	if s.MaxHeaderBytes < 1<<10 || s.MaxHeaderBytes > 1<<20 {
 		p.add("GATEWAY_MAX_HEADER_BYTES", "%d is out of range; use 1024 to 1048576", s.MaxHeaderBytes)
 	}
@@ -55,10 +58,13 @@ func (p *problems) checkValues(s *Settings) {
 	p.oneOf("GATEWAY_PROXY_PREFLIGHT", s.ProxyPreflight, policy.PreflightForward, policy.PreflightRefuse)
 	p.checkTrustedHeaders(s)
 	p.oneOf("GATEWAY_PROXY_HOST", s.ProxyHost, ProxyHostPass, ProxyHostRewrite)
+
 	p.checkAuditLog(s)
 	p.checkAudit(s)
+
 	p.oneOf("GATEWAY_LOG_LEVEL", s.LogLevel, "debug", "info", "warn", "error")
 	p.oneOf("GATEWAY_LOG_FORMAT", s.LogFormat, "json", "text")
+
 	p.inRange("GATEWAY_SHUTDOWN_DELAY", s.ShutdownDelay, "0s", "10m")
 	if s.ShutdownTimeout <= 0 || s.ShutdownTimeout > 10*time.Minute {
 		p.add("GATEWAY_SHUTDOWN_TIMEOUT", "%v is out of range; use more than 0, up to 10m", s.ShutdownTimeout)
@@ -70,8 +76,9 @@ func (p *problems) checkStore(s *Settings) {
 	p.inRange("GATEWAY_STORE_TIMEOUT", s.StoreTimeout, "10ms", "30s")
 }
 
-// checkAhead completes a list of problems with those that a gateway would find only when it starts. On
-// their own they don't make the settings invalid: a user who can't write the audit log may create keys.
+// checkAhead adds the problems that a gateway would otherwise find only when it starts. It's called only if there
+// are other problems. On their own, these don't make the settings invalid: a user who can't write the audit log
+// may still create keys.
 func (p *problems) checkAhead(s *Settings) {
 	if err := canAppend(s.AuditLog); err != nil && !isStream(s.AuditLog) {
 		p.add("GATEWAY_AUDIT_LOG", "can't write %q: %w; use a writable file in a folder that exists", s.AuditLog, err)
@@ -104,7 +111,8 @@ func (p *problems) readFile(name, path string) (text []byte, ok bool) {
 	return input.Text(data), ok
 }
 
-// readBytes doesn't quote the path: someone may have set the secret itself instead of its file.
+// readBytes reads the file that a setting names. Its error doesn't quote the path, because the variable may hold
+// the secret itself by mistake.
 func (p *problems) readBytes(name, path string) (data []byte, ok bool) {
 	data, err := reload.Read(path)
 	if withPath, is := errors.AsType[*fs.PathError](err); is {
@@ -160,5 +168,5 @@ func (a address) overlaps(b address) bool {
 
 func (a address) isWildcard() bool {
 	ip, err := netip.ParseAddr(a.host)
-	return a.host == "" || err == nil && ip.IsUnspecified()
+	return a.host == "" || (err == nil && ip.IsUnspecified())
 }

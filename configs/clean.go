@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// clean returns the gateway's variables as they were meant.
+// clean returns the gateway's variables, without the stray quotes, spaces and comments that env files can leave in
+// names and values.
 func (p *problems) clean(environ map[string]string) map[string]string {
 	ours := map[string]string{}
 	for _, typed := range slices.Sorted(maps.Keys(environ)) {
@@ -31,6 +32,8 @@ func (p *problems) clean(environ map[string]string) map[string]string {
 	return ours
 }
 
+// cleanValue returns the value that a variable was meant to have. It keeps the typed value where stored data or
+// signed keys may depend on it.
 func (p *problems) cleanValue(name, typed string) string {
 	clean := input.Clean(typed)
 	switch {
@@ -39,7 +42,7 @@ func (p *problems) cleanValue(name, typed string) string {
 		return "" // no other error may quote it: those lines can have secrets
 	case name == "GATEWAY_JWT_SECRET":
 		return p.cleanSecret(typed)
-	case clean == "" || name == "GATEWAY_AUDIT_LOG" && isStream(clean):
+	case clean == "" || (name == "GATEWAY_AUDIT_LOG" && isStream(clean)):
 		return clean
 	case name == "GATEWAY_STORE" && strings.HasPrefix(clean, boltPrefix):
 		return boltPrefix + p.cleanPath(name, strings.TrimPrefix(typed, boltPrefix), input.Trim(clean[len(boltPrefix):]))
@@ -49,6 +52,7 @@ func (p *problems) cleanValue(name, typed string) string {
 		p.warn(name, "%+q has quotes, spaces or a comment; new keys get it as it is, and %q is accepted too", typed, clean)
 		return typed
 	}
+
 	if err := input.CheckLiteral(clean); err != nil {
 		p.warn(name, "%v", err)
 	}
@@ -57,19 +61,23 @@ func (p *problems) cleanValue(name, typed string) string {
 
 const boltPrefix = SchemeBolt + "://"
 
-// cleanPath keeps an odd path that is in use. Otherwise, the gateway would open another, empty store.
+// cleanPath returns the clean path, unless the path exists as it was typed, stray characters and all. Then it's in
+// use, and cleaning it would make the gateway open another, empty store.
 func (p *problems) cleanPath(name, typed, clean string) string {
 	folder := filepath.Dir(typed)
-	if isOdd(typed) && exists(typed) || isOdd(folder) && exists(folder) {
+	isInUse := (isOdd(typed) && exists(typed)) || (isOdd(folder) && exists(folder))
+	if isInUse {
 		p.warn(name, "using %+q as it is written, because it exists; if the name is a mistake, stop the gateway, rename it and correct the setting", typed)
 		return typed
 	}
+
 	if err := input.CheckLiteral(clean); err != nil {
 		p.add(name, "%w", err)
 	}
 	return clean
 }
 
+// isOdd reports whether a path looks like a mistake, such as one with quotes or an unexpanded variable.
 func isOdd(path string) bool { return input.Clean(path) != path || input.CheckLiteral(path) != nil }
 
 func exists(path string) bool {

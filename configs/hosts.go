@@ -9,7 +9,7 @@ import (
 // Hosts is a list of host names and IP addresses.
 type Hosts []string
 
-// Contains reports whether a host is in the list, in any case.
+// Contains reports whether a host is in the list, ignoring case.
 func (h Hosts) Contains(host string) bool {
 	return slices.ContainsFunc(h, func(known string) bool { return strings.EqualFold(known, host) })
 }

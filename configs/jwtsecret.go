@@ -32,7 +32,7 @@ func (p *problems) cleanSecret(typed string) string {
 	return strings.TrimSuffix(typed, "\r")
 }
 
-// parseSecret returns the forms of GATEWAY_JWT_SECRET.
+// parseSecret returns the forms of GATEWAY_JWT_SECRET; see secretForms.
 func (p *problems) parseSecret(typed string) []Secret {
 	const name = "GATEWAY_JWT_SECRET"
 	if strings.ContainsAny(typed, "\r\n") {
@@ -45,11 +45,12 @@ func (p *problems) parseSecret(typed string) []Secret {
 	return distinctSecrets(forms)
 }
 
-// parseSecretFile returns the forms of the secrets in a file with one per line.
+// parseSecretFile returns the forms of all secrets in a file with one on each line; see secretForms.
 func (p *problems) parseSecretFile(data []byte) ([]Secret, error) {
 	if len(data) > maxSecretFile {
 		return nil, fmt.Errorf("larger than %d KiB; use a file with one secret per line", maxSecretFile>>10)
 	}
+
 	lines := secretLines(data)
 	var all []string
 	for _, line := range lines {
@@ -60,6 +61,7 @@ func (p *problems) parseSecretFile(data []byte) ([]Secret, error) {
 			}
 			continue
 		}
+
 		forms, err := p.secretForms(where, line.literal, line.text)
 		if err != nil {
 			return nil, fmt.Errorf("line %d: %w", line.number, err)
@@ -69,6 +71,7 @@ func (p *problems) parseSecretFile(data []byte) ([]Secret, error) {
 		}
 		all = append(all, forms...)
 	}
+
 	switch {
 	case len(lines) == 0:
 		return nil, fmt.Errorf("no secret in the file; write one per line, for example the output of: %s", generator)
@@ -81,22 +84,26 @@ func (p *problems) parseSecretFile(data []byte) ([]Secret, error) {
 // secretLine is a line of the secret file that isn't blank.
 type secretLine struct {
 	number  int
-	text    string // decoded and trimmed
-	literal string // the bytes in the file, which may have signed keys
+	text    string // the line, decoded and trimmed
+	literal string // the line's bytes as they are in the file; existing keys may be signed with these
 }
 
 func secretLines(data []byte) (lines []secretLine) {
 	withoutZeros := strings.NewReplacer("\x00", "").Replace // turns ASCII in UTF-16 into ASCII
 	literals := strings.Split(string(data), "\n")
-	// No gateway accepts the literal bytes of UTF-16 that ends with a line break, so they have signed nothing.
+
+	// If a UTF-16 file ends with a line break, no gateway has ever accepted its literal bytes. So no key is signed
+	// with them.
 	last := literals[len(literals)-1]
 	usable := last == "" || withoutZeros(last) != ""
+
 	for i, decoded := range strings.Split(string(input.Text(data)), "\n") {
 		line := secretLine{number: i + 1, text: input.Trim(decoded), literal: decoded}
 		if line.text == "" {
 			continue
 		}
-		literal := strings.TrimRight(literals[min(i, len(literals)-1)], "\r") // with CR alone, the file is one line
+
+		literal := strings.TrimRight(literals[min(i, len(literals)-1)], "\r") // if lines end with CR alone, literals has only one
 		if usable && strings.Contains(withoutZeros(literal), withoutZeros(line.text)) {
 			line.literal = literal
 		}
@@ -105,7 +112,8 @@ func secretLines(data []byte) (lines []secretLine) {
 	return lines
 }
 
-// secretForms returns a secret as it is, which signs, and as it was meant, which other issuers may use.
+// secretForms returns a secret in up to two forms. The first is the literal one, which signs keys. The second is
+// the cleaned one, which only verifies, because other issuers of keys may use it.
 func (p *problems) secretForms(where, literal, text string) ([]string, error) {
 	clean := input.Clean(text)
 	switch {
@@ -120,6 +128,7 @@ func (p *problems) secretForms(where, literal, text string) ([]string, error) {
 	case input.IsUnexpanded(clean):
 		p.warn(where, "%s, and replace all keys: this text is the secret, and easy to guess", unexpandedSecret)
 	}
+
 	switch {
 	case clean == literal:
 		return []string{literal}, nil
@@ -127,6 +136,7 @@ func (p *problems) secretForms(where, literal, text string) ([]string, error) {
 		p.warn(where, "the secret is long enough only with the quotes, spaces or comment around it; replace it")
 		return []string{literal}, nil
 	}
+
 	p.warn(where, "the secret has quotes, spaces, a comment or a byte order mark around it, or isn't saved as UTF-8 lines; "+
 		"it signs as it is, and the clean form verifies too; replace the keys that it has signed before you clean it")
 	return []string{literal, clean}, nil
@@ -148,7 +158,7 @@ var prose = regexp.MustCompile(`\s|^(#+!?|//|;|--)([A-Za-z][a-z]*|[A-Z]+)?([-_.,
 
 // looksRandom reports whether a line that begins like a comment is more likely a generated secret.
 func looksRandom(text string) bool {
-	const fewestSymbols = 8 // a rule of dashes has one or two
+	const fewestSymbols = 8 // a line of dashes has only one or two different characters
 	symbols := slices.Compact(slices.Sorted(slices.Values([]byte(text))))
 	isBinary := len(strings.ToValidUTF8(text, "")) < len(text)*7/8 && !strings.HasPrefix(text, "# ")
 	return len(symbols) >= fewestSymbols && (isBinary || !prose.MatchString(text))

@@ -24,7 +24,9 @@ func (p *problems) checkKeys(s *Settings) bool {
 		s.Secrets = parseFile(p, "GATEWAY_JWT_SECRET_FILE", s.JWTSecretFile, p.parseSecretFile)
 	}
 	s.JWKS = parseFile(p, "GATEWAY_JWKS_FILE", s.JWKSFile, parseKeySet)
-	return s.JWTSecret.IsSet() || s.JWTSecretFile != "" || s.JWKSFile != "" || s.JWKSURL.IsSet() || p.about["GATEWAY_JWKS_URL"]
+
+	hasKeyURL := s.JWKSURL.IsSet() || p.about["GATEWAY_JWKS_URL"] // an invalid URL has its own error
+	return s.JWTSecret.IsSet() || s.JWTSecretFile != "" || s.JWKSFile != "" || hasKeyURL
 }
 
 func (p *problems) missingKeys() {
@@ -39,12 +41,13 @@ func (s Settings) FollowKeys(use func(secrets [][]byte, jwks []byte) error) (*re
 	return s.FollowKeysWith(slog.Default(), use)
 }
 
-// FollowKeysWith is [Settings.FollowKeys] with a logger. It logs the warnings that s.Warnings doesn't have.
+// FollowKeysWith is [Settings.FollowKeys] with a logger. It logs new warnings, which aren't in s.Warnings.
 func (s Settings) FollowKeysWith(log *slog.Logger, use func(secrets [][]byte, jwks []byte) error) (*reload.Files, error) {
 	paths := slices.DeleteFunc([]string{s.JWTSecretFile, s.JWKSFile}, func(path string) bool { return path == "" })
 	if len(paths) == 0 {
 		return nil, nil
 	}
+
 	return reload.Follow(log, "keys", paths, func(contents [][]byte) error {
 		var p problems
 		var err error
@@ -58,9 +61,11 @@ func (s Settings) FollowKeysWith(log *slog.Logger, use func(secrets [][]byte, jw
 				return fmt.Errorf("GATEWAY_JWKS_FILE: %w", err)
 			}
 		}
+
 		if err := use(s.SecretBytes(), s.JWKS.Bytes()); err != nil {
 			return err
 		}
+
 		log.Info("keys loaded", "files", paths, "secrets", len(s.Secrets))
 		for _, warning := range p.warnings {
 			if !slices.Contains(s.Warnings, warning) {
@@ -89,6 +94,7 @@ func parseKeySet(data []byte) (Secret, error) {
 	if line, err := input.CheckText(text); err != nil {
 		return Secret{}, fmt.Errorf("line %d: %w", line, err)
 	}
+
 	err := json.Unmarshal(text, &set)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok && bytes.Contains(text, []byte("{")) {
 		if strings.Contains(syntax.Error(), "max depth") {

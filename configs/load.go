@@ -35,10 +35,12 @@ func LoadStore(environ map[string]string) (Settings, error) {
 func load(environ map[string]string, check func(*problems, *Settings)) (Settings, error) {
 	var s Settings
 	p := problems{about: map[string]bool{}}
+
 	ours := p.clean(environ)
 	p.parse(&s, ours)
 	p.checkNames(ours)
 	check(&p, &s)
+
 	if len(p.list) > 0 {
 		return Settings{}, errors.Join(p.list...)
 	}
@@ -48,7 +50,8 @@ func load(environ map[string]string, check func(*problems, *Settings)) (Settings
 
 // problems keeps the first problem of each variable: later ones often follow from it.
 type problems struct {
-	list     []error
+	list []error
+	// about has the names of the variables that have a problem.
 	about    map[string]bool
 	warnings []string
 }
@@ -76,13 +79,15 @@ func (p *problems) parse(s *Settings, environ map[string]string) {
 	err := parseVariables(s, environ)
 	all, _ := errors.AsType[env.AggregateError](err)
 	for _, err := range all.Errors {
-		invalid, _ := errors.AsType[env.ParseError](err) // there is no other kind for these types of fields
+		invalid, _ := errors.AsType[env.ParseError](err) // these types of fields cause no other kind of error
 		field, _ := reflect.TypeFor[Settings]().FieldByName(invalid.Name)
 		name := field.Tag.Get("env")
+
 		if err := input.CheckLiteral(environ[name]); err != nil {
 			p.add(name, "%w", err)
 			continue
 		}
+
 		switch invalid.Type {
 		case reflect.TypeFor[time.Duration]():
 			p.add(name, "%q is not a duration; use for example %s", environ[name], field.Tag.Get("envDefault"))
@@ -100,8 +105,8 @@ func (p *problems) parse(s *Settings, environ map[string]string) {
 // with "gateway", such as GATEWAY_SERVICE_HOST=10.0.0.1 and GATEWAY_PORT_8080_TCP=tcp://10.0.0.1:8080.
 var serviceLink = regexp.MustCompile(`^GATEWAY_(\w+_)?(SERVICE_HOST=|SERVICE_PORT(_\w+)?=\d|PORT=(tcp|udp|sctp)://|PORT_\d+_(TCP|UDP|SCTP)(_(PROTO|PORT|ADDR))?=)`)
 
-// checkNames reports unknown variables. It never quotes their values: that of a misspelled
-// GATEWAY_JWT_SECERT is a secret.
+// checkNames reports unknown variables. It never quotes their values, because a misspelled variable like
+// GATEWAY_JWT_SECERT may hold a secret.
 func (p *problems) checkNames(environ map[string]string) {
 	for _, name := range slices.Sorted(maps.Keys(environ)) {
 		if _, known := variables[name]; known || serviceLink.MatchString(name+"="+environ[name]) {

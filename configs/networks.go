@@ -39,15 +39,16 @@ func (n *Networks) UnmarshalText(text []byte) error {
 	return nil
 }
 
-// parseNetwork rejects host bits, as in 10.0.0.1/8.
+// parseNetwork parses a network or a single address. It rejects host bits, as in 10.0.0.1/8.
 func parseNetwork(text string) (netip.Prefix, error) {
-	if text == "unix" { // the peers of a Unix socket have no address, and count as this one, as in Fiber
+	if text == "unix" { // the peers of a Unix socket have no address, so they count as 0.0.0.0, as in Fiber
 		text = "0.0.0.0"
 	}
 	if address, err := netip.ParseAddr(text); err == nil && address.Zone() == "" {
 		address = address.Unmap()
 		return netip.PrefixFrom(address, address.BitLen()), nil
 	}
+
 	network, err := netip.ParsePrefix(text)
 	switch {
 	case err != nil || network.Addr().Is4In6():

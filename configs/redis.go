@@ -20,7 +20,7 @@ func (p *problems) checkRedis(s *Settings) {
 	}
 }
 
-// checkRedisTLS sets s.RedisTLS, if any of its files is named.
+// checkRedisTLS sets s.RedisTLS, if any of the settings for Redis's TLS files is set.
 func (p *problems) checkRedisTLS(s *Settings) {
 	if s.RedisTLSCA == "" && s.RedisTLSCert == "" && s.RedisTLSKey == "" {
 		return
@@ -46,6 +46,7 @@ func (p *problems) checkRedisMode(s *Settings) {
 	if p.about["GATEWAY_STORE"] || s.RedisMode == "single" {
 		return
 	}
+
 	if s.Store.Scheme != SchemeRedis && s.Store.Scheme != SchemeRediss {
 		p.add(name, "%q needs a redis:// or rediss:// URL in GATEWAY_STORE; change the URL, or unset the mode", s.RedisMode)
 		return

@@ -2,9 +2,10 @@ package configs
 
 // Secret redacts itself when it's printed, logged or encoded.
 type Secret struct {
-	// A pointer, because fmt doesn't call methods of unexported fields: it prints the address there.
+	// text is a pointer, so that it stays hidden even where fmt doesn't call String: in an unexported field of
+	// another struct. There, fmt prints only the address.
 	text  *string
-	shown string // instead of the text
+	shown string // what is printed instead of the text
 }
 
 func newSecret(text string) Secret { return Secret{text: &text, shown: "[redacted]"} }

@@ -74,7 +74,7 @@ type Settings struct {
 
 	Secrets []Secret       // HS256 secrets: the first signs, all verify
 	JWKS    Secret         // key set; secret because it may contain HS256 keys
-	Policy  *policy.Policy // for commands; a running gateway follows the file with [policy.File]
+	Policy  *policy.Policy // the policy at load time, for commands; a running gateway follows the file with [policy.File]
 
 	RedisTLS *tls.Config `json:"-"` // nil without GATEWAY_REDIS_TLS_CA and a client certificate
 
@@ -92,13 +92,16 @@ func (s Settings) Level() slog.Level {
 // LogValue returns the variables whose values differ from the default. Secrets are redacted.
 func (s Settings) LogValue() slog.Value {
 	var defaults Settings
-	_ = parseVariables(&defaults, map[string]string{}) // they are valid
+	_ = parseVariables(&defaults, map[string]string{}) // the defaults are valid
+
 	var attrs []slog.Attr
 	for field, value := range reflect.ValueOf(s).Fields() {
-		name, shown := field.Tag.Get("env"), value.Interface()
+		name := field.Tag.Get("env")
+		shown := value.Interface()
 		if reflect.DeepEqual(shown, reflect.ValueOf(defaults).FieldByIndex(field.Index).Interface()) {
 			continue
 		}
+
 		if printed, ok := shown.(fmt.Stringer); ok {
 			shown = printed.String() // in JSON, a duration would be a number of nanoseconds
 		}

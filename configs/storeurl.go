@@ -21,10 +21,10 @@ const (
 
 // StoreURL is the URL of the lock store. When printed, it leaves out user, password and query.
 type StoreURL struct {
-	Secret // of a server: the URL as configured, which may contain a password
+	Secret // for a server, the URL as configured, which may contain a password
 
 	Scheme string // one of the Scheme constants
-	Path   string // bolt: the database file, relative or absolute
+	Path   string // for bolt, the path of the database file, relative or absolute
 }
 
 // UnmarshalText parses the URL. Its errors never quote it, as it may contain a password.
@@ -43,7 +43,7 @@ func (u *StoreURL) UnmarshalText(text []byte) (err error) {
 	return err
 }
 
-// parseBolt takes the path literally, without percent-decoding.
+// parseBolt parses the part of a URL after bolt://. It takes the path literally, without percent-decoding.
 func parseBolt(path string) (StoreURL, error) {
 	if path == "" || strings.HasSuffix(path, "/") || strings.Contains(path, "?") {
 		return StoreURL{}, errors.New("not the path of a file; use for example bolt://gateway-data/locks.db, without options")
@@ -51,7 +51,7 @@ func parseBolt(path string) (StoreURL, error) {
 	return StoreURL{Scheme: SchemeBolt, Path: path, Secret: Secret{shown: SchemeBolt + "://" + path}}, nil
 }
 
-// parsePostgres leaves the options in the query to the driver.
+// parsePostgres parses a PostgreSQL URL. The driver checks the options in its query.
 func parsePostgres(text string) (StoreURL, error) {
 	shown, err := pgurl.Redact(text)
 	if err != nil {
@@ -60,13 +60,13 @@ func parsePostgres(text string) (StoreURL, error) {
 	return StoreURL{Scheme: SchemePostgres, Secret: Secret{text: &text, shown: shown}}, nil
 }
 
-// Host and path of a Redis URL. The path is the number of a database.
+// These patterns match the host and the path of a Redis URL. The path is the number of a database.
 var (
 	oneHost      = regexp.MustCompile(`^(\[[0-9a-fA-F:.%]+\]|[\w.-]+)(:[0-9]+)?$`)
 	databasePath = regexp.MustCompile(`^(/[0-9]*)?$`)
 )
 
-// parseRedis leaves the options in the query to the Redis client.
+// parseRedis parses a Redis URL. The Redis client checks the options in its query.
 func parseRedis(text string) (StoreURL, error) {
 	u, err := url.Parse(text)
 	switch {
@@ -80,6 +80,7 @@ func parseRedis(text string) (StoreURL, error) {
 	case u.Scheme != SchemeUnix && !databasePath.MatchString(u.EscapedPath()):
 		return StoreURL{}, errors.New("the path is not a database number; use for example redis://HOST:PORT/0")
 	}
+
 	scheme := strings.Replace(u.Scheme, "valkey", SchemeRedis, 1)
 	return StoreURL{Scheme: scheme, Secret: Secret{text: &text, shown: u.Scheme + "://" + u.Host + u.EscapedPath()}}, nil
 }
@@ -89,7 +90,8 @@ func (u StoreURL) option(name string) string {
 	return parsed.Query().Get(name)
 }
 
-// checkSearchPaths warns because two deployments that differ only in search_path would share their data.
+// checkSearchPaths warns about search_path in a PostgreSQL URL. The gateway ignores it, so two deployments that
+// differ only in search_path would share their data.
 func (p *problems) checkSearchPaths(s *Settings) {
 	p.checkSearchPath("GATEWAY_STORE", s.Store)
 	p.checkSearchPath("GATEWAY_AUDIT_HISTORY", s.AuditHistory.URL)

@@ -22,7 +22,7 @@ func (u UpstreamURL) IsSet() bool { return u.Host != "" }
 // Address returns the host and port to connect to: the first, if there are several.
 func (u UpstreamURL) Address() string {
 	host := url.URL{Host: upstream.URL(u).Hosts()[0]}
-	return net.JoinHostPort(host.Hostname(), cmp.Or(host.Port(), u.Scheme)) // the scheme is the name of its port
+	return net.JoinHostPort(host.Hostname(), cmp.Or(host.Port(), u.Scheme)) // without a port, "http" or "https" works as a service name
 }
 
 // String returns the URL, or "" without an upstream.

@@ -4,7 +4,7 @@ package configs
 
 import "os"
 
-// writable can only tell whether the path exists.
+// writable checks only that the path exists, because these systems have no simple test for permissions.
 func writable(path string) error {
 	_, err := os.Stat(path)
 	return err

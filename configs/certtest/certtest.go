@@ -16,7 +16,7 @@ import (
 // Pair is a self-signed certificate and its key, both PEM.
 type Pair struct {
 	Cert, Key string
-	Serial    string // hexadecimal
+	Serial    string // serial number, in hexadecimal
 }
 
 // New creates a pair for 127.0.0.1 that expires at the given time.
@@ -28,12 +28,14 @@ func New(t testing.TB, until time.Time) Pair {
 		DNSNames: []string{"gateway.example"}, IPAddresses: []net.IP{net.IPv4(127, 0, 0, 1)},
 		IsCA: true, BasicConstraintsValid: true,
 	}
+
 	cert, certErr := x509.CreateCertificate(rand.Reader, template, template, public, private)
 	parsed, parseErr := x509.ParseCertificate(cert)
 	key, encodeErr := x509.MarshalPKCS8PrivateKey(private)
 	if err := errors.Join(keyErr, certErr, parseErr, encodeErr); err != nil {
 		t.Fatal(err)
 	}
+
 	return Pair{
 		Cert:   string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert})),
 		Key:    string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})),

@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// This file words the errors whose cause is easy to miss. It never advises removing something: what is left would
-// often be a valid policy that admits more.
+// This file has the messages for mistakes whose cause is easy to miss. They never advise removing something,
+// because what is left would often be a valid policy that admits more callers.
 
 var (
 	plainNumber   = regexp.MustCompile(`^(0|-?[1-9]\d*)$`)
@@ -34,6 +34,7 @@ func (p *parser) unknownField(key, value *yaml.Node, known fields) string {
 	glued := gluedValue.FindStringSubmatch(name)
 	meant := input.Closest(name, names...)
 	afterComma := p.inBraces && isEmpty(value)
+
 	switch {
 	case strings.ContainsRune(name, noBreakSpace):
 		return hasNoBreakSpace
@@ -48,6 +49,7 @@ func (p *parser) unknownField(key, value *yaml.Node, known fields) string {
 	case afterComma:
 		return "inside braces, a comma ends the value before it; write several values as a list, as in [a, b], and put a single one in quotes"
 	}
+
 	if limits := limitsOn(name, names); len(limits) > 0 {
 		return "there is no limit for this period; convert the number, and use " + joinChoices(limits)
 	}
@@ -84,6 +86,7 @@ func notANumber(n *yaml.Node, highest int64) string {
 	case variable.MatchString(n.Value):
 		return isVariable
 	}
+
 	problem := fmt.Sprintf("must be a whole number from 1 to %d, not %s", highest, describe(n))
 	switch lower := strings.ToLower(n.Value); {
 	case slices.Contains([]string{"unlimited", "none", "off", "false", "inf", ".inf", "infinite", "-1"}, lower):

@@ -2,8 +2,9 @@ package policy
 
 import "go.yaml.in/yaml/v4"
 
-// checkAnchors warns about anchors and inclusions that YAML accepts, but that silently lose fields, such as
-// <<: &strict for <<: *strict. It reads the file as it's written, so it also sees the keys that begin with x-.
+// checkAnchors warns about anchors and merge keys (<<) that YAML accepts, but that silently lose fields, such as
+// <<: &strict instead of <<: *strict. It reads the file as it's written, so it also sees the keys that begin with
+// x-.
 //
 // defined has the line of each anchor before n.
 func (p *parser) checkAnchors(n *yaml.Node, defined map[string]int) {
@@ -39,7 +40,7 @@ func (p *parser) checkInclusion(key, value *yaml.Node) {
 	}
 
 	for _, item := range items {
-		if isEmpty(item) && item.Anchor == "" { // checkAnchor has better advice for the others
+		if isEmpty(item) && item.Anchor == "" { // checkAnchor has better advice for an item with an anchor
 			p.warnf(key.Line, "<< has no value, so nothing is included here; name an anchor, as in <<: *strict")
 		}
 	}

@@ -13,19 +13,20 @@ import (
 // Limits on what the YAML library has to parse. It needs a few hundred bytes per value, and much more
 // per value of a long line that begins with a bracket, because it searches the whole line for a colon.
 const (
-	maxLine   = 64 << 10 // bytes
-	maxValues = 1 << 20  // about
+	maxLine   = 64 << 10 // length of a line, in bytes
+	maxValues = 1 << 20  // number of values, as isBounded estimates it
 )
 
 // isBounded reports whether the library can parse the text with reasonable memory and time.
 func (p *parser) isBounded(data []byte) bool {
-	values, number := 0, 0
+	var values, number int
 	for line := range bytes.Lines(data) {
 		number++
 		values++
 		for _, next := range []string{",", "[", "{", "- ", "? ", "\u0085", "\u2028", "\u2029"} {
 			values += bytes.Count(line, []byte(next))
 		}
+
 		switch {
 		case len(line) > maxLine:
 			p.errorf(number, "line longer than %d bytes; put each list item on its own line", maxLine)
@@ -47,6 +48,7 @@ func (p *parser) document(data []byte) *yaml.Node {
 	if !p.isBounded(data) {
 		return nil
 	}
+
 	var documents []yaml.Node
 	err := yaml.Load(data, &documents, yaml.WithAllDocuments())
 	invalid, hasLine := errors.AsType[*yaml.LoadError](err)
@@ -60,17 +62,18 @@ func (p *parser) document(data []byte) *yaml.Node {
 	case len(documents) > 1:
 		p.errorf(documents[1].Line, "second YAML document; merge the two, without --- between them")
 	case documents[0].Content[0].Kind == yaml.ScalarNode:
-		p.errorf(documents[0].Content[0].Line, "not a policy: it has no fields") // without the text: it could be the file with the secret
+		p.errorf(documents[0].Content[0].Line, "not a policy: it has no fields") // don't quote the text: the file could be the one with the secret
 	default:
 		return documents[0].Content[0]
 	}
 	return nil
 }
 
-// syntaxError names the causes that are easy to overlook, where the library names their effect.
+// syntaxError reports invalid YAML. The library's message names only the effect, so it looks for a likely cause
+// first.
 func (p *parser) syntaxError(data []byte, invalid *yaml.LoadError) {
 	lines := bytes.Split(data, []byte("\n"))
-	for _, number := range []int{invalid.Mark.Line, invalid.ContextMark.Line} { // the context is where the value began
+	for _, number := range []int{invalid.Mark.Line, invalid.ContextMark.Line} { // ContextMark is where the value began
 		if number < 1 || number > len(lines) {
 			continue
 		}
@@ -79,7 +82,8 @@ func (p *parser) syntaxError(data []byte, invalid *yaml.LoadError) {
 			return
 		}
 	}
-	// Text without a key is a valid value, so the library fails only on the line after it.
+
+	// A field without a space after its colon is valid text, so the library fails only on the next line.
 	if before := invalid.Mark.Line - 1; before >= 1 && before <= len(lines) && bareField.Match(lines[before-1]) {
 		p.errorf(before, "invalid YAML: %s", hiddenCause(lines[before-1]))
 		return
@@ -87,6 +91,7 @@ func (p *parser) syntaxError(data []byte, invalid *yaml.LoadError) {
 	p.errorf(invalid.Mark.Line, "invalid YAML: %s", invalid.Message)
 }
 
+// hiddenCause returns a mistake in the line that is easy to overlook, or "".
 func hiddenCause(line []byte) string {
 	switch {
 	case bytes.HasPrefix(bytes.TrimLeft(line, " -"), []byte("\t")):

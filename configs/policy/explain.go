@@ -10,9 +10,9 @@ import (
 
 // Explanation says which value a limit has for a project, and why. It's for people to read.
 type Explanation struct {
-	Field  string // as in the file
+	Field  string // name of the field in the file
 	Value  string
-	Source string // the project, its plan, default, or built in
+	Source string // where the value comes from: the project, its plan, default, or built in
 }
 
 // Explain returns all limits of a project, as [Policy.Project] finds them.

@@ -23,7 +23,7 @@ type File struct {
 type Status struct {
 	Path     string `json:"path"`     // empty without a file
 	Version  string `json:"version"`  // start of the file's SHA-256, in hex
-	Projects int    `json:"projects"` // named in the policy
+	Projects int    `json:"projects"` // number of projects that the policy names
 
 	reload.Status
 }
@@ -41,6 +41,7 @@ func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File
 	if path == "" {
 		return f, nil
 	}
+
 	var err error
 	f.Files, err = reload.Follow(log, "policy", []string{path}, func(contents [][]byte) error {
 		policy, err := Parse(path, contents[0])
@@ -67,15 +68,16 @@ func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File
 	return f, nil
 }
 
-// Current returns the current policy; nil, the default, without a file. It costs one atomic load. Call
-// it once per request, so that all decisions about the request use the same policy.
+// Current returns the current policy. Without a file, that is nil, which stands for the default policy. It costs
+// one atomic load. Call it once per request, so that all decisions about the request use the same policy.
 func (f *File) Current() *Policy { return f.current.Load() }
 
 // Status describes the file and the current policy.
 func (f *File) Status() Status {
 	s := Status{Path: f.path, Status: f.Files.Status()}
 	if policy := f.Current(); policy != nil {
-		s.Version, s.Projects = policy.version, policy.Projects()
+		s.Version = policy.version
+		s.Projects = policy.Projects()
 	}
 	return s
 }

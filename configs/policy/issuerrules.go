@@ -11,10 +11,10 @@ import (
 	"github.com/project-locks/gateway/internal/setup/permission"
 )
 
-// maxRules bounds the work for a token of one issuer.
+// maxRules limits the rules of one issuer, because a token may have to be compared with all of them.
 const maxRules = 1000
 
-// rules never returns nil.
+// rules parses an issuer's list of rules. It never returns nil.
 func (p *parser) rules(n *yaml.Node) []auth.IssuerRule {
 	rules := []auth.IssuerRule{}
 	switch {
@@ -25,26 +25,28 @@ func (p *parser) rules(n *yaml.Node) []auth.IssuerRule {
 		p.errorf(n.Line, "more than %d rules; use lists of subjects, or project_claim", maxRules)
 		return rules
 	}
+
 	p.items(n, func(item *yaml.Node) {
 		before := p.errs.count
 		rule := auth.IssuerRule{Role: auth.AuthUser, Line: item.Line}
 		p.fields(item, p.ruleFields(&rule, p.exact))
-		if p.errs.count == before { // otherwise it repeats the error of a field
+		if p.errs.count == before { // after an error in a field, this check would only repeat it
 			p.checkRule(rule, rules)
 		}
-		rule.Disabled = rule.Disabled || p.errs.count > before // so that it hides no later one
+		rule.Disabled = rule.Disabled || p.errs.count > before // so that an invalid rule isn't reported as hiding a later one
 		rules = append(rules, rule)
 	})
 	return rules
 }
 
-// ruleFields returns the fields of a rule. word parses those that an issuer also has without rules.
+// ruleFields returns the fields of a rule. word parses the text fields that can also stand directly in an issuer.
 func (p *parser) ruleFields(rule *auth.IssuerRule, word func(*yaml.Node) string) fields {
 	choices := func(n *yaml.Node, parse func(*yaml.Node) string) []string {
 		values := listOf(p, n, parse)
 		rule.Disabled = rule.Disabled || len(values) == 0
 		return values
 	}
+
 	return fields{
 		"audience":      func(n *yaml.Node) { rule.Audiences = choices(n, word) },
 		"subjects":      func(n *yaml.Node) { rule.Subjects = choices(n, word) },
@@ -107,6 +109,7 @@ func (p *parser) permission(n *yaml.Node) string {
 	if isScalar(n, "!!str") && n.Value == "*" {
 		return n.Value
 	}
+
 	before := p.errs.count
 	name := p.exact(n)
 	if strings.ContainsAny(name, ", |") && p.errs.count == before {
@@ -120,6 +123,7 @@ func (p *parser) checkRule(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 		p.errorf(rule.Line, "%w", err)
 		return
 	}
+
 	p.checkPermissions(rule)
 	if i := slices.IndexFunc(earlier, func(first auth.IssuerRule) bool { return hides(first, rule) }); i >= 0 {
 		p.errorf(rule.Line, "this rule has no effect, because the one on line %d matches all its tokens first; "+
@@ -152,7 +156,8 @@ func hides(first, later auth.IssuerRule) bool {
 	return true
 }
 
-// includes reports whether all has every value of some. An empty some stands for any value.
+// includes reports whether all has every value of some. If some is empty, it stands for any value, which no list
+// includes.
 func includes(all, some []string) bool {
 	return len(some) > 0 && !slices.ContainsFunc(some, func(value string) bool { return !slices.Contains(all, value) })
 }

@@ -21,15 +21,18 @@ func (p *parser) issuers(n *yaml.Node) {
 	p.mapping(n, func(key, value *yaml.Node) {
 		before := p.errs.count
 		issuer := p.issuer(key, value)
-		if err := issuer.Check(); err != nil && p.errs.count == before { // otherwise it repeats the error of a field
+		if err := issuer.Check(); err != nil && p.errs.count == before { // after an error in a field, this would only repeat it
 			p.errorf(key.Line, "%w", err)
 		}
-		if p.policy.issuers = append(p.policy.issuers, issuer); len(p.policy.issuers) == maxIssuers+1 {
+
+		p.policy.issuers = append(p.policy.issuers, issuer)
+		if len(p.policy.issuers) == maxIssuers+1 {
 			p.errorf(key.Line, "more than %d issuers; remove some", maxIssuers)
 		}
 	})
 }
 
+// issuer parses one issuer. It either has a list of rules, or has the fields of a single rule directly.
 func (p *parser) issuer(key, value *yaml.Node) auth.Issuer {
 	issuer := auth.Issuer{Name: p.word(key), Line: key.Line}
 	own := auth.IssuerRule{Role: auth.AuthUser, Line: key.Line}
@@ -40,17 +43,20 @@ func (p *parser) issuer(key, value *yaml.Node) auth.Issuer {
 		"rules":     func(n *yaml.Node) { issuer.Rules = p.rules(n) },
 	}
 	maps.Copy(known, ofRule)
-	var given []*yaml.Node // the keys of a rule's fields
+
+	var given []*yaml.Node // keys of the rule fields that stand directly in the issuer
 	p.mapping(value, func(key, value *yaml.Node) {
 		if ofRule[key.Value] != nil {
 			given = append(given, key)
 		}
 		p.field(key, value, known)
 	})
+
 	if issuer.Rules == nil {
 		p.checkPermissions(own)
 		return withRule(issuer, own)
 	}
+
 	for _, key := range given {
 		p.errorf(key.Line, "%s can't stand beside rules, because each rule is complete by itself; move it into the rules that it's meant for", key.Value)
 	}
@@ -79,18 +85,21 @@ func (p *parser) keySetURL(n *yaml.Node) string {
 	return address
 }
 
-// keySetFile takes a relative path from the policy's folder, so that it's the same file for every command.
+// keySetFile parses jwks_file. A relative path starts at the policy's folder, so that every command finds the same
+// file.
 func (p *parser) keySetFile(n *yaml.Node) string {
 	before := p.errs.count
 	path := p.exact(n)
 	if p.errs.count > before {
 		return path
 	}
+
 	if err := input.CheckLiteral(path); err != nil {
 		p.errorf(n.Line, "%w", err)
 	} else if strings.Contains(path, "://") {
 		p.errorf(n.Line, "is a URL; write the path of a file, or use jwks_url")
 	}
+
 	if filepath.IsAbs(path) {
 		return path
 	}

@@ -7,7 +7,7 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// This file finds limits that don't do what they seem to, together with those that are inherited.
+// This file warns about limits that don't do what they seem to, once inherited limits are taken into account.
 
 const (
 	minutesPerDay   = 24 * 60
@@ -19,7 +19,7 @@ type level struct {
 	path []string
 	line int
 	plan string
-	own  Limits // a zero field is inherited
+	own  Limits // the limits that it sets itself; a zero field is inherited
 }
 
 func (p *parser) noteLimits(n *yaml.Node, own Limits, plan string) {
@@ -51,8 +51,8 @@ func (p *parser) checkLimits() {
 type quota struct {
 	field   string
 	minutes int64 // length of its period
-	limit   int64 // 0: none
-	isOwn   bool  // the level sets it itself
+	limit   int64 // number of requests; 0 means no limit
+	isOwn   bool  // true if the level sets it, false if it's inherited
 }
 
 // quotas returns the limits of a project and those of one caller, each from the shortest period to the longest.
@@ -69,10 +69,11 @@ func (at level) quotas(all Limits) (project, caller []quota) {
 	return project, caller
 }
 
-// restricts reports whether the quota is meant as a limit. A file lifts an inherited one with MaxPerMinute or more.
+// restricts reports whether the quota is meant as a limit. A value of MaxPerMinute or more is how a file lifts an
+// inherited limit.
 func (q quota) restricts() bool { return 0 < q.limit && q.limit < MaxPerMinute }
 
-// most returns how many requests the quota admits in a period.
+// most returns how many requests the quota admits at most in so many minutes.
 func (q quota) most(minutes int64) int64 { return q.limit * max(1, minutes/q.minutes) }
 
 // checkReachable warns if an inherited limit is always hit before one that the level sets for another period.
@@ -91,6 +92,7 @@ func (p *parser) checkReachable(at level, quotas []quota) {
 	}
 }
 
+// checkCallerMinute warns if a caller's limit per minute isn't below the project's.
 func (p *parser) checkCallerMinute(at level, project, caller quota) {
 	setsEither := project.isOwn || caller.isOwn
 	if setsEither && project.restricts() && caller.restricts() && project.limit <= caller.limit {
@@ -118,7 +120,8 @@ func (p *parser) checkCallerDay(at level, longer []quota, callerMinute, callerDa
 	}
 }
 
-// checkRefusal warns where when_store_unavailable looks as if it protected a limit per day or month.
+// checkRefusal warns if when_store_unavailable: refuse seems meant to protect a limit per day or month, which it
+// doesn't.
 func (p *parser) checkRefusal(at level, all Limits) {
 	hasLongLimit := cmp.Or(all.RequestsPerDay, all.RequestsPerMonth) > 0
 	setsEither := at.own.WhenUnavailable == Refuse || cmp.Or(at.own.RequestsPerDay, at.own.RequestsPerMonth) > 0

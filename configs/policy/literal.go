@@ -7,17 +7,21 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-// The policy takes every value literally. This file finds those that were meant as a list, a pattern or a variable.
-// It guesses, so the tag !!str turns it off for a value, and quotes allow separators.
+// The policy takes every value literally. This file finds values that were probably meant as a list, a pattern or
+// a variable. That is a guess, so the author can overrule it: the tag !!str turns the checks off for a value, and
+// quotes allow commas, semicolons and spaces.
 
 var (
-	// variable leaves out $name after a slash, as in /odata/$metadata.
+	// variable matches variables and placeholders, but not $name after a slash, as in /odata/$metadata.
 	variable = regexp.MustCompile(`\$[{(]|(^|\W|_)\$[A-Z][A-Z0-9_]+\b|(^|//)\$\w|%[A-Z_]{3,}%|\{\{|<[\w -]+>|^` + "`")
-	// pattern leaves out what providers have in their ids: auth0|4711, renovate[bot], and a UUID in braces.
+
+	// pattern matches wildcards and regular expressions, but not the ids that providers use: auth0
+	// 4711, renovate[bot], and a UUID in braces.
 	pattern      = regexp.MustCompile(`\*|^\^|^~[\s^]|^\$\.|\.\+|\\[.dw]|\{([A-Za-z_]+|.*,.*)\}|\(.*\|.*\)|^\[|\[[^]]*[-,'"][^]]*\]`)
 	pathPattern  = regexp.MustCompile(`\$(/|$|\d)|/:\w`)
 	severalPaths = regexp.MustCompile(`[,:+=]/|,$`)
-	// distinguishedName is one value, as in CN=a,O=b.
+
+	// distinguishedName matches a name like CN=a,O=b, which is one value despite its commas.
 	distinguishedName = regexp.MustCompile(`^\w+=[^,=]+(,\w+=[^,=]+)+$`)
 )
 
@@ -46,7 +50,7 @@ func isTagged(n *yaml.Node) bool { return n.Style&yaml.TaggedStyle != 0 }
 
 func isQuoted(n *yaml.Node) bool { return n.Style&(yaml.SingleQuotedStyle|yaml.DoubleQuotedStyle) != 0 }
 
-// checkName is for the names of projects and plans, which may have any punctuation.
+// checkName warns about a variable in the name of a project or plan. Other punctuation is fine there.
 func (p *parser) checkName(n *yaml.Node) {
 	if !isTagged(n) && strings.ContainsAny(n.Value, "$%{") && variable.MatchString(n.Value) {
 		p.warnf(n.Line, isVariable)
@@ -66,6 +70,7 @@ func (p *parser) checkRoute(key, value *yaml.Node) {
 	case pattern.MatchString(key.Value) || pathPattern.MatchString(key.Value):
 		p.warnf(key.Line, "a route isn't a pattern, %s; write a plain prefix such as /admin, which covers everything below it", effect)
 	}
+
 	if isEmpty(value) {
 		p.warnf(key.Line, "the route has no fields, so it gets GATEWAY_PROXY_AUTH and GATEWAY_UPSTREAM, not those of the route next to it; "+
 			"add its auth, or write {} if that is meant")
@@ -78,6 +83,7 @@ func (p *parser) upstreamURL(n *yaml.Node) string {
 		p.errorf(n.Line, "has several URLs in one value; write them as a list, as in [http://a:8080, http://b:8080]")
 		return n.Value
 	}
+
 	looksLikePattern := pattern.MatchString(n.Value) || pathPattern.MatchString(n.Value)
 	text, ok := p.plainWord(n)
 	switch {

@@ -13,8 +13,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// maxMessages is the number of errors, or warnings, reported together. A wrong format could cause one
-// per project.
+// maxMessages is the largest number of errors, or of warnings, that are reported together. A wrong format could
+// cause one for each project.
 const maxMessages = 20
 
 // Read reads a policy file of at most 64 MiB. Its errors are those of [reload.Read] and [Parse].
@@ -26,9 +26,9 @@ func Read(path string) (*Policy, error) {
 	return Parse(path, data)
 }
 
-// Parse parses a policy file. It's strict: unknown fields are errors, and so is an empty file, which
-// would silently restore revoked keys. The error joins all problems, each with file name, line and
-// field; a YAML syntax error stands alone.
+// Parse parses a policy file. It's strict: unknown fields are errors, and so is an empty file, which would
+// silently restore revoked keys. The error joins all problems, each with file name, line and field. After a YAML
+// syntax error, only that one is reported.
 func Parse(name string, data []byte) (*Policy, error) {
 	policy := &Policy{file: name, version: fmt.Sprintf("%.6x", sha256.Sum256(data)), fields: map[string]int{}}
 	p := parser{file: name, policy: policy, planUses: map[string]place{}}
@@ -40,9 +40,11 @@ func Parse(name string, data []byte) (*Policy, error) {
 		p.checkLimits()
 		p.checkUnlisted()
 	}
+
 	if p.errs.count > 0 {
 		return nil, errors.Join(p.errs.list(name, "errors")...)
 	}
+
 	for _, warning := range p.warnings.list(name, "warnings") {
 		policy.warnings = append(policy.warnings, warning.Error())
 	}
@@ -54,15 +56,15 @@ func Parse(name string, data []byte) (*Policy, error) {
 type parser struct {
 	file     string
 	policy   *Policy
-	path     []string // of the current field
-	inBraces bool     // the current field is in a mapping with braces
+	path     []string // keys that lead to the current field
+	inBraces bool     // true if the current field is in a mapping that is written with braces
 
 	errs, warnings messages
 
-	expanded  int              // values visited, with aliases expanded
+	expanded  int              // number of values visited, with aliases expanded
 	planUses  map[string]place // the first use of each plan, which may come before its definition
 	misplaced []pastedKey      // revoked keys that are listed under another project than their own
-	levels    []level          // where limits are set
+	levels    []level          // the projects, plans and default that set limits
 }
 
 func (p *parser) sections(root *yaml.Node) {
@@ -76,7 +78,7 @@ func (p *parser) sections(root *yaml.Node) {
 		"unlisted_projects": func(n *yaml.Node) { p.policy.deniesUnlisted = oneOf(p, n, "allow", "deny") == "deny" },
 	}
 	p.mapping(root, func(key, value *yaml.Node) {
-		if !strings.HasPrefix(key.Value, "x-") { // a place for anchors, as in Compose files
+		if !strings.HasPrefix(key.Value, "x-") { // keys that begin with x- only hold anchors, as in Compose files
 			p.field(key, value, known)
 		}
 	})
@@ -92,11 +94,13 @@ func placeOf(file string, line int, path ...string) place {
 	if line > 0 {
 		where += ":" + strconv.Itoa(line)
 	}
+
 	separator := ": "
 	for _, name := range path {
-		where += fmt.Sprintf("%s%.100s", separator, name) // too short for a whole credential
+		where += fmt.Sprintf("%s%.100s", separator, name) // cut off, so that a pasted credential is never shown whole
 		separator = "."
 	}
+
 	if strings.ContainsFunc(where, unprintable) {
 		where = strconv.Quote(where) // a key with a line break must not look like a second error
 	}
@@ -111,14 +115,15 @@ func (p *parser) warnf(line int, format string, args ...any) {
 	p.warnings.add(p.at(line), format, args...)
 }
 
-// messages keeps the first maxMessages, and counts all.
+// messages keeps the first maxMessages messages, and counts all of them.
 type messages struct {
 	first []error
 	count int
 }
 
 func (m *messages) add(where place, format string, args ...any) {
-	if m.count++; m.count <= maxMessages {
+	m.count++
+	if m.count <= maxMessages {
 		m.first = append(m.first, fmt.Errorf("%s: %w", where, fmt.Errorf(format, args...)))
 	}
 }

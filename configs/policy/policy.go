@@ -20,8 +20,8 @@ import (
 
 // Limits, unless the policy says otherwise.
 const (
-	DefaultLocksPerMinute = 600 // lock requests
-	DefaultHolderReserve  = 600 // more requests per minute for holders
+	DefaultLocksPerMinute = 600 // lock requests per minute
+	DefaultHolderReserve  = 600 // extra lock requests per minute for renewals and releases
 	DefaultMaxLeases      = 10_000
 
 	MaxPerMinute = 1_000_000_000 // highest value of every limit, except those per day and month
@@ -33,9 +33,9 @@ const (
 // is the default: DefaultLocksPerMinute for every project, no limit on forwarded requests, nothing
 // suspended or revoked.
 type Policy struct {
-	file     string // its name in messages
+	file     string // name of the file, for messages
 	version  string // start of the file's SHA-256, in hex
-	defaults Limits // for projects without limits of their own
+	defaults Limits // limits for projects that have none of their own
 	plans    map[string]Limits
 	projects map[uuid.UUID]Project
 	routes   []Route
@@ -52,11 +52,11 @@ func (p *Policy) orDefault() *Policy { return cmp.Or(p, &defaultPolicy) }
 
 // Limits of a project. A zero field means the default.
 type Limits struct {
-	LocksPerMinute    int64           // lock requests, up to MaxPerMinute
-	HolderReserve     int64           // more lock requests for renewals and releases that succeed; negative: none
-	MaxLeases         int64           // held at the same time
-	RequestsPerMinute int64           // forwarded requests, up to MaxPerMinute; 0: no limit
-	WhenUnavailable   WhenUnavailable // for forwarded requests with a limit while the store is down
+	LocksPerMinute    int64           // lock requests per minute, up to MaxPerMinute
+	HolderReserve     int64           // extra lock requests per minute for renewals and releases that succeed; negative means none
+	MaxLeases         int64           // number of leases that can be held at the same time
+	RequestsPerMinute int64           // forwarded requests per minute, up to MaxPerMinute; 0 means no limit
+	WhenUnavailable   WhenUnavailable // what happens to forwarded requests with a limit while the store is unavailable
 
 	// CallerRequestsPerMinute limits the forwarded requests of one user, or of one address with an anon
 	// key. It doesn't apply to service-role keys. 0: no limit.
@@ -68,8 +68,8 @@ type Limits struct {
 	// CallerRequestsPerDay is like CallerRequestsPerMinute, for a day in UTC. 0: no limit.
 	CallerRequestsPerDay int64
 
-	// WhenUsageUnavailable is for forwarded requests with RequestsPerDay or RequestsPerMonth, while usage can't be
-	// read or written.
+	// WhenUsageUnavailable says what happens to forwarded requests while usage can't be read or written. It
+	// matters only with RequestsPerDay or RequestsPerMonth.
 	WhenUsageUnavailable WhenUnavailable
 }
 
@@ -104,15 +104,15 @@ const (
 // Project is the policy of one project.
 type Project struct {
 	Limits
-	Name      string // for people; may be empty
-	Plan      string // may be empty
-	Suspended bool   // partly or fully: it can't use locks or WebSockets
+	Name      string // name for people; may be empty
+	Plan      string // name of its plan; may be empty
+	Suspended bool   // true if it's suspended partly or fully, so it can't use locks or WebSockets
 	Denied    bool   // all its credentials are refused: it's fully suspended, or unlisted with unlisted_projects: deny
-	Line      int    // of its entry in the file; 0: it has none
+	Line      int    // line of its entry in the file; 0 if it has none
 
 	Suspension string // the value of suspended: fully, partly or true; empty if it isn't suspended
 
-	revokedKeys []string // sorted
+	revokedKeys []string // ids of its revoked keys, sorted
 }
 
 // Listed reports whether the project has an entry under projects.
@@ -127,7 +127,7 @@ func (p *Policy) Project(id uuid.UUID) Project {
 	p = p.orDefault()
 	project := p.projects[id]
 	if p.deniesUnlisted && !project.Listed() {
-		project.Denied = id != uuid.Nil // that stands for a request without a project
+		project.Denied = id != uuid.Nil // the nil id stands for a request without a project, which isn't denied
 	}
 
 	if project.Plan != "" {

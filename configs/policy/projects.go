@@ -76,18 +76,20 @@ func (p *parser) projects(n *yaml.Node) {
 		before := p.errs.count
 		id = p.projectID(key)
 		project = Project{Line: key.Line}
+
 		if id == uuid.Nil && p.errs.count == before {
 			p.warnf(key.Line, "no credential has this project id, so the entry has no effect; write the project's UUID, or use default for all projects")
 		} else if isEmpty(value) {
 			p.warnf(key.Line, "the project has no fields, so it gets the default limits, not those of the project next to it; add its fields, or write {} if that is meant")
 		}
+
 		p.fields(value, known)
 		p.noteLimits(value, project.Limits, project.Plan)
 		p.policy.projects[id] = project
 	})
 }
 
-// suspension parses the value of suspended. It takes true as partly.
+// suspension parses the value of suspended. The value true has the same effect as partly.
 func (p *parser) suspension(n *yaml.Node, project *Project) {
 	switch {
 	case isScalar(n, "!!bool"):

@@ -16,9 +16,9 @@ const maxListed = 10_000
 // Requirement says which callers a route admits. A suspended project never meets it, and nobody meets the zero
 // Requirement.
 type Requirement struct {
-	Roles       []auth.Kind // the caller needs one of them
-	Projects    []uuid.UUID // the caller needs one of them; nil: any, but empty: none
-	Permissions []string    // the caller needs all of them, or *
+	Roles       []auth.Kind // the caller needs one of these roles
+	Projects    []uuid.UUID // the caller has to belong to one of these; nil admits any project, an empty list none
+	Permissions []string    // the caller needs all of these, or the permission *
 }
 
 // auth parses the value of a route's auth: a word, or a requirement.
@@ -28,6 +28,7 @@ func (p *parser) auth(n *yaml.Node, route *Route) {
 		route.Requirement = p.requirement(n)
 		return
 	}
+
 	words := []string{"off", "optional", "required", string(auth.ServiceRole), AuthDeny}
 	if !isScalar(n, "!!str") || !slices.Contains(words, n.Value) {
 		p.errorf(n.Line, "must be off, optional, required, service_role, deny or a mapping like {roles: [authenticated]}, not %s", describe(n))
@@ -44,6 +45,7 @@ func (p *parser) requirement(n *yaml.Node) *Requirement {
 		"projects":    func(n *yaml.Node) { r.Projects = boundedList(p, n, p.admittedProject) },
 		"permissions": func(n *yaml.Node) { r.Permissions = p.neededPermissions(n) },
 	})
+
 	if r.Roles == nil && p.errs.count == before {
 		p.errorf(n.Line, "roles is missing; a public anon key has a project and may have permissions too, "+
 			"so list who may call: service_role, authenticated, anonymous or anon")

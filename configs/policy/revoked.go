@@ -20,8 +20,8 @@ var (
 	separator = regexp.MustCompile(`[,;\n]| - `)
 )
 
-// revokedKeys returns the sorted ids that a list revokes. Every item counts as it is written, and also
-// as it was probably meant: a revocation that does nothing goes unnoticed.
+// revokedKeys returns the sorted ids that a list revokes. Each item is revoked both as it's written and as it was
+// probably meant, because a revocation that does nothing would go unnoticed.
 func (p *parser) revokedKeys(n *yaml.Node, project uuid.UUID) (ids []string) {
 	if isEmpty(n) {
 		return nil
@@ -30,6 +30,7 @@ func (p *parser) revokedKeys(n *yaml.Node, project uuid.UUID) (ids []string) {
 		p.errorf(n.Line, "must be a list of key ids, as in [key_1], not %s", describe(n))
 		return nil
 	}
+
 	p.items(n, func(item *yaml.Node) {
 		id, ok := p.text(item)
 		if ok && id == "" {
@@ -40,13 +41,15 @@ func (p *parser) revokedKeys(n *yaml.Node, project uuid.UUID) (ids []string) {
 			ids = append(ids, p.meantIDs(item, project)...)
 		}
 	})
+
 	slices.Sort(ids)
 	return ids
 }
 
 func isOddInID(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune(`,;#"'$*^{[<%`, r) }
 
-// meantIDs returns the ids in an item that may be more than one id. Its warnings never quote the item.
+// meantIDs returns the ids that an odd item was probably meant to revoke. Its warnings never quote the item, which
+// may be a whole key.
 func (p *parser) meantIDs(item *yaml.Node, project uuid.UUID) []string {
 	ids := splitIDs(tokenPayload.ReplaceAllString(item.Value, ""))
 	tokens := tokenPayload.FindAllStringSubmatch(item.Value, -1)
@@ -69,7 +72,8 @@ func (p *parser) meantIDs(item *yaml.Node, project uuid.UUID) []string {
 	return ids
 }
 
-// splitIDs splits at spaces only if every word has a digit: "billing old" must not revoke "billing".
+// splitIDs splits an item into key ids. It splits at spaces only if every word has a digit: "billing old" must not
+// revoke "billing".
 func splitIDs(text string) (ids []string) {
 	for _, part := range separator.Split(text, -1) {
 		part = input.Clean(part)

@@ -17,7 +17,7 @@ func (p Project) RevokedIDs() []string {
 		}
 
 		hidden[item] = true
-		for _, rest := range splitIDs(tokenPayload.ReplaceAllString(item, "")) { // its prefix, or its second line
+		for _, rest := range splitIDs(tokenPayload.ReplaceAllString(item, "")) { // the text around the key, such as its prefix or its second line
 			hidden[rest] = true
 		}
 	}

@@ -31,15 +31,15 @@ const (
 type Route struct {
 	Prefix      string   // whole segments without a slash at the end, or "/"
 	Auth        string   // off, optional, required, service_role, AuthDeny or AuthRequirement; empty: GATEWAY_PROXY_AUTH
-	KeyHeader   string   // has the credential if there is no Authorization header; may be empty
+	KeyHeader   string   // header that has the credential if there is no Authorization header; may be empty
 	Upstream    []string // URLs of the instances; nil: GATEWAY_UPSTREAM
-	StripPrefix bool     // the upstream gets the path without Prefix
+	StripPrefix bool     // true if the upstream gets the path without Prefix
 
-	Requirement *Requirement // only with AuthRequirement
+	Requirement *Requirement // who may call; set only with AuthRequirement
 	Preflight   string       // PreflightForward or PreflightRefuse; empty: the default for its Auth
-	Plain       bool         // it's written as {}, which asks for the defaults
-	Line        int          // in the file
-	Unbilled    bool         // billable: false; its requests count only for the limits per minute
+	Plain       bool         // true if the route is written as {}, which explicitly asks for the defaults
+	Line        int          // line in the file
+	Unbilled    bool         // true with billable: false; its requests count only for the limits per minute
 }
 
 // Routes returns the routes in the order of the file. Don't change them.
@@ -47,7 +47,7 @@ func (p *Policy) Routes() []Route { return p.orDefault().routes }
 
 func (p *parser) routes(n *yaml.Node) {
 	before := p.errs.count
-	lines := map[string]int{} // by prefix: /a and /a/ are the same
+	lines := map[string]int{} // line of each prefix, since /a and /a/ are the same route
 	p.mapping(n, func(key, value *yaml.Node) {
 		route := p.route(key, value)
 		same := strings.ToLower(route.Prefix)
@@ -55,11 +55,14 @@ func (p *parser) routes(n *yaml.Node) {
 			p.errorf(key.Line, "duplicate of line %d; merge the two into one", line)
 		}
 		lines[same] = key.Line
-		if p.policy.routes = append(p.policy.routes, route); len(p.policy.routes) == maxRoutes+1 {
+
+		p.policy.routes = append(p.policy.routes, route)
+		if len(p.policy.routes) == maxRoutes+1 {
 			p.errorf(key.Line, "more than %d routes; use fewer, with shorter prefixes", maxRoutes)
 		}
 	})
-	if p.errs.count == before { // otherwise a route may only seem to have no auth
+
+	if p.errs.count == before { // after an error, a route may only seem to have no auth
 		p.checkNesting()
 	}
 }
@@ -70,6 +73,7 @@ func (p *parser) route(key, value *yaml.Node) Route {
 	if p.errs.count == before {
 		p.checkRoute(key, value)
 	}
+
 	p.fields(value, fields{
 		"auth":         func(n *yaml.Node) { p.auth(n, &route) },
 		"preflight":    func(n *yaml.Node) { route.Preflight = oneOf(p, n, PreflightForward, PreflightRefuse) },
@@ -78,19 +82,22 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"strip_prefix": func(n *yaml.Node) { route.StripPrefix = p.flag(n) },
 		"billable":     func(n *yaml.Node) { route.Unbilled = !p.flag(n) },
 	})
+
 	if route.Auth == AuthDeny && route.Preflight == PreflightForward {
 		p.errorf(key.Line, "auth: deny refuses preflights too; remove preflight")
 	}
 	return route
 }
 
-// checkNesting refuses a route that would get the default auth below one with deny or a requirement. Below the other
-// forms, it depends on the settings whether that opens anything, so package routing warns about it.
+// checkNesting refuses a route without auth below a route with deny or a requirement. It would get the default
+// auth, and so open a part of the closed path. Below other routes, that depends on the settings, so package
+// routing warns about it instead.
 func (p *parser) checkNesting() {
 	byPrefix := map[string]Route{}
 	for _, route := range p.policy.routes {
 		byPrefix[strings.ToLower(route.Prefix)] = route
 	}
+
 	for _, route := range p.policy.routes {
 		if route.Auth != "" || route.Plain {
 			continue
@@ -132,7 +139,7 @@ func (p *parser) prefix(n *yaml.Node) string {
 	return cmp.Or(prefix, "/")
 }
 
-// reservedHeaders never have just a credential as their value.
+// reservedHeaders can't be a key_header, because their value is never just a credential.
 var reservedHeaders = []string{"authorization", "connection", "content-length", "content-type", "cookie", "host", "transfer-encoding", "user-agent"}
 
 func (p *parser) keyHeader(n *yaml.Node) string {
@@ -150,6 +157,7 @@ func (p *parser) upstream(n *yaml.Node) []string {
 	if n.Kind == yaml.SequenceNode && len(n.Content) == 0 {
 		p.errorf(n.Line, "must not be an empty list")
 	}
+
 	var urls []string
 	p.items(n, func(item *yaml.Node) { urls = append(urls, p.upstreamURL(item)) })
 	if p.errs.count == before {

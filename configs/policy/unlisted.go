@@ -36,8 +36,8 @@ func (p *parser) checkUnlisted() {
 	}
 }
 
-// readmissions returns warnings about those whom the previous policy shut out, and p admits as unlisted projects.
-// Deleting a customer's entry looks like taking its access away, but does the opposite.
+// readmissions warns about projects and keys that the previous policy shut out, but that p admits because they are
+// no longer listed. Deleting a customer's entry looks like taking its access away, but does the opposite.
 func (p *Policy) readmissions(previous *Policy) []error {
 	if p.deniesUnlisted {
 		return nil

@@ -18,18 +18,19 @@ const maxNameLength = 100
 
 func (p *parser) limit(n *yaml.Node) int64 { return p.number(n, MaxPerMinute) }
 
-// number accepts plain decimal digits only: people read 0600 as 600, YAML as 384.
+// number parses a whole number from 1 to highest. It accepts plain decimal digits only: people read 0600 as 600,
+// but YAML reads it as 384.
 func (p *parser) number(n *yaml.Node, highest int64) int64 {
 	limit, err := strconv.ParseInt(n.Value, 10, 64)
-	if err != nil || !isScalar(n, "!!int") || strconv.FormatInt(limit, 10) != n.Value ||
-		limit < 1 || limit > highest {
+	isPlainNumber := err == nil && isScalar(n, "!!int") && strconv.FormatInt(limit, 10) == n.Value
+	if !isPlainNumber || limit < 1 || limit > highest {
 		p.errorf(n.Line, "%s", notANumber(n, highest))
 		return 0
 	}
 	return limit
 }
 
-// reserve is a limit that may be 0. It returns -1 for that, because a zero field means the default.
+// reserve parses holder_reserve, which may be 0. It returns -1 for that, because a zero field means the default.
 func (p *parser) reserve(n *yaml.Node) int64 {
 	if isScalar(n, "!!int") && n.Value == "0" {
 		return -1
@@ -61,8 +62,8 @@ func oneOf[T ~string](p *parser, n *yaml.Node, words ...T) T {
 	return T(n.Value)
 }
 
-// word accepts text that has to match something exactly. It only warns about a list, pattern or variable, because
-// released policies have these fields. New fields use exact.
+// word parses text that has to match something exactly. If the text looks like a list, a pattern or a variable, it
+// only warns, because existing policies with such values have to stay valid. New fields use exact.
 func (p *parser) word(n *yaml.Node) string {
 	text, ok := p.plainWord(n)
 	if doubt := notLiteral(n); ok && doubt != "" {
@@ -71,7 +72,7 @@ func (p *parser) word(n *yaml.Node) string {
 	return text
 }
 
-// exact is word with an error in place of the warning.
+// exact is like word, but reports an error instead of the warning.
 func (p *parser) exact(n *yaml.Node) string {
 	text, ok := p.plainWord(n)
 	if doubt := notLiteral(n); ok && doubt != "" {
@@ -80,7 +81,7 @@ func (p *parser) exact(n *yaml.Node) string {
 	return text
 }
 
-// plainWord has the checks of word that are always errors.
+// plainWord does the checks of word and exact that are errors for both.
 func (p *parser) plainWord(n *yaml.Node) (text string, ok bool) {
 	before := p.errs.count
 	text, ok = p.text(n)
@@ -124,7 +125,7 @@ func (p *parser) projectID(n *yaml.Node) uuid.UUID {
 	return id
 }
 
-// name accepts what logs and metrics can show.
+// name parses the name of a project or plan. It accepts only what logs and metrics can show.
 func (p *parser) name(n *yaml.Node) string {
 	name, _ := p.text(n)
 	if i := strings.IndexFunc(name, unprintable); i >= 0 {

@@ -12,7 +12,7 @@ const (
 	maxExpanded   = 4 * maxValues
 	bytesPerValue = 64 // longer text counts as several values
 	maxMergeDepth = 16
-	maxErrors     = 10_000 // counted before the walk ends; an alias repeats its mistakes
+	maxErrors     = 10_000 // errors after which the walk ends; an alias repeats its mistakes at each use
 )
 
 // fields has a function for each field of a mapping, which parses its value.
@@ -55,13 +55,16 @@ func (p *parser) merge(n *yaml.Node, depth int, seen map[string]entry, visit fun
 		p.expanded = maxExpanded + 1 // ends the walk
 		return
 	}
+
 	var included []*yaml.Node
 	for i := 0; i < len(n.Content) && p.spend(n.Content[i]) && p.spend(n.Content[i+1]); i += 2 {
-		key, value := n.Content[i], resolve(n.Content[i+1])
+		key := n.Content[i]
+		value := resolve(n.Content[i+1])
 		if isScalar(key, "!!merge") {
 			p.items(value, func(item *yaml.Node) { included = append(included, item) })
 			continue
 		}
+
 		p.path = append(p.path, key.Value)
 		same := strings.ToLower(key.Value)
 		switch first, given := seen[same]; {
@@ -76,6 +79,7 @@ func (p *parser) merge(n *yaml.Node, depth int, seen map[string]entry, visit fun
 		}
 		p.path = p.path[:len(p.path)-1]
 	}
+
 	for i := 0; i < len(included) && p.spend(included[i]); i++ {
 		p.merge(included[i], depth+1, seen, visit)
 	}
@@ -97,7 +101,9 @@ func (p *parser) spend(n *yaml.Node) bool {
 	if p.expanded > maxExpanded || p.errs.count >= maxErrors {
 		return false
 	}
-	if p.expanded += 1 + len(resolve(n).Value)/bytesPerValue; p.expanded > maxExpanded {
+
+	p.expanded += 1 + len(resolve(n).Value)/bytesPerValue
+	if p.expanded > maxExpanded {
 		p.errorf(n.Line, "aliases expand to more than %d values; use plans, or fewer aliases", maxExpanded)
 	}
 	return p.expanded <= maxExpanded
