@@ -12,7 +12,7 @@ import (
 // auditSearch returns what a search of the history needs to know.
 func (g *Gateway) auditSearch() auditlog.Search {
 	search := auditlog.Search{Archive: g.records.History, Policy: g.policy.Current(), Forwarded: g.settings.AuditForwarded}
-	if g.isServing() && g.proxy == nil { // embedded, Guard's requests count as forwarded
+	if g.isServing() && g.proxy == nil { // an embedded gateway has no proxy either, but audits Guard's requests as forwarded
 		search.Forwarded = ""
 	}
 	return search
@@ -29,6 +29,7 @@ func (g *Gateway) openAudit(out io.Writer) error {
 		g.auditFile = file
 		out = file
 	}
+
 	g.audit = middleware.NewAudit(out, middleware.AuditConfig{
 		Gateway: build.Instance(), Trusted: g.settings.TrustedProxies, Required: g.settings.AuditRequired, Logger: g.log,
 		Forwarded: g.settings.AuditForwarded, Keep: g.records.History.Add,

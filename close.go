@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// leastCloseTime is the time that a part gets for closing, even if earlier parts have used up all of it.
+// leastCloseTime is the time that each part gets for closing, even if earlier parts have used up the shutdown
+// timeout.
 const leastCloseTime = 200 * time.Millisecond
 
 // Close writes the last audit lines and closes the store. Leases stay valid. Shut the server down first: later

@@ -21,34 +21,44 @@ import (
 type Config struct {
 	// Store keeps the locks and quotas: boltstore.At, redisstore.At or pgstore.At.
 	Store store.Opener
+
 	// Secret verifies credentials that are signed with HS256. It has at least 32 bytes.
 	Secret string
+
 	// PolicyFile is the path of the file with quotas, revoked keys and issuers. It's reloaded when it changes.
 	// Default: 600 lock requests per minute for each project.
 	PolicyFile string
-	// Settings are all settings of the gateway command, from [configs.Load], instead of Secret and PolicyFile.
-	// Those of the store need Stores. The app chooses its addresses and its service log itself.
+
+	// Settings has all settings of the gateway command, as [configs.Load] returns them. Use it instead of Secret
+	// and PolicyFile. The settings of the store apply only with Stores. Those of addresses and of the service log
+	// don't apply, because the app chooses these itself.
 	Settings *configs.Settings
+
 	// Stores chooses the store and the audit history from Settings, instead of Store and AuditHistory. Use
 	// stores.FromSettings.
 	Stores func(configs.Settings) (store.Opener, audit.Keeper)
 
 	// AuditLog gets a line of JSON for each audited request. Default: stdout, or the log that Settings name.
 	AuditLog io.Writer
+
 	// AuditHistory keeps the searchable history: a redisstore.Config or a pgstore.Config. Default: the store, or
 	// memory if the store has no history.
 	AuditHistory audit.Keeper
+
 	// Logger gets the service log. Default: [slog.Default].
 	Logger *slog.Logger
+
 	// Metrics gets the gateway's metrics until it's closed. Default: only [Gateway.Admin] serves them.
 	Metrics prometheus.Registerer
+
 	// Traces creates spans for requests. Default: no traces.
 	Traces trace.TracerProvider
+
 	// Propagator reads and writes the headers of traces. Default: W3C Trace Context.
 	Propagator propagation.TextMapPropagator
 }
 
-// settings checks the Config. The error names all mistakes.
+// settings checks the Config, and returns the settings that it stands for. The error names all mistakes.
 func (c Config) settings() (configs.Settings, error) {
 	settings, err := c.load()
 	return settings, errors.Join(c.checkStore(), err)
@@ -91,4 +101,5 @@ func (c Config) load() (settings configs.Settings, err error) {
 	return *c.Settings, nil
 }
 
+// fieldNames makes errors name the fields of Config instead of the variables behind them.
 var fieldNames = strings.NewReplacer("GATEWAY_JWT_SECRET:", "gateway.Config.Secret:", "GATEWAY_POLICY_FILE:", "gateway.Config.PolicyFile:")

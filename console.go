@@ -13,6 +13,7 @@ func (g *Gateway) newConsole() *console.Console {
 	lister, _ := store.As[store.ProjectLister](g.opened)
 	recoverer, _ := store.As[store.Recoverer](g.opened)
 	lines, _ := store.As[store.LineReader](g.opened)
+
 	return console.New(console.Config{
 		Gateway: build.Instance(), Version: build.Version, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
 		Lister: lister, Recoverer: recoverer, Lines: lines, Policy: g.policy.Current, PolicyStatus: g.policy.Status, Logger: g.log,
@@ -31,6 +32,7 @@ func (g *Gateway) edge() console.Edge {
 		KeySets:   g.issuers.Status(),
 		OwnKeySet: g.keyURL.Status(),
 	}
+
 	if g.proxy != nil {
 		for _, instance := range g.proxy.Instances() {
 			edge.Instances = append(edge.Instances, upstream.Status(instance))

@@ -11,19 +11,22 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
-// openCredentials opens the keys, and the policy file, which can revoke them and add issuers.
+// openCredentials opens the signing keys, and the policy file, which can revoke credentials and add issuers.
 func (g *Gateway) openCredentials() (*auth.Cache, error) {
 	var err error
 	if g.keyURL, err = open.KeyURL(g.settings, g.log); err != nil {
 		return nil, err
 	}
 	g.closeLater(g.keyURL)
+
 	g.openIssuers()
 	g.reload = append(g.reload, g.keyURL.Refresh, g.issuers.Refresh)
+
 	verifier, err := open.Verifier(g.settings, g.keyURL, g.issuers)
 	if err != nil {
 		return nil, err
 	}
+
 	keyFiles, err := g.settings.FollowKeysWith(g.log, verifier.SetKeys)
 	if err != nil {
 		return nil, err
@@ -31,6 +34,7 @@ func (g *Gateway) openCredentials() (*auth.Cache, error) {
 	g.follow(keyFiles)
 	g.metrics.MustRegister(telemetry.NewSecrets(verifier.SecretFingerprints))
 	g.metrics.MustRegister(telemetry.NewFiles("keys", keyFiles.Status))
+
 	if g.policy, err = policy.OpenWith(g.settings.PolicyFile, g.log, g.preparePolicy); err != nil {
 		return nil, fmt.Errorf("GATEWAY_POLICY_FILE: %w", err)
 	}
@@ -44,7 +48,8 @@ func (g *Gateway) openIssuers() {
 	g.metrics.MustRegister(telemetry.NewIssuers(g.issuers.Status))
 }
 
-// preparePolicy gets each version of the policy before it becomes the current one.
+// preparePolicy logs the warnings about a new version of the policy, and sets its issuers. It's called before that
+// version becomes the current one.
 func (g *Gateway) preparePolicy(next *policy.Policy) error {
 	g.warn(g.mismatches(next))
 	return g.issuers.Set(next.Issuers())

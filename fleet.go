@@ -30,7 +30,7 @@ func (g *Gateway) joinFleet() {
 	})
 }
 
-// warningCache has the warnings about the current policy, which take time to work out.
+// warningCache keeps the warnings about the current policy, because they take time to work out.
 type warningCache struct {
 	mu       sync.Mutex
 	known    bool
@@ -42,7 +42,9 @@ type warningCache struct {
 func (c *warningCache) get(g *Gateway) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	current, serving := g.policy.Current(), g.isServing()
+
+	current := g.policy.Current()
+	serving := g.isServing()
 	if !c.known || c.policy != current || c.serving != serving {
 		c.known = true
 		c.policy = current
@@ -69,6 +71,7 @@ func (g *Gateway) failingIssuers() (failing []fleet.Issuer) {
 	if sets.LastError != "" {
 		failing = append(failing, fleet.Issuer{Name: fleet.OwnKeys, Error: sets.LastError})
 	}
+
 	for _, name := range slices.Sorted(maps.Keys(sets.Issuers)) {
 		if problem := sets.Issuers[name].LastError; problem != "" {
 			failing = append(failing, fleet.Issuer{Name: name, Error: problem})

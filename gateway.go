@@ -39,31 +39,31 @@ type Gateway struct {
 	issuers  *auth.Issuers
 
 	store     store.Store
-	opened    store.Store // without the decorators, for its optional interfaces
+	opened    store.Store // the store without its wrappers, for finding its optional interfaces
 	breaker   *store.CircuitBreaker
 	fullStore *fullStoreWatch
-	queues    *middleware.Queues // of requests that wait for locks
+	queues    *middleware.Queues // requests that wait for locks
 
 	records   *records.Records
 	audit     *middleware.Audit
-	auditFile *auditlog.File // nil with Config.AuditLog
+	auditFile *auditlog.File // nil if the app has passed its own Config.AuditLog
 	proxy     *proxy.Proxy   // nil without an upstream or a policy file
 
-	usageInMemory  atomic.Bool // for reloads of the policy, which begin before usage is opened
+	usageInMemory  atomic.Bool // true if usage is kept only in memory; atomic, because policy reloads begin before it's set
 	warnAboutUsage sync.Once
 
 	certificate *configs.Certificate
-	app         *fiber.App // of the public listener
+	app         *fiber.App // app of the public listener
 	embedded    middleware.Embedded
 	console     *console.Console
-	passwords   *password.Set // of the admin listener; nil if it has none
+	passwords   *password.Set // passwords of the admin listener; nil if it has none
 
 	reload       []func()
-	closers      []func() error // in the order of opening
+	closers      []func() error // functions that close the parts, in the order in which those were opened
 	closed       sync.Once
 	servedAdmin  atomic.Pointer[string] // address of the admin listener; nil until Serve
 	shuttingDown atomic.Bool
-	shutdownEnd  func() time.Time // the first call starts the shutdown timeout
+	shutdownEnd  func() time.Time // returns when the shutdown timeout ends; the first call starts it
 }
 
 // New checks the configuration and opens the store. After an error, nothing stays open.
@@ -72,14 +72,17 @@ func New(config Config) (*Gateway, error) {
 	if err != nil {
 		return nil, err
 	}
-	settings.Policy = nil // the policy file is followed; don't keep the first version
+
+	settings.Policy = nil // g.policy follows the file, so don't keep its first version in memory
 	g := &Gateway{
 		settings: settings, log: cmp.Or(config.Logger, slog.Default()), metrics: prometheus.NewRegistry(),
 		tracing:     telemetry.NewTracing(config.Traces, config.Propagator),
 		shutdownEnd: sync.OnceValue(func() time.Time { return time.Now().Add(settings.ShutdownTimeout) }),
 	}
+
 	g.warn(settings.Warnings)
 	g.warn(ineffective.Embedded(settings, config.replaced()))
+
 	if config.Stores != nil {
 		config.Store, config.AuditHistory = config.Stores(settings)
 	}
@@ -114,10 +117,11 @@ func (g *Gateway) open(config Config) error {
 
 	g.assemble(&middleware.Admission{
 		Credentials: credentials, Policy: g.policy.Current, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
-		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // the others still get through
+		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // half of the connections stay free for other requests
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
 		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, OnCredential: g.records.Keys.Note,
 	})
+
 	g.joinFleet()
 	g.console = g.newConsole()
 	return g.shareMetrics(config.Metrics)
@@ -148,7 +152,7 @@ func (g *Gateway) Reload() {
 	}
 }
 
-// follow reloads a file in Reload, and closes it later.
+// follow makes Reload reload the file, and Close close it.
 func (g *Gateway) follow(file interface {
 	io.Closer
 	Reload()

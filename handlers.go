@@ -25,7 +25,8 @@ func (g *Gateway) Handler() fiber.Handler { return g.embedded.Handler() }
 // Guard lets a request pass only if it has a valid credential of a project and is within that project's quota. If
 // it names a lease in X-Volcano-Fence, that lease must be current. Guard responds to all other requests itself.
 //
-// Anon keys and users' tokens pass too, and so do partly suspended projects. To admit fewer callers, use [Gateway.GuardFor].
+// Anon keys and users' tokens pass too, and so do partly suspended projects. To admit fewer callers, use
+// [Gateway.GuardFor].
 func (g *Gateway) Guard() fiber.Handler { return g.guard(nil) }
 
 // GuardFor is like [Gateway.Guard], but admits only callers who meet a requirement, as a route of the policy does.
@@ -41,6 +42,7 @@ func (g *Gateway) GuardFor(needs policy.Requirement) fiber.Handler {
 			g.warn([]string{fmt.Sprintf("GuardFor: no caller has the role %q; use auth.ServiceRole, AuthUser, Guest or Anon", role)})
 		}
 	}
+
 	return g.guard(&policy.Requirement{
 		Roles: slices.Clone(needs.Roles), Projects: slices.Clone(needs.Projects), Permissions: slices.Clone(needs.Permissions),
 	})
@@ -51,12 +53,13 @@ func (g *Gateway) guard(needs *policy.Requirement) fiber.Handler {
 		g.warn([]string{"routes: have no effect on Guard and GuardFor; say who may call in the Requirement of GuardFor"})
 	}
 	g.warnAboutUsage.Do(func() { g.warn(g.usageWarnings(g.policy.Current())) })
+
 	return g.embedded.GuardFor(needs, func(c *fiber.Ctx, r *middleware.Record) {
 		caller := Caller{
 			Principal: r.Caller.Principal, Suspended: r.Caller.Policy.Suspended,
 			RequestID: r.RequestID, LockKey: r.LockKey, FencingToken: r.Fence, LeaseEnd: r.FencedUntil,
 		}
-		caller.Permissions = slices.Clone(caller.Permissions) // the cache of credentials has the original
+		caller.Permissions = slices.Clone(caller.Permissions) // a copy, so that a handler can't change the cached credential
 		c.Locals(callerKey{}, caller)
 	})
 }
@@ -64,11 +67,11 @@ func (g *Gateway) guard(needs *policy.Requirement) fiber.Handler {
 // Caller is the verified sender of a request. It stays valid after the handler has returned.
 type Caller struct {
 	auth.Principal
-	RequestID    string    // as in the response and the audit log
+	RequestID    string    // the request's id, as in the response and the audit log
 	LockKey      string    // lock that the sender held when the request passed; empty without X-Volcano-Fence
 	FencingToken int64     // fencing token of that lease
 	LeaseEnd     time.Time // when that lease expires at the earliest, on this machine's clock
-	Suspended    bool      // the policy has suspended the project partly
+	Suspended    bool      // true if the policy has partly suspended the project
 }
 
 // CallerOf returns the sender of a request. It reports false if the request hasn't passed [Gateway.Guard].

@@ -36,7 +36,7 @@ func (g *Gateway) storeProblems() []health.Problem {
 	return nil
 }
 
-// recoveryProblems has an entry while the store lacks leases that this gateway remembers.
+// recoveryProblems returns a problem while the store lacks leases that this gateway remembers.
 func (g *Gateway) recoveryProblems() []health.Problem {
 	recoverer, ok := store.As[store.Recoverer](g.opened)
 	if !ok {
@@ -50,7 +50,7 @@ func (g *Gateway) recoveryProblems() []health.Problem {
 	return []health.Problem{{Title: "leases can't be put back into Redis, so their locks can get a second owner", Details: failure}}
 }
 
-// policyProblems has an entry while the file differs from the current policy because it was refused.
+// policyProblems returns a problem if the policy file has changed, but its new version was refused.
 func (g *Gateway) policyProblems() []health.Problem {
 	status := g.policy.Status()
 	if status.LastError == "" {
@@ -61,8 +61,8 @@ func (g *Gateway) policyProblems() []health.Problem {
 	return []health.Problem{{Title: title, Details: status.LastError}}
 }
 
-// keyProblems has an entry for each key set that can't be fetched. An issuer's keys don't make the gateway unready: a
-// reload reaches all gateways at once, so one wrong issuer would take them all out of service.
+// keyProblems returns a problem for each key set that can't be fetched. An issuer's keys don't affect readiness: a
+// new policy reaches all gateways at once, so one wrong issuer would take them all out of service.
 func (g *Gateway) keyProblems() (all []health.Problem) {
 	for _, issuer := range g.failingIssuers() {
 		all = append(all, issuer.Problem())

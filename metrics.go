@@ -38,6 +38,7 @@ func (g *Gateway) observer(admission *middleware.Admission) middleware.Observer 
 			prometheus.WrapRegistererWith(prometheus.Labels{"kind": kind}, g.metrics).MustRegister(telemetry.NewSlots(read))
 		}
 	}
+
 	return middleware.Observer{
 		Requests: requests, Tracing: g.tracing, Audit: g.audit, Logger: g.log, MaxHeader: g.settings.MaxHeaderBytes,
 		IgnoreForwardedFor: !clientconn.Believes(g.settings.TrustedHeaders, "X-Forwarded-For"),
@@ -50,11 +51,13 @@ func (g *Gateway) expectedErrors() (all []telemetry.RequestLabels) {
 	expect := func(operation string, status int, code string) {
 		all = append(all, telemetry.RequestLabels{Operation: operation, Status: status, Code: code})
 	}
+
 	for _, op := range lockcore.Ops[lockcore.Acquire:] {
 		expect(op.String(), fiber.StatusTooManyRequests, middleware.CodeRateLimited)
 		expect(op.String(), fiber.StatusInternalServerError, middleware.CodeInternal)
 		expect(op.String(), fiber.StatusServiceUnavailable, middleware.CodeUnavailable)
 	}
+
 	if g.proxy != nil {
 		expect(telemetry.Forward, fiber.StatusTooManyRequests, middleware.CodeForwardLimited)
 		expect(telemetry.Forward, fiber.StatusInternalServerError, middleware.CodeInternal)
@@ -70,10 +73,12 @@ func (g *Gateway) shareMetrics(with prometheus.Registerer) error {
 	if with == nil {
 		return nil
 	}
+
 	remove, err := telemetry.Share(g.metrics, with)
 	if err != nil {
 		return fmt.Errorf("gateway.Config.Metrics: %w: give each gateway a label of its own, with prometheus.WrapRegistererWith", err)
 	}
+
 	g.onClose(func() error {
 		remove()
 		return nil

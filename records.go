@@ -8,7 +8,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// openRecords opens the audit history, and the records beside it. Without a keeper, the settings say where they are.
+// openRecords opens the audit history, and the records that are stored beside it. If keeper is nil, the settings
+// say where they are kept.
 func (g *Gateway) openRecords(keeper audit.Keeper) (err error) {
 	place := g.settings.AuditHistory
 	if keeper == nil && place.URL.IsSet() {

@@ -22,7 +22,9 @@ func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 	if !g.servedAdmin.CompareAndSwap(nil, new(admin.Addr().String())) {
 		return errors.New("this gateway has served before: create another one")
 	}
-	clients, adminServer := g.limitPublic(public), g.newAdminServer()
+
+	clients := g.limitPublic(public)
+	adminServer := g.newAdminServer()
 	g.warn(g.mismatches(g.policy.Current()))
 	g.log.Info("serving", "public", public.Addr().String(), "admin", admin.Addr().String(), "settings", g.settings)
 
@@ -37,6 +39,7 @@ func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 	case <-ctx.Done():
 		g.retire(clients)
 	}
+
 	g.finish(clients)
 	return errors.Join(err, adminServer.Close())
 }
@@ -45,12 +48,13 @@ func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 func (g *Gateway) isServing() bool { return g.servedAdmin.Load() != nil }
 
 func (g *Gateway) openCertificate() (err error) {
-	g.certificate = &configs.Certificate{} // follows nothing
+	g.certificate = &configs.Certificate{} // without TLS, an empty Certificate that follows no files
 	if g.settings.TLSCert != "" {
 		if g.certificate, err = configs.OpenCertificateWith(g.settings.TLSCert, g.settings.TLSKey, g.log); err != nil {
 			return err
 		}
 	}
+
 	g.follow(g.certificate)
 	g.metrics.MustRegister(telemetry.NewFiles("certificate", g.certificate.Status))
 	return nil
@@ -76,7 +80,8 @@ func (g *Gateway) newAdminServer() *http.Server {
 	}
 }
 
-// retire goes on serving while load balancers notice that the gateway isn't ready.
+// retire begins the shutdown. The gateway reports that it isn't ready, but keeps serving until load balancers have
+// had time to notice.
 func (g *Gateway) retire(clients *clientconn.Listener) {
 	g.shuttingDown.Store(true)
 	clients.Retire()
@@ -87,15 +92,17 @@ func (g *Gateway) retire(clients *clientconn.Listener) {
 	}
 }
 
-// finish finishes the requests in flight, within the shutdown timeout.
+// finish waits for the requests in flight, for at most the shutdown timeout.
 func (g *Gateway) finish(clients *clientconn.Listener) {
 	g.shuttingDown.Store(true)
 	g.log.Info("shutting down: finishing requests in flight", "timeout", g.settings.ShutdownTimeout.String())
+
 	ctx, cancel := context.WithDeadline(context.Background(), g.shutdownEnd())
 	defer cancel()
 	if g.proxy != nil {
 		go g.proxy.Drain(ctx) // ends WebSockets and event streams
 	}
+
 	if err := clients.Shutdown(ctx); err != nil {
 		g.log.Warn("some requests did not finish in time", "error", err)
 	}

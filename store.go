@@ -38,6 +38,7 @@ func (g *Gateway) openStore(opener store.Opener) error {
 	measured := g.measure(opened, g.breaker)
 	g.fullStore = &fullStoreWatch{Store: measured}
 	g.store = store.NewDenyCache(blocks.New(g.fullStore, options.Timeout, measured.CountFromBlock))
+
 	g.onClose(func() error {
 		g.queues.Close()
 		return g.store.Close()
@@ -58,13 +59,14 @@ func (g *Gateway) measure(opened store.Store, breaker *store.CircuitBreaker) *te
 	return measured
 }
 
-// lines returns nil if the store has none.
+// lines returns the store's lines of waiters, or nil if it keeps none.
 func (g *Gateway) lines() store.LineKeeper {
 	lines, _ := store.As[store.LineKeeper](g.opened)
 	return lines
 }
 
-// warnAboutMissingParts names what each of our stores has, but the app's store doesn't. Usually, a wrapper hides it.
+// warnAboutMissingParts warns if the app's store lacks features that all built-in stores have. Usually the app has
+// wrapped a store, and the wrapper hides them.
 func (g *Gateway) warnAboutMissingParts(ownHistory bool) {
 	var missing []string
 	if _, ok := store.As[audit.Keeper](g.opened); !ok && !ownHistory && !g.settings.AuditHistory.Memory {
@@ -79,6 +81,7 @@ func (g *Gateway) warnAboutMissingParts(ownHistory bool) {
 	if _, ok := store.As[batching](g.opened); !ok {
 		missing = append(missing, "metrics of its own")
 	}
+
 	if len(missing) > 0 {
 		g.warn([]string{"Config.Store: this store lacks " + strings.Join(missing, ", ") +
 			"; if it wraps another one, give it the method Unwrap() store.Store"})

@@ -13,8 +13,8 @@ func (g *Gateway) warn(warnings []string) {
 	}
 }
 
-// mismatches returns the warnings about a policy together with the settings. An embedded gateway has few: there,
-// limits and issuers work without an upstream.
+// mismatches returns warnings about parts of a policy and the settings that don't work together. An embedded
+// gateway gets only those about usage, because its limits and issuers work without an upstream.
 func (g *Gateway) mismatches(p *policy.Policy) []string {
 	if !g.isServing() {
 		return g.usageWarnings(p)
@@ -23,7 +23,7 @@ func (g *Gateway) mismatches(p *policy.Policy) []string {
 	settings := g.settings
 	settings.AdminAddr = *g.servedAdmin.Load() // an app may listen elsewhere than its settings say
 	warnings := ineffective.Settings(settings, p)
-	if !g.settings.AuditHistory.Memory { // the app may have a history of its own
+	if !g.settings.AuditHistory.Memory { // with that setting, ineffective.Settings has added them; but usage can be in memory without it
 		warnings = append(warnings, g.usageWarnings(p)...)
 	}
 	return warnings

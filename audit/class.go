@@ -5,8 +5,8 @@ import "github.com/project-locks/gateway/lockcore"
 // Forward is the operation of a request that isn't for a lock endpoint.
 const Forward = "forward"
 
-// Class is a class of events. A History keeps them apart, so that floods of other events can't push out
-// Ownership and Gap.
+// Class is a class of events. A History keeps each class apart, so that a flood of other events can't evict those
+// of Ownership and Gap.
 type Class string
 
 // The classes. Their names are stored.
@@ -33,12 +33,15 @@ func (e *Event) Class() Class {
 	return Unchanged
 }
 
-// begins reports whether the request got a new lease. An acquire by the holder extends the old one.
+// begins reports whether the request got a new lease. An acquire by the holder only extends its old one, which
+// then lasts longer than the TTL in all.
 func (e *Event) begins() bool {
-	return e.Extends() && e.Operation == lockcore.Acquire.String() && e.ExpiresAt.Time().Sub(e.AcquiredAt.Time()) <= e.TTL()
+	isAcquire := e.Extends() && e.Operation == lockcore.Acquire.String()
+	return isAcquire && e.ExpiresAt.Time().Sub(e.AcquiredAt.Time()) <= e.TTL()
 }
 
 // Ends reports whether the request released or freed the lease with FencingToken.
 func (e *Event) Ends() bool {
-	return e.OK() && e.FencingToken != 0 && (e.Operation == lockcore.Release.String() || e.Operation == lockcore.ForceRelease.String())
+	isRelease := e.Operation == lockcore.Release.String() || e.Operation == lockcore.ForceRelease.String()
+	return e.OK() && e.FencingToken != 0 && isRelease
 }

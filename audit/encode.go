@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/internal/jsonline"
 )
 
-// encode returns the event's line: exactly what jsonline.Encode returns, in a fraction of the time. Every audited
-// request pays for it. A new field of Event needs a line here, or a test fails.
+// encode returns the event's line. It's exactly what jsonline.Encode returns, but much faster, which matters
+// because it runs for every audited request. A new field of Event needs a line here, or a test fails.
 func (e *Event) encode() []byte {
 	o := append(make(object, 0, 1024), '{') // this buffer stays on the stack
 
@@ -114,7 +114,7 @@ func (o object) decimal(name string, value float64) object {
 	return append(strconv.AppendFloat(o.name(name), value, 'f', -1, 64), ',')
 }
 
-// isDecimal reports whether encoding/json writes a number, and without an exponent.
+// isDecimal reports whether encoding/json writes the value as a plain number, without an exponent.
 func isDecimal(value float64) bool {
 	size := math.Abs(value)
 	return size == 0 || (size >= 1e-6 && size < 1e21)

@@ -8,7 +8,7 @@ import (
 // Entry is an event with its line, so that it's encoded only once. Entries are shared: don't change them.
 type Entry struct {
 	Event
-	Line []byte `json:"-"` // as in the audit log, with the line feed
+	Line []byte `json:"-"` // the event's line in the audit log, with the line feed
 }
 
 // NewEntry encodes an event.

@@ -15,21 +15,21 @@ type Event struct {
 	Summary   string    `json:"summary,omitempty"`        // a sentence for people
 	Requests  int64     `json:"requests,omitempty"`       // number of requests in the summary
 	Dropped   int64     `json:"dropped_events,omitempty"` // number of events in a summary of class Gap
-	Time      time.Time `json:"time"`                     // arrival, on the gateway's clock
+	Time      time.Time `json:"time"`                     // time of arrival, on the gateway's clock
 
 	ProjectID      string `json:"project_id,omitempty"`
 	KeyID          string `json:"key_id,omitempty"`
 	CredentialKind string `json:"credential_kind,omitempty"`
 	OldSecret      bool   `json:"old_secret,omitempty"` // the credential was signed with an old secret
 	UserID         string `json:"user_id,omitempty"`    // subject of the credential
-	Issuer         string `json:"issuer,omitempty"`     // the issuer of the policy that the token names; verified only if CredentialKind is set
+	Issuer         string `json:"issuer,omitempty"`     // the policy's issuer that the token names; verified only if CredentialKind is set
 
 	Operation  string    `json:"operation,omitempty"`
 	LockKey    string    `json:"lock_key,omitempty"`
 	Owner      string    `json:"owner,omitempty"`  // fingerprint of the lock token
 	Holder     string    `json:"holder,omitempty"` // holder of the lease with FencingToken
 	AcquiredAt Timestamp `json:"acquired_at,omitempty"`
-	Requester  string    `json:"requested_by,omitempty"` // the sender's name, unless it's Holder
+	Requester  string    `json:"requested_by,omitempty"` // the sender's holder name, if it differs from Holder
 	TTLSeconds int64     `json:"ttl_seconds,omitempty"`
 
 	// Only for a release that reports the run of a job.
@@ -38,7 +38,7 @@ type Event struct {
 
 	// Only for the operation Forward.
 	Method         string `json:"method,omitempty"`
-	Path           string `json:"path,omitempty"` // as sent, without the query
+	Path           string `json:"path,omitempty"` // path as it was sent, without the query
 	Route          string `json:"route,omitempty"`
 	Upstream       string `json:"upstream,omitempty"`         // the instance that got the request
 	ProxyRequestID string `json:"proxy_request_id,omitempty"` // X-Request-Id from a trusted proxy
@@ -49,7 +49,7 @@ type Event struct {
 	Outcome      string    `json:"outcome,omitempty"` // after a failure of the store: not_applied or unknown
 	FencingToken int64     `json:"fencing_token,omitempty"`
 	ExpiresAt    Timestamp `json:"expires_at,omitempty"`
-	TakenOver    bool      `json:"taken_over,omitempty"` // the previous lease had expired
+	TakenOver    bool      `json:"taken_over,omitempty"` // true if the lock was taken from an owner whose lease had expired
 	QuotaUsed    int64     `json:"quota_used,omitempty"`
 	QuotaLimit   int64     `json:"quota_limit,omitempty"`
 	DurationMS   float64   `json:"duration_ms,omitempty"`
@@ -71,7 +71,8 @@ func (e *Event) TTL() time.Duration { return time.Duration(e.TTLSeconds) * time.
 
 // Extends reports whether the request acquired or renewed the lease with FencingToken.
 func (e *Event) Extends() bool {
-	return e.OK() && e.FencingToken != 0 && (e.Operation == lockcore.Acquire.String() || e.Operation == lockcore.Renew.String())
+	isAcquireOrRenew := e.Operation == lockcore.Acquire.String() || e.Operation == lockcore.Renew.String()
+	return e.OK() && e.FencingToken != 0 && isAcquireOrRenew
 }
 
 // Timestamp is a time on the store's clock, as the protocol writes it: RFC 3339, UTC, milliseconds.

@@ -24,12 +24,13 @@ type History interface {
 
 // Retention limits a History. Zero values mean the defaults.
 type Retention struct {
-	Age  time.Duration // older events are removed; default: 7 days
-	Size int64         // bytes; beyond it, the oldest events are removed; the default depends on the Keeper
+	Age  time.Duration // age at which events are removed; default: 7 days
+	Size int64         // size in bytes beyond which the oldest events are removed; the default depends on the Keeper
 }
 
 // Keeper is a place for a History, such as a lock store.
 type Keeper interface {
-	// OpenHistory doesn't connect, so a history that's unavailable doesn't stop a gateway from starting.
+	// OpenHistory returns the History. It doesn't connect yet, so an unavailable history doesn't stop a gateway
+	// from starting.
 	OpenHistory(Retention) (History, error)
 }

@@ -12,10 +12,10 @@ import (
 
 // Query selects the latest events that match all of its fields. A zero field matches every event.
 type Query struct {
-	RequestID      string // in any letter case
+	RequestID      string // request id, in any letter case
 	ProxyRequestID string
-	ProjectID      string // in lower case
-	LockKey        string // needs ProjectID
+	ProjectID      string // project id, in lower case
+	LockKey        string // the lock's key; needs ProjectID
 	LockPrefix     string // start of the lock's key; needs ProjectID
 	UserID         string
 	KeyID          string
@@ -23,9 +23,9 @@ type Query struct {
 	Status         int    // an HTTP status, or only its first digit
 	Classes        []Class
 	Since          time.Time // earliest Event.End
-	Until          time.Time // Event.End is before it
+	Until          time.Time // time before which Event.End has to be
 	Before         Position  // Page.Next of the previous page
-	Limit          int       // number of events
+	Limit          int       // maximum number of events
 
 	// MaxScan lets a History end the page once it has read about this many events. The page may then be short, even
 	// empty, and still have a Next.
@@ -34,14 +34,14 @@ type Query struct {
 
 // Page is the result of a Query.
 type Page struct {
-	Entries []*Entry // the oldest first
-	Next    Position // for the page of older events; zero if there are none
+	Entries []*Entry // matching events, the oldest first
+	Next    Position // value of Query.Before for the next, older page; zero if there is none
 }
 
 // Position orders the entries of all gateways.
 type Position struct {
 	UnixNano int64  // Event.End
-	Checksum uint32 // of the line; tells entries of the same moment apart
+	Checksum uint32 // checksum of the line, which tells entries of the same moment apart
 }
 
 // IsZero reports whether p is the zero Position.
@@ -62,8 +62,10 @@ func (q Query) Select(entries []*Entry) Page {
 			found = append(found, e)
 		}
 	}
+
 	slices.SortFunc(found, func(a, b *Entry) int { return a.Position().compare(b.Position()) })
 	found = slices.CompactFunc(found, func(a, b *Entry) bool { return a.Position() == b.Position() })
+
 	if extra := len(found) - q.Limit; q.Limit > 0 && extra > 0 {
 		return Page{Entries: found[extra:], Next: found[extra].Position()}
 	}

@@ -28,6 +28,7 @@ func Settings(s configs.Settings, p *policy.Policy) []string {
 	return f.warnings
 }
 
+// finder collects the warnings about some settings and a policy.
 type finder struct {
 	configs.Settings
 	policy   *policy.Policy
@@ -43,7 +44,7 @@ func (f *finder) warnAt(line int, what, why string) {
 	f.warnings = append(f.warnings, f.policy.Warning(line, what, "has no effect, because "+why))
 }
 
-// variables warns about those that begin with one of the prefixes, unless they have their default.
+// variables warns about each variable that begins with one of the prefixes, unless it has its default.
 func (f *finder) variables(why string, prefixes ...string) {
 	for _, set := range f.LogValue().Group() {
 		if slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(set.Key, prefix) }) {
@@ -52,7 +53,7 @@ func (f *finder) variables(why string, prefixes ...string) {
 	}
 }
 
-// fields warns about those that the policy sets.
+// fields warns about each of these fields that the policy sets.
 func (f *finder) fields(why string, names ...string) {
 	for _, name := range names {
 		if f.policy.Sets(name) {
@@ -82,8 +83,10 @@ func (f *finder) forwarding() {
 	default:
 		f.refusals()
 	}
+
 	f.trust()
 	f.suspensions(routes)
+
 	if f.Upstream.IsSet() && !slices.ContainsFunc(routes, func(r *routing.Route) bool { return r.Upstream == nil }) {
 		f.warn("GATEWAY_UPSTREAM", "the routes cover all paths, and each has its own upstream or denies")
 	}
@@ -92,7 +95,7 @@ func (f *finder) forwarding() {
 	}
 }
 
-// refusals warns about the fields for an outage, if there is no limit that they apply to.
+// refusals warns about when_store_unavailable and when_usage_unavailable, if there is no limit that they apply to.
 func (f *finder) refusals() {
 	setsAny := func(names ...string) bool { return slices.ContainsFunc(names, f.policy.Sets) }
 	if !setsAny("requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day") {
@@ -103,6 +106,7 @@ func (f *finder) refusals() {
 	}
 }
 
+// userIssuers warns about issuer rules that admit users, when users have nothing that they could use.
 func (f *finder) userIssuers(why string) {
 	for _, issuer := range f.policy.Issuers() {
 		for _, rule := range issuer.AllRules() {
@@ -119,8 +123,10 @@ func (f *finder) store() {
 		f.variables("GATEWAY_AUDIT_HISTORY is memory", "GATEWAY_AUDIT_HISTORY_")
 		f.warnings = append(f.warnings, UsageInMemory(f.policy)...)
 	}
-	if !slices.Contains([]string{configs.SchemeRedis, configs.SchemeRediss, configs.SchemeUnix}, f.Store.Scheme) &&
-		f.AuditHistory.URL.Scheme != configs.SchemeRediss { // that history uses the TLS settings
+
+	storeIsRedis := slices.Contains([]string{configs.SchemeRedis, configs.SchemeRediss, configs.SchemeUnix}, f.Store.Scheme)
+	historyUsesRedisTLS := f.AuditHistory.URL.Scheme == configs.SchemeRediss
+	if !storeIsRedis && !historyUsesRedisTLS {
 		f.variables("GATEWAY_STORE isn't Redis", "GATEWAY_REDIS_")
 	}
 	if !strings.HasPrefix(f.Store.Scheme, "postgres") {

@@ -8,16 +8,19 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// maxWarnings is how many are shown about a section. One mistake in a generated policy can repeat for every entry.
+// maxWarnings is how many warnings are shown about one section. A mistake in a generated policy can repeat for
+// every entry.
 const maxWarnings = 20
 
 // routes warns about fields of routes without effect, and about ways around a route's check. It returns the routes
 // that forward requests, including the one for all other paths.
 func (f *finder) routes() (forwarding []*routing.Route) {
-	table, before := routing.New(f.Settings, f.policy), len(f.warnings)
+	table := routing.New(f.Settings, f.policy)
+	before := len(f.warnings)
 	for _, w := range table.Warnings() {
 		f.warnings = append(f.warnings, f.policy.Warning(w.Route.Line, "routes."+w.Route.Prefix, w.Text))
 	}
+
 	for _, route := range table.Routes() {
 		if route.Forwards() {
 			forwarding = append(forwarding, route)
@@ -26,11 +29,12 @@ func (f *finder) routes() (forwarding []*routing.Route) {
 			f.route(route)
 		}
 	}
+
 	f.shorten(before, "routes")
 	return forwarding
 }
 
-// shorten keeps maxWarnings of those from an index on, and counts the others.
+// shorten keeps at most maxWarnings of the warnings from this index on, and replaces the rest with their number.
 func (f *finder) shorten(from int, section string) {
 	if more := len(f.warnings) - from - maxWarnings; more > 0 {
 		f.warnings = append(f.warnings[:from+maxWarnings], f.policy.Warning(0, section, fmt.Sprintf("and %d more warnings", more)))
@@ -38,11 +42,13 @@ func (f *finder) shorten(from int, section string) {
 }
 
 func (f *finder) route(r *routing.Route) {
-	name, denies := "route "+r.Prefix, r.Auth == policy.AuthDeny
+	name := "route " + r.Prefix
+	denies := r.Auth == policy.AuthDeny
 	if !r.HasUpstream() && !denies {
 		f.warnAt(r.Line, name, "it has no upstream; add one, or set GATEWAY_UPSTREAM")
 		return
 	}
+
 	if r.KeyHeader != "" && (denies || !authenticates(r)) {
 		f.warnAt(r.Line, "key_header of "+name, "its auth is "+r.Auth+"; remove one of the two")
 	}

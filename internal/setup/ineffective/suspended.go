@@ -7,8 +7,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// suspensions warns about suspended: true if a route still forwards the project's requests. That may be meant, so
-// suspended: partly does the same without a warning.
+// suspensions warns about suspended: true if a route still forwards the project's requests. An operator who wants
+// that can write suspended: partly, which has the same effect without a warning.
 func (f *finder) suspensions(routes []*routing.Route) {
 	open := slices.IndexFunc(routes, (*routing.Route).AdmitsSuspended)
 	if open < 0 {

@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 )
 
-// forwardedHeaders are those that the gateway believes from a trusted proxy even if they aren't listed, with what a
-// visitor gains if the proxy doesn't overwrite them.
+// forwardedHeaders lists the headers that the gateway believes from a trusted proxy even if
+// GATEWAY_TRUSTED_HEADERS lacks them. gain says what a visitor can do if the proxy doesn't overwrite the header.
 var forwardedHeaders = []struct{ name, gain string }{
 	{"X-Forwarded-For", "choose its address, and evade its limit"},
 	{"X-Forwarded-Proto", "choose the scheme that the API sees"},
