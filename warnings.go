@@ -23,7 +23,10 @@ func (g *Gateway) mismatches(p *policy.Policy) []string {
 	settings := g.settings
 	settings.AdminAddr = *g.servedAdmin.Load() // an app may listen elsewhere than its settings say
 	warnings := ineffective.Settings(settings, p)
-	if !g.settings.AuditHistory.Memory { // with that setting, ineffective.Settings has added them; but usage can be in memory without it
+
+	// With GATEWAY_AUDIT_HISTORY=memory, the warnings about usage are in there already. But usage can also be in
+	// memory because of the store or the history that the app has chosen.
+	if !g.settings.AuditHistory.Memory {
 		warnings = append(warnings, g.usageWarnings(p)...)
 	}
 	return warnings

@@ -24,7 +24,7 @@ type Settings struct {
 	JWTSecret       Secret        `env:"GATEWAY_JWT_SECRET" doc:"HS256 secret that signs and verifies credentials, at least 32 bytes."`
 	JWTSecretFile   string        `env:"GATEWAY_JWT_SECRET_FILE" path:"read" doc:"File with the secret, instead of GATEWAY_JWT_SECRET. With one on each line, the first signs and all verify."`
 	JWKSFile        string        `env:"GATEWAY_JWKS_FILE" path:"read" doc:"File with more keys for verifying credentials: a JSON Web Key Set with HS256, RS256, ES256 or EdDSA keys."`
-	JWKSURL         KeySetURL     `env:"GATEWAY_JWKS_URL" doc:"URL of such a set, with public keys. It has to be https, except on this machine."`
+	JWKSURL         KeySetURL     `env:"GATEWAY_JWKS_URL" doc:"URL of a JSON Web Key Set with public keys. It has to be https, except on this machine."`
 	JWTIssuer       string        `env:"GATEWAY_JWT_ISSUER" doc:"Required issuer (iss) of credentials. Unset: any."`
 	JWTAudience     string        `env:"GATEWAY_JWT_AUDIENCE" doc:"Required audience (aud) of credentials. Unset: any."`
 	PolicyFile      string        `env:"GATEWAY_POLICY_FILE" path:"read" doc:"YAML file with quotas, routes, issuers and revoked keys. Unset: 600 lock requests per minute for each project."`
@@ -53,7 +53,7 @@ type Settings struct {
 	UpstreamTimeout       time.Duration `env:"GATEWAY_UPSTREAM_TIMEOUT" envDefault:"30s" doc:"Time until the upstream starts to respond, 10ms to 1h, including the wait for a free connection. After that, the client gets 504."`
 	UpstreamMaxConns      int           `env:"GATEWAY_UPSTREAM_MAX_CONNS" envDefault:"512" doc:"Requests in progress at each upstream, 1 to 100000. Further ones wait."`
 	UpstreamMaxUploads    int           `env:"GATEWAY_UPSTREAM_MAX_UPLOADS" envDefault:"512" doc:"Uploads in progress at each upstream, 1 to 100000: requests whose body has over 8 KiB or an unknown length."`
-	UpstreamMaxWebSockets int           `env:"GATEWAY_UPSTREAM_MAX_WEBSOCKETS" envDefault:"512" doc:"Open WebSockets at each upstream, and likewise event streams, 1 to 100000."`
+	UpstreamMaxWebSockets int           `env:"GATEWAY_UPSTREAM_MAX_WEBSOCKETS" envDefault:"512" doc:"Limit for open WebSockets at each upstream, 1 to 100000. Event streams have a separate limit of the same size."`
 	UpstreamIdleTimeout   time.Duration `env:"GATEWAY_UPSTREAM_IDLE_TIMEOUT" envDefault:"4s" doc:"Time after which idle connections to the upstream are closed, 10ms to 1h. Keep it shorter than the upstream's own, or requests may fail."`
 	ProxyAuth             string        `env:"GATEWAY_PROXY_AUTH" envDefault:"optional" doc:"Credentials of forwarded requests, where no route says otherwise: required, optional (invalid ones get 401) or off (not checked)."`
 	ProxyPreflight        string        `env:"GATEWAY_PROXY_PREFLIGHT" envDefault:"forward" doc:"Browsers' preflights to paths that need a credential, where no route says otherwise: forward or refuse."`

@@ -128,7 +128,8 @@ func (p jobParameters) takeAgo() (time.Duration, error) {
 	}
 
 	seconds, err := strconv.ParseFloat(p.take("ago"), 64)
-	if inRange := seconds >= 0 && seconds <= maxAgo.Seconds(); err != nil || !inRange {
+	inRange := seconds >= 0 && seconds <= maxAgo.Seconds() // false for NaN
+	if err != nil || !inRange {
 		return 0, invalidJob(fmt.Sprintf("have ago in seconds, from 0 to %.f", maxAgo.Seconds()))
 	}
 	return time.Duration(seconds * float64(time.Second)).Round(time.Millisecond), nil

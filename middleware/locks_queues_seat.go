@@ -33,7 +33,7 @@ type seat struct {
 
 // standing is where a request stands at its gateway.
 type standing struct {
-	oldest   bool
+	oldest   bool // true if it's the first request of its queue
 	allKnown bool // true if every request of its queue knows its ticket
 	others   int  // number of other requests in its queue
 }

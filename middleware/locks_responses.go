@@ -73,7 +73,7 @@ func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
 		return errors.New("the store returned no result for a command")
 	}
 
-	setHeader(c, "Etag", `"`+strconv.FormatInt(r.Fence, 10)+`"`) // for If-Match, to free exactly this lease
+	setHeader(c, "Etag", `"`+strconv.FormatInt(r.Fence, 10)+`"`) // If-Match with this frees only this lease
 	writeJSON(c, status, encode(body))
 	return nil
 }

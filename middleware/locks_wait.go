@@ -48,7 +48,7 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *Caller, charge ratelimit.Charg
 
 	// The request joins the queue before it's sent to the store, so no reservation is missed.
 	s := l.Queues.join(charge.Project, slots.RangeOf(command.Key, command.Slots), command.Waiter)
-	if s == nil {
+	if s == nil { // too many requests are waiting, so this one doesn't
 		return l.Count(c.Context(), caller, charge, command)
 	}
 	if l.Lines == nil {

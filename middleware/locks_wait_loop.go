@@ -129,7 +129,7 @@ func (w *waiter) ask(decide func() (store.Decision, error)) (store.Decision, err
 
 // prepare updates the command for the next attempt, and returns where the request stands.
 func (w *waiter) prepare() standing {
-	w.seat.summoned.Store(false) // this attempt answers every summons so far
+	w.seat.summoned.Store(false) // this attempt sees everything that has happened so far
 	at := w.seat.standing()
 	left := w.left()
 	w.isOver = left <= 0

@@ -144,7 +144,8 @@ var reservedHeaders = []string{"authorization", "connection", "content-length", 
 
 func (p *parser) keyHeader(n *yaml.Node) string {
 	name, ok := p.text(n)
-	if ok && (!httpguts.ValidHeaderFieldName(name) || slices.Contains(reservedHeaders, strings.ToLower(name))) {
+	isUsable := httpguts.ValidHeaderFieldName(name) && !slices.Contains(reservedHeaders, strings.ToLower(name))
+	if ok && !isUsable {
 		p.errorf(n.Line, "must be the name of a header that has only the key, such as apikey, not %s", describe(n))
 	} else if doubt := notLiteral(n); ok && doubt != "" {
 		p.warnf(n.Line, "%s", doubt)
