@@ -50,9 +50,8 @@ func load(environ map[string]string, check func(*problems, *Settings)) (Settings
 
 // problems keeps the first problem of each variable: later ones often follow from it.
 type problems struct {
-	list []error
-	// about has the names of the variables that have a problem.
-	about    map[string]bool
+	list     []error
+	about    map[string]bool // names of the variables that have a problem
 	warnings []string
 }
 

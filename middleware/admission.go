@@ -84,8 +84,7 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 	}
 
 	r := RecordOf(c)
-	// A request that waits for a lock is verified many times, but counted only once.
-	if principal.OldSecret && !r.OldSecret {
+	if principal.OldSecret && !r.OldSecret { // count a waiting request only once, although it's verified many times
 		a.OldSecrets.Add(1)
 	}
 	r.setPrincipal(principal) // before the check below, so that a revoked key appears in the audit log too

@@ -15,8 +15,8 @@ var (
 	// variable matches variables and placeholders, but not $name after a slash, as in /odata/$metadata.
 	variable = regexp.MustCompile(`\$[{(]|(^|\W|_)\$[A-Z][A-Z0-9_]+\b|(^|//)\$\w|%[A-Z_]{3,}%|\{\{|<[\w -]+>|^` + "`")
 
-	// pattern matches wildcards and regular expressions, but not the ids that providers use: auth0
-	// 4711, renovate[bot], and a UUID in braces.
+	// pattern matches wildcards and regular expressions, but not the ids that providers use:
+	// auth0|4711, renovate[bot], and a UUID in braces.
 	pattern      = regexp.MustCompile(`\*|^\^|^~[\s^]|^\$\.|\.\+|\\[.dw]|\{([A-Za-z_]+|.*,.*)\}|\(.*\|.*\)|^\[|\[[^]]*[-,'"][^]]*\]`)
 	pathPattern  = regexp.MustCompile(`\$(/|$|\d)|/:\w`)
 	severalPaths = regexp.MustCompile(`[,:+=]/|,$`)
