@@ -19,66 +19,76 @@ type attempt struct {
 	kind
 	calls    []*store.Call
 	failure  error  // error of the last run, shared by all calls
-	replaces string // the project's epoch, as the last run found it; see guard.lua
+	replaces string // the project's epoch as the last run found it; the argument "checked" of guard.lua
 
-	// Set on the way to a node, and again after a redirect.
-	watcher      *watcher      // of that node, if the attempt is guarded
-	confirmation *confirmation // nil if it needs none
-	epoch        int64         // in which the server decided
-	sent         bool          // the server may have received it
+	// These fields are set when the command is sent to a node, and again after a redirect.
+	watcher      *watcher      // watcher of that node, if the attempt is guarded
+	confirmation *confirmation // nil if no replica has to confirm the attempt
+	epoch        int64         // epoch in which the server decided
+	sent         bool          // the server may have received the command
 }
 
 // NoRetry tells go-redis not to repeat the command if its reply is lost. It still
 // follows redirects to other nodes.
 func (*attempt) NoRetry() bool { return true }
 
-// prepare gives an attempt a new command.
+// prepare builds the Redis command for the next run of an attempt.
 func (s *Store) prepare(ctx context.Context, a *attempt) {
 	script := s.script.Load()
-	code, perCall := &script.count, 1 // arguments
-	if a.locks {
+	code := &script.count
+	perCall := 1 // number of arguments for each call
+	if a.hasLockOps {
 		code = &script.code
 		perCall = 8
 	}
-	const shared = 14
+
+	const shared = 14 // most arguments that don't belong to one call
 	args := append(make([]any, 0, shared+perCall*len(a.calls)), "evalsha", &code.hash)
 	if a.lacksScript() {
 		args[0], args[1] = "eval", code.source
 	}
-	if a.locks {
+	if a.hasLockOps {
 		args = s.decideArguments(args, a)
 	} else {
 		args = a.countArguments(args)
 	}
-	a.Cmd, a.sent = redis.NewCmd(ctx, args...), false
-	a.SetFirstKeyPos(3) // for routing in a cluster
+
+	a.Cmd = redis.NewCmd(ctx, args...)
+	a.sent = false
+	a.SetFirstKeyPos(3) // a cluster routes the command by this key
 }
 
 func (a *attempt) lacksScript() bool {
 	return a.failure != nil && redis.HasErrorPrefix(a.failure, "NOSCRIPT")
 }
 
-// decideArguments appends the keys and arguments of decide.lua. Each pointer saves an allocation.
+// decideArguments appends the keys and arguments of decide.lua. It passes pointers where it can, because each saves an
+// allocation.
 func (s *Store) decideArguments(args []any, a *attempt) []any {
 	tag := hashTag(a.project)
-	first, locks := &a.calls[0].Command, len(a.calls)
+	first := &a.calls[0].Command
+	locks := len(a.calls)
 	if hasSeveralLocks(first) {
 		locks = len(line.Keys(*first))
 	}
+
 	args = append(args, 5+locks, tag+":fence", tag+":leases", tag+":names", tag+quotaKeys[a.counter], s.epochKey(a, tag))
 	for _, call := range a.calls {
 		for _, key := range line.Keys(call.Command) {
 			args = append(args, tag+":lease:"+key)
 		}
 	}
+
 	args = append(args, &a.limit, &a.reserve, s.database, a.replaces, epochArgument{a})
 	for _, call := range a.calls {
-		c, owner := &call.Command, ""
+		c := &call.Command
+		owner := ""
 		if c.Owner != uuid.Nil {
 			owner = c.Owner.String()
 		}
 		args = append(args, c.Op.String(), owner, &c.Holder, c.TTL.Milliseconds(), &c.MaxLeases, option(c), turnArgument(c))
 	}
+
 	if first.Job.Marked {
 		args = append(args, first.Job.Period.Milliseconds(), first.Job.Ago.Milliseconds())
 	}
@@ -89,14 +99,15 @@ func (s *Store) decideArguments(args []any, a *attempt) []any {
 func (s *Store) epochKey(a *attempt, tag string) string {
 	switch {
 	case !a.guarded:
-		return tag + ":fence" // unused; a key that doesn't exist would make the command fail while its slot moves
+		// The script doesn't read this key. It has to exist, though, or the command would fail while its slot moves.
+		return tag + ":fence"
 	case s.hasSlots.Load():
 		return tag + ":epoch"
 	}
 	return onlyPrimaryKey
 }
 
-// option returns what only some commands need; decide.lua describes it.
+// option returns an argument whose meaning depends on the operation; decide.lua describes it.
 func option(c *lockcore.Command) string {
 	switch {
 	case c.Op == lockcore.Acquire && c.Waiting == lockcore.First:
@@ -134,17 +145,18 @@ func digit(b bool) int {
 	return 0
 }
 
-// epochArgument is the gateway's epoch. go-redis encodes arguments when it writes a command to a connection.
-// So encoding this one shows that the command may have been sent, and by then the watcher knows
-// whether that connection is new.
+// epochArgument is the gateway's epoch, as an argument of a script. go-redis encodes arguments only when it writes a
+// command to a connection. So a call of MarshalBinary shows that the command may have been sent. By then, the watcher
+// also knows whether that connection is new.
 type epochArgument struct{ *attempt }
 
 func (a epochArgument) MarshalBinary() ([]byte, error) {
 	a.sent = true
-	a.SetErr(nil) // from a redirect: go-redis would keep it if the next reply is lost
+	a.SetErr(nil) // clear the error of a redirect, which go-redis would keep if the next reply is lost
 	if !a.guarded {
 		return nil, nil
 	}
+
 	e := a.watcher.trustedEpoch()
 	a.epoch = e.id
 	return e.argument, nil

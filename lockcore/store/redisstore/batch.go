@@ -11,11 +11,11 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// mostRounds limits how often a call is sent that the server keeps rejecting without running it.
+// mostRounds limits how often a call is sent while the server keeps rejecting it without running it.
 const mostRounds = 20
 
-// gather runs a batch. Counting a request costs far less than a round trip, so requests that are ready to run get
-// the chance to join first. Without such requests, that takes no time.
+// gather runs a batch. Counting a request costs far less than a round trip. So before a batch that starts with such a
+// request, it yields to other goroutines, whose requests can then join. If none are ready to run, that takes no time.
 func (s *Store) gather(calls []*store.Call, grow store.Grow) {
 	if calls[0].Command.Op == lockcore.NoOp {
 		runtime.Gosched()
@@ -28,8 +28,10 @@ func (s *Store) gather(calls []*store.Call, grow store.Grow) {
 func (s *Store) run(calls []*store.Call) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
 	defer cancel()
+
 	attempts := s.group(calls)
 	s.activity.note(attempts)
+
 	for round := 0; len(attempts) > 0 && round < mostRounds; round++ {
 		if s.recovery == nil {
 			s.send(ctx, attempts)
@@ -41,6 +43,7 @@ func (s *Store) run(calls []*store.Call) {
 		}
 		attempts = s.toRepeat(attempts)
 	}
+
 	s.learn(ctx, calls)
 }
 
@@ -51,20 +54,21 @@ func (s *Store) send(ctx context.Context, attempts []*attempt) {
 		s.prepare(ctx, a)
 		_ = pipe.Process(ctx, a) // only adds it to the pipeline
 	}
+
 	_, err := pipe.Exec(ctx)
 	for _, a := range attempts {
 		a.setResults(err)
 	}
 }
 
-// toRepeat returns what the server has rejected without applying it, and may accept the next time.
+// toRepeat returns the attempts that the server has rejected without applying them, and may accept the next time.
 func (s *Store) toRepeat(attempts []*attempt) (again []*attempt) {
 	for _, a := range attempts {
 		switch err := a.failure; {
 		case err == nil:
-		case a.lacksScript(), errors.Is(err, errStale): // loading the script in advance would need all nodes to be up
+		case a.lacksScript(), errors.Is(err, errStale): // scripts are sent on demand, because loading them in advance needs all nodes to be up
 			again = append(again, a)
-		case redis.HasErrorPrefix(err, "CROSSSLOT"): // a cluster with one shard, in single mode
+		case redis.HasErrorPrefix(err, "CROSSSLOT"): // the server is a cluster with one shard, which is used in single mode
 			s.hasSlots.Store(true)
 			again = append(again, a)
 		case len(a.calls) > 1 && mayBeDueToOneCall(err):
@@ -80,7 +84,8 @@ func mayBeDueToOneCall(err error) bool {
 		errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrSlotMigrating)
 }
 
-// checkStale has each primary checked once that rejected the epoch of an attempt. If that fails, so do its attempts.
+// checkStale checks each primary that has rejected an attempt's epoch, once. If the check fails, the attempts for that
+// primary fail too.
 func checkStale(ctx context.Context, attempts []*attempt) {
 	results := map[*watcher]error{}
 	for _, a := range attempts {
@@ -90,6 +95,7 @@ func checkStale(ctx context.Context, attempts []*attempt) {
 		if _, checked := results[a.watcher]; !checked {
 			results[a.watcher] = a.watcher.checkNow(ctx)
 		}
+
 		switch err := results[a.watcher]; {
 		case err == nil:
 			a.replaces = foundEpoch(a.Err())

@@ -13,17 +13,18 @@ import (
 // errLateReply is for a change whose reply arrived after the recovery that should have put it back.
 var errLateReply = fmt.Errorf("%w (%w): Redis may have lost data since it replied", store.ErrUnknown, store.ErrIsolated)
 
-// remember keeps the changes that the attempts have made, before their callers hear of them.
+// remember adds the changes that the attempts have made to the ledger, before their callers get the results.
 func (r *recovery) remember(attempts []*attempt, sent ledger.Ticket) {
-	var room [2]ledger.Change
+	var buffer [2]ledger.Change
 	for _, a := range attempts {
 		if !a.guarded || a.failure != nil {
 			continue
 		}
+
 		for _, call := range a.calls {
-			changes := appendChanges(room[:0], call)
-			receipt := ledger.Receipt{Ticket: sent, Epoch: a.epoch, At: call.Decision.At.UnixMicro()}
-			if len(changes) > 0 && !r.ledger.Acknowledge(receipt, changes...) {
+			changes := appendChanges(buffer[:0], call)
+			origin := ledger.Origin{Ticket: sent, Epoch: a.epoch, At: call.Decision.At.UnixMicro()}
+			if len(changes) > 0 && !r.ledger.Acknowledge(origin, changes...) {
 				call.Decision = store.Decision{}
 				call.Err = errLateReply
 			}
@@ -42,7 +43,8 @@ func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 		changes = append(changes, ledger.Release(lock, &d.Ended))
 	}
 
-	// A repeated release finds only its own mark. The reply to the first one may have been lost, so no gateway knows it yet.
+	// A repeated release finds its lease gone, and only the mark that the first release wrote. The reply to that one
+	// may have been lost, and then no gateway remembers the mark yet.
 	confirmsMark := call.Command.Op == lockcore.Release && d.Mark.Held() && !d.Ended.Held()
 	if d.Mark.Verdict == lockcore.Granted || confirmsMark {
 		lock.Key += mark.Suffix

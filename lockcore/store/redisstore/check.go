@@ -43,7 +43,8 @@ func (s *Store) checkServer(ctx context.Context, server *redis.Client) error {
 }
 
 func (s *Store) checkInfo(found info) error {
-	server, policy := found["Server"], found["Memory"]["maxmemory_policy"]
+	server := found["Server"]
+	policy := found["Memory"]["maxmemory_policy"]
 	switch {
 	case cmp.Or(server["redis_mode"], server["server_mode"]) == "sentinel":
 		return errors.New("this server is a sentinel: set GATEWAY_REDIS_MODE=sentinel, and add ?master_name=NAME to the URL")
@@ -54,6 +55,7 @@ func (s *Store) checkInfo(found info) error {
 	case policy != "noeviction":
 		return fmt.Errorf("%w (it is %s)", errMayEvict, policy)
 	}
+
 	// While Redis loads its append-only file, it reports that it has none.
 	if persistence := found["Persistence"]; persistence["aof_enabled"] == "0" && persistence["loading"] != "1" {
 		s.warnOnce("this Redis loses its leases when it restarts, so a lock may get two owners: set appendonly to yes")
@@ -61,17 +63,17 @@ func (s *Store) checkInfo(found info) error {
 	return nil
 }
 
-// isTooOld reports whether a version lacks SET with PXAT.
+// isTooOld reports whether a version is older than 6.2, which added the option PXAT to SET.
 func isTooOld(version string) bool {
 	var major, minor int
 	_, err := fmt.Sscanf(version, "%d.%d", &major, &minor)
 	return err == nil && (major < 6 || major == 6 && minor < 2)
 }
 
-// redirects reports whether a node leaves some of a sample of slots to others. A cluster with one
-// shard works in single mode. The user may have no right to ask for the slots.
+// redirects reports whether a node redirects any of a sample of keys to other nodes. A cluster with one shard doesn't,
+// so it works in single mode. Asking for the slots directly may need a permission that the Redis user lacks.
 func (s *Store) redirects(ctx context.Context, server *redis.Client) bool {
-	// While the key that was redirected last time still is, one command is enough.
+	// If the key that was redirected last time is still redirected, one command is enough.
 	if key := s.redirected.Load(); key != nil && redis.HasErrorPrefix(server.Exists(ctx, *key).Err(), "MOVED") {
 		return true
 	}
@@ -99,7 +101,7 @@ func (s *Store) redirects(ctx context.Context, server *redis.Client) bool {
 
 const setCertificate = "set GATEWAY_REDIS_TLS_CERT and GATEWAY_REDIS_TLS_KEY"
 
-// advice says what to do about errors that have these texts.
+// advice has pairs of texts: a part of an error message, and what to do about that error.
 var advice = [][2]string{
 	{"cluster support disabled", "this Redis isn't a cluster: correct GATEWAY_REDIS_MODE"},
 	{"unknown command 'cluster'", "this Redis isn't a cluster: correct GATEWAY_REDIS_MODE"},
@@ -109,13 +111,14 @@ var advice = [][2]string{
 	{"CLUSTERDOWN", "unless cluster-require-full-coverage is no, one dead shard stops all projects"},
 }
 
-// explain adds advice to an error, if there is any.
+// explain adds advice to an error, if it knows any.
 func (s *Store) explain(err error) error {
 	for _, a := range advice {
 		if err != nil && strings.Contains(err.Error(), a[0]) {
 			return fmt.Errorf("%w; %s", err, a[1])
 		}
 	}
+
 	// With TLS 1.3, the server may close the connection before the client has read why.
 	closed := errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, io.EOF)
 	hasTLS := strings.HasPrefix(s.config.URL, "rediss:") || strings.HasPrefix(s.config.URL, "valkeys:")

@@ -31,7 +31,7 @@ type Config struct {
 	URL string
 	// Mode is Single by default.
 	Mode Mode
-	// TLS has a private authority or a client certificate, for a rediss:// URL.
+	// TLS sets a private certificate authority or a client certificate, for a rediss:// URL.
 	TLS *tls.Config
 	// MinReplicas is the number of replicas that have to confirm each lock operation.
 	MinReplicas int
@@ -42,11 +42,14 @@ type Config struct {
 
 // At returns the opener of a store in Redis. Opening doesn't connect, so the server may still be down.
 func At(c Config) store.Opener {
-	c.Mode, c.Recovery = cmp.Or(c.Mode, Single), cmp.Or(c.Recovery, defaultRecovery)
+	c.Mode = cmp.Or(c.Mode, Single)
+	c.Recovery = cmp.Or(c.Recovery, defaultRecovery)
+
 	return func(o store.Options) (store.Store, error) {
 		if c.MinReplicas < 0 {
 			return nil, fmt.Errorf("MinReplicas is %d: use 0 or more", c.MinReplicas)
 		}
+
 		s, err := open(c, o)
 		if err != nil {
 			return nil, err

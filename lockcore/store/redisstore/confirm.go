@@ -13,8 +13,8 @@ import (
 // errUnconfirmed isn't an outage: forwarded requests are still counted.
 var errUnconfirmed = fmt.Errorf("%w (%w): not confirmed by enough replicas", store.ErrUnknown, store.ErrIsolated)
 
-// confirmation is the WAIT at the end of a pipeline. It has to use the same connection as the
-// commands: on any other, it reports success.
+// confirmation is the WAIT command at the end of a pipeline, which waits for replicas. It has to use the same
+// connection as the commands before it: on any other, it would report success without waiting for them.
 type confirmation struct {
 	*redis.IntCmd
 	needed int64
@@ -26,15 +26,21 @@ func (s *Store) withConfirmation(ctx context.Context, commands []redis.Cmder) []
 	// A call may have to wait for the batch before its own, and both have to end within the timeout.
 	longest := max(1, (s.timeout * 2 / 5).Milliseconds())
 	wait := &confirmation{redis.NewIntCmd(ctx, "wait", s.config.MinReplicas, longest), int64(s.config.MinReplicas)}
-	all, needed := make([]redis.Cmder, 0, len(commands)+1), false
+
+	all := make([]redis.Cmder, 0, len(commands)+1)
+	needed := false
 	for _, command := range commands {
-		if a, ok := command.(*attempt); ok && a.locks {
-			a.confirmation, needed = wait, true
+		if a, ok := command.(*attempt); ok && a.hasLockOps {
+			a.confirmation = wait
+			needed = true
 		}
-		if _, stray := command.(*confirmation); !stray { // after a failed dial, go-redis routes a pipeline again
+		// After a failed dial, go-redis routes a pipeline again. Leave out the confirmation that was added the first
+		// time.
+		if _, stray := command.(*confirmation); !stray {
 			all = append(all, command)
 		}
 	}
+
 	if needed {
 		all = append(all, wait)
 	}

@@ -29,14 +29,17 @@ var (
 func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 	all := store.NewSnapshot()
 	if only, ok := s.client.(*redis.Client); ok && s.redirects(ctx, only) {
-		return all, errOneNode // its keys would pass for the whole store
+		return all, errOneNode // otherwise this node's keys would be taken for the whole store
 	}
+
 	hash, err := s.loadScript(ctx, exportScript)
 	if err != nil {
 		return all, err
 	}
+
 	return all, s.scan(ctx, "{*}:*", func(server *redis.Client, keys []string) error {
-		pipe, replies := server.Pipeline(), map[string]*redis.Cmd{}
+		pipe := server.Pipeline()
+		replies := map[string]*redis.Cmd{}
 		for _, key := range keys {
 			if lock, ok := parseLeaseKey(key); ok && !store.IsProbe(lock.Project) {
 				replies[key] = pipe.EvalSha(ctx, hash, []string{key}, "lease")
@@ -44,7 +47,8 @@ func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 				replies[key] = pipe.EvalSha(ctx, hash, []string{key}, "fence")
 			}
 		}
-		_, _ = pipe.Exec(ctx) // each has its error
+
+		_, _ = pipe.Exec(ctx) // each reply has its own error
 		for key, reply := range replies {
 			if err := addExported(all, key, reply); err != nil {
 				return fmt.Errorf("key %q: %w", key, err)
@@ -54,15 +58,16 @@ func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 	})
 }
 
-// Inspect returns the server's time without writing, and whether the server is a replica. It's for gateway store copy,
-// whose source may be read-only.
+// Inspect returns the server's time, and whether the server is a replica. It writes nothing, because the command
+// "gateway store copy" calls it for a source that may be read-only.
 func (s *Store) Inspect(ctx context.Context) (now time.Time, replica bool, err error) {
 	if now, err = s.client.Time(ctx).Result(); err != nil {
 		return now, false, s.explain(err)
 	}
-	if s.cluster != nil { // only its primaries are read
+	if s.cluster != nil { // in a cluster, only primaries are read
 		return now, false, nil
 	}
+
 	role := s.client.InfoMap(ctx, "replication").Item("Replication", "role") // empty if the provider hides it
 	return now, role == "slave", nil
 }
@@ -73,6 +78,7 @@ func addExported(all store.Snapshot, key string, reply *redis.Cmd) error {
 	if err != nil {
 		return convertError(err)
 	}
+
 	if project, ok := parseFenceKey(key); ok {
 		all.Fences[project], err = strconv.ParseInt(record, 10, 64)
 	} else if lock, _ := parseLeaseKey(key); record != "" {
@@ -86,7 +92,8 @@ func addExported(all store.Snapshot, key string, reply *redis.Cmd) error {
 
 // parseRecord reads a lease in format 2.
 func parseRecord(record string) (lockcore.Lease, error) {
-	r, l := reader{rest: record}, lockcore.Result{}
+	r := reader{rest: record}
+	var l lockcore.Result
 	owner, err := uuid.Parse(r.word())
 	r.lease(&l)
 	lease := lockcore.Lease{Owner: owner, FencingToken: l.FencingToken, ExpiresAt: l.ExpiresAt, AcquiredAt: l.AcquiredAt, Holder: l.Holder}
@@ -99,18 +106,24 @@ func (s *Store) Import(ctx context.Context, part store.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	locks, args := map[uuid.UUID][]string{}, map[uuid.UUID][]any{}
+
+	locks := map[uuid.UUID][]string{}
+	args := map[uuid.UUID][]any{}
 	for id, l := range part.Leases {
 		c := ledger.Version{Owner: l.Owner, Holder: l.Holder, Fence: l.FencingToken, Expires: l.ExpiresAt.UnixMilli(), Acquired: l.AcquiredAt.UnixMilli()}
-		locks[id.Project], args[id.Project] = append(locks[id.Project], id.Key), append(args[id.Project], id.Key, recordOf(c))
+		locks[id.Project] = append(locks[id.Project], id.Key)
+		args[id.Project] = append(args[id.Project], id.Key, recordOf(c))
 	}
-	pipe, replies := s.client.Pipeline(), map[uuid.UUID]*redis.Cmd{}
+
+	pipe := s.client.Pipeline()
+	replies := map[uuid.UUID]*redis.Cmd{}
 	for project, last := range part.Fences {
 		replies[project] = pipe.EvalSha(ctx, hash, writeKeys(project, locks[project]...), append([]any{last}, args[project]...)...)
 	}
 	if _, err := pipe.Exec(ctx); err != nil {
 		return convertError(err)
 	}
+
 	for project, reply := range replies {
 		if lock := reply.Val(); lock != "" {
 			return fmt.Errorf("project %s, key %q: %w", project, lock, store.ErrConflict)

@@ -16,17 +16,18 @@ import (
 
 var _ store.Describer = (*Store)(nil)
 
-// setup has what decides which failures leases survive. In a cluster, the weakest primary counts.
+// setup is the part of Redis's configuration that decides which failures leases survive. In a cluster, the weakest
+// primary counts.
 type setup struct {
-	logged       bool          // appendonly yes
-	synced       bool          // appendfsync always, as far as Redis shows it
-	hidesPolicy  bool          // maxmemory-policy
-	fullCoverage bool          // a cluster that doesn't show cluster-require-full-coverage no
-	replicas     int           // connected; -1 if Redis doesn't show them
-	minReplicas  int           // that have to confirm
-	pause        time.Duration // 0 without recovery
+	logged       bool          // appendonly is yes
+	synced       bool          // appendfsync is known to be always
+	hidesPolicy  bool          // Redis doesn't show its maxmemory-policy
+	fullCoverage bool          // it's a cluster, and cluster-require-full-coverage isn't known to be no
+	replicas     int           // number of connected replicas; -1 if Redis doesn't show them
+	minReplicas  int           // number of replicas that have to confirm each lock operation
+	pause        time.Duration // pause of a recovery; 0 if recovery is off
 	recovery     trial
-	channel      error // why gateways don't hear of each other's releases
+	channel      error // why gateways don't hear of each other's releases; nil if they do
 }
 
 // Durability implements store.Describer. It tries the steps of a recovery, and logs a warning for each that fails.
@@ -43,12 +44,14 @@ func (s *Store) Durability(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if all.recovery.failure != nil {
 		s.warnOnce("recovery doesn't work on this Redis: check the Redis user's rights", "error", all.recovery.failure)
 	}
 	if all.channel = s.tryChannel(ctx); all.channel != nil {
 		s.warnOnce(channelWarning, "error", all.channel)
 	}
+
 	return all.describe(s.timeout), nil
 }
 
@@ -57,6 +60,7 @@ func (s *Store) setupOf(ctx context.Context, server *redis.Client) (setup, error
 	if err != nil {
 		return setup{}, err
 	}
+
 	// The documented user may not read the configuration, and most cloud services hide it.
 	config := func(name string) string { return server.ConfigGet(ctx, name).Val()[name] }
 	one := setup{
@@ -68,6 +72,7 @@ func (s *Store) setupOf(ctx context.Context, server *redis.Client) (setup, error
 	if one.replicas, err = strconv.Atoi(found["Replication"]["connected_slaves"]); err != nil {
 		one.replicas = -1
 	}
+
 	if s.recovery != nil {
 		one.recovery = s.tryRecovery(ctx, server)
 	}
@@ -89,10 +94,12 @@ func (s *setup) include(one setup) {
 func (s *setup) describe(timeout time.Duration) []string {
 	lines := []string{"leases survive a restart or crash of any gateway", s.restart(), s.failover()}
 	lines = append(lines, s.loss()...)
+
 	if s.hidesPolicy {
 		lines = append(lines, "leases don't survive if Redis evicts keys, and it doesn't say whether it does: turn eviction off at its provider")
 	}
-	if s.minReplicas > 0 && s.replicas >= 0 && s.replicas <= s.minReplicas {
+	hasNoSpareReplica := s.minReplicas > 0 && s.replicas >= 0 && s.replicas <= s.minReplicas
+	if hasNoSpareReplica {
 		lines = append(lines, "lock requests fail after a failover, and while a replica is down: add a spare replica")
 	}
 	if s.pause > 0 && s.pause < timeout+time.Second {
@@ -105,6 +112,7 @@ func (s *setup) describe(timeout time.Duration) []string {
 	if s.fullCoverage {
 		lines = append(lines, "one dead shard stops the locks of all projects, unless cluster-require-full-coverage is no on every node")
 	}
+
 	return lines
 }
 
@@ -138,6 +146,7 @@ func (s *setup) loss() (lines []string) {
 		return []string{fmt.Sprintf("a lease that Redis loses is put back if the gateway that last granted or renewed it still runs, "+
 			"and reaches Redis within %v; otherwise its lock can get a second owner", s.pause)}
 	}
+
 	if s.recovery.blind {
 		lines = append(lines, "recovery can miss a failover, a restart or an eviction, because scripts can't call INFO; "+
 			"a lock whose lease is lost that way can get a second owner")

@@ -26,13 +26,13 @@ type epoch struct {
 	blind           bool  // the server doesn't show its replication id to scripts
 	now             int64 // time of the check, in microseconds on the server's clock
 
-	project  uuid.UUID // in whose slot the record is
+	project  uuid.UUID // the probe project whose slot has the record
 	received time.Time // when the gateway got this result
-	dials    uint64    // to the primary, before the check
-	argument []byte    // for guard.lua
+	dials    uint64    // number of connections that had been opened to the primary before the check
+	argument []byte    // the epoch as an argument for guard.lua
 }
 
-// unchecked matches no epoch in Redis.
+// unchecked matches no epoch in Redis. A command that carries it is rejected until the primary has been checked.
 var unchecked = &epoch{argument: []byte("0 0 0")}
 
 var causes = map[string]string{
@@ -44,23 +44,28 @@ var causes = map[string]string{
 
 func parseEpoch(reply string) (*epoch, error) {
 	first, lineage, _ := strings.Cut(reply, "\n")
-	r, e := reader{rest: first}, &epoch{lineage: lineage, received: time.Now()}
+	r := reader{rest: first}
+	e := &epoch{lineage: lineage, received: time.Now()}
+
 	e.now = r.number()
 	e.record = r.rest
 	e.id = r.number()
 	e.pausedUntil = r.number()
 	e.previous = r.number()
-	r.number() // intact until, which the lineage has too
-	r.number() // checked at
+	r.number() // skip <intact until>, which the lineage has too
+	r.number() // skip <checked at>
 	e.cause = causes[r.word()]
 	e.blind = r.word() == "unknown"
+
 	e.argument = fmt.Appendf(nil, "%d %d %d", e.id, e.pausedUntil, e.previous)
 	return e, r.err
 }
 
-// withLineage returns the epoch as the ledger needs it. What a damaged lineage doesn't vouch for is put back.
+// withLineage returns the epoch as the ledger needs it. If the lineage is damaged, the epochs that can't be read from
+// it count as lost, so their changes are put back.
 func (e *epoch) withLineage() ledger.Epoch {
-	r, intact := reader{rest: e.lineage}, map[int64]int64{}
+	r := reader{rest: e.lineage}
+	intact := map[int64]int64{}
 	for r.number(); !r.ended; {
 		if earlier, until := r.number(), r.number(); r.err == nil {
 			intact[earlier] = until
@@ -69,7 +74,8 @@ func (e *epoch) withLineage() ledger.Epoch {
 	return ledger.Epoch{ID: e.id, Intact: intact}
 }
 
-// followsLoss reports whether the epoch isn't the first of a new server.
+// followsLoss reports whether a possible loss of data has started the epoch. Only the first epoch of a new server has
+// no such cause.
 func (e *epoch) followsLoss() bool { return e.cause != "" }
 
 // foundEpoch returns the project's epoch from a reply of guard.lua.

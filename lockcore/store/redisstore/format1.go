@@ -23,7 +23,7 @@ type format1 struct {
 	done   bool
 }
 
-// indexFormat1 runs a whole search.
+// indexFormat1 finds all leases of format 1 on a primary, and adds them to the sorted sets.
 func (s *Store) indexFormat1(ctx context.Context, server *redis.Client) (err error) {
 	for search := new(format1); !search.done && err == nil; {
 		err = search.step(ctx, s, server)
@@ -31,13 +31,14 @@ func (s *Store) indexFormat1(ctx context.Context, server *redis.Client) (err err
 	return err
 }
 
-// advance continues the search for a part of the store's timeout, so that a probe has time for it. After an
-// error, the next probe tries again.
+// advance continues the search for a quarter of the store's timeout, which is short enough for a probe. After an error,
+// the next probe tries again.
 func (f *format1) advance(ctx context.Context, s *Store, server *redis.Client) {
 	if !f.mu.TryLock() {
 		return
 	}
 	defer f.mu.Unlock()
+
 	for start := time.Now(); !f.done && time.Since(start) < s.timeout/4; {
 		if err := f.step(ctx, s, server); err != nil {
 			s.warnOnce("can't search Redis for leases of format 1, so lists may lack them", "error", err)
@@ -51,18 +52,23 @@ func (f *format1) step(ctx context.Context, s *Store, server *redis.Client) erro
 	if err != nil {
 		return err
 	}
-	pipe, source := server.Pipeline(), s.script.Load().compose(format1Script)
+
+	pipe := server.Pipeline()
+	source := s.script.Load().compose(format1Script)
 	for _, key := range found {
 		if lock, ok := parseLeaseKey(key); ok {
 			pipe.Eval(ctx, source, writeKeys(lock.Project, lock.Key))
 		}
 	}
-	replies, _ := pipe.Exec(ctx) // each has its error
+
+	replies, _ := pipe.Exec(ctx) // each reply has its own error
 	for _, reply := range replies {
 		if err := reply.Err(); err != nil && !errors.Is(convertError(err), store.ErrCorrupt) {
 			return err
 		}
 	}
-	f.cursor, f.done = next, next == 0
+
+	f.cursor = next
+	f.done = next == 0
 	return nil
 }

@@ -18,11 +18,12 @@ var freeScript string
 
 // FreeAll implements store.Freer.
 func (s *Store) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, err error) {
-	// During a recovery, the leases may not be back yet.
+	// Refuse during a recovery, because the leases may not be back yet.
 	_, err = s.Decide(ctx, ratelimit.Peek(project, ratelimit.Locks), lockcore.Command{Op: lockcore.Read})
 	if errors.Is(err, store.ErrRecovering) {
 		return 0, fmt.Errorf("%w: try again in a few seconds", err)
 	}
+
 	server, err := s.serverOf(ctx, project)
 	if err != nil {
 		return 0, err
@@ -30,13 +31,15 @@ func (s *Store) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, er
 	if err := s.indexFormat1(ctx, server); err != nil {
 		return 0, err
 	}
+
 	k := writeKeys(project, "")
 	for left := int64(1); left > 0; {
 		reply, err := s.client.Eval(ctx, s.script.Load().compose(freeScript), k[:3], k[3], s.database).Int64Slice()
 		if err != nil {
 			return freed, err
 		}
-		left, freed = reply[0], freed+reply[1]
+		left = reply[0]
+		freed += reply[1]
 	}
 	return freed, nil
 }

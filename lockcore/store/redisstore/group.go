@@ -21,15 +21,17 @@ type kind struct {
 	limit, reserve int64
 	counting
 
-	locks   bool // they are lock operations, and not only counted
-	guarded bool // recovery protects them
+	hasLockOps bool // false if the calls only count requests
+	guarded    bool // recovery protects the calls, so the script checks their epoch
 }
 
 func (s *Store) kindOf(call *store.Call) kind {
-	c, locks := &call.Charge, call.Command.Op != lockcore.NoOp
+	c := &call.Charge
+	hasLockOps := call.Command.Op != lockcore.NoOp
 	return kind{
-		project: c.Project, counter: c.Counter, limit: c.Limit, reserve: c.Reserve, counting: countingOf(c), locks: locks,
-		guarded: locks && s.recovery != nil && !store.IsProbe(c.Project),
+		project: c.Project, counter: c.Counter, limit: c.Limit, reserve: c.Reserve, counting: countingOf(c),
+		hasLockOps: hasLockOps,
+		guarded:    hasLockOps && s.recovery != nil && !store.IsProbe(c.Project),
 	}
 }
 
@@ -40,27 +42,29 @@ func (s *Store) group(calls []*store.Call) (attempts []*attempt) {
 	for _, call := range calls {
 		k := s.kindOf(call)
 		a := latest[k]
-		if a == nil || !a.hasRoomFor(&call.Command) {
+		if a == nil || !a.canTake(&call.Command) {
 			a = &attempt{kind: k}
-			attempts, latest[k] = append(attempts, a), a
+			attempts = append(attempts, a)
+			latest[k] = a
 		}
 		a.calls = append(a.calls, call)
 	}
 	return attempts
 }
 
-// hasRoomFor reports whether the script can take another command. It reads all leases and lines before it writes any, so
-// each line can come only once. A list may take long, so it starts a new group.
-func (a *attempt) hasRoomFor(c *lockcore.Command) bool {
+// canTake reports whether one run of the script can take another command. The script reads all leases and lines before
+// it writes any, so no two commands may use the same line. A List may take long, so it starts a new group.
+func (a *attempt) canTake(c *lockcore.Command) bool {
 	if c.Op == lockcore.List || len(a.calls) == largestGroup {
 		return false
 	}
-	if !a.locks {
+	if !a.hasLockOps {
 		return true
 	}
 	if hasSeveralLocks(c) || hasSeveralLocks(&a.calls[0].Command) {
 		return false
 	}
+
 	base, slot := slots.Split(c.Key)
 	sharesLine := func(other *store.Call) bool {
 		if slot == 0 {
@@ -72,7 +76,8 @@ func (a *attempt) hasRoomFor(c *lockcore.Command) bool {
 	return !slices.ContainsFunc(a.calls, sharesLine)
 }
 
-// hasSeveralLocks reports whether a command has slots or a mark. It then has a run of the script to itself.
+// hasSeveralLocks reports whether a command has slots or a job's mark. Such a command doesn't share its run of the
+// script.
 func hasSeveralLocks(c *lockcore.Command) bool { return c.Slots > 0 || c.Job.Marked }
 
 // split returns an attempt for each call.

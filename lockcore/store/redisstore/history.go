@@ -17,16 +17,16 @@ import (
 )
 
 const (
-	historyPrefix = "{audit}:" // history.lua describes the keys
+	historyPrefix = "{audit}:" // start of all keys of the history, which history.lua describes
 	segmentsKey   = historyPrefix + "segments"
-	notesKey      = historyPrefix + "notes" // a hash
+	notesKey      = historyPrefix + "notes" // key of the hash with the notes
 
 	historyTimeout = 2 * time.Second
 
 	recordOverhead = 130 // bytes that Redis needs for a member of a sorted set
 	recordKeySize  = 8
-	recordsPerCall = 256 // lock requests wait while a script runs
-	mergesPerCall  = 32  // keys, for the same reason
+	recordsPerCall = 256 // records that one script adds; few, because lock requests wait while it runs
+	mergesPerCall  = 32  // keys that one script merges; few, because lock requests wait while it runs
 )
 
 var (
@@ -63,8 +63,8 @@ func newHistoryKeys(client redis.UniversalClient) historyKeys {
 	return historyKeys{client: client, evictions: &evictions{}}
 }
 
-// readHash is the first call of every operation, so it's the one that notices a failover in a cluster. By itself,
-// go-redis would take up to a minute to find the new primary.
+// readHash reads a hash. Every operation of the history starts with that, so after an error it also reloads a cluster's
+// topology. By itself, go-redis would take up to a minute to find the new primary after a failover.
 func (h historyKeys) readHash(ctx context.Context, key string) (map[string]string, error) {
 	fields, err := h.client.HGetAll(ctx, key).Result()
 	if cluster, ok := h.client.(*redis.ClusterClient); ok && err != nil {
@@ -75,6 +75,7 @@ func (h historyKeys) readHash(ctx context.Context, key string) (map[string]strin
 
 func (h historyKeys) Segments(ctx context.Context) ([]history.Segment, error) {
 	fields, err := h.readHash(ctx, segmentsKey)
+
 	segments := make([]history.Segment, 0, len(fields))
 	for name, value := range fields {
 		var numbers [3]int64
@@ -101,13 +102,15 @@ func (h historyKeys) Add(ctx context.Context, s history.Segment, records []histo
 }
 
 func (h historyKeys) Read(ctx context.Context, addresses []history.Address) ([][]byte, error) {
-	pipe, replies := h.client.Pipeline(), make([]*redis.StringSliceCmd, len(addresses))
+	pipe := h.client.Pipeline()
+	replies := make([]*redis.StringSliceCmd, len(addresses))
 	for i, a := range addresses {
 		replies[i] = pipe.ZRangeArgs(ctx, redis.ZRangeArgs{Key: historyPrefix + a.Segment, Start: a.Key, Stop: a.Key, ByScore: true})
 	}
 	if _, err := pipe.Exec(ctx); err != nil {
 		return nil, err
 	}
+
 	values := make([][]byte, len(addresses))
 	for i, reply := range replies {
 		for _, member := range reply.Val() {

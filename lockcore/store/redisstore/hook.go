@@ -7,7 +7,8 @@ import (
 	"github.com/redis/go-redis/v9"
 )
 
-// nodeHook does what depends on the node that a command really goes to, after routing and redirects.
+// nodeHook is a go-redis hook for work that depends on the node that a command really goes to, after routing and
+// redirects. It counts connections, gives attempts their watcher, and adds the confirmation.
 type nodeHook struct {
 	store *Store
 	addr  string // empty outside a cluster
@@ -49,9 +50,11 @@ func (h nodeHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Proc
 				a.watcher = w
 			}
 		}
+
 		if h.store.config.MinReplicas > 0 {
 			commands = h.store.withConfirmation(ctx, commands)
 		}
+
 		if len(commands) == 0 {
 			return nil
 		}

@@ -8,17 +8,17 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// Some services charge for each command, so a gateway without anything to protect leaves Redis alone.
+// Some services charge for each command, so a gateway that has no leases to protect sends few of them.
 const (
-	idleAfter    = 5 * time.Second  // since the last lock request
-	idleInterval = 30 * time.Second // between two checks of a primary, or pings of the subscription
+	idleAfter    = 5 * time.Second  // time after the last lock request from which a gateway can be idle
+	idleInterval = 30 * time.Second // time between an idle gateway's checks of a primary, and between its pings of the subscription
 )
 
 // activity knows when the last lock request was sent.
 type activity struct{ last atomic.Pointer[time.Time] }
 
 func (a *activity) note(attempts []*attempt) {
-	if slices.ContainsFunc(attempts, func(a *attempt) bool { return a.locks && !store.IsProbe(a.project) }) {
+	if slices.ContainsFunc(attempts, func(a *attempt) bool { return a.hasLockOps && !store.IsProbe(a.project) }) {
 		a.last.Store(new(time.Now()))
 	}
 }

@@ -9,11 +9,12 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
-// The first braces put a key on the history's server, so that one look at its memory serves all. The second ones
-// keep it from matching {audit}:*, by which operators erase the history, while it matches the documented ~{*}:*.
-const listsPrefix = "{audit}{lists}:" // lists_swap.lua describes the keys
+// The first pair of braces puts a key on the same server as the history, so that one check of that server's memory
+// covers both. The second pair keeps the key from matching {audit}:*, the pattern with which operators erase the
+// history. The key still matches ~{*}:*, the pattern of the documented Redis user.
+const listsPrefix = "{audit}{lists}:" // start of the keys that lists_swap.lua describes
 
-const fieldsPerScan = 1000 // lock requests wait meanwhile
+const fieldsPerScan = 1000 // fields that one HSCAN reads; lock requests wait while it runs
 
 var (
 	//go:embed lua/lists_swap.lua
@@ -44,6 +45,7 @@ func scanHash(ctx context.Context, client redis.UniversalClient, key string, vis
 		if err != nil {
 			return err
 		}
+
 		for i := 0; i+1 < len(page); i += 2 {
 			if !seen[page[i]] {
 				seen[page[i]] = true
@@ -60,10 +62,12 @@ func (l listKeys) Get(ctx context.Context, list string, keys []lists.Key) ([][]b
 	if len(keys) == 0 {
 		return nil, nil
 	}
+
 	fields := make([]string, len(keys))
 	for i, key := range keys {
 		fields[i] = key.String()
 	}
+
 	replies, err := l.client.HMGet(ctx, listsPrefix+list, fields...).Result()
 	values := make([][]byte, len(replies))
 	for i, reply := range replies {
@@ -79,6 +83,7 @@ func (l listKeys) Swap(ctx context.Context, list string, perGroup int, changes [
 	for _, c := range changes {
 		args = append(args, c.String(), c.Old, c.New)
 	}
+
 	numbers, err := swapRows.Run(ctx, l.client, []string{listsPrefix + list, listsPrefix + list + ":sizes"}, args...).Int64Slice()
 	outcomes := make([]lists.Outcome, len(numbers))
 	for i, number := range numbers {

@@ -14,7 +14,8 @@ func memoryOf(found info) memory {
 		return n
 	}
 
-	buffers := max(0, number("mem_not_counted_for_evict")) // of replicas and the AOF; Redis doesn't compare those with its limit
+	// These are the buffers for replicas and the append-only file. Redis doesn't count them against its limit.
+	buffers := max(0, number("mem_not_counted_for_evict"))
 	return memory{limit: number("maxmemory"), used: number("used_memory") - buffers}
 }
 

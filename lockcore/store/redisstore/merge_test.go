@@ -39,7 +39,7 @@ func TestMerge_AnyOrderOfGateways(t *testing.T) {
 			if err := client.Eval(t.Context(), restoreSource, k, 0, true, recordOf(v.Version)).Err(); err != nil {
 				t.Fatal(err)
 			}
-			l.Acknowledge(ledger.Receipt{Epoch: 1, At: v.at}, ledger.Change{Lock: lock, Version: v.Version})
+			l.Acknowledge(ledger.Origin{Epoch: 1, At: v.at}, ledger.Change{Lock: lock, Version: v.Version})
 		}
 		l.Review("", ledger.Epoch{ID: 2}, 0)
 		newest := slices.MaxFunc(versions, func(a, b written) int { return cmp.Or(cmp.Compare(a.Fence, b.Fence), cmp.Compare(a.at, b.at)) })

@@ -31,6 +31,6 @@ func (s *Store) Metrics() prometheus.Collector {
 		to <- metric.Counter("gateway_redis_recovery_conflicts_total",
 			"Leases whose lock had been granted again before they were put back. It may have had two owners.", r.Conflicts)
 		to <- metric.Gauge("gateway_redis_recovery_remembered", "Leases and releases that this gateway remembers.", r.Remembered)
-		to <- metric.Counter("gateway_redis_recovery_forgotten_total", "Leases that this gateway had no room to remember until their end.", r.Forgotten)
+		to <- metric.Counter("gateway_redis_recovery_forgotten_total", "Leases that this gateway forgot before their end, because it had too many to remember.", r.Forgotten)
 	})
 }

@@ -15,16 +15,17 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// primary implements store.Store for the projects of one primary. Each has pipelines of its own, so one
-// that is dead or frozen doesn't delay the projects of the others.
+// primary implements store.Store for the projects of one primary. Each primary has pipelines of its own, so one that is
+// dead or frozen doesn't delay the projects of the others.
 type primary struct {
 	store   *Store
-	addr    string // in a cluster; empty for the first
+	addr    string // address in a cluster; empty for Store.first
 	format1 format1
 
-	probed, lookedForShards atomic.Pointer[time.Time] // last; nil at first
+	probed, lookedForShards atomic.Pointer[time.Time] // time of the last probe, and of the last search for shards; nil before the first
 
-	// With confirmation, calls that only count have a second batcher, so that they don't wait for replicas.
+	// If replicas have to confirm lock operations, calls that only count have a second batcher, so that they don't wait
+	// for the replicas.
 	batchers []*store.Batcher
 }
 
@@ -50,10 +51,12 @@ func (s *Store) Part(project uuid.UUID) store.Store {
 	return s.at(s.addrOf(project))
 }
 
+// at returns the primary at an address, and creates it on first use.
 func (s *Store) at(addr string) *primary {
 	if addr == "" {
 		return s.first
 	}
+
 	found, ok := s.others.Load(addr)
 	if !ok {
 		created := s.newPrimary(addr)
@@ -70,6 +73,7 @@ func (s *Store) learn(ctx context.Context, calls []*store.Call) {
 	if s.cluster == nil {
 		return
 	}
+
 	if slices.ContainsFunc(calls, func(call *store.Call) bool { return call.Err == nil }) {
 		s.known.Store(true)
 	}
@@ -81,7 +85,7 @@ func (s *Store) learn(ctx context.Context, calls []*store.Call) {
 func (s *Store) all() func(yield func(*primary) bool) {
 	return func(yield func(*primary) bool) {
 		if yield(s.first) {
-			s.others.Range(func(_, other any) bool { return yield(other.(*primary)) }) //nolint:errcheck,forcetypeassert // as above
+			s.others.Range(func(_, other any) bool { return yield(other.(*primary)) }) //nolint:errcheck,forcetypeassert // the map has only primaries
 		}
 	}
 }
@@ -91,7 +95,9 @@ func (s *Store) Batches() (sum store.BatchStats) {
 	for p := range s.all() {
 		for _, batcher := range p.batchers {
 			stats := batcher.Stats()
-			sum.Batches, sum.Calls, sum.Waiting = sum.Batches+stats.Batches, sum.Calls+stats.Calls, sum.Waiting+stats.Waiting
+			sum.Batches += stats.Batches
+			sum.Calls += stats.Calls
+			sum.Waiting += stats.Waiting
 		}
 	}
 	return sum
@@ -102,6 +108,7 @@ func (s *Store) Ping(ctx context.Context) error {
 	if s.cluster == nil {
 		return s.first.Ping(ctx)
 	}
+
 	if err := s.loadTopology(ctx); err != nil {
 		return err
 	}
@@ -110,7 +117,8 @@ func (s *Store) Ping(ctx context.Context) error {
 	})
 }
 
-// loadTopology needs any one node of a cluster, so that a dead shard doesn't keep a gateway from starting.
+// loadTopology finds out which primary has which slots. Any one node of the cluster is enough for that, so a dead shard
+// doesn't keep a gateway from starting.
 func (s *Store) loadTopology(ctx context.Context) error {
 	if _, err := s.serverOf(ctx, uuid.Nil); err != nil {
 		return s.explain(err)
@@ -127,54 +135,63 @@ func (p *primary) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	if s.recovery != nil || command.Waiting != lockcore.NotWaiting {
 		s.releases.follow(s.client)
 	}
+
 	if command.Op == lockcore.NoOp && s.config.MinReplicas > 0 {
 		return p.batchers[1].Decide(ctx, charge, command)
 	}
 	return p.batchers[0].Decide(ctx, charge, command)
 }
 
-// Ping implements store.Store. It also checks the server's configuration. The pause of a recovery
-// isn't an error: holders need the gateway.
+// Ping implements store.Store. It also checks the server's configuration. The pause of a recovery isn't an error,
+// because holders still need the gateway to renew and release.
 func (p *primary) Ping(ctx context.Context) error {
 	s := p.store
 	if err := s.loadTopology(ctx); err != nil {
 		return err
 	}
+
 	for project, server := range s.probesAt(ctx, p.addr) {
 		return p.probe(ctx, project, server)
 	}
+
 	if s.others.CompareAndDelete(p.addr, p) {
 		p.stop()
 	}
-	return store.ErrGone // after a failover, or if this is the first of a cluster
+	// This primary has no slots: a failover has replaced it, or it's the Store.first of a cluster.
+	return store.ErrGone
 }
 
 func (p *primary) probe(ctx context.Context, project uuid.UUID, server *redis.Client) error {
 	if err := p.store.checkServer(ctx, server); err != nil {
 		if p.store.cluster != nil {
-			p.store.cluster.ReloadState(ctx) // as in learn
+			p.store.cluster.ReloadState(ctx) // a failover may have replaced this node
 		}
 		return err
 	}
+
 	if err := p.acquireProbe(ctx, project); err != nil {
 		return p.store.explain(err)
 	}
+
 	p.lookForShards(ctx, server)
 	p.format1.advance(ctx, p.store, server)
 	return nil
 }
 
-// acquireProbe is store.Probe with one command less: each gateway has a lock of its own, which is mostly free
-// again by the next probe.
+// acquireProbe does the job of store.Probe, but usually with one command instead of two. Each gateway probes with a
+// lock of its own, whose lease has usually ended by the next probe. Only if it hasn't does the lock have to be released
+// first.
 func (p *primary) acquireProbe(ctx context.Context, project uuid.UUID) error {
 	charge := ratelimit.Charge{Project: project, Limit: math.MaxInt32}
 	command := lockcore.Command{Op: lockcore.Release, Key: p.store.probeKey, Owner: uuid.Max, TTL: lockcore.MinTTL}
+
 	defer func() { p.probed.Store(new(time.Now())) }()
 	if last := p.probed.Load(); last != nil && time.Since(*last) <= lockcore.MinTTL+lockcore.Grace {
-		if _, err := p.Decide(ctx, charge, command); err != nil { // a full server would still extend the lease
+		if _, err := p.Decide(ctx, charge, command); err != nil { // the acquire must need a new lease: even a full server extends one
 			return err
 		}
 	}
+
 	command.Op = lockcore.Acquire
 	_, err := p.Decide(ctx, charge, command)
 	return err

@@ -28,15 +28,18 @@ func (s *Store) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 		if err != nil {
 			return err
 		}
-		pipe, counts := s.client.Pipeline(), map[uuid.UUID]*redis.IntCmd{} // this client follows a slot that is moving
+
+		pipe := s.client.Pipeline() // unlike server, this client follows a slot that is moving
+		counts := map[uuid.UUID]*redis.IntCmd{}
 		for _, key := range keys {
 			if project, ok := parseFenceKey(key); ok {
 				counts[project] = pipe.ZCount(ctx, hashTag(project)+":leases", "("+now, "+inf")
 			}
 		}
-		if _, err := pipe.Exec(ctx); err != nil && !errors.Is(convertError(err), store.ErrCorrupt) { // one project must not hide all
+		if _, err := pipe.Exec(ctx); err != nil && !errors.Is(convertError(err), store.ErrCorrupt) { // one damaged project must not hide the others
 			return err
 		}
+
 		for project, count := range counts {
 			projects[project] = count.Val()
 		}
@@ -52,14 +55,14 @@ func parseFenceKey(key string) (project uuid.UUID, ok bool) {
 
 // scan calls do for the keys of all primaries that match a pattern, one page at a time. A key may come twice.
 func (s *Store) scan(ctx context.Context, pattern string, do func(server *redis.Client, keys []string) error) error {
-	var turn sync.Mutex
+	var mu sync.Mutex // the primaries are scanned concurrently, but do isn't called concurrently
 	return s.eachPrimary(ctx, func(ctx context.Context, server *redis.Client) error {
 		for cursor := uint64(0); ; {
 			keys, next, err := server.Scan(ctx, cursor, pattern, scanSize).Result()
 			if len(keys) > 0 {
-				turn.Lock()
+				mu.Lock()
 				err = do(server, keys)
-				turn.Unlock()
+				mu.Unlock()
 			}
 			if cursor = next; err != nil || cursor == 0 {
 				return err

@@ -7,27 +7,30 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 )
 
 var _ store.Recoverer = (*Store)(nil)
 
-// mostRemembered is the number of locks in the ledger.
+// mostRemembered is the largest number of locks that the ledger remembers.
 const mostRemembered = 200_000
 
 // recovery puts leases back after Redis has lost data. Gateways don't talk to each other for this.
 //
-// An epoch is a time in which a primary has lost nothing. Each gateway has a watcher for each primary, which
-// checks it four times a second unless the gateway is idle, and before anything is decided on a new
-// connection. The first one that finds signs of a loss starts a new epoch, with a pause in which only holders
-// are served (epoch.lua). No gateway can decide with an older epoch (guard.lua). Before it uses the new one,
-// it puts back what its ledger says (restore.lua, merge.lua).
+// An epoch is a period in which a primary has lost nothing. Each gateway has a watcher for each primary. The watcher
+// checks the primary four times a second unless the gateway is idle, and before anything is decided on a new
+// connection. The first watcher that finds signs of a loss starts a new epoch, with a pause in which only holders are
+// served (epoch.lua). No gateway can decide with an older epoch (guard.lua). Before a gateway uses the new epoch, it
+// puts back what its ledger remembers (restore.lua, merge.lua).
 //
-// In a cluster, a script reads only its project's slot, where a new project looks like a flushed node. So a
-// project's first lock request takes a check too, as does its first after its slot has moved or two epochs have
-// passed. A move looks like a failover if the slot with the primary's record is the first to reach a new node, or
-// moves while a gateway starts or none runs.
+// In a cluster, a script can read only its project's slot, and there a new project looks the same as a flushed node. So
+// a project's first lock request needs a check too. The same goes for its first request after its slot has moved, or
+// after two epochs have passed.
+//
+// Moving the slot with the primary's record looks like a failover in these cases: the slot is the first to reach a new
+// node, or it moves while a gateway starts, or while no gateway runs.
 type recovery struct {
 	store  *Store
 	pause  time.Duration
@@ -38,12 +41,12 @@ type recovery struct {
 	stop    context.CancelFunc
 	running sync.WaitGroup
 
-	// The last epoch under each key, by the project of that key. After a failover in a cluster, it tells
-	// the new primary's watcher what to expect.
+	// known has the last *epoch that was read from each record, by the probe project whose slot has that record. After
+	// a failover in a cluster, it tells the new primary's watcher what to expect.
 	known sync.Map
 
 	mu       sync.Mutex
-	watchers map[string]*watcher // by address
+	watchers map[string]*watcher // the key is the primary's address
 	report   store.Recoveries
 }
 
@@ -63,16 +66,17 @@ func (r *recovery) start() {
 	})
 }
 
-// followCluster finds new primaries. A gateway without requests has to find them within the pause too, unless
-// it has nothing to put back.
+// followCluster finds new primaries, and starts their watchers. Even a gateway without requests has to find a new
+// primary before the pause of a recovery ends, unless it has nothing to put back.
 func (r *recovery) followCluster() {
 	var asked time.Time
-	for more := true; more; more = sleep(r.ctx, checkInterval) {
+	for more := true; more; more = wait.Sleep(r.ctx, checkInterval) {
 		if time.Since(asked) < idleInterval && r.store.isIdle() && !r.anyUnchecked() {
 			continue
 		}
+
 		asked = time.Now()
-		ctx, cancel := context.WithTimeout(r.ctx, 2*checkInterval) // it asks a random node, which may be frozen
+		ctx, cancel := context.WithTimeout(r.ctx, 2*checkInterval) // short, because go-redis asks a random node, which may be frozen
 		_ = r.store.cluster.ForEachMaster(ctx, func(_ context.Context, server *redis.Client) error {
 			r.watch(server.Options().Addr)
 			return nil
@@ -85,9 +89,11 @@ func (r *recovery) followCluster() {
 func (r *recovery) watch(addr string) *watcher {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+
 	if w := r.watchers[addr]; w != nil {
 		return w
 	}
+
 	w := &watcher{recovery: r, addr: addr, asked: make(chan chan error)}
 	w.ctx, w.stop = context.WithCancel(r.ctx)
 	if r.ctx.Err() == nil {
@@ -103,7 +109,8 @@ func (r *recovery) watch(addr string) *watcher {
 	return w
 }
 
-// anyUnchecked reports whether no primary is known yet, or the check of one has failed: it may have been replaced.
+// anyUnchecked reports whether no primary is known yet, or the last check of one has failed. Such a primary may have
+// been replaced.
 func (r *recovery) anyUnchecked() bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -122,8 +129,8 @@ func (r *recovery) watcherAt(addr string) *watcher {
 	return r.watchers[addr]
 }
 
-// freed remembers that an operator has ended a lease, through any gateway. So every gateway refuses
-// its owner during a pause, and no recovery undoes FreeAll.
+// freed remembers that an operator has ended a lease, through any gateway. That way every gateway refuses the lease's
+// owner during a pause, and no recovery undoes FreeAll.
 func (r *recovery) freed(database int64, lock store.LockID, fence, expires int64) {
 	if database == int64(r.store.database) {
 		r.ledger.Overhear(ledger.Change{Lock: lock, Version: ledger.Version{Fence: fence, Expires: expires}})
@@ -136,6 +143,7 @@ func (s *Store) Recoveries() store.Recoveries {
 	if r == nil {
 		return store.Recoveries{}
 	}
+
 	stats := r.ledger.Stats()
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -168,19 +176,9 @@ func (r *recovery) reportRestored(t tally) {
 }
 
 func (r *recovery) close() {
-	r.started.Do(func() {}) // it can't start any more
+	r.started.Do(func() {}) // keeps a later call of start from doing anything
 	r.mu.Lock()
 	r.stop()
 	r.mu.Unlock()
 	r.running.Wait()
-}
-
-// sleep reports whether the time has passed before ctx was done.
-func sleep(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

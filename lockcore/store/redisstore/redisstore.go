@@ -1,14 +1,14 @@
 // Package redisstore keeps locks in Redis, shared by any number of gateways.
 //
-// Each request is decided in one run of one script, so it's atomic and uses the server's
-// clock. scripts.go puts it together, and records.lua describes the records.
-// Concurrent calls share a pipeline, and those of one project share a run (group.go).
+// Each request is decided in one run of one script, so it's atomic and uses the server's clock. scripts.go puts that
+// script together, and records.lua describes the records. Concurrent calls share a pipeline, and those of one project
+// share a run (group.go).
 //
-// A command that may have reached the server is never sent again. Its error is
-// store.ErrUnknown, and the caller decides whether repeating it is safe.
+// A command that may have reached the server is never sent again. Its error is store.ErrUnknown, and the caller decides
+// whether repeating it is safe.
 //
-// Redis can lose what it has acknowledged. Two things in [Config] protect leases from that: replicas
-// confirm each lock operation (confirm.go), and the gateways put back what was lost (recovery.go).
+// Redis can lose what it has acknowledged. Two things in [Config] protect leases from that: replicas confirm each lock
+// operation (confirm.go), and the gateways put back what was lost (recovery.go).
 package redisstore
 
 import (
@@ -32,11 +32,11 @@ var _ interface {
 	store.LineKeeper
 } = (*Store)(nil)
 
-// pipelines is the number of batches in flight: while one waits for its reply, the
-// next one fills. More make the batches smaller, and that costs Redis more, with confirmation too.
+// pipelines is the number of batches in flight: while one waits for its reply, the next one fills. More pipelines would
+// make the batches smaller, which costs Redis more work, whether or not replicas confirm them.
 const pipelines = 2
 
-// poolSize has room for the pipelines of locks and of counting, a probe and a watcher.
+// poolSize is the number of connections to a node: the pipelines for locks, those for counting, a probe and a watcher.
 const poolSize = 2*pipelines + 2
 
 // Store implements store.Split.
@@ -46,43 +46,46 @@ type Store struct {
 	timeout  time.Duration
 	log      *slog.Logger
 	script   atomic.Pointer[script] // only tests change it, to set the clock
-	warned   sync.Map               // messages
+	warned   sync.Map               // the messages that warnOnce has logged
 	releases releases
 	activity activity
 	probeKey string
 	database int
 	hasSlots atomic.Bool // all keys of a command have to be in one slot
 
-	redirected atomic.Pointer[string] // a key that the node leaves to another; see redirects
+	redirected atomic.Pointer[string] // a key that the node has redirected to another node; see redirects
 
-	recovery *recovery // nil if it's off
+	recovery *recovery // nil if recovery is off
 
 	cluster *redis.ClusterClient // nil if there is only one primary
-	first   *primary             // the only one; in a cluster, used until the others are known
-	known   atomic.Bool          // the cluster has told which primary has which slots
-	others  sync.Map             // address → *primary
+	first   *primary             // the only primary; in a cluster, a stand-in until the topology is known
+	known   atomic.Bool          // the cluster's topology has been loaded
+	others  sync.Map             // the *primary at each address of a cluster
 }
 
 func open(c Config, o store.Options) (*Store, error) {
-	timeout := o.Timeout - o.Timeout/10 // a little earlier than the callers, so that they learn what happened
+	timeout := o.Timeout - o.Timeout/10 // time out a little before the callers do, so that they learn what happened
 	client, err := redisconn.Open(redisconn.Config{
 		URL: c.URL, Mode: string(c.Mode), TLS: c.TLS, Timeout: timeout, PoolSize: poolSize, Logger: o.Logger,
 	})
 	if err != nil {
 		return nil, err
 	}
+
 	s := &Store{client: client, timeout: timeout, log: o.Logger, config: c, probeKey: "ping-" + rand.Text()}
 	s.releases = releases{released: o.Released, reserved: o.Reserved, warn: s.warnOnce, isIdle: s.isIdle}
 	if c.Recovery > 0 {
 		s.recovery = newRecovery(s, c.Recovery)
 		s.releases.freed = s.recovery.freed
 	}
+
 	if only, ok := client.(*redis.Client); ok {
 		s.database = only.Options().DB
 	}
 	s.script.Store(newScript(clockScript))
 	s.cluster, _ = client.(*redis.ClusterClient)
 	s.hasSlots.Store(s.cluster != nil)
+
 	s.addHooks()
 	s.first = s.newPrimary("")
 	return s, nil

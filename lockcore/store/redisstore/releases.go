@@ -12,40 +12,44 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/internal/line"
 )
 
 const (
-	releasesChannel = "locks:released" // as in commit.lua
-	releasesSilence = 2 * time.Second  // until the server gets a ping, and then until it has to respond
-	releasesPause   = time.Second      // before connecting again
+	releasesChannel = "locks:released" // commit.lua publishes to this channel
+	releasesSilence = 2 * time.Second  // time without a message until the server gets a ping, and time limit for its reply
+	releasesPause   = time.Second      // pause before connecting again
 )
 
 const channelWarning = "the channel " + releasesChannel + " doesn't work, so clients that wait for a lock get it up to 0.25 s later, " +
 	"and a recovery can undo free-all: check the Redis user's rights"
 
-// releases tells this gateway which locks were released, by any gateway, while a request waited for
-// them. If it misses a release, waiting requests notice it within a second. With recovery, it also tells
-// which leases operators have ended. Without, it only connects when the first request waits.
+// releases tells this gateway about locks that were released, at any gateway, while a request waited for them. If it
+// misses a release, waiting requests notice that within a second.
+//
+// With recovery, it also tells the gateway which leases operators have ended. Without recovery, it doesn't connect
+// until the first request waits.
 type releases struct {
-	released   func(project uuid.UUID, key string)                           // see store.Store
-	reserved   func(project uuid.UUID, key, waiter string)                   // may be nil; see store.Options
+	released   func(project uuid.UUID, key string)                           // store.Options.Released
+	reserved   func(project uuid.UUID, key, waiter string)                   // store.Options.Reserved; may be nil
 	freed      func(database int64, lock store.LockID, fence, expires int64) // nil without recovery
 	warn       func(message string, args ...any)
 	isIdle     func() bool
 	subscribed atomic.Bool
 	start      sync.Once
-	stop       context.CancelFunc // nil before the start
+	stop       context.CancelFunc // nil until follow is called
 	reader     sync.WaitGroup
 }
 
+// follow subscribes to the channel in the background, unless it has done so before.
 func (r *releases) follow(client redis.UniversalClient) {
 	r.start.Do(func() {
 		ctx, stop := context.WithCancel(context.Background())
 		r.stop = stop
 		r.reader.Go(func() {
-			for more := true; more; more = sleep(ctx, releasesPause) {
+			for more := true; more; more = wait.Sleep(ctx, releasesPause) {
 				if refusal, ok := errors.AsType[redis.Error](r.read(ctx, client)); ok {
 					r.warn(channelWarning, "error", refusal)
 				}
@@ -54,17 +58,20 @@ func (r *releases) follow(client redis.UniversalClient) {
 	})
 }
 
-// read reads messages until the connection fails. After a failover, the one to the old server may stay
-// open for many minutes, but nothing responds to a ping.
+// read reads messages until the connection fails. It pings the server when it hears nothing, because after a failover
+// the connection to the old server may stay open for many minutes.
 func (r *releases) read(ctx context.Context, client redis.UniversalClient) error {
 	messages := client.Subscribe(ctx)
-	defer context.AfterFunc(ctx, func() { _ = messages.Close() })() // interrupts what follows
+	defer context.AfterFunc(ctx, func() { _ = messages.Close() })() // closing interrupts a call that blocks
 	defer messages.Close()                                          //nolint:errcheck // fails only if it's closed already
 	defer r.subscribed.Store(false)
+
 	if err := subscribe(ctx, messages); err != nil {
 		return err
 	}
-	heard, pinged := time.Now(), false
+
+	heard := time.Now()
+	pinged := false
 	for {
 		received, err := messages.ReceiveTimeout(ctx, releasesSilence)
 		switch {
@@ -80,14 +87,15 @@ func (r *releases) read(ctx context.Context, client redis.UniversalClient) error
 			}
 			pinged = true
 		}
+
 		if message, ok := received.(*redis.Message); ok {
 			r.deliver(message.Payload)
 		}
 	}
 }
 
-// subscribe has a short timeout of its own. Nothing can interrupt it, so a frozen server would hold up Close for the whole
-// timeout of the store.
+// subscribe subscribes to the channel, with a short timeout of its own. Nothing can interrupt the call, so a frozen
+// server would otherwise hold up Close for the whole timeout of the store.
 func subscribe(ctx context.Context, messages *redis.PubSub) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*releasesSilence)
 	defer cancel()
@@ -108,8 +116,11 @@ func (r *releases) deliver(message string) {
 		}
 		return
 	}
+
 	words := reader{rest: rest}
-	database, fence, expires := words.number(), words.number(), words.number()
+	database := words.number()
+	fence := words.number()
+	expires := words.number()
 	if lock, ok := parseLeaseKey(words.rest); ok && words.err == nil && fence > 0 && r.freed != nil {
 		r.freed(database, lock, fence, expires)
 	}
@@ -119,7 +130,7 @@ func (r *releases) deliver(message string) {
 func (s *Store) Notified() bool { return s.releases.subscribed.Load() }
 
 func (r *releases) close() {
-	r.start.Do(func() {}) // it can't start any more
+	r.start.Do(func() {}) // keeps a later call of follow from doing anything
 	if r.stop != nil {
 		r.stop()
 	}

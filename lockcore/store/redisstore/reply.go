@@ -18,8 +18,8 @@ import (
 // errStale means that the gateway has to check the primary, and can then send the command again.
 var errStale = fmt.Errorf("%w (%w): the project's primary keeps changing", store.ErrNotApplied, store.ErrIsolated)
 
-// setResults gives each call its decision or its error. batch is the error of the whole pipeline: if the
-// server rejects a new connection, the reason is only there.
+// setResults gives each call its decision or its error. batch is the error of the whole pipeline. If the server rejects
+// a new connection, only that error has the reason.
 func (a *attempt) setResults(batch error) {
 	switch replies, err := a.StringSlice(); {
 	case !a.sent:
@@ -46,15 +46,17 @@ func (a *attempt) fail(err error) {
 func (a *attempt) decision(reply string) (store.Decision, error) {
 	read := parse
 	switch {
-	case !a.locks:
+	case !a.hasLockOps:
 		read = a.parseCount
 	case a.calls[0].Command.Job.Marked:
 		read = parseJob
 	}
+
 	d, err := read(reply, a.limit)
-	if err != nil { // the rest of the reply comes from this project's records
+	if err != nil { // the script is known, so only a damaged record of this project can spoil the reply
 		return store.Decision{}, fmt.Errorf("%w: %w: invalid reply from the script: %w", store.ErrUnknown, store.ErrCorrupt, err)
 	}
+
 	if a.confirmation != nil && d.Quota.Admitted {
 		if err := a.confirmation.check(); err != nil {
 			return store.Decision{}, err
@@ -75,11 +77,11 @@ func convertError(err error) error {
 		return errStale
 	case redis.HasErrorPrefix(err, "PAUSED"):
 		return store.ErrRecovering
-	case strings.Contains(err.Error(), "CORRUPT"), strings.Contains(err.Error(), "WRONGTYPE"): // raised in records.lua
+	case strings.Contains(err.Error(), "CORRUPT"), strings.Contains(err.Error(), "WRONGTYPE"): // records.lua raises CORRUPT
 		return fmt.Errorf("%w: %w: %w", store.ErrNotApplied, store.ErrCorrupt, err)
-	case strings.Contains(err.Error(), "OOM"): // the script only lets it through for new leases
+	case strings.Contains(err.Error(), "OOM"): // the script returns this error only for a new lease
 		return fmt.Errorf("%w: %w", store.ErrFull, err)
-	case strings.Contains(err.Error(), "unauthenticated"): // without a password, Redis rejects long commands first
+	case strings.Contains(err.Error(), "unauthenticated"): // a client that lacks the password gets this error for a long command, instead of NOAUTH
 		return fmt.Errorf("%w: NOAUTH Authentication required", store.ErrNotApplied)
 	case redis.HasErrorPrefix(err, "TRYAGAIN"):
 		return fmt.Errorf("%w: %w", store.ErrSlotMigrating, err)
@@ -93,14 +95,17 @@ func parse(reply string, limit int64) (store.Decision, error) {
 	reply, page, isList := strings.Cut(reply, "\n")
 	reply, hasTurn := strings.CutPrefix(reply, "turn ")
 	r := reader{rest: reply}
+
 	var turn lockcore.Turn
 	var waiting int
 	if hasTurn {
 		turn = r.turn()
 		waiting = int(r.number())
 	}
+
 	now := time.Unix(r.number(), r.number()*1000).UTC()
-	admitted, used := r.number(), r.number()
+	admitted := r.number()
+	used := r.number()
 	verdict, err := lockcore.ParseVerdict(r.word())
 	d := store.Decision{
 		At:    now,
@@ -108,6 +113,7 @@ func parse(reply string, limit int64) (store.Decision, error) {
 		Lease: lockcore.Result{Verdict: verdict, Leases: r.number(), Waiting: waiting},
 		Turn:  turn,
 	}
+
 	switch {
 	case r.ended:
 	case verdict == lockcore.Released:
@@ -116,6 +122,7 @@ func parse(reply string, limit int64) (store.Decision, error) {
 	default:
 		r.lease(&d.Lease)
 	}
+
 	if isList && admitted == 1 {
 		d.Page, r.err = parsePage(page)
 	}
@@ -129,9 +136,10 @@ func parse(reply string, limit int64) (store.Decision, error) {
 func parseJob(reply string, limit int64) (store.Decision, error) {
 	reply, mark, hasMark := strings.Cut(reply, "\n")
 	d, err := parse(reply, limit)
-	if err != nil || !hasMark { // the quota has refused it
+	if err != nil || !hasMark { // a command that the quota has refused has no mark
 		return d, err
 	}
+
 	r := reader{rest: mark}
 	d.Mark.Verdict, err = lockcore.ParseVerdict(r.word())
 	if !r.ended {
@@ -158,7 +166,7 @@ func parsePage(text string) (*store.Page, error) {
 type reader struct {
 	rest  string
 	ended bool  // no space was left after the last word
-	err   error // the first
+	err   error // the first error
 }
 
 func (r *reader) word() (word string) {

@@ -27,15 +27,15 @@ var (
 )
 
 const (
-	restoreBatch = 1000        // changes in one round trip
-	restoreHold  = time.Second // the pause lasts at least this long after each, if more are to come
+	restoreBatch = 1000        // most changes in one round trip
+	restoreHold  = time.Second // while more batches are to come, the pause is extended to last at least this much longer
 )
 
-// Limits on the memory of the releases that are put back. They stay in Redis for two minutes.
+// These limits bound the memory that releases take in Redis once they are put back. They stay there for two minutes.
 const (
-	releaseSize        = 250     // bytes of one, without its lock key
-	releasesPercent    = 85      // share of maxmemory beyond which none are added
-	hiddenReleasesSize = 4 << 20 // bytes of all, if Redis hides its limit
+	releaseSize        = 250     // bytes of one release, without its lock key
+	releasesPercent    = 85      // share of maxmemory from which no more releases are added
+	hiddenReleasesSize = 4 << 20 // bytes of all releases, if Redis hides its limit
 )
 
 // tally counts the results of restore.lua.
@@ -75,8 +75,9 @@ func (w *watcher) restore(server *redis.Client) (err error) {
 	return nil
 }
 
-// byUrgency puts leases first, by project: without them, a lock can get a second owner. Without a release, a lock is at
-// worst taken until its lease would have ended, so those that would last longest follow.
+// byUrgency sorts leases before releases, because a missing lease can give its lock a second owner. A missing release
+// at worst keeps a lock taken until its lease would have ended. Leases are sorted by project, and releases start with
+// the one whose lease would have lasted longest.
 func byUrgency(a, b ledger.Due) int {
 	switch {
 	case a.IsRelease() && b.IsRelease():
@@ -89,24 +90,27 @@ func byUrgency(a, b ledger.Due) int {
 	return bytes.Compare(a.Lock.Project[:], b.Lock.Project[:])
 }
 
-// putBack sends changes in one round trip. Those of a slot that is moving stay due, so that the
-// watcher of its primary tries again.
+// putBack sends changes in one round trip. If a project's slot is moving, its changes stay due in the ledger, so that
+// the watcher of the slot's primary tries again.
 func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, t *tally) error {
 	ctx, cancel := context.WithTimeout(w.ctx, w.recovery.store.timeout)
 	defer cancel()
 	releasesFit := t.addReleases(ctx, server, changes)
 
-	groups, replies := map[uuid.UUID][]ledger.Due{}, map[uuid.UUID]*redis.Cmd{}
+	groups := map[uuid.UUID][]ledger.Due{}
 	for _, c := range changes {
 		groups[c.Lock.Project] = append(groups[c.Lock.Project], c)
 	}
 
 	pipe := server.Pipeline()
+	replies := map[uuid.UUID]*redis.Cmd{}
 	pipe.ScriptLoad(ctx, restoreSource)
 	for project, group := range groups {
-		locks, args := make([]string, len(group)), []any{e.id, releasesFit}
+		locks := make([]string, len(group))
+		args := []any{e.id, releasesFit}
 		for i, c := range group {
-			locks[i], args = c.Lock.Key, append(args, recordOf(c.Version))
+			locks[i] = c.Lock.Key
+			args = append(args, recordOf(c.Version))
 		}
 		replies[project] = pipe.EvalSha(ctx, restoreHash, writeKeys(project, locks...), args...)
 	}
@@ -115,14 +119,14 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 	for project, group := range groups {
 		switch reply, err := replies[project].Uint64Slice(); {
 		case err == nil:
-			w.recovery.ledger.Restored(group, e.id, int64(reply[0])) //nolint:gosec // a time
+			w.recovery.ledger.Restored(group, e.id, int64(reply[0])) //nolint:gosec // a time in microseconds fits
 			t.sent += uint64(len(group))
 			t.restored += reply[1]
 			t.conflicts += reply[2]
 			t.omitted += reply[3]
-		case redis.HasErrorPrefix(err, "NOSCRIPT"): // the pipeline's first error says why it wasn't loaded
+		case redis.HasErrorPrefix(err, "NOSCRIPT"): // the pipeline's first error says why the script wasn't loaded
 			return cmp.Or(failed, err)
-		case !isElsewhere(err) && !errors.Is(convertError(err), store.ErrCorrupt): // such a project gets no locks
+		case !isElsewhere(err) && !errors.Is(convertError(err), store.ErrCorrupt): // a damaged project can be skipped, because it gets no locks
 			return cmp.Or(replies[project].Err(), failed, err)
 		}
 	}
@@ -152,7 +156,8 @@ func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []l
 	}
 }
 
-// noteOutcome keeps the error of a restore for as long as leases are due. It logs the first of a series.
+// noteOutcome keeps the error of a restore for as long as leases still have to be put back. Of several errors in a row,
+// it logs only the first.
 func (w *watcher) noteOutcome(err error, e *epoch) {
 	if errors.Is(err, store.ErrRecovering) || errors.Is(err, store.ErrGone) || w.ctx.Err() != nil {
 		return

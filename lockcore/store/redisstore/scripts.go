@@ -36,7 +36,7 @@ var (
 // script is the script that decides requests.
 type script struct {
 	code
-	count code // replaces it for requests that are only counted
+	count code // a smaller script, for requests that are only counted
 	clock string
 }
 

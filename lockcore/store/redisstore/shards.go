@@ -11,8 +11,8 @@ import (
 )
 
 const (
-	shardSample   = 16        // projects
-	shardInterval = time.Hour // a service can add shards at any time
+	shardSample   = 16        // number of projects whose servers are compared
+	shardInterval = time.Hour // time between two searches; a service can add shards at any time
 )
 
 const shardsWarning = "this Redis has, or may have, several shards behind one address, but recovery watches only one, " +
@@ -35,8 +35,10 @@ func (s *Store) mayHaveShards(ctx context.Context, addr string, server *redis.Cl
 			break
 		}
 	}
+
 	twoSlots := pipe.Eval(ctx, "return 0", []string{onlyPrimaryKey, primaryKey(uuid.Max)})
 	_, failed := pipe.Exec(ctx)
+
 	processes := map[string]bool{}
 	for _, reply := range ids {
 		switch id, err := reply.Text(); {
@@ -47,7 +49,8 @@ func (s *Store) mayHaveShards(ctx context.Context, addr string, server *redis.Cl
 			processes[id] = true
 		}
 	}
-	if len(processes) == 0 { // then only its slots give a proxy away
+
+	if len(processes) == 0 { // without ids, the only sign of shards is that keys of two slots are refused
 		_, refused := errors.AsType[redis.Error](twoSlots.Err())
 		return s.cluster == nil && refused, nil
 	}
@@ -61,13 +64,15 @@ func (p *primary) lookForShards(ctx context.Context, server *redis.Client) {
 	if isRecent || p.store.recovery == nil {
 		return
 	}
+
 	found, err := p.store.mayHaveShards(ctx, p.addr, server)
 	if err != nil {
 		return // the next probe tries again
 	}
+
 	p.lookedForShards.Store(new(time.Now()))
 	if found {
-		p.store.hasSlots.Store(true) // some proxies don't refuse keys of several slots, but pick one's shard
+		p.store.hasSlots.Store(true) // some proxies don't refuse keys of several slots, but send them all to the shard of one
 		p.store.warnOnce(shardsWarning)
 	}
 }

@@ -50,23 +50,29 @@ func probes(yield func(uuid.UUID) bool) {
 	}
 }
 
-// probesAt yields those that a primary has, with its client. The order is the same at all gateways.
+// probesAt yields the probe projects whose slots a primary has, each with that primary's client. The order is the same
+// at all gateways.
 func (s *Store) probesAt(ctx context.Context, addr string) iter.Seq2[uuid.UUID, *redis.Client] {
 	return func(yield func(uuid.UUID, *redis.Client) bool) {
 		if only, ok := s.client.(*redis.Client); ok {
 			yield(uuid.Nil, only)
 			return
 		}
+
 		for project := range probes {
 			server, err := s.serverOf(ctx, project)
-			if err != nil || server.Options().Addr == addr && !yield(project, server) {
+			if err != nil {
+				return
+			}
+			if server.Options().Addr == addr && !yield(project, server) {
 				return
 			}
 		}
 	}
 }
 
-// isElsewhere reports whether a node has rejected a command because it doesn't have all of its slot.
+// isElsewhere reports whether a node has rejected a command because the command's slot is on another node, wholly or in
+// part.
 func isElsewhere(err error) bool {
 	return slices.ContainsFunc([]string{"MOVED", "ASK", "TRYAGAIN", "CLUSTERDOWN Hash slot"},
 		func(prefix string) bool { return redis.HasErrorPrefix(err, prefix) })

@@ -14,40 +14,47 @@ import (
 
 // trial is the result of trying each step of a recovery.
 type trial struct {
-	failure error // of a check, or of putting something back
+	failure error // error of a check, or of putting something back
 	blind   bool  // scripts can't see the replication id
-	shards  bool  // there may be several behind one address
+	shards  bool  // there may be several shards behind one address
 }
 
-// tryRecovery checks a primary, and puts back the release of a probe's lock. That needs no pause.
+// tryRecovery runs the steps of a recovery without starting a pause. It checks a primary, and puts back the release of
+// a probe's lock.
 func (s *Store) tryRecovery(ctx context.Context, server *redis.Client) trial {
 	addr := ""
 	if s.cluster != nil {
 		addr = server.Options().Addr
 	}
+
 	w := s.recovery.watch(addr)
 	if err := w.ask(ctx); err != nil {
 		return trial{failure: fmt.Errorf("checking for lost data: %w", err)}
 	}
+
 	e := w.latest.Load()
 	release := ledger.Change{Lock: store.LockID{Project: e.project, Key: "trial"}, Version: ledger.Version{Fence: 1}}
-	loaded := server.ScriptLoad(ctx, restoreSource).Err() // putBack gets by without it while the script is cached
+	loaded := server.ScriptLoad(ctx, restoreSource).Err() // putBack wouldn't report this error while the script is cached
 	if err := cmp.Or(loaded, w.putBack(server, e, []ledger.Due{{Change: release}}, &tally{})); err != nil {
 		return trial{failure: fmt.Errorf("putting a lease back: %w", err)}
 	}
+
 	shards, err := s.mayHaveShards(ctx, addr, server)
 	return trial{failure: err, blind: e.blind, shards: shards}
 }
 
-// tryChannel publishes a message from a script, as a release does, and waits for it. Gateways ignore it.
+// tryChannel publishes a message from a script, as a release does, and waits for it to arrive. Gateways ignore that
+// message.
 func (s *Store) tryChannel(ctx context.Context) error {
 	messages := s.client.Subscribe(ctx, releasesChannel)
 	defer messages.Close() //nolint:errcheck // fails only if it's closed already
+
 	ctx, cancel := context.WithTimeout(ctx, s.timeout)
 	defer cancel()
-	if _, err := messages.Receive(ctx); err != nil { // the confirmation
+	if _, err := messages.Receive(ctx); err != nil { // the first message confirms the subscription
 		return err
 	}
+
 	const publish = `return redis.call('PUBLISH', ARGV[1], 'trial')`
 	if err := s.client.Eval(ctx, publish, []string{primaryKey(uuid.Nil)}, releasesChannel).Err(); err != nil {
 		return err

@@ -16,8 +16,8 @@ const (
 	usagePrefix = "{audit}{usage}:"
 	periodsKey  = usagePrefix + "periods"
 
-	entriesPerCall = 60  // the script adds no more at once
-	callersPerRead = 100 // projects; each may have 15 KiB of callers
+	entriesPerCall = 60  // most entries that the script adds in one run
+	callersPerRead = 100 // most projects whose callers are read at once; each may have 15 KiB of them
 )
 
 var (
@@ -44,6 +44,7 @@ func (u usageKeys) Add(ctx context.Context, b usage.Batch) (int64, error) {
 	for _, p := range b.Periods() {
 		keys = append(keys, sumsKey(p))
 	}
+
 	args := []any{b.Writer, b.After, int64(usage.WriterAge.Seconds()), usage.OpenCallers}
 	for _, e := range b.Entries[:min(len(b.Entries), entriesPerCall)] {
 		args = append(args, e.Project.String(), usage.FormatNumbers(e.Fields()), usage.FormatCallers(e.Callers))
@@ -65,6 +66,7 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 	if s.Projects != nil {
 		return u.readProjects(ctx, s, visit)
 	}
+
 	for _, p := range s.Periods {
 		var projects []uuid.UUID
 		err := scanHash(ctx, u.client, sumsKey(p), func(project, numbers string) {
@@ -79,6 +81,7 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 		if err != nil {
 			return err
 		}
+
 		for part := range slices.Chunk(projects, callersPerRead) {
 			if err := u.readProjects(ctx, usage.Selection{Periods: []usage.Period{p}, Projects: part, Callers: true}, visit); err != nil {
 				return err
@@ -88,15 +91,18 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 	return nil
 }
 
-// readProjects needs one round trip for all periods. It reads callers first, so they never exceed the sums.
+// readProjects reads the selected projects, in one round trip for all periods. It reads the callers before the sums, so
+// that the callers' counts never exceed the sums.
 func (u usageKeys) readProjects(ctx context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
 	if len(s.Projects) == 0 {
 		return nil
 	}
+
 	projects := make([]string, len(s.Projects))
 	for i, id := range s.Projects {
 		projects[i] = id.String()
 	}
+
 	pipe := u.client.Pipeline()
 	sums := make([]*redis.SliceCmd, len(s.Periods))
 	callers := make([]*redis.SliceCmd, len(s.Periods))
@@ -109,6 +115,7 @@ func (u usageKeys) readProjects(ctx context.Context, s usage.Selection, visit fu
 	if _, err := pipe.Exec(ctx); err != nil {
 		return err
 	}
+
 	for i, p := range s.Periods {
 		for j, project := range projects {
 			e, ok := usage.ParseEntry(project, textAt(sums[i], j))

@@ -11,16 +11,18 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
 const (
 	checkInterval = 250 * time.Millisecond
-	topologyPause = 25 * time.Millisecond // for go-redis to learn about a primary that a redirect has named
-	mostRedirects = 8                     // in one check; a node with more of them has lost its slots
+	topologyPause = 25 * time.Millisecond // time for go-redis to learn about a primary that a redirect has named
+	mostRedirects = 8                     // most redirects in one check; a node that sends so many has lost its slots
 
-	// Releases that were put back stay in Redis for twice as long; see LATEST_RESTORE in write.lua. A gateway that
-	// comes later with its leases starts another epoch, so that the others put their releases back again.
+	// lateAfter is the age of an epoch from which it's too late to put leases back in it. Releases that were put back
+	// stay in Redis for only twice as long; see LATEST_RESTORE in write.lua. So a gateway that is late starts another
+	// epoch, which makes the other gateways put their releases back again.
 	lateAfter = time.Minute
 )
 
@@ -31,18 +33,19 @@ type watcher struct {
 	ctx      context.Context
 	stop     context.CancelFunc
 	asked    chan chan error // requests for a check
-	writes   uint64          // of the ledger at the last check
+	writes   uint64          // the ledger's count of writes at the last check
 	missed   int64           // an epoch that the gateway has noticed too late, or 0
 
-	dials     atomic.Uint64
+	dials     atomic.Uint64 // number of connections that were opened to the primary
 	latest    atomic.Pointer[epoch]
-	trusted   atomic.Pointer[epoch] // the latest, once everything is back; nil after a failed check
+	trusted   atomic.Pointer[epoch] // the latest epoch, once everything is put back; nil after a failed check
 	restoring atomic.Bool
-	failure   atomic.Pointer[string] // why leases can't be put back; nil if none are due
+	failure   atomic.Pointer[string] // why leases can't be put back; nil if they can, or if none are due
 }
 
-// trustedEpoch returns the epoch to decide with. Each new connection calls for a new check, and so
-// does an overdue one: another gateway may have prolonged the pause.
+// trustedEpoch returns the epoch to decide with, or unchecked if the primary needs a check first. It needs one after
+// each new connection. It also needs one if the last check is overdue, because another gateway may have extended the
+// pause.
 func (w *watcher) trustedEpoch() *epoch {
 	if e := w.trusted.Load(); e != nil && e.dials == w.dials.Load() && time.Since(e.received) < 3*checkInterval {
 		return e
@@ -55,6 +58,7 @@ func (w *watcher) run() {
 	defer w.stop()
 	ticker := time.NewTicker(checkInterval)
 	defer ticker.Stop()
+
 	for err := w.check(); !errors.Is(err, store.ErrGone); {
 		select {
 		case <-w.ctx.Done():
@@ -70,24 +74,27 @@ func (w *watcher) run() {
 	}
 }
 
-// canRest reports whether a check can be left out. A lock request gets one first anyway. An idle gateway still checks
-// now and then, and after a new connection, so that the pause after a restart is over when the next request comes.
+// canRest reports whether a regular check can be skipped because the gateway is idle. That's safe, because the next
+// lock request triggers a check. An idle gateway still checks now and then, and after a new connection, so that the
+// pause after a restart is over when the next request comes.
 func (w *watcher) canRest() bool {
 	e := w.trusted.Load()
 	isRecent := e != nil && e.dials == w.dials.Load() && time.Since(e.received) < idleInterval
 	return isRecent && w.recovery.store.isIdle()
 }
 
-// checkNow waits for a check that starts after the call. Its error is store.ErrGone, or one for a caller of Decide.
+// checkNow waits for a check that starts after this call. It returns nil, store.ErrGone, or an error that Decide can
+// return to its caller.
 func (w *watcher) checkNow(ctx context.Context) error {
-	if w.restoring.Load() { // that may take longer than a batch should wait
+	if w.restoring.Load() { // putting leases back may take longer than a batch should wait
 		return store.ErrRecovering
 	}
+
 	switch err := w.ask(ctx); {
 	case err == nil:
 		return nil
 	case errors.Is(err, store.ErrGone):
-		sleep(ctx, topologyPause)
+		wait.Sleep(ctx, topologyPause)
 		return err
 	case w.restoring.Load():
 		return store.ErrRecovering
@@ -96,11 +103,12 @@ func (w *watcher) checkNow(ctx context.Context) error {
 	}
 }
 
+// ask makes run check the primary, and waits for the result.
 func (w *watcher) ask(ctx context.Context) error {
 	for asked, result := w.asked, make(chan error, 1); ; {
 		select {
 		case asked <- result:
-			asked = nil
+			asked = nil // the request is sent, so only wait from now on
 		case err := <-result:
 			return err
 		case <-w.ctx.Done():
@@ -111,10 +119,11 @@ func (w *watcher) ask(ctx context.Context) error {
 	}
 }
 
+// check reads the primary's epoch, and puts back what is due. Only then does it trust that epoch.
 func (w *watcher) check() error {
 	server, err := w.readEpoch(0)
 	if err == nil && w.missed == w.latest.Load().id {
-		server, err = w.readEpoch(0)
+		server, err = w.readEpoch(0) // the gateway is late for this epoch, so this call starts another
 	}
 	if err == nil {
 		err = w.restore(server)
@@ -123,9 +132,12 @@ func (w *watcher) check() error {
 		w.trusted.Store(nil)
 		return err
 	}
-	e, r := w.latest.Load(), w.recovery
+
+	e := w.latest.Load()
+	r := w.recovery
 	w.trusted.Store(e)
 	r.ledger.Sweep(e.now)
+
 	if e.blind {
 		r.store.warnOnce("scripts can't read master_replid from INFO, so recovery can miss a failover, a restart or an eviction: " +
 			"check the Redis user's rights, or use a server that allows INFO in scripts")
@@ -136,12 +148,14 @@ func (w *watcher) check() error {
 	return nil
 }
 
-// readEpoch updates w.latest, and makes the pause last for at least hold. In a cluster, the primary's record
-// is in the first of its slots that isn't on the way to another node.
+// readEpoch updates w.latest, and returns the primary's client. It extends the pause so that at least hold is left of
+// it. In a cluster, the primary's record is in the first of its slots that isn't moving to another node.
 func (w *watcher) readEpoch(hold time.Duration) (*redis.Client, error) {
-	s, redirects := w.recovery.store, 0
+	s := w.recovery.store
 	ctx, cancel := context.WithTimeout(w.ctx, s.timeout)
 	defer cancel()
+
+	redirects := 0
 	for project, server := range s.probesAt(ctx, w.addr) {
 		if err := w.readEpochAt(ctx, server, project, hold); s.cluster == nil || !isElsewhere(err) {
 			return server, err
@@ -154,18 +168,23 @@ func (w *watcher) readEpoch(hold time.Duration) (*redis.Client, error) {
 }
 
 func (w *watcher) readEpochAt(ctx context.Context, server *redis.Client, project uuid.UUID, hold time.Duration) error {
-	r, known := w.recovery, w.knownAt(project)
+	r := w.recovery
+	known := w.knownAt(project)
+
 	// The record's time is only updated after changes, so that an idle gateway writes nothing.
-	dials, writes := w.dials.Load(), r.ledger.Stats().Writes
+	dials := w.dials.Load()
+	writes := r.ledger.Stats().Writes
 	reply, err := epochScript.Run(ctx, server, epochKeys(project),
 		known.record, known.project != project, r.pause.Microseconds(), hold.Microseconds(), writes != w.writes, w.missed).Text()
 	if err != nil {
 		return err
 	}
+
 	e, err := parseEpoch(reply)
 	if err != nil {
 		return err
 	}
+
 	e.project = project
 	e.dials = dials
 	w.writes = writes
@@ -178,6 +197,7 @@ func (w *watcher) knownAt(project uuid.UUID) *epoch {
 	if last := w.latest.Load(); last != nil && last.project != project {
 		return last
 	}
+
 	found, _ := w.recovery.known.Load(project)
 	if known, ok := found.(*epoch); ok {
 		return known
@@ -185,7 +205,7 @@ func (w *watcher) knownAt(project uuid.UUID) *epoch {
 	return &epoch{project: project}
 }
 
-// adopt makes e the latest epoch. If it follows a loss, adopt marks what has to be put back.
+// adopt makes e the latest epoch. If e is new and follows a loss, the ledger works out what has to be put back.
 func (w *watcher) adopt(e, known *epoch) {
 	r := w.recovery
 	w.latest.Store(e)
@@ -194,12 +214,17 @@ func (w *watcher) adopt(e, known *epoch) {
 	if e.id == known.id || !e.followsLoss() {
 		return
 	}
+
 	w.trusted.Store(nil)
 	w.missed = 0
-	if anyLease := r.ledger.Review(w.addr, e.withLineage(), e.now); anyLease && e.now-e.id > lateAfter.Microseconds() {
+	anyLease := r.ledger.Review(w.addr, e.withLineage(), e.now)
+	isLate := e.now-e.id > lateAfter.Microseconds()
+	if anyLease && isLate {
 		w.missed = e.id
 	}
-	if left := time.Duration(e.pausedUntil-e.now) * time.Microsecond; known.id != 0 || left > 0 { // not long before this gateway started
+
+	// Don't report a loss whose pause was over before this gateway's first check.
+	if left := time.Duration(e.pausedUntil-e.now) * time.Microsecond; known.id != 0 || left > 0 {
 		r.reportLoss(e)
 		w.log().Warn("Redis may have lost data: no locks are granted while the gateways put leases back",
 			"cause", e.cause, "pause_left", max(0, left).Round(time.Millisecond).String())

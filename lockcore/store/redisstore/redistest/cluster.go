@@ -20,7 +20,7 @@ const slots = 16384
 type Cluster struct {
 	Nodes    []*Server
 	Replicas []*Server
-	Proxies  []*Proxy // in front of the nodes; only from StartClusterBehindProxies
+	Proxies  []*Proxy // a proxy in front of each node; nil unless StartClusterBehindProxies made the cluster
 }
 
 // StartCluster starts a cluster and waits until it's ready. args are more redis-server
@@ -62,18 +62,21 @@ func startNode(t testing.TB, addr string, args ...string) *Server {
 	return s
 }
 
+// bus returns the cluster bus port of the node at an address.
 func bus(addr string) string {
-	_, port, _ := net.SplitHostPort(addr) // made by FreeAddr
+	_, port, _ := net.SplitHostPort(addr) // an address from FreeAddr is valid
 	n, _ := strconv.Atoi(port)
 	return strconv.Itoa(n + busOffset)
 }
 
+// form divides the slots among the nodes, and joins them into a cluster.
 func (c *Cluster) form(t testing.TB) {
 	t.Helper()
 	ctx := context.Background()
 	for i, node := range c.Nodes {
 		client := node.Client(t)
-		first, last := i*slots/len(c.Nodes), (i+1)*slots/len(c.Nodes)-1
+		first := i * slots / len(c.Nodes)
+		last := (i+1)*slots/len(c.Nodes) - 1
 		err := errors.Join(
 			client.ClusterAddSlotsRange(ctx, first, last).Err(),
 			client.Do(ctx, "cluster", "set-config-epoch", i+1).Err())
@@ -84,6 +87,7 @@ func (c *Cluster) form(t testing.TB) {
 			t.Fatal(err)
 		}
 	}
+
 	c.WaitUntilItServes(t)
 }
 
@@ -103,11 +107,13 @@ func (c *Cluster) WaitUntilItServes(t testing.TB) {
 			if err = errors.Join(err, more); err != nil {
 				return err
 			}
-			all, replicas := len(c.Nodes)+len(c.Replicas), len(c.Replicas)
-			if strings.Contains(info, "cluster_state:ok\r") &&
-				strings.Contains(info, fmt.Sprintf("cluster_slots_ok:%d\r", slots)) &&
-				strings.Count(nodes, " connected") == all && strings.Count(nodes, "slave ") == replicas &&
-				!strings.Contains(nodes, "fail") && !strings.Contains(nodes, "handshake") {
+
+			replicas := len(c.Replicas)
+			all := len(c.Nodes) + replicas
+			isUp := strings.Contains(info, "cluster_state:ok\r") && strings.Contains(info, fmt.Sprintf("cluster_slots_ok:%d\r", slots))
+			knowsAll := strings.Count(nodes, " connected") == all && strings.Count(nodes, "slave ") == replicas
+			isSettled := !strings.Contains(nodes, "fail") && !strings.Contains(nodes, "handshake")
+			if isUp && knowsAll && isSettled {
 				return nil
 			}
 			return fmt.Errorf("%s %s", info, nodes)
@@ -123,6 +129,7 @@ func (c *Cluster) AddReplica(t testing.TB, primary *Server, args ...string) *Ser
 	if err := meet(context.Background(), replica.Client(t), primary); err != nil {
 		t.Fatal(err)
 	}
+
 	replica.until(t, "knows "+primary.Addr, func(ctx context.Context, client *redis.Client) error {
 		return client.ClusterReplicate(ctx, id).Err()
 	})
@@ -133,6 +140,7 @@ func (c *Cluster) AddReplica(t testing.TB, primary *Server, args ...string) *Ser
 		}
 		return err
 	})
+
 	c.Replicas = append(c.Replicas, replica)
 	c.WaitUntilItServes(t)
 	return replica
@@ -179,11 +187,13 @@ func (c *Cluster) BeginMove(t testing.TB, slot int, from, to *Server) *Move {
 // Some moves up to n keys and returns how many it moved.
 func (m *Move) Some(t testing.TB, n int) int {
 	t.Helper()
-	ctx, client := context.Background(), m.from.Client(t)
+	ctx := context.Background()
+	client := m.from.Client(t)
 	keys, err := client.ClusterGetKeysInSlot(ctx, m.slot, n).Result()
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for _, key := range keys {
 		host, port := m.to.hostPort()
 		if err := client.Migrate(ctx, host, port, key, 0, 30*time.Second).Err(); err != nil {
@@ -196,7 +206,7 @@ func (m *Move) Some(t testing.TB, n int) int {
 // End moves the remaining keys and assigns the slot to the new primary.
 func (m *Move) End(t testing.TB) {
 	t.Helper()
-	for left := 1; left > 0; { // new keys are created at the other primary
+	for left := 1; left > 0; { // this ends, because new keys are created at the other primary
 		left = m.Some(t, 100)
 	}
 	for _, node := range append([]*Server{m.to, m.from}, m.cluster.Nodes...) {

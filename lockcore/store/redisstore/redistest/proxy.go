@@ -52,7 +52,8 @@ func (p *Proxy) Stop() {
 	for _, conn := range p.conns {
 		_ = conn.Close()
 	}
-	p.listener, p.conns = nil, nil
+	p.listener = nil
+	p.conns = nil
 }
 
 // Resume accepts connections again after Stop.
@@ -62,21 +63,22 @@ func (p *Proxy) Resume(t testing.TB) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.listener = listener
 	go p.accept(listener)
 }
 
-// MoveTo leads new connections to another server. Those that are open fall silent, as when an address moves
-// to another machine.
+// MoveTo leads new connections to another server. Open connections stop responding, as they do when an address moves to
+// another machine.
 func (p *Proxy) MoveTo(upstream string) { p.upstream.Store(&upstream) }
 
 // CutReply drops the next reply that contains word and closes its connection. Other
 // connections are not affected.
 func (p *Proxy) CutReply(word string) { p.set(nil, &fault{word: []byte(word)}) }
 
-// CutRequest does the same with the next request that contains word.
+// CutRequest drops the next request that contains word, and closes its connection.
 func (p *Proxy) CutRequest(word string) { p.set(&fault{word: []byte(word)}, nil) }
 
 // DelayReply delays the next reply that contains word.
@@ -93,22 +95,25 @@ func (p *Proxy) accept(listener net.Listener) {
 	for {
 		client, err := listener.Accept()
 		if err != nil {
-			return // stopped
+			return // the proxy was stopped
 		}
+
 		upstream := p.upstream.Load()
 		server, err := (&net.Dialer{}).DialContext(context.Background(), "tcp", *upstream)
 		if err != nil {
 			_ = client.Close()
 			continue
 		}
+
 		p.mu.Lock()
 		if p.listener == listener {
 			p.conns = append(p.conns, client, server)
-		} else { // stopped in the meantime
+		} else { // the proxy was stopped in the meantime
 			_ = client.Close()
 			_ = server.Close()
 		}
 		p.mu.Unlock()
+
 		hasMoved := func() bool { return p.upstream.Load() != upstream }
 		go forward(server, client, &p.requests, hasMoved)
 		go forward(client, server, &p.replies, hasMoved)
@@ -119,16 +124,18 @@ func (p *Proxy) accept(listener net.Listener) {
 func forward(to, from net.Conn, next *atomic.Pointer[fault], hasMoved func() bool) {
 	defer to.Close()   //nolint:errcheck // may be closed already
 	defer from.Close() //nolint:errcheck // may be closed already
+
 	buffer := make([]byte, 64<<10)
 	for {
 		n, err := from.Read(buffer)
 		if hasMoved() {
-			_, _ = io.Copy(io.Discard, to) // until that side gives up, or the proxy stops
+			_, _ = io.Copy(io.Discard, to) // discard data until that side closes the connection, or the proxy stops
 			return
 		}
 		if err != nil {
 			return
 		}
+
 		if f := next.Load(); f != nil && bytes.Contains(buffer[:n], f.word) && next.CompareAndSwap(f, nil) {
 			if f.delay == 0 {
 				return

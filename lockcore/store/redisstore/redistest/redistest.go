@@ -55,9 +55,8 @@ func newServer(t testing.TB, addr string, args ...string) *Server {
 	return s
 }
 
-// A cluster node also listens on its port + busOffset. Both ports are below the range
-// that the system uses for outgoing connections: one of those could take the port of a
-// server while it's down.
+// A cluster node also listens on its port + busOffset. Both ports are below the range that the system uses for outgoing
+// connections. Otherwise such a connection could take the port of a server while it's down.
 const (
 	firstPort = 10_000
 	busOffset = 10_000
@@ -94,7 +93,7 @@ func free(port int) bool {
 func (s *Server) URL() string { return "redis://" + s.Addr }
 
 func (s *Server) hostPort() (host, port string) {
-	host, port, _ = net.SplitHostPort(s.Addr) // made by FreeAddr
+	host, port, _ = net.SplitHostPort(s.Addr) // an address from FreeAddr is valid
 	return host, port
 }
 
@@ -155,16 +154,19 @@ func (s *Server) RestartEmpty(t testing.TB) {
 func (s *Server) Launch(t testing.TB, args ...string) {
 	t.Helper()
 	s.Kill()
+
 	args = slices.Concat(s.args, args)
 	s.cmd = exec.CommandContext(context.Background(), "redis-server", args...) //nolint:gosec // our own arguments
 	if err := s.cmd.Start(); err != nil {
 		t.Fatalf("cannot start redis-server, run `make setup`: %v", err)
 	}
+
 	s.exited = make(chan struct{})
 	go func(cmd *exec.Cmd, exited chan<- struct{}) {
 		_ = cmd.Wait()
 		close(exited)
 	}(s.cmd, s.exited)
+
 	// Another process may have taken the port, so check who responds.
 	ours := fmt.Sprintf("process_id:%d\r", s.cmd.Process.Pid)
 	s.until(t, "responds", func(ctx context.Context, client *redis.Client) error {
@@ -184,12 +186,14 @@ func (s *Server) until(t testing.TB, what string, reached func(context.Context, 
 	t.Helper()
 	client := s.client()
 	defer client.Close() //nolint:errcheck // only used for reading
+
 	var err error
 	defer func() {
 		if err != nil {
 			t.Logf("redis-server on %s: %v", s.Addr, err)
 		}
 	}()
+
 	testkit.Eventually(t, "redis-server on "+s.Addr+" "+what, func() bool {
 		select {
 		case <-s.exited:

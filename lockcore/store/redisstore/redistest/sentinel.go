@@ -27,6 +27,7 @@ func StartSentinels(t testing.TB) *Sentinels {
 	s := &Sentinels{Primary: Start(t, "--repl-diskless-sync-delay", "0")}
 	host, port := s.Primary.hostPort()
 	s.Replica = Start(t, "--repl-diskless-sync-delay", "0", "--replicaof", host+" "+port)
+
 	addrs := []string{FreeAddr(t), FreeAddr(t), FreeAddr(t)}
 	for i, addr := range addrs {
 		watch := newServer(t, addr)
@@ -38,6 +39,7 @@ func StartSentinels(t testing.TB) *Sentinels {
 		watch.Restart(t)
 		s.Watch = append(s.Watch, watch)
 	}
+
 	for _, watch := range s.Watch {
 		watch.until(t, "can fail over", canFailOver)
 	}
@@ -55,6 +57,7 @@ func (s *Sentinels) config(addrs []string, self int) string {
 		"sentinel failover-timeout " + masterName + " 5000",
 		"sentinel known-replica " + masterName + " " + address(s.Replica.Addr),
 	}
+
 	for i, addr := range addrs {
 		if i != self {
 			lines = append(lines, "sentinel known-sentinel "+masterName+" "+address(addr)+" "+id(i))
@@ -67,6 +70,7 @@ func canFailOver(ctx context.Context, client *redis.Client) error {
 	if err := client.Do(ctx, "sentinel", "ckquorum", masterName).Err(); err != nil {
 		return err
 	}
+
 	replies, err := client.Do(ctx, "sentinel", "replicas", masterName).Slice()
 	if err != nil {
 		return err

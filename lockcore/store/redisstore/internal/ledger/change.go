@@ -12,7 +12,7 @@ type Version struct {
 	Owner             uuid.UUID // uuid.Nil for a release
 	Holder            string
 	Fence             int64
-	Expires, Acquired int64 // milliseconds; for a release, Expires is when the lease would have expired
+	Expires, Acquired int64 // times in milliseconds; for a release, Expires is when the lease would have expired
 }
 
 // IsRelease reports whether the version leaves the lock free.
@@ -40,15 +40,15 @@ func Release(lock store.LockID, ended *lockcore.Result) Change {
 type entry struct {
 	Version
 	earlier int64 // latest expiry of the lock's other versions, which another gateway may remember
-	epoch   int64 // in which the primary last had the version; lost if it may not have it any more
-	at      int64 // when the primary got it, in microseconds; 0 if that was before the epoch
+	epoch   int64 // epoch in which the primary last had this version; the constant lost if it may not have it any more
+	at      int64 // when the primary got this version, in microseconds; 0 if that was before the epoch
 }
 
-// lost is no real epoch.
+// lost is the epoch of a version that the primary may have lost. No real epoch has this id.
 const lost = 0
 
-// follows reports whether e came after old: replies don't arrive in order. It differs from merge.lua
-// in that a renewal can shorten a lease.
+// follows reports whether e is a later version than old. That has to be checked, because replies don't arrive in order.
+// Unlike merge.lua, it allows for a renewal that has shortened a lease.
 func (e *entry) follows(old *entry) bool {
 	switch {
 	case e.Fence > old.Fence:
@@ -73,7 +73,9 @@ func (e *entry) toPutBack(now int64) (v Version, needed bool) {
 	case e.epoch == lost && e.isLease(now):
 		return e.Version, true
 	}
-	// Only the earlier leases have certainly ended: this one may have been renewed at another gateway.
+
+	// Put back only the release of the earlier leases, which have certainly ended. This lease may have been renewed at
+	// another gateway.
 	return Version{Fence: e.Fence - 1, Expires: e.earlier}, !hasEnded(e.earlier, now)
 }
 

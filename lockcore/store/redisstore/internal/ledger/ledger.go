@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	evictionSample = 16
-	sweepInterval  = 10_000_000 // microseconds
+	evictionSample = 16         // number of entries from which evict picks one
+	sweepInterval  = 10_000_000 // time between two sweeps, in microseconds
 )
 
 // Ledger has the last version of each lock that a gateway has acknowledged, until the lease would end. It's
@@ -27,13 +27,13 @@ type Ledger struct {
 
 	mu        sync.Mutex
 	entries   map[store.LockID]*entry
-	holders   [4096]string // recent names, by their hash
+	holders   [4096]string // recent names of holders, by their hash; see share
 	writes    uint64
 	forgotten uint64
 	sweptAt   int64
 
-	reviews Ticket                  // so far
-	latest  map[string]review       // by primary
+	reviews Ticket                  // number of reviews so far
+	latest  map[string]review       // the last review of each primary
 	due     map[store.LockID]Ticket // the review after which each lock has to be put back
 }
 
@@ -56,23 +56,26 @@ func (l *Ledger) Ticket() Ticket {
 	return l.reviews
 }
 
-// Receipt says when a primary ran a command.
-type Receipt struct {
-	Ticket Ticket // from before the command was sent
-	Epoch  int64  // in which it ran
-	At     int64  // microseconds on the primary's clock
+// Origin says when a primary ran a command.
+type Origin struct {
+	Ticket Ticket // ticket that was taken before the command was sent
+	Epoch  int64  // epoch in which the command ran
+	At     int64  // time in microseconds on the primary's clock
 }
 
-// Acknowledge remembers the changes that one command has made. It reports false, and remembers none, if
-// the reply came after the review that should have put them back. Then the client must not hear of them.
-func (l *Ledger) Acknowledge(r Receipt, changes ...Change) bool {
-	l.mu.Lock() // once, so that a change either is late, or is there for the next review
+// Acknowledge remembers the changes that one command has made. If the reply came after the review that should have put
+// them back, it remembers none and reports false. The client must then not be told of these changes.
+func (l *Ledger) Acknowledge(r Origin, changes ...Change) bool {
+	// Hold the mutex for both steps, so that a change is either refused as late, or seen by the next review.
+	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	for i := range changes {
 		if l.isLate(changes[i].Lock.Project, r) {
 			return false
 		}
 	}
+
 	for _, c := range changes {
 		l.add(c.Lock, entry{Version: c.Version, epoch: r.Epoch, at: r.At})
 	}
@@ -86,7 +89,8 @@ func (l *Ledger) Overhear(release Change) {
 	l.add(release.Lock, entry{Version: release.Version})
 }
 
-// add copies strings, which are parts of a request or a reply.
+// add remembers a version of a lock, unless it already has a later one. It copies the strings, because they are parts
+// of a request or a reply.
 func (l *Ledger) add(lock store.LockID, e entry) {
 	l.writes++
 	old := l.entries[lock]
@@ -98,17 +102,19 @@ func (l *Ledger) add(lock store.LockID, e entry) {
 		lock.Key = strings.Clone(lock.Key)
 		l.entries[lock] = old
 	}
+
 	if !e.follows(old) {
 		old.earlier = max(old.earlier, e.Expires)
 		return
 	}
+
 	e.earlier = max(old.earlier, old.Expires)
 	e.Holder = l.share(e.Holder)
 	*old = e
 }
 
-// share returns a copy of a holder's name. The leases of one holder mostly get the same copy. Package unique
-// would always find it, but costs more than it saves if each lease has a different holder.
+// share returns a copy of a holder's name. The leases of one holder usually get the same copy. Package unique would
+// guarantee that, but it costs more than it saves if each lease has a different holder.
 func (l *Ledger) share(holder string) string {
 	recent := &l.holders[maphash.String(l.seed, holder)%uint64(len(l.holders))]
 	if *recent != holder {
@@ -117,8 +123,9 @@ func (l *Ledger) share(holder string) string {
 	return *recent
 }
 
-// evict drops one of a few random entries. Without a release, a lock is at worst taken for too long, so
-// releases go first. Among leases, the oldest has most likely been renewed or released at another gateway.
+// evict drops one of a few random entries. It prefers a release or a lease that has ended, because forgetting a release
+// at worst keeps a lock taken for too long. Otherwise it drops the oldest lease, which has most likely been renewed or
+// released at another gateway.
 func (l *Ledger) evict(now int64) {
 	sample := make([]store.LockID, 0, evictionSample)
 	for lock, e := range l.entries {
@@ -130,11 +137,12 @@ func (l *Ledger) evict(now int64) {
 			break
 		}
 	}
+
 	delete(l.entries, slices.MinFunc(sample, func(a, b store.LockID) int { return cmp.Compare(l.entries[a].at, l.entries[b].at) }))
 	l.forgotten++
 }
 
-// Sweep drops what is over at now, in microseconds, unless it has done so recently.
+// Sweep drops the entries whose leases have all ended at now, in microseconds. It does nothing if it has run recently.
 func (l *Ledger) Sweep(now int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -146,8 +154,8 @@ func (l *Ledger) Sweep(now int64) {
 
 // Stats describes a ledger.
 type Stats struct {
-	Size      int    // locks
-	Writes    uint64 // rises whenever a primary gets one of the versions
+	Size      int    // number of locks that are remembered
+	Writes    uint64 // a count that rises whenever a primary gets one of the versions
 	Forgotten uint64 // leases that were dropped because of the limit
 }
 

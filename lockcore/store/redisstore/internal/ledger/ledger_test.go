@@ -35,7 +35,7 @@ func release(key string, fence, expires int64) Change {
 }
 
 // at returns the receipt of a command in epoch 1.
-func at(microseconds int64) Receipt { return Receipt{Epoch: 1, At: microseconds} }
+func at(microseconds int64) Origin { return Origin{Epoch: 1, At: microseconds} }
 
 func wantDue(t *testing.T, l *Ledger, now int64, want string) []Due {
 	t.Helper()

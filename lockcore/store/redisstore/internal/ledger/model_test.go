@@ -41,7 +41,7 @@ type gateway struct {
 }
 
 type reply struct {
-	Receipt
+	Origin
 	Change
 }
 
@@ -100,7 +100,7 @@ func (w *world) decide(g *gateway) {
 		w.ending[v.Fence] = true
 		delete(w.records, key)
 	}
-	g.replies = append(g.replies, reply{Receipt{g.Ticket(), w.epoch.ID, w.now}, Change{store.LockID{Key: key}, v}})
+	g.replies = append(g.replies, reply{Origin{g.Ticket(), w.epoch.ID, w.now}, Change{store.LockID{Key: key}, v}})
 }
 
 func (w *world) deliver(g *gateway) {
@@ -111,7 +111,7 @@ func (w *world) deliver(g *gateway) {
 	r := g.replies[i]
 	g.replies = slices.Delete(g.replies, i, i+1)
 	switch {
-	case !g.Acknowledge(r.Receipt, r.Change):
+	case !g.Acknowledge(r.Origin, r.Change):
 	case r.IsRelease():
 		w.released[r.Fence] = true
 	default:

@@ -2,36 +2,40 @@ package ledger
 
 import "github.com/google/uuid"
 
-// Epoch is a time in which a primary has lost nothing.
+// Epoch is a period in which a primary has lost nothing.
 type Epoch struct {
 	ID int64
-	// Intact has the earlier epochs that the primary's data stems from, as far as they are known. The primary
-	// has all changes that were made in each of them before that time, in microseconds.
+	// Intact maps each known earlier epoch that the primary's data stems from to a time in microseconds. The primary
+	// still has all changes that were made in that epoch before that time.
 	Intact map[int64]int64
 }
 
 type review struct {
 	Epoch
-	ticket Ticket // the first that is handed out after it
+	ticket Ticket // the first ticket that was handed out after this review
 }
 
-// Review takes note that a primary is in a new epoch, and may have lost data before it. It reports whether
-// a lease has to be put back at now, in microseconds.
+// Review notes that a primary is in a new epoch, and may have lost data before it. It reports whether any lease has to
+// be put back at now, in microseconds.
 func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	l.reviews++
 	l.latest[primary] = review{epoch, l.reviews}
+
 	for lock, e := range l.entries {
 		if e.epoch == epoch.ID || l.primaryOf(lock.Project) != primary {
 			continue
 		}
+
 		l.due[lock] = l.reviews
 		if e.at < epoch.Intact[e.epoch] {
 			e.epoch = epoch.ID
 			e.at = 0
 			continue
 		}
+
 		e.epoch = lost
 		if e.isLease(now) {
 			anyLease = true
@@ -40,9 +44,10 @@ func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) 
 	return anyLease
 }
 
-// isLate reports whether the epoch of a command has ended. The project's primary also has another epoch if
-// the project has just moved there, but that one is neither new nor a successor.
-func (l *Ledger) isLate(project uuid.UUID, r Receipt) bool {
+// isLate reports whether the epoch in which a command ran has ended. It's not enough that the project's primary has a
+// different epoch, because the project may just have moved there. That epoch must also follow the command's, or have
+// been reviewed after the command was sent.
+func (l *Ledger) isLate(project uuid.UUID, r Origin) bool {
 	last := l.latest[l.primaryOf(project)]
 	_, isSuccessor := last.Intact[r.Epoch]
 	isNew := last.ticket > r.Ticket && last.ID != r.Epoch
@@ -59,7 +64,7 @@ func (l *Ledger) Retire(primary string) {
 // Due is a change that has to be put back.
 type Due struct {
 	Change
-	entry  entry // what it was made from
+	entry  entry // the entry that the change was made from
 	review Ticket
 }
 
@@ -68,6 +73,7 @@ type Due struct {
 func (l *Ledger) Due(primary string, now int64) (all []Due) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	for lock, review := range l.due {
 		if l.primaryOf(lock.Project) != primary {
 			continue
@@ -83,17 +89,19 @@ func (l *Ledger) Due(primary string, now int64) (all []Due) {
 	return all
 }
 
-// Restored takes note that a primary got some changes in an epoch, at a time in microseconds. A lock that has
-// changed or was reviewed meanwhile stays due.
+// Restored notes that a primary got some changes in an epoch, at a time in microseconds. A lock that has changed or was
+// reviewed meanwhile stays due.
 func (l *Ledger) Restored(changes []Due, epoch, at int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
 	l.writes++
 	for _, done := range changes {
 		e := l.entries[done.Lock]
 		if e == nil || *e != done.entry || l.due[done.Lock] != done.review {
 			continue
 		}
+
 		delete(l.due, done.Lock)
 		if !done.IsRelease() {
 			e.epoch = epoch

@@ -9,8 +9,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/socket"
 )
 
-// dialer returns a dial function that stops when its context is done. With TLS, the
-// one of go-redis doesn't.
+// dialer returns a dial function that stops when its context is done. The one of go-redis doesn't stop if it uses TLS.
 func dialer(secure *tls.Config, timeout time.Duration) func(context.Context, string, string) (net.Conn, error) {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -19,9 +18,11 @@ func dialer(secure *tls.Config, timeout time.Duration) func(context.Context, str
 		if err != nil {
 			return nil, err
 		}
-		// After a timeout, Close must drop the command. Otherwise the system might still deliver it when a retry has
-		// succeeded and the client has released the lock.
+
+		// After a timeout, closing the connection must discard a command that is still unsent. Otherwise the system
+		// might deliver it after a retry has succeeded and the client has released the lock.
 		socket.ResetOnClose(c)
+
 		if secure != nil {
 			return handshake(ctx, c, forNode(secure, address))
 		}

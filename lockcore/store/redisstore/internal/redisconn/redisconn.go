@@ -16,10 +16,10 @@ import (
 type Config struct {
 	URL      string
 	Mode     string        // single, sentinel or cluster; empty means single
-	TLS      *tls.Config   // for a rediss:// URL; nil trusts the system's authorities
-	Timeout  time.Duration // of one round trip
+	TLS      *tls.Config   // settings for a rediss:// URL; nil trusts the system's certificate authorities
+	Timeout  time.Duration // time limit for one round trip
 	PoolSize int           // connections to each node
-	Logger   *slog.Logger  // for a warning about options without effect; may be nil
+	Logger   *slog.Logger  // gets a warning about options that have no effect; may be nil
 }
 
 // Open returns a client. It doesn't connect, so the server may still be down. Errors never quote the URL.
@@ -31,27 +31,33 @@ func Open(c Config) (redis.UniversalClient, error) {
 	if len(ignored) > 0 && c.Logger != nil {
 		c.Logger.Warn("some options in the Redis URL have no effect: remove them; GATEWAY_STORE_TIMEOUT sets all timeouts", "options", ignored)
 	}
+
 	secure, err := mergeTLS(o.TLSConfig, c.TLS)
 	if err != nil {
 		return nil, err
 	}
-	o.Dialer, o.TLSConfig = dialer(secure, c.Timeout), nil
+	o.Dialer = dialer(secure, c.Timeout)
+	o.TLSConfig = nil
 
-	// Within one dial, go-redis asks a frozen sentinel twice, and only then the others. With less
-	// time, it would stay with the frozen one.
-	o.DialTimeout, o.DialerRetries = 4*c.Timeout, 1
-	o.ReadTimeout, o.WriteTimeout = c.Timeout, c.Timeout
+	// Within one dial, go-redis asks a frozen sentinel twice, and only then the others. With a shorter timeout, it
+	// would never get past the frozen one.
+	o.DialTimeout = 4 * c.Timeout
+	o.DialerRetries = 1
+	o.ReadTimeout = c.Timeout
+	o.WriteTimeout = c.Timeout
 	o.ContextTimeoutEnabled = true // otherwise a call to a hanging server outlives its deadline
 	o.MaxRetries = -1              // no retries: they could apply a command twice
 
-	// With a separate pool for pipelines, go-redis would dial an unreachable server twice.
-	o.PoolSize, o.PipelinePoolSize = c.PoolSize, -1
+	o.PoolSize = c.PoolSize
+	o.PipelinePoolSize = -1         // with a separate pool for pipelines, go-redis would dial an unreachable server twice
 	o.ConnMaxIdleTime = time.Minute // firewalls silently drop idle connections
-	o.ReadBufferSize, o.WriteBufferSize = redis.DefaultPipelineBufferSize, redis.DefaultPipelineBufferSize
+	o.ReadBufferSize = redis.DefaultPipelineBufferSize
+	o.WriteBufferSize = redis.DefaultPipelineBufferSize
 
-	// Both cost a round trip per connection, and older servers reject them.
+	// Each of these two features costs a round trip per connection, and older servers reject them.
 	o.DisableIdentity = true
 	o.MaintNotificationsConfig = &maintnotifications.Config{Mode: maintnotifications.ModeDisabled}
+
 	client := redis.NewUniversalClient(o)
 	if cluster, ok := client.(*redis.ClusterClient); ok {
 		cluster.OnNewNode(func(node *redis.Client) { addHooks(node) })

@@ -12,8 +12,8 @@ import (
 
 var errSuspect = errors.New("another connection to this server has timed out")
 
-// silence drops all idle connections to a node after one timeout. When an address moves to another server,
-// they fall silent together, and trying each in turn would take longer than the pause of a recovery.
+// silence is a hook that drops all idle connections to a node after one timeout. When an address moves to another
+// server, they all stop responding. Trying one after the other would take longer than the pause of a recovery.
 type silence struct{ timeouts atomic.Uint64 }
 
 func (s *silence) note(err error) error {
@@ -41,12 +41,13 @@ func (s *silence) DialHook(next redis.DialHook) redis.DialHook {
 	}
 }
 
-// pooledConn fails the check that go-redis makes before it takes a connection from the pool.
+// pooledConn is a connection that go-redis drops from its pool once any connection to the node has timed out. go-redis
+// calls SyscallConn to check a connection before it uses it.
 type pooledConn struct {
 	net.Conn
 	raw      syscall.Conn
 	node     *silence
-	timeouts uint64 // of the node, when the connection was opened
+	timeouts uint64 // the node's count of timeouts when this connection was opened
 }
 
 func (c *pooledConn) SyscallConn() (syscall.RawConn, error) {

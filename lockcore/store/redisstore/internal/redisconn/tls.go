@@ -22,6 +22,7 @@ func mergeTLS(fromURL, given *tls.Config) (*tls.Config, error) {
 	if fromURL == nil {
 		return nil, errors.New("there are TLS settings for Redis, but its URL has no TLS: start it with rediss://")
 	}
+
 	merged := given.Clone()
 	merged.ServerName = cmp.Or(given.ServerName, fromURL.ServerName)
 	merged.InsecureSkipVerify = given.InsecureSkipVerify || fromURL.InsecureSkipVerify
@@ -32,14 +33,15 @@ func mergeTLS(fromURL, given *tls.Config) (*tls.Config, error) {
 // the host in the URL, because sentinels and clusters usually announce IP addresses.
 func forNode(base *tls.Config, address string) *tls.Config {
 	config := base.Clone()
-	host, _, _ := net.SplitHostPort(address) // it has been dialed
+	host, _, _ := net.SplitHostPort(address) // the address is valid, because it has been dialed
 	if net.ParseIP(host) == nil {
 		config.ServerName = host
 	}
 	if base.InsecureSkipVerify || host == base.ServerName {
 		return config
 	}
-	config.InsecureSkipVerify = true // crypto/tls would accept only one name
+
+	config.InsecureSkipVerify = true // VerifyConnection verifies instead, because crypto/tls would accept only one name
 	config.VerifyConnection = func(state tls.ConnectionState) (err error) {
 		if state.VerifiedChains, err = verify(state.PeerCertificates, base, host); err != nil || base.VerifyConnection == nil {
 			return err
@@ -66,6 +68,7 @@ func handshake(ctx context.Context, c net.Conn, config *tls.Config) (net.Conn, e
 	if err == nil {
 		return tlsConn{secure}, nil
 	}
+
 	_ = c.Close()
 	if _, unknown := errors.AsType[x509.UnknownAuthorityError](err); unknown {
 		err = fmt.Errorf("%w: set GATEWAY_REDIS_TLS_CA", err)

@@ -30,15 +30,19 @@ func parseURL(rawURL, mode string) (o *redis.UniversalOptions, ignored []string,
 	if err != nil {
 		return nil, nil, errURL
 	}
+
 	if secure, isValkey := strings.CutPrefix(u.Scheme, "valkey"); isValkey {
 		u.Scheme = "redis" + secure
 	}
+
 	hasStrayAt := strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@")
-	given, rest := u.Query(), u.Query()
+	given := u.Query()
+	rest := u.Query()
 	take := func(name string) []string {
 		rest.Del(name)
 		return given[name]
 	}
+
 	o = &redis.UniversalOptions{
 		Addrs:            take("addr"),
 		IsClusterMode:    mode == "cluster",
@@ -49,18 +53,24 @@ func parseURL(rawURL, mode string) (o *redis.UniversalOptions, ignored []string,
 	if err := checkMode(mode, o); err != nil {
 		return nil, nil, err
 	}
+
 	u.RawQuery = rest.Encode()
 	parsed, err := redis.ParseURL(u.String())
 	if err != nil {
 		return nil, nil, explainOptions(rest, hasStrayAt)
 	}
+
 	o.Addrs = slices.Insert(o.Addrs, 0, parsed.Addr)
-	o.Username, o.Password, o.TLSConfig = parsed.Username, parsed.Password, parsed.TLSConfig
-	o.DB, o.ClientName, o.Protocol = parsed.DB, parsed.ClientName, parsed.Protocol
+	o.Username = parsed.Username
+	o.Password = parsed.Password
+	o.TLSConfig = parsed.TLSConfig
+	o.DB = parsed.DB
+	o.ClientName = parsed.ClientName
+	o.Protocol = parsed.Protocol
 	return o, withoutEffect(given, o), nil
 }
 
-// optionName is safe to print.
+// optionName matches the names that are safe to print in an error.
 var optionName = regexp.MustCompile(`^[A-Za-z_]{1,40}$`)
 
 // foreignOptions are options of other Redis clients, which providers put into their URLs.
@@ -108,6 +118,7 @@ func withoutEffect(given url.Values, o *redis.UniversalOptions) []string {
 	if o.MasterName != "" {
 		used = slices.Concat(usedOptions, sentinelOptions)
 	}
+
 	ignored := slices.DeleteFunc(slices.Sorted(maps.Keys(given)), func(name string) bool { return slices.Contains(used, name) })
 	if o.IsClusterMode && o.DB != 0 {
 		ignored = append(ignored, "db")
