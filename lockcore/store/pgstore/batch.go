@@ -15,24 +15,28 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/internal/line"
 )
 
-// run decides a batch of the fast lane, normally in one transaction.
+// run decides a batch of the fast lane, normally in one transaction. See pgStore for the two lanes.
 func (s *pgStore) run(calls []*store.Call, grow store.Grow) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
 	defer cancel()
+
 	b := &batch{calls: calls}
 	tx := s.transaction(s.decisions)
 	tx.afterWait = func(r *records) scope { return b.addLateCalls(r, grow) }
 	if heldUp := s.attempt(ctx, tx, b); heldUp {
 		s.decideUnblocked(ctx, b.calls)
 	}
+
 	s.report(b.calls)
 }
 
-// runSlow decides a batch of the slow lane. A project that other gateways keep busy is never found unlocked, so it waits
-// for one. It holds no other project meanwhile, which would block that one at the other gateways.
+// runSlow decides a batch of the slow lane. First it decides the calls whose projects aren't locked. A project that
+// other gateways keep busy may never be found unlocked, so it then waits for one of the blocked projects. It locks no
+// other project during that wait, because that would block the other project at all gateways.
 func (s *pgStore) runSlow(calls []*store.Call) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
 	defer cancel()
+
 	s.decideUnblocked(ctx, calls)
 	if blocked := oneBlockedProject(calls); blocked != nil {
 		s.attempt(ctx, s.transaction(s.decisions), &batch{calls: blocked})
@@ -40,7 +44,8 @@ func (s *pgStore) runSlow(calls []*store.Call) {
 	s.report(calls)
 }
 
-// oneBlockedProject returns the blocked calls of one project, or nil. It picks at random, so that each gets its turn.
+// oneBlockedProject returns the blocked calls of one project, or nil. It picks the project at random, so that none
+// starves.
 func oneBlockedProject(calls []*store.Call) []*store.Call {
 	blocked := map[uuid.UUID][]*store.Call{}
 	for _, call := range calls {
@@ -48,26 +53,30 @@ func oneBlockedProject(calls []*store.Call) []*store.Call {
 			blocked[call.Charge.Project] = append(blocked[call.Charge.Project], call)
 		}
 	}
+
 	if len(blocked) == 0 {
 		return nil
 	}
 	groups := slices.Collect(maps.Values(blocked))
-	return groups[rand.N(len(groups))] //nolint:gosec // any will do
+	return groups[rand.N(len(groups))] //nolint:gosec // the choice needn't be unpredictable
 }
 
-// decideUnblocked decides all calls except those of blocked projects. A row that another session has inserted but not
-// committed is invisible, so it can't be skipped. Halving the batch finds its project.
+// decideUnblocked decides all calls except those of blocked projects. SKIP LOCKED can't skip a row that another session
+// has inserted but not committed, so the transaction may still be held up. Then it halves the batch until it has found
+// the project with that row.
 func (s *pgStore) decideUnblocked(ctx context.Context, calls []*store.Call) {
 	tx := s.transaction(s.decisions).skippingLocked()
 	if heldUp := s.attempt(ctx, tx, &batch{calls: calls}); !heldUp {
 		return
 	}
+
 	slices.SortStableFunc(calls, byProject) // stable, so the calls of a project keep their order
 	first := calls[0].Charge.Project
 	last := calls[len(calls)-1].Charge.Project
 	if first == last {
 		return // this is the blocked project
 	}
+
 	half := len(calls) / 2
 	s.decideUnblocked(ctx, calls[:half])
 	s.decideUnblocked(ctx, calls[half:])
@@ -81,7 +90,9 @@ func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp
 	tx.scope = scopeOf(b.calls)
 	tx.change = b.decide
 	b.isFull = s.wasFullLately()
+
 	err := s.transact(ctx, tx)
+	// If the disk is full, try again without the writes that locks can do without.
 	if errors.Is(err, store.ErrFull) && b.changesDays && !b.skipsDays {
 		b.skipsDays = true
 		return s.attempt(ctx, tx, b)
@@ -90,6 +101,7 @@ func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp
 		b.skipsLines = true
 		return s.attempt(ctx, tx, b)
 	}
+
 	switch {
 	case wasHeldUp(err):
 		b.fail(errBlocked)
@@ -97,7 +109,7 @@ func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp
 	case err != nil:
 		b.fail(err)
 	default:
-		for _, n := range b.notices { // faster than the notification, which a pooler doesn't pass on
+		for _, n := range b.notices { // this is faster than NOTIFY, and also works behind a pooler
 			line.Announce(s.options, n.project, n.Notice)
 		}
 	}
@@ -121,13 +133,13 @@ func (s *pgStore) report(calls []*store.Call) {
 // batch is the calls that share a transaction.
 type batch struct {
 	calls      []*store.Call
-	notices    []notice // that the last attempt has made
-	skipsLines bool     // releases change no line, because the disk is full
+	notices    []notice // notices from the last attempt
+	skipsLines bool     // releases leave the lines unchanged, because the disk is full
 
-	// The counts of callers' days must not fail the lock requests that share their transaction.
-	isFull      bool // no caller is added
-	changesDays bool // in the last attempt
-	skipsDays   bool // the counts are checked but not written, because that has failed for lack of space
+	// The callers' counts per day must not make the lock requests in the same transaction fail.
+	isFull      bool // the disk was full lately, so no new caller is counted
+	changesDays bool // the last attempt has changed such a count
+	skipsDays   bool // the counts are checked but not written, because writing them has failed for lack of space
 }
 
 type notice struct {
@@ -135,8 +147,9 @@ type notice struct {
 	line.Notice
 }
 
-// addLateCalls adds the calls that arrived while the transaction waited, and returns what they need. Reading more records
-// costs much less than another turn. It takes only calls of locked projects, because it may change no others.
+// addLateCalls adds the calls that arrived while the transaction waited, and returns the records that they need.
+// Reading more records costs much less than waiting for the locks again. It takes only calls of projects that the
+// transaction has locked, because it may change no others.
 func (b *batch) addLateCalls(r *records, grow store.Grow) scope {
 	isLocked := func(call *store.Call) bool { return r.projects[call.Charge.Project] != nil }
 	late := grow(isLocked)
@@ -144,7 +157,7 @@ func (b *batch) addLateCalls(r *records, grow store.Grow) scope {
 	return scopeOf(late)
 }
 
-// decide applies the rules to each call in turn. The decisions count only if the commit succeeds.
+// decide applies the rules to one call after the other. The decisions count only if the commit succeeds.
 func (b *batch) decide(r *records) error {
 	b.notices = nil
 	r.isFull = b.isFull

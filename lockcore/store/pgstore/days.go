@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// fullPause is how long no caller is added to a day after the server has refused a write for lack of space.
+// fullPause is how long no new callers are counted per day after the server has refused a write for lack of space.
 const fullPause = 10 * time.Minute
 
 // dayRow is a row of the table of days.
@@ -84,7 +84,8 @@ func (r *records) saveDays(b *pgx.Batch) {
 	rows.queue(b, upsertDays)
 }
 
-// wasFullLately reports whether the space that is left, or that the history has given up, has to be kept for leases.
+// wasFullLately reports whether the disk was full within the last fullPause. Any space that is left, or that the
+// history has freed since, is then kept for leases.
 func (s *pgStore) wasFullLately() bool {
 	last := s.lastFull.Load()
 	return last != nil && time.Since(*last) < fullPause

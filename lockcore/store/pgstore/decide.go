@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	longestRowWait = 100 * time.Millisecond // then a batch goes on without the blocked projects
-	blockedPause   = 5 * time.Millisecond   // before a blocked request tries again
-	maxBlocked     = 4096                   // projects that are remembered as blocked
-	maxText        = 1024                   // bytes of a key or a holder
+	longestRowWait = 100 * time.Millisecond // time limit for locking rows; then a batch goes on without the blocked projects
+	blockedPause   = 5 * time.Millisecond   // pause before a blocked request tries again
+	maxBlocked     = 4096                   // most projects that are remembered as blocked
+	maxText        = 1024                   // most bytes of a key or a holder
 )
 
 var (
@@ -32,13 +32,16 @@ func (s *pgStore) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	if command.Op != lockcore.NoOp && (!isText(command.Key) || !isText(command.Holder) || !isText(command.After)) {
 		return store.Decision{}, errText // the server would refuse the whole batch
 	}
+
 	if command.Waiting != lockcore.NotWaiting {
 		s.noteWaiting()
 	}
+
 	d, err := s.decideInLane(ctx, charge, command)
 	if err != nil {
 		return store.Decision{}, s.explainTimeout(ctx, err)
 	}
+
 	if command.Op == lockcore.List && d.Quota.Admitted {
 		if d.Page, err = s.list(ctx, charge.Project, command, d.At); err != nil {
 			return store.Decision{}, fmt.Errorf("%w: listing locks: %w; %w", store.ErrUnknown, err, store.ErrIsolated)
@@ -51,7 +54,8 @@ func isText(s string) bool {
 	return len(s) <= maxText && !strings.ContainsFunc(s, func(r rune) bool { return r < ' ' || r > '~' })
 }
 
-// decideInLane repeats a blocked request in the slow lane. It stops early enough to know that nothing was applied.
+// decideInLane decides a request in the fast lane, unless its project is known to be blocked. It repeats a blocked
+// request in the slow lane, and stops early enough before the deadline to know that nothing was applied.
 func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	if !s.blocked.Contains(charge.Project) {
 		d, err := s.fast.Decide(ctx, charge, command)
@@ -59,14 +63,16 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 			return d, err
 		}
 	}
+
 	for ; ; time.Sleep(blockedPause) {
-		s.blocked.Add(charge.Project, struct{}{}) // each time: a request for another row may have succeeded
+		s.blocked.Add(charge.Project, struct{}{}) // in every round, because a request for another row may have removed it
 		d, err := s.slow.Decide(ctx, charge, command)
 		if err == nil {
 			s.blocked.Remove(charge.Project)
 		} else if ctx.Err() != nil && !errors.Is(err, store.ErrIsolated) { // only the fast lane can show an outage
 			return d, fmt.Errorf("%w, while a row of this project was locked; %w", err, store.ErrIsolated)
 		}
+
 		if !errors.Is(err, errBlocked) || !s.hasTimeToRetry(ctx) {
 			return d, err
 		}
@@ -75,20 +81,24 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 
 func (s *pgStore) rowWait() time.Duration { return min(longestRowWait, s.timeout/8) }
 
-// hasTimeToRetry allows for the running batch and the next. Each may wait twice: for its turn at a row, and for the row.
+// hasTimeToRetry reports whether there is time for the running batch and the next one. Each may wait twice: in the
+// queue for a row, and then for the row itself.
 func (s *pgStore) hasTimeToRetry(ctx context.Context) bool {
 	deadline, limited := ctx.Deadline()
-	return ctx.Err() == nil && (!limited || time.Until(deadline) > 5*s.rowWait()+turnRoundTrips/2*s.decisions.RoundTrip())
+	needed := 5*s.rowWait() + requestRoundTrips/2*s.decisions.RoundTrip()
+	return ctx.Err() == nil && (!limited || time.Until(deadline) > needed)
 }
 
-// Ping implements store.Store. If its project is blocked, it moves on to another.
+// Ping implements store.Store. If the project that it probes with is blocked, it moves on to another.
 func (s *pgStore) Ping(ctx context.Context) error {
 	for {
 		project := uuid.Max
-		project[14], project[15] = 0, byte(s.probe.Load()&0xff)
+		project[14] = 0
+		project[15] = byte(s.probe.Load() & 0xff)
 		if err := store.Probe(ctx, s, project); !errors.Is(err, errBlocked) {
 			return err
 		}
+
 		s.probe.Add(1)
 		if !s.hasTimeToRetry(ctx) {
 			return errTableLocked

@@ -13,10 +13,10 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
-// standbyNames are the standbys that commits wait for. While too few are connected, commits hang.
+// standbyNames is an SQL expression for the standbys that commits wait for. While too few are connected, commits hang.
 const standbyNames = `CASE WHEN current_setting('max_wal_senders') = '0' THEN '' ELSE current_setting('synchronous_standby_names') END`
 
-// What a failover does to leases, by the server's standbyNames.
+// These texts say what a failover does to leases. failoverText chooses one.
 const (
 	withStandby    = "leases survive a failover, as long as only a synchronous standby is ever promoted"
 	withoutStandby = "leases may not survive a failover: PostgreSQL has no synchronous standby, unless your provider replicates its disks"
@@ -40,17 +40,18 @@ func failoverText(names string) string {
 	return withStandby
 }
 
-// checkStandby logs changes, and returns an error if a required standby is missing.
+// checkStandby logs changes of the server's standbyNames, and returns an error if a required standby is missing.
 func (s *pgStore) checkStandby(names string) error {
 	before := s.standbys.Swap(&names)
 	if names == "" && s.config.RequireStandby {
 		return errNoStandby
 	}
+
 	if before != nil && *before == names {
 		return nil
 	}
 	switch text := failoverText(names); {
-	case before != nil && failoverText(*before) == text: // only another standby
+	case before != nil && failoverText(*before) == text: // the names have changed, but not what a failover does
 	case text == withStandby:
 		s.log.Info(text)
 	default:
@@ -59,8 +60,8 @@ func (s *pgStore) checkStandby(names string) error {
 	return nil
 }
 
-// recheckStandby follows a commit. If the standby is removed from the configuration, a commit that waits for it succeeds
-// without a warning.
+// recheckStandby adds a check of the standbys after a commit. If the standby is removed from the configuration while a
+// commit waits for it, that commit succeeds without a warning.
 func (s *pgStore) recheckStandby(b *pgx.Batch) {
 	b.Queue("SELECT " + standbyNames).QueryRow(func(row pgx.Row) error {
 		var names string
@@ -83,6 +84,7 @@ func (s *pgStore) explainTimeout(ctx context.Context, err error) error {
 	if !timedOut || errors.Is(err, store.ErrIsolated) {
 		return err
 	}
+
 	causes := "pg_stat_activity for a locked table"
 	if s.isSynchronous() {
 		causes = "pg_stat_replication for a missing synchronous standby, and " + causes
@@ -90,7 +92,7 @@ func (s *pgStore) explainTimeout(ctx context.Context, err error) error {
 	return fmt.Errorf("%w; if the server is up, check %s", err, causes)
 }
 
-// setup has what decides which failures leases survive.
+// setup is the part of the server's configuration that decides which failures leases survive.
 type setup struct {
 	fsync, autovacuum bool
 	standbys          string // see standbyNames
@@ -98,7 +100,7 @@ type setup struct {
 	pooled            bool
 	showsTimeline     bool
 	roundTrip         time.Duration // 0 for a server nearby
-	timeout           time.Duration // of a decision
+	timeout           time.Duration // time limit for one decision
 }
 
 // Durability implements store.Describer.
@@ -114,11 +116,13 @@ func (s *pgStore) Durability(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	return found.describe(), nil
 }
 
-// turnRoundTrips is how many round trips a request may need: for the batch before it, its own, and another gateway's turn.
-const turnRoundTrips = 8
+// requestRoundTrips is how many round trips a request may have to wait for: those of the batch before it, of its own
+// batch, and of another gateway's transaction on the same project.
+const requestRoundTrips = 8
 
 func (s setup) describe() []string {
 	lines := []string{"leases survive a crash of the gateways, of PostgreSQL or of its machine"}
@@ -127,6 +131,7 @@ func (s setup) describe() []string {
 	}
 	lines = append(lines, s.failover()...)
 	lines = append(lines, "a holder loses its lock if an outage or a failover lasts longer than two thirds of its TTL")
+
 	if !s.showsTimeline {
 		lines = append(lines, "this server doesn't show its timeline, so the gateway can't notice if a former primary leads again")
 	}
@@ -136,7 +141,8 @@ func (s setup) describe() []string {
 	if s.pooled {
 		lines = append(lines, errPooled.Error())
 	}
-	if needed := turnRoundTrips * s.roundTrip; needed > s.timeout {
+
+	if needed := requestRoundTrips * s.roundTrip; needed > s.timeout {
 		lines = append(lines, fmt.Sprintf("warning: a round trip takes %v, so requests may time out: set GATEWAY_STORE_TIMEOUT to at least %v",
 			s.roundTrip.Round(time.Millisecond), needed.Truncate(time.Second)+time.Second))
 	}

@@ -21,7 +21,8 @@ const (
 	recordOverhead     = 105 // bytes of a row and its index entry
 )
 
-// historySettings apply to each transaction. Events about a missing standby must not wait for it.
+// historySettings apply to each transaction of the history. Its commits don't wait for a standby, so that events about
+// a missing standby can still be written.
 const historySettings = indexScans + `, set_config('synchronous_commit', 'local', true)`
 
 //go:embed history/migrations
@@ -34,6 +35,7 @@ func (s *pgStore) OpenHistory(r audit.Retention) (audit.History, error) {
 	if from := s.readOnly.Load(); from != nil {
 		return from.openHistory(r)
 	}
+
 	tables, err := openHistoryTables(s.config.URL)
 	if err != nil {
 		return nil, err
@@ -56,9 +58,9 @@ func (c Config) OpenHistory(r audit.Retention) (audit.History, error) {
 type historyTables struct {
 	db           *postgres.DB
 	schema       postgres.Schema
-	readOnly     bool         // the tables can't be prepared
-	migrated     atomic.Bool  // false again after an error, so that a dropped schema comes back
-	locksRefused *atomic.Bool // for lack of room, since the history last looked
+	readOnly     bool         // the database is read-only, so the tables are used without migrating them
+	migrated     atomic.Bool  // the tables are up to date; reset after an error, so that a dropped schema is created again
+	locksRefused *atomic.Bool // a lock request has failed for lack of space since the history last checked
 }
 
 func openHistoryTables(url string) (*historyTables, error) {
@@ -71,9 +73,10 @@ func openHistoryTables(url string) (*historyTables, error) {
 func (h *historyTables) send(ctx context.Context, queue func(*pgx.Batch)) error {
 	if !h.readOnly && !h.migrated.Load() {
 		if err := h.prepare(ctx); err != nil {
-			return markFull(err)
+			return wrapIfFull(err)
 		}
 	}
+
 	var batch pgx.Batch
 	batch.Queue(historySettings)
 	queue(&batch)
@@ -81,9 +84,10 @@ func (h *historyTables) send(ctx context.Context, queue func(*pgx.Batch)) error 
 	if h.readOnly && postgres.Code(err) == postgres.NoTable {
 		return errors.New("the database is read-only, and from a release without these tables")
 	}
+
 	full := postgres.Code(err) == postgres.DiskFull // preparing the tables again wouldn't help, and might be refused
 	h.migrated.Store(err == nil || full)
-	return markFull(err)
+	return wrapIfFull(err)
 }
 
 func (h *historyTables) prepare(ctx context.Context) error {
@@ -103,13 +107,17 @@ func (h *historyTables) Segments(ctx context.Context) (segments []history.Segmen
 	return segments, err
 }
 
-// Add, Merge and Remove lock the segment's row first, so that no record is left without a segment.
+// Add locks the segment's row first, as Merge and Remove do, so that no record is left without a segment. It's one
+// statement, so that a frozen gateway can't keep that lock while it sends records.
 func (h *historyTables) Add(ctx context.Context, s history.Segment, records []history.Record) error {
-	keys, values := make([]int64, len(records)), make([][]byte, len(records))
+	keys := make([]int64, len(records))
+	values := make([][]byte, len(records))
 	for i, r := range records {
-		keys[i], values[i] = r.Key, r.Value
+		keys[i] = r.Key
+		values[i] = r.Value
 	}
-	return h.send(ctx, func(b *pgx.Batch) { // one statement, so that a frozen gateway can't keep the lock while it sends records
+
+	return h.send(ctx, func(b *pgx.Batch) {
 		b.Queue(`WITH segment AS (
 				INSERT INTO gateway_audit.segments AS s VALUES ($1, $2, $3, $4) ON CONFLICT (name) DO UPDATE
 				SET first_us = least(s.first_us, $2), last_us = greatest(s.last_us, $3), size = s.size + $4 RETURNING name)
@@ -134,10 +142,13 @@ func (h *historyTables) Remove(ctx context.Context, name string) error {
 }
 
 func (h *historyTables) Read(ctx context.Context, addresses []history.Address) (values [][]byte, err error) {
-	segments, keys := make([]string, len(addresses)), make([]int64, len(addresses))
+	segments := make([]string, len(addresses))
+	keys := make([]int64, len(addresses))
 	for i, a := range addresses {
-		segments[i], keys[i] = a.Segment, a.Key
+		segments[i] = a.Segment
+		keys[i] = a.Key
 	}
+
 	err = h.send(ctx, func(b *pgx.Batch) {
 		b.Queue(`SELECT (SELECT string_agg(value, '') FROM gateway_audit.records r WHERE r.segment = a.segment AND r.key = a.key)
 			FROM unnest($1::text[], $2::bigint[]) WITH ORDINALITY a (segment, key, position) ORDER BY position`,

@@ -11,7 +11,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/internal/line"
 )
 
-// lineRow is a row of the table of lines. Its time isn't loaded, because it's only set together with a new record.
+// lineRow is a row of the table of lines. expiresAt is never loaded, because it's only written together with a new
+// record.
 type lineRow struct {
 	record    string
 	expiresAt time.Time
@@ -54,6 +55,7 @@ func (r *records) saveLines(b *pgx.Batch) {
 			changed.add(id.Project, id.Key, []byte(row.record), row.expiresAt)
 		}
 	}
+
 	changed.queue(b, upsertLines)
 	empty.queue(b, deleteLines)
 }

@@ -14,10 +14,12 @@ import (
 const selectPage = `SELECT ` + leaseColumns + ` FROM gateway_locks.leases
 	WHERE project = $1 AND key >= $2 AND key < $2 || chr(127) AND key > $3 ORDER BY key LIMIT $4`
 
-// list reads as many rows as the page may have, so it costs the same however many leases have ended. It runs after the
-// transaction that counted the request, so a long page doesn't keep the project locked.
+// list returns a page of the locks that a project holds. It reads no more rows than the page may have, so it costs the
+// same however many leases have ended. It runs after the transaction that counted the request, so a long page doesn't
+// keep the project locked.
 func (s *pgStore) list(ctx context.Context, project uuid.UUID, command lockcore.Command, now time.Time) (*store.Page, error) {
-	page, read := &store.Page{}, 0
+	page := &store.Page{}
+	read := 0
 	var b pgx.Batch
 	b.Queue(useIndexes)
 	eachLease(b.Queue(selectPage, project, command.Key, command.After, command.Limit), func(lock store.LockID, l lease) {
@@ -28,6 +30,7 @@ func (s *pgStore) list(ctx context.Context, project uuid.UUID, command lockcore.
 			page.Next = lock.Key
 		}
 	})
+
 	if err := s.send(ctx, &b); err != nil || !command.CountWaiters {
 		return page, err
 	}
@@ -45,7 +48,8 @@ func (s *pgStore) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 	return held, s.send(ctx, &b)
 }
 
-// collectProjects collects the rows of a query for projects and a number, without the projects of probes.
+// collectProjects collects the rows of a query that selects a project and a number. It leaves out the projects of
+// probes.
 func collectProjects(query *pgx.QueuedQuery, into map[uuid.UUID]int64) {
 	var id uuid.UUID
 	var number int64

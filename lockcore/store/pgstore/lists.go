@@ -38,6 +38,7 @@ func (l listTable) Get(ctx context.Context, list string, keys []lists.Key) (valu
 		groups = append(groups, key.Group)
 		names = append(names, key.Name)
 	}
+
 	err = l.tables.send(ctx, func(b *pgx.Batch) {
 		b.Queue(`SELECT (SELECT value::text FROM gateway_audit.lists l WHERE (l.list, l.grp, l.name) = ($1, k.grp, k.name))
 			FROM unnest($2::text[], $3::text[]) WITH ORDINALITY k (grp, name, position) ORDER BY position`,
@@ -57,6 +58,7 @@ func (l listTable) Swap(ctx context.Context, list string, perGroup int, changes 
 		olds = append(olds, string(c.Old))
 		news = append(news, string(c.New))
 	}
+
 	err = l.tables.send(ctx, func(b *pgx.Batch) {
 		b.Queue(`SELECT gateway_audit.swap_rows($1, $2, $3, $4, $5, $6, $7)`, list, perGroup, lists.MaxRows, groups, names, olds, news).
 			QueryRow(func(row pgx.Row) error { return row.Scan(&outcomes) })

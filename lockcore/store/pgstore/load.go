@@ -11,12 +11,13 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// withClock reads the clock once. $1 replaces it in tests, and $2 is how long after its expiry a lease still matters.
+// withClock starts a statement that reads the clock once. $1 replaces the clock in tests. The cutoff is the time $2
+// before now: a row that has expired by then no longer matters.
 const withClock = `WITH clock AS MATERIALIZED (
 	SELECT now, now - $2::interval AS cutoff FROM coalesce($1::timestamptz, clock_timestamp()) now) `
 
-// leasesHeld is the number of leases of the project p that expire after the cutoff. If the clock was set back, leases
-// that had ended count again.
+// leasesHeld is an expression for the number of leases of the project p that expire after the cutoff. It corrects the
+// stored count by the leases that have ended since. If the clock was set back, leases that had ended count again.
 const leasesHeld = `greatest(0, p.leases + CASE WHEN cutoff < p.counted_after THEN 1 ELSE -1 END * (
 	SELECT count(*) FROM (
 		SELECT FROM gateway_locks.leases
@@ -40,11 +41,13 @@ func (r *records) load(b *pgx.Batch, projects array, wanted scope, fixedNow *tim
 func (r *records) loadProjects(b *pgx.Batch, ids array, fixedNow *time.Time) {
 	var id uuid.UUID
 	var p project
-	locks, requests := &p.windows[ratelimit.Locks], &p.windows[ratelimit.Requests]
+	locks := &p.windows[ratelimit.Locks]
+	requests := &p.windows[ratelimit.Requests]
 	targets := []any{
 		intoUTC{&r.now}, &r.waited, intoUUID(&id), &p.lastFencingToken, &p.leases,
 		intoUTC{&locks.Start}, &locks.Count, &locks.Reserve, intoUTC{&requests.Start}, &requests.Count, &requests.Callers,
 	}
+
 	eachRow(b.Queue(selectProjects, fixedNow, lockcore.Grace, ids), targets, func() {
 		if locked := r.projects[id]; locked != nil {
 			*locked = p

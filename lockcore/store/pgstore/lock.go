@@ -5,7 +5,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// createProjects leaves out a row that another session is creating. Otherwise it would wait for that session.
+// createProjects creates the missing rows of projects. It skips a row that another session is creating, because it
+// would otherwise wait for that session.
 const createProjects = `INSERT INTO gateway_locks.projects (id)
 	SELECT wanted FROM unnest($1::uuid[]) wanted
 	WHERE coalesce((SELECT false FROM gateway_locks.projects WHERE id = wanted), pg_try_advisory_xact_lock(uuid_hash_extended(wanted, 0)))
@@ -14,8 +15,8 @@ const createProjects = `INSERT INTO gateway_locks.projects (id)
 // lockProjects locks rows in the same order at every gateway, which rules out deadlocks.
 const lockProjects = `SELECT id FROM gateway_locks.projects WHERE id = ANY($1) ORDER BY id FOR UPDATE`
 
-// These queries return the projects of rows that exist but can't be locked. Decisions lock the project first, but a
-// person with an open transaction doesn't.
+// These queries return the projects of rows that exist but can't be locked. Such a row can be locked while its project
+// isn't: gateways always lock the project first, but a person with an open transaction doesn't.
 const (
 	findBlockedLeases = `SELECT p FROM unnest($1::uuid[], $2::text[]) wanted(p, k)
 		WHERE (SELECT true FROM gateway_locks.leases WHERE project = p AND key = k)
@@ -25,15 +26,19 @@ const (
 		AND NOT EXISTS (SELECT FROM gateway_locks.callers WHERE project = p AND caller = c FOR UPDATE SKIP LOCKED)`
 )
 
-// lock adds the statements that lock projects. The records get an entry for each that the transaction may change.
+// lock adds the statements that lock projects. When they have run, r.projects has an entry for each project that the
+// transaction may change.
 func (r *records) lock(b *pgx.Batch, projects array, tx transaction) {
 	var id uuid.UUID
-	targets, add := []any{intoUUID(&id)}, func() { r.projects[id] = &project{} }
+	targets := []any{intoUUID(&id)}
+	add := func() { r.projects[id] = &project{} }
+
 	b.Queue(createProjects, projects)
 	if !tx.skipLocked {
 		eachRow(b.Queue(lockProjects, projects), targets, add)
 		return
 	}
+
 	eachRow(b.Queue(lockProjects+" SKIP LOCKED", projects), targets, add)
 	drop := func() { delete(r.projects, id) }
 	eachRow(tx.scope.locks.queue(b, findBlockedLeases), targets, drop)

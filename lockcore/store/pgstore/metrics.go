@@ -13,16 +13,20 @@ func (s *pgStore) Batches() store.BatchStats {
 	return store.BatchStats{Batches: fast.Batches + slow.Batches, Calls: fast.Calls + slow.Calls, Waiting: fast.Waiting + slow.Waiting}
 }
 
-// Metrics measures what only this store has.
+// Metrics returns the metrics that only this store has.
 func (s *pgStore) Metrics() prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
-		decisions, chores, synchronous := s.decisions.Stat(), s.chores.Stat(), 0
+		decisions := s.decisions.Stat()
+		chores := s.chores.Stat()
+
+		synchronous := 0
 		if s.isSynchronous() {
 			synchronous = 1
 		}
 		if s.standbys.Load() != nil { // unknown until the server has responded
 			to <- metric.Gauge("gateway_postgres_synchronous", "1 if commits wait for a synchronous standby, otherwise 0.", synchronous)
 		}
+
 		to <- metric.Counter("gateway_postgres_blocked_total",
 			"Times that a request was put off because another session kept its project's row locked.", s.blocks.Load())
 		to <- metric.Counter("gateway_postgres_timeline_setbacks_total",

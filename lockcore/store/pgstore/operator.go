@@ -14,10 +14,12 @@ import (
 
 const operatorTimeout = time.Minute
 
-// operate runs the transaction of an operator's command, which needs all its projects and can wait for them.
+// operate runs the transaction of an operator's command. It waits long for blocked projects, and fails unless it can
+// lock all of them.
 func (s *pgStore) operate(ctx context.Context, wanted scope, change func(*records) error) error {
 	ctx, cancel := context.WithTimeout(ctx, operatorTimeout)
 	defer cancel()
+
 	return s.transactUnblocked(ctx, transaction{db: s.chores, scope: wanted, rowWait: operatorTimeout / 2, change: func(r *records) error {
 		if len(r.projects) < len(wanted.projects) {
 			return errBlocked
@@ -33,8 +35,10 @@ const deleteAll = `WITH freed AS (DELETE FROM gateway_locks.leases WHERE project
 func (s *pgStore) FreeAll(ctx context.Context, project uuid.UUID) (freed int64, err error) {
 	var wanted scope
 	wanted.addProject(project)
+
 	err = s.operate(ctx, wanted, func(r *records) error {
-		freed, r.projects[project].leases = r.projects[project].leases, 0
+		freed = r.projects[project].leases
+		r.projects[project].leases = 0
 		r.more.Queue(deleteAll, project, notification(store.LockID{Project: project}))
 		return nil
 	})
@@ -72,10 +76,12 @@ func (s *pgStore) Import(ctx context.Context, snapshot store.Snapshot) error {
 		wanted.addProject(lock.Project)
 		wanted.locks.add(lock.Project, lock.Key)
 	}
+
 	return s.operate(ctx, wanted, func(r *records) error {
 		for id, p := range r.projects {
 			p.lastFencingToken = max(p.lastFencingToken, snapshot.Fences[id])
 		}
+
 		for lock, imported := range snapshot.Leases {
 			merged, err := store.MergeLease(r.leases.get(lock).Lease, imported, r.now)
 			if err != nil {

@@ -1,9 +1,10 @@
-// Package pgstore keeps locks in PostgreSQL, for any number of gateways. If only a synchronous standby is ever
-// promoted, a failover loses no lease.
+// Package pgstore keeps locks in PostgreSQL, for any number of gateways. A failover loses no lease, as long as only a
+// synchronous standby is ever promoted.
 //
-// Concurrent requests share a transaction of two round trips. The first locks the rows of their projects, and then
-// reads the server's clock and their records. The gateway applies the rules, and the second writes and commits. If the
-// first had to wait for another gateway, an extra one reads the records of the requests that arrived meanwhile.
+// Concurrent requests share a transaction of two round trips. The first round trip locks the rows of their projects,
+// and then reads the server's clock and their records. The gateway applies the rules, and the second round trip writes
+// and commits. If the first had to wait for another gateway, an extra round trip reads the records of the requests that
+// arrived meanwhile.
 //
 // The tables are in the schema gateway_locks; the folder migrations describes them.
 package pgstore
@@ -50,7 +51,7 @@ var migrations embed.FS
 
 var schema = postgres.NewSchema("gateway_locks", migrations)
 
-const startTimeout = 10 * time.Second // for connecting and migrating
+const startTimeout = 10 * time.Second // time limit for connecting and migrating
 
 var _ interface {
 	store.Store
@@ -70,24 +71,25 @@ type pgStore struct {
 	// Decisions have their own connections, so that lists and purges can't delay them.
 	decisions, chores *postgres.DB
 
-	// Requests of blocked projects wait in the slow lane, where they don't delay the others.
+	// Requests are batched in two lanes. A project is blocked while another session keeps one of its rows locked. Its
+	// requests then wait in the slow lane, where they don't delay those in the fast lane.
 	fast, slow *store.Batcher
 	blocked    *lru.Cache[uuid.UUID, struct{}]
 
 	migrated  atomic.Bool
-	standbys  atomic.Pointer[string]    // that commits wait for; nil before the first transaction
-	timeline  atomic.Int64              // of the primary in the last transaction
-	setbacks  atomic.Uint64             // times that it went back
+	standbys  atomic.Pointer[string]    // the standbys that commits wait for; nil before the first transaction
+	timeline  atomic.Int64              // the primary's timeline in the last transaction
+	setbacks  atomic.Uint64             // number of times that the timeline went back
 	listening atomic.Bool               // notifications of releases arrive
-	refused   atomic.Bool               // a write was refused for lack of room; the history resets it
-	lastFull  atomic.Pointer[time.Time] // when that last happened; nil if never
-	readOnly  atomic.Pointer[source]    // nil unless a copy has found that no host can write
+	refused   atomic.Bool               // a write was refused for lack of space; the history resets this
+	lastFull  atomic.Pointer[time.Time] // when a write was last refused for lack of space; nil if never
+	readOnly  atomic.Pointer[source]    // what to read from if no host can write; only a copy of the store sets it
 	probe     atomic.Uint32             // number of the project that Ping uses
 	blocks    atomic.Uint64             // times that a batch had to leave out a request
 	fixedNow  atomic.Pointer[time.Time] // replaces the server's clock in tests
 
 	waiting    chan struct{}   // signals that a request waits for a lock
-	running    context.Context // until Close
+	running    context.Context // ends when Close is called
 	stop       context.CancelFunc
 	background sync.WaitGroup
 }
@@ -101,8 +103,11 @@ func open(config Config, o store.Options) (_ *pgStore, err error) {
 		s.decisions.Close()
 		return nil, err
 	}
+
 	s.blocked, _ = lru.New[uuid.UUID, struct{}](maxBlocked) // the size is valid
-	s.fast, s.slow = store.NewGrowingBatcher(1, s.run), store.NewBatcher(1, s.runSlow)
+	s.fast = store.NewGrowingBatcher(1, s.run)
+	s.slow = store.NewBatcher(1, s.runSlow)
+
 	running, stop := context.WithCancel(context.Background())
 	s.running = running
 	s.stop = stop
@@ -115,11 +120,13 @@ func open(config Config, o store.Options) (_ *pgStore, err error) {
 	return s, nil
 }
 
-// migrate does nothing after its first success. If the tables disappear later, their leases may still be in use.
+// migrate brings the tables up to date. After its first success it does nothing, so tables that disappear later aren't
+// created again: their leases may still be in use.
 func (s *pgStore) migrate(ctx context.Context, db *postgres.DB) error {
 	if s.migrated.Load() {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, startTimeout)
 	defer cancel()
 	if err := schema.Migrate(ctx, db); err != nil {

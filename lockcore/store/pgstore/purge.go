@@ -14,10 +14,10 @@ import (
 
 const (
 	purgePause   = 30 * time.Second
-	purgeTimeout = 10 * time.Second // of one step
+	purgeTimeout = 10 * time.Second // time limit for one step
 	purgeAge     = lockcore.Grace + lockcore.TakeoverWindow
 
-	// One step is short, because requests wait for it.
+	// These limits keep each step short, because requests wait for it.
 	purgeProjects = 100
 	purgeRows     = 1000
 )
@@ -35,7 +35,7 @@ func (s *pgStore) purgeUntil(ctx context.Context) {
 	}
 }
 
-// purge deletes the rows that no decision needs any more. All gateways can do that at once.
+// purge deletes the rows that no decision needs any more. Several gateways can purge at the same time.
 func (s *pgStore) purge(ctx context.Context) error {
 	for {
 		if more, err := s.purgeSome(ctx); err != nil || !more {
@@ -62,15 +62,19 @@ const (
 		LIMIT $3))`
 )
 
-// purgeSome is one step of purge. It deletes leases under their project's lock, after they were subtracted from its count.
+// purgeSome is one step of purge, and reports whether more rows may be left. It deletes leases only while their project
+// is locked, and after they were subtracted from the project's count.
 func (s *pgStore) purgeSome(ctx context.Context) (more bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, purgeTimeout)
 	defer cancel()
+
 	noteMore := func(result pgconn.CommandTag) error { //nolint:unparam // the signature that pgx wants
-		more = more || result.RowsAffected() >= purgeProjects // fewer rows can't have reached either limit
+		more = more || result.RowsAffected() >= purgeProjects // with fewer rows, neither limit can have been reached
 		return nil
 	}
-	tx, fixedNow := s.transaction(s.chores), s.fixedNow.Load()
+
+	tx := s.transaction(s.chores)
+	fixedNow := s.fixedNow.Load()
 	var id uuid.UUID
 	var b pgx.Batch
 	b.Queue(purgeCallers, fixedNow, 2*ratelimit.Length, purgeRows).Exec(noteMore)
@@ -82,6 +86,7 @@ func (s *pgStore) purgeSome(ctx context.Context) (more bool, err error) {
 	if err := s.send(ctx, &b); err != nil || tx.scope.projects == nil {
 		return more, err
 	}
+
 	tx.change = func(r *records) error {
 		r.more.Queue(purgeLeases, keysOf(r.projects), r.now.Add(-purgeAge), purgeRows).Exec(noteMore)
 		return nil

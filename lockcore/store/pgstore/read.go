@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
-// source is a database that a copy can only read.
+// source is a read-only database that is being copied to another store.
 type source struct {
 	url     string
 	standby bool
@@ -23,7 +23,7 @@ func (s source) open(timeout time.Duration) (*postgres.DB, error) {
 	return postgres.OpenReader(s.url, timeout, s.standby)
 }
 
-// openHistory opens the history as it is, so that the copy can take usage along.
+// openHistory opens the history without migrating it, so that the copy can include usage.
 func (s source) openHistory(r audit.Retention) (audit.History, error) {
 	db, err := s.open(historyTimeout)
 	if err != nil {
@@ -32,8 +32,8 @@ func (s source) openHistory(r audit.Retention) (audit.History, error) {
 	return history.New(&historyTables{db: db, readOnly: true, locksRefused: &atomic.Bool{}}, r), nil
 }
 
-// read runs statements that only read, for a copy. People move when their database is full or read-only, so it needs
-// no right to write, and leaves the tables as they are.
+// read runs statements that only read, for a copy to another store. Operators often move because their database is full
+// or read-only, so it needs no permission to write, and doesn't migrate the tables.
 func (s *pgStore) read(ctx context.Context, batch *pgx.Batch) error {
 	err := s.chores.Transact(ctx, batch)
 	if errors.Is(err, postgres.ErrReadOnly) {
@@ -51,6 +51,7 @@ func (s *pgStore) readFrom(ctx context.Context, from source, batch *pgx.Batch) e
 		return err
 	}
 	defer db.Close()
+
 	if err := db.Transact(ctx, batch); err != nil {
 		return err
 	}

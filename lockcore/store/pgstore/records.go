@@ -51,25 +51,25 @@ func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 type records struct {
 	now      time.Time
 	waited   bool                   // getting the locks took over a millisecond
-	projects map[uuid.UUID]*project // those that the transaction has locked
+	projects map[uuid.UUID]*project // the projects that the transaction has locked
 	leases   table[store.LockID, lease]
 	lines    table[store.LockID, lineRow]
 	callers  table[callerID, ratelimit.Window]
 	days     table[callerID, dayRow]
-	isFull   bool      // no caller is added to a day
+	isFull   bool      // the disk was full lately, so no new caller is counted per day
 	released []string  // notifications to send
 	more     pgx.Batch // further statements to run before the commit
 }
 
 type project struct {
 	lastFencingToken int64
-	leases           int64               // that aren't free
-	windows          [2]ratelimit.Window // by ratelimit.Counter
+	leases           int64               // number of leases that haven't ended
+	windows          [2]ratelimit.Window // indexed by ratelimit.Counter
 }
 
 type lease struct {
 	lockcore.Lease
-	awaited bool
+	awaited bool // a request waits for this lock, so its release has to be announced
 }
 
 type callerID struct{ project, caller uuid.UUID }
@@ -90,6 +90,7 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	if p == nil {
 		return line.Outcome{}, errBlocked
 	}
+
 	keys := line.Keys(command)
 	lineID := store.LockID{Project: charge.Project, Key: line.Name(command)}
 	caller := callerID{charge.Project, charge.Caller}
@@ -114,6 +115,7 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	p.lastFencingToken = o.LastFencingToken
 	p.windows[charge.Counter] = o.Quota.Project
 	r.callers.set(caller, o.Quota.Caller)
+
 	if o.Quota.Day != before.Quota.Day {
 		r.setDay(charge, o.Quota.Day)
 	}
@@ -129,20 +131,21 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	return o, nil
 }
 
-// keepLease sets a lease that a command has read. The end of an awaited lease is announced even without a line: older
-// gateways keep none.
+// keepLease saves the new record of a lock that a command has read, and notes whether a request waits for it. The
+// release of an awaited lease is announced even if the lock has no line, because older gateways don't keep lines.
 func (r *records) keepLease(lock store.LockID, after lockcore.Lease, command lockcore.Command, result lockcore.Result) {
 	before := r.leases.get(lock)
 	stillAwaited := before.awaited && before.FencingToken == after.FencingToken
 	refusedBy := result.Verdict == lockcore.LockHeld && result.Held() && result.FencingToken == after.FencingToken
 	nowAwaited := refusedBy && command.Waiting == lockcore.First
 	r.setLease(lock, lease{after, stillAwaited || nowAwaited})
+
 	if before.awaited && after == (lockcore.Lease{}) {
 		r.released = append(r.released, notification(lock))
 	}
 }
 
-// setLease keeps the project's number of leases right.
+// setLease saves a lease, and updates its project's number of leases.
 func (r *records) setLease(lock store.LockID, l lease) {
 	if r.now.Before(r.leases.get(lock).FreeAt()) {
 		r.projects[lock.Project].leases--

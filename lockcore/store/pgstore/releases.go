@@ -17,15 +17,16 @@ import (
 
 const (
 	releasesChannel = "gateway_locks_released"
-	releasesSilence = 2 * time.Second // until the connection is checked
-	releasesPause   = time.Second     // before connecting again
+	releasesSilence = 2 * time.Second // time without a notification until the connection is checked
+	releasesPause   = time.Second     // pause before connecting again
 
 	notifyReleased = `SELECT pg_notify('` + releasesChannel + `', released) FROM unnest($1::text[]) released`
 )
 
 var errPooled = errors.New("behind a pooler, a client that waits for a lock gets it up to 0.25 s after its release at another gateway")
 
-// notification announces a release. For a line.Notice, a space and the waiter follow, so older gateways find no such lock.
+// notification returns the payload that announces a release. For a line.Notice, the caller adds a space and the waiter.
+// Older gateways take those for a part of the key, find no such lock, and so ignore the notice.
 func notification(lock store.LockID) string { return lock.Project.String() + " " + lock.Key }
 
 func (s *pgStore) noteWaiting() {
@@ -42,12 +43,14 @@ func (s *pgStore) followReleases(ctx context.Context) {
 	case <-s.waiting:
 	case <-ctx.Done():
 	}
+
 	for ctx.Err() == nil {
 		err := s.chores.With(ctx, func(conn *pgx.Conn) error { return s.listen(ctx, conn) })
 		if errors.Is(err, errPooled) {
 			s.log.Info(err.Error())
 			return
 		}
+
 		select {
 		case <-ctx.Done():
 		case <-time.After(releasesPause):
@@ -55,13 +58,16 @@ func (s *pgStore) followReleases(ctx context.Context) {
 	}
 }
 
-// listen returns when the connection fails. One to a former primary may stay open, so it repeats LISTEN as a check.
+// listen passes on notifications until the connection fails. A connection to a former primary may stay open, so it
+// repeats LISTEN as a check whenever it hears nothing.
 func (s *pgStore) listen(ctx context.Context, conn *pgx.Conn) error {
 	if postgres.Pooled(conn) {
 		return errPooled
 	}
+
 	defer conn.Close(ctx) //nolint:errcheck // back in the pool, it would collect notifications without end
 	defer s.listening.Store(false)
+
 	for {
 		check, cancel := context.WithTimeout(ctx, s.timeout)
 		_, err := conn.Exec(check, "LISTEN "+releasesChannel)
@@ -69,6 +75,7 @@ func (s *pgStore) listen(ctx context.Context, conn *pgx.Conn) error {
 		if err != nil {
 			return err
 		}
+
 		s.listening.Store(true)
 		for err == nil {
 			err = s.receive(ctx, conn)
@@ -86,6 +93,7 @@ func (s *pgStore) receive(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	project, key, _ := strings.Cut(received.Payload, " ")
 	key, waiter, isReserved := strings.Cut(key, " ")
 	switch id, err := uuid.Parse(project); {

@@ -11,12 +11,13 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
-// historySize is the default size in bytes. The smallest plans of providers have about twice as much.
+// historySize is the default size of the history in bytes. The smallest plans of providers have about twice as much.
 const historySize = 256 << 20
 
 var _ history.Clearer = (*historyTables)(nil)
 
-// noteIfFull tells the history if locks have run out of room. It might not notice, because it reuses its own pages.
+// noteIfFull notes it if an error of the lock store means that the disk is full. The history has to be told, because it
+// reuses its own pages and so might not notice.
 func (s *pgStore) noteIfFull(err error) {
 	if postgres.Code(err) == postgres.DiskFull {
 		s.refused.Store(true)
@@ -24,20 +25,21 @@ func (s *pgStore) noteIfFull(err error) {
 	}
 }
 
-// markFull makes an error about lack of room a history.ErrFull.
-func markFull(err error) error {
+// wrapIfFull wraps an error about a full disk in history.ErrFull.
+func wrapIfFull(err error) error {
 	if postgres.Code(err) == postgres.DiskFull {
 		return fmt.Errorf("%w: %w", history.ErrFull, err)
 	}
 	return err
 }
 
-// Room knows no limit, because PostgreSQL doesn't say how full its disk is.
+// Room implements history.Storage. It reports no limit, because PostgreSQL doesn't say how full its disk is.
 func (h *historyTables) Room(context.Context) (history.Room, error) {
 	return history.Room{Spare: history.Unlimited, Full: h.locksRefused.Swap(false), DefaultSize: historySize}, nil
 }
 
-// These statements don't wait long for a table, and not at all for a standby. They lock segments first, as writers do.
+// These statements don't wait long for a table, and not at all for a standby. They lock the table of segments first, as
+// writers do.
 const (
 	impatient = `SET LOCAL lock_timeout = '2s'; SET LOCAL synchronous_commit = local; `
 	truncate  = impatient + `TRUNCATE gateway_audit.segments, gateway_audit.records`
@@ -50,15 +52,18 @@ const (
 	END $$`
 )
 
-// Clear implements history.Clearer. The pages of deleted rows would stay with their table, where locks can't use them.
+// Clear implements history.Clearer. It truncates the tables, because the pages of deleted rows would stay with their
+// table, where locks can't use them.
 func (h *historyTables) Clear(ctx context.Context) error {
-	defer h.locksRefused.Store(false) // requests that were refused meanwhile are no new sign
+	defer h.locksRefused.Store(false) // requests that failed before the space was freed must not cause another Clear
+
 	err := h.exec(ctx, truncate)
 	if postgres.Code(err) != postgres.DiskFull {
 		return err
 	}
-	// TRUNCATE writes the new, empty files before it removes the old ones. Dropping the index makes room for them.
-	defer h.migrated.Store(false) // the next use restores it
+
+	// TRUNCATE writes the new, empty files before it removes the old ones. Dropping the index frees space for them.
+	defer h.migrated.Store(false) // the next use of the history creates the index again
 	if err := h.exec(ctx, dropIndex); err != nil {
 		return err
 	}

@@ -31,7 +31,7 @@ type array struct{ pgtype.FlatArray[any] }
 
 func (a array) add(value any) array {
 	if id, ok := value.(uuid.UUID); ok {
-		value = pgtype.UUID{Bytes: id, Valid: true} // pgx would format it, and parse the text
+		value = pgtype.UUID{Bytes: id, Valid: true} // pgx would otherwise format the UUID as text, and parse that again
 	}
 	return array{append(a.FlatArray, value)}
 }
@@ -60,6 +60,7 @@ func (c columns) queue(b *pgx.Batch, sql string) *pgx.QueuedQuery {
 	if c == nil {
 		return &pgx.QueuedQuery{}
 	}
+
 	arguments := make([]any, len(c))
 	for i, column := range c {
 		arguments[i] = column

@@ -14,9 +14,10 @@ func (r *records) save(b *pgx.Batch) {
 	r.saveLines(b)
 	r.saveCallers(b)
 	r.saveDays(b)
+
 	if r.released != nil {
 		b.Queue(notifyReleased, r.released)
-		b.Queue("SET LOCAL lock_timeout = 0") // commits that notify take turns
+		b.Queue("SET LOCAL lock_timeout = 0") // commits that notify wait for each other, which must not time out
 	}
 	b.QueuedQueries = append(b.QueuedQueries, r.more.QueuedQueries...)
 }
@@ -37,7 +38,8 @@ const upsertProjects = `INSERT INTO gateway_locks.projects (id, last_fencing_tok
 func (r *records) saveProjects(b *pgx.Batch) {
 	var rows columns
 	for id, p := range r.projects {
-		locks, requests := p.windows[ratelimit.Locks], p.windows[ratelimit.Requests]
+		locks := p.windows[ratelimit.Locks]
+		requests := p.windows[ratelimit.Requests]
 		rows.add(id, p.lastFencingToken, p.leases, r.now.Add(-lockcore.Grace),
 			locks.Start, locks.Count, locks.Reserve, requests.Start, requests.Count, requests.Callers)
 	}
@@ -62,6 +64,7 @@ func (r *records) saveLeases(b *pgx.Batch) {
 			held.add(lock.Project, lock.Key, l.Owner, l.FencingToken, l.ExpiresAt, l.AcquiredAt, l.Holder, l.awaited)
 		}
 	}
+
 	held.queue(b, upsertLeases)
 	ended.queue(b, deleteLeases)
 }

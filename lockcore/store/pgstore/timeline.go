@@ -1,7 +1,8 @@
 package pgstore
 
-// noteTimeline raises the alarm if the primary is on an earlier timeline than before. A former primary then leads
-// again, and lacks all that was committed since it was replaced. Requests go on, because nothing brings that back.
+// noteTimeline logs an error if the primary is on an earlier timeline than before. That means that a former primary
+// leads again, and lacks all that was committed since it was replaced. Requests are still served, because refusing them
+// wouldn't bring that data back.
 func (s *pgStore) noteTimeline(timeline int64) {
 	if timeline == 0 { // the server doesn't show it
 		return

@@ -18,10 +18,10 @@ import (
 type transaction struct {
 	db         *postgres.DB
 	scope      scope
-	rowWait    time.Duration        // for a project's row that another session has locked; then the transaction fails
-	skipLocked bool                 // leave out the projects with such rows
-	afterWait  func(*records) scope // optional: returns more to read, of the locked projects
-	change     func(*records) error // the records lack the projects that couldn't be locked
+	rowWait    time.Duration        // how long to wait for a project's row that another session has locked, before failing
+	skipLocked bool                 // leave out the projects with such rows, instead of waiting
+	afterWait  func(*records) scope // optional: called after a wait; returns more records to read, of locked projects
+	change     func(*records) error // makes the changes; the records lack the projects that couldn't be locked
 }
 
 func (s *pgStore) transaction(db *postgres.DB) transaction {
@@ -41,10 +41,10 @@ func wasHeldUp(err error) bool {
 	return errors.Is(err, store.ErrNotApplied) && (code == postgres.LockTimeout || code == postgres.IdleTimeout)
 }
 
-// longestIdle is how long the server waits for a gateway's next statement, beside the time on the way.
+// longestIdle is how long the server waits for a gateway's next statement. The time of a round trip is added to it.
 const longestIdle = 500 * time.Millisecond
 
-// All settings are local to the transaction, so they work behind a pooler.
+// configure sets up a transaction. All its settings are local to the transaction, so they work behind a pooler.
 const configure = useIndexes + `,
 	set_config('lock_timeout', $1, true),
 	-- A gateway that is frozen, or cut off in the middle of a round trip, must not keep rows locked.
@@ -59,7 +59,7 @@ const configure = useIndexes + `,
 const indexScans = `SELECT set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
 	set_config('plan_cache_mode', 'force_generic_plan', true), set_config('jit', 'off', true)`
 
-// useIndexes also makes ORDER BY select the index.
+// useIndexes is indexScans, and also makes ORDER BY use an index instead of sorting.
 const useIndexes = indexScans + `, set_config('enable_sort', 'off', true)`
 
 // transactUnblocked runs a transaction, and once more without the blocked projects if it was held up.
@@ -72,9 +72,10 @@ func (s *pgStore) transactUnblocked(ctx context.Context, tx transaction) error {
 
 // transact runs a transaction before the deadline of ctx. An error wraps store.ErrNotApplied or store.ErrUnknown.
 func (s *pgStore) transact(ctx context.Context, tx transaction) error {
-	if err := s.migrate(s.running, tx.db); err != nil { // may take longer than a request
+	if err := s.migrate(s.running, tx.db); err != nil { // not ctx, because a migration may take longer than a request
 		return fmt.Errorf("%w: %w", store.ErrNotApplied, err)
 	}
+
 	err := tx.db.With(ctx, func(conn *pgx.Conn) error {
 		r, err := s.begin(ctx, conn, tx)
 		if err != nil {
@@ -88,28 +89,34 @@ func (s *pgStore) transact(ctx context.Context, tx transaction) error {
 		}
 		return s.commit(ctx, conn, r)
 	})
+
 	s.noteIfFull(err)
 	switch {
 	case err == nil, errors.Is(err, store.ErrUnknown), errors.Is(err, store.ErrNotApplied):
 		return err
-	case postgres.Code(err) == postgres.DiskFull: // no outage: releases need no space
+	case postgres.Code(err) == postgres.DiskFull: // this isn't an outage, because releases need no space
 		return fmt.Errorf("%w: %w", store.ErrFull, err)
 	}
 	return fmt.Errorf("%w: %w", store.ErrNotApplied, err)
 }
 
-// begin is the first round trip. A statement sees the data as it was at its start, so the records are
-// read after the one that waits for the locks.
+// begin is the first round trip: it locks the projects and reads their records. A statement sees the data as it was
+// when the statement started, so the records are read by later statements than the one that waits for the locks.
 func (s *pgStore) begin(ctx context.Context, conn *pgx.Conn, tx transaction) (*records, error) {
 	deadline, _ := ctx.Deadline()
-	timeout, projects, r := time.Until(deadline), keysOf(tx.scope.projects), newRecords()
-	// Gateways take turns on projects, but any other wait means that something is wrong.
-	projectWait, otherWait := tx.rowWait, tx.rowWait/10
+	timeout := time.Until(deadline)
+	projects := keysOf(tx.scope.projects)
+	r := newRecords()
+
+	// Waiting for another gateway's lock on a project is normal. Any other wait means that something is wrong.
+	projectWait := tx.rowWait
+	otherWait := tx.rowWait / 10
 	if tx.skipLocked {
 		projectWait = otherWait
 	} else {
-		projectWait += turnRoundTrips / 2 * postgres.RoundTrip(conn) // a distant gateway's turn takes that long
+		projectWait += requestRoundTrips / 2 * postgres.RoundTrip(conn) // a distant gateway holds its lock that long
 	}
+
 	var b pgx.Batch
 	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
 	b.Queue(configure, milliseconds(projectWait), milliseconds(timeout), milliseconds(longestIdle+postgres.RoundTrip(conn)))
@@ -129,6 +136,7 @@ func (s *pgStore) loadMore(ctx context.Context, conn *pgx.Conn, tx transaction, 
 	if more.projects == nil {
 		return nil
 	}
+
 	var b pgx.Batch
 	r.load(&b, keysOf(r.projects), more, s.fixedNow.Load())
 	return postgres.Send(ctx, conn, &b)
@@ -153,6 +161,7 @@ func (s *pgStore) checkServer(row pgx.Row) error {
 	if err := row.Scan(nil, &version, &standbys, &timeline); err != nil {
 		return err
 	}
+
 	s.noteTimeline(timeline)
 	return cmp.Or(schema.Check(version), s.checkStandby(standbys))
 }
@@ -170,8 +179,10 @@ func (s *pgStore) commit(ctx context.Context, conn *pgx.Conn, r *records) error 
 	if s.config.RequireStandby {
 		s.recheckStandby(&b)
 	}
+
 	err := postgres.Send(ctx, conn, &b)
-	if err == nil || !reached && postgres.RolledBack(err) {
+	rolledBack := !reached && postgres.RolledBack(err)
+	if err == nil || rolledBack {
 		return err
 	}
 	return fmt.Errorf("%w: the commit wasn't confirmed: %w", store.ErrUnknown, err)

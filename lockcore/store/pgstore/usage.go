@@ -15,7 +15,8 @@ import (
 // Usage implements history.Host.
 func (h *historyTables) Usage() usage.Storage { return usageTables{h} }
 
-// Shed implements history.Shedder. It removes all hours, and no days: deleting rows would give locks no room.
+// Shed implements history.Shedder. It deletes all hourly usage, whose tables it can truncate. It keeps the daily usage,
+// because deleting rows would free no space for locks.
 func (h *historyTables) Shed(ctx context.Context, _ *slog.Logger) (removed bool, err error) {
 	err = h.db.With(ctx, func(conn *pgx.Conn) error {
 		return conn.QueryRow(ctx, `SELECT EXISTS (SELECT FROM gateway_audit.usage_hours)`).Scan(&removed)
@@ -23,6 +24,7 @@ func (h *historyTables) Shed(ctx context.Context, _ *slog.Logger) (removed bool,
 	if err != nil || !removed {
 		return false, err
 	}
+
 	return true, h.exec(ctx, `SET LOCAL synchronous_commit = local; SET LOCAL lock_timeout = '1s'; SELECT gateway_audit.lock_usage();
 		TRUNCATE gateway_audit.usage_hours, gateway_audit.usage_callers; DELETE FROM gateway_audit.usage_periods WHERE period = 'hour'`)
 }
@@ -32,16 +34,17 @@ type usageTables struct{ tables *historyTables }
 
 // usageRecord is an entry, or one of its callers, as add_usage reads it.
 type usageRecord struct {
-	Number  int64     `json:"number"` // of the entry, from 1 for each writer
+	Number  int64     `json:"number"` // number of the entry, from 1 for each writer
 	Project uuid.UUID `json:"project_id"`
 	Kind    string    `json:"kind,omitempty"`
 	Caller  string    `json:"caller"`
 	Numbers []*int64  `json:"n"`
 }
 
-// Add is one statement, so that a frozen gateway can't keep the lock.
+// Add runs only one statement, so that a frozen gateway can't keep the lock on the usage tables.
 func (u usageTables) Add(ctx context.Context, batch usage.Batch) (position int64, err error) {
-	entries, callers := []usageRecord{}, []usageRecord{}
+	entries := []usageRecord{}
+	callers := []usageRecord{}
 	for i, e := range batch.Entries {
 		number := batch.After + int64(i) + 1
 		entries = append(entries, usageRecord{Number: number, Project: e.Project, Numbers: e.Fields()})
@@ -49,9 +52,11 @@ func (u usageTables) Add(ctx context.Context, batch usage.Batch) (position int64
 			callers = append(callers, usageRecord{number, e.Project, c.Kind, c.ID, c.Fields()})
 		}
 	}
+
 	entriesJSON, _ := json.Marshal(entries) // can't fail: all members are plain
 	callersJSON, _ := json.Marshal(callers)
 	units, starts := splitPeriods(batch.Periods())
+
 	err = u.tables.send(ctx, func(b *pgx.Batch) {
 		b.Queue(`SELECT gateway_audit.add_usage($1, $2, $3, $4, $5, $6, $7, $8)`,
 			batch.Writer, batch.After, usage.WriterAge, usage.OpenCallers, units, starts, entriesJSON, callersJSON).
@@ -68,7 +73,7 @@ func splitPeriods(periods []usage.Period) (units []string, starts []time.Time) {
 	return units, starts
 }
 
-// withNumbers returns the targets of a scan.
+// withNumbers returns the targets of a scan: those in first, and then the numbers.
 func withNumbers(numbers []*int64, first ...any) []any {
 	for _, n := range numbers {
 		first = append(first, n)
@@ -92,7 +97,7 @@ func (u usageTables) Periods(ctx context.Context) (all []usage.Summary, err erro
 	return all, err
 }
 
-// selectUsage reads entries of some periods. Callers have the text of usage.FormatCallers.
+// selectUsage reads the entries of some periods. It returns their callers in the format of usage.FormatCallers.
 const selectUsage = `SELECT u.period, u.start, u.project_id, CASE WHEN $3 THEN coalesce((
 		SELECT string_agg(concat_ws(' ', requests, failed, limited, lock_requests, lock_limited, missed, kind, caller), E'\n')
 		FROM gateway_audit.usage_callers c WHERE u.period = 'hour' AND c.start = u.start AND c.project_id = u.project_id), '') ELSE '' END,
@@ -100,14 +105,15 @@ const selectUsage = `SELECT u.period, u.start, u.project_id, CASE WHEN $3 THEN c
 	over_requests_per_day, over_requests_per_month, over_locks_per_minute, over_max_leases, unlisted
 	FROM unnest($1::text[], $2::timestamptz[]) p (period, start)`
 
-// OFFSET 0 makes PostgreSQL look each one up, instead of joining whole tables.
+// OFFSET 0 makes PostgreSQL look up each period, instead of joining whole tables.
 const (
 	ofAllProjects  = selectUsage + `, LATERAL (SELECT * FROM gateway_audit.usage WHERE period = p.period AND start = p.start OFFSET 0) u`
 	ofSomeProjects = selectUsage + `, unnest($4::uuid[]) w (id),
 		LATERAL (SELECT * FROM gateway_audit.usage WHERE period = p.period AND start = p.start AND project_id = w.id OFFSET 0) u`
 )
 
-// Read reads all projects a period at a time, so that the history gets a connection in between.
+// Read reads the selected entries. For all projects, it reads one period at a time, so that the history can use the
+// connection in between.
 func (u usageTables) Read(ctx context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
 	units, starts := splitPeriods(s.Periods)
 	if s.Projects != nil {

@@ -16,16 +16,18 @@ import (
 // connectSteps is about the most round trips that connecting takes, with TLS and a password.
 const connectSteps = 10
 
-// limitEachStep makes the ConnectTimeout of one attempt apply to each response instead of to all together. So a dead
-// host is passed over as quickly, and a distant one gets the time that it needs.
+// limitEachStep makes the ConnectTimeout of one attempt apply to each response, instead of to all of them together.
+// That way a dead host is skipped just as quickly, and a distant one gets the time that it needs.
 func limitEachStep(c *pgconn.Config) {
 	patience := c.ConnectTimeout
 	c.ConnectTimeout *= connectSteps
-	var last *connecting // the attempt dials one address after the other
+
+	var last *connecting // the previous connection; an attempt dials one address after the other
 	c.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
 		if last != nil && last.address == address && last.hasTimedOut() { // pgx would try again without TLS
 			return nil, os.ErrDeadlineExceeded
 		}
+
 		conn, err := (&net.Dialer{Timeout: patience}).DialContext(ctx, network, address)
 		last = &connecting{Conn: conn, address: address, patience: patience}
 		if err != nil {
@@ -54,6 +56,7 @@ func (c *connecting) Read(p []byte) (int, error) {
 		_ = c.SetReadDeadline(time.Now().Add(c.patience)) // fails only if Read does
 	}
 	c.mu.Unlock()
+
 	n, err := c.Conn.Read(p)
 	if limited && errors.Is(err, os.ErrDeadlineExceeded) {
 		c.mu.Lock()
@@ -74,7 +77,7 @@ func (c *connecting) hasTimedOut() bool {
 
 // establish ends the timeout. From now on, each call has its own.
 func establish(conn *pgconn.PgConn) error {
-	c, _ := socket.Unwrap[*connecting](conn.Conn()) // every connection is one
+	c, _ := socket.Unwrap[*connecting](conn.Conn()) // limitEachStep has wrapped every connection
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.established = true

@@ -15,14 +15,14 @@ import (
 const (
 	DiskFull    = "53100"
 	LockTimeout = "55P03"
-	IdleTimeout = "25P03" // in a transaction
+	IdleTimeout = "25P03" // a transaction was idle for too long
 	NoTable     = "42P01"
 	readOnly    = "25006"
 
 	connectionClass = "08" // start of the codes for a broken connection
 )
 
-// advice says for an error code what is wrong and what to do. The server's own text may be in any language.
+// advice says what is wrong and what to do, for each error code. The server's own text may be in any language.
 var advice = map[string]string{
 	readOnly: "this server is a standby or read-only: use the primary, or list all servers in the URL",
 	"28P01":  "check the user and the password, in the URL, PGPASSWORD or PGPASSFILE",
@@ -78,7 +78,8 @@ func (e rephrased) Unwrap() error { return e.error }
 // refusedTLS matches the line of an attempt with TLS, up to the next attempt's address.
 var refusedTLS = regexp.MustCompile(`\s*(\S+) \S+ tls error: server refused TLS connection\s+(\S+) `)
 
-// withoutRefusedTLS leaves out that a server has no TLS, if pgx then tried it without. The real cause follows.
+// withoutRefusedTLS removes "server refused TLS connection" from an error if pgx then tried the same server without
+// TLS. The real cause is the error of that second attempt.
 func withoutRefusedTLS(err error) error {
 	text := refusedTLS.ReplaceAllStringFunc(err.Error(), func(found string) string {
 		if addresses := refusedTLS.FindStringSubmatch(found); addresses[1] == addresses[2] {
@@ -93,5 +94,10 @@ func withoutRefusedTLS(err error) error {
 // after it. An error that ends the connection usually doesn't: a pooler also sends one if it has lost the server.
 func RolledBack(err error) bool {
 	sent, ok := errors.AsType[*pgconn.PgError](err)
-	return ok && (sent.SeverityUnlocalized == "ERROR" && !strings.HasPrefix(sent.Code, connectionClass) || sent.Code == IdleTimeout)
+	if !ok {
+		return false
+	}
+
+	onlyStatementFailed := sent.SeverityUnlocalized == "ERROR" && !strings.HasPrefix(sent.Code, connectionClass)
+	return onlyStatementFailed || sent.Code == IdleTimeout
 }

@@ -8,8 +8,9 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Each statement has to see what the gateway before it committed, whatever the default isolation is. A change that
-// waits for a table blocks the table's users too, so it soon gives up.
+// beginMigration starts the transaction of a migration. Whatever the default isolation is, each statement has to see
+// what the previous gateway has committed. The lock timeout is short, because a change that waits for a table blocks
+// the table's other users too.
 const beginMigration = `BEGIN ISOLATION LEVEL READ COMMITTED;
 	SET LOCAL idle_in_transaction_session_timeout = '5s';
 	SELECT pg_advisory_xact_lock(hashtext('%s'));
@@ -30,6 +31,7 @@ func (s Schema) migrate(ctx context.Context, conn *pgx.Conn) error {
 	if _, err := conn.Exec(ctx, fmt.Sprintf(beginMigration, s.name)); err != nil {
 		return err
 	}
+
 	if err := s.createVersionTables(ctx, conn); err != nil {
 		return err
 	}
@@ -40,6 +42,7 @@ func (s Schema) migrate(ctx context.Context, conn *pgx.Conn) error {
 	if err := s.Check(versions[""]); err != nil {
 		return err
 	}
+
 	for _, step := range slices.Concat(s.migrations, s.additions) {
 		if step.version <= versions[step.topic] {
 			continue
@@ -48,12 +51,13 @@ func (s Schema) migrate(ctx context.Context, conn *pgx.Conn) error {
 			return err
 		}
 	}
+
 	_, err = conn.Exec(ctx, "COMMIT")
 	return err
 }
 
-// createVersionTables creates the schema and the two tables if they're missing. IF NOT EXISTS would need the right to
-// create them even if they aren't.
+// createVersionTables creates the schema and the two tables if they're missing. It doesn't use IF NOT EXISTS, which
+// needs the permission to create them even if they exist.
 func (s Schema) createVersionTables(ctx context.Context, conn *pgx.Conn) error {
 	var hasSchema bool
 	var tables []string
@@ -62,6 +66,7 @@ func (s Schema) createVersionTables(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return err
 	}
+
 	const appliedAt = "applied_at timestamptz NOT NULL DEFAULT now()"
 	var create string
 	if !hasSchema {
@@ -73,6 +78,7 @@ func (s Schema) createVersionTables(ctx context.Context, conn *pgx.Conn) error {
 	if !slices.Contains(tables, "additions") {
 		create += "CREATE TABLE " + s.name + ".additions (topic text, version int, " + appliedAt + ", PRIMARY KEY (topic, version));"
 	}
+
 	if create != "" {
 		_, err = conn.Exec(ctx, create)
 	}
@@ -84,6 +90,7 @@ func (s Schema) versions(ctx context.Context, conn *pgx.Conn) (map[string]int, e
 	query := "SELECT '', coalesce(max(version), 0) FROM " + s.name + ".migrations " +
 		"UNION ALL SELECT topic, max(version) FROM " + s.name + ".additions GROUP BY topic"
 	rows, _ := conn.Query(ctx, query, pgx.QueryExecModeExec) // ForEachRow returns the error
+
 	versions := map[string]int{}
 	var topic string
 	var version int
@@ -101,6 +108,7 @@ func (s Schema) apply(ctx context.Context, conn *pgx.Conn, step step) error {
 		name = fmt.Sprintf("addition %s %d", step.topic, step.version)
 		note = fmt.Sprintf("INSERT INTO %s.additions VALUES ('%s', %d);", s.name, step.topic, step.version)
 	}
+
 	if _, err := conn.Exec(ctx, note+step.sql); err != nil {
 		return fmt.Errorf("%s of %s: %w", name, s.name, err)
 	}

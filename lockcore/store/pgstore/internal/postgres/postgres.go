@@ -19,18 +19,18 @@ import (
 	"github.com/project-locks/gateway/internal/setup/pgurl"
 )
 
-// fewestRoundTrips is what a transaction takes on a new connection.
+// fewestRoundTrips is the number of round trips that a transaction takes on a new connection.
 const fewestRoundTrips = 4
 
 // DB is a pool of connections that follows the primary.
 type DB struct {
 	pool      *pgxpool.Pool
 	attempts  atomic.Uint32 // connection attempts since the last success
-	roundTrip atomic.Int64  // of the newest connection, in nanoseconds
+	roundTrip atomic.Int64  // round trip time of the newest connection, in nanoseconds
 }
 
-// Open returns a pool of up to size connections, without connecting. timeout is that of a typical call:
-// unless the URL has a connect_timeout, a host gets half of it for each response, and at least a second.
+// Open returns a pool of up to size connections, without connecting. timeout is the time limit of a typical call. While
+// connecting, a host gets half of it for each response, and at least a second, unless the URL has a connect_timeout.
 func Open(url string, size int32, timeout time.Duration) (*DB, error) {
 	return open(url, size, timeout, requirePrimary)
 }
@@ -48,23 +48,30 @@ func open(url string, size int32, timeout time.Duration, validate pgconn.Validat
 	if err != nil {
 		return nil, err
 	}
-	config.MaxConns, config.MinConns, config.MinIdleConns = size, 0, 0
+
+	config.MaxConns = size
+	config.MinConns = 0
+	config.MinIdleConns = 0
 	db := &DB{}
-	config.BeforeConnect, config.AfterConnect, config.ShouldPing = db.beforeConnect, db.afterConnect, mayBeClosed
+	config.BeforeConnect = db.beforeConnect
+	config.AfterConnect = db.afterConnect
+	config.ShouldPing = mayBeClosed
+
 	c := config.ConnConfig
 	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, max(timeout/2, time.Second))
 	c.RuntimeParams["application_name"] = cmp.Or(c.RuntimeParams["application_name"], "locks-gateway")
 	c.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe // works behind a pooler; see Send
 	c.ValidateConnect = validate
 	c.OnNotice = noteWarning
+
 	if db.pool, err = pgxpool.NewWithConfig(context.Background(), config); err != nil {
 		return nil, err
 	}
 	return db, nil
 }
 
-// beforeConnect gives every third attempt in a row more time. A short timeout gets past a dead host quickly, but
-// an overloaded server would never meet it. The pool finishes an attempt even if its caller has given up.
+// beforeConnect gives every third attempt in a row more time. A short timeout gets past a dead host quickly, but an
+// overloaded server would never meet it. The pool finishes an attempt even if its caller has stopped waiting.
 func (db *DB) beforeConnect(_ context.Context, c *pgx.ConnConfig) error {
 	if db.attempts.Add(1)%3 == 0 {
 		c.ConnectTimeout *= 5
@@ -101,8 +108,8 @@ func mayBeClosed(_ context.Context, p pgxpool.ShouldPingParams) bool {
 	return socket.Readable(p.Conn.PgConn().Conn())
 }
 
-// With lends a connection to do, and rolls back a transaction that it leaves open. It adds advice to errors
-// that an operator can fix.
+// With lends a connection to the function do, and rolls back any transaction that do leaves open. It adds advice to
+// errors that an operator can fix.
 func (db *DB) With(ctx context.Context, do func(*pgx.Conn) error) error {
 	lent, err := db.pool.Acquire(ctx)
 	if err != nil {
@@ -110,12 +117,16 @@ func (db *DB) With(ctx context.Context, do func(*pgx.Conn) error) error {
 	}
 	defer lent.Release()
 	conn := lent.Conn()
-	// A call that times out closes its connection. If connecting took most of its time, it would do so again and again.
+
+	// Don't start a call that can't finish in time. Its timeout would close the connection, and if connecting takes
+	// most of a call's time, that would happen again and again.
 	if deadline, ok := ctx.Deadline(); ok && RoundTrip(conn) > 0 && time.Until(deadline) < fewestRoundTrips*RoundTrip(conn) {
 		return fmt.Errorf("too little time is left for a server whose round trip takes %v: if that happens often, raise GATEWAY_STORE_TIMEOUT",
 			RoundTrip(conn).Round(time.Millisecond))
 	}
+
 	err = do(conn)
+
 	if !conn.IsClosed() && conn.PgConn().TxStatus() != 'I' {
 		_, _ = conn.Exec(ctx, "ROLLBACK") // if it fails, the pool closes the connection
 	}
@@ -128,7 +139,8 @@ func (db *DB) With(ctx context.Context, do func(*pgx.Conn) error) error {
 	return explain(err)
 }
 
-// Transact runs a batch as one transaction. Under a stricter default isolation, gateways would make each other fail.
+// Transact runs a batch as one transaction, with READ COMMITTED. Under a stricter default isolation, gateways would
+// make each other fail.
 func (db *DB) Transact(ctx context.Context, batch *pgx.Batch) error {
 	var all pgx.Batch
 	all.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")

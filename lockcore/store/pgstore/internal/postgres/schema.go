@@ -27,17 +27,17 @@ type Schema struct {
 // step is a migration or an addition.
 type step struct {
 	topic   string // empty for a migration
-	version int    // from 1
+	version int    // number within its topic, from 1
 	sql     string
 }
 
 var topicName = regexp.MustCompile(`^[a-z_]+$`)
 
 // NewSchema returns the schema that embedded files create. It panics if a number is missing or a topic isn't a
-// lower-case word. name is used in SQL as it is.
+// lower-case word. name is put into SQL without quoting.
 func NewSchema(name string, files fs.FS) Schema {
 	s := Schema{name: name, migrations: readSteps(files, "")}
-	entries, _ := fs.ReadDir(files, "migrations") // sorted; embedded files can be read
+	entries, _ := fs.ReadDir(files, "migrations") // the entries are sorted; reading embedded files can't fail
 	for _, entry := range entries {
 		if !entry.IsDir() {
 			continue
@@ -51,10 +51,10 @@ func NewSchema(name string, files fs.FS) Schema {
 }
 
 func readSteps(files fs.FS, topic string) (steps []step) {
-	names, _ := fs.Glob(files, path.Join("migrations", topic, "*.sql")) // sorted
+	names, _ := fs.Glob(files, path.Join("migrations", topic, "*.sql")) // the names are sorted
 	for i, name := range names {
 		var version int
-		_, _ = fmt.Sscanf(path.Base(name), "%3d", &version) // stays 0 without one
+		_, _ = fmt.Sscanf(path.Base(name), "%3d", &version) // version stays 0 if the name has no number
 		sql, err := fs.ReadFile(files, name)
 		if err != nil || version != i+1 {
 			panic(fmt.Sprintf("%s should have the number %03d", name, i+1))

@@ -18,7 +18,7 @@ type session struct {
 	pooled        bool
 	showsTimeline bool
 	roundTrip     time.Duration // 0 unless the server is distant
-	warning       string        // of the current batch
+	warning       string        // the server's warning about the current batch, if any
 }
 
 func sessionOf(conn *pgconn.PgConn) *session {
@@ -61,8 +61,9 @@ func refuseIf(ctx context.Context, conn *pgconn.PgConn, condition string) error 
 	return result.Err
 }
 
-// startSession finds out what is at the other end. It recognizes a pooler by the process id that it makes up for its
-// client. Of two round trips, the faster one counts, because a busy machine can delay either.
+// startSession finds out what is at the other end of a connection. It recognizes a pooler by the process id that the
+// pooler makes up for its client. It measures two round trips and keeps the faster one, because a busy machine can
+// delay either.
 func startSession(ctx context.Context, conn *pgx.Conn) error {
 	s := sessionOf(conn.PgConn())
 	began := time.Now()
@@ -82,6 +83,7 @@ func startSession(ctx context.Context, conn *pgx.Conn) error {
 	if roundTrip := min(first, time.Since(began)); roundTrip >= distantRoundTrip {
 		s.roundTrip = roundTrip
 	}
+
 	if s.pooled {
 		return nil
 	}
@@ -99,11 +101,11 @@ func ShowsTimeline(conn *pgx.Conn) bool { return sessionOf(conn.PgConn()).showsT
 // RoundTrip returns how long a round trip to a distant server takes. For one nearby, it's 0.
 func RoundTrip(conn *pgx.Conn) time.Duration { return sessionOf(conn.PgConn()).roundTrip }
 
-// Send runs a batch in one round trip, and one more if it has new statements. Where it can, it prepares them for as long
-// as the connection lives, so their texts must be constants. That takes a round trip for each, which isn't worth it if
-// the server is distant.
+// Send runs a batch in one round trip, and one more if it has new statements. Where it can, it prepares the statements
+// for as long as the connection lives, so their texts must be constants. Preparing takes a round trip for each
+// statement, so Send doesn't do it if the server is distant.
 //
-// A warning is an error: if the wait for a standby is canceled, COMMIT succeeds and only warns.
+// Send treats a warning as an error: if the wait for a standby is canceled, COMMIT succeeds and only warns.
 func Send(ctx context.Context, conn *pgx.Conn, batch *pgx.Batch) error {
 	s := sessionOf(conn.PgConn())
 	if !s.pooled && s.roundTrip == 0 {
@@ -113,6 +115,7 @@ func Send(ctx context.Context, conn *pgx.Conn, batch *pgx.Batch) error {
 			}
 		}
 	}
+
 	s.warning = ""
 	err := conn.SendBatch(ctx, batch).Close()
 	if err == nil && s.warning != "" {
