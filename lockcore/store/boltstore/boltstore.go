@@ -45,12 +45,12 @@ type Store struct {
 
 	options store.Options
 
-	writing sync.Mutex // for all below, and write transactions
+	writing sync.Mutex // guards the fields below, and is held during write transactions
 	quotas  quotas
 	held    held
 	lines   lines
-	saved   time.Time // the last time that is in the file
-	damage  error     // found while reading or writing; the file isn't used any more
+	saved   time.Time // the latest time that the file has recorded
+	damage  error     // damage that was found in the file; once it's set, the file isn't used any more
 }
 
 // Open opens the file at path. It creates the file and its folder if necessary, and
@@ -79,16 +79,19 @@ func open(path string, o store.Options, now func() time.Time, elapsed func() tim
 	if err != nil {
 		return nil, err
 	}
+
 	ctx, stop := context.WithCancel(context.Background())
 	s := &Store{db: db, stop: stop, options: o, lines: lines{}, log: o.Logger}
 	if err := guard(func() error { return errors.Join(db.Update(prepare), db.View(s.load)) }); err != nil {
 		stop()
 		return nil, errors.Join(fmt.Errorf("preparing store file %s: %w", path, err), db.Close())
 	}
+
 	if behind := s.saved.Sub(now()); behind > time.Minute {
 		s.log.Warn("this machine's clock is behind the last write to the store file: the store's clock goes on from there",
 			"behind", behind.String())
 	}
+
 	s.clock = newClock(now, elapsed, s.saved)
 	s.batcher = store.NewBatcher(1, s.run)
 	s.sweeper.Go(func() { s.sweepUntil(ctx) })
@@ -100,6 +103,7 @@ func (s *Store) load(tx *bbolt.Tx) error {
 	if last := tx.Bucket(clockBucket).Get(clockKey); len(last) == 8 {
 		s.saved = time.UnixMicro(decodeInt(last)).UTC()
 	}
+
 	if err := s.countLeases(tx); err != nil {
 		return err
 	}
@@ -144,6 +148,7 @@ func (s *Store) Close() error {
 	s.sweeper.Wait()
 	s.batcher.Close()
 	_ = s.saveLines() // without them, waiters only lose their order
+
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	if s.damage != nil {
@@ -158,7 +163,8 @@ func (s *Store) run(calls []*store.Call) {
 	err := s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		for _, call := range calls {
 			o, c, err := s.decide(tx, call.Charge, call.Command)
-			call.Decision, call.Err = o.Decision, err
+			call.Decision = o.Decision
+			call.Err = err
 			if err == nil && o.Notices != nil {
 				notices[call] = o.Notices
 			}
@@ -166,10 +172,12 @@ func (s *Store) run(calls []*store.Call) {
 		}
 		return changed, nil
 	})
+
 	for _, call := range calls {
 		switch {
 		case err != nil:
-			call.Decision, call.Err = store.Decision{}, err
+			call.Decision = store.Decision{}
+			call.Err = err
 		case notices[call] != nil:
 			for _, n := range notices[call] {
 				line.Announce(s.options, call.Charge.Project, n)
@@ -180,15 +188,15 @@ func (s *Store) run(calls []*store.Call) {
 	}
 }
 
-// update runs a write transaction. It commits only if do has changed the file, which saves
-// an fsync. The time of the last commit is in the file too, so the clock never goes back
-// behind it, not even after a restart.
+// update runs a write transaction. It commits only if do has changed the file, which saves an fsync otherwise. Each
+// commit also saves the current time, so that the clock never goes back before it, not even after a restart.
 func (s *Store) update(do func(*bbolt.Tx) (changed bool, err error)) error {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	if s.damage != nil {
 		return fmt.Errorf("%w: %w", store.ErrNotApplied, s.damage)
 	}
+
 	err := guard(func() error {
 		tx, err := s.db.Begin(true)
 		if err != nil {
@@ -198,6 +206,7 @@ func (s *Store) update(do func(*bbolt.Tx) (changed bool, err error)) error {
 		if err != nil || !changed {
 			return errors.Join(err, tx.Rollback())
 		}
+
 		now := s.clock.read()
 		if err := tx.Bucket(clockBucket).Put(clockKey, appendInts(nil, now.UnixMicro())); err != nil {
 			return errors.Join(fmt.Errorf("%w: %w", store.ErrNotApplied, err), tx.Rollback())
@@ -209,6 +218,7 @@ func (s *Store) update(do func(*bbolt.Tx) (changed bool, err error)) error {
 		s.saved = now
 		return nil
 	})
+
 	if errors.Is(err, errDamaged) { // no rollback: it would read damaged pages again
 		s.damage = err
 		return fmt.Errorf("%w: %w", store.ErrUnknown, err)
@@ -223,25 +233,30 @@ func (s *Store) decide(tx *bbolt.Tx, charge ratelimit.Charge, command lockcore.C
 	if err != nil {
 		return o, false, fmt.Errorf("%w: %w: %w", store.ErrNotApplied, store.ErrCorrupt, err)
 	}
+
 	now := s.clock.read()
 	before.Quota = s.quotas.get(charge, now)
 	before.Line = s.lines.get(project, line.Name(command))
 	if command.Op == lockcore.Acquire {
 		before.Held = s.held.count(project, now)
 	}
+
 	o = line.Serve(before, charge, command, now)
 	if !o.Decision.Quota.Admitted {
 		return o, false, nil
 	}
+
 	if changed, err = s.quotas.set(tx, charge, o.Quota); err != nil {
 		return o, changed, fmt.Errorf("%w: %w", store.ErrNotApplied, err)
 	}
+
 	if command.Op == lockcore.List {
 		o.Decision.Page = list(tx, project, command, now)
 		if command.CountWaiters {
 			s.lines.countWaiters(project, o.Decision.Page.Locks, now)
 		}
 	}
+
 	if o.Line != before.Line {
 		s.lines.set(project, command, &o)
 	}
@@ -259,6 +274,7 @@ func (s *Store) saveLeases(tx *bbolt.Tx, project uuid.UUID, keys []string, befor
 			return true, err
 		}
 	}
+
 	for i, lease := range after.Leases {
 		if lease == before.Leases[i] {
 			changed = changed || s.mustSaveEnd(lease, now)
@@ -273,8 +289,9 @@ func (s *Store) saveLeases(tx *bbolt.Tx, project uuid.UUID, keys []string, befor
 	return changed, nil
 }
 
-// mustSaveEnd reports whether a lease has ended, but could come back after a restart with
-// a slow clock.
+// mustSaveEnd reports whether a lease has ended after the last time that the file has recorded. Without a commit, it
+// could come back after a restart with a clock that is behind.
 func (s *Store) mustSaveEnd(l lockcore.Lease, now time.Time) bool {
-	return l != lockcore.Lease{} && !now.Before(l.FreeAt()) && s.saved.Before(l.FreeAt())
+	hasEnded := l != lockcore.Lease{} && !now.Before(l.FreeAt())
+	return hasEnded && s.saved.Before(l.FreeAt())
 }

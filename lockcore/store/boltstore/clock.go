@@ -10,7 +10,7 @@ import (
 // goes on from the last moment.
 type clock struct {
 	now     func() time.Time
-	elapsed func() time.Duration // since the start, on a clock that can't be set
+	elapsed func() time.Duration // time since the start, on a clock that can't be set
 	mu      sync.Mutex
 	start   time.Time // when elapsed was 0, on this clock
 }
@@ -23,7 +23,9 @@ func newClock(now func() time.Time, elapsed func() time.Duration, last time.Time
 func (c *clock) read() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	elapsed, now := c.elapsed(), c.now().UTC()
+
+	elapsed := c.elapsed()
+	now := c.now().UTC()
 	if least := c.start.Add(elapsed); now.Before(least) {
 		return least.Truncate(time.Microsecond)
 	}

@@ -13,7 +13,9 @@ import (
 
 // Export implements store.Copier.
 func (s *Store) Export(context.Context) (store.Snapshot, error) {
-	all, now := store.NewSnapshot(), s.clock.read()
+	all := store.NewSnapshot()
+	now := s.clock.read()
+
 	addFence := func(id store.LockID, record []byte) (err error) {
 		all.Fences[id.Project], err = decodeFence(record)
 		return err
@@ -25,6 +27,7 @@ func (s *Store) Export(context.Context) (store.Snapshot, error) {
 		}
 		return err
 	}
+
 	return all, s.view(func(tx *bbolt.Tx) error {
 		return errors.Join(readAll(tx.Bucket(fencesBucket), addFence), readAll(tx.Bucket(leasesBucket), addLease))
 	})
@@ -51,6 +54,7 @@ func (s *Store) Import(_ context.Context, part store.Snapshot) error {
 		if err != nil {
 			return false, err
 		}
+
 		for project, last := range merged.Fences {
 			if err := tx.Bucket(fencesBucket).Put(project[:], appendInts(nil, last)); err != nil {
 				return false, err
@@ -61,7 +65,8 @@ func (s *Store) Import(_ context.Context, part store.Snapshot) error {
 				return false, err
 			}
 		}
-		for id, lease := range merged.Leases { // last, because a rollback doesn't undo it
+
+		for id, lease := range merged.Leases { // this comes last, because a rollback doesn't undo it
 			s.held.set(id.Project, id.Key, lease)
 		}
 		return true, nil
@@ -70,7 +75,9 @@ func (s *Store) Import(_ context.Context, part store.Snapshot) error {
 
 // merge returns the records that an import has to write.
 func (s *Store) merge(tx *bbolt.Tx, part store.Snapshot) (store.Snapshot, error) {
-	merged, now := store.NewSnapshot(), s.clock.read()
+	merged := store.NewSnapshot()
+	now := s.clock.read()
+
 	for project, last := range part.Fences {
 		current, err := decodeFence(tx.Bucket(fencesBucket).Get(project[:]))
 		if err != nil {
@@ -78,6 +85,7 @@ func (s *Store) merge(tx *bbolt.Tx, part store.Snapshot) (store.Snapshot, error)
 		}
 		merged.Fences[project] = max(current, last)
 	}
+
 	for id, lease := range part.Leases {
 		current, err := load(tx, id.Project, []string{id.Key})
 		if err == nil {

@@ -11,7 +11,7 @@ import (
 // maxDayCallers is how many callers of all projects are counted in a day. They take up to about 50 MB.
 const maxDayCallers = 1_000_000
 
-// days are today's counts of callers. Like those of the minute, they're only in memory.
+// days are today's counts of callers. Like the callers' counts per minute, they're only in memory.
 type days struct {
 	start   time.Time
 	counts  map[uuid.UUID]map[uuid.UUID]int64 // requests of each caller of each project
@@ -28,7 +28,7 @@ func (d *days) get(charge ratelimit.Charge, now time.Time) ratelimit.Day {
 	return ratelimit.Day{Start: d.start, Count: counts[charge.Caller], Callers: int64(len(counts)), Full: d.callers >= maxDayCallers}
 }
 
-// set saves what the rule has made of the result of get.
+// set saves a caller's day after the rule has counted a request. get must have been called first.
 func (d *days) set(charge ratelimit.Charge, day ratelimit.Day) {
 	if day.Count == 0 {
 		return

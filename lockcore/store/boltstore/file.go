@@ -17,8 +17,8 @@ import (
 
 var errDamaged = errors.New("the store file is damaged: stop the gateway, move the file away, and restore a backup or start without it")
 
-// guard turns panics into errDamaged: bbolt panics when it reads a damaged page. Reading
-// behind the end of a file that was cut off is a fault, which is a panic only if we ask.
+// guard turns panics into errDamaged, because bbolt panics when it reads a damaged page. Reading past the end of a
+// truncated file is a memory fault, so guard makes faults panic too.
 func guard(do func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
@@ -29,14 +29,15 @@ func guard(do func() error) (err error) {
 	return do()
 }
 
-// openFile opens a store file. It reads the whole file first, because bbolt panics on a
-// goroutine of its own, which would end the process, if it finds a damaged page itself.
+// openFile opens a store file. It checks the whole file first: if bbolt found a damaged page itself, it would panic on
+// a goroutine of its own, which ends the process.
 func openFile(path string) (db *bbolt.DB, err error) {
 	options := bbolt.Options{
 		Timeout:        time.Millisecond, // try to lock the file only once
 		FreelistType:   bbolt.FreelistMapType,
 		NoFreelistSync: true, // smaller commits; bbolt rebuilds the list when it opens the file
 	}
+
 	err = guard(func() error {
 		if err := checkFile(path, options); err != nil {
 			return err
@@ -56,6 +57,7 @@ func openFile(path string) (db *bbolt.DB, err error) {
 	return db, nil
 }
 
+// checkFile reads all records of a store file, and returns an error if it's damaged or has a newer format.
 func checkFile(path string, options bbolt.Options) error {
 	info, err := os.Stat(path)
 	switch {
@@ -64,6 +66,7 @@ func checkFile(path string, options bbolt.Options) error {
 	case errors.Is(err, fs.ErrNotExist), err == nil && info.Size() == 0:
 		return nil
 	}
+
 	options.ReadOnly = true
 	db, err := bbolt.Open(path, 0o600, &options)
 	if err != nil {
@@ -73,12 +76,14 @@ func checkFile(path string, options bbolt.Options) error {
 	if err != nil {
 		return errors.Join(err, db.Close())
 	}
+
 	if tx.Size() > info.Size() {
 		return fmt.Errorf("%w (it has %d bytes instead of %d)", errDamaged, info.Size(), tx.Size())
 	}
 	if err := checkFormat(tx); err != nil {
 		return errors.Join(err, tx.Rollback(), db.Close())
 	}
+
 	err = tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
 		if bucket == nil {
 			return fmt.Errorf("%w (unknown entry %q)", errDamaged, name)
@@ -88,7 +93,8 @@ func checkFile(path string, options bbolt.Options) error {
 			if last != nil && bytes.Compare(last, k) >= 0 {
 				return fmt.Errorf("%w (entries of %q are out of order)", errDamaged, name)
 			}
-			last, value = append(last[:0], k...), append(value[:0], v...) // reads all bytes
+			last = append(last[:0], k...)
+			value = append(value[:0], v...) // copying reads every byte, so a damaged page shows
 			return nil
 		})
 	})

@@ -21,6 +21,7 @@ func checkFormat(tx *bbolt.Tx) error {
 	if meta == nil {
 		return nil
 	}
+
 	record := meta.Get(formatKey)
 	if len(record) != 8 || decodeInt(record) < 1 {
 		return fmt.Errorf("%w (its format number is invalid)", errDamaged)

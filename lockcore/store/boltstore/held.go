@@ -13,7 +13,7 @@ import (
 // write transactions, so it needs no mutex.
 type held map[uuid.UUID]*leases
 
-// leases of one project. The first in the queue ends first.
+// leases are the leases of one project. queue is a heap whose first entry ends first.
 type leases struct {
 	byKey map[string]*entry
 	queue []*entry
@@ -22,7 +22,7 @@ type leases struct {
 type entry struct {
 	key    string
 	freeAt time.Time
-	index  int // in the queue
+	index  int // position in the queue
 }
 
 // set records the lease of a lock. The zero Lease removes it.
@@ -32,6 +32,7 @@ func (h held) set(project uuid.UUID, key string, lease lockcore.Lease) {
 		l = &leases{byKey: map[string]*entry{}}
 		h[project] = l
 	}
+
 	e := l.byKey[key]
 	switch {
 	case lease == lockcore.Lease{} && e != nil:
@@ -43,6 +44,7 @@ func (h held) set(project uuid.UUID, key string, lease lockcore.Lease) {
 	default:
 		heap.Push(l, &entry{key: key, freeAt: lease.FreeAt()})
 	}
+
 	if len(l.queue) == 0 {
 		delete(h, project)
 	}
@@ -54,6 +56,7 @@ func (h held) count(project uuid.UUID, now time.Time) int64 {
 	if l == nil {
 		return 0
 	}
+
 	for len(l.queue) > 0 && !now.Before(l.queue[0].freeAt) {
 		heap.Pop(l)
 	}
@@ -67,19 +70,22 @@ func (l *leases) Less(i, j int) bool { return l.queue[i].freeAt.Before(l.queue[j
 
 func (l *leases) Swap(i, j int) {
 	l.queue[i], l.queue[j] = l.queue[j], l.queue[i]
-	l.queue[i].index, l.queue[j].index = i, j
+	l.queue[i].index = i
+	l.queue[j].index = j
 }
 
 func (l *leases) Push(x any) {
-	e := x.(*entry) //nolint:errcheck,forcetypeassert // only set pushes
+	e := x.(*entry) //nolint:errcheck,forcetypeassert // held.set pushes only entries
 	e.index = len(l.queue)
-	l.queue, l.byKey[e.key] = append(l.queue, e), e
+	l.queue = append(l.queue, e)
+	l.byKey[e.key] = e
 }
 
 func (l *leases) Pop() any {
 	last := len(l.queue) - 1
 	e := l.queue[last]
-	l.queue[last], l.queue = nil, l.queue[:last]
+	l.queue[last] = nil
+	l.queue = l.queue[:last]
 	delete(l.byKey, e.key)
 	return e
 }

@@ -19,13 +19,14 @@ import (
 )
 
 const (
-	historySize    = 1 << 30  // bytes, by default
-	recordOverhead = 32       // bytes; for the key and bbolt's header
+	historySize    = 1 << 30  // default size in bytes
+	recordOverhead = 32       // bytes for a record's key and bbolt's header
 	diskReserve    = 64 << 20 // bytes that the history leaves free for the store file
 )
 
-// The history file has a bucket for each segment. In it, segmentKey has the segment's first time, last time and
-// size. The other keys are a record's key and, to make it unique, the size up to it. Numbers have 8 bytes.
+// The history file has a bucket for each segment. In that bucket, segmentKey has the segment's first time, last time
+// and size. Each other key is a record's key, followed by the segment's size up to that record, which makes it unique.
+// Numbers have 8 bytes.
 var segmentKey = []byte("segment")
 
 // notesBucket has the notes, as keys with notePrefix. Older gateways take it for an empty segment that has expired.
@@ -35,8 +36,8 @@ const notePrefix = "note:"
 
 var _ audit.Keeper = (*Store)(nil)
 
-// OpenHistory implements audit.Keeper. The history is a file beside the store's, with ".audit" added to its name.
-// Usage is in one with ".usage".
+// OpenHistory implements audit.Keeper. The history is a file beside the store's, with ".audit" added to its name. Usage
+// and lists are in another file, with ".usage" added.
 func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
 	return history.New(&historyFile{path: s.db.Path() + ".audit", rows: &historyFile{path: s.db.Path() + ".usage"}}, r), nil
 }
@@ -44,11 +45,11 @@ func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
 // historyFile implements history.Storage.
 type historyFile struct {
 	path string
-	rows *historyFile // see rowsFile; nil in that one
+	rows *historyFile // the file for usage and lists, see rowsFile; nil if this is that file
 
 	mu  sync.Mutex
-	db  *bbolt.DB // nil until it could be opened
-	err error     // why it won't be opened again
+	db  *bbolt.DB // nil until the file has been opened
+	err error     // why the file won't be opened again
 }
 
 func (f *historyFile) open() (*bbolt.DB, error) {
@@ -57,6 +58,7 @@ func (f *historyFile) open() (*bbolt.DB, error) {
 	if f.db != nil || f.err != nil {
 		return f.db, f.err
 	}
+
 	err := guard(func() (err error) {
 		f.db, err = bbolt.Open(f.path, 0o600, &bbolt.Options{Timeout: time.Millisecond, FreelistType: bbolt.FreelistMapType})
 		return err
@@ -109,10 +111,14 @@ func (f *historyFile) Add(_ context.Context, s history.Segment, records []histor
 		if err != nil {
 			return err
 		}
+
 		if v := b.Get(segmentKey); v != nil {
 			old := decodeSegment(s.Name, v)
-			s.First, s.Last, s.Size = min(s.First, old.First), max(s.Last, old.Last), old.Size
+			s.First = min(s.First, old.First)
+			s.Last = max(s.Last, old.Last)
+			s.Size = old.Size
 		}
+
 		for _, r := range records {
 			s.Size += 2 * int64(recordOverhead+len(r.Value)) // pages may be only half full
 			if err := b.Put(encodeInts(r.Key, s.Size), r.Value); err != nil {
@@ -138,9 +144,11 @@ func (f *historyFile) Read(_ context.Context, addresses []history.Address) ([][]
 // readRecords returns bbolt's keys of the records with one key, and a copy of their values.
 func readRecords(b *bbolt.Bucket, key int64) (stored [][]byte, joined []byte) {
 	var values [][]byte
-	cursor, prefix := b.Cursor(), encodeInts(key)
+	cursor := b.Cursor()
+	prefix := encodeInts(key)
 	for k, v := cursor.Seek(prefix); bytes.HasPrefix(k, prefix); k, v = cursor.Next() {
-		stored, values = append(stored, k), append(values, v)
+		stored = append(stored, k)
+		values = append(values, v)
 	}
 	return stored, bytes.Join(values, nil)
 }
@@ -160,6 +168,7 @@ func mergeRecords(b *bbolt.Bucket, key int64) error {
 	if len(stored) < 2 {
 		return nil
 	}
+
 	for _, k := range stored[1:] {
 		if err := b.Delete(k); err != nil {
 			return err
@@ -199,6 +208,7 @@ func (f *historyFile) SetNote(_ context.Context, name, text string) error {
 		if err != nil {
 			return err
 		}
+
 		key := []byte(notePrefix + name)
 		if text == "" {
 			err = b.Delete(key)
@@ -209,7 +219,8 @@ func (f *historyFile) SetNote(_ context.Context, name, text string) error {
 	})
 }
 
-// Room never asks the history to shrink: the file doesn't, so removing events wouldn't help the disk.
+// Room implements history.Storage. It never asks the history to shrink: a bbolt file doesn't get smaller, so deleting
+// events wouldn't free disk space.
 func (f *historyFile) Room(context.Context) (history.Room, error) {
 	room := history.Room{DefaultSize: historySize}
 	err := f.run((*bbolt.DB).View, func(tx *bbolt.Tx) error {
@@ -233,7 +244,8 @@ func (f *historyFile) Close() error {
 func (f *historyFile) close() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.err = os.ErrClosed; f.db == nil {
+	f.err = os.ErrClosed
+	if f.db == nil {
 		return nil
 	}
 	return f.db.Close()

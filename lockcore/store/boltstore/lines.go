@@ -28,6 +28,7 @@ func (l lines) load(tx *bbolt.Tx) error {
 		if len(k) <= 16 {
 			return nil
 		}
+
 		kept := &keptLine{}
 		if len(v) > 8 {
 			kept.end = time.UnixMilli(decodeInt(v))
@@ -45,7 +46,7 @@ func (l lines) get(project uuid.UUID, name string) string {
 	return ""
 }
 
-// set keeps the line that a command has changed. A mere sign of life isn't worth a write.
+// set keeps the line that a command has changed. If only a gateway's heartbeat has changed, that isn't worth a write.
 func (l lines) set(project uuid.UUID, command lockcore.Command, o *line.Outcome) {
 	id := store.LockID{Project: project, Key: line.Name(command)}
 	kept := l[id]
@@ -53,8 +54,9 @@ func (l lines) set(project uuid.UUID, command lockcore.Command, o *line.Outcome)
 		kept = &keptLine{}
 		l[id] = kept
 	}
-	isSignOfLife := command.Poll.Ticket != 0 && len(o.Line) == len(kept.record)
-	*kept = keptLine{record: o.Line, end: o.LineEnd, unsaved: kept.unsaved || !isSignOfLife}
+
+	isHeartbeat := command.Poll.Ticket != 0 && len(o.Line) == len(kept.record)
+	*kept = keptLine{record: o.Line, end: o.LineEnd, unsaved: kept.unsaved || !isHeartbeat}
 }
 
 // save brings the file up to date, removes old lines, and reports whether it changed the file.

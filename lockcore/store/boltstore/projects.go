@@ -22,6 +22,7 @@ func (s *Store) Projects(context.Context) (map[uuid.UUID]int64, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	now := s.clock.read()

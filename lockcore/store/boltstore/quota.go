@@ -9,9 +9,11 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// quotas are the counters of this minute. The file is always a little ahead of them, so it
-// isn't written for every request, and yet a restart never gives a project more than its
-// limit. It may give less: by at most a tenth, and at most what the project has used since the last start.
+// quotas are the counters of this minute. The counts in the file are always a little ahead of them. That way the file
+// isn't written for every request, and yet a restart never gives a project more than its limit.
+//
+// A restart may give a project less. It loses at most a tenth of its limit, and no more than it has used since the last
+// start.
 //
 // Callers are only counted in memory. Otherwise each new visitor would wait for the disk.
 type quotas struct {
@@ -22,7 +24,7 @@ type quotas struct {
 }
 
 type counter struct {
-	now, file ratelimit.Window
+	now, file ratelimit.Window    // the real counts, and those in the file
 	loaded    ratelimit.Window    // what the file had at the start
 	callers   map[uuid.UUID]int64 // requests of each caller
 }
@@ -32,7 +34,8 @@ func (q *quotas) load(tx *bbolt.Tx) error {
 	q.windows = map[ratelimit.Key]*counter{}
 	return tx.Bucket(quotasBucket).ForEach(func(k, v []byte) error {
 		if w, err := decodeWindow(v); err == nil && len(k) == 17 && !w.Start.Before(q.minute) {
-			q.minute, q.written = w.Start, w.Start
+			q.minute = w.Start
+			q.written = w.Start
 			key := ratelimit.Key{Project: uuid.UUID(k[:16]), Counter: ratelimit.Counter(k[16])}
 			q.windows[key] = &counter{now: w, file: w, loaded: w}
 		}
@@ -66,6 +69,7 @@ func (q *quotas) set(tx *bbolt.Tx, charge ratelimit.Charge, w ratelimit.Windows)
 		c = &counter{}
 		q.windows[charge.Key()] = c
 	}
+
 	c.now = w.Project
 	q.days.set(charge, w.Day)
 	if w.Caller.Count > 0 {
@@ -74,9 +78,11 @@ func (q *quotas) set(tx *bbolt.Tx, charge ratelimit.Charge, w ratelimit.Windows)
 		}
 		c.callers[charge.Caller] = w.Caller.Count
 	}
+
 	if c.now.Count <= c.file.Count && c.now.Reserve <= c.file.Reserve {
 		return false, nil
 	}
+
 	c.file = ratelimit.Window{
 		Start:   q.minute,
 		Count:   ahead(c.now.Count, c.loaded.Count, charge.Limit),
@@ -85,7 +91,8 @@ func (q *quotas) set(tx *bbolt.Tx, charge ratelimit.Charge, w ratelimit.Windows)
 	return true, q.write(tx, charge.Key(), c.file)
 }
 
-// ahead returns the count for the file. Its lead doubles with each write, so a million requests need about 25.
+// ahead returns the count to write to the file. Its lead over the real count doubles with each write, so a million
+// requests need about 25 writes.
 func ahead(count, loaded, limit int64) int64 {
 	longestLead := limit/10 - ratelimit.LargestBlock(limit, 0) // a restart also loses the gateway's block
 	return min(count+min(count-loaded, longestLead), max(count, limit))

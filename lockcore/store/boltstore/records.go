@@ -73,27 +73,32 @@ func saveLease(tx *bbolt.Tx, project uuid.UUID, key string, lease lockcore.Lease
 func encodeLease(l lockcore.Lease) []byte {
 	b := append(make([]byte, 0, leaseSize+len(l.Holder)), l.Owner[:]...)
 	b = appendInts(b, l.FencingToken, l.ExpiresAt.UnixMilli(), l.AcquiredAt.UnixMilli())
-	return append(append(b, byte(len(l.Holder))), l.Holder...) //nolint:gosec // at most 128
+	return append(append(b, byte(len(l.Holder))), l.Holder...) //nolint:gosec // a holder has at most 128 bytes
 }
 
 func decodeLease(b []byte) (lockcore.Lease, error) {
 	if b == nil {
 		return lockcore.Lease{}, nil
 	}
-	if len(b) != format1LeaseSize && (len(b) < leaseSize || len(b) != leaseSize+int(b[format1LeaseSize])) {
+
+	isFormat1 := len(b) == format1LeaseSize
+	isFormat2 := len(b) >= leaseSize && len(b) == leaseSize+int(b[format1LeaseSize])
+	if !isFormat1 && !isFormat2 {
 		return lockcore.Lease{}, fmt.Errorf("lease record has a wrong length of %d bytes", len(b))
 	}
+
 	l := lockcore.Lease{
 		Owner:        uuid.UUID(b[:16]),
 		FencingToken: decodeInt(b[16:]),
 		ExpiresAt:    time.UnixMilli(decodeInt(b[24:])).UTC(),
 		AcquiredAt:   time.UnixMilli(decodeInt(b[32:])).UTC(),
 	}
-	if len(b) == format1LeaseSize {
+	if isFormat1 {
 		l.AcquiredAt = l.AcquiredAt.Add(-lockcore.MaxLifetime)
 	} else {
 		l.Holder = string(b[leaseSize:])
 	}
+
 	if l.FencingToken <= 0 {
 		return lockcore.Lease{}, errors.New("lease record has no fencing token")
 	}

@@ -16,8 +16,8 @@ func (f *historyFile) Lists() lists.Storage { return lists.In(rowsFile{f.rows}) 
 // Usage implements history.Host.
 func (f *historyFile) Usage() usage.Storage { return usage.In(rowsFile{f.rows}) }
 
-// rowsFile implements kv.DB. Usage and lists have a file of their own, so that they outlive the removal of the
-// history's.
+// rowsFile implements kv.DB. Usage and lists have a file of their own, so that they survive if the history's file is
+// deleted.
 type rowsFile struct{ file *historyFile }
 
 func (r rowsFile) View(do func(kv.Tx)) error { return r.run((*bbolt.DB).View, do) }
@@ -35,7 +35,7 @@ func (r rowsFile) run(begin func(*bbolt.DB, func(*bbolt.Tx) error) error, do fun
 // rowsTx implements kv.Tx.
 type rowsTx struct {
 	tx  *bbolt.Tx
-	err error // the first
+	err error // the first error
 }
 
 func (r *rowsTx) Get(bucket, key string) string {

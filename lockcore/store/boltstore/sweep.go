@@ -13,8 +13,8 @@ import (
 
 const (
 	sweepSize      = 1000                  // records per batch
-	sweepPause     = time.Second           // between two batches
-	sweepPauseBusy = 10 * time.Millisecond // if many records of the last batch were expired
+	sweepPause     = time.Second           // pause between two batches
+	sweepPauseBusy = 10 * time.Millisecond // pause after a batch with many expired records
 )
 
 // sweepUntil deletes expired leases, a small batch at a time. Otherwise keys that
@@ -27,6 +27,7 @@ func (s *Store) sweepUntil(ctx context.Context) {
 			return
 		case <-time.After(pause):
 		}
+
 		next, removed, err := s.sweep(position)
 		if err != nil {
 			s.log.Error("deleting expired leases failed, will retry", "error", err)
@@ -34,7 +35,9 @@ func (s *Store) sweepUntil(ctx context.Context) {
 		if err := s.saveLines(); err != nil {
 			s.log.Error("saving the order of waiting requests failed", "error", err)
 		}
-		position, pause = next, sweepPause
+
+		position = next
+		pause = sweepPause
 		if removed > sweepSize/4 {
 			pause = sweepPauseBusy
 		}
@@ -46,7 +49,7 @@ func (s *Store) sweepUntil(ctx context.Context) {
 func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 	now := s.clock.read()
 	var expired [][]byte
-	var last lockcore.Lease // of those that have ended
+	var last lockcore.Lease // the lease that has ended last, among those that can't be deleted yet
 	err = s.view(func(tx *bbolt.Tx) error {
 		c := tx.Bucket(leasesBucket).Cursor()
 		k, v := c.Seek(position)
@@ -69,11 +72,12 @@ func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 	if err != nil {
 		return next, 0, err
 	}
+
 	return next, len(expired), s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		leases := tx.Bucket(leasesBucket)
 		for _, k := range expired {
 			if lease, err := decodeLease(leases.Get(k)); err != nil || !lease.Purgeable(now) {
-				continue // acquired since
+				continue // the lock has been acquired since, or its record is damaged
 			}
 			if err := leases.Delete(k); err != nil {
 				return true, err
@@ -91,5 +95,6 @@ func (s *Store) view(do func(*bbolt.Tx) error) error {
 	if damage != nil {
 		return damage
 	}
+
 	return guard(func() error { return s.db.View(do) })
 }
