@@ -21,7 +21,7 @@ const (
 	BenchLimit   = 1_000_000_000
 )
 
-// Bench measures 64 parallel callers that acquire 10,000 locks in turn.
+// Bench measures 64 parallel callers that acquire 10,000 locks, one after the other.
 func Bench(b *testing.B, s store.Store) {
 	charge := ratelimit.Charge{Project: uuid.New(), Limit: BenchLimit}
 	var next atomic.Int64
@@ -60,11 +60,13 @@ func BenchList(b *testing.B, s store.Store) {
 			}
 			return d
 		}
+
 		parallel(512, func(i int) {
 			for ; i < locks; i += 512 {
 				decide(lockcore.Command{Op: lockcore.Acquire, Key: strconv.Itoa(i), Owner: Me, TTL: time.Hour})
 			}
 		})
+
 		b.Run(strconv.Itoa(locks)+" locks", func(b *testing.B) {
 			for b.Loop() {
 				if page := decide(lockcore.Command{Op: lockcore.List, Limit: 10}).Page; len(page.Locks) != 10 {

@@ -16,9 +16,8 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// T is the start time of tests, in the year 2112. Its microseconds are above 2^52,
-// which reveals lost digits, and it's so far ahead that Redis, whose own clock is
-// right, doesn't expire any record during a test.
+// T is the start time of tests, in the year 2112. Its microseconds are above 2^52, which reveals lost digits. It's also
+// so far ahead that Redis, whose own clock shows the real time, doesn't expire any record during a test.
 var T = time.UnixMicro(1 << 52).Add(time.Minute).Truncate(time.Minute).UTC()
 
 // Lock tokens for tests.
@@ -109,6 +108,7 @@ func StepCases(t *testing.T, path string) []StepCase {
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		c := StepCase{
 			Name:    j.Name,
 			Now:     micros(j.Micro),
@@ -116,23 +116,29 @@ func StepCases(t *testing.T, path string) []StepCase {
 			Command: lockcore.Command{Op: lockcore.Ops[op], Key: "key", Owner: Me, TTL: time.Duration(j.TTL) * time.Millisecond, Holder: j.Holder},
 			Result:  lockcore.Result{Verdict: verdict},
 		}
+
 		if j.Queued {
 			c.Command.Waiting = lockcore.Queued
 		}
 		if j.Match != nil {
 			c.Command.FencingToken = fence(*j.Match)
 		}
+
 		c.After = c.Before
 		if j.After != nil {
 			c.After = j.After.state()
 		}
+
 		if j.Want.Expires != nil {
 			// The lease that the caller sees is the current one.
-			c.Result.FencingToken, c.Result.ExpiresAt = fence(*j.Want.Fence), millis(*j.Want.Expires)
-			c.Result.AcquiredAt, c.Result.Holder = c.After.Lease.AcquiredAt, c.After.Lease.Holder
+			c.Result.FencingToken = fence(*j.Want.Fence)
+			c.Result.ExpiresAt = millis(*j.Want.Expires)
+			c.Result.AcquiredAt = c.After.Lease.AcquiredAt
+			c.Result.Holder = c.After.Lease.Holder
 		}
 		if verdict == lockcore.Granted || verdict == lockcore.TakenOver {
-			c.After.Leases, c.Result.Leases = 1, 1
+			c.After.Leases = 1
+			c.Result.Leases = 1
 		}
 		cases = append(cases, c)
 	}
@@ -149,6 +155,7 @@ func TakeCases(t *testing.T, path string) []TakeCase {
 			After:    j.After.window(),
 			Admitted: j.Want.Admitted, Used: j.Want.Used, Ahead: j.Want.Ahead,
 		}
+
 		c.Charge.Ahead = j.Ahead
 		if j.Unused != 0 {
 			c.Charge.Unused = j.Unused
@@ -191,6 +198,7 @@ func read[C any](t *testing.T, path string) []C {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	var cases []C
 	if err := json.Unmarshal(data, &cases); err != nil {
 		t.Fatalf("%s: %v", path, err)

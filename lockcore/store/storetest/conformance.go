@@ -25,7 +25,8 @@ type Harness struct {
 	released chan string
 }
 
-// NewHarness returns a Harness. The store must call its Report for released locks.
+// NewHarness returns a Harness. The store must call the harness's Report for each released lock that a request waits
+// for.
 func NewHarness(s store.Store, setNow func(time.Time)) Harness {
 	return Harness{Store: s, SetNow: setNow, released: make(chan string, 1)}
 }
@@ -140,14 +141,16 @@ func testPhases(t *testing.T, d *driver) {
 	if want := d.now.Add(ttl); !first.ExpiresAt.Equal(want) {
 		t.Fatalf("expires at %v, want %v", first.ExpiresAt, want)
 	}
-	d.at(ttl - lockcore.Margin - time.Microsecond) // held
+
+	d.at(ttl - lockcore.Margin - time.Microsecond) // the last moment of the phase held
 	again := d.expect(lockcore.Extended, lockcore.Acquire, Me, 2*ttl)
 	renewed := d.expect(lockcore.Extended, lockcore.Renew, Me, ttl)
 	if again.FencingToken != first.FencingToken || renewed.FencingToken != first.FencingToken {
 		t.Fatalf("extending changed the token: %d, %d, %d", first.FencingToken, again.FencingToken, renewed.FencingToken)
 	}
+
 	e := renewed.ExpiresAt.Sub(T)
-	for _, at := range []time.Duration{e - lockcore.Margin, e - time.Microsecond, e, e + lockcore.Grace - time.Microsecond} { // closing, grace
+	for _, at := range []time.Duration{e - lockcore.Margin, e - time.Microsecond, e, e + lockcore.Grace - time.Microsecond} { // the phases closing and grace
 		d.at(at)
 		d.expect(lockcore.OwnershipLost, lockcore.Acquire, Me, ttl)
 		d.expect(lockcore.OwnershipLost, lockcore.Renew, Me, ttl)
@@ -159,7 +162,8 @@ func testPhases(t *testing.T, d *driver) {
 		}
 		d.expectHeld(true)
 	}
-	d.at(e + lockcore.Grace) // free
+
+	d.at(e + lockcore.Grace) // the lock is free
 	d.expectHeld(false)
 	d.expect(lockcore.OwnershipLost, lockcore.Renew, Me, ttl)
 	d.expectHeld(false)
@@ -167,6 +171,7 @@ func testPhases(t *testing.T, d *driver) {
 	if taken.FencingToken <= first.FencingToken {
 		t.Fatalf("new token %d is not above %d", taken.FencingToken, first.FencingToken)
 	}
+
 	d.expect(lockcore.OwnershipLost, lockcore.Release, Me, 0) // a late release
 	d.expectHeld(true)
 	d.expect(lockcore.Released, lockcore.Release, Other, 0)
@@ -193,8 +198,9 @@ func testTakeover(_ *testing.T, d *driver) {
 		d.expectHeld(false)
 		d.expect(c.want, lockcore.Acquire, c.by, ttl)
 	}
+
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
-	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl) // released, not expired
+	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl) // the last lease was released, so this is no takeover
 }
 
 func testFencing(t *testing.T, d *driver) {
@@ -218,6 +224,7 @@ func testNamesApart(t *testing.T, d *driver) {
 	d.limit = 100
 	projects := []uuid.UUID{uuid.New(), uuid.New()}
 	names := []string{"a", "A", "a:b", "a:", ":b", "quota", "fence", "lease", "lease:a", "a.b", "a_b", "a-b"}
+
 	for _, project := range projects {
 		for i, name := range names {
 			got := d.decideKey(project, name, lockcore.Acquire, Me, ttl)
@@ -229,6 +236,7 @@ func testNamesApart(t *testing.T, d *driver) {
 			}
 		}
 	}
+
 	for _, name := range names {
 		d.decideKey(projects[0], name, lockcore.Release, Me, 0)
 		if !d.decideKey(projects[1], name, lockcore.Read, uuid.Nil, 0).Lease.Held() {
@@ -270,21 +278,25 @@ func testLimit(t *testing.T, d *driver) {
 	d.decide(lockcore.Acquire, Me, lockcore.MaxTTL)
 	d.decide(lockcore.Read, uuid.Nil, 0)
 	d.decide(lockcore.NoOp, uuid.Nil, 0)
+
 	for range 3 {
 		got := d.decide(lockcore.ForceRelease, uuid.Nil, 0)
 		if got.Quota != ratelimit.NewResult(false, 3, 3, d.now) || got.Lease != (lockcore.Result{}) {
 			t.Fatalf("over the limit: %+v", got)
 		}
 	}
+
 	d.at(time.Minute - time.Microsecond)
 	if d.decide(lockcore.ForceRelease, uuid.Nil, 0).Quota.Admitted {
 		t.Fatal("admitted before the window ended")
 	}
+
 	d.at(time.Minute)
 	d.expectHeld(true) // the force releases above were refused
 	if got := d.decide(lockcore.NoOp, uuid.Nil, 0).Quota; got.Used != 2 {
 		t.Fatalf("the new window counts %d, want 2", got.Used)
 	}
+
 	d.limit = 2
 	if d.decide(lockcore.NoOp, uuid.Nil, 0).Quota.Admitted {
 		t.Fatal("a lowered limit was not applied")
@@ -300,6 +312,7 @@ func testReserve(t *testing.T, d *driver) {
 	admitted := func(op lockcore.Op, key string, owner uuid.UUID) bool {
 		return d.run(charge, lockcore.Command{Op: op, Key: key, Owner: owner, TTL: ttl}).Quota.Admitted
 	}
+
 	d.decide(lockcore.Acquire, Me, ttl) // uses up the limit
 	for _, c := range []struct {
 		op    lockcore.Op
@@ -321,6 +334,7 @@ func testReserve(t *testing.T, d *driver) {
 			t.Fatalf("%v of %q by %v over the quota: admitted %v, want %v", c.op, c.key, c.owner, got, c.want)
 		}
 	}
+
 	d.at(time.Minute)
 	d.expectHeld(false)
 }
@@ -334,17 +348,21 @@ func testLeaseLimit(t *testing.T, d *driver) {
 			t.Fatalf("acquiring %q: %v with %d leases, want %v with %d", key, got.Verdict, got.Leases, want, leases)
 		}
 	}
+
 	acquire("a", lockcore.Granted, 1)
 	d.at(time.Second)
 	acquire("b", lockcore.Granted, 2)
 	acquire("c", lockcore.LimitReached, 2)
 	acquire("a", lockcore.Extended, 0)
+
 	d.decideKey(d.project, "b", lockcore.Release, Me, 0)
 	acquire("c", lockcore.Granted, 2)
+
 	d.at(time.Second + ttl + lockcore.Grace - time.Microsecond)
 	acquire("b", lockcore.LimitReached, 2)
 	d.at(time.Second + ttl + lockcore.Grace)
 	acquire("b", lockcore.Granted, 1)
+
 	for i := range 50 { // ended leases don't count, nor do their records pile up
 		d.at(time.Duration(i+2) * time.Minute)
 		acquire(fmt.Sprint(i), lockcore.Granted, 1)
@@ -359,15 +377,18 @@ func testFreeAll(t *testing.T, d *driver) {
 			t.Fatalf("freed %d locks, %v; want %d", got, err, want)
 		}
 	}
+
 	other := uuid.New()
 	d.decideKey(other, "key", lockcore.Acquire, Me, ttl)
 	free(0)
+
 	d.decideKey(d.project, "ended", lockcore.Acquire, Me, ttl)
 	d.at(time.Minute)
 	d.decideKey(other, "key", lockcore.Acquire, Me, ttl)
 	const locks = 1500
 	parallel(locks, func(i int) { d.decideKey(d.project, fmt.Sprint(i), lockcore.Acquire, Me, ttl) })
 	free(locks)
+
 	for _, key := range []string{"0", "1499"} {
 		if d.decideKey(d.project, key, lockcore.Read, Me, 0).Lease.Held() {
 			t.Fatalf("%s is still held", key)
@@ -382,6 +403,7 @@ func testList(t *testing.T, d *driver) {
 	acquire := func(project uuid.UUID, key string, ttl time.Duration) {
 		d.run(ratelimit.Charge{Project: project, Limit: d.limit}, lockcore.Command{Op: lockcore.Acquire, Key: key, Owner: Me, TTL: ttl, Holder: "cron-3 pid 4711"})
 	}
+
 	acquire(uuid.New(), "a:other", time.Hour)
 	for _, key := range []string{"b", "a:3", "a:2", "a", "a:1", "A"} {
 		acquire(d.project, key, time.Hour)
@@ -389,6 +411,7 @@ func testList(t *testing.T, d *driver) {
 	acquire(d.project, "a:1a", ttl)
 	d.at(time.Minute)
 	d.decideKey(d.project, "a:3", lockcore.Release, Me, 0)
+
 	list := func(prefix, after string, limit int) *store.Page {
 		t.Helper()
 		got := d.run(ratelimit.Charge{Project: d.project, Limit: d.limit}, lockcore.Command{Op: lockcore.List, Key: prefix, After: after, Limit: limit})
@@ -397,6 +420,7 @@ func testList(t *testing.T, d *driver) {
 		}
 		return got.Page
 	}
+
 	for _, c := range []struct {
 		prefix string
 		limit  int
@@ -429,10 +453,12 @@ func testList(t *testing.T, d *driver) {
 				break
 			}
 		}
+
 		if got := strings.Join(keys, " "); got != c.want {
 			t.Errorf("prefix %q, %d per page: %q, want %q", c.prefix, c.limit, got, c.want)
 		}
 	}
+
 	d.limit = 1
 	over := d.run(ratelimit.Charge{Project: d.project, Limit: d.limit}, lockcore.Command{Op: lockcore.List, Limit: 10})
 	if over.Quota.Admitted || over.Page != nil {
@@ -447,8 +473,9 @@ func testReleased(t *testing.T, d *driver) {
 		if got := d.run(ratelimit.Charge{Project: d.project, Limit: d.limit}, wait); got.Lease.Verdict != lockcore.LockHeld {
 			t.Fatalf("%v, want the lock to be held", got.Lease.Verdict)
 		}
-		d.expect(lockcore.Extended, lockcore.Renew, Me, ttl) // doesn't forget who waits
+		d.expect(lockcore.Extended, lockcore.Renew, Me, ttl) // a renewal must keep the note that a request waits
 		d.expect(lockcore.Released, lockcore.Release, Me, 0)
+
 		select {
 		case key := <-d.released:
 			if key != "key" {
@@ -497,6 +524,7 @@ func parallel(n int, do func(int)) {
 func testEndedContext(t *testing.T, d *driver) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
+
 	for range 50 { // the store may be faster than the context
 		_, err := d.Store.Decide(ctx, ratelimit.Charge{Project: d.project, Limit: 1000}, lockcore.Command{Op: lockcore.NoOp})
 		if err == nil {

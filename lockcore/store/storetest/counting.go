@@ -33,11 +33,11 @@ func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 // midnight is the start of the first UTC day after T.
 var midnight = time.Date(T.Year(), T.Month(), T.Day()+1, 0, 0, 0, 0, time.UTC)
 
-// gateways take turns to count the forwarded requests of one project.
+// gateways counts the forwarded requests of one project, each at the next gateway.
 type gateways struct {
 	drivers []*driver
 	project uuid.UUID
-	turn    atomic.Int64
+	calls   atomic.Int64
 }
 
 func (g *gateways) setNow(now time.Time) {
@@ -49,7 +49,7 @@ func (g *gateways) setNow(now time.Time) {
 func (g *gateways) count(charge ratelimit.Charge) ratelimit.Result {
 	charge.Project = g.project
 	charge.Counter = ratelimit.Requests
-	next := g.drivers[int(g.turn.Add(1))%len(g.drivers)]
+	next := g.drivers[int(g.calls.Add(1))%len(g.drivers)]
 	return next.run(charge, lockcore.Command{}).Quota
 }
 
@@ -105,7 +105,7 @@ func testParallelDays(t *testing.T, g *gateways) {
 	callers := [...]uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
 	for _, c := range []struct {
 		at   time.Duration // time since midnight
-		want int64         // admitted for each caller
+		want int64         // requests that are admitted for each caller
 	}{
 		{-time.Minute - time.Microsecond, 5},
 		{-time.Microsecond, 2},

@@ -35,8 +35,12 @@ func (m *model) decide(charge ratelimit.Charge, command lockcore.Command, now ti
 			before.Leases++
 		}
 	}
+
 	after, d := store.Apply(store.Records{Lock: before, Quota: m.windows[charge.Project]}, charge, command, now)
-	m.leases[at], m.fences[charge.Project], m.windows[charge.Project] = after.Lock.Lease, after.Lock.LastFencingToken, after.Quota
+	m.leases[at] = after.Lock.Lease
+	m.fences[charge.Project] = after.Lock.LastFencingToken
+	m.windows[charge.Project] = after.Quota
+
 	if d.Quota.Admitted && command.Op == lockcore.List {
 		d.Page = m.list(charge.Project, command.Key, now)
 	}
@@ -66,11 +70,13 @@ func testRandomHistories(t *testing.T, d *driver) {
 		lockcore.TakeoverWindow, lockcore.TakeoverWindow + 6*time.Second - time.Microsecond, lockcore.TakeoverWindow + 6*time.Second,
 		lockcore.MaxLifetime - 3*time.Second,
 	}
+
 	elapsed := time.Duration(0)
 	rapid.Check(t, func(r *rapid.T) {
 		m := &model{map[uuid.UUID]ratelimit.Windows{}, map[uuid.UUID]int64{}, map[lock]lockcore.Lease{}}
-		projects := []uuid.UUID{uuid.New(), uuid.New()} // new, so their records are empty
+		projects := []uuid.UUID{uuid.New(), uuid.New()} // new projects have no records
 		tokens := map[lock]lockcore.Result{}
+
 		for range rapid.IntRange(1, 60).Draw(r, "commands") {
 			elapsed += rapid.SampledFrom(moves).Draw(r, "elapsed")
 			d.at(elapsed)
@@ -88,12 +94,14 @@ func testRandomHistories(t *testing.T, d *driver) {
 			}
 			at := lock{charge.Project, command.Key}
 			command.FencingToken = rapid.SampledFrom([]int64{0, 1, tokens[at].FencingToken}).Draw(r, "token")
+
 			got := d.run(charge, command)
 			want := m.decide(charge, command, d.now)
-			want.Ended = got.Ended // optional; see testEnded
+			want.Ended = got.Ended // Ended is optional, and testEnded checks it
 			if !reflect.DeepEqual(got, want) {
 				r.Fatalf("%v by %v at T%+v:\n got %+v\nwant %+v", command.Op, command.Owner, elapsed, got, want)
 			}
+
 			if Owns(got.Lease.Verdict) {
 				if got.Lease.FencingToken < tokens[at].FencingToken {
 					r.Fatalf("token %d of %q after %d", got.Lease.FencingToken, command.Key, tokens[at].FencingToken)

@@ -33,6 +33,7 @@ func (m *lineModel) decide(charge ratelimit.Charge, command lockcore.Command, no
 			before.Held++
 		}
 	}
+
 	o := line.Serve(before, charge, command, now)
 	for i, key := range line.Keys(command) {
 		m.leases[key] = o.Leases[i]
@@ -43,7 +44,8 @@ func (m *lineModel) decide(charge ratelimit.Charge, command lockcore.Command, no
 	return o.Decision
 }
 
-// drawLineCommand returns a command of one of five clients, which ask again with the ticket that they have.
+// drawLineCommand returns one of the clients, and a random command for it. A client may ask again with the ticket that
+// it has.
 func drawLineCommand(r *rapid.T, clients []*poller, key string) (*poller, lockcore.Command) {
 	client := rapid.SampledFrom(clients).Draw(r, "client")
 	c := client.command
@@ -58,10 +60,12 @@ func drawLineCommand(r *rapid.T, clients []*poller, key string) (*poller, lockco
 		Oldest:  rapid.IntRange(0, 4).Draw(r, "oldest") == 4,
 		Long:    rapid.Bool().Draw(r, "long"),
 	}
+
 	if key != "key" && rapid.IntRange(0, 3).Draw(r, "names its slot") < 3 {
 		c.Key = "key"
 		c.Slots = rapid.IntRange(1, 2).Draw(r, "slots")
 	}
+
 	plain := lockcore.Command{Key: key, Owner: c.Owner, Waiter: c.Waiter, TTL: c.TTL}
 	switch rapid.SampledFrom([]string{"poll", "poll", "poll", "poll", "release", "release", "leave", "try", "other"}).Draw(r, "kind") {
 	case "leave":
@@ -81,7 +85,7 @@ func drawLineCommand(r *rapid.T, clients []*poller, key string) (*poller, lockco
 	return client, drawJob(r, c)
 }
 
-// drawJob makes some commands those of a job.
+// drawJob turns some of the commands into commands of a scheduled job.
 func drawJob(r *rapid.T, c lockcore.Command) lockcore.Command {
 	canBeJob := c.Slots == 0 && c.Owner != uuid.Nil && (c.Op == lockcore.Acquire || c.Op == lockcore.Release)
 	if canBeJob && rapid.IntRange(0, 2).Draw(r, "job") == 2 {
@@ -101,6 +105,7 @@ func testRandomLines(t *testing.T, d *driver) {
 		0, 0, 0, 0, time.Microsecond, 10 * time.Millisecond, 499 * time.Millisecond, 500 * time.Millisecond, time.Second,
 		time.Second, 2 * time.Second, 5 * time.Second, time.Minute,
 	}
+
 	elapsed := time.Duration(0)
 	rapid.Check(t, func(r *rapid.T) {
 		project := uuid.New()
@@ -108,14 +113,17 @@ func testRandomLines(t *testing.T, d *driver) {
 		keys := rapid.SampledFrom([][]string{{"key"}, {"key.slot-1", "key.slot-2"}}).Draw(r, "keys")
 		clients := []*poller{d.poller(1, 1), d.poller(2, 1), d.poller(3, 1), d.poller(4, 1), d.poller(5, 1)}
 		believed := map[string]lockcore.Result{}
+
 		for range rapid.IntRange(20, 60).Draw(r, "commands") {
 			if move := rapid.SampledFrom(moves).Draw(r, "elapsed"); move > 0 {
 				elapsed += move
 				d.at(elapsed)
 			}
+
 			client, command := drawLineCommand(r, clients, rapid.SampledFrom(keys).Draw(r, "key"))
 			charge := ratelimit.Charge{Project: project, Limit: rapid.SampledFrom([]int64{ratelimit.Unlimited, 10}).Draw(r, "limit")}
-			got, want := d.run(charge, command), m.decide(charge, command, d.now)
+			got := d.run(charge, command)
+			want := m.decide(charge, command, d.now)
 			if !reflect.DeepEqual(got, want) {
 				r.Fatalf("%+v at T%+v:\n got %+v\nwant %+v", command, elapsed, got, want)
 			}

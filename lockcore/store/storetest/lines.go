@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// lineTests are the cases of a store.LineKeeper. They hold the Go and Lua versions of the rule together.
+// lineTests are the cases of a store.LineKeeper. They make sure that the Go and Lua versions of the rule agree.
 var lineTests = []test{
 	{"a release reserves the lock for the first waiter", testReservation},
 	{"a free lock is for the waiter in front", testFreeLockInOrder},
@@ -62,6 +62,7 @@ func (p *poller) expect(want lockcore.Verdict) store.Decision {
 	if p.command.Poll.Ticket != 0 {
 		charge = charge.Repeat()
 	}
+
 	got := p.d.run(charge, p.command)
 	if got.Lease.Verdict != want {
 		p.d.t.Fatalf("waiter %s at T%+v: %v, want %v", p.command.Waiter, p.d.now.Sub(T), got.Lease.Verdict, want)
@@ -82,8 +83,8 @@ func (p *poller) expectPosition(want int) {
 	}
 }
 
-// claims checks that the lock was reserved for this waiter.
-func (p *poller) claims(want lockcore.Verdict) store.Decision {
+// takesReserved asks the store, and checks that the lock was reserved for this waiter.
+func (p *poller) takesReserved(want lockcore.Verdict) store.Decision {
 	p.d.t.Helper()
 	got := p.expect(want)
 	if !got.Turn.Claimed {
@@ -92,11 +93,12 @@ func (p *poller) claims(want lockcore.Verdict) store.Decision {
 	return got
 }
 
-// end ends the poll in vain. The next command starts a new one.
+// end lets the poll time out without the lock. The next command starts a new poll.
 func (p *poller) end(long bool) {
 	p.d.t.Helper()
 	poll := p.command.Poll
-	p.command.Poll.Left, p.command.Poll.Long = 0, long
+	p.command.Poll.Left = 0
+	p.command.Poll.Long = long
 	p.waits()
 	p.command.Poll = lockcore.Poll{Gateway: poll.Gateway, Left: poll.Left}
 }
@@ -116,7 +118,7 @@ func (p *poller) release(slot int) {
 	}
 }
 
-// givesUp sends a release, as a client does that stops waiting.
+// givesUp sends a release, as a client does when it stops waiting.
 func (p *poller) givesUp(slot int, want lockcore.Verdict) {
 	p.d.t.Helper()
 	release := lockcore.Command{Op: lockcore.Release, Key: slots.Key("key", slot), Owner: p.command.Owner, Waiter: p.command.Waiter}
@@ -167,8 +169,9 @@ func testReservation(t *testing.T, d *driver) {
 	}
 	d.expectWaiting("key", 2)
 	w[2].expectPosition(2)
+
 	for _, next := range w {
-		lease := next.claims(lockcore.Granted).Lease
+		lease := next.takesReserved(lockcore.Granted).Lease
 		if lease.FencingToken <= reservation.FencingToken || lease.Leases != 1 || !lease.ExpiresAt.Equal(d.now.Add(time.Minute)) {
 			t.Fatalf("claimed %+v", lease)
 		}
@@ -185,7 +188,7 @@ func testFreeLockInOrder(t *testing.T, d *driver) {
 	if got := w[1].waits(); !got.Lease.Reserved() || got.Turn.Reservations != 1 {
 		t.Fatalf("the second waiter found the lock free, and got %+v", got)
 	}
-	w[0].claims(lockcore.TakenOver)
+	w[0].takesReserved(lockcore.TakenOver)
 }
 
 func testReservationTakeover(_ *testing.T, d *driver) {
@@ -200,8 +203,8 @@ func testReservationTakeover(_ *testing.T, d *driver) {
 		waiter.waits()
 	}
 	d.at(7 * time.Second)
-	w[2].waits() // reserves for the first
-	w[0].leave() // passes it on to the second
+	w[2].waits() // this poll reserves the lock for the first waiter
+	w[0].leave() // the reservation passes to the second waiter
 	d.at(8 * time.Second)
 	w[2].expect(lockcore.TakenOver)
 }
@@ -210,7 +213,7 @@ func testDeadGateway(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 1, 1, 1, 2)
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
 	d.at(time.Second)
-	w[4].expectPosition(4) // and the second has its turn
+	w[4].expectPosition(4) // this poll also reserves the lock for the second waiter
 	d.at(2 * time.Second)
 	w[4].expect(lockcore.Granted)
 }
@@ -219,7 +222,7 @@ func testKeptPlace(_ *testing.T, d *driver) {
 	w := d.queue(time.Hour, 1, 2, 2)
 	w[0].end(false)
 	w[1].end(false)
-	w[2].expectPosition(3) // they're about to ask again
+	w[2].expectPosition(3) // the first two still count, because they're about to ask again
 
 	d.at(65*time.Second - time.Millisecond)
 	w[2].expectPosition(1)
@@ -232,10 +235,10 @@ func testKeptPlace(_ *testing.T, d *driver) {
 func testLeave(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 1, 1, 1)
 	w[1].leave()
-	d.expectWaiting("key", 3) // and the real lease is still there
+	d.expectWaiting("key", 3) // this also shows that the real lease is still there
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
 	w[0].leave()
-	w[2].claims(lockcore.Granted)
+	w[2].takesReserved(lockcore.Granted)
 	w[2].leave()
 	d.expectWaiting("key", 1)
 
@@ -243,7 +246,7 @@ func testLeave(_ *testing.T, d *driver) {
 	moved.waits()
 	w[2].release(0)
 	w[3].leave()
-	moved.claims(lockcore.Granted)
+	moved.takesReserved(lockcore.Granted)
 }
 
 func testEndedWait(_ *testing.T, d *driver) {
@@ -273,7 +276,7 @@ func testEndedReservation(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 1, 1)
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
 	w[0].givesUp(0, lockcore.OwnershipLost)
-	w[1].claims(lockcore.Granted)
+	w[1].takesReserved(lockcore.Granted)
 	w[1].release(0)
 	w[2].givesUp(0, lockcore.OwnershipLost)
 	d.expectHeld(false)
@@ -281,7 +284,9 @@ func testEndedReservation(_ *testing.T, d *driver) {
 }
 
 func testEndedWaitForSlots(_ *testing.T, d *driver) {
-	holder, first, second := d.taker(12, 0, 2), d.taker(1, 1, 2), d.taker(2, 1, 2)
+	holder := d.taker(12, 0, 2)
+	first := d.taker(1, 1, 2)
+	second := d.taker(2, 1, 2)
 	d.taker(11, 0, 2).expectSlot(lockcore.Granted, 1)
 	holder.expectSlot(lockcore.Granted, 2)
 	first.waits()
@@ -289,8 +294,8 @@ func testEndedWaitForSlots(_ *testing.T, d *driver) {
 
 	holder.release(2)
 	first.givesUp(1, lockcore.OwnershipLost)
-	first.findsEnded() // and passes slot 2 on
-	second.claims(lockcore.Granted)
+	first.findsEnded() // this poll also passes slot 2 on
+	second.takesReserved(lockcore.Granted)
 }
 
 func testFutureReservation(t *testing.T, d *driver) {
@@ -301,7 +306,7 @@ func testFutureReservation(t *testing.T, d *driver) {
 
 	d.at(0)
 	read := d.decide(lockcore.Read, uuid.Nil, 0)
-	if wentBack := read.At.Equal(d.now); read.Lease.Held() == wentBack { // the local store's clock never does
+	if wentBack := read.At.Equal(d.now); read.Lease.Held() == wentBack { // the local store's clock never goes back
 		t.Fatalf("at T%+v, the lock is %+v", read.At.Sub(T), read.Lease)
 	}
 	if !read.Lease.Held() {
@@ -374,6 +379,7 @@ func testFullLine(t *testing.T, d *driver) {
 	if got := w[257].waits().Turn; got.Ticket != ticket || !got.Free || got.Placed {
 		t.Errorf("the next poll of a waiter without a place: %+v", got)
 	}
+
 	w[100].leave()
 	if !w[257].waits().Turn.Placed {
 		t.Error("an absent place keeps a waiter out")
@@ -395,11 +401,11 @@ func testFreePoll(t *testing.T, d *driver) {
 	if got := w[0].waits(); !got.Turn.Free || got.Quota.Used != 4 || got.Quota.Limit != 4 {
 		t.Errorf("the poll after a long one: %+v", got)
 	}
-	d.poller(0, 1).expect(lockcore.NoResult) // only once
+	d.poller(0, 1).expect(lockcore.NoResult) // only one poll is free
 	w[2].expect(lockcore.NoResult)           // its poll was short
-	d.poller(3, 1).expect(lockcore.NoResult) // unknown
+	d.poller(3, 1).expect(lockcore.NoResult) // the line doesn't know this waiter
 	d.at(5 * time.Second)
-	w[1].expect(lockcore.NoResult) // too late
+	w[1].expect(lockcore.NoResult) // it's too late for the free poll
 	d.expectWaiting("key", 1)
 }
 
@@ -408,8 +414,9 @@ func testReservationAtLimit(_ *testing.T, d *driver) {
 	for _, waiter := range w {
 		waiter.command.MaxLeases = 1
 	}
+
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
-	w[0].claims(lockcore.Granted) // its reservation isn't a second lease
+	w[0].takesReserved(lockcore.Granted) // its reservation isn't a second lease
 	w[0].release(0)
 	d.decideKey(d.project, "other", lockcore.Acquire, Me, ttl)
 	w[1].expect(lockcore.LimitReached)
@@ -417,7 +424,7 @@ func testReservationAtLimit(_ *testing.T, d *driver) {
 	d.expectHeld(false)
 }
 
-// taker returns a client that asks for one of some slots. It waits unless the gateway is 0.
+// taker returns client number n, which asks for one of count slots. It waits unless the gateway is 0.
 func (d *driver) taker(n int, gateway uint32, count int) *poller {
 	p := d.poller(n, gateway)
 	p.command.Slots = count
@@ -439,10 +446,11 @@ func testSlots(t *testing.T, d *driver) {
 	if got := third.waits().Lease; !got.ExpiresAt.Equal(d.now.Add(ttl)) {
 		t.Errorf("refused with %+v, want the lease that ends first", got)
 	}
+
 	d.expectHeld(false) // the plain key is another lock
 	d.taker(4, 0, 3).expectSlot(lockcore.Granted, 3)
 	first.release(1)
-	second.expectSlot(lockcore.Extended, 2) // its own, although another is free
+	second.expectSlot(lockcore.Extended, 2) // it keeps its own slot, although another is free
 	third.expectSlot(lockcore.Granted, 1)
 }
 
@@ -451,9 +459,12 @@ func testSlotsInLine(_ *testing.T, d *driver) {
 	for _, holder := range holders {
 		holder.expect(lockcore.Granted)
 	}
-	narrow, exact, wide := d.taker(1, 1, 1), d.poller(2, 2), d.taker(3, 1, 3)
+
+	narrow := d.taker(1, 1, 1)
+	exact := d.poller(2, 2)
+	wide := d.taker(3, 1, 3)
 	exact.command.Key = "key.slot-2"
-	wide.command.Poll.Oldest = true // of its own queue
+	wide.command.Poll.Oldest = true // it's only the oldest in its own queue
 	narrow.expectPosition(1)
 	exact.expectPosition(1)
 	wide.expectPosition(3)
@@ -464,7 +475,7 @@ func testSlotsInLine(_ *testing.T, d *driver) {
 	}
 	d.taker(4, 0, 3).waits()
 	wide.expectSlot(lockcore.Granted, 3)
-	exact.claims(lockcore.Granted)
+	exact.takesReserved(lockcore.Granted)
 	narrow.expectSlot(lockcore.Granted, 1)
 }
 
@@ -474,18 +485,23 @@ func testSeveralFreeSlots(_ *testing.T, d *driver) {
 		holder.command.TTL = ttl
 		holder.expect(lockcore.Granted)
 	}
+
 	d.at(ttl)
-	exact, narrow, unlucky, wide, last := d.poller(1, 1), d.taker(2, 1, 1), d.taker(3, 1, 1), d.taker(4, 1, 3), d.taker(5, 1, 3)
+	exact := d.poller(1, 1)
+	narrow := d.taker(2, 1, 1)
+	unlucky := d.taker(3, 1, 1)
+	wide := d.taker(4, 1, 3)
+	last := d.taker(5, 1, 3)
 	exact.command.Key = "key.slot-3"
 	for _, waiter := range []*poller{exact, narrow, unlucky, wide, last} {
 		waiter.waits()
 	}
 
 	d.at(ttl + lockcore.Grace)
-	last.waits() // finds all three free
+	last.waits() // this poll finds all three slots free
 	unlucky.waits()
-	exact.claims(lockcore.TakenOver)
-	narrow.claims(lockcore.TakenOver)
+	exact.takesReserved(lockcore.TakenOver)
+	narrow.takesReserved(lockcore.TakenOver)
 	wide.expectSlot(lockcore.TakenOver, 2)
 }
 
@@ -495,6 +511,7 @@ func testParallelSlots(t *testing.T, d *driver) {
 	parallel(clients, func(i int) {
 		decisions[i] = d.run(ratelimit.Charge{Project: d.project, Limit: d.limit}, d.taker(i, 1, count).command)
 	})
+
 	var holders []*poller
 	for i, got := range decisions {
 		if Owns(got.Lease.Verdict) {
@@ -505,6 +522,7 @@ func testParallelSlots(t *testing.T, d *driver) {
 	if len(holders) != count {
 		t.Fatalf("%d holders of %d slots", len(holders), count)
 	}
+
 	parallel(count, func(i int) {
 		d.decideKey(d.project, holders[i].command.Key, lockcore.Release, holders[i].command.Owner, 0)
 	})

@@ -21,7 +21,7 @@ var markTests = []test{
 
 const markHolder = "cron-2 (started 2026-12-17T02:00:04.120Z)"
 
-// job runs a command of the job "key", in a project that has room for one lease, and a reserve.
+// job runs a command of the job "key", in a project that may have only one lease, and has a reserve of one request.
 func (d *driver) job(op lockcore.Op, owner uuid.UUID, ago time.Duration) store.Decision {
 	d.t.Helper()
 	return d.run(ratelimit.Charge{Project: d.project, Limit: d.limit, Reserve: 1}, lockcore.Command{
@@ -44,6 +44,7 @@ func testMarkWritten(t *testing.T, d *driver) {
 	if first.Mark != (lockcore.Result{Verdict: lockcore.Observed}) {
 		t.Fatalf("before the first run: %+v", first.Mark)
 	}
+
 	d.at(55 * time.Second)
 	written := d.job(lockcore.Release, Me, 50*time.Second).Mark
 	want := lockcore.Result{
@@ -53,6 +54,7 @@ func testMarkWritten(t *testing.T, d *driver) {
 	if written != want {
 		t.Fatalf("got %+v, want %+v", written, want)
 	}
+
 	d.expectMark(want)
 	if next := d.expect(lockcore.Granted, lockcore.Acquire, Other, time.Minute); next.FencingToken <= want.FencingToken || next.Leases != 2 {
 		t.Errorf("the mark isn't a lease like others: the next one is %+v", next)
@@ -69,6 +71,7 @@ func testMarkNeedsLease(t *testing.T, d *driver) {
 		}
 		d.expectMark(lockcore.Result{})
 	}
+
 	tries("free lock", Me)
 	d.job(lockcore.Acquire, Me, 0)
 	tries("another owner", Other)
@@ -79,6 +82,7 @@ func testMarkNeedsLease(t *testing.T, d *driver) {
 func testMarkRepeated(t *testing.T, d *driver) {
 	d.job(lockcore.Acquire, Me, 0)
 	written := d.job(lockcore.Release, Me, 0).Mark
+
 	d.at(time.Second)
 	for _, want := range []lockcore.Verdict{lockcore.Released, lockcore.OwnershipLost} {
 		got := d.job(lockcore.Release, Me, 0)
@@ -101,6 +105,7 @@ func testMarkReplaced(t *testing.T, d *driver) {
 	if written.Verdict != lockcore.Granted {
 		t.Fatalf("got %+v", written)
 	}
+
 	d.decide(lockcore.Acquire, Other, time.Minute)
 	if got := d.job(lockcore.Release, Other, time.Second).Mark; got.Verdict != lockcore.Observed {
 		t.Errorf("after an earlier run: %+v", got)
@@ -114,6 +119,7 @@ func testMarkAtLimits(t *testing.T, d *driver) {
 	if got := d.job(lockcore.Release, Me, 0); got.Mark.Verdict != lockcore.Granted {
 		t.Fatalf("over the quota, and with the last lease: %+v", got)
 	}
+
 	d.limit = 100
 	if got := d.job(lockcore.Acquire, Other, 0); got.Lease.Verdict != lockcore.LimitReached || got.Lease.Leases != 1 || !got.Mark.Held() {
 		t.Errorf("a standby gets %+v, want a refusal with the mark", got)

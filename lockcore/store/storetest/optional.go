@@ -15,9 +15,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// RunOptional tests the features that a gateway can serve locks without: limits per caller,
-// Decision.Ended, store.ProjectLister, store.Copier and store.Describer, and store.LineKeeper and lockcore.Job if the store has lines.
-// The store may have records of other projects, if none is damaged.
+// RunOptional tests the features that a gateway doesn't need to serve locks: limits per caller, Decision.Ended,
+// store.ProjectLister, store.Copier and store.Describer. If the store has lines, it also tests store.LineKeeper and
+// lockcore.Job. The store may have records of other projects, as long as none is damaged.
 func RunOptional(t *testing.T, open func(t *testing.T) Harness) {
 	runAll(t, open, []test{
 		{"limit per caller", testCallerLimit},
@@ -29,6 +29,7 @@ func RunOptional(t *testing.T, open func(t *testing.T) Harness) {
 		{"an import takes nothing away", testImportKeeps},
 		{"durability", testDurability},
 	})
+
 	t.Run("lines", func(t *testing.T) {
 		runAll(t, func(t *testing.T) Harness {
 			h := open(t)
@@ -82,11 +83,13 @@ func testCallerLimit(t *testing.T, d *driver) {
 		d.at(c.at)
 		d.limit = c.limit
 		want := ratelimit.NewResult(c.admitted, c.limit, c.used, d.now)
-		want.CallerLimit, want.CallerUsed = c.callerLimit, c.callerUsed
+		want.CallerLimit = c.callerLimit
+		want.CallerUsed = c.callerUsed
 		if got := d.forward(c.caller, c.callerLimit); got != want {
 			t.Fatalf("%s: %+v, want %+v", c.name, got, want)
 		}
 	}
+
 	d.project = uuid.New()
 	if !d.forward(Me, 1).Admitted {
 		t.Error("a caller's requests were counted in another project")
@@ -101,11 +104,13 @@ func testParallelCallers(t *testing.T, d *driver) {
 			admitted[caller].Add(1)
 		}
 	})
+
 	for caller := range admitted {
 		if got := admitted[caller].Load(); got != 5 {
 			t.Errorf("%d requests of caller %d were admitted, want 5", got, caller)
 		}
 	}
+
 	for range 2 {
 		if got := d.run(ratelimit.Peek(d.project, ratelimit.Requests), lockcore.Command{}).Quota.Used; got != 20 {
 			t.Errorf("the project was charged %d requests, want 20", got)
@@ -128,6 +133,7 @@ func testEnded(t *testing.T, d *driver) {
 			t.Fatalf("%v: %+v, want it to end %+v", op, got, want)
 		}
 	}
+
 	for _, op := range []lockcore.Op{lockcore.Release, lockcore.ForceRelease} {
 		lease := d.hold("key", ttl)
 		expect(lockcore.Release, Other, lockcore.Result{})
@@ -147,6 +153,7 @@ func testProjects(t *testing.T, d *driver) {
 	d.hold("a", time.Hour)
 	d.hold("b:fence", time.Hour)
 	d.at(d.hold("ended", ttl).FreeAt().Sub(T))
+
 	got, err := as[store.ProjectLister](d).Projects(t.Context())
 	maps.DeleteFunc(got, func(p uuid.UUID, _ int64) bool {
 		return p != d.project && p != idle && p != reader && !store.IsProbe(p)
@@ -159,7 +166,8 @@ func testProjects(t *testing.T, d *driver) {
 // snapshot returns a snapshot of the test's project, with one lock.
 func (d *driver) snapshot(last int64, lease lockcore.Lease) store.Snapshot {
 	s := store.NewSnapshot()
-	s.Fences[d.project], s.Leases[store.LockID{Project: d.project, Key: "key"}] = last, lease
+	s.Fences[d.project] = last
+	s.Leases[store.LockID{Project: d.project, Key: "key"}] = lease
 	return s
 }
 
@@ -192,12 +200,15 @@ func testExport(t *testing.T, d *driver) {
 func testImport(t *testing.T, d *driver) {
 	d.expect(lockcore.Granted, lockcore.Acquire, Other, ttl)
 	d.at(time.Minute) // a lease that has ended is no conflict
-	lease, last := Held(d.now), T.Add(time.Hour).UnixMicro()
-	lease.FencingToken, lease.Holder = last-1, "cron-3 pid 4711"
+	lease := Held(d.now)
+	last := T.Add(time.Hour).UnixMicro()
+	lease.FencingToken = last - 1
+	lease.Holder = "cron-3 pid 4711"
 	for range 2 {
 		d.expectImport(d.snapshot(last, lease), nil)
 		d.expectExport(d.snapshot(last, lease))
 	}
+
 	page := d.run(ratelimit.Peek(d.project, ratelimit.Locks), lockcore.Command{Op: lockcore.List, Limit: 10}).Page
 	if want := []store.Lock{{Key: "key", Result: store.Observe(lease, d.now)}}; !slices.Equal(page.Locks, want) {
 		t.Errorf("listed %+v, want %+v", page.Locks, want)
@@ -205,6 +216,7 @@ func testImport(t *testing.T, d *driver) {
 	if got := d.decideKey(d.project, "next", lockcore.Acquire, Me, ttl).Lease; got.FencingToken != last+1 || got.Leases != 2 {
 		t.Errorf("next lease %+v, want token %d and 2 leases", got, last+1)
 	}
+
 	d.expect(lockcore.LockHeld, lockcore.Acquire, Other, ttl)
 	d.expect(lockcore.Extended, lockcore.Renew, Me, ttl)
 
@@ -217,8 +229,11 @@ func testImport(t *testing.T, d *driver) {
 func testImportKeeps(_ *testing.T, d *driver) {
 	lease := d.hold("key", time.Minute)
 	shorter, longer, otherOwner, otherToken := lease, lease, lease, lease
-	shorter.ExpiresAt, longer.ExpiresAt = d.now.Add(ttl), d.now.Add(time.Hour)
-	otherOwner.Owner, otherToken.FencingToken = Other, 1
+	shorter.ExpiresAt = d.now.Add(ttl)
+	longer.ExpiresAt = d.now.Add(time.Hour)
+	otherOwner.Owner = Other
+	otherToken.FencingToken = 1
+
 	d.expectImport(d.snapshot(1, otherOwner), store.ErrConflict)
 	d.expectImport(d.snapshot(1, otherToken), store.ErrConflict)
 	d.expectImport(d.snapshot(1, shorter), nil)
