@@ -44,8 +44,8 @@
 // A force release can name the fencing token of the only lease that it may end. If the
 // lock no longer has this lease, it's refused with [Changed].
 //
-// Callers can wait for a lock. A [Queued] caller doesn't get it even if it's free. The stores of this
-// module keep a line for each lock, which says who is [First]; see [Poll].
+// Callers can wait for a lock. A [Queued] caller has others in front of it, so it doesn't get the lock even if that is
+// free. The stores of this module keep a line of waiters for each lock, which decides who is [First]; see [Poll].
 //
 // The store remembers an expired lease for another five minutes. If another owner
 // acquires the lock in that time, the verdict is [TakenOver] instead of [Granted]:

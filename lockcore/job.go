@@ -2,14 +2,16 @@ package lockcore
 
 import "time"
 
-// Job makes a command also read or write the mark of a scheduled job, which is the lease of the lock Key + ".done".
+// Job makes a command also read or write the mark of a scheduled job. The mark records the job's last success. It's
+// stored as the lease of the lock Key + ".done".
 //
-// Step ignores it, and a store may do so too. Then the gateway doesn't confirm it, and clients acquire the mark themselves.
+// Step ignores Job, and a store may ignore it too. The gateway's response then doesn't confirm the mark, and clients
+// acquire the mark's lock themselves.
 type Job struct {
 	// Marked makes Acquire read the mark, and Release record a success in it. Only a release that ends the caller's own
 	// lease writes the mark, with the command's Owner and Holder. Neither the quota nor MaxLeases refuses that.
 	Marked bool
 
-	Period time.Duration // the TTL of the new mark, MinTTL to MaxTTL; for Release
-	Ago    time.Duration // since the end of the run, in whole milliseconds; the mark's AcquiredAt is that end
+	Period time.Duration // TTL of the mark that Release writes, MinTTL to MaxTTL
+	Ago    time.Duration // time since the run ended, in whole milliseconds; that end becomes the mark's AcquiredAt
 }

@@ -10,11 +10,11 @@ import (
 
 // Durations of the protocol.
 const (
-	Margin      = time.Second         // before expiry, when the owner can no longer extend
-	Grace       = time.Second         // after expiry, before the lock is free
+	Margin      = time.Second         // time before the expiry in which the owner can no longer extend
+	Grace       = time.Second         // time after the expiry until the lock is free
 	MinTTL      = 5 * time.Second     // shortest TTL
 	MaxTTL      = MaxLifetime         // longest TTL
-	MaxLifetime = 90 * 24 * time.Hour // from acquiring to the deadline
+	MaxLifetime = 90 * 24 * time.Hour // time from acquiring a lease to its deadline
 
 	// TakeoverWindow is how long an expired lease is remembered after its grace
 	// period, so that the next owner's verdict can be TakenOver.
@@ -30,12 +30,12 @@ var Script string
 type Lease struct {
 	Owner        uuid.UUID // lock token: proves ownership, never shown
 	FencingToken int64
-	ExpiresAt    time.Time // E, in whole milliseconds
-	AcquiredAt   time.Time // in whole milliseconds
+	ExpiresAt    time.Time // the expiry E, in whole milliseconds
+	AcquiredAt   time.Time // start of the lease, in whole milliseconds
 	Holder       string    // tells people who holds the lock; may be empty
 }
 
-// Deadline returns D, which no renewal can move.
+// Deadline returns the latest possible expiry of the lease. No renewal can move it.
 func (l Lease) Deadline() time.Time { return l.AcquiredAt.Add(MaxLifetime) }
 
 // FreeAt returns when the lock becomes free if its owner does nothing more.
@@ -43,9 +43,9 @@ func (l Lease) FreeAt() time.Time { return l.ExpiresAt.Add(Grace) }
 
 // State is what a command reads and changes.
 type State struct {
-	Lease            Lease // of the command's key
-	LastFencingToken int64 // of the project
-	Leases           int64 // of the project, without those that have ended; for Acquire
+	Lease            Lease // record of the command's lock
+	LastFencingToken int64 // last fencing token that the project was given
+	Leases           int64 // number of the project's leases that haven't ended; only Acquire needs it
 }
 
 // Command is one operation on one key.
@@ -53,7 +53,7 @@ type Command struct {
 	Op    Op
 	Key   string
 	Owner uuid.UUID     // the caller's lock token; for Acquire, Renew and Release
-	TTL   time.Duration // MinTTL to MaxTTL; for Acquire and Renew
+	TTL   time.Duration // duration of the lease for Acquire and Renew, MinTTL to MaxTTL
 
 	// Holder tells people who holds the lock: printable ASCII, for Acquire and Renew.
 	// If it's empty, the lease keeps the one it has.
@@ -62,32 +62,33 @@ type Command struct {
 	MaxLeases int64
 	// Waiting says that the caller waits for the lock; for Acquire.
 	Waiting Waiting
-	// FencingToken is that of the only lease that ForceRelease may end. 0 means any.
+	// FencingToken makes ForceRelease end only the lease with this token. With 0, it ends any lease.
 	FencingToken int64
 	// After and Limit select a page for List: up to Limit locks whose keys start with Key and come
 	// after After.
 	After string
 	Limit int
 
-	// Step ignores the rest. It's for stores with lines; see store.LineKeeper.
+	// Step ignores the fields below. They are for stores that keep lines of waiters; see store.LineKeeper.
 
 	// Slots makes Acquire take one of the locks Key.slot-1 to Key.slot-N, instead of Key. At most 100.
 	Slots int
-	// Waiter is the fingerprint of the lock token, 16 hexadecimal digits in lower case; for commands with Slots or a Poll.
-	// With it, a Release also ends the wait of its lock token.
+	// Waiter is the fingerprint of the lock token: 16 hexadecimal digits in lower case. Commands with Slots or a Poll
+	// need it. If a Release has it, the release also ends any wait with that lock token.
 	Waiter string
 	// Poll is set if the caller waits in the line.
 	Poll Poll
 	// CountWaiters makes Read and List report Result.Waiting.
 	CountWaiters bool
-	// Job is set if the lock is that of a scheduled job. It excludes Slots.
+	// Job is set if the lock belongs to a scheduled job. It can't be combined with Slots.
 	Job Job
 }
 
 // Waiting says whether a caller waits for the lock, and whether others are in front of it.
 type Waiting uint8
 
-// Queued callers can extend their own lease, but they don't get a free lock: it's for the First.
+// The states of waiting. A Queued caller can extend its own lease, but doesn't get a free lock, because that is kept
+// for the caller who is First.
 const (
 	NotWaiting Waiting = iota
 	First
@@ -98,15 +99,15 @@ const (
 type Result struct {
 	Verdict Verdict
 
-	// The current lease, if the verdict is Granted, TakenOver, Extended, or LockHeld or
-	// Observed on a lock that isn't free. Otherwise zero.
+	// These four fields describe the current lease. They are set for the verdicts Granted, TakenOver and Extended. For
+	// LockHeld and Observed, they are set unless the lock is free. Otherwise they are zero.
 	FencingToken int64
 	ExpiresAt    time.Time
 	AcquiredAt   time.Time
 	Holder       string
 
-	// Leases of the project after this command, if the verdict is Granted, TakenOver or
-	// LimitReached. Otherwise zero: it isn't counted.
+	// Leases is the number of the project's leases after this command. It's only counted for the verdicts Granted,
+	// TakenOver and LimitReached, and is zero otherwise.
 	Leases int64
 
 	// Waiting is the number of requests that wait for a lock that isn't free, at all gateways. See Command.CountWaiters.
@@ -152,6 +153,7 @@ func (l Lease) Purgeable(now time.Time) bool {
 func Step(s State, c Command, now time.Time) (State, Result) {
 	at := s.Lease.phase(now)
 	own := s.Lease.Owner == c.Owner
+
 	switch c.Op {
 	case Acquire:
 		switch {
@@ -203,10 +205,12 @@ func grant(s State, c Command, now time.Time) (State, Result) {
 	if c.MaxLeases > 0 && s.Leases >= c.MaxLeases {
 		return s, Result{Verdict: LimitReached, Leases: s.Leases}
 	}
+
 	verdict := Granted
 	if s.Lease.Owner != c.Owner && !s.Lease.Purgeable(now) {
 		verdict = TakenOver
 	}
+
 	acquired := now.Truncate(time.Millisecond)
 	s.LastFencingToken = max(s.LastFencingToken+1, now.UnixMicro())
 	s.Lease = Lease{
@@ -216,6 +220,7 @@ func grant(s State, c Command, now time.Time) (State, Result) {
 		AcquiredAt:   acquired,
 		Holder:       c.Holder,
 	}
+
 	s.Leases++
 	result := describe(verdict, s.Lease)
 	result.Leases = s.Leases

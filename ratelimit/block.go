@@ -1,10 +1,10 @@
 package ratelimit
 
-// blockShare limits a block to this fraction of what is left of a quota. So a block that is never used or returned
+// blockShare limits a block to one thousandth of what is left of a quota. So a block that is never used or returned
 // costs the project at most 0.1 %, and limits up to 1,000 have no blocks.
 const blockShare = 1000
 
-// LargestBlock returns how many requests can be counted ahead in a window that has counted so many.
+// LargestBlock returns how many requests can be counted ahead in a window that has already counted count requests.
 func LargestBlock(limit, count int64) int64 { return max(0, (limit-count)/blockShare) }
 
 // withoutUnused takes back the requests that a gateway has had counted ahead, but didn't admit. It stops at 0, because

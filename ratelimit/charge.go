@@ -22,7 +22,7 @@ const Unlimited = 0
 type Charge struct {
 	Project uuid.UUID
 	Counter Counter
-	Limit   int64 // requests per window, or Unlimited
+	Limit   int64 // most requests per window, or Unlimited
 	Reserve int64 // further requests per window for holders; see Take
 
 	// Only the counter Requests has limits per caller; see TakeCaller.
@@ -30,10 +30,11 @@ type Charge struct {
 	CallerLimit    int64     // the caller's requests per window, or Unlimited
 	CallerDayLimit int64     // the caller's requests per UTC day, or Unlimited
 
-	// A busy gateway has a block of forwarded requests counted ahead, and admits them from memory. It returns the
-	// rest with a charge whose Limit is Unlimited. A store may ignore these fields; it then decides every request.
+	// A busy gateway has the store count a block of forwarded requests ahead, and then admits those requests from
+	// memory. It returns the unused rest with a charge whose Limit is Unlimited. A store may ignore these fields; it
+	// then decides every request itself.
 	Ahead     int64     // further requests to count if this one is admitted; see LargestBlock
-	Unused    int64     // requests to take back
+	Unused    int64     // requests that were counted ahead but not used, and are to be subtracted
 	CountedIn time.Time // start of the window in which they were counted
 }
 
@@ -42,7 +43,7 @@ func (c Charge) LimitsCaller() bool {
 	return c.CallerLimit != Unlimited || c.CallerDayLimit != Unlimited
 }
 
-// Peek returns a charge that only reads a counter. Its use is in Result.Used.
+// Peek returns a charge that only reads a counter. The count is in Result.Used.
 func Peek(project uuid.UUID, counter Counter) Charge {
 	return Charge{Project: project, Counter: counter, Limit: Unlimited}
 }

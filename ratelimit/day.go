@@ -5,8 +5,8 @@ import "time"
 // DayLength is the length of a caller's day, which starts at midnight in UTC.
 const DayLength = 24 * time.Hour
 
-// MaxDayCallers is how many callers of one project are counted in a day. It's lower than MaxCallers, because their
-// counts stay in the store for so long. Further callers have only the other limits until the day ends.
+// MaxDayCallers is how many callers of one project are counted in a day. It's lower than MaxCallers, because these
+// counts stay in the store for a whole day. Further callers have only the other limits until the day ends.
 const MaxDayCallers = 10_000
 
 // Day is what a store knows about one caller and its project since Start. The zero Day is empty.

@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// Length of a window.
+// Length is the length of a window.
 const Length = time.Minute
 
 // Script is the Lua version of Take and TakeCaller. It defines take() and take_caller().
@@ -22,8 +22,8 @@ var ForwardedScript string
 // Window is the number of requests since Start. The zero Window is empty.
 type Window struct {
 	Start   time.Time
-	Count   int64 // within the limit
-	Reserve int64 // beyond the limit, by holders
+	Count   int64 // requests within the limit
+	Reserve int64 // requests of holders beyond the limit
 	Callers int64 // callers that have a Window of their own; see TakeCaller
 }
 
@@ -44,7 +44,7 @@ type Result struct {
 	Ahead    int64     // the part of Used that was counted for the charge's Ahead
 
 	CallerLimit, CallerUsed       int64 // like Limit and Used, if the charge has a CallerLimit
-	CallerDayLimit, CallerDayUsed int64 // the same for the day, if it has a CallerDayLimit
+	CallerDayLimit, CallerDayUsed int64 // like Limit and Used for the day, if the charge has a CallerDayLimit
 }
 
 // Take counts one request at now. A refused request leaves the count unchanged.

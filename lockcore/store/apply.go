@@ -10,12 +10,12 @@ import (
 // Records are what one decision reads and changes. A record that doesn't exist is zero.
 type Records struct {
 	Lock  lockcore.State
-	Quota ratelimit.Windows // a store that doesn't keep a caller's Window or Day never refuses by that limit
+	Quota ratelimit.Windows // the counts; if a store doesn't keep a caller's Window or Day, that limit never refuses a request
 }
 
-// Apply applies both rules to one request, for stores that decide in Go. In one transaction, the store
-// loads the records, calls Apply, and saves those that differ. If a lockcore.List is admitted,
-// the store adds the Page.
+// Apply applies the quota rule and the lease rule to one request, for stores that decide in Go. In one transaction, the
+// store loads the records, calls Apply, and saves the records that have changed. If a lockcore.List is admitted, the
+// store adds the Page.
 func Apply(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) (Records, Decision) {
 	lock, result := lockcore.Step(before.Lock, command, now)
 	holder := lockcore.ByHolder(before.Lock.Lease, command, result.Verdict, now)
@@ -23,6 +23,7 @@ func Apply(before Records, charge ratelimit.Charge, command lockcore.Command, no
 	if !quota.Admitted {
 		return before, Decision{At: now, Quota: quota}
 	}
+
 	d := Decision{At: now, Quota: quota, Lease: result}
 	if ended := Observe(before.Lock.Lease, now); result.Verdict == lockcore.Released && ended.Held() {
 		d.Ended = ended

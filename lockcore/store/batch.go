@@ -20,13 +20,13 @@ type Batcher struct {
 	workers sync.WaitGroup
 	once    sync.Once
 
-	batches, calls atomic.Uint64 // run so far
+	batches, calls atomic.Uint64 // numbers of batches and calls that have run so far
 }
 
 // BatchStats are the counters of a Batcher.
 type BatchStats struct {
-	Batches uint64 // run so far
-	Calls   uint64 // run so far
+	Batches uint64 // number of batches that have run
+	Calls   uint64 // number of calls that have run
 	Waiting int    // calls in the queue
 }
 
@@ -37,13 +37,14 @@ type Call struct {
 	Decision Decision
 	Err      error
 
-	taken atomic.Bool // set by the worker that runs it or the caller that gives up, whichever is first
+	// taken is set once: by the worker that runs the call, or by a caller that stops waiting before that.
+	taken atomic.Bool
 	done  chan struct{}
 }
 
 const (
-	batchSize = 512  // maximum
-	queueSize = 4096 // when it's full, Decide blocks
+	batchSize = 512  // most calls in one batch
+	queueSize = 4096 // most calls in the queue; when it's full, Decide blocks
 )
 
 var errClosed = fmt.Errorf("%w: store is closed", ErrNotApplied)
@@ -54,8 +55,8 @@ func NewBatcher(workers int, run func([]*Call)) *Batcher {
 	return NewGrowingBatcher(workers, func(calls []*Call, _ Grow) { run(calls) })
 }
 
-// Grow adds queued calls to the running batch, and returns them. It stops at the first that isn't accepted, which
-// starts the next batch.
+// Grow adds queued calls to the running batch, and returns them. It stops at the first call that accept refuses. That
+// call starts the next batch.
 type Grow func(accept func(*Call) bool) []*Call
 
 // NewGrowingBatcher is NewBatcher for a store whose batches may have to wait, and can then take more calls.
@@ -78,16 +79,20 @@ func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	case <-b.closing:
 		return Decision{}, errClosed
 	}
+
 	select {
 	case <-call.done:
 		return call.Decision, call.Err
 	case <-ctx.Done():
 	case <-b.closing:
 	}
+
 	if call.taken.CompareAndSwap(false, true) {
 		return Decision{}, notApplied(ctx)
 	}
-	select { // a worker is running it
+
+	// A worker is already running the call.
+	select {
 	case <-call.done:
 		return call.Decision, call.Err
 	case <-ctx.Done():
@@ -123,7 +128,7 @@ func (b *Batcher) work(run func([]*Call, Grow)) {
 // worker forms one batch at a time.
 type worker struct {
 	queue <-chan *Call
-	next  *Call // has left the queue, but isn't in a batch yet
+	next  *Call // a call that has left the queue, but isn't in a batch yet
 	batch []*Call
 }
 
@@ -149,7 +154,7 @@ func (w *worker) poll() bool {
 	return w.next != nil
 }
 
-// grow implements Grow. It drops calls whose callers have given up.
+// grow implements Grow. It drops calls whose callers have stopped waiting.
 func (w *worker) grow(accept func(*Call) bool) []*Call {
 	start := len(w.batch)
 	for ; len(w.batch) < batchSize && w.poll() && accept(w.next); w.next = nil {
@@ -160,6 +165,7 @@ func (w *worker) grow(accept func(*Call) bool) []*Call {
 	return slices.Clip(w.batch[start:])
 }
 
+// finish wakes the callers of the batch, and empties it.
 func (w *worker) finish() {
 	for _, call := range w.batch {
 		close(call.done)

@@ -20,22 +20,23 @@ import (
 
 // Pauses between probes.
 const (
-	probePause        = 10 * time.Second      // while the store is up
-	probePauseDown    = 50 * time.Millisecond // while it's down
-	probePauseLasting = 2 * time.Second       // while a setting is wrong: that can take days, and some services charge for each command
+	probePause     = 10 * time.Second      // pause while the store is up
+	probePauseDown = 50 * time.Millisecond // pause while the store is down
+	// probePauseLasting is the pause while a setting is wrong. That can last for days, and some services charge for
+	// each command.
+	probePauseLasting = 2 * time.Second
 )
 
-// CircuitBreaker fails fast while a store is down, so that requests don't all wait
-// for their timeout. It probes the store in the background. Only a failure of the store
-// opens the breaker, never a caller that gives up. A successful probe closes it.
+// CircuitBreaker fails fast while a store is down, so that requests don't all wait for their timeout. It probes the
+// store in the background. Only a failure of the store opens the breaker, never a caller that stops waiting. A
+// successful probe closes it.
 //
-// Each part of a [Split] store has a circuit of its own, so its outage doesn't affect
-// the projects of the others.
+// Each part of a [Split] store has a circuit of its own, so its outage doesn't affect the projects of the others.
 type CircuitBreaker struct {
 	store        Store
 	probeTimeout time.Duration
 	log          *slog.Logger
-	circuits     sync.Map // Store, a part → *circuit
+	circuits     sync.Map // the *circuit of each part, with the part's Store as the key
 	ctx          context.Context
 	stop         context.CancelFunc
 	probers      sync.WaitGroup
@@ -77,11 +78,13 @@ func (b *CircuitBreaker) circuit(project uuid.UUID) *circuit {
 	if split, ok := part.(Split); ok {
 		part = split.Part(project)
 	}
+
 	found, ok := b.circuits.Load(part)
 	if !ok {
 		found, _ = b.circuits.LoadOrStore(part, &circuit{part: part, log: b.log, failed: make(chan struct{}, 1)})
 	}
 	c := found.(*circuit) //nolint:errcheck,forcetypeassert // the map has no other values
+
 	c.start.Do(func() {
 		err := b.probe(c)
 		b.probers.Go(func() { b.probeUntilGone(c, err) })
@@ -95,13 +98,14 @@ func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, co
 	if o := c.outage.Load(); o != nil {
 		return Decision{}, fmt.Errorf("%w: %s", ErrDown, o.cause.Error()) // not %w: the cause may be ErrUnknown
 	}
+
 	sent := time.Now()
 	d, err := c.part.Decide(ctx, charge, command)
 	if isOutage(err) && !b.gaveUpEarly(ctx, sent) {
 		c.set(err)
 		select {
 		case c.failed <- struct{}{}:
-		default: // already triggered
+		default: // a probe is already triggered
 		}
 	}
 	if err != nil && !isOutage(err) {
@@ -110,14 +114,17 @@ func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, co
 	return d, err
 }
 
-// logFailure logs an error that isn't an outage, at most once in a probePause: a full store or a missing
+// logFailure logs an error that isn't an outage. It logs at most once per probePause, because a full store or a missing
 // replica fails thousands of requests a second.
 func (c *circuit) logFailure(project uuid.UUID, err error) {
-	if errors.Is(err, ErrRecovering) || errors.Is(err, ErrCorrupt) { // already logged elsewhere
+	if errors.Is(err, ErrRecovering) || errors.Is(err, ErrCorrupt) { // these are logged elsewhere
 		return
 	}
-	now, last := time.Now(), c.logged.Load()
-	if (last == nil || now.Sub(*last) >= probePause) && c.logged.CompareAndSwap(last, &now) {
+
+	now := time.Now()
+	last := c.logged.Load()
+	isDue := last == nil || now.Sub(*last) >= probePause
+	if isDue && c.logged.CompareAndSwap(last, &now) {
 		c.log.Error("the store fails some requests: they get 503", "project_id", project, "error", err)
 	}
 }
@@ -128,7 +135,7 @@ func (b *CircuitBreaker) gaveUpEarly(ctx context.Context, sent time.Time) bool {
 	return ctx.Err() != nil && time.Since(sent) < b.probeTimeout*3/4
 }
 
-// isOutage reports whether requests of other projects would fail too.
+// isOutage reports whether err means that requests of other projects would fail too.
 func isOutage(err error) bool {
 	return err != nil && !errors.Is(err, ErrCorrupt) && !errors.Is(err, ErrSlotMigrating) &&
 		!errors.Is(err, ErrFull) && !errors.Is(err, ErrGone) && !errors.Is(err, ErrIsolated)
@@ -141,6 +148,7 @@ func (b *CircuitBreaker) Wait(ctx context.Context, project uuid.UUID) error {
 	if o == nil {
 		return nil
 	}
+
 	select {
 	case <-o.over:
 		return nil
@@ -153,6 +161,7 @@ func (b *CircuitBreaker) Wait(ctx context.Context, project uuid.UUID) error {
 // that works is enough: the gateway can still serve its projects.
 func (b *CircuitBreaker) Ping(ctx context.Context) error {
 	b.circuit(uuid.Nil) // the parts may have changed since the last request
+
 	var up, down []*circuit
 	for c := range b.all() {
 		if c.outage.Load() == nil {
@@ -161,8 +170,9 @@ func (b *CircuitBreaker) Ping(ctx context.Context) error {
 			down = append(down, c)
 		}
 	}
+
 	var errs []error
-	for _, c := range slices.Concat(up, down) { // a part that is down may take long to fail
+	for _, c := range slices.Concat(up, down) { // parts that are down come last, because they may take long to fail
 		err := c.part.Ping(ctx)
 		if err == nil {
 			return nil
@@ -177,8 +187,8 @@ func (b *CircuitBreaker) Down() bool {
 	return slices.ContainsFunc(slices.Collect(b.all()), func(c *circuit) bool { return c.outage.Load() != nil })
 }
 
-// Err returns why lock requests fail, for at least one part of the store: the cause of an outage, or the error of the
-// last probe. It doesn't ask the store.
+// Err returns why lock requests fail in at least one part of the store, or nil. That's the cause of an outage, or else
+// the error of the last probe. Err doesn't ask the store.
 func (b *CircuitBreaker) Err() error {
 	var failedProbe error
 	for c := range b.all() {
@@ -194,7 +204,7 @@ func (b *CircuitBreaker) Err() error {
 
 func (b *CircuitBreaker) all() func(yield func(*circuit) bool) {
 	return func(yield func(*circuit) bool) {
-		b.circuits.Range(func(_, c any) bool { return yield(c.(*circuit)) }) //nolint:errcheck,forcetypeassert // as above
+		b.circuits.Range(func(_, c any) bool { return yield(c.(*circuit)) }) //nolint:errcheck,forcetypeassert // the map has only circuits
 	}
 }
 
@@ -205,16 +215,19 @@ func (b *CircuitBreaker) Close() error {
 	return b.store.Close()
 }
 
+// probeUntilGone probes a part of the store until it has no projects left or the breaker is closed with Close. err is
+// the result of the first probe.
 func (b *CircuitBreaker) probeUntilGone(c *circuit, err error) {
 	for ; ; err = b.probe(c) {
 		if errors.Is(err, ErrGone) {
 			b.circuits.Delete(c.part)
-			b.circuit(uuid.Nil) // there is always one, which notices outages without requests
+			b.circuit(uuid.Nil) // keep at least one circuit, so that outages are noticed even without requests
 			return
 		}
 		if _, split := b.store.(Split); split && err != nil {
 			b.findParts()
 		}
+
 		pause := probePause
 		switch {
 		case storeerr.IsLasting(err):
@@ -222,6 +235,7 @@ func (b *CircuitBreaker) probeUntilGone(c *circuit, err error) {
 		case isOutage(err):
 			pause = probePauseDown
 		}
+
 		select {
 		case <-b.ctx.Done():
 			return
@@ -243,6 +257,7 @@ func (b *CircuitBreaker) findParts() {
 func (b *CircuitBreaker) probe(c *circuit) error {
 	ctx, cancel := context.WithTimeout(b.ctx, b.probeTimeout)
 	defer cancel()
+
 	err := c.part.Ping(ctx)
 	if b.ctx.Err() == nil {
 		c.probed.Store(&err)
@@ -260,6 +275,7 @@ func (c *circuit) set(err error) {
 		}
 		return
 	}
+
 	if c.outage.CompareAndSwap(nil, &outage{err, make(chan struct{})}) {
 		c.log.Error("store unavailable: lock requests get 503", "error", err)
 	}

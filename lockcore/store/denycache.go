@@ -12,39 +12,39 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// DenyCache refuses projects and callers over their quota without asking the store, so that a
-// flood of requests from one doesn't slow down the others.
+// DenyCache refuses projects and callers over their quota without asking the store, so that a flood of requests from
+// one doesn't slow down the others.
 //
-// Renewals and releases may still be admitted from the project's reserve, so the store decides about
-// them, unless it has refused the same one within a second or the lease is renewed far too often. Likewise for
-// a request that waits, which is free if it continues a long wait.
+// Some requests may be admitted over the quota: renewals and releases can use the project's reserve, and a poll that
+// continues a long wait isn't counted. The store still decides about these, unless it has refused the same request
+// within the last second, or the lease is renewed far too often.
 type DenyCache struct {
 	store Store
 
 	mu      sync.RWMutex
-	reset   time.Time                    // end of the window of all entries, even of those for a day
-	entries map[ratelimit.Charge]*denial // by the whole charge, so a changed limit applies at once
+	reset   time.Time                    // end of the minute in which all entries expire, even those about a limit per day
+	entries map[ratelimit.Charge]*denial // the key is the whole charge, so a changed limit applies at once
 }
 
-// denial is a decision over the quota: a refusal, or a claim that was admitted from the reserve. Our clock may differ
-// from the store's, so we only measure the time that has passed since the call, which began at sent and ended at received.
+// denial is a decision about a project or caller that is over its quota: a refusal, or a request that was admitted from
+// the reserve. The gateway's clock may differ from the store's, so it only measures the time since the call.
 type denial struct {
-	at             time.Time // on the store's clock
+	at             time.Time // time of the decision on the store's clock
 	quota          ratelimit.Result
-	sent, received time.Time
+	sent, received time.Time   // start and end of the call on the gateway's clock
 	asked          atomic.Bool // a request is finding out whether the refusal still holds
 	allowances
 }
 
-// allowances are this minute's requests that the store may admit over the quota. They are kept apart, so that a flood of
-// polls doesn't delay holders.
+// allowances are this minute's requests that the store may admit over the quota. Those of holders are kept apart from
+// polls, so that a flood of polls doesn't delay holders.
 type allowances struct {
-	holders, polls *claims
+	holders, polls *appeals
 }
 
-func newAllowances() allowances { return allowances{newClaims(), newClaims()} }
+func newAllowances() allowances { return allowances{newAppeals(), newAppeals()} }
 
-func (a allowances) of(command lockcore.Command) *claims {
+func (a allowances) of(command lockcore.Command) *appeals {
 	if command.Op == lockcore.Acquire {
 		return a.polls
 	}
@@ -55,7 +55,8 @@ func (a allowances) of(command lockcore.Command) *claims {
 // minute at any time.
 const recheckPause = time.Second
 
-// maxDenials is the number of entries at which no more callers are added. The store still refuses them.
+// maxDenials is the number of entries from which the cache takes no more callers. The store still refuses those
+// callers.
 const maxDenials = 10_000
 
 // NewDenyCache wraps s.
@@ -68,7 +69,7 @@ func (c *DenyCache) Decide(ctx context.Context, charge ratelimit.Charge, command
 	known := c.lookup(charge)
 	switch {
 	case known == nil:
-	case isClaim(charge, command) && !known.of(command).wasRefused(command):
+	case isAppeal(charge, command) && !known.of(command).wasRefused(command):
 		if !known.of(command).takeShare(command) {
 			return known.refusal(), nil
 		}
@@ -79,10 +80,12 @@ func (c *DenyCache) Decide(ctx context.Context, charge ratelimit.Charge, command
 	default:
 		return known.refusal(), nil
 	}
+
 	return c.ask(ctx, charge, command, known)
 }
 
-// refusal returns a refusal at the earliest possible time on the store's clock, so that Retry-After is never too short.
+// refusal returns a refusal without asking the store. Its time is the earliest that the store's clock can show now, so
+// that Retry-After is never too short.
 func (d *denial) refusal() Decision {
 	refusal := Decision{At: d.at.Add(time.Since(d.received)), Quota: d.quota}
 	refusal.Quota.Admitted = false
@@ -103,6 +106,7 @@ func (c *DenyCache) lookup(charge ratelimit.Charge) *denial {
 		d = c.entries[withoutCaller(charge)]
 	}
 	c.mu.RUnlock()
+
 	// Assume the latest possible time on the store's clock, so that no refusal outlives its window.
 	if d == nil || !d.at.Add(time.Since(d.sent)).Before(d.quota.Reset) {
 		return nil
@@ -117,20 +121,21 @@ func withoutCaller(charge ratelimit.Charge) ratelimit.Charge {
 	return charge
 }
 
-// ask asks the store, and remembers a denial. known is the last one, or nil.
+// ask asks the store, and remembers a denial. known is the last denial of this caller or project, or nil.
 func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lockcore.Command, known *denial) (Decision, error) {
 	sent := time.Now()
 	d, err := c.store.Decide(ctx, charge, command)
 	if err != nil {
 		return d, err
 	}
-	claimed := isClaim(charge, command)
-	fromReserve := claimed && charge.Limit != ratelimit.Unlimited && d.Quota.Used > charge.Limit
+
+	appealed := isAppeal(charge, command)
+	fromReserve := appealed && charge.Limit != ratelimit.Unlimited && d.Quota.Used > charge.Limit
 	switch {
-	case d.Turn.Free: // it says nothing about the quota
+	case d.Turn.Free: // an uncounted poll says nothing about the quota
 	case !d.Quota.Admitted || fromReserve:
 		allowed := c.add(charge, &denial{at: d.At, quota: d.Quota, sent: sent, received: time.Now()})
-		if claimed {
+		if appealed {
 			allowed.of(command).record(command, d.Quota.Admitted)
 		}
 	case known != nil: // a new minute has begun
@@ -139,6 +144,7 @@ func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lo
 		delete(c.entries, withoutCaller(charge))
 		c.mu.Unlock()
 	}
+
 	return d, nil
 }
 
@@ -149,22 +155,25 @@ func (c *DenyCache) add(charge ratelimit.Charge, d *denial) allowances {
 		charge = withoutCaller(charge)
 		d.quota = ratelimit.Result{Admitted: d.quota.Admitted, Limit: d.quota.Limit, Used: d.quota.Used, Reset: d.quota.Reset}
 	}
+
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !d.quota.Reset.Equal(c.reset) {
 		c.reset = d.quota.Reset
 		clear(c.entries)
 	}
+
 	switch old := c.entries[charge]; {
 	case old == nil && !ofProject && len(c.entries) >= maxDenials:
 		return newAllowances()
 	case old == nil:
 		d.allowances = newAllowances()
-	case d.quota.Admitted: // it must not replace a refusal
+	case d.quota.Admitted: // a request that was admitted from the reserve must not replace a refusal
 		return old.allowances
 	default:
 		d.allowances = old.allowances
 	}
+
 	c.entries[charge] = d
 	return d.allowances
 }

@@ -12,11 +12,12 @@ type Opener func(Options) (Store, error)
 
 // Options are what a gateway gives to the store that it opens. It sets all of them.
 type Options struct {
-	Timeout  time.Duration                       // of one decision
+	Timeout  time.Duration                       // time limit for one decision
 	Released func(project uuid.UUID, key string) // called for a released lock that requests wait for
 	Logger   *slog.Logger
 
-	// Reserved is called by a LineKeeper for a lock that is kept for a waiter, and when a release has ended a wait; see
-	// lockcore.Command.Waiter. The waiter's requests then have to ask the store. If it's nil, Released is called instead.
+	// Reserved is called by a LineKeeper when it keeps a lock for a waiter, and when a release has ended a wait; see
+	// lockcore.Command.Waiter. The waiter's requests then have to ask the store. If Reserved is nil, Released is called
+	// instead.
 	Reserved func(project uuid.UUID, key, waiter string)
 }

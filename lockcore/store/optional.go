@@ -22,22 +22,22 @@ type ProjectLister interface {
 // It serves commands with a Poll, Slots or CountWaiters. The stores of this module are LineKeepers. With any other
 // store, waiters are only ordered within each gateway, and slots are refused.
 type LineKeeper interface {
-	// Notified reports whether Options.Reserved is called right now for reservations that other gateways make. If not,
-	// waiters have to ask more often. It doesn't ask the server.
+	// Notified reports whether the store currently hears of reservations that other gateways make, and calls
+	// Options.Reserved for them. If not, waiters have to ask more often. Notified doesn't ask the server.
 	Notified() bool
 }
 
 // LineReader is a LineKeeper that can say who waits.
 type LineReader interface {
-	// Waiters returns those who have a place in the line and can use a lock, the first in line first. now is a recent
-	// time on the store's clock, such as that of a Decision.
+	// Waiters returns the waiters in the line that could get this lock, in their order. now is a recent time on the
+	// store's clock, such as that of a Decision.
 	Waiters(ctx context.Context, lock LockID, now time.Time) ([]Waiter, error)
 }
 
 // Waiter is a client that waits for a lock.
 type Waiter struct {
-	Fingerprint string    // of its lock token
-	Since       time.Time // on the store's clock
+	Fingerprint string    // fingerprint of the waiter's lock token
+	Since       time.Time // start of the wait, on the store's clock
 }
 
 // Describer is a Store that can tell an operator how safe its leases are.

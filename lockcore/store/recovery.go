@@ -11,16 +11,16 @@ var ErrRecovering = fmt.Errorf("%w: leases are being recovered (%w)", ErrNotAppl
 
 // Recoverer is a Store that puts leases back after its server has lost data.
 type Recoverer interface {
-	// Recoveries doesn't ask the server.
+	// Recoveries returns what this gateway has done so far. It doesn't ask the server.
 	Recoveries() Recoveries
 }
 
 // Recoveries says what one gateway has done about losses of data since it started.
 type Recoveries struct {
-	Count      uint64
-	Restored   uint64   // leases, in all recoveries
-	Conflicts  uint64   // in all recoveries
-	Last       Recovery // zero if Count is 0
+	Count      uint64   // number of recoveries
+	Restored   uint64   // leases that were put back, in all recoveries
+	Conflicts  uint64   // sum of Recovery.Conflicts over all recoveries
+	Last       Recovery // the latest recovery; zero if Count is 0
 	Remembered int      // leases and releases in the gateway's memory
 	Forgotten  uint64   // leases that were dropped before their end, because that memory was full
 	Failure    string   // the error that keeps leases from being put back right now, or ""
@@ -29,7 +29,7 @@ type Recoveries struct {
 // Recovery is one gateway's part in a recovery.
 type Recovery struct {
 	At        time.Time // when the gateway noticed the loss
-	Cause     string    // such as "restart or failover"
-	Restored  uint64    // leases that it put back
+	Cause     string    // kind of loss, such as "restart or failover"
+	Restored  uint64    // leases that the gateway put back
 	Conflicts uint64    // leases whose lock had been granted again, so that it may have had two owners
 }

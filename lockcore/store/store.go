@@ -45,8 +45,8 @@ type Store interface {
 	Close() error
 }
 
-// Freer is a Store that can free all locks of a project, for operators. It's not for
-// projects with workers that are still running: they'd lose their locks.
+// Freer is a Store that can free all locks of a project, for operators. Workers of the project that are still running
+// would lose their locks, so stop them first.
 type Freer interface {
 	// FreeAll returns how many locks were held.
 	FreeAll(ctx context.Context, project uuid.UUID) (freed int64, err error)
@@ -62,15 +62,16 @@ type Split interface {
 
 // Decision is the outcome of one request.
 type Decision struct {
-	At    time.Time // on the store's clock
+	At    time.Time // time of the decision on the store's clock
 	Quota ratelimit.Result
 	Lease lockcore.Result // zero if the quota was exceeded
 	Ended lockcore.Result // the lease that a release or force release ended, as a read showed it; zero if the lock was free
-	Page  *Page           // for lockcore.List, if the quota admitted it
+	Page  *Page           // the result of a lockcore.List that the quota has admitted; otherwise nil
 	Turn  lockcore.Turn   // zero unless the store is a LineKeeper
 
-	// Mark is zero unless the store has followed the command's lockcore.Job. For an acquire, it's the mark as a read shows
-	// it. For a release, it's the mark that records the success: Granted if it's new, and otherwise Observed.
+	// Mark is the mark of a scheduled job. It's zero unless the command has a lockcore.Job and the store supports that.
+	// For an acquire, it's the mark as a read shows it. For a release, it's the mark that records the success, with the
+	// verdict Granted if the mark is new, and Observed otherwise.
 	Mark lockcore.Result
 }
 
@@ -78,7 +79,7 @@ type Decision struct {
 // locks than the limit, or none, even if there are more pages.
 type Page struct {
 	Locks []Lock
-	Next  string // empty on the last page
+	Next  string // the Command.After that selects the next page; empty on the last page
 }
 
 // Lock is a lock that isn't free.
@@ -109,15 +110,16 @@ var (
 	ErrUnknown = errors.New("may or may not have been applied by the store")
 )
 
-// Probe implements Ping for stores. It acquires a lock in a project that isn't a real
-// one, such as uuid.Nil, so it fails whenever a real acquire would. Then it releases the lock: a full
-// store would still renew it.
+// Probe implements Ping for stores. It acquires a lock in a project that isn't a real one, such as uuid.Nil, so it
+// fails whenever a real acquire would. Then it releases the lock. Otherwise the next probe would only extend the lease,
+// which even a full store allows.
 func Probe(ctx context.Context, s Store, project uuid.UUID) error {
 	charge := ratelimit.Charge{Project: project, Limit: math.MaxInt32}
 	command := lockcore.Command{Op: lockcore.Acquire, Key: "ping", Owner: uuid.Max, TTL: lockcore.MinTTL}
 	if _, err := s.Decide(ctx, charge, command); err != nil {
 		return err
 	}
+
 	command.Op = lockcore.Release
 	_, err := s.Decide(ctx, charge, command)
 	return err

@@ -11,7 +11,7 @@ import (
 // cost the store about as much as the block has saved.
 const busyRate = 10
 
-// block is what a gateway has had counted ahead for one project.
+// block is the requests of one project that the store has counted ahead for this gateway.
 type block struct {
 	limit       int64
 	left        int64 // requests that are counted in the window of latest, but not admitted yet
@@ -40,7 +40,8 @@ func (r reply) isAfter(other reply) bool {
 	return r.at.After(other.at)
 }
 
-// startRefill returns how many requests the next call has to count ahead. Unless that is 0, endRefill has to follow.
+// startRefill returns how many requests the next call to the store has to count ahead. Unless that is 0, the caller
+// must call endRefill afterwards.
 func (b *block) startRefill(now time.Time) int64 {
 	perSecond := b.rate.perSecond(now)
 	wanted := min(perSecond, ratelimit.LargestBlock(b.limit, b.latest.quota.Used))
@@ -53,8 +54,8 @@ func (b *block) startRefill(now time.Time) int64 {
 	return wanted - b.left
 }
 
-// endRefill takes the error of the call. The store may have counted a refill that failed, so the next ones start
-// small again. Otherwise a store that loses its replies would use up the quota.
+// endRefill ends a refill; err is the error of the call to the store. The store may have counted a refill that failed,
+// so the next refills start small again. Otherwise a store whose replies get lost would use up the quota.
 func (b *block) endRefill(err error) {
 	b.isRefilling = false
 	if err != nil {
@@ -95,20 +96,21 @@ func (b *block) canAdmit(now time.Time) bool {
 	return b.left > 0 && latestPossible.Before(b.latest.quota.Reset)
 }
 
-// admit takes one request. Its time is the earliest possible one, so that the time until the reset is never too short.
+// admit takes one request from the block. The decision has the earliest time that the store's clock can show now, so
+// that the time until the reset is never too short.
 func (b *block) admit(now time.Time) store.Decision {
 	b.left--
 	b.rate.add(now)
 	return store.Decision{At: b.latest.at.Add(now.Sub(b.latest.received)), Quota: b.admittedQuota()}
 }
 
-// admittedQuota is the result of an admitted request. What is left of the block isn't used yet.
+// admittedQuota returns the quota for an admitted request. What is left of the block doesn't count as used.
 func (b *block) admittedQuota() ratelimit.Result {
 	used := max(1, b.latest.quota.Used-b.left) // the store may have lost its count
 	return ratelimit.Result{Admitted: true, Limit: b.limit, Used: used, Reset: b.latest.quota.Reset}
 }
 
-// empty takes all that is left, and returns it with the start of its window.
+// empty removes the requests that are left. It returns their number, and the start of the window that counted them.
 func (b *block) empty() (unused int64, countedIn time.Time) {
 	unused = b.left
 	b.left = 0

@@ -5,28 +5,31 @@
 //
 // # Reservations
 //
-// A release doesn't grant the next lease, because a dead waiter would keep it for its whole TTL. It leaves a reservation:
-// a lease that expires when it starts, so it ends after the grace second. To reads, plain acquires and older gateways,
-// that's an ordinary lease. The waiter's gateway hears of it, checks the client, and repeats the acquire.
+// A release doesn't grant the next lease, because a dead waiter would keep it for its whole TTL. It leaves a
+// reservation instead: a lease that expires when it starts, so it lasts only for the grace period of one second. To
+// reads, plain acquires and older gateways, that's an ordinary lease. The waiter's gateway is notified, checks that its
+// client is still connected, and repeats the acquire.
 //
 // # Places
 //
-// A line is one record, with the places in the order of their tickets, and the time at which each gateway was last seen. A
-// place is present while its poll lasts and its gateway was seen within two seconds. Only present places get a turn, so
-// all waiters of a dead gateway time out together. An absent place is kept for 65 seconds, which is longer than any
-// Retry-After.
+// A line is one record. It has the places in the order of their tickets, and the time of each gateway's last heartbeat.
+// A place is present while its poll lasts and its gateway's heartbeat is less than two seconds old. Only present places
+// get a lock, so all waiters of a dead gateway time out together. An absent place is kept for 65 seconds, which is
+// longer than any Retry-After.
 //
 // A gateway has a different id for each range of slots. So if the requests for one range end without telling the store,
 // their places time out together too, although the gateway has other requests in the line.
 //
-// After a poll has ended, its place is paused for five seconds. A paused place doesn't count against the 256 places of a
-// line. It carries the ticket, and the right to a free poll, to whichever gateway gets the next request.
+// After a poll has ended, its place is paused for five seconds. A paused place doesn't count against the 256 places of
+// a line. It keeps the waiter's ticket, and its right to a poll that isn't counted against the quota, for whichever
+// gateway gets the waiter's next request.
 //
 // # Ended waits
 //
-// A load balancer may hide from the gateway that a client has left. So a client that gives up sends a release, which marks
-// its place as ended. Deleting the place wouldn't do, because the request that still waits would put it back. That request
-// is told, finds the place ended, and is refused. The first command of a later request starts a new wait.
+// A load balancer may hide from the gateway that a client has left. So a client that stops waiting sends a release,
+// which sets the state of its place to ended. Deleting the place wouldn't do, because the request that still waits
+// would put it back. Instead, that request is notified, finds its place ended, and is refused. The first command of a
+// later request starts a new wait.
 //
 // # Slots
 //

@@ -4,46 +4,48 @@ import "slices"
 
 // Times in a line are milliseconds.
 const (
-	silence     = 2000   // after which a gateway counts as dead
-	longestPoll = 60_000 // a place that lasts longer was made before the clock was set back
-	keepAbsent  = 65_000 // after the end of a place's poll
-	pause       = 5000   // in which the next poll continues a wait
-	shortPause  = 500    // in which a waiter between two polls still counts for the positions of others
+	silence     = 2000   // time without a heartbeat after which a gateway counts as dead
+	longestPoll = 60_000 // limit of a poll; a place that lasts longer was made before the clock was set back
+	keepAbsent  = 65_000 // how long a place is kept after its poll has ended
+	pause       = 5000   // time after a poll in which the next poll continues the same wait
+	shortPause  = 500    // time after a poll in which the waiter still counts for the positions of others
 )
 
 const (
-	maxPlaces  = 256  // without the paused ones
-	maxEntries = 1024 // with them
+	maxPlaces  = 256  // most places in a line, not counting paused ones
+	maxEntries = 1024 // most places in a line, including paused ones
 )
 
 type line struct {
 	gateways   []gateway
-	places     []place // by ticket
-	overflowed bool    // it has had more waiters than places
+	places     []place // sorted by ticket
+	overflowed bool    // the line has had more waiters than places
 }
 
+// gateway is the last heartbeat of a gateway that has requests in the line.
 type gateway struct {
 	id      uint32
-	seen    int64
-	waiters uint32 // its requests in this line, with or without a place
+	seen    int64  // time of the heartbeat
+	waiters uint32 // number of its requests in this line, with or without a place
 }
 
+// place is one waiter's entry in a line.
 type place struct {
 	waiter      string // fingerprint of the lock token
 	state       state
 	until       int64 // end of the poll
-	ticket      int64 // microseconds
+	ticket      int64 // time of the waiter's first arrival, in microseconds
 	gateway     uint32
-	first, last uint8 // the slots that it can use; both 0 in the line of a plain lock
+	first, last uint8 // range of slots that the waiter can use; both 0 in the line of a plain lock
 }
 
 // state says how the last poll of a place has ended.
 type state uint8
 
 const (
-	unfinished state = iota // it's still running, or was cut off
-	finished                // its time was up
-	earnedFree              // it was long, so the next one is free
+	unfinished state = iota // the poll is still running, or was cut off
+	finished                // the poll has timed out
+	earnedFree              // the poll was long, so the next one isn't counted against the quota
 	ended                   // a release of its lock token has ended the whole wait
 )
 
@@ -62,13 +64,23 @@ func (p *place) makeAbsent(ms int64) { p.until = min(p.until, ms) }
 // open decodes a record, and drops the gateways and places that no longer matter.
 func open(record string, ms int64) line {
 	l := decode(record)
-	l.gateways = slices.DeleteFunc(l.gateways, func(g gateway) bool { return ms >= g.seen+silence || g.seen >= ms+silence })
-	l.places = slices.DeleteFunc(l.places, func(p place) bool { return ms >= p.until+keepAbsent || p.until > ms+longestPoll })
+
+	l.gateways = slices.DeleteFunc(l.gateways, func(g gateway) bool {
+		isDead := ms >= g.seen+silence
+		clockWentBack := g.seen >= ms+silence
+		return isDead || clockWentBack
+	})
+	l.places = slices.DeleteFunc(l.places, func(p place) bool {
+		isExpired := ms >= p.until+keepAbsent
+		clockWentBack := p.until > ms+longestPoll
+		return isExpired || clockWentBack
+	})
+
 	l.overflowed = l.overflowed && len(l.places) > 0
 	return l
 }
 
-// end returns when the last place is dropped.
+// end returns the time at which the line's last place expires.
 func (l *line) end() (ms int64) {
 	for _, p := range l.places {
 		ms = max(ms, p.until+keepAbsent)
@@ -85,7 +97,7 @@ func (l *line) find(waiter string) int {
 	return slices.IndexFunc(l.places, func(p place) bool { return p.waiter == waiter })
 }
 
-// insert puts a place behind all that don't have a later ticket, and returns its index.
+// insert adds a place in the order of the tickets, behind any with the same ticket, and returns its index.
 func (l *line) insert(p place) int {
 	i := len(l.places)
 	for i > 0 && l.places[i-1].ticket > p.ticket {
@@ -103,7 +115,7 @@ func (l *line) newTicket(micros int64) int64 {
 	return max(micros, l.places[len(l.places)-1].ticket+1)
 }
 
-// see records a gateway's sign of life.
+// see records a gateway's heartbeat.
 func (l *line) see(g gateway) {
 	if i := slices.IndexFunc(l.gateways, func(known gateway) bool { return known.id == g.id }); i >= 0 {
 		l.gateways[i] = g
@@ -112,15 +124,15 @@ func (l *line) see(g gateway) {
 	}
 }
 
-// dealer assigns slots to present places, in one pass over the line. It has to get the slots in rising order.
+// dealer assigns slots to present places, in one pass over the line. Its method next must be called with rising slots.
 type dealer struct {
 	line    *line
 	ms      int64
-	visited int   // number of places
-	passed  []int // present places that wait for a higher slot
+	visited int   // number of places that it has looked at
+	passed  []int // indexes of the present places among those that wait for a higher slot
 }
 
-// next returns the index of the first present place that can use a slot and hasn't got an earlier one, or -1.
+// next returns the index of the first present place that can use the slot and wasn't given an earlier slot, or -1.
 func (d *dealer) next(slot int) int {
 	places := d.line.places
 	for n, i := range d.passed {
@@ -146,7 +158,8 @@ func (d *dealer) next(slot int) int {
 
 // position returns 1 plus the number of waiters in front of a place that compete with it.
 func (l *line) position(index int, ms int64) int {
-	own, position := &l.places[index], 1
+	own := &l.places[index]
+	position := 1
 	for i := range index {
 		p := &l.places[i]
 		competes := p.first <= own.last && own.first <= p.last
@@ -157,7 +170,8 @@ func (l *line) position(index int, ms int64) int {
 	return position
 }
 
-// waiting returns the number of waiters that can use a slot. Only the gateways know those without a place.
+// waiting returns the number of waiters that can use a slot. If the line has overflowed, some waiters have no place, so
+// the numbers that the gateways have reported count too.
 func (l *line) waiting(slot int, ms int64) int {
 	present, reported := 0, 0
 	for i := range l.places {
@@ -165,6 +179,7 @@ func (l *line) waiting(slot int, ms int64) int {
 			present++
 		}
 	}
+
 	if l.overflowed {
 		for _, g := range l.gateways {
 			reported += int(g.waiters)
@@ -173,7 +188,8 @@ func (l *line) waiting(slot int, ms int64) int {
 	return max(present, reported)
 }
 
-// trim removes the places that don't fit: absent ones first, and from the back.
+// trim removes places until the line is within its limits. It starts at the back, and removes absent places before
+// present ones.
 func (l *line) trim(ms int64) {
 	excess := -maxPlaces
 	for i := range l.places {
@@ -181,6 +197,7 @@ func (l *line) trim(ms int64) {
 			excess++
 		}
 	}
+
 	for _, present := range []bool{false, true} {
 		for i := len(l.places) - 1; i >= 0 && excess > 0; i-- {
 			if p := &l.places[i]; !p.isPaused(ms) && l.isPresent(p, ms) == present {
@@ -190,5 +207,6 @@ func (l *line) trim(ms int64) {
 			}
 		}
 	}
+
 	l.places = l.places[:min(len(l.places), maxEntries)]
 }

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// A line's record is the same in every store. Numbers are big-endian. Tickets and times are floats, which is what Lua has.
+// A line's record is the same in every store. Numbers are big-endian. Tickets and times are floats, because Lua has no
+// other numbers.
 //
 //	header   format (1 byte), overflowed (1), number of gateways (2)
 //	gateway  id (4), seen (8), waiters (4)
@@ -24,11 +25,13 @@ func decode(record string) line {
 	if len(record) < headerSize || record[0] != format {
 		return line{}
 	}
+
 	b := []byte(record)
 	placesStart := headerSize + gatewaySize*int(binary.BigEndian.Uint16(b[2:]))
 	if placesStart > len(b) || (len(b)-placesStart)%placeSize != 0 {
 		return line{}
 	}
+
 	l := line{overflowed: b[1] == 1, places: make([]place, 0, (len(b)-placesStart)/placeSize+1)}
 	for i := headerSize; i < placesStart; i += gatewaySize {
 		l.gateways = append(l.gateways, gateway{
@@ -37,6 +40,7 @@ func decode(record string) line {
 			waiters: binary.BigEndian.Uint32(b[i+12:]),
 		})
 	}
+
 	for i := placesStart; i < len(b); i += placeSize {
 		rest := b[i+waiterSize:]
 		p := place{
@@ -61,17 +65,20 @@ func (l *line) encode() string {
 	if len(l.places) == 0 {
 		return ""
 	}
+
 	b := make([]byte, 2, headerSize+gatewaySize*len(l.gateways)+placeSize*len(l.places))
 	b[0] = format
 	if l.overflowed {
 		b[1] = 1
 	}
-	b = binary.BigEndian.AppendUint16(b, uint16(len(l.gateways))) //nolint:gosec // those that were seen in two seconds
+
+	b = binary.BigEndian.AppendUint16(b, uint16(len(l.gateways))) //nolint:gosec // few gateways are seen within two seconds
 	for _, g := range l.gateways {
 		b = binary.BigEndian.AppendUint32(b, g.id)
 		b = appendNumber(b, g.seen)
 		b = binary.BigEndian.AppendUint32(b, g.waiters)
 	}
+
 	for _, p := range l.places {
 		b = append(b, p.waiter...)
 		b = append(b, byte(p.state))

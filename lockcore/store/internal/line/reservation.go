@@ -10,10 +10,11 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// A reservation's owner is the waiter's fingerprint and eight more bytes. They are zero, except that the last one is 1 if
-// the last real lease had expired. The lease that follows the reservation is then a takeover.
+// The owner of a reservation is a UUID whose first eight bytes are the waiter's fingerprint. The other eight are zero,
+// except that the last byte is 1 if the lock's last real lease had expired. The lease that follows the reservation is
+// then a takeover.
 
-const holder = "next in line" // as lockcore.Result.Reserved expects it
+const holder = "next in line" // the holder of every reservation; lockcore.Result.Reserved expects this text
 
 // Notice says that a waiter has to ask the store: a lock is reserved for it, or its wait has ended.
 type Notice struct {
@@ -34,7 +35,8 @@ func isFree(l lockcore.Lease, now time.Time) bool { return !store.Observe(l, now
 // hidesExpiry reports whether a reservation has replaced the record of a lease that expired.
 func hidesExpiry(reservation lockcore.Lease) bool { return reservation.Owner[15] == 1 }
 
-// correct keeps the end of a reservation from counting as a takeover. before is the record that the command found.
+// correct turns TakenOver into Granted if only a reservation has expired, and no real lease. before is the record that
+// the command found.
 func correct(v lockcore.Verdict, before lockcore.Lease) lockcore.Verdict {
 	if v == lockcore.TakenOver && isReservation(before) && !hidesExpiry(before) {
 		return lockcore.Granted
@@ -42,7 +44,8 @@ func correct(v lockcore.Verdict, before lockcore.Lease) lockcore.Verdict {
 	return v
 }
 
-// lapsed returns a reservation as if its second were over. Unlike a release, that keeps what hidesExpiry reads.
+// lapsed returns a reservation as if its grace period were over. A release would delete the record, and with it the
+// byte that hidesExpiry reads.
 func lapsed(reservation lockcore.Lease, now time.Time) lockcore.Lease {
 	reservation.ExpiresAt = now.Truncate(time.Millisecond).Add(-lockcore.Grace)
 	reservation.AcquiredAt = reservation.ExpiresAt
@@ -52,11 +55,12 @@ func lapsed(reservation lockcore.Lease, now time.Time) lockcore.Lease {
 // reserve returns the state of a free lock after it was reserved for a waiter.
 func reserve(s lockcore.State, waiter string, now time.Time) lockcore.State {
 	var owner uuid.UUID
-	_, _ = hex.Decode(owner[:], []byte(waiter)) // decode has checked it
+	_, _ = hex.Decode(owner[:], []byte(waiter)) // decode has checked that it's hexadecimal
 	lastExpired := !s.Lease.Purgeable(now) && (!isReservation(s.Lease) || hidesExpiry(s.Lease))
 	if lastExpired {
 		owner[15] = 1
 	}
+
 	s, _ = lockcore.Step(s, lockcore.Command{Op: lockcore.Acquire, Owner: owner, Holder: holder}, now)
 	return s
 }

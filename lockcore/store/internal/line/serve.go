@@ -22,16 +22,16 @@ var Script string
 
 // Records are what one decision reads and changes. A record that doesn't exist is zero.
 type Records struct {
-	Leases           []lockcore.Lease // of the command's Keys
-	Line             string           // the record with the command's Name
-	LastFencingToken int64            // of the project
-	Held             int64            // leases of the project that haven't ended; for Acquire
+	Leases           []lockcore.Lease // records of the locks that Keys returns, in that order
+	Line             string           // record of the line that Name returns
+	LastFencingToken int64            // last fencing token that the project was given
+	Held             int64            // number of the project's leases that haven't ended; only Acquire needs it
 	Quota            ratelimit.Windows
 }
 
 // Outcome is a decision, and what the store has to do about it.
 type Outcome struct {
-	Records            // the store saves those that differ, and deletes a Line that is empty
+	Records            // the store saves the records that have changed, and deletes a Line that is empty
 	LineEnd  time.Time // when a changed Line can be deleted
 	Notices  []Notice  // the store announces them to all gateways
 	Decision store.Decision
@@ -85,17 +85,17 @@ func Waiters(record, key string, now time.Time) (all []store.Waiter) {
 
 // Serve is store.Apply for a store with lines.
 func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) Outcome {
-	t := turn{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}
-	t.Records = before
-	t.Leases = slices.Clone(before.Leases)
+	v := visit{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}
+	v.Records = before
+	v.Leases = slices.Clone(before.Leases)
 	if command.Job.Marked {
-		t.Leases = t.Leases[:1] // the line must not hand out the mark
+		v.Leases = v.Leases[:1] // the line must not hand out the mark
 	}
-	t.line = open(before.Line, t.ms)
+	v.line = open(before.Line, v.ms)
 
-	chosen, state, step := t.choose()
+	chosen, state, step := v.choose()
 	limit := charge.Limit
-	if t.report.Free {
+	if v.report.Free {
 		charge.Limit = ratelimit.Unlimited
 	}
 	after, d := store.Apply(store.Records{Lock: state, Quota: before.Quota}, charge, step, now)
@@ -103,32 +103,35 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 	if !d.Quota.Admitted {
 		return Outcome{Records: before, Decision: d}
 	}
+
 	d.Lease.Verdict = correct(d.Lease.Verdict, state.Lease)
-	t.Leases[chosen] = after.Lock.Lease
-	t.LastFencingToken = after.Lock.LastFencingToken
-	t.Quota = after.Quota
-	t.Decision = d
+	v.Leases[chosen] = after.Lock.Lease
+	v.LastFencingToken = after.Lock.LastFencingToken
+	v.Quota = after.Quota
+	v.Decision = d
+
 	if !command.Job.Marked {
-		t.settle(chosen)
-		return t.Outcome
+		v.settle(chosen)
+		return v.Outcome
 	}
-	jobMark := t.stepMark(before.Leases[1])
-	t.settle(chosen)
-	t.Leases = append(t.Leases, jobMark)
-	return t.Outcome
+
+	jobMark := v.stepMark(before.Leases[1])
+	v.settle(chosen)
+	v.Leases = append(v.Leases, jobMark)
+	return v.Outcome
 }
 
-// stepMark returns what becomes of a job's mark.
-func (t *turn) stepMark(before lockcore.Lease) lockcore.Lease {
-	endsOwnLease := t.Decision.Ended.Held() && !t.Decision.Ended.Reserved()
-	after, result := marks.Step(lockcore.State{Lease: before, LastFencingToken: t.LastFencingToken}, t.command, endsOwnLease, t.now)
-	t.LastFencingToken = after.LastFencingToken
-	t.Decision.Mark = result
+// stepMark applies the command to a job's mark, and returns the mark's new record.
+func (v *visit) stepMark(before lockcore.Lease) lockcore.Lease {
+	endsOwnLease := v.Decision.Ended.Held() && !v.Decision.Ended.Reserved()
+	after, result := marks.Step(lockcore.State{Lease: before, LastFencingToken: v.LastFencingToken}, v.command, endsOwnLease, v.now)
+	v.LastFencingToken = after.LastFencingToken
+	v.Decision.Mark = result
 	return after.Lease
 }
 
-// turn is a command on its way through the line.
-type turn struct {
+// visit is the state of one command while Serve applies it to the line.
+type visit struct {
 	Outcome
 	command lockcore.Command
 	locks   slots.Range
@@ -139,33 +142,35 @@ type turn struct {
 	report  lockcore.Turn
 }
 
-func (t *turn) polls() bool  { return t.command.Poll.Gateway != 0 && t.command.Op == lockcore.Acquire }
-func (t *turn) leaves() bool { return t.command.Poll.Gateway != 0 && t.command.Op == lockcore.Release }
+func (v *visit) polls() bool  { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Acquire }
+func (v *visit) leaves() bool { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Release }
 
-// choose returns the index of the lock that the command is about, and what Step gets to see of both.
-func (t *turn) choose() (int, lockcore.State, lockcore.Command) {
-	state := lockcore.State{LastFencingToken: t.LastFencingToken, Leases: t.Held}
-	chosen, step := 0, t.command
+// choose returns the index of the lock that the command is about, with the state and the command to pass to
+// lockcore.Step.
+func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
+	state := lockcore.State{LastFencingToken: v.LastFencingToken, Leases: v.Held}
+	chosen := 0
+	step := v.command
 
 	switch {
-	case t.leaves():
-		t.leave()
+	case v.leaves():
+		v.leave()
 		step = lockcore.Command{Op: lockcore.NoOp}
-	case t.polls() && t.findsWaitEnded():
-		t.report.Ended = true
-		t.dropReservation()
-		step.Owner = uuid.Nil // with that, Step refuses it whatever the state of the lock
+	case v.polls() && v.findsWaitEnded():
+		v.report.Ended = true
+		v.dropReservation()
+		step.Owner = uuid.Nil // without an owner, Step refuses the acquire whatever the state of the lock
 		step.Waiting = lockcore.Queued
-	case t.polls():
-		t.enter()
-		chosen, step.Waiting = t.pick()
+	case v.polls():
+		v.enter()
+		chosen, step.Waiting = v.pick()
 	case step.Op == lockcore.Acquire && step.Slots > 0:
-		chosen, step.Waiting = t.pick()
+		chosen, step.Waiting = v.pick()
 	}
 
-	state.Lease = t.Leases[chosen]
-	if t.report.Claimed {
-		state.Lease = lapsed(state.Lease, t.now)
+	state.Lease = v.Leases[chosen]
+	if v.report.Claimed {
+		state.Lease = lapsed(state.Lease, v.now)
 		state.Leases--
 	}
 	return chosen, state, step
@@ -173,26 +178,26 @@ func (t *turn) choose() (int, lockcore.State, lockcore.Command) {
 
 // pick chooses the lock of an acquire: the caller's own lease, else its reservation, else a free lock that no waiter in
 // front of it gets. If there is none, the caller is Queued for the lock that becomes free first.
-func (t *turn) pick() (int, lockcore.Waiting) {
-	isOwn := func(l lockcore.Lease) bool { return l.Owner == t.command.Owner && !isFree(l, t.now) }
-	if i := slices.IndexFunc(t.Leases, isOwn); i >= 0 {
+func (v *visit) pick() (int, lockcore.Waiting) {
+	isOwn := func(l lockcore.Lease) bool { return l.Owner == v.command.Owner && !isFree(l, v.now) }
+	if i := slices.IndexFunc(v.Leases, isOwn); i >= 0 {
 		return i, lockcore.First
 	}
-	if i := t.reservation(); i >= 0 {
-		t.report.Claimed = true
+	if i := v.reservation(); i >= 0 {
+		v.report.Claimed = true
 		return i, lockcore.First
 	}
 
-	inFront := dealer{line: &t.line, ms: t.ms}
+	inFront := dealer{line: &v.line, ms: v.ms}
 	soonest := 0
-	for i, lease := range t.Leases {
-		if lease.ExpiresAt.Before(t.Leases[soonest].ExpiresAt) {
+	for i, lease := range v.Leases {
+		if lease.ExpiresAt.Before(v.Leases[soonest].ExpiresAt) {
 			soonest = i
 		}
-		if !isFree(lease, t.now) {
+		if !isFree(lease, v.now) {
 			continue
 		}
-		if next := inFront.next(t.locks.First + i); next < 0 || next >= t.own {
+		if next := inFront.next(v.locks.First + i); next < 0 || next >= v.own {
 			return i, lockcore.First
 		}
 	}
@@ -200,193 +205,198 @@ func (t *turn) pick() (int, lockcore.Waiting) {
 }
 
 // reservation returns the index of the lock that is reserved for the caller, or -1.
-func (t *turn) reservation() int {
-	return slices.IndexFunc(t.Leases, func(l lockcore.Lease) bool { return isReservedFor(l, t.command.Waiter, t.now) })
+func (v *visit) reservation() int {
+	return slices.IndexFunc(v.Leases, func(l lockcore.Lease) bool { return isReservedFor(l, v.command.Waiter, v.now) })
 }
 
 // dropReservation lets the caller's reservation lapse, if it has one.
-func (t *turn) dropReservation() {
-	if i := t.reservation(); i >= 0 {
-		t.Leases[i] = lapsed(t.Leases[i], t.now)
+func (v *visit) dropReservation() {
+	if i := v.reservation(); i >= 0 {
+		v.Leases[i] = lapsed(v.Leases[i], v.now)
 	}
 }
 
 // findsWaitEnded reports whether the command repeats a request whose wait a release has ended.
-func (t *turn) findsWaitEnded() bool {
-	isRepeat := t.command.Poll.Ticket != 0
-	i := t.line.find(t.command.Waiter)
-	return isRepeat && i >= 0 && t.line.places[i].state == ended
+func (v *visit) findsWaitEnded() bool {
+	isRepeat := v.command.Poll.Ticket != 0
+	i := v.line.find(v.command.Waiter)
+	return isRepeat && i >= 0 && v.line.places[i].state == ended
 }
 
-// endWait ends the wait of a release's lock token, and reports whether it had one. If another slot is reserved for it, the
-// waiting request lets that lapse.
-func (t *turn) endWait() bool {
-	i := t.line.find(t.command.Waiter)
-	if i < 0 || t.line.places[i].state == ended {
+// endWait ends the wait that has the same lock token as this release, and reports whether there was one. If another
+// slot is reserved for the waiter, its waiting request lets that reservation lapse.
+func (v *visit) endWait() bool {
+	i := v.line.find(v.command.Waiter)
+	if i < 0 || v.line.places[i].state == ended {
 		return false
 	}
 
-	p := &t.line.places[i]
+	p := &v.line.places[i]
 	p.state = ended
-	p.makeAbsent(t.ms)
-	t.dropReservation()
-	t.Notices = append(t.Notices, Notice{Key: t.command.Key, Waiter: p.waiter})
+	p.makeAbsent(v.ms)
+	v.dropReservation()
+	v.Notices = append(v.Notices, Notice{Key: v.command.Key, Waiter: p.waiter})
 	return true
 }
 
 // enter adds or updates the caller's place.
-func (t *turn) enter() {
-	poll, l := t.command.Poll, &t.line
+func (v *visit) enter() {
+	poll, l := v.command.Poll, &v.line
 	p := place{
-		waiter:  t.command.Waiter,
-		until:   t.ms + poll.Left.Milliseconds(),
+		waiter:  v.command.Waiter,
+		until:   v.ms + poll.Left.Milliseconds(),
 		ticket:  poll.Ticket,
 		gateway: poll.Gateway,
-		first:   uint8(t.locks.First), //nolint:gosec // at most slots.Max
-		last:    uint8(t.locks.Last),  //nolint:gosec // likewise
+		first:   uint8(v.locks.First), //nolint:gosec // at most slots.Max
+		last:    uint8(v.locks.Last),  //nolint:gosec // at most slots.Max
 	}
 
-	t.own = l.find(p.waiter)
-	if t.own >= 0 && l.places[t.own].state == ended { // the new wait starts at the back
-		l.places = slices.Delete(l.places, t.own, t.own+1)
-		t.own = -1
+	v.own = l.find(p.waiter)
+	if v.own >= 0 && l.places[v.own].state == ended { // the new wait starts at the back
+		l.places = slices.Delete(l.places, v.own, v.own+1)
+		v.own = -1
 	}
 
-	if t.own >= 0 {
-		old := l.places[t.own]
-		t.report.Free = poll.Ticket == 0 && old.state == earnedFree && old.isPaused(t.ms)
+	if v.own >= 0 {
+		old := l.places[v.own]
+		v.report.Free = poll.Ticket == 0 && old.state == earnedFree && old.isPaused(v.ms)
 		p.ticket = old.ticket
-		l.places[t.own] = p
+		l.places[v.own] = p
 	} else {
-		t.report.Returned = poll.Ticket != 0
+		v.report.Returned = poll.Ticket != 0
 		if poll.Ticket == 0 {
-			p.ticket = l.newTicket(t.now.UnixMicro())
+			p.ticket = l.newTicket(v.now.UnixMicro())
 		}
-		t.own = l.insert(p)
+		v.own = l.insert(p)
 	}
 
-	t.report.Ticket = p.ticket
+	v.report.Ticket = p.ticket
 	if poll.Oldest {
-		t.dropStale()
+		v.dropStale()
 	}
 }
 
-// dropStale makes the places absent that the caller's gateway has in front of it. Their requests have ended without
-// telling the store.
-func (t *turn) dropStale() {
-	own := t.line.places[t.own]
-	for i := range t.own {
-		p := &t.line.places[i]
+// dropStale makes places absent if they are in front of the caller's, and have the same gateway and slots. The caller
+// is that gateway's oldest request, so the requests of those places have ended without telling the store.
+func (v *visit) dropStale() {
+	own := v.line.places[v.own]
+	for i := range v.own {
+		p := &v.line.places[i]
 		if p.gateway == own.gateway && p.first == own.first && p.last == own.last {
-			p.makeAbsent(t.ms)
+			p.makeAbsent(v.ms)
 		}
 	}
 }
 
 // leave makes the caller's place absent, and lets its reservation lapse. It can't end a real lease, because Step gets no command.
-func (t *turn) leave() {
-	if i := t.line.find(t.command.Waiter); i >= 0 {
-		p := &t.line.places[i]
-		if p.gateway != t.command.Poll.Gateway { // a newer request of this lock token waits there
+func (v *visit) leave() {
+	if i := v.line.find(v.command.Waiter); i >= 0 {
+		p := &v.line.places[i]
+		if p.gateway != v.command.Poll.Gateway { // a newer request with this lock token waits at another gateway
 			return
 		}
-		p.makeAbsent(t.ms)
-		if t.command.Poll.Long && p.state != ended {
+		p.makeAbsent(v.ms)
+		if v.command.Poll.Long && p.state != ended {
 			p.state = earnedFree
 		}
 	}
-	t.dropReservation()
+	v.dropReservation()
 }
 
 // settle updates the line after Step has decided about the chosen lock.
-func (t *turn) settle(chosen int) {
-	result := &t.Decision.Lease
+func (v *visit) settle(chosen int) {
+	result := &v.Decision.Lease
 	refused := result.Verdict == lockcore.LockHeld
-	hasPlace := t.own >= 0
+	hasPlace := v.own >= 0
 	if hasPlace {
-		t.updateOwnPlace(refused)
+		v.updateOwnPlace(refused)
 	}
 
-	waits := t.polls() || t.leaves()
+	waits := v.polls() || v.leaves()
 	if waits {
-		t.line.see(t.signOfLife(hasPlace && refused))
+		v.line.see(v.heartbeat(hasPlace && refused))
 	}
 
-	endsWait := !waits && t.command.Op == lockcore.Release && t.endWait()
+	endsWait := !waits && v.command.Op == lockcore.Release && v.endWait()
 	if waits || endsWait || result.Verdict == lockcore.Released {
-		t.reserveFreeLocks()
+		v.reserveFreeLocks()
 	}
-	if waits || len(t.Notices) > 0 {
-		t.line.trim(t.ms)
-		t.Line = t.line.encode()
-		t.LineEnd = time.UnixMilli(t.line.end()).UTC()
+	if waits || len(v.Notices) > 0 {
+		v.line.trim(v.ms)
+		v.Line = v.line.encode()
+		v.LineEnd = time.UnixMilli(v.line.end()).UTC()
 	}
 
-	t.describe(chosen)
+	v.describe(chosen)
 }
 
-// describe adds to the decision what the caller learns of the line.
-func (t *turn) describe(chosen int) {
-	result := &t.Decision.Lease
-	if t.polls() && result.Verdict == lockcore.LockHeld {
-		t.report.Placed = !t.report.Ended && t.line.find(t.command.Waiter) >= 0
-		*result = store.Observe(t.Leases[chosen], t.now) // if the lock was free, it may be reserved by now
+// describe adds to the decision what the caller needs to know about the line.
+func (v *visit) describe(chosen int) {
+	result := &v.Decision.Lease
+	if v.polls() && result.Verdict == lockcore.LockHeld {
+		v.report.Placed = !v.report.Ended && v.line.find(v.command.Waiter) >= 0
+		*result = store.Observe(v.Leases[chosen], v.now) // if the lock was free, it may be reserved by now
 		result.Verdict = lockcore.LockHeld
 	}
-	if t.command.Op == lockcore.Read && t.command.CountWaiters && result.Held() {
-		result.Waiting = t.line.waiting(t.locks.First, t.ms)
+
+	if v.command.Op == lockcore.Read && v.command.CountWaiters && result.Held() {
+		result.Waiting = v.line.waiting(v.locks.First, v.ms)
 	}
-	if t.command.Op == lockcore.Acquire && t.command.Slots > 0 {
-		t.report.Slot = t.locks.First + chosen
+	if v.command.Op == lockcore.Acquire && v.command.Slots > 0 {
+		v.report.Slot = v.locks.First + chosen
 	}
-	t.report.Claimed = t.report.Claimed && result.Held()
-	t.Decision.Turn = t.report
+	v.report.Claimed = v.report.Claimed && result.Held()
+	v.Decision.Turn = v.report
 }
 
-// updateOwnPlace removes the place of a waiter that has its result, and pauses that of one whose time is up.
-func (t *turn) updateOwnPlace(refused bool) {
+// updateOwnPlace removes the caller's place unless the caller was refused. It pauses the place if the poll's time is
+// up.
+func (v *visit) updateOwnPlace(refused bool) {
 	if !refused {
-		t.line.places = slices.Delete(t.line.places, t.own, t.own+1)
+		v.line.places = slices.Delete(v.line.places, v.own, v.own+1)
 		return
 	}
-	t.report.Position = t.line.position(t.own, t.ms)
-	switch p := &t.line.places[t.own]; {
-	case p.until > t.ms:
-	case t.command.Poll.Long:
+
+	v.report.Position = v.line.position(v.own, v.ms)
+	switch p := &v.line.places[v.own]; {
+	case p.until > v.ms:
+	case v.command.Poll.Long:
 		p.state = earnedFree
 	default:
 		p.state = finished
 	}
 }
 
-func (t *turn) signOfLife(keepsPlace bool) gateway {
-	poll := t.command.Poll
-	g := gateway{id: poll.Gateway, seen: t.ms, waiters: uint32(poll.Others)} //nolint:gosec // bounded by the connections
+// heartbeat returns the new entry of the caller's gateway.
+func (v *visit) heartbeat(keepsPlace bool) gateway {
+	poll := v.command.Poll
+	g := gateway{id: poll.Gateway, seen: v.ms, waiters: uint32(poll.Others)} //nolint:gosec // bounded by the connections
 	if keepsPlace && poll.Left.Milliseconds() > 0 {
 		g.waiters++
 	}
 	return g
 }
 
-// reserveFreeLocks gives each free lock to the first present place that can use it. That place becomes absent, so a
-// waiter that doesn't claim its lock delays the others only once.
-func (t *turn) reserveFreeLocks() {
-	waiters := dealer{line: &t.line, ms: t.ms}
-	for i, lease := range t.Leases {
-		if !isFree(lease, t.now) {
+// reserveFreeLocks reserves each free lock for the first present place that can use it. That place becomes absent, so a
+// waiter that doesn't take its lock delays the others only once.
+func (v *visit) reserveFreeLocks() {
+	waiters := dealer{line: &v.line, ms: v.ms}
+	for i, lease := range v.Leases {
+		if !isFree(lease, v.now) {
 			continue
 		}
-		slot := t.locks.First + i
+		slot := v.locks.First + i
 		next := waiters.next(slot)
 		if next < 0 {
 			continue
 		}
-		p := &t.line.places[next]
-		p.makeAbsent(t.ms)
-		state := reserve(lockcore.State{Lease: lease, LastFencingToken: t.LastFencingToken}, p.waiter, t.now)
-		t.Leases[i] = state.Lease
-		t.LastFencingToken = state.LastFencingToken
-		t.Notices = append(t.Notices, Notice{Key: slots.Key(t.locks.Base, slot), Waiter: p.waiter})
-		t.report.Reservations++
+
+		p := &v.line.places[next]
+		p.makeAbsent(v.ms)
+		state := reserve(lockcore.State{Lease: lease, LastFencingToken: v.LastFencingToken}, p.waiter, v.now)
+		v.Leases[i] = state.Lease
+		v.LastFencingToken = state.LastFencingToken
+		v.Notices = append(v.Notices, Notice{Key: slots.Key(v.locks.Base, slot), Waiter: p.waiter})
+		v.report.Reservations++
 	}
 }

@@ -1,7 +1,7 @@
 // Package marks is the rule for the mark of a scheduled job, as a pure function; see lockcore.Job.
 //
 // It runs after lockcore.Step, in the same transaction, so no other worker gets the lock between the end of a lease and
-// its mark. The mark takes the place of that lease, so it needs no room of its own.
+// the writing of its mark. The mark replaces that lease, so it needs no extra space.
 package marks
 
 import (
@@ -17,19 +17,21 @@ import (
 //go:embed marks.lua
 var Script string
 
-// Step returns the new state of the mark, and the Mark of the decision. endsOwnLease says that the command has
-// released the caller's lease: any lock token can release a lock that is free.
+// Step returns the new state of the mark, and the Mark of the decision. endsOwnLease says that the command has really
+// ended the caller's lease. The verdict doesn't show that, because any lock token can release a lock that is free.
 func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time) (lockcore.State, lockcore.Result) {
 	current := store.Observe(s.Lease, now)
 	if c.Op != lockcore.Release {
 		return s, current
 	}
+
 	if !endsOwnLease {
 		if isRepeat := current.Held() && s.Lease.Owner == c.Owner; isRepeat {
 			return s, current
 		}
 		return s, lockcore.Result{}
 	}
+
 	ended := now.Truncate(time.Millisecond).Add(-c.Job.Ago)
 	if current.AcquiredAt.After(ended) { // another worker has succeeded since, while this one couldn't report
 		return s, current
@@ -41,6 +43,7 @@ func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time
 	if deadline := s.Lease.Deadline(); s.Lease.ExpiresAt.After(deadline) {
 		s.Lease.ExpiresAt = deadline
 	}
+
 	written := store.Observe(s.Lease, now)
 	written.Verdict = lockcore.Granted
 	return s, written
