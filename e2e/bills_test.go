@@ -164,6 +164,20 @@ func TestBills_CheckAndCopyFindTheHistorysOwnServer(t *testing.T) {
 	g.wantBilled(t, "1 requests, 0 failed")
 }
 
+func TestBills_FollowTheHistoryToItsOwnServer(t *testing.T) {
+	t.Parallel()
+	g := start(t, selling(t, publish(t, http.StatusOK, "a page"), ""))
+	g.client(t, uuid.New()).do(get("/page"))
+	g.stop()
+
+	g.settings["GATEWAY_AUDIT_HISTORY"] = startRedis(t).URL()
+	if r := call(t, g.settings, "", "store", "copy", "env:GATEWAY_STORE", "env:GATEWAY_AUDIT_HISTORY"); r.code != 0 {
+		t.Fatalf("%+v", r)
+	}
+	g.run()
+	g.wantBilled(t, "1 requests, 0 failed")
+}
+
 func TestBills_CountBesideThePreviousRelease(t *testing.T) {
 	t.Parallel()
 	cases := together(t)

@@ -61,6 +61,37 @@ func TestReuse_NotAfterConnectionAuthentication(t *testing.T) {
 	}
 }
 
+// The request is billed, so the client must not be told that it was never sent.
+func TestReuse_FailedRepeatDoesNotHideTheFirstAttempt(t *testing.T) {
+	t.Parallel()
+	upstream, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer upstream.Close() //nolint:errcheck // usually closed already
+	go func() {
+		conn, err := upstream.Accept()
+		if err != nil {
+			return
+		}
+		defer conn.Close() //nolint:errcheck // that's the fault
+		_ = upstream.Close()
+		serveRequests(conn, func(r *http.Request) bool {
+			if r.URL.Path == "/last" {
+				return false
+			}
+			_, err := io.WriteString(conn, emptyResponse)
+			return err == nil
+		})
+	}()
+
+	g := startGateway(t, "http://"+upstream.Addr().String())
+	g.get("/first")
+	if response := g.get("/last"); !strings.Contains(response.body, "may have processed") {
+		t.Errorf("%d %s", response.StatusCode, response.body)
+	}
+}
+
 // The response can arrive before the goroutine that sends the body has noticed that it's done.
 func TestReuse_AfterUploads(t *testing.T) {
 	t.Parallel()

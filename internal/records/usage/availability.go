@@ -11,7 +11,7 @@ const tolerance = 10 * time.Second
 
 // outcomes follows the reads or the writes of a Meter.
 type outcomes struct {
-	err       error // of the last one
+	err       error // result of the last one
 	succeeded time.Time
 }
 

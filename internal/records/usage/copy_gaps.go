@@ -13,7 +13,7 @@ type side struct {
 	stored periods
 	gaps   []gap
 	began  time.Time // now if it's empty
-	used   time.Time // by a gateway, for the last time; zero if it's empty
+	used   time.Time // last use by a gateway; zero if it's empty
 }
 
 func readSide(ctx context.Context, p Place) (s side, err error) {
@@ -48,17 +48,17 @@ func (s side) isEmpty() bool { return s.used.IsZero() }
 
 // gapsBetween returns the times of which the target may lack usage after a copy, although neither side has a gap.
 func gapsBetween(source, target side) (found []gap) {
-	first, second := source, target
-	if target.began.Before(source.began) {
-		first, second = target, source
-	}
-
 	uncounted := func(from, until time.Time) {
 		if until.Sub(from) > longestMove {
 			found = append(found, gap{Cause: causeCopy, From: from, Until: until})
 		}
 	}
-	uncounted(first.used, second.began)
+
+	if target.began.Before(source.began) {
+		uncounted(target.used, source.began)
+	} else {
+		uncounted(source.used, target.began)
+	}
 	if !target.isEmpty() && target.began.After(source.began) { // it may have been tried once, long ago
 		uncounted(later(source.used, target.used), time.Now())
 	}

@@ -13,8 +13,8 @@ import (
 // The list of gaps has a group for each cause, with a row for each day on which one began.
 const (
 	gapsList    = "usage_gaps"
-	maxGaps     = 500    // of one cause...
-	furtherGaps = "more" // ...and a group with one row for all further ones
+	maxGaps     = 500    // rows of one cause
+	furtherGaps = "more" // the group that has one row for all further gaps of a cause
 )
 
 // The causes of stored gaps.

@@ -30,16 +30,17 @@ var errBeatRefused = errors.New("the store hasn't accepted this gateway's heartb
 type heartbeat struct {
 	Gateway  string    `json:"gateway"`
 	Reported time.Time `json:"reported"`
-	Written  time.Time `json:"written"`          // all that it has counted before is stored, or in a stored gap
-	Failing  bool      `json:"failing,omitzero"` // its last write has failed
-	Ended    time.Time `json:"ended,omitzero"`   // when it stopped, or was given up
-	Complete bool      `json:"complete,omitzero"`
+	Written  time.Time `json:"written"`           // all that it has counted before is stored, or in a stored gap
+	Failing  bool      `json:"failing,omitzero"`  // its last write has failed
+	Ended    time.Time `json:"ended,omitzero"`    // time at which it stopped, or was taken to have ended
+	Complete bool      `json:"complete,omitzero"` // it has stopped with everything written
 }
 
 // gap returns what the gateway hasn't written, for an answer that ends at until. An answer that ends now may always
 // lack the last seconds.
 func (h heartbeat) gap(until, now time.Time) (g gap, found bool) {
 	g = gap{Gateway: h.Gateway, From: h.Written, Until: now}
+
 	switch {
 	case h.Complete:
 		return g, false
@@ -215,8 +216,8 @@ func (m *Meter) sweepHeartbeats(ctx context.Context, oldest time.Time) error {
 	var changes []lists.Change
 	unfinished := 0
 	for i, b := range s.beats {
-		isLatest := i == 0 // it says until when the store was used
-		if b.row.Key == m.pulse.key || now.Sub(b.Reported) <= silentAge || b.Complete && isLatest {
+		marksLastUse := b.Complete && i == 0 // a copy needs to know until when the store was used
+		if b.row.Key == m.pulse.key || now.Sub(b.Reported) <= silentAge || marksLastUse {
 			continue
 		}
 		if !b.Complete {

@@ -84,6 +84,41 @@ func TestHeartbeat_MonthIsCompleteOnceAllHaveWrittenIt(t *testing.T) {
 	})
 }
 
+// The snapshot has no gateway that has ended since, and the one that still runs has neither written nor read sums.
+func TestHeartbeat_IdleGatewayNoticesASnapshot(t *testing.T) {
+	for name, ranThen := range map[string]bool{"from while it ran": true, "from before its start": false} {
+		t.Run(name, func(t *testing.T) {
+			inBubble(t, func(t *testing.T, s *server) {
+				s.serve(1)
+				time.Sleep(2 * time.Hour)
+				var idle *Meter
+				if ranThen {
+					idle = s.gateway()
+				}
+				snapshot, _ := s.lists.Rows(t.Context(), stateList, "")
+				if !ranThen {
+					idle = s.gateway()
+				}
+				sleep(2 * time.Minute)
+				s.serve(5)
+
+				s.rollBack(1)
+				rows, _ := s.lists.Rows(t.Context(), stateList, "")
+				for _, row := range rows {
+					_, _ = s.lists.Swap(t.Context(), stateList, 0, []lists.Change{{Key: row.Key, Old: row.Value}})
+				}
+				for _, row := range snapshot {
+					_ = s.lists.Put(t.Context(), stateList, row)
+				}
+				sleep(beatInterval)
+				idle.Close(t.Context())
+				s.forget(idle)
+				wantRequests(t, s.gateway(), Query{}, 1, "the store has lost it")
+			})
+		})
+	}
+}
+
 func TestHeartbeat_CrashLoopLeavesFewRows(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		for range maxUnfinished + 30 {

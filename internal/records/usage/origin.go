@@ -13,11 +13,11 @@ var originKey = lists.Key{Group: "store", Name: "origin"}
 
 // origin says where the usage in a store comes from.
 type origin struct {
-	Began time.Time `json:"began"` // when counting did
+	Began time.Time `json:"began"` // start of counting
 
 	// The last copy into the store.
-	Copied     time.Time `json:"copied,omitzero"`      // when it started
-	SourceUsed time.Time `json:"source_used,omitzero"` // until when gateways had used its source
+	Copied     time.Time `json:"copied,omitzero"`      // its start
+	SourceUsed time.Time `json:"source_used,omitzero"` // last use of its source by a gateway
 	Unfinished bool      `json:"unfinished,omitzero"`
 }
 

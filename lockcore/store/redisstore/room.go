@@ -30,7 +30,7 @@ const (
 
 const (
 	smallestMemory = 30 << 20         // bytes; the least that a Redis which hides its limit is taken to have
-	evictionAge    = 10 * time.Second // for so long after an eviction, Redis counts as evicting
+	evictionAge    = 10 * time.Second // time after an eviction in which Redis counts as evicting
 )
 
 var (
@@ -121,7 +121,7 @@ type evictions struct {
 	known  bool
 	server string // another one has a count of its own
 	count  int64
-	rose   time.Time // when it last did
+	rose   time.Time // time of the last rise
 }
 
 // haveRisen reports whether the server has evicted keys since the last call.

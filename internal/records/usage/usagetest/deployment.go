@@ -140,7 +140,8 @@ func (d *deployment) checkMonth(month usage.Period, harmless bool) {
 	warns := len(answer.Lacks) > 0
 	for _, project := range projects {
 		sent := d.sent[monthOf{month, project}]
-		if billed[project] > sent || billed[project] < sent && !warns {
+		silentlyShort := billed[project] < sent && !warns
+		if billed[project] > sent || silentlyShort {
 			d.t.Errorf("at %s, %s has %d of %d requests, and lacks %q", time.Now().UTC(), month, billed[project], sent, answer.Lacks)
 		}
 	}
