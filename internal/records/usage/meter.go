@@ -150,7 +150,9 @@ func (m *Meter) inTurn(ctx context.Context, do func(context.Context)) {
 	select {
 	case m.turn <- struct{}{}:
 		defer func() { <-m.turn }()
-		do(ctx)
+		if ctx.Err() == nil { // select picks at random if both are ready
+			do(ctx)
+		}
 	case <-ctx.Done():
 	}
 }
