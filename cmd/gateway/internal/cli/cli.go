@@ -1,5 +1,5 @@
-// Package cli runs the commands of the gateway program. From their list it also makes the help, the completion
-// for shells and the man page.
+// Package cli runs the commands of the gateway program. It also generates the help, the shell completion and the
+// man page from the list of commands.
 package cli
 
 import (
@@ -13,19 +13,19 @@ import (
 	"strings"
 )
 
-// Program is a list of commands.
+// Program is a command-line program with several commands.
 type Program struct {
 	Introduction   string
-	Commands       []Command                          // in the order of the help; the zero Command is an empty line there
-	Help           map[string]Help                    // by the name of the command
-	FlagsOf        func(command string) *flag.FlagSet // not called for internal commands
+	Commands       []Command                          // commands in the order of the help; a zero Command prints an empty line
+	Help           map[string]Help                    // help texts by the name of the command
+	FlagsOf        func(command string) *flag.FlagSet // returns a command's flags; not called for internal commands
 	Stdout, Stderr io.Writer
 }
 
 // Command is a command of a Program.
 type Command struct {
 	Name, Args string
-	Does       string // empty: an internal command
+	Does       string // one-line description; empty for an internal command, which the help hides
 	Run        func(ctx context.Context, args []string) error
 	Suggest    func(ctx context.Context, prefix string, suggest func(word, text string)) // completes the argument; may be nil
 }
@@ -35,15 +35,16 @@ type ExitCode int
 
 func (c ExitCode) Error() string { return "exit code " + strconv.Itoa(int(c)) }
 
-// ErrUsage means that a command was called in a wrong way.
+// ErrUsage means that the command line is invalid.
 const ErrUsage ExitCode = 2
 
-// Run runs the command that args name.
+// Run runs the command that is named at the start of args.
 func (p Program) Run(ctx context.Context, args []string) error {
 	if len(args) == 0 {
 		fmt.Fprint(p.Stderr, p.usage())
 		return ErrUsage
 	}
+
 	switch {
 	case args[0] == "--version":
 		args = append([]string{"version"}, args[1:]...)
@@ -53,11 +54,13 @@ func (p Program) Run(ctx context.Context, args []string) error {
 	if c, rest := p.find(args); c.Name != "" {
 		return c.Run(ctx, rest)
 	}
+
 	help := cmp.Or(p.usageOf(args[0]), p.usage())
 	if slices.Contains([]string{"help", "-h", "--help"}, args[len(args)-1]) {
 		_, err := fmt.Fprint(p.Stdout, help)
 		return err
 	}
+
 	fmt.Fprintf(p.Stderr, "unknown command %.100q", strings.Join(args, " "))
 	if name := p.closestCommand(args); name != "" {
 		fmt.Fprintf(p.Stderr, ": did you mean gateway %s?\n", name)
@@ -67,12 +70,15 @@ func (p Program) Run(ctx context.Context, args []string) error {
 	return ErrUsage
 }
 
-// find returns the command at the start of args, and what follows it.
+// find returns the command with the longest name that args start with, and the arguments after that name.
 func (p Program) find(args []string) (found Command, rest []string) {
 	for _, c := range p.Commands {
 		words := strings.Fields(c.Name)
-		if len(words) > len(strings.Fields(found.Name)) && len(args) >= len(words) && slices.Equal(args[:len(words)], words) {
-			found, rest = c, args[len(words):]
+		isLonger := len(words) > len(strings.Fields(found.Name))
+		matches := len(args) >= len(words) && slices.Equal(args[:len(words)], words)
+		if isLonger && matches {
+			found = c
+			rest = args[len(words):]
 		}
 	}
 	return found, rest

@@ -9,8 +9,8 @@ import (
 	"strings"
 )
 
-// Completions are scripts for shells. They call gateway complete for the suggestions, so a new version
-// of the gateway doesn't need new scripts.
+// Completions holds the completion script of each shell. The scripts call gateway complete for the suggestions,
+// so a new version of the gateway doesn't need new scripts.
 var Completions = map[string]string{
 	"bash": `_gateway() {
   local IFS=$'\n'
@@ -41,22 +41,26 @@ func SuggestShells(_ context.Context, _ string, suggest func(word, text string))
 	}
 }
 
-// Complete prints what the last word can become, one candidate per line, with a tab before its description.
+// Complete prints the completions of the last word, one per line, each followed by a tab and its description.
 func (p Program) Complete(ctx context.Context, words []string) {
 	if len(words) == 0 || slices.Contains(words[:len(words)-1], "--") {
-		return // the command of gateway run
+		return // words after "--" belong to the command that gateway run starts
 	}
-	before, last := words[:len(words)-1], words[len(words)-1]
+
+	before := words[:len(words)-1]
+	last := words[len(words)-1]
 	suggest := func(word, text string) {
 		if strings.HasPrefix(word, last) {
 			fmt.Fprintf(p.Stdout, "%s\t%s\n", word, text)
 		}
 	}
+
 	c, rest := p.find(before)
 	if c.Does != "" && strings.HasPrefix(last, "-") {
 		p.FlagsOf(c.Name).VisitAll(func(f *flag.Flag) { suggest("--"+f.Name, f.Usage) })
 		return
 	}
+
 	p.suggestCommands(before, suggest)
 	if len(rest) == 0 && c.Suggest != nil {
 		c.Suggest(ctx, last, suggest)
@@ -67,13 +71,16 @@ func (p Program) Complete(ctx context.Context, words []string) {
 func (p Program) suggestCommands(before []string, suggest func(word, text string)) {
 	previous := ""
 	for _, c := range p.Commands {
-		words, n := strings.Fields(c.Name), len(before)
-		if c.Does == "" || len(words) <= n || !slices.Equal(words[:n], before) || words[n] == previous {
+		words := strings.Fields(c.Name)
+		n := len(before)
+		continuesBefore := len(words) > n && slices.Equal(words[:n], before)
+		if c.Does == "" || !continuesBefore || words[n] == previous {
 			continue
 		}
+
 		previous = words[n]
 		if len(words) > n+1 {
-			c.Does = "" // it's about one of several commands
+			c.Does = "" // the word names a group, so one command's description would mislead
 		}
 		suggest(words[n], c.Does)
 	}

@@ -34,7 +34,7 @@ func ParseArgument(set *flag.FlagSet, args []string, what string) (argument stri
 	return argument, Parse(set, set.Args()[1:])
 }
 
-// FlagError returns ErrUsage for a wrong flag; the flag package has already printed the error.
+// FlagError turns an error of the flag package, which has already printed it, into ErrUsage. It keeps flag.ErrHelp.
 func FlagError(err error) error {
 	if errors.Is(err, flag.ErrHelp) {
 		return err

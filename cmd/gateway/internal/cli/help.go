@@ -8,20 +8,23 @@ import (
 
 // Help is what the help of a command shows after its flags.
 type Help struct {
-	Example string // a line for a shell
-	Reads   []Variable
+	Example string     // one command line for a shell
+	Reads   []Variable // environment variables that the command reads
 }
 
 func (h Help) text() string {
-	if h.Example == "" { // an internal command
+	if h.Example == "" { // internal commands have no help
 		return ""
 	}
+
 	var b strings.Builder
 	fmt.Fprintf(&b, "\nExample:\n  %s\n\nVariables:\n", h.Example)
+
 	width := 0
 	for _, v := range h.Reads {
 		width = max(width, len(v.Name))
 	}
+
 	for _, v := range h.Reads {
 		fmt.Fprintf(&b, "  %-*s  %s\n", width, v.Name, v.Meaning)
 	}
@@ -56,7 +59,7 @@ func (p Program) usage() string {
 	return b.String() + "\nAdd -h to a command to see its flags, an example and its variables. docs/configuration.md describes the settings.\n"
 }
 
-// usageOf returns the lines of a group of commands, such as key.
+// usageOf returns the usage lines of a group of commands, such as "key" for key create and key list.
 func (p Program) usageOf(group string) (lines string) {
 	for _, c := range p.Commands {
 		if strings.HasPrefix(c.Name, group+" ") {

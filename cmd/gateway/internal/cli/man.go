@@ -15,6 +15,7 @@ func (p Program) Man(version string, variables []Variable) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, ".TH GATEWAY 1 \"\" \"gateway %s\"\n.SH NAME\ngateway \\- locks over HTTP\n", roff(version))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B gateway\n.I COMMAND\n.SH DESCRIPTION\n%s.SH COMMANDS\n", roff(p.Introduction))
+
 	for _, c := range p.Commands {
 		if c.Does == "" {
 			continue
@@ -29,6 +30,7 @@ func (p Program) Man(version string, variables []Variable) string {
 		})
 		fmt.Fprintf(&b, ".PP\nExample: %s\n.RE\n", roff(p.Help[c.Name].Example))
 	}
+
 	b.WriteString(".SH ENVIRONMENT\n")
 	for _, v := range variables {
 		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", roff(v.Name), roff(v.Meaning))
@@ -39,7 +41,7 @@ func (p Program) Man(version string, variables []Variable) string {
 	return b.String()
 }
 
-// roff escapes text. No line of it starts with a dot or a quote, which would be a command.
+// roff escapes text for the man page. No line of the text may start with a dot or a quote: roff would run it.
 func roff(text string) string {
 	return strings.NewReplacer(`\`, `\e`, "-", `\-`).Replace(text)
 }

@@ -8,11 +8,14 @@ import (
 
 // closestCommand returns the command that was probably meant, or "".
 func (p Program) closestCommand(args []string) (name string) {
-	closest := 3 // more typos than that are another word
+	closest := 3 // a word with this many typos is taken for a different word
 	for _, c := range p.Commands {
 		typed := strings.Join(args[:min(len(args), len(strings.Fields(c.Name)))], " ")
-		if typos := input.Distance(typed, c.Name); c.Does != "" && typos < closest && typos <= len(typed)/2 {
-			name, closest = c.Name, typos
+		typos := input.Distance(typed, c.Name)
+		isSimilar := typos < closest && typos <= len(typed)/2
+		if c.Does != "" && isSimilar {
+			name = c.Name
+			closest = typos
 		}
 	}
 	return name

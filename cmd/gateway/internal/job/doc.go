@@ -1,5 +1,5 @@
-// Package job runs a command that must not outlive its lock. To its caller, the command looks like
-// the process that runs it: it has the terminal, gets the signals, and ends if that process is killed.
+// Package job runs a command that must not outlive its lock. Users shouldn't notice the process in between: the
+// command has the terminal, gets the signals, and ends if gateway run is killed.
 //
 // A process can't react when it's killed or stopped itself, so two of them watch each other:
 //

@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// endSignals ask a program to end.
+// endSignals are the signals that ask a program to end.
 var endSignals = []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
 
 // Holder runs a command for a supervisor.
@@ -27,31 +27,35 @@ type Holder struct {
 
 	mu          sync.Mutex
 	terminal    *terminal
-	command     int  // process group, and process id; 0 if nothing is running
-	exited      bool // the command itself; what it has started may still run
+	command     int  // the command's process id, which is also its process group; 0 if nothing is running
+	exited      bool // the command has exited, though processes that it started may still run
 	interrupted bool // the command was sent a signal that asks it to end
-	signaled    bool // it was sent a signal that may end a parent before its children
+	signaled    bool // the command was sent a signal that may end a parent before its children
 }
 
-// Attach makes this process the holder of a supervisor. The context ends if the supervisor is killed,
-// and with an [Interrupted] after a signal while no command is running.
+// Attach makes this process the holder for a supervisor. The returned context ends if the supervisor is killed. It
+// also ends, with an [Interrupted] as its cause, if a signal arrives while no command is running.
 func Attach(ctx context.Context, supervisor int) (*Holder, context.Context) {
 	attached, interrupt := context.WithCancelCause(context.WithoutCancel(ctx))
 	h := &Holder{interrupt: interrupt, family: newFamily(), terminal: openTerminal(supervisor)}
+
 	debug.SetTraceback("crash") // ends this process with a signal, so that the supervisor notices a crash
 	rename(holderName)
 	adoptOrphans()
 	ignoreOutputStop(true)
 	signal.Notify(make(chan os.Signal, 1), syscall.SIGPIPE) // otherwise, writing to a closed stderr would end this process
+
 	signals := notify()
 	if ctx.Err() != nil {
-		interrupt(Interrupted(syscall.SIGTERM)) // it came before notify
+		interrupt(Interrupted(syscall.SIGTERM)) // a signal arrived before notify was called
 	}
+
 	go func() {
 		for s := range signals {
-			h.handle(s.(syscall.Signal)) //nolint:errcheck,forcetypeassert // on Unix, they all are
+			h.handle(s.(syscall.Signal)) //nolint:errcheck,forcetypeassert // on Unix, every signal has this type
 		}
 	}()
+
 	go func() {
 		for os.Getppid() == supervisor {
 			time.Sleep(100 * time.Millisecond)
@@ -61,6 +65,7 @@ func Attach(ctx context.Context, supervisor int) (*Holder, context.Context) {
 	return h, attached
 }
 
+// handle passes a signal on to the command. If none is running, the signal pauses or interrupts the holder.
 func (h *Holder) handle(s syscall.Signal) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -80,22 +85,28 @@ func (h *Holder) handle(s syscall.Signal) {
 	}
 }
 
-// Start starts the command, once, unless the context of [Attach] has ended. The channel gets the exit
-// code: the command's own, or 128 and the signal that has ended it.
+// Start starts the command, unless the context of [Attach] has ended. Call it only once. The channel receives the
+// command's exit code, or 128 plus the number of the signal that ended it.
 func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int, error) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if ctx.Err() != nil {
 		return nil, context.Cause(ctx)
 	}
+
 	cmd := exec.CommandContext(context.WithoutCancel(ctx), args[0], args[1:]...) //nolint:gosec // what the user wants to run
-	cmd.Stdin, cmd.Stdout, cmd.Stderr, cmd.Env = os.Stdin, os.Stdout, os.Stderr, environ
+	cmd.Stdin = os.Stdin
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
+	cmd.Env = environ
 	cmd.SysProcAttr = h.terminal.attributes()
 	killWithThread(cmd.SysProcAttr)
 	ignoreOutputStop(false)
-	started, exited := make(chan error), make(chan int, 1)
+
+	started := make(chan error)
+	exited := make(chan int, 1)
 	go func() {
-		runtime.LockOSThread() // as long as the command runs
+		runtime.LockOSThread() // the command is killed when this thread ends, so keep the thread
 		err := cmd.Start()
 		started <- err
 		if err == nil {
@@ -103,13 +114,16 @@ func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int,
 			reapOrphans()
 		}
 	}()
+
 	err := <-started
 	ignoreOutputStop(true)
 	if err != nil {
-		h.terminal.take() // the new process had it before it failed to run the command
+		h.terminal.take() // the new process took the terminal before it failed to run the command
 		return nil, err
 	}
-	h.command, h.terminal.command = cmd.Process.Pid, cmd.Process.Pid
+
+	h.command = cmd.Process.Pid
+	h.terminal.command = cmd.Process.Pid
 	return exited, nil
 }
 
@@ -117,10 +131,11 @@ func (h *Holder) wait(command int) (exitCode int) {
 	ended := make(chan struct{})
 	defer close(ended)
 	go h.family.sample(os.Getpid(), ended)
+
 	for {
 		var status syscall.WaitStatus
 		switch pid, err := syscall.Wait4(-1, &status, syscall.WUNTRACED, nil); {
-		case err != nil, pid != command: // interrupted, or an orphan
+		case err != nil, pid != command: // Wait4 was interrupted, or reported an adopted orphan
 		case status.Stopped():
 			h.stopped(status.StopSignal())
 		default:
@@ -133,7 +148,7 @@ func (h *Holder) wait(command int) (exitCode int) {
 	}
 }
 
-// reapOrphans waits for what the command has left behind.
+// reapOrphans waits for the processes that the command has left behind, so that they don't stay zombies.
 func reapOrphans() {
 	for {
 		if _, err := syscall.Wait4(-1, nil, 0, nil); errors.Is(err, syscall.ECHILD) {
@@ -155,8 +170,9 @@ func (h *Holder) ended(status syscall.WaitStatus) {
 	defer h.mu.Unlock()
 	h.exited = true
 	if h.terminal.take() && status.Signal() == syscall.SIGINT {
-		_ = syscall.Kill(-h.terminal.supervisor, syscall.SIGINT) // Ctrl-C is meant for a script too
+		_ = syscall.Kill(-h.terminal.supervisor, syscall.SIGINT) // Ctrl-C must also reach a script that called gateway run
 	}
+
 	if status.Signaled() {
 		if !h.signaled {
 			h.family.keepSampled()
@@ -166,21 +182,22 @@ func (h *Holder) ended(status syscall.WaitStatus) {
 	}
 }
 
-// signal sends a signal to the command's process group. What has left the group gets it only if the
-// command can't pass it on any more: some programs take a second signal for an order to hurry.
+// signal sends a signal to the command's process group. Processes that have left the group get it only if the
+// command has exited and can't pass it on. Otherwise they could get it twice, which some programs take as "exit now".
 func (h *Holder) signal(s syscall.Signal) {
 	if s != syscall.SIGTSTP && s != syscall.SIGCONT {
 		h.signaled = true
 	}
-	strays := h.strays() // first, because they're found through their parents
+
+	strays := h.strays() // list them before the signal ends their parents, through which they're found
 	if h.exited {
 		signalAll(strays, s)
 	}
 	_ = syscall.Kill(-h.command, s)
 }
 
-// strays returns what has left the command's process group. After a signal, all processes that it sees stay
-// a part of the command.
+// strays returns the command's processes that have left its process group. Once the command was signaled, strays
+// also keeps every process that it sees in the family, because the signal may turn them into orphans.
 func (h *Holder) strays() []process {
 	members := h.family.members()
 	if h.signaled {
@@ -201,7 +218,7 @@ func (h *Holder) Terminate() {
 	defer h.mu.Unlock()
 	if h.isRunning() {
 		h.signal(syscall.SIGTERM)
-		h.signal(syscall.SIGCONT) // a stopped command has to notice it
+		h.signal(syscall.SIGCONT) // a stopped command has to continue in order to handle SIGTERM
 	}
 }
 
@@ -212,7 +229,7 @@ func (h *Holder) Kill() {
 	defer h.mu.Unlock()
 	if h.isRunning() {
 		h.signaled = true
-		others := h.strays() // first, because they're found through the command
+		others := h.strays() // list them before killing the command, through which they're found
 		_ = syscall.Kill(-h.command, syscall.SIGKILL)
 		signalAll(others, syscall.SIGKILL)
 	}

@@ -10,5 +10,5 @@ type Interrupted syscall.Signal
 
 func (i Interrupted) Error() string { return fmt.Sprintf("interrupted by signal %d", int(i)) }
 
-// ExitCode returns the exit code for it, as of any program that a signal has ended.
+// ExitCode returns 128 plus the signal's number, as shells do for a program that a signal has ended.
 func (i Interrupted) ExitCode() int { return 128 + int(i) }

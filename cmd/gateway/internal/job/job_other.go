@@ -27,10 +27,11 @@ func Supervise([]string) (exitCode int, err error) { return 0, errors.ErrUnsuppo
 func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
 	ctx, interrupt := context.WithCancelCause(context.WithoutCancel(ctx))
 	h := &Holder{}
+
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt)
 	go func() {
-		for range signals { // the command gets it too
+		for range signals { // the command gets Ctrl-C from the system, so it isn't passed on
 			h.interrupted.Store(true)
 			if !h.running.Load() {
 				interrupt(Interrupted(syscall.SIGINT))
@@ -43,14 +44,18 @@ func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
 // Start starts the command, once. The channel gets its exit code.
 func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int, error) {
 	h.command = exec.CommandContext(context.WithoutCancel(ctx), args[0], args[1:]...) //nolint:gosec // what the user wants to run
-	h.command.Stdin, h.command.Stdout, h.command.Stderr, h.command.Env = os.Stdin, os.Stdout, os.Stderr, environ
+	h.command.Stdin = os.Stdin
+	h.command.Stdout = os.Stdout
+	h.command.Stderr = os.Stderr
+	h.command.Env = environ
 	if err := h.command.Start(); err != nil {
 		return nil, err
 	}
+
 	h.running.Store(true)
 	exited := make(chan int, 1)
 	go func() {
-		_ = h.command.Wait() // the exit code says it all
+		_ = h.command.Wait() // the exit code below reports a failure
 		h.running.Store(false)
 		exited <- h.command.ProcessState.ExitCode()
 	}()
@@ -63,7 +68,7 @@ func (h *Holder) Terminate() {}
 // Kill kills the command, but not what it has started.
 func (h *Holder) Kill() { _ = h.command.Process.Kill() }
 
-// Leftover is empty: this system doesn't tell what the command has started.
+// Leftover returns "": this system doesn't report which processes the command has started.
 func (h *Holder) Leftover() string { return "" }
 
 // WasInterrupted reports whether Ctrl-C was pressed.

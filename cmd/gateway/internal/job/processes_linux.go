@@ -27,9 +27,10 @@ func killWithThread(attributes *syscall.SysProcAttr) { attributes.Pdeathsig = sy
 func scanProcesses() (childrenOf func(parent int) []process) {
 	children := map[int][]process{}
 	var all procfs.Procs
-	if hasChildren() { // most commands leave nothing behind, and a machine may start hundreds at once
+	if hasChildren() { // skip the costly scan if possible: a machine may start hundreds of commands at once
 		all, _ = procfs.AllProcs()
 	}
+
 	for _, entry := range all {
 		if p, parent, ok := readProcess(entry.PID); ok {
 			children[parent] = append(children[parent], p)
@@ -38,18 +39,18 @@ func scanProcesses() (childrenOf func(parent int) []process) {
 	return func(parent int) []process { return children[parent] }
 }
 
-// hasChildren reports whether this process has any. It doesn't reap them.
+// hasChildren reports whether this process has children. It doesn't reap them.
 func hasChildren() bool {
 	err := unix.Waitid(unix.P_ALL, 0, new(unix.Siginfo), unix.WEXITED|unix.WNOHANG|unix.WNOWAIT|unix.WALL, nil)
 	return !errors.Is(err, unix.ECHILD)
 }
 
-// listChildren is far cheaper than scanProcesses. But it may miss a child while another one ends, and some
-// kernels don't have these lists.
+// listChildren returns the children of a process from the kernel's lists. That's far cheaper than scanProcesses, but
+// it may miss a child while another one ends, and some kernels don't have these lists.
 func listChildren(parent int) (children []process) {
 	lists, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/children", parent))
 	for _, list := range lists {
-		text, _ := os.ReadFile(list) // its thread may have ended
+		text, _ := os.ReadFile(list) // fails if the thread has ended meanwhile
 		for word := range strings.FieldsSeq(string(text)) {
 			id, _ := strconv.Atoi(word)
 			if child, _, ok := readProcess(id); ok {
@@ -60,13 +61,14 @@ func listChildren(parent int) (children []process) {
 	return children
 }
 
-// readProcess returns false if the process has ended.
+// readProcess returns a process and the id of its parent. ok is false if the process has ended.
 func readProcess(id int) (p process, parent int, ok bool) {
 	entry, err := procfs.NewProc(id)
 	if err != nil {
 		return p, 0, false
 	}
+
 	stat, err := entry.Stat()
-	ended := stat.State == "Z" && stat.NumThreads <= 1 // the state is that of its first thread
+	ended := stat.State == "Z" && stat.NumThreads <= 1 // State only describes the first thread, and others may still run
 	return process{id: id, group: stat.PGRP, session: stat.Session, name: stat.Comm}, stat.PPID, err == nil && !ended
 }

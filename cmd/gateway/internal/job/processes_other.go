@@ -4,7 +4,7 @@ package job
 
 import "syscall"
 
-// These need Linux. On other systems, only the command's process group ends with the supervisor.
+// These functions need Linux. On other systems, only the command's process group ends with the supervisor.
 
 func adoptOrphans() {}
 

@@ -28,14 +28,19 @@ func Supervise(args []string) (exitCode int, err error) {
 	if err != nil {
 		return 0, err
 	}
+
 	holder := exec.CommandContext(context.Background(), program) //nolint:gosec // this program
 	holder.Args = append([]string{holderName}, args...)
-	holder.Stdin, holder.Stdout, holder.Stderr = os.Stdin, os.Stdout, os.Stderr
+	holder.Stdin = os.Stdin
+	holder.Stdout = os.Stdout
+	holder.Stderr = os.Stderr
 	holder.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+
 	signals := notify()
 	if err := holder.Start(); err != nil {
 		return 0, err
 	}
+
 	var last atomic.Value
 	go func() {
 		for s := range signals {
@@ -43,17 +48,21 @@ func Supervise(args []string) (exitCode int, err error) {
 			_ = holder.Process.Signal(s) // fails only if it has ended
 		}
 	}()
-	command, ended := newFamily(), make(chan struct{})
+
+	command := newFamily()
+	ended := make(chan struct{})
 	go command.sample(holder.Process.Pid, ended)
 	status := wait(holder.Process.Pid)
 	close(ended)
+
 	if status.Signaled() {
-		if last.Load() == status.Signal() { // it hadn't started to handle signals
+		if last.Load() == status.Signal() { // a signal that was passed on arrived before the holder had set up its handlers
 			return Interrupted(status.Signal()).ExitCode(), nil
 		}
 		killRest(command)
 		return 0, errors.New("the process that holds the lock was killed")
 	}
+
 	if status.ExitStatus() == Interrupted(syscall.SIGINT).ExitCode() {
 		interrupted := func() bool { return last.Load() == syscall.SIGINT }
 		for start := time.Now(); !interrupted() && time.Since(start) < signalDelay; {
@@ -66,9 +75,9 @@ func Supervise(args []string) (exitCode int, err error) {
 	return status.ExitStatus(), nil
 }
 
-// wait waits until the holder has ended. If the holder was stopped, it must continue: the command
-// would still run while its lock expires. It also reaps other children, which this process inherits
-// from a script that ends with exec, or as the first process of a container.
+// wait waits until the holder has ended. If the holder is stopped, wait continues it: otherwise the command would
+// run on while its lock expires. wait also reaps other children, which this process inherits from a script that ends
+// with exec, or as the first process of a container.
 func wait(holder int) (status syscall.WaitStatus) {
 	for {
 		pid, err := syscall.Wait4(-1, &status, syscall.WUNTRACED, nil)
@@ -102,17 +111,17 @@ func interruptScript() {
 	if t := openTerminal(os.Getpid()); t.isForeground(t.file) {
 		signal.Reset(os.Interrupt)
 		_ = syscall.Kill(os.Getpid(), syscall.SIGINT)
-		time.Sleep(time.Second) // the first process of a container ignores it
+		time.Sleep(time.Second) // wait for the signal, but not forever: the first process of a container ignores it
 	}
 }
 
-// notify returns the signals that the command gets instead of this process. Those that the caller
-// ignores, like nohup, stay ignored.
+// notify returns a channel with the signals to pass on to the command. Signals that were ignored when this process
+// started, as under nohup, stay ignored.
 func notify() <-chan os.Signal {
 	signals := make(chan os.Signal, 16)
 	for _, s := range []os.Signal{
 		syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT, syscall.SIGUSR1, syscall.SIGUSR2,
-		syscall.SIGTSTP, syscall.SIGCONT, // Ctrl-Z, and what ends it
+		syscall.SIGTSTP, syscall.SIGCONT, // these pause and continue the command, as with Ctrl-Z and fg
 	} {
 		if !signal.Ignored(s) {
 			signal.Notify(signals, s)

@@ -14,11 +14,11 @@ import (
 // it can read, and gets Ctrl-C and Ctrl-Z. The shell puts the supervisor's group there, along with
 // the other commands of a pipeline.
 type terminal struct {
-	file       int  // descriptor; -1 without a terminal
-	supervisor int  // its process group
-	command    int  // its process group
-	wanted     bool // the command takes the supervisor's place in the foreground
-	given      bool // it's there
+	file       int  // file descriptor; -1 without a terminal
+	supervisor int  // process group of the supervisor
+	command    int  // process group of the command
+	wanted     bool // the command should be in the foreground whenever the supervisor would be
+	given      bool // the command is in the foreground now
 }
 
 func openTerminal(supervisor int) *terminal {
@@ -26,8 +26,9 @@ func openTerminal(supervisor int) *terminal {
 	if file, err := syscall.Open("/dev/tty", syscall.O_RDWR|syscall.O_CLOEXEC, 0); err == nil {
 		t.file = file
 	}
+
 	t.supervisor, _ = syscall.Getpgid(supervisor)
-	t.wanted = t.isForeground(0) && t.isForeground(1) // in a pipeline, others may need it, such as less
+	t.wanted = t.isForeground(0) && t.isForeground(1) // in a pipeline, another command such as less may need the terminal
 	return t
 }
 
@@ -53,7 +54,7 @@ func (t *terminal) give() {
 	}
 }
 
-// take puts the supervisor back into the foreground. It returns false if the command wasn't there.
+// take puts the supervisor back into the foreground. It returns false if the command wasn't in the foreground.
 func (t *terminal) take() bool {
 	taken := t.given && t.set(t.supervisor)
 	t.given = false
@@ -84,12 +85,13 @@ func (t *terminal) pause() bool {
 	if session, err := unix.Getsid(0); err != nil || t.file < 0 || t.supervisor == session {
 		return false
 	}
+
 	t.take()
 	return syscall.Kill(-t.supervisor, syscall.SIGSTOP) == nil
 }
 
-// ignoreOutputStop lets this process write to the terminal, and change its foreground, from the
-// background. While it's off, the command can start without inheriting that.
+// ignoreOutputStop turns the ignoring of SIGTTOU on or off. While it's on, this process can write to the terminal, and
+// change its foreground, from the background. Turn it off to start the command, which would inherit the setting.
 func ignoreOutputStop(on bool) {
 	if on {
 		signal.Ignore(syscall.SIGTTOU)

@@ -1,5 +1,5 @@
-// Package leasefile keeps a lease in a file, between the steps of a pipeline. The file has the lock token, so only
-// its owner can read it, and errors never quote it.
+// Package leasefile keeps a lease in a file, between the steps of a pipeline. The file contains the lock token, so
+// only its owner may read it, and errors never quote its content.
 package leasefile
 
 import (
@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// maxSize is the limit for a file, in bytes.
+// maxSize is the number of bytes that are read from a file at most.
 const maxSize = 16 << 10
 
 // ErrNone means that the file is missing or empty.
@@ -30,10 +30,12 @@ func Read(path string) (lease locks.Detached, err error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return lease, err
 	}
+
 	text = bytes.TrimSpace(input.Text(text))
 	if len(text) == 0 {
 		return lease, fmt.Errorf("%s: %w", path, ErrNone)
 	}
+
 	if json.Unmarshal(text, &lease) != nil || middleware.CheckKey(lease.Key) != nil {
 		return lease, fmt.Errorf("%s has something other than a lease: use the file of gateway locks acquire --save, or a new one", path)
 	}
@@ -41,10 +43,11 @@ func Read(path string) (lease locks.Detached, err error) {
 }
 
 func readSmall(path string) ([]byte, error) {
-	// Writing would replace a device, or a link such as /dev/stdout.
+	// Refuse anything but a regular file, because Write would replace a device, or a link such as /dev/stdout.
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
 		return nil, fmt.Errorf("%s isn't an ordinary file: name one, like deploy.lease", path)
 	}
+
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
@@ -62,16 +65,18 @@ func CheckWritable(path string) error {
 	return cmp.Or(file.Close(), os.Remove(file.Name()))
 }
 
-// Write replaces the file in one step.
+// Write saves a lease. It replaces the file atomically.
 func Write(path string, lease locks.Detached) error {
 	text, err := json.Marshal(lease)
 	if err != nil {
 		return err
 	}
+
 	file, err := createBeside(path)
 	if err != nil {
 		return err
 	}
+
 	_, err = file.Write(append(text, '\n'))
 	if err = cmp.Or(err, file.Close()); err == nil {
 		err = os.Rename(file.Name(), path)

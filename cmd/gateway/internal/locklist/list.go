@@ -37,20 +37,21 @@ func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 		case err != nil:
 			return err
 		case mark.Is(lock.Key):
-			if v.OlderThan == 0 { // otherwise the user is looking for work that hangs
+			if v.OlderThan == 0 { // with OlderThan, the user is looking for stuck work, and old marks aren't that
 				marks = append(marks, lock)
 			}
-		case max(0, time.Since(lock.AcquiredAt)) >= v.OlderThan: // the clocks may differ
+		case max(0, time.Since(lock.AcquiredAt)) >= v.OlderThan: // the gateway's clock may be ahead of this one
 			held = append(held, lock)
 		}
 	}
+
 	if v.JSON {
 		return PrintJSON(out, slices.Concat(held, marks)...)
 	}
 	return printTable(out, held, marks)
 }
 
-// Summary says who holds a lock, or who has done the job if it's a mark.
+// Summary says who holds a lock. For the mark of a job's last success, it says who did the job and when.
 func Summary(lock locks.Lock) string {
 	if mark.Is(lock.Key) {
 		return "done by " + mark.By(lock.Holder) + " at " + timetext.Clock(lock.AcquiredAt)
@@ -83,7 +84,7 @@ func bySlot(a, b locks.Lock) int {
 	return cmp.Or(cmp.Compare(aBase, bBase), cmp.Compare(aSlot, bSlot))
 }
 
-// PrintTable prints held locks as the list does.
+// PrintTable prints held locks in the table of gateway locks.
 func PrintTable(out io.Writer, held []locks.Lock) error { return printTable(out, held, nil) }
 
 func printTable(out io.Writer, held, marks []locks.Lock) error {
@@ -93,11 +94,13 @@ func printTable(out io.Writer, held, marks []locks.Lock) error {
 	} else {
 		fmt.Fprintln(table, "LOCK\tHOLDER\tHELD FOR\tENDS IN\tFENCING TOKEN\tWAITING")
 	}
+
 	slices.SortStableFunc(held, bySlot)
 	for _, lock := range held {
 		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\t%d\n", lock.Key, lock.Holder,
 			timetext.Short(time.Since(lock.AcquiredAt)), timetext.Short(time.Until(lock.ExpiresAt)), lock.FencingToken, lock.Waiting)
 	}
+
 	if len(marks) > 0 {
 		fmt.Fprintln(table)
 	}

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/wait"
 )
 
 // shortestPause is the time between two lists if the quota allows it.
@@ -25,8 +26,9 @@ const clearScreen = "\x1b[H\x1b[J"
 func (v View) Watch(ctx context.Context, client *locks.Client, out, stderr io.Writer) error {
 	p := &pacer{transport: client.HTTPClient.Transport, perMinute: int(time.Minute / shortestPause)}
 	client.HTTPClient.Transport = p
+
 	for shown := false; ctx.Err() == nil; p.pause(ctx) {
-		var page bytes.Buffer // written at once, so that it doesn't flicker
+		var page bytes.Buffer // the page is written in one piece, so that the screen doesn't flicker
 		if !v.JSON {
 			page.WriteString(clearScreen)
 		}
@@ -46,21 +48,23 @@ func (v View) Watch(ctx context.Context, client *locks.Client, out, stderr io.Wr
 	return nil
 }
 
-// isOutage reports whether an error may go away. Once a list was shown, the settings are known to
-// be right.
+// isOutage reports whether an error is probably temporary. If a list has been shown before, the settings are
+// right, so every network error counts as temporary.
 func isOutage(err error, shown bool) bool {
 	if e, ok := errors.AsType[*locks.Error](err); ok {
 		return e.Status >= 500 || e.Status == http.StatusTooManyRequests
 	}
+
 	e, ok := errors.AsType[*net.OpError](err)
-	return shown || ok && e.Op == "dial"
+	cannotConnect := ok && e.Op == "dial"
+	return shown || cannotConnect
 }
 
-// pacer keeps the requests for lists within a tenth of the project's quota, which its workers need.
+// pacer keeps the requests for lists within a tenth of the project's quota. The project's workers need the rest.
 type pacer struct {
 	transport http.RoundTripper
-	perMinute int // requests that it may send
-	requests  int // for the current list, one per page
+	perMinute int // number of requests that may be sent per minute
+	requests  int // number of requests for the current list, one per page
 }
 
 // RoundTrip implements http.RoundTripper.
@@ -70,6 +74,7 @@ func (p *pacer) RoundTrip(r *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if quota, err := strconv.Atoi(response.Header.Get("X-RateLimit-Limit")); err == nil {
 		p.perMinute = max(1, quota/10)
 	}
@@ -79,14 +84,14 @@ func (p *pacer) RoundTrip(r *http.Request) (*http.Response, error) {
 // pace spreads a very long list over several minutes.
 func (p *pacer) pace(ctx context.Context, all iter.Seq2[locks.Lock, error]) iter.Seq2[locks.Lock, error] {
 	return func(yield func(locks.Lock, error) bool) {
-		earlier := 0 // requests in earlier minutes
+		earlier := 0 // number of requests sent in earlier minutes
 		for lock, err := range all {
 			if !yield(lock, err) {
 				return
 			}
 			if p.requests > 1 && p.requests-earlier >= p.perMinute {
 				earlier = p.requests
-				sleep(ctx, time.Minute)
+				wait.Sleep(ctx, time.Minute)
 			}
 		}
 	}
@@ -96,12 +101,5 @@ func (p *pacer) pace(ctx context.Context, all iter.Seq2[locks.Lock, error]) iter
 func (p *pacer) pause(ctx context.Context) {
 	listsPerMinute := max(1, p.perMinute/max(1, p.requests))
 	p.requests = 0
-	sleep(ctx, max(shortestPause, time.Minute/time.Duration(listsPerMinute)))
-}
-
-func sleep(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
+	wait.Sleep(ctx, max(shortestPause, time.Minute/time.Duration(listsPerMinute)))
 }

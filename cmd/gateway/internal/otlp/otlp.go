@@ -29,26 +29,26 @@ import (
 // closeTimeout limits Close, so that an unreachable collector can't delay the exit for long.
 const closeTimeout = 2 * time.Second
 
-// The variables that the gateway reads itself. The SDK reads them too, and all others.
+// The variables that the gateway reads itself. The SDK reads these and all other OTEL_* variables.
 const (
 	disabledVar    = "OTEL_SDK_DISABLED"
 	exporterVar    = "OTEL_TRACES_EXPORTER"
 	propagatorsVar = "OTEL_PROPAGATORS"
 )
 
-// Of each list, the first variable that is set counts.
+// In each list, the first variable that is set takes precedence.
 var (
 	endpointVars = []string{"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT", "OTEL_EXPORTER_OTLP_ENDPOINT"}
 	protocolVars = []string{"OTEL_EXPORTER_OTLP_TRACES_PROTOCOL", "OTEL_EXPORTER_OTLP_PROTOCOL"}
 )
 
-// Exporter sends spans to a collector. The zero Exporter stands for no traces.
+// Exporter sends spans to a collector. The zero Exporter means that tracing is off.
 type Exporter struct {
 	Provider   trace.TracerProvider
 	Propagator propagation.TextMapPropagator
 }
 
-// Open returns the zero Exporter unless the environment names an exporter or an endpoint.
+// Open sets up tracing. It returns the zero Exporter unless the environment names an exporter or an endpoint.
 func Open(version, instance string) (Exporter, error) {
 	cleanEnvironment()
 	if !enabled() {
@@ -57,8 +57,10 @@ func Open(version, instance string) (Exporter, error) {
 	if err := checkEnvironment(); err != nil {
 		return Exporter{}, err
 	}
+
 	otel.SetErrorHandler(otel.ErrorHandlerFunc(func(err error) { slog.Warn("tracing error", "error", err) }))
 	otel.SetLogger(logr.Discard()) // the SDK would log malformed OTEL_EXPORTER_OTLP_HEADERS, secrets included
+
 	ctx := context.Background()
 	attributes, err := resource.New(ctx,
 		resource.WithAttributes(
@@ -72,10 +74,12 @@ func Open(version, instance string) (Exporter, error) {
 	if err != nil {
 		return Exporter{}, err
 	}
+
 	exporter, err := newExporter(ctx)
 	if err != nil {
 		return Exporter{}, err
 	}
+
 	provider := sdk.NewTracerProvider(sdk.WithBatcher(exporter), sdk.WithResource(attributes))
 	return Exporter{Provider: provider, Propagator: propagator()}, nil
 }
@@ -87,7 +91,7 @@ func newExporter(ctx context.Context) (*otlptrace.Exporter, error) {
 	return otlptracehttp.New(ctx)
 }
 
-// cleanEnvironment cleans the OTEL_* variables like other settings. The SDK reads them from the process.
+// cleanEnvironment applies input.Clean to the OTEL_* variables. It changes the environment, since the SDK reads that.
 func cleanEnvironment() {
 	for _, variable := range os.Environ() {
 		if name, value, _ := strings.Cut(variable, "="); strings.HasPrefix(name, "OTEL_") {
@@ -110,7 +114,7 @@ func enabled() bool {
 	return firstSet(endpointVars) != ""
 }
 
-// propagator reads and writes traceparent, unless that's turned off. Baggage passes like any other header.
+// propagator reads and writes the traceparent header, unless that's turned off. Baggage is forwarded like any header.
 func propagator() propagation.TextMapPropagator {
 	if names := choices(propagatorsVar, "tracecontext", "baggage", "none"); len(names) > 0 && !slices.Contains(names, "tracecontext") {
 		return propagation.NewCompositeTextMapPropagator()
@@ -121,19 +125,20 @@ func propagator() propagation.TextMapPropagator {
 // checkEnvironment rejects endpoints that the SDK would silently replace with localhost.
 func checkEnvironment() error {
 	for _, name := range protocolVars {
-		choices(name, "http/protobuf", "http/json", "grpc") // for the warning
+		choices(name, "http/protobuf", "http/json", "grpc") // called only to warn about unsupported values
 	}
+
 	var errs []error
 	for _, name := range endpointVars {
-		if endpoint := os.Getenv(name); endpoint != "" && !isEndpoint(endpoint) { // may hold a password: don't quote it
+		if endpoint := os.Getenv(name); endpoint != "" && !isEndpoint(endpoint) { // the URL may contain a password, so don't quote it
 			errs = append(errs, fmt.Errorf("%s: invalid URL; use for example http://localhost:4318, or http://localhost:4317 for gRPC", name))
 		}
 	}
 	return errors.Join(errs...)
 }
 
-// choices returns the supported values in a variable, and warns about the others, as OpenTelemetry specifies:
-// platforms set these variables for all their programs.
+// choices returns the supported values in a variable. Other values only get a warning, as OpenTelemetry specifies,
+// because platforms set these variables for all their programs.
 func choices(name string, supported ...string) (chosen []string) {
 	for value := range strings.SplitSeq(strings.ToLower(os.Getenv(name)), ",") {
 		switch value = strings.TrimSpace(value); {
@@ -159,7 +164,12 @@ func firstSet(names []string) string {
 // isEndpoint reports whether the exporter can use the URL. gRPC knows more schemes than HTTP.
 func isEndpoint(endpoint string) bool {
 	u, err := url.Parse(endpoint)
-	return err == nil && (usesGRPC() || u.Host != "" && (u.Scheme == "http" || u.Scheme == "https"))
+	if err != nil {
+		return false
+	}
+
+	isHTTP := u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
+	return usesGRPC() || isHTTP
 }
 
 // Close exports the remaining spans, for a few seconds at most.
@@ -168,6 +178,7 @@ func (e Exporter) Close(ctx context.Context) error {
 	if !exports {
 		return nil
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
 	defer cancel()
 	return provider.Shutdown(ctx)

@@ -28,9 +28,9 @@ type command struct {
 	lease   *locks.Lease
 	started time.Time
 
-	exited  bool      // the command itself; what it has started may still run
+	exited  bool      // the command has exited, though processes that it started may still run
 	code    int       // the command's own exit code
-	stopped int       // exitLost or exitTimeout, once it has to end
+	stopped int       // exitLost or exitTimeout once the command has been told to stop; otherwise 0
 	freed   bool      // an operator has freed the lock
 	killAt  time.Time // end of the grace period
 }
@@ -40,8 +40,10 @@ func (c *command) execute(ctx context.Context) error {
 	exited, err := c.holder.Start(ctx, c.Command, c.environment())
 	if err != nil {
 		text, code := explain(err, c.Command[0])
+
 		return startError{text, code}
 	}
+
 	c.started = time.Now()
 
 	ticker := time.NewTicker(100 * time.Millisecond)
@@ -61,7 +63,7 @@ func (c *command) execute(ctx context.Context) error {
 	return nil
 }
 
-// failure returns why a command that was started doesn't count as done, or nil.
+// failure returns the reason why a started command doesn't count as done, or nil if it succeeded.
 func (c *command) failure() error {
 	switch {
 	case c.stopped == exitTimeout:
@@ -78,9 +80,13 @@ func (c *command) environment() (environ []string) {
 	for name, value := range c.Environ {
 		environ = append(environ, name+"="+value)
 	}
+
 	token := strconv.FormatInt(c.lease.FencingToken, 10)
-	held := strings.TrimSpace(c.Environ["LOCKS_HELD"] + " " + c.lease.Key() + "=" + token) // keeps clients from waiting for these
-	// An enclosing gateway run may have set it, for another lock.
+	// Clients in the command read LOCKS_HELD, so that they don't wait for a lock that gateway run holds.
+	held := strings.TrimSpace(c.Environ["LOCKS_HELD"] + " " + c.lease.Key() + "=" + token)
+
+	// An enclosing gateway run may have set LOCK_SLOT for another lock.
+
 	environ = slices.DeleteFunc(environ, func(variable string) bool { return strings.HasPrefix(variable, "LOCK_SLOT=") })
 	if c.lease.Slot > 0 {
 		environ = append(environ, "LOCK_SLOT="+strconv.Itoa(c.lease.Slot))
@@ -88,8 +94,8 @@ func (c *command) environment() (environ []string) {
 	return append(environ, "LOCK_KEY="+c.lease.Key(), "LOCK_FENCING_TOKEN="+token, "LOCKS_HELD="+held)
 }
 
-// protect stops the command before another worker can get the lock, when its time is up, and when
-// gateway run was killed.
+// protect stops the command in three cases: the lease is about to end, the timeout has passed, or gateway run was
+// killed. It's called regularly while the command runs.
 func (c *command) protect(ctx context.Context) {
 	left := c.lease.Remaining()
 	switch {
@@ -112,6 +118,7 @@ func (c *command) whyTimedOut() string {
 	if !c.exited {
 		return fmt.Sprintf("timed out after %v, stopping the command", c.Timeout)
 	}
+
 	helper := "a helper process"
 	if name := c.holder.Leftover(); name != "" {
 		helper += " (" + name + ")"
@@ -154,7 +161,8 @@ func (c *command) report(ctx context.Context, err error) int {
 	case errors.Is(err, context.Canceled):
 		c.say("the command was interrupted, so the job doesn't count as done")
 	}
-	if err := c.lease.Release(ctx); err != nil { // the result of the release that has taken place
+
+	if err := c.lease.Release(ctx); err != nil { // the lease is already released, so this only returns that result
 		c.say("the lock couldn't be released, so it stays taken for up to %v: %v", c.TTL, errors.Unwrap(err))
 	}
 	return c.code

@@ -17,13 +17,13 @@ const (
 	exitNotFound  = 127
 )
 
-// exitError is the exit code of a command that has failed. The client reports it to the gateway, as it does that of a startError.
+// exitError is the exit code of a command that has failed. The client reports its ExitCode to the gateway.
 type exitError int
 
 func (e exitError) Error() string { return "exit code " + strconv.Itoa(int(e)) }
 func (e exitError) ExitCode() int { return int(e) }
 
-// startError means that the command couldn't be started.
+// startError means that the command couldn't be started. The client reports its ExitCode to the gateway.
 type startError struct {
 	text string
 	code int
@@ -36,6 +36,7 @@ func (e startError) ExitCode() int { return e.code }
 func explain(err error, command string) (text string, code int) {
 	_, notStarted := errors.AsType[*fs.PathError](err)
 	_, notFound := errors.AsType[*exec.Error](err)
+
 	switch {
 	case !notFound && errors.Is(err, fs.ErrNotExist):
 		return command + " can't be run: the program in its first line doesn't exist, perhaps because its lines end with CR LF", exitCannotRun

@@ -17,18 +17,18 @@ func (r *lockedRun) sayError(err error) {
 	r.say("%s", strings.TrimPrefix(err.Error(), r.Name+": "))
 }
 
-// note says something about waiting or skipping, which isn't a failure.
+// note prints a message about waiting or skipping. That isn't a failure, so --quiet hides it.
 func (r *lockedRun) note(format string, args ...any) {
 	if !r.Quiet {
 		r.say(format, args...)
 	}
 }
 
-// saySkipped names the run that makes this one unnecessary.
+// saySkipped explains that this run is skipped, and names the other run that makes it unnecessary.
 func (r *lockedRun) saySkipped(other locks.Run) {
 	started := timetext.Clock(other.StartedAt)
 	switch {
-	case other.OffSchedule: // the turn is lost, so --quiet doesn't hide it
+	case other.OffSchedule: // a scheduled run is lost, so print this even with --quiet
 		r.say("nothing to do: this turn is skipped, because %s started the job early, at %s. "+
 			"To repeat a job by hand without skipping its next turn, use --once 5s instead of --every", other.By, started)
 	case other.EndedAt.IsZero() && r.Every > 0:

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// NoWaitGiven is the Wait without that flag: no limit, or the default for Every.
+// NoWaitGiven is the value of Options.Wait if --wait isn't given. It means no limit, or with Every, a third of that.
 const NoWaitGiven time.Duration = math.MaxInt64
 
 // Options say what to run, and under which lock. The flags of gateway run explain them.
@@ -29,12 +29,12 @@ type Options struct {
 	Every, Overdue                  time.Duration
 	Quiet                           bool
 	BusyExit                        int
-	Slots                           int // 0: the lock itself
+	Slots                           int // number of slots; 0 for an ordinary lock
 	Holder                          string
 }
 
-// DefaultTTL returns the TTL without that flag. For a job on a schedule, it's over before a standby's wait is, as in the
-// client packages. But it leaves enough time for the grace period.
+// DefaultTTL returns the TTL to use if --ttl isn't given. For a scheduled job, it's short enough that a dead worker's
+// lease expires while a standby still waits, as in the client packages. It's never less than three grace periods.
 func (o Options) DefaultTTL() time.Duration {
 	const usual = 30 * time.Second
 	if o.Every == 0 {
@@ -44,8 +44,8 @@ func (o Options) DefaultTTL() time.Duration {
 	return max(forStandby, 3*o.Grace)
 }
 
-// CorrectOverdue takes an Overdue that is shorter than Every as the time after a turn, since the job would otherwise be
-// overdue before each turn. It returns a warning if it has done so.
+// CorrectOverdue adds Every to an Overdue that is shorter than Every, and returns a warning if it did. The user must
+// have meant the time after a missed turn: otherwise the job would be overdue before each turn.
 func (o *Options) CorrectOverdue() (warning string) {
 	if o.Overdue == 0 || o.Overdue >= o.Every {
 		return ""
@@ -56,7 +56,7 @@ func (o *Options) CorrectOverdue() (warning string) {
 		spell(given), spell(o.Every), spell(o.Overdue))
 }
 
-// spell writes a duration as one would in a flag: 25h, not 25h0m0s.
+// spell formats a duration as a user would type it: 25h, not 25h0m0s.
 func spell(d time.Duration) string {
 	text := d.String()
 	if d%time.Minute == 0 {
@@ -70,7 +70,7 @@ func spell(d time.Duration) string {
 
 func isTTL(d time.Duration) bool { return d >= lockcore.MinTTL && d <= lockcore.MaxTTL }
 
-// CheckTTL returns the mistake in the value of the flag --ttl.
+// CheckTTL returns an error if the value of --ttl is invalid.
 func CheckTTL(ttl time.Duration) error {
 	if !isTTL(ttl) {
 		return errors.New("--ttl: use 5s to 2160h (90 days)")
@@ -78,7 +78,7 @@ func CheckTTL(ttl time.Duration) error {
 	return nil
 }
 
-// Check returns the first mistake in the options.
+// Check returns an error for the first invalid option.
 func (o Options) Check() error {
 	switch invalidTTL := CheckTTL(o.TTL); {
 	case len(o.Command) == 0:
@@ -99,13 +99,13 @@ func (o Options) Check() error {
 	return o.checkJob()
 }
 
-// CheckSlots returns the mistake in the value of the flag --slots, for a lock with this name.
+// CheckSlots returns an error if the value of --slots is invalid, or if the lock's name is too long to have slots.
 func CheckSlots(name string, count int) error {
 	if count < 1 || count > slots.Max {
 		return fmt.Errorf("--slots: use 1 to %d", slots.Max)
 	}
-	if room := middleware.MaxKey - len(slots.Key("", count)); len(name) > room {
-		return fmt.Errorf("--slots: use a name of up to %d characters", room)
+	if maxName := middleware.MaxKey - len(slots.Key("", count)); len(name) > maxName {
+		return fmt.Errorf("--slots: use a name of up to %d characters", maxName)
 	}
 	return nil
 }
@@ -115,6 +115,7 @@ func (o Options) checkJob() error {
 	if o.Every != 0 {
 		name = "--every"
 	}
+
 	switch {
 	case !o.isJob() && o.Overdue != 0:
 		return errors.New("--overdue: it needs --every or --once")
@@ -136,7 +137,7 @@ func (o Options) checkJob() error {
 	return nil
 }
 
-// isJob reports whether a success keeps other machines from running the command.
+// isJob reports whether this is a job, which means that a success keeps other machines from running the command.
 func (o Options) isJob() bool { return o.Once != 0 || o.Every != 0 }
 
 // isWatched reports whether this run asks the gateway to watch the job.

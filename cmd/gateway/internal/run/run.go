@@ -21,15 +21,15 @@ type lockedRun struct {
 	holder holder
 }
 
-// signalDelay is how long a success waits for a signal before it's recorded. systemd signals all
-// processes of a service, and the command may exit with 0 before this process has its signal.
+// signalDelay is how long to wait for a signal before recording a success. systemd signals all processes of a
+// service, and the command may exit with 0 before the signal reaches this process.
 const signalDelay = 100 * time.Millisecond
 
 // Hold acquires the lock, runs the command and releases the lock. It returns the exit code.
 // It takes over the signals and the children of this process.
 func Hold(ctx context.Context, client *locks.Client, o Options, stderr io.Writer) int {
 	var unusable exitError
-	if _, err := exec.LookPath(o.Command[0]); err != nil { // now, not after waiting for the lock
+	if _, err := exec.LookPath(o.Command[0]); err != nil { // check before waiting for the lock, to fail early
 		text, code := explain(err, o.Command[0])
 		fmt.Fprintf(stderr, "gateway run: %s\n", text)
 		if !o.isWatched() {
@@ -46,8 +46,8 @@ func Hold(ctx context.Context, client *locks.Client, o Options, stderr io.Writer
 	return r.run(ctx)
 }
 
-// failTurn takes the turn of a job whose command can't be started. So the gateway watches the job, and learns of the
-// failure if the job is due.
+// failTurn records a failed run for a job whose command can't be started. That way the gateway watches the job, and
+// learns of the failure if the job is due.
 func (r *lockedRun) failTurn(ctx context.Context, failure exitError) int {
 	_, err := r.withLock(ctx, func(context.Context, *locks.Lease) error { return failure })
 
@@ -70,7 +70,7 @@ func (r *lockedRun) run(ctx context.Context) int {
 		c.lease = lease
 		err := c.execute(ctx)
 		if r.holder.WasInterrupted() {
-			cancel() // the job doesn't count as done, and the release is short
+			cancel() // so the job doesn't count as done, and the release doesn't wait long
 		}
 		if failure := c.failure(); failure != nil {
 			return failure
@@ -109,7 +109,7 @@ func (r *lockedRun) withLock(ctx context.Context, work func(context.Context, *lo
 		options = append(options, locks.Overdue(r.Overdue))
 	}
 	if r.Timeout > 0 {
-		options = append(options, locks.WorkTimeout(r.Timeout+r.TTL)) // for a command that can't be killed
+		options = append(options, locks.WorkTimeout(r.Timeout+r.TTL)) // stops renewing if the command can't be killed
 	}
 
 	if r.Every > 0 {

@@ -20,7 +20,7 @@ func conflicts(source, target content) (found []string) {
 	return found
 }
 
-// outdated names the locks that may have been released in the target, after an earlier copy.
+// outdated names the source's locks that may have been released in the target since an earlier copy.
 func outdated(source, target content) (found []string) {
 	for id := range source.Leases {
 		if _, held := target.Leases[id]; !held && target.Fences[id.Project] > source.Fences[id.Project] {
@@ -30,7 +30,8 @@ func outdated(source, target content) (found []string) {
 	return found
 }
 
-// onlyInTarget names the locks that may have been released in the source, after an earlier copy in the other direction.
+// onlyInTarget names the locks that only the target holds. After an earlier copy in the other direction, they may
+// have been released in the source.
 func onlyInTarget(source, target content) (found []string) {
 	for id, lease := range target.Leases {
 		if _, held := source.Leases[id]; !held {
@@ -40,17 +41,20 @@ func onlyInTarget(source, target content) (found []string) {
 	return found
 }
 
-// missing names the records of want that got lacks. A higher counter or a later expiry will do.
+// missing names the counters and leases that are in want, but not in got. got may have a higher counter or a later expiry.
 func missing(want, got content) (found []string) {
 	for project, last := range want.Fences {
 		if got.Fences[project] < last {
 			found = append(found, fmt.Sprintf("project %s, fencing counter", project))
 		}
 	}
+
 	for id, lease := range want.Leases {
 		other := got.Leases[id]
 		same := other.Owner == lease.Owner && other.FencingToken == lease.FencingToken && other.AcquiredAt.Equal(lease.AcquiredAt)
-		if got.at.Before(lease.FreeAt()) && (!same || other.ExpiresAt.Before(lease.ExpiresAt)) {
+		mustBeHeld := got.at.Before(lease.FreeAt())
+		isCovered := same && !other.ExpiresAt.Before(lease.ExpiresAt)
+		if mustBeHeld && !isCovered {
 			found = append(found, describe(id))
 		}
 	}

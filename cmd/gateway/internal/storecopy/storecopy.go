@@ -32,17 +32,19 @@ type Totals struct{ Leases, Projects int }
 // partSize is the number of records in one import.
 const partSize = 1000
 
-// Copy copies everything, and then reads both stores again to verify it. If the target has another
-// lease for one of the locks, it copies nothing. It reports each step to progress.
+// Copy copies everything, and then reads both stores again to verify it. If the target has a different lease for
+// one of the locks, Copy copies nothing. It writes a line about each step to progress.
 func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, error) {
-	if err := to.Ping(ctx); err != nil { // the source needn't be ready: it may be full, or evict keys
+	if err := to.Ping(ctx); err != nil { // the source isn't pinged: it may be full or evict keys, and can still be copied
 		return Totals{}, fmt.Errorf("the target isn't ready: %w", err)
 	}
+
 	fmt.Fprintln(progress, "reading both stores")
 	source, target, err := readBoth(ctx, from, to)
 	if err != nil {
 		return Totals{}, err
 	}
+
 	if err := checkClocks(ctx, from, to); err != nil {
 		return Totals{}, err
 	}
@@ -50,6 +52,7 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 		return Totals{}, fmt.Errorf("nothing was copied, because the target has other leases for these locks; "+
 			"wait until they end, or choose an empty target:%s", list(found))
 	}
+
 	if len(source.Fences) == 0 {
 		fmt.Fprintln(progress, "warning: the source has never granted a lease; check that it's the store of your gateways")
 	}
@@ -64,16 +67,18 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 	if source.standby {
 		fmt.Fprintln(progress, "warning: the source is a standby or replica, which may lack the latest leases; copy from its primary if you can")
 	}
+
 	if err := write(ctx, to, source.Snapshot, progress); err != nil {
 		return Totals{}, fmt.Errorf("the copy is incomplete; it's safe to run the command again: %w", err)
 	}
+
 	fmt.Fprintln(progress, "verifying")
 	return Totals{Leases: len(source.Leases), Projects: len(source.Fences)}, verify(ctx, from, to, source)
 }
 
 // checkClocks returns an error if the target would end leases before their holders expect it.
 func checkClocks(ctx context.Context, from, to Store) error {
-	targetTime, _, err := clock(ctx, to) // first, so that a slow reply can't look like a clock that is ahead
+	targetTime, _, err := clock(ctx, to) // read the target first, so that a slow reply can't make it seem ahead
 	if err != nil {
 		return fmt.Errorf("reading the target: %w", err)
 	}
@@ -81,6 +86,7 @@ func checkClocks(ctx context.Context, from, to Store) error {
 	if err != nil {
 		return fmt.Errorf("reading the source: %w", err)
 	}
+
 	if ahead := targetTime.Sub(sourceTime); ahead > lockcore.Grace/2 {
 		return fmt.Errorf("the target's clock is %v ahead of the source's, so leases would end early: synchronize the clocks",
 			ahead.Round(time.Millisecond))
@@ -88,12 +94,12 @@ func checkClocks(ctx context.Context, from, to Store) error {
 	return nil
 }
 
-// inspector is a store in which every decision writes, but that has another way to read its clock.
+// inspector is a store whose clock can be read without a write. Decide won't do for it, because that always writes.
 type inspector interface {
 	Inspect(ctx context.Context) (now time.Time, standby bool, err error)
 }
 
-// clock returns the time of a store, which may be read-only.
+// clock returns the time of a store. It also works if the store is read-only.
 func clock(ctx context.Context, s Store) (now time.Time, standby bool, err error) {
 	if i, ok := store.As[inspector](s); ok {
 		return i.Inspect(ctx)
@@ -102,7 +108,7 @@ func clock(ctx context.Context, s Store) (now time.Time, standby bool, err error
 	return d.At, false, err
 }
 
-// content is what a store had at a time of its clock.
+// content is a snapshot of a store, with the store's time when it was taken.
 type content struct {
 	store.Snapshot
 	at      time.Time
@@ -113,9 +119,11 @@ func read(ctx context.Context, s Store) (c content, err error) {
 	if c.Snapshot, err = s.Export(ctx); err != nil {
 		return c, err
 	}
-	for id, lease := range c.Leases { // in case the store has lost a counter
+
+	for id, lease := range c.Leases { // raise the counters to the leases' tokens, in case the store has lost one
 		c.Fences[id.Project] = max(c.Fences[id.Project], lease.FencingToken)
 	}
+
 	c.at, c.standby, err = clock(ctx, s)
 	return c, err
 }
@@ -133,16 +141,19 @@ func readBoth(ctx context.Context, from, to Store) (source, target content, err 
 func write(ctx context.Context, to Store, all store.Snapshot, progress io.Writer) error {
 	var copied int
 	var reported time.Time
+
 	for part := range split(all) {
 		if time.Since(reported) >= time.Second {
 			fmt.Fprintf(progress, "copying: %d of %d leases\n", copied, len(all.Leases))
 			reported = time.Now()
 		}
+
 		if err := errors.Join(to.Import(ctx, part), ctx.Err()); err != nil {
 			return err
 		}
 		copied += len(part.Leases)
 	}
+
 	return to.Ping(ctx) // waits for the target's replicas, if its settings ask for that
 }
 
@@ -160,10 +171,12 @@ func split(all store.Snapshot) iter.Seq[store.Snapshot] {
 				return
 			}
 		}
+
 		for locks := range slices.Chunk(slices.SortedFunc(maps.Keys(all.Leases), byProject), partSize) {
 			part := store.NewSnapshot()
 			for _, id := range locks {
-				part.Fences[id.Project], part.Leases[id] = all.Fences[id.Project], all.Leases[id]
+				part.Fences[id.Project] = all.Fences[id.Project]
+				part.Leases[id] = all.Leases[id]
 			}
 			if !yield(part) {
 				return
@@ -178,6 +191,7 @@ func verify(ctx context.Context, from, to Store, copied content) error {
 	if err != nil {
 		return fmt.Errorf("the copy isn't verified; run the command again: %w", err)
 	}
+
 	if found := append(missing(source, copied), missing(copied, source)...); len(found) > 0 {
 		return fmt.Errorf("the source changed during the copy; stop all its gateways, and copy to an empty target:%s", list(found))
 	}
