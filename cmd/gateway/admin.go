@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/setup/password"
 )
 
-// adminFlags name the admin listener that a command asks.
+// adminFlags are the flags that say which admin listener a command queries.
 type adminFlags struct {
 	address, passwordFile string
 }
@@ -40,8 +40,8 @@ func adminError(admin *url.URL, err error) error {
 	return fmt.Errorf("%s: %s", admin.Host, plain(strings.Join(strings.Fields(err.Error()), " ")))
 }
 
-// queryFlag adds a flag that becomes the parameter of the same name, with _ for -. A second value would replace the
-// first silently, so it's refused.
+// queryFlag adds a flag that sets the query parameter of the same name, with underscores for hyphens. Giving the flag
+// twice is an error, since the second value would silently replace the first.
 func queryFlag(flags *flag.FlagSet, query url.Values, name, usage string) {
 	parameter := strings.ReplaceAll(name, "-", "_")
 	flags.Func(name, usage, func(value string) error {
@@ -59,14 +59,17 @@ func adminURL(address, passwordFile string) (*url.URL, error) {
 	if !strings.Contains(address, "://") {
 		address = "http://" + address
 	}
+
 	u, err := url.Parse(address)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	if !isHTTP || u.Host == "" {
 		return nil, errors.New("--admin: not an http or https URL; use for example http://127.0.0.1:9090")
 	}
+
 	if passwordFile == "" || u.User != nil {
 		return u, nil
 	}
+
 	text, err := input.ReadText(passwordFile)
 	if withPath, ok := errors.AsType[*fs.PathError](err); ok {
 		err = withPath.Err
@@ -75,6 +78,7 @@ func adminURL(address, passwordFile string) (*url.URL, error) {
 	if err = cmp.Or(err, invalid); err != nil {
 		return nil, fmt.Errorf("can't read the password file: %w", err)
 	}
+
 	u.User = url.UserPassword("admin", passwords[0])
 	return u, nil
 }

@@ -36,6 +36,7 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 	if f.question.Admin, err = f.admin.url(p.environ); err != nil {
 		return err
 	}
+
 	pages := &eventPages{}
 	defer pages.close()
 	lastProgress := time.Now()
@@ -46,14 +47,17 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 		}
 		return pages.add(page)
 	})
+
 	printer, notes := f.output(ctx, p)
 	if err = errors.Join(err, pages.print(printer)); err != nil {
 		return adminError(f.question.Admin, err)
 	}
+
 	if answer.Events == 0 {
 		explainNoEvents(ctx, notes, f.question, answer)
 		return nil
 	}
+
 	if answer.More {
 		fmt.Fprintf(notes, "These are the latest %d events. For older ones, raise --limit, or use --all.\n", answer.Events)
 	}
@@ -72,6 +76,7 @@ func (f auditFlags) output(ctx context.Context, p process) (eventPrinter, io.Wri
 	return newEventTable(p.stdout, func() projectNames { return p.fetchNames(ctx, f.admin) }), p.stdout
 }
 
+// explainNoEvents says why a search may have found nothing. A common mistake is a project's id in place of a request id.
 func explainNoEvents(ctx context.Context, out io.Writer, q auditlog.Question, answer auditlog.Answer) {
 	id := q.Filters.Get("request_id")
 	if id != "" && isProject(ctx, q.Admin, id) {
@@ -103,6 +108,7 @@ func (p process) warnAboutMissingEvents(answer auditlog.Answer) {
 func (p process) parseAudit(args []string) (auditFlags, error) {
 	f := auditFlags{question: auditlog.Question{Filters: url.Values{}}}
 	flags := p.flags("audit")
+
 	for name, usage := range map[string]string{
 		"project":          "only events of the project with this UUID or `name`",
 		"lock":             "only events of the lock with this `name`, or of several, as in 'report:*'; needs --project",
@@ -116,11 +122,13 @@ func (p process) parseAudit(args []string) (auditFlags, error) {
 	} {
 		queryFlag(flags, f.question.Filters, name, usage)
 	}
+
 	f.admin = addAdminFlags(flags)
 	flags.IntVar(&f.question.Limit, "limit", 10_000, "print at most this `number` of events, the latest ones")
 	flags.BoolVar(&f.all, "all", false, "print all events that match")
 	flags.BoolVar(&f.asJSON, "json", false, "print JSON, one event per line")
 	flags.BoolVar(&f.asCSV, "csv", false, "print CSV")
+
 	if err := flags.Parse(args); err != nil {
 		return f, cli.FlagError(err)
 	}
@@ -130,11 +138,13 @@ func (p process) parseAudit(args []string) (auditFlags, error) {
 			return f, err
 		}
 	}
+
 	if err := f.check(flags); err != nil {
 		fmt.Fprintf(flags.Output(), "%s: %v\n", flags.Name(), err)
 		flags.Usage()
 		return f, cli.ErrUsage
 	}
+
 	if f.all {
 		f.question.Limit = math.MaxInt
 	}
@@ -142,8 +152,8 @@ func (p process) parseAudit(args []string) (auditFlags, error) {
 }
 
 func (f auditFlags) check(flags *flag.FlagSet) error {
-	hasLimit := false
-	flags.Visit(func(given *flag.Flag) { hasLimit = hasLimit || given.Name == "limit" })
+	hasLimit := isSet(flags, "limit")
+
 	switch {
 	case len(f.question.Filters) == 0:
 		return errors.New("give a request id, or a filter such as --project or --since")

@@ -23,16 +23,19 @@ func (p process) check(ctx context.Context, args []string) error {
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
+
 	settings, err := p.load(p.environ)
 	if err != nil {
 		return err
 	}
+
 	report, storeErr := checkStores(ctx, settings)
 	warnings := slices.Concat(ineffective.All(settings), report.warnings)
 	p.warn(warnings)
 	if err := errors.Join(open.CheckKeys(ctx, settings), checkTracing(ctx), checkAudit(settings), storeErr, checkUpstream(ctx, settings)); err != nil {
 		return err
 	}
+
 	fmt.Fprintf(p.stdout, "configuration, policy and keys are valid; store %s %s\n", settings.Store, report.state())
 	for _, line := range report.lines {
 		fmt.Fprintln(p.stdout, "  -", line)
@@ -40,6 +43,7 @@ func (p process) check(ctx context.Context, args []string) error {
 	for _, u := range upstreams(settings) {
 		fmt.Fprintf(p.stdout, "upstream %s accepts connections\n", u)
 	}
+
 	return checkStrict(*strict, warnings)
 }
 
@@ -56,7 +60,7 @@ func checkAudit(settings configs.Settings) error {
 	return out.Close()
 }
 
-// upstreams yields each upstream that gets requests once, with the place where it's configured.
+// upstreams yields the upstreams that get requests, each once, together with the setting or route that names it.
 func upstreams(settings configs.Settings) iter.Seq2[string, upstream.URL] {
 	return func(yield func(string, upstream.URL) bool) {
 		seen := map[upstream.URL]bool{}
@@ -65,6 +69,7 @@ func upstreams(settings configs.Settings) iter.Seq2[string, upstream.URL] {
 				continue
 			}
 			seen[route.Target] = true
+
 			place := "GATEWAY_UPSTREAM"
 			if route.Upstream != nil {
 				place = "GATEWAY_POLICY_FILE: route " + route.Prefix

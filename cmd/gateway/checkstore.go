@@ -16,14 +16,14 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-// inspectTimeout is for each part of the check that no request has to wait for. It may need new connections.
+// inspectTimeout limits each of the checks that go beyond a ping. It's generous, because they may open new connections.
 const inspectTimeout = 10 * time.Second
 
 // storeReport is what gateway check has found out about the store and the audit history.
 type storeReport struct {
 	lines    []string
 	warnings []string
-	skipped  bool // another process has the local store, usually the running gateway
+	skipped  bool // the store wasn't checked, because another process (usually the gateway) has its file open
 }
 
 // checkStores takes a lock and writes to the history. It reports which failures leases survive, and what the history keeps.
@@ -46,7 +46,7 @@ func checkStores(ctx context.Context, settings configs.Settings) (storeReport, e
 	case settings.AuditHistory.Memory:
 		r.lines = append(r.lines, "the audit history has only each gateway's latest events, until it stops")
 	case err == nil && !r.skipped:
-		keeper, _ = store.As[audit.Keeper](s) // each of our stores is one
+		keeper, _ = store.As[audit.Keeper](s) // all our stores are Keepers
 		if failed := r.checkHistory(ctx, settings, keeper); failed != nil {
 			r.warnings = append(r.warnings, failed.Error()+"; locks work without the history")
 		}
@@ -58,7 +58,7 @@ func checkStores(ctx context.Context, settings configs.Settings) (storeReport, e
 	return r, err
 }
 
-// state says what the check has found out about a store that had no error.
+// state returns the verdict about a store whose check had no error.
 func (r *storeReport) state() string {
 	if r.skipped {
 		return "was skipped, because another process is using it"
@@ -71,6 +71,7 @@ func (r *storeReport) checkLocks(ctx context.Context, settings configs.Settings,
 	if err != nil {
 		return fmt.Errorf("GATEWAY_STORE: %s: %w", settings.Store, err)
 	}
+
 	for _, line := range lines {
 		if warning, ok := strings.CutPrefix(line, "warning: "); ok {
 			r.warnings = append(r.warnings, "GATEWAY_STORE: "+warning)
@@ -85,21 +86,24 @@ func pingAndDescribe(ctx context.Context, s store.Store, pingTimeout time.Durati
 	pinging, cancel := context.WithTimeout(ctx, pingTimeout)
 	defer cancel()
 	err := s.Ping(pinging)
+
 	describer, ok := store.As[store.Describer](s)
 	if err != nil || !ok {
 		return nil, err
 	}
+
 	describing, cancel := context.WithTimeout(ctx, max(pingTimeout, inspectTimeout))
 	defer cancel()
 	return describer.Durability(describing)
 }
 
-// checkHistory returns an error if the history can't be read. If it can't be written, that's a warning, and so is
-// any problem of the usage beside it.
+// checkHistory returns an error if the history can't be read. It only adds a warning if the history can't be
+// written, or if the usage that is stored beside it has a problem.
 func (r *storeReport) checkHistory(ctx context.Context, settings configs.Settings, keeper audit.Keeper) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*inspectTimeout)
 	defer cancel()
 	place := "GATEWAY_AUDIT_HISTORY: " + settings.AuditHistory.String()
+
 	opened, err := keeper.OpenHistory(audit.Retention{Age: settings.AuditHistoryAge, Size: int64(settings.AuditHistorySize)})
 	if err != nil {
 		return fmt.Errorf("%s: %w", place, err)

@@ -21,14 +21,18 @@ func (p process) lockClient() (*locks.Client, error) {
 			return nil, fmt.Errorf("%s: %w", name, err)
 		}
 	}
-	log.SetOutput(io.Discard) // net/http logs there
-	url, key, keyFile := input.Clean(p.environ["LOCKS_URL"]), input.Clean(p.environ[keyVariable]), input.Clean(p.environ["LOCKS_KEY_FILE"])
+
+	log.SetOutput(io.Discard) // net/http writes to the standard logger
+	url := input.Clean(p.environ["LOCKS_URL"])
+	key := input.Clean(p.environ[keyVariable])
+	keyFile := input.Clean(p.environ["LOCKS_KEY_FILE"])
+
 	switch {
 	case url != "" && key != "":
 		return locks.New(url, key), nil
 	case url != "" && keyFile != "":
 		if _, err := os.Stat(keyFile); err != nil {
-			return nil, fmt.Errorf("LOCKS_KEY_FILE: %w", errors.Unwrap(err)) // without the path, which may be a misplaced key
+			return nil, fmt.Errorf("LOCKS_KEY_FILE: %w", errors.Unwrap(err)) // leave out the path: it may be a key in the wrong variable
 		}
 		return locks.NewWithKeyFile(url, keyFile), nil
 	case url != "" && p.environ["LOCK_FENCING_TOKEN"] != "":

@@ -37,7 +37,7 @@ func (p process) commands() []cli.Command {
 		{},
 		{Name: "completion", Args: "SHELL", Run: p.completion, Suggest: cli.SuggestShells, Does: "print a script that completes commands in bash, zsh or fish"},
 		{Name: "version", Run: p.version, Does: "print version, commit and Go version"},
-		{Name: "hold", Run: p.hold}, // a part of run
+		{Name: "hold", Run: p.hold}, // gateway run starts this as its second process
 		{Name: "complete", Run: p.complete},
 		{Name: "man", Run: p.man},
 	}
@@ -64,7 +64,7 @@ func (p process) flags(name string) *flag.FlagSet {
 	return set
 }
 
-// flagsOf gets the flags of a command by asking it for help.
+// flagsOf returns the flags of a command. It gets them by calling the command with -h.
 func (p process) flagsOf(name string) (set *flag.FlagSet) {
 	p.help = func(flags *flag.FlagSet) { set = flags }
 	_ = p.command(context.Background(), append(strings.Fields(name), "-h")) // returns flag.ErrHelp

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/safecsv"
 )
 
-// eventCSV prints a column for each member of the audit line, with the same names.
+// eventCSV prints events as CSV. Its columns are the fields of the audit line, with the same names.
 type eventCSV struct{ out safecsv.Writer }
 
 func newEventCSV(out io.Writer) eventCSV {
@@ -21,6 +21,7 @@ func newEventCSV(out io.Writer) eventCSV {
 		name, _, _ := strings.Cut(field.Tag.Get("json"), ",")
 		names = append(names, name)
 	}
+
 	c := eventCSV{safecsv.NewWriter(out)}
 	c.out.Write(names...)
 	return c

@@ -12,14 +12,14 @@ import (
 // eventsInMemory is the number of events after which further pages go to a file.
 const eventsInMemory = 20_000
 
-// eventPages collects the pages of a search. They arrive with the latest one first, but are printed from the oldest.
+// eventPages collects the pages of a search. The latest page arrives first, but the oldest is printed first.
 type eventPages struct {
 	latest   [][]*audit.Entry
 	inMemory int // number of events in latest
 
-	file  *os.File // temporary, with the lines of the older pages
-	spans []span   // of each page in the file
-	size  int64
+	file  *os.File // temporary file with the lines of the older pages
+	spans []span   // position of each page in the file
+	size  int64    // size of the file in bytes
 }
 
 type span struct{ start, length int64 }
@@ -30,12 +30,15 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 		p.inMemory += len(page)
 		return nil
 	}
+
 	if p.file == nil {
 		if p.file, err = os.CreateTemp("", "gateway-audit-"); err != nil {
 			return fmt.Errorf("so many events need a temporary file: %w; set TMPDIR to a folder with room", err)
 		}
-		_ = os.Remove(p.file.Name()) // now, because SIGPIPE allows no cleaning up; Windows refuses, and close does it
+		// Remove the file at once, since SIGPIPE leaves no chance to clean up. Windows refuses, so close tries again.
+		_ = os.Remove(p.file.Name())
 	}
+
 	var lines []byte
 	for _, e := range page {
 		lines = append(lines, e.Line...)
@@ -43,6 +46,7 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 	if _, err := p.file.Write(lines); err != nil {
 		return fmt.Errorf("%w; set TMPDIR to a folder with more room", err)
 	}
+
 	p.spans = append(p.spans, span{p.size, int64(len(lines))})
 	p.size += int64(len(lines))
 	return nil
@@ -54,6 +58,7 @@ func (p *eventPages) print(to eventPrinter) error {
 			return err
 		}
 	}
+
 	for _, page := range slices.Backward(p.latest) {
 		for _, e := range page {
 			to.print(e)
@@ -67,6 +72,7 @@ func (p *eventPages) printSpan(to eventPrinter, s span) error {
 	if _, err := p.file.ReadAt(lines, s.start); err != nil {
 		return err
 	}
+
 	for line := range bytes.Lines(lines) {
 		e, err := audit.ParseEntry(line)
 		if err != nil {
@@ -74,7 +80,7 @@ func (p *eventPages) printSpan(to eventPrinter, s span) error {
 		}
 		to.print(e)
 	}
-	return to.flush() // a table keeps its rows in memory until then
+	return to.flush() // the table would otherwise keep all rows in memory
 }
 
 func (p *eventPages) close() {

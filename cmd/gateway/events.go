@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
-// eventPrinter prints events in one format. It keeps an error for flush.
+// eventPrinter prints events in one format. If print fails, flush returns the error.
 type eventPrinter interface {
 	print(*audit.Entry)
 	flush() error
@@ -31,7 +31,7 @@ type eventTable struct {
 	names    func() projectNames
 }
 
-// newEventTable calls names at the first event.
+// newEventTable returns a table that calls names once, when it prints its first event.
 func newEventTable(out io.Writer, names func() projectNames) *eventTable {
 	buffered := bufio.NewWriter(out)
 	return &eventTable{buffered: buffered, table: tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0), names: sync.OnceValue(names)}
@@ -42,6 +42,7 @@ func (t *eventTable) print(e *audit.Entry) {
 		fmt.Fprintln(t.table, "TIME (UTC)\tREQUEST ID\tGATEWAY\tPROJECT\tOPERATION\tLOCK OR PATH\tCALLER\tSTATUS\tRESULT")
 		t.started = true
 	}
+
 	cells := []string{
 		e.End().UTC().Format("2006-01-02 15:04:05.000"), e.RequestID, e.Gateway, t.names().label(e.ProjectID),
 		e.Operation, eventTarget(e), eventCaller(e),

@@ -34,7 +34,7 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 		return err
 	}
 
-	freed, err := opened.(store.Freer).FreeAll(ctx, project) //nolint:errcheck,forcetypeassert // all stores can
+	freed, err := opened.(store.Freer).FreeAll(ctx, project) //nolint:errcheck,forcetypeassert // all our stores are Freers
 	if err = errors.Join(err, opened.Close()); err != nil {
 		return fmt.Errorf("%d locks were freed, then: %w", freed, err)
 	}
@@ -42,7 +42,8 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	return err
 }
 
-// projectToFree reads the policy only for a name, so that a broken file can't keep an operator from freeing locks.
+// projectToFree returns the project that --project names. It reads the policy only if it's given a name, so that a
+// broken policy file can't keep an operator from freeing locks.
 func (p process) projectToFree(text string) (uuid.UUID, error) {
 	if text == "" {
 		return uuid.Nil, errors.New("--project is missing: add the UUID or the name of the project")

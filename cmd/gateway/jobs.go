@@ -17,7 +17,8 @@ import (
 )
 
 func (p process) jobsList(ctx context.Context, args []string) error {
-	flags, query := p.flags("jobs"), url.Values{}
+	flags := p.flags("jobs")
+	query := url.Values{}
 	admin := addAdminFlags(flags)
 	queryFlag(flags, query, "project", "only jobs of the project with this UUID or `name`")
 	onlyOverdue := flags.Bool("overdue", false, "list only jobs that are overdue, and exit with 1 if there are any")
@@ -25,15 +26,18 @@ func (p process) jobsList(ctx context.Context, args []string) error {
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
+
 	rows, err := p.fetchJobs(ctx, admin, query)
 	if err != nil {
 		return err
 	}
+
 	none := "No jobs are watched. To watch one, start it with gateway run --every or --overdue."
 	if *onlyOverdue {
 		rows = slices.DeleteFunc(rows, func(r jobs.Row) bool { return !r.Overdue })
 		none = "No jobs are overdue."
 	}
+
 	switch {
 	case *asJSON:
 		err = json.NewEncoder(p.stdout).Encode(rows)
@@ -42,6 +46,7 @@ func (p process) jobsList(ctx context.Context, args []string) error {
 	default:
 		err = printJobs(p.stdout, rows, p.fetchNames(ctx, admin))
 	}
+
 	if err == nil && *onlyOverdue && len(rows) > 0 {
 		return cli.ExitCode(1)
 	}
@@ -55,18 +60,20 @@ func (p process) fetchJobs(ctx context.Context, admin *adminFlags, query url.Val
 	}
 	target := base.JoinPath("jobs")
 	target.RawQuery = query.Encode()
+
 	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
 	defer cancel()
 	header, err := adminapi.Get(ctx, target, &rows)
 	if err != nil {
 		return nil, adminError(base, err)
 	}
+
 	for _, lacks := range header.Values(jobs.HeaderIncomplete) {
 		fmt.Fprintln(p.stderr, "warning:", plain(lacks))
 	}
 
 	for i := range rows {
-		if rows[i].State == "" { // from an older gateway
+		if rows[i].State == "" { // older gateways don't send the state
 			rows[i].SetState()
 		}
 	}
@@ -120,10 +127,12 @@ func (p process) jobsForget(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	client, err := p.lockClient()
 	if err != nil {
 		return err
 	}
+
 	if err := client.Forget(ctx, name); err != nil {
 		return err
 	}

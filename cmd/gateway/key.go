@@ -28,7 +28,7 @@ import (
 type keyFlags struct {
 	data, project, role, id string
 	permissions             []string  // the value of each --permissions
-	now, expires            time.Time // expires is zero for the default
+	now, expires            time.Time // expires is zero if the default lifetime applies
 }
 
 func (p process) keyCreate(_ context.Context, args []string) error {
@@ -159,6 +159,7 @@ func describeGrant(grant auth.Grant, names *policy.Policy) string {
 		grant.Kind.Describe(), grant.KeyID, project, permissions, describeExpiry(grant.ExpiresAt, grant.IssuedAt))
 }
 
+// keySettings loads the settings for signing and verifying keys. If data names the folder of gateway dev, its secret is used.
 func (p process) keySettings(data string) (configs.Settings, error) {
 	if data == "" {
 		return p.load(p.environ)

@@ -17,11 +17,11 @@ var (
 
 var errExpiry = errors.New("use a lifetime like 24h, 90d, 2w, 6mo or 1y, or a date like 2027-06-30")
 
-// parseExpiry returns when a key expires that is created now. For the lifetime 0, that's the zero time.
+// parseExpiry returns the expiry of a key that is created now. A lifetime of 0 gives the zero time, for no expiry.
 func parseExpiry(text string, now time.Time) (time.Time, error) {
 	text = input.Clean(text)
 	if span := calendarSpan.FindStringSubmatch(text); span != nil {
-		count, _ := strconv.Atoi(span[1]) // it has at most three digits
+		count, _ := strconv.Atoi(span[1]) // can't fail: the pattern allows at most three digits
 		return addCalendarSpan(now.UTC(), count, span[2]), nil
 	}
 
@@ -66,7 +66,7 @@ func describeExpiry(expires, now time.Time) string {
 	return fmt.Sprintf("It expires in %s, at %s UTC.", inWords(expires.Sub(now)), expires.UTC().Format(time.DateTime))
 }
 
-// inWords rounds a duration to a unit of which it has at least two.
+// inWords formats a duration in the largest unit that fits into it at least twice.
 func inWords(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch {

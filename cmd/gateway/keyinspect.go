@@ -20,11 +20,11 @@ import (
 // inspection is the output of key inspect.
 type inspection struct {
 	Valid  bool   `json:"valid"`
-	Reason string `json:"reason,omitempty"` // why it is invalid
+	Reason string `json:"reason,omitempty"` // why the credential is invalid
 	auth.Principal
 	ManageLocks bool `json:"can_manage_locks"`
 	Suspended   bool `json:"project_suspended,omitempty"`
-	Denied      bool `json:"project_denied,omitempty"` // it's fully suspended or unlisted, so the credential gets 403
+	Denied      bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so requests get 403
 }
 
 func (p process) keyInspect(_ context.Context, args []string) error {
@@ -33,19 +33,23 @@ func (p process) keyInspect(_ context.Context, args []string) error {
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
+
 	settings, err := p.keySettings(*data)
 	if err != nil {
 		return err
 	}
+
 	endOnSignals()
 	text, err := io.ReadAll(io.LimitReader(p.stdin, 64<<10))
 	if err != nil {
 		return err
 	}
+
 	result, err := inspect(settings, strings.TrimPrefix(input.Clean(string(input.Text(text))), "Bearer "))
 	if err != nil {
 		return err
 	}
+
 	out := json.NewEncoder(p.stdout)
 	out.SetIndent("", "  ")
 	if err := out.Encode(result); err != nil || result.Valid {
@@ -60,19 +64,22 @@ func inspect(settings configs.Settings, credential string) (inspection, error) {
 		return inspection{}, err
 	}
 	defer keys.Close() //nolint:errcheck // never fails
+
 	issuers := auth.NewIssuers(slog.Default())
 	defer issuers.Close() //nolint:errcheck // never fails
 	verifier, err := open.Verifier(settings, keys, issuers)
 	if err = errors.Join(err, issuers.Set(settings.Policy.Issuers())); err != nil {
 		return inspection{}, err
 	}
-	// Unlike a request, wait for a slow issuer until its fetch times out.
+
+	// The keys of a slow issuer may not have arrived yet. A request would be refused, but this command waits for them.
 	for start := time.Now(); ; time.Sleep(50 * time.Millisecond) {
 		fetching := isFirstFetch(keys, issuers)
 		principal, err := verifier.Verify(credential)
 		if err == nil {
 			return applyPolicy(settings.Policy, principal), nil
 		}
+
 		refusal, _ := errors.AsType[*auth.Refusal](err)
 		fetchingAgain := refusal.NewKey && time.Since(start) < longestInspection
 		mayChange := refusal.Unavailable && (fetching || fetchingAgain)
@@ -82,7 +89,7 @@ func inspect(settings configs.Settings, credential string) (inspection, error) {
 	}
 }
 
-// longestInspection allows for two fetches of a key set, because only the second shows that a key is unknown.
+// longestInspection limits the wait for keys. It allows for two fetches: only the second shows that a key is unknown.
 const longestInspection = 20 * time.Second
 
 // isFirstFetch reports whether the first fetch of any key set is under way.
@@ -98,9 +105,12 @@ func isFirstFetch(keys *auth.KeyURL, issuers *auth.Issuers) bool {
 func applyPolicy(policy *policy.Policy, principal auth.Principal) inspection {
 	project := policy.Project(principal.Project)
 	i := inspection{Valid: true, Principal: principal, Suspended: project.Suspended, Denied: project.Denied}
+
 	if project.Revoked(principal.KeyID) {
-		i.Valid, i.Reason = false, "this key was revoked"
+		i.Valid = false
+		i.Reason = "this key was revoked"
 	}
+
 	i.ManageLocks = i.Valid && !project.Blocked() && principal.CanManageLocks()
 	return i
 }

@@ -36,12 +36,14 @@ func (p process) parseAcquire(args []string) (f acquireFlags, err error) {
 	if f.name, err = cli.ParseArgument(flags, args, "name of the lock"); err != nil {
 		return f, err
 	}
+
 	if !isSet(flags, "wait") {
 		f.wait = run.NoWaitGiven
 	}
 	if f.holder == "" {
-		f.holder, _ = os.Hostname() // without one, the gateway names the key and the address
+		f.holder, _ = os.Hostname() // if this is empty, the gateway shows the key and the address instead
 	}
+
 	switch invalidTTL := run.CheckTTL(f.ttl); {
 	case !isSet(flags, "ttl"):
 		return f, usageError(flags, "--ttl is missing: nothing renews this lease, so say how long the work may take, like --ttl 30m")
@@ -72,14 +74,17 @@ func (p process) locksAcquire(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	if err := checkReplaceable(ctx, client, f.save); err != nil { // now, not after waiting for the lock
+
+	if err := checkReplaceable(ctx, client, f.save); err != nil { // check before waiting for the lock, to fail early
 		return err
 	}
+
 	sayWhy := func(reason error) { fmt.Fprintf(p.stderr, "%s: %s\n", f.name, run.WhyWaiting(reason)) }
 	options := []locks.Option{locks.TTL(f.ttl), locks.Wait(f.wait), locks.Holder(f.holder), locks.OnWait(sayWhy)}
 	if f.slots > 0 {
 		options = append(options, locks.Slots(f.slots))
 	}
+
 	lease, err := client.AcquireDetached(ctx, f.name, options...)
 	if _, held := errors.AsType[*locks.HeldError](err); held && ctx.Err() == nil && !errors.Is(err, locks.ErrNested) {
 		fmt.Fprintf(p.stderr, "%v, not acquired\n", err)
@@ -88,6 +93,7 @@ func (p process) locksAcquire(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	if err := leasefile.Write(f.save, lease); err != nil {
 		return errors.Join(err, client.ReleaseDetached(ctx, lease))
 	}
@@ -95,7 +101,7 @@ func (p process) locksAcquire(ctx context.Context, args []string) error {
 	return nil
 }
 
-// checkReplaceable returns an error unless a new lease can be saved in this file, and nothing is lost by that.
+// checkReplaceable returns an error if the file can't be written, or if it has a lease that is still held.
 func checkReplaceable(ctx context.Context, client *locks.Client, path string) error {
 	old, err := leasefile.Read(path)
 	if errors.Is(err, leasefile.ErrNone) {
@@ -104,6 +110,7 @@ func checkReplaceable(ctx context.Context, client *locks.Client, path string) er
 	if err != nil {
 		return err
 	}
+
 	lock, err := client.Get(ctx, old.Key)
 	if err != nil {
 		return fmt.Errorf("%s has an earlier lease, which may not have ended: %w", path, err)
@@ -118,7 +125,7 @@ func (p process) printLease(verb string, lease locks.Detached) {
 	fmt.Fprintf(p.stdout, "%s %s until %s, with the fencing token %d.\n", verb, lease.Key, timetext.Clock(lease.ExpiresAt), lease.FencingToken)
 }
 
-// savedLease reads the arguments of a command about a saved lease, and that lease.
+// savedLease parses the arguments of a command that takes a lease file, and reads that file.
 func (p process) savedLease(flags *flag.FlagSet, args []string) (path string, lease locks.Detached, err error) {
 	if path, err = cli.ParseArgument(flags, args, "file with the lease"); err != nil {
 		return path, lease, err
@@ -135,19 +142,23 @@ func (p process) locksRenew(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	if isSet(flags, "ttl") {
 		lease.TTL = ttl
 	}
 	if err := run.CheckTTL(lease.TTL); err != nil {
 		return usageError(flags, err.Error())
 	}
+
 	client, err := p.lockClient()
 	if err != nil {
 		return err
 	}
+
 	if lease, err = client.RenewDetached(ctx, lease); err != nil {
 		return err
 	}
+
 	p.printLease("Renewed", lease)
 	if err := leasefile.Write(path, lease); err != nil { // the file still works, since the token is the same
 		fmt.Fprintf(p.stderr, "warning: the file keeps its old expiry and TTL: %v\n", err)
@@ -160,10 +171,12 @@ func (p process) locksRelease(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	client, err := p.lockClient()
 	if err != nil {
 		return err
 	}
+
 	err = client.ReleaseDetached(ctx, lease)
 	if errors.Is(err, locks.ErrLost) {
 		return fmt.Errorf("%w. Another holder may have worked at the same time: check that, and use a longer --ttl", err)
@@ -171,6 +184,7 @@ func (p process) locksRelease(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	fmt.Fprintf(p.stdout, "Released %s.\n", lease.Key)
 	if err := os.Remove(path); err != nil {
 		fmt.Fprintf(p.stderr, "warning: the file is no longer needed, but stays: %v\n", err)

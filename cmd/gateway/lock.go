@@ -19,7 +19,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// findLock reads the arguments of a command about one lock, and the state of the lock.
+// findLock parses the arguments of a command that takes a lock's name, and fetches the state of that lock.
 func (p process) findLock(ctx context.Context, flags *flag.FlagSet, args []string) (client *locks.Client, lock locks.Lock, err error) {
 	name, err := cli.ParseArgument(flags, args, "name of the lock")
 	if err != nil {
@@ -32,8 +32,8 @@ func (p process) findLock(ctx context.Context, flags *flag.FlagSet, args []strin
 	return client, lock, err
 }
 
-// heldSlots returns the held slots of a lock that is free itself. Users know their lock by that name, but each slot is
-// a lock of its own.
+// heldSlots returns the held slots of a lock. It returns nil if the lock itself is held. Users ask for the name that
+// they gave to --slots, but each slot is a separate lock with a longer name.
 func (p process) heldSlots(ctx context.Context, client *locks.Client, lock locks.Lock) (held []locks.Lock) {
 	canHaveSlots := len(slots.Key(lock.Key, 1)) <= middleware.MaxKey
 	if lock.Held || !canHaveSlots {
@@ -78,6 +78,7 @@ func (p process) locksShow(ctx context.Context, args []string) error {
 			lock.Key, locklist.Summary(lock), timetext.Clock(lock.ExpiresAt), lock.FencingToken)
 		return nil
 	}
+
 	fmt.Fprintf(p.stdout, "%s is held by %s\n  since          %s (%s)\n  until          %s (%s), unless it's renewed\n  fencing token  %d\n",
 		lock.Key, lock.Holder, timetext.Clock(lock.AcquiredAt), timetext.Short(time.Since(lock.AcquiredAt)),
 		timetext.Clock(lock.ExpiresAt), timetext.Short(time.Until(lock.ExpiresAt)), lock.FencingToken)
@@ -104,11 +105,14 @@ func (p process) locksFree(ctx context.Context, args []string) error {
 		fmt.Fprintln(p.stdout, lock.Key, "is free already.")
 		return nil
 	}
+
 	state := fmt.Sprintf("Held by %s for %s.", lock.Holder, timetext.Short(time.Since(lock.AcquiredAt)))
 	effect := "If its holder is still working, it notices within a minute."
 	if mark.Is(lock.Key) {
-		state, effect = "This mark says that the job was "+locklist.Summary(lock)+".", "The job runs at its next start."
+		state = "This mark says that the job was " + locklist.Summary(lock) + "."
+		effect = "The job runs at its next start."
 	}
+
 	if !*yes {
 		fmt.Fprint(p.stdout, state, " Free it? [y/N] ")
 		endOnSignals()
@@ -120,6 +124,7 @@ func (p process) locksFree(ctx context.Context, args []string) error {
 			return errors.New("not freed")
 		}
 	}
+
 	if err := client.Free(ctx, lock.Key, cmp.Or(*token, lock.FencingToken)); err != nil {
 		return err
 	}

@@ -18,10 +18,12 @@ func (p process) locksList(ctx context.Context, args []string) error {
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
+
 	client, err := p.lockClient()
 	if err != nil {
 		return err
 	}
+
 	if *watch {
 		return view.Watch(ctx, client, p.stdout, p.stderr)
 	}

@@ -19,8 +19,9 @@ func setLogger(settings configs.Settings, out io.Writer) {
 	if settings.LogFormat == "text" {
 		handler = slog.NewTextHandler(out, options)
 	}
+
 	slog.SetDefault(slog.New(handler))
-	log.SetOutput(io.Discard) // net/http logs there, and quotes what upstreams send
+	log.SetOutput(io.Discard) // net/http writes to the standard logger, and would quote what upstreams send
 	redis.SetLogger(redisLog{})
 }
 

@@ -24,22 +24,25 @@ type process struct {
 	stdin   io.Reader
 	stdout  io.Writer
 	stderr  io.Writer
-	help    func(*flag.FlagSet) // gets the flags of a command for -h; nil prints them
+	help    func(*flag.FlagSet) // if set, -h calls it with the command's flags instead of printing them
 }
 
 func main() { os.Exit(execute()) }
 
 func execute() int {
 	signals := []os.Signal{syscall.SIGTERM}
-	if !signal.Ignored(os.Interrupt) { // as in the background of a script
+	if !signal.Ignored(os.Interrupt) { // a shell script's background jobs start with SIGINT ignored; keep it so
 		signals = append(signals, os.Interrupt)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), signals...)
 	defer stop()
+
 	stderr := logqueue.New("service log", os.Stderr, nil)
 	defer closeLog(stderr)
+
 	p := process{environ: env.ToMap(os.Environ()), stdin: os.Stdin, stdout: os.Stdout, stderr: stderr}
 	err := p.command(ctx, os.Args[1:])
+
 	if code, ok := errors.AsType[cli.ExitCode](err); ok {
 		return int(code)
 	}
@@ -54,15 +57,15 @@ func execute() int {
 // from a terminal.
 func endOnSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }
 
-// unqueueStderr keeps the lines of stderr and stdout in order, for a command that can afford to block. Call it
-// before the first line.
+// unqueueStderr makes writes to stderr synchronous, so that its lines stay in order with those of stdout. It's for
+// commands that can afford to block. Call it before the first line is written.
 func (p process) unqueueStderr() {
 	if queue, ok := p.stderr.(*logqueue.Queue); ok {
 		closeLog(queue) // a closed queue writes each line at once
 	}
 }
 
-// closeLog writes the last lines to stderr, unless it is stuck.
+// closeLog writes the queued lines to stderr. It gives up after a second if stderr is stuck.
 func closeLog(stderr *logqueue.Queue) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()

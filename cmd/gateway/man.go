@@ -14,6 +14,7 @@ func (p process) man(_ context.Context, args []string) error {
 	if err := cli.Parse(p.flags("man"), args); err != nil {
 		return err
 	}
+
 	var variables []cli.Variable
 	for field := range reflect.TypeFor[configs.Settings]().Fields() {
 		if name := field.Tag.Get("env"); name != "" {
@@ -23,6 +24,7 @@ func (p process) man(_ context.Context, args []string) error {
 	variables = append(variables,
 		cli.Variable{Name: "LOCKS_URL, LOCKS_KEY", Meaning: "Address of the gateway and a key, for the commands run, locks and jobs forget."},
 		cli.Variable{Name: "LOCKS_KEY_FILE", Meaning: "File with the key, instead of LOCKS_KEY. Its content may change while a command runs."})
+
 	_, err := fmt.Fprint(p.stdout, p.program().Man(build.Version, variables))
 	return err
 }

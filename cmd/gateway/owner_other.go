@@ -4,7 +4,7 @@ package main
 
 import "io/fs"
 
-// isOwn always returns true on this system: files have no such owner.
+// isOwn always returns true on this system, whose files have no Unix owner.
 func isOwn(fs.FileInfo) bool { return true }
 
 // isShared always returns false on this system.

@@ -15,14 +15,17 @@ func (p process) policyCheck(_ context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	read, err := p.readPolicy(path)
 	if err != nil {
 		return err
 	}
+
 	settings, err := p.forwardingSettings(read)
 	if err != nil {
 		return err
 	}
+
 	mismatches := p.mismatches(settings)
 	p.warn(mismatches)
 	if err := summarize(p.stdout, settings); err != nil {

@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// sender is the owner of the credential that policy explain was given.
+// sender is a caller with the credential that was given to gateway policy explain.
 type sender struct {
 	inspection
 	policy policy.Project
@@ -29,6 +29,7 @@ func (p process) identify(credential, file, data string) (*sender, error) {
 	if err != nil {
 		return nil, fmt.Errorf("--credential needs the gateway's keys:\n%w", err)
 	}
+
 	if credential == "-" {
 		endOnSignals()
 		text, err := io.ReadAll(io.LimitReader(p.stdin, 64<<10))
@@ -40,6 +41,7 @@ func (p process) identify(credential, file, data string) (*sender, error) {
 	if credential = strings.TrimPrefix(input.Clean(credential), "Bearer "); credential == "" {
 		return nil, errors.New("--credential: empty; give a key or a token, or - to read it from stdin")
 	}
+
 	result, err := inspect(settings, credential)
 	return &sender{result, settings.Policy.Project(result.Project)}, err
 }
@@ -49,6 +51,7 @@ func (s *sender) describe(table io.Writer) {
 		fmt.Fprintf(table, "The credential is not accepted: %s.\n\n", s.Reason)
 		return
 	}
+
 	fmt.Fprintf(table, "The credential is %s\n", s.Kind.Describe())
 	fmt.Fprintf(table, "  role\t%s\n", s.Kind)
 	if s.Kind != auth.Platform {
@@ -60,12 +63,13 @@ func (s *sender) describe(table io.Writer) {
 	fmt.Fprintln(table)
 }
 
-// atRoute says whether the sender gets in, and which line decides that.
+// atRoute says whether the sender is admitted at a route, and which line of the policy or which setting decides that.
 func (s *sender) atRoute(r *routing.Route) string {
 	decider := "GATEWAY_PROXY_AUTH"
 	if r.Given.Auth != "" {
 		decider = fmt.Sprintf("route %s in line %d", r.Prefix, r.Line)
 	}
+
 	switch {
 	case r.Auth == configs.ProxyAuthOff:
 		return "It gets in without being checked, by " + decider + "."
@@ -82,6 +86,7 @@ func (s *sender) atRoute(r *routing.Route) string {
 	return verdict(middleware.PermitRoute(&middleware.Caller{Principal: s.Principal, Policy: s.policy}, &r.Route), ", by "+decider)
 }
 
+// atLocks says whether the sender may use /locks.
 func (s *sender) atLocks() string {
 	if !s.Valid {
 		return "It gets 401."

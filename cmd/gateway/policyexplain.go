@@ -33,6 +33,7 @@ func (p process) policyExplain(_ context.Context, args []string) error {
 	if *data != "" && !isSet(flags, "credential") {
 		return errors.New("--data: has no effect without --credential; add that, or remove it")
 	}
+
 	read, err := p.readPolicy(file)
 	if err != nil {
 		return err
@@ -41,6 +42,7 @@ func (p process) policyExplain(_ context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
+
 	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
 	var from *sender
 	if isSet(flags, "credential") {
@@ -50,27 +52,32 @@ func (p process) policyExplain(_ context.Context, args []string) error {
 		from.describe(table)
 		id = cmp.Or(id, from.Project)
 	}
+
 	if *path != "" {
 		if err := p.explainPath(table, read, input.Clean(*path), from); err != nil {
 			return err
 		}
 	}
+
 	explainProject(table, read, id)
 	return table.Flush()
 }
 
-// explainPath says what becomes of a request. from may be nil.
+// explainPath prints what the gateway does with a request for target. from is nil if no credential was given.
 func (p process) explainPath(table io.Writer, read *policy.Policy, target string, from *sender) error {
 	path, _, _ := strings.Cut(target, "?")
 	if !strings.HasPrefix(path, "/") {
 		return errors.New("--path: must begin with /, as in /orders/7")
 	}
+
 	settings, err := p.forwardingSettings(read)
 	if err != nil {
 		return err
 	}
 	p.warn(p.mismatches(settings))
+
 	defer fmt.Fprintln(table)
+
 	route, err := routing.New(settings, read).Find(path)
 	if err != nil {
 		_, _, response := proxy.Resolve(settings, path)
@@ -80,10 +87,12 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 		}
 		return nil
 	}
+
 	if route.Auth == policy.AuthDeny {
 		fmt.Fprintf(table, "Path %q is not forwarded: it gets 403, by route %s in line %d.\n", path, route.Prefix, route.Line)
 		return nil
 	}
+
 	fmt.Fprintf(table, "Path %q is forwarded as %q\n", path, route.AppendTarget(nil, []byte(path)))
 	explainRoute(table, route, input.Clean(p.environ["GATEWAY_UPSTREAM"]))
 	if from != nil {
@@ -99,12 +108,14 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 		}
 		fmt.Fprintf(table, "  %s\t%s\t%s\n", field, value, source)
 	}
+
 	row("route", cmp.Or(route.Prefix, "none"), false, "longest prefix")
 	if route.Requirement != nil {
 		row("auth", "see below", true, "")
 	} else {
 		row("auth", route.Auth, route.Given.Auth != "", "GATEWAY_PROXY_AUTH")
 	}
+
 	if route.NeedsCredential() {
 		source := "the default for its auth"
 		if route.AdmitsBrowsers() {
@@ -112,6 +123,7 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 		}
 		row("preflight", route.Preflight, route.Given.Preflight != "", source)
 	}
+
 	row("key_header", cmp.Or(route.KeyHeader, "none"), route.KeyHeader != "", "built in")
 	row("upstream", cmp.Or(strings.Join(route.Upstream, ","), standardUpstream, "not set here"), route.Upstream != nil, "GATEWAY_UPSTREAM")
 	if route.StripPrefix {
@@ -120,6 +132,7 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 	if route.Unbilled {
 		row("billable", "false", true, "")
 	}
+
 	fmt.Fprintf(table, "Admitted: %s.\n", route.Admits())
 	if route.Auth == configs.ProxyAuthOff {
 		fmt.Fprintln(table, "No limit applies to this path: without authentication, requests have no project.")

@@ -40,16 +40,21 @@ func summarize(out io.Writer, settings configs.Settings) error {
 func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 	var public []string
 	fmt.Fprintln(table, "routes:")
+
 	for i, r := range routes {
-		name, source := r.Prefix, fmt.Sprintf("line %d", r.Line)
+		name := r.Prefix
+		source := fmt.Sprintf("line %d", r.Line)
 		if r.Prefix == "" {
-			name, source = "all other paths", "GATEWAY_PROXY_AUTH is "+r.Auth
+			name = "all other paths"
+			source = "GATEWAY_PROXY_AUTH is " + r.Auth
 		} else if r.Given.Auth == "" {
 			source += ", GATEWAY_PROXY_AUTH is " + r.Auth
 		}
+
 		if r.Unbilled {
 			source += ", not billable"
 		}
+
 		if i < maxSummarized {
 			fmt.Fprintf(table, "  %s\t%s\t%s\n", name, source, r.Admits())
 		}
@@ -57,12 +62,14 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 			public = append(public, name)
 		}
 	}
+
 	if more := len(routes) - maxSummarized; more > 0 {
 		fmt.Fprintf(table, "  and %d more\n", more)
 	}
 	fmt.Fprintln(table, "no credential needed for:", cmp.Or(strings.Join(public, ", "), "no path"))
 }
 
+// listed joins names with commas, and shortens a long list.
 func listed(names []string) string {
 	if more := len(names) - maxSummarized; more > 0 {
 		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxSummarized], ", "), more)

@@ -25,7 +25,7 @@ func projectFlag(names *policy.Policy, text string) (uuid.UUID, error) {
 	return project, nil
 }
 
-// describeProject returns a project's id, after its name if it has one.
+// describeProject returns "name (id)" for a project with a name, and otherwise its id.
 func describeProject(names *policy.Policy, project uuid.UUID) string {
 	if name := names.Project(project).Name; name != "" {
 		return fmt.Sprintf("%s (%s)", plain(name), project)

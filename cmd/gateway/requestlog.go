@@ -18,12 +18,12 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// requestLog is an audit log for people: it turns each line of JSON into a short one.
+// requestLog is an audit log for people: it turns each line of JSON into a short line of text.
 type requestLog struct {
 	out    io.Writer
 	color  bool
-	widths [4]int            // of the columns so far
-	names  map[string]string // of owners that haven't released their lock; a release doesn't name its sender
+	widths [4]int            // widest value of each column so far
+	names  map[string]string // holder names by owner, kept until the release, whose event has no name
 }
 
 // newRequestLog returns a requestLog if out is a terminal, and otherwise out.
@@ -35,10 +35,12 @@ func (p process) newRequestLog(out io.Writer) io.Writer {
 	if info, err := file.Stat(); err != nil || info.Mode()&os.ModeCharDevice == 0 {
 		return out
 	}
-	return &requestLog{out: out, names: map[string]string{}, color: p.environ["NO_COLOR"] == "" && p.environ["TERM"] != "dumb" && runtime.GOOS != "windows"}
+
+	useColor := p.environ["NO_COLOR"] == "" && p.environ["TERM"] != "dumb" && runtime.GOOS != "windows"
+	return &requestLog{out: out, names: map[string]string{}, color: useColor}
 }
 
-// Write takes complete audit lines.
+// Write prints audit lines in the short form. It must be given complete lines.
 func (l *requestLog) Write(lines []byte) (int, error) {
 	var page bytes.Buffer
 	for text := range bytes.Lines(lines) {
@@ -46,6 +48,7 @@ func (l *requestLog) Write(lines []byte) (int, error) {
 			page.WriteString(l.format(line))
 		}
 	}
+
 	if _, err := l.out.Write(page.Bytes()); err != nil {
 		return 0, err
 	}
@@ -57,7 +60,8 @@ func (l *requestLog) format(line *audit.Entry) string {
 	if line.Summary != "" {
 		return text + "  " + line.Summary + "\n"
 	}
-	status := map[int]string{1: "32", 2: "32", 3: "32", 4: "33", 5: "31"}[line.Status/100] // green, yellow, red
+
+	status := map[int]string{1: "32", 2: "32", 3: "32", 4: "33", 5: "31"}[line.Status/100] // ANSI codes for green, yellow and red
 	for i, column := range []string{line.Operation, eventTarget(line), fmt.Sprint(line.Status), l.sender(line)} {
 		column = plain(column)
 		l.widths[i] = min(40, max(l.widths[i], utf8.RuneCountInString(column)))
@@ -67,6 +71,7 @@ func (l *requestLog) format(line *audit.Entry) string {
 		}
 		text += "  " + column
 	}
+
 	return strings.TrimRight(text+"  "+plain(result(line)), " ") + "\n"
 }
 

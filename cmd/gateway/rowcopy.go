@@ -17,13 +17,14 @@ import (
 	"github.com/project-locks/gateway/stores"
 )
 
-// copyRows copies what lives beside the history of one store to another: the days of usage, the watched jobs, and
-// the list of keys.
+// copyRows copies the records that are stored beside the history from one store to another: the daily and monthly
+// usage, the watched jobs, and the list of keys.
 func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 	keepers, err := p.rowKeepers(from, to)
 	if err != nil {
 		return err
 	}
+
 	var sides []history.Rows
 	for _, keeper := range keepers {
 		opened, failed := keeper.OpenHistory(audit.Retention{})
@@ -46,12 +47,12 @@ func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 	return nil
 }
 
-// rowKeepers returns where the rows of the source and of the target are. Those of GATEWAY_STORE are on the history's
-// own server, if it has one.
+// rowKeepers returns the places that hold the records of the source and of the target. That's the store itself, except
+// that the records of GATEWAY_STORE are in GATEWAY_AUDIT_HISTORY if that names a separate server.
 func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err error) {
 	sides := []*copySide{from, to}
 	for i, side := range sides {
-		keepers[i], _ = store.As[audit.Keeper](side.store) // all stores are
+		keepers[i], _ = store.As[audit.Keeper](side.store) // all our stores are Keepers
 	}
 
 	place := from.settings.AuditHistory
@@ -59,6 +60,7 @@ func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err er
 	if !place.URL.IsSet() || server.url == from.url || server.url == to.url {
 		return keepers, nil
 	}
+
 	i := slices.IndexFunc(sides, func(side *copySide) bool { return side.url == p.environ["GATEWAY_STORE"] })
 	if i < 0 {
 		fmt.Fprintf(p.stderr, "warning: usage and the lists in GATEWAY_AUDIT_HISTORY (%s) are left out, because neither FROM nor TO is GATEWAY_STORE\n", place)
@@ -78,7 +80,7 @@ func copyUsage(ctx context.Context, from, to history.Rows, progress io.Writer) e
 	switch {
 	case errors.Is(err, usage.ErrNoUsage):
 		fmt.Fprintf(progress, "no usage was copied, because %v; if the gateways have GATEWAY_AUDIT_HISTORY, set it for this command too\n", err)
-	case errors.Is(err, usage.ErrUnreadable): // for example a read-only database from before there was usage
+	case errors.Is(err, usage.ErrUnreadable): // for example, a read-only database that has no tables for usage
 		fmt.Fprintf(progress, "warning: no usage was copied, because %v\n", err)
 	case err != nil:
 		return err
@@ -92,7 +94,7 @@ func copyUsage(ctx context.Context, from, to history.Rows, progress io.Writer) e
 	return nil
 }
 
-// copyJobs keeps the jobs watched. Otherwise nobody would hear of one that never runs again after the move.
+// copyJobs copies the watched jobs. Otherwise a job that never runs again after the move would raise no alarm.
 func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
 	rows, err := jobs.Read(ctx, from)
 	if err != nil {
@@ -102,11 +104,12 @@ func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) e
 	if len(rows) == 0 {
 		return nil
 	}
+
 	fmt.Fprintln(progress, "copying the watched jobs")
 	return jobs.Add(ctx, to, rows)
 }
 
-// copyKeys keeps each key's last use. Otherwise the list would lack exactly the keys that are no longer used.
+// copyKeys copies the list of keys. Otherwise the target would never list the keys that are no longer used.
 func copyKeys(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
 	rows, err := keys.Read(ctx, from)
 	if err != nil {

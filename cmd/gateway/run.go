@@ -18,11 +18,12 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// runSupervised starts this program again, for hold. Package job explains why.
+// runSupervised is gateway run. It starts this program again with the command hold. Package job explains why.
 func (p process) runSupervised(ctx context.Context, args []string) error {
 	if p.help != nil {
 		return p.hold(ctx, append([]string{"0"}, args...))
 	}
+
 	args = append([]string{strconv.Itoa(os.Getpid())}, args...)
 	code, err := job.Supervise(append([]string{"hold"}, args...))
 	if errors.Is(err, errors.ErrUnsupported) {
@@ -40,27 +41,31 @@ func (p process) hold(ctx context.Context, args []string) error {
 	if len(args) == 0 {
 		return cli.ErrUsage
 	}
+
 	options, err := p.parseRun(args[0], args[1:])
 	if errors.Is(err, cli.ErrUsage) {
 		return cli.ExitCode(run.ExitFailed)
 	} else if err != nil {
 		return err
 	}
+
 	client, err := p.lockClient()
 	if err != nil {
 		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
 		return cli.ExitCode(run.ExitFailed)
 	}
+
 	options.Environ = maps.Clone(p.environ)
-	delete(options.Environ, keyVariable) // a secret that few commands need
+	delete(options.Environ, keyVariable) // the key is a secret, and few commands need it
 	return cli.ExitCode(run.Hold(ctx, client, options, p.stderr))
 }
 
 const slotsUsage = "let this `number` of holders have the lock at once, from 1 to 100: each takes one of the locks NAME.slot-1, NAME.slot-2 and so on"
 
-// parseRun parses the arguments of gateway run, and its process id.
+// parseRun parses the arguments of gateway run. supervisor is the process id of gateway run, as text.
 func (p process) parseRun(supervisor string, args []string) (o run.Options, err error) {
 	flags := p.flags("run")
+
 	o.TTL = o.DefaultTTL()
 	flags.Var((*input.Duration)(&o.TTL), "ttl", "`duration` for which the lock stays taken if this machine dies; with a short --every, the default is lower")
 	flags.Var((*input.Duration)(&o.Wait), "wait", "longest `duration` to wait for the lock; 0 tries once (default: no limit, or a third of --every)")
@@ -73,24 +78,28 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 	flags.IntVar(&o.BusyExit, "busy-exit", 75, "exit code if another holder has the lock")
 	flags.Var((*input.Duration)(&o.Grace), "grace", "`duration` between SIGTERM and SIGKILL after a lost lock or a timeout (default: a sixth of the TTL, up to 10s)")
 	flags.StringVar(&o.Holder, "holder", "", "name that others see while the command runs (default: host, process id and command)")
+
 	if o.Supervisor, err = strconv.Atoi(supervisor); err != nil {
 		return o, err
 	}
 	if i := slices.Index(args, "--"); i >= 0 {
-		args, o.Command = args[:i], args[i+1:]
+		o.Command = args[i+1:]
+		args = args[:i]
 	}
 	if o.Name, err = cli.ParseArgument(flags, args, "name of the lock"); err != nil {
 		return o, err
 	}
+
 	if !isSet(flags, "wait") {
 		o.Wait = run.NoWaitGiven
 	}
 	if !isSet(flags, "ttl") {
-		o.TTL = o.DefaultTTL() // it depends on other flags
+		o.TTL = o.DefaultTTL() // the default depends on --every and --grace, which are known only now
 	}
 	if !isSet(flags, "grace") {
 		o.Grace = min(10*time.Second, o.TTL/6) // leaves time for a second attempt to renew the lock
 	}
+
 	if err := cmp.Or(checkNotZero(flags, o), o.Check()); err != nil {
 		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
 		return o, cli.ErrUsage
@@ -101,7 +110,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 	return o, nil
 }
 
-// checkNotZero refuses flags that would otherwise look as if they were missing.
+// checkNotZero refuses an explicit 0 for flags where 0 would be taken as "not given".
 func checkNotZero(flags *flag.FlagSet, o run.Options) error {
 	switch {
 	case isSet(flags, "every") && o.Every == 0:

@@ -51,10 +51,11 @@ type server struct {
 // listeners are open.
 func (p process) run(ctx context.Context, settings configs.Settings, ready func(server)) error {
 	hangup := make(chan os.Signal, 1)
-	defer close(hangup)                   // ends the loop below
-	signal.Notify(hangup, syscall.SIGHUP) // the default action is to exit
+	defer close(hangup)                   // ends the goroutine that reloads
+	signal.Notify(hangup, syscall.SIGHUP) // without a handler, SIGHUP would end the process
 	defer signal.Stop(hangup)
 	signal.Ignore(syscall.SIGPIPE) // a closed stdout must not stop the service
+
 	traces, err := otlp.Open(build.Version, build.Instance())
 	if err != nil {
 		return err
@@ -62,15 +63,17 @@ func (p process) run(ctx context.Context, settings configs.Settings, ready func(
 	flushTraces := sync.OnceFunc(func() { closeTraces(traces) })
 	defer flushTraces()
 
-	settings.Policy = nil // the gateway follows the file; don't keep its first version
+	settings.Policy = nil // the gateway reloads the file itself, so don't keep the first version in memory
 	config := gateway.Config{Settings: &settings, Stores: stores.FromSettings, Traces: traces.Provider, Propagator: traces.Propagator}
 	if settings.AuditLog == "stdout" {
 		config.AuditLog = p.stdout
 	}
+
 	g, err := gateway.New(config)
 	if err != nil {
 		return err
 	}
+
 	go func() {
 		for range hangup {
 			g.Reload()
@@ -78,7 +81,7 @@ func (p process) run(ctx context.Context, settings configs.Settings, ready func(
 	}()
 
 	err = server{Gateway: g, settings: settings}.listenAndServe(ctx, ready)
-	go flushTraces() // beside Close, so that a slow collector and a slow store don't add up
+	go flushTraces() // runs during Close, so that the delays of a slow collector and a slow store don't add up
 	return errors.Join(err, g.Close())
 }
 

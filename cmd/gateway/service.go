@@ -11,13 +11,15 @@ import (
 // serviceCommand runs the gateway's commands with the settings of the systemd service. The package installs it.
 const serviceCommand = "gateway-service"
 
-// serviceHint returns a line for an error about missing settings, on a machine where the service has them.
+// serviceHint returns a line to add to an error about settings, if no setting is given and the systemd service is
+// installed. The user has then probably meant to use the service's settings.
 func (p process) serviceHint() string {
 	for name := range p.environ {
 		if strings.HasPrefix(name, "GATEWAY_") {
 			return ""
 		}
 	}
+
 	for _, folder := range filepath.SplitList(p.environ["PATH"]) {
 		if _, err := os.Stat(filepath.Join(folder, serviceCommand)); err == nil {
 			return "\nTo use the settings of the systemd service, run the command with " + serviceCommand + ", as in: sudo " + serviceCommand + " check"
@@ -26,7 +28,7 @@ func (p process) serviceHint() string {
 	return ""
 }
 
-// notifyReady tells systemd that the gateway serves, if it was started by a unit with Type=notify. See sd_notify(3).
+// notifyReady tells systemd that the gateway is ready, if a unit with Type=notify started it. See sd_notify(3).
 func (p process) notifyReady() {
 	path := p.environ["NOTIFY_SOCKET"]
 	if path == "" {

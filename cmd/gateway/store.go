@@ -25,7 +25,7 @@ func openStoreWith(settings configs.Settings, log *slog.Logger) (store.Store, er
 	return open(store.Options{Timeout: settings.StoreTimeout, Released: func(uuid.UUID, string) {}, Logger: log})
 }
 
-// openExistingStore is openStore, but it doesn't create a local file.
+// openExistingStore is like openStore, but returns an error instead of creating a missing local file.
 func openExistingStore(settings configs.Settings) (store.Store, error) {
 	if file := settings.Store.Path; file != "" {
 		if _, err := os.Stat(file); err != nil {
@@ -35,7 +35,7 @@ func openExistingStore(settings configs.Settings) (store.Store, error) {
 	return openStore(settings)
 }
 
-// loadStore is load for commands that only open the store.
+// loadStore is like load, but for commands that only need the settings of the store.
 func (p process) loadStore(environ map[string]string) (configs.Settings, error) {
 	settings, err := configs.LoadStore(environ)
 	if err == nil {

@@ -20,21 +20,24 @@ type copySide struct {
 	name, url, redisMode string
 	open                 func(configs.Settings) (store.Store, error)
 	settings             configs.Settings
-	store                store.Store // once it's open
+	store                store.Store // nil until it's opened
 }
 
 func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 	p.unqueueStderr()
-	from, to := &copySide{name: "FROM", open: openExistingStore}, &copySide{name: "TO", open: openStore}
+	from := &copySide{name: "FROM", open: openExistingStore}
+	to := &copySide{name: "TO", open: openStore}
 	if err := parseCopy(p.flags("store copy"), args, from, to); err != nil {
 		return err
 	}
+
 	if err := errors.Join(from.load(p), to.load(p)); err != nil {
 		return err
 	}
 	if from.url == to.url {
 		return errors.New("FROM and TO are the same store: choose another target")
 	}
+
 	var opened []storecopy.Store
 	for _, side := range []*copySide{from, to} {
 		s, failed := side.open(side.settings)
@@ -43,8 +46,9 @@ func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 		}
 		defer func() { err = errors.Join(err, s.Close()) }()
 		side.store = s
-		opened = append(opened, s.(storecopy.Store)) //nolint:errcheck,forcetypeassert // all stores can
+		opened = append(opened, s.(storecopy.Store)) //nolint:errcheck,forcetypeassert // all our stores can be copied
 	}
+
 	totals, err := storecopy.Copy(ctx, opened[0], opened[1], p.stderr)
 	if err != nil {
 		return err
@@ -52,6 +56,7 @@ func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 	if err := p.copyRows(ctx, from, to); err != nil {
 		return err
 	}
+
 	_, err = fmt.Fprintf(p.stdout, "copied and verified %s to %s (leases: %d, projects: %d)\n",
 		from.settings.Store, to.settings.Store, totals.Leases, totals.Projects)
 	return err
@@ -62,6 +67,7 @@ func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 	const modes = ": single, sentinel or cluster (default GATEWAY_REDIS_MODE)"
 	flags.StringVar(&from.redisMode, "from-redis-mode", "", "`mode` of the source"+modes)
 	flags.StringVar(&to.redisMode, "to-redis-mode", "", "`mode` of the target"+modes)
+
 	var urls []string
 	for {
 		if err := flags.Parse(args); err != nil {
@@ -70,33 +76,39 @@ func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 		if flags.NArg() == 0 {
 			break
 		}
-		urls, args = append(urls, flags.Arg(0)), flags.Args()[1:]
+		urls = append(urls, flags.Arg(0))
+		args = flags.Args()[1:]
 	}
+
 	if len(urls) != 2 {
 		fmt.Fprintf(flags.Output(), "%s: name two stores, each by a URL as in GATEWAY_STORE, or by env:VARIABLE\n", flags.Name())
 		flags.Usage()
 		return cli.ErrUsage
 	}
-	from.url, to.url = urls[0], urls[1]
+	from.url = urls[0]
+	to.url = urls[1]
 	return nil
 }
 
-// load reads the settings of this side. The environment may also have some that only fit the other one.
+// load reads the settings of this side. It leaves out the variables for other kinds of store, which the other side may need.
 func (s *copySide) load(p process) (err error) {
 	if variable, ok := strings.CutPrefix(s.url, "env:"); ok {
 		if s.url = p.environ[variable]; s.url == "" {
 			return fmt.Errorf("%s: the variable after env: is empty; export it, and pass its name without $", s.name)
 		}
 	}
+
 	var url configs.StoreURL
 	if err := url.UnmarshalText([]byte(s.url)); err != nil {
 		return fmt.Errorf("%s: %w", s.name, err)
 	}
+
 	environ := map[string]string{"GATEWAY_LOG_FORMAT": "text", "GATEWAY_STORE_TIMEOUT": "10s"}
 	maps.Copy(environ, p.environ)
 	environ["GATEWAY_STORE"] = s.url
 	maps.DeleteFunc(environ, func(name, _ string) bool { return !appliesTo(url.Scheme, name) })
 	environ["GATEWAY_REDIS_MODE"] = cmp.Or(s.redisMode, environ["GATEWAY_REDIS_MODE"], "single")
+
 	if s.settings, err = p.loadStore(environ); err != nil {
 		return s.blame(err)
 	}
@@ -116,7 +128,7 @@ func appliesTo(scheme, setting string) bool {
 	return true
 }
 
-// blame makes an error about GATEWAY_STORE name the argument instead.
+// blame rewrites an error about GATEWAY_STORE so that it names the argument, FROM or TO, instead.
 func (s *copySide) blame(err error) error {
 	return fmt.Errorf("%s: %s", s.name, strings.ReplaceAll(err.Error(), "GATEWAY_STORE: ", ""))
 }

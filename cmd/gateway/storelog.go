@@ -21,9 +21,10 @@ func (l *storeLog) WithGroup(string) slog.Handler                  { return l }
 func (l *storeLog) Handle(_ context.Context, r slog.Record) error {
 	line := "GATEWAY_STORE: " + r.Message
 	r.Attrs(func(a slog.Attr) bool {
-		line += fmt.Sprintf(" (%s: %q)", a.Key, a.Value) // it may be the server's text
+		line += fmt.Sprintf(" (%s: %q)", a.Key, a.Value) // quote the value, since it may come from the server
 		return true
 	})
+
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.lines = append(l.lines, line)

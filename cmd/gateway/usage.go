@@ -20,7 +20,7 @@ const usageTimeout = time.Minute
 // usageFlags is the command line of gateway usage.
 type usageFlags struct {
 	query         url.Values
-	asked         usageapi.Query // without its project
+	asked         usageapi.Query // the parsed query, without its project
 	admin         *adminFlags
 	asJSON, asCSV bool
 }
@@ -71,7 +71,7 @@ func (p process) printUsage(f usageFlags, header http.Header, rows []usageapi.Ro
 	return printUsageTable(p.stdout, f.asked, rows)
 }
 
-// explainUsage says on stderr where an answer differs from what was asked for.
+// explainUsage prints notes on stderr about how the response differs from what was asked for.
 func (p process) explainUsage(f usageFlags, header http.Header, rows []usageapi.Row) {
 	if hasHeading := !f.asJSON && !f.asCSV; !hasHeading && coversMore(header, f.asked.Query) {
 		fmt.Fprintf(p.stderr, "note: This is the usage %s, because it's kept by whole hours and days.\n", usageTime(header))
@@ -91,7 +91,7 @@ func (p process) explainUsage(f usageFlags, header http.Header, rows []usageapi.
 	}
 }
 
-// covered returns the time that a response covers.
+// covered returns the period that a response covers.
 func covered(header http.Header) (since, until time.Time) {
 	since, _ = time.Parse(time.RFC3339, header.Get(usageapi.HeaderSince))
 	until, _ = time.Parse(time.RFC3339, header.Get(usageapi.HeaderUntil))
@@ -105,7 +105,7 @@ func coversMore(header http.Header, asked usage.Query) bool {
 	return since.Before(asked.Since) || endsLater
 }
 
-// usageTime says which time a response covers.
+// usageTime describes the period that a response covers, as "from ... to ... UTC".
 func usageTime(header http.Header) string {
 	const layout = "2006-01-02 15:04"
 	since, until := covered(header)

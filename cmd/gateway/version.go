@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/build"
 )
 
-// Set by the linker; see the Makefile.
+// version is set by the linker; see the Makefile.
 var version string
 
 func init() { build.Version = cmp.Or(version, build.Version) }

@@ -24,7 +24,7 @@ func strictFlag(flags *flag.FlagSet) *bool {
 	return flags.Bool("strict", false, "also fail if there is a warning")
 }
 
-// checkStrict returns the error of --strict, once the warnings have been printed.
+// checkStrict returns an error if --strict is set and there are warnings. The caller has already printed them.
 func checkStrict(strict bool, warnings []string) error {
 	if !strict || len(warnings) == 0 {
 		return nil
@@ -32,8 +32,8 @@ func checkStrict(strict bool, warnings []string) error {
 	return fmt.Errorf("--strict: correct what the warnings above name (%d in all)", len(warnings))
 }
 
-// forwardingSettings returns the defaults, with a policy and the variables that change what its routes mean. The
-// file is often checked away from the gateway's environment, so it assumes that there is an upstream.
+// forwardingSettings returns default settings with a policy, plus the variables that change what its routes mean. A
+// policy file is often checked outside the gateway's environment, so this assumes an upstream if none is set.
 func (p process) forwardingSettings(read *policy.Policy) (configs.Settings, error) {
 	settings, err := configs.Load(map[string]string{
 		"GATEWAY_JWT_SECRET":      strings.Repeat("x", auth.MinSecretBytes), // required, but not used
@@ -45,8 +45,8 @@ func (p process) forwardingSettings(read *policy.Policy) (configs.Settings, erro
 	return settings, err
 }
 
-// mismatches returns the warnings about a policy together with the forwardingSettings, except those about an upstream
-// that was only assumed.
+// mismatches returns the warnings about how a policy fits the settings from forwardingSettings. It leaves out
+// warnings about an upstream that was only assumed.
 func (p process) mismatches(settings configs.Settings) []string {
 	isAssumed := input.Clean(p.environ["GATEWAY_UPSTREAM"]) == ""
 	return slices.DeleteFunc(ineffective.Settings(settings, settings.Policy), func(warning string) bool {
