@@ -31,14 +31,14 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// LastWriteTime is the time that Close gives the last write, even if requests have used up the shutdown timeout.
+// LastWriteTime is the least time that Close allows for the last writes, even if the shutdown timeout is used up.
 const LastWriteTime = 2 * time.Second
 
 // Config says where the records are kept.
 type Config struct {
-	Keeper    audit.Keeper // nil keeps them in memory
+	Keeper    audit.Keeper // nil keeps the records in memory
 	Retention audit.Retention
-	Store     store.Store           // has the locks of the jobs
+	Store     store.Store           // holds the locks of the jobs
 	Policy    func() *policy.Policy // returns the current policy
 	Metrics   prometheus.Registerer
 	Logger    *slog.Logger
@@ -124,7 +124,7 @@ func silenceOf(g fleet.Gateway) usage.Silence {
 	return usage.Silence{Gateway: g.Name, LastReport: g.Reported}
 }
 
-// JoinFleet starts reporting this gateway to the others. It's a step of its own, because describe needs all parts of
+// JoinFleet starts reporting this gateway to the others. It's separate from Open, because describe needs all parts of
 // the gateway, and some of those need the records.
 func (r *Records) JoinFleet(describe func() fleet.Gateway) {
 	r.Fleet = fleet.Start(fleet.Config{
@@ -141,7 +141,8 @@ func (r *Records) Problems() []health.Problem {
 	)
 }
 
-// Close writes what is left. Usage waits for an unavailable store until shutdownEnd, because people bill by it.
+// Close writes the remaining records. If the store is unavailable, it keeps trying to write usage until shutdownEnd,
+// because people bill by it.
 func (r *Records) Close(shutdownEnd time.Time) {
 	brief, cancelBrief := context.WithTimeout(context.Background(), LastWriteTime)
 	defer cancelBrief()

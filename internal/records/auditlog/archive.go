@@ -19,7 +19,7 @@ type Archive struct {
 // InMemory returns an Archive without a history. It needn't be closed.
 func InMemory() *Archive { return &Archive{recent: newRecent(recentEvents, recentBytes)} }
 
-// Shared returns an Archive that writes to history, and closes it in the end.
+// Shared returns an Archive that writes to history. Closing the Archive closes the history.
 func Shared(history audit.History, gateway string, log *slog.Logger) *Archive {
 	a := InMemory()
 	a.writer = startWriter(history, gateway, log)
@@ -45,11 +45,13 @@ func (a *Archive) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 	if !a.IsShared() {
 		return q.Select(a.Recent()), nil
 	}
-	waiting := a.state().waiting // first: events that are written meanwhile must not be missed
+
+	waiting := a.state().waiting // read the queue first, so that events that are written during the search aren't missed
 	stored, err := a.writer.history.Find(ctx, q)
 	if err != nil {
 		return q.Select(slices.Concat(waiting, a.Recent())), unreadable(err)
 	}
+
 	page := q.Select(slices.Concat(stored.Entries, notBefore(stored.Next, waiting)))
 	if page.Next.IsZero() {
 		page.Next = stored.Next
@@ -57,7 +59,7 @@ func (a *Archive) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 	return page, nil
 }
 
-// notBefore leaves out the entries that belong on the next page, if there is one.
+// notBefore returns the entries that don't belong on the next, older page, which starts at next.
 func notBefore(next audit.Position, entries []*audit.Entry) []*audit.Entry {
 	if next.IsZero() {
 		return entries

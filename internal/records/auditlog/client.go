@@ -17,21 +17,22 @@ import (
 	"github.com/project-locks/gateway/internal/adminapi"
 )
 
-const clientPage = 5000 // events
+// clientPage is the number of events that a Question asks for in one request.
+const clientPage = 5000
 
 // Question is a search at a gateway's /audit.
 type Question struct {
-	Admin   *url.URL   // of the admin listener; it may have a password
-	Filters url.Values // parameters that are in [Filters]
-	Limit   int        // number of events
+	Admin   *url.URL   // URL of the admin listener; it may contain a password
+	Filters url.Values // query parameters, named as in [Filters]
+	Limit   int        // maximum number of events
 }
 
-// Answer says what the events of a Question lack.
+// Answer sums up the result of a Question, and says which events may be missing from it.
 type Answer struct {
-	Events     int
+	Events     int       // number of events found
 	More       bool      // there are older events, or the search ended before it had read all
-	ReadBackTo time.Time // with More: how far the search has got
-	Coverage   string    // unless More
+	ReadBackTo time.Time // how far back the search has read; only set with More
+	Coverage   string    // description of how far back the history reaches; empty with More
 	Short      bool      // events were dropped, or the history doesn't reach as far back as the question
 	Omitted    string    // kinds of requests that get no event
 	Incomplete string    // why events may be missing
@@ -54,19 +55,21 @@ func (q Question) query() (audit.Query, error) {
 	return query, err
 }
 
-// Ask passes each page of events to found, with the answer so far. The latest page comes first, but each has its oldest
-// event first.
+// Ask runs the search. It calls found with each page of events, and with the answer so far. The latest page comes
+// first. Within a page, the oldest event comes first.
 func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) error) (a Answer, err error) {
 	query, err := q.query()
 	if err != nil {
 		return a, err
 	}
+
 	parameters := maps.Clone(q.Filters)
 	for name, t := range map[string]time.Time{"since": query.Since, "until": query.Until} {
 		if parameters.Has(name) {
-			parameters.Set(name, t.UTC().Format(time.RFC3339Nano)) // "2h" would mean a later time for each page
+			parameters.Set(name, t.UTC().Format(time.RFC3339Nano)) // send a fixed time, since "2h" would move from page to page
 		}
 	}
+
 	target := q.Admin.JoinPath("audit")
 	for {
 		parameters.Set("limit", strconv.Itoa(min(q.Limit-a.Events, clientPage)))
@@ -75,24 +78,27 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 		if err != nil {
 			return a, err
 		}
+
 		// Older gateways ignore the filters that they don't know.
 		entries = slices.DeleteFunc(entries, func(e *audit.Entry) bool { return !query.Matches(e) })
 		a = readAnswer(header, a.Events+len(entries))
 		if err := found(entries, a); err != nil {
 			return a, err
 		}
+
 		if a.Incomplete != "" && a.Coverage == "" && !a.More { // the gateway couldn't read the history
 			return a, fmt.Errorf("attempts at other gateways may be missing: %s", a.Incomplete)
 		}
 		if !a.More || a.Events >= q.Limit {
 			return a, nil
 		}
+
 		parameters.Set("cursor", header.Get(headerCursor))
 	}
 }
 
 func readAnswer(header http.Header, events int) Answer {
-	next, _ := parseCursor(header.Get(headerCursor))      // the gateway checks it
+	next, _ := parseCursor(header.Get(headerCursor))      // an invalid cursor is refused by the gateway when it's sent back
 	dropped, _ := strconv.Atoi(header.Get(headerDropped)) // 0 if it's missing
 	return Answer{
 		Events:     events,
@@ -108,11 +114,13 @@ func readAnswer(header http.Header, events int) Answer {
 func getPage(ctx context.Context, target *url.URL) ([]*audit.Entry, http.Header, error) {
 	ctx, cancel := context.WithTimeout(ctx, 3*searchTimeout)
 	defer cancel()
+
 	var lines []json.RawMessage
 	header, err := adminapi.Get(ctx, target, &lines)
 	if err != nil {
 		return nil, nil, err
 	}
+
 	entries := make([]*audit.Entry, len(lines))
 	for i, line := range lines {
 		if entries[i], err = audit.ParseEntry(append(line, '\n')); err != nil {

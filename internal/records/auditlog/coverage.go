@@ -16,23 +16,23 @@ import (
 const (
 	// maxGaps is how many summaries of dropped events a Coverage adds up.
 	maxGaps = 100
-	// The attempts of one request are at most so far apart.
+	// retrySpan is the longest time between the attempts of one request.
 	retrySpan = 10 * time.Minute
 )
 
 // Coverage says which events an Archive can have, so that people know what an empty result means.
 type Coverage struct {
-	Shared   bool                      // it has the events of all gateways
-	Reach    map[audit.Class]time.Time // see audit.History
-	Dropped  int64                     // events that are known to be missing
+	Shared   bool                      // true if the archive has the events of all gateways
+	Reach    map[audit.Class]time.Time // how far back each class of events reaches; see audit.History
+	Dropped  int64                     // number of events that are known to be missing
 	LastDrop time.Time                 // events may be missing up to this time
 
-	lastGap time.Time                 // of those in Dropped
-	removed map[audit.Class]time.Time // see history.Losses
-	silent  []history.Silence
+	lastGap time.Time                 // time of the latest drop that Dropped counts
+	removed map[audit.Class]time.Time // for each class, the time up to which events were removed early
+	silent  []history.Silence         // gateways that have stopped writing without closing
 }
 
-// lossKeeper is a history that knows of more losses than its summaries of class Gap.
+// lossKeeper is a history that knows of losses that no summary event of class Gap reports.
 type lossKeeper interface {
 	Losses(ctx context.Context) (history.Losses, error)
 }
@@ -42,20 +42,25 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 	if !a.IsShared() {
 		return a.coverageInMemory(), nil
 	}
+
 	state := a.state()
-	var losses history.Losses // before the summaries, so that a loss that gets one meanwhile isn't missed
+	// Read the losses before the summaries, so that a loss that gets its summary in between isn't missed.
+	var losses history.Losses
 	if keeper, ok := a.writer.history.(lossKeeper); ok {
 		var err error
 		if losses, err = keeper.Losses(ctx); err != nil {
 			return Coverage{}, unreadable(err)
 		}
 	}
+
 	stored, err := a.writer.history.Reach(ctx)
 	if err != nil {
 		return Coverage{}, unreadable(err)
 	}
+
 	c := Coverage{Shared: true, Reach: reachOf(state.waiting), removed: losses.Removed, silent: losses.Silent}
 	maps.Copy(c.Reach, stored)
+
 	gaps, err := a.Find(ctx, audit.Query{Classes: []audit.Class{audit.Gap}, Limit: maxGaps})
 	for _, gap := range gaps.Entries {
 		c.Dropped += gap.Dropped
@@ -65,6 +70,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 		c.Dropped += unreported
 		c.lastGap = time.Now()
 	}
+
 	c.LastDrop = c.lastGap
 	if len(c.silent) > 0 && c.silent[0].Due.After(c.LastDrop) {
 		c.LastDrop = c.silent[0].Due
@@ -82,6 +88,7 @@ func (a *Archive) coverageInMemory() Coverage {
 	return c
 }
 
+// reachOf returns the time of the oldest entry of each class. The entries are sorted, the oldest first.
 func reachOf(entries []*audit.Entry) map[audit.Class]time.Time {
 	reach := map[audit.Class]time.Time{}
 	for _, e := range slices.Backward(entries) {
@@ -98,7 +105,7 @@ var classNames = []struct {
 	{audit.Unchanged, "other lock requests"}, {audit.Forwarded, "forwarded requests"},
 }
 
-// String returns a few sentences for people.
+// String describes the coverage in a few sentences.
 func (c Coverage) String() string {
 	var parts []string
 	for _, kind := range classNames {
@@ -106,17 +113,20 @@ func (c Coverage) String() string {
 			parts = append(parts, timeText(since)+" for "+kind.name)
 		}
 	}
+
 	reach := "The history is empty."
 	if len(parts) > 0 {
 		reach = "The history reaches back to " + strings.Join(parts, ", ") + "."
 	}
+
 	if !c.Shared {
 		return reach + " It's only this gateway's memory, so other gateways may know more."
 	}
 	return reach + " " + cmp.Or(c.losses(time.Time{}, nil), "No gateway has reported dropped events.")
 }
 
-// Incomplete says why a page may lack events that match its query. It's empty if no loss is known in the page's time.
+// Incomplete says why a page may lack events that match its query. It returns "" if no loss is known in the period
+// that the page covers.
 func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	since := q.Since
 	switch {
@@ -128,7 +138,7 @@ func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	return c.losses(since, q.Classes)
 }
 
-// losses has a sentence for each kind of loss after a time. Without classes, all count.
+// losses returns a sentence for each kind of loss after since. If classes is empty, all classes count.
 func (c Coverage) losses(since time.Time, classes []audit.Class) string {
 	var sentences []string
 	if c.Dropped > 0 && c.lastGap.After(since) {
@@ -137,6 +147,7 @@ func (c Coverage) losses(since time.Time, classes []audit.Class) string {
 	if len(c.silent) > 0 && c.silent[0].Due.After(since) {
 		sentences = append(sentences, silenceText(c.silent))
 	}
+
 	var removed []string
 	for _, kind := range classNames {
 		wanted := len(classes) == 0 || slices.Contains(classes, kind.class)
@@ -147,6 +158,7 @@ func (c Coverage) losses(since time.Time, classes []audit.Class) string {
 	if len(removed) > 0 {
 		sentences = append(sentences, "These were removed early, for lack of room or by a gateway that keeps less: "+strings.Join(removed, ", ")+".")
 	}
+
 	return strings.Join(sentences, " ")
 }
 

@@ -15,11 +15,11 @@ import (
 	"github.com/project-locks/gateway/internal/setup/open"
 )
 
-// createPause is the time that logrotate gets to create the new file. It fails if that exists already.
+// createPause is how long to wait for logrotate to create the new file. logrotate fails if the gateway creates it first.
 const createPause = 100 * time.Millisecond
 
-// File is the audit log that the settings name. If that's a regular file, it follows the path: once the file has
-// been renamed or deleted, the next lines go to a new one. It's safe for concurrent use.
+// File is the audit log that the settings name. If that's a regular file, File supports log rotation: once the file
+// has been renamed or deleted, the next lines go to a new file at the same path. It's safe for concurrent use.
 type File struct {
 	path   string // empty for a stream, a pipe or a device
 	log    *slog.Logger
@@ -36,7 +36,7 @@ type output struct {
 	info fs.FileInfo // nil unless it's a regular file
 }
 
-// OpenFile opens the value of GATEWAY_AUDIT_LOG.
+// OpenFile opens the audit log. name is the value of GATEWAY_AUDIT_LOG.
 func OpenFile(name string, log *slog.Logger) (*File, error) {
 	out, err := openOutput(name)
 	if err != nil {
@@ -83,9 +83,9 @@ func (f *File) Write(lines []byte) (int, error) {
 	return out.Write(lines)
 }
 
-// Reload opens the path again without waiting for a line, so that an idle gateway lets go of the old file too.
+// Reload reopens the path now instead of at the next write, so that an idle gateway also closes a rotated file.
 func (f *File) Reload() {
-	if f.writing.TryLock() { // otherwise lines are being written, which checks the path anyway
+	if f.writing.TryLock() { // if this fails, a write is under way, and that checks the path itself
 		defer f.writing.Unlock()
 		f.follow()
 	}
@@ -117,7 +117,7 @@ func (f *File) follow() {
 	if err := old.Close(); err != nil && !f.closed.Load() {
 		f.log.Error("the rotated audit log may lack its last lines", "error", err)
 	}
-	if f.closed.Load() { // meanwhile, and perhaps only the old file
+	if f.closed.Load() { // Close was called meanwhile, and may have closed only the old file
 		_ = next.Close() // nothing was written to it
 	}
 }

@@ -9,30 +9,30 @@ import (
 )
 
 const (
-	floodEvents = 50 // of each Flood in a period
+	floodEvents = 50 // number of events that each Flood gets in a period
 	floodPeriod = 10 * time.Second
-	maxFloods   = 1000 // beyond it, projects aren't told apart
+	maxFloods   = 1000 // number of floods that are counted; further ones are counted without their project
 
 	// Beyond floodEvents, each caller still gets its first events, so that a busy one doesn't hide the others.
 	callerEvents    = 3
-	maxCallers      = 100  // of each Flood
-	maxCallerEvents = 2000 // of all floods in a period
+	maxCallers      = 100  // number of callers that are counted in each Flood
+	maxCallerEvents = 2000 // number of such extra events for all floods in a period
 )
 
 // Flood is a group of requests that no quota limits. Only the first ones in a period get an event, and a
 // summary counts the rest. Otherwise anyone could fill the disk.
 //
-// The zero Flood has the lock requests of callers who may not use locks.
+// The zero Flood stands for the lock requests of callers without permission to use locks.
 type Flood struct {
 	Operation string
 	ProjectID string
 	Status    int
 
-	logged    bool // the audit log has each request, and only the history is spared
+	logged    bool // the audit log gets every request; only the history is limited
 	anonymous bool // the requests have no credential
 }
 
-// Caller tells the senders of one flood apart.
+// Caller identifies a sender within a flood.
 type Caller struct {
 	UserID, KeyID, Address string
 }
@@ -41,12 +41,12 @@ type Caller struct {
 type floods struct {
 	mu           sync.Mutex
 	counts       map[Flood]*floodCount // nil between periods
-	callerEvents int                   // events beyond floodEvents
+	callerEvents int                   // number of extra events that were granted beyond floodEvents
 }
 
 type floodCount struct {
 	requests, events int64
-	callers          map[Caller]int // number of events
+	callers          map[Caller]int // number of events of each caller
 }
 
 // Admit counts a request, and reports whether it gets an event of its own.
@@ -54,19 +54,22 @@ func (l *Log) Admit(flood Flood, caller Caller) bool {
 	f := &l.floods
 	f.mu.Lock()
 	defer f.mu.Unlock()
+
 	if f.counts == nil {
 		f.counts = map[Flood]*floodCount{}
 		f.callerEvents = 0
 		time.AfterFunc(floodPeriod, l.summarize)
 	}
+
 	count := f.countOf(flood)
 	count.requests++
 	if count.events >= floodEvents {
-		if f.callerEvents == maxCallerEvents || !count.owes(caller) {
+		if f.callerEvents == maxCallerEvents || !count.allowsExtra(caller) {
 			return false
 		}
 		f.callerEvents++
 	}
+
 	count.events++
 	count.callers[caller]++
 	return true
@@ -82,30 +85,34 @@ func (f *floods) countOf(flood Flood) *floodCount {
 	return f.counts[flood]
 }
 
-// owes reports whether a caller hasn't had its first events yet, and there is room to count them.
-func (c *floodCount) owes(caller Caller) bool {
+// allowsExtra reports whether a caller has had fewer than callerEvents events. A new caller is refused if too many
+// callers are counted already.
+func (c *floodCount) allowsExtra(caller Caller) bool {
 	if events, known := c.callers[caller]; known {
 		return events < callerEvents
 	}
 	return len(c.callers) < maxCallers
 }
 
-// summarize ends a period.
+// summarize ends a period, and records a summary for each flood that had requests without an event.
 func (l *Log) summarize() {
 	l.floods.mu.Lock()
 	counts := l.floods.counts
 	l.floods.counts = nil
 	l.floods.mu.Unlock()
+
 	for flood, count := range counts {
 		more := count.requests - count.events
 		if more == 0 {
 			continue
 		}
+
 		summary := audit.Event{
 			Summary:  fmt.Sprintf("%d more %s in the last %d s", more, flood.describe(), floodPeriod/time.Second),
 			Requests: more, Time: time.Now(), Gateway: l.config.Gateway,
 			ProjectID: flood.ProjectID, Operation: flood.Operation, Status: flood.Status,
 		}
+
 		if flood.logged {
 			summary.Summary += "; the audit log has each of them"
 			l.config.Keep(audit.NewEntry(summary))

@@ -16,10 +16,10 @@ import (
 
 // The body of /audit is an array of events, so everything else is in headers.
 const (
-	headerCursor     = "X-Audit-Next-Cursor" // for the page of older events
+	headerCursor     = "X-Audit-Next-Cursor" // cursor for the next page, which has older events
 	headerCoverage   = "X-Audit-Coverage"    // on the last page: see Coverage.String
 	headerDropped    = "X-Audit-Dropped"     // on the last page: see Coverage.Dropped
-	headerReach      = "X-Audit-Reach"       // on the last page, if the query starts earlier: see Coverage.ReachFor
+	headerReach      = "X-Audit-Reach"       // on the last page, if the query asks for more than is kept: see Coverage.ReachFor
 	headerOmitted    = "X-Audit-Omitted"     // see Omitted
 	headerIncomplete = "X-Audit-Incomplete"  // why events may be missing
 )
@@ -29,7 +29,7 @@ const searchTimeout = 5 * time.Second
 // Search serves GET /audit: the latest events that match, the oldest of them first.
 type Search struct {
 	Archive   *Archive
-	Policy    *policy.Policy // for the names of projects
+	Policy    *policy.Policy // provides the names of projects
 	Forwarded string         // GATEWAY_AUDIT_FORWARDED; empty if nothing is forwarded
 }
 
@@ -45,6 +45,7 @@ func (s Search) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		adminapi.RefuseQuery(w, err)
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(r.Context(), searchTimeout)
 	defer cancel()
 	page, err := s.Archive.Find(ctx, q)
@@ -56,12 +57,15 @@ func (s Search) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			adminapi.Refuse(w, http.StatusServiceUnavailable, "history_unavailable", "Search the audit log, or try again: "+err.Error()+".")
 			return
 		}
-		w.Header().Set(headerIncomplete, err.Error()) // during an outage, a gateway still finds the requests that it served
+		// The history is unavailable, but this gateway has found the request in its own memory.
+		w.Header().Set(headerIncomplete, err.Error())
 	}
+
 	lines := make([][]byte, len(page.Entries))
 	for i, e := range page.Entries {
 		lines[i] = e.Line
 	}
+
 	adminapi.SetHeaders(w)
 	fmt.Fprintf(w, "[\n%s]\n", bytes.Join(lines, []byte(",")))
 }
@@ -74,11 +78,12 @@ func (s Search) parse(r *http.Request) (audit.Query, error) {
 	return ParseQuery(values, s.Policy)
 }
 
-// describe sets the headers that say what lies beyond a page.
+// describe sets the headers that say which events are missing from a page, and where the next page starts.
 func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, header http.Header) error {
 	if omitted := Omitted(s.Forwarded, q, page); len(omitted) > 0 {
 		header.Set(headerOmitted, strings.Join(omitted, " "))
 	}
+
 	coverage, err := s.Archive.Coverage(ctx)
 	if err != nil {
 		return err
@@ -86,10 +91,12 @@ func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, he
 	if why := coverage.Incomplete(q, page); why != "" {
 		header.Set(headerIncomplete, why)
 	}
+
 	if !page.Next.IsZero() {
 		header.Set(headerCursor, FormatCursor(page.Next))
 		return nil
 	}
+
 	header.Set(headerCoverage, coverage.String())
 	header.Set(headerDropped, strconv.FormatInt(coverage.Dropped, 10))
 	if reach := coverage.ReachFor(q); q.Since.Before(reach) && q.RequestID == "" {

@@ -22,7 +22,7 @@ type Log struct {
 // Config configures a Log.
 type Config struct {
 	Gateway string             // name of this instance
-	Keep    func(*audit.Entry) // also gets each event
+	Keep    func(*audit.Entry) // called with each event, to keep it for searching
 	Logger  *slog.Logger       // nil: the default logger
 }
 
@@ -38,13 +38,13 @@ func (l *Log) Add(e audit.Event) {
 	l.write(entry)
 }
 
-// AddOverQuota records a lock request that was refused with 429. The log gets each of them. The history gets only the
-// first ones of a project and a summary, so that one project can't push out the events of all others.
+// AddOverQuota records a lock request that was refused with 429. The audit log gets every such request. The history
+// gets only a project's first ones and a summary, so that one project can't push out the events of all others.
 func (l *Log) AddOverQuota(e audit.Event, caller Caller) {
 	l.addToFlood(e, Flood{ProjectID: e.ProjectID, Status: e.Status, logged: true}, caller)
 }
 
-// AddAnonymous is like AddOverQuota, for a request without a credential. Anyone can send those, without a quota.
+// AddAnonymous is like AddOverQuota, but for a request without a credential. No quota limits such requests.
 func (l *Log) AddAnonymous(e audit.Event, caller Caller) {
 	l.addToFlood(e, Flood{Operation: e.Operation, Status: e.Status, logged: true, anonymous: true}, caller)
 }

@@ -15,6 +15,7 @@ func Omitted(forwarded string, q audit.Query, found audit.Page) (sentences []str
 	if oneRequest && len(found.Entries) > 0 {
 		return nil
 	}
+
 	switch {
 	case q.LockKey != "" || q.LockPrefix != "":
 	case forwarded == configs.AuditOff:
@@ -22,6 +23,7 @@ func Omitted(forwarded string, q audit.Query, found audit.Page) (sentences []str
 	case forwarded == configs.AuditErrors && !onlyErrors(q):
 		sentences = append(sentences, "Forwarded requests that succeed aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED=all.")
 	}
+
 	if oneRequest || hidesSummaries(q) {
 		sentences = append(sentences, "In a flood of refusals, only each caller's first requests have an event.")
 	}
@@ -34,12 +36,12 @@ func Omitted(forwarded string, q audit.Query, found audit.Page) (sentences []str
 	return sentences
 }
 
-// hidesSummaries reports whether a query may be looking for refusals, but can't match the summaries of their floods,
-// which have only a project and a status.
+// hidesSummaries reports whether a query may be looking for refusals, but has a filter that flood summaries can't
+// match. A summary has only a project and a status.
 func hidesSummaries(q audit.Query) bool {
-	onlyRefusals := q.Status == 4 || q.Status/100 == 4
+	onlyRefusals := q.Status == 4 || q.Status/100 == 4 // 4 stands for all of 4xx
 	if q.LockKey != "" || q.LockPrefix != "" {
-		return onlyRefusals // most such searches are for a lock's holders
+		return onlyRefusals // without a status, a search for a lock is usually about its holders
 	}
 	byCallerOrPath := q.UserID != "" || q.KeyID != "" || q.PathPrefix != ""
 	return byCallerOrPath && (q.Status == 0 || onlyRefusals)
@@ -49,7 +51,8 @@ func onlyErrors(q audit.Query) bool {
 	return q.Status >= http.StatusBadRequest || q.Status == 4 || q.Status == 5
 }
 
-// ReachFor returns since when the archive has every class of events that a query can match. It's zero without such events.
+// ReachFor returns the time since which the archive has events of every class that a query can match. It returns the
+// zero time if there are no such events.
 func (c Coverage) ReachFor(q audit.Query) (reach time.Time) {
 	onlyForwarded := q.PathPrefix != "" || q.ProxyRequestID != ""
 	for class, since := range c.Reach {

@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	maxPage     = 10_000 // events in one response; the default for a request id
+	maxPage     = 10_000 // maximum number of events in one response; also the default for a request id
 	defaultPage = 100
-	maxScan     = 100_000 // events that one search reads
+	maxScan     = 100_000 // maximum number of events that one search reads
 )
 
 // Filters are the parameters of /audit that choose events.
@@ -37,6 +37,7 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	if values.Has("request_id") {
 		q.Limit = maxPage
 	}
+
 	now := time.Now()
 	parseTime := func(text string) (time.Time, error) { return input.ParseTime(text, now) }
 	var lock lockFilter
@@ -56,6 +57,7 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	)
 	q.LockKey = lock.key
 	q.LockPrefix = lock.prefix
+
 	switch {
 	case err != nil:
 		return q, err
@@ -69,7 +71,7 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	return q, nil
 }
 
-// read parses a parameter into a field, if it's there. The error of parse says what the value must be.
+// read parses a parameter into a field, if it's given. The error of parse must complete the sentence "NAME must be ...".
 func read[T any](values url.Values, name string, field *T, parse func(string) (T, error)) (err error) {
 	if !values.Has(name) {
 		return nil
@@ -155,7 +157,7 @@ func parseLimit(text string) (int, error) {
 	return limit, nil
 }
 
-// FormatCursor returns the value of the parameter cursor for the page before a position.
+// FormatCursor returns the cursor parameter that asks for the events before a position.
 func FormatCursor(p audit.Position) string { return fmt.Sprintf("%x.%x", p.UnixNano, p.Checksum) }
 
 func parseCursor(text string) (p audit.Position, err error) {

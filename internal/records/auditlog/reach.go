@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	reachInterval = 5 * time.Minute // between two reads; some services charge for each command
+	reachInterval = 5 * time.Minute // time between two reads; it's long because some providers charge for each command
 	reachTimeout  = time.Second
 )
 
@@ -33,11 +33,13 @@ func (m *ReachMeter) Read() map[audit.Class]time.Duration {
 	if m.reach != nil && time.Since(m.measured) < reachInterval {
 		return m.reach
 	}
+
 	oldest, err := m.oldest()
 	m.measured = time.Now()
 	if err != nil {
-		return m.reach // the metric for writing shows the outage
+		return m.reach // keep the last values; another metric reports the outage
 	}
+
 	m.reach = map[audit.Class]time.Duration{}
 	for _, kind := range classNames {
 		m.reach[kind.class] = 0
@@ -55,6 +57,7 @@ func (m *ReachMeter) oldest() (map[audit.Class]time.Time, error) {
 	if err := m.archive.Err(); err != nil {
 		return nil, err // a scrape shouldn't wait for a server that is down
 	}
+
 	ctx, cancel := context.WithTimeout(context.Background(), reachTimeout)
 	defer cancel()
 	return m.archive.writer.history.Reach(ctx)

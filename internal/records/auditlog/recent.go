@@ -11,7 +11,7 @@ import (
 // Limits of the events kept in memory.
 const (
 	recentEvents = 10_000
-	recentBytes  = 16 << 20 // of their lines
+	recentBytes  = 16 << 20 // total size of their lines
 )
 
 // recent has the latest entries, bounded by number and size.
@@ -21,7 +21,7 @@ type recent struct {
 	mu      sync.Mutex
 	entries []*audit.Entry // the oldest first
 	bytes   int
-	dropped time.Time // end of the latest entry that had to go
+	dropped time.Time // end time of the latest entry that was dropped
 }
 
 func newRecent(entries, bytes int) *recent { return &recent{maxEntries: entries, maxBytes: bytes} }
@@ -36,6 +36,7 @@ func (r *recent) add(e *audit.Entry) {
 		r.entries[0] = nil // frees its memory
 		r.entries = r.entries[1:]
 	}
+
 	r.entries = append(r.entries, e)
 	r.bytes += len(e.Line)
 }

@@ -2,7 +2,7 @@ package auditlog
 
 import "github.com/project-locks/gateway/audit"
 
-// results has what people call the error codes.
+// results maps error codes to descriptions for people.
 var results = map[string]string{
 	"invalid_request":          "invalid request",
 	"unauthorized":             "refused: invalid key",
@@ -21,7 +21,7 @@ var results = map[string]string{
 	"response_incomplete":      "failed: the response broke off",
 }
 
-// Result says what became of a request, in words.
+// Result describes the outcome of a request in words.
 func Result(e *audit.Entry) string {
 	switch text := results[e.Code]; {
 	case e.Summary != "":

@@ -13,18 +13,18 @@ import (
 )
 
 const (
-	queueBytes       = 16 << 20 // of the waiting lines
-	ownershipReserve = 8 << 20  // more bytes, only for changes of ownership
-	batchEvents      = 8192
-	busyEvents       = 500
+	queueBytes       = 16 << 20 // maximum size of the queued lines
+	ownershipReserve = 8 << 20  // extra bytes that only changes of ownership may use
+	batchEvents      = 8192     // maximum number of events in one write
+	busyEvents       = 500      // with this many queued events, writes become less frequent
 
 	writeInterval = 250 * time.Millisecond
-	retryInterval = 2 * time.Second  // after an error, without events
-	writeTimeout  = 10 * time.Second // for one batch
-	closeTimeout  = 2 * time.Second  // for the last events
+	retryInterval = 2 * time.Second  // pause after an error if no events are queued
+	writeTimeout  = 10 * time.Second // time limit for one batch
+	closeTimeout  = 2 * time.Second  // time limit for the last events
 )
 
-// writer appends events to a history in batches, from a bounded queue. They stay there until they're written.
+// writer appends events to a history in batches. Events stay in its bounded queue until they're written.
 type writer struct {
 	history audit.History
 	gateway string
@@ -33,7 +33,7 @@ type writer struct {
 	closed  chan error
 	abort   context.CancelFunc
 
-	overdrawn bool // the history can't remove old events; only for run
+	overdrawn bool // the history can't remove old events; only the run goroutine uses this
 
 	mu    sync.Mutex
 	state writerState
@@ -42,10 +42,10 @@ type writer struct {
 // writerState is safe to copy, because the elements of waiting never change.
 type writerState struct {
 	waiting    []*audit.Entry
-	bytes      int   // of their lines
-	dropped    int64 // events since the start
-	unreported int64 // dropped events that no summary counts yet
-	err        error // of the last write
+	bytes      int   // total size of the waiting lines
+	dropped    int64 // number of events dropped since the start
+	unreported int64 // number of dropped events that no summary reports yet
+	err        error // error of the last write
 }
 
 func startWriter(to audit.History, gateway string, log *slog.Logger) *writer {
@@ -55,15 +55,17 @@ func startWriter(to audit.History, gateway string, log *slog.Logger) *writer {
 	return w
 }
 
-// add queues an entry, or drops it if the queue is full. So the start of an outage is kept.
+// add queues an entry. If the queue is full, it drops the new entry, which keeps the events from the start of an outage.
 func (w *writer) add(e *audit.Entry) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	s := &w.state
-	if s.bytes < queueBytes || s.bytes < queueBytes+ownershipReserve && e.Class() == audit.Ownership {
+	fitsReserve := func() bool { return s.bytes < queueBytes+ownershipReserve && e.Class() == audit.Ownership }
+	if s.bytes < queueBytes || fitsReserve() {
 		s.push(e)
 		return
 	}
+
 	s.dropped++
 	s.unreported++
 }
@@ -82,9 +84,11 @@ func (w *writer) snapshot() writerState {
 func (w *writer) run(ctx context.Context) {
 	ticker := time.NewTicker(writeInterval)
 	defer ticker.Stop()
+
 	var lastEvent time.Time
-	w.report(w.write(ctx)) // at once, so that the history knows of this gateway if it crashes
+	w.report(w.write(ctx)) // write at once, so that the history knows of this gateway even if it crashes soon
 	lastWrite := time.Now()
+
 	for {
 		select {
 		case <-w.closing:
@@ -93,15 +97,18 @@ func (w *writer) run(ctx context.Context) {
 			return
 		case <-ticker.C:
 		}
+
 		state := w.snapshot()
 		if time.Since(lastWrite) < pause(state, lastWrite.Sub(lastEvent)) {
 			continue
 		}
+
 		err := w.write(ctx)
 		if err == nil {
 			err = w.writeWhile(ctx, batchEvents)
 		}
 		w.report(err)
+
 		lastWrite = time.Now()
 		if len(state.waiting) > 0 {
 			lastEvent = lastWrite
@@ -109,7 +116,7 @@ func (w *writer) run(ctx context.Context) {
 	}
 }
 
-// pause returns the least time between two writes, given how long there had been no events at the first.
+// pause returns the minimum time from the last write to the next. idle is how long there had been no events at the last write.
 func pause(s writerState, idle time.Duration) time.Duration {
 	switch waiting := len(s.waiting); {
 	case waiting == 0 && s.err != nil:
@@ -133,7 +140,7 @@ func (w *writer) drain(ctx context.Context, retry <-chan time.Time) {
 	}
 }
 
-// writeWhile writes batches while at least so many events wait.
+// writeWhile writes batches as long as at least the given number of events are waiting.
 func (w *writer) writeWhile(ctx context.Context, waiting int) (err error) {
 	for err == nil && len(w.snapshot().waiting) >= waiting {
 		err = w.write(ctx)
@@ -145,22 +152,25 @@ func (w *writer) writeWhile(ctx context.Context, waiting int) (err error) {
 func (w *writer) write(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, writeTimeout)
 	defer cancel()
+
 	batch := w.snapshot().waiting
 	batch = batch[:min(len(batch), batchEvents)]
 	if err := w.history.Append(ctx, batch); err != nil {
 		return fmt.Errorf("the audit history can't be written: %w", err)
 	}
+
 	w.remove(batch)
 	w.reportRemoval()
 	return nil
 }
 
-// reportRemoval logs when a history starts to write without removing.
+// reportRemoval logs a warning when the history can still be written, but can no longer remove old events.
 func (w *writer) reportRemoval() {
 	h, ok := w.history.(interface{ RemovalError() error })
 	if !ok {
 		return
 	}
+
 	err := h.RemovalError()
 	if err != nil && !w.overdrawn {
 		w.log.Warn("the audit history can't remove old events, and will stop at twice its size", "error", err)
@@ -172,11 +182,13 @@ func (w *writer) reportRemoval() {
 func (w *writer) remove(batch []*audit.Entry) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	s := &w.state
 	s.waiting = slices.Clone(s.waiting[len(batch):])
 	for _, e := range batch {
 		s.bytes -= len(e.Line)
 	}
+
 	if s.unreported > 0 {
 		s.push(audit.NewEntry(audit.Event{
 			Summary: fmt.Sprintf("%d events were dropped from the history's queue; the audit log has them", s.unreported),
@@ -192,6 +204,7 @@ func (w *writer) report(err error) {
 	before := w.state
 	w.state.err = err
 	w.mu.Unlock()
+
 	switch {
 	case err != nil && before.err == nil:
 		w.log.Warn("audit events wait in memory until the history is back", "error", err)

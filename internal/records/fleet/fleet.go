@@ -1,5 +1,5 @@
-// Package fleet keeps the list of gateways. Each one reports itself regularly, and when something changes. One that
-// stops cleanly leaves the list. One that falls silent is marked, and leaves an hour later.
+// Package fleet keeps the list of gateways. Each gateway reports itself regularly, and whenever its state changes. A
+// gateway that stops cleanly leaves the list. One that stops reporting is shown as silent, and is removed after an hour.
 package fleet
 
 import (
@@ -22,10 +22,10 @@ const (
 	list = "gateways"
 
 	reportInterval = 30 * time.Second
-	pollInterval   = 2 * time.Second // for changes, and after a failed report
-	silentAge      = 2*reportInterval + 10*time.Second
-	leaveAge       = time.Hour
-	maxSilent      = 200 // a gateway that keeps crashing leaves a row each time
+	pollInterval   = 2 * time.Second                   // time between checks for changes, and before a failed report is retried
+	silentAge      = 2*reportInterval + 10*time.Second // a gateway without a report for this long is silent
+	leaveAge       = time.Hour                         // a gateway without a report for this long is removed
+	maxSilent      = 200                               // maximum number of silent gateways; one that keeps crashing adds a row each time
 
 	callTimeout  = 5 * time.Second
 	leaveTimeout = time.Second
@@ -34,12 +34,12 @@ const (
 // Config configures a Fleet.
 type Config struct {
 	Lists    lists.Storage
-	Private  bool           // Lists is in this gateway's memory
-	Describe func() Gateway // is called every few seconds, so it does no I/O
+	Private  bool           // true if Lists is only in this gateway's memory
+	Describe func() Gateway // returns this gateway's state; it's called every few seconds, so it must not do I/O
 	Logger   *slog.Logger   // nil: the default logger
 
-	// Forget is called before a silent gateway leaves the list, if it's of a release whose usage has no heartbeat.
-	// After an error, the gateway stays. It may be nil.
+	// Forget is called before a silent gateway is removed from the list, if that gateway is of an older release that
+	// writes no usage heartbeat. If Forget returns an error, the gateway stays in the list. Forget may be nil.
 	Forget func(context.Context, Gateway) error
 }
 
@@ -52,7 +52,7 @@ type storedGateway struct {
 // Fleet reports one gateway, and lists all. It's safe for concurrent use.
 type Fleet struct {
 	config  Config
-	key     lists.Key // not its name: two gateways in one process have the same
+	key     lists.Key // random, because two gateways in one process have the same name
 	started time.Time
 	closing chan struct{}
 	abort   context.CancelFunc
@@ -75,21 +75,24 @@ func (f *Fleet) run(ctx context.Context) {
 	defer close(f.stopped)
 	ticker := time.NewTicker(pollInterval)
 	defer ticker.Stop()
+
 	var (
 		last     Gateway
 		reported time.Time
 	)
 	for {
-		current, now := f.config.Describe().bounded(), time.Now()
+		current := f.config.Describe().bounded()
+		now := time.Now()
 		isDue := now.Sub(reported) > reportInterval-pollInterval/2
 		if isDue || !reflect.DeepEqual(current, last) {
 			if err := f.report(ctx, current, reported.IsZero()); err != nil {
-				f.config.Logger.Debug("this gateway can't report itself", "error", err) // the history warns about its server
+				f.config.Logger.Debug("this gateway can't report itself", "error", err) // the history already warns about the same server
 			} else {
 				last = current
 				reported = now
 			}
 		}
+
 		select {
 		case <-f.closing:
 			return
@@ -101,11 +104,13 @@ func (f *Fleet) run(ctx context.Context) {
 func (f *Fleet) report(ctx context.Context, g Gateway, isFirst bool) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+
 	value, _ := json.Marshal(storedGateway{Gateway: f.stamped(g), HasHeartbeat: true}) // can't fail: all members are plain
 	if err := f.config.Lists.Put(ctx, list, lists.Row{Key: f.key, Value: value}); err != nil || !isFirst {
 		return err
 	}
-	_, err := f.others(ctx) // so the list stays short even if it's never looked at
+
+	_, err := f.others(ctx) // removes old rows, so that the list stays short even if it's never read
 	return err
 }
 
@@ -120,6 +125,7 @@ func (f *Fleet) stamped(g Gateway) Gateway {
 func (f *Fleet) List(ctx context.Context) ([]Gateway, error) {
 	all, err := f.others(ctx)
 	all = append(all, f.stamped(f.config.Describe().bounded()))
+
 	slices.SortFunc(all, func(a, b Gateway) int {
 		switch {
 		case a.Silent && !b.Silent:
@@ -129,6 +135,7 @@ func (f *Fleet) List(ctx context.Context) ([]Gateway, error) {
 		}
 		return cmp.Or(cmp.Compare(a.Name, b.Name), a.Started.Compare(b.Started))
 	})
+
 	if err != nil {
 		return all, fmt.Errorf("the list of gateways can't be read: %w", err)
 	}
@@ -138,6 +145,7 @@ func (f *Fleet) List(ctx context.Context) ([]Gateway, error) {
 // others returns the other gateways, and removes those that have been silent for too long.
 func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 	rows, err := f.config.Lists.Rows(ctx, list, "")
+
 	type report struct {
 		storedGateway
 		row lists.Row
@@ -145,7 +153,7 @@ func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 	var reports []report
 	for _, row := range rows {
 		r := report{row: row}
-		_ = json.Unmarshal(row.Value, &r.storedGateway) // a damaged row looks old
+		_ = json.Unmarshal(row.Value, &r.storedGateway) // a damaged row has no report time, so it's removed as too old
 		if row.Key != f.key {
 			reports = append(reports, r)
 		}
@@ -171,6 +179,7 @@ func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 			others = append(others, r.Gateway)
 		}
 	}
+
 	if len(gone) > 0 {
 		_, _ = f.config.Lists.Swap(ctx, list, 0, gone[:min(len(gone), maxSilent)]) // a later call removes what is left
 	}
@@ -184,13 +193,15 @@ func (f *Fleet) forget(ctx context.Context, g Gateway) error {
 	return f.config.Forget(ctx, g)
 }
 
-// HasOlder reports whether the list has a gateway of a release without the heartbeat. Those don't record keys either.
+// HasOlder reports whether the list has a gateway of an older release, which writes no usage heartbeat and doesn't
+// record keys.
 func (f *Fleet) HasOlder(ctx context.Context) (bool, error) {
 	others, err := f.others(ctx)
 	return slices.ContainsFunc(others, func(g Gateway) bool { return g.withoutHeartbeat }), err
 }
 
-// SilentWithoutHeartbeat returns the silent gateways that usage wouldn't notice, because they're of an older release.
+// SilentWithoutHeartbeat returns the silent gateways of an older release. They write no heartbeat, so package usage
+// wouldn't notice that they're gone.
 func (f *Fleet) SilentWithoutHeartbeat(ctx context.Context) ([]Gateway, error) {
 	others, err := f.others(ctx)
 	return slices.DeleteFunc(others, func(g Gateway) bool { return !g.Silent || !g.withoutHeartbeat }), err
@@ -202,6 +213,7 @@ func (f *Fleet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		adminapi.RefuseQuery(w, err)
 		return
 	}
+
 	ctx, cancel := context.WithTimeout(r.Context(), callTimeout)
 	defer cancel()
 	all, err := f.List(ctx)
@@ -209,6 +221,7 @@ func (f *Fleet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		adminapi.Refuse(w, http.StatusServiceUnavailable, "gateways_unavailable", "Try again: "+err.Error()+".")
 		return
 	}
+
 	if f.config.Private {
 		w.Header().Set("X-Gateways-Incomplete", "The list is kept in memory, so it has only this gateway.")
 	}
@@ -216,12 +229,14 @@ func (f *Fleet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(all) // the client may have left
 }
 
-// Close takes the gateway off the list. If the store doesn't respond at once, the gateway falls silent instead.
+// Close removes the gateway from the list. If the store doesn't respond within a second, the row stays and turns silent.
 func (f *Fleet) Close() {
 	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
 	defer cancel()
+
 	close(f.closing)
-	context.AfterFunc(ctx, f.abort) // not at once: a report on its way could arrive after the removal
+	context.AfterFunc(ctx, f.abort) // let a report finish: if aborted, it could still arrive after the removal
 	<-f.stopped
+
 	_, _ = lists.Merge(ctx, f.config.Lists, list, 0, []lists.Key{f.key}, func(lists.Key, []byte) []byte { return nil })
 }

@@ -10,7 +10,7 @@ import (
 
 // Gateway is what a gateway says about itself. It's an element of /gateways.
 type Gateway struct {
-	Name          string     `json:"name"` // as in the audit log
+	Name          string     `json:"name"` // the same name as in the audit log
 	Version       string     `json:"version"`
 	PolicyVersion string     `json:"policy_version"` // empty without a policy file
 	Warnings      []string   `json:"warnings"`       // current problems, then warnings about the settings
@@ -21,10 +21,10 @@ type Gateway struct {
 	// A Fleet sets the following.
 	Started       time.Time `json:"started_at"`
 	Reported      time.Time `json:"reported_at"`
-	UptimeSeconds int64     `json:"uptime_seconds"` // of a silent gateway: until its last report
+	UptimeSeconds int64     `json:"uptime_seconds"` // for a silent gateway, the uptime at its last report
 	Silent        bool      `json:"silent"`         // it has missed two reports
 
-	withoutHeartbeat bool // see storedGateway
+	withoutHeartbeat bool // the gateway is of an older release, which writes no usage heartbeat
 }
 
 // Instance is an instance of an upstream that fails, or can't be reached.
@@ -55,23 +55,26 @@ func (i Issuer) Problem() health.Problem {
 
 // Limits of a report.
 const (
-	maxElements = 50  // of each list
-	maxText     = 500 // bytes
+	maxElements = 50  // maximum length of each list
+	maxText     = 500 // maximum size of each text, in bytes
 )
 
 // bounded returns a copy of limited size, whose lists aren't nil.
 func (g Gateway) bounded() Gateway {
 	omitted := max(0, len(g.Warnings)-maxElements) + max(0, len(g.Instances)-maxElements) + max(0, len(g.Issuers)-maxElements)
+
 	g.Warnings = first(g.Warnings)
 	g.Problems = min(g.Problems, len(g.Warnings))
 	g.Instances = first(g.Instances)
 	g.Issuers = first(g.Issuers)
+
 	for i, warning := range g.Warnings {
 		g.Warnings[i] = shorten(warning)
 	}
 	for i, issuer := range g.Issuers {
 		g.Issuers[i] = Issuer{Name: shorten(issuer.Name), Error: shorten(issuer.Error)}
 	}
+
 	if omitted > 0 {
 		g.Warnings = append(g.Warnings, fmt.Sprintf("%d more warnings and failures are left out; see this gateway's service log", omitted))
 	}

@@ -12,21 +12,22 @@ import (
 )
 
 const (
-	// namedPerProject is how many jobs of a project the log and the metrics name for one state. The others are only counted.
+	// namedPerProject is how many jobs of a project the log and the metrics show by name, for each state. The others
+	// are only counted.
 	namedPerProject = 10
 
-	// recoveredFor is how long a metric says that a job has left its state. That ends its alert at once.
+	// recoveredFor is how long a job's metric stays at 0 after the job has left the state. The 0 ends its alert at once.
 	recoveredFor = 10 * time.Minute
 )
 
-// alarm reports the jobs that are in one bad state.
+// alarm reports the jobs that are in one bad state, Overdue or Failed, in the log and the metrics.
 type alarm struct {
 	state    State
 	log      *slog.Logger
 	projects map[uuid.UUID]*affected
 }
 
-// affected has the jobs of one project that are in that state, or were lately.
+// affected holds the jobs of one project that are in an alarm's state, or were until recently.
 type affected struct {
 	deadlines map[string]time.Time // the deadline of each job that is in the state, by name
 	entered   map[string]bool      // jobs that have entered the state since the last report
@@ -81,7 +82,7 @@ func (a alarm) set(job id, state State, deadline time.Time) {
 func (a alarm) report(now time.Time) {
 	for project, p := range a.projects {
 		if p.changed {
-			p.rename(now)
+			p.chooseNamed(now)
 			a.logChanges(project, p, now)
 			p.changed = false
 		}
@@ -96,8 +97,9 @@ func (a alarm) report(now time.Time) {
 	}
 }
 
-// rename names the jobs with the earliest deadlines. So all gateways name the same ones, and a new case rarely displaces one.
-func (p *affected) rename(now time.Time) {
+// chooseNamed chooses the jobs to show by name: those with the earliest deadlines. That way all gateways choose the
+// same jobs, and a newly affected job rarely displaces one.
+func (p *affected) chooseNamed(now time.Time) {
 	all := slices.SortedFunc(maps.Keys(p.deadlines), func(x, y string) int {
 		return cmp.Or(p.deadlines[x].Compare(p.deadlines[y]), strings.Compare(x, y))
 	})
@@ -110,7 +112,8 @@ func (p *affected) rename(now time.Time) {
 	p.named = all[:min(len(all), namedPerProject)]
 }
 
-// logChanges leaves out jobs that have only moved up among the named. Otherwise, each would get its line in the end.
+// logChanges logs the named jobs that have entered or left the state. It skips jobs that are only named now because
+// others have recovered: otherwise every job would get a line sooner or later.
 func (a alarm) logChanges(project uuid.UUID, p *affected, now time.Time) {
 	for _, name := range p.logged {
 		if !p.has(name) {
@@ -142,7 +145,8 @@ func (a alarm) logCase(job id, deadline time.Time) {
 	}
 }
 
-// logRecovery says nothing about a job that had failed: it may just be running again, or be overdue by now.
+// logRecovery logs that a job is no longer overdue. For a failed job it logs nothing, because that job may only be
+// running again, or be overdue by now.
 func (a alarm) logRecovery(job id) {
 	if a.state == Overdue {
 		a.log.Info("a job is no longer overdue", "project_id", job.project, "lock", job.name)

@@ -14,7 +14,7 @@ func Read(ctx context.Context, from lists.Storage) ([]lists.Row, error) {
 	return from.Rows(ctx, listName, "")
 }
 
-// Add adds the rows of another storage. Of each job's runs, the later ones stay, so it's safe to repeat.
+// Add merges rows from another storage into to. It keeps the later runs of each job, so it's safe to repeat.
 func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
 	parts := map[lists.Key]record{}
 	for _, row := range rows {
@@ -22,6 +22,7 @@ func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
 			parts[row.Key] = r
 		}
 	}
+
 	refused, err := lists.Merge(ctx, to, listName, PerProject, slices.Collect(maps.Keys(parts)), func(key lists.Key, old []byte) []byte {
 		return parse(old).with(parts[key]).encode()
 	})

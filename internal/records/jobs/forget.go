@@ -13,11 +13,11 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// forgottenList says when jobs were forgotten. A run that began earlier doesn't bring its job back. It's a list of
-// its own, so that forgetting a job makes space for another.
+// forgottenList is the list that records when jobs were forgotten, so that a run that began earlier doesn't bring its
+// job back. It's separate from the list of jobs, so that forgetting a job makes space for another.
 const forgottenList = "forgotten"
 
-// forgotten is a row of that list.
+// forgotten is a row of forgottenList.
 type forgotten struct {
 	At time.Time `json:"at"` // time on the store's clock
 }
@@ -31,7 +31,7 @@ func forgottenAt(value []byte) time.Time {
 
 // Forget implements middleware.JobWatcher.
 func (w *Watcher) Forget(ctx context.Context, project uuid.UUID, name string) (found bool, err error) {
-	err = w.inTurn(ctx, func(ctx context.Context) (err error) {
+	err = w.withStorage(ctx, func(ctx context.Context) (err error) {
 		found, err = w.forget(ctx, id{project, name})
 		return err
 	})
@@ -44,12 +44,13 @@ func (w *Watcher) forget(ctx context.Context, job id) (found bool, err error) {
 	if err != nil {
 		return false, err
 	}
+
 	w.mu.Lock()
 	found = values[0] != nil || w.unsent.parts[job].isWatched()
 	w.mu.Unlock()
 
 	if found {
-		// The job is removed all the same: a store that is full can still delete its row.
+		// Remove the job even if this note can't be written: a full store can still delete a row.
 		if err := w.noteForgotten(ctx, job); err != nil {
 			w.Log.Warn("a run that is still going may bring a forgotten job back; if so, forget it again",
 				"project_id", job.project, "lock", job.name, "error", err)
@@ -85,7 +86,8 @@ func (w *Watcher) noteForgotten(ctx context.Context, job id) error {
 	return err
 }
 
-// pruneForgotten removes the rows of a project that have outlasted every run, and the oldest one if there is no space for another.
+// pruneForgotten removes a project's rows that are older than any run can be. If the project is still at its limit, it
+// removes the oldest row.
 func (w *Watcher) pruneForgotten(ctx context.Context, project uuid.UUID, now time.Time) error {
 	rows, err := w.Storage.Rows(ctx, forgottenList, project.String())
 	if err != nil {

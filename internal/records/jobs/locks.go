@@ -18,7 +18,7 @@ import (
 )
 
 const (
-	projectsAtOnce = 8 // whose locks are being read; lock requests share the store
+	projectsAtOnce = 8 // number of projects whose locks are read at once; small, since lock requests need the store too
 	locksPerPage   = 1000
 	locksTimeout   = 5 * time.Second // time limit for the locks of all projects
 )
@@ -26,10 +26,10 @@ const (
 // ErrLocksUnread means that a list of jobs is complete, but may be wrong about which of them are running.
 var ErrLocksUnread = errors.New("the locks of some jobs can't be read, so a job that is running may be shown in another state")
 
-// leases are the lock and the mark of a job, as a read shows them.
+// leases holds the results of reading a job's lock and its mark.
 type leases struct{ lock, mark lockcore.Result }
 
-// running returns nil unless a worker holds the lock.
+// running returns the job's current run, or nil if no worker holds the lock.
 func (l leases) running() *Attempt {
 	if !l.lock.Held() || l.lock.Reserved() {
 		return nil
@@ -37,7 +37,8 @@ func (l leases) running() *Attempt {
 	return &Attempt{Worker: l.lock.Holder, StartedAt: stored(l.lock.AcquiredAt)}
 }
 
-// success returns the part of a row that the mark stands for. The gateway that wrote the mark may not have added it yet.
+// success returns the last success according to the mark. The gateway that wrote the mark may not have added that
+// success to the job's row yet.
 func (l leases) success() (part record, ok bool) {
 	if !l.mark.Held() || l.mark.Reserved() {
 		return part, false
@@ -45,7 +46,7 @@ func (l leases) success() (part record, ok bool) {
 
 	ended := stored(l.mark.AcquiredAt)
 	started := stored(mark.Started(l.mark.Holder, ended))
-	if started.After(ended) { // only the client vouches for the start
+	if started.After(ended) { // the start time comes from the client, so it may be wrong
 		started = ended
 	}
 	return record{
@@ -71,6 +72,7 @@ func (r lockReader) read(ctx context.Context, jobs []id) (all map[id]leases, pro
 	for _, job := range jobs {
 		names[job.project] = append(names[job.project], job.name)
 	}
+
 	projects := make(chan uuid.UUID, len(names))
 	for project := range names {
 		projects <- project
@@ -97,11 +99,13 @@ func (r lockReader) read(ctx context.Context, jobs []id) (all map[id]leases, pro
 	return all, problem
 }
 
-// readProject usually needs one call: a page of the project's locks. If there are more, it reads those of the jobs one by one.
+// readProject returns the leases of one project's jobs. Usually one page of the project's locks has them all. If there
+// are more locks, it reads the leases of each job separately.
 func (r lockReader) readProject(ctx context.Context, project uuid.UUID, names []string) (map[id]leases, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
+
 	limit := min(locksPerPage, 50+2*len(names)) // a lock and a mark for each job, and a few other locks
 	d, err := r.ask(ctx, project, lockcore.Command{Op: lockcore.List, Key: commonPrefix(names), Limit: limit})
 	if err != nil {
@@ -125,7 +129,7 @@ func (r lockReader) readProject(ctx context.Context, project uuid.UUID, names []
 func (r lockReader) readEach(ctx context.Context, project uuid.UUID, names []string) (map[id]leases, error) {
 	found := make(map[id]leases, len(names))
 	for _, name := range names {
-		// The lock comes first: once it's free, the mark of its run has been written.
+		// Read the lock first: if it's free, the mark of the last run has already been written.
 		lock, err := r.ask(ctx, project, lockcore.Command{Op: lockcore.Read, Key: name})
 		if err != nil {
 			return found, err

@@ -6,7 +6,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// The label is lock, because job is Prometheus's own. Jobs that are fine have no series, since there can be many.
+// The label is called lock, because Prometheus reserves job. Healthy jobs have no series, since there can be many.
 var (
 	jobDescs = map[State]*prometheus.Desc{
 		Overdue: prometheus.NewDesc("gateway_job_overdue",

@@ -13,12 +13,13 @@ type lockChoice func(s status, now time.Time) bool
 
 func everyLock(status, time.Time) bool { return true }
 
-// read replaces the view of a project, or of all for uuid.Nil.
+// read reads the rows of one project, or of all for uuid.Nil, and replaces them in the view.
 func (w *Watcher) read(ctx context.Context, project uuid.UUID, needsLock lockChoice) error {
 	group := ""
 	if project != uuid.Nil {
 		group = project.String()
 	}
+
 	asked := time.Now()
 	rows, err := w.Storage.Rows(ctx, listName, group)
 	if err != nil {
@@ -29,13 +30,14 @@ func (w *Watcher) read(ctx context.Context, project uuid.UUID, needsLock lockCho
 	for _, row := range rows {
 		found[idOf(row.Key)] = parse(row.Value)
 	}
+
 	w.mu.Lock()
 	w.view.keepOnly(project, found, asked)
 	w.mu.Unlock()
 	return w.show(ctx, found, asked, needsLock)
 }
 
-// checkDue reads the rows whose time has come. Most likely, their jobs have succeeded at another gateway.
+// checkDue rereads the rows of jobs that seem to have become overdue. Most likely they have succeeded at another gateway.
 func (w *Watcher) checkDue(ctx context.Context) error {
 	asked := time.Now()
 	w.mu.Lock()
@@ -51,16 +53,17 @@ func (w *Watcher) checkDue(ctx context.Context) error {
 		for i, job := range jobs {
 			found[job] = parse(values[i])
 		}
-		_ = w.show(ctx, found, asked, status.dependsOnLock) // the gateway reports an unavailable store itself
+		_ = w.show(ctx, found, asked, status.dependsOnLock) // an unavailable store is reported elsewhere
 	}
 	return nil
 }
 
-// show puts rows into the view that were current at the time asked. Its only error is [ErrLocksUnread]: the jobs
-// that were running then count as still running.
+// show updates the view with rows that were current at the time asked. Its only error is [ErrLocksUnread]. In that
+// case, jobs that were running before are assumed to be still running.
 func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time, needsLock lockChoice) error {
 	statuses := make(map[id]status, len(found))
 	var uncertain []id
+
 	w.mu.Lock()
 	for job, r := range found {
 		s := status{record: w.withUnsent(job, r), suspended: w.Suspended(job.project)}
@@ -80,7 +83,7 @@ func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time
 		if held, wasRead := current[job]; wasRead {
 			s.running = held.running()
 			if part, ok := held.success(); ok && s.learnsFrom(part) {
-				w.unsent.add(job, part, true) // the mark expires, and its gateway may have died
+				w.unsent.add(job, part, true) // save it in the row: the mark expires, and its gateway may have died
 			}
 		}
 		s.record = w.withUnsent(job, s.record)

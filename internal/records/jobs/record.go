@@ -7,14 +7,14 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// record is the stored form of a row, or a part of it that is yet to be added.
+// record is the stored form of a row. It's also used for a "part": news about a job that is yet to be merged into its row.
 //
 // An older gateway drops PeriodSeconds and the reason of a failure when it rewrites the row. The period is then read
 // from the mark. If that has expired, the deadline counts from the end of the last success, which is never too early.
 type record struct {
 	FirstAttempt   time.Time `json:"first_attempt"`
 	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in a part that doesn't ask to watch the job
-	OverdueSet     time.Time `json:"overdue_set"`     // last time that a worker asked for that
+	OverdueSet     time.Time `json:"overdue_set"`     // last time that a worker set OverdueSeconds
 	LastSuccess    *Run      `json:"last_success,omitempty"`
 	LastFailure    *Run      `json:"last_failure,omitempty"`
 	PeriodSeconds  int64     `json:"period_seconds,omitempty"` // period of the last success; 0 if it isn't known
@@ -44,6 +44,7 @@ func recordOf(news middleware.JobNews) record {
 	return r
 }
 
+// stored returns a time in the form in which rows keep it.
 func stored(t time.Time) time.Time { return t.UTC().Truncate(time.Millisecond) }
 
 // parse returns the zero record for a row that is missing or damaged. The job's next run writes it again.
@@ -61,7 +62,7 @@ func (r record) encode() []byte {
 
 func (r record) isWatched() bool { return r.OverdueSeconds > 0 }
 
-// with adds another part. Neither their order nor a repetition matters.
+// with returns r merged with another part. The order of merges doesn't matter, and neither does a repetition.
 func (r record) with(other record) record {
 	if r.FirstAttempt.IsZero() || other.FirstAttempt.Before(r.FirstAttempt) {
 		r.FirstAttempt = other.FirstAttempt
@@ -77,7 +78,7 @@ func (r record) with(other record) record {
 		r.LastFailure = other.LastFailure
 	}
 
-	// A period that was read from a mark can be too long, so the shortest one of a run is right.
+	// A period that was derived from a mark can be too long. So for the same run, the shorter period is the right one.
 	isSameSuccess := !endsLater(r.LastSuccess, other.LastSuccess)
 	hasBetterPeriod := other.PeriodSeconds > 0 && (r.PeriodSeconds == 0 || other.PeriodSeconds < r.PeriodSeconds)
 	switch {
@@ -99,9 +100,9 @@ func (r record) learnsFrom(part record) bool {
 // endsLater reports whether a ends after b. A run that is nil ends before all others.
 func endsLater(a, b *Run) bool { return a != nil && (b == nil || a.EndedAt.After(b.EndedAt)) }
 
-// deadline returns when the job is overdue if it isn't running.
+// deadline returns the time at which the job becomes overdue, unless it's running then.
 func (r record) deadline() time.Time {
-	// The default for a job on a schedule is three periods. Clients round both numbers up to whole seconds.
+	// By default, a scheduled job is overdue after three periods. Clients round both numbers up to whole seconds.
 	isDefault := (r.OverdueSeconds+2)/3 == r.PeriodSeconds
 	switch {
 	case r.LastSuccess == nil:
@@ -112,7 +113,7 @@ func (r record) deadline() time.Time {
 	return r.LastSuccess.EndedAt.Add(r.overdue())
 }
 
-// latestDeadline returns how far a run that has begun in time can postpone the deadline.
+// latestDeadline returns the extended deadline of a job whose current run began before the normal deadline.
 func (r record) latestDeadline() time.Time { return stored(r.deadline().Add(r.overdue() / 3)) }
 
 func (r record) overdue() time.Duration { return time.Duration(r.OverdueSeconds) * time.Second }
@@ -141,7 +142,7 @@ func (s status) row(job id, now time.Time) Row {
 func (s status) dependsOnLock(now time.Time) bool {
 	mayBeFalseAlarm := s.row(id{}, now).State != OK && now.Before(s.latestDeadline())
 
-	// The period only matters if it's a third of the overdue time, and then the mark lasts that long.
+	// The period only matters if it's a third of the overdue time. In that case, the mark exists for that long.
 	lacksPeriod := s.LastSuccess != nil && s.PeriodSeconds == 0
 	markMayHaveIt := lacksPeriod && now.Sub(s.LastSuccess.EndedAt) < s.overdue()/3
 	return mayBeFalseAlarm || markMayHaveIt

@@ -1,9 +1,9 @@
 // Package jobs notices when a scheduled job fails, or stops succeeding.
 //
 // A job is watched once a worker has said when it's overdue. It then has one row in a list that all gateways share.
-// Each gateway adds what its requests have shown, in the background, and reads the list once a minute. Whether a job
-// is running isn't in its row, since a worker can die without a word: that is read from the job's lock. The rows only
-// inform: the mark of a job decides whether it runs.
+// Each gateway adds what it learns from its own requests to the list in the background, and reads the list once a
+// minute. Whether a job is running is read from its lock, not from its row, since a worker can die without notice.
+// The rows are only information: whether a job runs is decided by its mark, the lock that records its last success.
 package jobs
 
 import (
@@ -63,7 +63,8 @@ func (r *Row) SetState() {
 }
 
 func (r *Row) lastRunFailed() bool {
-	failure, success := r.LastFailure, r.LastSuccess
+	failure := r.LastFailure
+	success := r.LastSuccess
 	if failure == nil || success == nil {
 		return failure != nil
 	}
@@ -96,7 +97,7 @@ func (r Run) MarshalJSON() ([]byte, error) {
 	return json.Marshal(struct {
 		plain
 		Seconds float64 `json:"duration_seconds"`
-	}{plain(r), float64(r.Duration().Milliseconds()) / 1000}) // Seconds would give 3.3449999999999998
+	}{plain(r), float64(r.Duration().Milliseconds()) / 1000}) // Duration.Seconds could give 3.3449999999999998
 }
 
 // listOrder puts the jobs that need attention first.

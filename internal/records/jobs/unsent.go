@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
-// unsentPerProject leaves room beside the watched jobs, for the marks of others.
+// unsentPerProject limits the unsent parts of a project. It exceeds PerProject, because unwatched jobs have parts too.
 const unsentPerProject = 2 * PerProject
 
 // unsent has the parts of rows that wait to be written.
@@ -17,7 +17,7 @@ type unsent struct {
 
 func newUnsent() unsent { return unsent{parts: map[id]record{}, sizes: map[uuid.UUID]int{}} }
 
-// add returns false if there is no room. A job that has a row always finds room.
+// add queues a part. It returns false if the queue is full. The part of a job that has a row is always accepted.
 func (u *unsent) add(job id, part record, hasRow bool) bool {
 	old, known := u.parts[job]
 	if !known {
@@ -44,8 +44,10 @@ func (u *unsent) remove(job id) record {
 	if !known {
 		return part
 	}
+
 	delete(u.parts, job)
-	if u.sizes[job.project]--; u.sizes[job.project] == 0 {
+	u.sizes[job.project]--
+	if u.sizes[job.project] == 0 {
 		delete(u.sizes, job.project)
 	}
 	return part

@@ -17,9 +17,9 @@ const warningPause = time.Hour
 type view struct {
 	log      *slog.Logger
 	jobs     map[id]Row
-	expected map[id]bool       // jobs whose first row is yet to be written
-	sizes    map[uuid.UUID]int // number of both in each project
-	warned   map[uuid.UUID]time.Time
+	expected map[id]bool             // jobs whose first row is yet to be written
+	sizes    map[uuid.UUID]int       // number of jobs of each project, including the expected ones
+	warned   map[uuid.UUID]time.Time // time of the last warning that a project has too many jobs
 	alarms   []alarm
 }
 
@@ -30,12 +30,14 @@ func newView(log *slog.Logger) view {
 	}
 }
 
+// counts reports whether a job counts against its project's limit: it has a row, or is expected to get one.
 func (v *view) counts(job id) bool {
 	_, hasRow := v.jobs[job]
 	return hasRow || v.expected[job]
 }
 
-// expect reports whether a job has a row, or will most likely get one. Only the storage knows for sure.
+// expect reserves a row for a job that has none, and reports false if the limits don't allow one. That's only a
+// prediction: the storage has the last word.
 func (v *view) expect(job id) bool {
 	if v.counts(job) {
 		return true
@@ -48,7 +50,7 @@ func (v *view) expect(job id) bool {
 	return true
 }
 
-// refuse says that a job isn't watched.
+// refuse logs that a job isn't watched because there are too many, at most once in each warningPause for a project.
 func (v *view) refuse(job id) {
 	if time.Since(v.warned[job.project]) < warningPause {
 		return
@@ -86,7 +88,7 @@ func (v *view) report(now time.Time) {
 	}
 }
 
-// keepOnly removes the other jobs of a project, or of all for uuid.Nil, and whatever else is outdated.
+// keepOnly removes the jobs that aren't in found, within one project or in all for uuid.Nil. It also drops old warnings.
 func (v *view) keepOnly(project uuid.UUID, found map[id]record, now time.Time) {
 	for job := range v.jobs {
 		wasRead := project == uuid.Nil || job.project == project

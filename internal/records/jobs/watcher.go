@@ -23,9 +23,9 @@ const (
 	listName    = "jobs"
 	rowsPerCall = 100 // number of rows that are written or checked in one step
 
-	tick         = time.Second     // between two looks for something to write or to check
-	readPause    = time.Minute     // between two reads of all rows; some providers of Redis charge for each command
-	retryPause   = 5 * time.Second // after an error
+	tick         = time.Second     // time between two checks for something to write or to reread
+	readPause    = time.Minute     // time between two reads of all rows; some Redis providers charge for each command
+	retryPause   = 5 * time.Second // pause after an error
 	storeTimeout = 10 * time.Second
 )
 
@@ -44,10 +44,10 @@ type Watcher struct {
 	stop    context.CancelFunc
 	stopped chan struct{}
 
-	// turn is held while the storage is used. Otherwise an older read could replace a newer one, or a write
-	// could bring back a job that was just forgotten.
-	turn     chan struct{}
-	nextRead time.Time // time of the next read of all rows
+	// storageLock is a mutex that can be waited for with a timeout. It's held while the storage is used. Otherwise an
+	// older read could replace a newer one, or a write could bring back a job that was just forgotten.
+	storageLock chan struct{}
+	nextRead    time.Time // time of the next read of all rows
 
 	mu     sync.Mutex
 	unsent unsent
@@ -60,8 +60,8 @@ var _ middleware.JobWatcher = (*Watcher)(nil)
 func Watch(config Config) *Watcher {
 	ctx, stop := context.WithCancel(context.Background())
 	w := &Watcher{
-		Config: config, locks: lockReader{config.Store}, stop: stop, stopped: make(chan struct{}), turn: make(chan struct{}, 1),
-		unsent: newUnsent(), view: newView(config.Log),
+		Config: config, locks: lockReader{config.Store}, stop: stop, stopped: make(chan struct{}),
+		storageLock: make(chan struct{}, 1), unsent: newUnsent(), view: newView(config.Log),
 	}
 	go w.run(ctx)
 	return w
@@ -71,7 +71,7 @@ func Watch(config Config) *Watcher {
 func (w *Watcher) Close(ctx context.Context) {
 	w.stop()
 	<-w.stopped
-	if err := w.inTurn(ctx, w.write); err != nil {
+	if err := w.withStorage(ctx, w.write); err != nil {
 		w.Log.Warn("the last runs of some jobs couldn't be saved, so they may be shown as overdue until their next run", "error", err)
 	}
 }
@@ -79,8 +79,10 @@ func (w *Watcher) Close(ctx context.Context) {
 // Note implements middleware.JobWatcher.
 func (w *Watcher) Note(news middleware.JobNews) bool {
 	job := id{news.Project, news.Name}
+
 	w.mu.Lock()
 	defer w.mu.Unlock()
+
 	queued := w.unsent.add(job, recordOf(news), w.view.counts(job))
 	if news.Overdue == 0 {
 		return true
@@ -95,8 +97,10 @@ func (w *Watcher) Note(news middleware.JobNews) bool {
 // List returns the jobs of a project, or all for uuid.Nil. Overdue and failed ones come first. If the error matches
 // [ErrLocksUnread], the rows are returned too.
 func (w *Watcher) List(ctx context.Context, project uuid.UUID) (rows []Row, err error) {
-	err = w.inTurn(ctx, func(ctx context.Context) error {
-		_ = w.write(ctx) // so that the list has this gateway's last second; a full store can still be read
+	err = w.withStorage(ctx, func(ctx context.Context) error {
+		// Write first, so that the list has this gateway's latest news. A store that is too full for that can still be read.
+		_ = w.write(ctx)
+
 		err := w.read(ctx, project, everyLock)
 		if err == nil || errors.Is(err, ErrLocksUnread) {
 			rows = w.rows(func(r Row) bool { return project == uuid.Nil || r.Project == project })
@@ -121,6 +125,7 @@ func (w *Watcher) rows(keep func(Row) bool) []Row {
 		}
 	}
 	w.mu.Unlock()
+
 	slices.SortFunc(rows, compareRows)
 	return rows
 }
@@ -128,7 +133,7 @@ func (w *Watcher) rows(keep func(Row) bool) []Row {
 func (w *Watcher) run(ctx context.Context) {
 	defer close(w.stopped)
 	for failing := false; ; {
-		err := w.inTurn(ctx, w.update)
+		err := w.withStorage(ctx, w.update)
 		w.mu.Lock()
 		w.view.report(time.Now())
 		w.mu.Unlock()
@@ -141,6 +146,7 @@ func (w *Watcher) run(ctx context.Context) {
 			w.Log.Warn("the list of jobs can't be updated, so it may be wrong about overdue ones; trying again", "error", err)
 		}
 		failing = err != nil
+
 		select {
 		case <-ctx.Done():
 			return
@@ -149,12 +155,14 @@ func (w *Watcher) run(ctx context.Context) {
 	}
 }
 
-// update does what is due. A store that is too full for a write can still tell which jobs are overdue.
+// update writes the unsent parts, and reads the rows that are due. It reads even if the write fails, because a full
+// store can still show which jobs are overdue.
 func (w *Watcher) update(ctx context.Context) error {
 	notWritten := w.write(ctx)
 	if time.Now().Before(w.nextRead) {
 		return cmp.Or(w.checkDue(ctx), notWritten)
 	}
+
 	if err := w.read(ctx, uuid.Nil, status.dependsOnLock); err != nil && !errors.Is(err, ErrLocksUnread) {
 		return err
 	}
@@ -162,12 +170,14 @@ func (w *Watcher) update(ctx context.Context) error {
 	return notWritten
 }
 
-func (w *Watcher) inTurn(ctx context.Context, use func(context.Context) error) error {
+// withStorage calls use while it holds storageLock. The wait and the call together are limited to storeTimeout.
+func (w *Watcher) withStorage(ctx context.Context, use func(context.Context) error) error {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
+
 	select {
-	case w.turn <- struct{}{}:
-		defer func() { <-w.turn }()
+	case w.storageLock <- struct{}{}:
+		defer func() { <-w.storageLock }()
 		return use(ctx)
 	case <-ctx.Done():
 		return ctx.Err()

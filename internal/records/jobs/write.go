@@ -18,7 +18,7 @@ func (w *Watcher) write(ctx context.Context) (err error) {
 		if w.view.counts(job) {
 			first = append(first, job)
 		} else {
-			last = append(last, job) // it must not take the room that another job was promised
+			last = append(last, job) // written last, so that it can't take a row that is reserved for another job
 		}
 	}
 	w.mu.Unlock()
@@ -38,11 +38,11 @@ func (w *Watcher) write(ctx context.Context) (err error) {
 		w.unsent.sent(job, parts[job])
 	}
 	w.mu.Unlock()
-	_ = w.show(ctx, written, began, status.dependsOnLock) // the gateway reports an unavailable store itself
+	_ = w.show(ctx, written, began, status.dependsOnLock) // an unavailable store is reported elsewhere
 	return err
 }
 
-// writeRows returns the new row of each job, which is zero if the job isn't watched.
+// writeRows merges the parts into the rows of these jobs. It returns each job's new row, which is zero if it isn't watched.
 func (w *Watcher) writeRows(ctx context.Context, jobs []id, parts map[id]record) (map[id]record, error) {
 	rows := map[id]record{}
 	merge := func(jobs []id, mayAdd bool) (refused []lists.Key, err error) {
@@ -56,16 +56,19 @@ func (w *Watcher) writeRows(ctx context.Context, jobs []id, parts map[id]record)
 			return rows[job].encode()
 		})
 	}
+
+	// Update the existing rows first.
 	if _, err := merge(jobs, false); err != nil {
 		return nil, err
 	}
 
-	// A job that has no row may have been forgotten.
+	// Then add the missing rows, except for jobs that have been forgotten.
 	missing := slices.DeleteFunc(slices.Clone(jobs), func(job id) bool { return rows[job].isWatched() || !parts[job].isWatched() })
 	missing, err := w.withoutForgotten(ctx, missing, parts)
 	if err != nil {
 		return nil, err
 	}
+
 	refused, err := merge(missing, true)
 	if err != nil {
 		return nil, err

@@ -14,7 +14,7 @@ func Read(ctx context.Context, from lists.Storage) ([]lists.Row, error) {
 	return from.Rows(ctx, listName, "")
 }
 
-// Add adds the rows of another storage. Each key keeps its first and its last use, so it's safe to repeat.
+// Add merges rows from another storage into to. It keeps each key's first and last use, so it's safe to repeat.
 func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
 	added := combine(rows, nil)
 	keepListed(added)

@@ -18,12 +18,12 @@ const (
 	perProject = 1000
 	inAll      = 10_000
 
-	// New keys are added first, and then the longest unused ones are deleted. Meanwhile, memory and the store may
-	// have this many times as much.
+	// New keys are added first, and the longest unused ones are deleted afterwards. In between, memory and the store
+	// may hold up to overdraft times the limits.
 	overdraft = 2
 )
 
-const rowsPerCall = 100 // lock requests wait while Redis runs a script
+const rowsPerCall = 100 // small, because lock requests wait while Redis runs a script
 
 // surplus returns the keys that exceed the limits: those that were unused longest.
 func surplus(all map[id]record) (keys []id) {
@@ -51,8 +51,8 @@ func (i id) compare(other id) int {
 	return cmp.Or(bytes.Compare(i.project[:], other.project[:]), strings.Compare(i.name, other.name))
 }
 
-// trim deletes the surplus of the stored list, and returns its keys. Unwritten uses count, or a busy key would look
-// unused. It reports false if other gateways have changed some of those rows, which then stay.
+// trim deletes the keys that exceed the limits from the stored list, and returns them. It takes unwritten uses into
+// account, or a busy key could look unused. done is false if some rows stay because other gateways have changed them.
 func trim(ctx context.Context, storage lists.Storage, unwritten map[id]record) (deleted []id, done bool, err error) {
 	rows, err := storage.Rows(ctx, listName, "")
 	if err != nil {

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// maxNamed is the most projects in Row.UsedBy.
+// maxNamed is the maximum number of projects in Row.UsedBy.
 const maxNamed = 5
 
 // List is the list of keys at one moment. Its methods don't change it.
@@ -20,16 +20,16 @@ type List struct {
 	Rows  []Row     // sorted by project and id
 	Since time.Time // keys that weren't used since then are missing
 
-	lacks []string  // sentences about all projects
+	lacks []string  // reasons why keys of any project may be missing
 	full  []Project // projects at their limit
 }
 
-// List returns the keys of all projects. It has this gateway's uses at once.
+// List returns the keys of all projects. It includes the uses that this gateway hasn't written yet.
 func (r *Recorder) List(ctx context.Context) (List, error) {
 	ctx, cancel := context.WithTimeout(ctx, storeTimeout)
 	defer cancel()
 
-	unwritten := r.seen.unwritten() // first, so that uses that are written meanwhile aren't missed
+	unwritten := r.seen.unwritten() // read these first, so that uses that are written meanwhile aren't missed
 	stored, err := r.config.Lists.Rows(ctx, listName, "")
 	if err != nil {
 		return List{}, fmt.Errorf("the list of keys can't be read: %w", err)
@@ -140,7 +140,7 @@ func (l List) only(match func(Row) bool) List {
 // Lacks returns a sentence for each reason why keys or uses after Since may be missing.
 func (l List) Lacks() []string {
 	sentences := slices.Clone(l.lacks)
-	for _, project := range l.full { // there can't be more than ten
+	for _, project := range l.full { // the overall limit allows at most ten full projects
 		sentences = append(sentences, fmt.Sprintf("Project %s is at its limit of %d keys, so the list lacks those that were unused longest.",
 			project.ProjectID, perProject))
 	}

@@ -16,7 +16,7 @@ import (
 
 const listName = "keys"
 
-// A token can have 8 KiB of claims, so a row keeps only the start of unusually long ones.
+// A token can have 8 KiB of claims, so a row keeps only the start of an unusually long id or list of permissions.
 const (
 	maxIDBytes         = 200
 	maxPermissionBytes = 500 // total size of the permissions
@@ -45,7 +45,7 @@ func nameOf(keyID string) string {
 	return fmt.Sprintf("%s…%.8x", strings.ToValidUTF8(start, ""), sha256.Sum256([]byte(keyID)))
 }
 
-// details describe one use of a key. They change if another token has the same id, or after a reload.
+// details describe one use of a key. They can differ between uses: two tokens may share an id, and a reload may revoke one.
 type details struct {
 	Role            auth.Kind `json:"role"`
 	Permissions     []string  `json:"permissions,omitempty"` // read-only
@@ -55,7 +55,7 @@ type details struct {
 	Revoked         bool      `json:"revoked,omitempty"`
 }
 
-// detailsOf doesn't allocate: the result shares the principal's permissions.
+// detailsOf returns the details of a use. To avoid an allocation, the result shares the principal's permissions.
 func detailsOf(p *auth.Principal, revoked bool) details {
 	d := details{Role: p.Kind, Permissions: p.Permissions, ExpiresAt: p.ExpiresAt, OldSecret: p.OldSecret, Revoked: revoked}
 
@@ -79,7 +79,7 @@ func (d *details) equal(other *details) bool {
 
 // record is the stored form of a row, or uses that are yet to be added to it. The zero record has no uses.
 type record struct {
-	details             // the last use
+	details             // details of the last use
 	FirstUsed time.Time `json:"first_used"`
 	LastUsed  time.Time `json:"last_used"`
 }
@@ -100,7 +100,7 @@ func (r record) encode() []byte {
 	return value
 }
 
-// with adds other uses. Neither their order nor a repetition matters.
+// with returns r merged with other uses. The order of merges doesn't matter, and neither does a repetition.
 func (r record) with(other record) record {
 	if r.FirstUsed.IsZero() || other.FirstUsed.Before(r.FirstUsed) {
 		r.FirstUsed = other.FirstUsed

@@ -15,16 +15,16 @@ import (
 )
 
 const (
-	tick         = 5 * time.Second // between two checks for uses to write
+	tick         = 5 * time.Second // time between two checks for uses to write
 	storeTimeout = 20 * time.Second
 )
 
 // Config configures a Recorder.
 type Config struct {
 	Lists   lists.Storage
-	Private bool                  // Lists is in this gateway's memory
+	Private bool                  // true if Lists is only in this gateway's memory
 	Short   func() bool           // reports whether the store is short of memory; then no row is added
-	Policy  func() *policy.Policy // the current one
+	Policy  func() *policy.Policy // returns the current policy
 	Logger  *slog.Logger          // nil: the default logger
 
 	// HasOlder reports whether gateways of a release that doesn't record keys share the store.
@@ -39,7 +39,7 @@ type Recorder struct {
 	stopped chan struct{}
 
 	failing   atomic.Bool // the last write has failed
-	needsTrim bool        // rows were added since the last trim; only for write
+	needsTrim bool        // rows were added since the last trim; only the method write uses this
 }
 
 // Start starts a Recorder. Close it before the storage.
@@ -52,7 +52,7 @@ func Start(c Config) *Recorder {
 	return r
 }
 
-// Note notes that a request had a valid credential, and whether the policy has revoked it. It does no I/O.
+// Note records that a request had a valid credential, and whether the policy has revoked it. It does no I/O.
 func (r *Recorder) Note(p auth.Principal, revoked bool, at time.Time) {
 	isKey := (p.Kind == auth.ServiceRole || p.Kind == auth.Anon) && p.Issuer == ""
 	if !isKey || p.KeyID == "" {
@@ -120,7 +120,7 @@ func (r *Recorder) write(ctx context.Context, by time.Time) error {
 	return err
 }
 
-// merge adds the uses of some keys to their rows. Those that it can't write stay due.
+// merge adds the uses of some keys to their rows. Uses that it can't write are tried again later.
 func (r *Recorder) merge(ctx context.Context, some []id, uses map[id]record, short bool) error {
 	isNew := map[id]bool{}
 	refused, err := lists.Merge(ctx, r.config.Lists, listName, overdraft*perProject, listKeys(some), func(listKey lists.Key, old []byte) []byte {
@@ -140,9 +140,9 @@ func (r *Recorder) merge(ctx context.Context, some []id, uses map[id]record, sho
 	for _, key := range some {
 		switch {
 		case isNew[key] && short:
-			r.seen.markNeedsSpace(key)
+			r.seen.setNeedsSpace(key)
 		case !slices.Contains(refused, key.key()):
-			r.seen.markWritten(key, uses[key])
+			r.seen.setWritten(key, uses[key])
 		}
 	}
 	return nil

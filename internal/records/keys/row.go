@@ -17,13 +17,13 @@ type Row struct {
 	KeyID       string     `json:"key_id"`
 	Role        auth.Kind  `json:"role,omitempty"`
 	Permissions []string   `json:"permissions"` // ends with "…" if there were too many to keep
-	ExpiresAt   *time.Time `json:"expires_at"`  // nil: never, or unknown without a use
-	FirstUsed   *time.Time `json:"first_used"`  // nil without a use
-	LastUsed    *time.Time `json:"last_used"`   // nil without a use
+	ExpiresAt   *time.Time `json:"expires_at"`  // nil if the key never expires, or was never used
+	FirstUsed   *time.Time `json:"first_used"`  // nil if the key was never used
+	LastUsed    *time.Time `json:"last_used"`   // nil if the key was never used
 	Revoked     bool       `json:"revoked"`
 	StillTried  bool       `json:"still_tried"` // it was revoked before its last use
 	OldSecret   bool       `json:"old_secret"`
-	UsedBy      []Project  `json:"used_by,omitempty"` // without a use: some other projects that have a key with this id
+	UsedBy      []Project  `json:"used_by,omitempty"` // for an unused id, some other projects that have a key with this id
 }
 
 // Project is a project with its name in the policy, which may be empty.

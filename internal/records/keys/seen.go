@@ -22,7 +22,7 @@ type seen struct {
 type entry struct {
 	record               // FirstUsed is the first unwritten use, or zero if all are written
 	due        time.Time // earliest time of the next write
-	needsSpace bool      // it has no row, and memory was too short to add one
+	needsSpace bool      // the key has no row, because the store was short of memory
 }
 
 func (e *entry) isWritten() bool { return e.FirstUsed.IsZero() }
@@ -44,7 +44,7 @@ func (s *seen) add(key id, use *details, at time.Time) {
 
 	if !e.equal(use) {
 		e.details = *use
-		e.Permissions = slices.Clone(use.Permissions) // frees those that were left out
+		e.Permissions = slices.Clone(use.Permissions) // copy, so that the permissions that were cut off can be freed
 		e.due = time.Time{}
 	}
 	if e.isWritten() {
@@ -83,8 +83,8 @@ func (s *seen) unwritten() map[id]record {
 	return s.records(func(e *entry) bool { return !e.isWritten() })
 }
 
-// markWritten notes that uses are in the store. Later ones may have been added meanwhile.
-func (s *seen) markWritten(key id, uses record) {
+// setWritten records that these uses are in the store. Uses that were added meanwhile stay unwritten.
+func (s *seen) setWritten(key id, uses record) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 
@@ -102,7 +102,7 @@ func (s *seen) markWritten(key id, uses record) {
 	}
 }
 
-func (s *seen) markNeedsSpace(key id) {
+func (s *seen) setNeedsSpace(key id) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.entries[key].needsSpace = true
@@ -120,7 +120,7 @@ func (s *seen) trim() {
 	}
 }
 
-// forget makes keys new again, so that their next use is written at once.
+// forget removes keys from memory, so that their next use is written at once.
 func (s *seen) forget(keys []id) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -1,5 +1,5 @@
-// Package kv is the little that usage and lists need from a database of one process. So they are written once for
-// memory and for a file.
+// Package kv is a minimal key-value interface for a database that one process uses. It lets the packages usage and
+// lists have a single implementation for both memory and a local file.
 package kv
 
 import "sync"

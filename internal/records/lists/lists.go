@@ -1,5 +1,5 @@
-// Package lists keeps small rows of JSON that any gateway may write, such as one for each gateway or job. They live
-// beside the audit history, and only inform: nothing that decides about a lock may depend on them.
+// Package lists keeps small rows of JSON that any gateway may write, such as one for each gateway or job. They're
+// stored beside the audit history. They're only information: no decision about a lock may depend on them.
 package lists
 
 import (
@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// MaxRows is the most rows that a list gets through [Merge].
+// MaxRows is the maximum number of rows that [Merge] lets a list have.
 const MaxRows = 100_000
 
 // Storage keeps lists for any number of gateways. Implementations are safe for concurrent use.
@@ -32,7 +32,7 @@ type Storage interface {
 }
 
 // IsEssential reports whether a Storage should apply a Swap in this list even when its server is full. These few rows
-// say what usage lacks, and a full server is one of the reasons.
+// record the gaps in usage, and a full server is one cause of such gaps.
 func IsEssential(list string) bool { return strings.HasPrefix(list, "usage_") }
 
 // Key names a row. Both parts are valid UTF-8 without NUL. Group has no slash, and isn't empty.
@@ -66,18 +66,19 @@ type Outcome int
 const (
 	Applied  Outcome = iota
 	Outdated         // the row has another value
-	NoRoom           // the group or the list has too many rows
+	NoRoom           // the group or the list is full
 )
 
 const (
-	keysPerCall = 100 // lock requests wait while Redis runs a script
+	keysPerCall = 100 // small, because lock requests wait while Redis runs a script
 	maxAttempts = 10
 )
 
 var errContended = errors.New("other gateways keep changing the same rows")
 
-// Merge gives each row the value that merge returns for its current one. For both, nil means that there is no row.
-// merge is called again if another gateway was faster. Merge returns the keys of new rows that there is no room for.
+// Merge sets each row to the value that merge returns for its current value. In both values, nil means that there is no
+// row. merge is called again if another gateway has changed the row meanwhile. Merge returns the keys of the new rows
+// that were refused because their group or the list is full.
 //
 // After an error, some rows may have changed. So merge should change nothing when it's applied to its own result.
 func Merge(ctx context.Context, s Storage, list string, perGroup int, keys []Key, merge func(Key, []byte) []byte) (refused []Key, err error) {
@@ -86,6 +87,7 @@ func Merge(ctx context.Context, s Storage, list string, perGroup int, keys []Key
 			if attempt == maxAttempts {
 				return refused, errContended
 			}
+
 			byOutcome, err := mergeOnce(ctx, s, list, perGroup, open, merge)
 			if err != nil {
 				return refused, err
@@ -102,16 +104,19 @@ func mergeOnce(ctx context.Context, s Storage, list string, perGroup int, keys [
 	if err != nil {
 		return nil, err
 	}
+
 	var changes []Change
 	for i, key := range keys {
 		if merged := merge(key, values[i]); !bytes.Equal(merged, values[i]) {
 			changes = append(changes, Change{Key: key, Old: values[i], New: merged})
 		}
 	}
+
 	byOutcome := map[Outcome][]Key{}
 	if len(changes) == 0 {
 		return byOutcome, nil
 	}
+
 	outcomes, err := s.Swap(ctx, list, perGroup, changes)
 	for i, outcome := range outcomes {
 		byOutcome[outcome] = append(byOutcome[outcome], changes[i].Key)

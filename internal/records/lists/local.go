@@ -10,8 +10,8 @@ import (
 // InMemory returns an empty Storage for one gateway.
 func InMemory() Storage { return In(kv.InMemory()) }
 
-// In returns the Storage in db. The bucket "list:NAME" has the rows. "list:NAME:sizes" has their number for each
-// group, and under "/" for the whole list.
+// In returns a Storage that keeps its lists in db. The bucket "list:NAME" holds the rows. The bucket "list:NAME:sizes"
+// holds the number of rows in each group, and under the key "/" the number in the whole list.
 func In(db kv.DB) Storage { return local{db} }
 
 type local struct{ db kv.DB }
@@ -64,6 +64,7 @@ func swap(tx kv.Tx, bucket string, perGroup int, c Change) Outcome {
 	case len(c.New) == 0:
 		resize(tx, sizes, c.Group, -1)
 	}
+
 	tx.Put(bucket, c.String(), string(c.New))
 	return Applied
 }

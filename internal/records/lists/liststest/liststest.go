@@ -11,19 +11,21 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
-// Run checks a Storage, in which it may have run before.
+// Run checks a Storage. It first removes the rows that an earlier Run may have left there.
 func Run(t *testing.T, s lists.Storage) {
 	for _, list := range []string{"limited", "counted"} {
 		left, err := s.Rows(t.Context(), list, "")
 		if err != nil {
 			t.Fatal(err)
 		}
+
 		var keys []lists.Key
 		for _, row := range left {
 			keys = append(keys, row.Key)
 		}
 		set(t, s, list, 0, nil, keys...)
 	}
+
 	t.Run("rows by group", func(t *testing.T) { rowsByGroup(t, s) })
 	t.Run("limit of a group", func(t *testing.T) { limitOfGroup(t, s) })
 	t.Run("concurrent merges", func(t *testing.T) { concurrentMerges(t, s) })
@@ -58,6 +60,7 @@ func rowsByGroup(t *testing.T, s lists.Storage) {
 			t.Fatal(err)
 		}
 	}
+
 	if got := rows(t, s, "first", "a*"); !slices.Equal(got, []string{`a*|x/ ü'|{"b": 1,  "a":"é"}`}) {
 		t.Errorf("one group has %q", got)
 	}
@@ -67,6 +70,7 @@ func rowsByGroup(t *testing.T, s lists.Storage) {
 	if got := rows(t, s, "second", ""); !slices.Equal(got, []string{"ab|y|2"}) {
 		t.Errorf("the other list has %q", got)
 	}
+
 	set(t, s, "second", 10, nil, lists.Key{Group: "ab", Name: "y"})
 	if got := rows(t, s, "second", ""); len(got) != 0 {
 		t.Errorf("after its removal, the list has %q", got)
@@ -74,16 +78,18 @@ func rowsByGroup(t *testing.T, s lists.Storage) {
 }
 
 func limitOfGroup(t *testing.T, s lists.Storage) {
-	const limit = 1100 // several calls and pages
+	const limit = 1100 // large enough to need several calls and pages
 	keys := make([]lists.Key, limit+1)
 	for i := range keys {
 		keys[i] = lists.Key{Group: "full", Name: strconv.Itoa(i)}
 	}
+
 	for _, value := range []string{"1", "2"} { // existing rows can still change
 		if refused := set(t, s, "limited", limit, []byte(value), keys...); !slices.Equal(refused, keys[limit:]) {
 			t.Fatalf("refused %v", refused)
 		}
 	}
+
 	set(t, s, "limited", limit, nil, keys[0])
 	if refused := set(t, s, "limited", limit, []byte("3"), keys[limit], keys[0], lists.Key{Group: "other"}); !slices.Equal(refused, keys[:1]) {
 		t.Errorf("with room for one row, refused %v", refused)
@@ -96,6 +102,7 @@ func limitOfGroup(t *testing.T, s lists.Storage) {
 func concurrentMerges(t *testing.T, s lists.Storage) {
 	const gateways = 6
 	keys := []lists.Key{{Group: "g", Name: "a"}, {Group: "g", Name: "b"}}
+
 	var all sync.WaitGroup
 	for range gateways {
 		all.Go(func() {
@@ -109,6 +116,7 @@ func concurrentMerges(t *testing.T, s lists.Storage) {
 		})
 	}
 	all.Wait()
+
 	if got := rows(t, s, "counted", ""); !slices.Equal(got, []string{"g|a|6", "g|b|6"}) {
 		t.Errorf("a change was lost: %q", got)
 	}
