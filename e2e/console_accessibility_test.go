@@ -70,8 +70,7 @@ func TestConsole_WorksWithAKeyboard(t *testing.T) {
 	evaluate[any](b, "refresh()")
 	b.wantFocus(hours + "svg:nth-child(2 of :has(a)) > a")
 	b.press(kb.Tab, days+"a")
-	b.press(kb.Enter, "*")
-	b.do(chromedp.WaitVisible("#callers a"))
+	b.do(chromedp.KeyEvent(kb.Enter), chromedp.WaitVisible("#callers a"))
 }
 
 func TestConsole_LeavesSpaceBelowTheNoticesOnAPhone(t *testing.T) {
