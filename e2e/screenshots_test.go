@@ -19,6 +19,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/records/lists"
 	meter "github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
@@ -35,7 +36,7 @@ func TestConsoleScreenshots(t *testing.T) {
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
 	store := startRedis(t).URL()
-	busyHour := inventUsage(t, store, 35*24, billing, search)
+	busyHour := inventUsage(t, store, 63*24, billing, search)
 	g := start(t, settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", `plans:
   pro: {requests_per_minute: 60, requests_per_month: 600000}
 projects:
@@ -57,9 +58,10 @@ routes:
 		c.do(acquire(lock, token, ttl).with(holderHeader, holder))
 		return token
 	}
-	take(web, "migrate:2026-12", "deploy-1 pid 310 migrate", 60)
+	failJob(cron, "send-invoices")
 	take(web, "import:customers", "importer-7 pid 91", 5400)
 	index := take(indexer, "reindex", "search-2 pid 77 reindex.py", 30)
+	b := openBrowser(t) // now, because starting it takes a while
 	first := take(cron, "nightly-report", "cron-1 pid 4711 report.sh", 15)
 	elsewhere, retried := start(t, g.settings).clientWith(t, cron.credential), uuid.NewString()
 	for second := range 50 {
@@ -76,6 +78,9 @@ routes:
 		case second > 20 && second%10 == 0:
 			cron.renew("nightly-report", first, 30)
 		}
+		if second == 12 {
+			take(web, "migrate:2026-12", "deploy-1 pid 310 migrate", 60) // is never renewed
+		}
 		if second%4 == 1 {
 			take(web, "nightly-report", "web-3", 30)
 		}
@@ -84,23 +89,26 @@ routes:
 		}
 		time.Sleep(time.Second) // what the pictures show
 	}
-	for range 2 {
-		go func() { _, _ = cron.send(acquire("nightly-report", uuid.New(), 30).with("Prefer", "wait=20")) }()
+	cron.renew("nightly-report", first, 30)
+	for _, holder := range []string{"cron-3 pid 207 report.sh", "cron-1 pid 4790 report.sh"} {
+		waiting := acquire("nightly-report", uuid.New(), 30).with(holderHeader, holder)
+		cron.do(waiting.with("Prefer", "wait=1")) // its refusal tells the history the waiter's name
+		go func() { _, _ = cron.send(waiting.with("Prefer", "wait=20")) }()
 	}
 	time.Sleep(time.Second)
 	take(cron, "backup.done", "cron-1 pid 4702 backup.sh", 72_000)
-	b := openBrowser(t)
 	project := "/projects/" + billing.String()
-	b.take("../docs/console.png", g.admin, 1280, 900, "light")
-	b.take("../docs/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1150, "light")
-	b.take("../docs/console-lock.png", g.admin+project+"/locks/nightly-report", 1280, 760, "light")
+	b.take("../docs/console-lock.png", g.admin+project+"/locks/nightly-report", 1280, 870, "light")
+	b.take("../docs/console.png", g.admin, 1280, 912, "light")
+	b.take("../docs/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1208, "light")
 	b.take("../docs/console-phone.png", g.admin, 390, 844, "dark")
 }
 
 // inventUsage writes the usage of the last hours. It returns the hour in which one user has used up the first project's quota.
 func inventUsage(t *testing.T, redisURL string, hours int, projects ...uuid.UUID) (busyHour time.Time) {
 	rows := history.RowsBeside(historytest.Open(t, redisstore.Config{URL: redisURL}, audit.Retention{}))
-	m := meter.Start(meter.Config{Storage: rows.Usage, Lists: rows.Lists, Room: rows.UsageRoom})
+	// With the store's lists, this meter would record that counting began just now.
+	m := meter.Start(meter.Config{Storage: rows.Usage, Lists: lists.InMemory(), Room: rows.UsageRoom})
 	defer m.Close(t.Context())
 	add := func(n int, r meter.Request) {
 		for range n {
