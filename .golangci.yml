@@ -63,7 +63,7 @@ linters:
           deny:
             - {pkg: github.com/project-locks/gateway/proxy, desc: only the root package joins them}
         below-admin:
-          files: ["${base-path}/proxy/**", "${base-path}/middleware/**", "${base-path}/internal/**", "!${base-path}/internal/admin/**", "!$test"]
+          files: ["${base-path}/proxy/**", "${base-path}/middleware/**", "${base-path}/internal/**", "!${base-path}/internal/admin/**", "!${base-path}/internal/testkit/**", "!$test"]
           deny:
             - {pkg: github.com/project-locks/gateway/internal/admin$, desc: the admin listener is above it}
             - {pkg: github.com/project-locks/gateway/internal/admin/, desc: the admin listener is above it}

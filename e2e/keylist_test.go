@@ -184,7 +184,7 @@ func TestKeyList_StaysBoundedWith100000Keys(t *testing.T) {
 func (g *gateway) useNewKeys(t *testing.T, count int) {
 	project := uuid.New()
 	for i := range count {
-		project[0] = byte(i % 10) //nolint:gosec // it fits
+		project[0] = byte(i % 10)
 		key := g.mint(t, auth.Grant{Kind: auth.Anon, Project: project, KeyID: uuid.NewString()})
 
 		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, g.public+"/locks/job", nil) // the URL is valid

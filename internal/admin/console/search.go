@@ -70,7 +70,7 @@ func (c *Console) pageOf(ctx context.Context, id uuid.UUID) string {
 // those that it has found.
 func (c *Console) findEverywhere(ctx context.Context, key string, projects []uuid.UUID) ([]store.LockID, error) {
 	if middleware.CheckKey(key) != nil {
-		return nil, nil //nolint:nilerr // no lock can have this name
+		return nil, nil // no lock can have this name
 	}
 
 	// Only one search runs at a time, to leave the store's capacity to lock requests. A repeated search that had to wait

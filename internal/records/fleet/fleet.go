@@ -62,7 +62,7 @@ type Fleet struct {
 // Start reports the gateway until Close.
 func Start(c Config) *Fleet {
 	c.Logger = cmp.Or(c.Logger, slog.Default())
-	ctx, abort := context.WithCancel(context.Background()) //nolint:gosec // Close calls it
+	ctx, abort := context.WithCancel(context.Background())
 	f := &Fleet{
 		config: c, key: lists.Key{Group: "all", Name: rand.Text()}, started: time.Now(),
 		closing: make(chan struct{}), abort: abort, stopped: make(chan struct{}),

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -16,13 +15,11 @@ func newServer(t *testing.T) *server {
 	return &server{t: t, lists: lists.InMemory(), storage: InMemory()}
 }
 
-func (s *server) copyTo(to *server) (lacks string) {
+func (s *server) copyTo(to *server) {
 	s.t.Helper()
-	said, err := Copy(s.t.Context(), Place{s, s.lists}, Place{to, to.lists})
-	if err != nil {
+	if _, err := Copy(s.t.Context(), Place{s, s.lists}, Place{to, to.lists}); err != nil {
 		s.t.Fatal(err)
 	}
-	return strings.Join(said, " ")
 }
 
 // serve runs a gateway for a moment.

@@ -22,7 +22,7 @@ func BenchmarkUsage_ManyCallers(b *testing.B) {
 	defer meter.Close(b.Context())
 
 	add := func(project, caller int) {
-		id := uuid.UUID{1, byte(project), byte(project >> 8)}
+		id := uuid.UUID{1, byte(project), byte(project >> 8)} //nolint:gosec // the two bytes of a small number
 		meter.Add(usage.Request{Time: time.Now(), Project: id, Caller: usage.Caller{Kind: usage.User, ID: fmt.Sprintf("user-%031d", caller)}})
 	}
 	flush := func() {

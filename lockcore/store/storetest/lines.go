@@ -119,11 +119,11 @@ func (p *poller) release(slot int) {
 }
 
 // givesUp sends a release, as a client does when it stops waiting.
-func (p *poller) givesUp(slot int, want lockcore.Verdict) {
+func (p *poller) givesUp(slot int) {
 	p.d.t.Helper()
 	release := lockcore.Command{Op: lockcore.Release, Key: slots.Key("key", slot), Owner: p.command.Owner, Waiter: p.command.Waiter}
-	if got := p.d.run(ratelimit.Charge{Project: p.d.project, Limit: p.d.limit}, release).Lease.Verdict; got != want {
-		p.d.t.Fatalf("the release of waiter %s: %v, want %v", p.command.Waiter, got, want)
+	if got := p.d.run(ratelimit.Charge{Project: p.d.project, Limit: p.d.limit}, release).Lease.Verdict; got != lockcore.OwnershipLost {
+		p.d.t.Fatalf("the release of waiter %s: %v, although it has no lock", p.command.Waiter, got)
 	}
 }
 
@@ -251,14 +251,14 @@ func testLeave(_ *testing.T, d *driver) {
 
 func testEndedWait(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 2, 2)
-	w[0].givesUp(0, lockcore.OwnershipLost)
+	w[0].givesUp(0)
 	w[1].expectPosition(1)
 	w[0].findsEnded()
 	w[0].command.Poll.Ticket = 0 // a new request
 	w[0].expectPosition(3)
 
 	for _, waiter := range w {
-		waiter.givesUp(0, lockcore.OwnershipLost)
+		waiter.givesUp(0)
 	}
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
 	d.at(50 * time.Second)
@@ -275,10 +275,10 @@ func testEndedWait(_ *testing.T, d *driver) {
 func testEndedReservation(_ *testing.T, d *driver) {
 	w := d.queue(time.Minute, 1, 1, 1)
 	d.expect(lockcore.Released, lockcore.Release, Me, 0)
-	w[0].givesUp(0, lockcore.OwnershipLost)
+	w[0].givesUp(0)
 	w[1].takesReserved(lockcore.Granted)
 	w[1].release(0)
-	w[2].givesUp(0, lockcore.OwnershipLost)
+	w[2].givesUp(0)
 	d.expectHeld(false)
 	w[2].findsEnded()
 }
@@ -293,7 +293,7 @@ func testEndedWaitForSlots(_ *testing.T, d *driver) {
 	second.waits()
 
 	holder.release(2)
-	first.givesUp(1, lockcore.OwnershipLost)
+	first.givesUp(1)
 	first.findsEnded() // this poll also passes slot 2 on
 	second.takesReserved(lockcore.Granted)
 }
@@ -343,7 +343,7 @@ func testWaiters(t *testing.T, d *driver) {
 	}
 	w := d.queue(time.Minute, 1, 2, 1)
 	w[0].end(false) // it's about to ask again
-	w[1].givesUp(0, lockcore.OwnershipLost)
+	w[1].givesUp(0)
 
 	for key, want := range map[string][]store.Waiter{
 		"key": {
