@@ -128,5 +128,6 @@ func Probe(ctx context.Context, s Store, project uuid.UUID) error {
 // IsProbe reports whether a project is reserved for Probe: uuid.Nil, or one that differs from
 // uuid.Max only in its last four bytes.
 func IsProbe(project uuid.UUID) bool {
-	return project == uuid.Nil || project != uuid.Max && [12]byte(project[:]) == [12]byte(uuid.Max[:])
+	startsLikeMax := [12]byte(project[:]) == [12]byte(uuid.Max[:])
+	return project == uuid.Nil || (startsLikeMax && project != uuid.Max)
 }

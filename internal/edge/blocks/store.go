@@ -12,7 +12,7 @@ import (
 
 const (
 	lifetime  = time.Second // time from a block's last refill to its return
-	maxBlocks = 10_000      // the requests of further projects go to the store
+	maxBlocks = 10_000      // most blocks; the requests of further projects go to the store
 )
 
 // Store wraps a store, and decides forwarded requests from blocks where it can.
@@ -56,7 +56,8 @@ func canHaveBlock(charge ratelimit.Charge) bool {
 	return charge.Counter == ratelimit.Requests && isLargeEnough && !charge.LimitsCaller()
 }
 
-// blockOf returns the block of a charge. If it can't keep a new one, that serves only one request, and so stays empty.
+// blockOf returns the block of a charge. If there are too many blocks or the store is closed, it returns a temporary
+// one, which serves only this request and so stays empty.
 func (s *Store) blockOf(charge ratelimit.Charge) *block {
 	if b := s.blocks[charge]; b != nil {
 		return b
@@ -75,7 +76,8 @@ func (s *Store) admitFrom(b *block, now time.Time) store.Decision {
 	return b.admit(now)
 }
 
-// ask sends a request to the store. If that refuses it or fails, the block may still have a request that is counted.
+// ask sends a request to the store. If the store refuses it or fails, ask still admits it if the block has a request
+// left.
 func (s *Store) ask(ctx context.Context, b *block, charge ratelimit.Charge) (store.Decision, error) {
 	r := reply{sent: time.Now()}
 	d, err := s.Store.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp})

@@ -12,7 +12,7 @@ type clock struct {
 	now     func() time.Time
 	elapsed func() time.Duration // time since the start, on a clock that can't be set
 	mu      sync.Mutex
-	start   time.Time // when elapsed was 0, on this clock
+	start   time.Time // this clock's time at the moment when elapsed returned 0
 }
 
 // newClock returns a clock that is never behind last.

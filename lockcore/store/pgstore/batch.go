@@ -163,7 +163,8 @@ func (b *batch) decide(r *records) error {
 	r.isFull = b.isFull
 	for _, call := range b.calls {
 		o, err := r.decide(call.Charge, call.Command, b.skipsLines)
-		call.Decision, call.Err = o.Decision, err
+		call.Decision = o.Decision
+		call.Err = err
 		for _, made := range o.Notices {
 			b.notices = append(b.notices, notice{call.Charge.Project, made})
 		}

@@ -39,6 +39,7 @@ func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 	if name := line.Name(command); name != "" {
 		s.lines.add(charge.Project, name)
 	}
+
 	if charge.CallerLimit != ratelimit.Unlimited {
 		s.callers.add(charge.Project, charge.Caller)
 	}

@@ -134,8 +134,9 @@ func testRandomLines(t *testing.T, d *driver) {
 			key := slots.Key(command.Key, got.Turn.Slot)
 			last := believed[key]
 			isNew := got.Lease.Verdict == lockcore.Granted || got.Lease.Verdict == lockcore.TakenOver
+			conflicts := d.now.Before(last.AvailableAt()) || got.Lease.FencingToken <= last.FencingToken
 			switch {
-			case isNew && (d.now.Before(last.AvailableAt()) || got.Lease.FencingToken <= last.FencingToken):
+			case isNew && conflicts:
 				r.Fatalf("%s was granted as %+v during %+v", key, got.Lease, last)
 			case Owns(got.Lease.Verdict):
 				believed[key] = got.Lease
