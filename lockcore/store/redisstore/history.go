@@ -95,7 +95,7 @@ func (h historyKeys) Add(ctx context.Context, s history.Segment, records []histo
 			args = append(args, r.Key, append(member, r.Value...))
 		}
 		if err := addRecords.Run(ctx, h.client, []string{segmentsKey, historyPrefix + s.Name}, args...).Err(); err != nil {
-			return markFull(err)
+			return wrapIfFull(err)
 		}
 	}
 	return nil
@@ -124,7 +124,7 @@ func (h historyKeys) Merge(ctx context.Context, name string, low, high int64) (e
 	for ; low <= high && err == nil; low += mergesPerCall {
 		err = mergeRecords.Run(ctx, h.client, []string{historyPrefix + name}, low, min(low+mergesPerCall-1, high)).Err()
 	}
-	return markFull(err)
+	return wrapIfFull(err)
 }
 
 func (h historyKeys) Remove(ctx context.Context, name string) error {
@@ -139,7 +139,7 @@ func (h historyKeys) SetNote(ctx context.Context, name, text string) error {
 	if text == "" {
 		return h.client.HDel(ctx, notesKey, name).Err()
 	}
-	return markFull(h.client.HSet(ctx, notesKey, name, text).Err())
+	return wrapIfFull(h.client.HSet(ctx, notesKey, name, text).Err())
 }
 
 func (h historyKeys) Close() error { return h.client.Close() }

@@ -23,14 +23,14 @@ const (
 
 // Shares of maxmemory, in percent.
 const (
-	historyPercent = 75 // if Redis uses more, the history shrinks
-	fullPercent    = 95 // if it uses more, the hours of usage are deleted too
-	daysPercent    = 5  // the days of past months are deleted only if they take more
+	historyPercent = 75 // if Redis uses more than this, the history shrinks
+	fullPercent    = 95 // if Redis uses more than this, the hourly usage is deleted too
+	daysPercent    = 5  // the daily usage of past months is deleted only if it takes more than this
 )
 
 const (
-	smallestMemory = 30 << 20         // bytes; the least that a Redis which hides its limit is taken to have
-	evictionAge    = 10 * time.Second // time after an eviction in which Redis counts as evicting
+	smallestMemory = 30 << 20         // smallest limit in bytes that is assumed for a Redis that hides its limit
+	evictionAge    = 10 * time.Second // time after an eviction in which Redis still counts as evicting keys
 )
 
 var (
@@ -38,7 +38,7 @@ var (
 	_ history.Assessor = historyKeys{}
 )
 
-// info returns the INFO of the history's server. It's empty if that is forbidden.
+// info returns the INFO of the history's server. The result is empty if the server doesn't allow INFO.
 func (h historyKeys) info(ctx context.Context) (_ info, err error) {
 	server := h.client
 	if cluster, ok := server.(*redis.ClusterClient); ok {
@@ -46,6 +46,7 @@ func (h historyKeys) info(ctx context.Context) (_ info, err error) {
 			return nil, err
 		}
 	}
+
 	found, err := server.InfoMap(ctx).Result()
 	if err != nil && !isInfoForbidden(err) {
 		return nil, err
@@ -53,7 +54,7 @@ func (h historyKeys) info(ctx context.Context) (_ info, err error) {
 	return found, nil
 }
 
-// memory also reports whether the server has evicted keys since the last look.
+// memory returns the state of the server's memory, and whether it has evicted keys since the last call.
 func (h historyKeys) memory(ctx context.Context) (m memory, evicted bool, err error) {
 	found, err := h.info(ctx)
 	if err != nil {
@@ -76,21 +77,24 @@ func (h historyKeys) Room(ctx context.Context) (history.Room, error) {
 	return history.Room{Spare: m.spare(historyPercent), Full: m.spare(fullPercent) < 0, DefaultSize: historySize}, nil
 }
 
-// Shed implements history.Shedder. People bill by days, so those stay until locks really suffer.
+// Shed implements history.Shedder. It deletes hourly usage first. Bills are based on daily usage, so that is only
+// deleted when Redis refuses writes or evicts keys.
 func (h historyKeys) Shed(ctx context.Context, log *slog.Logger) (bool, error) {
 	if removed, err := usage.ShedHours(ctx, h.Usage()); removed || err != nil {
 		return removed, err
 	}
+
 	m, _, err := h.memory(ctx)
 	if err != nil || m.isUnlimited() {
 		return false, err
 	}
 
-	// A server that hides its limit has just refused a write or evicted a key: there are no other signs.
+	// If the server hides its limit, Shed is only called after it has refused a write or evicted a key.
 	refuses := !m.isKnown() || m.used > m.limit
 	if !refuses && !h.evictions.areRecent() {
 		return false, nil
 	}
+
 	size := m.limit
 	if !m.isKnown() {
 		size = max(m.used, smallestMemory)
@@ -110,7 +114,7 @@ func (h historyKeys) UsageRisks(ctx context.Context) (risks []string, err error)
 	return risks, err
 }
 
-// isInfoForbidden tells a Redis without INFO from one that is only unavailable for a moment.
+// isInfoForbidden reports whether err means that Redis doesn't allow INFO, and not that Redis is unavailable.
 func isInfoForbidden(err error) bool {
 	return redis.HasErrorPrefix(err, "NOPERM") || strings.Contains(err.Error(), "unknown command")
 }
@@ -119,9 +123,9 @@ func isInfoForbidden(err error) bool {
 type evictions struct {
 	mu     sync.Mutex
 	known  bool
-	server string // another one has a count of its own
+	server string // run id of the server; another server has a count of its own
 	count  int64
-	rose   time.Time // time of the last rise
+	rose   time.Time // when the count last rose
 }
 
 // haveRisen reports whether the server has evicted keys since the last call.
@@ -129,6 +133,7 @@ func (e *evictions) haveRisen(server, digits string) bool {
 	count, err := strconv.ParseInt(digits, 10, 64)
 	e.mu.Lock()
 	defer e.mu.Unlock()
+
 	risen := e.known && server == e.server && count > e.count
 	e.known = err == nil
 	e.server = server
@@ -145,8 +150,9 @@ func (e *evictions) areRecent() bool {
 	return time.Since(e.rose) < evictionAge
 }
 
-// markFull makes an error about lack of memory a history.ErrFull. Redis 6 puts the script's name before the code.
-func markFull(err error) error {
+// wrapIfFull wraps an error about lack of memory in history.ErrFull. It searches the whole text, because Redis 6 puts
+// the script's name before the error code.
+func wrapIfFull(err error) error {
 	if err != nil && strings.Contains(err.Error(), "OOM ") {
 		return fmt.Errorf("%w: %w", history.ErrFull, err)
 	}
