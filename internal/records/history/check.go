@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-// Check tries each kind of write, and says in words how much the history keeps. It removes no event, because its
-// settings may be a mistake.
+// Check tries each kind of write, and returns a description of how much the history keeps. It never removes events,
+// because the settings that are being checked may be a mistake.
 func (h *History) Check(ctx context.Context) (retention string, err error) {
 	segments, err := h.segments(ctx)
 	if err != nil {
@@ -23,21 +23,23 @@ func (h *History) Check(ctx context.Context) (retention string, err error) {
 	if err != nil {
 		return "", err
 	}
-	room, err := h.storage.Room(ctx)
+	space, err := h.storage.Room(ctx)
 	if err != nil {
 		return "", err
 	}
-	wanted := h.size(room, segments, notes)
-	size := min(wanted, totalSize(segments)+room.Spare)
-	if room.Full || size < smallestSize {
-		return "", errNoRoom
+
+	wanted := h.size(space, segments, notes)
+	size := min(wanted, totalSize(segments)+space.Spare)
+	if space.Full || size < smallestSize {
+		return "", errNoSpace
 	}
+
 	retention = fmt.Sprintf("keeps events for %s, or less if they need more than %s", input.DurationWords(h.retention.Age), sizeText(size))
 	switch {
 	case size < wanted:
 		retention += "; the rest of the server's room is left for locks"
-	case h.retention.Size == 0 && size > room.DefaultSize:
-		retention += fmt.Sprintf("; that's its size before the upgrade, and the default here is %s", sizeText(room.DefaultSize))
+	case h.retention.Size == 0 && size > space.DefaultSize:
+		retention += fmt.Sprintf("; that's its size before the upgrade, and the default here is %s", sizeText(space.DefaultSize))
 	}
 	return retention, h.tryWrites(ctx)
 }
@@ -52,16 +54,19 @@ func (h *History) CheckUsage(ctx context.Context) (risks []string, err error) {
 	return risks, usage.Check(ctx, RowsBeside(h).UsagePlace())
 }
 
-// tryWrites uses a segment that has expired, so that a gateway removes it if this process doesn't.
+// tryWrites writes, reads and removes a segment and a note. The segment has expired already, so that a gateway
+// removes it if this process doesn't.
 func (h *History) tryWrites(ctx context.Context) error {
 	name := "check:" + rand.Text()
 	if err := h.storage.Add(ctx, Segment{Name: name}, []Record{{Key: 1, Value: []byte("check")}}); err != nil {
 		return err
 	}
+
 	_, readErr := h.storage.Read(ctx, []Address{{Segment: name, Key: 1}})
 	if err := errors.Join(readErr, h.storage.Remove(ctx, name)); err != nil {
 		return err
 	}
+
 	if err := h.storage.SetNote(ctx, "check", name); err != nil {
 		return err
 	}
@@ -76,5 +81,6 @@ func sizeText(bytes int64) string {
 		size /= 1024
 		units = units[1:]
 	}
+
 	return strconv.FormatFloat(math.Round(size*10)/10, 'f', -1, 64) + " " + units[0]
 }

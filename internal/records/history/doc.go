@@ -1,8 +1,8 @@
 // Package history implements audit.History once, on top of a small [Storage] that each database provides.
 //
-// Events are kept in segments. A segment has events of one class, and its own index. Gateways add to
-// the latest segment of a class until it's large or old enough, and remove the oldest segment as a whole.
-// So removal needs no search, and gateways don't have to coordinate.
+// Events are kept in segments. A segment has events of one class, and its own index. Gateways add to the latest
+// segment of a class until it's large or old enough, and remove the oldest segment as a whole. So removal needs no
+// search, and gateways don't have to coordinate.
 //
 // A segment is a set of records, each with an integer key; several may have the same key. In format 1:
 //
@@ -20,7 +20,7 @@
 //
 // Beside the segments, gateways keep a few notes, which older gateways ignore:
 //
-//	inherited       the size that the history had before its default became smaller (room.go)
+//	inherited       the size that the history had before its default became smaller (space.go)
 //	removed:CLASS   the end of the latest event that was removed before its time, in µs (losses.go)
-//	gateway:ID      a running gateway's receipt for its events (receipt.go)
+//	gateway:ID      a running gateway's heartbeat, with the number of events it has written (heartbeat.go)
 package history

@@ -13,23 +13,23 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// maxReads is the number of addresses in one call of the storage.
+// maxReads is the maximum number of addresses in one call to the storage.
 const maxReads = 256
 
-// search is one call of Find. Segments and blocks overlap in time, so it reads them by their latest events,
-// until the rest is too old for the page. Each step reads more than the last: a busy lock fills a
-// page from one segment, and a quiet one needs all.
+// search is the state of one call of Find. Segments and blocks overlap in time, so it reads them in the order of their
+// latest events, until the rest is too old for the page. Each step reads more than the one before, because a busy lock
+// fills a page from one segment, while a quiet one needs them all.
 type search struct {
 	storage Storage
-	query   audit.Query // for one event more than the page, to know if there's another page
-	key     int64       // in the index
-	texts   [][]byte    // that the wanted lines contain
-	end     int64       // no wanted event ends later, in Unix microseconds
+	query   audit.Query // the query with a limit of one more, to learn whether there's another page
+	key     int64       // index key to look up
+	texts   [][]byte    // texts that every wanted line contains
+	end     int64       // latest possible end of a wanted event, in Unix microseconds
 
-	segments               []Segment // still to read, the latest first
-	blocks                 []block   // likewise
-	segmentStep, blockStep int
-	scanned                int // number of events in the blocks so far
+	segments               []Segment // segments that are still to be read, the latest first
+	blocks                 []block   // blocks that are still to be read, the latest first
+	segmentStep, blockStep int       // number of segments and of blocks that the next step reads
+	scanned                int       // number of events in the blocks read so far
 	found                  []*audit.Entry
 }
 
@@ -38,23 +38,28 @@ func (h *History) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 	if cutoff := h.cutoff(); q.Since.Before(cutoff) {
 		q.Since = cutoff
 	}
+
 	segments, err := h.storage.Segments(ctx)
 	if err != nil {
 		return audit.Page{}, err
 	}
+
 	s := newSearch(h.storage, q, segments)
 	for s.prune(); len(s.segments)+len(s.blocks) > 0; s.prune() {
 		if page, ok := s.endEarly(q); ok {
 			return page, nil
 		}
+
 		read := s.readBlocks
-		if len(s.blocks) == 0 || len(s.segments) > 0 && s.segments[0].Last > s.blocks[0].Key {
+		segmentIsNext := len(s.blocks) == 0 || (len(s.segments) > 0 && s.segments[0].Last > s.blocks[0].Key)
+		if segmentIsNext {
 			read = s.readIndexes
 		}
 		if err := cmp.Or(read(ctx), ctx.Err()); err != nil {
 			return audit.Page{}, err
 		}
 	}
+
 	return q.Select(s.found), nil
 }
 
@@ -65,8 +70,10 @@ func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
 		s.query.Limit++
 	}
 	if q.RequestID != "" {
-		s.key, s.segmentStep = requestKey(q.RequestID), maxReads
+		s.key = requestKey(q.RequestID)
+		s.segmentStep = maxReads
 	}
+
 	s.segments = slices.DeleteFunc(segments, func(s Segment) bool { return len(q.Classes) > 0 && !slices.Contains(q.Classes, s.class()) })
 	slices.SortFunc(s.segments, byLastDescending)
 	return s
@@ -84,12 +91,13 @@ func latestEnd(q audit.Query) int64 {
 	return end
 }
 
-// endEarly returns a short page once the search has read as much as the query allows. It has the events that are
-// later than everything that is still unread, and the next page starts there.
+// endEarly returns a short page once the search has scanned as many events as the query allows. The page has the
+// events that are later than everything still unread, and the next page continues from there.
 func (s *search) endEarly(q audit.Query) (page audit.Page, ok bool) {
 	if q.MaxScan == 0 || s.scanned < q.MaxScan {
 		return page, false
 	}
+
 	var unread int64 // end of the latest event that may be unread
 	if len(s.segments) > 0 {
 		unread = s.segments[0].Last
@@ -100,7 +108,8 @@ func (s *search) endEarly(q audit.Query) (page audit.Page, ok bool) {
 	if unread+1 >= s.end {
 		return page, false // the next page would start where this one did
 	}
-	q.Since = time.UnixMicro(unread + 1) // prune has left nothing older than the query's own
+
+	q.Since = time.UnixMicro(unread + 1) // this never widens the query: prune has dropped all that is older than its Since
 	if page = q.Select(s.found); page.Next.IsZero() {
 		page.Next = audit.Position{UnixNano: q.Since.UnixNano()}
 	}
@@ -113,6 +122,7 @@ func (s *search) prune() {
 	if len(s.found) > 0 && len(s.found) == s.query.Limit {
 		since = s.found[0].End()
 	}
+
 	outside := func(first, last int64) bool { return last < since.UnixMicro() || first > s.end }
 	s.segments = slices.DeleteFunc(s.segments, func(s Segment) bool { return outside(s.First, s.Last) })
 	s.blocks = slices.DeleteFunc(s.blocks, func(b block) bool { return outside(b.first, b.Key) })
@@ -124,10 +134,12 @@ func (s *search) readIndexes(ctx context.Context) error {
 	for i, segment := range segments {
 		addresses[i] = segment.indexAddress(s.key)
 	}
+
 	values, err := s.storage.Read(ctx, addresses)
 	if err != nil {
 		return err
 	}
+
 	for i, segment := range segments {
 		blocks, ok := segment.decodeIndex(s.key, values[i])
 		if !ok {
@@ -144,15 +156,18 @@ func (s *search) readBlocks(ctx context.Context) error {
 	for _, b := range take(&s.blocks, &s.blockStep) {
 		addresses = append(addresses, b.Address)
 	}
+
 	values, err := s.storage.Read(ctx, addresses)
 	if err != nil {
 		return err
 	}
+
 	for i, address := range addresses {
 		if err := s.decode(values[i]); err != nil {
 			return fmt.Errorf("%w in segment %s: %w", errDamaged, address.Segment, err)
 		}
 	}
+
 	s.found = s.query.Select(s.found).Entries
 	return nil
 }
@@ -163,13 +178,15 @@ func (s *search) decode(blocks []byte) error {
 	if err != nil {
 		return err
 	}
+
 	start := `{"request_id":"` + s.query.RequestID
 	for line := range bytes.Lines(lines) {
 		s.scanned++
 		otherID := s.query.RequestID != "" && !strings.EqualFold(string(line[:min(len(line), len(start))]), start)
-		if otherID || !containsAll(line, s.texts) { // much faster than parsing
+		if otherID || !containsAll(line, s.texts) { // comparing bytes is much faster than parsing the line
 			continue
 		}
+
 		entry, err := audit.ParseEntry(bytes.Clone(line))
 		if err != nil {
 			return err
@@ -182,6 +199,7 @@ func (s *search) decode(blocks []byte) error {
 // take removes up to step elements from the front of a list, and raises the step.
 func take[T any](list *[]T, step *int) []T {
 	taken := (*list)[:min(len(*list), *step)]
-	*list, *step = (*list)[len(taken):], min(*step*4, maxReads)
+	*list = (*list)[len(taken):]
+	*step = min(*step*4, maxReads)
 	return taken
 }

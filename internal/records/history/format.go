@@ -16,11 +16,12 @@ import (
 )
 
 const (
-	blockEvents  = 32
+	blockEvents  = 32       // maximum number of events in a block
 	maxBlockSize = 16 << 20 // bytes after decompression
 )
 
-// dictionary makes even a block of one event small. It's part of the format, so it must never change.
+// dictionary is the zstd dictionary. It makes even a block of one event small. It's part of the format, so it must
+// never change.
 const dictionary = `"user_id":"","operation":"forward","method":"GET","path":"/","route":"","upstream":"","status":409,"code":"lock_held",` +
 	`"requested_by":"","operation":"release","status":204,"operation":"renew","status":200,` +
 	`{"request_id":"","time":"202Z","project_id":"","key_id":"","credential_kind":"service_role","operation":"acquire","lock_key":"",` +
@@ -43,20 +44,23 @@ var (
 // errDamaged means that stored data isn't what a gateway wrote.
 var errDamaged = errors.New("it has a damaged record")
 
-// encode returns the blocks of the entries, and then their index, sorted by key.
+// encode returns the records for these entries: first their blocks, and then their index, sorted by key.
 func encode(entries []*audit.Entry, packed bool) (records []Record) {
 	index := make(map[int64][]byte, 2*len(entries))
 	var lines, compressed []byte
 	var keys []int64
 	for block := range slices.Chunk(entries, blockEvents) {
-		lines, keys = lines[:0], keys[:0]
+		lines = lines[:0]
+		keys = keys[:0]
 		for _, e := range block {
 			lines = append(lines, e.Line...)
 			keys = append(keys, requestKey(e.RequestID), termKey(e.ProjectID, e.LockKey), termKey(e.ProjectID, ""))
 		}
+
 		first, last := timesOf(block)
 		compressed = compressor().EncodeAll(lines, compressed[:0])
 		records = append(records, Record{last, slices.Clone(compressed)})
+
 		posting := binary.AppendVarint(binary.AppendVarint(nil, last), last-first)
 		keys = append(keys, termKey("", ""))
 		slices.Sort(keys)
@@ -64,6 +68,7 @@ func encode(entries []*audit.Entry, packed bool) (records []Record) {
 			index[key] = append(index[key], posting...)
 		}
 	}
+
 	if packed {
 		return append(records, pack(index)...)
 	}
@@ -73,16 +78,19 @@ func encode(entries []*audit.Entry, packed bool) (records []Record) {
 	return records
 }
 
+// timesOf returns the earliest and the latest end of the entries, in Unix microseconds.
 func timesOf(entries []*audit.Entry) (first, last int64) {
 	first = math.MaxInt64
 	for _, e := range entries {
 		end := e.End().UnixMicro()
-		first, last = min(first, end), max(last, end)
+		first = min(first, end)
+		last = max(last, end)
 	}
 	return first, last
 }
 
-// termKey returns the index key of a lock; without a name, of a project; without both, of all events.
+// termKey returns the index key of a lock. With an empty name, it returns the key of a project. With an empty scope
+// too, it returns the key that all events have.
 func termKey(scope, name string) int64 {
 	hash := fnv.New64a()
 	_, _ = hash.Write([]byte(scope)) // never fails
@@ -106,7 +114,7 @@ func (s Segment) indexAddress(key int64) Address {
 	return Address{s.Name, key}
 }
 
-// decodeIndex returns the blocks with an index key, given the value at its address.
+// decodeIndex returns the blocks that an index key refers to. value is what was read at the key's indexAddress.
 func (s Segment) decodeIndex(key int64, value []byte) (blocks []block, ok bool) {
 	if s.isPacked() {
 		_, tag := bucketOf(key)
@@ -114,13 +122,15 @@ func (s Segment) decodeIndex(key int64, value []byte) (blocks []block, ok bool) 
 			return nil, false
 		}
 	}
+
 	for len(value) > 0 {
 		last, n := binary.Varint(value)
 		span, m := binary.Varint(value[max(n, 0):])
 		if n <= 0 || m <= 0 {
 			return nil, false
 		}
-		blocks, value = append(blocks, block{Address{s.Name, last}, last - span}), value[n+m:]
+		blocks = append(blocks, block{Address{s.Name, last}, last - span})
+		value = value[n+m:]
 	}
 	return blocks, true
 }

@@ -16,21 +16,21 @@ import (
 
 const defaultAge = 7 * 24 * time.Hour
 
-var errNoRoom = errors.New("its memory or disk is nearly full, and the rest is left for locks")
+var errNoSpace = errors.New("its memory or disk is nearly full, and the rest is left for locks")
 
 // History implements audit.History.
 type History struct {
-	storage   Storage
-	retention audit.Retention // without a Size, the storage has a default
-	receipt   receipt
-	usageRoom usageRoom
-	log       atomic.Pointer[slog.Logger] // nil: the default logger
+	storage    Storage
+	retention  audit.Retention // if its Size is 0, the storage's default applies
+	heartbeat  heartbeat
+	usageSpace usageSpace
+	log        atomic.Pointer[slog.Logger] // nil: the default logger
 
-	writing  sync.Mutex // guards the following
-	failed   bool       // the last Append
-	removal  error      // of the last trim
+	writing  sync.Mutex // guards the fields below
+	failed   bool       // true if the last Append has failed
+	removal  error      // error of the last attempt to remove old segments
 	shortage shortage
-	removed  map[audit.Class]int64 // ends of the latest removed events, in µs, until the notes have them
+	removed  map[audit.Class]int64 // end of each class's latest removed event, in µs, until it's written to a note
 }
 
 var _ audit.History = (*History)(nil)
@@ -41,26 +41,27 @@ func New(storage Storage, r audit.Retention) *History {
 	return &History{
 		storage:   storage,
 		retention: r,
-		receipt:   receipt{name: receiptPrefix + rand.Text(), opened: time.Now()},
+		heartbeat: heartbeat{name: heartbeatPrefix + rand.Text(), opened: time.Now()},
 		removed:   map[audit.Class]int64{},
 	}
 }
 
-// SetLogger sets where a history of this package logs the deletion of usage.
+// SetLogger sets the logger that is told when usage is deleted. It does nothing for a history of another package.
 func SetLogger(of audit.History, log *slog.Logger) {
 	if h, ok := of.(*History); ok {
 		h.log.Store(log)
 	}
 }
 
-// Append implements audit.History. While there are no events, it has to be called as often as IdlePause says.
-// Otherwise searches report that this gateway may have lost some.
+// Append implements audit.History. Even without events, it has to be called as often as IdlePause says, because it
+// writes the heartbeat. Otherwise searches report that this gateway may have lost events.
 func (h *History) Append(ctx context.Context, entries []*audit.Entry) error {
 	h.writing.Lock()
 	defer h.writing.Unlock()
+
 	err := h.append(ctx, entries)
 	if errors.Is(err, ErrFull) {
-		err = h.giveWay(ctx, err)
+		err = h.freeSpace(ctx, err)
 	}
 	h.failed = err != nil
 	return err
@@ -71,11 +72,12 @@ func (h *History) append(ctx context.Context, entries []*audit.Entry) error {
 	if err != nil {
 		return err
 	}
-	err = h.write(ctx, slices.Concat(h.receipt.gap(notes), entries), notes)
+
+	err = h.write(ctx, slices.Concat(h.heartbeat.gap(notes), entries), notes)
 	if err == nil {
-		err = h.signReceipt(ctx, len(entries), notes)
+		err = h.writeHeartbeat(ctx, len(entries), notes)
 	}
-	return cmp.Or(err, h.noteRemovals(ctx, notes)) // also after an error: what's gone is gone
+	return cmp.Or(err, h.noteRemovals(ctx, notes)) // segments may have been removed even if the write failed
 }
 
 // write writes about one segment at a time, so that a large batch can't overfill a small history.
@@ -87,8 +89,9 @@ func (h *History) write(ctx context.Context, entries []*audit.Entry, notes map[s
 		case err != nil || len(entries) == 0:
 			return err
 		case limits.size < smallestSize:
-			return errNoRoom
+			return errNoSpace
 		}
+
 		n := limits.fitting(entries, large)
 		for class, part := range byClass(entries[:n]) {
 			if latest := latestOf(kept, class); limits.isComplete(latest, large) {
@@ -100,7 +103,9 @@ func (h *History) write(ctx context.Context, entries []*audit.Entry, notes map[s
 				return err
 			}
 		}
-		if entries = entries[n:]; len(entries) == 0 {
+
+		entries = entries[n:]
+		if len(entries) == 0 {
 			return nil
 		}
 	}
@@ -112,8 +117,8 @@ func (h *History) add(ctx context.Context, name string, entries []*audit.Entry) 
 	return h.storage.Add(ctx, s, encode(entries, s.isPacked()))
 }
 
-// addAfter starts a segment, and merges the buckets of the complete one. In this order, a merge that fails isn't
-// repeated, so it can't hold up the history.
+// addAfter starts a new segment, and then merges the buckets of the complete one before it. In this order, a merge
+// that fails isn't repeated, so it can't block the history.
 func (h *History) addAfter(ctx context.Context, complete Segment, name string, entries []*audit.Entry) error {
 	if err := h.add(ctx, name, entries); err != nil || !complete.isPacked() {
 		return err
@@ -130,11 +135,12 @@ func byClass(entries []*audit.Entry) map[audit.Class][]*audit.Entry {
 	return parts
 }
 
-// Reach implements audit.History. It goes by the first segment of each class: a later one may have older
-// events from an outage, but not all events of that time.
+// Reach implements audit.History. It uses the first segment of each class. A later segment may have older events,
+// written after an outage, but it doesn't have all events of that time.
 func (h *History) Reach(ctx context.Context) (map[audit.Class]time.Time, error) {
 	segments, err := h.segments(ctx)
-	reach, cutoff := map[audit.Class]time.Time{}, h.cutoff().UnixMicro()
+	reach := map[audit.Class]time.Time{}
+	cutoff := h.cutoff().UnixMicro()
 	for _, s := range slices.Backward(segments) {
 		reach[s.class()] = time.UnixMicro(max(s.First, cutoff))
 	}
@@ -143,7 +149,7 @@ func (h *History) Reach(ctx context.Context) (map[audit.Class]time.Time, error) 
 
 // Close implements audit.History.
 func (h *History) Close() error {
-	h.signOff()
+	h.removeHeartbeat()
 	return h.storage.Close()
 }
 

@@ -11,10 +11,11 @@ import (
 
 const removedPrefix = "removed:"
 
-// Losses are the events that a history lacks although they aren't too old, apart from those in summaries of class Gap.
+// Losses describes events that are missing from a history although they aren't too old. It leaves out the losses
+// that a summary event of class Gap already reports.
 type Losses struct {
-	// Removed has for each class the end of the latest event that was removed early: for the size, for lack of
-	// room, or by a gateway with a lower age.
+	// Removed has for each class the end of the latest event that was removed early: because of the size limit,
+	// because the server was short of space, or by a gateway with a lower age limit.
 	Removed map[audit.Class]time.Time
 	// Unreported is the number of this gateway's events that the server has lost since the last write.
 	Unreported int64
@@ -22,28 +23,31 @@ type Losses struct {
 	Silent []Silence
 }
 
-// Silence is a gateway that may have events that it hasn't written.
+// Silence describes a gateway whose heartbeat is overdue. It may have had events that it never wrote.
 type Silence struct {
 	Gateway   string
 	LastWrite time.Time
-	Due       time.Time // of its next write
+	Due       time.Time // time when its next write was due
 }
 
 // Losses returns what the history is known to lack.
 func (h *History) Losses(ctx context.Context) (Losses, error) {
-	acknowledged := h.receipt.events.Load() // first: the notes can only be ahead of it, unless they're lost
+	// Load the count before reading the notes. Then a note can only have a lower count if the server has lost data.
+	acknowledged := h.heartbeat.events.Load()
 	notes, err := h.storage.Notes(ctx)
 	if err != nil {
 		return Losses{}, err
 	}
-	losses := Losses{Removed: map[audit.Class]time.Time{}, Unreported: h.receipt.missing(acknowledged, notes)}
+
+	losses := Losses{Removed: map[audit.Class]time.Time{}, Unreported: h.heartbeat.missing(acknowledged, notes)}
 	cutoff := h.cutoff()
 	for name, text := range notes {
-		class, isMark := strings.CutPrefix(name, removedPrefix)
-		if last := time.UnixMicro(parseMark(text)); isMark && last.After(cutoff) {
+		class, isRemoval := strings.CutPrefix(name, removedPrefix)
+		if last := time.UnixMicro(parseRemoval(text)); isRemoval && last.After(cutoff) {
 			losses.Removed[audit.Class(class)] = last
 		}
 	}
+
 	for _, n := range h.overdue(notes) {
 		if n.due.After(cutoff) {
 			losses.Silent = append(losses.Silent, Silence{Gateway: n.gateway, LastWrite: n.written, Due: n.due})
@@ -52,23 +56,26 @@ func (h *History) Losses(ctx context.Context) (Losses, error) {
 	return losses, nil
 }
 
-func parseMark(text string) int64 {
+// parseRemoval returns the time in a note about a removal, in Unix microseconds.
+func parseRemoval(text string) int64 {
 	last, _ := strconv.ParseInt(text, 10, 64) // 0 if it's missing
 	return last
 }
 
-// markRemoved also marks segments that are too old, because another gateway may be set to keep them.
-func (h *History) markRemoved(s Segment) {
+// rememberRemoval keeps the end of a removed segment for noteRemovals. It also does so for a segment that was too
+// old, because another gateway may be set to keep events longer.
+func (h *History) rememberRemoval(s Segment) {
 	if s.Last > h.removed[s.class()] {
 		h.removed[s.class()] = s.Last
 	}
 }
 
-// noteRemovals tells the other gateways what was removed. A full server refuses that, so the marks wait in memory.
+// noteRemovals writes notes that tell the other gateways what was removed. A full server refuses notes, so each
+// removal stays in memory until its note is written.
 func (h *History) noteRemovals(ctx context.Context, notes map[string]string) error {
 	for class, last := range h.removed {
 		name := removedPrefix + string(class)
-		if last > parseMark(notes[name]) {
+		if last > parseRemoval(notes[name]) {
 			if err := h.storage.SetNote(ctx, name, strconv.FormatInt(last, 10)); err != nil {
 				return err
 			}

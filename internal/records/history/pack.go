@@ -5,13 +5,13 @@ import (
 	"slices"
 )
 
-// Most of what the history costs a database is the number of its index records: about two for each event. So under
-// load, the records of a batch are packed into a fixed number of buckets. A search then has to read one record of
-// each batch, until the segment is complete and its records are merged.
+// A history's main cost for a database is the number of its index records: about two for each event. So under load,
+// the index records of a batch are packed into a fixed number of buckets. The price is that a search has to read one
+// record for each batch, until the segment is complete and its records are merged.
 const (
-	packEvents = 2048 // a batch of this size goes into packed segments
-	buckets    = 1024 // part of the format
-	tagSize    = 4    // bytes
+	packEvents = 2048 // a batch with at least this many events goes into packed segments
+	buckets    = 1024 // number of buckets; part of the format, so it must never change
+	tagSize    = 4    // size of a tag in bytes
 )
 
 // bucketOf returns the key of the bucket for an index key, and the tag that identifies it there.
@@ -33,7 +33,7 @@ func pack(index map[int64][]byte) []Record {
 	return slices.DeleteFunc(records, func(r Record) bool { return r.Value == nil })
 }
 
-// unpack returns the values with a tag in concatenated buckets.
+// unpack returns the values that have a tag, from one or more concatenated buckets. ok is false if the data is damaged.
 func unpack(packed []byte, tag uint32) (values []byte, ok bool) {
 	for len(packed) > tagSize {
 		size, n := binary.Varint(packed[tagSize:])
@@ -41,6 +41,7 @@ func unpack(packed []byte, tag uint32) (values []byte, ok bool) {
 		if size <= 0 || size > int64(len(rest)) {
 			return nil, false
 		}
+
 		if binary.BigEndian.Uint32(packed) == tag {
 			values = append(values, rest[:size]...)
 		}

@@ -9,24 +9,24 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
-// Host is a Storage with room for plain rows beside the segments. They use its connections, and are closed with it.
+// Host is a Storage that also keeps usage and lists beside the segments. They use its connections, and are closed with it.
 type Host interface {
 	Usage() usage.Storage
 	Lists() lists.Storage
 }
 
-// Rows are the plain rows beside a history.
+// Rows gives access to the usage and the lists that are stored beside a history.
 type Rows struct {
 	Usage     usage.Storage
-	UsageRoom func() usage.Room // as of the history's last write
+	UsageRoom func() usage.Room // returns the space for usage, as of the history's last write
 	Lists     lists.Storage
-	Shared    bool // false: in this gateway's memory
+	Shared    bool // false if the rows are only in this gateway's memory
 }
 
-// UsagePlace returns the parts that usage consists of.
+// UsagePlace returns the two storages that package usage needs.
 func (r Rows) UsagePlace() usage.Place { return usage.Place{Usage: r.Usage, Lists: r.Lists} }
 
-// The least room that usage gets, and what it gets in memory, in bytes.
+// The space for usage, in bytes: the minimum for hourly sums on a server, and the sizes for hours and days in memory.
 const (
 	leastHourBytes  = 2 << 20
 	memoryHourBytes = 16 << 20
@@ -37,39 +37,42 @@ const (
 func RowsBeside(of audit.History) Rows {
 	if h, ok := of.(*History); ok {
 		if host, ok := h.storage.(Host); ok {
-			return Rows{Usage: host.Usage(), UsageRoom: h.usageRoom.get, Lists: host.Lists(), Shared: true}
+			return Rows{Usage: host.Usage(), UsageRoom: h.usageSpace.get, Lists: host.Lists(), Shared: true}
 		}
 	}
-	room := usage.Room{HourBytes: memoryHourBytes, DayBytes: memoryDayBytes}
-	return Rows{Usage: usage.InMemory(), UsageRoom: func() usage.Room { return room }, Lists: lists.InMemory()}
+	space := usage.Room{HourBytes: memoryHourBytes, DayBytes: memoryDayBytes}
+	return Rows{Usage: usage.InMemory(), UsageRoom: func() usage.Room { return space }, Lists: lists.InMemory()}
 }
 
-// usageRoom passes on what the history learns about its server. Usage can't ask the Storage itself, which reports
-// each sign of a shortage only once.
-type usageRoom struct {
-	mu     sync.Mutex
-	room   usage.Room
-	shedAt time.Time
+// usageSpace passes on to package usage what the history learns about its server's space. Usage can't ask the Storage
+// itself, because that reports each sign of a shortage only once.
+type usageSpace struct {
+	mu        sync.Mutex
+	space     usage.Room
+	evictedAt time.Time // last time that usage was evicted
 }
 
-func (u *usageRoom) get() usage.Room {
+func (u *usageSpace) get() usage.Room {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	room := u.room
-	room.Short = room.Short || time.Since(u.shedAt) < shortageLength
-	return room
+
+	space := u.space
+	space.Short = space.Short || time.Since(u.evictedAt) < shortageLength
+	return space
 }
 
-// set gives hours half as much as the history, whose size and used bytes it gets.
-func (u *usageRoom) set(server Room, size, used int64) {
-	room := usage.Room{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, leastHourBytes)}
+// set works out the space for usage from the history's allowed size and its used bytes. The hourly sums get half as
+// much as the history.
+func (u *usageSpace) set(server Room, size, used int64) {
+	space := usage.Room{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, leastHourBytes)}
+
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.room = room
+	u.space = space
 }
 
-func (u *usageRoom) noteShed() {
+func (u *usageSpace) noteEviction() {
 	u.mu.Lock()
 	defer u.mu.Unlock()
-	u.shedAt = time.Now()
+	u.evictedAt = time.Now()
 }

@@ -11,7 +11,7 @@ import (
 
 const packedSuffix = ":packed"
 
-// Segment describes a segment.
+// Segment describes a segment: a group of events of one class, which is removed as a whole.
 type Segment struct {
 	Name        string // class and number, like "renewal:12" or "renewal:13:packed"
 	First, Last int64  // ends of its oldest and its latest event, in Unix microseconds
@@ -49,9 +49,10 @@ func (s Segment) number() int {
 
 func (s Segment) isPacked() bool { return strings.HasSuffix(s.Name, packedSuffix) }
 
+// isProtected reports whether a segment has events that a flood of other events must not push out.
 func (s Segment) isProtected() bool { return s.class() == audit.Ownership || s.class() == audit.Gap }
 
-// byNumber also compares names, because two gateways can start a packed and a plain segment with one number.
+// byNumber orders segments by number, and then by name: two gateways can give a packed and a plain segment the same number.
 func byNumber(a, b Segment) int {
 	return cmp.Or(cmp.Compare(a.number(), b.number()), cmp.Compare(a.Name, b.Name))
 }

@@ -33,16 +33,16 @@ type Storage interface {
 	// SetNote stores a note. An empty text removes it.
 	SetNote(ctx context.Context, name, text string) error
 
-	// Room says how much the history can take.
+	// Room reports how much space the server has for the history.
 	Room(ctx context.Context) (Room, error)
 
 	Close() error
 }
 
-// ErrFull is wrapped by the errors of a Storage whose server has refused a write for lack of room.
+// ErrFull is wrapped by the errors of a Storage whose server has refused a write for lack of space.
 var ErrFull = errors.New("the server is out of room")
 
-// Room is what a Storage knows about the room on its server.
+// Room is what a Storage knows about the free space on its server.
 type Room struct {
 	// Spare is how many more bytes the history can take without putting locks at risk, or Unlimited.
 	// If it's negative, the history has to shrink by that much.
@@ -53,19 +53,19 @@ type Room struct {
 	DefaultSize int64
 }
 
-// Clearer is a Storage in which removing a segment makes no room for other data.
+// Clearer is a Storage in which removing a segment doesn't free its space for other data.
 type Clearer interface {
-	// Clear removes all segments, and gives their room back. It has to work in a full database.
+	// Clear removes all segments, and frees their space. It has to work in a full database.
 	Clear(ctx context.Context) error
 }
 
 // Exclusive is a Storage that only one gateway can use at a time.
 type Exclusive interface{ Exclusive() }
 
-// Shedder is a Storage that also keeps data that is worth more than the history, and less than locks.
+// Shedder is a Storage that can evict usage, which is worth more than the history, but less than locks.
 type Shedder interface {
-	// Shed removes the least valuable part of that data, and reports whether there was any. It's called
-	// while the history is empty and room is still short, so it has to work in a full database.
+	// Shed deletes the least valuable part of the usage, and reports whether there was any. It's called when the
+	// history is empty and the server is still short of space, so it has to work in a full database.
 	Shed(ctx context.Context, log *slog.Logger) (removed bool, err error)
 }
 
@@ -75,7 +75,7 @@ type Assessor interface {
 	UsageRisks(ctx context.Context) ([]string, error)
 }
 
-// Unlimited is the spare room of a Storage that knows of no limit.
+// Unlimited is the value of Room.Spare for a Storage that knows of no limit.
 const Unlimited = math.MaxInt64 / 2
 
 // Record is an element of a segment.
@@ -90,7 +90,7 @@ type Address struct {
 	Key     int64
 }
 
-// SizeOf returns the space that records take in a database that needs overhead more bytes for each.
+// SizeOf returns the bytes that records take in a database that adds overhead bytes to each record.
 func SizeOf(records []Record, overhead int) (size int64) {
 	for _, r := range records {
 		size += int64(len(r.Value) + overhead)

@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	// A segment is this part of the history's size or age, so removing one loses little.
+	// A segment covers at most 1/parts of the history's size and age, so removing one loses little.
 	parts = 32
-	// Adding to a larger segment rewrites too many pages of its index...
+	// Segments normally stay below this size, because adding to a larger one rewrites too many pages of its index.
 	usualSegmentSize = 32 << 20
-	// ...but every search has to ask each segment.
+	// Segments get larger if there would be more than this many, because every search has to read each of them.
 	maxSegments = 1024
-	// With less room than this, nothing is written.
+	// If the history may have fewer bytes than this, nothing is written.
 	smallestSize = 64 << 10
 
-	// While removing fails, writing goes on up to this multiple of the size. More might take the room of locks.
+	// While removal fails, writing goes on up to this multiple of the size. More could take space that locks need.
 	overdraft = 2
 )
 
@@ -34,36 +34,43 @@ func (l limits) segmentSize() int64 {
 	return max(min(l.size/parts, usualSegmentSize), l.size/maxSegments)
 }
 
-// isComplete reports whether a batch belongs in a new segment instead of s, which may be zero.
+// isComplete reports whether a batch needs a new segment instead of s. s is zero if the class has no segment yet.
 func (l limits) isComplete(s Segment, large bool) bool {
-	return s.Name == "" || large && !s.isPacked() || s.Size >= l.segmentSize() || l.now.Sub(time.UnixMicro(s.First)) >= l.age/parts
+	needsPacked := large && !s.isPacked()
+	isFull := s.Size >= l.segmentSize()
+	isOld := l.now.Sub(time.UnixMicro(s.First)) >= l.age/parts
+	return s.Name == "" || needsPacked || isFull || isOld
 }
 
 // fitting returns how many of the entries fit into a segment; at least one.
 func (l limits) fitting(entries []*audit.Entry, large bool) int {
-	room := l.segmentSize()
+	space := l.segmentSize()
 	if large {
-		room *= 3 // a packed event takes about a third of its line
+		space *= 3 // a packed event takes about a third of its line
 	}
+
 	for i, e := range entries {
-		if room -= int64(len(e.Line)); room < 0 {
+		space -= int64(len(e.Line))
+		if space < 0 {
 			return max(i, 1)
 		}
 	}
 	return len(entries)
 }
 
-// surplus returns the segments that have to go, so that there's room for one more. Changes of ownership get
-// up to three quarters of the size, no matter how many other events there are. Those get the rest.
+// surplus returns the segments to remove so that one more fits. Changes of ownership get up to three quarters of the
+// size, no matter how many other events there are. The other events get the rest.
 func (l limits) surplus(segments []Segment) (surplus []Segment) {
 	latestFirst := slices.SortedFunc(slices.Values(segments), byLastDescending)
 	cutoff := l.now.Add(-l.age).UnixMicro()
-	keep := func(protected bool, room int64) (used int64) {
+
+	keep := func(protected bool, space int64) (used int64) {
 		for _, s := range latestFirst {
 			if s.isProtected() != protected {
 				continue
 			}
-			if room -= s.Size; room < 0 || s.Last < cutoff {
+			space -= s.Size
+			if space < 0 || s.Last < cutoff {
 				surplus = append(surplus, s)
 			} else {
 				used += s.Size
@@ -71,6 +78,7 @@ func (l limits) surplus(segments []Segment) (surplus []Segment) {
 		}
 		return used
 	}
+
 	used := keep(true, l.size/4*3)
 	keep(false, l.size-l.segmentSize()-used)
 	return surplus
@@ -94,7 +102,7 @@ func totalSize(segments []Segment) (total int64) {
 	return total
 }
 
-// trim removes what is too old or too much. It returns the remaining segments, in the order of their numbers.
+// trim removes the segments that are too old or exceed the size. It returns the others, in the order of their numbers.
 func (h *History) trim(ctx context.Context, notes map[string]string) ([]Segment, limits, error) {
 	segments, err := h.segments(ctx)
 	if err != nil {
@@ -104,18 +112,23 @@ func (h *History) trim(ctx context.Context, notes map[string]string) ([]Segment,
 	if err != nil {
 		return nil, limits{}, err
 	}
+
 	l := limits{now: time.Now(), age: h.retention.Age, size: size}
 	surplus := l.surplus(segments)
 	h.removal = h.remove(ctx, surplus)
 	if h.removal != nil && totalSize(segments) >= overdraft*size {
 		return nil, l, h.removal
 	}
-	if err := h.noteInherited(ctx, sizeFor(segments), notes); err != nil { // after removing: a full server refuses it
+
+	// Write the note only after the removal, because a full server would refuse it.
+	if err := h.noteInherited(ctx, sizeFor(segments), notes); err != nil {
 		return nil, l, err
 	}
+
 	if h.removal != nil {
 		return segments, l, nil //nolint:nilerr // writing goes on, and Append reports it
 	}
+
 	return slices.DeleteFunc(segments, func(s Segment) bool { return slices.Contains(surplus, s) }), l, nil
 }
 
@@ -124,12 +137,12 @@ func (h *History) remove(ctx context.Context, surplus []Segment) error {
 		if err := h.storage.Remove(ctx, s.Name); err != nil {
 			return fmt.Errorf("removing old events: %w", err)
 		}
-		h.markRemoved(s)
+		h.rememberRemoval(s)
 	}
 	return nil
 }
 
-// RemovalError returns why the last Append couldn't remove old events, if it couldn't.
+// RemovalError returns an error if the last Append couldn't remove old events.
 func (h *History) RemovalError() error {
 	h.writing.Lock()
 	defer h.writing.Unlock()

@@ -26,21 +26,24 @@ func benchWrite(b *testing.B, newStorage NewStorage, events, batch int) {
 	storage, used := newStorage(b)
 	h := start(b, storage)
 	before := used()
+
 	for b.Loop() {
 		fill(b, h, events, batch)
 	}
+
 	segments, err := storage.Segments(b.Context())
 	check(b, err)
 	var counted int64
 	for _, s := range segments {
 		counted += s.Size
 	}
-	b.ReportMetric(0, "ns/op") // mostly for making up the events
+
+	b.ReportMetric(0, "ns/op") // hides the time, most of which goes into generating the events
 	b.ReportMetric(float64(used()-before)/float64(b.N*events), "stored-B/event")
 	b.ReportMetric(float64(counted)/float64(b.N*events), "counted-B/event")
 }
 
-// benchFind searches two histories in turns, so that whatever else the machine does slows both alike. It reports medians.
+// benchFind searches two histories alternately, so that other load on the machine slows both alike. It reports medians.
 func benchFind(b *testing.B, newStorage NewStorage, batch int) {
 	finders := []func() time.Duration{newFinder(b, newStorage, 100_000, batch), newFinder(b, newStorage, 1_000_000, batch)}
 	var times [2][]time.Duration
@@ -49,7 +52,9 @@ func benchFind(b *testing.B, newStorage NewStorage, batch int) {
 			times[i] = append(times[i], find())
 		}
 	}
-	small, large := median(times[0]), median(times[1])
+
+	small := median(times[0])
+	large := median(times[1])
 	b.ReportMetric(0, "ns/op")
 	b.ReportMetric(small, "µs/100k")
 	b.ReportMetric(large, "µs/1M")
@@ -60,7 +65,8 @@ func benchFind(b *testing.B, newStorage NewStorage, batch int) {
 func newFinder(b *testing.B, newStorage NewStorage, events, batch int) func() time.Duration {
 	storage, _ := newStorage(b)
 	h := start(b, storage)
-	samples, next := fill(b, h, events, batch), 0
+	samples := fill(b, h, events, batch)
+	next := 0
 	return func() time.Duration {
 		next = (next + 1) % len(samples)
 		began := time.Now()
@@ -92,7 +98,7 @@ func fill(b *testing.B, h audit.History, events, batch int) (samples []*audit.En
 	return samples
 }
 
-// median returns microseconds.
+// median returns the median of the times, in microseconds.
 func median(times []time.Duration) float64 {
 	slices.Sort(times)
 	return float64(times[len(times)/2]) / float64(time.Microsecond)

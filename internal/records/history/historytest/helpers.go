@@ -26,12 +26,15 @@ func Event(class audit.Class, at time.Time) audit.Event {
 		TTLSeconds: 30, Status: http.StatusCreated, FencingToken: at.UnixMicro(), QuotaUsed: at.UnixMicro() % 600, QuotaLimit: 600,
 		DurationMS: 0.731, Client: "10.0.0.7", Gateway: "gateway-7d9f8-1",
 	}
+
 	switch class {
 	case audit.Ownership:
 	case audit.Renewal:
-		e.Operation, e.Status = "renew", http.StatusOK
+		e.Operation = "renew"
+		e.Status = http.StatusOK
 	case audit.Unchanged:
-		e.Status, e.Code = http.StatusConflict, "lock_held"
+		e.Status = http.StatusConflict
+		e.Code = "lock_held"
 	case audit.Forwarded:
 		e.Operation = audit.Forward
 	case audit.Gap:
@@ -80,7 +83,7 @@ func Has(t testing.TB, h audit.History, e *audit.Entry) bool {
 	return len(Find(t, h, audit.Query{RequestID: e.RequestID}).Entries) > 0
 }
 
-// empty removes all events, by leaving no room for them.
+// empty removes all events, by opening the history with a size of one byte.
 func empty(t testing.TB, keeper audit.Keeper) {
 	t.Helper()
 	h := Open(t, keeper, audit.Retention{Size: 1})

@@ -37,20 +37,26 @@ func Run(t *testing.T, keeper audit.Keeper) {
 	runRows(t, keeper)
 }
 
-// Writers overlap in time and repeat batches, like gateways after an outage.
+// findsLikeScan compares searches with a full scan. Its writers overlap in time and repeat batches, like gateways
+// after an outage.
 func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 	h := Open(t, keeper, audit.Retention{Size: 2 << 20})
 	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // repeatable
-	start, projects := time.Now().Add(-time.Hour), []string{Project, uuid.NewString()}
+	start := time.Now().Add(-time.Hour)
+	projects := []string{Project, uuid.NewString()}
 	classes := []audit.Class{audit.Ownership, audit.Renewal, audit.Unchanged, audit.Forwarded}
+
 	all := make([]*audit.Entry, 900)
 	for i := range all {
 		e := Event(classes[max(0, random.IntN(8)-4)], start.Add(time.Duration(i%300+random.IntN(20))*time.Second))
-		e.ProjectID, e.LockKey = projects[random.IntN(2)], []string{"a", "ab", "<\"\x00é"}[random.IntN(3)]
-		e.UserID, e.Path = []string{"u", "u2", "<\"é"}[random.IntN(3)], []string{"/a", "/a/<\"", "/b"}[random.IntN(3)]
+		e.ProjectID = projects[random.IntN(2)]
+		e.LockKey = []string{"a", "ab", "<\"\x00é"}[random.IntN(3)]
+		e.UserID = []string{"u", "u2", "<\"é"}[random.IntN(3)]
+		e.Path = []string{"/a", "/a/<\"", "/b"}[random.IntN(3)]
 		e.ProxyRequestID = strconv.Itoa(i)
 		all[i] = audit.NewEntry(e)
 	}
+
 	var writers sync.WaitGroup
 	for part := range slices.Chunk(all, 300) {
 		writers.Go(func() { Append(t, h, slices.Concat(part, part[:50])...) })
@@ -72,7 +78,8 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 	} {
 		findsInShortPages(t, h, q, all)
 		for more := true; more; more = !q.Before.IsZero() {
-			got, want := Find(t, h, q), q.Select(all)
+			got := Find(t, h, q)
+			want := q.Select(all)
 			if len(got.Entries) == 0 || !sameLines(got.Entries, want.Entries) || got.Next != want.Next {
 				t.Fatalf("%+v: %d events and %v, want %d and %v", q, len(got.Entries), got.Next, len(want.Entries), want.Next)
 			}
@@ -81,12 +88,13 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 	}
 }
 
-// findsInShortPages checks that a search that may read little at a time finds each event once, in order.
+// findsInShortPages checks that a search with a low MaxScan finds each event once, in order.
 func findsInShortPages(t *testing.T, h audit.History, q audit.Query, all []*audit.Entry) {
 	t.Helper()
 	unlimited := q
 	unlimited.Limit = 0
 	q.MaxScan = 200
+
 	var got []*audit.Entry
 	pages := 0
 	for more := true; more; more = !q.Before.IsZero() {
@@ -95,6 +103,7 @@ func findsInShortPages(t *testing.T, h audit.History, q audit.Query, all []*audi
 		q.Before = page.Next
 		pages++
 	}
+
 	if want := unlimited.Select(all).Entries; !sameLines(got, want) {
 		t.Errorf("%+v: %d events, want %d", q, len(got), len(want))
 	}
@@ -103,13 +112,15 @@ func findsInShortPages(t *testing.T, h audit.History, q audit.Query, all []*audi
 	}
 }
 
-// A large batch starts a packed segment. Small ones complete it, so that its records are merged.
+// findsLargeBatch starts a packed segment with a large batch. Small ones then complete it, so that its records are merged.
 func findsLargeBatch(t *testing.T, keeper audit.Keeper) {
-	h, all := Open(t, keeper, audit.Retention{Size: 16 << 20}), Entries(audit.Renewal, 3400)
+	h := Open(t, keeper, audit.Retention{Size: 16 << 20})
+	all := Entries(audit.Renewal, 3400)
 	Append(t, h, all[:2100]...)
 	for batch := range slices.Chunk(all[2100:], 100) {
 		Append(t, h, batch...)
 	}
+
 	for _, q := range []audit.Query{
 		{RequestID: all[0].RequestID},
 		{RequestID: all[len(all)-1].RequestID},
@@ -123,7 +134,8 @@ func findsLargeBatch(t *testing.T, keeper audit.Keeper) {
 }
 
 func findsAttempts(t *testing.T, keeper audit.Keeper) {
-	first, second := Event(audit.Unchanged, time.Now().Add(-time.Second)), Event(audit.Ownership, time.Now())
+	first := Event(audit.Unchanged, time.Now().Add(-time.Second))
+	second := Event(audit.Ownership, time.Now())
 	second.RequestID = strings.ToUpper(first.RequestID)
 	want := []*audit.Entry{audit.NewEntry(first), audit.NewEntry(second)}
 	for _, attempt := range slices.Backward(want) {
@@ -131,6 +143,7 @@ func findsAttempts(t *testing.T, keeper audit.Keeper) {
 		Append(t, h, attempt)
 		check(t, h.Close())
 	}
+
 	h := Open(t, keeper, audit.Retention{})
 	if got := Find(t, h, audit.Query{RequestID: first.RequestID}).Entries; !sameLines(got, want) {
 		t.Errorf("got %v, want both attempts in order", got)
@@ -143,9 +156,11 @@ func findsAttempts(t *testing.T, keeper audit.Keeper) {
 func removesOld(t *testing.T, keeper audit.Keeper) {
 	h := Open(t, keeper, audit.Retention{Age: time.Hour})
 	old := audit.NewEntry(Event(audit.Ownership, time.Now().Add(-61*time.Minute)))
-	if Append(t, h, old); Has(t, h, old) {
+	Append(t, h, old)
+	if Has(t, h, old) {
 		t.Error("an event beyond the age is found")
 	}
+
 	young := audit.NewEntry(Event(audit.Ownership, time.Now().Add(-30*time.Minute)))
 	Append(t, h, young)
 	check(t, h.Close())
@@ -170,9 +185,11 @@ func keepsOwnership(t *testing.T, keeper audit.Keeper) {
 }
 
 func knowsRemovals(t *testing.T, keeper audit.Keeper) {
-	h, e := Open(t, keeper, audit.Retention{}), audit.NewEntry(Event(audit.Ownership, time.Now()))
+	h := Open(t, keeper, audit.Retention{})
+	e := audit.NewEntry(Event(audit.Ownership, time.Now()))
 	Append(t, h, e)
 	check(t, h.Close())
+
 	mistaken := Open(t, keeper, audit.Retention{Size: 1})
 	Append(t, mistaken)
 	check(t, mistaken.Close())
@@ -185,7 +202,8 @@ func knowsRemovals(t *testing.T, keeper audit.Keeper) {
 }
 
 func checksWithoutRemoving(t *testing.T, keeper audit.Keeper) {
-	h, e := Open(t, keeper, audit.Retention{}), audit.NewEntry(Event(audit.Ownership, time.Now().Add(-time.Hour)))
+	h := Open(t, keeper, audit.Retention{})
+	e := audit.NewEntry(Event(audit.Ownership, time.Now().Add(-time.Hour)))
 	Append(t, h, e)
 	check(t, h.Close())
 

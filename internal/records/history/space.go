@@ -16,28 +16,29 @@ const (
 	// inheritedNote lets a history keep the size that it had under a release with a larger default.
 	inheritedNote = "inherited"
 
-	// A shortage lasts this long after its last sign. Meanwhile, the history doesn't grow back.
+	// A shortage lasts this long after the server last showed that it's full. Meanwhile, the history doesn't grow back.
 	shortageLength = time.Minute
-	// Usage gives way only if signs go on for so long. Earlier ones may be from before the history gave way.
-	shedDelay = 5 * time.Second
-	// After a shortage, the history may have at least so many bytes.
+	// Usage is evicted only once a shortage has lasted this long. Until then, the server's reports may be from before
+	// the history shrank.
+	evictionDelay = 5 * time.Second
+	// The ceiling that a shortage leaves behind is at least this many bytes.
 	smallestCeiling = 1 << 20
 )
 
-// shortage is what a gateway has learned about the limit of the server.
+// shortage is what a gateway has learned about its server's limit of memory or disk space.
 type shortage struct {
 	hidden   bool  // the server doesn't say what its limit is
-	lastSize int64 // bytes of the history at the last trim that found any
+	lastSize int64 // size of the history in bytes, at the last trim when it wasn't empty
 
-	began, lastSign time.Time
-	sizeMeanwhile   int64 // bytes that the history may have during the shortage
-	ceiling         int64 // and afterwards, until the gateway restarts; 0 before the first shortage
+	began, lastSign time.Time // when the server first and last showed that it's full, in this shortage
+	sizeMeanwhile   int64     // bytes that the history may have during the shortage
+	ceiling         int64     // bytes that it may have afterwards, until the gateway restarts; 0 before the first shortage
 }
 
 func (s *shortage) isOn() bool { return time.Since(s.lastSign) < shortageLength }
 
-// notice halves the history at each sign. It won't grow back to where the server was full, because finding
-// that limit again may cost locks again.
+// notice records a sign that the server is full, and halves the allowed size. If the server hides its limit, it also
+// sets a ceiling: growing back to the size at which the server was full could cost locks again.
 func (s *shortage) notice(size int64) {
 	if !s.isOn() {
 		s.began = time.Now()
@@ -62,40 +63,45 @@ func (s *shortage) limit(size int64) int64 {
 
 // allowedSize returns how many bytes the history may have now, or an ErrFull.
 func (h *History) allowedSize(ctx context.Context, segments []Segment, notes map[string]string) (int64, error) {
-	room, err := h.storage.Room(ctx)
+	space, err := h.storage.Room(ctx)
 	if err != nil {
 		return 0, err
 	}
+
 	total := totalSize(segments)
-	h.usageRoom.set(room, h.size(room, segments, notes), total)
-	h.shortage.hidden = room.Spare == Unlimited
-	spareSuffices := !h.shortage.hidden && len(segments) > 0 // it says how much has to go
-	if room.Full && !spareSuffices {
+	h.usageSpace.set(space, h.size(space, segments, notes), total)
+	h.shortage.hidden = space.Spare == Unlimited
+	spareSuffices := !h.shortage.hidden && len(segments) > 0 // Spare then says how much to remove
+	if space.Full && !spareSuffices {
+
 		return 0, ErrFull
 	}
+
 	h.shortage.lastSize = cmp.Or(total, h.shortage.lastSize)
-	return h.shortage.limit(min(h.size(room, segments, notes), total+room.Spare)), nil
+	return h.shortage.limit(min(h.size(space, segments, notes), total+space.Spare)), nil
 }
 
-// size returns how many bytes the history may have while there is room.
-func (h *History) size(room Room, segments []Segment, notes map[string]string) int64 {
+// size returns how many bytes the history may have while the server has enough space.
+func (h *History) size(space Room, segments []Segment, notes map[string]string) int64 {
 	if h.retention.Size != 0 {
 		return h.retention.Size
 	}
+
 	inherited, err := strconv.ParseInt(notes[inheritedNote], 10, 64)
 	if err != nil { // no gateway of this release has seen the history yet
 		inherited = sizeFor(segments)
 	}
-	return max(room.DefaultSize, inherited)
+	return max(space.DefaultSize, inherited)
 }
 
-// noteInherited records the size that the history was found with. It never rises, and a size in the settings or a
-// shortage ends it.
+// noteInherited records the size that the history had when a gateway of this release first saw it. The value never
+// rises. It drops to 0 once the settings name a size, or a shortage has set a ceiling.
 func (h *History) noteInherited(ctx context.Context, found int64, notes map[string]string) error {
 	text := cmp.Or(notes[inheritedNote], strconv.FormatInt(found, 10))
 	if h.retention.Size != 0 || h.shortage.ceiling != 0 {
 		text = "0"
 	}
+
 	if text == notes[inheritedNote] {
 		return nil
 	}
@@ -103,25 +109,29 @@ func (h *History) noteInherited(ctx context.Context, found int64, notes map[stri
 	return h.storage.SetNote(ctx, inheritedNote, text)
 }
 
-// giveWay makes room for locks after a sign that the server is full. It returns the error for the operator.
-func (h *History) giveWay(ctx context.Context, sign error) error {
+// freeSpace frees space for locks after a sign that the server is full. It returns the error to show to the operator.
+func (h *History) freeSpace(ctx context.Context, sign error) error {
 	segments, err := h.segments(ctx)
 	_, clears := h.storage.(Clearer)
-	if err != nil && !errors.Is(err, ErrFull) { // a full database may be unable to update its tables, but it can clear them
+	// A full database may fail to list the segments, because it can't update its tables. It can still clear them.
+	if err != nil && !errors.Is(err, ErrFull) {
 		return err
 	}
+
 	unknown := err != nil
-	if clears { // Room may not have been asked yet
+	if clears { // a Clearer hides its limit, but allowedSize may not have recorded that yet
 		h.shortage.hidden = true
 	}
+
 	h.shortage.notice(totalSize(segments))
 
 	switch {
 	case len(segments) == 0 && !unknown:
-		err = h.shed(ctx)
-	case h.shortage.hidden: // otherwise the next trim removes just enough
+		err = h.evictUsage(ctx)
+	case h.shortage.hidden: // if the limit is known, the next trim removes just enough
 		err = h.shrink(ctx, segments)
 	}
+
 	if err != nil {
 		return fmt.Errorf("%w; making room failed too: %w", sign, err)
 	}
@@ -138,19 +148,21 @@ func (h *History) shrink(ctx context.Context, segments []Segment) error {
 		l := limits{now: time.Now(), age: h.retention.Age, size: h.shortage.sizeMeanwhile}
 		return h.remove(ctx, l.surplus(segments))
 	}
+
 	for _, class := range []audit.Class{audit.Ownership, audit.Renewal, audit.Unchanged, audit.Forwarded} {
-		h.markRemoved(Segment{Name: string(class), Last: time.Now().UnixMicro()}) // the segments may be unknown
+		h.rememberRemoval(Segment{Name: string(class), Last: time.Now().UnixMicro()}) // all classes, since the segments may be unknown
 	}
 	return clearer.Clear(ctx)
 }
 
-// shed removes some of the data that is worth more than the history, which is empty by now.
-func (h *History) shed(ctx context.Context) error {
+// evictUsage deletes some usage. That's worth more than the history, so it's only done once the history is empty.
+func (h *History) evictUsage(ctx context.Context) error {
 	shedder, ok := h.storage.(Shedder)
-	if !ok || time.Since(h.shortage.began) < shedDelay {
+	if !ok || time.Since(h.shortage.began) < evictionDelay {
 		return nil
 	}
-	h.usageRoom.noteShed()
+
+	h.usageSpace.noteEviction()
 	_, err := shedder.Shed(ctx, cmp.Or(h.log.Load(), slog.Default()))
 	return err
 }

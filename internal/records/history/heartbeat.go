@@ -1,0 +1,147 @@
+package history
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/build"
+)
+
+// A gateway's heartbeat is a note that it stores after each write. It says how many events the gateway has written, and
+// when it will write again. If the note later has a lower count, the server has lost data. If the note is overdue, the
+// gateway has crashed or is cut off, perhaps with unwritten events. A gateway that stops cleanly removes its note.
+const (
+	heartbeatPrefix = "gateway:"
+	heartbeatFormat = "%d %d %d %s" // number of events, time written and time due in Unix microseconds, gateway's name
+
+	heartbeatSlack = 3 * time.Second // how late a heartbeat may be before it counts as overdue
+	maxOverdue     = 100             // maximum number of overdue heartbeats that are kept
+	removalTimeout = time.Second     // time limit for removing the heartbeat at the end
+
+	shortestPause = 2 * time.Second
+	longestPause  = 5 * time.Minute // long, because some providers charge for each command
+)
+
+// IdlePause returns how long to wait until the next Append if there are no entries. idle is the time since the last
+// entries. The pause is short at first, because the history may have to shrink for the leases of those requests.
+func IdlePause(idle time.Duration) time.Duration { return min(max(idle, shortestPause), longestPause) }
+
+// heartbeat is what this gateway remembers about its own heartbeat note.
+type heartbeat struct {
+	name      string // name of the note
+	opened    time.Time
+	events    atomic.Int64 // number of events whose write and note the server has acknowledged
+	isStored  bool         // true once the note has been written
+	lastEvent time.Time
+}
+
+// heartbeatNote is the parsed heartbeat of any gateway.
+type heartbeatNote struct {
+	name         string
+	events       int64
+	written, due time.Time
+	gateway      string
+}
+
+// parseHeartbeat parses a note. If that is missing or damaged, the result has no events and is long overdue.
+func parseHeartbeat(name, text string) heartbeatNote {
+	n := heartbeatNote{name: name}
+	var written, due int64
+
+	_, _ = fmt.Sscanf(text, heartbeatFormat, &n.events, &written, &due, &n.gateway)
+	n.written = time.UnixMicro(written)
+	n.due = time.UnixMicro(due)
+	return n
+}
+
+// missing returns how many of the acknowledged events the server has lost.
+func (b *heartbeat) missing(acknowledged int64, notes map[string]string) int64 {
+	return max(0, acknowledged-parseHeartbeat(b.name, notes[b.name]).events)
+}
+
+// gap returns a summary event if the server has lost events. Writing it tells all gateways about the loss.
+func (b *heartbeat) gap(notes map[string]string) []*audit.Entry {
+	missing := b.missing(b.events.Load(), notes)
+	if missing == 0 {
+		return nil
+	}
+	return []*audit.Entry{audit.NewEntry(audit.Event{
+		Summary: fmt.Sprintf("the history's server has lost %d events; the audit log has them", missing),
+		Dropped: missing, Time: time.Now(), Gateway: build.Instance(),
+	})}
+}
+
+// writeHeartbeat updates this gateway's note after a write, and removes the notes that no search needs any more.
+func (h *History) writeHeartbeat(ctx context.Context, written int, notes map[string]string) error {
+	b := &h.heartbeat
+	now := time.Now()
+	if written > 0 {
+		b.lastEvent = now
+	}
+
+	events := b.events.Load() + int64(written)
+	due := now.Add(IdlePause(now.Sub(b.lastEvent)) + heartbeatSlack)
+	text := fmt.Sprintf(heartbeatFormat, events, now.UnixMicro(), due.UnixMicro(), build.Instance())
+	if err := h.storage.SetNote(ctx, b.name, text); err != nil {
+		return err
+	}
+
+	b.events.Store(events)
+	b.isStored = true
+
+	for i, n := range h.overdue(notes) {
+		if i >= maxOverdue || n.due.Before(now.Add(-max(h.retention.Age, defaultAge))) {
+			_ = h.storage.SetNote(ctx, n.name, "") // an error mustn't fail the write; the next write tries again
+		}
+	}
+	return nil
+}
+
+// overdue returns the notes of other gateways that should have written again, the latest first.
+func (h *History) overdue(notes map[string]string) (overdue []heartbeatNote) {
+	_, exclusive := h.storage.(Exclusive)
+	for _, name := range slices.Sorted(maps.Keys(notes)) {
+		if !strings.HasPrefix(name, heartbeatPrefix) || name == h.heartbeat.name {
+			continue
+		}
+
+		n := parseHeartbeat(name, notes[name])
+		if exclusive && n.due.After(h.heartbeat.opened) { // the other gateway must have ended before this one opened the storage
+			n.due = h.heartbeat.opened
+		}
+		if !n.due.After(time.Now()) {
+			overdue = append(overdue, n)
+		}
+	}
+
+	slices.SortStableFunc(overdue, func(a, b heartbeatNote) int { return b.due.Compare(a.due) })
+	return overdue
+}
+
+// removeHeartbeat removes this gateway's note if all its events are in the history. If the removal fails, later
+// searches warn about missing events although none are.
+func (h *History) removeHeartbeat() {
+	h.writing.Lock()
+	defer h.writing.Unlock()
+	if !h.heartbeat.isStored || h.failed {
+		return
+	}
+
+	h.heartbeat.isStored = false
+	ctx, cancel := context.WithTimeout(context.Background(), removalTimeout)
+	defer cancel()
+
+	notes, err := h.storage.Notes(ctx)
+	if gap := h.heartbeat.gap(notes); err == nil && gap != nil {
+		err = h.write(ctx, gap, notes)
+	}
+	if err == nil {
+		_ = h.storage.SetNote(ctx, h.heartbeat.name, "")
+	}
+}
