@@ -36,13 +36,15 @@ func Open(t testing.TB) *Document {
 	if err := spec.Validate(context.Background()); err != nil {
 		t.Fatal(err)
 	}
-	spec.Servers = nil // otherwise the router accepts only their addresses
+
+	spec.Servers = nil // otherwise the router accepts only the servers' addresses
 	d := &Document{Spec: spec, operations: map[string]*openapi3.Operation{}}
 	for _, path := range spec.Paths.Map() {
 		for _, operation := range path.Operations() {
 			d.operations[operation.OperationID] = operation
 		}
 	}
+
 	if d.router, err = legacy.NewRouter(spec); err != nil {
 		t.Fatal(err)
 	}
@@ -61,6 +63,7 @@ func forwarded(t testing.TB, spec *openapi3.T) *openapi3.Operation {
 	if !ok {
 		t.Fatalf("x-forwarded is missing or malformed: %v", spec.Extensions)
 	}
+
 	responses := openapi3.NewResponsesWithCapacity(len(statuses))
 	for status, name := range statuses {
 		response := spec.Components.Responses[fmt.Sprint(name)]
@@ -101,6 +104,7 @@ func (d *Document) Check(r Response) error {
 	if documented == nil {
 		return fmt.Errorf("%s: status %d is not documented", r.Operation, r.Status)
 	}
+
 	var errs []error
 	for name := range documented.Value.Headers {
 		if values := r.Header.Values(name); len(values) > 1 {
@@ -110,6 +114,7 @@ func (d *Document) Check(r Response) error {
 	if r.Body != "" && len(documented.Value.Content) == 0 {
 		errs = append(errs, errors.New("a body is not documented"))
 	}
+
 	if err := errors.Join(append(errs, d.validate(r))...); err != nil {
 		return fmt.Errorf("%s, %d: %w", r.Operation, r.Status, err)
 	}

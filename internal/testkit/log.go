@@ -18,7 +18,8 @@ type Log struct {
 // CaptureLog collects what slog's default logger writes until the test ends.
 func CaptureLog(t testing.TB) *Log {
 	t.Helper()
-	log, previous := &Log{}, slog.Default()
+	log := &Log{}
+	previous := slog.Default()
 	slog.SetDefault(slog.New(slog.NewTextHandler(log, nil)))
 	t.Cleanup(func() { slog.SetDefault(previous) })
 	return log

@@ -6,12 +6,13 @@ import (
 	"unicode/utf16"
 )
 
-// SavedForms returns a text as editors and Windows save it, by the name of the form.
+// SavedForms returns a text in the encodings and line endings that editors may save it in, by the name of each form.
 func SavedForms(text string) map[string]string {
 	wide := func(order binary.ByteOrder, units any) string {
 		data, _ := binary.Append(nil, order, units) // slices of integers can be encoded
 		return string(data)
 	}
+
 	windows := "\ufeff" + strings.ReplaceAll(text, "\n", "\r\n")
 	return map[string]string{
 		"CRLF":               strings.ReplaceAll(text, "\n", "\r\n"),

@@ -13,6 +13,7 @@ func ServeWebSocket(t testing.TB, w http.ResponseWriter) {
 		t.Error(err)
 		return
 	}
+
 	defer conn.Close() //nolint:errcheck // the client sees it
 	_, _ = io.WriteString(conn, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
 	_, _ = io.Copy(io.Discard, conn)

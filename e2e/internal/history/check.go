@@ -14,8 +14,8 @@ type Kind string
 // The kinds of violations.
 const (
 	NotLinearizable Kind = "not linearizable"
-	// RolledBack is a weaker NotLinearizable. The acknowledged changes are in order, but reads or
-	// refusals aren't, on a lock with a change of unknown outcome. Losing that change has this effect.
+	// RolledBack is a weaker form of NotLinearizable. On a lock with a change of unknown outcome, the acknowledged
+	// changes have a valid order, but the reads or refusals don't. That happens if the store loses that change.
 	RolledBack    Kind = "unacknowledged change rolled back"
 	SecondOwner   Kind = "second owner"
 	LeaseLost     Kind = "lease lost"
@@ -39,19 +39,21 @@ func (v Violation) String() string { return fmt.Sprintf("%s: %s: %s", v.Kind, v.
 // reporter records a violation.
 type reporter func(kind Kind, format string, args ...any)
 
-// Check returns all violations. Which of them a fault excuses is up to the caller.
+// Check returns all violations. The caller decides which of them a fault may cause.
 func (h History) Check() (found []Violation) {
 	about := func(key string) reporter {
 		return func(kind Kind, format string, args ...any) {
 			found = append(found, Violation{kind, key, fmt.Sprintf(format, args...)})
 		}
 	}
+
 	locks := h.byLock()
 	for _, key := range slices.Sorted(maps.Keys(locks)) {
 		for _, check := range []func(History, reporter){checkOwners, checkRenewals, checkNotApplied, checkLinearizable} {
 			check(locks[key], about(key))
 		}
 	}
+
 	checkSlots(locks, about)
 	checkQuota(h.Where(func(r Request) bool { return r.Op == Count }), about(""))
 	return found
@@ -74,17 +76,21 @@ type tenure struct {
 
 func tenures(lock History) (all []tenure) {
 	for _, grant := range lock.Where(Request.Granted) {
-		asked, expires, ended := grant.Sent, grant.Lease.Expires, forever
+		asked := grant.Sent
+		expires := grant.Lease.Expires
+		ended := forever
 		for _, r := range lock.Where(Request.mayHaveChanged) {
 			switch {
 			case r.Owner == grant.Owner && r.setsExpiry():
-				asked, expires = min(asked, r.Sent), max(expires, r.Lease.Expires)
+				asked = min(asked, r.Sent)
+				expires = max(expires, r.Lease.Expires)
 			case r.Owner == grant.Owner || r.IfMatch == grant.Lease.Token:
 				ended = min(ended, r.Sent)
 			}
 		}
 		all = append(all, tenure{grant, asked, min(expires, ended)})
 	}
+
 	slices.SortFunc(all, func(a, b tenure) int { return cmp.Compare(a.grant.Received, b.grant.Received) })
 	return all
 }
@@ -97,8 +103,10 @@ func checkOwners(lock History, report reporter) {
 			if next.grant.Received < min(earlier.until, next.until) {
 				report(SecondOwner, "%v, during %v", next.grant, earlier.grant)
 			}
+
 			rise := next.grant.Lease.Token - earlier.grant.Lease.Token
-			if rise == 0 || rise < 0 && next.asked > earlier.grant.Received {
+			isCertainlyLater := next.asked > earlier.grant.Received
+			if rise == 0 || (rise < 0 && isCertainlyLater) {
 				report(TokenFell, "%v, after %v", next.grant, earlier.grant)
 			}
 		}
@@ -118,8 +126,8 @@ func checkRenewals(lock History, report reporter) {
 	}
 }
 
-// checkNotApplied looks for leases that stem from a request that was said to have no effect. For
-// releases, checkLinearizable notices that.
+// checkNotApplied looks for leases that came from a request whose response said that it had no effect. For releases,
+// checkLinearizable finds the same mistake.
 func checkNotApplied(lock History, report reporter) {
 	owners := groupBy(lock.Where(Request.setsExpiry), func(r Request) string { return r.Owner })
 	for _, seen := range lock {
@@ -130,7 +138,7 @@ func checkNotApplied(lock History, report reporter) {
 	}
 }
 
-// origin returns the request of a lease's owner that explains its expiry.
+// origin returns the request that set a lease's expiry. requests are those of the lease's owner.
 func origin(l Lease, requests History) (last Request) {
 	for _, r := range requests {
 		if r.Sent > l.Expires-r.TTL+time.Millisecond { // expiries are rounded down
@@ -152,6 +160,7 @@ func checkQuota(h History, report reporter) {
 		if counts := groupBy(admitted, func(r Request) int64 { return r.Quota.Used }); len(counts) < len(admitted) {
 			report(QuotaExceeded, "%d requests were admitted, and counted as %d", len(admitted), len(counts))
 		}
+
 		used := slices.MaxFunc(window, func(a, b Request) int { return cmp.Compare(a.Quota.Used, b.Quota.Used) }).Quota.Used
 		if used > int64(len(admitted)+unknown) {
 			report(QuotaWasted, "%d requests were admitted and %d may have been, but %d were counted", len(admitted), unknown, used)

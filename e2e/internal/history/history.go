@@ -1,7 +1,7 @@
 // Package history checks what clients saw of a lock service: their requests, the responses, and when
 // each was sent and received. Clients and store must run on one machine, so that they share a clock.
 //
-// The checks don't use package lockcore, so a mistake in its rules can't hide itself.
+// The checks don't use package lockcore, so that a mistake in its rules isn't repeated here.
 package history
 
 import (
@@ -12,8 +12,8 @@ import (
 
 // Durations of the protocol.
 const (
-	margin = time.Second // before expiry, when the owner can no longer extend
-	grace  = time.Second // after expiry, before the lock is free
+	margin = time.Second // in this time before the expiry, the owner can no longer extend its lease
+	grace  = time.Second // for this time after the expiry, the lock isn't free yet
 )
 
 // Op is what a client asked for.
@@ -24,9 +24,9 @@ const (
 	Acquire      Op = "acquire"
 	Renew        Op = "renew"
 	Release      Op = "release"
-	ForceRelease Op = "force release" // of one lease, with If-Match
+	ForceRelease Op = "force release" // ends one lease, which If-Match names
 	Read         Op = "read"
-	Count        Op = "count" // uses the quota of a project that sends nothing else
+	Count        Op = "count" // a request that only counts against the quota, of a project that sends nothing else
 )
 
 // Outcome is what a client learned about its request.
@@ -54,8 +54,8 @@ type Quota struct{ Window, Used int64 }
 
 // Request is a request with its response. Times count from the start of the history.
 //
-// An owner stands for one lock token. It uses one lock and one TTL, sends one request at a time unless it GivesUp, and
-// doesn't acquire again after it has got the lock.
+// An owner stands for one lock token. It uses one lock and one TTL, and doesn't acquire again after it has got the
+// lock. It sends one request at a time, except for a release with GivesUp.
 type Request struct {
 	Op      Op
 	Key     string
@@ -63,10 +63,10 @@ type Request struct {
 	TTL     time.Duration `json:",omitzero"`
 	IfMatch int64         `json:",omitzero"` // fencing token, for ForceRelease
 	Waits   bool          `json:",omitzero"` // it's an acquire that waits in line
-	GivesUp bool          `json:",omitzero"` // it's a release, sent after a read has shown its owner's only acquire in the line
+	GivesUp bool          `json:",omitzero"` // a release that ends a wait: a read has shown that its owner's only acquire is in line
 	Waiting int           `json:",omitzero"` // number of waiters that a read has shown
 
-	// An acquire with slots has the Pool as its Key, unless it was granted.
+	// For an acquire with slots, Key is the granted slot. If none was granted, Key is the same as Pool.
 	Pool  string `json:",omitzero"`
 	Slots int    `json:",omitzero"`
 

@@ -8,7 +8,7 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-const searchTimeout = time.Minute // for one lock
+const searchTimeout = time.Minute // time limit for one lock
 
 //nolint:errcheck // porcupine passes on the values that it got
 var model = porcupine.Model{
@@ -24,6 +24,7 @@ func checkLinearizable(lock History, report reporter) {
 	search := func(operations []porcupine.Operation) porcupine.CheckResult {
 		return porcupine.CheckOperationsTimeout(model, operations, searchTimeout)
 	}
+
 	lock = withoutFreedReservations(lock)
 	changes := lock.Where(Request.mayHaveChanged)
 	uncertain := slices.ContainsFunc(changes, func(r Request) bool { return r.Outcome == Unknown })
@@ -56,10 +57,11 @@ func ofGrantedLeases(changes History) History {
 	return changes.Where(func(r Request) bool { return r.Op != ForceRelease || granted[r.IfMatch] != nil })
 }
 
-// operations returns the requests that the model needs. Each one of unknown outcome doubles the
-// search, so those that can't explain any response are left out.
+// operations returns the requests that the model needs. Each request of unknown outcome doubles the search, so such
+// requests are left out if they can't explain any response.
 func operations(lock History) (all []porcupine.Operation) {
 	seen := groupBy(lock, func(r Request) string { return r.Lease.Owner })
+
 	for _, r := range lock {
 		end := r.Received
 		switch {
@@ -68,7 +70,8 @@ func operations(lock History) (all []porcupine.Operation) {
 		case r.Outcome == Held && r.Lease == Lease{}: // the lock is kept for a client that waits
 			continue
 		case r.Outcome == Unknown:
-			if r.Op == Read || r.Op == Renew || r.Op != ForceRelease && seen[r.Owner] == nil {
+			ownerWasNeverSeen := r.Op != ForceRelease && seen[r.Owner] == nil
+			if r.Op == Read || r.Op == Renew || ownerWasNeverSeen {
 				continue
 			}
 			end = forever
@@ -81,14 +84,18 @@ func operations(lock History) (all []porcupine.Operation) {
 // Draw writes porcupine's picture of one lock as a web page.
 func (h History) Draw(key, path string) error {
 	all := operations(h.byLock()[key])
+
 	var rows []int64 // when the last request of each row ends
 	for i, o := range all {
 		row := slices.IndexFunc(rows, func(end int64) bool { return end < o.Call })
 		if row < 0 {
-			row, rows = len(rows), append(rows, 0)
+			row = len(rows)
+			rows = append(rows, 0)
 		}
-		all[i].ClientId, rows[row] = row, o.Return
+		all[i].ClientId = row
+		rows[row] = o.Return
 	}
+
 	_, info := porcupine.CheckOperationsVerbose(model, all, searchTimeout)
 	return porcupine.VisualizePath(model, info, path)
 }

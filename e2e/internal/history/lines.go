@@ -15,8 +15,9 @@ const LeftBehind Kind = "a waiter was left behind"
 
 func (l Lease) isReservation() bool { return l.Owner == nextInLine }
 
-// observeReservation handles a response that shows a reservation. It was made when it expired, and the last lease must have
-// ended by then. It promises nothing about the next one, because its waiter can claim it or leave at any time.
+// observeReservation handles a response that shows a reservation. A reservation's expiry is also the time when it was
+// made, so the previous lease must have ended by then. It says nothing about the next lease, because its waiter can
+// take the lock or leave at any time.
 func (s state) observeReservation(r Request) (state, bool) {
 	s = s.expire()
 	return s, s.now <= r.Lease.Expires && r.Sent < r.Lease.Expires+grace
@@ -31,8 +32,8 @@ func withoutFreedReservations(lock History) History {
 // slotKey returns the lock of a slot.
 func slotKey(pool string, slot int) string { return fmt.Sprintf("%s.slot-%d", pool, slot) }
 
-// bySlot replaces each acquire that names no slot with one for each slot that it may have taken. A refusal is dropped: it
-// doesn't say whose lease it shows.
+// bySlot replaces each acquire that names no slot with one acquire for each slot that it may have taken. It drops
+// refusals, because they don't say which slot's lease they show.
 func (h History) bySlot() (all History) {
 	for _, r := range h {
 		switch {
@@ -58,6 +59,7 @@ func checkSlots(locks map[string]History, about func(key string) reporter) {
 			}
 		}
 	}
+
 	for _, all := range pools {
 		for _, next := range all {
 			holders := 0
@@ -73,7 +75,7 @@ func checkSlots(locks map[string]History, about func(key string) reporter) {
 	}
 }
 
-// CheckTurns returns the waiters that have asked for their lock in vain for longer than limit after the fault.
+// CheckTurns returns the waiters that have waited for their lock for longer than limit after the fault.
 func (h History) CheckTurns(t Timeline, limit time.Duration) (found []Violation) {
 	waiters := groupBy(h.Where(func(r Request) bool { return r.Waits }), func(r Request) string { return r.Owner })
 	for _, owner := range slices.Sorted(maps.Keys(waiters)) {

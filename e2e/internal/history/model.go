@@ -13,8 +13,8 @@ const forever = 1000 * time.Hour
 // Its expiry is a lower bound. A gateway repeats a renewal whose reply was lost, so a lease can be
 // extended without any client seeing it.
 type state struct {
-	Lease               // zero if the lock is free; only the owner, after an acquire of unknown outcome
-	now   time.Duration // the store's clock has reached at least this
+	Lease               // zero if the lock is free; after an acquire of unknown outcome, only Owner is set
+	now   time.Duration // the store's clock has reached at least this time
 }
 
 // step returns the state after a request, and whether its response is possible in s.
@@ -26,7 +26,8 @@ func (s state) step(r Request) (state, bool) {
 	return next, possible && next.now <= r.Received
 }
 
-// assume applies a request of unknown outcome. If it had no effect, it fits at the end of the history.
+// assume applies a request of unknown outcome as if it took effect. If it didn't, the search can put it at the end of
+// the history, where it changes nothing.
 func (s state) assume(r Request) state {
 	switch {
 	case r.Op == Acquire:
@@ -66,7 +67,8 @@ func (s state) observe(r Request) (state, bool) {
 		return s.observeReservation(r)
 	}
 	possible := s.matches(r.Lease) && r.Sent < r.Lease.Expires+grace
-	s.Token, s.Expires = cmp.Or(s.Token, r.Lease.Token), cmp.Or(s.Expires, r.Lease.Expires)
+	s.Token = cmp.Or(s.Token, r.Lease.Token)
+	s.Expires = cmp.Or(s.Expires, r.Lease.Expires)
 	return s, possible
 }
 

@@ -17,7 +17,7 @@ const (
 type Timeline struct {
 	Stopped      map[int]time.Duration // when each gateway last stopped, if it did
 	Healed       time.Duration         // when the store could serve again
-	LongestPause time.Duration         // from then until every gateway has to grant a lock
+	LongestPause time.Duration         // time after Healed within which every gateway has to grant a lock
 }
 
 // CheckRecovery returns the ways in which a recovery has left things worse than the fault did. Clients have to
@@ -29,6 +29,7 @@ func (h History) CheckRecovery(t Timeline) (found []Violation) {
 			found = append(found, Violation{ReleaseUndone, key, detail})
 		}
 	}
+
 	gateways := groupBy(h, func(r Request) int { return r.Gateway })
 	for _, gateway := range slices.Sorted(maps.Keys(gateways)) {
 		isInTime := func(r Request) bool { return r.Granted() && r.Received > t.Healed && r.Sent <= t.Healed+t.LongestPause }
@@ -46,6 +47,7 @@ func undoneRelease(lock History, t Timeline) string {
 		if !certain || t.Stopped[release.Gateway] > release.Sent {
 			continue
 		}
+
 		// An acquire of unknown outcome may give the same owner another lease at any time.
 		mayHaveAnother := slices.ContainsFunc(lock, func(r Request) bool { return r.Op == Acquire && r.Owner == grant.Owner && r.Outcome == Unknown })
 		for _, seen := range lock {
@@ -66,9 +68,11 @@ func releaseOf(grant Request, lock History) (release Request, certain bool) {
 		byOperator := r.Op == ForceRelease && r.IfMatch == grant.Lease.Token
 		return r.mayHaveChanged() && (byOwner || byOperator)
 	})
+
 	if len(tries) == 0 {
 		return Request{}, false
 	}
+
 	first := tries[0]
 	isAlone := len(tries) == 1 || tries[1].Sent > first.Received
 	return first, first.Outcome == OK && isAlone

@@ -46,7 +46,8 @@ func isFinal(release Request, ofOwner History) bool {
 	}
 
 	mayFollow := func(r Request) bool {
-		return r.Op == Acquire && (r.Outcome == Unknown || r.Granted() && r.Received > release.Sent)
+		mayBeGrantedLater := r.Outcome == Unknown || (r.Granted() && r.Received > release.Sent)
+		return r.Op == Acquire && mayBeGrantedLater
 	}
 	return release.Op == Release && release.Outcome == OK && !slices.ContainsFunc(ofOwner, mayFollow)
 }

@@ -33,6 +33,7 @@ func initialize(t testing.TB, dir string) {
 		empty.files = readAll(t, os.DirFS(dir))
 		return
 	}
+
 	for _, f := range empty.files {
 		if path := filepath.Join(dir, f.path); f.isDir {
 			must(t, os.MkdirAll(path, 0o700))

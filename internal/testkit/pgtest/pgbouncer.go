@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// With server_round_robin, a client's transactions really run in different sessions.
+// bouncerConfig sets server_round_robin, so that a client's transactions really run in different sessions.
 const bouncerConfig = `[databases]
 * = host=127.0.0.1 port=%s
 [pgbouncer]
@@ -26,12 +26,15 @@ server_round_robin = 1
 // StartPgBouncer starts PgBouncer in transaction mode, and returns the URL for the gateway.
 func (d Database) StartPgBouncer(t testing.TB) (url string) {
 	t.Helper()
-	dir, addr := tempDir(t), redistest.FreeAddr(t)
+	dir := tempDir(t)
+	addr := redistest.FreeAddr(t)
 	_, serverPort, _ := net.SplitHostPort(d.Addr)
 	_, port, _ := net.SplitHostPort(addr)
-	users, config := filepath.Join(dir, "users"), filepath.Join(dir, "pgbouncer.ini")
+	users := filepath.Join(dir, "users")
+	config := filepath.Join(dir, "pgbouncer.ini")
 	writeFile(t, users, fmt.Appendf(nil, "%q %q\n", "gateway", Password))
 	writeFile(t, config, fmt.Appendf(nil, bouncerConfig, serverPort, port, users))
+
 	bouncer := launch(t, command(t, "pgbouncer", config), "process up")
 	t.Cleanup(func() {
 		_ = bouncer.Kill()

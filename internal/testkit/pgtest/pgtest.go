@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// Password is that of the user "gateway", who owns the databases and isn't a superuser.
+// Password is the password of the user "gateway", who owns the databases and isn't a superuser.
 const Password = "password-for-tests"
 
 // defaults make a server cheap. Without fsync, data survives a killed process, but not a power cut.
@@ -63,6 +63,7 @@ func newServer(t testing.TB, settings []string) *Server {
 func (s *Server) Restart(t testing.TB) {
 	t.Helper()
 	s.Kill()
+
 	_, port, _ := net.SplitHostPort(s.Addr)
 	args := []string{"-D", s.dir, "-p", port}
 	for _, setting := range append(defaults, s.settings...) {
@@ -71,12 +72,13 @@ func (s *Server) Restart(t testing.TB) {
 	s.process = launch(t, command(t, "postgres", args...), "is ready to accept")
 }
 
-// Kill kills all sessions and background processes with SIGKILL, so clients get no notice. The main process only
-// gets to remove its shared memory.
+// Kill kills all sessions and background processes with SIGKILL, so clients get no notice. The main process gets
+// SIGQUIT instead, so that it can remove its shared memory.
 func (s *Server) Kill() {
 	if s.process == nil {
 		return
 	}
+
 	_ = s.process.Signal(syscall.SIGSTOP)
 	s.process.signalChildren(syscall.SIGKILL)
 	_ = s.process.Signal(syscall.SIGQUIT)

@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// nobody is the user and the group that run the programs if the tests run as root, which the programs refuse.
+// nobody is the id of the user and the group that run the programs if the tests run as root. PostgreSQL refuses root.
 const nobody = 65534
 
 // command looks for a program in PATH, and then where Debian installs it.
@@ -24,12 +24,14 @@ func command(t testing.TB, name string, args ...string) *exec.Cmd {
 	t.Helper()
 	versions, _ := filepath.Glob("/usr/lib/postgresql/*/bin/" + name)
 	slices.Reverse(versions)
+
 	for _, path := range append([]string{name, "/usr/sbin/" + name}, versions...) {
 		if _, err := exec.LookPath(path); err != nil {
 			continue
 		}
 		cmd := exec.CommandContext(context.Background(), path, args...) //nolint:gosec // our own arguments
-		cmd.Dir, cmd.Env = "/", []string{"LC_ALL=C", "PATH=" + os.Getenv("PATH")}
+		cmd.Dir = "/"
+		cmd.Env = []string{"LC_ALL=C", "PATH=" + os.Getenv("PATH")}
 		if os.Geteuid() == 0 {
 			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
 		}
@@ -57,11 +59,13 @@ func launch(t testing.TB, cmd *exec.Cmd, ready string) *process {
 	log := &testkit.Log{}
 	cmd.Stderr = log
 	must(t, cmd.Start())
+
 	p := &process{cmd.Process, make(chan struct{})}
 	go func() {
 		_ = cmd.Wait()
 		close(p.exited)
 	}()
+
 	testkit.Eventually(t, cmd.Path+" is ready", func() bool {
 		select {
 		case <-p.exited:
@@ -73,7 +77,7 @@ func launch(t testing.TB, cmd *exec.Cmd, ready string) *process {
 	return p
 }
 
-// signalChildren finds them in /proc, because each is in a process group of its own.
+// signalChildren signals the process's children. It finds them in /proc, because each has its own process group.
 func (p *process) signalChildren(signal syscall.Signal) {
 	all, _ := procfs.AllProcs()
 	for _, other := range all {

@@ -14,6 +14,7 @@ const standbyName = "standby"
 func (s *Server) StartStandby(t testing.TB) *Server {
 	t.Helper()
 	standby := newServer(t, s.settings)
+
 	began := time.Now().Format(time.RFC3339Nano)
 	s.WaitForStandby(t, true)
 	run(t, "pg_basebackup", "--dbname", s.adminURL()+"&application_name="+standbyName, "--pgdata", standby.dir,
@@ -27,7 +28,7 @@ func (s *Server) StartStandby(t testing.TB) *Server {
 func (s *Server) Promote(t testing.TB) {
 	t.Helper()
 	s.WaitForStandby(t, false)
-	s.Exec(t, "SELECT pg_promote(wait => false)") // a query that waits can block the replay that it waits for
+	s.Exec(t, "SELECT pg_promote(wait => false)") // don't wait here: a waiting query can block the replay that the promotion needs
 	s.Until(t, "SELECT WHERE NOT pg_is_in_recovery()")
 }
 
@@ -47,7 +48,7 @@ func (s *Server) SetStandbyNames(t testing.TB, names string) {
 	s.Exec(t, "ALTER SYSTEM SET synchronous_standby_names = '"+names+"'")
 	s.Exec(t, "SELECT pg_reload_conf()")
 	s.Until(t, "SELECT WHERE current_setting('synchronous_standby_names') = '"+names+"'")
-	s.Exec(t, "CHECKPOINT") // the process that runs it also puts the setting into effect
+	s.Exec(t, "CHECKPOINT") // the checkpointer puts the setting into effect, and this makes it do so now
 }
 
 // StartBackup starts pg_receivewal, which confirms commits like a standby, but can't be promoted.

@@ -1,4 +1,4 @@
-// Package relay makes a local server look like one of a provider: far away, or with less to say about itself.
+// Package relay makes a local server look like a hosted one: far away, or hiding its memory limit.
 package relay
 
 import (
@@ -19,7 +19,7 @@ func Distant(t testing.TB, server string, roundTrip time.Duration) string {
 func HideLimit(t testing.TB, server string) string {
 	t.Helper()
 	return start(t, server, 0, func(reply []byte) []byte {
-		return bytes.ReplaceAll(reply, []byte("\nmaxmemory"), []byte("\nsomething")) // of the same length
+		return bytes.ReplaceAll(reply, []byte("\nmaxmemory"), []byte("\nsomething")) // keeps the length, which the reply's header states
 	})
 }
 
@@ -30,17 +30,20 @@ func start(t testing.TB, server string, delay time.Duration, rewrite func([]byte
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = listener.Close() })
+
 	go func() {
 		for {
 			client, err := listener.Accept()
 			if err != nil {
 				return // the test has ended
 			}
+
 			upstream, err := new(net.Dialer).DialContext(context.Background(), "tcp", server)
 			if err != nil {
 				_ = client.Close()
 				continue
 			}
+
 			go forward(upstream, client, delay, func(request []byte) []byte { return request })
 			go forward(client, upstream, delay, rewrite)
 		}
@@ -53,10 +56,11 @@ type packet struct {
 	due  time.Time
 }
 
-// forward copies data until from is closed. It reads on while earlier data is under way, as a network does.
+// forward copies data until from is closed. It keeps reading while earlier data is delayed, as a network does.
 func forward(to, from net.Conn, delay time.Duration, rewrite func([]byte) []byte) {
 	underWay := make(chan packet, 1024)
 	defer close(underWay)
+
 	go func() {
 		for p := range underWay {
 			time.Sleep(time.Until(p.due))
@@ -64,6 +68,7 @@ func forward(to, from net.Conn, delay time.Duration, rewrite func([]byte) []byte
 		}
 		_ = to.Close()
 	}()
+
 	buffer := make([]byte, 64<<10)
 	for {
 		n, err := from.Read(buffer)

@@ -17,19 +17,20 @@ import (
 	"testing"
 )
 
-// Proxy sends each script to the shard of its keys, SCRIPT to all, and everything else to the first.
+// Proxy sends each script to the shard of its keys, the command SCRIPT to all shards, and everything else to the first.
 type Proxy struct {
-	Shards          []string // addresses
-	NoInfoInScripts bool
+	Shards          []string // addresses of the servers
+	NoInfoInScripts bool     // makes INFO fail in scripts
 }
 
-// Start returns the proxy's address. It ends with the test.
+// Start starts the proxy until the end of the test, and returns its address.
 func (p Proxy) Start(t testing.TB) string {
 	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	t.Cleanup(func() {
@@ -37,6 +38,7 @@ func (p Proxy) Start(t testing.TB) string {
 		_ = listener.Close()
 		running.Wait()
 	})
+
 	running.Go(func() {
 		for {
 			client, err := listener.Accept()
@@ -64,6 +66,7 @@ func (p Proxy) serve(ctx context.Context, client net.Conn) error {
 	defer cancel()
 	closeAtEnd := func(c net.Conn) { context.AfterFunc(ctx, func() { _ = c.Close() }) }
 	closeAtEnd(client)
+
 	var shards []*bufio.ReadWriter
 	for _, addr := range p.Shards {
 		c, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
@@ -73,6 +76,7 @@ func (p Proxy) serve(ctx context.Context, client net.Conn) error {
 		closeAtEnd(c)
 		shards = append(shards, bufio.NewReadWriter(bufio.NewReader(c), bufio.NewWriter(c)))
 	}
+
 	for in := bufio.NewReader(client); ; {
 		command, words, err := read(in)
 		if err != nil {
@@ -85,6 +89,7 @@ func (p Proxy) serve(ctx context.Context, client net.Conn) error {
 		if err != nil {
 			return err
 		}
+
 		if words[0] == "subscribe" { // from now on, messages come without a command
 			go func() { _, _ = io.Copy(client, shards[0]) }()
 			_, err = io.Copy(flushing{shards[0].Writer}, in)
@@ -102,7 +107,7 @@ func (f flushing) Write(data []byte) (int, error) {
 
 func (p Proxy) run(shards []*bufio.ReadWriter, command []byte, words []string) (reply []byte, err error) {
 	switch words[0] {
-	case "hello": // so that clients speak RESP2
+	case "hello": // refused, so that clients fall back to RESP2
 		return []byte("-ERR unknown command 'hello'\r\n"), nil
 	case "eval", "evalsha":
 		count, _ := strconv.Atoi(words[2])
@@ -115,9 +120,11 @@ func (p Proxy) run(shards []*bufio.ReadWriter, command []byte, words []string) (
 	default:
 		shards = shards[:1]
 	}
+
 	if p.NoInfoInScripts {
 		command = bytes.ReplaceAll(command, []byte("pcall('INFO'"), []byte("pcall('NONE'"))
 	}
+
 	for _, shard := range shards {
 		if _, err := (flushing{shard.Writer}).Write(command); err != nil {
 			return nil, err
@@ -134,6 +141,7 @@ func read(in *bufio.Reader) (raw []byte, words []string, err error) {
 	if raw, err = in.ReadBytes('\n'); err != nil {
 		return nil, nil, err
 	}
+
 	size, _ := strconv.Atoi(string(bytes.TrimSpace(raw[1:])))
 	switch {
 	case raw[0] == '$' && size >= 0:

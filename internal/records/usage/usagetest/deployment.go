@@ -18,7 +18,7 @@ const shutdownTimeout = 10 * time.Second
 
 var projects = []uuid.UUID{{1}, {2}, {3}}
 
-// deployment is two gateways on a real server, in a synctest bubble. It knows what they have sent.
+// deployment is two gateways on a real server, in a synctest bubble. It counts the requests that they have served.
 type deployment struct {
 	t        *testing.T
 	random   *rand.Rand
@@ -96,7 +96,7 @@ func (d *deployment) endAll(end func(*gateway)) {
 	d.gateways = nil
 }
 
-// serve sends a few requests over a time, and one to each gateway at its end.
+// serve sends a few requests over a period of time. Its last step always sends one to each gateway.
 func (d *deployment) serve(length time.Duration) {
 	const steps = 4
 	for step := range steps {
@@ -114,7 +114,7 @@ func (d *deployment) serve(length time.Duration) {
 
 func (d *deployment) setFull(full bool) { d.outside.run(func() { d.servers[0].SetFull(full) }) }
 
-// move makes an empty server the one in use.
+// move switches to the other server, and empties that.
 func (d *deployment) move() {
 	d.servers[0], d.servers[1] = d.servers[1], d.servers[0]
 	d.outside.run(d.servers[0].Empty)
@@ -130,6 +130,7 @@ func (d *deployment) checkMonth(month usage.Period, harmless bool) {
 	if month.Start().After(time.Now()) {
 		return
 	}
+
 	answer, err := d.gateways[0].Read(d.t.Context(), usage.Query{Since: month.Start(), Until: month.End()})
 	d.must(err)
 
@@ -137,6 +138,7 @@ func (d *deployment) checkMonth(month usage.Period, harmless bool) {
 	for _, row := range answer.Rows {
 		billed[row.Project] = row.Requests
 	}
+
 	warns := len(answer.Lacks) > 0
 	for _, project := range projects {
 		sent := d.sent[monthOf{month, project}]

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
-// Server is a real server, with the faults that it can have.
+// Server is a real server, with functions that cause its faults.
 type Server struct {
 	usage.Place
 	Empty    func()
@@ -19,10 +19,10 @@ type Server struct {
 	SetFull  func(bool)
 }
 
-// events can happen to a deployment, in any order. Each leaves it with running gateways and a working store.
+// events are what can happen to a deployment, in any order. Each leaves it with running gateways and a working store.
 var events = []struct {
 	name     string
-	harmless bool // no answer may warn afterwards
+	harmless bool // the event loses nothing, so no answer may warn afterwards
 	happen   func(*deployment)
 }{
 	{"a rolling restart", true, (*deployment).restartInTurn},
@@ -40,9 +40,9 @@ var events = []struct {
 	{"a restored backup", false, (*deployment).restoreBackup},
 }
 
-// RunFaults checks through random events that a month's answer is never too high, and that it's either exact or says
-// that it's incomplete. After harmless events, it's exact and says nothing. Each round has each event once as its
-// first. The servers are emptied.
+// RunFaults applies random events, and checks that a month's usage is never too high, and is either exact or reported
+// as incomplete. After harmless events, it must be exact and have no warning. A round has one sequence of events that
+// starts with each kind. RunFaults empties the servers.
 func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 	outside, stop := startOutside()
 	defer stop()
@@ -61,7 +61,7 @@ func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 }
 
 func (d *deployment) live(first int) {
-	// Counting begins with the year, and the events are around the end of January.
+	// The bubble's clock starts on January 1, when counting begins. The events happen around the end of January.
 	january := usage.Month.At(time.Now())
 	d.startAll()
 	d.serve(time.Minute)
@@ -78,7 +78,7 @@ func (d *deployment) live(first int) {
 	}
 	d.serve(d.upTo(time.Minute))
 
-	// The gateways that answer have seen none of it.
+	// Ask new gateways, which have seen none of the events.
 	for _, pause := range []time.Duration{90 * time.Second, 7 * 24 * time.Hour} {
 		d.stopAll()
 		time.Sleep(pause)
@@ -135,7 +135,7 @@ func (d *deployment) moveWithCopy() {
 	d.startAll()
 }
 
-// restoreOverItself loses a day in between, as a full Redis does.
+// restoreOverItself removes a day between the backup and the restore, as a full Redis would.
 func (d *deployment) restoreOverItself() {
 	backup := d.backUp()
 	d.serve(d.upTo(time.Minute))
@@ -170,7 +170,7 @@ func (d *deployment) emptyStore() {
 	d.somehowDuring(func() { d.outside.run(d.servers[0].Empty) })
 }
 
-// restoreSnapshot goes back far enough for the gateways to have been replaced.
+// restoreSnapshot restores a snapshot that may be older than the running gateways.
 func (d *deployment) restoreSnapshot() {
 	var restore func()
 	d.outside.run(func() { restore = d.servers[0].Snapshot() })
@@ -181,7 +181,7 @@ func (d *deployment) restoreSnapshot() {
 	d.somehowDuring(func() { d.outside.run(restore) })
 }
 
-// moveWithoutCopy may make up for the copy later.
+// moveWithoutCopy moves to an empty server. Half of the time, it copies the usage later.
 func (d *deployment) moveWithoutCopy() {
 	d.stopAll()
 	from := d.link()
@@ -197,7 +197,7 @@ func (d *deployment) restoreBackup() {
 	backup := d.backUp()
 	d.serve(d.upTo(3 * time.Minute))
 	d.stopAll()
-	time.Sleep(time.Hour) // a younger backup looks like a move
+	time.Sleep(time.Hour) // a more recent backup would be taken for a move
 	d.startAll()
 	d.serve(d.upTo(time.Minute))
 
@@ -210,7 +210,7 @@ func (d *deployment) restoreBackup() {
 	})
 }
 
-// backUp stops the gateways meanwhile, as the manual says, or doesn't.
+// backUp copies the usage to memory. Half of the time, it stops the gateways for that, as the manual says.
 func (d *deployment) backUp() usage.Place {
 	if d.oneIn(2) {
 		d.stopAll()

@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
-// outside runs functions outside of a synctest bubble. So real servers can be used from one, whose clock stands still
-// meanwhile.
+// outside runs functions outside of a synctest bubble, so that code in the bubble can use real servers. The bubble's
+// clock stands still during such a call.
 type outside struct {
 	mu    sync.Mutex
 	calls chan func()
@@ -23,7 +23,7 @@ func startOutside() (o *outside, stop func()) {
 	go func() {
 		for call := range o.calls {
 			func() {
-				defer func() { o.done <- struct{}{} }() // also if it ends the test
+				defer func() { o.done <- struct{}{} }() // deferred, because call may end the goroutine with t.Fatal
 				call()
 			}()
 		}
@@ -40,7 +40,7 @@ func (o *outside) run(call func()) {
 
 var errCut = errors.New("the link to the store is cut")
 
-// link is a gateway's way to a server. It implements usage.Storage, and what usage needs of lists.Storage.
+// link is a gateway's connection to a server, with faults. It implements usage.Storage, and what usage needs of lists.Storage.
 type link struct {
 	lists.Storage
 

@@ -23,21 +23,25 @@ func FillPastAndPresent(t *testing.T, s usage.Storage) {
 	}
 }
 
-// WantAfterShedding calls shed until it removes nothing, and checks the units of the periods that are left, sorted by name.
+// WantAfterShedding calls shed, which evicts usage, until it removes nothing more. It then checks the units of the
+// periods that are left, sorted by name.
 func WantAfterShedding(t *testing.T, s usage.Storage, shed func(context.Context, *slog.Logger) (bool, error), want ...usage.Unit) {
 	t.Helper()
+
 	for removed := true; removed; {
 		var err error
 		if removed, err = shed(t.Context(), slog.New(slog.DiscardHandler)); err != nil {
 			t.Fatal(err)
 		}
 	}
+
 	periods, err := s.Periods(t.Context())
 	var left []usage.Unit
 	for _, p := range periods {
 		left = append(left, p.Unit)
 	}
-	if slices.Sort(left); err != nil || !slices.Equal(left, want) {
+	slices.Sort(left)
+	if err != nil || !slices.Equal(left, want) {
 		t.Errorf("left: %v, want %v; error %v", left, want, err)
 	}
 }

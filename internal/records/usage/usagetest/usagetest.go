@@ -27,6 +27,7 @@ func Run(t *testing.T, s usage.Storage) {
 	if err != nil {
 		t.Fatal(err)
 	}
+
 	for i, c := range []struct {
 		name string
 		run  func(checker)
@@ -48,7 +49,7 @@ func Run(t *testing.T, s usage.Storage) {
 type checker struct {
 	*testing.T
 	s    usage.Storage
-	hour usage.Period // the first of a month, so that all three periods have the same start
+	hour usage.Period // the first hour of a month, so that hour, day and month have the same start
 }
 
 func (c checker) must(err error) {
@@ -115,11 +116,12 @@ func (c checker) addsToPeriods() {
 	times := func(factor int64) usage.Entry {
 		e := usage.Entry{Project: project}
 		for i, n := range e.Fields() {
-			*n = factor * (1e14 + int64(i)) // Lua would print it with an exponent
+			*n = factor * (1e14 + int64(i)) // so large that Lua would print it with an exponent
 		}
 		e.Callers = []usage.CallerCounts{{Caller: usage.Caller{Kind: usage.Key, ID: ` 1 "ü" \n 2 `}, Counts: e.Counts}}
 		return e
 	}
+
 	AddAll(c, c.s, c.batch(times(1), Requests(uuid.New(), 5)))
 	AddAll(c, c.s, c.batch(times(2)))
 	daysOnly := c.batch(times(4))
@@ -132,12 +134,14 @@ func (c checker) addsToPeriods() {
 			want = times(7)
 			want.Callers = nil
 		}
+
 		if got := c.read(p); len(got) != 2 || !reflect.DeepEqual(got[project], want) {
 			c.Errorf("%s has %v, want %v", p, got, want)
 		}
 		if got := c.read(p, project, uuid.New()); len(got) != 1 || !reflect.DeepEqual(got[project], want) {
 			c.Errorf("the project has %v in %s, want %v", got, p, want)
 		}
+
 		want.Requests += 5
 		if got := c.summary(p); got.Counts != want.Counts || got.Bytes < 200 || got.Bytes > 2000 {
 			c.Errorf("the summary of %s has %v and %d bytes", p, got.Counts, got.Bytes)
@@ -169,6 +173,7 @@ func (c checker) countsOnce() {
 		e.Callers = []usage.CallerCounts{user("ada", 1)}
 		all = append(all, e)
 	}
+
 	for _, step := range []struct {
 		what            string
 		after, to, want int64
@@ -187,6 +192,7 @@ func (c checker) countsOnce() {
 			c.Errorf("%s: position %d, want %d; error %v", step.what, position, step.want, err)
 		}
 	}
+
 	got := c.read(c.hour)
 	for _, want := range all {
 		if !reflect.DeepEqual(got[want.Project], want) {
@@ -199,20 +205,22 @@ func (c checker) countsOnce() {
 }
 
 func (c checker) concurrentWriters() {
-	const writers, projects = 3, 1200 // several calls and pages
+	const writers, projects = 3, 1200 // enough projects to need several calls and pages
 	var entries []usage.Entry
 	for range projects {
 		entries = append(entries, Requests(uuid.New(), 1))
 	}
+
 	var all sync.WaitGroup
 	for range writers {
 		entries = slices.Clone(entries)
-		slices.Reverse(entries) // invites a deadlock
+		slices.Reverse(entries) // opposite orders provoke a deadlock if one is possible
 		b := c.batch(entries...)
 		all.Go(func() { AddAll(c, c.s, b) })
 		all.Go(func() { AddAll(c, c.s, b) }) // a repeat, while the first is still on its way
 	}
 	all.Wait()
+
 	got := c.read(usage.Day.At(c.hour.Start()))
 	for _, e := range entries {
 		if got[e.Project].Requests != writers {
@@ -226,15 +234,18 @@ func (c checker) keepsBusiestCallers() {
 	add := func(callers ...usage.CallerCounts) {
 		AddAll(c, c.s, c.batch(usage.Entry{Project: project, Callers: callers}))
 	}
+
 	var early []usage.CallerCounts
 	for i := range int64(usage.OpenCallers) {
 		early = append(early, user("early"+strconv.FormatInt(i, 10), 50+2*i))
 	}
 	add(early...)
 	full := c.summary(c.hour).Bytes
-	for i := range 20 { // it never sends as much at once as the least busy one has
+
+	for i := range 20 { // each batch of "later" is smaller than the total of the least busy early caller
 		add(user("later", 25), user(fmt.Sprint("seldom", i), 1))
 	}
+
 	callers := c.read(c.hour)[project].Callers
 	later := user("later", 500)
 	later.Missed = 50
@@ -249,16 +260,18 @@ func (c checker) keepsBusiestCallers() {
 	if s := c.summary(c.hour); s.Open != 0 || s.Bytes <= 0 || s.Bytes > full/4 {
 		c.Errorf("after compaction: %d open entries, and %d bytes of %d", s.Open, s.Bytes, full)
 	}
-	if add(user("late", 1)); c.summary(c.hour).Open == 0 {
+	add(user("late", 1))
+	if c.summary(c.hour).Open == 0 {
 		c.Error("the hour isn't open again")
 	}
 }
 
-// The counts are large, so that no two callers rank the same.
+// mergesLikeGo compares the storage with the one in memory. Its counts are large, so that no two callers tie.
 func (c checker) mergesLikeGo() {
 	random := mathrand.New(mathrand.NewPCG(1, 2)) //nolint:gosec // repeatable
 	project := uuid.New()
 	model := checker{T: c.T, s: usage.InMemory(), hour: c.hour}
+
 	for range 20 {
 		e := usage.Entry{Project: project}
 		for _, id := range random.Perm(2 * usage.OpenCallers)[:1+random.IntN(40)] {
@@ -271,6 +284,7 @@ func (c checker) mergesLikeGo() {
 		AddAll(c, c.s, c.batch(e))
 		AddAll(c, model.s, c.batch(e))
 	}
+
 	if got, want := c.read(c.hour)[project].Callers, model.read(c.hour)[project].Callers; !slices.Equal(got, want) {
 		c.Errorf("got %v, want %v", got, want)
 	}
@@ -280,11 +294,13 @@ func (c checker) removes() {
 	e := Requests(uuid.New(), 1)
 	e.Callers = []usage.CallerCounts{user("ada", 1)}
 	AddAll(c, c.s, c.batch(e))
+
 	day := usage.Day.At(c.hour.Start())
 	c.must(c.s.Remove(c.Context(), day))
 	if len(c.read(day)) != 0 || c.summary(day).Bytes != 0 || len(c.read(c.hour)[e.Project].Callers) != 1 {
 		c.Errorf("after the removal of the day, it has %v, and the hour %v", c.read(day), c.read(c.hour))
 	}
+
 	for range 2 {
 		c.must(c.s.Remove(c.Context(), c.hour))
 		c.must(c.s.Compact(c.Context(), c.hour))
@@ -292,6 +308,7 @@ func (c checker) removes() {
 	if s := c.summary(c.hour); s != (usage.Summary{}) {
 		c.Errorf("the hour is still there: %v", s)
 	}
+
 	AddAll(c, c.s, c.batch(e))
 	if got := c.read(c.hour)[e.Project]; !reflect.DeepEqual(got, e) {
 		c.Errorf("something was left of the hour: %v", got)
