@@ -27,7 +27,8 @@ import (
 // devProject is the project of the key that gateway dev prints.
 var devProject = uuid.MustParse("00000000-0000-4000-8000-000000000001")
 
-const secretName = "secret" // of the file with the secret
+// secretName is the name of the file in the data folder that holds the secret.
+const secretName = "secret"
 
 func (p process) dev(ctx context.Context, args []string) error {
 	flags := p.flags("dev")
@@ -35,9 +36,11 @@ func (p process) dev(ctx context.Context, args []string) error {
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
+
 	if err := ensureSecret(*data); err != nil {
 		return err
 	}
+
 	environ := withData(p.environ, *data)
 	setDefault(environ, "GATEWAY_LOG_LEVEL", "warn")
 	setDefault(environ, "GATEWAY_LOG_FORMAT", "text")
@@ -45,16 +48,20 @@ func (p process) dev(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	// Only if something is forwarded: otherwise the log would warn about a variable that the user didn't set.
-	if input.Clean(environ["GATEWAY_AUDIT_FORWARDED"]) == "" && (settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0) {
+
+	// Audit all forwarded requests, but only if there can be any. Otherwise the log would warn about a variable that
+	// the user didn't set.
+	forwards := settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0
+	if input.Clean(environ["GATEWAY_AUDIT_FORWARDED"]) == "" && forwards {
 		settings.AuditForwarded = configs.AuditAll
 	}
+
 	logging := p
 	logging.stdout = p.newRequestLog(p.stdout)
 	return logging.run(ctx, settings, func(g server) { p.printQuickStart(g, *data) })
 }
 
-// withData uses the store and the secret in the data folder, unless the environment names others.
+// withData returns a copy of environ that names the store and the secret in the data folder, unless it names others.
 func withData(environ map[string]string, data string) map[string]string {
 	environ = maps.Clone(environ)
 	setDefault(environ, "GATEWAY_STORE", "bolt://"+filepath.Join(data, "locks.db"))
@@ -79,6 +86,7 @@ func ensureSecret(data string) error {
 	if err := checkPrivate(data); err != nil {
 		return err
 	}
+
 	path := filepath.Join(data, secretName)
 	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
 	if errors.Is(err, fs.ErrExist) {
@@ -87,6 +95,7 @@ func ensureSecret(data string) error {
 	if err != nil {
 		return err
 	}
+
 	_, err = fmt.Fprintln(file, rand.Text()+rand.Text())
 	return errors.Join(err, file.Sync(), file.Close())
 }
@@ -111,25 +120,30 @@ func (p process) printQuickStart(g server, data string) {
 	if g.settings.TLSCert != "" {
 		public = "https://" + localAddress(g.public)
 	}
+
 	fmt.Fprintf(p.stdout, "Gateway %s\n\nConsole  http://%s\nAPI      %s\n\n", build.Version, localAddress(g.admin), public)
 	if g.settings.Upstream.IsSet() {
 		fmt.Fprintf(p.stdout, "Everything but /locks goes to %s.\n\n", g.settings.Upstream)
 	}
+
 	overrides := slices.DeleteFunc([]string{"GATEWAY_STORE", "GATEWAY_JWT_SECRET", "GATEWAY_JWT_SECRET_FILE"},
 		func(name string) bool { return input.Clean(p.environ[name]) == "" })
 	if len(overrides) > 0 {
 		fmt.Fprintf(p.stdout, "Using your environment instead of %s for: %s.\n\n", data, strings.Join(overrides, ", "))
 	}
+
 	if len(g.settings.Secrets) == 0 {
 		return // there is only a key set, which can't sign
 	}
 	if g.settings.Policy.Project(devProject).Blocked() {
 		fmt.Fprintf(p.stdout, "The policy refuses the key below. To use it, list its project %s, without a suspension.\n\n", devProject)
 	}
+
 	key, err := auth.Mint(g.settings.Secrets[0].Bytes(), auth.Grant{
 		Kind: auth.ServiceRole, Project: devProject, KeyID: "dev",
 		Issuer: g.settings.JWTIssuer, Audience: g.settings.JWTAudience, IssuedAt: time.Now(),
 	})
+
 	path := filepath.Join(data, "env")
 	if err == nil {
 		err = writeEnv(path, public, key)
@@ -138,6 +152,7 @@ func (p process) printQuickStart(g server, data string) {
 		fmt.Fprintf(p.stderr, "gateway: cannot create a key: %v\n", err)
 		return
 	}
+
 	program, _ := os.Executable()
 	g.ShowQuickStart(public, key, shell.Quote(program))
 	fmt.Fprintf(p.stdout, `To hold a lock while a command runs, paste this into another terminal, in the same folder:
@@ -164,6 +179,7 @@ func writeEnv(path, url, key string) error {
 	if err != nil {
 		return err
 	}
+
 	program, _ := os.Executable()
 	_, err = fmt.Fprintf(file, "export LOCKS_URL=%s\nexport %s=%s\nexport PATH=\"$PATH\":%s\n",
 		shell.Quote(url), keyVariable, shell.Quote(key), shell.Quote(filepath.Dir(program)))
