@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// Calls may fail for so long before usage counts as unavailable. Limits lag by as much anyway.
+// tolerance is how long calls may fail before usage counts as unavailable. The limits lag by that much anyway.
 const tolerance = 10 * time.Second
 
-// outcomes follows the reads or the writes of a Meter.
+// outcomes tracks whether the reads, or the writes, of a Meter succeed.
 type outcomes struct {
-	err       error // result of the last one
-	succeeded time.Time
+	err       error     // result of the last call
+	succeeded time.Time // time of the last success
 }
 
 // lasting returns the last error, unless there was a success a short time ago.

@@ -12,42 +12,44 @@ import (
 const (
 	maxBalances = 200_000
 
-	// All balances are read at each tick, so that even a gateway without requests knows who has used up a quota. That
-	// slows down to the idle interval if there are very many, or if no gateway has had a request for a while.
+	// All balances are read at each tick, so that even a gateway without requests knows who has used up a quota. Each
+	// projectsPerTick projects add one tick to that interval, up to idleLoadInterval. That longest interval also
+	// applies if no gateway has had a request for quietTime.
 	projectsPerTick  = 10_000
 	idleLoadInterval = time.Minute
 	quietTime        = 10 * time.Minute
 
-	// A request that finds an older balance has it read again at once...
+	// If a request finds a balance older than this, the balance is read again at once.
 	staleAge = writeInterval + time.Second
-	// ...but there is such a pause between those reads.
+	// This is the pause between two such reads.
 	stalePause = 500 * time.Millisecond
 
 	projectsPerRead = 500
-	nearLimit       = 0.8
+	nearLimit       = 0.8 // fraction of a quota from which NearLimits reports it
 )
 
-// Spent is the number of requests that a project was admitted, as far as this gateway knows.
+// Spent is the number of a project's admitted requests, as far as this gateway knows.
 type Spent struct{ Today, ThisMonth int64 }
 
 // balance is what a project with a limit per day or month has spent.
 type balance struct {
 	Spent
-	day    Period
-	read   time.Time // when the Storage was last asked
-	wanted bool      // by a request since then
+	day    Period    // the day that Today refers to
+	read   time.Time // when the balance was last read from the Storage
+	wanted bool      // a request has asked for the balance since then
 }
 
 type balances map[uuid.UUID]*balance
 
-// of returns the balance of a project on the day of now.
+// of returns the balance of a project. It creates a missing one, and resets the counts on a new day or month.
 func (all balances) of(project uuid.UUID, now time.Time) *balance {
 	b := all[project]
 	if b == nil {
-		all.makeRoom()
+		all.evictIfFull()
 		b = &balance{}
 		all[project] = b
 	}
+
 	if today := Day.At(now); today != b.day {
 		if Month.At(now) != Month.At(b.day.Start()) {
 			b.ThisMonth = 0
@@ -58,8 +60,8 @@ func (all balances) of(project uuid.UUID, now time.Time) *balance {
 	return b
 }
 
-// makeRoom drops any balance if there are too many. It's read again when it's wanted.
-func (all balances) makeRoom() {
+// evictIfFull drops an arbitrary balance if there are too many. That one is read again when a request needs it.
+func (all balances) evictIfFull() {
 	if len(all) < maxBalances {
 		return
 	}
@@ -76,8 +78,8 @@ func (all balances) spend(project uuid.UUID) {
 	}
 }
 
-// Reserve counts a request in what Spent returns, but not in the sums, which never go down. Either Release or a
-// [Request] that is Reserved has to follow.
+// Reserve counts a request in what Spent returns. It doesn't add it to the sums yet, because those never go down. The
+// caller must then either call Release, or Add a [Request] with Reserved set.
 func (m *Meter) Reserve(project uuid.UUID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -92,19 +94,22 @@ func (m *Meter) Release(project uuid.UUID) {
 }
 
 func (m *Meter) release(project uuid.UUID) {
-	if m.reserved[project]--; m.reserved[project] <= 0 {
+	m.reserved[project]--
+	if m.reserved[project] <= 0 {
 		delete(m.reserved, project)
 	}
 }
 
-// Spent returns what a project has used or reserved, and today's date, without waiting for the Storage. It has this
-// gateway's requests at once, and those of the others after a few seconds. While the Storage can't be read, their last
-// known sums stay.
+// Spent returns what a project has used or reserved, and today's date, without waiting for the Storage. It includes
+// this gateway's requests at once, and those of other gateways after a few seconds. While the Storage can't be read,
+// it uses the last known sums of the other gateways.
 func (m *Meter) Spent(project uuid.UUID) (spent Spent, today Period) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := time.Now() // under the lock, so that a balance never returns to yesterday
+
+	now := time.Now() // read under the lock, so that a balance never goes back to yesterday
 	b := m.balances.of(project, now)
+
 	if !b.wanted && now.Sub(b.read) > staleAge {
 		select {
 		case m.stale <- struct{}{}:
@@ -119,11 +124,12 @@ func (m *Meter) Spent(project uuid.UUID) (spent Spent, today Period) {
 
 // loading is what a Meter remembers about reading all balances.
 type loading struct {
-	next     time.Time
-	requests int64     // of all projects in this month
-	changed  time.Time // when that number last did
+	next     time.Time // time of the next read
+	requests int64     // total requests of all projects in this month
+	changed  time.Time // when that total last changed
 }
 
+// note schedules the next read of all balances, given the result of the read that started at began.
 func (l *loading) note(began time.Time, stored map[uuid.UUID]Spent) {
 	var requests int64
 	for _, spent := range stored {
@@ -133,15 +139,16 @@ func (l *loading) note(began time.Time, stored map[uuid.UUID]Spent) {
 		l.requests = requests
 		l.changed = began
 	}
+
 	interval := min(writeInterval*time.Duration(1+len(stored)/projectsPerTick), idleLoadInterval)
 	if began.Sub(l.changed) > quietTime {
 		interval = idleLoadInterval
 	}
-	l.next = began.Add(interval - writeInterval/2) // ticks aren't exact
+	l.next = began.Add(interval - writeInterval/2) // a little early, because ticks aren't exact
 }
 
-// refreshBalances reads all balances if that is due, and those that requests have wanted. After an error, the next
-// tick tries again.
+// refreshBalances reads all balances if that is due, and then those that requests have asked for. After an error, the
+// next tick tries again.
 func (m *Meter) refreshBalances(ctx context.Context) {
 	if !m.config.HasLimits() {
 		m.mu.Lock()
@@ -151,6 +158,7 @@ func (m *Meter) refreshBalances(ctx context.Context) {
 		m.reads = outcomes{}
 		return
 	}
+
 	if now := time.Now(); !now.Before(m.loading.next) {
 		stored, err := m.readBalances(ctx, nil)
 		if err != nil {
@@ -158,6 +166,7 @@ func (m *Meter) refreshBalances(ctx context.Context) {
 		}
 		m.loading.note(now, stored)
 	}
+
 	m.refreshWanted(ctx)
 }
 
@@ -180,15 +189,18 @@ func (m *Meter) wantedBalances() (projects []uuid.UUID) {
 	return projects
 }
 
-// readBalances reads the balances of some projects, or with nil of all that have usage. It returns what is stored.
+// readBalances reads the balances of some projects, or of all that have usage if projects is nil. It returns the
+// stored sums.
 func (m *Meter) readBalances(ctx context.Context, projects []uuid.UUID) (map[uuid.UUID]Spent, error) {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+
 	today := Day.At(time.Now())
 	stored := make(map[uuid.UUID]Spent, len(projects))
 	for _, project := range projects {
 		stored[project] = Spent{}
 	}
+
 	selection := Selection{Periods: []Period{today, Month.At(today.Start())}, Projects: projects}
 	err := m.config.Storage.Read(ctx, selection, func(p Period, e Entry) {
 		spent := stored[e.Project]
@@ -199,10 +211,12 @@ func (m *Meter) readBalances(ctx context.Context, projects []uuid.UUID) (map[uui
 		}
 		stored[e.Project] = spent
 	})
+
 	m.noteRead(err)
 	if err != nil {
 		return nil, err
 	}
+
 	for project, spent := range stored {
 		if day, month := m.config.Allowed(project); day > 0 || month > 0 || projects != nil {
 			m.setBalance(project, today, spent)
@@ -211,18 +225,21 @@ func (m *Meter) readBalances(ctx context.Context, projects []uuid.UUID) (map[uui
 	return stored, nil
 }
 
-// setBalance sets a balance to what the Storage has, plus this gateway's open sums.
+// setBalance sets a balance to the stored sums, plus the sums that this gateway hasn't queued for writing yet.
 func (m *Meter) setBalance(project uuid.UUID, day Period, spent Spent) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	now := time.Now()
 	b := m.balances.of(project, now)
 	if b.day != day {
 		return
 	}
+
 	spent.Today += m.open.requests(project, day, now)
 	spent.ThisMonth += m.open.requests(project, Month.At(now), now)
-	if len(m.queue.waiting()) > 0 { // the Storage may or may not have those
+	// The Storage may or may not have the queued sums yet, so don't let the balance go down.
+	if len(m.queue.waiting()) > 0 {
 		spent.Today = max(spent.Today, b.Today)
 		spent.ThisMonth = max(spent.ThisMonth, b.ThisMonth)
 	}
@@ -236,7 +253,7 @@ type Share struct {
 	Used, Allowed int64
 }
 
-// Ratio returns 1 for a limit that is used up.
+// Ratio returns the fraction of the limit that is used. It's 1 when the limit is reached.
 func (s Share) Ratio() float64 { return float64(s.Used) / float64(s.Allowed) }
 
 // NearLimits returns the shares of 80 % or more, the highest first. It does no I/O.

@@ -7,32 +7,33 @@ import (
 	"unicode"
 )
 
-// How many callers a project has in an hour.
+// The number of callers that are kept for a project in each hour.
 const (
 	OpenCallers = 100 // while the hour lasts
-	TopCallers  = 10  // afterwards, and in an Answer
+	TopCallers  = 10  // after the hour, and in an Answer
 )
 
-const maxCallerID = 128 // bytes
+const maxCallerID = 128 // maximum size of a caller's ID, in bytes
 
 // The kinds of callers.
 const (
 	User    = "user"
 	Key     = "key"
 	Address = "address"
-	Others  = "others" // all that an Answer doesn't list
+	Others  = "others" // stands for all callers that an Answer doesn't list
 )
 
 // Caller is a sender of requests within a project.
 type Caller struct{ Kind, ID string }
 
-// cleaned returns the caller with an ID that is short, has one line, and that every store can keep.
+// cleaned returns the caller with an ID that is short, has no control characters, and can be kept by every store.
 func (c Caller) cleaned() Caller {
 	if len(c.ID) > maxCallerID {
 		c.ID = c.ID[:maxCallerID] + "…"
 	}
-	c.ID = strings.Map(func(r rune) rune { // also replaces invalid UTF-8, and doesn't allocate for a clean text
-		if r < ' ' || r > '~' && !unicode.IsPrint(r) {
+	// Map also replaces invalid UTF-8, and doesn't allocate for a clean text.
+	c.ID = strings.Map(func(r rune) rune {
+		if r < ' ' || (r > '~' && !unicode.IsPrint(r)) {
 			return unicode.ReplacementChar
 		}
 		return r
@@ -40,11 +41,11 @@ func (c Caller) cleaned() Caller {
 	return c
 }
 
-// CallerCounts is what a caller has used since it got its place in a list.
+// CallerCounts is what a caller has used since it entered a list of callers.
 type CallerCounts struct {
 	Caller
 	Counts
-	Missed int64 // requests that it may have sent before
+	Missed int64 // the most requests that it may have sent before it entered the list
 }
 
 // Fields returns the numbers in the order in which stores keep them.
@@ -59,17 +60,19 @@ func byRank(a, b CallerCounts) int {
 	return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.ID, b.ID))
 }
 
-// mergeCallers is the rule for adding to the stored callers of an hour. Both those and the result are sorted by rank.
-// The Lua and SQL of the stores do the same.
+// mergeCallers adds callers to the stored callers of an hour. The stored ones and the result are sorted by rank. The
+// stores implement the same rule in Lua and SQL.
 func mergeCallers(stored, added []CallerCounts) []CallerCounts {
 	var missed int64
 	if len(stored) >= OpenCallers {
 		missed = stored[len(stored)-1].rank()
 	}
+
 	places := make(map[Caller]int, len(stored))
 	for i, c := range stored {
 		places[c.Caller] = i
 	}
+
 	for _, c := range added {
 		if i, known := places[c.Caller]; known {
 			stored[i].Add(c.Counts)
@@ -77,6 +80,7 @@ func mergeCallers(stored, added []CallerCounts) []CallerCounts {
 			stored = append(stored, CallerCounts{Caller: c.Caller, Counts: c.Counts, Missed: missed})
 		}
 	}
+
 	return busiest(stored, OpenCallers)
 }
 

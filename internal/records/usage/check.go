@@ -8,8 +8,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// Check reads and writes usage, but stores neither a count nor the start of counting. It writes zeros to an hour that
-// has expired, so that a gateway removes it if this process doesn't.
+// Check reads and writes usage, without storing a count or the start of counting. It writes zeros to an hour that has
+// expired, so that a gateway removes that hour if this process doesn't.
 func Check(ctx context.Context, p Place) error {
 	if _, err := readSide(ctx, p); err != nil {
 		return err

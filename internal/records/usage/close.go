@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"slices"
+
+	"github.com/project-locks/gateway/internal/wait"
 )
 
 // Close writes the last sums, and tells the other gateways that there are no more. It tries until ctx ends, and then
@@ -16,8 +18,8 @@ func (m *Meter) Close(ctx context.Context) {
 
 	select {
 	case <-m.stopped:
-		m.turn <- struct{}{}
-		defer func() { <-m.turn }()
+		m.queueLock <- struct{}{}
+		defer func() { <-m.queueLock }()
 		m.finish(ctx)
 	case <-ctx.Done(): // a call to a frozen Redis can't be interrupted, and the process is about to exit
 		m.mu.Lock()
@@ -32,16 +34,19 @@ func (m *Meter) finish(ctx context.Context) {
 	if !m.pulse.sent && !m.hasUnwritten() {
 		return
 	}
+
 	err := m.writeLast(ctx)
 	if err != nil {
 		m.config.Logger.Warn("shutting down: the last usage waits for the store, until the shutdown timeout", "error", err)
 	}
+
 	for err != nil && ctx.Err() == nil {
-		pause(ctx, retryInterval)
+		wait.Sleep(ctx, retryInterval)
 		if ctx.Err() == nil {
 			err = m.writeLast(ctx)
 		}
 	}
+
 	if err != nil {
 		m.logUnwritten(m.queue.waiting(), err)
 	}
@@ -56,7 +61,8 @@ func (m *Meter) noteUnconfirmed() {
 // logUnwritten logs the entries that wait in the queue, and the open sums.
 func (m *Meter) logUnwritten(waiting []queued, err error) {
 	unwritten := slices.Concat(waiting, m.takeOpen().entries())
-	unwritten = slices.DeleteFunc(unwritten, func(e queued) bool { return e.Counts == Counts{} }) // these have only callers
+
+	unwritten = slices.DeleteFunc(unwritten, func(e queued) bool { return e.Counts == Counts{} }) // entries with only callers don't affect a bill
 	if len(unwritten) == 0 {
 		m.config.Logger.Warn("the store wasn't told that this gateway's usage is written, so answers will say that some may be missing", "error", err)
 		return
@@ -65,8 +71,8 @@ func (m *Meter) logUnwritten(waiting []queued, err error) {
 	m.logSums(unwritten)
 }
 
-// writeLast stores a last heartbeat after each attempt, because there may be no time for another. A full Redis
-// accepts that.
+// writeLast makes one attempt to write the last sums. It stores a final heartbeat even if that fails, because there
+// may be no time for another attempt. A full Redis still accepts heartbeats.
 func (m *Meter) writeLast(ctx context.Context) error {
 	if err := m.checkStore(ctx); err != nil {
 		return err
@@ -79,7 +85,7 @@ func (m *Meter) writeLast(ctx context.Context) error {
 	return cmp.Or(err, m.beat(ctx, last))
 }
 
-// logSums leaves the operator what is needed to correct a bill.
+// logSums logs the sums, so that the operator can correct a bill.
 func (m *Meter) logSums(sums []queued) {
 	for _, e := range sums {
 		m.config.Logger.Warn("usage that may be missing", "project_id", e.Project.String(), "hour", e.hour.Start(),

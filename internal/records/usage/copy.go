@@ -12,10 +12,11 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
-// A source that gateways haven't used for longer is taken for a backup, after which they went on.
+// longestMove is the longest time that a move between stores may take. A source that has been unused for longer is
+// taken for a backup, after which the gateways went on counting elsewhere.
 const longestMove = time.Hour
 
-// Errors about the source of a copy, after which no usage was copied.
+// Errors about the source of a copy. With either, no usage was copied.
 var (
 	ErrNoUsage    = errors.New("the source has none")
 	ErrUnreadable = errors.New("the source has none that can be read")
@@ -27,26 +28,28 @@ type Place struct {
 	Lists lists.Storage
 }
 
-// Copy raises each count of each day and month in to, so that it's at least that in from. So a second copy adds only
-// what is new, and so does a copy back. What from lacks, to lacks too. Copy returns sentences about the gaps that the
-// copy itself leaves.
+// Copy raises each count of each day and month in the target to at least its value in the source. So a second copy
+// adds only what is new, and so does a copy back. The source's gaps are copied too. Copy returns a sentence for each
+// further gap that the copy itself causes.
 func Copy(ctx context.Context, from, to Place) (lacks []string, err error) {
 	source, err := readSide(ctx, from)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreadable, err)
 	}
+
 	if err := storeAll(ctx, to.Lists, source.gaps); err != nil {
 		return nil, err
 	}
 	if source.isEmpty() {
 		return nil, ErrNoUsage
 	}
+
 	target, err := readSide(ctx, to)
 	if err != nil {
 		return nil, err
 	}
 
-	// What is missing comes first, so that an interrupted copy never looks complete.
+	// Store the gaps before the sums, so that an interrupted copy never looks complete.
 	between := gapsBetween(source, target)
 	if err := storeAll(ctx, to.Lists, between); err != nil {
 		return nil, err
@@ -57,6 +60,7 @@ func Copy(ctx context.Context, from, to Place) (lacks []string, err error) {
 	if err != nil {
 		return nil, err
 	}
+
 	if err := copyHeartbeats(ctx, source, target); err != nil {
 		return nil, err
 	}
@@ -66,13 +70,15 @@ func Copy(ctx context.Context, from, to Place) (lacks []string, err error) {
 			return nil, err
 		}
 	}
+
 	for _, g := range between {
 		lacks = append(lacks, g.String())
 	}
 	return lacks, changeOrigin(ctx, to.Lists, func(o *origin) { o.Unfinished = source.Unfinished })
 }
 
-// copyHeartbeats takes along the gateways that haven't written everything, and the time until which the source was used.
+// copyHeartbeats copies the heartbeats of gateways that haven't written everything. It adds one that records when the
+// source was last used.
 func copyHeartbeats(ctx context.Context, source, target side) error {
 	lastUse := lists.Key{Group: heartbeats, Name: rand.Text()}
 	values := map[lists.Key][]byte{lastUse: encode(heartbeat{Reported: source.used, Written: source.used, Complete: true})}
@@ -80,7 +86,7 @@ func copyHeartbeats(ctx context.Context, source, target side) error {
 
 	_, apart := countedApart(source, target)
 	for _, b := range source.beats {
-		// The source is a backup of the target, from while this gateway ran. So the target knows how it went on.
+		// If the source is a backup of the target from while this gateway ran, the target knows better how the gateway ended.
 		targetKnows := !apart && b.Ended.IsZero() && target.used.After(b.Reported)
 		if !b.Complete && !targetKnows {
 			values[b.row.Key] = b.row.Value
@@ -97,8 +103,8 @@ func copyHeartbeats(ctx context.Context, source, target side) error {
 	return err
 }
 
-// copyMonth raises each day by itself, because the month may still have what its days have lost. Then it raises the
-// month to the source's total, and to the sum of its days.
+// copyMonth raises each day separately, because the target's month may still include usage that its days have lost.
+// Then it raises the month to the sum of its days, and to the source's total.
 func copyMonth(ctx context.Context, source, target side, month Period) error {
 	for _, day := range source.stored.within(Day, month.Start(), month.End()) {
 		wanted, err := readSums(ctx, source.Usage, day.Period)
@@ -135,7 +141,7 @@ func readSums(ctx context.Context, s Storage, periods ...Period) (map[uuid.UUID]
 	return sums, s.Read(ctx, Selection{Periods: periods}, sums.add)
 }
 
-// raise adds to one period what it has less than is wanted.
+// raise adds to one period whatever each count lacks to reach the wanted one.
 func raise(ctx context.Context, s Storage, p Period, wanted map[uuid.UUID]*Sums) error {
 	present, err := readSums(ctx, s, p)
 	if err != nil {

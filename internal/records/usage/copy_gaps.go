@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// side is the source or the target of a copy, as it was before.
+// side is the state of the source or the target before a copy.
 type side struct {
 	Place
 	state
 	stored periods
 	gaps   []gap
-	began  time.Time // now if it's empty
-	used   time.Time // last use by a gateway; zero if it's empty
+	began  time.Time // start of counting; the current time if the store is empty
+	used   time.Time // last use by a gateway; zero if the store is empty
 }
 
 func readSide(ctx context.Context, p Place) (s side, err error) {
@@ -33,7 +33,7 @@ func readSide(ctx context.Context, p Place) (s side, err error) {
 	if len(s.beats) > 0 {
 		s.used = s.beats[0].Reported
 	}
-	for _, unit := range []Unit{Hour, Day, Month} { // older gateways leave only their sums
+	for _, unit := range []Unit{Hour, Day, Month} { // older gateways write no heartbeat, so also check the latest sums
 		if all := s.stored[unit]; len(all) > 0 {
 			if last := all[len(all)-1]; last.Start().After(s.used) {
 				s.used = last.End()
@@ -46,7 +46,7 @@ func readSide(ctx context.Context, p Place) (s side, err error) {
 
 func (s side) isEmpty() bool { return s.used.IsZero() }
 
-// gapsBetween returns the times of which the target may lack usage after a copy, although neither side has a gap.
+// gapsBetween returns the gaps that a copy causes: times whose usage may be missing although neither side has a gap.
 func gapsBetween(source, target side) (found []gap) {
 	uncounted := func(from, until time.Time) {
 		if until.Sub(from) > longestMove {
@@ -59,7 +59,7 @@ func gapsBetween(source, target side) (found []gap) {
 	} else {
 		uncounted(source.used, target.began)
 	}
-	if !target.isEmpty() && target.began.After(source.began) { // it may have been tried once, long ago
+	if !target.isEmpty() && target.began.After(source.began) { // the target may have been used only once, long ago
 		uncounted(later(source.used, target.used), time.Now())
 	}
 
@@ -85,8 +85,8 @@ func countedApart(source, target side) (since time.Time, apart bool) {
 	return lastCopy, !lastCopy.IsZero() && source.used.After(lastCopy) && target.used.After(lastCopy)
 }
 
-// countedByBoth returns the time in which both sides have usage. Its counts can't be added, because one side may
-// have those of the other.
+// countedByBoth returns a gap for the time in which both sides have usage. Their counts can't be added up, because one
+// side may already include those of the other.
 func countedByBoth(a, b periods, since time.Time) (g gap, found bool) {
 	ofB := b.finest()
 	for _, p := range a.finest() {
@@ -98,7 +98,7 @@ func countedByBoth(a, b periods, since time.Time) (g gap, found bool) {
 	return g, g.Cause != ""
 }
 
-// finest returns the days of each month, or the month itself if some of them are gone.
+// finest returns the days of each month. If some days of a month were deleted, it returns the month instead.
 func (stored periods) finest() (all []Summary) {
 	for _, month := range stored[Month] {
 		days := stored.within(Day, month.Start(), month.End())

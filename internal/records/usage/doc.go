@@ -1,23 +1,24 @@
 // Package usage adds up what each project uses, for all gateways together. People bill by its days and months, so an
-// [Answer] is never too high, and it says when it may be too low. No request waits for a write. Hours and callers only
-// inform, and are deleted when the store is short of room.
+// [Answer] is never too high, and it says when it may be too low. No request waits for a write. Hours and callers are
+// only information, and are deleted when the store is short of space.
 //
 // A [Meter] adds up a gateway's requests in memory, by project and hour. Every few seconds it moves those sums into a
 // queue, and from there into a [Storage], which adds each to its hour, its day and its month.
 //
 // A write counts once, however often it's repeated. The entries of a queue are numbered, and the Storage remembers
 // how many it has from each writer, in the same transaction as the sums. That number also shows when a store has lost
-// what it had confirmed, as after a failover. So a Meter keeps its entries for a minute, and writes them again.
+// entries that it had confirmed, as after a failover. So a Meter keeps its entries for a minute, and writes them again.
 //
-// An Answer knows what it lacks from three small kinds of rows, which even a full Redis accepts:
+// Three kinds of small rows tell an Answer what may be missing. Even a full Redis accepts them:
 //
-//   - The origin says when counting began. So an emptied or a new store doesn't look like a quiet month.
-//   - A gateway's heartbeat says up to when its sums are stored. It's written before the first sums, and marked as
-//     complete after the last. One that is left behind is a gap: the gateway has crashed or given up, or the store is
-//     a snapshot from while it ran. A gateway that finds its own heartbeat set back knows about that snapshot too.
-//   - Gaps have what gateways and [Copy] know to be missing. They last as long as the total of their month.
+//   - The origin says when counting began, so that an emptied or a new store doesn't look like a quiet month.
+//   - A gateway's heartbeat says up to when its sums are stored. It's written before the first sums, and set to
+//     complete after the last. A heartbeat that stays incomplete means a gap: the gateway has crashed or timed out, or
+//     the store is a snapshot from while it ran. A running gateway notices such a snapshot too, because its own
+//     heartbeat is older than the one it wrote.
+//   - Gaps record what gateways and [Copy] know to be missing. They're kept as long as the total of their month.
 //
-// Totals are exact. Callers are kept by the Space-Saving algorithm: a full list drops its least busy caller, and a
-// newcomer is ranked as if it had sent as much before, because it may have. So a busy caller is found among any number
-// of others, and the count of a caller is never too high. An [Answer] says when it may be too low.
+// Totals are exact. Callers are counted with the Space-Saving algorithm: a full list drops its least busy caller, and a
+// new caller is ranked as if it had already sent as much as the dropped one, because it may have. So a busy caller is
+// found among any number of others, and a caller's count is never too high. An [Answer] says when it may be too low.
 package usage

@@ -10,30 +10,30 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
-// The list of gaps has a group for each cause, with a row for each day on which one began.
+// The list of gaps has a group for each cause. In that, it has a row for each day on which such a gap began.
 const (
 	gapsList    = "usage_gaps"
-	maxGaps     = 500    // rows of one cause
-	furtherGaps = "more" // the group that has one row for all further gaps of a cause
+	maxGaps     = 500    // maximum number of rows for one cause
+	furtherGaps = "more" // group for the gaps beyond maxGaps, with one row for each cause
 )
 
 // The causes of stored gaps.
 const (
-	causeDropped = "dropped" // a gateway had no room for more sums
+	causeDropped = "dropped" // a gateway had no memory for more sums
 	causeLost    = "lost"    // the store has lost sums
 	causeEnded   = "ended"   // a gateway has ended without its last write
 	causeCopy    = "copy"    // a copy was older than its target
 	causeApart   = "apart"   // both sides of a copy had counted, and only the higher counts are kept
 )
 
-// The causes of gaps that end when their gateway writes.
+// The causes of temporary gaps, which end when their gateway writes again.
 const (
 	causeSilent  = "silent"
 	causeFailing = "failing"
 	causeLate    = "late"
 )
 
-// gap is a time of which some usage may be missing.
+// gap is a period for which some usage may be missing.
 type gap struct {
 	Cause   string    `json:"cause"`
 	From    time.Time `json:"from"`
@@ -41,6 +41,7 @@ type gap struct {
 	Gateway string    `json:"gateway,omitempty"` // empty if it's about several, or about the store
 }
 
+// joined returns a gap that covers both g and other. other may be zero.
 func (g gap) joined(other gap) gap {
 	if other.Cause == "" {
 		return g
@@ -90,7 +91,7 @@ type Silence struct {
 	LastReport time.Time
 }
 
-// Store turns the silence into a gap, before the gateway is forgotten.
+// Store records the silence as a gap. Call it before the gateway is removed from the list of gateways.
 func (s Silence) Store(ctx context.Context, in lists.Storage) error {
 	return gap{Cause: causeEnded, Gateway: s.Gateway, From: s.LastReport.Add(-writeInterval), Until: s.LastReport.Add(endedAge)}.store(ctx, in)
 }
@@ -110,7 +111,7 @@ func (m *Meter) noteLoss(from, until time.Time) {
 
 // periods reads the stored periods, and notes a gap if the total of a month has gone down.
 func (m *Meter) periods(ctx context.Context) (periods, error) {
-	before := m.lastPeriods.Load() // first, so that it's never the newer one
+	before := m.lastPeriods.Load() // load it before the read, so that it can't be newer than what is read
 	stored, err := readPeriods(ctx, m.config.Storage)
 	if err != nil {
 		return nil, err
@@ -126,11 +127,11 @@ func (m *Meter) periods(ctx context.Context) (periods, error) {
 			m.noteLoss(lost[0].Start(), earlier(lost[len(lost)-1].last(), now))
 		}
 	}
-	m.lastPeriods.Store(&stored) // last, so that no answer misses both the decrease and its gap
+	m.lastPeriods.Store(&stored) // store it last, so that every answer sees either the decrease or its gap
 	return stored, nil
 }
 
-// shrunk returns the periods within a time of which after has less.
+// shrunk returns the periods between since and until whose counts are lower in after than in stored.
 func (stored periods) shrunk(after periods, u Unit, since, until time.Time) (found []Period) {
 	for _, s := range stored.within(u, since, until) {
 		if s.minus(countsOf(after.within(u, s.Start(), s.End()))) != (Counts{}) {
@@ -149,6 +150,7 @@ func (m *Meter) storeGaps(ctx context.Context) error {
 		if err := g.store(ctx, m.config.Lists); err != nil {
 			return err
 		}
+
 		m.mu.Lock()
 		if m.gaps[g.Cause] == g {
 			delete(m.gaps, g.Cause)
@@ -199,12 +201,14 @@ func (m *Meter) removeGaps(ctx context.Context, before time.Time) error {
 	if err != nil {
 		return err
 	}
+
 	var old []lists.Key
 	for _, row := range rows {
 		if decode[gap](row.Value).Until.Before(before) {
 			old = append(old, row.Key)
 		}
 	}
+
 	_, err = lists.Merge(ctx, m.config.Lists, gapsList, maxGaps, old, func(lists.Key, []byte) []byte { return nil })
 	return err
 }

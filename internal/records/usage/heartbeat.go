@@ -13,31 +13,31 @@ import (
 // The state list has the origin, and a heartbeat for each gateway. Older gateways don't touch it.
 const (
 	stateList  = "usage_state"
-	heartbeats = "gateway" // their group
+	heartbeats = "gateway" // group of the heartbeats' rows
 
 	beatInterval = 30 * time.Second
 	silentAge    = 2*beatInterval + 10*time.Second
-	// A gateway that is silent for so long is taken to have ended. If its gap stayed open, every later month would warn.
+	// A gateway that is silent for this long is taken to have ended. If its gap stayed open, every later month would warn.
 	endedAge = time.Hour
 
-	maxUnfinished = 200 // heartbeats of gateways that didn't write everything; older ones are merged into the gaps
+	maxUnfinished = 200 // maximum number of incomplete heartbeats; older ones are turned into gaps
 )
 
 var errBeatRefused = errors.New("the store hasn't accepted this gateway's heartbeat")
 
-// heartbeat says how far a gateway's usage is stored. A gateway stores one before its first sums, so whatever happens
-// to it afterwards leaves a trace.
+// heartbeat says up to when a gateway's usage is stored. A gateway stores a heartbeat before its first sums, so that
+// a crash at any later time leaves a trace.
 type heartbeat struct {
 	Gateway  string    `json:"gateway"`
 	Reported time.Time `json:"reported"`
-	Written  time.Time `json:"written"`           // all that it has counted before is stored, or in a stored gap
+	Written  time.Time `json:"written"`           // all usage before this time is stored, or covered by a stored gap
 	Failing  bool      `json:"failing,omitzero"`  // its last write has failed
 	Ended    time.Time `json:"ended,omitzero"`    // time at which it stopped, or was taken to have ended
 	Complete bool      `json:"complete,omitzero"` // it has stopped with everything written
 }
 
-// gap returns what the gateway hasn't written, for an answer that ends at until. An answer that ends now may always
-// lack the last seconds.
+// gap returns the time whose usage the gateway hasn't written, for an answer that ends at until. If the answer ends
+// now, the normal delay of a few seconds isn't a gap.
 func (h heartbeat) gap(until, now time.Time) (g gap, found bool) {
 	g = gap{Gateway: h.Gateway, From: h.Written, Until: now}
 
@@ -60,29 +60,29 @@ func (h heartbeat) gap(until, now time.Time) (g gap, found bool) {
 // pulse is what a Meter remembers about its own heartbeat.
 type pulse struct {
 	key       lists.Key
-	sent      bool      // the store may have one
-	confirmed heartbeat // the last one that the store has accepted
-	stored    []byte    // the value of its row...
-	known     bool      // ...if that is known
+	sent      bool      // a heartbeat was sent, so the store may have one
+	confirmed heartbeat // the last heartbeat that the store has accepted
+	stored    []byte    // the stored value of its row; only valid if known is true
+	known     bool      // false if the store may have another value, as after an error
 }
 
-// isDue reports whether the next heartbeat has to be stored. A new hour doesn't wait, because answers about the last
-// one do.
+// isDue reports whether the next heartbeat has to be stored. The first one in a new hour is due at once, because
+// answers about the previous hour are incomplete until then.
 func (p *pulse) isDue(next heartbeat) bool {
 	last := p.confirmed
 	isOld := next.Reported.Sub(last.Reported) > beatInterval-writeInterval/2
 	return !p.known || isOld || next.Failing != last.Failing || Hour.At(next.Written) != Hour.At(last.Written)
 }
 
-// heartbeat returns this gateway's heartbeat after a write with this result.
+// heartbeat returns this gateway's current heartbeat. result is the error of the last write.
 func (m *Meter) heartbeat(result error) heartbeat {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return heartbeat{Gateway: m.config.Gateway, Reported: time.Now().UTC(), Written: m.written.UTC(), Failing: result != nil}
 }
 
-// beat stores a heartbeat. It replaces only the row that it knows: another one shows that the store has gone back
-// in time, which checkStore has to see.
+// beat stores a heartbeat, but only if the row still has the value that this gateway knows. Another value can mean
+// that the store has gone back in time, and checkStore has to see that before it's overwritten.
 func (m *Meter) beat(ctx context.Context, h heartbeat) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -116,23 +116,25 @@ func (m *Meter) checkStore(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+
 	found := decode[origin](values[0])
 	if err := m.dropDoubtful(ctx, found.Copied); err != nil {
 		return err
 	}
 
 	stored := decode[heartbeat](values[1])
-	wentBack := p.confirmed.Reported.Sub(stored.Reported) > keepWritten // gateways write the last minute again
+	wentBack := p.confirmed.Reported.Sub(stored.Reported) > keepWritten // a smaller loss is repaired by writing the kept entries again
 	if wentBack || found.Began.IsZero() || values[1] == nil {
 		return m.join(ctx, found, values[1])
 	}
+
 	p.stored = values[1]
 	p.known = true
 	return nil
 }
 
-// join stores this gateway's first heartbeat, or the first after a loss. That comes last: until then, a gateway that
-// dies leaves the signs of the loss as they are.
+// join stores this gateway's first heartbeat, or the first after a loss. It stores the heartbeat last, so that the
+// signs of the loss remain if the gateway dies before it has recorded the gap.
 func (m *Meter) join(ctx context.Context, found origin, row []byte) error {
 	stored, err := m.periods(ctx)
 	if err != nil {
@@ -143,11 +145,11 @@ func (m *Meter) join(ctx context.Context, found origin, row []byte) error {
 	began := stored.began(found, now)
 	if wasThere := !m.pulse.confirmed.Reported.IsZero(); wasThere {
 		from := decode[heartbeat](row).Written.Add(-keepWritten)
-		if row == nil { // the store is from before this gateway's start
+		if row == nil { // the store is empty, or a snapshot from before this gateway started
 			from = stored.lastBefore(m.started, found.Began)
 		}
 		m.noteLoss(from, now)
-		began = now // sums that it has now may be from after the loss
+		began = now // the stored sums don't show when counting began: they may be from after the loss
 	}
 
 	if err := m.storeGaps(ctx); err != nil {
@@ -160,8 +162,8 @@ func (m *Meter) join(ctx context.Context, found origin, row []byte) error {
 	return m.beat(ctx, m.heartbeat(nil))
 }
 
-// dropDoubtful drops the entries that could count twice if they were sent again: after a copy, which may have brought
-// them into the store, and after an outage so long that the store may have forgotten the writer.
+// dropDoubtful drops the entries that could count twice if they were sent again. That's possible after a copy, which
+// may have brought them into the store, and after an outage so long that the store may have forgotten the writer.
 func (m *Meter) dropDoubtful(ctx context.Context, copied time.Time) error {
 	mayBeForgotten := time.Since(m.queue.lastWrite) > WriterAge-writerPause
 	if copied.Equal(m.lastCopy) && !mayBeForgotten {
@@ -205,7 +207,8 @@ func readState(ctx context.Context, in lists.Storage) (s state, err error) {
 	return s, err
 }
 
-// sweepHeartbeats ends the gaps of silent gateways, and keeps the list short. Nothing before oldest is needed.
+// sweepHeartbeats ends the gaps of gateways that have been silent for long, and keeps the list of heartbeats short.
+// It removes the heartbeats that ended before oldest.
 func (m *Meter) sweepHeartbeats(ctx context.Context, oldest time.Time) error {
 	s, err := readState(ctx, m.config.Lists)
 	if err != nil {
@@ -216,8 +219,8 @@ func (m *Meter) sweepHeartbeats(ctx context.Context, oldest time.Time) error {
 	var changes []lists.Change
 	unfinished := 0
 	for i, b := range s.beats {
-		marksLastUse := b.Complete && i == 0 // a copy needs to know until when the store was used
-		if b.row.Key == m.pulse.key || now.Sub(b.Reported) <= silentAge || marksLastUse {
+		showsLastUse := b.Complete && i == 0 // a copy needs to know until when the store was used
+		if b.row.Key == m.pulse.key || now.Sub(b.Reported) <= silentAge || showsLastUse {
 			continue
 		}
 		if !b.Complete {
@@ -237,7 +240,7 @@ func (m *Meter) sweepHeartbeats(ctx context.Context, oldest time.Time) error {
 			}
 			changes = append(changes, removal)
 		case !hasEnded && now.Sub(b.Reported) > endedAge:
-			b.Ended = now // not an hour after its report: the store may be an old snapshot
+			b.Ended = now // not Reported+endedAge: if the store is an old snapshot, the gateway may have run until now
 			changes = append(changes, lists.Change{Key: b.row.Key, Old: b.row.Value, New: encode(b.heartbeat)})
 		}
 	}
@@ -245,7 +248,7 @@ func (m *Meter) sweepHeartbeats(ctx context.Context, oldest time.Time) error {
 		return nil
 	}
 
-	_, err = m.config.Lists.Swap(ctx, stateList, lists.MaxRows, changes[:min(len(changes), maxUnfinished)]) // the next sweep goes on
+	_, err = m.config.Lists.Swap(ctx, stateList, lists.MaxRows, changes[:min(len(changes), maxUnfinished)]) // the next sweep applies the rest
 	return err
 }
 

@@ -15,23 +15,24 @@ const (
 )
 
 const (
-	// An hour is compacted so long after its end. By then, gateways have written it.
+	// An hour is compacted this long after its end. By then, all gateways have written it.
 	compactDelay = 5 * time.Minute
 
-	// The periods are looked at so often...
+	// The time between two rounds of housekeeping, with and without writes in between.
 	busyInterval = time.Minute
 	idleInterval = time.Hour
-	// ...and whenever so many entries and callers were written, which is at most about 500 KiB.
+	// A round also starts once this many entries and callers were written. They take at most about 500 KiB.
 	checkSize = 2000
 )
 
+// isOver reports whether an hour may have been compacted.
 func isOver(hour Period, now time.Time) bool { return now.Sub(hour.End()) >= compactDelay }
 
-// housekeeping is what a Meter remembers between two looks at the periods.
+// housekeeping is what a Meter remembers between two calls of keepHouse.
 type housekeeping struct {
-	last      time.Time
-	written   int  // entries and callers since then
-	hoursFull bool // the current hour alone takes all room for hours
+	last      time.Time // time of the last round
+	written   int       // number of entries and callers written since then
+	hoursFull bool      // the current hour alone takes all the space for hours
 }
 
 // noteWritten notes that the first n entries of a batch were written.
@@ -45,44 +46,50 @@ func (h *housekeeping) noteWritten(b Batch, n int64) {
 
 func (h *housekeeping) isDueBySize() bool { return h.written >= checkSize }
 
-func (h *housekeeping) isDue(room Room) bool {
+func (h *housekeeping) isDue(space Room) bool {
 	interval := idleInterval
-	if h.written > 0 || room.Short {
+	if h.written > 0 || space.Short {
 		interval = busyInterval
 	}
 	return h.isDueBySize() || time.Since(h.last) >= interval
 }
 
-// keepHouse compacts the hours that are over, and removes what is too old or too much. Every gateway does so; each
-// step can be repeated.
+// keepHouse compacts the hours that are over, and removes the periods that are too old or don't fit. Every gateway
+// does this, which is safe because each step can be repeated.
 func (m *Meter) keepHouse(ctx context.Context) {
-	room := m.config.Room()
-	if !m.keeping.isDue(room) {
+	space := m.config.Room()
+	if !m.keeping.isDue(space) {
 		return
 	}
+
 	m.keeping.last = time.Now()
 	m.keeping.written = 0
+
 	limited, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if err := m.tidy(limited, room); err != nil {
-		m.config.Logger.Debug("old usage can't be removed now", "error", err) // a failed write is reported
+	if err := m.tidy(limited, space); err != nil {
+		m.config.Logger.Debug("old usage can't be removed now", "error", err) // an outage is reported when a write fails
 	}
 }
 
-func (m *Meter) tidy(ctx context.Context, room Room) error {
-	s, now := m.config.Storage, time.Now()
+func (m *Meter) tidy(ctx context.Context, space Room) error {
+	s := m.config.Storage
+	now := time.Now()
 	stored, err := m.periods(ctx)
 	if err != nil {
 		return err
 	}
-	expired, surplus := stored.expired(now), stored.surplus(now, room)
+	expired := stored.expired(now)
+	surplus := stored.surplus(now, space)
 	removed := slices.Concat(expired, surplus)
 	if err := remove(ctx, s, removed); err != nil {
 		return err
 	}
+
 	if i := slices.IndexFunc(surplus, func(p Period) bool { return p.Unit == Day }); i >= 0 {
 		logRemovedDays(m.config.Logger, surplus[i:])
 	}
+
 	var hourBytes int64
 	for _, hour := range stored[Hour] {
 		if slices.Contains(removed, hour.Period) {
@@ -93,7 +100,7 @@ func (m *Meter) tidy(ctx context.Context, room Room) error {
 			err = cmp.Or(err, s.Compact(ctx, hour.Period))
 		}
 	}
-	m.keeping.hoursFull = room.HourBytes > 0 && hourBytes > room.HourBytes
+	m.keeping.hoursFull = space.HourBytes > 0 && hourBytes > space.HourBytes
 
 	// Gaps last as long as the total of their month.
 	var oldest time.Time
@@ -126,6 +133,7 @@ type periods map[Unit][]Summary
 func readPeriods(ctx context.Context, s Storage) (periods, error) {
 	all, err := s.Periods(ctx)
 	slices.SortFunc(all, func(a, b Summary) int { return cmp.Compare(a.start, b.start) })
+
 	stored := periods{}
 	for _, summary := range all {
 		stored[summary.Unit] = append(stored[summary.Unit], summary)
@@ -155,16 +163,17 @@ func (stored periods) expired(now time.Time) (old []Period) {
 	return old
 }
 
-// surplus returns the oldest hours and days that there is no room for. The current hour and this month's days stay.
-func (stored periods) surplus(now time.Time, room Room) []Period {
-	hourBytes := room.HourBytes
-	if room.Short {
+// surplus returns the oldest hours and days that don't fit into the space. The current hour and this month's days stay.
+func (stored periods) surplus(now time.Time, space Room) []Period {
+	hourBytes := space.HourBytes
+	if space.Short {
 		hourBytes = max(1, bytesOf(stored[Hour])/2)
 	}
-	return slices.Concat(beyond(stored[Hour], hourBytes, Hour.At(now)), beyond(stored[Day], room.DayBytes, Month.At(now)))
+	return slices.Concat(beyond(stored[Hour], hourBytes, Hour.At(now)), beyond(stored[Day], space.DayBytes, Month.At(now)))
 }
 
-// beyond returns the oldest periods, until the others fit into a limit. Those from current on stay.
+// beyond returns the oldest periods that have to be removed for the rest to fit into limit bytes. A limit of 0 means
+// none. It never returns current, or a later period.
 func beyond(all []Summary, limit int64, current Period) (old []Period) {
 	bytes := bytesOf(all)
 	for _, s := range all {
@@ -184,7 +193,7 @@ func bytesOf(all []Summary) (bytes int64) {
 	return bytes
 }
 
-// ShedHours makes room for locks by removing the older half of the hours. It reports whether there were any.
+// ShedHours frees space for locks by deleting the older half of the hours. It reports whether there were any.
 func ShedHours(ctx context.Context, s Storage) (removed bool, err error) {
 	stored, err := readPeriods(ctx, s)
 	if err != nil {
@@ -198,8 +207,8 @@ func ShedHours(ctx context.Context, s Storage) (removed bool, err error) {
 	return len(old) > 0, remove(ctx, s, old)
 }
 
-// ShedDays removes the days of the oldest past month, if those of all past months take more than so many bytes.
-// Otherwise it would gain too little. The totals of months always stay.
+// ShedDays frees space for locks by deleting the days of the oldest past month. It does nothing unless the days of all
+// past months take more than worthwhile bytes, since it would gain too little. The totals of months always stay.
 func ShedDays(ctx context.Context, s Storage, worthwhile int64, log *slog.Logger) (removed bool, err error) {
 	stored, err := readPeriods(ctx, s)
 	if err != nil {
@@ -214,6 +223,6 @@ func ShedDays(ctx context.Context, s Storage, worthwhile int64, log *slog.Logger
 	for _, day := range stored.within(Day, time.Time{}, Month.At(past[0].Start()).End()) {
 		old = append(old, day.Period)
 	}
-	logRemovedDays(log, old) // first: after an error, some are gone
+	logRemovedDays(log, old) // log first, because some days may be deleted even if there's an error
 	return true, remove(ctx, s, old)
 }

@@ -9,8 +9,8 @@ import (
 
 const maxGapsShown = 5
 
-// lacksWithin returns sentences about the usage of a plan's time that never reached the Storage, or was lost there.
-// The state has to be from before the rows were read. Otherwise it could vouch for sums that came later.
+// lacksWithin returns sentences about usage in a plan's time that never reached the Storage, or was lost there. The
+// state must have been read before the rows. Otherwise a heartbeat could confirm sums that the rows don't have yet.
 func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods, now time.Time) (lacks []string, err error) {
 	switch began := stored.began(s.origin, now); {
 	case m.config.Private:
@@ -26,6 +26,7 @@ func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods
 	if err != nil {
 		return nil, err
 	}
+
 	all = joinOverlapping(slices.DeleteFunc(all, func(g gap) bool { return !g.overlaps(p.since, p.until) }))
 	for _, g := range all[:min(len(all), maxGapsShown)] {
 		lacks = append(lacks, g.String())
@@ -38,7 +39,7 @@ func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods
 
 // allGaps returns the gaps of all gateways, for an answer that ends at until.
 func (m *Meter) allGaps(ctx context.Context, s state, until, now time.Time) ([]gap, error) {
-	own := m.ownGaps() // first: a gap that is stored meanwhile must not be missed
+	own := m.ownGaps() // read these first, so that a gap that is stored meanwhile isn't missed
 	all, err := readGaps(ctx, m.config.Lists)
 	if err != nil {
 		return nil, err
@@ -58,7 +59,8 @@ func (m *Meter) allGaps(ctx context.Context, s state, until, now time.Time) ([]g
 	return all, err
 }
 
-// joinOverlapping sorts gaps, the earliest first. Several gateways may have noticed the same loss.
+// joinOverlapping sorts gaps, the earliest first, and joins those with the same cause and gateway that overlap. Several
+// gateways may have noticed the same loss.
 func joinOverlapping(all []gap) (joined []gap) {
 	slices.SortStableFunc(all, func(a, b gap) int { return a.From.Compare(b.From) })
 	for _, g := range all {

@@ -12,7 +12,7 @@ import (
 // InMemory returns an empty Storage for one gateway.
 func InMemory() Storage { return In(kv.InMemory()) }
 
-// In returns the Storage in db. Its buckets are like the hashes in Redis, with the same texts.
+// In returns a Storage that keeps usage in db. Its buckets have the same layout and texts as the hashes in Redis.
 func In(db kv.DB) Storage { return local{db} }
 
 type local struct{ db kv.DB }
@@ -21,7 +21,7 @@ const (
 	writersBucket = "usage:writers" // writer → its position, and the time of its last write in Unix seconds
 	periodsBucket = "usage:periods" // period → its Summary
 
-	keyBytes = 150 // of a key with short numbers, in a map or in half-empty pages
+	keyBytes = 150 // estimated bytes for a key with short numbers, in a map or in half-empty pages
 )
 
 func sumsBucket(p Period) string       { return "usage:" + p.String() }            // project → Sums
@@ -35,12 +35,14 @@ func (l local) Add(_ context.Context, b Batch) (position int64, err error) {
 		if position < b.After || position >= end {
 			return
 		}
+
 		if position == 0 {
 			forgetWriters(tx, now)
 		}
 		for _, p := range b.Periods() {
 			addTo(tx, p, b.Entries[position-b.After:])
 		}
+
 		position = end
 		tx.Put(writersBucket, b.Writer, FormatNumbers([]*int64{&position, &now}))
 	})
@@ -64,6 +66,7 @@ func forgetWriters(tx kv.Tx, now int64) {
 func addTo(tx kv.Tx, p Period, entries []Entry) {
 	var summary Summary
 	ParseNumbers(tx.Get(periodsBucket, p.String()), summary.Fields())
+
 	bucket := sumsBucket(p)
 	for _, e := range entries {
 		project := e.Project.String()
@@ -72,24 +75,27 @@ func addTo(tx kv.Tx, p Period, entries []Entry) {
 		ParseNumbers(stored, sums.Fields())
 		sums.add(e.Sums)
 		tx.Put(bucket, project, FormatNumbers(sums.Fields()))
+
 		if stored == "" {
 			summary.Bytes += keyBytes
 		}
 		if p.Unit == Hour && len(e.Callers) > 0 {
 			summary.Bytes += changeCallers(tx, p, project, func(stored []CallerCounts) []CallerCounts { return mergeCallers(stored, e.Callers) })
 		}
+
 		summary.Add(e.Counts)
 		summary.Open++
 	}
 	tx.Put(periodsBucket, p.String(), FormatNumbers(summary.Fields()))
 }
 
-// changeCallers returns how many more bytes the callers take afterwards.
+// changeCallers applies change to a project's callers in an hour, and returns by how many bytes they have grown.
 func changeCallers(tx kv.Tx, hour Period, project string, change func([]CallerCounts) []CallerCounts) int64 {
 	bucket := callersBucket(hour)
 	before := tx.Get(bucket, project)
 	after := FormatCallers(change(ParseCallers(before)))
 	tx.Put(bucket, project, after)
+
 	if before == "" {
 		return int64(keyBytes + len(after))
 	}
@@ -120,7 +126,8 @@ func (l local) Read(ctx context.Context, s Selection, visit func(Period, Entry))
 }
 
 func readPeriod(tx kv.Tx, p Period, s Selection, visit func(Period, Entry)) {
-	sums, callers := sumsBucket(p), callersBucket(p)
+	sums := sumsBucket(p)
+	callers := callersBucket(p)
 	found := func(project, text string) {
 		e, ok := ParseEntry(project, text)
 		if !ok {
@@ -131,6 +138,7 @@ func readPeriod(tx kv.Tx, p Period, s Selection, visit func(Period, Entry)) {
 		}
 		visit(p, e)
 	}
+
 	if s.Projects == nil {
 		tx.Each(sums, found)
 	}
@@ -145,13 +153,16 @@ func (l local) Compact(_ context.Context, hour Period) error {
 		if text == "" {
 			return
 		}
+
 		var summary Summary
 		ParseNumbers(text, summary.Fields())
+
 		var projects []string
 		tx.Each(callersBucket(hour), func(project, _ string) { projects = append(projects, project) })
 		for _, project := range projects {
 			summary.Bytes += changeCallers(tx, hour, project, func(stored []CallerCounts) []CallerCounts { return busiest(stored, TopCallers) })
 		}
+
 		summary.Open = 0
 		tx.Put(periodsBucket, hour.String(), FormatNumbers(summary.Fields()))
 	})

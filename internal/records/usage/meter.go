@@ -14,21 +14,22 @@ import (
 
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/wait"
 )
 
 const (
 	writeInterval = 5 * time.Second
-	retryInterval = 250 * time.Millisecond // while the gateway stops
-	callTimeout   = 10 * time.Second       // of one call to the Storage
+	retryInterval = 250 * time.Millisecond // pause between attempts while the gateway shuts down
+	callTimeout   = 10 * time.Second       // time limit for one call to the Storage
 )
 
 // Config configures a Meter. Only Storage is required.
 type Config struct {
 	Storage Storage
-	Lists   lists.Storage // for the times of which usage is incomplete
-	Private bool          // the Storage is in this gateway's memory
-	Gateway string        // its name in answers
-	Room    func() Room
+	Lists   lists.Storage // holds the heartbeats and the gaps
+	Private bool          // true if the Storage is only in this gateway's memory
+	Gateway string        // this gateway's name in answers
+	Room    func() Room   // returns how much space usage may take
 	Logger  *slog.Logger
 
 	// Allowed returns a project's limits per day and per month; 0 means none.
@@ -43,30 +44,30 @@ type Config struct {
 type Meter struct {
 	config  Config
 	started time.Time
-	tried   chan struct{} // is closed after the first calls of the Storage
-	stale   chan struct{} // a request has found a balance out of date
+	tried   chan struct{} // closed after the first calls to the Storage
+	stale   chan struct{} // signals that a request has found a balance out of date
 	stop    context.CancelFunc
 	stopped chan struct{}
 
-	lastPeriods atomic.Pointer[periods] // as they were read last
+	lastPeriods atomic.Pointer[periods] // result of the last read of the periods
 
-	mu            sync.Mutex // guards the following
-	open          *tally
+	mu            sync.Mutex // guards the fields of this group
+	open          *tally     // sums that aren't queued for writing yet
 	balances      balances
-	reserved      map[uuid.UUID]int64 // requests that are admitted, but not sent yet
-	gaps          gaps                // that aren't stored yet
-	dropped       int64               // requests since the start
-	written       time.Time           // all that was counted before is stored, or in a stored gap
+	reserved      map[uuid.UUID]int64 // number of requests that are admitted, but not sent yet
+	gaps          gaps                // gaps that aren't stored yet
+	dropped       int64               // number of requests that couldn't be counted since the start
+	written       time.Time           // all usage before this time is stored, or covered by a stored gap
 	reads, writes outcomes
-	closing       bool     // no callers are held back
-	unconfirmed   []queued // the waiting entries of the queue, for a Close that can't wait for a write
+	closing       bool     // true during Close; then no callers are held back
+	unconfirmed   []queued // copy of the queue's waiting entries, for a Close that can't wait for a write
 
-	turn     chan struct{} // is held while the following are used
-	queue    queue
-	pulse    pulse
-	lastCopy time.Time // into the store, as far as this gateway has noticed
-	keeping  housekeeping
-	loading  loading
+	queueLock chan struct{} // a mutex that can be waited for with a timeout; guards the fields of this group
+	queue     queue
+	pulse     pulse
+	lastCopy  time.Time // time of the last copy into the store that this gateway has noticed
+	keeping   housekeeping
+	loading   loading
 }
 
 // Start returns a Meter that writes in the background until it's closed.
@@ -91,7 +92,7 @@ func Start(c Config) *Meter {
 	m := &Meter{
 		config: c, started: now, tried: make(chan struct{}), stale: make(chan struct{}, 1), stop: stop, stopped: make(chan struct{}),
 		open: newTally(), balances: balances{}, reserved: map[uuid.UUID]int64{}, gaps: gaps{}, written: now,
-		turn: make(chan struct{}, 1), pulse: pulse{key: lists.Key{Group: heartbeats, Name: rand.Text()}},
+		queueLock: make(chan struct{}, 1), pulse: pulse{key: lists.Key{Group: heartbeats, Name: rand.Text()}},
 	}
 	go m.run(ctx)
 	return m
@@ -100,8 +101,10 @@ func Start(c Config) *Meter {
 // Add counts a request, without waiting for the Storage.
 func (m *Meter) Add(r Request) {
 	r.Caller = r.Caller.cleaned()
+
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	if r.Reserved {
 		m.release(r.Project)
 	}
@@ -119,8 +122,8 @@ func (m *Meter) run(ctx context.Context) {
 	ticker := time.NewTicker(writeInterval)
 	defer ticker.Stop()
 
-	m.inTurn(ctx, func(ctx context.Context) {
-		_ = m.checkStore(ctx) // the first tick tries again, and reports it
+	m.withQueue(ctx, func(ctx context.Context) {
+		_ = m.checkStore(ctx) // the first tick tries again, and reports the error
 		m.refreshBalances(ctx)
 	})
 	close(m.tried)
@@ -130,26 +133,19 @@ func (m *Meter) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			m.inTurn(ctx, m.tick)
+			m.withQueue(ctx, m.tick)
 		case <-m.stale:
-			m.inTurn(ctx, m.refreshWanted)
-			pause(ctx, stalePause)
+			m.withQueue(ctx, m.refreshWanted)
+			wait.Sleep(ctx, stalePause)
 		}
 	}
 }
 
-func pause(ctx context.Context, d time.Duration) {
+// withQueue calls do while it holds queueLock. If ctx ends first, it doesn't call do.
+func (m *Meter) withQueue(ctx context.Context, do func(context.Context)) {
 	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
-}
-
-// inTurn calls do when nothing else uses the queue, unless ctx ends first.
-func (m *Meter) inTurn(ctx context.Context, do func(context.Context)) {
-	select {
-	case m.turn <- struct{}{}:
-		defer func() { <-m.turn }()
+	case m.queueLock <- struct{}{}:
+		defer func() { <-m.queueLock }()
 		if ctx.Err() == nil { // select picks at random if both are ready
 			do(ctx)
 		}
@@ -162,14 +158,16 @@ func (m *Meter) tick(ctx context.Context) {
 	if errors.Is(err, errBeatRefused) { // another gateway has changed the row, or the store has lost it
 		err = m.write(ctx)
 	}
+
 	if ctx.Err() == nil {
 		m.reportWrite(err)
 	}
+
 	m.refreshBalances(ctx)
 	m.keepHouse(ctx)
 }
 
-// write writes the sums, and the heartbeat if it's due. An idle gateway sends only that.
+// write writes the sums, and the heartbeat if it's due. An idle gateway sends only the heartbeat.
 func (m *Meter) write(ctx context.Context) error {
 	if !m.pulse.known || m.hasUnwritten() || m.queue.written > 0 {
 		if err := m.checkStore(ctx); err != nil {
@@ -177,6 +175,7 @@ func (m *Meter) write(ctx context.Context) error {
 			return err
 		}
 	}
+
 	err := m.writeSums(ctx)
 	if next := m.heartbeat(err); m.pulse.isDue(next) {
 		err = cmp.Or(err, m.beat(ctx, next))
@@ -186,8 +185,8 @@ func (m *Meter) write(ctx context.Context) error {
 
 // Flush writes what has been counted so far.
 func (m *Meter) Flush(ctx context.Context) error {
-	err := context.DeadlineExceeded // if it doesn't get its turn
-	m.inTurn(ctx, func(ctx context.Context) {
+	err := context.DeadlineExceeded // the result if ctx ends before the queue is free
+	m.withQueue(ctx, func(ctx context.Context) {
 		if err = m.checkStore(ctx); err == nil {
 			err = m.writeSums(ctx)
 		}
@@ -195,8 +194,8 @@ func (m *Meter) Flush(ctx context.Context) error {
 	return err
 }
 
-// writeSums writes what waits from before, and then the open sums. Those stay open while writes fail, so that they
-// go on adding up instead of growing in number.
+// writeSums writes the entries that are already queued, and then the open sums. While writes fail, the open sums stay
+// out of the queue. New requests are then added to them, instead of making the queue grow.
 func (m *Meter) writeSums(ctx context.Context) error {
 	var taken time.Time
 	err := m.drain(ctx)
@@ -206,7 +205,7 @@ func (m *Meter) writeSums(ctx context.Context) error {
 		m.noteUnconfirmed()
 		err = m.confirmAndDrain(ctx)
 	}
-	if err := cmp.Or(err, m.storeGaps(ctx)); err != nil { // a full Redis still accepts gaps
+	if err := cmp.Or(err, m.storeGaps(ctx)); err != nil { // store gaps even after an error: a full Redis still accepts them
 		return err
 	}
 
@@ -236,7 +235,8 @@ func (m *Meter) takeOpen() *tally {
 	return taken
 }
 
-// confirmAndDrain calls the store even if nothing waits, as long as there are entries that it may have lost.
+// confirmAndDrain writes the waiting entries. While the queue keeps written ones, it calls the store even if none are
+// waiting, to learn whether the store has lost them.
 func (m *Meter) confirmAndDrain(ctx context.Context) error {
 	if m.queue.written > 0 {
 		if err := m.writeBatch(ctx); err != nil {
@@ -259,24 +259,28 @@ func (m *Meter) writeBatch(ctx context.Context) error {
 	if m.keeping.isDueBySize() {
 		m.keepHouse(ctx)
 	}
+
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
+
 	b := m.queue.nextBatch(time.Now())
 	if m.keeping.hoursFull || m.config.Room().Short {
 		b.Finest = Day
 	}
+
 	written := m.queue.base + int64(m.queue.written)
 	lostFrom, err := m.queue.write(ctx, m.config.Storage, b)
 	if err != nil {
 		return err
 	}
+
 	m.noteUnconfirmed()
 	m.keeping.noteWritten(b, m.queue.base+int64(m.queue.written)-written)
 	if !lostFrom.IsZero() {
 		m.noteLoss(lostFrom, time.Now())
 	}
 
-	if len(b.Entries) > 0 { // a full store accepts an empty batch
+	if len(b.Entries) > 0 { // an empty batch proves nothing, since even a full store accepts it
 		m.mu.Lock()
 		defer m.mu.Unlock()
 		m.writes.succeeded = time.Now()
@@ -284,7 +288,7 @@ func (m *Meter) writeBatch(ctx context.Context) error {
 	return nil
 }
 
-// Dropped returns the number of requests that there was no room for.
+// Dropped returns the number of requests that weren't counted, because the gateway's memory for sums was full.
 func (m *Meter) Dropped() int64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()

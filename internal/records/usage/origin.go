@@ -15,9 +15,9 @@ var originKey = lists.Key{Group: "store", Name: "origin"}
 type origin struct {
 	Began time.Time `json:"began"` // start of counting
 
-	// The last copy into the store.
-	Copied     time.Time `json:"copied,omitzero"`      // its start
-	SourceUsed time.Time `json:"source_used,omitzero"` // last use of its source by a gateway
+	// These fields describe the last copy into the store.
+	Copied     time.Time `json:"copied,omitzero"`      // start of the copy
+	SourceUsed time.Time `json:"source_used,omitzero"` // last time that a gateway used the copy's source
 	Unfinished bool      `json:"unfinished,omitzero"`
 }
 
@@ -30,12 +30,12 @@ func changeOrigin(ctx context.Context, in lists.Storage, change func(*origin)) e
 	return err
 }
 
-// begin stores when counting began, unless the store knows.
+// begin stores when counting began, unless the store already has that time.
 func begin(ctx context.Context, in lists.Storage, began time.Time) error {
 	return changeOrigin(ctx, in, func(o *origin) { o.Began = cmp.Or(o.Began, began.UTC()) })
 }
 
-// began returns when counting began. Older gateways didn't store that, so their first day has to tell.
+// began returns when counting began. Older gateways didn't store that, so it falls back to the first stored day or month.
 func (stored periods) began(o origin, now time.Time) time.Time {
 	months := stored[Month]
 	switch {
@@ -53,7 +53,7 @@ func (stored periods) began(o origin, now time.Time) time.Time {
 	return days[0].Start()
 }
 
-// lastBefore returns a time up to which a store is complete, if it's a snapshot from before t.
+// lastBefore returns a time up to which a store is known to be complete, given that it's a snapshot from before t.
 func (stored periods) lastBefore(t, began time.Time) time.Time {
 	for _, unit := range []Unit{Hour, Day} {
 		for _, s := range slices.Backward(stored[unit]) {

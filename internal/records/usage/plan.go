@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// plan has the stored periods that answer a query.
+// plan lists the stored periods that have to be read to answer a query.
 type plan struct {
 	periods      []Summary // the earliest first
 	since, until time.Time
@@ -16,9 +16,10 @@ type plan struct {
 func (stored periods) plan(q Query, now time.Time) plan {
 	hourly := q.By == ByHour || q.By == ByCaller
 	p := plan{since: q.Since, until: q.Until}
-	if p.until.IsZero() || p.until.After(now) { // then this month's total will do
+	if p.until.IsZero() || p.until.After(now) { // extend it to the end of the month, so that the month's total can be used
 		p.until = Month.At(now).End()
 	}
+
 	last := earlier(p.until.Add(-time.Nanosecond), now)
 	switch {
 	case p.since.IsZero() && hourly:
@@ -26,6 +27,7 @@ func (stored periods) plan(q Query, now time.Time) plan {
 	case p.since.IsZero():
 		p.since = Month.At(last).Start()
 	}
+
 	switch {
 	case hourly:
 		p.widen(Hour)
@@ -36,9 +38,11 @@ func (stored periods) plan(q Query, now time.Time) plan {
 	default:
 		p.cover(stored)
 	}
+
 	if months := stored[Month]; len(months) > 12 && p.since.Before(months[0].Start()) {
 		p.note(fmt.Sprintf("Usage is kept for %d days; there is none before %s.", keptDays, dateText(months[0].Period)))
 	}
+
 	p.until = earlier(p.until, now)
 	return p
 }
@@ -62,12 +66,13 @@ func (p *plan) widen(u Unit) {
 	p.until = ceiling(u, p.until)
 }
 
-// ceiling returns the first start of a period that isn't before t.
+// ceiling rounds t up to the start of a period.
 func ceiling(u Unit, t time.Time) time.Time { return u.At(t.Add(-time.Nanosecond)).End() }
 
-// cover takes whole months, then whole days, and hours only at the ends.
+// cover chooses the fewest periods for the plan's time: whole months, then whole days, and hours only at the ends.
 func (p *plan) cover(stored periods) {
 	p.widen(Hour)
+
 	if day := Day.At(p.since); !day.Start().Equal(p.since) && !stored.isComplete(day, p.since) {
 		p.since = day.Start()
 		p.note("Not all hours of " + dateText(day) + " are kept, so the whole day is included.")
@@ -76,6 +81,7 @@ func (p *plan) cover(stored periods) {
 		p.until = day.End()
 		p.note("Not all hours of " + dateText(day) + " are kept, so the whole day is included.")
 	}
+
 	p.coverWith(stored, []Unit{Month, Day, Hour}, p.since, p.until)
 }
 
@@ -83,11 +89,14 @@ func (p *plan) coverWith(stored periods, units []Unit, since, until time.Time) {
 	if len(units) == 0 || !since.Before(until) {
 		return
 	}
-	first, end := ceiling(units[0], since), units[0].At(until).Start()
+
+	first := ceiling(units[0], since)
+	end := units[0].At(until).Start()
 	if !first.Before(end) {
 		p.coverWith(stored, units[1:], since, until)
 		return
 	}
+
 	p.coverWith(stored, units[1:], since, first)
 	p.add(stored, units[0], first, end)
 	p.coverWith(stored, units[1:], end, until)
@@ -95,10 +104,11 @@ func (p *plan) coverWith(stored periods, units []Unit, since, until time.Time) {
 
 var parentOf = map[Unit]Unit{Hour: Day, Day: Month}
 
-// add adds the stored periods of a unit within a time, and notes if some of them are gone.
+// add adds the stored periods of a unit between since and until, and notes if some of them were deleted.
 func (p *plan) add(stored periods, u Unit, since, until time.Time) {
 	p.periods = append(p.periods, stored.within(u, since, until)...)
-	for ; u != Month; u = parentOf[u] { // hours are missed by comparing them with their day, which may be gone too
+	// Missing hours are found by comparing them with their day. That may be missing too, so also check the days.
+	for ; u != Month; u = parentOf[u] {
 		p.noteMissing(stored, u, since, until)
 	}
 }
@@ -113,6 +123,7 @@ func (p *plan) noteMissing(stored periods, u Unit, since, until time.Time) {
 	if len(incomplete) == 0 {
 		return
 	}
+
 	which := dateText(incomplete[0])
 	if len(incomplete) > 1 {
 		which += " to " + dateText(incomplete[len(incomplete)-1])
@@ -129,7 +140,7 @@ func (p *plan) note(lack string) {
 	}
 }
 
-// within returns the periods of a unit that overlap a time.
+// within returns the periods of a unit that overlap the time from since to until.
 func (stored periods) within(u Unit, since, until time.Time) (found []Summary) {
 	for _, s := range stored[u] {
 		if s.End().After(since) && s.Start().Before(until) {
@@ -139,18 +150,21 @@ func (stored periods) within(u Unit, since, until time.Time) (found []Summary) {
 	return found
 }
 
-// isComplete reports whether the hours of a day, or the days of a month, are all there from a time on. If they don't add
-// up to the total, some are gone. In the day or month of the oldest one, those are taken to be the ones before it.
+// isComplete reports whether the hours of a day, or the days of a month, are all stored from since on. If they don't
+// add up to the parent's total, some were deleted. If the parent has the oldest stored part, the deleted ones are
+// assumed to be those before that part.
 func (stored periods) isComplete(parent Period, since time.Time) bool {
 	unit := Hour
 	if parent.Unit == Month {
 		unit = Day
 	}
+
 	total := countsOf(stored.within(parent.Unit, parent.Start(), parent.End()))
 	parts := stored.within(unit, parent.Start(), parent.End())
 	if total == countsOf(parts) {
 		return true
 	}
+
 	hasOldest := len(parts) > 0 && parts[0].Period == stored[unit][0].Period
 	return hasOldest && since.After(parts[0].Start())
 }

@@ -19,16 +19,16 @@ const (
 
 // Query asks for usage. Its times are widened to whole hours or days.
 type Query struct {
-	Since   time.Time // zero: the start of this month; for hours and callers, 24 hours ago
-	Until   time.Time // excluded; zero: now
-	Project uuid.UUID // Nil: all
-	By      Grouping  // empty: ByProject
-	Total   bool      // add up all projects, without Hits; only ByDay and ByHour
+	Since   time.Time // if zero, the start of this month; for hours and callers, 24 hours ago
+	Until   time.Time // not included; if zero, now
+	Project uuid.UUID // if Nil, all projects
+	By      Grouping  // if empty, ByProject
+	Total   bool      // add up all projects, without Hits; only with ByDay and ByHour
 }
 
 // Answer is the result of a Query.
 type Answer struct {
-	Rows         []Row // a time without requests has none
+	Rows         []Row // periods without requests have no row
 	Since, Until time.Time
 	Lacks        []string // sentences that say what is missing
 }
@@ -38,7 +38,7 @@ type Row struct {
 	Project  uuid.UUID
 	Time     time.Time // start of the day or hour
 	Caller   Caller
-	Estimate bool // the caller may have sent more, which then is in the row of the others
+	Estimate bool // the caller may have sent more; the rest is then in the row of kind Others
 	Counts
-	Hits Hits // not for callers
+	Hits Hits // empty with ByCaller
 }

@@ -12,30 +12,31 @@ import (
 )
 
 const (
-	// Written entries are kept so long, in case the store loses them...
+	// Written entries are kept for this long, in case the store loses them.
 	keepWritten = time.Minute
-	// ...but at most so many entries and callers.
+	// At most this many written entries and callers are kept.
 	maxWritten = 20_000
 
-	batchSize = 2000 // entries and callers
+	batchSize = 2000 // number of entries and callers at which a batch is full
 
-	// After such a pause, a queue writes under a new name, because the store will forget the old one.
+	// After this long without a write, a queue takes a new writer name, because the store will forget the old one.
 	writerPause = WriterAge / 7
-	maxMarks    = 7 * 24
+	// At most this many hourStarts are kept.
+	maxHourStarts = 7 * 24
 )
 
 var errNoProgress = errors.New("the store has added none of the sums")
 
-// queue has the entries that a gateway is about to write, and those that it has written last. They never change, so
-// a write with an unknown outcome can be repeated.
+// queue holds the entries that a gateway is about to write, and those that it has written recently. Entries never
+// change, so a write with an unknown outcome can be repeated.
 type queue struct {
-	writer    string
-	base      int64 // number of the writer's entries before the first one here
-	entries   []queued
-	written   int // how many of them the store has confirmed
-	sent      int // how many of them the store may have got
-	lastWrite time.Time
-	marks     []mark // where the writer's hours begin, to tell from when a store has lost entries
+	writer     string
+	base       int64 // number of the writer's entries before the first one here
+	entries    []queued
+	written    int // number of entries that the store has confirmed
+	sent       int // number of entries that the store may have received
+	lastWrite  time.Time
+	hourStarts []hourStart // positions at which the writer's hours begin, to tell from when a store has lost entries
 }
 
 type queued struct {
@@ -46,14 +47,15 @@ type queued struct {
 
 func (q queued) size() int { return 1 + len(q.Callers) }
 
-type mark struct {
+// hourStart is the position of a writer's first entry for an hour.
+type hourStart struct {
 	position int64
 	hour     Period
 }
 
 func (q *queue) waiting() []queued { return q.entries[q.written:] }
 
-// push adds entries to a queue in which none wait.
+// push adds entries to the queue. No earlier entries may be waiting.
 func (q *queue) push(entries []queued, now time.Time) {
 	if len(entries) == 0 {
 		return
@@ -67,7 +69,7 @@ func (q *queue) push(entries []queued, now time.Time) {
 // nextBatch returns the first waiting entries, which may be none.
 func (q *queue) nextBatch(now time.Time) Batch {
 	b := Batch{Writer: q.writer, After: q.base + int64(q.written), Hour: Hour.At(now), Finest: Hour}
-	projects := map[uuid.UUID]bool{} // entries that are written again may be from several tallies
+	projects := map[uuid.UUID]bool{} // a project may occur once in a batch, but repeated entries can be from several tallies
 	size := 0
 	for i, e := range q.waiting() {
 		if i == 0 {
@@ -76,9 +78,11 @@ func (q *queue) nextBatch(now time.Time) Batch {
 		if e.hour != b.Hour || projects[e.Project] || size >= batchSize {
 			break
 		}
-		if isOver(e.hour, now) { // its callers may have been compacted, so they are no longer exact
+
+		if isOver(e.hour, now) { // the hour's callers may have been compacted, so record that they aren't exact
 			e.Unlisted++
 		}
+
 		b.Entries = append(b.Entries, e.Entry)
 		projects[e.Project] = true
 		size += e.size()
@@ -86,8 +90,8 @@ func (q *queue) nextBatch(now time.Time) Batch {
 	return b
 }
 
-// write writes a batch from nextBatch. If the store has lost entries that the queue no longer has, it returns the
-// start of their first hour.
+// write writes a batch from nextBatch. If the store has lost entries that the queue can't write again, write returns
+// the start of their first hour.
 func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Time, err error) {
 	q.sent = max(q.sent, q.written+len(b.Entries))
 	position, err := s.Add(ctx, b)
@@ -102,6 +106,7 @@ func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Ti
 		*q = queue{writer: rand.Text(), entries: q.entries, sent: q.sent, lastWrite: now}
 		return lostFrom, nil
 	}
+
 	written := min(int(position-q.base), len(q.entries))
 	for i := q.written; i < written; i++ {
 		q.entries[i].writtenAt = now
@@ -113,11 +118,12 @@ func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Ti
 }
 
 // dropUnconfirmed drops the entries that were sent, but that the store doesn't confirm now. If there are any, it
-// returns the start of their first hour, and those that the queue still had.
+// returns the start of their first hour, and those of them that the queue still had.
 func (q *queue) dropUnconfirmed(ctx context.Context, s Storage) (lostFrom time.Time, dropped []queued, err error) {
 	if q.sent == 0 {
 		return lostFrom, nil, nil
 	}
+
 	now := time.Now()
 	end := q.base + int64(q.sent)
 	position, err := s.Add(ctx, Batch{Writer: q.writer, After: end, Hour: Hour.At(now), Finest: Hour})
@@ -138,22 +144,26 @@ func byHour(a, b queued) int { return cmp.Compare(a.hour.start, b.hour.start) }
 
 // forget drops the written entries that are too old or too many.
 func (q *queue) forget(now time.Time) {
-	n, size := q.written, 0
+	n := q.written
+	size := 0
 	for n > 0 && size < maxWritten && now.Sub(q.entries[n-1].writtenAt) <= keepWritten {
 		n--
 		size += q.entries[n].size()
 	}
+
 	for i, e := range q.entries[:n] {
-		if len(q.marks) == 0 || e.hour.start > q.marks[len(q.marks)-1].hour.start {
-			q.marks = append(q.marks, mark{q.base + int64(i), e.hour})
+		if len(q.hourStarts) == 0 || e.hour.start > q.hourStarts[len(q.hourStarts)-1].hour.start {
+			q.hourStarts = append(q.hourStarts, hourStart{q.base + int64(i), e.hour})
 		}
 	}
-	q.marks = slices.Delete(q.marks, 0, max(0, len(q.marks)-maxMarks))
+	q.hourStarts = slices.Delete(q.hourStarts, 0, max(0, len(q.hourStarts)-maxHourStarts))
+
 	clear(q.entries[:n]) // frees their callers
 	q.entries = q.entries[n:]
 	q.base += int64(n)
 	q.written -= n
 	q.sent -= n
+
 	if len(q.entries) == 0 {
 		q.entries = nil
 	}
@@ -161,10 +171,10 @@ func (q *queue) forget(now time.Time) {
 
 // hourAt returns the hour of a forgotten entry.
 func (q *queue) hourAt(position int64) Period {
-	for _, m := range slices.Backward(q.marks) {
-		if m.position <= position {
-			return m.hour
+	for _, start := range slices.Backward(q.hourStarts) {
+		if start.position <= position {
+			return start.hour
 		}
 	}
-	return q.marks[0].hour
+	return q.hourStarts[0].hour
 }

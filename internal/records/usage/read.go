@@ -13,22 +13,24 @@ import (
 )
 
 const (
-	maxRows      = 320_000 // the days of a month for 10,000 projects
+	maxRows      = 320_000 // enough for the days of a month for 10,000 projects
 	flushTimeout = time.Second
 )
 
 // ErrTooManyRows means that an Answer would take too much memory.
 var ErrTooManyRows = errors.New("the answer would have more than 320,000 rows; ask for a shorter time, or for one project")
 
-// Read returns the usage of all gateways. It has this gateway's requests up to now, and those of the others up to
-// a few seconds ago.
+// Read returns the usage of all gateways. It includes this gateway's requests up to now, and those of other gateways
+// up to a few seconds ago.
 func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
-	now := time.Now() // before the flush, which then has written everything up to it
+	now := time.Now() // taken before the flush, so that the flush covers everything up to it
 	own := m.flushForRead(ctx)
+
 	s, err := readState(ctx, m.config.Lists)
 	if err != nil {
 		return Answer{}, unreadable(err)
 	}
+
 	s.beats = slices.DeleteFunc(s.beats, func(b storedBeat) bool { return b.row.Key == m.pulse.key })
 	s.beats = append(s.beats, storedBeat{heartbeat: own})
 
@@ -36,6 +38,7 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 	if err != nil {
 		return Answer{}, unreadable(err)
 	}
+
 	p := stored.plan(q, now)
 	rows, err := m.rows(ctx, q, p.periods)
 	if err != nil {
@@ -52,7 +55,8 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 	return Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(p.lacks, lacks)}, nil
 }
 
-// fallsShort reports whether the rows of all projects have less than the periods, which were read before them.
+// fallsShort reports whether the rows of all projects add up to less than the totals of the periods. The totals were
+// read first, so they can only be higher if the store has lost rows.
 func fallsShort(rows []Row, periods []Summary) bool {
 	var total Counts
 	for _, row := range rows {
@@ -63,14 +67,14 @@ func fallsShort(rows []Row, periods []Summary) bool {
 
 func unreadable(err error) error { return fmt.Errorf("usage can't be read: %w", err) }
 
-// flushForRead writes this gateway's sums, and returns how far they are stored.
+// flushForRead writes this gateway's sums, and returns a heartbeat that says up to when they are stored.
 func (m *Meter) flushForRead(ctx context.Context) heartbeat {
 	ctx, cancel := context.WithTimeout(ctx, flushTimeout)
 	defer cancel()
 
 	err := m.Flush(ctx)
 	if err != nil && ctx.Err() != nil {
-		err = m.Err() // it may only be slow, and a few seconds may always be missing
+		err = m.Err() // a timeout alone isn't a failure: any answer may lack the last few seconds
 	}
 	return m.heartbeat(err)
 }
@@ -79,6 +83,7 @@ func (m *Meter) rows(ctx context.Context, q Query, periods []Summary) ([]Row, er
 	if q.Total {
 		return totals(periods), nil
 	}
+
 	selection := Selection{Callers: q.By == ByCaller}
 	for _, s := range periods {
 		selection.Periods = append(selection.Periods, s.Period)
@@ -86,6 +91,7 @@ func (m *Meter) rows(ctx context.Context, q Query, periods []Summary) ([]Row, er
 	if q.Project != uuid.Nil {
 		selection.Projects = []uuid.UUID{q.Project}
 	}
+
 	var group grouper
 	switch q.By {
 	case ByDay, ByHour:
@@ -95,6 +101,7 @@ func (m *Meter) rows(ctx context.Context, q Query, periods []Summary) ([]Row, er
 	case ByProject, "":
 		group = byProject{}
 	}
+
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	err := m.config.Storage.Read(ctx, selection, func(p Period, e Entry) {
@@ -104,6 +111,7 @@ func (m *Meter) rows(ctx context.Context, q Query, periods []Summary) ([]Row, er
 		}
 		group.add(p, e)
 	})
+
 	switch {
 	case group.size() > maxRows:
 		return nil, ErrTooManyRows
@@ -123,7 +131,7 @@ func totals(periods []Summary) (rows []Row) {
 // grouper turns entries into the rows of one Grouping.
 type grouper interface {
 	add(Period, Entry)
-	size() int // of what it keeps, in rows
+	size() int // number of rows that it keeps in memory
 	rows() []Row
 }
 

@@ -15,14 +15,14 @@ type byCaller struct {
 type projectCallers struct {
 	total   Counts
 	callers map[Caller]*callerTotal
-	// partialHours have requests of callers that they don't list. Any caller may be among those, unless the hour has
-	// listed it from its first request on.
+	// partialHours is the number of hours with requests that no listed caller accounts for. Any caller may have sent
+	// those, unless that hour has listed it since its first request.
 	partialHours int
 }
 
 type callerTotal struct {
 	Counts
-	exactIn int // how many of the partial hours
+	exactIn int // number of partial hours in which this caller's count is exact
 }
 
 func (g *byCaller) add(_ Period, e Entry) {
@@ -31,6 +31,7 @@ func (g *byCaller) add(_ Period, e Entry) {
 		p = &projectCallers{callers: map[Caller]*callerTotal{}}
 		g.projects[e.Project] = p
 	}
+
 	p.total.Add(e.Counts)
 	var listed Counts
 	for _, c := range e.Callers {
@@ -41,7 +42,8 @@ func (g *byCaller) add(_ Period, e Entry) {
 		p.partialHours++
 	}
 
-	// If the list wasn't cut, what it lacks is still held back by a gateway, or was lost with one.
+	// If the list wasn't cut, the missing counts are still held back by a gateway, or were lost when one crashed. Then
+	// they may belong to any caller, including the listed ones.
 	isCut := len(e.Callers) == TopCallers || len(e.Callers) >= OpenCallers
 	for _, c := range e.Callers {
 		total := p.callers[c.Caller]
@@ -77,6 +79,7 @@ func (p *projectCallers) rows(project uuid.UUID) []Row {
 	for caller, total := range p.callers {
 		rows = append(rows, Row{Project: project, Caller: caller, Counts: total.Counts, Estimate: total.exactIn < p.partialHours})
 	}
+
 	slices.SortFunc(rows, byUse)
 	rows = rows[:min(len(rows), TopCallers)]
 

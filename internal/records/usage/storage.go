@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 )
 
-// WriterAge is how long a Storage remembers the position of a writer that doesn't write.
+// WriterAge is how long a Storage remembers a writer's position after that writer's last write.
 const WriterAge = 7 * 24 * time.Hour
 
 // Storage keeps usage for any number of gateways. Implementations are safe for concurrent use.
@@ -15,7 +15,7 @@ type Storage interface {
 	// Add adds the entries of a batch that the writer hasn't added yet, and returns the writer's position: the number
 	// of all its entries that were added. It changes sums and position together.
 	//
-	// It may stop after any entry but the first. It adds nothing if the position is below b.After.
+	// It may add only the first entries, but at least one. It adds nothing if the position is below b.After.
 	Add(ctx context.Context, b Batch) (position int64, err error)
 
 	// Periods returns all periods that have usage, as of one moment, in any order.
@@ -35,16 +35,16 @@ type Storage interface {
 type Entry struct {
 	Project uuid.UUID
 	Sums
-	Callers []CallerCounts // only in hours; distinct, and at most OpenCallers
+	Callers []CallerCounts // only for hours; each caller once, and at most OpenCallers
 }
 
 // Batch has entries of one hour, for distinct projects.
 type Batch struct {
-	Writer  string // never used by two at once
+	Writer  string // the writer's name; two writers never use the same name at once
 	After   int64  // number of the writer's entries before these
 	Hour    Period
-	Finest  Unit // the entries are added to the periods of this unit and the longer ones...
-	Only    bool // ...or only to that of this unit
+	Finest  Unit // the entries are added to the period of this unit, and to the longer ones
+	Only    bool // if true, they aren't added to the longer ones
 	Entries []Entry
 }
 
@@ -65,24 +65,24 @@ func (b Batch) Periods() (periods []Period) {
 // Summary describes a stored period.
 type Summary struct {
 	Period
-	Counts       // of all projects
-	Bytes  int64 // an estimate of the room that it takes
-	Open   int64 // entries that were added since the last Compact
+	Counts       // totals of all projects
+	Bytes  int64 // estimated size in the store
+	Open   int64 // number of entries that were added since the last Compact
 }
 
 // Fields returns the numbers in the order in which stores keep them.
 func (s *Summary) Fields() []*int64 { return append(s.Counts.Fields(), &s.Bytes, &s.Open) }
 
-// Selection names entries.
+// Selection says which entries to read.
 type Selection struct {
 	Periods  []Period
-	Projects []uuid.UUID // nil: all
-	Callers  bool        // with their callers
+	Projects []uuid.UUID // if nil, all projects
+	Callers  bool        // also read each entry's callers
 }
 
-// Room is what usage may take on its server. The zero Room has no limits.
+// Room is the space that usage may take on its server. The zero Room has no limits.
 type Room struct {
-	Short     bool  // the audit history has given way, and that isn't enough
-	HourBytes int64 // for all hours
-	DayBytes  int64 // for all days in a gateway's memory, but those of this month always stay
+	Short     bool  // the server is short of space, even though the audit history has shrunk
+	HourBytes int64 // limit for all hours
+	DayBytes  int64 // limit for all days in a gateway's memory; those of this month always stay
 }

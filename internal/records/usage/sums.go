@@ -7,11 +7,11 @@ import (
 
 // Counts are numbers of requests.
 type Counts struct {
-	Requests     int64 `json:"requests"`      // admitted to the API
-	Failed       int64 `json:"failed"`        // of those, with a status of 500 or more
-	Limited      int64 `json:"limited"`       // to the API, and refused by a limit
-	LockRequests int64 `json:"lock_requests"` // permitted, and within the limits
-	LockLimited  int64 `json:"lock_limited"`  // refused by a limit
+	Requests     int64 `json:"requests"`      // requests that were admitted to the API
+	Failed       int64 `json:"failed"`        // admitted requests that ended with a status of 500 or more
+	Limited      int64 `json:"limited"`       // requests for the API that a limit has refused
+	LockRequests int64 `json:"lock_requests"` // lock requests that were permitted, and within the limits
+	LockLimited  int64 `json:"lock_limited"`  // lock requests that a limit has refused
 }
 
 // All returns the number of all requests.
@@ -31,7 +31,7 @@ func (c *Counts) Add(other Counts) {
 	c.LockLimited += other.LockLimited
 }
 
-// minus returns what c has more than other.
+// minus returns c less other, with no count below zero.
 func (c Counts) minus(other Counts) Counts {
 	subtract(c.Fields(), other.Fields())
 	return c
@@ -55,7 +55,7 @@ const (
 	LocksPerMinute
 	MaxLeases
 
-	Limits // their number
+	Limits // the number of limits
 )
 
 var limitNames = [Limits]string{
@@ -72,7 +72,7 @@ type Hits [Limits]int64
 type Sums struct {
 	Counts
 	Hits     Hits
-	Unlisted int64 // requests that no caller was credited with, because a gateway had too many
+	Unlisted int64 // requests that aren't counted for any caller, because a gateway had too many callers
 }
 
 // Fields returns the numbers in the order in which stores keep them.

@@ -9,22 +9,22 @@ import (
 	"github.com/google/uuid"
 )
 
-// Limits of a tally. A Meter has two: the open one, and the one in its queue.
+// The limits of a tally. A Meter holds up to two tallies: the open one, and the one in its queue.
 const (
 	maxProjectHours = 50_000
 	maxCallers      = 50_000
-	callersOfOne    = 512 // project and hour; then the less busy half is dropped
+	callersOfOne    = 512 // callers of one project in one hour; at this number, the less busy half is dropped
 )
 
-// Request is a fact about a request.
+// Request describes one request for counting.
 type Request struct {
 	Time    time.Time
 	Project uuid.UUID
 	Caller  Caller
 	Outcome Outcome
-	Limit   Limit // that has refused it
+	Limit   Limit // the limit that has refused it, if Outcome is Refused
 
-	Reserved bool // it takes the place of a reservation
+	Reserved bool // true if Reserve was called for it; Add then ends that reservation
 }
 
 // Outcome is what happened to a request.
@@ -32,10 +32,10 @@ type Outcome int
 
 // The outcomes.
 const (
-	Admitted      Outcome = iota // to the API, and perhaps sent to it
-	Failed                       // after it was admitted, so such a request is added twice
-	LockPermitted                // and within the limits
-	Refused                      // by a limit
+	Admitted      Outcome = iota // admitted to the API, and perhaps sent to it
+	Failed                       // failed after it was admitted; such a request is added once with each outcome
+	LockPermitted                // a lock request that was permitted, and within the limits
+	Refused                      // refused by a limit
 )
 
 func (r Request) sums() (s Sums) {
@@ -60,7 +60,7 @@ func (r Request) sums() (s Sums) {
 // tally adds up requests in bounded memory.
 type tally struct {
 	sums     map[projectHour]*openSums
-	callers  int    // in all sums
+	callers  int    // number of callers in all sums
 	dueGroup uint32 // the group of projects whose callers are written next
 }
 
@@ -77,7 +77,7 @@ type openSums struct {
 
 func newTally() *tally { return &tally{sums: map[projectHour]*openSums{}} }
 
-// add reports false if there is no room for the request.
+// add counts a request. It returns false if the tally is full.
 func (t *tally) add(r Request) bool {
 	key := projectHour{r.Project, Hour.At(r.Time).start}
 	open := t.sums[key]
@@ -88,6 +88,7 @@ func (t *tally) add(r Request) bool {
 		open = &openSums{callers: map[Caller]*CallerCounts{}}
 		t.sums[key] = open
 	}
+
 	sums := r.sums()
 	open.add(sums)
 	if counts := t.placeOf(open, r.Caller); counts != nil {
@@ -98,17 +99,19 @@ func (t *tally) add(r Request) bool {
 	return true
 }
 
-// placeOf returns nil if there is no room for the caller.
+// placeOf returns the counts of a caller, which it adds if it's new. It returns nil if the tally has too many callers.
 func (t *tally) placeOf(open *openSums, caller Caller) *CallerCounts {
 	if counts := open.callers[caller]; counts != nil {
 		return counts
 	}
+
 	if len(open.callers) == callersOfOne {
 		t.callers -= open.dropCallers(callersOfOne / 2)
 	}
 	if t.callers == maxCallers {
 		return nil
 	}
+
 	counts := &CallerCounts{Caller: caller, Missed: open.missed}
 	open.callers[caller] = counts
 	t.callers++
@@ -120,19 +123,21 @@ func (o *openSums) dropCallers(n int) int {
 	if len(o.callers) <= n {
 		return 0
 	}
+
 	ranked := slices.AppendSeq(make([]*CallerCounts, 0, len(o.callers)), maps.Values(o.callers))
 	slices.SortFunc(ranked, func(a, b *CallerCounts) int {
 		return cmp.Or(cmp.Compare(b.rank(), a.rank()), cmp.Compare(b.All(), a.All()))
 	})
+
 	o.missed = max(o.missed, ranked[n].rank())
 	for _, c := range ranked[n:] {
-		o.Unlisted += max(1, c.All()) // it may have only a failure
+		o.Unlisted += max(1, c.All()) // at least 1, since a caller may have only a failure, which All leaves out
 		delete(o.callers, c.Caller)
 	}
 	return len(ranked) - n
 }
 
-// requests returns a project's admitted requests in the hour of now and the one before, if they are within p.
+// requests returns a project's admitted requests in the current and the previous hour, as far as those are within p.
 func (t *tally) requests(project uuid.UUID, p Period, now time.Time) (n int64) {
 	for _, at := range [...]time.Time{now, now.Add(-time.Hour)} {
 		hour := Hour.At(at).start
@@ -154,6 +159,7 @@ func (t *tally) entries() []queued {
 		}
 		all = append(all, queued{hour: Period{Hour, key.hour}, Entry: e})
 	}
+
 	slices.SortFunc(all, byHour)
 	return all
 }

@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// A store rewrites a project's whole list of callers to change one of them, and lock requests wait meanwhile. So a
+// To change one caller, a store rewrites the project's whole list of callers, and lock requests wait meanwhile. So a
 // gateway with many active projects writes all totals each time, but the callers of only one group of projects.
 const (
-	fewProjects  = 250 // up to this number, all callers are written each time
+	fewProjects  = 250 // with up to this many projects, all callers are written each time
 	callerGroups = uint32(time.Minute / writeInterval)
 )
 
-// holdCallersBack moves the callers that aren't due into a new tally, and returns that. The totals stay.
+// holdCallersBack moves the callers whose group isn't due into a new tally, and returns that. The totals stay in t.
 func (t *tally) holdCallersBack(now time.Time) *tally {
 	held := newTally()
 	held.dueGroup = (t.dueGroup + 1) % callerGroups
@@ -22,7 +22,7 @@ func (t *tally) holdCallersBack(now time.Time) *tally {
 		return held
 	}
 
-	thisHour := Hour.At(now).start // the callers of earlier hours are about to be compacted
+	thisHour := Hour.At(now).start // earlier hours are about to be compacted, so their callers can't wait
 	for key, open := range t.sums {
 		group := crc32.ChecksumIEEE(key.project[:]) % callerGroups
 		if key.hour != thisHour || group == t.dueGroup || len(open.callers) == 0 {
