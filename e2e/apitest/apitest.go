@@ -23,7 +23,7 @@ import (
 type Document struct {
 	Spec       *openapi3.T
 	router     routers.Router
-	operations map[string]*openapi3.Operation // by operationId
+	operations map[string]*openapi3.Operation // the operations by their operationId
 }
 
 // Open parses the document.

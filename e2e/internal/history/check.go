@@ -70,7 +70,7 @@ func (h History) byLock() map[string]History {
 // its lease expired, or a client asked to end it.
 type tenure struct {
 	grant Request
-	asked time.Duration // when the owner first tried to acquire
+	asked time.Duration // time of the owner's first attempt to acquire
 	until time.Duration
 }
 

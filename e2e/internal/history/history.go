@@ -12,8 +12,8 @@ import (
 
 // Durations of the protocol.
 const (
-	margin = time.Second // in this time before the expiry, the owner can no longer extend its lease
-	grace  = time.Second // for this time after the expiry, the lock isn't free yet
+	margin = time.Second // time before the expiry in which the owner can no longer extend its lease
+	grace  = time.Second // time after the expiry until the lock is free
 )
 
 // Op is what a client asked for.

@@ -85,7 +85,7 @@ func operations(lock History) (all []porcupine.Operation) {
 func (h History) Draw(key, path string) error {
 	all := operations(h.byLock()[key])
 
-	var rows []int64 // when the last request of each row ends
+	var rows []int64 // end of the last request in each row of the picture
 	for i, o := range all {
 		row := slices.IndexFunc(rows, func(end int64) bool { return end < o.Call })
 		if row < 0 {

@@ -15,8 +15,8 @@ const (
 
 // Timeline is what happened besides the requests.
 type Timeline struct {
-	Stopped      map[int]time.Duration // when each gateway last stopped, if it did
-	Healed       time.Duration         // when the store could serve again
+	Stopped      map[int]time.Duration // time of each gateway's last stop, if it had one
+	Healed       time.Duration         // time from which the store could serve again
 	LongestPause time.Duration         // time after Healed within which every gateway has to grant a lock
 }
 

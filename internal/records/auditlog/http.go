@@ -17,9 +17,9 @@ import (
 // The body of /audit is an array of events, so everything else is in headers.
 const (
 	headerCursor     = "X-Audit-Next-Cursor" // cursor for the next page, which has older events
-	headerCoverage   = "X-Audit-Coverage"    // on the last page: see Coverage.String
-	headerDropped    = "X-Audit-Dropped"     // on the last page: see Coverage.Dropped
-	headerReach      = "X-Audit-Reach"       // on the last page, if the query asks for more than is kept: see Coverage.ReachFor
+	headerCoverage   = "X-Audit-Coverage"    // Coverage.String; only on the last page
+	headerDropped    = "X-Audit-Dropped"     // Coverage.Dropped; only on the last page
+	headerReach      = "X-Audit-Reach"       // Coverage.ReachFor; only on the last page, if the query starts earlier
 	headerOmitted    = "X-Audit-Omitted"     // see Omitted
 	headerIncomplete = "X-Audit-Incomplete"  // why events may be missing
 )

@@ -30,7 +30,7 @@ type shortage struct {
 	hidden   bool  // the server doesn't say what its limit is
 	lastSize int64 // size of the history in bytes, at the last trim when it wasn't empty
 
-	began, lastSign time.Time // when the server first and last showed that it's full, in this shortage
+	began, lastSign time.Time // first and last time in this shortage that the server was full
 	sizeMeanwhile   int64     // bytes that the history may have during the shortage
 	ceiling         int64     // bytes that it may have afterwards, until the gateway restarts; 0 before the first shortage
 }

@@ -35,7 +35,7 @@ type Spent struct{ Today, ThisMonth int64 }
 type balance struct {
 	Spent
 	day    Period    // the day that Today refers to
-	read   time.Time // when the balance was last read from the Storage
+	read   time.Time // time of the last read from the Storage
 	wanted bool      // a request has asked for the balance since then
 }
 
@@ -126,7 +126,7 @@ func (m *Meter) Spent(project uuid.UUID) (spent Spent, today Period) {
 type loading struct {
 	next     time.Time // time of the next read
 	requests int64     // total requests of all projects in this month
-	changed  time.Time // when that total last changed
+	changed  time.Time // time of the last change of that total
 }
 
 // note schedules the next read of all balances, given the result of the read that started at began.

@@ -9,8 +9,8 @@ import (
 
 // The number of callers that are kept for a project in each hour.
 const (
-	OpenCallers = 100 // while the hour lasts
-	TopCallers  = 10  // after the hour, and in an Answer
+	OpenCallers = 100 // limit during the hour
+	TopCallers  = 10  // limit after the hour, and in an Answer
 )
 
 const maxCallerID = 128 // maximum size of a caller's ID, in bytes
