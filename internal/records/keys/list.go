@@ -78,8 +78,10 @@ func newList(all map[id]record, current *policy.Policy) List {
 	users := map[string][]Project{} // the projects that use each key id
 	for _, key := range slices.SortedFunc(maps.Keys(all), id.compare) {
 		project := named(key.project)
-		isRevoked := revoked[key] || current.Project(key.project).Revoked(key.name)
-		list.Rows = append(list.Rows, all[key].row(project, key.name, isRevoked))
+		rules := current.Project(key.project)
+		row := all[key].row(project, key.name, revoked[key] || rules.Revoked(key.name))
+		row.Denied = rules.Denied
+		list.Rows = append(list.Rows, row)
 
 		if first := all[key].FirstUsed; first.Before(list.Since) {
 			list.Since = first

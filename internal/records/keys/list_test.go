@@ -35,6 +35,25 @@ projects:
 	})
 }
 
+func TestList_ShowsThatAProjectIsShutOut(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		use(c.start(), key(shop, "leaked"))
+		pass(tick)
+
+		entry := "projects: {" + shop.String() + ": "
+		for text, want := range map[string]string{
+			"unlisted_projects: deny":                             "leaked: project shut out",
+			"unlisted_projects: allow":                            "leaked: ok",
+			entry + "{suspended: fully, revoked_keys: [leaked]}}": "leaked: revoked, project shut out",
+			entry + "{suspended: partly}}":                        "leaked: ok",
+		} {
+			c.setPolicy(text)
+			c.want(want)
+		}
+	})
+}
+
 func TestServeHTTP(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)

@@ -24,6 +24,8 @@ type Row struct {
 	StillTried  bool       `json:"still_tried"` // it was revoked before its last use
 	OldSecret   bool       `json:"old_secret"`
 	UsedBy      []Project  `json:"used_by,omitempty"` // for an unused id, some other projects that have a key with this id
+
+	Denied bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so the key gets 403
 }
 
 // Project is a project with its name in the policy, which may be empty.
@@ -66,6 +68,9 @@ func (r Row) State(now time.Time) string {
 		notes = append(notes, "revoked, still tried")
 	case r.Revoked:
 		notes = append(notes, "revoked")
+	}
+	if r.Denied {
+		notes = append(notes, "project shut out")
 	}
 	if r.ExpiresAt != nil && !now.Before(*r.ExpiresAt) {
 		notes = append(notes, "expired")
