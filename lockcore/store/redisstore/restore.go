@@ -6,6 +6,7 @@ import (
 	"context"
 	_ "embed"
 	"errors"
+	"fmt"
 	"slices"
 	"time"
 
@@ -73,6 +74,15 @@ func (w *watcher) restore(server *redis.Client) (err error) {
 		}
 	}
 	return nil
+}
+
+// isolateRefusal marks the error of a restore as no outage if Redis has only refused one of its commands. Probes still
+// succeed then, so each lock request would open the circuit breaker, and the next probe would close it.
+func isolateRefusal(err error) error {
+	if redis.HasErrorPrefix(err, "NOPERM") || redis.HasErrorPrefix(err, "unknown command") {
+		return fmt.Errorf("%w (%w)", err, store.ErrIsolated)
+	}
+	return err
 }
 
 // byUrgency sorts leases before releases, because a missing lease can give its lock a second owner. A missing release

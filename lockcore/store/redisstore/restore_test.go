@@ -55,6 +55,7 @@ func TestRecovery_SaysWhileLeasesCantBePutBack(t *testing.T) {
 	do(t, server, "flushall")
 	testkit.Eventually(t, "the failure is reported", func() bool { return strings.Contains(s.Recoveries().Failure, "NOPERM") })
 	holder.fails(t, s, lockcore.Renew, store.ErrNotApplied) // after another attempt
+	holder.fails(t, s, lockcore.Renew, store.ErrIsolated)   // probes succeed, so a circuit breaker would keep opening and closing
 	if count := log.Count("ERROR", "can't be put back"); count != 1 {
 		t.Errorf("%d errors in:\n%s", count, log)
 	}

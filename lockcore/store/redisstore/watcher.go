@@ -126,7 +126,7 @@ func (w *watcher) check() error {
 		server, err = w.readEpoch(0) // the gateway is late for this epoch, so this call starts another
 	}
 	if err == nil {
-		err = w.restore(server)
+		err = isolateRefusal(w.restore(server))
 	}
 	if err != nil {
 		w.trusted.Store(nil)
