@@ -49,8 +49,9 @@ type Gateway struct {
 	auditFile *auditlog.File // nil if the app has passed its own Config.AuditLog
 	proxy     *proxy.Proxy   // nil without an upstream or a policy file
 
-	usageInMemory  atomic.Bool // true if usage is kept only in memory; atomic, because policy reloads begin before it's set
-	warnAboutUsage sync.Once
+	usageInMemory   atomic.Bool // true if usage is kept only in memory; atomic, because policy reloads begin before it's set
+	lacksDays       atomic.Bool // true if the store may not count a caller's day; atomic for the same reason
+	warnAboutLimits sync.Once
 
 	certificate *configs.Certificate
 	app         *fiber.App // app of the public listener

@@ -52,7 +52,7 @@ func (g *Gateway) guard(needs *policy.Requirement) fiber.Handler {
 	if len(g.policy.Current().Routes()) > 0 {
 		g.warn([]string{"routes: have no effect on Guard and GuardFor; say who may call in the Requirement of GuardFor"})
 	}
-	g.warnAboutUsage.Do(func() { g.warn(g.usageWarnings(g.policy.Current())) })
+	g.warnAboutLimits.Do(func() { g.warn(g.limitWarnings(g.policy.Current())) })
 
 	return g.embedded.GuardFor(needs, func(c *fiber.Ctx, r *middleware.Record) {
 		caller := Caller{

@@ -33,6 +33,9 @@ func (g *Gateway) openStore(opener store.Opener) error {
 		return err
 	}
 
+	days, saysSo := store.As[store.DayKeeper](opened)
+	g.lacksDays.Store(!saysSo || !days.KeepsDays())
+
 	g.opened = opened
 	g.breaker = store.NewCircuitBreakerWith(opened, options)
 	measured := g.measure(opened, g.breaker)

@@ -98,6 +98,29 @@ func TestNew_FindsThePartsOfAWrappedStoreOrWarns(t *testing.T) {
 	}
 }
 
+func TestGuard_WarnsIfTheStoreMayIgnoreACallersDay(t *testing.T) {
+	settings, err := configs.Load(map[string]string{
+		"GATEWAY_JWT_SECRET": secret, "GATEWAY_POLICY_FILE": writePolicy(t, "default: {caller_requests_per_day: 5}"),
+	})
+	must(t, err)
+
+	for warnings, wrap := range []func(store.Store) store.Store{
+		func(s store.Store) store.Store { return openWrapper{s} },
+		func(s store.Store) store.Store { return opaqueWrapper{s} },
+	} {
+		log := &testkit.Log{}
+		g := open(t, gateway.Config{Settings: &settings, Logger: slog.New(slog.NewTextHandler(log, nil)), Store: func(o store.Options) (store.Store, error) {
+			s, err := newStore(t)(o)
+			return wrap(s), err
+		}})
+
+		g.Guard()
+		if got := log.Count("caller_requests_per_day: may have no effect"); got != warnings {
+			t.Errorf("got %d warnings, want %d:\n%s", got, warnings, log)
+		}
+	}
+}
+
 func adminPage(g *gateway.Gateway, path string) string {
 	response := httptest.NewRecorder()
 	g.Admin().ServeHTTP(response, httptest.NewRequestWithContext(context.Background(), http.MethodGet, "http://localhost"+path, nil))

@@ -40,6 +40,13 @@ type Waiter struct {
 	Since       time.Time // start of the wait, on the store's clock
 }
 
+// DayKeeper is a Store that says whether it keeps ratelimit.Windows.Day, as the stores of this module do. With any other
+// store, a gateway warns if its policy has a limit per caller and day. storetest.RunCounting tests that limit.
+type DayKeeper interface {
+	// KeepsDays reports whether the store counts each caller's requests per day. It doesn't ask the server.
+	KeepsDays() bool
+}
+
 // Describer is a Store that can tell an operator how safe its leases are.
 type Describer interface {
 	// Durability says which failures leases survive with the server's current configuration, and which

@@ -44,3 +44,6 @@ func (d *days) set(charge ratelimit.Charge, day ratelimit.Day) {
 	}
 	counts[charge.Caller] = day.Count
 }
+
+// KeepsDays implements store.DayKeeper.
+func (*Store) KeepsDays() bool { return true }

@@ -90,3 +90,6 @@ func (s *pgStore) wasFullLately() bool {
 	last := s.lastFull.Load()
 	return last != nil && time.Since(*last) < fullPause
 }
+
+// KeepsDays implements store.DayKeeper.
+func (*pgStore) KeepsDays() bool { return true }

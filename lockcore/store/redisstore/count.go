@@ -64,3 +64,6 @@ func (a *attempt) parseCount(reply string, limit int64) (store.Decision, error) 
 	quota.Ahead = r.number()
 	return store.Decision{At: now, Quota: quota}, r.err
 }
+
+// KeepsDays implements store.DayKeeper.
+func (*Store) KeepsDays() bool { return true }
