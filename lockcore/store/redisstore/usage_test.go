@@ -69,7 +69,8 @@ func TestUsage_DaysAreNotDeletedInVain(t *testing.T) {
 		return removed
 	}
 
-	client.Set(t.Context(), "other data", strings.Repeat("x", 8<<20), 0)
+	// SET would leave a query buffer of the same size, which counts as used memory until Redis frees it at some point.
+	must(t, client.SetRange(t.Context(), "other data", 8<<20, "x").Err())
 	addPastDay(100)
 	if shedsAt(110) {
 		t.Error("a full Redis has lost days that take next to nothing")
