@@ -51,6 +51,9 @@ func TestMonth_CoversExactlyOneMonthInUTC(t *testing.T) {
 		if !strings.Contains(got, want) {
 			t.Errorf("%s: got %q, want %q", query, got, want)
 		}
+		if err == nil && !q.Verify {
+			t.Errorf("%s: the bill of one project wouldn't notice lost sums", query)
+		}
 	}
 }
 

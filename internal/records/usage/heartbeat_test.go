@@ -5,6 +5,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/project-locks/gateway/internal/records/kv"
 	"github.com/project-locks/gateway/internal/records/lists"
 )
@@ -210,6 +212,9 @@ func TestRead_NoticesSumsThatAreDeleted(t *testing.T) {
 		db := s.storage.(local).db //nolint:errcheck,forcetypeassert // InMemory returns one
 		_ = db.Update(func(tx kv.Tx) { tx.Drop(sumsBucket(month)) })
 		wantRequests(t, m, Query{}, 0, "The rows don't add up to the stored totals")
+		wantRequests(t, m, Query{Project: billing, Verify: true}, 0, "The rows don't add up to the stored totals")
+		wantRequests(t, m, Query{Project: billing, Verify: true, By: ByDay}, 3, "")
+		wantRequests(t, m, Query{Project: uuid.Max, Verify: true, By: ByDay}, 0, "")
 
 		_ = s.Remove(t.Context(), month)
 		_ = s.Remove(t.Context(), Day.At(at("2000-01-02 00:00")))

@@ -24,6 +24,7 @@ type Query struct {
 	Project uuid.UUID // if Nil, all projects
 	By      Grouping  // if empty, ByProject
 	Total   bool      // add up all projects, without Hits; only with ByDay and ByHour
+	Verify  bool      // notice lost sums even with a Project, which means reading the sums of all projects
 }
 
 // Answer is the result of a Query.

@@ -49,7 +49,12 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 	if err != nil {
 		return Answer{}, unreadable(err)
 	}
-	if q.Project == uuid.Nil && fallsShort(rows, p.periods) {
+
+	isShort, err := m.fallsShort(ctx, q, rows, p.periods)
+	if err != nil {
+		return Answer{}, unreadable(err)
+	}
+	if isShort {
 		lacks = append(lacks, "The rows don't add up to the stored totals: the store has evicted or deleted some sums.")
 	}
 	return Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(p.lacks, lacks)}, nil
@@ -57,12 +62,27 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 
 // fallsShort reports whether the rows of all projects add up to less than the totals of the periods. The totals were
 // read first, so they can only be higher if the store has lost rows.
-func fallsShort(rows []Row, periods []Summary) bool {
+func (m *Meter) fallsShort(ctx context.Context, q Query, rows []Row, periods []Summary) (isShort bool, err error) {
 	var total Counts
-	for _, row := range rows {
-		total.Add(row.Counts)
+	switch {
+	case q.Project == uuid.Nil:
+		for _, row := range rows {
+			total.Add(row.Counts)
+		}
+	case q.Verify:
+		err = m.config.Storage.Read(ctx, selectionOf(periods), func(_ Period, e Entry) { total.Add(e.Counts) })
+	default:
+		return false, nil
 	}
-	return countsOf(periods).minus(total) != Counts{}
+	return countsOf(periods).minus(total) != Counts{}, err
+}
+
+// selectionOf selects all projects in the periods, without their callers.
+func selectionOf(periods []Summary) (all Selection) {
+	for _, s := range periods {
+		all.Periods = append(all.Periods, s.Period)
+	}
+	return all
 }
 
 func unreadable(err error) error { return fmt.Errorf("usage can't be read: %w", err) }
@@ -84,10 +104,8 @@ func (m *Meter) rows(ctx context.Context, q Query, periods []Summary) ([]Row, er
 		return totals(periods), nil
 	}
 
-	selection := Selection{Callers: q.By == ByCaller}
-	for _, s := range periods {
-		selection.Periods = append(selection.Periods, s.Period)
-	}
+	selection := selectionOf(periods)
+	selection.Callers = q.By == ByCaller
 	if q.Project != uuid.Nil {
 		selection.Projects = []uuid.UUID{q.Project}
 	}
