@@ -50,6 +50,9 @@ func (s *shortage) notice(size int64) {
 	s.sizeMeanwhile = size / 2
 }
 
+// isAtFloor reports whether the history's ceiling can't be lowered any further.
+func (s *shortage) isAtFloor() bool { return s.ceiling == smallestCeiling }
+
 // limit returns how much of a size the history may use.
 func (s *shortage) limit(size int64) int64 {
 	if s.hidden && s.isOn() {
@@ -123,6 +126,7 @@ func (h *History) freeSpace(ctx context.Context, sign error) error {
 		h.shortage.hidden = true
 	}
 
+	hasReturned := h.shortage.ceiling > 0 && !h.shortage.isOn()
 	h.shortage.notice(totalSize(segments))
 
 	switch {
@@ -130,6 +134,9 @@ func (h *History) freeSpace(ctx context.Context, sign error) error {
 		err = h.evictUsage(ctx)
 	case h.shortage.hidden: // if the limit is known, the next trim removes just enough
 		err = h.shrink(ctx, segments)
+	}
+	if hasReturned && h.shortage.isAtFloor() {
+		err = cmp.Or(err, h.evictDays(ctx))
 	}
 
 	if err != nil {
@@ -164,5 +171,17 @@ func (h *History) evictUsage(ctx context.Context) error {
 
 	h.usageSpace.noteEviction()
 	_, err := shedder.Shed(ctx, cmp.Or(h.log.Load(), slog.Default()))
+	return err
+}
+
+// evictDays frees space for good on a server that hides its limit. The history and the hours grow back after each
+// shortage, so if days have nearly filled the server, the shortage would otherwise cost locks every few minutes.
+func (h *History) evictDays(ctx context.Context) error {
+	shedder, ok := h.storage.(DayShedder)
+	if !ok {
+		return nil
+	}
+
+	_, err := shedder.ShedDays(ctx, cmp.Or(h.log.Load(), slog.Default()))
 	return err
 }

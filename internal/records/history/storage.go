@@ -69,6 +69,13 @@ type Shedder interface {
 	Shed(ctx context.Context, log *slog.Logger) (removed bool, err error)
 }
 
+// DayShedder is a Storage in which deleting days of usage frees space.
+type DayShedder interface {
+	// ShedDays deletes the days of the oldest past month if that's worthwhile, and reports whether it did. It has to
+	// work in a full database.
+	ShedDays(ctx context.Context, log *slog.Logger) (removed bool, err error)
+}
+
 // Assessor is a Storage whose server may be set up in a way that loses usage.
 type Assessor interface {
 	// UsageRisks returns a warning for each such setting.

@@ -34,8 +34,9 @@ const (
 )
 
 var (
-	_ history.Shedder  = historyKeys{}
-	_ history.Assessor = historyKeys{}
+	_ history.Shedder    = historyKeys{}
+	_ history.DayShedder = historyKeys{}
+	_ history.Assessor   = historyKeys{}
 )
 
 // info returns the INFO of the history's server. The result is empty if the server doesn't allow INFO.
@@ -77,19 +78,23 @@ func (h historyKeys) Room(ctx context.Context) (history.Room, error) {
 	return history.Room{Spare: m.spare(historyPercent), Full: m.spare(fullPercent) < 0, DefaultSize: historySize}, nil
 }
 
-// Shed implements history.Shedder. It deletes hourly usage first. Bills are based on daily usage, so that is only
-// deleted when Redis refuses writes or evicts keys.
+// Shed implements history.Shedder. It deletes hourly usage first.
 func (h historyKeys) Shed(ctx context.Context, log *slog.Logger) (bool, error) {
 	if removed, err := usage.ShedHours(ctx, h.Usage()); removed || err != nil {
 		return removed, err
 	}
+	return h.ShedDays(ctx, log)
+}
 
+// ShedDays implements history.DayShedder. Bills are based on daily usage, so that is only deleted when Redis refuses
+// writes or evicts keys.
+func (h historyKeys) ShedDays(ctx context.Context, log *slog.Logger) (bool, error) {
 	m, _, err := h.memory(ctx)
 	if err != nil || m.isUnlimited() {
 		return false, err
 	}
 
-	// If the server hides its limit, Shed is only called after it has refused a write or evicted a key.
+	// If the server hides its limit, ShedDays is only called after it has refused a write or evicted a key.
 	refuses := !m.isKnown() || m.used > m.limit
 	if !refuses && !h.evictions.areRecent() {
 		return false, nil

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/records/history"
@@ -50,13 +51,6 @@ func TestUsage_DaysAreNotDeletedInVain(t *testing.T) {
 	t.Parallel()
 	client := redistest.Start(t, "--appendonly", "no").Client(t)
 	keys := newHistoryKeys(client)
-	addPastDay := func(projects int) {
-		b := usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(time.Now().AddDate(0, -2, 0)), Finest: usage.Day}
-		for range projects {
-			b.Entries = append(b.Entries, usagetest.Requests(uuid.New(), 1))
-		}
-		usagetest.AddAll(t, keys.Usage(), b)
-	}
 	var log testkit.Log
 	shedsAt := func(percent int64) bool {
 		t.Helper()
@@ -71,11 +65,11 @@ func TestUsage_DaysAreNotDeletedInVain(t *testing.T) {
 
 	// SET would leave a query buffer of the same size, which counts as used memory until Redis frees it at some point.
 	must(t, client.SetRange(t.Context(), "other data", 8<<20, "x").Err())
-	addPastDay(100)
+	addPastDay(t, keys.Usage(), 100)
 	if shedsAt(110) {
 		t.Error("a full Redis has lost days that take next to nothing")
 	}
-	addPastDay(5000)
+	addPastDay(t, keys.Usage(), 5000)
 	if shedsAt(96) {
 		t.Error("days were deleted although Redis accepts writes")
 	}
@@ -83,6 +77,31 @@ func TestUsage_DaysAreNotDeletedInVain(t *testing.T) {
 		t.Errorf("large days stay in a full Redis; log:\n%s", &log)
 	}
 	usagetest.WantAfterShedding(t, keys.Usage(), keys.Shed, usage.Month)
+}
+
+func TestUsage_DaysGiveWayWhereRedisHidesItsLimit(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no")
+	hiding := redis.NewClient(&redis.Options{Addr: relay.HideLimit(t, server.Addr)})
+	defer hiding.Close() //nolint:errcheck // the test is over
+	keys := newHistoryKeys(hiding)
+
+	usagetest.FillPastAndPresent(t, keys.Usage())
+	usagetest.WantAfterShedding(t, keys.Usage(), keys.ShedDays, usage.Day, usage.Day, usage.Hour, usage.Hour, usage.Month, usage.Month)
+
+	addPastDay(t, keys.Usage(), 11_000) // over 5% of 30 MB
+	must(t, server.Client(t).ConfigSet(t.Context(), "maxmemory", "1").Err())
+	usagetest.WantAfterShedding(t, keys.Usage(), keys.ShedDays, usage.Day, usage.Hour, usage.Hour, usage.Month, usage.Month)
+}
+
+// addPastDay adds a request for each of several new projects to a day of a past month.
+func addPastDay(t *testing.T, to usage.Storage, projects int) {
+	t.Helper()
+	b := usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(time.Now().AddDate(0, -2, 0)), Finest: usage.Day}
+	for range projects {
+		b.Entries = append(b.Entries, usagetest.Requests(uuid.New(), 1))
+	}
+	usagetest.AddAll(t, to, b)
 }
 
 func TestRoom_IgnoresTheBufferOfAStalledReplica(t *testing.T) {
