@@ -147,10 +147,12 @@ func (r records) checkJobs(t *testing.T, rows lists.Storage, s store.Store) {
 	listed, err := watcher.List(t.Context(), uuid.Nil)
 	must(t, err)
 
-	// The release counted the default deadline of --every from the end of the last success. It counts from its start.
-	for i, job := range r.Jobs {
-		if run := job.LastSuccess; run != nil {
-			r.Jobs[i].OverdueAt = job.OverdueAt.Add(-run.EndedAt.Sub(run.StartedAt))
+	// The release counted the default deadline of --every from the end of the last success. While the job's mark lasts,
+	// it counts from the start.
+	for i, job := range listed {
+		countsFromStart := job.LastSuccess != nil && job.OverdueAt.Sub(job.LastSuccess.StartedAt)%time.Hour == 0
+		if countsFromStart {
+			listed[i].OverdueAt = job.OverdueAt.Add(job.LastSuccess.EndedAt.Sub(job.LastSuccess.StartedAt))
 		}
 	}
 
