@@ -33,7 +33,7 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 
 	if p.file == nil {
 		if p.file, err = os.CreateTemp("", "gateway-audit-"); err != nil {
-			return fmt.Errorf("so many events need a temporary file: %w; set TMPDIR to a folder with room", err)
+			return fmt.Errorf("so many events need a temporary file: %w; set TMPDIR to a folder with free space", err)
 		}
 		// Remove the file at once, since SIGPIPE leaves no chance to clean up. Windows refuses, so close tries again.
 		_ = os.Remove(p.file.Name())
@@ -44,7 +44,7 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 		lines = append(lines, e.Line...)
 	}
 	if _, err := p.file.Write(lines); err != nil {
-		return fmt.Errorf("%w; set TMPDIR to a folder with more room", err)
+		return fmt.Errorf("%w; set TMPDIR to a folder with more free space", err)
 	}
 
 	p.spans = append(p.spans, span{p.size, int64(len(lines))})

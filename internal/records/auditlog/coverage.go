@@ -156,7 +156,7 @@ func (c Coverage) losses(since time.Time, classes []audit.Class) string {
 		}
 	}
 	if len(removed) > 0 {
-		sentences = append(sentences, "These were removed early, for lack of room or by a gateway that keeps less: "+strings.Join(removed, ", ")+".")
+		sentences = append(sentences, "These were removed early, for lack of space or by a gateway that keeps less: "+strings.Join(removed, ", ")+".")
 	}
 
 	return strings.Join(sentences, " ")

@@ -37,7 +37,7 @@ func (h *History) Check(ctx context.Context) (retention string, err error) {
 	retention = fmt.Sprintf("keeps events for %s, or less if they need more than %s", input.DurationWords(h.retention.Age), sizeText(size))
 	switch {
 	case size < wanted:
-		retention += "; the rest of the server's room is left for locks"
+		retention += "; the rest of the server's space is left for locks"
 	case h.retention.Size == 0 && size > space.DefaultSize:
 		retention += fmt.Sprintf("; that's its size before the upgrade, and the default here is %s", sizeText(space.DefaultSize))
 	}

@@ -140,13 +140,13 @@ func (h *History) freeSpace(ctx context.Context, sign error) error {
 	}
 
 	if err != nil {
-		return fmt.Errorf("%w; making room failed too: %w", sign, err)
+		return fmt.Errorf("%w; freeing space failed too: %w", sign, err)
 	}
 	if h.shortage.ceiling == 0 {
-		return fmt.Errorf("%w; the history gives way to locks", sign)
+		return fmt.Errorf("%w; the history shrinks to leave space for locks", sign)
 	}
-	return fmt.Errorf("%w; the history gives way to locks, and keeps at most %s until this gateway restarts: "+
-		"make room, or set GATEWAY_AUDIT_HISTORY_SIZE to less", sign, sizeText(h.shortage.ceiling))
+	return fmt.Errorf("%w; the history shrinks to leave space for locks, and keeps at most %s until this gateway restarts: "+
+		"free some space, or set GATEWAY_AUDIT_HISTORY_SIZE to less", sign, sizeText(h.shortage.ceiling))
 }
 
 func (h *History) shrink(ctx context.Context, segments []Segment) error {

@@ -40,7 +40,7 @@ type Storage interface {
 }
 
 // ErrFull is wrapped by the errors of a Storage whose server has refused a write for lack of space.
-var ErrFull = errors.New("the server is out of room")
+var ErrFull = errors.New("the server is out of space")
 
 // Room is what a Storage knows about the free space on its server.
 type Room struct {

@@ -129,7 +129,7 @@ func (p *plan) noteMissing(stored periods, u Unit, since, until time.Time) {
 		which += " to " + dateText(incomplete[len(incomplete)-1])
 	}
 	kept := map[Unit]int{Hour: keptHours / 24, Day: keptDays}[u]
-	p.note(fmt.Sprintf("Some %ss of %s are missing: %ss are kept for %d days, and less if room is short. The total of each %s is complete.",
+	p.note(fmt.Sprintf("Some %ss of %s are missing: %ss are kept for %d days, and less if space is short. The total of each %s is complete.",
 		u, which, u, kept, parentOf[u]))
 }
 

@@ -30,7 +30,7 @@ var advice = map[string]string{
 	"42501":  "the gateway's user lacks a right: make it the owner of the database, or grant the rights in docs/postgres.md",
 	"42704":  "check the options in the URL",
 	NoTable:  "a table was removed: restore it, or drop its schema and restart the gateway to start without its data",
-	DiskFull: "PostgreSQL's disk is full: make room on it",
+	DiskFull: "PostgreSQL's disk is full: free some space on it",
 	"53300":  "PostgreSQL has no free connection: raise max_connections, or use PgBouncer",
 }
 
