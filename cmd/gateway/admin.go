@@ -71,6 +71,7 @@ func adminURL(address, passwordFile string) (*url.URL, error) {
 	}
 
 	text, err := input.ReadText(passwordFile)
+	// Leave the path out of the error: it may be the password itself, given in the wrong place.
 	if withPath, ok := errors.AsType[*fs.PathError](err); ok {
 		err = withPath.Err
 	}

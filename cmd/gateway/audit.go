@@ -27,6 +27,7 @@ type auditFlags struct {
 	all, asJSON, asCSV bool
 }
 
+// audit is gateway audit. It searches the history through an admin listener, and prints the events, the oldest first.
 func (p process) audit(ctx context.Context, args []string) (err error) {
 	p.unqueueStderr()
 	f, err := p.parseAudit(args)
@@ -48,6 +49,7 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 		return pages.add(page)
 	})
 
+	// Print the pages that have arrived, even if the search failed later on.
 	printer, notes := f.output(ctx, p)
 	if err = errors.Join(err, pages.print(printer)); err != nil {
 		return adminError(f.question.Admin, err)
@@ -105,6 +107,7 @@ func (p process) warnAboutMissingEvents(answer auditlog.Answer) {
 	}
 }
 
+// parseAudit parses and checks the command line of gateway audit.
 func (p process) parseAudit(args []string) (auditFlags, error) {
 	f := auditFlags{question: auditlog.Question{Filters: url.Values{}}}
 	flags := p.flags("audit")
@@ -132,6 +135,8 @@ func (p process) parseAudit(args []string) (auditFlags, error) {
 	if err := flags.Parse(args); err != nil {
 		return f, cli.FlagError(err)
 	}
+
+	// Parsing stops at the first argument, which is the request id. More flags may follow it.
 	if flags.NArg() > 0 {
 		f.question.Filters.Set("request_id", strings.TrimSpace(flags.Arg(0)))
 		if err := cli.Parse(flags, flags.Args()[1:]); err != nil {

@@ -17,6 +17,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/open"
 )
 
+// check is gateway check. It loads the settings, and tries what they name: keys, tracing, audit log, store and
+// upstreams.
 func (p process) check(ctx context.Context, args []string) error {
 	flags := p.flags("check")
 	strict := strictFlag(flags)

@@ -26,7 +26,8 @@ type storeReport struct {
 	skipped  bool // the store wasn't checked, because another process (usually the gateway) has its file open
 }
 
-// checkStores takes a lock and writes to the history. It reports which failures leases survive, and what the history keeps.
+// checkStores tests the store by taking a lock, and the audit history by writing to it. The report says which failures
+// leases survive, and what the history keeps.
 func checkStores(ctx context.Context, settings configs.Settings) (storeReport, error) {
 	var r storeReport
 	_, keeper := stores.FromSettings(settings)
@@ -41,11 +42,11 @@ func checkStores(ctx context.Context, settings configs.Settings) (storeReport, e
 	}
 
 	switch {
-	case keeper != nil:
+	case keeper != nil: // the history has a server of its own
 		err = errors.Join(err, r.checkHistory(ctx, settings, keeper))
 	case settings.AuditHistory.Memory:
 		r.lines = append(r.lines, "the audit history has only each gateway's latest events, until it stops")
-	case err == nil && !r.skipped:
+	case err == nil && !r.skipped: // the history is in the store of the locks
 		keeper, _ = store.As[audit.Keeper](s) // all our stores are Keepers
 		if failed := r.checkHistory(ctx, settings, keeper); failed != nil {
 			r.warnings = append(r.warnings, failed.Error()+"; locks work without the history")
@@ -66,6 +67,7 @@ func (r *storeReport) state() string {
 	return "is ready"
 }
 
+// checkLocks pings the store, and adds what it says about its durability to the report.
 func (r *storeReport) checkLocks(ctx context.Context, settings configs.Settings, s store.Store) error {
 	lines, err := pingAndDescribe(ctx, s, settings.StoreTimeout)
 	if err != nil {

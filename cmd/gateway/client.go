@@ -22,7 +22,7 @@ func (p process) lockClient() (*locks.Client, error) {
 		}
 	}
 
-	log.SetOutput(io.Discard) // net/http writes to the standard logger
+	log.SetOutput(io.Discard) // keeps net/http's own log lines out of the command's output
 	url := input.Clean(p.environ["LOCKS_URL"])
 	key := input.Clean(p.environ[keyVariable])
 	keyFile := input.Clean(p.environ["LOCKS_KEY_FILE"])

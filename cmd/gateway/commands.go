@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 )
 
-// commands lists all commands in the order of the usage text. The zero command is an empty line there.
+// commands lists all commands in the order of the usage text. An empty entry becomes an empty line in that text.
 func (p process) commands() []cli.Command {
 	return []cli.Command{
 		{Name: "dev", Run: p.dev, Does: "try it: start with a local store, and print commands to paste"},

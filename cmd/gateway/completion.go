@@ -25,6 +25,7 @@ func (p process) completion(_ context.Context, args []string) error {
 	return err
 }
 
+// complete is the hidden command that the completion scripts call with the words typed so far.
 func (p process) complete(ctx context.Context, words []string) error {
 	p.program().Complete(ctx, words)
 	return nil

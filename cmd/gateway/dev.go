@@ -30,6 +30,7 @@ var devProject = uuid.MustParse("00000000-0000-4000-8000-000000000001")
 // secretName is the name of the file in the data folder that holds the secret.
 const secretName = "secret"
 
+// dev is gateway dev. It serves with a store and a secret in the data folder, and prints commands to try.
 func (p process) dev(ctx context.Context, args []string) error {
 	flags := p.flags("dev")
 	data := flags.String("data", "gateway-data", "folder for the store and the secret; created if missing")
@@ -49,19 +50,21 @@ func (p process) dev(ctx context.Context, args []string) error {
 		return err
 	}
 
-	// Audit all forwarded requests, but only if there can be any. Otherwise the log would warn about a variable that
-	// the user didn't set.
+	// By default, audit all forwarded requests. If nothing is forwarded, leave the setting alone: the log would warn
+	// that it has no effect, although the user didn't set it.
 	forwards := settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0
 	if input.Clean(environ["GATEWAY_AUDIT_FORWARDED"]) == "" && forwards {
 		settings.AuditForwarded = configs.AuditAll
 	}
 
+	// The audit log goes to stdout. On a terminal, it's shortened for people, while the quick start is printed as it
+	// is.
 	logging := p
 	logging.stdout = p.newRequestLog(p.stdout)
 	return logging.run(ctx, settings, func(g server) { p.printQuickStart(g, *data) })
 }
 
-// withData returns a copy of environ that names the store and the secret in the data folder, unless it names others.
+// withData returns a copy of environ in which the store and the secret default to files in the data folder.
 func withData(environ map[string]string, data string) map[string]string {
 	environ = maps.Clone(environ)
 	setDefault(environ, "GATEWAY_STORE", "bolt://"+filepath.Join(data, "locks.db"))
@@ -77,8 +80,8 @@ func setDefault(environ map[string]string, name, value string) {
 	}
 }
 
-// ensureSecret generates the secret on the first start. It refuses one that another user may have put
-// there: they could create keys with it.
+// ensureSecret generates the secret in the data folder on the first start. It refuses a folder or a secret that another
+// user can change, since a user who knows the secret can create keys.
 func ensureSecret(data string) error {
 	if err := os.MkdirAll(data, 0o700); err != nil {
 		return err
@@ -133,7 +136,7 @@ func (p process) printQuickStart(g server, data string) {
 	}
 
 	if len(g.settings.Secrets) == 0 {
-		return // there is only a key set, which can't sign
+		return // without a secret, no key can be created: a key set only verifies
 	}
 	if g.settings.Policy.Project(devProject).Blocked() {
 		fmt.Fprintf(p.stdout, "The policy refuses the key below. To use it, list its project %s, without a suspension.\n\n", devProject)

@@ -37,6 +37,7 @@ func (c eventCSV) print(e *audit.Entry) {
 
 func (c eventCSV) flush() error { return c.out.Flush() }
 
+// csvCell formats a field of an event. A zero value gives an empty cell.
 func csvCell(value reflect.Value) string {
 	if value.IsZero() {
 		return ""

@@ -24,6 +24,7 @@ type eventPages struct {
 
 type span struct{ start, length int64 }
 
+// add keeps the next page: in memory at first, and in the temporary file once eventsInMemory is reached.
 func (p *eventPages) add(page []*audit.Entry) (err error) {
 	if p.inMemory < eventsInMemory {
 		p.latest = append(p.latest, page)
@@ -35,7 +36,8 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 		if p.file, err = os.CreateTemp("", "gateway-audit-"); err != nil {
 			return fmt.Errorf("so many events need a temporary file: %w; set TMPDIR to a folder with free space", err)
 		}
-		// Remove the file at once, since SIGPIPE leaves no chance to clean up. Windows refuses, so close tries again.
+		// Unlink the open file at once, since SIGPIPE would leave no chance to clean up. Windows can't remove an open
+		// file, so the close method tries again.
 		_ = os.Remove(p.file.Name())
 	}
 
@@ -52,6 +54,7 @@ func (p *eventPages) add(page []*audit.Entry) (err error) {
 	return nil
 }
 
+// print prints all events, the oldest first.
 func (p *eventPages) print(to eventPrinter) error {
 	for _, s := range slices.Backward(p.spans) {
 		if err := p.printSpan(to, s); err != nil {

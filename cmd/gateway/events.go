@@ -27,7 +27,7 @@ type eventPrinter interface {
 type eventTable struct {
 	buffered *bufio.Writer
 	table    *tabwriter.Writer
-	started  bool
+	started  bool // the heading has been printed
 	names    func() projectNames
 }
 
@@ -92,7 +92,8 @@ func plain(text string) string {
 	}, text)
 }
 
-// eventLines prints the audit lines. JSON allows some control characters in strings, so it escapes those.
+// eventLines prints events as the JSON lines of the audit log. It escapes the unprintable characters that JSON allows
+// in strings, since a terminal may act on them.
 type eventLines struct{ out *bufio.Writer }
 
 func newEventLines(out io.Writer) eventLines { return eventLines{bufio.NewWriter(out)} }

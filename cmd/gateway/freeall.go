@@ -13,6 +13,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
+// locksFreeAll is gateway locks free-all. It frees a project's locks directly in the store, without a gateway.
 func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	flags := p.flags("locks free-all")
 	id := flags.String("project", "", "`UUID` of the project, or its name in the policy; required")

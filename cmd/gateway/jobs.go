@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/jobs"
 )
 
+// jobsList is gateway jobs. With --overdue, it exits with 1 if a job is overdue, so that it can serve as a check.
 func (p process) jobsList(ctx context.Context, args []string) error {
 	flags := p.flags("jobs")
 	query := url.Values{}
@@ -53,6 +54,7 @@ func (p process) jobsList(ctx context.Context, args []string) error {
 	return err
 }
 
+// fetchJobs gets the watched jobs from an admin listener. It prints a warning if the list is incomplete.
 func (p process) fetchJobs(ctx context.Context, admin *adminFlags, query url.Values) (rows []jobs.Row, err error) {
 	base, err := admin.url(p.environ)
 	if err != nil {
@@ -90,6 +92,7 @@ func printJobs(out io.Writer, rows []jobs.Row, names projectNames) error {
 	return table.Flush()
 }
 
+// describeState returns the text of a job's STATE column.
 func describeState(r jobs.Row) string {
 	running := ""
 	if r.Running != nil {

@@ -31,6 +31,7 @@ type keyFlags struct {
 	now, expires            time.Time // expires is zero if the default lifetime applies
 }
 
+// keyCreate is gateway key create. It prints the new key on stdout, and a description of it on stderr.
 func (p process) keyCreate(_ context.Context, args []string) error {
 	p.unqueueStderr()
 	f, err := p.parseKeyCreate(args)
@@ -87,6 +88,7 @@ func (p process) parseKeyCreate(args []string) (keyFlags, error) {
 	return f, err
 }
 
+// grant returns what the new key will say: its role, id, project, permissions and expiry.
 func (f keyFlags) grant(settings configs.Settings) (grant auth.Grant, err error) {
 	grant = auth.Grant{
 		Kind: auth.Kind(input.Clean(f.role)), KeyID: cmp.Or(input.Trim(f.id), "key_"+uuid.NewString()),
@@ -110,6 +112,7 @@ func (f keyFlags) grant(settings configs.Settings) (grant auth.Grant, err error)
 	return grant, err
 }
 
+// expiry returns when the new key expires, or the zero time for never. By default, only credentials of users expire.
 func (f keyFlags) expiry(kind auth.Kind) (time.Time, error) {
 	isUser := kind == auth.AuthUser || kind == auth.Guest
 	switch {
@@ -168,6 +171,7 @@ func (p process) keySettings(data string) (configs.Settings, error) {
 		return configs.Settings{}, fmt.Errorf("--data: gateway dev has not created a secret there: %w", err)
 	}
 
+	// --data takes precedence over a secret in the environment. Warn if that hides a different secret.
 	environ := maps.Clone(p.environ)
 	for _, name := range []string{"GATEWAY_JWT_SECRET", "GATEWAY_JWT_SECRET_FILE"} {
 		if value := input.Clean(environ[name]); value != "" && !isSameFile(value, filepath.Join(data, secretName)) {

@@ -27,6 +27,8 @@ type inspection struct {
 	Denied      bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so requests get 403
 }
 
+// keyInspect is gateway key inspect. It reads a credential from stdin, prints what it allows as JSON, and exits with 1
+// if it's invalid.
 func (p process) keyInspect(_ context.Context, args []string) error {
 	flags := p.flags("key inspect")
 	data := flags.String("data", "", "verify with the secret that gateway dev created in this folder")
@@ -58,6 +60,8 @@ func (p process) keyInspect(_ context.Context, args []string) error {
 	return cli.ExitCode(1)
 }
 
+// inspect verifies a credential as a gateway with these settings would. An invalid credential isn't an error: the
+// result says why it was refused.
 func inspect(settings configs.Settings, credential string) (inspection, error) {
 	keys, err := open.KeyURL(settings, slog.Default())
 	if err != nil {
@@ -72,7 +76,8 @@ func inspect(settings configs.Settings, credential string) (inspection, error) {
 		return inspection{}, err
 	}
 
-	// The keys of a slow issuer may not have arrived yet. A request would be refused, but this command waits for them.
+	// The keys of a slow issuer may not have arrived yet. A gateway would refuse the request, but this command retries
+	// for as long as a fetch may still bring the key.
 	for start := time.Now(); ; time.Sleep(50 * time.Millisecond) {
 		fetching := isFirstFetch(keys, issuers)
 		principal, err := verifier.Verify(credential)
@@ -89,7 +94,8 @@ func inspect(settings configs.Settings, credential string) (inspection, error) {
 	}
 }
 
-// longestInspection limits the wait for keys. It allows for two fetches: only the second shows that a key is unknown.
+// longestInspection limits the wait for a signing key that the key set doesn't have. It allows for two fetches of the
+// set, since only a fetch that began after the lookup shows that the key is unknown.
 const longestInspection = 20 * time.Second
 
 // isFirstFetch reports whether the first fetch of any key set is under way.
@@ -102,6 +108,7 @@ func isFirstFetch(keys *auth.KeyURL, issuers *auth.Issuers) bool {
 	return keys != nil && keys.Status().Fetches == 0
 }
 
+// applyPolicy returns the inspection of a verified credential, with the policy's revocations and suspensions applied.
 func applyPolicy(policy *policy.Policy, principal auth.Principal) inspection {
 	project := policy.Project(principal.Project)
 	i := inspection{Valid: true, Principal: principal, Suspended: project.Suspended, Denied: project.Denied}

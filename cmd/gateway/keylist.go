@@ -21,6 +21,7 @@ import (
 
 const keyListTimeout = 30 * time.Second
 
+// keyList is gateway key list. It prints the keys on stdout, and notes about what the list lacks on stderr.
 func (p process) keyList(ctx context.Context, args []string) error {
 	p.unqueueStderr()
 	flags := p.flags("key list")

@@ -26,6 +26,7 @@ type acquireFlags struct {
 	slots              int
 }
 
+// parseAcquire parses and checks the command line of gateway locks acquire.
 func (p process) parseAcquire(args []string) (f acquireFlags, err error) {
 	flags := p.flags("locks acquire")
 	flags.Var((*input.Duration)(&f.ttl), "ttl", "`duration` after which the lock is free again; required, and longer than the work, since nothing renews the lease")
@@ -65,6 +66,8 @@ func usageError(flags *flag.FlagSet, text string) error {
 	return cli.ErrUsage
 }
 
+// locksAcquire is gateway locks acquire. It takes a lock and saves the lease in a file. If the lease can't be saved, it
+// releases the lock again.
 func (p process) locksAcquire(ctx context.Context, args []string) error {
 	f, err := p.parseAcquire(args)
 	if err != nil {
@@ -134,6 +137,7 @@ func (p process) savedLease(flags *flag.FlagSet, args []string) (path string, le
 	return path, lease, err
 }
 
+// locksRenew is gateway locks renew. It extends the lease in a file, and updates the file.
 func (p process) locksRenew(ctx context.Context, args []string) error {
 	flags := p.flags("locks renew")
 	var ttl time.Duration
@@ -166,6 +170,7 @@ func (p process) locksRenew(ctx context.Context, args []string) error {
 	return nil
 }
 
+// locksRelease is gateway locks release. It releases the lease in a file, and removes the file.
 func (p process) locksRelease(ctx context.Context, args []string) error {
 	path, lease, err := p.savedLease(p.flags("locks release"), args)
 	if err != nil {

@@ -32,8 +32,8 @@ func (p process) findLock(ctx context.Context, flags *flag.FlagSet, args []strin
 	return client, lock, err
 }
 
-// heldSlots returns the held slots of a lock. It returns nil if the lock itself is held. Users ask for the name that
-// they gave to --slots, but each slot is a separate lock with a longer name.
+// heldSlots returns the held slots of a lock, or nil if the lock itself is held. Users ask for the NAME that they used
+// with --slots, but each slot is a separate lock: NAME.slot-1, NAME.slot-2 and so on.
 func (p process) heldSlots(ctx context.Context, client *locks.Client, lock locks.Lock) (held []locks.Lock) {
 	canHaveSlots := len(slots.Key(lock.Key, 1)) <= middleware.MaxKey
 	if lock.Held || !canHaveSlots {
@@ -52,6 +52,7 @@ func (p process) heldSlots(ctx context.Context, client *locks.Client, lock locks
 	return held
 }
 
+// locksShow is gateway locks show. It prints the state of one lock, or of its slots.
 func (p process) locksShow(ctx context.Context, args []string) error {
 	flags := p.flags("locks show")
 	asJSON := flags.Bool("json", false, "print JSON")
@@ -88,6 +89,7 @@ func (p process) locksShow(ctx context.Context, args []string) error {
 	return nil
 }
 
+// locksFree is gateway locks free. It shows the holder, asks for confirmation, and frees the lock.
 func (p process) locksFree(ctx context.Context, args []string) error {
 	flags := p.flags("locks free")
 	yes := flags.Bool("yes", false, "don't ask")
@@ -125,6 +127,7 @@ func (p process) locksFree(ctx context.Context, args []string) error {
 		}
 	}
 
+	// Passing the fencing token protects a new holder that has taken the lock in the meantime.
 	if err := client.Free(ctx, lock.Key, cmp.Or(*token, lock.FencingToken)); err != nil {
 		return err
 	}

@@ -29,6 +29,7 @@ type process struct {
 
 func main() { os.Exit(execute()) }
 
+// execute runs the command and returns its exit code. It's separate from main because os.Exit skips deferred calls.
 func execute() int {
 	signals := []os.Signal{syscall.SIGTERM}
 	if !signal.Ignored(os.Interrupt) { // a shell script's background jobs start with SIGINT ignored; keep it so
@@ -37,6 +38,7 @@ func execute() int {
 	ctx, stop := signal.NotifyContext(context.Background(), signals...)
 	defer stop()
 
+	// Lines for stderr go through a queue, so that a stuck stderr can't block the gateway.
 	stderr := logqueue.New("service log", os.Stderr, nil)
 	defer closeLog(stderr)
 
@@ -69,5 +71,5 @@ func (p process) unqueueStderr() {
 func closeLog(stderr *logqueue.Queue) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	_ = stderr.Close(ctx) // there is nowhere left to report it
+	_ = stderr.Close(ctx) // an error about stderr can't be reported anywhere
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/build"
 )
 
+// man is the hidden command that prints the man page. The list of variables comes from the tags of configs.Settings.
 func (p process) man(_ context.Context, args []string) error {
 	if err := cli.Parse(p.flags("man"), args); err != nil {
 		return err

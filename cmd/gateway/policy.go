@@ -8,6 +8,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
+// policyCheck is gateway policy check. It prints a policy file's warnings and a summary of its content.
 func (p process) policyCheck(_ context.Context, args []string) error {
 	flags := p.flags("policy check")
 	strict := strictFlag(flags)

@@ -21,7 +21,9 @@ type sender struct {
 	policy policy.Project
 }
 
-// identify verifies a credential as a gateway with this policy file would. "-" stands for stdin.
+// identify verifies a credential as a gateway would whose policy is in file. If credential is "-", the credential is
+// read from stdin instead. data is the value of --data: the folder with the secret of gateway dev, or "" to use the
+// secret that the environment names.
 func (p process) identify(credential, file, data string) (*sender, error) {
 	p.environ = maps.Clone(p.environ)
 	p.environ["GATEWAY_POLICY_FILE"] = file
@@ -77,6 +79,7 @@ func (s *sender) atRoute(r *routing.Route) string {
 		return "It gets 401, by " + decider + ", because it's not accepted."
 	}
 
+	// If the policy denies the sender's whole project, name that entry as the cause, not the route.
 	if s.Denied && s.Kind != auth.Platform && r.Auth != policy.AuthDeny {
 		decider = "unlisted_projects"
 		if s.policy.Listed() {
@@ -94,6 +97,8 @@ func (s *sender) atLocks() string {
 	return verdict(middleware.PermitLocks(middleware.Caller{Principal: s.Principal, Policy: s.policy}), "")
 }
 
+// verdict turns the result of a permission check into a sentence. by is "", or a phrase like ", by route /admin in line
+// 7".
 func verdict(err error, by string) string {
 	if problem, ok := errors.AsType[*middleware.Problem](err); ok {
 		return fmt.Sprintf("It gets %d%s. %s", problem.Status, by, problem.Text)

@@ -20,6 +20,8 @@ import (
 	"github.com/project-locks/gateway/proxy"
 )
 
+// policyExplain is gateway policy explain. It prints up to three parts: who a credential belongs to, what happens to a
+// request for a path, and the limits of a project.
 func (p process) policyExplain(_ context.Context, args []string) error {
 	flags := p.flags("policy explain")
 	project := flags.String("project", "", "show the limits of the project with this UUID or `name` (default: the credential's, or one that isn't listed)")
@@ -76,7 +78,7 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 	}
 	p.warn(p.mismatches(settings))
 
-	defer fmt.Fprintln(table)
+	defer fmt.Fprintln(table) // an empty line before the project's limits
 
 	route, err := routing.New(settings, read).Find(path)
 	if err != nil {
@@ -101,7 +103,10 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 	return nil
 }
 
+// explainRoute prints a route's fields, each with its value and where that is set. standardUpstream is the value of
+// GATEWAY_UPSTREAM.
 func explainRoute(table io.Writer, route *routing.Route, standardUpstream string) {
+	// row prints one field. If isGiven is true, the route itself sets the field, and is named in place of source.
 	row := func(field, value string, isGiven bool, source string) {
 		if isGiven {
 			source = fmt.Sprintf("route %s, line %d", route.Prefix, route.Line)
@@ -141,6 +146,7 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 
 func isForLocks(path string) bool { return strings.HasPrefix(path+"/", "/locks/") }
 
+// notForwarded says what happens to a request whose path has no route. err is the result of proxy.Resolve for the path.
 func notForwarded(path string, err error) string {
 	if problem, ok := errors.AsType[*middleware.Problem](err); ok {
 		return fmt.Sprintf("it gets %d. %s", problem.Status, problem.Text)
@@ -151,6 +157,7 @@ func notForwarded(path string, err error) string {
 	return "it gets 404. The upstream might take it for /locks, or for a path outside its base path."
 }
 
+// explainProject prints a project's limits, and where each is set. uuid.Nil stands for any project that isn't listed.
 func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
 	project := read.Project(id)
 	switch {

@@ -37,6 +37,7 @@ func summarize(out io.Writer, settings configs.Settings) error {
 	return table.Flush()
 }
 
+// summarizeRoutes prints who each route admits, and then all paths that need no credential.
 func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 	var public []string
 	fmt.Fprintln(table, "routes:")

@@ -23,7 +23,7 @@ type requestLog struct {
 	out    io.Writer
 	color  bool
 	widths [4]int            // widest value of each column so far
-	names  map[string]string // holder names by owner, kept until the release, whose event has no name
+	names  map[string]string // holder's name by the owner of each lease, since the event of a release has no name
 }
 
 // newRequestLog returns a requestLog if out is a terminal, and otherwise out.
@@ -55,8 +55,9 @@ func (l *requestLog) Write(lines []byte) (int, error) {
 	return len(lines), nil
 }
 
+// format returns the line for an event: time, operation, lock or path, status, sender and result.
 func (l *requestLog) format(line *audit.Entry) string {
-	text := l.paint("2", line.End().Local().Format(time.TimeOnly))
+	text := l.paint("2", line.End().Local().Format(time.TimeOnly)) // the ANSI code for faint text
 	if line.Summary != "" {
 		return text + "  " + line.Summary + "\n"
 	}
@@ -66,7 +67,7 @@ func (l *requestLog) format(line *audit.Entry) string {
 		column = plain(column)
 		l.widths[i] = min(40, max(l.widths[i], utf8.RuneCountInString(column)))
 		column = fmt.Sprintf("%-*s", l.widths[i], column)
-		if i == 2 {
+		if i == 2 { // the status column
 			column = l.paint(status, column)
 		}
 		text += "  " + column

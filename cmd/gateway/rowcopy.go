@@ -25,7 +25,7 @@ func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 		return err
 	}
 
-	var sides []history.Rows
+	var sides []history.Rows // the source, then the target
 	for _, keeper := range keepers {
 		opened, failed := keeper.OpenHistory(audit.Retention{})
 		if failed != nil {
@@ -61,6 +61,7 @@ func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err er
 		return keepers, nil
 	}
 
+	// The separate server belongs to the side that is GATEWAY_STORE.
 	i := slices.IndexFunc(sides, func(side *copySide) bool { return side.url == p.environ["GATEWAY_STORE"] })
 	if i < 0 {
 		fmt.Fprintf(p.stderr, "warning: usage and the lists in GATEWAY_AUDIT_HISTORY (%s) are left out, because neither FROM nor TO is GATEWAY_STORE\n", place)
@@ -75,6 +76,7 @@ func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err er
 	return keepers, nil
 }
 
+// copyUsage copies the daily and monthly usage. A source without readable usage only gets a message, not an error.
 func copyUsage(ctx context.Context, from, to history.Rows, progress io.Writer) error {
 	lacks, err := usage.Copy(ctx, from.UsagePlace(), to.UsagePlace())
 	switch {

@@ -20,13 +20,13 @@ import (
 
 // runSupervised is gateway run. It starts this program again with the command hold. Package job explains why.
 func (p process) runSupervised(ctx context.Context, args []string) error {
-	if p.help != nil {
+	if p.help != nil { // the caller only wants the flags, so no second process is needed; "0" fills in for the process id
 		return p.hold(ctx, append([]string{"0"}, args...))
 	}
 
 	args = append([]string{strconv.Itoa(os.Getpid())}, args...)
 	code, err := job.Supervise(append([]string{"hold"}, args...))
-	if errors.Is(err, errors.ErrUnsupported) {
+	if errors.Is(err, errors.ErrUnsupported) { // on Windows, this process holds the lock itself
 		return p.hold(ctx, args)
 	}
 	if err != nil {
@@ -66,7 +66,7 @@ const slotsUsage = "let this `number` of holders have the lock at once, from 1 t
 func (p process) parseRun(supervisor string, args []string) (o run.Options, err error) {
 	flags := p.flags("run")
 
-	o.TTL = o.DefaultTTL()
+	o.TTL = o.DefaultTTL() // the default that -h shows
 	flags.Var((*input.Duration)(&o.TTL), "ttl", "`duration` for which the lock stays taken if this machine dies; with a short --every, the default is lower")
 	flags.Var((*input.Duration)(&o.Wait), "wait", "longest `duration` to wait for the lock; 0 tries once (default: no limit, or a third of --every)")
 	flags.Var((*input.Duration)(&o.Every), "every", "shortest `duration` between two starts of the schedule, like 24h: each turn runs on one machine, and the gateway notices if none succeeds")
@@ -97,7 +97,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 		o.TTL = o.DefaultTTL() // the default depends on --every and --grace, which are known only now
 	}
 	if !isSet(flags, "grace") {
-		o.Grace = min(10*time.Second, o.TTL/6) // leaves time for a second attempt to renew the lock
+		o.Grace = min(10*time.Second, o.TTL/6) // short enough that a failed renewal is retried before the command is stopped
 	}
 
 	if err := cmp.Or(checkNotZero(flags, o), o.Check()); err != nil {

@@ -63,7 +63,7 @@ func (p process) run(ctx context.Context, settings configs.Settings, ready func(
 	flushTraces := sync.OnceFunc(func() { closeTraces(traces) })
 	defer flushTraces()
 
-	settings.Policy = nil // the gateway reloads the file itself, so don't keep the first version in memory
+	settings.Policy = nil // the gateway reads and reloads the policy file itself, so this copy would only waste memory
 	config := gateway.Config{Settings: &settings, Stores: stores.FromSettings, Traces: traces.Provider, Propagator: traces.Propagator}
 	if settings.AuditLog == "stdout" {
 		config.AuditLog = p.stdout

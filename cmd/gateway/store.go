@@ -19,7 +19,7 @@ func openStore(settings configs.Settings) (store.Store, error) {
 
 func openStoreWith(settings configs.Settings, log *slog.Logger) (store.Store, error) {
 	if settings.Store.Scheme == configs.SchemePostgres {
-		log = slog.New(slog.DiscardHandler) // it would only log whether there is a standby, which gateway check prints
+		log = slog.New(slog.DiscardHandler) // this store would only log whether it has a standby, which gateway check prints anyway
 	}
 	open, _ := stores.FromSettings(settings)
 	return open(store.Options{Timeout: settings.StoreTimeout, Released: func(uuid.UUID, string) {}, Logger: log})

@@ -23,6 +23,7 @@ type copySide struct {
 	store                store.Store // nil until it's opened
 }
 
+// storeCopy is gateway store copy. It copies the leases and fencing counters first, and then usage, jobs and keys.
 func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 	p.unqueueStderr()
 	from := &copySide{name: "FROM", open: openExistingStore}
@@ -62,7 +63,8 @@ func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 	return err
 }
 
-// parseCopy accepts flags anywhere. Unlike cli.Parse, it never prints an argument, which may have a password.
+// parseCopy parses the command line of gateway store copy into from and to. Flags may come before, between or after the
+// two URLs. Unlike cli.Parse, it never prints an argument, since a URL may contain a password.
 func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 	const modes = ": single, sentinel or cluster (default GATEWAY_REDIS_MODE)"
 	flags.StringVar(&from.redisMode, "from-redis-mode", "", "`mode` of the source"+modes)
@@ -90,7 +92,8 @@ func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 	return nil
 }
 
-// load reads the settings of this side. It leaves out the variables for other kinds of store, which the other side may need.
+// load reads the settings of this side's store. It ignores the variables for other kinds of store, since those may be
+// meant for the other side.
 func (s *copySide) load(p process) (err error) {
 	if variable, ok := strings.CutPrefix(s.url, "env:"); ok {
 		if s.url = p.environ[variable]; s.url == "" {

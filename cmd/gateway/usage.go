@@ -25,6 +25,7 @@ type usageFlags struct {
 	asJSON, asCSV bool
 }
 
+// showUsage is gateway usage. With --month, it exits with 1 if usage is missing, so that a script doesn't bill from it.
 func (p process) showUsage(ctx context.Context, args []string) error {
 	p.unqueueStderr()
 	f, err := p.parseUsage(args)

@@ -45,6 +45,7 @@ func (p Program) Run(ctx context.Context, args []string) error {
 		return ErrUsage
 	}
 
+	// Treat "--version" as the command version, and "help COMMAND" as "COMMAND -h".
 	switch {
 	case args[0] == "--version":
 		args = append([]string{"version"}, args[1:]...)
@@ -55,6 +56,7 @@ func (p Program) Run(ctx context.Context, args []string) error {
 		return c.Run(ctx, rest)
 	}
 
+	// No command matches. The first word may still name a group of commands, such as "key".
 	help := cmp.Or(p.usageOf(args[0]), p.usage())
 	if slices.Contains([]string{"help", "-h", "--help"}, args[len(args)-1]) {
 		_, err := fmt.Fprint(p.Stdout, help)

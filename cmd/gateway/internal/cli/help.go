@@ -12,6 +12,7 @@ type Help struct {
 	Reads   []Variable // environment variables that the command reads
 }
 
+// text formats the example and the variables for the end of a command's help.
 func (h Help) text() string {
 	if h.Example == "" { // internal commands have no help
 		return ""

@@ -8,7 +8,7 @@ import (
 
 // closestCommand returns the command that was probably meant, or "".
 func (p Program) closestCommand(args []string) (name string) {
-	closest := 3 // a word with this many typos is taken for a different word
+	closest := 3 // fewest typos so far; a command with 3 or more is never suggested
 	for _, c := range p.Commands {
 		typed := strings.Join(args[:min(len(args), len(strings.Fields(c.Name)))], " ")
 		typos := input.Distance(typed, c.Name)

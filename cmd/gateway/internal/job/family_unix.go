@@ -53,6 +53,7 @@ func (f *family) below(adopter int, childrenOf func(parent int) []process) (memb
 		}
 	}
 
+	// Add all descendants. The loop also visits the members that it appends.
 	for i := 0; i < len(members); i++ {
 		members = append(members, childrenOf(members[i].id)...)
 	}

@@ -57,7 +57,7 @@ func Attach(ctx context.Context, supervisor int) (*Holder, context.Context) {
 	}()
 
 	go func() {
-		for os.Getppid() == supervisor {
+		for os.Getppid() == supervisor { // this process gets another parent when the supervisor dies
 			time.Sleep(100 * time.Millisecond)
 		}
 		interrupt(errors.New("the supervisor was killed"))
@@ -78,7 +78,7 @@ func (h *Holder) handle(s syscall.Signal) {
 		h.signal(s)
 	case s == syscall.SIGTSTP:
 		if h.terminal.pause() {
-			_ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) // the supervisor continues it
+			_ = syscall.Kill(os.Getpid(), syscall.SIGSTOP) // when the shell continues the supervisor, that continues this process
 		}
 	case s != syscall.SIGCONT:
 		h.interrupt(Interrupted(s))
@@ -106,7 +106,7 @@ func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int,
 	started := make(chan error)
 	exited := make(chan int, 1)
 	go func() {
-		runtime.LockOSThread() // the command is killed when this thread ends, so keep the thread
+		runtime.LockOSThread() // killWithThread ties the command to this thread, so the thread must not end early
 		err := cmd.Start()
 		started <- err
 		if err == nil {
@@ -127,6 +127,8 @@ func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int,
 	return exited, nil
 }
 
+// wait waits until the command has ended, and returns its exit code. Meanwhile it reaps adopted orphans, and reacts
+// when the command is stopped.
 func (h *Holder) wait(command int) (exitCode int) {
 	ended := make(chan struct{})
 	defer close(ended)
@@ -157,6 +159,7 @@ func reapOrphans() {
 	}
 }
 
+// stopped reacts to a signal that has stopped the command. It continues the command if the terminal allows that.
 func (h *Holder) stopped(by syscall.Signal) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -165,6 +168,8 @@ func (h *Holder) stopped(by syscall.Signal) {
 	}
 }
 
+// ended notes that the command has exited, and returns the terminal to the supervisor. If a signal ended the command,
+// its processes outside its process group get the same signal.
 func (h *Holder) ended(status syscall.WaitStatus) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
@@ -174,7 +179,7 @@ func (h *Holder) ended(status syscall.WaitStatus) {
 	}
 
 	if status.Signaled() {
-		if !h.signaled {
+		if !h.signaled { // the signal came from elsewhere, so only the samples show which orphans were the command's
 			h.family.keepSampled()
 		}
 		h.signaled = true
@@ -196,8 +201,8 @@ func (h *Holder) signal(s syscall.Signal) {
 	_ = syscall.Kill(-h.command, s)
 }
 
-// strays returns the command's processes that have left its process group. Once the command was signaled, strays
-// also keeps every process that it sees in the family, because the signal may turn them into orphans.
+// strays returns the command's processes that have left its process group. Once the command was signaled, strays also
+// calls family.keep for all its processes, because the signal may turn them into orphans.
 func (h *Holder) strays() []process {
 	members := h.family.members()
 	if h.signaled {
@@ -257,6 +262,8 @@ func (h *Holder) IsRunning() bool {
 	return h.isRunning()
 }
 
+// isRunning is IsRunning for callers that hold h.mu. It forgets the command once it has exited, its process group is
+// empty, and no strays are left.
 func (h *Holder) isRunning() bool {
 	if h.command != 0 && h.exited && errors.Is(syscall.Kill(-h.command, 0), syscall.ESRCH) && len(h.strays()) == 0 {
 		h.command = 0

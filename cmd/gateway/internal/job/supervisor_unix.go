@@ -17,8 +17,8 @@ import (
 // the program by name doesn't kill the supervisor and the holder at once.
 const holderName = "lock-holder"
 
-// signalDelay is how long the supervisor waits for Ctrl-C after the command has ended because of it: on a busy
-// machine, the signal may come later.
+// signalDelay is how long the supervisor waits for its own SIGINT after Ctrl-C has ended the command. On a busy
+// machine, the supervisor may see the holder's exit before it sees the signal.
 const signalDelay = 100 * time.Millisecond
 
 // Supervise runs this program again as the holder, with these arguments, and returns its exit code.
@@ -41,7 +41,7 @@ func Supervise(args []string) (exitCode int, err error) {
 		return 0, err
 	}
 
-	var last atomic.Value
+	var last atomic.Value // the latest signal that was passed on to the holder
 	go func() {
 		for s := range signals {
 			last.Store(s)
@@ -49,6 +49,7 @@ func Supervise(args []string) (exitCode int, err error) {
 		}
 	}()
 
+	// Keep track of the command's processes, to be able to kill them if the holder is killed.
 	command := newFamily()
 	ended := make(chan struct{})
 	go command.sample(holder.Process.Pid, ended)
@@ -63,6 +64,7 @@ func Supervise(args []string) (exitCode int, err error) {
 		return 0, errors.New("the process that holds the lock was killed")
 	}
 
+	// If Ctrl-C has ended the command, it must also end a script that called gateway run.
 	if status.ExitStatus() == Interrupted(syscall.SIGINT).ExitCode() {
 		interrupted := func() bool { return last.Load() == syscall.SIGINT }
 		for start := time.Now(); !interrupted() && time.Since(start) < signalDelay; {
@@ -94,7 +96,7 @@ func wait(holder int) (status syscall.WaitStatus) {
 // killRest kills what the command has started. The command itself was killed with the holder.
 func killRest(command *family) {
 	command.keepSampled()
-	for range 100 { // new processes may start at the same time
+	for range 100 { // repeat, since the processes may start new ones while they're being killed
 		left := command.members()
 		if len(left) == 0 {
 			return

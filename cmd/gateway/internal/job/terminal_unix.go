@@ -28,7 +28,10 @@ func openTerminal(supervisor int) *terminal {
 	}
 
 	t.supervisor, _ = syscall.Getpgid(supervisor)
-	t.wanted = t.isForeground(0) && t.isForeground(1) // in a pipeline, another command such as less may need the terminal
+
+	// The command gets the terminal from the start only if that is its stdin (0) and its stdout (1). In a pipeline,
+	// another command such as less may need the terminal.
+	t.wanted = t.isForeground(0) && t.isForeground(1)
 	return t
 }
 
@@ -71,16 +74,18 @@ func (t *terminal) stopped(by syscall.Signal) bool {
 	switch {
 	case t.file < 0 || by == syscall.SIGSTOP:
 		return false // another program has stopped the command, and has to continue it
-	case by != syscall.SIGTSTP && t.isForeground(t.file):
+	case by != syscall.SIGTSTP && t.isForeground(t.file): // the command needs the terminal, and the supervisor has it
 		t.wanted = true
 		t.give()
 		return true
 	}
+
+	// Stop the supervisor too, so that the shell takes over. Without a shell, Ctrl-Z is ignored.
 	return !t.pause() && by == syscall.SIGTSTP
 }
 
-// pause stops the job, so that the shell gets the terminal. It returns false if there's no shell that
-// could continue the job.
+// pause stops the supervisor's process group, so that the shell gets the terminal. It returns false if there's no shell
+// that could continue that group.
 func (t *terminal) pause() bool {
 	if session, err := unix.Getsid(0); err != nil || t.file < 0 || t.supervisor == session {
 		return false

@@ -30,6 +30,7 @@ func (v View) Show(ctx context.Context, client *locks.Client, out io.Writer) err
 	return v.print(out, client.List(ctx, v.Prefix))
 }
 
+// print prints the locks that the view selects: first the held locks, then the marks of jobs' last successes.
 func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 	var held, marks []locks.Lock
 	for lock, err := range all {
@@ -37,7 +38,7 @@ func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 		case err != nil:
 			return err
 		case mark.Is(lock.Key):
-			if v.OlderThan == 0 { // with OlderThan, the user is looking for stuck work, and old marks aren't that
+			if v.OlderThan == 0 { // OlderThan is for finding stuck work, and a mark stands for finished work
 				marks = append(marks, lock)
 			}
 		case max(0, time.Since(lock.AcquiredAt)) >= v.OlderThan: // the gateway's clock may be ahead of this one

@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// shortestPause is the time between two lists if the quota allows it.
+// shortestPause is the time between two refreshes of the list, unless the quota requires a longer one.
 const shortestPause = 2 * time.Second
 
 const clearScreen = "\x1b[H\x1b[J"
@@ -48,8 +48,8 @@ func (v View) Watch(ctx context.Context, client *locks.Client, out, stderr io.Wr
 	return nil
 }
 
-// isOutage reports whether an error is probably temporary. If a list has been shown before, the settings are
-// right, so every network error counts as temporary.
+// isOutage reports whether an error is probably temporary. shown is true if a list has been printed before. That proves
+// the settings right, so every network error then counts as temporary.
 func isOutage(err error, shown bool) bool {
 	if e, ok := errors.AsType[*locks.Error](err); ok {
 		return e.Status >= 500 || e.Status == http.StatusTooManyRequests
@@ -81,7 +81,7 @@ func (p *pacer) RoundTrip(r *http.Request) (*http.Response, error) {
 	return response, nil
 }
 
-// pace spreads a very long list over several minutes.
+// pace yields the locks of a list, and sleeps for a minute whenever its pages have used up the requests of one minute.
 func (p *pacer) pace(ctx context.Context, all iter.Seq2[locks.Lock, error]) iter.Seq2[locks.Lock, error] {
 	return func(yield func(locks.Lock, error) bool) {
 		earlier := 0 // number of requests sent in earlier minutes

@@ -1,4 +1,5 @@
-// Package otlp exports traces, as the OTEL_* variables say. It links gRPC, so only the command imports it.
+// Package otlp exports traces, as the OTEL_* variables say. Only cmd/gateway imports it, so that programs that use the
+// gateway as a library don't have to link gRPC.
 package otlp
 
 import (
@@ -29,7 +30,7 @@ import (
 // closeTimeout limits Close, so that an unreachable collector can't delay the exit for long.
 const closeTimeout = 2 * time.Second
 
-// The variables that the gateway reads itself. The SDK reads these and all other OTEL_* variables.
+// These are the OTEL_* variables that the gateway reads itself. The SDK reads them too, and all the others.
 const (
 	disabledVar    = "OTEL_SDK_DISABLED"
 	exporterVar    = "OTEL_TRACES_EXPORTER"
@@ -161,7 +162,8 @@ func firstSet(names []string) string {
 	return ""
 }
 
-// isEndpoint reports whether the exporter can use the URL. gRPC knows more schemes than HTTP.
+// isEndpoint reports whether the exporter can use the URL. With gRPC, any URL is accepted, since gRPC has schemes of
+// its own.
 func isEndpoint(endpoint string) bool {
 	u, err := url.Parse(endpoint)
 	if err != nil {

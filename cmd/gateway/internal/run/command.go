@@ -40,7 +40,6 @@ func (c *command) execute(ctx context.Context) error {
 	exited, err := c.holder.Start(ctx, c.Command, c.environment())
 	if err != nil {
 		text, code := explain(err, c.Command[0])
-
 		return startError{text, code}
 	}
 
@@ -48,7 +47,7 @@ func (c *command) execute(ctx context.Context) error {
 
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
-	var late <-chan time.Time
+	var late <-chan time.Time // fires a second after the command has exited
 	for !c.exited || c.holder.IsRunning() {
 		select {
 		case c.code = <-exited:
@@ -76,6 +75,7 @@ func (c *command) failure() error {
 	return nil
 }
 
+// environment returns the command's environment, with the variables that describe its lease.
 func (c *command) environment() (environ []string) {
 	for name, value := range c.Environ {
 		environ = append(environ, name+"="+value)
@@ -85,8 +85,7 @@ func (c *command) environment() (environ []string) {
 	// Clients in the command read LOCKS_HELD, so that they don't wait for a lock that gateway run holds.
 	held := strings.TrimSpace(c.Environ["LOCKS_HELD"] + " " + c.lease.Key() + "=" + token)
 
-	// An enclosing gateway run may have set LOCK_SLOT for another lock.
-
+	// Remove an inherited LOCK_SLOT: an enclosing gateway run may have set it for another lock.
 	environ = slices.DeleteFunc(environ, func(variable string) bool { return strings.HasPrefix(variable, "LOCK_SLOT=") })
 	if c.lease.Slot > 0 {
 		environ = append(environ, "LOCK_SLOT="+strconv.Itoa(c.lease.Slot))
@@ -99,9 +98,11 @@ func (c *command) environment() (environ []string) {
 func (c *command) protect(ctx context.Context) {
 	left := c.lease.Remaining()
 	switch {
-	case ctx.Err() != nil:
+	case ctx.Err() != nil: // gateway run was killed
 		c.holder.Kill()
 	case c.stopped != 0:
+		// The command has been asked to stop. Kill it after the grace period, or as soon as the lease has run out. A
+		// freed lease ends without warning, so in that case the command gets its whole grace period.
 		if time.Now().After(c.killAt) || (left == 0 && !c.freed) {
 			c.holder.Kill()
 		}
@@ -127,6 +128,7 @@ func (c *command) whyTimedOut() string {
 		"Have the command end its helpers, or start them with setsid -f if they are meant to go on", c.Timeout, c.code, helper)
 }
 
+// stop prints why, asks the command to end, and starts the grace period. code becomes the exit code of gateway run.
 func (c *command) stop(code int, why string) {
 	c.stopped = code
 	c.killAt = time.Now().Add(c.Grace)
@@ -134,6 +136,7 @@ func (c *command) stop(code int, why string) {
 	c.holder.Terminate()
 }
 
+// whyLost explains why the lease is ending. left is the time that remains of it.
 func (c *command) whyLost(left time.Duration) string {
 	err := c.lease.RenewalError()
 	switch {
@@ -162,7 +165,7 @@ func (c *command) report(ctx context.Context, err error) int {
 		c.say("the command was interrupted, so the job doesn't count as done")
 	}
 
-	if err := c.lease.Release(ctx); err != nil { // the lease is already released, so this only returns that result
+	if err := c.lease.Release(ctx); err != nil { // withLock has already tried to release; this call returns that result
 		c.say("the lock couldn't be released, so it stays taken for up to %v: %v", c.TTL, errors.Unwrap(err))
 	}
 	return c.code

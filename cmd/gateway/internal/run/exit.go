@@ -38,7 +38,7 @@ func explain(err error, command string) (text string, code int) {
 	_, notFound := errors.AsType[*exec.Error](err)
 
 	switch {
-	case !notFound && errors.Is(err, fs.ErrNotExist):
+	case !notFound && errors.Is(err, fs.ErrNotExist): // the command's file was found, so what's missing is its interpreter
 		return command + " can't be run: the program in its first line doesn't exist, perhaps because its lines end with CR LF", exitCannotRun
 	case errors.Is(err, exec.ErrNotFound), errors.Is(err, fs.ErrNotExist):
 		return command + ": command not found", exitNotFound

@@ -15,7 +15,8 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// NoWaitGiven is the value of Options.Wait if --wait isn't given. It means no limit, or with Every, a third of that.
+// NoWaitGiven is the value of Options.Wait if --wait isn't given. The wait then has no limit, or is a third of
+// Options.Every if that is set.
 const NoWaitGiven time.Duration = math.MaxInt64
 
 // Options say what to run, and under which lock. The flags of gateway run explain them.
@@ -34,7 +35,8 @@ type Options struct {
 }
 
 // DefaultTTL returns the TTL to use if --ttl isn't given. For a scheduled job, it's short enough that a dead worker's
-// lease expires while a standby still waits, as in the client packages. It's never less than three grace periods.
+// lease expires while another worker still waits to take over, but at least three grace periods. The client packages
+// shorten their default in the same way.
 func (o Options) DefaultTTL() time.Duration {
 	const usual = 30 * time.Second
 	if o.Every == 0 {
@@ -44,8 +46,9 @@ func (o Options) DefaultTTL() time.Duration {
 	return max(forStandby, 3*o.Grace)
 }
 
-// CorrectOverdue adds Every to an Overdue that is shorter than Every, and returns a warning if it did. The user must
-// have meant the time after a missed turn: otherwise the job would be overdue before each turn.
+// CorrectOverdue adds Every to an Overdue that is shorter than Every, and returns a warning if it did. Overdue counts
+// from the last success, so such a value would make the job overdue before each scheduled run. The user must have meant
+// the time after a missed run.
 func (o *Options) CorrectOverdue() (warning string) {
 	if o.Overdue == 0 || o.Overdue >= o.Every {
 		return ""
@@ -110,6 +113,7 @@ func CheckSlots(name string, count int) error {
 	return nil
 }
 
+// checkJob returns an error if --once, --every or --overdue is invalid, or doesn't fit the other options.
 func (o Options) checkJob() error {
 	name := "--once"
 	if o.Every != 0 {

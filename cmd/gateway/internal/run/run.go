@@ -28,7 +28,7 @@ const signalDelay = 100 * time.Millisecond
 // Hold acquires the lock, runs the command and releases the lock. It returns the exit code.
 // It takes over the signals and the children of this process.
 func Hold(ctx context.Context, client *locks.Client, o Options, stderr io.Writer) int {
-	var unusable exitError
+	var unusable exitError                                 // exit code if the command of a watched job can't be started; otherwise 0
 	if _, err := exec.LookPath(o.Command[0]); err != nil { // check before waiting for the lock, to fail early
 		text, code := explain(err, o.Command[0])
 		fmt.Fprintf(stderr, "gateway run: %s\n", text)
@@ -61,6 +61,8 @@ func (r *lockedRun) failTurn(ctx context.Context, failure exitError) int {
 	return failure.ExitCode()
 }
 
+// run runs the command under the lock, unless another machine has done the job. It returns the exit code of gateway
+// run.
 func (r *lockedRun) run(ctx context.Context) int {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -76,7 +78,7 @@ func (r *lockedRun) run(ctx context.Context) int {
 			return failure
 		}
 		if r.isJob() && ctx.Err() == nil {
-			time.Sleep(signalDelay)
+			time.Sleep(signalDelay) // a signal that is still on its way must keep the job from counting as done
 		}
 		return err
 	})
@@ -85,7 +87,7 @@ func (r *lockedRun) run(ctx context.Context) int {
 		r.say("this job isn't watched, because its project has too many: remove retired ones with gateway jobs forget")
 	}
 	switch {
-	case !c.started.IsZero():
+	case !c.started.IsZero(): // the command ran
 		return c.report(ctx, err)
 	case err != nil:
 		return r.fail(ctx, err)
@@ -94,6 +96,7 @@ func (r *lockedRun) run(ctx context.Context) int {
 	return 0
 }
 
+// withLock calls work while it holds the lock, through the client's Every, Once or WithLock, as the options say.
 func (r *lockedRun) withLock(ctx context.Context, work func(context.Context, *locks.Lease) error) (locks.Run, error) {
 	options := []locks.Option{locks.TTL(r.TTL), locks.Holder(r.shownAs())}
 	if r.Wait != NoWaitGiven {

@@ -20,7 +20,8 @@ func conflicts(source, target content) (found []string) {
 	return found
 }
 
-// outdated names the source's locks that may have been released in the target since an earlier copy.
+// outdated names the locks that only the source holds, in projects for which the target has granted newer leases. After
+// an earlier copy, their holders may have released them in the target.
 func outdated(source, target content) (found []string) {
 	for id := range source.Leases {
 		if _, held := target.Leases[id]; !held && target.Fences[id.Project] > source.Fences[id.Project] {

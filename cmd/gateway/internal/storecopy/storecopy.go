@@ -94,7 +94,8 @@ func checkClocks(ctx context.Context, from, to Store) error {
 	return nil
 }
 
-// inspector is a store whose clock can be read without a write. Decide won't do for it, because that always writes.
+// inspector is a store that has a read-only way to get its time. In such a store, Decide always writes, so it would
+// fail on a standby.
 type inspector interface {
 	Inspect(ctx context.Context) (now time.Time, standby bool, err error)
 }
@@ -115,6 +116,7 @@ type content struct {
 	standby bool
 }
 
+// read returns the content of a store.
 func read(ctx context.Context, s Store) (c content, err error) {
 	if c.Snapshot, err = s.Export(ctx); err != nil {
 		return c, err
@@ -138,6 +140,7 @@ func readBoth(ctx context.Context, from, to Store) (source, target content, err 
 	return source, target, nil
 }
 
+// write imports a snapshot into the target in parts, and prints the progress at most once a second.
 func write(ctx context.Context, to Store, all store.Snapshot, progress io.Writer) error {
 	var copied int
 	var reported time.Time
