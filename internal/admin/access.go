@@ -13,14 +13,14 @@ import (
 // checkHost refuses requests for unknown host names. Otherwise a website could point its own name at this listener,
 // and read it through a visitor's browser (DNS rebinding).
 //
-// That attack needs a name, so every IP address is accepted. Behind a port mapping, health checks send an address that
-// isn't the listener's.
+// That attack needs a name, so every IP address is accepted, and not only the listener's own: behind a port mapping,
+// health checks send another one.
 func (c Config) checkHost(next http.Handler) http.Handler {
 	bound, _, _ := net.SplitHostPort(c.Addr) // configs.Load has checked it
 	known := append(configs.Hosts{"", "localhost", bound}, c.Hosts...)
 
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		host := (&url.URL{Host: r.Host}).Hostname() // some health checks send none, but browsers always do
+		host := (&url.URL{Host: r.Host}).Hostname() // may be "": some health checks send no Host, but browsers always do
 		if _, err := netip.ParseAddr(host); err != nil && !known.Contains(host) {
 			adminapi.Refuse(w, http.StatusForbidden, "", "This host name isn't accepted: use the IP address, or add the name to GATEWAY_ADMIN_HOSTS.")
 			return

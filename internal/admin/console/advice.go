@@ -27,7 +27,7 @@ type Advice struct {
 	Hit
 	Value, Source string     // the limit's current value, and where the policy sets it
 	Plan          *PlanOffer // nil if no plan fits
-	Suggested     int64      // value for a limit of the project's own; 0 if the limit has been removed since
+	Suggested     int64      // value to put into the project's entry; 0 if the limit was removed after it was hit
 	IsOwn         bool       // true if the project's own entry sets the limit
 	IsPerCaller   bool       // true if the limit applies to each user or visitor
 	Edit          PolicyEdit
@@ -63,13 +63,14 @@ func hitsIn(byHour []usage.Row, period Period) (hits []Hit) {
 
 // advise returns the advice for each limit that the project has hit in the page's period.
 func (c *Console) advise(data *projectData) (all []Advice) {
-	if data.Policy.Denied { // no limit helps, and a new entry would let a removed customer back in
+	if data.Policy.Denied { // a higher limit wouldn't help, and pasting a policy entry would let a removed customer back in
 		return nil
 	}
 
 	hits := data.Usage.hits
 
-	// Usage is written in the background, so it may still lack a limit that was hit in this minute.
+	// Usage is written in the background, so it may still lack a limit that was hit in this minute. Add the quotas that
+	// the store shows as used up, unless the page is about a chosen hour or day.
 	addIfNew := func(field string) {
 		if !data.Usage.Chosen && !slices.ContainsFunc(hits, func(h Hit) bool { return h.Field == field }) {
 			hits = append(hits, Hit{Field: field})
@@ -98,9 +99,10 @@ func (c *Console) advise(data *projectData) (all []Advice) {
 	return all
 }
 
+// adviceFor returns the advice for one limit that was hit: a plan that fits, a higher value, and the dominant caller.
 func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 	hasOnlyCallerDay := data.Policy.CallerRequestsPerMinute == 0 && data.Policy.CallerRequestsPerDay > 0
-	if isPerCaller(hit.Field) && hasOnlyCallerDay { // usage counts the refusals of both under one name
+	if isPerCaller(hit.Field) && hasOnlyCallerDay { // usage counts a caller's daily refusals under the limit per minute
 		hit.Field = "caller_requests_per_day"
 	}
 
@@ -111,11 +113,12 @@ func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 	}
 
 	current := amount(limit)
-	if current == math.MaxInt64 {
+	if current == math.MaxInt64 { // the policy no longer has this limit
 		return advice
 	}
 
-	// After a downgrade, the project may have used far more than its limit.
+	// Double the limit until it's above what the project has used. After a downgrade, that may be far more than the
+	// limit.
 	needed := max(current, data.Usage.spent[hit.Field])
 	advice.Plan = fittingPlan(c.Policy(), data.Policy.Plan, hit.Field, needed)
 	advice.Suggested = 2 * current

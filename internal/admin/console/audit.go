@@ -47,6 +47,7 @@ type auditData struct {
 	Command string     // command line that exports all events of this search
 }
 
+// audit serves the search form of the audit history, with a page of the events that match.
 func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	data := auditData{Fields: slices.Clone(auditFields), History: c.history()}
 	values, err := adminapi.ParseQuery(r.URL.RawQuery, auditlog.Parameters...)
@@ -87,12 +88,13 @@ func (data *auditData) fillIn(values url.Values) url.Values {
 	return filters
 }
 
-// auditQuery returns the query for one page. Without filters, it finds the latest events.
+// auditQuery returns the query for one page. Without filters, it finds the latest events. all has all parameters of the
+// request, of which it uses the limit and the cursor.
 func (c *Console) auditQuery(filters, all url.Values) (audit.Query, error) {
 	values := url.Values{"limit": {cmp.Or(all.Get("limit"), strconv.Itoa(pageEvents))}, "cursor": {all.Get("cursor")}}
 	maps.Copy(values, filters)
 	if len(filters) == 0 {
-		values.Set("since", "1970-01-02")
+		values.Set("since", "1970-01-02") // ParseQuery requires a filter, and this one matches every event
 	}
 	return auditlog.ParseQuery(values, c.Policy())
 }

@@ -63,13 +63,14 @@ func newChart(label string, series []Series, columns []Column, limit int64, limi
 		chart.Limit = &GridLine{Text: text}
 	}
 
-	top := roundUp(highest + highest/20)
+	top := roundUp(highest + highest/20) // the axis ends at least 5% above the highest value
 	height := func(n int64) float64 { return 100 * float64(n) / float64(top) }
 	if chart.Limit != nil {
 		chart.Limit.Y = 100 - height(limit)
 	}
 	chart.Grid = []GridLine{{0, shortNumber(top)}, {50, shortNumber(top / 2)}, {100, "0"}}
 
+	// Stack the values of each bar from the bottom up. Y counts from the top, so the bottom is 100.
 	width := 100 / float64(len(columns))
 	for i, column := range columns {
 		bar := Stack{Column: column, X: float64(i) * width, Width: width, Title: describeColumn(column, series)}

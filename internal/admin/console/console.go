@@ -177,6 +177,8 @@ type page struct {
 	Data             any
 }
 
+// render responds with the page of this name. It renders into a buffer first, so that a template's error can't leave
+// half a page.
 func (c *Console) render(w http.ResponseWriter, r *http.Request, status int, name string, data any) {
 	var body bytes.Buffer
 	err := c.pages[name].Execute(&body, page{root(r), c.Gateway, c.Version, sections[name], c.Start != nil, time.Now(), data})
@@ -201,7 +203,7 @@ func (c *Console) notFound(w http.ResponseWriter, r *http.Request, title, text s
 // ask sends a reading command to the store, without counting it against the project's quota. Stores expect valid lock
 // names, so for an invalid one, ask reads only the quota.
 func (c *Console) ask(ctx context.Context, project uuid.UUID, command lockcore.Command) (store.Decision, error) {
-	if ctx.Err() != nil { // the page's time is over, which must not count as a failure of the store
+	if ctx.Err() != nil { // the page's time is over; a call now would time out, and count as a failure of the store
 		return store.Decision{}, context.Cause(ctx)
 	}
 

@@ -41,8 +41,8 @@ func (h *History) read(ctx context.Context, do func(context.Context) error) bool
 	return h.Problem == nil
 }
 
-// hasTime reports whether there is time for optional reads, which the next refresh could also do. After a failure, reads
-// come from memory and take no time.
+// hasTime reports whether the page has time left for optional reads, which the next refresh could also do. Once the
+// history has failed, it always returns true, because reads then come from memory.
 func (h *History) hasTime() bool { return h.Problem != nil || h.left > historyTimeout/2 }
 
 // find searches the history. If that fails, it searches this gateway's latest events.

@@ -30,6 +30,7 @@ var functions = template.FuncMap{
 	"jobPath":     jobPath,
 	"between":     func(from, to time.Time) string { return span(to.Sub(from)) },
 	"seconds":     func(s float64) string { return span(time.Duration(s * float64(time.Second))) },
+	// scope returns the page with other Data, for passing to a nested template.
 	"scope": func(p page, data any) page {
 		p.Data = data
 		return p

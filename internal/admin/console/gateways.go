@@ -105,7 +105,7 @@ func sentence(phrase string) string {
 func (f Fleet) collect(of func(fleet.Gateway) []Trouble) (all []Trouble) {
 	titleOf := func(t Trouble) string { return cmp.Or(t.Title, t.Text) }
 
-	names := map[string][]string{}
+	names := map[string][]string{} // names of the gateways that have an entry, by its title
 	for _, g := range f.Gateways {
 		if g.Silent {
 			continue

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	maxJobs      = 500
-	maxRuns      = 50
-	maxRunEvents = 2000 // more than maxRuns, because standby workers also take the lock without running the job
+	maxJobs      = 500  // jobs that the list shows
+	maxRuns      = 50   // runs that a job's page shows
+	maxRunEvents = 2000 // events read to find those runs; standby workers also take the lock, without a run
 )
 
 // JobList is what the console needs of the watched jobs.
@@ -76,6 +76,7 @@ func (c *Console) readJobs(ctx context.Context, project uuid.UUID, limit int, ch
 	return data
 }
 
+// job serves the page of one job: its state, and its latest runs from the audit history.
 func (c *Console) job(w http.ResponseWriter, r *http.Request) {
 	project, ok := c.projectOf(w, r)
 	if !ok {
@@ -114,6 +115,7 @@ func durationChart(runs []*audit.Entry) Chart {
 	return newChart("Duration of each run, in seconds", []Series{{"used", "seconds, succeeded"}, {"failed", "seconds, failed"}}, columns, 0, "")
 }
 
+// troubledJobs returns the overview's entries for jobs that are overdue or have failed.
 func (c *Console) troubledJobs() (all []Trouble) {
 	now := time.Now()
 	for _, row := range c.Jobs.Troubled() {

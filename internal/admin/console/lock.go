@@ -50,6 +50,7 @@ type lockData struct {
 	Events   []*audit.Entry // the latest first
 }
 
+// lock serves the page of one lock.
 func (c *Console) lock(w http.ResponseWriter, r *http.Request) {
 	project, ok := c.projectOf(w, r)
 	if !ok {
@@ -59,7 +60,8 @@ func (c *Console) lock(w http.ResponseWriter, r *http.Request) {
 	until, _ := time.Parse(time.RFC3339, r.FormValue("until")) // zero if it's invalid
 	data := c.readLock(r.Context(), project, r.PathValue("key"), until)
 
-	// After freeing a lease, the page confirms it only if the history has that request.
+	// After freeing a lease, the browser is sent here with the id of that request. Any link could carry such an id, so
+	// the page confirms the freeing only if the history has it.
 	if id := r.FormValue("freed"); id != "" {
 		for _, e := range data.History.find(r.Context(), audit.Query{RequestID: id, ProjectID: project.String(), LockKey: data.Key, Limit: 1}).Entries {
 			if e.Operation == lockcore.ForceRelease.String() && e.OK() {
@@ -74,7 +76,7 @@ func (c *Console) lock(w http.ResponseWriter, r *http.Request) {
 // readLock reads the state of a lock, and its past up to until. The zero time means now.
 func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, until time.Time) *lockData {
 	data := &lockData{Project: c.named(project), Key: key, History: c.history()}
-	if !until.IsZero() {
+	if !until.IsZero() { // a page about the past doesn't read the store
 		data.Until = &until
 		data.showPast(data.readEvents(ctx, audit.Position{UnixNano: until.UnixNano() + 1}), until)
 		return data
@@ -100,6 +102,7 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 		now = d.At
 	}
 
+	// The events of the current lease give its TTL, and the first of them shows who holds it.
 	for _, e := range ev.events {
 		if data.Lease.learnTTL(e) && data.By == nil {
 			data.By = e

@@ -67,7 +67,8 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	rows, done := splitMarks(c.readLocks(ctx, &data, projects, wanted))
 	c.addDemand(rows, refused)
 
-	// The first sort decides which rows get a TTL if time runs out. The second is needed because TTLs change the urgency.
+	// Sort before addTTLs, so that the most urgent rows get their TTL first if time runs out. Sort again afterwards,
+	// because a TTL can show that a lease is overdue, which makes it more urgent.
 	order := exactFirst(search)
 	slices.SortFunc(rows, order)
 	c.addTTLs(ctx, h, rows)
@@ -79,7 +80,8 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	return data
 }
 
-// choosePage returns the projects of this page, and notes what it leaves out.
+// choosePage returns the projects of this page, and notes in data what the page leaves out. all starts with the
+// projects that hold locks.
 func (data *locksData) choosePage(all []uuid.UUID, stored *listing) []uuid.UUID {
 	data.From = min(max(data.From, 0), len(all))
 	end := min(data.From+maxProjects, len(all))

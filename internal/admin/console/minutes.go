@@ -36,11 +36,12 @@ func (c *Console) readMinutes(ctx context.Context, h *History, project uuid.UUID
 		m := &minutes[i]
 		m.Start = current.Add(time.Duration(i-plotMinutes+1) * time.Minute)
 		end := audit.Position{UnixNano: m.Start.Add(time.Minute).UnixNano()}
-		if end.UnixNano > latest.Next.UnixNano {
+		if end.UnixNano > latest.Next.UnixNano { // the latest events reach back into this minute
 			m.count(latest.Entries)
 			continue
 		}
 
+		// A past minute no longer changes, so its use of the quota is read once and then cached.
 		id := projectMinute{project, m.Start.Unix()}
 		if !c.quotaUse.Contains(id) && h.hasTime() {
 			sample := *m

@@ -25,6 +25,8 @@ type overviewData struct {
 	MoreRows    bool // true if there are more locks than the overview shows
 }
 
+// overview serves the console's home page: what needs attention, the traffic, and the most urgent locks. With the
+// parameters of a search, it serves the search instead.
 func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	if query := r.URL.Query(); query.Has("q") || query.Has("from") {
 		c.search(w, r)
@@ -44,7 +46,7 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	all.Wait()
 
 	data.Trouble = slices.Concat(data.Fleet.trouble(), c.recoveries(), c.troubledJobs(), atLimit, data.unreadSources())
-	slices.SortStableFunc(data.Trouble, func(a, b Trouble) int { return compareBool(b.Bad, a.Bad) }) // because a phone shows only the first three
+	slices.SortStableFunc(data.Trouble, func(a, b Trouble) int { return compareBool(b.Bad, a.Bad) }) // failures first: a phone shows only three entries
 	data.StoreListed = slices.ContainsFunc(data.Trouble, func(t Trouble) bool { return t.Title == sentence(health.StoreUnavailable) })
 
 	data.MoreRows = data.More || data.Elsewhere || len(data.Rows) > overviewLocks

@@ -37,7 +37,8 @@ func setLimit(text string, project uuid.UUID, field string, quota int64) PolicyE
 		edit = setValue(document.Content[0], keys, quota)
 	}
 
-	// Try the edit out. Nodes don't say where they end, so it can be wrong after a value that has several lines.
+	// Apply the edit and parse the result, to be sure that it works. YAML nodes don't say where they end, so the edit's
+	// line can be wrong after a value that has several lines.
 	edited, err := policy.Parse("", []byte(edit.apply(text)))
 	if edit.Text == "" || err != nil || explain(edited, project, field).Value != strconv.FormatInt(quota, 10) {
 		return PolicyEdit{}
@@ -55,11 +56,11 @@ func setValue(mapping *yaml.Node, keys []string, quota int64) PolicyEdit {
 	indent := mapping.Content[0].Column - 1
 	key, value := lookUp(mapping, keys[0])
 	switch {
-	case key == nil:
+	case key == nil: // add the missing key at the end of the mapping
 		return PolicyEdit{Line: lastLine(mapping), Text: nested(keys, indent, quota)}
-	case value.Anchor != "" || value.Kind == yaml.AliasNode: // other entries would change too, or lose what they share
+	case value.Anchor != "" || value.Kind == yaml.AliasNode: // the value is shared with other entries through a YAML anchor
 		return PolicyEdit{}
-	case len(value.Content) == 0:
+	case len(value.Content) == 0: // the value is a scalar or empty, so replace its line
 		return PolicyEdit{Line: key.Line, Replace: true, Text: nested(keys, indent, quota)}
 	}
 	return setValue(value, keys[1:], quota)

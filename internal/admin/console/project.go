@@ -96,6 +96,7 @@ type Share struct {
 	Percent           int // share of all requests
 }
 
+// project serves the page of one project: its limits, usage, keys, locks and latest errors.
 func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 	project, ok := c.projectOf(w, r)
 	if !ok {

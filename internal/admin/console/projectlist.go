@@ -61,6 +61,7 @@ func (p *projectList) get(ctx context.Context, lister store.ProjectLister) *list
 	}
 
 	p.mu.Lock()
+	// Start a new listing if the last one has expired, unless one is running already.
 	if p.running == nil && (p.last == nil || time.Now().After(p.last.expires)) {
 		p.running = &listing{done: make(chan struct{})}
 		go p.read(lister, p.running) //nolint:gosec // read says why it doesn't use ctx

@@ -39,6 +39,7 @@ type ProjectRow struct {
 	Quota     *Quota // use of the quota for the period; nil if there is none
 }
 
+// projects serves a page of the list of projects, with their usage in the chosen billing period.
 func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
 	data := projectsData{Periods: billingPeriods(time.Now()), Name: strings.TrimSpace(query.Get("name")), Sort: query.Get("sort"), Usage: c.usage()}

@@ -64,6 +64,7 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	limits := c.Policy().Project(project).Limits
 	u := ProjectUsage{Usage: c.usage(), Period: cmp.Or(chosen, last24Hours(now)), Chosen: chosen.ID != ""}
 
+	// One read of the daily rows serves both the tiles and the chart of days.
 	billing := billingPeriods(now)
 	days := latest(chartDays, dayOf, now)
 	since := slices.MinFunc([]time.Time{billing[len(billing)-1].Start, days[0].Start}, time.Time.Compare)
@@ -78,6 +79,7 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	u.spent = map[string]int64{"requests_per_day": sumOf(byDay, today).Requests, "requests_per_month": sumOf(byDay, month).Requests}
 	u.Days = newChart("Requests by day", trafficSeries, u.linkedColumns(project, byDay, days), limits.RequestsPerDay, "requests_per_day")
 
+	// The hourly rows give the chart of hours, and the limits that were hit.
 	byHour := u.read(ctx, usage.Query{Project: project, Since: hourOf(now).End.Add(-keptHours * time.Hour), By: usage.ByHour})
 	columns := u.linkedColumns(project, byHour, latest(chartHours, hourOf, now))
 	u.Hours = newChart("Requests by hour", trafficSeries, columns, 60*limits.RequestsPerMinute, "60 × requests_per_minute")
@@ -115,6 +117,7 @@ func periodPath(project uuid.UUID, period Period) string {
 	return projectPath(project) + "?period=" + period.ID + "#callers"
 }
 
+// hitHours returns the latest hours in which a limit refused requests of the project.
 func (c *Console) hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHour) {
 	for _, row := range byHour {
 		if period := hourOf(row.Time); refusals(row) > 0 {
@@ -126,6 +129,7 @@ func (c *Console) hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHo
 	return hours[:min(len(hours), maxHitHours)]
 }
 
+// readCallers fills in Callers for the Period. Users and keys get a link to their audit events.
 func (u *ProjectUsage) readCallers(ctx context.Context, project uuid.UUID) {
 	rows := u.read(ctx, usage.Query{Project: project, Since: u.Period.Start, Until: u.Period.End, By: usage.ByCaller})
 	var all int64

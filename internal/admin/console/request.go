@@ -20,6 +20,7 @@ type requestData struct {
 	History *History
 }
 
+// request serves the page of one request id, with an event for each attempt.
 func (c *Console) request(w http.ResponseWriter, r *http.Request) {
 	id, err := uuid.Parse(r.PathValue("id"))
 	if err != nil {

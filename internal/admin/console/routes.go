@@ -42,6 +42,7 @@ type IssuerRow struct {
 	Rules []string
 }
 
+// routes serves the page of the routes and the issuers, with the state of their upstreams and keys.
 func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 	edge := c.Edge()
 	data := routesData{Fleet: c.readFleet(r.Context())}

@@ -127,7 +127,7 @@ func (c *Console) addTTLs(ctx context.Context, h *History, rows []Row) {
 			continue
 		}
 
-		// The latest event isn't enough, because the previous holder's release may have been recorded last.
+		// Read three events, not one: the previous holder's release may have been recorded after this lease's acquire.
 		q := audit.Query{ProjectID: row.Project.ID.String(), LockKey: row.Key, Classes: []audit.Class{audit.Ownership, audit.Renewal}, Limit: 3}
 		for _, e := range h.find(ctx, q).Entries {
 			if row.learnTTL(e) {

@@ -34,7 +34,8 @@ func (c *Console) search(w http.ResponseWriter, r *http.Request) {
 	ctx := r.Context()
 	text := strings.TrimSpace(r.FormValue("q"))
 
-	// The name of a lock or a job can be a UUID too. To find it, leave out the dashes or send the parameter "from".
+	// The name of a lock or a job can be a UUID too. So a UUID is searched as a name if it has no dashes, or if the
+	// request has the paging parameter "from".
 	id, err := uuid.Parse(text)
 	isID := err == nil && strings.Contains(text, "-") && !r.Form.Has("from")
 	if isID {

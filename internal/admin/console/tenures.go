@@ -56,7 +56,7 @@ func (ev evidence) tenures() []*Tenure {
 	}
 
 	for _, e := range ev.events {
-		if e.FencingToken == 0 || e.Operation == audit.Forward { // a fenced request may end long after its lease
+		if e.FencingToken == 0 || e.Operation == audit.Forward { // a forwarded request may end long after the lease that fenced it
 			continue
 		}
 		if isReservation(e) {
@@ -69,6 +69,8 @@ func (ev evidence) tenures() []*Tenure {
 	}
 
 	all := slices.SortedFunc(maps.Values(byFence), func(a, b *Tenure) int { return cmp.Compare(a.Fence, b.Fence) })
+
+	// For each lease without a recorded end, infer the end from the lease that followed it.
 	var next *Tenure
 	for _, t := range slices.Backward(all) {
 		if t.Ending == NotEnded {
@@ -133,16 +135,17 @@ func (ev evidence) ending(t, next *Tenure) Ending {
 		endedBy = ev.current.At
 	}
 
-	// The store reports a takeover only if the next acquire comes soon after the expiry.
+	// The store reports a takeover only if the next acquire comes soon after the expiry. Only for such an acquire does
+	// a missing report mean anything.
 	takeoverEnd := t.expiresAt.Add(lockcore.Grace + lockcore.TakeoverWindow)
 	followedSoon := next != nil && next.Acquire != nil && endedBy.Before(takeoverEnd)
 
 	switch {
-	case endedBy.Before(t.expiresAt):
+	case endedBy.Before(t.expiresAt): // it was over before its expiry
 		return Unknown
 	case followedSoon && next.Acquire.TakenOver:
 		return TakenOver
-	case followedSoon && t.Acquire != nil && t.Acquire.Owner != next.Acquire.Owner: // after an expiry, this would be a takeover
+	case followedSoon && t.Acquire != nil && t.Acquire.Owner != next.Acquire.Owner: // no takeover was reported, so it didn't expire
 		return Unknown
 	case ev.mayBeReleased(t):
 		return Unknown
@@ -168,7 +171,7 @@ func (ev evidence) mayBeReleased(t *Tenure) bool {
 func (t *Tenure) finish(at time.Time, how Ending) {
 	t.End = at
 	t.Ending = how
-	if t.End.Before(t.Start) { // the clocks of the gateway and the store differ
+	if t.End.Before(t.Start) { // possible because the end is on a gateway's clock, and the start on the store's
 		t.End = t.Start
 	}
 }

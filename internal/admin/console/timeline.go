@@ -41,6 +41,7 @@ func (t Timeline) Latest() []Bar {
 	return bars
 }
 
+// newTimeline lays out the latest leases up to now, and the refusals among the events. all has the oldest lease first.
 func newTimeline(all []*Tenure, events []*audit.Entry, now time.Time) Timeline {
 	all = all[max(0, len(all)-maxTenures):]
 	past := shortestTimeline

@@ -25,7 +25,7 @@ type Trouble struct {
 	Link        string // path of the page with the details; may be empty
 }
 
-// few shortens a long list to its first entries, and adds one that counts the rest and leads to link.
+// few shortens a long list to its first entries, and adds an entry that counts the rest and leads to link.
 func few(all []Trouble, link string) []Trouble {
 	if len(all) <= maxTrouble+1 {
 		return all
@@ -77,6 +77,7 @@ func (c *Console) projectsAtLimit(ctx context.Context, u *Usage) []Trouble {
 		unlisted[share.Project] = append(unlisted[share.Project], share)
 	}
 
+	// A project with refusals gets one entry, which also names its quotas that are nearly used up.
 	var hit []Trouble
 	for _, row := range refused {
 		hit = append(hit, c.hitLimit(row, since, unlisted[row.Project]))
@@ -105,7 +106,7 @@ func (c *Console) hitLimit(row usage.Row, since time.Time, shares []usage.Share)
 	return Trouble{Bad: true, Kind: "Limit", Title: title, Text: text, Link: projectPath(row.Project)}
 }
 
-// nearLimit returns the entry of a project without recent refusals, given its shares.
+// nearLimit returns the entry of a project without recent refusals. shares are its quotas that are nearly used up.
 func (c *Console) nearLimit(shares []usage.Share) Trouble {
 	var amounts []string
 	for _, share := range shares {

@@ -19,7 +19,7 @@ const maxRefusedClients = 10 // clients that a page lists
 type requester struct{ Name, KeyID, Client string }
 
 func requesterOf(e *audit.Entry) requester {
-	name := cmp.Or(e.Requester, e.Holder) // the event names the sender only if the two differ
+	name := cmp.Or(e.Requester, e.Holder) // an event has a Requester only if the sender isn't the holder
 	return requester{name, e.KeyID, e.Client}
 }
 
@@ -45,7 +45,7 @@ func (c *Console) readLine(ctx context.Context, data *lockData) {
 
 	lock := store.LockID{Project: data.Project.ID, Key: data.Key}
 	if _, slot := slots.Split(lock.Key); slot == 0 && !data.Lease.Held() {
-		lock.Key = slots.Key(lock.Key, 1) // every waiter with slots can use the first
+		lock.Key = slots.Key(lock.Key, 1) // all waiters for slots can use slot 1, so its line has them all
 		data.WaitsForSlots = true
 	}
 
@@ -74,8 +74,8 @@ func (data *lockData) nameWaiters(ctx context.Context, events []*audit.Entry) {
 	}
 }
 
-// refusedClients returns the clients that were refused most often. Waiting also records refusals, so it leaves out the
-// clients that are in the line or got the lock later.
+// refusedClients returns the clients that were refused most often. A client that waits is also recorded as refused, so
+// the clients that are in the line, or got the lock, are left out.
 func refusedClients(events []*audit.Entry, line []waitingClient) []refusedClient {
 	waited := map[string]bool{}
 	for _, waiter := range line {

@@ -67,6 +67,7 @@ func ParseWithoutProject(values url.Values, now time.Time) (q Query, err error) 
 	return q, err
 }
 
+// readMonth sets the period from the parameter month, which asks for a bill.
 func (q *Query) readMonth(values url.Values, now time.Time) error {
 	if values.Has("since") || values.Has("until") {
 		return errors.New("month can't be combined with since or until; leave those out")
@@ -94,6 +95,7 @@ func (q *Query) readMonth(values url.Values, now time.Time) error {
 	return nil
 }
 
+// readTimes sets the period from the parameters since and until.
 func (q *Query) readTimes(values url.Values, now time.Time) (err error) {
 	if q.Since, err = parseTime(values, "since", now); err != nil {
 		return err
@@ -121,7 +123,7 @@ func parseTime(values url.Values, name string, now time.Time) (time.Time, error)
 	if err != nil {
 		return t, fmt.Errorf("%s must be %w", name, err)
 	}
-	if epoch := time.Unix(0, 0); t.Before(epoch) { // the year 1 would look like a missing parameter
+	if epoch := time.Unix(0, 0); t.Before(epoch) { // raise it to 1970, since the year 1 is the zero time, which means "missing"
 		return epoch, nil
 	}
 	return t, nil

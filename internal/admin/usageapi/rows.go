@@ -44,6 +44,7 @@ func rowsOf(answer usage.Answer, q Query, p *policy.Policy) iter.Seq[Row] {
 	}
 }
 
+// newRow converts a row of usage for the response. month is empty unless the row is part of a bill.
 func newRow(r usage.Row, month string, project policy.Project) Row {
 	row := Row{
 		ProjectID: r.Project, ProjectName: project.Name, Time: r.Time,

@@ -55,7 +55,7 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	defer cancel()
 
 	if q.isLarge() {
-		// A client that stops reading must not block the others forever.
+		// Large responses are sent one at a time. The deadline keeps a client that stops reading from blocking the others.
 		_ = http.NewResponseController(w).SetWriteDeadline(time.Now().Add(responseTimeout))
 
 		select {
