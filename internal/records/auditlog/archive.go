@@ -52,6 +52,7 @@ func (a *Archive) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 		return q.Select(slices.Concat(waiting, a.Recent())), unreadable(err)
 	}
 
+	// Add this gateway's events that are still queued for the history.
 	page := q.Select(slices.Concat(stored.Entries, notBefore(stored.Next, waiting)))
 	if page.Next.IsZero() {
 		page.Next = stored.Next

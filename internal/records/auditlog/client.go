@@ -44,11 +44,11 @@ func (q Question) Check() error {
 	return err
 }
 
-// query returns the filters without the project.
+// query parses the filters, except the project: only a gateway can resolve a project's name.
 func (q Question) query() (audit.Query, error) {
 	filters := maps.Clone(q.Filters)
 	if filters.Has("project") {
-		filters.Set("project", uuid.Nil.String())
+		filters.Set("project", uuid.Nil.String()) // a placeholder, since the filter lock needs a project
 	}
 	query, err := ParseQuery(filters, nil)
 	query.ProjectID = ""
@@ -79,7 +79,7 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 			return a, err
 		}
 
-		// Older gateways ignore the filters that they don't know.
+		// Apply the filters here too, because older gateways ignore those that they don't know.
 		entries = slices.DeleteFunc(entries, func(e *audit.Entry) bool { return !query.Matches(e) })
 		a = readAnswer(header, a.Events+len(entries))
 		if err := found(entries, a); err != nil {

@@ -61,6 +61,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 	c := Coverage{Shared: true, Reach: reachOf(state.waiting), removed: losses.Removed, silent: losses.Silent}
 	maps.Copy(c.Reach, stored)
 
+	// Count the dropped events: those that a summary reports, and those that have no summary yet.
 	gaps, err := a.Find(ctx, audit.Query{Classes: []audit.Class{audit.Gap}, Limit: maxGaps})
 	for _, gap := range gaps.Entries {
 		c.Dropped += gap.Dropped
@@ -71,6 +72,7 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 		c.lastGap = time.Now()
 	}
 
+	// A silent gateway may have lost events too, up to the time when its next write was due.
 	c.LastDrop = c.lastGap
 	if len(c.silent) > 0 && c.silent[0].Due.After(c.LastDrop) {
 		c.LastDrop = c.silent[0].Due
@@ -130,10 +132,10 @@ func (c Coverage) String() string {
 func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	since := q.Since
 	switch {
-	case !page.Next.IsZero():
+	case !page.Next.IsZero(): // the time before Next belongs to the next page
 		since = time.Unix(0, page.Next.UnixNano)
 	case q.RequestID != "" && since.IsZero() && len(page.Entries) > 0:
-		since = page.Entries[0].Time.Add(-retrySpan)
+		since = page.Entries[0].Time.Add(-retrySpan) // other attempts of the request can't be older
 	}
 	return c.losses(since, q.Classes)
 }

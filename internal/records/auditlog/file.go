@@ -49,7 +49,7 @@ func OpenFile(name string, log *slog.Logger) (*File, error) {
 		return f, nil
 	}
 
-	if f.path, err = filepath.Abs(name); err != nil { // an app that embeds the gateway may change its directory
+	if f.path, err = filepath.Abs(name); err != nil { // absolute, since an app that embeds the gateway may change its directory
 		return nil, errors.Join(fmt.Errorf("GATEWAY_AUDIT_LOG: %w", err), out.Close())
 	}
 	return f, nil
@@ -103,7 +103,7 @@ func (f *File) follow() {
 		f.report(nil)
 		return
 	}
-	if errors.Is(err, fs.ErrNotExist) && f.Err() == nil {
+	if errors.Is(err, fs.ErrNotExist) && f.Err() == nil { // the file has just been rotated, so let logrotate create the new one
 		time.Sleep(createPause)
 	}
 

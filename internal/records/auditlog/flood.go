@@ -55,7 +55,7 @@ func (l *Log) Admit(flood Flood, caller Caller) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 
-	if f.counts == nil {
+	if f.counts == nil { // the first request starts a period
 		f.counts = map[Flood]*floodCount{}
 		f.callerEvents = 0
 		time.AfterFunc(floodPeriod, l.summarize)
@@ -63,7 +63,7 @@ func (l *Log) Admit(flood Flood, caller Caller) bool {
 
 	count := f.countOf(flood)
 	count.requests++
-	if count.events >= floodEvents {
+	if count.events >= floodEvents { // from here on, only a caller's first requests get an event
 		if f.callerEvents == maxCallerEvents || !count.allowsExtra(caller) {
 			return false
 		}
@@ -75,6 +75,8 @@ func (l *Log) Admit(flood Flood, caller Caller) bool {
 	return true
 }
 
+// countOf returns the counts of a flood, and creates them if necessary. Beyond maxFloods, a new flood is counted
+// without its project.
 func (f *floods) countOf(flood Flood) *floodCount {
 	if len(f.counts) >= maxFloods && f.counts[flood] == nil {
 		flood.ProjectID = ""

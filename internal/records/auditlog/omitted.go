@@ -17,7 +17,7 @@ func Omitted(forwarded string, q audit.Query, found audit.Page) (sentences []str
 	}
 
 	switch {
-	case q.LockKey != "" || q.LockPrefix != "":
+	case q.LockKey != "" || q.LockPrefix != "": // the query is for lock requests, which the setting doesn't affect
 	case forwarded == configs.AuditOff:
 		sentences = append(sentences, "Forwarded requests aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED to errors or all.")
 	case forwarded == configs.AuditErrors && !onlyErrors(q):
@@ -47,6 +47,7 @@ func hidesSummaries(q audit.Query) bool {
 	return byCallerOrPath && (q.Status == 0 || onlyRefusals)
 }
 
+// onlyErrors reports whether a query can only match errors. The statuses 4 and 5 stand for 4xx and 5xx.
 func onlyErrors(q audit.Query) bool {
 	return q.Status >= http.StatusBadRequest || q.Status == 4 || q.Status == 5
 }

@@ -106,7 +106,8 @@ func parseText(text string) (string, error) {
 	return text, nil
 }
 
-// parseKeyID refuses a whole key, which would find nothing, and is a secret.
+// parseKeyID refuses a whole key (a JWT) in place of its id. The key is a secret, and searching for it would find
+// nothing.
 func parseKeyID(text string) (string, error) {
 	if strings.Contains(text, "eyJ") && strings.Count(text, ".") == 2 {
 		return "", errors.New("the id of a key, not the key itself; gateway key inspect shows the id")

@@ -33,7 +33,7 @@ func (r *recent) add(e *audit.Entry) {
 	for len(r.entries) > 0 && (len(r.entries) == r.maxEntries || r.bytes+len(e.Line) > r.maxBytes) {
 		r.bytes -= len(r.entries[0].Line)
 		r.dropped = r.entries[0].End()
-		r.entries[0] = nil // frees its memory
+		r.entries[0] = nil // lets the garbage collector free the entry
 		r.entries = r.entries[1:]
 	}
 

@@ -55,7 +55,8 @@ func startWriter(to audit.History, gateway string, log *slog.Logger) *writer {
 	return w
 }
 
-// add queues an entry. If the queue is full, it drops the new entry, which keeps the events from the start of an outage.
+// add queues an entry. If the queue is full, it drops the new entry and not an old one, so that the events from the
+// start of an outage are kept.
 func (w *writer) add(e *audit.Entry) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -81,6 +82,8 @@ func (w *writer) snapshot() writerState {
 	return w.state
 }
 
+// run writes the queued events until the writer is closed. It also writes when there are none, because each write
+// renews this gateway's heartbeat in the history.
 func (w *writer) run(ctx context.Context) {
 	ticker := time.NewTicker(writeInterval)
 	defer ticker.Stop()
@@ -103,6 +106,7 @@ func (w *writer) run(ctx context.Context) {
 			continue
 		}
 
+		// Write one batch, and go on at once for as long as a full batch is waiting.
 		err := w.write(ctx)
 		if err == nil {
 			err = w.writeWhile(ctx, batchEvents)
@@ -129,7 +133,8 @@ func pause(s writerState, idle time.Duration) time.Duration {
 	return 0
 }
 
-// drain writes all events, until ctx ends. Right after an outage, the first attempts may still fail.
+// drain writes all queued events, until ctx ends. After an error, it tries again at each tick of retry, because the
+// first attempts after an outage may still fail.
 func (w *writer) drain(ctx context.Context, retry <-chan time.Time) {
 	for w.writeWhile(ctx, 1) != nil {
 		select {

@@ -71,6 +71,7 @@ func Start(c Config) *Fleet {
 	return f
 }
 
+// run reports this gateway every reportInterval, and whenever its state has changed, until Close.
 func (f *Fleet) run(ctx context.Context) {
 	defer close(f.stopped)
 	ticker := time.NewTicker(pollInterval)
@@ -86,7 +87,7 @@ func (f *Fleet) run(ctx context.Context) {
 		isDue := now.Sub(reported) > reportInterval-pollInterval/2
 		if isDue || !reflect.DeepEqual(current, last) {
 			if err := f.report(ctx, current, reported.IsZero()); err != nil {
-				f.config.Logger.Debug("this gateway can't report itself", "error", err) // the history already warns about the same server
+				f.config.Logger.Debug("this gateway can't report itself", "error", err) // only Debug: the history is on the same server, and warns
 			} else {
 				last = current
 				reported = now
@@ -101,6 +102,7 @@ func (f *Fleet) run(ctx context.Context) {
 	}
 }
 
+// report stores this gateway's row. The first report also removes outdated rows.
 func (f *Fleet) report(ctx context.Context, g Gateway, isFirst bool) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
@@ -114,6 +116,7 @@ func (f *Fleet) report(ctx context.Context, g Gateway, isFirst bool) error {
 	return err
 }
 
+// stamped returns g with its start, its uptime, and the current time as the time of the report.
 func (f *Fleet) stamped(g Gateway) Gateway {
 	g.Started = f.started.UTC().Truncate(time.Millisecond)
 	g.Reported = time.Now().UTC().Truncate(time.Millisecond)
@@ -160,6 +163,7 @@ func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 	}
 	slices.SortFunc(reports, func(a, b report) int { return b.Reported.Compare(a.Reported) })
 
+	// The latest reports come first, so the silent gateways beyond maxSilent are the oldest ones.
 	var gone []lists.Change
 	silent := 0
 	for _, r := range reports {
@@ -186,6 +190,7 @@ func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 	return others, err
 }
 
+// forget calls Config.Forget if g is of an older release. After an error, g has to stay in the list.
 func (f *Fleet) forget(ctx context.Context, g Gateway) error {
 	if f.config.Forget == nil || !g.withoutHeartbeat || g.Reported.IsZero() {
 		return nil
@@ -235,7 +240,9 @@ func (f *Fleet) Close() {
 	defer cancel()
 
 	close(f.closing)
-	context.AfterFunc(ctx, f.abort) // let a report finish: if aborted, it could still arrive after the removal
+
+	// Abort a running report only when the time is up. An aborted report could still arrive after the removal below.
+	context.AfterFunc(ctx, f.abort)
 	<-f.stopped
 
 	_, _ = lists.Merge(ctx, f.config.Lists, list, 0, []lists.Key{f.key}, func(lists.Key, []byte) []byte { return nil })

@@ -69,7 +69,7 @@ func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
 	if q.Limit > 0 {
 		s.query.Limit++
 	}
-	if q.RequestID != "" {
+	if q.RequestID != "" { // a request may be in any segment, so read as many as possible at once
 		s.key = requestKey(q.RequestID)
 		s.segmentStep = maxReads
 	}
@@ -119,7 +119,7 @@ func (s *search) endEarly(q audit.Query) (page audit.Page, ok bool) {
 // prune drops the segments and blocks that can't have an event for the page.
 func (s *search) prune() {
 	since := s.query.Since
-	if len(s.found) > 0 && len(s.found) == s.query.Limit {
+	if len(s.found) > 0 && len(s.found) == s.query.Limit { // the page is full, so only later events can still get onto it
 		since = s.found[0].End()
 	}
 
@@ -128,6 +128,7 @@ func (s *search) prune() {
 	s.blocks = slices.DeleteFunc(s.blocks, func(b block) bool { return outside(b.first, b.Key) })
 }
 
+// readIndexes looks up the search's key in the next segments, and queues the blocks that their indexes name.
 func (s *search) readIndexes(ctx context.Context) error {
 	segments := take(&s.segments, &s.segmentStep)
 	addresses := make([]Address, len(segments))
@@ -151,6 +152,7 @@ func (s *search) readIndexes(ctx context.Context) error {
 	return nil
 }
 
+// readBlocks reads the next blocks, and keeps the latest of the matching events found so far.
 func (s *search) readBlocks(ctx context.Context) error {
 	var addresses []Address
 	for _, b := range take(&s.blocks, &s.blockStep) {

@@ -61,6 +61,8 @@ func encode(entries []*audit.Entry, packed bool) (records []Record) {
 		compressed = compressor().EncodeAll(lines, compressed[:0])
 		records = append(records, Record{last, slices.Clone(compressed)})
 
+		// Index the block under each of its keys. An index entry is the end of the block's last event, and the block's
+		// span.
 		posting := binary.AppendVarint(binary.AppendVarint(nil, last), last-first)
 		keys = append(keys, termKey("", ""))
 		slices.Sort(keys)

@@ -29,7 +29,8 @@ const (
 )
 
 // IdlePause returns how long to wait until the next Append if there are no entries. idle is the time since the last
-// entries. The pause is short at first, because the history may have to shrink for the leases of those requests.
+// entries. The pause is short at first, because recent requests may have filled the server with leases, and only Append
+// shrinks the history to make space.
 func IdlePause(idle time.Duration) time.Duration { return min(max(idle, shortestPause), longestPause) }
 
 // heartbeat is what this gateway remembers about its own heartbeat note.
@@ -95,6 +96,8 @@ func (h *History) writeHeartbeat(ctx context.Context, written int, notes map[str
 	b.events.Store(events)
 	b.isStored = true
 
+	// Remove the overdue notes of other gateways if there are too many, or if they're older than the events that are
+	// kept.
 	for i, n := range h.overdue(notes) {
 		if i >= maxOverdue || n.due.Before(now.Add(-max(h.retention.Age, defaultAge))) {
 			_ = h.storage.SetNote(ctx, n.name, "") // an error mustn't fail the write; the next write tries again
@@ -137,6 +140,7 @@ func (h *History) removeHeartbeat() {
 	ctx, cancel := context.WithTimeout(context.Background(), removalTimeout)
 	defer cancel()
 
+	// If the server has lost events, record that first: without the note, the loss could no longer be detected.
 	notes, err := h.storage.Notes(ctx)
 	if gap := h.heartbeat.gap(notes); err == nil && gap != nil {
 		err = h.write(ctx, gap, notes)

@@ -67,6 +67,7 @@ func (h *History) Append(ctx context.Context, entries []*audit.Entry) error {
 	return err
 }
 
+// append writes the entries, preceded by a summary if the server has lost earlier ones. Then it updates the notes.
 func (h *History) append(ctx context.Context, entries []*audit.Entry) error {
 	notes, err := h.storage.Notes(ctx)
 	if err != nil {
@@ -80,9 +81,10 @@ func (h *History) append(ctx context.Context, entries []*audit.Entry) error {
 	return cmp.Or(err, h.noteRemovals(ctx, notes)) // segments may have been removed even if the write failed
 }
 
-// write writes about one segment at a time, so that a large batch can't overfill a small history.
+// write stores the entries in portions of about one segment, and trims the history before each. That way a large batch
+// can't overfill a small history. Without entries, it only trims.
 func (h *History) write(ctx context.Context, entries []*audit.Entry, notes map[string]string) error {
-	large := len(entries) >= packEvents
+	large := len(entries) >= packEvents // a large batch goes into packed segments
 	for {
 		kept, limits, err := h.trim(ctx, notes)
 		switch {

@@ -64,6 +64,7 @@ func (u *usageSpace) get() usage.Room {
 // set works out the space for usage from the history's allowed size and its used bytes. The hourly sums get half as
 // much as the history.
 func (u *usageSpace) set(server Room, size, used int64) {
+	// Usage is short of space only if even an empty history would leave less than smallestSize.
 	space := usage.Room{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, leastHourBytes)}
 
 	u.mu.Lock()

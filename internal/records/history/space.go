@@ -74,9 +74,11 @@ func (h *History) allowedSize(ctx context.Context, segments []Segment, notes map
 	total := totalSize(segments)
 	h.usageSpace.set(space, h.size(space, segments, notes), total)
 	h.shortage.hidden = space.Spare == Unlimited
-	spareSuffices := !h.shortage.hidden && len(segments) > 0 // Spare then says how much to remove
-	if space.Full && !spareSuffices {
 
+	// If the server's limit is known and there are segments to remove, a size that is lowered by Spare frees enough.
+	// Otherwise a full server is left to freeSpace.
+	spareSuffices := !h.shortage.hidden && len(segments) > 0
+	if space.Full && !spareSuffices {
 		return 0, ErrFull
 	}
 
@@ -112,7 +114,8 @@ func (h *History) noteInherited(ctx context.Context, found int64, notes map[stri
 	return h.storage.SetNote(ctx, inheritedNote, text)
 }
 
-// freeSpace frees space for locks after a sign that the server is full. It returns the error to show to the operator.
+// freeSpace frees space for locks. sign is the error that showed that the server is full. freeSpace always returns an
+// error, which adds to sign what the operator should know.
 func (h *History) freeSpace(ctx context.Context, sign error) error {
 	segments, err := h.segments(ctx)
 	_, clears := h.storage.(Clearer)
@@ -121,16 +124,16 @@ func (h *History) freeSpace(ctx context.Context, sign error) error {
 		return err
 	}
 
-	unknown := err != nil
-	if clears { // a Clearer hides its limit, but allowedSize may not have recorded that yet
+	unknown := err != nil // the segments couldn't be listed
+	if clears {           // a Clearer hides its limit, but allowedSize may not have recorded that yet
 		h.shortage.hidden = true
 	}
 
-	hasReturned := h.shortage.ceiling > 0 && !h.shortage.isOn()
+	hasReturned := h.shortage.ceiling > 0 && !h.shortage.isOn() // an earlier shortage had ended, and this is a new one
 	h.shortage.notice(totalSize(segments))
 
 	switch {
-	case len(segments) == 0 && !unknown:
+	case len(segments) == 0 && !unknown: // the history has nothing left to delete
 		err = h.evictUsage(ctx)
 	case h.shortage.hidden: // if the limit is known, the next trim removes just enough
 		err = h.shrink(ctx, segments)
@@ -149,6 +152,8 @@ func (h *History) freeSpace(ctx context.Context, sign error) error {
 		"free some space, or set GATEWAY_AUDIT_HISTORY_SIZE to less", sign, sizeText(h.shortage.ceiling))
 }
 
+// shrink removes segments until the history has the size that the shortage allows. If removing segments wouldn't free
+// their space, it clears the whole history instead.
 func (h *History) shrink(ctx context.Context, segments []Segment) error {
 	clearer, ok := h.storage.(Clearer)
 	if !ok {
@@ -162,7 +167,8 @@ func (h *History) shrink(ctx context.Context, segments []Segment) error {
 	return clearer.Clear(ctx)
 }
 
-// evictUsage deletes some usage. That's worth more than the history, so it's only done once the history is empty.
+// evictUsage deletes some usage. Usage is worth more than the history, so this is only called once the history is
+// empty.
 func (h *History) evictUsage(ctx context.Context) error {
 	shedder, ok := h.storage.(Shedder)
 	if !ok || time.Since(h.shortage.began) < evictionDelay {
@@ -174,8 +180,9 @@ func (h *History) evictUsage(ctx context.Context) error {
 	return err
 }
 
-// evictDays frees space for good on a server that hides its limit. The history and the hours grow back after each
-// shortage, so if days have nearly filled the server, the shortage would otherwise cost locks every few minutes.
+// evictDays deletes old daily usage on a server that hides its limit. Shrinking the history and the hourly usage helps
+// only briefly, since both grow back. So if daily usage has nearly filled the server, the shortage would return and
+// cost locks every few minutes.
 func (h *History) evictDays(ctx context.Context) error {
 	shedder, ok := h.storage.(DayShedder)
 	if !ok {

@@ -64,6 +64,8 @@ func (l limits) surplus(segments []Segment) (surplus []Segment) {
 	latestFirst := slices.SortedFunc(slices.Values(segments), byLastDescending)
 	cutoff := l.now.Add(-l.age).UnixMicro()
 
+	// keep fills space with the latest protected segments, or the latest unprotected ones. The rest of that kind is
+	// surplus.
 	keep := func(protected bool, space int64) (used int64) {
 		for _, s := range latestFirst {
 			if s.isProtected() != protected {
@@ -92,6 +94,8 @@ func sizeFor(segments []Segment) int64 {
 			protected += s.Size
 		}
 	}
+
+	// This inverts the two rules of surplus: protected segments get three quarters, and one segment's space stays free.
 	return max((protected/3+1)*4, (totalSize(segments)/(parts-1)+1)*parts)
 }
 
@@ -126,7 +130,7 @@ func (h *History) trim(ctx context.Context, notes map[string]string) ([]Segment,
 	}
 
 	if h.removal != nil {
-		return segments, l, nil //nolint:nilerr // writing goes on, and Append reports it
+		return segments, l, nil //nolint:nilerr // writing goes on, and RemovalError reports it
 	}
 
 	return slices.DeleteFunc(segments, func(s Segment) bool { return slices.Contains(surplus, s) }), l, nil

@@ -87,6 +87,7 @@ func (a alarm) report(now time.Time) {
 			p.changed = false
 		}
 
+		// Forget the recoveries that are old or whose job is named again, and keep only the latest of the others.
 		p.recovered = slices.DeleteFunc(p.recovered, func(r recovery) bool {
 			return now.Sub(r.at) > recoveredFor || slices.Contains(p.named, r.name)
 		})
@@ -130,6 +131,7 @@ func (a alarm) logChanges(project uuid.UUID, p *affected, now time.Time) {
 	}
 	clear(p.entered)
 
+	// If some jobs have no line of their own, log the number of all, at most once per warningPause.
 	if len(p.deadlines) > len(p.logged) && now.Sub(p.counted) >= warningPause {
 		p.counted = now
 		a.log.Warn("a project has more jobs in this state than the log names; gateway jobs lists all",

@@ -38,6 +38,7 @@ func (w *Watcher) Forget(ctx context.Context, project uuid.UUID, name string) (f
 	return found, err
 }
 
+// forget removes a job from the storage and from this gateway's memory. It reports whether the job was watched.
 func (w *Watcher) forget(ctx context.Context, job id) (found bool, err error) {
 	keys := []lists.Key{job.key()}
 	values, err := w.Storage.Get(ctx, listName, keys)
@@ -69,6 +70,7 @@ func (w *Watcher) forget(ctx context.Context, job id) (found bool, err error) {
 
 func removeRow(lists.Key, []byte) []byte { return nil }
 
+// noteForgotten records in forgottenList that a job is forgotten now, by the store's clock.
 func (w *Watcher) noteForgotten(ctx context.Context, job id) error {
 	clock, err := w.locks.ask(ctx, job.project, lockcore.Command{Op: lockcore.NoOp})
 	if err != nil {

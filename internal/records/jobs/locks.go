@@ -129,7 +129,8 @@ func (r lockReader) readProject(ctx context.Context, project uuid.UUID, names []
 func (r lockReader) readEach(ctx context.Context, project uuid.UUID, names []string) (map[id]leases, error) {
 	found := make(map[id]leases, len(names))
 	for _, name := range names {
-		// Read the lock first: if it's free, the mark of the last run has already been written.
+		// Read the lock before the mark. A run writes its mark before it releases the lock, so a free lock means that
+		// the mark is up to date.
 		lock, err := r.ask(ctx, project, lockcore.Command{Op: lockcore.Read, Key: name})
 		if err != nil {
 			return found, err
@@ -143,6 +144,8 @@ func (r lockReader) readEach(ctx context.Context, project uuid.UUID, names []str
 	return found, nil
 }
 
+// commonPrefix returns the longest text that all names start with. It's enough to compare the first and the last in
+// order.
 func commonPrefix(names []string) string {
 	first, last := slices.Min(names), slices.Max(names)
 	n := 0

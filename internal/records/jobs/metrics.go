@@ -6,7 +6,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// The label is called lock, because Prometheus reserves job. Healthy jobs have no series, since there can be many.
+// A job's name is in the label "lock", because Prometheus reserves the label "job". Healthy jobs have no series, since
+// there can be many.
 var (
 	jobDescs = map[State]*prometheus.Desc{
 		Overdue: prometheus.NewDesc("gateway_job_overdue",
@@ -41,6 +42,7 @@ type sample struct {
 	labels []string
 }
 
+// samples returns the current values of all metrics, so that Collect can send them without holding mu.
 func (w *Watcher) samples() []sample {
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -58,11 +58,12 @@ func (w *Watcher) checkDue(ctx context.Context) error {
 	return nil
 }
 
-// show updates the view with rows that were current at the time asked. Its only error is [ErrLocksUnread]. In that
-// case, jobs that were running before are assumed to be still running.
+// show updates the view with rows that were current at the time asked. It reads the lock and the mark of each job that
+// needsLock chooses. Its only error is [ErrLocksUnread]. In that case, jobs that were running before are assumed to be
+// still running.
 func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time, needsLock lockChoice) error {
 	statuses := make(map[id]status, len(found))
-	var uncertain []id
+	var uncertain []id // jobs whose lock and mark have to be read
 
 	w.mu.Lock()
 	for job, r := range found {
@@ -83,7 +84,7 @@ func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time
 		if held, wasRead := current[job]; wasRead {
 			s.running = held.running()
 			if part, ok := held.success(); ok && s.learnsFrom(part) {
-				w.unsent.add(job, part, true) // save it in the row: the mark expires, and its gateway may have died
+				w.unsent.add(job, part, true) // copy the success into the row: the mark will expire, and the gateway that wrote it may have died
 			}
 		}
 		s.record = w.withUnsent(job, s.record)

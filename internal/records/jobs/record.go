@@ -22,6 +22,7 @@ type record struct {
 	lastStart time.Time // start of the latest run that a part knows of; not stored
 }
 
+// recordOf turns what a request has shown about a job into a part for its row.
 func recordOf(news middleware.JobNews) record {
 	r := record{FirstAttempt: stored(news.At), lastStart: stored(news.StartedAt)}
 	if news.Begins {
@@ -34,7 +35,7 @@ func recordOf(news middleware.JobNews) record {
 
 	run := &Run{Worker: news.Worker, StartedAt: stored(news.StartedAt), EndedAt: stored(news.EndedAt), Reason: news.Reason}
 	switch {
-	case news.EndedAt.IsZero():
+	case news.EndedAt.IsZero(): // no run has ended
 	case news.Failed:
 		r.LastFailure = run
 	default:
@@ -102,7 +103,9 @@ func endsLater(a, b *Run) bool { return a != nil && (b == nil || a.EndedAt.After
 
 // deadline returns the time at which the job becomes overdue, unless it's running then.
 func (r record) deadline() time.Time {
-	// By default, a scheduled job is overdue after three periods. Clients round both numbers up to whole seconds.
+	// The default overdue time is three times the period, and the period is half of --every. The default counts from
+	// the start of the last success, and any other overdue time from its end. Clients round both numbers up to whole
+	// seconds, so the division rounds up too.
 	isDefault := (r.OverdueSeconds+2)/3 == r.PeriodSeconds
 	switch {
 	case r.LastSuccess == nil:
@@ -125,6 +128,7 @@ type status struct {
 	suspended bool
 }
 
+// row returns how the job is shown at a time. A run that began before the deadline extends the deadline.
 func (s status) row(job id, now time.Time) Row {
 	row := Row{
 		Project: job.project, Name: job.name, Running: s.running, Suspended: s.suspended,
@@ -142,7 +146,8 @@ func (s status) row(job id, now time.Time) Row {
 func (s status) dependsOnLock(now time.Time) bool {
 	mayBeFalseAlarm := s.row(id{}, now).State != OK && now.Before(s.latestDeadline())
 
-	// The period only matters if it's a third of the overdue time. In that case, the mark exists for that long.
+	// If the row lacks the period, the mark may have it. The period only changes the deadline if it's a third of the
+	// overdue time (see deadline), and such a mark expires after that third.
 	lacksPeriod := s.LastSuccess != nil && s.PeriodSeconds == 0
 	markMayHaveIt := lacksPeriod && now.Sub(s.LastSuccess.EndedAt) < s.overdue()/3
 	return mayBeFalseAlarm || markMayHaveIt

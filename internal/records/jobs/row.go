@@ -97,7 +97,7 @@ func (r Run) MarshalJSON() ([]byte, error) {
 	return json.Marshal(struct {
 		plain
 		Seconds float64 `json:"duration_seconds"`
-	}{plain(r), float64(r.Duration().Milliseconds()) / 1000}) // Duration.Seconds could give 3.3449999999999998
+	}{plain(r), float64(r.Duration().Milliseconds()) / 1000}) // from milliseconds, since Duration.Seconds could print as 3.3449999999999998
 }
 
 // listOrder puts the jobs that need attention first.

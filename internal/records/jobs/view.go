@@ -37,7 +37,7 @@ func (v *view) counts(job id) bool {
 }
 
 // expect reserves a row for a job that has none, and reports false if the limits don't allow one. That's only a
-// prediction: the storage has the last word.
+// prediction: the storage may still refuse the row.
 func (v *view) expect(job id) bool {
 	if v.counts(job) {
 		return true

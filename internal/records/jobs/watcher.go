@@ -84,7 +84,7 @@ func (w *Watcher) Note(news middleware.JobNews) bool {
 	defer w.mu.Unlock()
 
 	queued := w.unsent.add(job, recordOf(news), w.view.counts(job))
-	if news.Overdue == 0 {
+	if news.Overdue == 0 { // the worker hasn't asked to watch the job, so there is nothing to refuse
 		return true
 	}
 	if !queued {
@@ -98,7 +98,8 @@ func (w *Watcher) Note(news middleware.JobNews) bool {
 // [ErrLocksUnread], the rows are returned too.
 func (w *Watcher) List(ctx context.Context, project uuid.UUID) (rows []Row, err error) {
 	err = w.withStorage(ctx, func(ctx context.Context) error {
-		// Write first, so that the list has this gateway's latest news. A store that is too full for that can still be read.
+		// Write first, so that the list has this gateway's latest news. Ignore an error: a store that is too full for a
+		// write can still be read.
 		_ = w.write(ctx)
 
 		err := w.read(ctx, project, everyLock)
@@ -130,6 +131,7 @@ func (w *Watcher) rows(keep func(Row) bool) []Row {
 	return rows
 }
 
+// run updates the list and the alarms at each tick, until ctx ends. Of a series of failures, it logs only the first.
 func (w *Watcher) run(ctx context.Context) {
 	defer close(w.stopped)
 	for failing := false; ; {

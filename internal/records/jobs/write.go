@@ -13,7 +13,7 @@ import (
 func (w *Watcher) write(ctx context.Context) (err error) {
 	w.mu.Lock()
 	parts := maps.Clone(w.unsent.parts)
-	var first, last []id
+	var first, last []id // jobs that have a row or a reservation for one, and all others
 	for job := range parts {
 		if w.view.counts(job) {
 			first = append(first, job)
@@ -45,6 +45,8 @@ func (w *Watcher) write(ctx context.Context) (err error) {
 // writeRows merges the parts into the rows of these jobs. It returns each job's new row, which is zero if it isn't watched.
 func (w *Watcher) writeRows(ctx context.Context, jobs []id, parts map[id]record) (map[id]record, error) {
 	rows := map[id]record{}
+	// merge adds the parts of these jobs to their rows, and notes the results in rows. It creates a row only with
+	// mayAdd.
 	merge := func(jobs []id, mayAdd bool) (refused []lists.Key, err error) {
 		return lists.Merge(ctx, w.Storage, listName, PerProject, keysOf(jobs), func(key lists.Key, old []byte) []byte {
 			job := idOf(key)

@@ -31,7 +31,7 @@ func surplus(all map[id]record) (keys []id) {
 		if order := all[b].LastUsed.Compare(all[a].LastUsed); order != 0 {
 			return order
 		}
-		return a.compare(b) // so that all gateways choose the same
+		return a.compare(b) // break ties by id, so that all gateways choose the same keys
 	})
 
 	kept := 0

@@ -48,6 +48,7 @@ func (r *Recorder) List(ctx context.Context) (List, error) {
 	return list, nil
 }
 
+// lacks returns a sentence for each reason why keys of any project may be missing. keys is the length of the list.
 func (r *Recorder) lacks(keys int, hasOlder bool) (sentences []string) {
 	if hasOlder {
 		sentences = append(sentences, "Some gateways are too old to record keys, so the list lacks what only they have seen. "+
@@ -69,6 +70,7 @@ func (r *Recorder) lacks(keys int, hasOlder bool) (sentences []string) {
 	return sentences
 }
 
+// newList returns a row for each recorded key, and for each id that the policy revokes but its project never used.
 func newList(all map[id]record, current *policy.Policy) List {
 	list := List{Rows: []Row{}, Since: time.Now()}
 	named := func(project uuid.UUID) Project { return Project{project, current.Project(project).Name} }
@@ -95,6 +97,7 @@ func newList(all map[id]record, current *policy.Policy) List {
 		}
 	}
 
+	// A revoked id that its project never used may be a mistake, so its row names the projects that do use the id.
 	for key := range revoked {
 		if _, isUsed := all[key]; !isUsed {
 			row := record{}.row(named(key.project), key.name, true)

@@ -35,7 +35,8 @@ func idOf(key lists.Key) id {
 	return id{project, key.Name}
 }
 
-// nameOf returns a key id in a form that every store can keep. Different ids stay different.
+// nameOf returns a key id in a form that every store can keep. An id that is long or contains NUL is cut, and gets a
+// hash, so that different ids stay different.
 func nameOf(keyID string) string {
 	if len(keyID) <= maxIDBytes && strings.IndexByte(keyID, 0) < 0 {
 		return keyID

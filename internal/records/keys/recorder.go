@@ -68,6 +68,7 @@ func (r *Recorder) Close(ctx context.Context) {
 	r.stop()
 	<-r.stopped
 
+	// Passing a time in the future makes all unwritten uses due.
 	if err := r.write(ctx, time.Now().Add(rewritePause)); err != nil {
 		r.config.Logger.Warn("the last uses of some keys couldn't be saved, so the list of keys lacks them", "error", err)
 	}
@@ -120,7 +121,8 @@ func (r *Recorder) write(ctx context.Context, by time.Time) error {
 	return err
 }
 
-// merge adds the uses of some keys to their rows. Uses that it can't write are tried again later.
+// merge adds the uses of some keys to their rows. If short is true, the store is short of memory, and no new row is
+// added. Uses that it can't write are tried again later.
 func (r *Recorder) merge(ctx context.Context, some []id, uses map[id]record, short bool) error {
 	isNew := map[id]bool{}
 	refused, err := lists.Merge(ctx, r.config.Lists, listName, overdraft*perProject, listKeys(some), func(listKey lists.Key, old []byte) []byte {

@@ -16,7 +16,7 @@ type seen struct {
 	mu      sync.Mutex
 	entries map[id]*entry
 	sizes   map[uuid.UUID]int // number of entries of each project
-	overrun bool              // an entry has exceeded a limit since the last trim
+	overrun bool              // the number of entries has exceeded a limit since the last trim
 }
 
 type entry struct {
@@ -42,7 +42,7 @@ func (s *seen) add(key id, use *details, at time.Time) {
 		return
 	}
 
-	if !e.equal(use) {
+	if !e.equal(use) { // the details have changed, so the key is due at once
 		e.details = *use
 		e.Permissions = slices.Clone(use.Permissions) // copy, so that the permissions that were cut off can be freed
 		e.due = time.Time{}
@@ -90,12 +90,12 @@ func (s *seen) setWritten(key id, uses record) {
 
 	e := s.entries[key]
 	e.needsSpace = false
-	if !e.equal(&uses.details) {
+	if !e.equal(&uses.details) { // the details have changed during the write, so the key stays due
 		return
 	}
 
 	e.due = time.Now().Add(rewritePause)
-	if e.LastUsed.Equal(uses.LastUsed) {
+	if e.LastUsed.Equal(uses.LastUsed) { // there was no use during the write, so all uses are written
 		e.FirstUsed = time.Time{}
 	} else {
 		e.FirstUsed = e.LastUsed

@@ -62,7 +62,7 @@ type Change struct {
 // Outcome is the result of a Change.
 type Outcome int
 
-// The Lua and SQL of the stores have these numbers too.
+// These numbers must not change: the stores' Lua and SQL code uses them too.
 const (
 	Applied  Outcome = iota
 	Outdated         // the row has another value
@@ -93,12 +93,14 @@ func Merge(ctx context.Context, s Storage, list string, perGroup int, keys []Key
 				return refused, err
 			}
 			refused = append(refused, byOutcome[NoRoom]...)
-			open = byOutcome[Outdated]
+			open = byOutcome[Outdated] // try again with the rows that another gateway has changed
 		}
 	}
 	return refused, nil
 }
 
+// mergeOnce reads the rows, and tries once to swap in their merged values. It returns the keys by the outcome of their
+// change. Rows that merge leaves as they are have no outcome.
 func mergeOnce(ctx context.Context, s Storage, list string, perGroup int, keys []Key, merge func(Key, []byte) []byte) (map[Outcome][]Key, error) {
 	values, err := s.Get(ctx, list, keys)
 	if err != nil {

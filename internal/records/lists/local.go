@@ -51,6 +51,7 @@ func (l local) Swap(_ context.Context, list string, perGroup int, changes []Chan
 	})
 }
 
+// swap applies one change if the row still has its old value, and keeps the counts of rows up to date.
 func swap(tx kv.Tx, bucket string, perGroup int, c Change) Outcome {
 	sizes := bucket + ":sizes"
 	switch {
@@ -74,6 +75,7 @@ func sizeOf(tx kv.Tx, sizes, group string) int {
 	return size
 }
 
+// resize changes the number of rows of a group, and that of the whole list, by the same amount.
 func resize(tx kv.Tx, sizes, group string, by int) {
 	for _, key := range []string{group, wholeList} {
 		text := ""

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// tolerance is how long calls may fail before usage counts as unavailable. The limits lag by that much anyway.
+// tolerance is how long calls may fail before usage counts as unavailable. Daily and monthly limits can lag that far
+// behind the requests even when all calls succeed.
 const tolerance = 10 * time.Second
 
 // outcomes tracks whether the reads, or the writes, of a Meter succeed.

@@ -21,7 +21,7 @@ const (
 
 	// If a request finds a balance older than this, the balance is read again at once.
 	staleAge = writeInterval + time.Second
-	// This is the pause between two such reads.
+	// Reads of stale balances are at least this far apart.
 	stalePause = 500 * time.Millisecond
 
 	projectsPerRead = 500
@@ -110,6 +110,7 @@ func (m *Meter) Spent(project uuid.UUID) (spent Spent, today Period) {
 	now := time.Now() // read under the lock, so that a balance never goes back to yesterday
 	b := m.balances.of(project, now)
 
+	// If the balance is out of date, wake the background goroutine to read it. This request doesn't wait for that.
 	if !b.wanted && now.Sub(b.read) > staleAge {
 		select {
 		case m.stale <- struct{}{}:
@@ -218,6 +219,7 @@ func (m *Meter) readBalances(ctx context.Context, projects []uuid.UUID) (map[uui
 	}
 
 	for project, spent := range stored {
+		// Keep a balance only for projects that have a limit, or that were asked for by name.
 		if day, month := m.config.Allowed(project); day > 0 || month > 0 || projects != nil {
 			m.setBalance(project, today, spent)
 		}
@@ -232,7 +234,7 @@ func (m *Meter) setBalance(project uuid.UUID, day Period, spent Spent) {
 
 	now := time.Now()
 	b := m.balances.of(project, now)
-	if b.day != day {
+	if b.day != day { // the day has changed since the read
 		return
 	}
 

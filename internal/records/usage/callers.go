@@ -63,6 +63,7 @@ func byRank(a, b CallerCounts) int {
 // mergeCallers adds callers to the stored callers of an hour. The stored ones and the result are sorted by rank. The
 // stores implement the same rule in Lua and SQL.
 func mergeCallers(stored, added []CallerCounts) []CallerCounts {
+	// If the list is full, a new caller may have been dropped from it earlier, with at most the rank of the last one.
 	var missed int64
 	if len(stored) >= OpenCallers {
 		missed = stored[len(stored)-1].rank()

@@ -8,8 +8,8 @@ import (
 	"github.com/google/uuid"
 )
 
-// Check reads and writes usage, without storing a count or the start of counting. It writes zeros to an hour that has
-// expired, so that a gateway removes that hour if this process doesn't.
+// Check tests that usage can be read and written, without storing a count or the start of counting. It writes zeros to
+// an hour in 1970 and removes them. That hour has expired, so a gateway removes it if this process can't.
 func Check(ctx context.Context, p Place) error {
 	if _, err := readSide(ctx, p); err != nil {
 		return err

@@ -29,9 +29,9 @@ func (m *Meter) Close(ctx context.Context) {
 	}
 }
 
-// finish writes the last sums, or logs them.
+// finish writes the last sums, and retries until ctx ends. If they still aren't written then, it logs them.
 func (m *Meter) finish(ctx context.Context) {
-	if !m.pulse.sent && !m.hasUnwritten() {
+	if !m.pulse.sent && !m.hasUnwritten() { // there are no sums, and no heartbeat that would have to be completed
 		return
 	}
 
@@ -52,6 +52,8 @@ func (m *Meter) finish(ctx context.Context) {
 	}
 }
 
+// noteUnconfirmed copies the queue's waiting entries, so that Close can log them even while a stuck write holds the
+// queue.
 func (m *Meter) noteUnconfirmed() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -86,7 +86,8 @@ func copyHeartbeats(ctx context.Context, source, target side) error {
 
 	_, apart := countedApart(source, target)
 	for _, b := range source.beats {
-		// If the source is a backup of the target from while this gateway ran, the target knows better how the gateway ended.
+		// The source may be a backup of the target, taken while this heartbeat's gateway ran. The target then has the
+		// later news of that gateway, so the backup's heartbeat would report a gap that may not exist.
 		targetKnows := !apart && b.Ended.IsZero() && target.used.After(b.Reported)
 		if !b.Complete && !targetKnows {
 			values[b.row.Key] = b.row.Value
@@ -94,6 +95,7 @@ func copyHeartbeats(ctx context.Context, source, target side) error {
 		}
 	}
 
+	// A heartbeat replaces one in the target only if it's later.
 	_, err := lists.Merge(ctx, target.Lists, stateList, lists.MaxRows, keys, func(key lists.Key, old []byte) []byte {
 		if old != nil && !decode[heartbeat](values[key]).Reported.After(decode[heartbeat](old).Reported) {
 			return old

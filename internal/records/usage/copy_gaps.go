@@ -16,6 +16,7 @@ type side struct {
 	used   time.Time // last use by a gateway; zero if the store is empty
 }
 
+// readSide reads the state of a store, and works out when its counting began and when a gateway last used it.
 func readSide(ctx context.Context, p Place) (s side, err error) {
 	s.Place = p
 	if s.state, err = readState(ctx, p.Lists); err != nil {
@@ -48,6 +49,7 @@ func (s side) isEmpty() bool { return s.used.IsZero() }
 
 // gapsBetween returns the gaps that a copy causes: times whose usage may be missing although neither side has a gap.
 func gapsBetween(source, target side) (found []gap) {
+	// uncounted adds a gap for a time in which neither side counted, unless it's short enough to be the move itself.
 	uncounted := func(from, until time.Time) {
 		if until.Sub(from) > longestMove {
 			found = append(found, gap{Cause: causeCopy, From: from, Until: until})
@@ -73,14 +75,15 @@ func gapsBetween(source, target side) (found []gap) {
 
 // countedApart reports whether each side may have usage that the other lacks, and since when.
 func countedApart(source, target side) (since time.Time, apart bool) {
-	isRepeat := target.SourceUsed.Equal(source.used)
+	isRepeat := target.SourceUsed.Equal(source.used) // the source hasn't been used since it was last copied to this target
 	switch {
 	case target.isEmpty() || isRepeat:
 		return since, false
-	case !source.began.Equal(target.began):
+	case !source.began.Equal(target.began): // the stores began counting independently
 		return since, true
 	}
 
+	// One side is a copy of the other. They differ only if both were used after that copy.
 	lastCopy := later(source.SourceUsed, target.SourceUsed)
 	return lastCopy, !lastCopy.IsZero() && source.used.After(lastCopy) && target.used.After(lastCopy)
 }

@@ -120,6 +120,7 @@ func (m *Meter) periods(ctx context.Context) (periods, error) {
 	now := time.Now()
 	if before != nil {
 		for _, month := range before.shrunk(stored, Month, now.AddDate(0, 0, 1-keptDays), Month.At(now).End()) {
+			// Narrow the gap to the days that have gone down, if there are any.
 			lost := before.shrunk(stored, Day, month.Start(), month.End())
 			if len(lost) == 0 {
 				lost = []Period{month}
@@ -152,7 +153,7 @@ func (m *Meter) storeGaps(ctx context.Context) error {
 		}
 
 		m.mu.Lock()
-		if m.gaps[g.Cause] == g {
+		if m.gaps[g.Cause] == g { // if the gap has grown meanwhile, it stays for the next write
 			delete(m.gaps, g.Cause)
 		}
 		m.mu.Unlock()
@@ -160,6 +161,8 @@ func (m *Meter) storeGaps(ctx context.Context) error {
 	return nil
 }
 
+// store joins the gap with the stored one of the same cause and day. If the cause has too many rows, the gap goes into
+// the cause's row in furtherGaps.
 func (g gap) store(ctx context.Context, in lists.Storage) error {
 	merge := func(_ lists.Key, old []byte) []byte { return encode(g.joined(decode[gap](old))) }
 	key := lists.Key{Group: g.Cause, Name: g.From.UTC().Format(time.DateOnly)}

@@ -122,8 +122,10 @@ func (m *Meter) checkStore(ctx context.Context) error {
 		return err
 	}
 
+	// Join anew if the store has an older heartbeat of this gateway than it had confirmed, or lacks the origin or the
+	// heartbeat. A loss shorter than keepWritten needs no gap, because the queue writes those entries again.
 	stored := decode[heartbeat](values[1])
-	wentBack := p.confirmed.Reported.Sub(stored.Reported) > keepWritten // a smaller loss is repaired by writing the kept entries again
+	wentBack := p.confirmed.Reported.Sub(stored.Reported) > keepWritten
 	if wentBack || found.Began.IsZero() || values[1] == nil {
 		return m.join(ctx, found, values[1])
 	}
@@ -133,8 +135,9 @@ func (m *Meter) checkStore(ctx context.Context) error {
 	return nil
 }
 
-// join stores this gateway's first heartbeat, or the first after a loss. It stores the heartbeat last, so that the
-// signs of the loss remain if the gateway dies before it has recorded the gap.
+// join stores this gateway's first heartbeat, or the first after a loss. found is the store's origin, and row is this
+// gateway's stored heartbeat, or nil. The heartbeat is stored last, so that the signs of the loss remain if the gateway
+// dies before it has recorded the gap.
 func (m *Meter) join(ctx context.Context, found origin, row []byte) error {
 	stored, err := m.periods(ctx)
 	if err != nil {
@@ -143,6 +146,7 @@ func (m *Meter) join(ctx context.Context, found origin, row []byte) error {
 
 	now := time.Now()
 	began := stored.began(found, now)
+	// If the store had confirmed a heartbeat of this gateway before, it has lost data since.
 	if wasThere := !m.pulse.confirmed.Reported.IsZero(); wasThere {
 		from := decode[heartbeat](row).Written.Add(-keepWritten)
 		if row == nil { // the store is empty, or a snapshot from before this gateway started
@@ -232,7 +236,7 @@ func (m *Meter) sweepHeartbeats(ctx context.Context, oldest time.Time) error {
 		switch {
 		case b.Complete, hasEnded && b.Ended.Before(oldest):
 			changes = append(changes, removal)
-		case unfinished > maxUnfinished:
+		case unfinished > maxUnfinished: // there are too many, so replace this heartbeat with a stored gap
 			g, _ := b.gap(now, now)
 			g.Cause = causeEnded
 			if err := g.store(ctx, m.config.Lists); err != nil {

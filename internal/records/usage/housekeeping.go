@@ -72,6 +72,7 @@ func (m *Meter) keepHouse(ctx context.Context) {
 	}
 }
 
+// tidy does one round of housekeeping: it removes periods, compacts hours, and removes old gaps and heartbeats.
 func (m *Meter) tidy(ctx context.Context, space Room) error {
 	s := m.config.Storage
 	now := time.Now()
@@ -90,6 +91,7 @@ func (m *Meter) tidy(ctx context.Context, space Room) error {
 		logRemovedDays(m.config.Logger, surplus[i:])
 	}
 
+	// Compact the remaining hours that are over, and note whether the hours still exceed their space.
 	var hourBytes int64
 	for _, hour := range stored[Hour] {
 		if slices.Contains(removed, hour.Period) {
@@ -147,7 +149,7 @@ func (stored periods) expired(now time.Time) (old []Period) {
 	for _, rule := range []struct {
 		unit   Unit
 		cutoff time.Time
-		stay   int
+		stay   int // number of latest periods that are never removed
 	}{
 		{Hour, now.Add(-keptHours * time.Hour), 0},
 		{Day, now.AddDate(0, 0, -keptDays), keptDays},

@@ -32,11 +32,11 @@ func (l local) Add(_ context.Context, b Batch) (position int64, err error) {
 		now := time.Now().Unix()
 		ParseNumbers(tx.Get(writersBucket, b.Writer), []*int64{&position})
 		end := b.After + int64(len(b.Entries))
-		if position < b.After || position >= end {
+		if position < b.After || position >= end { // earlier entries are missing, or the whole batch was added before
 			return
 		}
 
-		if position == 0 {
+		if position == 0 { // a new writer is the occasion to remove old ones
 			forgetWriters(tx, now)
 		}
 		for _, p := range b.Periods() {
@@ -49,6 +49,7 @@ func (l local) Add(_ context.Context, b Batch) (position int64, err error) {
 	return position, err
 }
 
+// forgetWriters removes the writers whose last write was more than WriterAge ago. now is in Unix seconds.
 func forgetWriters(tx kv.Tx, now int64) {
 	var old []string
 	tx.Each(writersBucket, func(writer, text string) {
@@ -63,6 +64,7 @@ func forgetWriters(tx kv.Tx, now int64) {
 	}
 }
 
+// addTo adds entries to a period: to the sums and callers of each project, and to the period's summary.
 func addTo(tx kv.Tx, p Period, entries []Entry) {
 	var summary Summary
 	ParseNumbers(tx.Get(periodsBucket, p.String()), summary.Fields())
@@ -125,6 +127,7 @@ func (l local) Read(ctx context.Context, s Selection, visit func(Period, Entry))
 	return nil
 }
 
+// readPeriod visits the entries of the selected projects in one period.
 func readPeriod(tx kv.Tx, p Period, s Selection, visit func(Period, Entry)) {
 	sums := sumsBucket(p)
 	callers := callersBucket(p)

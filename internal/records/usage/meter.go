@@ -117,6 +117,7 @@ func (m *Meter) Add(r Request) {
 	}
 }
 
+// run does the background work until ctx ends: a tick every writeInterval, and in between, reads of stale balances.
 func (m *Meter) run(ctx context.Context) {
 	defer close(m.stopped)
 	ticker := time.NewTicker(writeInterval)
@@ -153,9 +154,13 @@ func (m *Meter) withQueue(ctx context.Context, do func(context.Context)) {
 	}
 }
 
+// tick writes the sums, refreshes the balances, and does the housekeeping if it's due.
 func (m *Meter) tick(ctx context.Context) {
 	err := m.write(ctx)
-	if errors.Is(err, errBeatRefused) { // another gateway has changed the row, or the store has lost it
+
+	// A heartbeat is refused if another gateway has changed its row, or the store has lost it. The second write reads
+	// the row again first, so it can succeed.
+	if errors.Is(err, errBeatRefused) {
 		err = m.write(ctx)
 	}
 
@@ -169,6 +174,8 @@ func (m *Meter) tick(ctx context.Context) {
 
 // write writes the sums, and the heartbeat if it's due. An idle gateway sends only the heartbeat.
 func (m *Meter) write(ctx context.Context) error {
+	// Check the store first if the stored heartbeat is unknown, if there is something to write, or if the queue still
+	// has written entries that the store may have lost.
 	if !m.pulse.known || m.hasUnwritten() || m.queue.written > 0 {
 		if err := m.checkStore(ctx); err != nil {
 			m.pulse.known = false
@@ -235,8 +242,8 @@ func (m *Meter) takeOpen() *tally {
 	return taken
 }
 
-// confirmAndDrain writes the waiting entries. While the queue keeps written ones, it calls the store even if none are
-// waiting, to learn whether the store has lost them.
+// confirmAndDrain writes the waiting entries. As long as the queue keeps entries that it has written, it sends at least
+// one batch, even an empty one: the store's response shows whether it has lost those entries.
 func (m *Meter) confirmAndDrain(ctx context.Context) error {
 	if m.queue.written > 0 {
 		if err := m.writeBatch(ctx); err != nil {
@@ -255,6 +262,7 @@ func (m *Meter) drain(ctx context.Context) error {
 	return nil
 }
 
+// writeBatch writes the next batch of the queue. It notes a gap if the response shows that the store has lost entries.
 func (m *Meter) writeBatch(ctx context.Context) error {
 	if m.keeping.isDueBySize() {
 		m.keepHouse(ctx)
@@ -264,11 +272,11 @@ func (m *Meter) writeBatch(ctx context.Context) error {
 	defer cancel()
 
 	b := m.queue.nextBatch(time.Now())
-	if m.keeping.hoursFull || m.config.Room().Short {
+	if m.keeping.hoursFull || m.config.Room().Short { // there is no space for hours, so write only days and months
 		b.Finest = Day
 	}
 
-	written := m.queue.base + int64(m.queue.written)
+	written := m.queue.base + int64(m.queue.written) // the writer's position before this batch
 	lostFrom, err := m.queue.write(ctx, m.config.Storage, b)
 	if err != nil {
 		return err

@@ -45,6 +45,7 @@ func (stored periods) began(o origin, now time.Time) time.Time {
 		return now
 	}
 
+	// The first day is only the start of counting if no day of the first month has been deleted.
 	first := months[0]
 	days := stored.within(Day, first.Start(), first.End())
 	if len(days) == 0 || countsOf(days) != first.Counts {

@@ -13,6 +13,7 @@ type plan struct {
 	lacks        []string
 }
 
+// plan fills in a query's default times, and chooses the stored periods that answer it.
 func (stored periods) plan(q Query, now time.Time) plan {
 	hourly := q.By == ByHour || q.By == ByCaller
 	p := plan{since: q.Since, until: q.Until}
@@ -39,6 +40,7 @@ func (stored periods) plan(q Query, now time.Time) plan {
 		p.cover(stored)
 	}
 
+	// With more than a year of months, earlier ones may have expired.
 	if months := stored[Month]; len(months) > 12 && p.since.Before(months[0].Start()) {
 		p.note(fmt.Sprintf("Usage is kept for %d days; there is none before %s.", keptDays, dateText(months[0].Period)))
 	}
@@ -73,6 +75,7 @@ func ceiling(u Unit, t time.Time) time.Time { return u.At(t.Add(-time.Nanosecond
 func (p *plan) cover(stored periods) {
 	p.widen(Hour)
 
+	// A part of a day can only be added up from its hours. If some of those were deleted, use the whole day.
 	if day := Day.At(p.since); !day.Start().Equal(p.since) && !stored.isComplete(day, p.since) {
 		p.since = day.Start()
 		p.note("Not all hours of " + dateText(day) + " are kept, so the whole day is included.")
@@ -85,6 +88,8 @@ func (p *plan) cover(stored periods) {
 	p.coverWith(stored, []Unit{Month, Day, Hour}, p.since, p.until)
 }
 
+// coverWith adds the whole periods of the first unit that fit between since and until. It covers what remains at each
+// end with the shorter units that follow.
 func (p *plan) coverWith(stored periods, units []Unit, since, until time.Time) {
 	if len(units) == 0 || !since.Before(until) {
 		return
@@ -107,12 +112,15 @@ var parentOf = map[Unit]Unit{Hour: Day, Day: Month}
 // add adds the stored periods of a unit between since and until, and notes if some of them were deleted.
 func (p *plan) add(stored periods, u Unit, since, until time.Time) {
 	p.periods = append(p.periods, stored.within(u, since, until)...)
-	// Missing hours are found by comparing them with their day. That may be missing too, so also check the days.
+
+	// Missing hours are found by comparing the hours with their day. That day may have been deleted too, so also compare
+	// the days with their month.
 	for ; u != Month; u = parentOf[u] {
 		p.noteMissing(stored, u, since, until)
 	}
 }
 
+// noteMissing adds a sentence to the plan if some hours or days (as u says) between since and until were deleted.
 func (p *plan) noteMissing(stored periods, u Unit, since, until time.Time) {
 	var incomplete []Period
 	for _, parent := range stored.within(parentOf[u], since, until) {

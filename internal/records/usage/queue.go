@@ -69,7 +69,7 @@ func (q *queue) push(entries []queued, now time.Time) {
 // nextBatch returns the first waiting entries, which may be none.
 func (q *queue) nextBatch(now time.Time) Batch {
 	b := Batch{Writer: q.writer, After: q.base + int64(q.written), Hour: Hour.At(now), Finest: Hour}
-	projects := map[uuid.UUID]bool{} // a project may occur once in a batch, but repeated entries can be from several tallies
+	projects := map[uuid.UUID]bool{} // a batch may have each project only once, but the queue can have it several times
 	size := 0
 	for i, e := range q.waiting() {
 		if i == 0 {
@@ -102,11 +102,13 @@ func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Ti
 	case position == b.After && len(b.Entries) > 0:
 		return lostFrom, errNoProgress
 	case position < q.base:
+		// The store has lost entries that the queue no longer has. Start over as a new writer, and write all that are left.
 		lostFrom = q.hourAt(position).Start()
 		*q = queue{writer: rand.Text(), entries: q.entries, sent: q.sent, lastWrite: now}
 		return lostFrom, nil
 	}
 
+	// The store's position says how many entries it has. If that has gone down, the lost entries are waiting again.
 	written := min(int(position-q.base), len(q.entries))
 	for i := q.written; i < written; i++ {
 		q.entries[i].writtenAt = now
@@ -126,6 +128,8 @@ func (q *queue) dropUnconfirmed(ctx context.Context, s Storage) (lostFrom time.T
 
 	now := time.Now()
 	end := q.base + int64(q.sent)
+
+	// An empty batch only asks for the writer's position.
 	position, err := s.Add(ctx, Batch{Writer: q.writer, After: end, Hour: Hour.At(now), Finest: Hour})
 	if err != nil || position >= end {
 		return lostFrom, nil, err
@@ -144,6 +148,7 @@ func byHour(a, b queued) int { return cmp.Compare(a.hour.start, b.hour.start) }
 
 // forget drops the written entries that are too old or too many.
 func (q *queue) forget(now time.Time) {
+	// Count back from the latest written entry. The first n entries are those to drop.
 	n := q.written
 	size := 0
 	for n > 0 && size < maxWritten && now.Sub(q.entries[n-1].writtenAt) <= keepWritten {
@@ -151,6 +156,7 @@ func (q *queue) forget(now time.Time) {
 		size += q.entries[n].size()
 	}
 
+	// Remember where each hour began among the dropped entries, for hourAt.
 	for i, e := range q.entries[:n] {
 		if len(q.hourStarts) == 0 || e.hour.start > q.hourStarts[len(q.hourStarts)-1].hour.start {
 			q.hourStarts = append(q.hourStarts, hourStart{q.base + int64(i), e.hour})
@@ -158,7 +164,7 @@ func (q *queue) forget(now time.Time) {
 	}
 	q.hourStarts = slices.Delete(q.hourStarts, 0, max(0, len(q.hourStarts)-maxHourStarts))
 
-	clear(q.entries[:n]) // frees their callers
+	clear(q.entries[:n]) // lets the garbage collector free their callers
 	q.entries = q.entries[n:]
 	q.base += int64(n)
 	q.written -= n

@@ -31,6 +31,7 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 		return Answer{}, unreadable(err)
 	}
 
+	// Replace this gateway's stored heartbeat with the current one, which includes the flush.
 	s.beats = slices.DeleteFunc(s.beats, func(b storedBeat) bool { return b.row.Key == m.pulse.key })
 	s.beats = append(s.beats, storedBeat{heartbeat: own})
 
@@ -99,6 +100,8 @@ func (m *Meter) flushForRead(ctx context.Context) heartbeat {
 	return m.heartbeat(err)
 }
 
+// rows reads the entries of the periods, and groups them as the query asks. It stops with ErrTooManyRows beyond
+// maxRows.
 func (m *Meter) rows(ctx context.Context, q Query, periods []Summary) ([]Row, error) {
 	if q.Total {
 		return totals(periods), nil

@@ -25,6 +25,7 @@ type callerTotal struct {
 	exactIn int // number of partial hours in which this caller's count is exact
 }
 
+// add adds one hour of a project, and notes for each listed caller whether its count in that hour is exact.
 func (g *byCaller) add(_ Period, e Entry) {
 	p := g.projects[e.Project]
 	if p == nil {
@@ -42,8 +43,9 @@ func (g *byCaller) add(_ Period, e Entry) {
 		p.partialHours++
 	}
 
-	// If the list wasn't cut, the missing counts are still held back by a gateway, or were lost when one crashed. Then
-	// they may belong to any caller, including the listed ones.
+	// A list with exactly as many callers as a limit allows was probably cut, so the unaccounted requests are those of
+	// the callers that were cut off. With any other length, those requests are still held back by a gateway, or were
+	// lost when one crashed. Then they may belong to any caller, including the listed ones.
 	isCut := len(e.Callers) == TopCallers || len(e.Callers) >= OpenCallers
 	for _, c := range e.Callers {
 		total := p.callers[c.Caller]
