@@ -54,6 +54,8 @@ func (c *Cache) Follow(credential []byte) func() (Principal, error) {
 	}
 }
 
+// verify returns the cached result for a credential if that is still valid. Otherwise it verifies the credential, and
+// caches a success.
 func (c *Cache) verify(credential []byte) (*verified, error) {
 	if len(credential) > MaxLength {
 		return nil, refuse(tooLong)

@@ -49,8 +49,9 @@ func (c *claims) UnmarshalJSON(data []byte) error {
 	return strict(data, claimMembers, (*plain)(c))
 }
 
-// principal checks the role and the project, and returns the Principal. The JWT library has verified the rest.
-// prefixed is the kind that the credential's prefix stands for, or "" if it had no prefix.
+// principal checks the role, the project and that a user's token has an expiry, and returns the Principal. The
+// signature and the times must have been verified already. prefixed is the kind that the credential's prefix stands
+// for, or "" if it had no prefix.
 func (c *claims) principal(prefixed Kind) (Principal, error) {
 	switch {
 	case !slices.Contains([]Kind{ServiceRole, Anon, AuthUser, Guest, Platform}, c.Role):
@@ -63,6 +64,8 @@ func (c *claims) principal(prefixed Kind) (Principal, error) {
 		return Principal{}, refuse("the access token has no expiry (exp)")
 	}
 
+	// Fill in the defaults: user_id stands in for a missing sub, and a service-role key without the claim "permissions"
+	// has all permissions.
 	if c.Role.isUser() && c.UserID == "" {
 		c.UserID = c.text("user_id")
 	}
@@ -91,8 +94,8 @@ func (c *standardClaims) GetIssuer() (string, error)             { return c.Issu
 func (c *standardClaims) GetSubject() (string, error)            { return c.UserID, nil }
 func (c *standardClaims) GetAudience() (jwt.ClaimStrings, error) { return c.Audience, nil }
 
-// notBeforeLeeway allows for an issuer whose clock is ahead. The library has a leeway option, but that would also
-// extend exp.
+// notBeforeLeeway is how long before its nbf a token is accepted, in case the issuer's clock is ahead. The JWT
+// library's own leeway option isn't used, because it would also extend exp.
 const notBeforeLeeway = 30 * time.Second
 
 func (c *standardClaims) GetNotBefore() (*jwt.NumericDate, error) {
@@ -108,7 +111,7 @@ func (c *standardClaims) text(name string) (text string) {
 	if _, err := strconv.ParseUint(string(value), 10, 64); err == nil {
 		return string(value)
 	}
-	_ = json.Unmarshal(value, &text) // other types leave it empty
+	_ = json.Unmarshal(value, &text) // text stays empty unless the value is a string
 	return text
 }
 
@@ -138,11 +141,12 @@ func (c *standardClaims) values(name string) (texts []string) {
 // it returns the member "b" of the object "a". Each part may itself contain dots, as in kubernetes.io.namespace.
 func member(object []byte, name string) []byte {
 	var all map[string]json.RawMessage
-	_ = json.Unmarshal(object, &all) // other types have no members
+	_ = json.Unmarshal(object, &all) // all stays empty unless the input is a JSON object
 	if all[name] != nil {
 		return all[name]
 	}
 
+	// Try each dot as the border between an outer member's name and the path within that member.
 	for i, c := range name {
 		if c != '.' || all[name[:i]] == nil {
 			continue
@@ -192,6 +196,7 @@ func (d *date) UnmarshalJSON(data []byte) error {
 	return nil
 }
 
+// claim returns the date as the JWT library expects it: nil if the claim is absent.
 func (d *date) claim() *jwt.NumericDate {
 	if d.IsZero() {
 		return nil

@@ -20,6 +20,7 @@ import (
 // MaxLength is the maximum length of a credential in bytes.
 const MaxLength = 8 << 10
 
+// prefixes has the text that goes in front of the JWT, for the kinds of credential that have one.
 var prefixes = map[Kind]string{ServiceRole: "sk-", Anon: "ak-"}
 
 // Config configures a Verifier.
@@ -87,6 +88,7 @@ func (v *Verifier) SetKeys(secrets [][]byte, jwks []byte) error {
 	if err != nil {
 		return err
 	}
+	// Having no key here is fine if there is a KeyURL, or if there are Issuers and no key set was given.
 	if len(keys) == 0 && v.keyURL == nil && (v.issuers == nil || jwks != nil) {
 		return errors.New("no key to verify credentials with: configure a secret or a key set")
 	}
@@ -110,8 +112,8 @@ func (v *Verifier) Verify(credential string) (Principal, error) {
 type verified struct {
 	Principal
 
-	sets       keySets    // the key sets from before verification, so that a change during it makes the result stale
-	issuer     issuerKeys // nil unless the token is from one of the Issuers
+	sets       keySets    // the key sets as they were before verification; if they change meanwhile, the result is stale
+	issuer     issuerKeys // the source of the issuer's keys; nil unless the token is from one of the Issuers
 	issuerKeys *keyring   // the key set of that issuer which verified the token
 }
 
@@ -124,11 +126,14 @@ func (v *Verifier) isCurrent(result *verified) bool {
 // platformToken matches the platform's opaque tokens, which only the platform can verify.
 var platformToken = regexp.MustCompile(`^([[:xdigit:]]{64}|p[kt]-[\w.~+/=-]+)$`)
 
+// verify is Verify, but also returns which key sets the result depends on, so that a Cache can tell when it's stale.
 func (v *Verifier) verify(credential string) (verified, error) {
 	result := verified{sets: v.keySets()}
 	if len(credential) > MaxLength {
 		return result, refuse(tooLong)
 	}
+
+	// An opaque platform token is only recognized, not verified. Its Principal has no project and no permissions.
 	if platformToken.MatchString(credential) {
 		result.Kind = Platform
 		return result, nil
@@ -166,6 +171,8 @@ func (v *Verifier) verifyIssued(t token, issuer *listedIssuer) (Principal, *keyr
 	}
 
 	var c issuerClaims
+	// A bad signature may mean that the issuer has given a new key the old key's id. If there is a newer key set,
+	// verify the token once more with that set.
 	err = v.readClaims(t, (*keys)[t.key], &c)
 	if v.keyWasReplaced(t, err, issuer.keys, keys) {
 		keys = issuer.keys.current()
@@ -179,13 +186,16 @@ func (v *Verifier) verifyIssued(t token, issuer *listedIssuer) (Principal, *keyr
 	return p, keys, err
 }
 
-// verifyOwn verifies a credential that states its own role and project.
+// verifyOwn verifies a token that isn't from one of the Issuers, with the gateway's own keys: the configured ones and
+// those at its KeyURL. Such a token states its role and project in its own claims.
 func (v *Verifier) verifyOwn(t token) (Principal, error) {
 	sets, err := v.setsFor(t)
 	if err != nil {
 		return Principal{}, err
 	}
 
+	// Verify the signature and the times. A bad signature may mean that the key at the KeyURL was replaced by a new one
+	// with the same id. If there is a newer key set, verify the token once more with that set.
 	var c claims
 	err = v.readClaims(t, sets.find(t.key), &c)
 	if v.mayBePublished(t.key) && v.keyWasReplaced(t, err, v.keyURL, sets.published) {
@@ -195,10 +205,12 @@ func (v *Verifier) verifyOwn(t token) (Principal, error) {
 		return Principal{}, err
 	}
 
+	// If the configuration names an issuer or an audience, the token's iss and aud must match.
 	if err := cmp.Or(v.issuer.check(wrongIssuer, c.Issuer), v.audience.check(wrongAudience, c.Audience...)); err != nil {
 		return Principal{}, err
 	}
 
+	// Check the role and the project. For a valid token, also note whether a secret other than the first has signed it.
 	p, err := c.principal(t.prefixed)
 	p.OldSecret = err == nil && v.usesOldSecret(t.text)
 	return p, err
@@ -214,6 +226,8 @@ func (v *Verifier) usesOldSecret(token string) bool {
 
 	first, _ := secrets[0].([]byte)
 	clean := []byte(input.Clean(string(input.Text(first))))
+
+	// The JWT library doesn't say which secret has matched, so check the signature against each of the other secrets.
 	end := strings.LastIndexByte(token, '.')
 	signature, err := v.parser.DecodeSegment(token[end+1:])
 	return err == nil && slices.ContainsFunc(secrets[1:], func(secret jwt.VerificationKey) bool {

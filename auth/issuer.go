@@ -120,6 +120,8 @@ func (i Issuer) principal(c *issuerClaims, prefixed Kind) (Principal, error) {
 		return Principal{}, err
 	}
 
+	// The role, the project and the permissions come from the rule. If the rule has a ProjectClaim, the check below
+	// reads the project from that claim into granted.
 	granted := claims{Role: rule.Role, Project: projectID{rule.Project}, Permissions: rule.Permissions, standardClaims: c.standardClaims}
 	switch {
 	case c.ExpiresAt.IsZero():
@@ -137,8 +139,8 @@ func (i Issuer) principal(c *issuerClaims, prefixed Kind) (Principal, error) {
 	return p, nil
 }
 
-// ruleFor returns the first rule that matches a token. If none does, it returns the refusal of the first rule for the
-// token's audience, or else a refusal of the audience.
+// ruleFor returns the first rule that matches a token. If none does, the error says why the first rule with the token's
+// audience didn't match. If no rule has that audience, the error says that the audience is wrong.
 func (i Issuer) ruleFor(c *issuerClaims) (IssuerRule, error) {
 	const nobody = "the policy admits none of the issuer's tokens for this audience"
 	if i.Disabled {

@@ -68,6 +68,7 @@ func (r IssuerRule) match(c *issuerClaims) error {
 	return r.matchScopes(c)
 }
 
+// matchScopes returns a refusal unless the token has all of the rule's scopes.
 func (r IssuerRule) matchScopes(c *issuerClaims) error {
 	if len(r.Scopes) == 0 {
 		return nil

@@ -76,6 +76,8 @@ func (s *Issuers) Set(list []Issuer) error {
 	return s.replace(table)
 }
 
+// replace opens the key sets of a new table, makes that table the current one, and closes the key sets that are no
+// longer used. After an error, the old table stays.
 func (s *Issuers) replace(table *issuerTable) error {
 	s.setting.Lock()
 	defer s.setting.Unlock()

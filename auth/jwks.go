@@ -13,7 +13,7 @@ import (
 
 const (
 	minRSABits = 2048
-	maxRSABits = 8192 // verifying a signature with such a key takes 0.25 ms
+	maxRSABits = 8192 // limits the cost of a token: verifying a signature with a key of this size takes 0.25 ms
 )
 
 // keySet is a JSON Web Key Set (RFC 7517).
@@ -26,6 +26,7 @@ var (
 	jwkMembers    = membersOf[jwkset.JWKMarshal]()
 )
 
+// addSet adds the keys of a configured key set, and returns an error for each invalid one.
 func (r keyring) addSet(jwks []byte) (errs []error) {
 	var set keySet
 	if err := strict(jwks, keySetMembers, &set); err != nil {

@@ -30,8 +30,9 @@ func newUnknownKeys() unknownKeys {
 	return unknownKeys{firstSeen, withdrawn}
 }
 
-// see records that a token names an unknown key, and returns how many fetches had started when that first happened.
-// started is the number of fetches so far. For a withdrawn key it returns 0, because that needs no further fetch.
+// see records that a token names an unknown key, and returns how many fetches had started when a token first named it.
+// started is the number of fetches so far. For a withdrawn key it returns 0, because an earlier fetch has already shown
+// that the key is gone.
 func (u unknownKeys) see(name keyName, started int) int {
 	if u.withdrawn.Contains(name) {
 		return 0
@@ -70,11 +71,15 @@ func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 	}
 
 	firstSeen := k.unknown.see(name, k.started)
-	if k.inFlight == nil || k.started == firstSeen { // a fetch that started after the key was first seen is enough
+	// Ask for a fetch, unless the one in flight started after the key was first seen. That one will show whether the
+	// key exists.
+	if k.inFlight == nil || k.started == firstSeen {
 		k.ask()
 	}
 	k.awaitFetch()
 
+	// The set is conclusive if it has the key, or if its fetch started after the key was first seen. Otherwise the
+	// client has to try again later.
 	switch keys := k.current(); {
 	case keys == nil:
 		return nil, &Refusal{Reason: noKeysYet, Unavailable: true, RetryAfter: k.retryAfter()}
@@ -99,6 +104,7 @@ func (k *KeyURL) ask() {
 		k.beginOnDemand()
 	}
 
+	// Wake KeyURL.run, which sends the request when the fetch is due.
 	select {
 	case k.demand <- struct{}{}:
 	default: // another token has already asked
@@ -113,7 +119,7 @@ func (k *KeyURL) beginOnDemand() {
 	}
 }
 
-// untilDemand returns how long a fetch that a token has asked for has to wait.
+// untilDemand returns the time until a token may start the next fetch.
 func (k *KeyURL) untilDemand() time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()

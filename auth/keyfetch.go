@@ -53,7 +53,7 @@ func newKeyClient() *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
 			Proxy:                  http.ProxyFromEnvironment,
-			DisableKeepAlives:      true, // the next fetch is minutes away
+			DisableKeepAlives:      true, // the next fetch is usually minutes away, so an open connection wouldn't be reused
 			MaxResponseHeaderBytes: maxHeaderBytes,
 		},
 		CheckRedirect: checkRedirect,
@@ -74,7 +74,7 @@ func checkRedirect(to *http.Request, via []*http.Request) error {
 		return fmt.Errorf("%w: %w", errRedirect, err)
 	}
 
-	to.Header.Del("Referer") // the query may contain a token
+	to.Header.Del("Referer") // this header has the previous URL, whose query may contain a token
 	return nil
 }
 
@@ -105,9 +105,8 @@ func fetchJSON(ctx context.Context, client *http.Client, from *url.URL) ([]byte,
 	return input.Text(body), nil
 }
 
-// redact makes an error safe to log. It gives all timeouts the same text, so that
-// repeats are recognized, and limits the length: a certificate error lists the
-// server's names.
+// redact makes an error safe to log. It gives all timeouts the same text, so that KeyURL recognizes a repeated error.
+// It cuts other errors to 200 characters, because a certificate error lists all names of the server.
 func redact(err error) error {
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
 		return errors.New("timed out")

@@ -18,6 +18,7 @@ type keyFile struct {
 	set   atomic.Pointer[publishedSet]
 }
 
+// openKeyFile loads a key file, and starts following its changes. The first version must have a usable key.
 func openKeyFile(path string, log *slog.Logger) (*keyFile, error) {
 	f := &keyFile{path: path}
 	var err error
@@ -40,6 +41,7 @@ func openKeyFile(path string, log *slog.Logger) (*keyFile, error) {
 	return f, nil
 }
 
+// checkKeyFile returns an error if a key file is unusable, and logs the entries that would be skipped.
 func checkKeyFile(path string, log *slog.Logger) error {
 	f, err := openKeyFile(path, slog.New(slog.DiscardHandler))
 	if err != nil {

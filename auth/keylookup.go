@@ -38,6 +38,8 @@ func (v *Verifier) setsFor(t token) (keySets, error) {
 	}
 
 	sets := v.keySets()
+	// If neither set has the key, a fetch may find it. A token without a key id causes a fetch only while no published
+	// set has been loaded.
 	mayBeNew := t.key.id != "" || sets.published == nil
 	if len(sets.find(t.key)) == 0 && mayBeNew && v.mayBePublished(t.key) {
 		var err error

@@ -83,8 +83,8 @@ func (r keyring) add(name keyName, key any) error {
 	return nil
 }
 
-// keySets are the current key sets. Their pointers change with every new set,
-// so a cached result is valid as long as they are equal.
+// keySets are the key sets at one moment. Each new set has a new pointer, so a cached result is valid as long as its
+// keySets equal the current ones.
 type keySets struct {
 	configured, published *keyring
 	issuers               *issuerTable

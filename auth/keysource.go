@@ -27,6 +27,8 @@ func (s keySource) url() (*url.URL, error) {
 	return u, nil
 }
 
+// check fetches the key set once. It returns an error if the set is unusable, and logs the entries that would be
+// skipped.
 func (s keySource) check(ctx context.Context) error {
 	set, err := s.fetch(ctx, newKeyClient())
 	if err == nil {
@@ -62,6 +64,7 @@ func (s keySource) fetch(ctx context.Context, client *http.Client) (publishedSet
 	if err != nil {
 		return publishedSet{}, err
 	}
+	// A source without an issuer is the gateway's own key set, which allows fewer algorithms.
 	if s.issuer == "" {
 		return parsePublished(data, algorithms)
 	}

@@ -48,7 +48,7 @@ type KeyURL struct {
 	inFlight   context.Context    // ends with the fetch, or after maxWait; nil between fetches
 	finished   context.CancelFunc // ends inFlight
 	started    int                // number of fetches so far, including the one in flight
-	answered   int                // value of started for the last fetch that returned a set
+	answered   int                // number of the last fetch that returned a set; the first fetch is number 1
 	nextDemand time.Time          // earliest time at which a token may start another fetch
 	unknown    unknownKeys
 	status     KeyURLStatus
@@ -155,6 +155,9 @@ func (k *KeyURL) begin() context.Context {
 	return k.inFlight
 }
 
+// run fetches the key set again and again, until Close. After a success, it waits for refreshInterval. After a failure,
+// it waits for a second, and twice as long after each further failure, up to maxRetryDelay. A token or Refresh can cut
+// the wait short.
 func (k *KeyURL) run() {
 	for wait := refreshInterval; ; {
 		set, err := k.source.fetch(k.ctx, k.client)

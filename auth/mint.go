@@ -31,6 +31,7 @@ func Mint(secret []byte, g Grant) (string, error) {
 		return "", errors.New("key id, user id and permissions must be valid UTF-8")
 	}
 
+	// This verifier checks the secret now, and the finished credential below.
 	v, err := NewVerifier(Config{
 		Secrets:  [][]byte{secret},
 		Issuer:   g.Issuer,
@@ -45,6 +46,7 @@ func Mint(secret []byte, g Grant) (string, error) {
 	if err != nil {
 		return "", err
 	}
+
 	credential := prefixes[g.Kind] + token
 	if _, err := v.Verify(credential); err != nil {
 		return "", err

@@ -52,7 +52,7 @@ type Principal struct {
 	Permissions []string  `json:"permissions,omitzero"` // read-only: shared by all copies
 	ExpiresAt   time.Time `json:"expires_at,omitzero"`  // zero if it never expires
 	OldSecret   bool      `json:"old_secret,omitzero"`  // true if it was signed with a secret other than the first
-	Line        int       `json:"policy_line,omitzero"` // line in the policy of the issuer's rule that accepted the token; 0 if unknown
+	Line        int       `json:"policy_line,omitzero"` // line in the policy file of the rule that accepted the token; 0 if unknown
 }
 
 // Expired reports whether the credential has expired at now.

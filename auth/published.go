@@ -43,12 +43,15 @@ func parsePublished(data []byte, allowed []string) (publishedSet, error) {
 	return set, nil
 }
 
+// parseIssuerKeys is parsePublished for the key set of one of the Issuers.
 func parseIssuerKeys(data []byte) (publishedSet, error) {
 	set, err := parsePublished(data, issuerAlgorithms)
 	set.makeOnlyKeyDefault()
 	return set, err
 }
 
+// add adds one entry of a key set, unless it isn't meant for verifying signatures. It returns the entry's key id, and
+// an error if the entry is unusable.
 func (s *publishedSet) add(entry []byte, allowed []string) (id string, err error) {
 	var jwk jwkset.JWKMarshal
 	switch {

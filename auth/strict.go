@@ -45,6 +45,7 @@ func strict(data []byte, known members, into any) error {
 		return notAnObject
 	}
 
+	// The first pass looks for anything ambiguous, and the second one decodes.
 	dec := json.NewDecoder(bytes.NewReader(data))
 	dec.UseNumber() // unknown members may have numbers that don't fit a float64
 	if next(dec) != json.Delim('{') {

@@ -14,6 +14,7 @@ type token struct {
 	key      keyName
 }
 
+// readToken removes a credential's prefix, and reads from the JWT's header which key it names. It verifies nothing.
 func (v *Verifier) readToken(credential string) (t token, err error) {
 	t.text, t.prefixed = cutPrefix(credential)
 	// Refuse line breaks: Base64 decoders skip them, so one token would have many spellings.
@@ -25,6 +26,8 @@ func (v *Verifier) readToken(credential string) (t token, err error) {
 	if err != nil {
 		return t, err
 	}
+
+	// An empty kid is refused, because an empty id stands for a token that has no kid.
 	t.key.algorithm = usualName(h.Algorithm)
 	if h.KeyID != nil {
 		if t.key.id = *h.KeyID; t.key.id == "" {
