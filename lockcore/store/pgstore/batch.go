@@ -92,7 +92,8 @@ func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp
 	b.isFull = s.wasFullLately()
 
 	err := s.transact(ctx, tx)
-	// If the disk is full, try again without the writes that locks can do without.
+	// If the disk is full, try again with fewer writes, so that the lock operations may still succeed: first without
+	// the callers' counts per day, and then also without the changes that releases make to lines.
 	if errors.Is(err, store.ErrFull) && b.changesDays && !b.skipsDays {
 		b.skipsDays = true
 		return s.attempt(ctx, tx, b)
@@ -109,14 +110,16 @@ func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp
 	case err != nil:
 		b.fail(err)
 	default:
-		for _, n := range b.notices { // this is faster than NOTIFY, and also works behind a pooler
+		// Notify this gateway's waiters directly. That's faster than NOTIFY, and also works behind a pooler.
+		for _, n := range b.notices {
 			line.Announce(s.options, n.project, n.Notice)
 		}
 	}
 	return false
 }
 
-// report counts blocked calls, and announces releases unless the server does.
+// report counts the calls that were blocked. It also tells this gateway's waiters about released locks, unless the
+// gateway listens to the server's notifications, which do that.
 func (s *pgStore) report(calls []*store.Call) {
 	serverAnnounces := s.listening.Load()
 	for _, call := range calls {
@@ -133,12 +136,13 @@ func (s *pgStore) report(calls []*store.Call) {
 // batch is the calls that share a transaction.
 type batch struct {
 	calls      []*store.Call
-	notices    []notice // notices from the last attempt
+	notices    []notice // the notices for waiters that the last attempt has produced
 	skipsLines bool     // releases leave the lines unchanged, because the disk is full
 
-	// The callers' counts per day must not make the lock requests in the same transaction fail.
+	// These fields keep the callers' counts per day from filling the disk, and from failing the lock requests in the
+	// same transaction.
 	isFull      bool // the disk was full lately, so no new caller is counted
-	changesDays bool // the last attempt has changed such a count
+	changesDays bool // the last attempt has changed a caller's count per day
 	skipsDays   bool // the counts are checked but not written, because writing them has failed for lack of space
 }
 

@@ -18,7 +18,8 @@ type dayRow struct {
 	count int64
 }
 
-// allCallers names the row that counts the callers of a project's day.
+// allCallers returns the id of a special row in the table of days. Its count is the number of the project's callers on
+// that day.
 func allCallers(project uuid.UUID) callerID { return callerID{project, uuid.Max} }
 
 const (
@@ -43,6 +44,7 @@ func (s *scope) addDay(charge ratelimit.Charge) {
 	s.days.add(charge.Project, allCallers(charge.Project).caller)
 }
 
+// loadDays adds the statement that reads the wanted rows of the table of days.
 func (r *records) loadDays(b *pgx.Batch, wanted columns) {
 	if wanted == nil {
 		return
@@ -54,7 +56,8 @@ func (r *records) loadDays(b *pgx.Batch, wanted columns) {
 	eachRow(wanted.queue(b, selectDays), targets, func() { r.days.load(id, row) })
 }
 
-// dayOf returns the day of a request's caller.
+// dayOf returns the counts per day for a request's caller. It ignores the caller's row if that is from a different day
+// than the row of allCallers.
 func (r *records) dayOf(charge ratelimit.Charge) ratelimit.Day {
 	project := r.days.get(allCallers(charge.Project))
 	day := ratelimit.Day{Start: project.start, Callers: project.count, Full: r.isFull}

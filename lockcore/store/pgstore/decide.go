@@ -30,7 +30,7 @@ var (
 // Decide implements store.Store.
 func (s *pgStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	if command.Op != lockcore.NoOp && (!isText(command.Key) || !isText(command.Holder) || !isText(command.After)) {
-		return store.Decision{}, errText // the server would refuse the whole batch
+		return store.Decision{}, errText // refused here, because invalid text would make the server refuse the whole batch
 	}
 
 	if command.Waiting != lockcore.NotWaiting {
@@ -65,11 +65,12 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 	}
 
 	for ; ; time.Sleep(blockedPause) {
-		s.blocked.Add(charge.Project, struct{}{}) // in every round, because a request for another row may have removed it
+		// Add the project in every round, because the success of another of its requests may have removed it.
+		s.blocked.Add(charge.Project, struct{}{})
 		d, err := s.slow.Decide(ctx, charge, command)
 		if err == nil {
 			s.blocked.Remove(charge.Project)
-		} else if ctx.Err() != nil && !errors.Is(err, store.ErrIsolated) { // only the fast lane can show an outage
+		} else if ctx.Err() != nil && !errors.Is(err, store.ErrIsolated) { // a timeout in the slow lane isn't a sign of an outage
 			return d, fmt.Errorf("%w, while a row of this project was locked; %w", err, store.ErrIsolated)
 		}
 
@@ -79,10 +80,11 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 	}
 }
 
+// rowWait returns how long a transaction waits for a project's row that another session has locked.
 func (s *pgStore) rowWait() time.Duration { return min(longestRowWait, s.timeout/8) }
 
-// hasTimeToRetry reports whether there is time for the running batch and the next one. Each may wait twice: in the
-// queue for a row, and then for the row itself.
+// hasTimeToRetry reports whether the deadline of ctx leaves time for the running batch and the next one. Each may wait
+// twice for rowWait: in the server's queue for a row, and then for the row itself. A fifth rowWait is the margin.
 func (s *pgStore) hasTimeToRetry(ctx context.Context) bool {
 	deadline, limited := ctx.Deadline()
 	needed := 5*s.rowWait() + requestRoundTrips/2*s.decisions.RoundTrip()
@@ -92,6 +94,7 @@ func (s *pgStore) hasTimeToRetry(ctx context.Context) bool {
 // Ping implements store.Store. If the project that it probes with is blocked, it moves on to another.
 func (s *pgStore) Ping(ctx context.Context) error {
 	for {
+		// Build the id of one of 256 projects that store.IsProbe accepts. s.probe selects which.
 		project := uuid.Max
 		project[14] = 0
 		project[15] = byte(s.probe.Load() & 0xff)

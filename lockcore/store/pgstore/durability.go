@@ -29,7 +29,7 @@ var anyClient = regexp.MustCompile(`(?i)\*|pg_receivewal|barman_receive_wal`)
 
 var errNoStandby = errors.New("PostgreSQL has no synchronous standby: set synchronous_standby_names, or unset GATEWAY_POSTGRES_REQUIRE_STANDBY")
 
-// failoverText returns what a failover does to leases.
+// failoverText returns what a failover does to leases. names is the value of the expression standbyNames.
 func failoverText(names string) string {
 	switch {
 	case names == "":
@@ -95,10 +95,10 @@ func (s *pgStore) explainTimeout(ctx context.Context, err error) error {
 // setup is the part of the server's configuration that decides which failures leases survive.
 type setup struct {
 	fsync, autovacuum bool
-	standbys          string // see standbyNames
-	requireStandby    bool
-	pooled            bool
-	showsTimeline     bool
+	standbys          string        // see standbyNames
+	requireStandby    bool          // see Config.RequireStandby
+	pooled            bool          // the gateway connects through a pooler, such as PgBouncer
+	showsTimeline     bool          // the gateway can read the primary's timeline; see noteTimeline
 	roundTrip         time.Duration // 0 for a server nearby
 	timeout           time.Duration // time limit for one decision
 }
@@ -124,6 +124,8 @@ func (s *pgStore) Durability(ctx context.Context) ([]string, error) {
 // batch, and of another gateway's transaction on the same project.
 const requestRoundTrips = 8
 
+// describe returns the lines of Durability: what a crash and a failover do to leases, and then a line for each weakness
+// of the setup.
 func (s setup) describe() []string {
 	lines := []string{"leases survive a crash of the gateways, of PostgreSQL or of its machine"}
 	if !s.fsync {
@@ -149,6 +151,7 @@ func (s setup) describe() []string {
 	return lines
 }
 
+// failover returns the lines that say what a failover does to leases.
 func (s setup) failover() []string {
 	switch text := failoverText(s.standbys); {
 	case text == withAnyClient:

@@ -85,11 +85,14 @@ func (h *historyTables) send(ctx context.Context, queue func(*pgx.Batch)) error 
 		return errors.New("the database is read-only, and from a release without these tables")
 	}
 
-	full := postgres.Code(err) == postgres.DiskFull // preparing the tables again wouldn't help, and might be refused
+	// After an error, the next call prepares the tables again, in case they were dropped. A full disk is the exception:
+	// preparing wouldn't help, and might be refused.
+	full := postgres.Code(err) == postgres.DiskFull
 	h.migrated.Store(err == nil || full)
 	return wrapIfFull(err)
 }
 
+// prepare migrates the tables, and creates the index again if Clear has dropped it.
 func (h *historyTables) prepare(ctx context.Context) error {
 	if err := h.schema.Migrate(ctx, h.db); err != nil {
 		return err
@@ -107,8 +110,8 @@ func (h *historyTables) Segments(ctx context.Context) (segments []history.Segmen
 	return segments, err
 }
 
-// Add locks the segment's row first, as Merge and Remove do, so that no record is left without a segment. It's one
-// statement, so that a frozen gateway can't keep that lock while it sends records.
+// Add implements history.Storage. It locks the segment's row first, as Merge and Remove do, so that no record is left
+// without a segment. It's one statement, so that a frozen gateway can't keep that lock while it sends records.
 func (h *historyTables) Add(ctx context.Context, s history.Segment, records []history.Record) error {
 	keys := make([]int64, len(records))
 	values := make([][]byte, len(records))
@@ -141,6 +144,7 @@ func (h *historyTables) Remove(ctx context.Context, name string) error {
 	})
 }
 
+// Read implements history.Storage. One query returns a row for each address, in the order of the addresses.
 func (h *historyTables) Read(ctx context.Context, addresses []history.Address) (values [][]byte, err error) {
 	segments := make([]string, len(addresses))
 	keys := make([]int64, len(addresses))

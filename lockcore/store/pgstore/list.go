@@ -11,6 +11,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
+// selectPage reads up to $4 leases of the project $1 whose keys start with $2 and come after $3. Keys are printable
+// ASCII, so chr(127) sorts after each of their characters.
 const selectPage = `SELECT ` + leaseColumns + ` FROM gateway_locks.leases
 	WHERE project = $1 AND key >= $2 AND key < $2 || chr(127) AND key > $3 ORDER BY key LIMIT $4`
 

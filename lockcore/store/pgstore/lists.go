@@ -14,6 +14,7 @@ func (h *historyTables) Lists() lists.Storage { return listTable{h} }
 // listTable implements lists.Storage.
 type listTable struct{ tables *historyTables }
 
+// Rows implements lists.Storage. An empty group selects the whole list.
 func (l listTable) Rows(ctx context.Context, list, group string) (rows []lists.Row, err error) {
 	var row lists.Row
 	var value string
@@ -32,6 +33,7 @@ func (l listTable) Rows(ctx context.Context, list, group string) (rows []lists.R
 	return rows, err
 }
 
+// Get implements lists.Storage. One query returns a row for each key, in the order of the keys.
 func (l listTable) Get(ctx context.Context, list string, keys []lists.Key) (values [][]byte, err error) {
 	var groups, names []string
 	for _, key := range keys {
@@ -50,6 +52,8 @@ func (l listTable) Get(ctx context.Context, list string, keys []lists.Key) (valu
 	return values, err
 }
 
+// Swap implements lists.Storage. It passes the changes, as one array per field, to the SQL function swap_rows in
+// history/migrations/lists.
 func (l listTable) Swap(ctx context.Context, list string, perGroup int, changes []lists.Change) (outcomes []lists.Outcome, err error) {
 	var groups, names, olds, news []string
 	for _, c := range changes {

@@ -11,8 +11,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// withClock starts a statement that reads the clock once. $1 replaces the clock in tests. The cutoff is the time $2
-// before now: a row that has expired by then no longer matters.
+// withClock starts a statement that reads the clock once, and defines now and cutoff. $1 is null, except in tests,
+// where it replaces the clock. $2 is an interval, and cutoff is that long before now: a row that has expired by then no
+// longer matters.
 const withClock = `WITH clock AS MATERIALIZED (
 	SELECT now, now - $2::interval AS cutoff FROM coalesce($1::timestamptz, clock_timestamp()) now) `
 
@@ -25,6 +26,8 @@ const leasesHeld = `greatest(0, p.leases + CASE WHEN cutoff < p.counted_after TH
 		ORDER BY expires_at -- selects the index
 	) passed))`
 
+// selectProjects reads the projects in $3. Its second column says whether the transaction has already taken more than a
+// millisecond, which becomes records.waited.
 const selectProjects = withClock + `SELECT now, clock_timestamp() > transaction_timestamp() + '1 ms', id, last_fencing_token, ` + leasesHeld + `,
 		locks_window, locks_count, locks_reserve, requests_window, requests_count, requests_callers
 	FROM clock, gateway_locks.projects p WHERE id = ANY($3)`
@@ -38,11 +41,15 @@ func (r *records) load(b *pgx.Batch, projects array, wanted scope, fixedNow *tim
 	r.loadDays(b, wanted.days)
 }
 
+// loadProjects adds the statement that reads the clock and the projects. It keeps only the projects that the
+// transaction has locked.
 func (r *records) loadProjects(b *pgx.Batch, ids array, fixedNow *time.Time) {
 	var id uuid.UUID
 	var p project
 	locks := &p.windows[ratelimit.Locks]
 	requests := &p.windows[ratelimit.Requests]
+
+	// The targets are in the order of the columns of selectProjects.
 	targets := []any{
 		intoUTC{&r.now}, &r.waited, intoUUID(&id), &p.lastFencingToken, &p.leases,
 		intoUTC{&locks.Start}, &locks.Count, &locks.Reserve, intoUTC{&requests.Start}, &requests.Count, &requests.Callers,
@@ -66,7 +73,8 @@ func eachLease(query *pgx.QueuedQuery, do func(store.LockID, lease)) {
 	}, func() { do(lock, l) })
 }
 
-// LIMIT makes the server look up each row. A join might read the whole table.
+// In these queries, LIMIT 1 makes the server look up each wanted row by its key. Without it, the server could choose a
+// join that reads the whole table.
 const (
 	selectLeases = `SELECT ` + leaseColumns + ` FROM unnest($1::uuid[], $2::text[]) wanted(p, k),
 		LATERAL (SELECT * FROM gateway_locks.leases WHERE project = p AND key = k LIMIT 1) found`

@@ -5,8 +5,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// createProjects creates the missing rows of projects. It skips a row that another session is creating, because it
-// would otherwise wait for that session.
+// createProjects creates the missing rows of projects. It first tries to take an advisory lock on each missing project,
+// and skips the project if that fails. Another session is then creating the row, and the insert would wait for it.
 const createProjects = `INSERT INTO gateway_locks.projects (id)
 	SELECT wanted FROM unnest($1::uuid[]) wanted
 	WHERE coalesce((SELECT false FROM gateway_locks.projects WHERE id = wanted), pg_try_advisory_xact_lock(uuid_hash_extended(wanted, 0)))
@@ -39,6 +39,8 @@ func (r *records) lock(b *pgx.Batch, projects array, tx transaction) {
 		return
 	}
 
+	// Lock the projects that no other session has locked. Then leave out each project of which another session has
+	// locked a lease, line, caller or day that the transaction needs.
 	eachRow(b.Queue(lockProjects+" SKIP LOCKED", projects), targets, add)
 	drop := func() { delete(r.projects, id) }
 	eachRow(tx.scope.locks.queue(b, findBlockedLeases), targets, drop)

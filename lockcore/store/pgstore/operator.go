@@ -28,6 +28,8 @@ func (s *pgStore) operate(ctx context.Context, wanted scope, change func(*record
 	}})
 }
 
+// deleteAll deletes all leases of the project $1, and announces those that a request waits for. $2 is the start of each
+// notification, up to the lock key.
 const deleteAll = `WITH freed AS (DELETE FROM gateway_locks.leases WHERE project = $1 RETURNING key, awaited)
 	SELECT count(pg_notify('` + releasesChannel + `', $2 || key)) FROM freed WHERE awaited`
 
@@ -66,7 +68,7 @@ func (s *pgStore) Export(ctx context.Context) (store.Snapshot, error) {
 	return snapshot, s.read(ctx, &b)
 }
 
-// Import implements store.Copier.
+// Import implements store.Copier. It imports the whole snapshot in one transaction.
 func (s *pgStore) Import(ctx context.Context, snapshot store.Snapshot) error {
 	var wanted scope
 	for id := range snapshot.Fences {

@@ -62,28 +62,30 @@ var _ interface {
 	store.LineKeeper
 } = (*pgStore)(nil)
 
+// pgStore implements store.Store.
 type pgStore struct {
 	config  Config
 	timeout time.Duration
 	log     *slog.Logger
 	options store.Options
 
-	// Decisions have their own connections, so that lists and purges can't delay them.
+	// These are two pools of connections. Decisions have their own, so that chores such as lists and purges can't delay
+	// them.
 	decisions, chores *postgres.DB
 
 	// Requests are batched in two lanes. A project is blocked while another session keeps one of its rows locked. Its
 	// requests then wait in the slow lane, where they don't delay those in the fast lane.
 	fast, slow *store.Batcher
-	blocked    *lru.Cache[uuid.UUID, struct{}]
+	blocked    *lru.Cache[uuid.UUID, struct{}] // the projects whose requests go straight to the slow lane
 
-	migrated  atomic.Bool
+	migrated  atomic.Bool               // the tables have been brought up to date
 	standbys  atomic.Pointer[string]    // the standbys that commits wait for; nil before the first transaction
 	timeline  atomic.Int64              // the primary's timeline in the last transaction
 	setbacks  atomic.Uint64             // number of times that the timeline went back
-	listening atomic.Bool               // notifications of releases arrive
+	listening atomic.Bool               // the gateway currently receives the server's notifications of releases
 	refused   atomic.Bool               // a write was refused for lack of space; the history resets this
 	lastFull  atomic.Pointer[time.Time] // when a write was last refused for lack of space; nil if never
-	readOnly  atomic.Pointer[source]    // what to read from if no host can write; only a copy of the store sets it
+	readOnly  atomic.Pointer[source]    // what to read from if no host can write; only set while the store is copied to another
 	probe     atomic.Uint32             // number of the project that Ping uses
 	blocks    atomic.Uint64             // times that a batch had to leave out a request
 	fixedNow  atomic.Pointer[time.Time] // replaces the server's clock in tests
@@ -94,6 +96,8 @@ type pgStore struct {
 	background sync.WaitGroup
 }
 
+// open starts the store's pools, lanes and background work, and tries to migrate the tables. An unavailable server
+// isn't an error, because each transaction tries the migration again.
 func open(config Config, o store.Options) (_ *pgStore, err error) {
 	s := &pgStore{config: config, timeout: o.Timeout, log: o.Logger, options: o, waiting: make(chan struct{}, 1)}
 	if s.decisions, err = postgres.Open(config.URL, 2, o.Timeout); err != nil {

@@ -22,6 +22,7 @@ const (
 	purgeRows     = 1000
 )
 
+// purgeUntil purges after every purgePause, until ctx ends.
 func (s *pgStore) purgeUntil(ctx context.Context) {
 	for {
 		select {
@@ -75,6 +76,9 @@ func (s *pgStore) purgeSome(ctx context.Context) (more bool, err error) {
 
 	tx := s.transaction(s.chores)
 	fixedNow := s.fixedNow.Load()
+
+	// The first transaction deletes the rows that need no lock on a project, and finds projects with old leases. The
+	// arguments of each statement are the tests' clock, the age from which a row is deleted, and the most rows to take.
 	var id uuid.UUID
 	var b pgx.Batch
 	b.Queue(purgeCallers, fixedNow, 2*ratelimit.Length, purgeRows).Exec(noteMore)
@@ -87,6 +91,7 @@ func (s *pgStore) purgeSome(ctx context.Context) (more bool, err error) {
 		return more, err
 	}
 
+	// The second transaction locks the projects that were found, and deletes their old leases.
 	tx.change = func(r *records) error {
 		r.more.Queue(purgeLeases, keysOf(r.projects), r.now.Add(-purgeAge), purgeRows).Exec(noteMore)
 		return nil

@@ -35,6 +35,7 @@ func (s source) openHistory(r audit.Retention) (audit.History, error) {
 // read runs statements that only read, for a copy to another store. Operators often move because their database is full
 // or read-only, so it needs no permission to write, and doesn't migrate the tables.
 func (s *pgStore) read(ctx context.Context, batch *pgx.Batch) error {
+	// Try a primary that can write, then one that is read-only, and then any host.
 	err := s.chores.Transact(ctx, batch)
 	if errors.Is(err, postgres.ErrReadOnly) {
 		err = s.readFrom(ctx, source{url: s.config.URL}, batch)
@@ -45,6 +46,7 @@ func (s *pgStore) read(ctx context.Context, batch *pgx.Batch) error {
 	return err
 }
 
+// readFrom runs a batch on a new connection to a read-only source. It remembers a source that works, for OpenHistory.
 func (s *pgStore) readFrom(ctx context.Context, from source, batch *pgx.Batch) error {
 	db, err := from.open(s.timeout)
 	if err != nil {

@@ -85,13 +85,15 @@ func newRecords() *records {
 	}
 }
 
-// decide applies the rules to one request. With skipsLines, only a request that waits sees the line.
+// decide applies the rules to one request, and updates the records in memory. With skipsLines, a request that doesn't
+// wait sees an empty line, so a release reserves nothing and leaves the stored line unchanged.
 func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skipsLines bool) (line.Outcome, error) {
 	p := r.projects[charge.Project]
 	if p == nil {
 		return line.Outcome{}, errBlocked
 	}
 
+	// Collect the records that the command reads.
 	keys := line.Keys(command)
 	lineID := store.LockID{Project: charge.Project, Key: line.Name(command)}
 	caller := callerID{charge.Project, charge.Caller}
@@ -112,6 +114,7 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 		before.Leases[i] = r.leases.get(store.LockID{Project: charge.Project, Key: key}).Lease
 	}
 
+	// Decide, and keep the changes for the next request and for the commit.
 	o := line.Serve(before, charge, command, r.now)
 	p.lastFencingToken = o.LastFencingToken
 	p.windows[charge.Counter] = o.Quota.Project

@@ -29,6 +29,7 @@ var errPooled = errors.New("behind a pooler, a client that waits for a lock gets
 // Older gateways take those for a part of the key, find no such lock, and so ignore the notice.
 func notification(lock store.LockID) string { return lock.Project.String() + " " + lock.Key }
 
+// noteWaiting tells followReleases that a request waits for a lock, so that it starts to listen.
 func (s *pgStore) noteWaiting() {
 	select {
 	case s.waiting <- struct{}{}:
@@ -86,6 +87,7 @@ func (s *pgStore) listen(ctx context.Context, conn *pgx.Conn) error {
 	}
 }
 
+// receive waits up to releasesSilence for one notification, and passes it on to the gateway's waiting requests.
 func (s *pgStore) receive(ctx context.Context, conn *pgx.Conn) error {
 	ctx, cancel := context.WithTimeout(ctx, releasesSilence)
 	defer cancel()
@@ -94,6 +96,7 @@ func (s *pgStore) receive(ctx context.Context, conn *pgx.Conn) error {
 		return err
 	}
 
+	// The payload is "PROJECT KEY" for a release, and "PROJECT KEY WAITER" for a line.Notice.
 	project, key, _ := strings.Cut(received.Payload, " ")
 	key, waiter, isReserved := strings.Cut(key, " ")
 	switch id, err := uuid.Parse(project); {

@@ -11,13 +11,14 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
-// historySize is the default size of the history in bytes. The smallest plans of providers have about twice as much.
+// historySize is the default size of the history in bytes. That's about half of the storage in the smallest plans of
+// PostgreSQL providers.
 const historySize = 256 << 20
 
 var _ history.Clearer = (*historyTables)(nil)
 
-// noteIfFull notes it if an error of the lock store means that the disk is full. The history has to be told, because it
-// reuses its own pages and so might not notice.
+// noteIfFull records that the disk is full, if an error of the lock store says so. The history reads that record and
+// then frees space. It might not notice a full disk by itself, because it reuses its own pages.
 func (s *pgStore) noteIfFull(err error) {
 	if postgres.Code(err) == postgres.DiskFull {
 		s.refused.Store(true)

@@ -26,7 +26,7 @@ func (t table[K, V]) changed(yield func(K, V) bool) {
 	}
 }
 
-// array is an argument of a statement.
+// array is a list of values that a statement gets as one argument, an SQL array.
 type array struct{ pgtype.FlatArray[any] }
 
 func (a array) add(value any) array {

@@ -22,8 +22,9 @@ func (r *records) save(b *pgx.Batch) {
 	b.QueuedQueries = append(b.QueuedQueries, r.more.QueuedQueries...)
 }
 
-// Unlike an UPDATE with a join, ON CONFLICT always finds its rows by the primary key. unnest is cheaper in the select list
-// than after FROM, where the server stores each column first.
+// upsertProjects writes rows that already exist. It's an INSERT with ON CONFLICT, because that always finds its rows by
+// the primary key, unlike an UPDATE with a join. unnest is in the select list because it's cheaper there than after
+// FROM, where the server stores each column first.
 const upsertProjects = `INSERT INTO gateway_locks.projects (id, last_fencing_token, leases, counted_after,
 		locks_window, locks_count, locks_reserve, requests_window, requests_count, requests_callers)
 	SELECT unnest($1::uuid[]), unnest($2::bigint[]), unnest($3::bigint[]), unnest($4::timestamptz[]),
@@ -33,13 +34,19 @@ const upsertProjects = `INSERT INTO gateway_locks.projects (id, last_fencing_tok
 		locks_window = excluded.locks_window, locks_count = excluded.locks_count, locks_reserve = excluded.locks_reserve,
 		requests_window = excluded.requests_window, requests_count = excluded.requests_count, requests_callers = excluded.requests_callers`
 
-// saveProjects writes every project, changed or not. A request may have seen a lease that no standby has yet, so its
-// commit has to wait for the standby too.
+// saveProjects adds the statement that writes the row of every locked project, even if no request has changed it.
+//
+// A request that changes nothing may still have seen a lease that no standby has yet, and must not report a lease that
+// a failover could lose. PostgreSQL waits for the standby only when it commits a transaction that has written
+// something. Writing the rows ensures that wait, and after it the standby has all earlier commits too.
 func (r *records) saveProjects(b *pgx.Batch) {
 	var rows columns
 	for id, p := range r.projects {
 		locks := p.windows[ratelimit.Locks]
 		requests := p.windows[ratelimit.Requests]
+
+		// The values are in the order of the columns of upsertProjects. The fourth is counted_after: p.leases is the
+		// number of leases that expire after that time.
 		rows.add(id, p.lastFencingToken, p.leases, r.now.Add(-lockcore.Grace),
 			locks.Start, locks.Count, locks.Reserve, requests.Start, requests.Count, requests.Callers)
 	}
@@ -55,6 +62,7 @@ const upsertLeases = `INSERT INTO gateway_locks.leases (` + leaseColumns + `)
 const deleteLeases = `DELETE FROM gateway_locks.leases WHERE ctid = ANY(ARRAY(
 	SELECT (SELECT ctid FROM gateway_locks.leases WHERE project = p AND key = k) FROM unnest($1::uuid[], $2::text[]) ended(p, k)))`
 
+// saveLeases adds the statements that write the changed leases, and delete the released ones.
 func (r *records) saveLeases(b *pgx.Batch) {
 	var held, ended columns
 	for lock, l := range r.leases.changed {

@@ -119,6 +119,8 @@ func (s *pgStore) begin(ctx context.Context, conn *pgx.Conn, tx transaction) (*r
 
 	var b pgx.Batch
 	b.Queue("BEGIN ISOLATION LEVEL READ COMMITTED")
+	// configure takes the time limits for a row lock, for the whole transaction, and for an idle gateway. Once the
+	// projects are locked, afterLocking lowers the first of these to otherWait.
 	b.Queue(configure, milliseconds(projectWait), milliseconds(timeout), milliseconds(longestIdle+postgres.RoundTrip(conn)))
 	r.lock(&b, projects, tx)
 	b.Queue(afterLocking(conn), milliseconds(otherWait)).QueryRow(s.checkServer)
@@ -142,7 +144,8 @@ func (s *pgStore) loadMore(ctx context.Context, conn *pgx.Conn, tx transaction, 
 	return postgres.Send(ctx, conn, &b)
 }
 
-// afterLocking returns the statement whose row checkServer reads.
+// afterLocking returns the statement that runs once the projects are locked. It sets lock_timeout to $1, and selects
+// what checkServer reads: the version of the schema, the standbys and the timeline.
 func afterLocking(conn *pgx.Conn) string {
 	const (
 		columns = `SELECT set_config('lock_timeout', $1, true), coalesce(max(version), 0), ` + standbyNames + `, `
@@ -154,6 +157,8 @@ func afterLocking(conn *pgx.Conn) string {
 	return columns + "0" + from
 }
 
+// checkServer reads the row of afterLocking. It returns an error if the schema is too new for this gateway, or if a
+// required standby is missing.
 func (s *pgStore) checkServer(row pgx.Row) error {
 	var version int
 	var standbys string
@@ -170,6 +175,8 @@ func (s *pgStore) checkServer(row pgx.Row) error {
 func (s *pgStore) commit(ctx context.Context, conn *pgx.Conn, r *records) error {
 	var b pgx.Batch
 	r.save(&b)
+
+	// reached says that all statements before COMMIT have succeeded. If one has failed, the error may prove a rollback.
 	reached := false
 	b.Queue("COMMIT").Fn = func(results pgx.BatchResults) error {
 		reached = true

@@ -41,7 +41,8 @@ type usageRecord struct {
 	Numbers []*int64  `json:"n"`
 }
 
-// Add runs only one statement, so that a frozen gateway can't keep the lock on the usage tables.
+// Add implements usage.Storage. It runs only one statement, so that a frozen gateway can't keep the lock on the usage
+// tables.
 func (u usageTables) Add(ctx context.Context, batch usage.Batch) (position int64, err error) {
 	entries := []usageRecord{}
 	callers := []usageRecord{}
@@ -81,6 +82,7 @@ func withNumbers(numbers []*int64, first ...any) []any {
 	return first
 }
 
+// Periods implements usage.Storage.
 func (u usageTables) Periods(ctx context.Context) (all []usage.Summary, err error) {
 	var (
 		unit  usage.Unit
@@ -127,6 +129,7 @@ func (u usageTables) Read(ctx context.Context, s usage.Selection, visit func(usa
 	return nil
 }
 
+// read runs ofAllProjects or ofSomeProjects, and calls visit for each row.
 func (u usageTables) read(ctx context.Context, visit func(usage.Period, usage.Entry), sql string, args ...any) error {
 	var (
 		unit    usage.Unit

@@ -24,7 +24,9 @@ func limitEachStep(c *pgconn.Config) {
 
 	var last *connecting // the previous connection; an attempt dials one address after the other
 	c.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
-		if last != nil && last.address == address && last.hasTimedOut() { // pgx would try again without TLS
+		// After a timeout with TLS, pgx tries the same address again without TLS. Fail that at once, instead of waiting
+		// twice.
+		if last != nil && last.address == address && last.hasTimedOut() {
 			return nil, os.ErrDeadlineExceeded
 		}
 
@@ -42,7 +44,7 @@ func limitEachStep(c *pgconn.Config) {
 type connecting struct {
 	net.Conn
 	address  string
-	patience time.Duration
+	patience time.Duration // time limit for each read until the connection is established
 
 	mu          sync.Mutex // pgx may read in the background
 	established bool
@@ -75,7 +77,8 @@ func (c *connecting) hasTimedOut() bool {
 	return c.timedOut
 }
 
-// establish ends the timeout. From now on, each call has its own.
+// establish removes the timeout that a connection's reads have while it connects. From now on, the context of each call
+// limits them.
 func establish(conn *pgconn.PgConn) error {
 	c, _ := socket.Unwrap[*connecting](conn.Conn()) // limitEachStep has wrapped every connection
 	c.mu.Lock()

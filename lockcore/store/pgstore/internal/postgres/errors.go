@@ -42,6 +42,7 @@ func Code(err error) string {
 	return ""
 }
 
+// explain adds the advice for the error's code, if there is any.
 func explain(err error) error {
 	if text, ok := advice[Code(err)]; ok {
 		return fmt.Errorf("%w; %s", err, text)

@@ -27,6 +27,7 @@ func (s Schema) Migrate(ctx context.Context, db *DB) error {
 	})
 }
 
+// migrate applies the missing steps in one transaction. An advisory lock makes other gateways wait until it has ended.
 func (s Schema) migrate(ctx context.Context, conn *pgx.Conn) error {
 	if _, err := conn.Exec(ctx, fmt.Sprintf(beginMigration, s.name)); err != nil {
 		return err
@@ -39,7 +40,7 @@ func (s Schema) migrate(ctx context.Context, conn *pgx.Conn) error {
 	if err != nil {
 		return err
 	}
-	if err := s.Check(versions[""]); err != nil {
+	if err := s.Check(versions[""]); err != nil { // migrations have the empty topic
 		return err
 	}
 
@@ -56,8 +57,8 @@ func (s Schema) migrate(ctx context.Context, conn *pgx.Conn) error {
 	return err
 }
 
-// createVersionTables creates the schema and the two tables if they're missing. It doesn't use IF NOT EXISTS, which
-// needs the permission to create them even if they exist.
+// createVersionTables creates the schema and its tables "migrations" and "additions", if they're missing. It doesn't
+// use IF NOT EXISTS, which needs the permission to create them even if they exist.
 func (s Schema) createVersionTables(ctx context.Context, conn *pgx.Conn) error {
 	var hasSchema bool
 	var tables []string
@@ -85,7 +86,7 @@ func (s Schema) createVersionTables(ctx context.Context, conn *pgx.Conn) error {
 	return err
 }
 
-// versions returns the number of the last step of each topic.
+// versions returns the number of the last step that was applied, for each topic. Migrations have the topic "".
 func (s Schema) versions(ctx context.Context, conn *pgx.Conn) (map[string]int, error) {
 	query := "SELECT '', coalesce(max(version), 0) FROM " + s.name + ".migrations " +
 		"UNION ALL SELECT topic, max(version) FROM " + s.name + ".additions GROUP BY topic"
@@ -101,6 +102,7 @@ func (s Schema) versions(ctx context.Context, conn *pgx.Conn) (map[string]int, e
 	return versions, err
 }
 
+// apply runs the SQL of a step, and records the step in the table "migrations" or "additions".
 func (s Schema) apply(ctx context.Context, conn *pgx.Conn, step step) error {
 	name := fmt.Sprintf("migration %d", step.version)
 	note := fmt.Sprintf("INSERT INTO %s.migrations VALUES (%d);", s.name, step.version)

@@ -43,6 +43,7 @@ func OpenReader(url string, timeout time.Duration, standby bool) (*DB, error) {
 	return open(url, 1, timeout, refuseStandby)
 }
 
+// open creates the pool. validate, which may be nil, refuses the hosts that won't do, so that pgx tries the next one.
 func open(url string, size int32, timeout time.Duration, validate pgconn.ValidateConnectFunc) (*DB, error) {
 	config, err := parse(url)
 	if err != nil {
@@ -89,6 +90,7 @@ func (db *DB) afterConnect(ctx context.Context, conn *pgx.Conn) error {
 	return establish(conn.PgConn())
 }
 
+// parse parses a URL, and returns errors that don't quote it.
 func parse(url string) (*pgxpool.Config, error) {
 	if _, err := pgurl.Redact(url); err != nil {
 		return nil, err
@@ -127,11 +129,12 @@ func (db *DB) With(ctx context.Context, do func(*pgx.Conn) error) error {
 
 	err = do(conn)
 
+	// Clean up before the connection returns to the pool. The status 'I' means that no transaction is open.
 	if !conn.IsClosed() && conn.PgConn().TxStatus() != 'I' {
 		_, _ = conn.Exec(ctx, "ROLLBACK") // if it fails, the pool closes the connection
 	}
 	if conn.IsClosed() {
-		lent.Hijack() // otherwise it keeps its place in the pool while pgx waits up to 15 s for the server
+		lent.Hijack() // takes it out of the pool, where it would keep its place while pgx waits up to 15 s for the server
 	}
 	if conn.IsClosed() || Code(err) == readOnly {
 		db.pool.Reset() // the other connections may lead to a former primary too

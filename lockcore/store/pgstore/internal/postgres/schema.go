@@ -50,6 +50,8 @@ func NewSchema(name string, files fs.FS) Schema {
 	return s
 }
 
+// readSteps reads the SQL files of a topic, or the migrations if topic is empty. It panics unless their numbers are
+// 001, 002 and so on.
 func readSteps(files fs.FS, topic string) (steps []step) {
 	names, _ := fs.Glob(files, path.Join("migrations", topic, "*.sql")) // the names are sorted
 	for i, name := range names {
@@ -64,7 +66,8 @@ func readSteps(files fs.FS, topic string) (steps []step) {
 	return steps
 }
 
-// Check returns an ErrNewerSchema if this program doesn't know a migration.
+// Check returns an ErrNewerSchema if version, the number of the database's last migration, is higher than this program
+// knows.
 func (s Schema) Check(version int) error {
 	if version > len(s.migrations) {
 		return fmt.Errorf("schema %s has version %d, but this gateway supports up to %d: %w", s.name, version, len(s.migrations), ErrNewerSchema)

@@ -53,6 +53,7 @@ func refuseStandby(ctx context.Context, conn *pgconn.PgConn) error {
 	return refuseIf(ctx, conn, "pg_is_in_recovery()")
 }
 
+// refuseIf returns ErrReadOnly if an SQL condition is true on the server.
 func refuseIf(ctx context.Context, conn *pgconn.PgConn, condition string) error {
 	result := conn.ExecParams(ctx, "SELECT WHERE "+condition, nil, nil, nil, nil).Read()
 	if result.Err == nil && result.CommandTag.RowsAffected() > 0 {
@@ -74,6 +75,8 @@ func startSession(ctx context.Context, conn *pgx.Conn) error {
 	s.pooled = pid != conn.PgConn().PID()
 	first := time.Since(began)
 
+	// If the server refuses this query, that just means that it doesn't show its timeline. Only an error without a
+	// code, which is a failed connection, ends the session.
 	began = time.Now()
 	_, err := conn.Exec(ctx, "SELECT "+Timeline)
 	if err != nil && Code(err) == "" {
@@ -84,6 +87,7 @@ func startSession(ctx context.Context, conn *pgx.Conn) error {
 		s.roundTrip = roundTrip
 	}
 
+	// Behind a pooler, SET would change a session that other clients share.
 	if s.pooled {
 		return nil
 	}
