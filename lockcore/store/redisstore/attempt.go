@@ -19,7 +19,7 @@ type attempt struct {
 	kind
 	calls    []*store.Call
 	failure  error  // error of the last run, shared by all calls
-	replaces string // the project's epoch as the last run found it; the argument "checked" of guard.lua
+	replaces string // the project's epoch that made the last run stale, once the primary has been checked; "checked" in guard.lua
 
 	// These fields are set when the command is sent to a node, and again after a redirect.
 	watcher      *watcher      // watcher of that node, if the attempt is guarded
@@ -42,6 +42,7 @@ func (s *Store) prepare(ctx context.Context, a *attempt) {
 		perCall = 8
 	}
 
+	// Call the script by its hash. If the last run has shown that the server lacks the script, send its source instead.
 	const shared = 14 // most arguments that don't belong to one call
 	args := append(make([]any, 0, shared+perCall*len(a.calls)), "evalsha", &code.hash)
 	if a.lacksScript() {
@@ -62,9 +63,11 @@ func (a *attempt) lacksScript() bool {
 	return a.failure != nil && redis.HasErrorPrefix(a.failure, "NOSCRIPT")
 }
 
-// decideArguments appends the keys and arguments of decide.lua. It passes pointers where it can, because each saves an
-// allocation.
+// decideArguments appends the keys and arguments of decide.lua, in the order that the top of that file describes. It
+// passes pointers where it can, because each saves an allocation.
 func (s *Store) decideArguments(args []any, a *attempt) []any {
+	// Each call has one lock, except that a call with slots or a job's mark has several. Such a call is alone in its
+	// attempt.
 	tag := hashTag(a.project)
 	first := &a.calls[0].Command
 	locks := len(a.calls)
@@ -72,6 +75,7 @@ func (s *Store) decideArguments(args []any, a *attempt) []any {
 		locks = len(line.Keys(*first))
 	}
 
+	// First come the keys: their number, the five that all calls share, and the lease of each lock.
 	args = append(args, 5+locks, tag+":fence", tag+":leases", tag+":names", tag+quotaKeys[a.counter], s.epochKey(a, tag))
 	for _, call := range a.calls {
 		for _, key := range line.Keys(call.Command) {
@@ -79,7 +83,11 @@ func (s *Store) decideArguments(args []any, a *attempt) []any {
 		}
 	}
 
+	// Then come five shared arguments: the quota's limit and reserve, the database's number, and two epochs for
+	// guard.lua.
 	args = append(args, &a.limit, &a.reserve, s.database, a.replaces, epochArgument{a})
+
+	// Each call adds seven: operation, owner, holder, TTL, limit of leases, option, and what it asks of the line.
 	for _, call := range a.calls {
 		c := &call.Command
 		owner := ""
@@ -89,6 +97,7 @@ func (s *Store) decideArguments(args []any, a *attempt) []any {
 		args = append(args, c.Op.String(), owner, &c.Holder, c.TTL.Milliseconds(), &c.MaxLeases, option(c), turnArgument(c))
 	}
 
+	// A job adds two more: the period of its mark, and the time since its run ended.
 	if first.Job.Marked {
 		args = append(args, first.Job.Period.Milliseconds(), first.Job.Ago.Milliseconds())
 	}
@@ -99,7 +108,8 @@ func (s *Store) decideArguments(args []any, a *attempt) []any {
 func (s *Store) epochKey(a *attempt, tag string) string {
 	switch {
 	case !a.guarded:
-		// The script doesn't read this key. It has to exist, though, or the command would fail while its slot moves.
+		// Without a guard, the script doesn't read this key. Name one that exists, because a command with a missing key
+		// fails while its slot moves.
 		return tag + ":fence"
 	case s.hasSlots.Load():
 		return tag + ":epoch"
@@ -107,7 +117,8 @@ func (s *Store) epochKey(a *attempt, tag string) string {
 	return onlyPrimaryKey
 }
 
-// option returns an argument whose meaning depends on the operation; decide.lua describes it.
+// option returns the argument of decide.lua whose meaning depends on the operation: whether a waiting acquire is first
+// or queued, a release's waiter, a force release's fencing token, or a list's page.
 func option(c *lockcore.Command) string {
 	switch {
 	case c.Op == lockcore.Acquire && c.Waiting == lockcore.First:

@@ -32,6 +32,8 @@ func (s *Store) run(calls []*store.Call) {
 	attempts := s.group(calls)
 	s.activity.note(attempts)
 
+	// Send the attempts, and repeat those that the server has rejected without running them. With recovery, each round
+	// also remembers the changes in the ledger, and checks the primaries that have rejected the gateway's epoch.
 	for round := 0; len(attempts) > 0 && round < mostRounds; round++ {
 		if s.recovery == nil {
 			s.send(ctx, attempts)
@@ -84,8 +86,9 @@ func mayBeDueToOneCall(err error) bool {
 		errors.Is(err, store.ErrCorrupt) || errors.Is(err, store.ErrSlotMigrating)
 }
 
-// checkStale checks each primary that has rejected an attempt's epoch, once. If the check fails, the attempts for that
-// primary fail too.
+// checkStale looks for attempts that were rejected because of their epoch, and checks each of their primaries once for
+// lost data. After a successful check, the attempt can be repeated. If the check fails, the attempts for that primary
+// fail too.
 func checkStale(ctx context.Context, attempts []*attempt) {
 	results := map[*watcher]error{}
 	for _, a := range attempts {

@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
 )
 
-// errLateReply is for a change whose reply arrived after the recovery that should have put it back.
+// errLateReply is the error for a change whose reply arrived only after the gateway had noticed a loss of data. Redis
+// may have lost that change too, and the recovery didn't know of it.
 var errLateReply = fmt.Errorf("%w (%w): Redis may have lost data since it replied", store.ErrUnknown, store.ErrIsolated)
 
 // remember adds the changes that the attempts have made to the ledger, before their callers get the results.
@@ -43,8 +44,9 @@ func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 		changes = append(changes, ledger.Release(lock, &d.Ended))
 	}
 
-	// A repeated release finds its lease gone, and only the mark that the first release wrote. The reply to that one
-	// may have been lost, and then no gateway remembers the mark yet.
+	// Remember a job's mark if this release has written it, or if it repeats the release that did. A repeat ends no
+	// lease, but finds the mark. The reply to the first release may have been lost, and then no gateway remembers the
+	// mark yet.
 	confirmsMark := call.Command.Op == lockcore.Release && d.Mark.Held() && !d.Ended.Held()
 	if d.Mark.Verdict == lockcore.Granted || confirmsMark {
 		lock.Key += mark.Suffix

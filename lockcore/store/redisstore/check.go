@@ -42,6 +42,8 @@ func (s *Store) checkServer(ctx context.Context, server *redis.Client) error {
 	return nil
 }
 
+// checkInfo returns an error if the server is a sentinel, is too old, or may evict keys. It warns if the server hides
+// its eviction policy, or has no append-only file.
 func (s *Store) checkInfo(found info) error {
 	server := found["Server"]
 	policy := found["Memory"]["maxmemory_policy"]
@@ -78,6 +80,7 @@ func (s *Store) redirects(ctx context.Context, server *redis.Client) bool {
 		return true
 	}
 
+	// Otherwise ask for 64 keys that are all in different slots, and remember the first one that is redirected.
 	var keys []string
 	pipe := server.Pipeline()
 	for project := range probes {
@@ -119,7 +122,8 @@ func (s *Store) explain(err error) error {
 		}
 	}
 
-	// With TLS 1.3, the server may close the connection before the client has read why.
+	// A closed connection may mean that Redis demands a client certificate. With TLS 1.3, it can close the connection
+	// before the client has read the reason.
 	closed := errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, io.EOF)
 	hasTLS := strings.HasPrefix(s.config.URL, "rediss:") || strings.HasPrefix(s.config.URL, "valkeys:")
 	hasCertificate := s.config.TLS != nil && len(s.config.TLS.Certificates) > 0

@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// errUnconfirmed isn't an outage: forwarded requests are still counted.
+// errUnconfirmed is the error for a lock operation that too few replicas have confirmed. It isn't an outage, because
+// the store still counts forwarded requests.
 var errUnconfirmed = fmt.Errorf("%w (%w): not confirmed by enough replicas", store.ErrUnknown, store.ErrIsolated)
 
 // confirmation is the WAIT command at the end of a pipeline, which waits for replicas. It has to use the same
@@ -23,7 +24,8 @@ type confirmation struct {
 // withConfirmation adds a confirmation to the commands for one node, if any of them is a lock operation. Reads
 // and refusals need one too, because they may show a lease that isn't confirmed yet.
 func (s *Store) withConfirmation(ctx context.Context, commands []redis.Cmder) []redis.Cmder {
-	// A call may have to wait for the batch before its own, and both have to end within the timeout.
+	// WAIT gets two fifths of the timeout, because a call may also have to wait for the WAIT of the batch before its
+	// own.
 	longest := max(1, (s.timeout * 2 / 5).Milliseconds())
 	wait := &confirmation{redis.NewIntCmd(ctx, "wait", s.config.MinReplicas, longest), int64(s.config.MinReplicas)}
 

@@ -25,7 +25,8 @@ var (
 	importScript string
 )
 
-// Export implements store.Copier. It searches for the records themselves, because format 1 has no sorted sets.
+// Export implements store.Copier. It scans all keys for leases and fencing counters. It can't use the sorted sets of
+// each project, because they lack the leases of format 1.
 func (s *Store) Export(ctx context.Context) (store.Snapshot, error) {
 	all := store.NewSnapshot()
 	if only, ok := s.client.(*redis.Client); ok && s.redirects(ctx, only) {
@@ -107,6 +108,7 @@ func (s *Store) Import(ctx context.Context, part store.Snapshot) error {
 		return err
 	}
 
+	// Group the leases by project, because import.lua runs once for each project.
 	locks := map[uuid.UUID][]string{}
 	args := map[uuid.UUID][]any{}
 	for id, l := range part.Leases {
@@ -124,6 +126,7 @@ func (s *Store) Import(ctx context.Context, part store.Snapshot) error {
 		return convertError(err)
 	}
 
+	// The script replies with "", or with the key of a lock that has another lease.
 	for project, reply := range replies {
 		if lock := reply.Val(); lock != "" {
 			return fmt.Errorf("project %s, key %q: %w", project, lock, store.ErrConflict)

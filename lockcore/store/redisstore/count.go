@@ -41,6 +41,8 @@ func (a *attempt) countArguments(args []any) []any {
 		keys = append(keys, tag+":day")
 	}
 
+	// The top of count.lua describes the order. The script ignores the epochArgument, which only notes that the command
+	// was sent.
 	args = append(args, len(keys))
 	args = append(args, keys...)
 	args = append(args, &a.limit, &a.callerLimit, &a.dayLimit, &a.ahead, &a.unused, &a.countedInMicros, len(a.calls), epochArgument{a})
@@ -52,7 +54,8 @@ func (a *attempt) countArguments(args []any) []any {
 	return args
 }
 
-// parseCount reads a reply of count.lua.
+// parseCount reads a reply of count.lua: the time in seconds and microseconds, 1 if the request is admitted, the counts
+// of the project, of the caller and of the caller's day, and the number of requests that were counted ahead.
 func (a *attempt) parseCount(reply string, limit int64) (store.Decision, error) {
 	r := reader{rest: reply}
 	now := time.Unix(r.number(), r.number()*1000).UTC()

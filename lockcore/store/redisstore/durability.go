@@ -25,13 +25,14 @@ type setup struct {
 	fullCoverage bool          // it's a cluster, and cluster-require-full-coverage isn't known to be no
 	replicas     int           // number of connected replicas; -1 if Redis doesn't show them
 	minReplicas  int           // number of replicas that have to confirm each lock operation
-	pause        time.Duration // pause of a recovery; 0 if recovery is off
-	recovery     trial
-	channel      error // why gateways don't hear of each other's releases; nil if they do
+	pause        time.Duration // how long a recovery grants no locks; 0 if recovery is off
+	recovery     trial         // result of trying the steps of a recovery
+	channel      error         // error from trying the channel on which gateways announce releases; nil if it works
 }
 
 // Durability implements store.Describer. It tries the steps of a recovery, and logs a warning for each that fails.
 func (s *Store) Durability(ctx context.Context) ([]string, error) {
+	// Start with the best possible setup, and let each primary make it worse.
 	all := setup{logged: true, synced: true, replicas: math.MaxInt, minReplicas: s.config.MinReplicas, pause: max(0, s.config.Recovery)}
 	var mu sync.Mutex
 	err := s.eachPrimary(ctx, func(ctx context.Context, server *redis.Client) error {
@@ -55,13 +56,15 @@ func (s *Store) Durability(ctx context.Context) ([]string, error) {
 	return all.describe(s.timeout), nil
 }
 
+// setupOf reads the setup of one primary. If recovery is on, it also tries the steps of a recovery there.
 func (s *Store) setupOf(ctx context.Context, server *redis.Client) (setup, error) {
 	found, err := server.InfoMap(ctx).Result()
 	if err != nil {
 		return setup{}, err
 	}
 
-	// The documented user may not read the configuration, and most cloud services hide it.
+	// config returns "" if a setting can't be read. The Redis user that the manual recommends may not run CONFIG GET,
+	// and most cloud services hide the configuration.
 	config := func(name string) string { return server.ConfigGet(ctx, name).Val()[name] }
 	one := setup{
 		logged:       found["Persistence"]["aof_enabled"] == "1",
@@ -91,6 +94,8 @@ func (s *setup) include(one setup) {
 	s.recovery.shards = s.recovery.shards || one.recovery.shards
 }
 
+// describe returns the lines of Durability: what a restart, a failover and a loss of data do to leases, and then a line
+// for each weakness of the setup. timeout is the time limit for one round trip to Redis.
 func (s *setup) describe(timeout time.Duration) []string {
 	lines := []string{"leases survive a restart or crash of any gateway", s.restart(), s.failover()}
 	lines = append(lines, s.loss()...)
@@ -98,17 +103,23 @@ func (s *setup) describe(timeout time.Duration) []string {
 	if s.hidesPolicy {
 		lines = append(lines, "leases don't survive if Redis evicts keys, and it doesn't say whether it does: turn eviction off at its provider")
 	}
+
 	hasNoSpareReplica := s.minReplicas > 0 && s.replicas >= 0 && s.replicas <= s.minReplicas
 	if hasNoSpareReplica {
 		lines = append(lines, "lock requests fail after a failover, and while a replica is down: add a spare replica")
 	}
+
+	// Recovery is on, but its pause may be over before a gateway's call to a dead primary has timed out.
 	if s.pause > 0 && s.pause < timeout+time.Second {
 		lines = append(lines, "a gateway that waits for a dead primary can miss the recovery: "+
 			"set GATEWAY_REDIS_RECOVERY at least a second longer than GATEWAY_STORE_TIMEOUT")
 	}
+
+	// Recovery is on, but the channel has failed. So other gateways would put back a lease that an operator has ended.
 	if s.pause > 0 && s.channel != nil {
 		lines = append(lines, "a recovery can undo a force release or free-all, because gateways don't hear of them")
 	}
+
 	if s.fullCoverage {
 		lines = append(lines, "one dead shard stops the locks of all projects, unless cluster-require-full-coverage is no on every node")
 	}
@@ -116,6 +127,7 @@ func (s *setup) describe(timeout time.Duration) []string {
 	return lines
 }
 
+// restart returns the line that says what a restart of Redis does to leases.
 func (s *setup) restart() string {
 	switch {
 	case !s.logged:
@@ -126,6 +138,7 @@ func (s *setup) restart() string {
 	return "leases survive a restart of Redis, and a crash of its machine"
 }
 
+// failover returns the line that says what a failover does to leases.
 func (s *setup) failover() string {
 	switch {
 	case s.minReplicas > 0:
@@ -136,6 +149,7 @@ func (s *setup) failover() string {
 	return "a failover can lose the newest leases: set GATEWAY_REDIS_MIN_REPLICAS=1, with two replicas"
 }
 
+// loss returns the lines that say whether recovery puts back the leases that Redis loses.
 func (s *setup) loss() (lines []string) {
 	switch {
 	case s.pause == 0:

@@ -15,8 +15,8 @@ import (
 //go:embed lua/format1.lua
 var format1Script string
 
-// format1 is a search of one primary for leases of format 1. That format has no sorted sets, so its
-// leases are only listed, counted and freed once they have been found.
+// format1 is a search of one primary for leases in format 1, in which older gateways stored them. Those leases are
+// missing from their project's sorted sets, so they are only listed, counted and freed once the search has added them.
 type format1 struct {
 	mu     sync.Mutex
 	cursor uint64
@@ -47,7 +47,10 @@ func (f *format1) advance(ctx context.Context, s *Store, server *redis.Client) {
 	}
 }
 
+// step scans the next page of keys, and adds the leases of format 1 among them to the sorted sets. It skips damaged
+// records.
 func (f *format1) step(ctx context.Context, s *Store, server *redis.Client) error {
+	// Only format 1 stores a lease as a hash.
 	found, next, err := server.ScanType(ctx, f.cursor, "{*}:lease:*", 500, "hash").Result()
 	if err != nil {
 		return err

@@ -65,6 +65,7 @@ func (a *attempt) canTake(c *lockcore.Command) bool {
 		return false
 	}
 
+	// A plain lock has a line of its own, and all slots of one key share a line.
 	base, slot := slots.Split(c.Key)
 	sharesLine := func(other *store.Call) bool {
 		if slot == 0 {

@@ -63,8 +63,9 @@ func newHistoryKeys(client redis.UniversalClient) historyKeys {
 	return historyKeys{client: client, evictions: &evictions{}}
 }
 
-// readHash reads a hash. Every operation of the history starts with that, so after an error it also reloads a cluster's
-// topology. By itself, go-redis would take up to a minute to find the new primary after a failover.
+// readHash reads a hash. After an error, it also reloads a cluster's topology, because go-redis by itself would take up
+// to a minute to find the new primary after a failover. Doing that here is enough, because every operation of the
+// history starts by reading a hash.
 func (h historyKeys) readHash(ctx context.Context, key string) (map[string]string, error) {
 	fields, err := h.client.HGetAll(ctx, key).Result()
 	if cluster, ok := h.client.(*redis.ClusterClient); ok && err != nil {
@@ -73,6 +74,7 @@ func (h historyKeys) readHash(ctx context.Context, key string) (map[string]strin
 	return fields, err
 }
 
+// Segments implements history.Storage. Each field of the hash is a segment: "<first time> <last time> <bytes>".
 func (h historyKeys) Segments(ctx context.Context) ([]history.Segment, error) {
 	fields, err := h.readHash(ctx, segmentsKey)
 
@@ -87,6 +89,8 @@ func (h historyKeys) Segments(ctx context.Context) ([]history.Segment, error) {
 	return segments, err
 }
 
+// Add implements history.Storage. A segment is a sorted set. A record's key is its score, and its member is that key in
+// 8 bytes, followed by the value.
 func (h historyKeys) Add(ctx context.Context, s history.Segment, records []history.Record) error {
 	for part := range slices.Chunk(records, recordsPerCall) {
 		args := append(make([]any, 0, 4+2*len(part)), s.Name, s.First, s.Last, history.SizeOf(part, recordOverhead))
@@ -101,6 +105,7 @@ func (h historyKeys) Add(ctx context.Context, s history.Segment, records []histo
 	return nil
 }
 
+// Read implements history.Storage. It reads all addresses in one round trip.
 func (h historyKeys) Read(ctx context.Context, addresses []history.Address) ([][]byte, error) {
 	pipe := h.client.Pipeline()
 	replies := make([]*redis.StringSliceCmd, len(addresses))
@@ -111,6 +116,7 @@ func (h historyKeys) Read(ctx context.Context, addresses []history.Address) ([][
 		return nil, err
 	}
 
+	// Join the values of each address, without the key that each member starts with.
 	values := make([][]byte, len(addresses))
 	for i, reply := range replies {
 		for _, member := range reply.Val() {

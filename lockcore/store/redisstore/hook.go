@@ -39,6 +39,8 @@ func (h nodeHook) DialHook(next redis.DialHook) redis.DialHook {
 
 func (nodeHook) ProcessHook(next redis.ProcessHook) redis.ProcessHook { return next }
 
+// ProcessPipelineHook prepares the commands for one node. It gives each guarded attempt that node's watcher, and adds a
+// confirmation if replicas have to confirm lock operations.
 func (h nodeHook) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.ProcessPipelineHook {
 	return func(ctx context.Context, commands []redis.Cmder) error {
 		var w *watcher

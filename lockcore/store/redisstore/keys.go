@@ -11,7 +11,8 @@ import (
 
 var quotaKeys = [...]string{ratelimit.Locks: ":quota", ratelimit.Requests: ":requests"}
 
-// primaryKey returns the key of a primary's record, in the slot of a probe.
+// primaryKey returns the key of the record in which a primary keeps its epoch. The key is in the slot of a probe
+// project.
 func primaryKey(probe uuid.UUID) string { return hashTag(probe) + ":primary" }
 
 // epochKeys returns the keys of epoch.lua.
@@ -19,7 +20,7 @@ func epochKeys(probe uuid.UUID) []string {
 	return []string{primaryKey(probe), hashTag(probe) + ":lineage"}
 }
 
-// onlyPrimaryKey is the key of the record outside a cluster.
+// onlyPrimaryKey is the primaryKey of a Redis that isn't a cluster.
 var onlyPrimaryKey = primaryKey(uuid.Nil)
 
 // writeKeys returns the keys that write.lua needs, and then those of the leases of some locks.

@@ -9,10 +9,11 @@ import (
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
-// The first pair of braces puts a key on the same server as the history, so that one check of that server's memory
-// covers both. The second pair keeps the key from matching {audit}:*, the pattern with which operators erase the
-// history. The key still matches ~{*}:*, the pattern of the documented Redis user.
-const listsPrefix = "{audit}{lists}:" // start of the keys that lists_swap.lua describes
+// listsPrefix is the start of the keys that lists_swap.lua describes. The first pair of braces puts a key on the same
+// server as the history, so that one check of that server's memory covers both. The second pair keeps the key from
+// matching {audit}:*, the pattern with which operators erase the history. The key still matches ~{*}:*, the pattern of
+// the documented Redis user.
+const listsPrefix = "{audit}{lists}:"
 
 const fieldsPerScan = 1000 // fields that one HSCAN reads; lock requests wait while it runs
 
@@ -58,6 +59,7 @@ func scanHash(ctx context.Context, client redis.UniversalClient, key string, vis
 	}
 }
 
+// Get implements lists.Storage. A list is a hash, with a field for each row.
 func (l listKeys) Get(ctx context.Context, list string, keys []lists.Key) ([][]byte, error) {
 	if len(keys) == 0 {
 		return nil, nil
@@ -78,6 +80,7 @@ func (l listKeys) Get(ctx context.Context, list string, keys []lists.Key) ([][]b
 	return values, err
 }
 
+// Swap implements lists.Storage. lists_swap.lua applies the changes, and replies with the outcome of each.
 func (l listKeys) Swap(ctx context.Context, list string, perGroup int, changes []lists.Change) ([]lists.Outcome, error) {
 	args := []any{perGroup, lists.MaxRows, lists.IsEssential(list)}
 	for _, c := range changes {

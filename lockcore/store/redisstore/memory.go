@@ -22,5 +22,6 @@ func memoryOf(found info) memory {
 func (m memory) isUnlimited() bool { return m.limit == 0 }
 func (m memory) isKnown() bool     { return m.limit >= 0 && m.used >= 0 }
 
-// spare returns how much can be added until a share of the limit is used.
+// spare returns how many bytes can be added until this percentage of the limit is used. It's negative if more is used
+// already.
 func (m memory) spare(percent int64) int64 { return m.limit/100*percent - m.used }

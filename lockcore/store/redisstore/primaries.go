@@ -19,8 +19,8 @@ import (
 // dead or frozen doesn't delay the projects of the others.
 type primary struct {
 	store   *Store
-	addr    string // address in a cluster; empty for Store.first
-	format1 format1
+	addr    string  // address in a cluster; empty for Store.first
+	format1 format1 // the search for leases of format 1, which each probe continues
 
 	probed, lookedForShards atomic.Pointer[time.Time] // time of the last probe, and of the last search for shards; nil before the first
 
@@ -74,6 +74,7 @@ func (s *Store) learn(ctx context.Context, calls []*store.Call) {
 		return
 	}
 
+	// A call that succeeded shows that the topology is loaded. One that failed may mean that it has changed.
 	if slices.ContainsFunc(calls, func(call *store.Call) bool { return call.Err == nil }) {
 		s.known.Store(true)
 	}
@@ -127,6 +128,8 @@ func (s *Store) loadTopology(ctx context.Context) error {
 	return nil
 }
 
+// Decide implements store.Store. With recovery, the first call starts watching the primaries for lost data. The
+// subscription to releases starts as soon as recovery or a waiting request needs it.
 func (p *primary) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	s := p.store
 	if s.recovery != nil {
@@ -150,17 +153,20 @@ func (p *primary) Ping(ctx context.Context) error {
 		return err
 	}
 
+	// Probe with the first project whose slot this primary has.
 	for project, server := range s.probesAt(ctx, p.addr) {
 		return p.probe(ctx, project, server)
 	}
 
+	// This primary has no slots: a failover has replaced it, or it's the Store.first of a cluster.
 	if s.others.CompareAndDelete(p.addr, p) {
 		p.stop()
 	}
-	// This primary has no slots: a failover has replaced it, or it's the Store.first of a cluster.
 	return store.ErrGone
 }
 
+// probe checks the server's configuration, and that it can grant a lease. After a success, it also does the primary's
+// chores: it looks for hidden shards, and for leases of format 1.
 func (p *primary) probe(ctx context.Context, project uuid.UUID, server *redis.Client) error {
 	if err := p.store.checkServer(ctx, server); err != nil {
 		if p.store.cluster != nil {
@@ -186,8 +192,11 @@ func (p *primary) acquireProbe(ctx context.Context, project uuid.UUID) error {
 	command := lockcore.Command{Op: lockcore.Release, Key: p.store.probeKey, Owner: uuid.Max, TTL: lockcore.MinTTL}
 
 	defer func() { p.probed.Store(new(time.Now())) }()
+
+	// Release the last probe's lease if it may still exist. Otherwise the acquire would only extend it, which even a
+	// full server allows.
 	if last := p.probed.Load(); last != nil && time.Since(*last) <= lockcore.MinTTL+lockcore.Grace {
-		if _, err := p.Decide(ctx, charge, command); err != nil { // the acquire must need a new lease: even a full server extends one
+		if _, err := p.Decide(ctx, charge, command); err != nil {
 			return err
 		}
 	}

@@ -30,6 +30,8 @@ func (s *Store) Projects(ctx context.Context) (map[uuid.UUID]int64, error) {
 		}
 
 		pipe := s.client.Pipeline() // unlike server, this client follows a slot that is moving
+
+		// The score in a project's sorted set is when each lock becomes free, so count the scores after now.
 		counts := map[uuid.UUID]*redis.IntCmd{}
 		for _, key := range keys {
 			if project, ok := parseFenceKey(key); ok {

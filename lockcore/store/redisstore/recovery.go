@@ -71,6 +71,7 @@ func (r *recovery) start() {
 func (r *recovery) followCluster() {
 	var asked time.Time
 	for more := true; more; more = wait.Sleep(r.ctx, checkInterval) {
+		// An idle gateway asks only once per idleInterval, as long as all its primaries pass their checks.
 		if time.Since(asked) < idleInterval && r.store.isIdle() && !r.anyUnchecked() {
 			continue
 		}

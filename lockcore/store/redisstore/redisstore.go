@@ -49,8 +49,8 @@ type Store struct {
 	warned   sync.Map               // the messages that warnOnce has logged
 	releases releases
 	activity activity
-	probeKey string
-	database int
+	probeKey string      // the lock that this gateway's probes acquire
+	database int         // number of the Redis database
 	hasSlots atomic.Bool // all keys of a command have to be in one slot
 
 	redirected atomic.Pointer[string] // a key that the node has redirected to another node; see redirects

@@ -79,9 +79,9 @@ func (r *releases) read(ctx context.Context, client redis.UniversalClient) error
 			heard = time.Now()
 			pinged = false
 			r.subscribed.Store(true)
-		case !errors.Is(err, os.ErrDeadlineExceeded), pinged:
+		case !errors.Is(err, os.ErrDeadlineExceeded), pinged: // the connection has failed, or a ping got no reply
 			return err
-		case time.Since(heard) >= idleInterval, !r.isIdle():
+		case time.Since(heard) >= idleInterval, !r.isIdle(): // no message came; an idle gateway pings only once per idleInterval
 			if err := messages.Ping(ctx); err != nil {
 				return err
 			}
@@ -102,7 +102,9 @@ func subscribe(ctx context.Context, messages *redis.PubSub) error {
 	return messages.Subscribe(ctx, releasesChannel)
 }
 
-// deliver passes on a release or a line.Notice from commit.lua, or a message of announce_freed in write.lua.
+// deliver passes on a message from the channel. commit.lua sends "<lease key>" for a release, and "<lease key>
+// <waiter>" for a line.Notice. write.lua sends "freed <database> <fencing token> <expiry> <lease key>" for a lease that
+// an operator has ended.
 func (r *releases) deliver(message string) {
 	rest, isFreed := strings.CutPrefix(message, "freed ")
 	if !isFreed {

@@ -43,6 +43,8 @@ func (a *attempt) fail(err error) {
 	}
 }
 
+// decision parses the script's reply for one call. If replicas have to confirm an admitted call, it returns an error
+// unless enough of them have.
 func (a *attempt) decision(reply string) (store.Decision, error) {
 	read := parse
 	switch {
@@ -103,6 +105,8 @@ func parse(reply string, limit int64) (store.Decision, error) {
 		waiting = int(r.number())
 	}
 
+	// Each reply has the time in seconds and microseconds, 1 if the quota admits the request, the quota's count, the
+	// verdict, and the project's number of leases.
 	now := time.Unix(r.number(), r.number()*1000).UTC()
 	admitted := r.number()
 	used := r.number()
@@ -114,6 +118,7 @@ func parse(reply string, limit int64) (store.Decision, error) {
 		Turn:  turn,
 	}
 
+	// A lease may follow. After a release it's the lease that was ended, and otherwise the current one.
 	switch {
 	case r.ended:
 	case verdict == lockcore.Released:
@@ -148,6 +153,8 @@ func parseJob(reply string, limit int64) (store.Decision, error) {
 	return d, cmp.Or(err, r.err)
 }
 
+// parsePage reads a page of list.lua. Its first line selects the next page. Each further line has a lock's key, its
+// number of waiters, and its lease.
 func parsePage(text string) (*store.Page, error) {
 	next, leases, _ := strings.Cut(text, "\n")
 	page := &store.Page{Next: next}
@@ -182,6 +189,7 @@ func (r *reader) number() int64 {
 	return int64(n)
 }
 
+// turn reads the nine numbers of a lockcore.Turn, in the order in which decide.lua writes them.
 func (r *reader) turn() lockcore.Turn {
 	return lockcore.Turn{
 		Slot:         int(r.number()),
@@ -196,7 +204,7 @@ func (r *reader) turn() lockcore.Turn {
 	}
 }
 
-// lease reads the rest, which describes a lease.
+// lease reads the rest of the text as a lease: "<fencing token> <expiry> <acquired at> <holder>".
 func (r *reader) lease(l *lockcore.Result) {
 	l.FencingToken = r.number()
 	l.ExpiresAt = time.UnixMilli(r.number()).UTC()

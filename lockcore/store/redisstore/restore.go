@@ -60,6 +60,8 @@ func (w *watcher) restore(server *redis.Client) (err error) {
 	defer w.restoring.Store(false)
 
 	for batch := range slices.Chunk(changes, restoreBatch) {
+		// Before each further batch, extend the pause, so that no lock is granted while leases are still missing. Stop
+		// if yet another epoch has begun.
 		if t.sent > 0 {
 			w.restoring.Store(true)
 			if _, err := w.readEpoch(restoreHold); err != nil {
@@ -76,8 +78,9 @@ func (w *watcher) restore(server *redis.Client) (err error) {
 	return nil
 }
 
-// isolateRefusal marks the error of a restore as no outage if Redis has only refused one of its commands. Probes still
-// succeed then, so each lock request would open the circuit breaker, and the next probe would close it.
+// isolateRefusal wraps the error of a restore in store.ErrIsolated if Redis has only refused one of its commands. That
+// must not count as an outage: probes still succeed, so each lock request would open the circuit breaker, and the next
+// probe would close it.
 func isolateRefusal(err error) error {
 	if redis.HasErrorPrefix(err, "NOPERM") || redis.HasErrorPrefix(err, "unknown command") {
 		return fmt.Errorf("%w (%w)", err, store.ErrIsolated)
@@ -112,6 +115,8 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 		groups[c.Lock.Project] = append(groups[c.Lock.Project], c)
 	}
 
+	// Run restore.lua once for each project. It gets the epoch, whether releases fit into memory, and each lock's
+	// record.
 	pipe := server.Pipeline()
 	replies := map[uuid.UUID]*redis.Cmd{}
 	pipe.ScriptLoad(ctx, restoreSource)
@@ -126,6 +131,7 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 	}
 	_, failed := pipe.Exec(ctx)
 
+	// A reply has the server's time, and the numbers of leases put back, of conflicts, and of releases left out.
 	for project, group := range groups {
 		switch reply, err := replies[project].Uint64Slice(); {
 		case err == nil:
@@ -143,7 +149,7 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 	return nil
 }
 
-// addReleases adds the size of a batch's releases, and reports whether Redis has memory for them.
+// addReleases adds the size of a batch's releases to t.releaseBytes, and reports whether Redis has memory for them.
 func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.Due) (fit bool) {
 	var size int64
 	for _, c := range batch {
@@ -183,6 +189,7 @@ func (w *watcher) noteOutcome(err error, e *epoch) {
 	}
 }
 
+// report adds the results of a restore to the store's Recoveries, and logs them.
 func (w *watcher) report(t tally) {
 	w.recovery.reportRestored(t)
 	if t.omitted > 0 {

@@ -15,7 +15,8 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
-// Default sizes of the history, in bytes. A Redis that hides its limit may have only 30 MB, and evict leases beyond it.
+// Default sizes of the history, in bytes. The second is for a Redis that hides its memory limit. Such a Redis may have
+// only 30 MB, and evict leases when that memory is full.
 const (
 	historySize       = 64 << 20
 	hiddenHistorySize = 4 << 20
@@ -100,6 +101,8 @@ func (h historyKeys) ShedDays(ctx context.Context, log *slog.Logger) (bool, erro
 		return false, nil
 	}
 
+	// The days of past months are deleted only if they take more than daysPercent of the limit. If the limit is hidden,
+	// estimate it from the memory in use.
 	size := m.limit
 	if !m.isKnown() {
 		size = max(m.used, smallestMemory)

@@ -25,6 +25,7 @@ return type(text) == 'string' and string.match(text, '\nrun_id:(%w+)') or ''`
 // mayHaveShards reports whether a proxy may spread the projects of a primary over several servers. The
 // watcher only sees the one with the primary's record.
 func (s *Store) mayHaveShards(ctx context.Context, addr string, server *redis.Client) (bool, error) {
+	// Ask for the server's process id in the slots of several projects. Different ids mean different servers.
 	pipe := server.Pipeline()
 	var ids []*redis.Cmd
 	for project := range probes {
@@ -36,6 +37,7 @@ func (s *Store) mayHaveShards(ctx context.Context, addr string, server *redis.Cl
 		}
 	}
 
+	// As a fallback, try a script with keys in two slots. A server without shards accepts that.
 	twoSlots := pipe.Eval(ctx, "return 0", []string{onlyPrimaryKey, primaryKey(uuid.Max)})
 	_, failed := pipe.Exec(ctx)
 

@@ -40,8 +40,10 @@ func (s *Store) eachPrimary(ctx context.Context, do func(context.Context, *redis
 
 // probes yields one project for each of the 16384 slots of a cluster. store.IsProbe is true for all.
 func probes(yield func(uuid.UUID) bool) {
-	const bits = 0x263777 // each combination of these 14 bits hashes to another slot
+	const bits = 0x263777 // each combination of these 14 bits in a project's id hashes to a different slot
 	project := uuid.Max
+
+	// The step (n - bits) & bits counts through all combinations of those bits.
 	for n := uint32(0); ; n = (n - bits) & bits {
 		binary.BigEndian.PutUint32(project[12:], n)
 		if !yield(project) || n == bits {

@@ -32,6 +32,7 @@ func (s *Store) tryRecovery(ctx context.Context, server *redis.Client) trial {
 		return trial{failure: fmt.Errorf("checking for lost data: %w", err)}
 	}
 
+	// Put back a made-up release in a probe project. That runs restore.lua without touching a real lock.
 	e := w.latest.Load()
 	release := ledger.Change{Lock: store.LockID{Project: e.project, Key: "trial"}, Version: ledger.Version{Fence: 1}}
 	loaded := server.ScriptLoad(ctx, restoreSource).Err() // putBack wouldn't report this error while the script is cached

@@ -39,6 +39,7 @@ type usageKeys struct{ client redis.UniversalClient }
 func sumsKey(p usage.Period) string         { return usagePrefix + p.String() }
 func usageCallersKey(p usage.Period) string { return usagePrefix + "callers:" + p.String() }
 
+// Add implements usage.Storage. It adds at most entriesPerCall entries; usage_add.lua describes the keys and arguments.
 func (u usageKeys) Add(ctx context.Context, b usage.Batch) (int64, error) {
 	keys := []string{usagePrefix + "writers", usagePrefix + "writers:seen", periodsKey, usageCallersKey(b.Hour)}
 	for _, p := range b.Periods() {
@@ -62,6 +63,8 @@ func (u usageKeys) Periods(ctx context.Context) (all []usage.Summary, err error)
 	return all, err
 }
 
+// Read implements usage.Storage. For all projects, it scans the sums of one period after the other. If callers are
+// wanted too, the scan only collects the projects, which readProjects then reads in parts.
 func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
 	if s.Projects != nil {
 		return u.readProjects(ctx, s, visit)
@@ -131,12 +134,14 @@ func (u usageKeys) readProjects(ctx context.Context, s usage.Selection, visit fu
 	return nil
 }
 
-// textAt returns "" for a missing field.
+// textAt returns the value at index i of a reply to HMGET, or "" if that field is missing.
 func textAt(reply *redis.SliceCmd, i int) string {
 	text, _ := reply.Val()[i].(string)
 	return text
 }
 
+// Compact implements usage.Storage. Each run of the script trims the callers of some projects, and returns the cursor
+// for the next run. The cursor "0" starts and ends the scan.
 func (u usageKeys) Compact(ctx context.Context, hour usage.Period) (err error) {
 	keys := []string{periodsKey, usageCallersKey(hour)}
 	for cursor := "0"; ; {

@@ -32,14 +32,14 @@ type watcher struct {
 	addr     string // empty outside a cluster
 	ctx      context.Context
 	stop     context.CancelFunc
-	asked    chan chan error // requests for a check
+	asked    chan chan error // requests for a check; each is the channel for its result
 	writes   uint64          // the ledger's count of writes at the last check
 	missed   int64           // an epoch that the gateway has noticed too late, or 0
 
-	dials     atomic.Uint64 // number of connections that were opened to the primary
-	latest    atomic.Pointer[epoch]
-	trusted   atomic.Pointer[epoch] // the latest epoch, once everything is put back; nil after a failed check
-	restoring atomic.Bool
+	dials     atomic.Uint64          // number of connections that were opened to the primary
+	latest    atomic.Pointer[epoch]  // the epoch that was last read from the primary
+	trusted   atomic.Pointer[epoch]  // the latest epoch, once everything is put back; nil after a failed check
+	restoring atomic.Bool            // a restore that takes several round trips is running
 	failure   atomic.Pointer[string] // why leases can't be put back; nil if they can, or if none are due
 }
 
@@ -167,13 +167,18 @@ func (w *watcher) readEpoch(hold time.Duration) (*redis.Client, error) {
 	return nil, store.ErrGone
 }
 
+// readEpochAt runs epoch.lua in the slot of a probe project, and adopts the epoch that it returns.
 func (w *watcher) readEpochAt(ctx context.Context, server *redis.Client, project uuid.UUID, hold time.Duration) error {
 	r := w.recovery
 	known := w.knownAt(project)
 
-	// The record's time is only updated after changes, so that an idle gateway writes nothing.
+	// Read both counts before the script runs, so that the next check notices any connection or write during this one.
 	dials := w.dials.Load()
 	writes := r.ledger.Stats().Writes
+
+	// The arguments are: the record that the gateway expects; whether it saw that in another slot; the length of a
+	// pause; how much of the pause must be left; whether to update the record's time; and an epoch that has to end. The
+	// time is only updated after changes, so that an idle gateway writes nothing.
 	reply, err := epochScript.Run(ctx, server, epochKeys(project),
 		known.record, known.project != project, r.pause.Microseconds(), hold.Microseconds(), writes != w.writes, w.missed).Text()
 	if err != nil {
@@ -215,6 +220,8 @@ func (w *watcher) adopt(e, known *epoch) {
 		return
 	}
 
+	// Decide nothing until the lost leases are back. If the epoch is too old to put them back in it, note it as missed,
+	// so that check starts another.
 	w.trusted.Store(nil)
 	w.missed = 0
 	anyLease := r.ledger.Review(w.addr, e.withLineage(), e.now)

@@ -48,7 +48,8 @@ type entry struct {
 const lost = 0
 
 // follows reports whether e is a later version than old. That has to be checked, because replies don't arrive in order.
-// Unlike merge.lua, it allows for a renewal that has shortened a lease.
+// A higher fencing token wins. With the same token, a release wins, and otherwise the later write or the later expiry.
+// So unlike merge.lua, it allows for a renewal that has shortened a lease.
 func (e *entry) follows(old *entry) bool {
 	switch {
 	case e.Fence > old.Fence:
@@ -74,9 +75,10 @@ func (e *entry) toPutBack(now int64) (v Version, needed bool) {
 		return e.Version, true
 	}
 
-	// Put back only the release of the earlier leases, which have certainly ended. This lease may have been renewed at
-	// another gateway.
+	// The primary hasn't lost this lease, or it has expired. Put back only the release of the earlier leases, which
+	// have certainly ended. This lease may have been renewed at another gateway.
 	return Version{Fence: e.Fence - 1, Expires: e.earlier}, !hasEnded(e.earlier, now)
 }
 
+// hasEnded reports whether a lease and its grace period are over. expires is in milliseconds, and now in microseconds.
 func hasEnded(expires, now int64) bool { return now/1000 >= expires+lockcore.Grace.Milliseconds() }

@@ -28,13 +28,13 @@ type Ledger struct {
 	mu        sync.Mutex
 	entries   map[store.LockID]*entry
 	holders   [4096]string // recent names of holders, by their hash; see share
-	writes    uint64
-	forgotten uint64
-	sweptAt   int64
+	writes    uint64       // see Stats.Writes
+	forgotten uint64       // see Stats.Forgotten
+	sweptAt   int64        // time of the last sweep, in microseconds
 
 	reviews Ticket                  // number of reviews so far
 	latest  map[string]review       // the last review of each primary
-	due     map[store.LockID]Ticket // the review after which each lock has to be put back
+	due     map[store.LockID]Ticket // the locks that may have to be put back, each with the review that found it
 }
 
 // New returns a ledger for up to limit locks. primaryOf names the primary that has a project now. The ledger
@@ -46,7 +46,7 @@ func New(limit int, primaryOf func(project uuid.UUID) string) *Ledger {
 	}
 }
 
-// Ticket tells the ledger which reviews came after a command was sent.
+// Ticket is the number of reviews at some moment. Taken before a command is sent, it shows which reviews came later.
 type Ticket uint64
 
 // Ticket returns the ticket for commands that are about to be sent.
@@ -155,7 +155,7 @@ func (l *Ledger) Sweep(now int64) {
 // Stats describes a ledger.
 type Stats struct {
 	Size      int    // number of locks that are remembered
-	Writes    uint64 // a count that rises whenever a primary gets one of the versions
+	Writes    uint64 // a count that rises whenever the ledger learns that a primary has stored a change
 	Forgotten uint64 // leases that were dropped because of the limit
 }
 

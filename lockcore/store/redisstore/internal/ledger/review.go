@@ -29,6 +29,8 @@ func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) 
 			continue
 		}
 
+		// Each lock from an earlier epoch becomes due, and toPutBack later decides what it needs. If the primary got
+		// the entry while its data was intact, the entry carries over into the new epoch. Otherwise it may be lost.
 		l.due[lock] = l.reviews
 		if e.at < epoch.Intact[e.epoch] {
 			e.epoch = epoch.ID

@@ -29,7 +29,7 @@ func (refusals) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 		case redis.HasErrorPrefix(err, "DENIED"):
 			return ErrProtectedMode
 		case redis.HasErrorPrefix(err, "max number of clients"):
-			return fmt.Errorf("%s: raise maxclients of Redis", err.Error()) // not %w: go-redis must not see a reply
+			return fmt.Errorf("%s: raise maxclients of Redis", err.Error()) // not %w: go-redis would ignore an error that wraps a reply
 		}
 		return err
 	}

@@ -13,7 +13,8 @@ import (
 var errSuspect = errors.New("another connection to this server has timed out")
 
 // silence is a hook that drops all idle connections to a node after one timeout. When an address moves to another
-// server, they all stop responding. Trying one after the other would take longer than the pause of a recovery.
+// server, all connections to it stop responding. Waiting for a timeout on each would take longer than the pause of a
+// recovery.
 type silence struct{ timeouts atomic.Uint64 }
 
 func (s *silence) note(err error) error {

@@ -51,6 +51,7 @@ func forNode(base *tls.Config, address string) *tls.Config {
 	return config
 }
 
+// verify verifies a node's certificate chain. The certificate must be for host, or for the server name in base.
 func verify(chain []*x509.Certificate, base *tls.Config, host string) ([][]*x509.Certificate, error) {
 	options := x509.VerifyOptions{DNSName: base.ServerName, Roots: base.RootCAs, Intermediates: x509.NewCertPool()}
 	if chain[0].VerifyHostname(host) == nil {
@@ -62,6 +63,7 @@ func verify(chain []*x509.Certificate, base *tls.Config, host string) ([][]*x509
 	return chain[0].Verify(options)
 }
 
+// handshake starts TLS on a connection. After an error, it closes the connection.
 func handshake(ctx context.Context, c net.Conn, config *tls.Config) (net.Conn, error) {
 	secure := tls.Client(c, config)
 	err := secure.HandshakeContext(ctx)

@@ -31,11 +31,16 @@ func parseURL(rawURL, mode string) (o *redis.UniversalOptions, ignored []string,
 		return nil, nil, errURL
 	}
 
+	// go-redis knows valkey:// and valkeys:// only as redis:// and rediss://.
 	if secure, isValkey := strings.CutPrefix(u.Scheme, "valkey"); isValkey {
 		u.Scheme = "redis" + secure
 	}
 
+	// An @ after the host suggests a password with an unescaped slash or question mark. Errors must then quote no
+	// option.
 	hasStrayAt := strings.Contains(u.EscapedPath()+u.RawQuery+u.Fragment, "@")
+
+	// take removes the options that redis.ParseURL doesn't know from rest, which is then passed to it.
 	given := u.Query()
 	rest := u.Query()
 	take := func(name string) []string {
@@ -101,6 +106,7 @@ func explainOptions(options url.Values, mayHavePassword bool) error {
 	return errURL
 }
 
+// checkMode returns an error if the mode is unknown, or doesn't fit the options master_name and addr.
 func checkMode(mode string, o *redis.UniversalOptions) error {
 	switch {
 	case !slices.Contains([]string{"", "single", "sentinel", "cluster"}, mode):
@@ -113,6 +119,7 @@ func checkMode(mode string, o *redis.UniversalOptions) error {
 	return nil
 }
 
+// withoutEffect returns the names of the given options that the client ignores.
 func withoutEffect(given url.Values, o *redis.UniversalOptions) []string {
 	used := usedOptions
 	if o.MasterName != "" {
