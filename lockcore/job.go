@@ -5,8 +5,8 @@ import "time"
 // Job makes a command also read or write the mark of a scheduled job. The mark records the job's last success. It's
 // stored as the lease of the lock Key + ".done".
 //
-// Step ignores Job, and a store may ignore it too. The gateway's response then doesn't confirm the mark, and clients
-// acquire the mark's lock themselves.
+// Step ignores Job, and a store may ignore it too. With such a store, the gateway's response doesn't confirm the mark,
+// so clients acquire the lock Key + ".done" themselves.
 type Job struct {
 	// Marked makes Acquire read the mark, and Release record a success in it. Only a release that ends the caller's own
 	// lease writes the mark, with the command's Owner and Holder. Neither the quota nor MaxLeases refuses that.

@@ -201,11 +201,13 @@ func ByHolder(before Lease, c Command, v Verdict, now time.Time) bool {
 		c.Op == Release && v == Released && before.phase(now) != free
 }
 
+// grant creates a new lease on a free lock, unless the project has reached its limit of leases.
 func grant(s State, c Command, now time.Time) (State, Result) {
 	if c.MaxLeases > 0 && s.Leases >= c.MaxLeases {
 		return s, Result{Verdict: LimitReached, Leases: s.Leases}
 	}
 
+	// It's a takeover if the expired lease of another owner is still remembered.
 	verdict := Granted
 	if s.Lease.Owner != c.Owner && !s.Lease.Purgeable(now) {
 		verdict = TakenOver
@@ -227,6 +229,7 @@ func grant(s State, c Command, now time.Time) (State, Result) {
 	return s, result
 }
 
+// extend sets the expiry of the caller's lease to now plus the TTL, but not beyond the lease's deadline.
 func extend(s State, c Command, now time.Time) (State, Result) {
 	s.Lease.ExpiresAt = now.Truncate(time.Millisecond).Add(c.TTL)
 	if deadline := s.Lease.Deadline(); s.Lease.ExpiresAt.After(deadline) {

@@ -31,8 +31,8 @@ type Turn struct {
 	Position int   // a refused waiter's position in the line, from 1
 
 	Placed   bool // the refused waiter has a place in the line
-	Returned bool // the waiter had a ticket, but its place in the line was gone
-	Free     bool // the request continues a long wait, so it wasn't counted
+	Returned bool // the waiter had a ticket, but its place in the line was gone and had to be added again
+	Free     bool // the request continues a long wait, so it wasn't counted against the quota
 	Claimed  bool // the new lease replaces the caller's reservation
 	Ended    bool // a release of its lock token has ended the wait, so the request is refused and must not ask again
 

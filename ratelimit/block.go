@@ -1,7 +1,8 @@
 package ratelimit
 
-// blockShare limits a block to one thousandth of what is left of a quota. So a block that is never used or returned
-// costs the project at most 0.1 %, and limits up to 1,000 have no blocks.
+// blockShare limits a block to one thousandth of what is left of a quota. A block is a number of forwarded requests
+// that the store counts ahead for a busy gateway; see Charge.Ahead. So a block that is never used or returned costs the
+// project at most 0.1 % of its quota, and limits of up to 1,000 requests have no blocks.
 const blockShare = 1000
 
 // LargestBlock returns how many requests can be counted ahead in a window that has already counted count requests.

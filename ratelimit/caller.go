@@ -36,6 +36,8 @@ func takeMinute(w Windows, c Charge, holder bool, now time.Time) (Windows, Resul
 		return w, refuseCaller(w, c, now)
 	}
 
+	// Count the request for the project. If that admits it, count it for the caller too, unless the caller is new and
+	// the project already has MaxCallers.
 	w.Project, result = Take(w.Project, c, holder, now)
 	canBeCounted := caller.Count > 0 || w.Project.Callers < MaxCallers
 	if result.Admitted && canBeCounted {

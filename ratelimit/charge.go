@@ -35,7 +35,7 @@ type Charge struct {
 	// then decides every request itself.
 	Ahead     int64     // further requests to count if this one is admitted; see LargestBlock
 	Unused    int64     // requests that were counted ahead but not used, and are to be subtracted
-	CountedIn time.Time // start of the window in which they were counted
+	CountedIn time.Time // start of the window in which the Unused requests were counted
 }
 
 // LimitsCaller reports whether the charge has a limit per caller, for the minute or the day.

@@ -13,7 +13,7 @@ const MaxDayCallers = 10_000
 type Day struct {
 	Start   time.Time
 	Count   int64 // requests of the caller
-	Callers int64 // callers of the project that are counted
+	Callers int64 // number of the project's callers that have a count for this day
 	Full    bool  // the store needs its space for leases, so it takes no new caller
 }
 
@@ -44,6 +44,7 @@ func takeDay(w Windows, c Charge, holder bool, now time.Time) (Windows, Result) 
 		result = refuseCaller(w, c, now)
 	}
 
+	// Only a request that all limits have admitted counts for the day.
 	if result.Admitted && day.counts() {
 		if day.Count == 0 {
 			day.Callers++

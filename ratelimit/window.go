@@ -41,7 +41,7 @@ type Result struct {
 	Limit    int64
 	Used     int64     // requests counted in this window, including this one if admitted; above Limit if holders used the reserve
 	Reset    time.Time // end of the window
-	Ahead    int64     // the part of Used that was counted for the charge's Ahead
+	Ahead    int64     // requests that were counted ahead, as Charge.Ahead asked; Used includes them
 
 	CallerLimit, CallerUsed       int64 // like Limit and Used, if the charge has a CallerLimit
 	CallerDayLimit, CallerDayUsed int64 // like Limit and Used for the day, if the charge has a CallerDayLimit
@@ -57,7 +57,7 @@ func Take(w Window, c Charge, holder bool, now time.Time) (Window, Result) {
 	admitted := true
 	var ahead int64
 	switch {
-	case c.Limit == Unlimited:
+	case c.Limit == Unlimited: // admitted without being counted
 	case w.Count < c.Limit:
 		w.Count++
 		ahead = min(max(0, c.Ahead), LargestBlock(c.Limit, w.Count))

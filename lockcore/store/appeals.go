@@ -12,9 +12,9 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// appeals tracks, for one minute, the requests that the store may still admit although their project is over its quota:
-// either renewals and releases, or polls. It keeps a runaway worker from flooding the store, and from using up the
-// reserve that the other holders need.
+// appeals tracks the appeals of one project for one minute. An appeal is a request that the store may still admit
+// although the project is over its quota. One instance tracks either renewals and releases, or polls. It keeps a
+// runaway worker from flooding the store, and from using up the reserve that the other holders need.
 type appeals struct {
 	mu sync.Mutex
 	// refused has the time of each refusal. The store refuses an appeal whose sender doesn't hold the lock. A waiter
@@ -62,7 +62,8 @@ func isAppeal(charge ratelimit.Charge, c lockcore.Command) bool {
 
 func appealOf(c lockcore.Command) appeal { return appeal{c.Op, c.Key, c.Owner} }
 
-// takeShare counts an appeal, and reports whether it's within its lease's share of the reserve.
+// takeShare counts an appeal, and reports whether it's within its lease's share of the reserve. The share is
+// freeRenewals renewals, and after those one renewal per third of the TTL.
 func (a *appeals) takeShare(command lockcore.Command) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -88,15 +89,16 @@ func (a *appeals) wasRefused(command lockcore.Command) bool {
 
 	since, refused := a.refused[appealOf(command)]
 	if refused && time.Since(since) >= recheckPause {
-		command.Key = strings.Clone(command.Key) // the assignment also replaces the key that the map keeps
+		command.Key = strings.Clone(command.Key) // the map keeps this string, even when it overwrites an entry
 		a.refused[appealOf(command)] = time.Now()
 		return false
 	}
 	return refused
 }
 
-// delay returns how long an appeal has to wait before it goes to the store. It leaves most of the time until the
-// deadline of ctx to the store.
+// delay returns how long an appeal has to wait before it goes to the store. It's 0 until maxRefused appeals have been
+// refused; from then on, appeals are spaced by appealInterval. The delay takes at most a quarter of the time until the
+// deadline of ctx, which leaves the rest to the store.
 func (a *appeals) delay(ctx context.Context) time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -115,6 +117,7 @@ func (a *appeals) delay(ctx context.Context) time.Duration {
 
 // record notes what the store decided about an appeal.
 func (a *appeals) record(command lockcore.Command, admitted bool) {
+	// Copy the key, so that the maps don't keep the whole request in memory.
 	command.Key = strings.Clone(command.Key)
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -87,6 +87,7 @@ func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	case <-b.closing:
 	}
 
+	// The caller stops waiting. If no worker has taken the call yet, taking it here makes sure that none will run it.
 	if call.taken.CompareAndSwap(false, true) {
 		return Decision{}, notApplied(ctx)
 	}
@@ -100,6 +101,7 @@ func (b *Batcher) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	}
 }
 
+// notApplied returns the error for a call that never ran, because ctx ended or the Batcher was closed.
 func notApplied(ctx context.Context) error {
 	if ctx.Err() == nil {
 		return errClosed
@@ -113,6 +115,7 @@ func (b *Batcher) Close() {
 	b.workers.Wait()
 }
 
+// work is the loop of one worker: it waits for a call, runs all queued calls as one batch, and wakes their callers.
 func (b *Batcher) work(run func([]*Call, Grow)) {
 	w := worker{queue: b.queue, batch: make([]*Call, 0, batchSize)}
 	for w.wait(b.closing) {

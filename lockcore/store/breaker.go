@@ -22,8 +22,8 @@ import (
 const (
 	probePause     = 10 * time.Second      // pause while the store is up
 	probePauseDown = 50 * time.Millisecond // pause while the store is down
-	// probePauseLasting is the pause while a setting is wrong. That can last for days, and some services charge for
-	// each command.
+	// probePauseLasting is the pause while the store fails because of a wrong setting. It's longer than probePauseDown,
+	// because such a failure can last for days, and some services charge for each command.
 	probePauseLasting = 2 * time.Second
 )
 
@@ -49,7 +49,7 @@ type circuit struct {
 	start  sync.Once
 	outage atomic.Pointer[outage]    // nil while the part is up
 	probed atomic.Pointer[error]     // result of the last probe
-	failed chan struct{}             // triggers a probe
+	failed chan struct{}             // has an element after a request has found an outage; the next probe then starts at once
 	logged atomic.Pointer[time.Time] // when logFailure last wrote a line
 }
 
@@ -96,11 +96,14 @@ func (b *CircuitBreaker) circuit(project uuid.UUID) *circuit {
 func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (Decision, error) {
 	c := b.circuit(charge.Project)
 	if o := c.outage.Load(); o != nil {
-		return Decision{}, fmt.Errorf("%w: %s", ErrDown, o.cause.Error()) // not %w: the cause may be ErrUnknown
+		// The cause isn't wrapped, because it may be an ErrUnknown, and this request was never sent.
+		return Decision{}, fmt.Errorf("%w: %s", ErrDown, o.cause.Error())
 	}
 
 	sent := time.Now()
 	d, err := c.part.Decide(ctx, charge, command)
+
+	// An outage opens the circuit, and triggers a probe that finds out whether it lasts.
 	if isOutage(err) && !b.gaveUpEarly(ctx, sent) {
 		c.set(err)
 		select {
@@ -160,7 +163,7 @@ func (b *CircuitBreaker) Wait(ctx context.Context, project uuid.UUID) error {
 // Ping implements Store. It always asks the store. If the store has several parts, one
 // that works is enough: the gateway can still serve its projects.
 func (b *CircuitBreaker) Ping(ctx context.Context) error {
-	b.circuit(uuid.Nil) // the parts may have changed since the last request
+	b.circuit(uuid.Nil) // makes sure that a current part has a circuit, even if the parts have changed since the last request
 
 	var up, down []*circuit
 	for c := range b.all() {
@@ -215,8 +218,8 @@ func (b *CircuitBreaker) Close() error {
 	return b.store.Close()
 }
 
-// probeUntilGone probes a part of the store until it has no projects left or the breaker is closed with Close. err is
-// the result of the first probe.
+// probeUntilGone probes a part of the store until the part has no projects left, or Close is called. err is the result
+// of the first probe.
 func (b *CircuitBreaker) probeUntilGone(c *circuit, err error) {
 	for ; ; err = b.probe(c) {
 		if errors.Is(err, ErrGone) {
@@ -254,6 +257,8 @@ func (b *CircuitBreaker) findParts() {
 	}
 }
 
+// probe pings a part of the store, and opens or closes its circuit by the result. A ping that Close has interrupted
+// changes nothing.
 func (b *CircuitBreaker) probe(c *circuit) error {
 	ctx, cancel := context.WithTimeout(b.ctx, b.probeTimeout)
 	defer cancel()

@@ -22,12 +22,13 @@ type DenyCache struct {
 	store Store
 
 	mu      sync.RWMutex
-	reset   time.Time                    // end of the minute in which all entries expire, even those about a limit per day
+	reset   time.Time                    // end of the current minute; all entries expire then, even those about a limit per day
 	entries map[ratelimit.Charge]*denial // the key is the whole charge, so a changed limit applies at once
 }
 
 // denial is a decision about a project or caller that is over its quota: a refusal, or a request that was admitted from
-// the reserve. The gateway's clock may differ from the store's, so it only measures the time since the call.
+// the reserve. The gateway's clock may differ from the store's, so the gateway's is only used to measure the time that
+// has passed since the decision.
 type denial struct {
 	at             time.Time // time of the decision on the store's clock
 	quota          ratelimit.Result
@@ -51,11 +52,11 @@ func (a allowances) of(command lockcore.Command) *appeals {
 	return a.holders
 }
 
-// recheckPause is how long a refusal is believed. The store's clock can jump to the next
-// minute at any time.
+// recheckPause is how long a refusal is repeated before one request asks the store again. Asking is needed because the
+// store's clock can jump to the next minute at any time, which refills the quota.
 const recheckPause = time.Second
 
-// maxDenials is the number of entries from which the cache takes no more callers. The store still refuses those
+// maxDenials is the number of entries at which the cache stops adding denials of callers. The store still refuses those
 // callers.
 const maxDenials = 10_000
 
@@ -64,18 +65,20 @@ func NewDenyCache(s Store) *DenyCache {
 	return &DenyCache{store: s, entries: map[ratelimit.Charge]*denial{}}
 }
 
-// Decide implements Store.
+// Decide implements Store. It asks the store unless a remembered denial refuses the request.
 func (c *DenyCache) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (Decision, error) {
 	known := c.lookup(charge)
 	switch {
-	case known == nil:
+	case known == nil: // neither the caller nor the project is known to be over its quota
 	case isAppeal(charge, command) && !known.of(command).wasRefused(command):
+		// The store may admit this request over the quota. Ask it, unless the lease is renewed far too often.
 		if !known.of(command).takeShare(command) {
 			return known.refusal(), nil
 		}
 		time.Sleep(known.of(command).delay(ctx))
-	case known.quota.Admitted: // the store hasn't refused anything yet
+	case known.quota.Admitted: // the reserve is in use, but the store hasn't refused a request yet
 	case time.Since(known.received) >= recheckPause && known.asked.CompareAndSwap(false, true):
+		// This one request checks whether the refusal still holds. Others are refused meanwhile.
 		defer known.asked.Store(false)
 	default:
 		return known.refusal(), nil
@@ -114,6 +117,7 @@ func (c *DenyCache) lookup(charge ratelimit.Charge) *denial {
 	return d
 }
 
+// withoutCaller returns the key under which a denial of the whole project is cached.
 func withoutCaller(charge ratelimit.Charge) ratelimit.Charge {
 	charge.Caller = uuid.Nil
 	charge.CallerLimit = ratelimit.Unlimited
@@ -138,7 +142,7 @@ func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lo
 		if appealed {
 			allowed.of(command).record(command, d.Quota.Admitted)
 		}
-	case known != nil: // a new minute has begun
+	case known != nil: // the store admits requests again, so a new minute has begun
 		c.mu.Lock()
 		delete(c.entries, charge)
 		delete(c.entries, withoutCaller(charge))
@@ -150,6 +154,7 @@ func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lo
 
 // add remembers a denial and returns its allowances. It drops the entries of other windows, which bounds the memory.
 func (c *DenyCache) add(charge ratelimit.Charge, d *denial) allowances {
+	// A denial of the project applies to all its callers, so it's stored without the caller and the caller's counts.
 	ofProject := !d.quota.OverCallerLimit()
 	if ofProject {
 		charge = withoutCaller(charge)
@@ -164,7 +169,7 @@ func (c *DenyCache) add(charge ratelimit.Charge, d *denial) allowances {
 	}
 
 	switch old := c.entries[charge]; {
-	case old == nil && !ofProject && len(c.entries) >= maxDenials:
+	case old == nil && !ofProject && len(c.entries) >= maxDenials: // the cache is full, so this denial isn't remembered
 		return newAllowances()
 	case old == nil:
 		d.allowances = newAllowances()

@@ -27,7 +27,7 @@ type LineKeeper interface {
 	Notified() bool
 }
 
-// LineReader is a LineKeeper that can say who waits.
+// LineReader is a LineKeeper that can list the waiters for a lock.
 type LineReader interface {
 	// Waiters returns the waiters in the line that could get this lock, in their order. now is a recent time on the
 	// store's clock, such as that of a Decision.

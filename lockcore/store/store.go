@@ -110,9 +110,9 @@ var (
 	ErrUnknown = errors.New("may or may not have been applied by the store")
 )
 
-// Probe implements Ping for stores. It acquires a lock in a project that isn't a real one, such as uuid.Nil, so it
-// fails whenever a real acquire would. Then it releases the lock. Otherwise the next probe would only extend the lease,
-// which even a full store allows.
+// Probe implements Ping for stores. It acquires a lock, so it fails whenever a real acquire would. project must be
+// reserved for probes, as uuid.Nil is; see [IsProbe]. Probe then releases the lock. Otherwise the next probe would only
+// extend the lease, which even a full store allows.
 func Probe(ctx context.Context, s Store, project uuid.UUID) error {
 	charge := ratelimit.Charge{Project: project, Limit: math.MaxInt32}
 	command := lockcore.Command{Op: lockcore.Acquire, Key: "ping", Owner: uuid.Max, TTL: lockcore.MinTTL}

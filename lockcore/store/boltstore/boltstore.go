@@ -71,6 +71,8 @@ func At(path string) store.Opener {
 	}
 }
 
+// open opens and loads the file, and starts the batcher and the sweeper. now and elapsed are the sources of the store's
+// clock; tests replace them.
 func open(path string, o store.Options, now func() time.Time, elapsed func() time.Duration) (*Store, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("creating the folder of store file %s: %w", path, err)
@@ -113,6 +115,7 @@ func (s *Store) load(tx *bbolt.Tx) error {
 	return s.quotas.load(tx)
 }
 
+// countLeases rebuilds s.held from the leases in the file. It skips damaged records.
 func (s *Store) countLeases(tx *bbolt.Tx) error {
 	s.held = held{}
 	return tx.Bucket(leasesBucket).ForEach(func(k, v []byte) error {
@@ -147,12 +150,12 @@ func (s *Store) Close() error {
 	s.stop()
 	s.sweeper.Wait()
 	s.batcher.Close()
-	_ = s.saveLines() // without them, waiters only lose their order
+	_ = s.saveLines() // if this fails, waiters only lose their order
 
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	if s.damage != nil {
-		return nil // closing would wait for the transaction that failed
+		return nil // db.Close would wait forever for the transaction that hit the damage
 	}
 	return s.db.Close()
 }
@@ -173,6 +176,7 @@ func (s *Store) run(calls []*store.Call) {
 		return changed, nil
 	})
 
+	// If the transaction has failed, all calls fail. Otherwise notify the requests that wait for the affected locks.
 	for _, call := range calls {
 		switch {
 		case err != nil:
@@ -212,6 +216,7 @@ func (s *Store) update(do func(*bbolt.Tx) (changed bool, err error)) error {
 			return errors.Join(fmt.Errorf("%w: %w", store.ErrNotApplied, err), tx.Rollback())
 		}
 		if err := tx.Commit(); err != nil {
+			// The state in memory may now differ from the file. So write all counters again, and recount the leases.
 			s.quotas.forget()
 			return errors.Join(fmt.Errorf("%w: %w", store.ErrUnknown, err), s.db.View(s.countLeases))
 		}
@@ -219,7 +224,8 @@ func (s *Store) update(do func(*bbolt.Tx) (changed bool, err error)) error {
 		return nil
 	})
 
-	if errors.Is(err, errDamaged) { // no rollback: it would read damaged pages again
+	// Stop using a damaged file. The transaction isn't rolled back, because that would read the damaged pages again.
+	if errors.Is(err, errDamaged) {
 		s.damage = err
 		return fmt.Errorf("%w: %w", store.ErrUnknown, err)
 	}
@@ -246,6 +252,7 @@ func (s *Store) decide(tx *bbolt.Tx, charge ratelimit.Charge, command lockcore.C
 		return o, false, nil
 	}
 
+	// The request is admitted. Save its counts here, and its changes to the line and the leases below.
 	if changed, err = s.quotas.set(tx, charge, o.Quota); err != nil {
 		return o, changed, fmt.Errorf("%w: %w", store.ErrNotApplied, err)
 	}

@@ -24,6 +24,7 @@ func (c *clock) read() time.Time {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
+	// least is the last reading plus the time that has passed since. Use it while the machine's clock is behind it.
 	elapsed := c.elapsed()
 	now := c.now().UTC()
 	if least := c.start.Add(elapsed); now.Before(least) {

@@ -66,7 +66,8 @@ func (s *Store) Import(_ context.Context, part store.Snapshot) error {
 			}
 		}
 
-		for id, lease := range merged.Leases { // this comes last, because a rollback doesn't undo it
+		// Update the counts in memory last, because a rollback after an error above wouldn't undo that.
+		for id, lease := range merged.Leases {
 			s.held.set(id.Project, id.Key, lease)
 		}
 		return true, nil

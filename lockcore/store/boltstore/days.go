@@ -18,7 +18,7 @@ type days struct {
 	callers int                               // number of callers in all projects
 }
 
-// get returns the day of a request's caller. It drops the counts of another day.
+// get returns today's counts for a request's caller. When a new day has begun, it first drops all counts.
 func (d *days) get(charge ratelimit.Charge, now time.Time) ratelimit.Day {
 	if start := ratelimit.DayStart(now); !start.Equal(d.start) {
 		*d = days{start: start, counts: map[uuid.UUID]map[uuid.UUID]int64{}}

@@ -11,7 +11,7 @@ import (
 // freeDisk returns the free bytes on the disk of a file.
 func freeDisk(path string) int64 {
 	var disk syscall.Statfs_t
-	if err := syscall.Statfs(path, &disk); err != nil || disk.Blocks == 0 { // some file systems don't tell
+	if err := syscall.Statfs(path, &disk); err != nil || disk.Blocks == 0 { // some file systems don't report their size
 		return history.Unlimited
 	}
 	return int64(min(float64(disk.Bavail)*float64(disk.Bsize), history.Unlimited))

@@ -84,6 +84,8 @@ func checkFile(path string, options bbolt.Options) error {
 		return errors.Join(err, tx.Rollback(), db.Close())
 	}
 
+	// Read every key and value, and check that the keys are in order. A damaged page makes bbolt panic here, where the
+	// caller's guard recovers.
 	err = tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
 		if bucket == nil {
 			return fmt.Errorf("%w (unknown entry %q)", errDamaged, name)

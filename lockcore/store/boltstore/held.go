@@ -37,7 +37,7 @@ func (h held) set(project uuid.UUID, key string, lease lockcore.Lease) {
 	switch {
 	case lease == lockcore.Lease{} && e != nil:
 		heap.Remove(l, e.index)
-	case lease == lockcore.Lease{}:
+	case lease == lockcore.Lease{}: // the lock has no entry to remove
 	case e != nil:
 		e.freeAt = lease.FreeAt()
 		heap.Fix(l, e.index)

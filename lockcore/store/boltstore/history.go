@@ -52,6 +52,7 @@ type historyFile struct {
 	err error     // why the file won't be opened again
 }
 
+// open opens the file on first use. After an error, the next call tries again, unless the file is damaged or closed.
 func (f *historyFile) open() (*bbolt.DB, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -105,6 +106,7 @@ func encodeInts(numbers ...int64) []byte {
 	return encoded
 }
 
+// Add implements history.Storage.
 func (f *historyFile) Add(_ context.Context, s history.Segment, records []history.Record) error {
 	return f.run((*bbolt.DB).Update, func(tx *bbolt.Tx) error {
 		b, err := tx.CreateBucketIfNotExists([]byte(s.Name))
@@ -112,6 +114,7 @@ func (f *historyFile) Add(_ context.Context, s history.Segment, records []histor
 			return err
 		}
 
+		// If the segment exists, widen its range of times, and go on from its size.
 		if v := b.Get(segmentKey); v != nil {
 			old := decodeSegment(s.Name, v)
 			s.First = min(s.First, old.First)
@@ -120,7 +123,7 @@ func (f *historyFile) Add(_ context.Context, s history.Segment, records []histor
 		}
 
 		for _, r := range records {
-			s.Size += 2 * int64(recordOverhead+len(r.Value)) // pages may be only half full
+			s.Size += 2 * int64(recordOverhead+len(r.Value)) // twice the record's size, because bbolt's pages may be only half full
 			if err := b.Put(encodeInts(r.Key, s.Size), r.Value); err != nil {
 				return err
 			}
@@ -163,6 +166,7 @@ func (f *historyFile) Merge(_ context.Context, name string, low, high int64) err
 	})
 }
 
+// mergeRecords replaces all records that have one key with a single record that has their joined values.
 func mergeRecords(b *bbolt.Bucket, key int64) error {
 	stored, values := readRecords(b, key)
 	if len(stored) < 2 {
@@ -215,6 +219,8 @@ func (f *historyFile) SetNote(_ context.Context, name, text string) error {
 		} else {
 			err = b.Put(key, []byte(text))
 		}
+
+		// Older gateways read every bucket as a segment, so this one needs a segmentKey too.
 		return errors.Join(err, b.Put(segmentKey, encodeInts(0, 0, 0)))
 	})
 }
@@ -225,6 +231,8 @@ func (f *historyFile) Room(context.Context) (history.Room, error) {
 	room := history.Room{DefaultSize: historySize}
 	err := f.run((*bbolt.DB).View, func(tx *bbolt.Tx) error {
 		stats := tx.DB().Stats()
+
+		// The history can grow into the free disk space beyond diskReserve, and reuse the free pages of its file.
 		room.Spare = max(0, freeDisk(f.path)-diskReserve) + int64(stats.FreePageN+stats.PendingPageN)*int64(os.Getpagesize())
 		return nil
 	})

@@ -12,14 +12,14 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/internal/line"
 )
 
-// lines are kept in memory, so that waiting costs no write to the disk. The file gets a copy within a second, which keeps the
-// order across a restart. Store.writing guards them.
+// lines has the record of each line of waiters. They are kept in memory, so that waiting costs no write to the disk.
+// The file gets a copy within a second, which keeps the waiters' order across a restart. Store.writing guards them.
 type lines map[store.LockID]*keptLine
 
 type keptLine struct {
-	record  string // empty if the line has to be deleted from the file
-	end     time.Time
-	unsaved bool
+	record  string    // empty if the line has to be deleted from the file
+	end     time.Time // when the line can be deleted
+	unsaved bool      // the file lacks a change of the line
 }
 
 // load reads the lines in the file. One that is damaged counts as empty.
@@ -46,7 +46,8 @@ func (l lines) get(project uuid.UUID, name string) string {
 	return ""
 }
 
-// set keeps the line that a command has changed. If only a gateway's heartbeat has changed, that isn't worth a write.
+// set keeps the line that a command has changed, to be saved later. A repeated command that leaves the record's length
+// as it was counts as a gateway's heartbeat, which isn't worth a write to the file.
 func (l lines) set(project uuid.UUID, command lockcore.Command, o *line.Outcome) {
 	id := store.LockID{Project: project, Key: line.Name(command)}
 	kept := l[id]

@@ -16,6 +16,8 @@ import (
 func list(tx *bbolt.Tx, project uuid.UUID, command lockcore.Command, now time.Time) *store.Page {
 	page := &store.Page{}
 	prefix := leaseKey(project, command.Key)
+
+	// Start at the first key with the prefix, or right after command.After if that comes later.
 	c := tx.Bucket(leasesBucket).Cursor()
 	k, v := c.Seek(prefix)
 	if last := leaseKey(project, command.After); bytes.Compare(last, prefix) >= 0 {

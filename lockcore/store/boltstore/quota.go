@@ -79,6 +79,7 @@ func (q *quotas) set(tx *bbolt.Tx, charge ratelimit.Charge, w ratelimit.Windows)
 		c.callers[charge.Caller] = w.Caller.Count
 	}
 
+	// The file needs a write only when a real count has overtaken the one in the file.
 	if c.now.Count <= c.file.Count && c.now.Reserve <= c.file.Reserve {
 		return false, nil
 	}
@@ -91,10 +92,11 @@ func (q *quotas) set(tx *bbolt.Tx, charge ratelimit.Charge, w ratelimit.Windows)
 	return true, q.write(tx, charge.Key(), c.file)
 }
 
-// ahead returns the count to write to the file. Its lead over the real count doubles with each write, so a million
-// requests need about 25 writes.
+// ahead returns the count to write to the file: the real count plus a lead. loaded is the count that the file had when
+// the store was opened. The lead is the number of requests since then, so it doubles with each write, up to a tenth of
+// the limit. A million requests need about 25 writes.
 func ahead(count, loaded, limit int64) int64 {
-	longestLead := limit/10 - ratelimit.LargestBlock(limit, 0) // a restart also loses the gateway's block
+	longestLead := limit/10 - ratelimit.LargestBlock(limit, 0) // leaves space for a block that was counted ahead, which a restart loses too
 	return min(count+min(count-loaded, longestLead), max(count, limit))
 }
 

@@ -94,7 +94,7 @@ func decodeLease(b []byte) (lockcore.Lease, error) {
 		AcquiredAt:   time.UnixMilli(decodeInt(b[32:])).UTC(),
 	}
 	if isFormat1 {
-		l.AcquiredAt = l.AcquiredAt.Add(-lockcore.MaxLifetime)
+		l.AcquiredAt = l.AcquiredAt.Add(-lockcore.MaxLifetime) // format 1 has the deadline in this field
 	} else {
 		l.Holder = string(b[leaseSize:])
 	}

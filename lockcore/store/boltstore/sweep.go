@@ -47,9 +47,10 @@ func (s *Store) sweepUntil(ctx context.Context) {
 // sweep deletes the expired leases in the batch that starts at position. It returns
 // the position of the next batch, or nil at the end.
 func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
+	// Find the expired leases in a read-only transaction, which doesn't hold up requests.
 	now := s.clock.read()
 	var expired [][]byte
-	var last lockcore.Lease // the lease that has ended last, among those that can't be deleted yet
+	var last lockcore.Lease // of the ended leases that can't be deleted yet, the one that ended last
 	err = s.view(func(tx *bbolt.Tx) error {
 		c := tx.Bucket(leasesBucket).Cursor()
 		k, v := c.Seek(position)
@@ -73,6 +74,7 @@ func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 		return next, 0, err
 	}
 
+	// Delete them. Even with nothing to delete, commit if a lease has ended since the file last recorded the time.
 	return next, len(expired), s.update(func(tx *bbolt.Tx) (changed bool, err error) {
 		leases := tx.Bucket(leasesBucket)
 		for _, k := range expired {
@@ -88,6 +90,7 @@ func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 	})
 }
 
+// view runs a read-only transaction, unless the file is known to be damaged.
 func (s *Store) view(do func(*bbolt.Tx) error) error {
 	s.writing.Lock()
 	damage := s.damage

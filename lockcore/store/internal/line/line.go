@@ -5,7 +5,7 @@ import "slices"
 // Times in a line are milliseconds.
 const (
 	silence     = 2000   // time without a heartbeat after which a gateway counts as dead
-	longestPoll = 60_000 // limit of a poll; a place that lasts longer was made before the clock was set back
+	longestPoll = 60_000 // longest time that a poll can last; a place with more time left was made before the clock was set back
 	keepAbsent  = 65_000 // how long a place is kept after its poll has ended
 	pause       = 5000   // time after a poll in which the next poll continues the same wait
 	shortPause  = 500    // time after a poll in which the waiter still counts for the positions of others
@@ -51,6 +51,7 @@ const (
 
 func (p *place) canUse(slot int) bool { return int(p.first) <= slot && slot <= int(p.last) }
 
+// isPaused reports whether the place's last poll has ended so recently that the next one continues the same wait.
 func (p *place) isPaused(ms int64) bool { return p.state != unfinished && ms < p.until+pause }
 
 // isBetweenPolls reports whether the waiter is likely to ask again in a moment.
@@ -59,6 +60,7 @@ func (p *place) isBetweenPolls(ms int64) bool {
 	return timeWasUp && ms < p.until+shortPause
 }
 
+// makeAbsent ends the place's poll now. The place keeps its ticket, but gets no lock until the waiter polls again.
 func (p *place) makeAbsent(ms int64) { p.until = min(p.until, ms) }
 
 // open decodes a record, and drops the gateways and places that no longer matter.
@@ -88,6 +90,7 @@ func (l *line) end() (ms int64) {
 	return ms
 }
 
+// isPresent reports whether a place can get a lock: its poll is still running, and its gateway has a recent heartbeat.
 func (l *line) isPresent(p *place, ms int64) bool {
 	return ms < p.until && slices.ContainsFunc(l.gateways, func(g gateway) bool { return g.id == p.gateway })
 }
@@ -129,12 +132,13 @@ type dealer struct {
 	line    *line
 	ms      int64
 	visited int   // number of places that it has looked at
-	passed  []int // indexes of the present places among those that wait for a higher slot
+	passed  []int // indexes of the present places that it has skipped because they can only use higher slots
 }
 
 // next returns the index of the first present place that can use the slot and wasn't given an earlier slot, or -1.
 func (d *dealer) next(slot int) int {
 	places := d.line.places
+	// Places that were skipped for a lower slot come first, because they are further ahead in the line.
 	for n, i := range d.passed {
 		if places[i].canUse(slot) {
 			d.passed = slices.Delete(d.passed, n, n+1)
@@ -156,7 +160,8 @@ func (d *dealer) next(slot int) int {
 	return -1
 }
 
-// position returns 1 plus the number of waiters in front of a place that compete with it.
+// position returns a place's position in the line, from 1. It counts only the waiters in front that could get one of
+// the same slots.
 func (l *line) position(index int, ms int64) int {
 	own := &l.places[index]
 	position := 1
@@ -198,6 +203,7 @@ func (l *line) trim(ms int64) {
 		}
 	}
 
+	// The first pass removes absent places, and the second one present places. Paused places only count for maxEntries.
 	for _, present := range []bool{false, true} {
 		for i := len(l.places) - 1; i >= 0 && excess > 0; i-- {
 			if p := &l.places[i]; !p.isPaused(ms) && l.isPresent(p, ms) == present {

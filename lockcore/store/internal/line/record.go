@@ -20,7 +20,8 @@ const (
 	placeSize   = waiterSize + 23
 )
 
-// decode returns an empty line if the record is missing or damaged. Waiters then put their places back.
+// decode parses the record of a line. If the record is missing or damaged, it returns an empty line. Each waiter then
+// adds its place again with its next command.
 func decode(record string) line {
 	if len(record) < headerSize || record[0] != format {
 		return line{}
@@ -60,7 +61,7 @@ func decode(record string) line {
 	return l
 }
 
-// encode returns "" for a line without places.
+// encode returns the record of the line, or "" if the line has no places.
 func (l *line) encode() string {
 	if len(l.places) == 0 {
 		return ""
@@ -90,7 +91,7 @@ func (l *line) encode() string {
 	return string(b)
 }
 
-// readNumber returns 0 for a number that the gateway can't have written.
+// readNumber reads a time or a ticket. It returns 0 for a number that no gateway can have written.
 func readNumber(b []byte) int64 {
 	if n := math.Float64frombits(binary.BigEndian.Uint64(b)); n >= 1 && n < 1<<53-maxEntries {
 		return int64(n)

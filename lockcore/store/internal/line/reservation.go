@@ -44,8 +44,8 @@ func correct(v lockcore.Verdict, before lockcore.Lease) lockcore.Verdict {
 	return v
 }
 
-// lapsed returns a reservation as if its grace period were over. A release would delete the record, and with it the
-// byte that hidesExpiry reads.
+// lapsed returns a reservation as if its grace period were over, which frees the lock. Releasing it instead would
+// delete the record, and with it the byte that hidesExpiry reads.
 func lapsed(reservation lockcore.Lease, now time.Time) lockcore.Lease {
 	reservation.ExpiresAt = now.Truncate(time.Millisecond).Add(-lockcore.Grace)
 	reservation.AcquiredAt = reservation.ExpiresAt
@@ -61,11 +61,12 @@ func reserve(s lockcore.State, waiter string, now time.Time) lockcore.State {
 		owner[15] = 1
 	}
 
+	// An acquire without a TTL creates a lease that lasts only for the grace period.
 	s, _ = lockcore.Step(s, lockcore.Command{Op: lockcore.Acquire, Owner: owner, Holder: holder}, now)
 	return s
 }
 
-// Announce passes a notice to a gateway.
+// Announce passes a notice to this gateway's waiting requests, through o.Reserved or, if that is nil, o.Released.
 func Announce(o store.Options, project uuid.UUID, n Notice) {
 	if o.Reserved == nil {
 		o.Released(project, n.Key)

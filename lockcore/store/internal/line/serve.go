@@ -83,7 +83,8 @@ func Waiters(record, key string, now time.Time) (all []store.Waiter) {
 	return all
 }
 
-// Serve is store.Apply for a store with lines.
+// Serve is store.Apply for a store with lines. It chooses the lock that the command is about, applies the quota rule
+// and the lease rule to it, and then updates the line and reserves free locks for waiters.
 func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, now time.Time) Outcome {
 	v := visit{command: command, locks: slots.RangeOf(command.Key, command.Slots), now: now, ms: now.UnixMilli(), own: -1}
 	v.Records = before
@@ -94,6 +95,8 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 	v.line = open(before.Line, v.ms)
 
 	chosen, state, step := v.choose()
+
+	// A poll that continues a long wait isn't counted, but its response still shows the project's real limit.
 	limit := charge.Limit
 	if v.report.Free {
 		charge.Limit = ratelimit.Unlimited
@@ -115,6 +118,7 @@ func Serve(before Records, charge ratelimit.Charge, command lockcore.Command, no
 		return v.Outcome
 	}
 
+	// The mark joins v.Leases only after settle, which would otherwise treat it as a lock that waiters can get.
 	jobMark := v.stepMark(before.Leases[1])
 	v.settle(chosen)
 	v.Leases = append(v.Leases, jobMark)
@@ -136,12 +140,14 @@ type visit struct {
 	command lockcore.Command
 	locks   slots.Range
 	now     time.Time
-	ms      int64
+	ms      int64 // now, in milliseconds since 1970
 	line    line
-	own     int // index of the caller's place, or -1
-	report  lockcore.Turn
+	own     int           // index of the caller's place, or -1
+	report  lockcore.Turn // becomes the Turn of the decision
 }
 
+// polls reports whether the command is an acquire that waits in the line. The method leaves reports whether it's a
+// release with which a waiter leaves the line early.
 func (v *visit) polls() bool  { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Acquire }
 func (v *visit) leaves() bool { return v.command.Poll.Gateway != 0 && v.command.Op == lockcore.Release }
 
@@ -169,6 +175,8 @@ func (v *visit) choose() (int, lockcore.State, lockcore.Command) {
 	}
 
 	state.Lease = v.Leases[chosen]
+	// The caller takes the lock that is reserved for it. End the reservation first, so that Step finds the lock free
+	// and the project's limit of leases doesn't count it twice.
 	if v.report.Claimed {
 		state.Lease = lapsed(state.Lease, v.now)
 		state.Leases--
@@ -188,6 +196,8 @@ func (v *visit) pick() (int, lockcore.Waiting) {
 		return i, lockcore.First
 	}
 
+	// Deal the free locks to the waiters in the order of the line. The caller gets the first one that isn't dealt to a
+	// waiter in front of it.
 	inFront := dealer{line: &v.line, ms: v.ms}
 	soonest := 0
 	for i, lease := range v.Leases {
@@ -257,6 +267,8 @@ func (v *visit) enter() {
 		v.own = -1
 	}
 
+	// A waiter that has a place keeps its ticket. One whose place was lost returns with the ticket that it brings
+	// along, and a new one gets a ticket at the back.
 	if v.own >= 0 {
 		old := l.places[v.own]
 		v.report.Free = poll.Ticket == 0 && old.state == earnedFree && old.isPaused(v.ms)
@@ -288,7 +300,8 @@ func (v *visit) dropStale() {
 	}
 }
 
-// leave makes the caller's place absent, and lets its reservation lapse. It can't end a real lease, because Step gets no command.
+// leave makes the caller's place absent, and lets its reservation lapse. It can't end a real lease, because choose
+// passes only a NoOp to Step.
 func (v *visit) leave() {
 	if i := v.line.find(v.command.Waiter); i >= 0 {
 		p := &v.line.places[i]
@@ -317,10 +330,13 @@ func (v *visit) settle(chosen int) {
 		v.line.see(v.heartbeat(hasPlace && refused))
 	}
 
+	// A plain release also ends any wait that has its lock token. Then any lock that is free goes to the next waiter.
 	endsWait := !waits && v.command.Op == lockcore.Release && v.endWait()
 	if waits || endsWait || result.Verdict == lockcore.Released {
 		v.reserveFreeLocks()
 	}
+
+	// The line has changed only if the caller waits, or if a waiter has to be notified.
 	if waits || len(v.Notices) > 0 {
 		v.line.trim(v.ms)
 		v.Line = v.line.encode()
@@ -359,7 +375,7 @@ func (v *visit) updateOwnPlace(refused bool) {
 
 	v.report.Position = v.line.position(v.own, v.ms)
 	switch p := &v.line.places[v.own]; {
-	case p.until > v.ms:
+	case p.until > v.ms: // the poll goes on
 	case v.command.Poll.Long:
 		p.state = earnedFree
 	default:

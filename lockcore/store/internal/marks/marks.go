@@ -17,14 +17,17 @@ import (
 //go:embed marks.lua
 var Script string
 
-// Step returns the new state of the mark, and the Mark of the decision. endsOwnLease says that the command has really
-// ended the caller's lease. The verdict doesn't show that, because any lock token can release a lock that is free.
+// Step returns the new state of the mark, and the value for store.Decision.Mark. s has the mark's record as its Lease.
+// endsOwnLease says that the command has really ended the caller's lease on the job's lock. The verdict doesn't show
+// that, because any lock token can release a lock that is free.
 func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time) (lockcore.State, lockcore.Result) {
 	current := store.Observe(s.Lease, now)
 	if c.Op != lockcore.Release {
 		return s, current
 	}
 
+	// A release that has ended no lease writes no mark. If it repeats the release that wrote the mark, it gets that
+	// mark.
 	if !endsOwnLease {
 		if isRepeat := current.Held() && s.Lease.Owner == c.Owner; isRepeat {
 			return s, current
@@ -37,6 +40,8 @@ func Step(s lockcore.State, c lockcore.Command, endsOwnLease bool, now time.Time
 		return s, current
 	}
 
+	// Replace the old mark with a lease for one period, and date its start back to the end of the run. That moves its
+	// deadline back too, so the expiry may have to follow.
 	s.Lease = lockcore.Lease{}
 	s, _ = lockcore.Step(s, lockcore.Command{Op: lockcore.Acquire, Owner: c.Owner, Holder: c.Holder, TTL: c.Job.Period}, now)
 	s.Lease.AcquiredAt = ended
