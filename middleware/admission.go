@@ -128,6 +128,8 @@ func (a *Admission) Count(c *fasthttp.RequestCtx, caller *Caller, charge ratelim
 
 	a.record(RecordOf(c), caller, d)
 	setQuotaHeaders(c, charge.Counter, d)
+
+	// The metrics show how much of its lock quota a project has used, but only once that is more than half.
 	hasLockQuota := charge.Counter == ratelimit.Locks && charge.Limit != ratelimit.Unlimited
 	isOverHalf := 2*d.Quota.Used > d.Quota.Limit
 	if hasLockQuota && isOverHalf {

@@ -34,7 +34,7 @@ func allowancesOf(of account, limits *policy.Limits) (all allowances, err error)
 		return all, nil
 	}
 
-	// Unavailable has to come before Spent, because it may wait until the balances are loaded.
+	// Call meter.Unavailable before meter.Spent: it may wait until the stored usage is loaded, which Spent then includes.
 	if limits.WhenUsageUnavailable == policy.Refuse && of.meter.Unavailable() != nil {
 		err = errUsageUnavailable
 	}
@@ -100,6 +100,8 @@ func (all *allowances) setHeaders(c *fasthttp.RequestCtx, r *Record) {
 		return
 	}
 
+	// The IETF's headers list every limit: q is the quota, w the window in seconds, r the remaining requests, and t the
+	// seconds until the reset.
 	for i := range all {
 		if a := &all[i]; a.allowed > 0 {
 			window := int64(a.period.End().Sub(a.period.Start()).Seconds())
@@ -108,6 +110,7 @@ func (all *allowances) setHeaders(c *fasthttp.RequestCtx, r *Record) {
 		}
 	}
 
+	// The X-Ratelimit headers and the record already show the quota from setQuotaHeaders. Keep it if it's tighter.
 	if r.QuotaLimit > 0 && r.QuotaLimit-r.QuotaUsed < tightest.remaining() {
 		return
 	}

@@ -33,7 +33,7 @@ func (a *Admission) Admit(c *fasthttp.RequestCtx, r *Record, route policy.Route)
 	if err := a.Identify(c, r, route); err != nil {
 		return err
 	}
-	if r.Caller.Policy.Suspended && opensStream(c, r) { // the stream would be ended at once
+	if r.Caller.Policy.Suspended && opensStream(c, r) { // Recheck would end a suspended project's stream at once
 		return errSuspendedStream
 	}
 	return a.Permit(c, r)
@@ -69,6 +69,7 @@ func (a *Admission) countRequest(c *fasthttp.RequestCtx, r *Record) (store.Decis
 		return d, err
 	}
 
+	// The store is unavailable, so the project's policy decides whether the request passes.
 	if r.Caller.Policy.WhenUnavailable == policy.Refuse {
 		return d, &Problem{
 			Status: http.StatusServiceUnavailable, Code: CodeQuotaUnavailable, Cause: problem.Cause,

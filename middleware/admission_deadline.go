@@ -14,7 +14,7 @@ type deadlines struct {
 
 type deadline struct {
 	ctx         context.Context
-	sharedUntil time.Time
+	sharedUntil time.Time // requests that arrive before this time get the same ctx
 }
 
 // after returns a context that ends when the timeout has passed, or up to 1 % earlier.

@@ -47,6 +47,7 @@ func (a *Admission) CheckFence(c *fasthttp.RequestCtx, r *Record) (err error) {
 	}
 	r.LockKey = key
 
+	// Only the first check counts the request. If it succeeds, it sets FencedUntil.
 	charge := a.chargeOf(c, &caller)
 	if countedBefore := !r.FencedUntil.IsZero(); countedBefore {
 		_, err := a.confirmFence(c, &caller, charge.Repeat(), key, token)
@@ -80,9 +81,9 @@ func (a *Admission) confirmFence(c *fasthttp.RequestCtx, caller *Caller, charge 
 	return d, nil
 }
 
-// fenceJustConfirmed reports whether the store's last confirmation of the fence still counts.
+// fenceJustConfirmed reports whether the store has confirmed the fence so recently that it needn't be asked again.
 func (r *Record) fenceJustConfirmed() bool {
-	if r.Continued { // the client chose when to send the body, so it could have delayed it
+	if r.Continued { // after 100 Continue, the client decides when the body arrives, so always check again
 		return false
 	}
 	isRecent := time.Since(r.FencedAt) < fenceAge

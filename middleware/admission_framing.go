@@ -21,7 +21,7 @@ var (
 	errFraming  = Invalid("The body length is ambiguous: send Content-Length or Transfer-Encoding: chunked, but not both.")
 )
 
-const maxHeaderLines = 256 // each header takes many times its size in memory
+const maxHeaderLines = 256 // limits memory: a parsed header takes many times the size of its line
 
 var errManyLines = &Problem{
 	Status: fiber.StatusRequestHeaderFieldsTooLarge, Code: CodeHeadersTooLarge,
@@ -69,12 +69,12 @@ func inspect(h *fasthttp.RequestHeader) (Headers, error) {
 // inspectLines checks the headers as they were sent. The parsed ones don't show everything: fasthttp joins folded
 // lines, and drops lengths and encodings that it doesn't use.
 //
-// If it stops early, it sets RequestID, so that the caller still looks for that header.
+// If it returns before it has seen all lines, it sets Headers.RequestID, because that header may be among the rest.
 func inspectLines(h *fasthttp.RequestHeader) (has Headers, err error) {
 	var hasLength, hasEncoding bool
 	lines := 0
 	for line := range bytes.Lines(h.RawHeaders()) {
-		if lines++; lines > maxHeaderLines && len(line) > len("\r\n") {
+		if lines++; lines > maxHeaderLines && len(line) > len("\r\n") { // the empty last line isn't a header
 			return Headers{RequestID: true}, errManyLines
 		}
 		if line[0] == ' ' || line[0] == '\t' || !bytes.HasSuffix(line, []byte("\r\n")) {

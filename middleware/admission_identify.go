@@ -42,8 +42,9 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 		err = PermitRoute(&caller, &route)
 	}
 
-	// The API may have a query parameter of the same name. So if a route's credential is optional, a bad one in the
-	// query makes the request anonymous, unless it was clearly meant for the gateway.
+	// The API may use the query parameters access_token and apikey for credentials of its own. So if a route's
+	// credential is optional, a bad one in the query makes the request anonymous, unless it was clearly meant for the
+	// gateway.
 	isForGateway := isIssuersNewKey(err) || caller.Policy.Denied
 	mayBeForTheAPI := inQuery && !required && !isForGateway
 	switch {
@@ -56,7 +57,9 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	return err
 }
 
-// findCredential looks in the Authorization header, then in the route's key header, then in the query.
+// findCredential returns the request's credential, which is empty if there is none. It looks in the Authorization
+// header, then in the route's key header, then in the query. An Authorization header that is meant for the upstream is
+// skipped.
 func findCredential(c *fasthttp.RequestCtx, r *Record, keyHeader string) (credential []byte, inQuery bool, err error) {
 	header := &c.Request.Header
 	if r.Has.Authorization {

@@ -10,10 +10,10 @@ import (
 )
 
 // maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the limit of [Patience],
-// because anyone can use it up with made-up key ids.
+// because anyone can fill these places by sending tokens with made-up key ids.
 const maxAwaitingKeys = 256
 
-// keyPause is the time between two attempts to verify. They are cheap: no signature is checked while the key is
+// keyPause is the time between two attempts to verify a token. They are cheap: no signature is checked while the key is
 // unknown.
 const keyPause = 100 * time.Millisecond
 
@@ -32,6 +32,7 @@ func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (
 		return caller, err
 	}
 
+	// Try again until a fetch of the key set has brought the key, the time is up, or the client has left.
 	for isNewKey(err) && time.Since(r.Time) < renewPatience && !hasLeft(c) {
 		time.Sleep(keyPause)
 		caller, err = a.verify(c, credential)

@@ -71,22 +71,25 @@ func (a *Admission) decide(c *fasthttp.RequestCtx, charge ratelimit.Charge, comm
 			charge = charge.Repeat() // the attempt may have been counted, so the next one isn't
 		}
 
-		// Always pause first: some errors concern only one project, so the store may seem available.
+		// Always pause before a retry. After an error that concerns only this project, the store may seem available,
+		// so Patience.wait may return at once.
 		if !wait.Sleep(ctx, pause) || !a.Patience.wait(ctx, charge.Project, abandoned) {
 			break
 		}
 		if d, err = a.attemptWithin(ctx, r, charge, command); err == nil {
-			d.Quota.Limit = limit
+			d.Quota.Limit = limit // a repeated charge has no limit, but the response has to show the real one
 			return d, nil
 		}
 	}
+
+	// If any attempt may have been applied, report its error, so that the client isn't told that nothing has changed.
 	return d, cmp.Or(unknownOutcome, err)
 }
 
 // attempt asks the store once. It isn't canceled when the client disconnects: the store may already be
 // running the command.
 func (a *Admission) attempt(r *Record, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
-	if r.Context != context.Background() { // the request has a trace, so it can't use a shared deadline
+	if r.Context != context.Background() { // the context carries the request's trace, which a shared context would lose
 		return a.attemptWithin(r.Context, r, charge, command)
 	}
 	r.noteSending(&command)
@@ -110,8 +113,8 @@ func (r *Record) noteSending(command *lockcore.Command) {
 	}
 }
 
-// repeatable reports whether waiting may help, and the operation is safe to repeat. A release that may have been
-// applied isn't: by now the lock may have another owner.
+// repeatable reports whether waiting may help after err, and the operation is safe to repeat. A release that may have
+// been applied isn't safe to repeat: by now the lock may have another owner.
 func repeatable(op lockcore.Op, err error) bool {
 	if errors.Is(err, store.ErrCorrupt) {
 		return false
@@ -138,6 +141,7 @@ func hasLeft(c *fasthttp.RequestCtx) bool {
 // the client leaves first.
 func (p *Patience) wait(ctx context.Context, project uuid.UUID, left func() bool) bool {
 	for {
+		// Wait in short steps, to notice a client that has left.
 		check, cancel := context.WithTimeout(ctx, presencePause)
 		err := p.recovered(check, project)
 		cancel()

@@ -38,6 +38,8 @@ var (
 func tighter(all ratelimit.Result) (quota ratelimit.Result, of *quotaScope) {
 	quota = all
 	of = projectMinute
+
+	// The quotas are considered in the order in which they reset, and a later one wins a tie.
 	consider := func(other *quotaScope, limit, used int64, reset time.Time) {
 		candidate := ratelimit.Result{Admitted: all.Admitted, Limit: limit, Used: used, Reset: reset}
 		if quota.Limit == ratelimit.Unlimited || candidate.Remaining() <= quota.Remaining() {
@@ -50,6 +52,7 @@ func tighter(all ratelimit.Result) (quota ratelimit.Result, of *quotaScope) {
 		consider(callerMinute, all.CallerLimit, all.CallerUsed, all.Reset)
 	}
 	if all.CallerDayLimit != ratelimit.Unlimited {
+		// Reset is the end of the current minute, which may be midnight. So take the day from the start of that minute.
 		today := ratelimit.DayStart(all.Reset.Add(-ratelimit.Length))
 		consider(callerDay, all.CallerDayLimit, all.CallerDayUsed, today.Add(ratelimit.DayLength))
 	}

@@ -58,6 +58,7 @@ func (a *Admission) Recheck(r *Record) func(policy.Route) (reason string) {
 	}
 }
 
+// recheckAnonymous is the function that Recheck returns for a request without a credential.
 func recheckAnonymous(route policy.Route) (reason string) {
 	if route.Auth == configs.ProxyAuthOff || route.Auth == configs.ProxyAuthOptional {
 		return ""

@@ -20,10 +20,12 @@ type account struct {
 	caller  usage.Caller
 
 	// These fields are only for requests to the API.
-	reserved bool      // true while the meter has set aside one of the project's remaining requests for it
+	reserved bool      // true while the meter has set aside one of the project's remaining requests for this one
 	sentAt   time.Time // when the request was sent to the API; zero until then
 }
 
+// accountOf returns the account for a caller's usage. Within its project, the caller is named by its user id, or else
+// by its key id, or else by its address.
 func (a *Admission) accountOf(c *fasthttp.RequestCtx, caller *Caller) account {
 	meter, _ := a.Usage.(*usage.Meter)
 	if meter == nil || caller.Project == uuid.Nil {
@@ -113,7 +115,8 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 	return err
 }
 
-// addUsage adds what only the response shows: the outcome of a lock request, or the failure of one that was sent.
+// addUsage adds what only the response shows: the outcome of a lock request, or the failure of a request that was
+// sent to the API.
 func (r *Record) addUsage() {
 	switch isForLocks := r.permitted; {
 	case r.account.meter == nil:
@@ -123,7 +126,7 @@ func (r *Record) addUsage() {
 	case !isForLocks && r.Status >= fasthttp.StatusInternalServerError:
 		r.account.add(r.account.sentAt, usage.Failed)
 	case !isForLocks:
-		// MarkSent has counted it.
+		// MarkSent has already counted this request to the API.
 	case r.Code == CodeRateLimited:
 		r.account.addRefusal(r, usage.LocksPerMinute)
 	case r.Code == CodeLeaseLimit:

@@ -39,11 +39,11 @@ func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 	server.Handler = trackConnection(o.wrap(recoverPanic(serve)))
 
 	server.ErrorHandler = func(c *fasthttp.RequestCtx, err error) {
-		browser.AllowOriginOfMalformed(c) // it may have been for the upstream
+		browser.AllowOriginOfMalformed(c) // the request may have been for the upstream, from a page on another origin
 		o.refuseMalformed(c, err)
 	}
 	server.HeaderReceived = streamForwardedBodies
-	server.LazyRequestTime = true // the Record has the time of arrival
+	server.LazyRequestTime = true // the server needn't read the clock, because the Record has the time of arrival
 	server.ConnState = clientconn.StateChanged
 	server.ExpectHandler = refuseBeforeBody(server.Handler)
 	return app
@@ -54,7 +54,7 @@ func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 func trackConnection(handle fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		if !clientconn.BeginRequest(c.Conn()) {
-			_ = c.Conn().Close() // the listener is about to close it, but until then the server could send an empty 200
+			_ = c.Conn().Close() // the listener is closing it as idle; close it now, or the server could send an empty 200
 			return
 		}
 
@@ -80,6 +80,7 @@ func recoverPanic(serve fasthttp.RequestHandler) fasthttp.RequestHandler {
 	}
 }
 
+// forwardOthers passes requests for the lock endpoints to serveLocks, and all others to forward.
 func forwardOthers(serveLocks fasthttp.RequestHandler, forward func(*fasthttp.RequestCtx) error) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		if isForLocks(c.Request.Header.RequestURI()) {
@@ -143,7 +144,7 @@ func streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp.RequestConfi
 	case header.ContentLength() <= SmallBody:
 		return fasthttp.RequestConfig{MaxRequestBodySize: SmallBody}
 	}
-	return fasthttp.RequestConfig{MaxRequestBodySize: 1}
+	return fasthttp.RequestConfig{MaxRequestBodySize: 1} // the smallest limit, because 0 means the server's default
 }
 
 // refuseBeforeBody serves a client that waits for 100 (Continue) before it sends the body. If handle

@@ -33,7 +33,7 @@ type Audit struct {
 
 // AuditConfig configures an Audit.
 type AuditConfig struct {
-	Gateway  string           // name of this instance
+	Gateway  string           // name of this gateway in its audit lines
 	Trusted  configs.Networks // proxies that may report the client's address
 	Required bool             // refuse lock requests that can't be audited
 	Logger   *slog.Logger     // logger for problems of the audit log; nil means the default logger
@@ -53,7 +53,8 @@ func NewAudit(out io.Writer, config AuditConfig) *Audit {
 	return a
 }
 
-// write records a finished request.
+// write records a finished request. A lock request always gets a line if its caller may use locks. Anyone can send the
+// other lock requests, so in a flood only the first of those get one.
 func (a *Audit) write(c *fasthttp.RequestCtx, r *Record) {
 	switch {
 	case r.Operation == audit.Forward:
@@ -79,7 +80,8 @@ func (a *Audit) event(c *fasthttp.RequestCtx, r *Record) audit.Event {
 	return r.event()
 }
 
-// client returns the client's address. The first call reads what a trusted proxy says about the request.
+// client returns the client's address. The first call for a request stores it in the record, together with the
+// X-Request-Id of a trusted proxy.
 func (a *Audit) client(c *fasthttp.RequestCtx) string {
 	r := RecordOf(c)
 	if r.Client == "" {

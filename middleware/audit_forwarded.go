@@ -18,7 +18,8 @@ const (
 	maxAuditedName = 128
 )
 
-// codeIncomplete appears only in events: the client has already received a status.
+// codeIncomplete is the code of a response that broke off. It appears only in audit events, because by then the client
+// has already received a status.
 const codeIncomplete = "response_incomplete"
 
 // writeForwarded records a forwarded request, if the settings ask for it.
@@ -70,9 +71,9 @@ func (a *Audit) wants(c *fasthttp.RequestCtx, r *Record) bool {
 
 // wantsEach reports whether every request of this kind gets an event, even in a flood.
 func (a *Audit) wantsEach(r *Record) bool {
-	// A 503 for an unverified credential isn't the gateway's failure: anyone can cause one with a made-up key id.
+	// A 503 for an unverified credential doesn't count as a failure: anyone can cause one with a made-up key id.
 	hasFailed := r.Status >= fasthttp.StatusInternalServerError && r.unverified == nil
-	isFromTheAPI := r.Code == ""
+	isFromTheAPI := r.Code == "" // only the gateway's own errors have a code
 	return hasFailed || (isFromTheAPI && (r.Has.Fence || a.Forwarded == configs.AuditAll))
 }
 

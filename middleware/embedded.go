@@ -38,7 +38,7 @@ func (e Embedded) Handler() fiber.Handler {
 		shareBody(host, c)
 
 		r := e.begin(host, c, proxies)
-		defer c.ResetUserValues() // closes the record
+		defer c.ResetUserValues() // calls Record.Close, as the server would for its own requests
 		r.hostStopping = host.Context().Done()
 		serve(c)
 

@@ -21,8 +21,8 @@ func (e Embedded) Guard(admitted func(*fiber.Ctx, *Record)) fiber.Handler {
 // GuardFor is like Guard, but admits only callers who meet a requirement, unless that is nil. A request that passes
 // several guards has to meet all, and is counted and audited once.
 func (e Embedded) GuardFor(needs *policy.Requirement, admitted func(*fiber.Ctx, *Record)) fiber.Handler {
-	// A guard refuses preflights. The host's handler might respond with real content, and only the proxy can strip
-	// that.
+	// A guard refuses CORS preflights, which have no credential. The host's handler might respond to one with real
+	// content, and unlike the proxy, a guard doesn't remove the body from that response.
 	route := policy.Route{Auth: configs.ProxyAuthRequired, Preflight: policy.PreflightRefuse}
 	if needs != nil {
 		route.Auth = policy.AuthRequirement
@@ -50,7 +50,7 @@ func (e Embedded) GuardFor(needs *policy.Requirement, admitted func(*fiber.Ctx, 
 		g.record.MarkSent()
 		copyHeaders(c, host)
 		admitted(host, g.record)
-		host.Locals(key, g)
+		host.Locals(key, g) // lets a later guard see that the request is already admitted
 		return g.run(host)
 	}
 }
@@ -69,9 +69,9 @@ type guardKey struct{ *Admission }
 // guarded is a host's request that has reached a guard.
 type guarded struct {
 	observer Observer
-	request  *fasthttp.RequestCtx // the guard's copy
+	request  *fasthttp.RequestCtx // the guard's copy of the request
 	record   *Record
-	host     *fasthttp.RequestCtx
+	host     *fasthttp.RequestCtx // the original request
 
 	isRunning bool      // true until the handlers after the guard have returned
 	returned  time.Time // when those handlers returned
@@ -86,7 +86,8 @@ func (g *guarded) run(host *fiber.Ctx) error {
 	return err
 }
 
-// passAgain checks a request that an earlier guard has admitted.
+// passAgain handles a request that an earlier guard has admitted. It checks the caller against this guard's route, but
+// doesn't count the request again.
 func (g *guarded) passAgain(host *fiber.Ctx, route *policy.Route, admitted func(*fiber.Ctx, *Record)) error {
 	if err := PermitRoute(&g.record.Caller, route); err != nil {
 		return g.refuse(host, err)
@@ -122,10 +123,11 @@ func (g *guarded) end() {
 
 func (g *guarded) report() {
 	g.observer.end(g.request, g.record, g.returned)
-	g.request.ResetUserValues() // closes the record
+	g.request.ResetUserValues() // calls Record.Close, as the server would for its own requests
 }
 
-// afterResponse audits a guarded request when the server closes it.
+// afterResponse is the value that end stores in the host's request. The server calls its Close after it has sent the
+// response, and that audits the request.
 type afterResponse struct{ *guarded }
 
 // Close implements io.Closer.

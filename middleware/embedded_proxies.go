@@ -46,14 +46,19 @@ func (p *hostProxies) resolveClient(app *fiber.App, c *fasthttp.RequestCtx, own 
 
 	client := clientconn.HopsIn(header, nil, c, trust.networks)[0]
 	c.SetRemoteAddr(&net.TCPAddr{IP: client.AsSlice()})
-	c.Request.Header.Del(fiber.HeaderXForwardedFor) // it must not be read a second time
+	c.Request.Header.Del(fiber.HeaderXForwardedFor) // otherwise later steps would look for the client in it again
 	return true
 }
 
+// trustOf reads the trusted proxies from the host's Fiber configuration. If the host lists any, it adds own, the
+// proxies of GATEWAY_TRUSTED_PROXIES.
 func trustOf(app *fiber.App, own configs.Networks) *hostTrust {
 	config := app.Config()
 	trust := &hostTrust{app: app, header: cmp.Or(config.ProxyHeader, fiber.HeaderXForwardedFor)}
-	if !config.EnableTrustedProxyCheck || len(config.TrustedProxies) == 0 { // without the check, Fiber trusts every peer
+
+	// Without EnableTrustedProxyCheck, Fiber trusts every peer. Any client could then choose its address, so the
+	// gateway takes over no proxies from such a host.
+	if !config.EnableTrustedProxyCheck || len(config.TrustedProxies) == 0 {
 		return trust
 	}
 

@@ -38,7 +38,7 @@ func (l Locks) MethodNotAllowed(allow string) fiber.Handler {
 
 // serve checks a request in the order of the protocol: request id, credential, permission, quota,
 // then the rest. An invalid request is counted before it's refused, so a client over its quota gets
-// a 429 for it.
+// a 429 for it. If invalid isn't nil, the request is refused with that error even if it can be parsed.
 func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 	caller, charge, err := l.admitToLocks(c, op.String())
 	if err != nil {
@@ -51,6 +51,7 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 		r.job, err = parseJob(c, &command)
 	}
 
+	// Complete the command with what the gateway knows about the caller.
 	command.MaxLeases = caller.Policy.MaxLeases
 	if command.Holder == "" && op == lockcore.Acquire {
 		command.Holder = defaultHolder(caller, l.Audit.client(c.Context()))
@@ -59,7 +60,7 @@ func (l Locks) serve(c *fiber.Ctx, op lockcore.Op, invalid error) error {
 	if op == lockcore.Release && r.job.event != "" {
 		r.job.nameWorker(&command, defaultHolder(caller, l.Audit.client(c.Context())))
 	}
-	command.Waiter = r.Owner
+	command.Waiter = r.Owner // a waiter is known by the fingerprint of its lock token
 	command.CountWaiters = op == lockcore.Read || op == lockcore.List
 
 	// An invalid request goes to the store too, but only to be counted.
@@ -111,6 +112,7 @@ func (l Locks) admitToLocks(c *fiber.Ctx, operation string) (caller Caller, char
 		return caller, charge, err
 	}
 
+	// The caller may use locks. An operator's request counts neither as the project's usage nor against its quota.
 	r.permitted = true
 	if !operator {
 		r.account = l.accountOf(c.Context(), &caller)

@@ -32,6 +32,7 @@ func decodeBody(body []byte) (leaseBody, error) {
 		return decoded, nil
 	}
 
+	// Convert the body to UTF-8 and try again. If it's still invalid, choose the error that best explains the mistake.
 	text := input.Text(body)
 	if bytes.Contains(text, []byte("ttl_seconds")) && !bytes.Contains(text, []byte(`"`)) {
 		return leaseBody{}, errQuotes
@@ -83,6 +84,7 @@ func decodeObject(body []byte) (decoded leaseBody, err error) {
 	return decoded, nil
 }
 
+// wholeNumber parses a JSON value that has to be an integer. For any other value, it returns the given error.
 func wholeNumber(value []byte, invalid error) (int64, error) {
 	number, err := strconv.ParseInt(string(value), 10, 64)
 	switch {

@@ -30,7 +30,7 @@ type jobRequest struct {
 // Other operations ignore the headers, so that a bad one can't make a renewal fail.
 func parseJob(c *fiber.Ctx, command *lockcore.Command) (job jobRequest, err error) {
 	header := &c.Request().Header
-	switch command.Op { //nolint:exhaustive // see above
+	switch command.Op { //nolint:exhaustive // other operations ignore the headers
 	case lockcore.Acquire:
 		job.jobHeader, err = parseJobHeader(header.PeekAll(headerJob), jobStart)
 	case lockcore.Release:
@@ -38,13 +38,13 @@ func parseJob(c *fiber.Ctx, command *lockcore.Command) (job jobRequest, err erro
 	}
 
 	switch {
-	case job.event == "":
+	case job.event == "": // the job header is missing or invalid
 		return job, err
 	case command.Slots > 0:
 		return jobRequest{}, Invalid("A job can't have slots, because each holder would run it.")
 	case len(command.Key+mark.Suffix) > MaxKey:
 		return jobRequest{}, Invalid(fmt.Sprintf("The key of a job may have up to %d characters.", MaxKey-len(mark.Suffix)))
-	case job.event != jobStart:
+	case job.event != jobStart: // a release names the worker that has run the job
 		if job.worker, err = holder(header.PeekAll(HeaderHolder)); err != nil {
 			return jobRequest{}, err
 		}
@@ -57,7 +57,8 @@ func parseJob(c *fiber.Ctx, command *lockcore.Command) (job jobRequest, err erro
 	return job, nil
 }
 
-// lockTokens returns the values of the header with the lock token.
+// lockTokens returns the values of the header with the lock token. A release that reports on a job may send the token
+// in headerJobToken instead.
 func lockTokens(header *fasthttp.RequestHeader, op lockcore.Op) [][]byte {
 	values := header.PeekAll(HeaderLockToken)
 	if len(values) == 0 && op == lockcore.Release && len(header.Peek(headerJob)) > 0 {
@@ -66,8 +67,8 @@ func lockTokens(header *fasthttp.RequestHeader, op lockcore.Op) [][]byte {
 	return values
 }
 
-// nameWorker uses otherwise as the worker's name if the client has sent none. For a success, it sets the holder of
-// the mark that the release writes.
+// nameWorker gives the worker a default name, if the client has sent none. If the release reports a success, it also
+// sets the holder of the mark that the release writes.
 func (j *jobRequest) nameWorker(command *lockcore.Command, otherwise string) {
 	j.worker = cmp.Or(j.worker, otherwise)
 	if j.event == jobSucceeded {
@@ -79,6 +80,7 @@ func (j *jobRequest) nameWorker(command *lockcore.Command, otherwise string) {
 func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockcore.Command, d store.Decision) {
 	r := RecordOf(c)
 
+	// Collect what the request shows about the job. A failed run writes no mark, so its details come from the headers.
 	news := JobNews{Project: project, Name: command.Key, At: d.At, Overdue: r.job.overdue}
 	switch {
 	case r.job.event == jobFailed:
@@ -98,7 +100,7 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 	if r.job.event == jobSucceeded && d.Mark.Held() {
 		setHeader(c, headerJobRecorded, timestamp(d.Mark.AcquiredAt))
 	}
-	if d.Mark.Verdict == lockcore.Granted {
+	if d.Mark.Verdict == lockcore.Granted { // this request has written the mark, so its header has the exact period
 		news.Period = r.job.period
 	}
 	if news.Failed || d.Mark.Verdict == lockcore.Granted { // a repeated report of a success isn't audited as a run again
@@ -111,14 +113,15 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 	}
 }
 
-// beginsRun reports whether a worker has got a job's lock and will probably run the job. A worker that has waited
-// for the lock and then finds a mark won't.
+// beginsRun reports whether a worker has got a job's lock and will probably run the job. If it has waited for the lock
+// and then finds a mark, another worker has just done the job, so it won't run it.
 func beginsRun(r *Record, d store.Decision) bool {
 	gotLock := d.Lease.Verdict == lockcore.Granted || d.Lease.Verdict == lockcore.TakenOver
 	isStandby := r.waited > 0 && d.Mark.Held()
 	return gotLock && !isStandby
 }
 
+// setMark fills in the successful run that a job's mark records, if the mark exists.
 func (n *JobNews) setMark(m lockcore.Result) {
 	if m.Held() {
 		n.Period = m.ExpiresAt.Sub(m.AcquiredAt)
@@ -163,6 +166,8 @@ func (l Locks) forgetJob(c *fiber.Ctx) error {
 	}
 
 	r := RecordOf(c.Context())
+
+	// As with any lock request, an invalid one is counted before it's refused.
 	key, invalid := decodeKey(c.Params("key"))
 	r.setCommand(lockcore.Command{Key: key})
 	if _, err := l.Count(c.Context(), &caller, charge, lockcore.Command{Op: lockcore.NoOp}); err != nil || invalid != nil {

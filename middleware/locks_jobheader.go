@@ -85,6 +85,9 @@ func parseJobHeader(values [][]byte, events ...string) (h jobHeader, err error) 
 // read takes the parameters that the event allows, and returns an error if one is invalid or any others are left.
 func (h *jobHeader) read(given jobParameters) error {
 	var invalidOverdue, invalidPeriod, invalidAgo, invalidStart error
+
+	// Every event may have the parameter "overdue". A run that has ended needs "started" and may have "ago", and a
+	// success also needs "period". allowed lists the event's parameters, for the error.
 	allowed := "overdue"
 	if _, ok := given["overdue"]; ok {
 		h.overdue, invalidOverdue = given.takeSeconds("overdue", 1, int64(mark.MaxOverdue/time.Second))

@@ -27,7 +27,7 @@ type operatorKey struct{}
 // checks as one from a client and is audited, but an exhausted quota doesn't block it. The error is
 // a *Problem.
 func Free(app *fiber.App, f Freeing) (requestID string, err error) {
-	conn, other := net.Pipe() // the handler sets deadlines, but sends nothing
+	conn, other := net.Pipe() // the handler needs a connection to set deadlines on, but sends nothing over it
 	defer conn.Close()        //nolint:errcheck // a pipe
 	defer other.Close()       //nolint:errcheck // a pipe
 
@@ -42,7 +42,7 @@ func Free(app *fiber.App, f Freeing) (requestID string, err error) {
 
 	app.Handler() // builds the routing tree, because an embedded gateway's app never listens
 	app.Server().Handler(&c)
-	defer c.ResetUserValues() // closes the record, as the server would
+	defer c.ResetUserValues() // calls Record.Close, as the server would
 
 	requestID = string(c.Response.Header.Peek(HeaderRequestID))
 	if c.Response.StatusCode() == fiber.StatusNoContent {

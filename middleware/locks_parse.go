@@ -71,12 +71,12 @@ func parse(c *fiber.Ctx, op lockcore.Op) (command lockcore.Command, err error) {
 // once would keep the store busy for seconds, while other projects wait.
 const readPage = 100
 
-// parseList reads the query of a list. The command's key is the prefix.
+// parseList reads the query of a request that lists locks. The command's Key is the prefix of the keys to list.
 func parseList(c *fiber.Ctx) (command lockcore.Command, err error) {
 	query := c.Context().QueryArgs()
 	command = lockcore.Command{Op: lockcore.List, Key: string(query.Peek("prefix")), After: string(query.Peek("cursor")), Limit: 50}
 	if len(command.Key) > MaxKey || strings.ContainsFunc(command.Key, isNotKeyRune) {
-		command.Key = ""
+		command.Key = "" // keeps the invalid prefix out of the audit log
 		return command, Invalid(fmt.Sprintf("The prefix may have up to %d characters of A-Z a-z 0-9 . _ : and -.", MaxKey))
 	}
 	if len(command.After) > MaxKey || strings.ContainsFunc(command.After, isNotKeyRune) {
@@ -116,6 +116,7 @@ func ifMatch(values [][]byte) (int64, error) {
 		return 0, nil
 	}
 
+	// The tag is a fencing token in double quotes. Fencing tokens have at most 53 bits.
 	tag := values[0]
 	if len(values) == 1 && len(tag) > 2 && tag[0] == '"' && tag[len(tag)-1] == '"' {
 		if token, err := strconv.ParseUint(string(tag[1:len(tag)-1]), 10, 53); err == nil && token > 0 {
@@ -212,6 +213,7 @@ func readLease(c *fiber.Ctx, command *lockcore.Command) error {
 	return nil
 }
 
+// readBody returns the body of a lock request. It refuses one that is compressed, incomplete, or larger than MaxBody.
 func readBody(c *fiber.Ctx) ([]byte, error) {
 	header := &c.Request().Header
 	if len(header.Peek(fiber.HeaderContentEncoding)) > 0 {
@@ -259,6 +261,7 @@ func defaultHolder(caller Caller, address string) string {
 		name = caller.UserID
 	}
 
+	// A holder has at most MaxHolder characters. A subject that is too long is shortened; such a key id is left out.
 	const cut = "..."
 	place := " at " + address
 	if space := MaxHolder - len(place); len(name) > space && caller.Issuer != "" {

@@ -20,12 +20,12 @@ import (
 type Queues struct {
 	closed  context.Context // ends when Close is called, which ends all waiting
 	close   context.CancelFunc
-	gateway uint32 // base of the ids that its queues have in the store's lines; new at each start
+	gateway uint32 // random number from which seat.queueID derives the ids of this gateway's queues
 
 	mu     sync.Mutex
 	shares shares.Shares[uuid.UUID] // number of waiting requests of each project
 	lines  map[lineID]*localLine
-	local  localTickets
+	local  localTickets // used only if the store keeps no lines
 }
 
 type lineID struct {
@@ -62,7 +62,7 @@ func (q *Queues) Stats() (waiting, limit int) {
 	return q.shares.Used, q.shares.Limit
 }
 
-// Released makes the oldest request for a lock ask the store.
+// Released makes the oldest request for a lock ask the store again. Call it when that lock has been released.
 func (q *Queues) Released(project uuid.UUID, key string) {
 	q.eachQueue(project, key, func(waiting *queue) { waiting.seats[0].summon() })
 }

@@ -75,6 +75,8 @@ func (s *seat) leave() (others int) {
 
 	i := s.index()
 	s.queue.seats = slices.Delete(s.queue.seats, i, i+1)
+
+	// Remove an empty queue. If another request has become the oldest, wake it: it now has to ask the store regularly.
 	switch {
 	case len(s.queue.seats) == 0:
 		delete(l.queues, s.locks)
@@ -95,7 +97,7 @@ func (s *seat) leave() (others int) {
 // queueID identifies the request's queue in the store's line. Each queue sends its own heartbeats, so when a queue
 // is gone, all its places time out together.
 func (s *seat) queueID() uint32 {
-	return s.queues.gateway + uint32(s.locks.First<<8|s.locks.Last) //nolint:gosec // at most slots.Max each
+	return s.queues.gateway + uint32(s.locks.First<<8|s.locks.Last) //nolint:gosec // First and Last are at most slots.Max
 }
 
 // setTicket moves the request to where its ticket belongs.
@@ -112,6 +114,7 @@ func (s *seat) setTicket(ticket int64) {
 	to := sort.Search(len(seats), func(i int) bool { return seats[i].ticket > ticket })
 	s.queue.seats = slices.Insert(seats, to, s)
 
+	// If another request has become the oldest, wake it: it now has to ask the store regularly.
 	if from == 0 && to > 0 {
 		s.queue.seats[0].wakeUp()
 	}

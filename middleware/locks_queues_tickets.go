@@ -11,7 +11,7 @@ const keepLocalTicket = 5 * time.Second
 
 // localTickets gives out tickets within one gateway, for a store that keeps no lines.
 type localTickets struct {
-	last int64
+	last int64 // the latest ticket that was given out
 	kept *simplelru.LRU[contender, keptTicket]
 }
 
@@ -36,10 +36,13 @@ func (s *seat) localTicket() int64 {
 	q := s.queues
 	q.mu.Lock()
 	defer q.mu.Unlock()
+
+	// If another request with the same lock token is waiting, share its ticket.
 	if earliest := s.line.byWaiter[s.waiter][0]; earliest.ticket != noTicket {
 		return earliest.ticket
 	}
 
+	// If such a request has just ended without the lock, take over its ticket.
 	who := contender{s.id, s.waiter}
 	kept, found := q.local.kept.Peek(who)
 	q.local.kept.Remove(who)

@@ -29,13 +29,13 @@ func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
 
 	switch d.Lease.Verdict {
 	case lockcore.Granted, lockcore.TakenOver, lockcore.Extended:
-		// The store decided after Sent, so the lease lasts at least until leaseEnd. The Observer checks
-		// that just before the response is sent.
+		// The store decided after r.Sent, so the lease lasts at least until leaseEnd on the gateway's clock. Just
+		// before the response is sent, the Observer checks that this time hasn't passed.
 		r.leaseEnd = r.Sent.Add(d.Lease.ExpiresAt.Sub(d.At))
 		if op == lockcore.Acquire {
 			status = fiber.StatusCreated
 		}
-		if d.Turn.Slot > 0 {
+		if d.Turn.Slot > 0 { // a slot has a key of its own, which the client needs in order to renew and release
 			setHeader(c, fiber.HeaderLocation, "/locks/"+r.LockKey+"/lease")
 		}
 		body = lockBody{ExpiresAt: r.ExpiresAt, FencingToken: r.Fence, Job: newJobBody(r, d)}
@@ -65,7 +65,7 @@ func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
 			Status: fiber.StatusTooManyRequests, Code: CodeLeaseLimit, job: newJobBody(r, d),
 			Text: fmt.Sprintf("The project holds %d locks, as many as its policy allows. Release some, or raise max_leases.", d.Lease.Leases),
 		}
-	case lockcore.NoResult:
+	case lockcore.NoResult: // a list of locks has a page instead of a verdict
 		if d.Page != nil {
 			writeJSON(c, status, encode(newPageBody(d.Page)))
 			return nil
@@ -73,7 +73,7 @@ func respond(c *fasthttp.RequestCtx, op lockcore.Op, d store.Decision) error {
 		return errors.New("the store returned no result for a command")
 	}
 
-	setHeader(c, "Etag", `"`+strconv.FormatInt(r.Fence, 10)+`"`) // If-Match with this frees only this lease
+	setHeader(c, "Etag", `"`+strconv.FormatInt(r.Fence, 10)+`"`) // a force release with this tag in If-Match frees only this lease
 	writeJSON(c, status, encode(body))
 	return nil
 }
@@ -94,7 +94,7 @@ func lockHeld(d store.Decision) *Problem {
 		p.Text = "Other owners hold all slots of this lock."
 	}
 
-	if !d.Lease.Held() { // only without lines in the store: the lock is free, but other requests wait in front
+	if !d.Lease.Held() { // the lock is free, but earlier requests wait for it; this happens only if the store keeps no line
 		p.AvailableAt = timestamp(d.At)
 		return p
 	}
@@ -150,7 +150,7 @@ func encode(body any) []byte { return bytes.TrimSuffix(jsonline.Encode(body), []
 // timestamp formats a time as the protocol does: RFC 3339, UTC, milliseconds.
 func timestamp(t time.Time) string {
 	seconds := t.UTC().AppendFormat(make([]byte, 0, 32), time.RFC3339) // far faster than a layout with milliseconds
-	// Adding 1000 keeps the leading zeros.
+	// Add 1000 to the milliseconds and drop the first digit, so that they keep their leading zeros.
 	thousandths := strconv.AppendInt(make([]byte, 0, 4), 1000+int64(t.Nanosecond())/1e6, 10)
 	return string(seconds[:len(seconds)-1]) + "." + string(thousandths[1:]) + "Z"
 }

@@ -42,7 +42,7 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *Caller, charge ratelimit.Charg
 	if command.Op != lockcore.Acquire || longest == 0 {
 		return l.Count(c.Context(), caller, charge, command)
 	}
-	if hasLeft(c.Context()) { // it may have left while this gateway was frozen, for example
+	if hasLeft(c.Context()) { // the client may be gone already, for example if this gateway was frozen
 		return l.refuseDeparted(c, caller, charge)
 	}
 
@@ -51,7 +51,7 @@ func (l Locks) countAndWait(c *fiber.Ctx, caller *Caller, charge ratelimit.Charg
 	if s == nil { // too many requests are waiting, so this one doesn't
 		return l.Count(c.Context(), caller, charge, command)
 	}
-	if l.Lines == nil {
+	if l.Lines == nil { // the store gives out no tickets, so this gateway orders its own requests
 		s.setTicket(s.localTicket())
 	}
 

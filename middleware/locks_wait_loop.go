@@ -30,8 +30,8 @@ const (
 	// recoveryPause is the time between two attempts while the store recovers its leases.
 	recoveryPause = 100 * time.Millisecond
 
-	// longPoll is how long a request has to wait without getting the lock, so that the client's next request isn't
-	// counted against the quota.
+	// longPoll is the shortest wait that earns a free request: if a request has waited this long without getting the
+	// lock, the client's next one isn't counted against the quota.
 	longPoll = 20 * time.Second
 )
 
@@ -47,7 +47,7 @@ type waiter struct {
 
 	last      store.Decision // the store's last decision; zero if the store has failed
 	isOver    bool           // true if the last command was sent after the time was up, or a release has ended the wait
-	due       time.Time      // time of the next command, if this is the oldest request by then
+	due       time.Time      // when to ask the store next; applies only while this request is the oldest of its queue
 	changedAt time.Time      // when this request first saw the current lease
 }
 
@@ -82,7 +82,8 @@ func (w *waiter) acquire(caller *Caller) (store.Decision, error) {
 	return d, err
 }
 
-// untilDue waits for a while, and reports whether to ask the store again.
+// untilDue sleeps for at most recheckPause, and reports whether to ask the store again. That's the case if the request
+// was summoned, if it has to send its queue's heartbeat, or if its time to wait is up.
 func (w *waiter) untilDue() bool {
 	pause := recheckPause
 	if w.seat.standing().oldest {
@@ -101,7 +102,7 @@ func (w *waiter) repeat(caller *Caller) (store.Decision, error) {
 		return d, unavailable(err)
 	}
 
-	d.Quota.Limit = w.charge.Limit
+	d.Quota.Limit = w.charge.Limit                      // a repeated charge has no limit, but the response has to show the real one
 	setQuotaHeaders(w.c.Context(), w.charge.Counter, d) // a new minute may have begun
 	w.locks.record(w.record, caller, d)
 	return d, nil
@@ -118,7 +119,7 @@ func (w *waiter) ask(decide func() (store.Decision, error)) (store.Decision, err
 		}
 
 		if !errors.Is(err, store.ErrRecovering) || w.left() <= 0 {
-			w.last = store.Decision{}
+			w.last = store.Decision{} // the request's state in the store is unknown now
 			return d, err
 		}
 		if w.sleep(recoveryPause); w.isStopping() || hasLeft(w.c.Context()) {
@@ -129,11 +130,12 @@ func (w *waiter) ask(decide func() (store.Decision, error)) (store.Decision, err
 
 // prepare updates the command for the next attempt, and returns where the request stands.
 func (w *waiter) prepare() standing {
-	w.seat.summoned.Store(false) // this attempt sees everything that has happened so far
+	w.seat.summoned.Store(false) // the coming attempt will see whatever the request was summoned for
 	at := w.seat.standing()
 	left := w.left()
 	w.isOver = left <= 0
 
+	// If the store keeps no lines, the gateway keeps the order itself: only its oldest request may take a free lock.
 	w.command.Waiting = lockcore.Queued
 	if w.locks.Lines == nil {
 		if at.oldest {
@@ -152,7 +154,7 @@ func (w *waiter) prepare() standing {
 	w.command.Poll = lockcore.Poll{
 		Gateway: w.seat.queueID(),
 		Ticket:  ticket,
-		Left:    (max(left, 0) + time.Millisecond - 1).Truncate(time.Millisecond),
+		Left:    (max(left, 0) + time.Millisecond - 1).Truncate(time.Millisecond), // rounded up, because 0 marks the last command
 		Others:  at.others,
 		// A request that doesn't know its ticket yet may own an earlier place. So this one counts as the oldest
 		// only if all tickets are known, or the store would treat that place as absent.
@@ -168,7 +170,7 @@ func (w *waiter) note(d store.Decision, at standing) {
 		w.seat.setTicket(d.Turn.Ticket)
 	}
 	if placeWasLost := w.last.Turn.Placed && d.Turn.Returned; placeWasLost {
-		w.seat.summonNext() // the store may have lost the whole line
+		w.seat.summonNext() // the store may have lost the whole line, so the next request has to take its place again too
 	}
 
 	if d.Lease.FencingToken != w.last.Lease.FencingToken {
@@ -184,7 +186,8 @@ func (w *waiter) note(d store.Decision, at standing) {
 	}
 }
 
-// pause returns the time from one command of the oldest request to its next.
+// pause returns how long the oldest request of a queue waits before it asks the store again. That's never longer than
+// until the lock becomes free.
 func (w *waiter) pause(d store.Decision) time.Duration {
 	pause := heartbeat
 	switch {
@@ -194,7 +197,7 @@ func (w *waiter) pause(d store.Decision) time.Duration {
 		pause = min(max(time.Since(w.changedAt)/4, shortestUnnotified), longestUnnotified)
 	}
 
-	if !d.Lease.Held() { // the store can't keep the line right now
+	if !d.Lease.Held() { // the lock is free but was refused, so ask again soon
 		return min(pause, recoveryPause)
 	}
 	return min(pause, d.Lease.AvailableAt().Sub(d.At))
@@ -208,6 +211,7 @@ func (w *waiter) leave() {
 	}
 	others := w.seat.leave()
 
+	// There is more to do only if the request leaves a place in the line before its time is up, or has got the lock.
 	leavesEarly := refused && !w.isOver && w.last.Turn.Placed
 	granted := !refused && w.last.Lease.Held()
 	if !leavesEarly && !granted {

@@ -28,7 +28,8 @@ type Observer struct {
 	IgnoreForwardedFor bool // true if the trusted proxies don't set X-Forwarded-For, so only a client can have sent it
 }
 
-// dropUntrusted removes X-Forwarded-For before limits, usage, the audit log or the proxy can read it.
+// dropUntrusted removes X-Forwarded-For if the trusted proxies don't set it. That has to happen before limits, usage,
+// the audit log or the proxy can read the header.
 func (o Observer) dropUntrusted(c *fasthttp.RequestCtx) {
 	if o.IgnoreForwardedFor {
 		c.Request.Header.Del(fiber.HeaderXForwardedFor)
@@ -44,7 +45,7 @@ func (o Observer) wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 		}
 
 		next(c)
-		if c.Response.StatusCode() == fiber.StatusContinue {
+		if c.Response.StatusCode() == fiber.StatusContinue { // the request isn't finished: it comes again with its body
 			return
 		}
 
@@ -67,7 +68,11 @@ func (o Observer) wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 func (o Observer) refuseMalformed(c *fasthttp.RequestCtx, err error) {
 	r := o.newRecord(c, Headers{RequestID: true}) // the request may have an id, so look for it
 	writeProblem(c, problem(parseError(err, o.MaxHeader)))
+
+	// Unless it has timed out, the client may still be sending the rest of the request.
 	clientconn.SetUnread(c.Conn(), c.Response.StatusCode() != fiber.StatusRequestTimeout)
+
+	// A client that has sent plain HTTP to the TLS port can read only a plain response.
 	if plain, ok := errors.AsType[tls.RecordHeaderError](err); ok && plain.Conn != nil {
 		c.SetConnectionClose()
 		_, _ = c.Response.WriteTo(plain.Conn) // write it directly, because the server would encrypt it
@@ -110,7 +115,7 @@ func (o Observer) begin(c *fasthttp.RequestCtx) *Record {
 	if o.Tracing != nil {
 		r.Context, r.span = o.Tracing.Request(traceHeaders{&c.Request.Header}, r.Method)
 	}
-	if o.Audit != nil && c.Request.Header.ContentLength() == -1 {
+	if o.Audit != nil && c.Request.Header.ContentLength() == -1 { // -1 means a chunked body
 		// Read the client's address now. A chunked upload may still be adding trailers to the headers when the
 		// event is written.
 		o.Audit.client(c)
@@ -120,6 +125,7 @@ func (o Observer) begin(c *fasthttp.RequestCtx) *Record {
 
 // end completes the record, and audits the request. Then the server sends the response.
 func (o Observer) end(c *fasthttp.RequestCtx, r *Record, now time.Time) {
+	// Never tell a client that it has a lease which may have ended by now.
 	if !r.leaseEnd.IsZero() && !now.Before(r.leaseEnd) {
 		writeProblem(c, unavailable(errLeaseEnded))
 	}
@@ -143,7 +149,7 @@ func (o Observer) end(c *fasthttp.RequestCtx, r *Record, now time.Time) {
 // Close implements io.Closer. The server calls it when it has sent the response, so the client doesn't wait
 // for the metrics and the trace. Then another request may use the record.
 func (r *Record) Close() error {
-	r.account.release() // the client may never have sent the body that it announced
+	r.account.release() // frees the reserved usage of a request that was admitted, but whose body never came
 	r.report()
 
 	*r = Record{}
@@ -200,8 +206,8 @@ func DropLargeBuffers(c *fasthttp.RequestCtx) {
 	raw := header.RawHeaders()
 	isLarge := len(raw) > usualHeaderBytes || len(header.RequestURI()) > usualHeaderBytes
 	if isLarge || bytes.Count(raw, []byte("\n")) > usualHeaderLines {
-		c.Response.SkipBody = c.Response.SkipBody || c.IsHead() // the server may not have looked at the method yet
-		uri := c.URI()                                          // before the reset, since this parses the header
+		c.Response.SkipBody = c.Response.SkipBody || c.IsHead() // the reset erases the method, but HEAD must get no body
+		uri := c.URI()                                          // get this before the reset, because it parses the header
 		*header = fasthttp.RequestHeader{}
 		*uri = fasthttp.URI{}
 	}

@@ -136,7 +136,7 @@ func writeError(c *fiber.Ctx, err error) error {
 
 // writeProblem makes p the response, and logs its cause.
 func writeProblem(c *fasthttp.RequestCtx, p *Problem) {
-	if c.RequestBodyStream() != nil {
+	if c.RequestBodyStream() != nil { // the client may still be sending the body
 		clientconn.SetUnread(c.Conn(), true)
 	}
 

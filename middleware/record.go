@@ -44,7 +44,7 @@ type Record struct {
 	Status     int
 	Code       string // error code
 	Outcome    string // not_applied or unknown, if the store was unavailable
-	Fence      int64
+	Fence      int64  // fencing token of the lease that the request is about
 	ExpiresAt  string
 	TakenOver  bool // true if the lock was taken from an owner whose lease had expired
 	QuotaUsed  int64
@@ -60,12 +60,12 @@ type Record struct {
 	Context     context.Context // carries the request's span; never canceled
 	Sent        time.Time       // when the last command was sent to the store
 	FencedUntil time.Time       // end of the lease that a forwarded request depends on; zero if there is none
-	FencedAt    time.Time       // when the store confirmed that lease
+	FencedAt    time.Time       // when the store last confirmed the lease that a forwarded request depends on
 	Continued   bool            // true if the request was admitted before its body arrived, and comes again with it
 	Caller      Caller          // the sender that the upstream is told about; zero if anonymous
 
-	span           trace.Span // the request's span; nil without tracing
-	requests       *telemetry.Requests
+	span           trace.Span          // the request's span; nil without tracing
+	requests       *telemetry.Requests // metrics that still have to count the request; nil once they have
 	log            *slog.Logger
 	hostStopping   <-chan struct{} // closed when the app that embeds the gateway shuts down; nil without one
 	audit          *Audit          // nil if the request isn't audited
@@ -99,7 +99,7 @@ func (r *Record) event() audit.Event {
 		FencingToken: r.Fence, ExpiresAt: audit.Timestamp(r.ExpiresAt), TakenOver: r.TakenOver,
 		JobResult: r.jobResult, JobSeconds: float64(r.jobTime.Milliseconds()) / 1000,
 		QuotaUsed: r.QuotaUsed, QuotaLimit: r.QuotaLimit,
-		DurationMS: float64(max(1, r.Duration.Microseconds())) / 1000, // 0 would omit the member
+		DurationMS: float64(max(1, r.Duration.Microseconds())) / 1000, // at least a microsecond, because JSON would leave out a 0
 		Client:     r.Client, Gateway: r.Gateway,
 	}
 	if r.Requester != r.Holder {
@@ -144,10 +144,10 @@ func (r *Record) setRequestID(h *fasthttp.RequestHeader) {
 // newRequestID returns a random UUID. It isn't a secret, so the fastest random numbers will do.
 func newRequestID() string {
 	var id uuid.UUID
-	binary.NativeEndian.PutUint64(id[:8], rand.Uint64()) //nolint:gosec // see above
-	binary.NativeEndian.PutUint64(id[8:], rand.Uint64()) //nolint:gosec // see above
-	id[6] = id[6]&0x0f | 0x40                            // version 4
-	id[8] = id[8]&0x3f | 0x80                            // the usual variant
+	binary.NativeEndian.PutUint64(id[:8], rand.Uint64()) //nolint:gosec // not a secret
+	binary.NativeEndian.PutUint64(id[8:], rand.Uint64()) //nolint:gosec // not a secret
+	id[6] = id[6]&0x0f | 0x40                            // marks it as a UUID of version 4
+	id[8] = id[8]&0x3f | 0x80                            // marks it as the variant of RFC 9562
 	return id.String()
 }
 
@@ -179,6 +179,7 @@ func (r *Record) setCommand(c lockcore.Command) {
 	r.TTLSeconds = int64(c.TTL / time.Second)
 }
 
+// setDecision records the quota and the lease from a decision of the store. A waiting request has several decisions.
 func (r *Record) setDecision(d store.Decision) {
 	r.freePoll = r.freePoll || d.Turn.Free
 	if counted := d.Quota.Limit > 0 && !r.freePoll; counted {
@@ -186,6 +187,7 @@ func (r *Record) setDecision(d store.Decision) {
 		r.QuotaLimit = d.Quota.Limit
 	}
 
+	// A request for one of several slots is recorded under the key of the slot that it got.
 	if d.Turn.Slot > 0 {
 		if d.Lease.Verdict == lockcore.LockHeld || d.Lease.Verdict == lockcore.LimitReached {
 			return // the request got no slot, and there is no single lease to name as the cause
@@ -193,6 +195,7 @@ func (r *Record) setDecision(d store.Decision) {
 		r.LockKey = slots.Key(r.LockKey, d.Turn.Slot)
 	}
 
+	// For a release, record the lease that it has ended.
 	lease := d.Lease
 	if d.Ended.Held() {
 		lease = d.Ended
@@ -202,6 +205,6 @@ func (r *Record) setDecision(d store.Decision) {
 		r.ExpiresAt = timestamp(lease.ExpiresAt)
 		r.Holder = lease.Holder
 		r.AcquiredAt = timestamp(lease.AcquiredAt)
-		r.TakenOver = lease.Verdict == lockcore.TakenOver && !mark.Is(r.LockKey)
+		r.TakenOver = lease.Verdict == lockcore.TakenOver && !mark.Is(r.LockKey) // a job's mark is meant to expire
 	}
 }

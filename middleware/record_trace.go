@@ -21,6 +21,7 @@ func (r *Record) describeSpan(c *fasthttp.RequestCtx) {
 	route := r.Route
 	path, _, _ := strings.Cut(string(target), "?")
 	if isForLocks(target) {
+		// Choose the route by the number of slashes in the path.
 		route = lockRoutes[min(strings.Count(path, "/"), len(lockRoutes))-1]
 		path = route // spans contain no lock keys
 	}
