@@ -15,7 +15,7 @@ import (
 // admit checks who sent the request, and whether it may be forwarded. It returns the request's route.
 func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, error) {
 	routes := p.routes()
-	if len(routes.services) == 0 && len(routes.policy.Routes()) == 0 { // the gateway serves only locks
+	if len(routes.services) == 0 && len(routes.policy.Routes()) == 0 { // nothing is forwarded, so every path outside /locks gets a 404
 		return nil, cmp.Or[error](p.admission.Enter(c), fiber.ErrNotFound)
 	}
 

@@ -27,7 +27,7 @@ type download struct {
 	pace pace
 }
 
-// stream lets the server send the body as it arrives.
+// stream arranges for the response's body to be sent to the client as it arrives, after the handler has returned.
 func (x *exchange) stream() {
 	r := &x.response
 	d := &download{x: x, pace: pace{limit: x.proxy.bodyIdleTimeout}}
@@ -49,7 +49,7 @@ func (x *exchange) stream() {
 			// the client needs one.
 			_ = client.SetReadDeadline(time.Now().Add(x.proxy.bodyIdleTimeout)) // if this fails, so does the next write
 			if _, err := d.WriteTo(client); err != nil {
-				clientconn.Reset(x.clientConn)
+				clientconn.Reset(x.clientConn) // a normal close would make the cut-off body look complete
 			}
 		})
 		return
@@ -70,7 +70,8 @@ func (*download) SupportsBodyWriteTo() bool { return true }
 // The server has already flushed the headers.
 func (d *download) WriteTo(w io.Writer) (total int64, err error) {
 	defer func() {
-		// The server would recover too, but it wouldn't stop a running upload soon enough.
+		// Turn a panic into an error. The server would recover from it too, but wouldn't stop a running upload soon
+		// enough.
 		if value := recover(); value != nil {
 			err = fmt.Errorf("panic: %v\n%s", value, debug.Stack())
 			cmp.Or(d.x.proxy.Logger, slog.Default()).Error("sending a response failed", "error", err)
@@ -130,7 +131,7 @@ func (d *download) complete(total int64) (err error) {
 		err = io.ErrUnexpectedEOF
 	case r.length < 0 && d.x.upload != nil:
 		// The operating system reports a reset only once. If the upload got that error, the download saw a normal
-		// end, although the body may be cut off.
+		// end, although the body may be cut off. So stop the upload, and check whether it saw a reset.
 		d.x.conn.Abort()
 		if d.x.upload.stop(); d.x.upload.reset {
 			err = io.ErrUnexpectedEOF

@@ -53,7 +53,7 @@ type exchange struct {
 	index      int                    // position in the list of all exchanges
 	supervised bool                   // true if the supervisor may still hold a pointer to it, so it can't be reused
 	started    time.Time              // a copy of record.Time, because the record may be reused while the supervisor reads this
-	deadline   atomic.Int64           // when the response must have begun, in nanoseconds since start; 0 means no deadline
+	deadline   atomic.Int64           // when the response must have begun, in nanoseconds since the variable start; 0 means no deadline
 	halfClosed atomic.Bool            // true if the client closed its sending side before the response began
 	streaming  atomic.Bool            // true if the response continues after the handler has returned; set after halfClosed
 	open       atomic.Pointer[stream] // nil unless a WebSocket or an event stream is open
@@ -61,6 +61,8 @@ type exchange struct {
 	nextPoll   time.Time              // when to check again whether the client is still connected
 }
 
+// newExchange prepares the exchange for an admitted request, starts its response timeout, and hands it to the
+// supervisor.
 func (p *Proxy) newExchange(client *fasthttp.RequestCtx, r *middleware.Record, route *route) *exchange {
 	x := unusedExchanges.Get().(*exchange) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	x.proxy = p
@@ -149,7 +151,7 @@ func (x *exchange) acquireSlot() error {
 func (x *exchange) hijack(serve func(client net.Conn)) {
 	head := slices.Clone(x.client.Response.Header.Header())
 	x.startStreaming()
-	x.client.HijackSetNoResponse(true) // otherwise the server may decide not to hand over the connection
+	x.client.HijackSetNoResponse(true) // the head is sent below; if the server sent it, it might not hand over the connection
 
 	x.client.Hijack(func(client net.Conn) {
 		defer x.end()
@@ -190,7 +192,7 @@ func (x *exchange) cancelled() error {
 
 // end releases the upstream connection and the slot. When it returns, nothing reads the request body anymore.
 func (x *exchange) end() {
-	cancelled := x.onCancel(nil) != nil // a later cancel must not close the connection while another exchange uses it
+	cancelled := x.onCancel(nil) != nil // also removes the abort function, so a later cancel can't close a reused connection
 	x.proxy.exchanges.remove(x)
 
 	if x.conn != nil {

@@ -47,7 +47,7 @@ func (t trustedHeaders) mayPass(name, normalized []byte, fromTrustedProxy bool) 
 		return false
 	}
 
-	if t == nil {
+	if t == nil { // GATEWAY_TRUSTED_HEADERS isn't set
 		return fromTrustedProxy || !describesOriginal(normalized)
 	}
 	spellings, listed := t[string(normalized)]

@@ -22,6 +22,7 @@ func (x *exchange) respondToPreflight() {
 		to.AddBytesKV(h.name, h.value)
 	}
 
+	// The upstream's connection can be reused only if no part of a body is left on it.
 	switch {
 	case r.forbidsBody():
 		x.received = r.length <= 0 && !r.chunked

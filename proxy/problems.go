@@ -31,7 +31,7 @@ var (
 
 // problem turns the error of a failed exchange into the error that the client gets.
 func (x *exchange) problem(err error) error {
-	cause := x.onCancel(nil)
+	cause := x.onCancel(nil) // why the exchange was cancelled; nil if it wasn't
 
 	// If the response timeout ran out before the request could be sent, err says more than the timeout does.
 	timedOutUnsent := (errors.Is(err, errNoSlot) || errors.Is(err, syscall.ECONNREFUSED)) && errors.Is(cause, errResponseTimeout)
@@ -46,7 +46,7 @@ func (x *exchange) problem(err error) error {
 	switch {
 	case errors.Is(err, errUnsent) && !x.begun:
 		return upstreamUnavailable("The upstream can't be reached; the request was not sent. Try again.", err)
-	case errors.Is(err, os.ErrDeadlineExceeded):
+	case errors.Is(err, os.ErrDeadlineExceeded): // the client was too slow; a slow upstream causes errResponseTimeout
 		return fiber.ErrRequestTimeout
 	case errors.Is(err, errInvalidResponse):
 		return upstreamUnavailable("The upstream sent an invalid HTTP response; it may have processed the request.", err)

@@ -64,6 +64,8 @@ type routeKey struct{}
 // Handle forwards one request.
 func (p *Proxy) Handle(c *fasthttp.RequestCtx) error {
 	r := middleware.RecordOf(c)
+
+	// If the request has a body, the client may still be sending it when the response is ready.
 	clientconn.SetUnread(c.Conn(), c.Request.Header.ContentLength() != 0 && c.RequestBodyStream() != nil)
 
 	// A request with "Expect: 100-continue" is handled twice. This is the second time, and it's already admitted.
@@ -76,7 +78,7 @@ func (p *Proxy) Handle(c *fasthttp.RequestCtx) error {
 		return err
 	}
 
-	if c.Request.MayContinue() {
+	if c.Request.MayContinue() { // the client waits for 100 Continue before it sends the body
 		r.Continued = true
 		c.SetUserValue(routeKey{}, route)     // keep the route, because the policy may change before the body arrives
 		c.SetStatusCode(fiber.StatusContinue) // the server calls Handle again when the client sends the body
@@ -106,7 +108,7 @@ func (p *Proxy) Drain(ctx context.Context) {
 	}
 }
 
-// Close ends every exchange.
+// Close stops the supervisor, closes the idle connections to upstreams, and cancels every exchange.
 func (p *Proxy) Close() error {
 	close(p.closed)
 	for _, s := range p.routes().services {

@@ -39,6 +39,7 @@ func (x *exchange) buildRequest() error {
 	return nil
 }
 
+// appendHead appends the request line and all headers of the request for the upstream.
 func (x *exchange) appendHead(b []byte) []byte {
 	settings, header := &x.proxy.settings, &x.client.Request.Header
 	b = append(b, x.record.Method...)
@@ -59,6 +60,7 @@ func (x *exchange) appendHead(b []byte) []byte {
 	b = x.appendFence(b)
 	b = appendHeader(b, middleware.HeaderRequestID, x.record.RequestID)
 
+	// The last headers say what follows the head: a WebSocket, nothing, chunks, or a body of known length.
 	length, body := header.ContentLength(), x.client.RequestBodyStream()
 	switch {
 	case x.kind == kindWebSocket:
@@ -115,6 +117,7 @@ func (x *exchange) appendClientHeaders(b []byte) []byte {
 			continue
 		}
 
+		// With tracing, the gateway's own trace headers replace the client's. They are added after this loop.
 		if len(x.trace) > 0 && (string(normalized) == "traceparent" || string(normalized) == "tracestate") {
 			continue
 		}

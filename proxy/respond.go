@@ -79,6 +79,7 @@ func (x *exchange) chooseQuotaHeaders() {
 	}
 }
 
+// setHeaders copies the status and the headers of the upstream's response to the response for the client.
 func (x *exchange) setHeaders() {
 	r, to := &x.response, &x.client.Response.Header
 	to.SetStatusCode(r.status)
@@ -98,11 +99,14 @@ func (x *exchange) setHeaders() {
 		}
 	}
 
+	// Upgrade is a hop-by-hop header, but these two statuses mean nothing without it.
 	if len(r.upgrade) > 0 && (r.status == http.StatusUpgradeRequired || r.status == http.StatusSwitchingProtocols) {
 		to.Set(fiber.HeaderConnection, "Upgrade")
 		to.SetBytesV(fiber.HeaderUpgrade, r.upgrade)
 	}
 
+	// The server derives Content-Length from the body, so a response without one needs the upstream's value. A chunked
+	// response announces the upstream's trailers.
 	switch {
 	case x.hasNoBody() && r.length >= 0:
 		to.Set("Content-Length", strconv.FormatInt(r.length, 10))

@@ -47,6 +47,7 @@ var errInvalidResponse = errors.New("invalid HTTP response")
 func (x *exchange) readResponse() (err error) {
 	r := &x.response
 	for waited := false; ; {
+		// Parse what has arrived so far. A further read can move the bytes in the buffer, so each pass starts over.
 		received, _ := x.reader.Peek(x.reader.Buffered()) // can't fail: the bytes are buffered
 		if *r, err = parseResponse(received, x.headers[:0]); err != nil {
 			return err
@@ -59,7 +60,7 @@ func (x *exchange) readResponse() (err error) {
 
 		awaitsBody := !waited && len(received) == r.size && r.length > 0 && r.length <= readerSize/2 && !x.hasNoBody()
 		switch {
-		case r.size == 0:
+		case r.size == 0: // the head is incomplete
 			err = x.readMore(received)
 		case isFinal && awaitsBody:
 			waited = true
@@ -71,7 +72,7 @@ func (x *exchange) readResponse() (err error) {
 		case isFinal:
 			_, _ = x.reader.Discard(r.size)
 			return nil
-		default:
+		default: // an interim response; the final one follows
 			err = x.passInformational()
 			_, _ = x.reader.Discard(r.size)
 		}
@@ -81,8 +82,8 @@ func (x *exchange) readResponse() (err error) {
 	}
 }
 
-// readMore waits until the reader has more bytes than received, which is invalid afterwards. It enlarges the reader's
-// buffer if that is full.
+// readMore waits until the reader has more bytes than those in received. It enlarges the reader's buffer if that is
+// full. Don't use received afterwards, because its bytes may have moved.
 func (x *exchange) readMore(received []byte) error {
 	switch {
 	case len(received) >= maxResponseHead:
@@ -133,6 +134,8 @@ func parseResponse(received []byte, headers []header) (response, error) {
 	if r.chunked && (r.length >= 0 || !isHTTP11) {
 		return response{}, errInvalidResponse // the body has both chunks and a length, or has chunks in HTTP/1.0
 	}
+
+	// The headers that Connection names are hop-by-hop, so the client doesn't get them.
 	if r.connection != nil {
 		r.keepAlive = r.keepAlive && !httpguts.HeaderValuesContainsToken(r.connection, "close")
 		r.headers = slices.DeleteFunc(r.headers, func(h header) bool {
@@ -168,9 +171,9 @@ func (r *response) add(name, value []byte) bool {
 	case is("Trailer"):
 		r.trailers = append(append(r.trailers, value...), ',')
 	case is("Keep-Alive"), is("Proxy-Connection"), is("Proxy-Authenticate"), is("Proxy-Authorization"), is("TE"), is("HTTP2-Settings"),
-		is("Date"), is(middleware.HeaderRequestID): // the gateway sets Date and the request id itself
+		is("Date"), is(middleware.HeaderRequestID): // dropped: hop-by-hop headers, and two that the gateway sets itself
 	case is("WWW-Authenticate") && authenticatesConnection(value), is("Persistent-Auth") && bytes.EqualFold(value, []byte("true")):
-		r.keepAlive = false
+		r.keepAlive = false // the upstream ties this connection to a user, so no other client may get it
 		fallthrough
 	default:
 		r.headers = append(r.headers, header{name, value})
@@ -197,6 +200,7 @@ func (x *exchange) readTrailers() error {
 			return errInvalidResponse
 		}
 
+		// Filter a trailer like a header, by adding it to an empty response and checking whether that keeps it.
 		trailer := response{}
 		isForClient := trailer.add(name, value) && len(trailer.headers) > 0
 		if isForClient && to.AddTrailerBytes(name) == nil { // fails for names that must not be trailers

@@ -37,6 +37,7 @@ func (x *exchange) send() (err error) {
 			return err
 		}
 
+		// Only a connection that closed before any response had arrived can lead to a retry.
 		err := x.try()
 		unsent := errors.Is(err, errUnsent)
 		closedByUpstream := unsent || errors.Is(err, errNoResponse)
@@ -52,8 +53,8 @@ func (x *exchange) send() (err error) {
 			x.conn.Outcome = upstream.Failed
 		}
 
-		// A kept connection that turns out to be closed doesn't count as an attempt, however many there are. After any
-		// other failure, there is one more attempt, on a new connection.
+		// If a kept connection was already closed before anything was sent, try the next one, as often as needed.
+		// After any other failure, there is one more attempt, on a new connection.
 		wasStale := unsent && x.conn.IsKept()
 		lastAttempt = !wasStale
 		pool.Release(x.conn, false)
@@ -66,8 +67,8 @@ func (x *exchange) send() (err error) {
 func (x *exchange) mayRetry(unsent, instanceIsDown bool) bool {
 	if unsent {
 		return true
-
 	}
+
 	// A retry can help if the upstream closed a kept connection just as the request was on its way, or if another
 	// instance takes over.
 	mayGoBetter := x.conn.IsKept() || instanceIsDown
@@ -106,6 +107,7 @@ func (x *exchange) connect(fresh bool) (err error) {
 
 // try sends the request on the exchange's connection and reads the head of the response.
 func (x *exchange) try() error {
+	// x.request is the complete request, unless an upload follows. Send calls x.MarkSent once it has written a byte.
 	n, err := x.conn.Send(x.request, x.kind != kindUpload, x)
 	x.sent.Store(err == nil && x.kind != kindUpload)
 	switch {
@@ -121,6 +123,8 @@ func (x *exchange) try() error {
 	if x.buffers == nil {
 		x.buffers = unusedBuffers.Get().(*buffers) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	}
+
+	// Wait for the first byte separately, to tell a connection that closed without a response from a broken response.
 	x.reader.Reset(x.conn)
 	if _, err := x.reader.Peek(1); err != nil {
 		return fmt.Errorf("%w: %w", errNoResponse, err)
@@ -128,7 +132,7 @@ func (x *exchange) try() error {
 	return x.readResponse()
 }
 
-// MarkSent implements socket.Witness.
+// MarkSent records that a part of the request may have reached the upstream. It implements socket.Witness.
 func (x *exchange) MarkSent() {
 	x.begun = true
 	x.record.MarkSent()

@@ -40,6 +40,7 @@ func (s *slots) acquire(address netip.Addr, onCancel func(abort func()) error) b
 		return true
 	}
 
+	// The client can't have a slot now, so wait in its queue. Either release or abort sends the result.
 	q := s.queues[client]
 	if q == nil {
 		q = &queue{client: client}

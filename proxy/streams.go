@@ -61,7 +61,7 @@ func (p *Proxy) recheckStreams(now time.Time) {
 
 // refusal returns why the stream is no longer admitted, or "".
 func (s *stream) refusal(current *routes) string {
-	if s.routes != current {
+	if s.routes != current { // the policy has changed, or this is the first check
 		s.routes = current
 		s.route, _ = current.find(s.path)
 	}

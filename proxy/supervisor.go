@@ -18,7 +18,8 @@ const (
 // start is the time from which exchange.deadline counts.
 var start = time.Now()
 
-// expectResponse starts the response timeout. It is paused while the client is still sending.
+// expectResponse starts the response timeout, or starts it again. An upload pauses the timeout while it waits for the
+// client.
 func (x *exchange) expectResponse() {
 	x.deadline.Store(int64(time.Since(start) + x.proxy.settings.UpstreamTimeout))
 }
@@ -49,7 +50,8 @@ func (e *exchanges) remove(x *exchange) {
 	e.all = e.all[:last]
 }
 
-// startedBefore returns the exchanges that started before t. Their memory is never reused, so the caller may keep them.
+// startedBefore returns the exchanges that started before t. It marks them as supervised, so that their memory is never
+// reused and the caller may keep them.
 func (e *exchanges) startedBefore(t time.Time) (older []*exchange) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
@@ -97,6 +99,7 @@ func (x *exchange) check(now time.Time) {
 		return
 	}
 
+	// Check the client less often as the exchange gets older.
 	age := now.Sub(x.started)
 	if age < minPoll || now.Before(x.nextPoll) {
 		return
@@ -121,7 +124,7 @@ func (x *exchange) clientLeft() bool {
 		return true
 	case x.halfClosed.Load() || !socket.PeerClosed(x.clientConn):
 		return false
-	case streaming || !x.isHTTP11:
+	case streaming || !x.isHTTP11: // no interim response can be sent, so assume that the client has left
 		return true
 	}
 
@@ -130,7 +133,8 @@ func (x *exchange) clientLeft() bool {
 	return false
 }
 
-// probeClient sends an interim response, unless something else is being sent.
+// probeClient sends the client a harmless 100 Continue, to find out whether it's still there. It does nothing if
+// something else is being sent.
 func (x *exchange) probeClient() {
 	if x.writing.TryLock() {
 		defer x.writing.Unlock()

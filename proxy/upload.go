@@ -34,6 +34,8 @@ type upload struct {
 	stopped  chan struct{} // closed when the goroutine has ended
 }
 
+// startUpload starts the goroutine that copies the request body to the upstream. If the client stops sending or is too
+// slow, that goroutine cancels the exchange.
 func (x *exchange) startUpload() {
 	u := &upload{
 		x: x, left: int64(x.client.Request.Header.ContentLength()),
@@ -48,7 +50,7 @@ func (x *exchange) startUpload() {
 			x.sent.Store(true)
 		case errors.Is(err, syscall.ECONNRESET):
 			u.reset = true
-		case u.stopping.Load():
+		case u.stopping.Load(): // stop has caused the error
 		case errors.Is(err, errIncompleteBody), errors.Is(err, os.ErrDeadlineExceeded):
 			x.cancel(err)
 		}
@@ -59,7 +61,8 @@ func (x *exchange) startUpload() {
 // stop interrupts the upload, and waits until it no longer reads the request body, which the server is about to reuse.
 func (u *upload) stop() {
 	u.stopping.Store(true)
-	_ = u.x.client.SetReadDeadline(time.Unix(1, 0)) // fails only on a closed connection, where no read waits
+	// A deadline in the past interrupts a read. Setting it fails only on a closed connection, where no read waits.
+	_ = u.x.client.SetReadDeadline(time.Unix(1, 0))
 	<-u.stopped
 }
 
@@ -87,10 +90,12 @@ type transferBuffer [chunkPrefix + maxPart + len("\r\n") + len(lastChunk)]byte
 
 var transferBuffers = sync.Pool{New: func() any { return new(transferBuffer) }}
 
+// copy sends the body to the upstream, part by part. A body of unknown length is sent in chunks.
 func (u *upload) copy() error {
 	buffer := transferBuffers.Get().(*transferBuffer) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	defer transferBuffers.Put(buffer)
 	for {
+		// Leave space before the data, where frame can put the chunk's size.
 		n, err := u.read(buffer[chunkPrefix : chunkPrefix+maxPart])
 		last := errors.Is(err, io.EOF)
 		if err != nil && !last {

@@ -92,6 +92,7 @@ func (w *webSocket) writeToClient(b []byte) (int, error) {
 		return len(b), nil // the upstream may still be closing its side
 	}
 
+	// Follow the frames in b, to know where they end. While closing, stop at the end of the current one.
 	end := w.frame.advance(b)
 	for w.closeFrame == nil && end < len(b) {
 		end += w.frame.advance(b[end:])
@@ -122,8 +123,11 @@ func (w *webSocket) close(code uint16, reason string) {
 		go func() {
 			w.mu.Lock()
 			defer w.mu.Unlock()
-			// The deadline of the last write may have passed.
+
+			// Set a new deadline, because that of the last write may have passed.
 			_ = w.x.clientConn.SetWriteDeadline(time.Now().Add(closeTimeout))
+
+			// A close frame is the byte 0x88, the length of the rest, a status code of two bytes, and the reason.
 			w.closeFrame = binary.BigEndian.AppendUint16([]byte{0x88, byte(2 + len(reason))}, code) //nolint:gosec // reasons are short
 			w.closeFrame = append(w.closeFrame, reason...)
 			_ = w.sendClose() // the client may have left
@@ -143,6 +147,7 @@ func (f *frameReader) atBoundary() bool { return len(f.header) == 0 && f.payload
 // advance consumes b up to the end of the current frame, or all of b if the frame is longer. It returns the number of
 // bytes consumed.
 func (f *frameReader) advance(b []byte) (end int) {
+	// Between two frames, collect the next header byte by byte, until it gives the length of the payload.
 	for f.payload == 0 && end < len(b) {
 		f.header = append(f.header, b[end])
 		end++
@@ -167,7 +172,8 @@ func (f *frameReader) advance(b []byte) (end int) {
 		}
 	}
 
-	n := min(f.payload, uint64(len(b)-end)) //nolint:gosec // not negative
+	// Skip as much of the payload as b contains.
+	n := min(f.payload, uint64(len(b)-end)) //nolint:gosec // end is at most len(b)
 	f.payload -= n
-	return end + int(n) //nolint:gosec // at most len(b)
+	return end + int(n) //nolint:gosec // n is at most len(b)
 }

@@ -7,18 +7,18 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// busyRate is the number of requests per second from which a project gets a block. Below it, returning the rest would
-// cost the store about as much as the block has saved.
+// busyRate is the number of requests per second from which a project gets a block. At a lower rate, returning the
+// unused rest would cost the store about as much as the block has saved.
 const busyRate = 10
 
 // block is the requests of one project that the store has counted ahead for this gateway.
 type block struct {
-	limit       int64
+	limit       int64 // the project's limit, in requests per minute
 	left        int64 // requests that are counted in the window of latest, but not admitted yet
-	latest      reply
+	latest      reply // the store's most recent decision
 	rate        rate
 	isRefilling bool
-	expiry      *time.Timer
+	expiry      *time.Timer // returns the rest of the block to the store; nil for a temporary block
 }
 
 // reply is a decision of the store, with the times of its call on the gateway's clock.
@@ -71,7 +71,7 @@ func (b *block) add(r reply) ratelimit.Result {
 
 	if r.isAfter(b.latest) {
 		if !r.quota.Reset.Equal(b.latest.quota.Reset) {
-			b.left = 0
+			b.left = 0 // a new window has begun, and what is left was counted in the old one
 		}
 		b.latest = r
 	}
@@ -89,8 +89,8 @@ func (b *block) add(r reply) ratelimit.Result {
 	return b.admittedQuota()
 }
 
-// canAdmit reports whether a request is left, and its window can't have ended. It assumes the latest possible time on the
-// store's clock.
+// canAdmit reports whether the block has a request left, and the window that counted it is certainly still open. To be
+// certain, it assumes the latest time that the store's clock can show now.
 func (b *block) canAdmit(now time.Time) bool {
 	latestPossible := b.latest.at.Add(now.Sub(b.latest.sent))
 	return b.left > 0 && latestPossible.Before(b.latest.quota.Reset)
@@ -106,7 +106,7 @@ func (b *block) admit(now time.Time) store.Decision {
 
 // admittedQuota returns the quota for an admitted request. What is left of the block doesn't count as used.
 func (b *block) admittedQuota() ratelimit.Result {
-	used := max(1, b.latest.quota.Used-b.left) // the store may have lost its count
+	used := max(1, b.latest.quota.Used-b.left) // at least 1, even if the store has lost its count
 	return ratelimit.Result{Admitted: true, Limit: b.limit, Used: used, Reset: b.latest.quota.Reset}
 }
 

@@ -12,19 +12,19 @@ import (
 
 const (
 	lifetime  = time.Second // time from a block's last refill to its return
-	maxBlocks = 10_000      // most blocks; the requests of further projects go to the store
+	maxBlocks = 10_000      // largest number of blocks; the requests of further projects go to the store
 )
 
 // Store wraps a store, and decides forwarded requests from blocks where it can.
 type Store struct {
 	store.Store
 	timeout  time.Duration // time limit for returning one block
-	admitted func()
+	admitted func()        // called for each request that is admitted from a block
 
 	mu      sync.Mutex                  // also guards the blocks themselves
 	blocks  map[ratelimit.Charge]*block // the key is the whole charge, so a changed limit applies at once
 	closed  bool
-	returns sync.WaitGroup
+	returns sync.WaitGroup // running calls that return the rest of a block to the store
 }
 
 // New wraps s. It calls admitted for each request that it admits from a block.
@@ -38,6 +38,8 @@ func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command loc
 		return s.Store.Decide(ctx, charge, command)
 	}
 
+	// Admit the request from the block if possible. But if the block needs a refill, the request goes to the store,
+	// which counts the refill along with it.
 	now := time.Now()
 	s.mu.Lock()
 	b := s.blockOf(charge)
@@ -102,8 +104,8 @@ func (s *Store) ask(ctx context.Context, b *block, charge ratelimit.Charge) (sto
 	return d, err
 }
 
-// expire returns the rest of a block. It forgets the block unless the project is still busy, so that the next burst gets
-// a whole block at once.
+// expire returns the rest of a block to the store, and forgets the block. A project that is still busy keeps its empty
+// block with the measured rate, so that its next burst gets a whole block at once.
 func (s *Store) expire(charge ratelimit.Charge, b *block) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -113,7 +115,7 @@ func (s *Store) expire(charge ratelimit.Charge, b *block) {
 
 	s.returnRest(charge, b)
 	isBusy := b.rate.perSecond(time.Now()) >= busyRate
-	if isBusy || b.isRefilling { // what a refill gets has to be returned too
+	if isBusy || b.isRefilling { // the requests that a running refill gets will have to be returned later
 		b.expiry.Reset(lifetime)
 	} else {
 		delete(s.blocks, charge)

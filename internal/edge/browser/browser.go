@@ -91,6 +91,7 @@ func AllowOriginOfMalformed(c *fasthttp.RequestCtx) {
 	allow(&c.Response.Header, origin)
 }
 
+// allow sets the CORS headers that let a page from origin read a response. Without an origin, it sets only Vary.
 func allow(to *fasthttp.ResponseHeader, origin string) {
 	to.Add(fasthttp.HeaderVary, fasthttp.HeaderOrigin)
 	if origin != "" {

@@ -33,6 +33,7 @@ func HopsIn(header string, hops []netip.Addr, c *fasthttp.RequestCtx, trusted co
 		return hops
 	}
 
+	// Each proxy appends the address of its own peer. So go from right to left, up to the first untrusted address.
 	reported := strings.Split(JoinHeader(&c.Request.Header, header), ",")
 	for _, text := range slices.Backward(reported) {
 		address, ok := parseHop(strings.TrimSpace(text))
@@ -76,7 +77,7 @@ func Client(address netip.Addr) netip.Addr {
 	case translation.Contains(address):
 		return netip.AddrFrom4([4]byte(address.AsSlice()[12:]))
 	}
-	network, _ := address.Prefix(64) // can't fail
+	network, _ := address.Prefix(64) // can't fail for an IPv6 address
 	return network.Addr()
 }
 

@@ -27,7 +27,7 @@ type Conn struct {
 	requestLine
 
 	listener  *Listener
-	client    netip.Addr   // the result of Client; zero if the limit per client doesn't apply
+	client    netip.Addr   // the address under which the client is counted (see Client); zero if the limit per client doesn't apply
 	unread    atomic.Bool  // true if the client may still be sending a request
 	idleSince atomic.Int64 // the clock() from which the connection counts as idle, or isHandling or isClosing
 }
@@ -102,6 +102,7 @@ func (c *Conn) setIdleSince(t int64) bool {
 
 // Close implements net.Conn.
 func (c *Conn) Close() error {
+	// If the client may still be sending, close only the gateway's sending side at first, and discard what arrives.
 	half, ok := socket.Unwrap[interface{ CloseWrite() error }](c.Conn)
 	if ok && c.unread.Swap(false) && half.CloseWrite() == nil && c.SetReadDeadline(time.Now().Add(lingerTime)) == nil {
 		c.expectRequest()                  // count as idle, so that the listener can close it to accept another

@@ -38,7 +38,7 @@ type Listener struct {
 	Logger  *slog.Logger
 
 	limit   int
-	retired atomic.Bool
+	retired atomic.Bool // true once Retire was called
 	closed  atomic.Bool
 
 	mu      sync.Mutex
@@ -80,7 +80,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 			l.Logger.Error("accept failed, retrying", "error", err)
 			time.Sleep(acceptPause)
 		case l.retired.Load():
-			return nil, net.ErrClosed // Shutdown has stopped the socket, in refuseNew
+			return nil, net.ErrClosed // err is expected: Shutdown has stopped the socket, in refuseNew
 		default:
 			return nil, err
 		}
@@ -152,6 +152,9 @@ func (l *Listener) evictIdle(client netip.Addr) bool {
 		since, weight int64
 	}
 
+	// Collect the connections that aren't handling a request or closing. A connection's weight is its idle time,
+	// multiplied by about the number of its client's connections. Adding requestGrace keeps that time from being
+	// negative.
 	var idle []candidate
 	now := clock()
 	for c := range l.open {
@@ -161,10 +164,11 @@ func (l *Listener) evictIdle(client netip.Addr) bool {
 	}
 	slices.SortFunc(idle, func(a, b candidate) int { return cmp.Compare(b.weight, a.weight) })
 
+	// Close those with the highest weight: one for every 64 connections of the limit, and one more.
 	closed := false
 	for _, c := range idle[:min(len(idle), 1+l.limit/64)] {
 		if closed && c.since > now {
-			continue // its client is about to send a request
+			continue // its client is about to send a request, so it's closed only if no other one was
 		}
 		closed = l.closeIfIdle(c.Conn, c.since) || closed
 	}

@@ -14,7 +14,8 @@ type originFinder struct {
 	origin    string
 }
 
-// search looks at the next part of a request. It misses a line that is split between two parts.
+// search looks for the Origin header in the next part of a request; first is true for the request's first part. If that
+// part has the whole head, no search is needed. It misses a line that is split between two parts.
 func (f *originFinder) search(part []byte, first bool) {
 	if first {
 		f.searching = !bytes.Contains(part, []byte("\r\n\r\n"))

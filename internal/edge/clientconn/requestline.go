@@ -13,7 +13,7 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// ErrBareLF is the error for a request whose lines end with LF instead of CR LF. Without it, the server
+// ErrBareLF is the error for a request whose lines end with LF instead of CR LF. Without this error, the server
 // would wait for the end of the headers until a timeout.
 var ErrBareLF = errors.New("a line of the request ends with a bare LF")
 
@@ -35,6 +35,8 @@ type requestLine struct {
 	bareLF   bool // true if the first line ended with LF instead of CR LF
 }
 
+// read reads from a connection. At the beginning of a request, it notes whether the first line ends with a bare LF. If
+// so, all further reads fail with ErrBareLF.
 func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 	if l.bareLF {
 		return 0, ErrBareLF
@@ -88,7 +90,7 @@ func (l *requestLine) stateChanged(state fasthttp.ConnState) {
 	case fasthttp.StateNew, fasthttp.StateIdle:
 		*l = requestLine{expected: true, isNew: state == fasthttp.StateNew}
 	case fasthttp.StateActive:
-		l.expected = false // the server may have read the beginning with the previous request
+		l.expected = false // the request has begun; the server may have read its start with the previous request
 	case fasthttp.StateHijacked, fasthttp.StateClosed: // other goroutines may be reading, so change nothing
 	}
 }

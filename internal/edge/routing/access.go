@@ -14,7 +14,7 @@ import (
 
 // access is the set of requests that a route admits, in a form in which routes can be compared.
 type access struct {
-	everyone   bool // true if no credential is needed; the second group of fields is then zero
+	everyone   bool // true if no credential is needed; roles and the fields after it are then zero
 	preflights bool // true if CORS preflights pass without a credential
 	unbilled   bool // true if the route has billable: false
 	bills      bool // true if requests count towards their project's daily and monthly usage
@@ -42,6 +42,8 @@ func accessOf(r *policy.Route) access {
 	return access{roles: allRoles, suspended: true}
 }
 
+// accessBy returns the callers that a requirement admits. Without a list of projects it admits all projects, and with
+// an empty list none.
 func accessBy(r *policy.Requirement) access {
 	a := access{roles: r.Roles, permissions: r.Permissions}
 	if r.Projects == nil {
@@ -68,11 +70,13 @@ func (a *access) exceeds(b *access) bool {
 	return a != b && (a.evadesBill(b) || a.hasOtherPreflights(b) || a.hasOtherCallers(b))
 }
 
+// evadesBill reports whether a lets requests through without billing them, while b bills its requests.
 func (a *access) evadesBill(b *access) bool {
 	hasCallers := a.everyone || len(a.roles) > 0
 	return hasCallers && a.unbilled && b.bills
 }
 
+// hasOtherPreflights reports whether a forwards preflights that b refuses.
 func (a *access) hasOtherPreflights(b *access) bool {
 	return a.preflights && !b.preflights && !b.everyone
 }
@@ -90,10 +94,12 @@ func (a *access) hasOtherCallers(b *access) bool {
 		return true
 	}
 
+	// Both need a credential, so compare what they ask of it. A caller with the permission * has all permissions.
 	needsLess := !slices.Contains(a.permissions, "*") && !containsAll(a.permissions, b.permissions)
 	return needsLess || !containsAll(b.roles, a.roles) || a.hasOtherProjects(b)
 }
 
+// hasOtherProjects reports whether a admits a project that b refuses.
 func (a *access) hasOtherProjects(b *access) bool {
 	if b.projects == nil {
 		return false

@@ -17,7 +17,7 @@ import (
 // area is a path at a host, with everything below it, and the route whose check applies there.
 type area struct {
 	route *Route
-	via   *Route // the route that forwards there: route itself or, if that denies, the route above it
+	via   *Route // the route that forwards to this path: the same as route or, if route denies, the one above it
 	path  string // the path as the host sees it
 }
 
@@ -34,7 +34,7 @@ func (all *areas) refusing(r *Route) *area {
 	return nil
 }
 
-// opens reports whether everyone whom r admits can already get here through a route that strips no prefix.
+// opens reports whether everyone whom r admits can already reach these areas through a route that strips no prefix.
 func (all *areas) opens(r *Route) bool {
 	return slices.ContainsFunc(*all, func(a area) bool { return a.via.Stripped == "" && !r.access.exceeds(a.route.access) })
 }
@@ -45,7 +45,7 @@ type placement struct {
 	here *Tree[areas] // the node at which the route's paths begin
 }
 
-// place fills in Route.places and Route.closedBy.
+// place finds where the paths of each forwarding route begin at its hosts. It fills in Route.places and Route.closedBy.
 func (t *Table) place() {
 	for _, sharing := range t.areasByHost() {
 		host := treeOf(sharing)
@@ -58,7 +58,8 @@ func (t *Table) place() {
 }
 
 // settle adds a placement to the route. If stripping the prefix turns all the route's paths into those of a stricter
-// route, it closes the route. It doesn't if another route, which strips nothing, leaves the same paths open anyway.
+// route, it closes the route. The route stays open if another one, which strips nothing, admits the same callers to
+// those paths anyway.
 func (r *Route) settle(p placement) {
 	r.places = append(r.places, p)
 	if r.Stripped == "" || r.closedBy != nil {
@@ -81,6 +82,7 @@ func (r *Route) mightReachStricter(rest string) bool {
 
 // treeOf arranges the areas of one host by their paths, and leaves out equivalent ones.
 func treeOf(sharing []area) *Tree[areas] {
+	// Two areas are equivalent if they agree in all these fields.
 	type likeness struct {
 		node     *Tree[areas]
 		access   *access
@@ -129,6 +131,7 @@ func (t *Table) areasByHost() (groups [][]area) {
 		}
 	}
 
+	// Leave out a host whose areas are the same as those of an earlier one.
 	done := map[*Route][]area{} // the groups so far, keyed by their first route
 	for _, host := range hosts {
 		if sharing := byHost[host]; !slices.Equal(done[sharing[0].route], sharing) {

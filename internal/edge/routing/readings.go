@@ -17,6 +17,7 @@ const maxDecodings = 8
 // encoding, or a NUL byte: some upstreams end the path at a NUL, and others skip it.
 func decodeFully(segment string) (_ string, ok bool) {
 	for range maxDecodings + 1 {
+		// Decode one level in each pass, until nothing changes.
 		decoded := toASCII(decodeEscapes(segment))
 		if strings.Contains(decoded, "\x00") {
 			break
@@ -96,6 +97,7 @@ func overlong(text string) (c byte, size int) {
 		return 0, 0
 	}
 
+	// Decode it like any UTF-8 sequence: the first byte's remaining bits, then six bits of each further byte.
 	value := uint32(text[0]) & (0x7f >> size)
 	for _, next := range []byte(text[1:size]) {
 		if next&0xc0 != 0x80 {
@@ -131,7 +133,8 @@ func decodeEscapes(path string) string {
 	return string(b)
 }
 
-// unhex parses a prefix, in any case, and a number of hexadecimal digits.
+// unhex parses an escape at the start of text: the prefix, in any letter case, and then the given number of hexadecimal
+// digits.
 func unhex(text, prefix string, digits int) (value rune, ok bool) {
 	end := len(prefix) + digits
 	if len(text) < end || !strings.EqualFold(text[:len(prefix)], prefix) {

@@ -36,13 +36,15 @@ func EscapesBase(path string) bool {
 func appendSteps(steps []step, path string) (_ []step, ok bool) {
 	steps, ok = appendSegments(steps, path)
 
+	// Go backwards, and make the last ".." and every step before it optional.
 	climbs := false
 	for i := len(steps) - 1; i >= 0; i-- {
 		climbs = climbs || steps[i].name == ".."
 		steps[i].optional = steps[i].optional || climbs
 	}
 
-	// The host may be any name up to and including the first one that is certain.
+	// If the path may begin with two slashes, an upstream may take its first name for a host, and drop it. Optional
+	// names may vanish, so that can be any name up to and including the first one that isn't optional.
 	mayBeHost := climbs || mayBeginWithTwoSlashes(path)
 	for i := 0; mayBeHost && i < len(steps); i++ {
 		mayBeHost = steps[i].optional
@@ -100,6 +102,7 @@ func isPlain(path string) bool {
 	return true
 }
 
+// beginsWithName reports whether a decoded segment has a name before its first slash.
 func beginsWithName(decoded string) bool {
 	first, _, _ := strings.Cut(decoded, "/")
 	name, _ := nextName(first)

@@ -41,6 +41,7 @@ type Table struct {
 
 // New returns the table for a policy, which may be nil. It ignores settings.Policy, and connects to nothing.
 func New(settings configs.Settings, from *policy.Policy) *Table {
+	// The zero route is the default route. It's needed unless the policy has a route for "/".
 	given := from.Routes()
 	if !slices.ContainsFunc(given, func(r policy.Route) bool { return r.Prefix == "/" }) {
 		given = slices.Concat([]policy.Route{{}}, given)
@@ -59,6 +60,7 @@ func New(settings configs.Settings, from *policy.Policy) *Table {
 	return t
 }
 
+// newRoute returns a route of the policy, with the defaults from the settings filled in.
 func newRoute(settings *configs.Settings, given policy.Route, known accesses) *Route {
 	r := &Route{Route: given, Given: given, Target: upstream.URL(settings.Upstream)}
 	r.Auth = cmp.Or(r.Auth, settings.ProxyAuth)
@@ -69,6 +71,7 @@ func newRoute(settings *configs.Settings, given policy.Route, known accesses) *R
 		r.Stripped = r.matched()
 	}
 
+	// Only browsers send preflights, so a route that admits no browser refuses them by default.
 	a := accessOf(&r.Route)
 	if a.admitsBrowsers() {
 		r.Preflight = cmp.Or(r.Preflight, settings.ProxyPreflight, policy.PreflightForward)
@@ -101,6 +104,8 @@ func (t *Table) Find(path string) (*Route, error) {
 	case r.Auth == policy.AuthDeny:
 		return r, nil
 	case !r.HasUpstream(), r.Stripped != "" && MightReachLocks(rest), r.Target.Path != "" && EscapesBase(rest):
+		// The path has no upstream, might become /locks once its prefix is stripped, or might climb out of the
+		// upstream's base path.
 		return nil, ErrNotFound
 	case r.mightReachStricter(rest):
 		return nil, ErrOtherRoute

@@ -56,6 +56,7 @@ func (t *Tree[T]) Find(path string) (value *T, ambiguous bool) {
 		return t.value, false
 	}
 
+	// Find the longest prefix that the path spells exactly, in the same letter case.
 	found, node := t, t
 	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
 		if node = node.children[strings.ToLower(segment)]; node == nil {
@@ -66,6 +67,7 @@ func (t *Tree[T]) Find(path string) (value *T, ambiguous bool) {
 		}
 	}
 
+	// The path is ambiguous if its rest might climb out of that prefix, or might lead to a longer one.
 	rest := path[len(found.prefix):]
 	mightLeavePrefix := found != t && EscapesBase(rest)
 	return found.value, mightLeavePrefix || found.MightReach(rest)
@@ -76,7 +78,7 @@ func (t *Tree[T]) MightReach(path string) bool {
 	return t.mightReach(path, func(*T) bool { return true })
 }
 
-// mightReach is like MightReach, but considers only the prefixes for whose value counts returns true.
+// mightReach is like MightReach, but considers a prefix only if the function counts returns true for its value.
 func (t *Tree[T]) mightReach(path string, counts func(*T) bool) bool {
 	if t.children == nil {
 		return false
@@ -108,8 +110,8 @@ var locks = Tree[bool]{children: map[string]*Tree[bool]{"locks": {value: new(tru
 // MightReachLocks reports whether an upstream might take the path for /locks or something below it.
 func MightReachLocks(path string) bool { return locks.MightReach(path) }
 
-// follows reports whether the steps can lead to a value that counts. Each optional step may be taken or skipped, so it
-// tracks all nodes that can have been reached.
+// follows reports whether the steps can lead to a value for which the function counts returns true. Each optional step
+// may be taken or skipped, so it tracks all nodes that can have been reached.
 func (t *Tree[T]) follows(steps []step, counts func(*T) bool) bool {
 	reached := append(make([]*Tree[T], 0, 8), t)
 	for _, s := range steps {

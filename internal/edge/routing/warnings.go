@@ -27,6 +27,8 @@ func (t *Table) Warnings() (all []Warning) {
 	return all
 }
 
+// closedWarning warns if a route refuses all its requests, because strip_prefix turns them into those of a stricter
+// route.
 func closedWarning(r *Route) *Warning {
 	if r.closedBy == nil {
 		return nil
@@ -60,6 +62,7 @@ func hostWarning(r *Route) *Warning {
 			return detour(r, a)
 		}
 
+		// No stricter route begins at the same path of this host, but one may begin at a shorter path.
 		above := p.host.above(r.atUpstream())
 		if above == nil {
 			continue
@@ -90,7 +93,9 @@ func detour(r *Route, a *area) *Warning {
 		a.route.Name(), ofStricter, cmp.Or(r.atUpstream(), "/"), r.Name(), ofWeaker, fields)}
 }
 
-// isExceptionTo reports whether the policy deliberately lets r open a part of another route's area.
+// isExceptionTo reports whether the policy deliberately lets r open a part of another route's area. That's so if the
+// URL of r's upstream names a path inside the area. It's also so if r's own prefix leads there, and the policy spells
+// out r's weaker check.
 func (r *Route) isExceptionTo(a *area) bool {
 	if namesDeeperPath := len(r.Target.Path) > len(a.path); namesDeeperPath {
 		return true
@@ -106,7 +111,7 @@ func (r *Route) saysItExceeds(other *Route) bool {
 	}
 
 	explainsPreflights := r.Given.Preflight != "" || !r.access.hasOtherPreflights(other.access)
-	return explainsPreflights && !r.access.hasOtherCallers(other.access) // billable: false is always spelled out
+	return explainsPreflights && !r.access.hasOtherCallers(other.access) // billing needs no check: only an explicit billable: false turns it off
 }
 
 // Name returns a phrase that identifies the route in a message.

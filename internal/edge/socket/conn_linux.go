@@ -82,7 +82,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 // wrap gives an error the same form that package net would.
 func (c *Conn) wrap(op string, err error) error {
 	if e, ok := errors.AsType[*net.OpError](err); ok {
-		e.Op = op // not "raw-read"
+		e.Op = op // replaces "raw-read" or "raw-write"
 		return e
 	}
 	if errno, ok := errors.AsType[syscall.Errno](err); ok {
@@ -101,7 +101,7 @@ func (c *Conn) Ask(request []byte, quiet bool, witness Witness) (int, error) {
 	q.request = nil
 	q.witness = nil
 	if q.asked {
-		err = q.err // an error from waiting is dropped: the next read returns it again
+		err = q.err // drop an error from waiting for the response, because the next read returns it again
 	}
 	return q.n, err
 }
@@ -111,9 +111,9 @@ type question struct {
 	request []byte
 	quiet   bool
 	witness Witness
-	asked   bool
-	n       int
-	err     error
+	asked   bool  // true once ask has tried to send the request
+	n       int   // bytes written
+	err     error // error of the check or the write
 }
 
 // ask is called twice. The first call comes when Go has begun to watch the socket, and sends the request. The second
@@ -140,6 +140,8 @@ func (c *Conn) ask(fd uintptr) bool {
 	if q.n > 0 {
 		q.witness.MarkSent()
 	}
+
+	// Don't wait after an error, or if there was something to read even before the request was sent.
 	return unread || q.err != nil
 }
 
@@ -172,6 +174,7 @@ type direction struct {
 	armed     time.Time // the deadline that is set on the socket, which may be earlier
 }
 
+// transfer receives into p or sends p, and waits for the socket if necessary.
 func (d *direction) transfer(p []byte) (int, error) {
 	d.transferring.Lock()
 	defer d.transferring.Unlock()
@@ -220,6 +223,8 @@ func (d *direction) wait(attempt func(fd uintptr) bool) error {
 	return err
 }
 
+// setDeadline notes the deadline that the caller wants. It changes the socket's deadline only if the socket has none,
+// or a later one.
 func (d *direction) setDeadline(t time.Time) error {
 	d.deadlines.Lock()
 	defer d.deadlines.Unlock()

@@ -15,13 +15,14 @@ import (
 func PeerClosed(c net.Conn) bool { return polled(c, unix.POLLRDHUP) }
 
 // Broken reports whether the connection was reset, or closed on both sides.
-func Broken(c net.Conn) bool { return polled(c, 0) }
+func Broken(c net.Conn) bool { return polled(c, 0) } // poll reports these states even if no event is asked for
 
 // Readable reports whether unread data has arrived, or the other side has closed the connection.
 func Readable(c net.Conn) bool { return polled(c, readable) }
 
 const readable = unix.POLLRDHUP | unix.POLLIN
 
+// polled reports whether a connection is ready for one of the events, has an error, or is closed. It doesn't wait.
 func polled(c net.Conn, events int16) (ready bool) {
 	err := control(c, func(fd uintptr) { ready = poll(fd, events) })
 	return ready || err != nil

@@ -29,9 +29,9 @@ func (c *Conn) Host() string { return c.instance.host }
 // IsKept reports whether the connection was kept from an earlier request.
 func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
 
-// Send writes a request, or the first part of one. It returns ErrNotQuiet instead if the upstream has closed
-// the connection or sent something since the last response. If the request is complete, Send may wait for the
-// response. Before that, it tells the witness if it has written anything.
+// Send writes a request, or its first part if complete is false. It returns ErrNotQuiet instead if the upstream has
+// closed the connection or sent something since the last response. It calls witness.MarkSent if it has written
+// anything. After a complete request, it may also wait until the response arrives.
 func (c *Conn) Send(request []byte, complete bool, witness socket.Witness) (int, error) {
 	if plain, ok := c.Conn.(asker); ok && complete {
 		return plain.Ask(request, c.IsKept(), witness)

@@ -19,10 +19,10 @@ const (
 	instanceTimeout = 1500 * time.Millisecond // time limit for one instance if another is left to try; allows for one lost packet
 
 	skipRefusing = 3 * time.Second  // how long to skip an instance that failed at once
-	skipSilent   = 30 * time.Second // how long to skip one that timed out; longer, because each retry delays a request
+	skipSilent   = 30 * time.Second // how long to skip an instance that timed out; longer, because each retry delays a request
 
 	restartTime  = 2 * time.Second       // how long requests wait for a service that has just gone down
-	restartPause = 50 * time.Millisecond // pause between attempts to connect during that time
+	restartPause = 50 * time.Millisecond // pause between attempts to connect during restartTime
 	outageMemory = 30 * time.Second      // after this long without an attempt, a failure is a new outage
 )
 
@@ -100,7 +100,8 @@ func (p *Pool) tryEach(ctx context.Context) (*Conn, error) {
 	}
 }
 
-// beginAttempt returns the instance to connect to, or nil if all were tried.
+// beginAttempt returns the instance to connect to, or nil if all were tried. The time limit for connecting is shorter
+// if another instance is left to try.
 func (p *Pool) beginAttempt(tried []*instance) (i *instance, timeout time.Duration) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -109,8 +110,10 @@ func (p *Pool) beginAttempt(tried []*instance) (i *instance, timeout time.Durati
 	}
 
 	p.assign(i)
+
+	// If the instance was unreachable, other requests keep skipping it: this one is enough to find out whether it's back.
 	if !i.skipUntil.IsZero() {
-		i.skipUntil = time.Now().Add(skipRefusing) // other requests keep skipping it: one is enough to find out whether it's back
+		i.skipUntil = time.Now().Add(skipRefusing)
 	}
 
 	if len(tried)+1 < len(p.instances) {
@@ -119,6 +122,8 @@ func (p *Pool) beginAttempt(tried []*instance) (i *instance, timeout time.Durati
 	return i, connectTimeout
 }
 
+// endAttempt records the result of connecting to an instance. A success ends the service's outage, and a failure makes
+// the pool skip the instance for a while.
 func (p *Pool) endAttempt(i *instance, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -129,7 +134,7 @@ func (p *Pool) endAttempt(i *instance, err error) {
 		return
 	}
 
-	i.active--
+	i.active-- // beginAttempt has counted the request as in progress
 	switch {
 	case errors.Is(err, context.Canceled): // not the instance's fault
 	case os.IsTimeout(err):
@@ -139,6 +144,7 @@ func (p *Pool) endAttempt(i *instance, err error) {
 	}
 }
 
+// open connects to an instance, with TLS if the service uses it.
 func (p *Pool) open(ctx context.Context, i *instance, timeout time.Duration) (*Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()

@@ -28,7 +28,7 @@ func (i *instance) isResting() bool { return i.isFailing() && time.Now().Before(
 func (p *Pool) count(i *instance, outcome Outcome) {
 	switch outcome {
 	case Succeeded:
-		i.failures = max(0, min(i.failures, failingAt)-1) // one success is enough to get requests again
+		i.failures = max(0, min(i.failures, failingAt)-1) // ends below failingAt, so after one success the instance gets requests again
 	case Failed:
 		i.failures++
 		i.nextProbe = time.Now().Add(probePause)

@@ -18,6 +18,8 @@ const (
 // for each new connection, and connections are replaced after maxAge, so a busy pool follows DNS without a timer.
 func (p *Pool) resolve(ctx context.Context) error {
 	done, started := p.startLookup()
+
+	// Wait for the lookup. If it takes longer than lookupWait, go on with the known addresses as soon as there are any.
 	for wait := lookupWait - time.Since(started); ; wait = lookupWait {
 		select {
 		case <-done:
@@ -59,6 +61,7 @@ func (p *Pool) unresolved() error {
 	return p.lookupErr
 }
 
+// lookUpAll looks up all hosts at the same time, updates their instances, and then closes done.
 func (p *Pool) lookUpAll(done chan<- struct{}) {
 	defer close(done)
 	ctx, cancel := context.WithTimeout(context.Background(), connectTimeout)
@@ -91,6 +94,7 @@ func lookUp(ctx context.Context, name string) ([]netip.Addr, error) {
 
 // setAddresses replaces the instances of a host. An instance whose address is still listed keeps its state.
 func (p *Pool) setAddresses(host string, addresses []netip.Addr) {
+	// Mark all instances of the host as removed. The next loop clears the mark for those that are still listed.
 	for _, i := range p.instances {
 		i.removed = i.host == host
 	}

@@ -40,9 +40,9 @@ type Pool struct {
 	requests  uint64 // number of requests so far
 	closed    bool
 
-	lookupStarted time.Time
-	lookupDone    chan struct{}
-	lookupErr     error
+	lookupStarted time.Time     // when the latest DNS lookup began
+	lookupDone    chan struct{} // closed when the latest DNS lookup has ended
+	lookupErr     error         // why no address is known, while the pool has no instance
 
 	// The first and the latest time in the current outage that no instance could be reached. Both are zero if there
 	// is no outage.
@@ -55,7 +55,7 @@ func NewPool(u URL) *Pool {
 		url: u, lookUp: lookUp, dial: new(net.Dialer).DialContext,
 		lookupDone: make(chan struct{}), lookupErr: errors.New("no address is known"),
 	}
-	close(p.lookupDone)
+	close(p.lookupDone) // no lookup is running yet
 	return p
 }
 
@@ -137,7 +137,7 @@ func (p *Pool) Expire(timeout time.Duration) {
 	for _, i := range p.instances {
 		if !i.closedAt.IsZero() && now.Sub(i.closedAt) >= avoidClosing {
 			i.closedAt = time.Time{}
-			// Drop its closed connections, or each of them would trigger Avoid again.
+			// Drop the idle connections that the instance has closed, or each of them would trigger Avoid again.
 			p.closeIdle(func(c *Conn) bool { return c.instance == i && socket.Readable(c.Conn) })
 		}
 	}

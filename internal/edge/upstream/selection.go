@@ -35,6 +35,9 @@ func (p *Pool) best(tried []*instance) (best *instance) {
 	return best
 }
 
+// prefers reports whether a should get a request rather than b. In this order, it prefers an instance that is usable,
+// that isn't failing, that hasn't just closed a connection, that has fewer requests in progress, and that has waited
+// longer for a request.
 func (p *Pool) prefers(a, b *instance) bool {
 	if usable := p.isUsable(a); usable != p.isUsable(b) {
 		return usable
@@ -48,6 +51,8 @@ func (p *Pool) prefers(a, b *instance) bool {
 	return cmp.Or(cmp.Compare(a.active, b.active), cmp.Compare(a.lastRequest, b.lastRequest)) < 0
 }
 
+// isUsable reports whether an instance isn't skipped. A fallback address is usable only while all the preferred
+// addresses of its host are skipped.
 func (p *Pool) isUsable(i *instance) bool {
 	comesFirst := func(other *instance) bool { return other.host == i.host && !other.fallback && !other.isSkipped() }
 	return !i.isSkipped() && (!i.fallback || !slices.ContainsFunc(p.instances, comesFirst))
