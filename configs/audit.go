@@ -41,6 +41,7 @@ func (h *HistoryPlace) UnmarshalText(text []byte) error {
 		return err
 	}
 
+	// The URL is that of Redis. The history has no setting for the mode, so the URL's options decide.
 	switch {
 	case h.URL.option("master_name") != "":
 		h.RedisMode = "sentinel"
@@ -76,7 +77,9 @@ func (s *Size) UnmarshalText(text []byte) error {
 		return fmt.Errorf("%q is not a size; use for example 64MiB or 2GiB", text)
 	}
 
-	size, _ := strconv.ParseFloat(parts[1], 64) // the pattern has checked it
+	// The parts are the number, the unit's letter, and the "i" of a binary unit like MiB. The position of the letter
+	// in " KMGT" is the exponent.
+	size, _ := strconv.ParseFloat(parts[1], 64) // can't fail: sizeText matches only numbers
 	base := 1000.0
 	if parts[3] != "" {
 		base = 1024
@@ -90,9 +93,12 @@ func (s *Size) UnmarshalText(text []byte) error {
 	return nil
 }
 
+// checkAudit checks the settings for the audit history, and the password file that protects access to it.
 func (p *problems) checkAudit(s *Settings) {
 	p.oneOf("GATEWAY_AUDIT_FORWARDED", s.AuditForwarded, AuditErrors, AuditAll, AuditOff)
 	p.inRange("GATEWAY_AUDIT_HISTORY_AGE", s.AuditHistoryAge, "1s", "3650d")
+
+	// A very short age is probably a mistake, like 6m for six months.
 	if age := s.AuditHistoryAge; age > 0 && age < time.Hour {
 		p.warn("GATEWAY_AUDIT_HISTORY_AGE", "this gateway removes all events older than %s from the history, also those of other gateways; "+
 			"for months, use days, like 180d", input.DurationWords(age))

@@ -18,6 +18,8 @@ func (p *problems) checkAuditLog(s *Settings) {
 	if info, err := os.Stat(s.AuditLog); err == nil && info.IsDir() {
 		p.add(name, "%q is a directory; use the path of a file", s.AuditLog)
 	}
+
+	// These words look like keywords, but the gateway would create a file with that name.
 	if slices.Contains([]string{"-", "off", "none", "false", "true", "console", "syslog"}, strings.ToLower(s.AuditLog)) {
 		p.warn(name, "%q is taken as the name of a file; use stdout, stderr, or %s for no log", s.AuditLog, os.DevNull)
 	}

@@ -67,8 +67,8 @@ func (p *problems) checkTLS(s *Settings) {
 	p.readKeyPair("GATEWAY_TLS_CERT", s.TLSCert, "GATEWAY_TLS_KEY", s.TLSKey)
 }
 
-// readKeyPair reads a certificate and its key. cert and key are the names of the two settings, for errors. It
-// returns nil if they aren't set, or are invalid.
+// readKeyPair reads a certificate and its key. cert and key are the names of the two settings, for errors. It returns
+// nil if the files aren't set, or are invalid.
 func (p *problems) readKeyPair(cert, certFile, key, keyFile string) []tls.Certificate {
 	switch {
 	case certFile == "" && keyFile == "":
@@ -83,7 +83,7 @@ func (p *problems) readKeyPair(cert, certFile, key, keyFile string) []tls.Certif
 		if err == nil {
 			return []tls.Certificate{pair}
 		}
-		if certOK && keyOK {
+		if certOK && keyOK { // otherwise readFile has reported the cause
 			p.add(cert, "can't be used with %s: %w; use a certificate with its chain and its private key, both PEM", key, err)
 		}
 	}

@@ -76,15 +76,16 @@ func (p *problems) checkStore(s *Settings) {
 	p.inRange("GATEWAY_STORE_TIMEOUT", s.StoreTimeout, "10ms", "30s")
 }
 
-// checkAhead adds the problems that a gateway would otherwise find only when it starts. It's called only if there
-// are other problems. On their own, these don't make the settings invalid: a user who can't write the audit log
-// may still create keys.
+// checkAhead adds the problems that a gateway would otherwise find only when it starts. Load calls it only if it has
+// found other problems, so that the operator sees all at once. By themselves, the problems found here don't make the
+// settings invalid: a user who can't write the audit log may still create keys.
 func (p *problems) checkAhead(s *Settings) {
 	if err := canAppend(s.AuditLog); err != nil && !isStream(s.AuditLog) {
 		p.add("GATEWAY_AUDIT_LOG", "can't write %q: %w; use a writable file in a folder that exists", s.AuditLog, err)
 	}
 	if s.JWKS.IsSet() {
-		// With a KeyURL, the set needs no usable key of its own.
+		// The empty KeyURL stands in for other sources of keys. Without one, NewVerifier would also refuse a file
+		// that merely has no usable key.
 		if _, err := auth.NewVerifier(auth.Config{JWKS: s.JWKS.Bytes(), KeyURL: new(auth.KeyURL)}); err != nil {
 			p.add("GATEWAY_JWKS_FILE", "%w", err)
 		}
@@ -97,6 +98,8 @@ func (p *problems) oneOf(name, value string, choices ...string) {
 	}
 }
 
+// inRange adds a problem unless value is from lowest to highest. The limits are texts like "10ms", so that the error
+// can show them as they are written.
 func (p *problems) inRange(name string, value time.Duration, lowest, highest string) {
 	from, _ := input.ParseDuration(lowest)
 	to, _ := input.ParseDuration(highest)

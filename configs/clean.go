@@ -18,14 +18,14 @@ func (p *problems) clean(environ map[string]string) map[string]string {
 		name := input.Trim(strings.TrimPrefix(input.Trim(typed), "export "))
 		_, isSetting := variables[strings.ToUpper(name)]
 		switch {
-		case name != typed && isSetting && environ[name] != "":
+		case name != typed && isSetting && environ[name] != "": // the correctly spelled variable is set too, and wins
 			p.warn(name, "also set as %+q, which has no effect; remove that", typed)
 		case strings.HasPrefix(name, prefix):
 			if name != typed {
 				p.warn(name, "is spelled %+q, which older gateways ignore; correct the name", typed)
 			}
 			ours[name] = p.cleanValue(name, environ[typed])
-		case isSetting:
+		case isSetting: // the name matches a setting only in another letter case
 			p.warn(name, "has no effect; write the name in capitals")
 		}
 	}
@@ -39,7 +39,7 @@ func (p *problems) cleanValue(name, typed string) string {
 	switch {
 	case strings.Contains(typed, "\r"+prefix) || strings.Contains(typed, "\n"+prefix):
 		p.add(name, "has the next lines of the env file in its value; close its quotes, and end lines with LF or CRLF")
-		return "" // no other error may quote it: those lines can have secrets
+		return "" // drop the value, so that no later error quotes it: the extra lines may contain secrets
 	case name == "GATEWAY_JWT_SECRET":
 		return p.cleanSecret(typed)
 	case clean == "" || (name == "GATEWAY_AUDIT_LOG" && isStream(clean)):
@@ -61,8 +61,8 @@ func (p *problems) cleanValue(name, typed string) string {
 
 const boltPrefix = SchemeBolt + "://"
 
-// cleanPath returns the clean path, unless the path exists as it was typed, stray characters and all. Then it's in
-// use, and cleaning it would make the gateway open another, empty store.
+// cleanPath returns the clean path, unless the file or its folder exists with the stray characters in its name. In that
+// case the typed path is in use, and cleaning it would make the gateway open another, empty store.
 func (p *problems) cleanPath(name, typed, clean string) string {
 	folder := filepath.Dir(typed)
 	isInUse := (isOdd(typed) && exists(typed)) || (isOdd(folder) && exists(folder))

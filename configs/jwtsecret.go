@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	generator      = "openssl rand -base64 48" // prints a good secret
+	generator      = "openssl rand -base64 48" // a command that prints a good secret
 	maxSecretFile  = 64 << 10                  // bytes
 	commentWarning = "a comment is never a secret; if an older gateway signed keys with this one, replace them"
 )
@@ -22,6 +22,7 @@ func (p *problems) cleanSecret(typed string) string {
 	text := input.Trim(typed)
 	switch {
 	case input.IsComment(text) && !looksRandom(text):
+		// Older gateways took a comment of this length for the secret, so it may have signed keys.
 		if len(typed) >= auth.MinSecretBytes {
 			p.warn("GATEWAY_JWT_SECRET", commentWarning)
 		}
@@ -55,6 +56,8 @@ func (p *problems) parseSecretFile(data []byte) ([]Secret, error) {
 	var all []string
 	for _, line := range lines {
 		where := fmt.Sprintf("GATEWAY_JWT_SECRET_FILE: line %d", line.number)
+
+		// Skip comments. But if the file's only line looks random, it's a secret that happens to begin like a comment.
 		if input.IsComment(line.text) && (len(lines) > 1 || !looksRandom(line.text)) {
 			if len(line.literal) >= auth.MinSecretBytes {
 				p.warn(where, commentWarning)
@@ -88,12 +91,13 @@ type secretLine struct {
 	literal string // the line's bytes as they are in the file; existing keys may be signed with these
 }
 
+// secretLines returns the lines of a secret file that aren't blank, each both decoded and as its literal bytes.
 func secretLines(data []byte) (lines []secretLine) {
 	withoutZeros := strings.NewReplacer("\x00", "").Replace // turns ASCII in UTF-16 into ASCII
 	literals := strings.Split(string(data), "\n")
 
-	// If a UTF-16 file ends with a line break, no gateway has ever accepted its literal bytes. So no key is signed
-	// with them.
+	// Read literally, a UTF-16 file that ends with a line break has a last line of only a zero byte. No gateway has
+	// ever accepted such a file, so no key is signed with its literal bytes.
 	last := literals[len(literals)-1]
 	usable := last == "" || withoutZeros(last) != ""
 
@@ -103,6 +107,7 @@ func secretLines(data []byte) (lines []secretLine) {
 			continue
 		}
 
+		// Use the literal line with the same number, but only if it contains the decoded text.
 		literal := strings.TrimRight(literals[min(i, len(literals)-1)], "\r") // if lines end with CR alone, literals has only one
 		if usable && strings.Contains(withoutZeros(literal), withoutZeros(line.text)) {
 			line.literal = literal
@@ -129,6 +134,7 @@ func (p *problems) secretForms(where, literal, text string) ([]string, error) {
 		p.warn(where, "%s, and replace all keys: this text is the secret, and easy to guess", unexpandedSecret)
 	}
 
+	// The clean form is added only if it differs from the literal one, and is long enough to be a secret.
 	switch {
 	case clean == literal:
 		return []string{literal}, nil
@@ -153,7 +159,8 @@ func distinctSecrets(texts []string) (secrets []Secret) {
 
 const unexpandedSecret = "a variable or command was not expanded; write out its value" //nolint:gosec // a message
 
-// prose matches text with spaces, and words that are joined by punctuation.
+// prose matches a line that a person has probably written: one with white space, or a comment mark followed by several
+// words that are joined by punctuation, like #do-not-use-this.
 var prose = regexp.MustCompile(`\s|^(#+!?|//|;|--)([A-Za-z][a-z]*|[A-Z]+)?([-_.,:/=]+([A-Za-z][a-z]*|[A-Z]+)){3,}\W*$`)
 
 // looksRandom reports whether a line that begins like a comment is more likely a generated secret.

@@ -41,7 +41,8 @@ func (s Settings) FollowKeys(use func(secrets [][]byte, jwks []byte) error) (*re
 	return s.FollowKeysWith(slog.Default(), use)
 }
 
-// FollowKeysWith is [Settings.FollowKeys] with a logger. It logs new warnings, which aren't in s.Warnings.
+// FollowKeysWith is [Settings.FollowKeys] with a logger. It logs only those warnings about the files that aren't in
+// s.Warnings already.
 func (s Settings) FollowKeysWith(log *slog.Logger, use func(secrets [][]byte, jwks []byte) error) (*reload.Files, error) {
 	paths := slices.DeleteFunc([]string{s.JWTSecretFile, s.JWKSFile}, func(path string) bool { return path == "" })
 	if len(paths) == 0 {
@@ -49,6 +50,7 @@ func (s Settings) FollowKeysWith(log *slog.Logger, use func(secrets [][]byte, jw
 	}
 
 	return reload.Follow(log, "keys", paths, func(contents [][]byte) error {
+		// contents is in the order of paths: the secret file first, and the key set last.
 		var p problems
 		var err error
 		if s.JWTSecretFile != "" {
@@ -95,6 +97,7 @@ func parseKeySet(data []byte) (Secret, error) {
 		return Secret{}, fmt.Errorf("line %d: %w", line, err)
 	}
 
+	// A syntax error gets its line number, unless the file has no brace and so isn't JSON at all.
 	err := json.Unmarshal(text, &set)
 	if syntax, ok := errors.AsType[*json.SyntaxError](err); ok && bytes.Contains(text, []byte("{")) {
 		if strings.Contains(syntax.Error(), "max depth") {

@@ -48,7 +48,8 @@ func load(environ map[string]string, check func(*problems, *Settings)) (Settings
 	return s, nil
 }
 
-// problems keeps the first problem of each variable: later ones often follow from it.
+// problems collects the errors and warnings about the settings. It keeps only the first error of each variable,
+// because later ones often follow from the first.
 type problems struct {
 	list     []error
 	about    map[string]bool // names of the variables that have a problem
@@ -73,15 +74,16 @@ func parseVariables(s *Settings, environ map[string]string) error {
 	}})
 }
 
-// parse fills in the fields that have a variable.
+// parse fills in the fields that have a variable, and adds a problem for each value that can't be parsed.
 func (p *problems) parse(s *Settings, environ map[string]string) {
 	err := parseVariables(s, environ)
 	all, _ := errors.AsType[env.AggregateError](err)
 	for _, err := range all.Errors {
-		invalid, _ := errors.AsType[env.ParseError](err) // these types of fields cause no other kind of error
+		invalid, _ := errors.AsType[env.ParseError](err) // the fields of Settings can cause no other kind of error
 		field, _ := reflect.TypeFor[Settings]().FieldByName(invalid.Name)
 		name := field.Tag.Get("env")
 
+		// If the value has something like an unexpanded $VARIABLE, that is the more useful thing to report.
 		if err := input.CheckLiteral(environ[name]); err != nil {
 			p.add(name, "%w", err)
 			continue

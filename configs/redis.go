@@ -40,10 +40,11 @@ func parseAuthorities(data []byte) (*x509.CertPool, error) {
 	return pool, nil
 }
 
+// checkRedisMode checks that GATEWAY_REDIS_MODE fits the URL in GATEWAY_STORE.
 func (p *problems) checkRedisMode(s *Settings) {
 	const name = "GATEWAY_REDIS_MODE"
 	p.oneOf(name, s.RedisMode, "single", "sentinel", "cluster")
-	if p.about["GATEWAY_STORE"] || s.RedisMode == "single" {
+	if p.about["GATEWAY_STORE"] || s.RedisMode == "single" { // an invalid URL has its own error, and the default mode fits every store
 		return
 	}
 

@@ -85,7 +85,7 @@ type Settings struct {
 // Level returns the level of the service log.
 func (s Settings) Level() slog.Level {
 	var level slog.Level
-	_ = level.UnmarshalText([]byte(s.LogLevel)) // Load has checked it
+	_ = level.UnmarshalText([]byte(s.LogLevel)) // can't fail: Load has checked the level
 	return level
 }
 

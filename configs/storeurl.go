@@ -85,6 +85,7 @@ func parseRedis(text string) (StoreURL, error) {
 	return StoreURL{Scheme: scheme, Secret: Secret{text: &text, shown: u.Scheme + "://" + u.Host + u.EscapedPath()}}, nil
 }
 
+// option returns the value of a parameter in the URL's query.
 func (u StoreURL) option(name string) string {
 	parsed, _ := url.Parse(string(u.Bytes())) // UnmarshalText has checked it
 	return parsed.Query().Get(name)

@@ -67,6 +67,7 @@ var requestLimits = []string{
 	"when_store_unavailable", "when_usage_unavailable",
 }
 
+// forwarding warns about the settings and limits for forwarded requests that can't take effect with these routes.
 func (f *finder) forwarding() {
 	routes := f.routes()
 	switch {
@@ -87,6 +88,8 @@ func (f *finder) forwarding() {
 	f.trust()
 	f.suspensions(routes)
 
+	// GATEWAY_UPSTREAM and GATEWAY_PROXY_AUTH are only defaults, so they have no effect if every route has its own
+	// value.
 	if f.Upstream.IsSet() && !slices.ContainsFunc(routes, func(r *routing.Route) bool { return r.Upstream == nil }) {
 		f.warn("GATEWAY_UPSTREAM", "the routes cover all paths, and each has its own upstream or denies")
 	}
@@ -106,7 +109,8 @@ func (f *finder) refusals() {
 	}
 }
 
-// userIssuers warns about issuer rules that admit users, when users have nothing that they could use.
+// userIssuers warns about each rule of an issuer that admits users. Users can't hold locks, so call it if their tokens
+// aren't needed for forwarded requests either; why gives the reason for that.
 func (f *finder) userIssuers(why string) {
 	for _, issuer := range f.policy.Issuers() {
 		for _, rule := range issuer.AllRules() {
@@ -118,6 +122,7 @@ func (f *finder) userIssuers(why string) {
 	}
 }
 
+// store warns about settings for a kind of store or history that isn't in use.
 func (f *finder) store() {
 	if f.AuditHistory.Memory {
 		f.variables("GATEWAY_AUDIT_HISTORY is memory", "GATEWAY_AUDIT_HISTORY_")
@@ -134,6 +139,7 @@ func (f *finder) store() {
 	}
 }
 
+// keys warns about settings for verifying credentials that no credential would be checked against.
 func (f *finder) keys() {
 	if len(f.Secrets) == 0 && !f.JWKS.IsSet() && !f.JWKSURL.IsSet() {
 		f.variables("it doesn't apply to the issuers of the policy, and there are no other keys", "GATEWAY_JWT_ISSUER", "GATEWAY_JWT_AUDIENCE")

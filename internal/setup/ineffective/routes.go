@@ -34,13 +34,14 @@ func (f *finder) routes() (forwarding []*routing.Route) {
 	return forwarding
 }
 
-// shorten keeps at most maxWarnings of the warnings from this index on, and replaces the rest with their number.
+// shorten limits the warnings in f.warnings[from:] to maxWarnings, and replaces the rest with their number.
 func (f *finder) shorten(from int, section string) {
 	if more := len(f.warnings) - from - maxWarnings; more > 0 {
 		f.warnings = append(f.warnings[:from+maxWarnings], f.policy.Warning(0, section, fmt.Sprintf("and %d more warnings", more)))
 	}
 }
 
+// route warns if a route of the policy has no upstream, or has fields that its auth makes pointless.
 func (f *finder) route(r *routing.Route) {
 	name := "route " + r.Prefix
 	denies := r.Auth == policy.AuthDeny

@@ -31,6 +31,8 @@ func (f *finder) trust() {
 	}
 }
 
+// forwardedHeaders warns about each X-Forwarded header that the gateway believes although GATEWAY_TRUSTED_HEADERS
+// doesn't list it. It also warns if limits per caller can't tell visitors apart, because X-Forwarded-For is ignored.
 func (f *finder) forwardedHeaders() {
 	for _, header := range forwardedHeaders {
 		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })

@@ -14,6 +14,7 @@ var days = regexp.MustCompile(`[0-9.]+d`)
 // ParseDuration is [time.ParseDuration] for a setting or flag, with the unit d for 24 hours. Its error
 // says what to write.
 func ParseDuration(text string) (time.Duration, error) {
+	// time.ParseDuration doesn't know days, so rewrite them as milliseconds.
 	text = days.ReplaceAllStringFunc(Clean(text), func(part string) string {
 		count, err := strconv.ParseFloat(part[:len(part)-1], 64)
 		if err != nil {

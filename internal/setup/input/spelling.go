@@ -8,10 +8,10 @@ const maxTypos = 2
 // Closest returns the word that typed is most likely a misspelling of, or "" if none is close. Of equally close words it
 // returns the first. It ignores letter case.
 func Closest(typed string, words ...string) (closest string) {
-	fewest := min(maxTypos, len(typed)/2) + 1
+	fewest := min(maxTypos, len(typed)/2) + 1 // starts just above the typos allowed, which are fewer for a short word
 	for _, word := range words {
 		if len(typed) > len(word)+maxTypos {
-			continue
+			continue // too long to be close, so don't spend time on the distance
 		}
 		if typos := Distance(strings.ToLower(typed), strings.ToLower(word)); typos < fewest {
 			closest = word
@@ -23,7 +23,7 @@ func Closest(typed string, words ...string) (closest string) {
 
 // Distance returns the number of characters to insert, delete or replace to get from a to b.
 func Distance(a, b string) int {
-	row := make([]int, len(b)+1) // row[j] is the distance from a[:i] to b[:j]
+	row := make([]int, len(b)+1) // one row of Levenshtein's table: row[j] is the distance from a[:i] to b[:j]
 	for j := range row {
 		row[j] = j
 	}

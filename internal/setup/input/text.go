@@ -56,6 +56,7 @@ func wideEncoding(data []byte) encoding.Encoding {
 		return nil
 	}
 
+	// The first character is ASCII or a byte order mark, so its bytes show the width and the byte order.
 	switch start := string(data[:2]); {
 	case start == "\x00\x00":
 		return utf32.UTF32(utf32.BigEndian, utf32.IgnoreBOM)

@@ -43,13 +43,14 @@ func ParseTime(text string, now time.Time) (time.Time, error) {
 	return now.Add(-ago), nil
 }
 
-// asRFC3339 rewrites a date with a time. It returns any other text as it is.
+// asRFC3339 rewrites a text that matches dateAndTime in the format of RFC 3339. It returns any other text as it is.
 func asRFC3339(text string) string {
 	m := dateAndTime.FindStringSubmatch(text)
 	if m == nil {
 		return text
 	}
 
+	// The groups are: 1 the date, 2 hours and minutes, 3 the seconds, and 4 to 6 the zone's sign, hours and minutes.
 	zone := "Z"
 	if m[4] != "" {
 		zone = strings.Replace(m[4], " ", "+", 1) + m[5] + ":" + cmp.Or(m[6], "00")

@@ -44,7 +44,7 @@ func ExplainValue(message string) string {
 		return message
 	}
 
-	name := found[1] + found[2]
+	name := found[1] + found[2] // only one of the two groups has matched
 	switch {
 	case options[name] != "":
 		return fmt.Sprintf("%s is invalid; use %s", name, options[name])

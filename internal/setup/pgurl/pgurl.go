@@ -44,6 +44,8 @@ func cause(url string) string {
 		}
 	}
 
+	// If the URL is valid without its query, the mistake is in an option. But with an @ in the query, the ? is more
+	// likely part of the password, so say nothing.
 	if hasQuery && shape.MatchString(start) && !strings.Contains(query, "@") {
 		return ": " + optionMistake(query)
 	}
