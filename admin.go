@@ -37,6 +37,8 @@ func (g *Gateway) openPasswords() error {
 		if err := g.passwords.Load(contents[0]); err != nil {
 			return err
 		}
+
+		// The warnings that were found when the settings were loaded are in the log already. Log only new ones.
 		isLogged := func(warning string) bool { return slices.Contains(g.settings.Warnings, warning) }
 		g.warn(slices.DeleteFunc(password.Warnings(contents[0]), isLogged))
 		return nil

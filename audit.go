@@ -9,16 +9,21 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// auditSearch returns what a search of the history needs to know.
+// auditSearch returns the history to search, with the current policy and the setting that says which forwarded requests
+// are audited.
 func (g *Gateway) auditSearch() auditlog.Search {
 	search := auditlog.Search{Archive: g.records.History, Policy: g.policy.Current(), Forwarded: g.settings.AuditForwarded}
-	if g.isServing() && g.proxy == nil { // an embedded gateway has no proxy either, but audits Guard's requests as forwarded
+
+	// A server without a proxy forwards nothing. An embedded gateway may lack a proxy too, but it audits the requests
+	// that pass Guard as forwarded ones.
+	if g.isServing() && g.proxy == nil {
 		search.Forwarded = ""
 	}
+
 	return search
 }
 
-// openAudit starts the audit log. Without a writer, it opens the one that the settings name.
+// openAudit starts writing audit lines to out. If out is nil, it opens the log that GATEWAY_AUDIT_LOG names.
 func (g *Gateway) openAudit(out io.Writer) error {
 	if out == nil {
 		file, err := auditlog.OpenFile(g.settings.AuditLog, g.log)

@@ -28,6 +28,7 @@ func (g *Gateway) Close() (err error) {
 
 // closeParts closes the parts in the reverse order of their opening. It doesn't wait long for one that hangs.
 func (g *Gateway) closeParts() (all error) {
+	// All parts share one deadline: the end of the shutdown timeout, plus time for the last write of the records.
 	left := max(0, time.Until(g.shutdownEnd()))
 	end := time.Now().Add(left + records.LastWriteTime + leastCloseTime)
 
@@ -42,6 +43,7 @@ func (g *Gateway) closeParts() (all error) {
 	return all
 }
 
+// closeLater makes [Gateway.Close] close c.
 func (g *Gateway) closeLater(c io.Closer) { g.onClose(c.Close) }
 
 func (g *Gateway) onClose(closer func() error) { g.closers = append(g.closers, closer) }

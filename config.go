@@ -78,10 +78,12 @@ func (c Config) checkStore() error {
 	return nil
 }
 
+// replaced returns which parts the app has passed in itself, so that the settings for them have no effect.
 func (c Config) replaced() ineffective.Replaced {
 	return ineffective.Replaced{Store: c.Store != nil, History: c.AuditHistory != nil, AuditLog: c.AuditLog != nil}
 }
 
+// load returns Config.Settings or, if that is nil, the default settings with Secret and PolicyFile filled in.
 func (c Config) load() (settings configs.Settings, err error) {
 	switch {
 	case c.Settings == nil && c.Secret == "":
@@ -95,7 +97,7 @@ func (c Config) load() (settings configs.Settings, err error) {
 	case c.Secret != "" || c.PolicyFile != "":
 		return settings, errors.New("gateway.Config.Settings: set together with Secret or PolicyFile; " +
 			"pass those to configs.Load, as GATEWAY_JWT_SECRET and GATEWAY_POLICY_FILE")
-	case c.Settings.StoreTimeout <= 0 || c.Settings.ShutdownTimeout <= 0:
+	case c.Settings.StoreTimeout <= 0 || c.Settings.ShutdownTimeout <= 0: // configs.Load never leaves these at zero
 		return settings, errors.New("gateway.Config.Settings: the defaults are missing; get the settings from configs.Load")
 	}
 	return *c.Settings, nil

@@ -11,7 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
-// openCredentials opens the signing keys, and the policy file, which can revoke credentials and add issuers.
+// openCredentials opens the signing keys, and the policy file, which can revoke credentials and add issuers. It returns
+// the cache that verifies credentials.
 func (g *Gateway) openCredentials() (*auth.Cache, error) {
 	var err error
 	if g.keyURL, err = open.KeyURL(g.settings, g.log); err != nil {

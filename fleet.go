@@ -11,7 +11,8 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
-// joinFleet starts reporting this gateway to the others. Call it when all other parts exist.
+// joinFleet starts reporting this gateway's state to the other gateways. Call it when all parts of the gateway are
+// open.
 func (g *Gateway) joinFleet() {
 	name := build.Instance()
 	var cache warningCache
@@ -33,9 +34,9 @@ func (g *Gateway) joinFleet() {
 // warningCache keeps the warnings about the current policy, because they take time to work out.
 type warningCache struct {
 	mu       sync.Mutex
-	known    bool
-	policy   *policy.Policy
-	serving  bool
+	known    bool           // false until warnings is first filled
+	policy   *policy.Policy // the policy that the warnings are about
+	serving  bool           // the result of isServing when the warnings were worked out
 	warnings []string
 }
 
@@ -66,6 +67,7 @@ func (g *Gateway) failingInstances() (failing []fleet.Instance) {
 	return failing
 }
 
+// failingIssuers returns the key sets whose last fetch has failed: the one at GATEWAY_JWKS_URL, and those of issuers.
 func (g *Gateway) failingIssuers() (failing []fleet.Issuer) {
 	sets := g.keySets()
 	if sets.LastError != "" {

@@ -14,8 +14,8 @@ import (
 // fullWarningLength is how long a full store counts as a problem after it has refused a request.
 const fullWarningLength = 30 * time.Second
 
-// fullStoreWatch notices when the store refuses a request because it's full. The health probe can miss that: its
-// lease may still fit where a new lease doesn't.
+// fullStoreWatch notices when the store refuses a request because it's full. The health probe can miss that: the
+// store may still have space for the probe's lease, but not for a client's new one.
 type fullStoreWatch struct {
 	store.Store
 	refused atomic.Pointer[time.Time] // time of the last refusal

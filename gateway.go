@@ -50,8 +50,8 @@ type Gateway struct {
 	proxy     *proxy.Proxy   // nil without an upstream or a policy file
 
 	usageInMemory   atomic.Bool // true if usage is kept only in memory; atomic, because policy reloads begin before it's set
-	lacksDays       atomic.Bool // true if the store may not count a caller's day; atomic for the same reason
-	warnAboutLimits sync.Once
+	lacksDays       atomic.Bool // true if the store may ignore caller_requests_per_day; atomic, because policy reloads read it
+	warnAboutLimits sync.Once   // makes only the first guard log the limitWarnings
 
 	certificate *configs.Certificate
 	app         *fiber.App // app of the public listener
@@ -59,7 +59,7 @@ type Gateway struct {
 	console     *console.Console
 	passwords   *password.Set // passwords of the admin listener; nil if it has none
 
-	reload       []func()
+	reload       []func()       // functions that Reload calls
 	closers      []func() error // functions that close the parts, in the order in which those were opened
 	closed       sync.Once
 	servedAdmin  atomic.Pointer[string] // address of the admin listener; nil until Serve
@@ -93,6 +93,7 @@ func New(config Config) (*Gateway, error) {
 	return g, nil
 }
 
+// open opens the parts of the gateway, each after those that it needs. After an error, the caller has to call Close.
 func (g *Gateway) open(config Config) error {
 	credentials, err := g.openCredentials()
 	if err != nil {
@@ -118,7 +119,7 @@ func (g *Gateway) open(config Config) error {
 
 	g.assemble(&middleware.Admission{
 		Credentials: credentials, Policy: g.policy.Current, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
-		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // half of the connections stay free for other requests
+		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // half of the connections may wait for the store
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
 		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, OnCredential: g.records.Keys.Note,
 	})
@@ -128,10 +129,10 @@ func (g *Gateway) open(config Config) error {
 	return g.shareMetrics(config.Metrics)
 }
 
-// assemble puts the lock endpoints and the proxy behind the admission.
+// assemble builds the proxy, the lock endpoints and the app that serves both. All their requests pass the admission.
 func (g *Gateway) assemble(admission *middleware.Admission) {
 	var forward func(*fasthttp.RequestCtx) error
-	if g.settings.Upstream.IsSet() || g.settings.PolicyFile != "" { // the policy may gain routes at any time
+	if g.settings.Upstream.IsSet() || g.settings.PolicyFile != "" { // a reload of the policy may add routes, which need the proxy
 		g.proxy = proxy.New(g.settings, admission, g.tracing)
 		g.proxy.Logger = g.log
 		g.closeLater(g.proxy)
@@ -146,7 +147,7 @@ func (g *Gateway) assemble(admission *middleware.Admission) {
 }
 
 // Reload reads the policy, the keys and the certificate again at once, and opens a rotated audit log again. Without
-// it, a changed file takes effect within a few seconds.
+// a call of Reload, a changed file takes effect within a few seconds.
 func (g *Gateway) Reload() {
 	for _, reload := range g.reload {
 		reload()

@@ -18,8 +18,8 @@ import (
 // It matches paths as the protocol says, whatever the app's settings for routing are. When the app shuts down,
 // requests that wait for a lock get their response at once.
 //
-// Add it before middleware that stores responses, like Fiber's cache and idempotency: they would give one project's
-// response to everyone.
+// Add it before middleware that stores responses, like Fiber's cache and idempotency. If such middleware came first,
+// it would give one project's response to everyone.
 func (g *Gateway) Handler() fiber.Handler { return g.embedded.Handler() }
 
 // Guard lets a request pass only if it has a valid credential of a project and is within that project's quota. If
@@ -48,6 +48,8 @@ func (g *Gateway) GuardFor(needs policy.Requirement) fiber.Handler {
 	})
 }
 
+// guard returns the handler for Guard and GuardFor; needs is nil for Guard. The handler stores the [Caller] of each
+// admitted request, for [CallerOf].
 func (g *Gateway) guard(needs *policy.Requirement) fiber.Handler {
 	if len(g.policy.Current().Routes()) > 0 {
 		g.warn([]string{"routes: have no effect on Guard and GuardFor; say who may call in the Requirement of GuardFor"})
@@ -69,8 +71,8 @@ type Caller struct {
 	auth.Principal
 	RequestID    string    // the request's id, as in the response and the audit log
 	LockKey      string    // lock that the sender held when the request passed; empty without X-Volcano-Fence
-	FencingToken int64     // fencing token of that lease
-	LeaseEnd     time.Time // when that lease expires at the earliest, on this machine's clock
+	FencingToken int64     // fencing token of the sender's lease on LockKey
+	LeaseEnd     time.Time // when the sender's lease expires at the earliest, on this machine's clock
 	Suspended    bool      // true if the policy has partly suspended the project
 }
 

@@ -24,6 +24,7 @@ func (g *Gateway) problems() []health.Problem {
 	)
 }
 
+// storeProblems returns a problem if the store is unavailable, is full, or was full a moment ago.
 func (g *Gateway) storeProblems() []health.Problem {
 	err := g.breaker.Err()
 	if err != nil && !errors.Is(err, store.ErrFull) {

@@ -14,7 +14,8 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// observer returns the observer of the public listener, and registers the remaining metrics.
+// observer returns the observer of the public listener. It also registers the metrics about requests, and the others
+// that no part of the gateway registers when it's opened.
 func (g *Gateway) observer(admission *middleware.Admission) middleware.Observer {
 	requests := telemetry.NewRequests(g.expectedErrors()...)
 	g.metrics.MustRegister(
@@ -52,7 +53,7 @@ func (g *Gateway) expectedErrors() (all []telemetry.RequestLabels) {
 		all = append(all, telemetry.RequestLabels{Operation: operation, Status: status, Code: code})
 	}
 
-	for _, op := range lockcore.Ops[lockcore.Acquire:] {
+	for _, op := range lockcore.Ops[lockcore.Acquire:] { // all operations but NoOp
 		expect(op.String(), fiber.StatusTooManyRequests, middleware.CodeRateLimited)
 		expect(op.String(), fiber.StatusInternalServerError, middleware.CodeInternal)
 		expect(op.String(), fiber.StatusServiceUnavailable, middleware.CodeUnavailable)
@@ -68,7 +69,7 @@ func (g *Gateway) expectedErrors() (all []telemetry.RequestLabels) {
 	return all
 }
 
-// shareMetrics adds all metrics to the host's registry, if it passed one.
+// shareMetrics adds all metrics to the registry in Config.Metrics, if the app has passed one.
 func (g *Gateway) shareMetrics(with prometheus.Registerer) error {
 	if with == nil {
 		return nil

@@ -28,6 +28,7 @@ func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 	g.warn(g.mismatches(g.policy.Current()))
 	g.log.Info("serving", "public", public.Addr().String(), "admin", admin.Addr().String(), "settings", g.settings)
 
+	// Serve until a listener fails or ctx ends.
 	failed := make(chan error, 2)
 	go func() { failed <- g.app.Listener(clients) }()
 	go func() { failed <- adminServer.Serve(g.limit(admin, clientconn.AdminLimit())) }()
@@ -40,6 +41,7 @@ func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 		g.retire(clients)
 	}
 
+	// The admin listener is closed last, so that health checks and metrics work during the shutdown.
 	g.finish(clients)
 	return errors.Join(err, adminServer.Close())
 }
@@ -60,7 +62,7 @@ func (g *Gateway) openCertificate() (err error) {
 	return nil
 }
 
-// limitPublic adds the limits on connections, and TLS.
+// limitPublic wraps the public listener in one that limits connections and, if there is a certificate, terminates TLS.
 func (g *Gateway) limitPublic(l net.Listener) *clientconn.Listener {
 	clients := g.limit(l, clientconn.PublicLimit())
 	clients.Trusted = g.settings.TrustedProxies

@@ -26,16 +26,18 @@ type measuring interface {
 // openStore opens the store, and puts a circuit breaker, metrics, blocks of counted requests and the cache of refusals
 // in front of it.
 func (g *Gateway) openStore(opener store.Opener) error {
-	g.queues = middleware.NewQueues(clientconn.PublicLimit() / 4)
+	g.queues = middleware.NewQueues(clientconn.PublicLimit() / 4) // a quarter of the connections may wait for locks
 	options := store.Options{Timeout: g.settings.StoreTimeout, Released: g.queues.Released, Reserved: g.queues.Reserved, Logger: g.log}
 	opened, err := opener(options)
 	if err != nil {
 		return err
 	}
 
+	// caller_requests_per_day needs the store's support. Unless the store confirms that, dayWarnings warns about it.
 	days, saysSo := store.As[store.DayKeeper](opened)
 	g.lacksDays.Store(!saysSo || !days.KeepsDays())
 
+	// Wrap the store, from the inside out. So a call passes the cache of refusals first, and the circuit breaker last.
 	g.opened = opened
 	g.breaker = store.NewCircuitBreakerWith(opened, options)
 	measured := g.measure(opened, g.breaker)
@@ -69,7 +71,8 @@ func (g *Gateway) lines() store.LineKeeper {
 }
 
 // warnAboutMissingParts warns if the app's store lacks features that all built-in stores have. Usually the app has
-// wrapped a store, and the wrapper hides them.
+// wrapped a store, and the wrapper hides them. ownHistory is true if the Config names a place for the audit history, so
+// that the store needn't keep it.
 func (g *Gateway) warnAboutMissingParts(ownHistory bool) {
 	var missing []string
 	if _, ok := store.As[audit.Keeper](g.opened); !ok && !ownHistory && !g.settings.AuditHistory.Memory {

@@ -13,8 +13,9 @@ func (g *Gateway) warn(warnings []string) {
 	}
 }
 
-// mismatches returns warnings about parts of a policy and the settings that don't work together. An embedded
-// gateway gets only those of limitWarnings, because its limits and issuers work without an upstream.
+// mismatches returns warnings about parts of a policy and the settings that don't work together. An embedded gateway
+// gets only those of limitWarnings. The other checks would claim that limits and issuers have no effect without an
+// upstream, but in an app they apply to the guarded routes.
 func (g *Gateway) mismatches(p *policy.Policy) []string {
 	if !g.isServing() {
 		return g.limitWarnings(p)
@@ -24,8 +25,9 @@ func (g *Gateway) mismatches(p *policy.Policy) []string {
 	settings.AdminAddr = *g.servedAdmin.Load() // an app may listen elsewhere than its settings say
 	warnings := slices.Concat(ineffective.Settings(settings, p), g.dayWarnings(p))
 
-	// With GATEWAY_AUDIT_HISTORY=memory, the warnings about usage are in there already. But usage can also be in
-	// memory because of the store or the history that the app has chosen.
+	// Limits per day and month need a warning if usage is kept only in memory. With GATEWAY_AUDIT_HISTORY=memory,
+	// ineffective.Settings has returned that warning, so don't repeat it. But ineffective.Settings sees only the
+	// settings, and usage is also kept in memory if the app's store or history can't hold it.
 	if !g.settings.AuditHistory.Memory {
 		warnings = append(warnings, g.usageWarnings(p)...)
 	}
@@ -37,7 +39,8 @@ func (g *Gateway) limitWarnings(p *policy.Policy) []string {
 	return slices.Concat(g.dayWarnings(p), g.usageWarnings(p))
 }
 
-// dayWarnings returns a warning if the policy limits a caller's day, and the app's store may not count that.
+// dayWarnings returns a warning if the policy sets caller_requests_per_day, but the store hasn't confirmed that it
+// counts each caller's requests per day.
 func (g *Gateway) dayWarnings(p *policy.Policy) []string {
 	const field = "caller_requests_per_day"
 	if !g.lacksDays.Load() || !p.Sets(field) {
@@ -47,7 +50,7 @@ func (g *Gateway) dayWarnings(p *policy.Policy) []string {
 		"implement store.DayKeeper, or give a wrapper the method Unwrap() store.Store")}
 }
 
-// usageWarnings returns the warnings about a policy if usage is in memory.
+// usageWarnings returns a warning for each limit per day or month in the policy, if usage is kept only in memory.
 func (g *Gateway) usageWarnings(p *policy.Policy) []string {
 	if !g.usageInMemory.Load() {
 		return nil

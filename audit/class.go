@@ -33,8 +33,8 @@ func (e *Event) Class() Class {
 	return Unchanged
 }
 
-// begins reports whether the request got a new lease. An acquire by the holder only extends its old one, which
-// then lasts longer than the TTL in all.
+// begins reports whether the request got a new lease. An acquire by the holder only extends the lease that it has. An
+// extended lease is recognized by its length: from AcquiredAt to ExpiresAt, it's longer than the requested TTL.
 func (e *Event) begins() bool {
 	isAcquire := e.Extends() && e.Operation == lockcore.Acquire.String()
 	return isAcquire && e.ExpiresAt.Time().Sub(e.AcquiredAt.Time()) <= e.TTL()

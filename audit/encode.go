@@ -18,6 +18,7 @@ func (e *Event) encode() []byte {
 	o = o.integer("requests", e.Requests)
 	o = o.integer("dropped_events", e.Dropped)
 
+	// Leave the rare cases to the slower encoder: a time that RFC 3339 can't express, or a number with an exponent.
 	o, err := e.Time.AppendText(append(o, `"time":"`...))
 	if err != nil || !isDecimal(e.JobSeconds) || !isDecimal(e.DurationMS) {
 		return jsonline.Encode(e)

@@ -15,7 +15,7 @@ type Event struct {
 	Summary   string    `json:"summary,omitempty"`        // a sentence for people
 	Requests  int64     `json:"requests,omitempty"`       // number of requests in the summary
 	Dropped   int64     `json:"dropped_events,omitempty"` // number of events in a summary of class Gap
-	Time      time.Time `json:"time"`                     // time of arrival, on the gateway's clock
+	Time      time.Time `json:"time"`                     // when the request arrived, on the gateway's clock
 
 	ProjectID      string `json:"project_id,omitempty"`
 	KeyID          string `json:"key_id,omitempty"`
@@ -55,7 +55,7 @@ type Event struct {
 	DurationMS   float64   `json:"duration_ms,omitempty"`
 
 	Client  string `json:"client,omitempty"`  // IP address
-	Gateway string `json:"gateway,omitempty"` // name of the instance
+	Gateway string `json:"gateway,omitempty"` // name of the gateway that handled the request
 }
 
 // OK reports whether the request succeeded.

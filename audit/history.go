@@ -12,7 +12,8 @@ type History interface {
 	// error, some may have been added. Repeating the call is safe: Find returns each entry once.
 	Append(ctx context.Context, entries []*Entry) error
 
-	// Find returns what q.Select would return for all entries. If it can't read them, it returns an error.
+	// Find returns the page that [Query.Select] would return if it were given all stored entries. It returns an error
+	// if it can't read them.
 	Find(ctx context.Context, q Query) (Page, error)
 
 	// Reach returns how far back each class of events is kept. Classes without events are left out.

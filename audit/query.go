@@ -22,8 +22,8 @@ type Query struct {
 	PathPrefix     string // start of a forwarded request's path
 	Status         int    // an HTTP status, or only its first digit
 	Classes        []Class
-	Since          time.Time // earliest Event.End
-	Until          time.Time // time before which Event.End has to be
+	Since          time.Time // selects events whose Event.End is at or after this time
+	Until          time.Time // selects events whose Event.End is before this time
 	Before         Position  // Page.Next of the previous page
 	Limit          int       // maximum number of events
 
@@ -40,7 +40,7 @@ type Page struct {
 
 // Position orders the entries of all gateways.
 type Position struct {
-	UnixNano int64  // Event.End
+	UnixNano int64  // the event's Event.End, in nanoseconds since 1970
 	Checksum uint32 // checksum of the line, which tells entries of the same moment apart
 }
 
@@ -66,6 +66,7 @@ func (q Query) Select(entries []*Entry) Page {
 	slices.SortFunc(found, func(a, b *Entry) int { return a.Position().compare(b.Position()) })
 	found = slices.CompactFunc(found, func(a, b *Entry) bool { return a.Position() == b.Position() })
 
+	// If there are too many, keep the latest. The next page continues with those before them.
 	if extra := len(found) - q.Limit; q.Limit > 0 && extra > 0 {
 		return Page{Entries: found[extra:], Next: found[extra].Position()}
 	}
@@ -100,7 +101,8 @@ func (q Query) matchesTime(e *Entry) bool {
 		(q.Before.IsZero() || e.Position().compare(q.Before) < 0)
 }
 
-// lock returns the key of the event's lock. A list has none: its LockKey is a prefix.
+// lock returns the key of the event's lock. It returns "" for a request that lists locks, whose LockKey is only a
+// prefix.
 func (e *Event) lock() string {
 	if e.Operation == lockcore.List.String() {
 		return ""
