@@ -113,9 +113,11 @@ func (d Database) URLAt(addrs ...string) string {
 	return "postgres://gateway:" + Password + "@" + strings.Join(addrs, ",") + "/" + d.Name + "?sslmode=disable"
 }
 
-// adminURL is for the superuser, whose commits don't wait for a standby.
+// adminURL is for the superuser, whose commits don't wait for a standby. Its statements don't fail on a gateway's
+// concurrent update, even if the server's default isolation is serializable.
 func (d Database) adminURL() string {
-	return "postgres://postgres@" + d.Addr + "/" + d.Name + "?sslmode=disable&options=-csynchronous_commit%3Dlocal"
+	const options = "&options=-csynchronous_commit%3Dlocal&default_transaction_isolation=read%20committed"
+	return "postgres://postgres@" + d.Addr + "/" + d.Name + "?sslmode=disable" + options
 }
 
 // Connect connects as the superuser, until the test ends.
