@@ -21,8 +21,7 @@ func (r *Record) describeSpan(c *fasthttp.RequestCtx) {
 	route := r.Route
 	path, _, _ := strings.Cut(string(target), "?")
 	if isForLocks(target) {
-		// Choose the route by the number of slashes in the path.
-		route = lockRoutes[min(strings.Count(path, "/"), len(lockRoutes))-1]
+		route = lockRoute(path)
 		path = route // spans contain no lock keys
 	}
 
@@ -32,7 +31,18 @@ func (r *Record) describeSpan(c *fasthttp.RequestCtx) {
 	}
 }
 
-var lockRoutes = [...]string{"/locks", "/locks/{key}", "/locks/{key}/lease"}
+// lockRoute returns the route of a path that begins with /locks.
+func lockRoute(path string) string {
+	switch slashes := strings.Count(path, "/"); {
+	case slashes == 1:
+		return "/locks"
+	case slashes == 2:
+		return "/locks/{key}"
+	case strings.HasSuffix(path, "/job"):
+		return "/locks/{key}/job"
+	}
+	return "/locks/{key}/lease"
+}
 
 // traceHeaders lets OpenTelemetry read the traceparent of a request.
 type traceHeaders struct{ *fasthttp.RequestHeader }
