@@ -116,8 +116,8 @@ func (d Database) URLAt(addrs ...string) string {
 // adminURL is for the superuser, whose commits don't wait for a standby. Its statements don't fail on a gateway's
 // concurrent update, even if the server's default isolation is serializable.
 func (d Database) adminURL() string {
-	const options = "&options=-csynchronous_commit%3Dlocal&default_transaction_isolation=read%20committed"
-	return "postgres://postgres@" + d.Addr + "/" + d.Name + "?sslmode=disable" + options
+	const options = `-csynchronous_commit%3Dlocal%20-cdefault_transaction_isolation%3Dread%5C%20committed`
+	return "postgres://postgres@" + d.Addr + "/" + d.Name + "?sslmode=disable&options=" + options
 }
 
 // Connect connects as the superuser, until the test ends.
