@@ -1,7 +1,6 @@
 package middleware
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"strings"
@@ -19,19 +18,7 @@ import (
 
 // intercept passes the commands of a test through a function first. If that returns an error, the store isn't asked.
 func (w *waitingTest) intercept(before func(*ratelimit.Charge, lockcore.Command) error) {
-	w.store.Store = interceptingStore{w.store.Store, before}
-}
-
-type interceptingStore struct {
-	store.Store
-	before func(*ratelimit.Charge, lockcore.Command) error
-}
-
-func (s interceptingStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
-	if err := s.before(&charge, command); err != nil {
-		return store.Decision{}, err
-	}
-	return s.Store.Decide(ctx, charge, command)
+	w.store.before.Store(&before)
 }
 
 // disconnecting starts a waiting request, and returns a function that closes its connection.

@@ -39,7 +39,8 @@ type waitingTest struct {
 // recoveringStore refuses acquires until a given time.
 type recoveringStore struct {
 	store.Store
-	until time.Time
+	until  time.Time
+	before atomic.Pointer[func(*ratelimit.Charge, lockcore.Command) error] // see intercept
 }
 
 func (s *recoveringStore) Unwrap() store.Store { return s.Store }
@@ -47,6 +48,11 @@ func (s *recoveringStore) Unwrap() store.Store { return s.Store }
 func (s *recoveringStore) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	if command.Op == lockcore.Acquire && time.Now().Before(s.until) {
 		return store.Decision{}, store.ErrRecovering
+	}
+	if before := s.before.Load(); before != nil {
+		if err := (*before)(&charge, command); err != nil {
+			return store.Decision{}, err
+		}
 	}
 	return s.Store.Decide(ctx, charge, command)
 }
