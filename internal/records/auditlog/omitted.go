@@ -52,8 +52,8 @@ func onlyErrors(q audit.Query) bool {
 	return q.Status >= http.StatusBadRequest || q.Status == 4 || q.Status == 5
 }
 
-// ReachFor returns the time since which the archive has events of every class that a query can match. It returns the
-// zero time if there are no such events.
+// ReachFor returns how far back a query's answer is complete. Each class of events is kept for a different time, so this
+// is the latest start among the classes that the query can match. It's the zero time if they have no events.
 func (c Coverage) ReachFor(q audit.Query) (reach time.Time) {
 	onlyForwarded := q.PathPrefix != "" || q.ProxyRequestID != ""
 	for class, since := range c.Reach {

@@ -28,7 +28,7 @@ const (
 // shortage is what a gateway has learned about its server's limit of memory or disk space.
 type shortage struct {
 	hidden   bool  // the server doesn't say what its limit is
-	lastSize int64 // size of the history in bytes, at the last trim when it wasn't empty
+	lastSize int64 // size of the history in bytes, as of the last trim that found any events
 
 	began, lastSign time.Time // first and last time in this shortage that the server was full
 	sizeMeanwhile   int64     // bytes that the history may have during the shortage

@@ -33,7 +33,8 @@ func (r *recovery) remember(attempts []*attempt, sent ledger.Ticket) {
 	}
 }
 
-// appendChanges appends what a decision has changed, or has confirmed to its client. Recovery protects nothing else.
+// appendChanges appends what the gateway has to remember of a call: the leases that it has changed, and those that it
+// has confirmed to the client. Only these can be put back after Redis has lost data.
 func appendChanges(changes []ledger.Change, call *store.Call) []ledger.Change {
 	d := &call.Decision
 	lock := store.LockID{Project: call.Charge.Project, Key: slots.Key(call.Command.Key, d.Turn.Slot)}
