@@ -73,7 +73,9 @@ func TestCompare(t *testing.T) {
 		}
 		for name, s := range map[string]lockStore{"Redis": redis, "PostgreSQL": postgres, "local": local} {
 			pair := []contender{s.behindBinary("the other gateway", *against), s.behind("this gateway")}
-			t.Run(name, func(t *testing.T) { printTable(t, "Two versions, "+name, connectAll(t, pair, layout{gateways: 1}), own) })
+			t.Run(name, func(t *testing.T) {
+				printTable(t, "Two versions, "+name, connectAll(t, pair, layout{gateways: 1}), own)
+			})
 		}
 	})
 	t.Run("leases", func(t *testing.T) {
