@@ -2,16 +2,32 @@ package main
 
 import (
 	"cmp"
+	"context"
 	"errors"
 	"flag"
 	"fmt"
 	"io/fs"
+	"net/http"
 	"net/url"
 	"strings"
+	"time"
 
 	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/setup/password"
+)
+
+// adminRoute is a JSON route of the admin listener, with the time that a command waits for it.
+type adminRoute struct {
+	path    string
+	timeout time.Duration
+}
+
+var (
+	jobsRoute  = adminRoute{"jobs", 30 * time.Second}
+	keysRoute  = adminRoute{"keys", 30 * time.Second}
+	namesRoute = adminRoute{"policy/names", 5 * time.Second}
+	usageRoute = adminRoute{"usage", time.Minute}
 )
 
 // adminFlags are the flags that say which admin listener a command queries.
@@ -30,6 +46,31 @@ func addAdminFlags(flags *flag.FlagSet) *adminFlags {
 func (f *adminFlags) url(environ map[string]string) (*url.URL, error) {
 	return adminURL(cmp.Or(f.address, input.Clean(environ["GATEWAY_ADMIN_ADDR"]), "127.0.0.1:9090"),
 		cmp.Or(f.passwordFile, input.Clean(environ["GATEWAY_ADMIN_PASSWORD_FILE"])))
+}
+
+// fetch gets a JSON route of the admin listener into result, and returns the response's headers.
+func (p process) fetch(ctx context.Context, admin *adminFlags, route adminRoute, query url.Values, result any) (http.Header, error) {
+	base, err := admin.url(p.environ)
+	if err != nil {
+		return nil, err
+	}
+	target := base.JoinPath(route.path)
+	target.RawQuery = query.Encode()
+
+	ctx, cancel := context.WithTimeout(ctx, route.timeout)
+	defer cancel()
+	header, err := adminapi.Get(ctx, target, result)
+	if err != nil {
+		return nil, adminError(base, err)
+	}
+	return header, nil
+}
+
+// warnIncomplete prints what a response says that it lacks.
+func (p process) warnIncomplete(lacks []string) {
+	for _, lack := range lacks {
+		fmt.Fprintln(p.stderr, "warning:", plain(lack))
+	}
 }
 
 // adminError returns the error of a request to an admin listener as one line that is safe to print.

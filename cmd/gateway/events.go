@@ -48,10 +48,7 @@ func (t *eventTable) print(e *audit.Entry) {
 		e.Operation, eventTarget(e), eventCaller(e),
 		strings.TrimPrefix(strconv.Itoa(e.Status), "0"), auditlog.Result(e) + eventLease(e) + eventReason(e),
 	}
-	for i, cell := range cells {
-		cells[i] = cmp.Or(plain(cell), "-")
-	}
-	fmt.Fprintln(t.table, strings.Join(cells, "\t"))
+	printCells(t.table, cells)
 }
 
 func (t *eventTable) flush() error { return errors.Join(t.table.Flush(), t.buffered.Flush()) }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
-	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/records/jobs"
 )
 
@@ -56,23 +55,11 @@ func (p process) jobsList(ctx context.Context, args []string) error {
 
 // fetchJobs gets the watched jobs from an admin listener. It prints a warning if the list is incomplete.
 func (p process) fetchJobs(ctx context.Context, admin *adminFlags, query url.Values) (rows []jobs.Row, err error) {
-	base, err := admin.url(p.environ)
+	header, err := p.fetch(ctx, admin, jobsRoute, query, &rows)
 	if err != nil {
 		return nil, err
 	}
-	target := base.JoinPath("jobs")
-	target.RawQuery = query.Encode()
-
-	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
-	defer cancel()
-	header, err := adminapi.Get(ctx, target, &rows)
-	if err != nil {
-		return nil, adminError(base, err)
-	}
-
-	for _, lacks := range header.Values(jobs.HeaderIncomplete) {
-		fmt.Fprintln(p.stderr, "warning:", plain(lacks))
-	}
+	p.warnIncomplete(header.Values(jobs.HeaderIncomplete))
 
 	for i := range rows {
 		if rows[i].State == "" { // older gateways don't send the state

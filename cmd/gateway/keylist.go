@@ -2,24 +2,19 @@ package main
 
 import (
 	"bufio"
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"net/url"
 	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/records/keys"
 )
-
-const keyListTimeout = 30 * time.Second
 
 // keyList is gateway key list. It prints the keys on stdout, and notes about what the list lacks on stderr.
 func (p process) keyList(ctx context.Context, args []string) error {
@@ -34,7 +29,8 @@ func (p process) keyList(ctx context.Context, args []string) error {
 		return err
 	}
 
-	rows, header, err := p.fetchKeys(ctx, admin, query)
+	var rows []keys.Row
+	header, err := p.fetch(ctx, admin, keysRoute, query, &rows)
 	if err != nil {
 		return err
 	}
@@ -50,26 +46,8 @@ func (p process) keyList(ctx context.Context, args []string) error {
 
 	since, _ := time.Parse(time.RFC3339, header.Get(keys.HeaderSince))
 	fmt.Fprintf(p.stderr, "note: The list has only keys that were used since %s UTC.\n", keyTime(&since))
-	for _, lack := range header.Values(keys.HeaderIncomplete) {
-		fmt.Fprintln(p.stderr, "warning:", plain(lack))
-	}
+	p.warnIncomplete(header.Values(keys.HeaderIncomplete))
 	return err
-}
-
-func (p process) fetchKeys(ctx context.Context, admin *adminFlags, query url.Values) (rows []keys.Row, header http.Header, err error) {
-	base, err := admin.url(p.environ)
-	if err != nil {
-		return nil, nil, err
-	}
-	target := base.JoinPath("keys")
-	target.RawQuery = query.Encode()
-
-	ctx, cancel := context.WithTimeout(ctx, keyListTimeout)
-	defer cancel()
-	if header, err = adminapi.Get(ctx, target, &rows); err != nil {
-		return nil, nil, adminError(base, err)
-	}
-	return rows, header, nil
 }
 
 func printKeys(out io.Writer, rows []keys.Row) error {
@@ -87,10 +65,7 @@ func printKeys(out io.Writer, rows []keys.Row) error {
 			r.Label(), r.KeyID, string(r.Role), strings.Join(r.Permissions, ","),
 			expires, keyTime(r.FirstUsed), keyTime(r.LastUsed), r.State(time.Now()),
 		}
-		for i, cell := range cells {
-			cells[i] = cmp.Or(plain(cell), "-")
-		}
-		fmt.Fprintln(table, strings.Join(cells, "\t"))
+		printCells(table, cells)
 	}
 	return errors.Join(table.Flush(), buffered.Flush())
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"time"
 
 	"github.com/google/uuid"
 
@@ -33,21 +32,12 @@ func describeProject(names *policy.Policy, project uuid.UUID) string {
 	return project.String()
 }
 
-const namesTimeout = 5 * time.Second
-
 // projectNames has the names of projects, by their id.
 type projectNames map[string]string
 
 // fetchNames asks a gateway for the names in its policy. If it can't, as with an older gateway, tables show the ids.
 func (p process) fetchNames(ctx context.Context, admin *adminFlags) (names projectNames) {
-	base, err := admin.url(p.environ)
-	if err != nil {
-		return nil
-	}
-
-	ctx, cancel := context.WithTimeout(ctx, namesTimeout)
-	defer cancel()
-	if _, err := adminapi.Get(ctx, base.JoinPath("policy", "names"), &names); err != nil {
+	if _, err := p.fetch(ctx, admin, namesRoute, nil, &names); err != nil {
 		return nil
 	}
 	return names

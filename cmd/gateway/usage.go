@@ -11,11 +11,8 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
-	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/records/usage"
 )
-
-const usageTimeout = time.Minute
 
 // usageFlags is the command line of gateway usage.
 type usageFlags struct {
@@ -32,19 +29,11 @@ func (p process) showUsage(ctx context.Context, args []string) error {
 	if err != nil {
 		return err
 	}
-	admin, err := f.admin.url(p.environ)
+
+	var rows []usageapi.Row
+	header, err := p.fetch(ctx, f.admin, usageRoute, f.query, &rows)
 	if err != nil {
 		return err
-	}
-
-	target := admin.JoinPath("usage")
-	target.RawQuery = f.query.Encode()
-	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
-	defer cancel()
-	var rows []usageapi.Row
-	header, err := adminapi.Get(ctx, target, &rows)
-	if err != nil {
-		return adminError(admin, err)
 	}
 
 	err = p.printUsage(f, header, rows)
@@ -81,9 +70,7 @@ func (p process) explainUsage(f usageFlags, header http.Header, rows []usageapi.
 		fmt.Fprintf(p.stderr, "note: The month %s hasn't ended, so this is its usage so far.\n", f.asked.Month)
 	}
 
-	for _, lack := range header.Values(usageapi.HeaderIncomplete) {
-		fmt.Fprintln(p.stderr, "warning:", plain(lack))
-	}
+	p.warnIncomplete(header.Values(usageapi.HeaderIncomplete))
 	if slices.ContainsFunc(rows, func(r usageapi.Row) bool { return r.Estimate }) {
 		fmt.Fprintln(p.stderr, "note: Some callers are estimates, because there were many. Each sent at least this much; the total of a project is exact.")
 	}

@@ -2,7 +2,6 @@ package main
 
 import (
 	"bufio"
-	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -21,11 +20,7 @@ func printUsageTable(out io.Writer, q usageapi.Query, rows []usageapi.Row) error
 	fmt.Fprintln(table, strings.ToUpper(strings.ReplaceAll(heading, "_", " ")))
 
 	for _, row := range rows {
-		cells := columns.Cells(row)
-		for i, cell := range cells {
-			cells[i] = cmp.Or(plain(cell), "-")
-		}
-		fmt.Fprintln(table, strings.Join(cells, "\t"))
+		printCells(table, columns.Cells(row))
 	}
 
 	if len(rows) > 1 {
