@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -149,10 +150,8 @@ func (w *Watcher) run(ctx context.Context) {
 		}
 		failing = err != nil
 
-		select {
-		case <-ctx.Done():
+		if !wait.Sleep(ctx, pause) {
 			return
-		case <-time.After(pause):
 		}
 	}
 }
