@@ -15,8 +15,8 @@ type instance struct {
 	removed     bool      // true if the host no longer has this address
 	active      int       // number of requests in progress
 	lastRequest uint64    // the value of Pool.requests when it last got a request
-	skipUntil   time.Time // until when it's skipped as unreachable; zero if the last attempt to connect succeeded
-	closedAt    time.Time // when it closed a connection unexpectedly; zero again after avoidClosing
+	skipUntil   time.Time // end of the time for which it's skipped as unreachable; zero if the last attempt to connect succeeded
+	closedAt    time.Time // last time that it closed a connection unexpectedly; reset to zero after avoidClosing
 	failures    int       // count of recent failures; see failures.go
 	nextProbe   time.Time // when it gets its next test request, if it's failing
 	succeededAt time.Time // when a request last succeeded
