@@ -1,0 +1,65 @@
+// Package changes is the contract between the registry and the databases that hold it: one table of changes, to which
+// rows are only added. It's apart from package registry, so that a store links neither the policy nor the credentials.
+package changes
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// Position identifies a change. The zero Position stands before the first one.
+type Position struct {
+	Number int64     // counts from 1, without gaps
+	Stamp  uuid.UUID // random; after a restore, it tells two changes with one number apart
+}
+
+// Change is the new state of one project or key.
+type Change struct {
+	Position
+	Time      time.Time // on the writer's clock, in UTC and whole milliseconds
+	RequestID string
+	By        string // key id of the manager, or the name of a command
+	Project   uuid.UUID
+	KeyID     string          // empty for a change of the project itself
+	State     json.RawMessage // a JSON object, which the storage returns byte for byte
+}
+
+// Query selects changes. The zero Query selects all.
+type Query struct {
+	From    int64     // lowest number
+	Project uuid.UUID // if it isn't Nil, only the changes of this project and its keys
+	Before  time.Time // if it isn't zero, only the changes before this time
+	NoKeys  bool      // true leaves out the changes of keys
+
+	// Latest keeps only the change with the highest number for each project and each key, of those that the fields
+	// above select. The changes then come in any order, and Limit has to be 0.
+	Latest bool
+
+	Limit int // largest number of changes; 0 means no limit
+}
+
+// Errors of [Storage.Append]. After any other error, the changes may be stored or not.
+var (
+	ErrBehind     = errors.New("the registry has changed meanwhile") // nothing was stored
+	ErrNotApplied = errors.New("the change was not applied")
+)
+
+// Storage holds the table. It's safe for concurrent use, and only the context limits how long a call takes.
+type Storage interface {
+	// Read calls visit with each selected change, the oldest first. All come from one moment of the table. An error of
+	// visit ends the call, and is returned. Read never waits for an Append, and visit may keep the change.
+	Read(ctx context.Context, q Query, visit func(Change) error) error
+
+	// Append adds all changes or none. Their numbers continue from last. It returns ErrBehind unless last is the table's
+	// last change, or the zero Position for an empty table.
+	//
+	// When it returns nil, the table is as durable as a lease, up to the last change. That also holds if there was
+	// nothing to add, because the caller may be repeating a call whose outcome was unknown.
+	Append(ctx context.Context, last Position, changes []Change) error
+
+	Close() error
+}
