@@ -2,7 +2,7 @@ package policy
 
 import "go.yaml.in/yaml/v4"
 
-// checkAnchors warns about anchors and merge keys (<<) that YAML accepts, but that silently lose fields, such as
+// checkAnchors reports anchors and merge keys (<<) that YAML accepts, but that silently lose fields, such as
 // <<: &strict instead of <<: *strict. It reads the file as it's written, so it also sees the keys that begin with
 // x-.
 //
@@ -24,6 +24,9 @@ func (p *parser) checkAnchors(n *yaml.Node, defined map[string]int) {
 
 func (p *parser) checkAnchor(n *yaml.Node, earlierLine int) {
 	switch {
+	case isEmpty(n) && earlierLine > 0: // an error, because a route that loses its auth this way would be open
+		p.errorf(n.Line, "&%.40s replaces the anchor of line %d with nothing, so nothing is included here; "+
+			"write *%.40[1]s to use that anchor", n.Anchor, earlierLine)
 	case isEmpty(n):
 		p.warnf(n.Line, "&%.40s defines an anchor without a value, so nothing is included here; "+
 			"write *%.40[1]s to use an anchor, or indent its fields below it", n.Anchor)

@@ -174,17 +174,22 @@ func TestErrors_NameTheCause(t *testing.T) {
 	}
 }
 
-func TestAnchors_WarnIfTheyIncludeNothing(t *testing.T) {
+func TestAnchors_AreReportedIfTheyIncludeNothing(t *testing.T) {
 	const strict = "x-strict: &strict {auth: service_role}\n"
 	const admin = strict + "routes:\n  /admin:\n    "
+	wantErrors(t, map[string]string{
+		admin + "<<: &strict":                                        "4: write *strict",
+		admin + "<<: &strict\n    upstream: http://a":                "4: write *strict",
+		admin + "{<<: [&strict ], upstream: http://a}":               "4: write *strict",
+		strict + "routes:\n  /admin: &strict":                        "3: write *strict",
+		strict + "x-admin: &admin {<<: &strict }":                    "2: write *strict",
+		"x-keys: &leaked [k]\n" + inProject("revoked_keys: &leaked"): "4: write *leaked",
+	})
 	wantWarnings(t, map[string]string{
-		admin + "<<: &strict":                             "4: write *strict",
-		admin + "<<: &strict\n    upstream: http://a":     "4: write *strict",
-		admin + "{<<: [&strict ], upstream: http://a}":    "4: write *strict",
+		admin + "<<: &other":                              "4: write *other",
 		admin + "<<:\n    upstream: http://a":             "4: << has no value",
 		admin + "<<: #strict":                             "4: << has no value",
 		strict + "routes:\n  /a: &strict\n    auth: off":  "3: replaces the anchor of line 1",
-		strict + "x-admin: &admin {<<: &strict }":         "2: write *strict",
 		"x-strict: &strict\nroutes: {/a: {<<: *strict}}":  "1: indent its fields",
 		inProject("revoked_keys: &leaked"):                "3: write *leaked",
 		admin + "<<: *strict":                             "",
