@@ -60,6 +60,7 @@ func (g *Gateway) expectedErrors() (all []telemetry.RequestLabels) {
 	}
 
 	if g.proxy != nil {
+		expect(telemetry.Forward, fiber.StatusPaymentRequired, middleware.CodeQuotaUsedUp)
 		expect(telemetry.Forward, fiber.StatusTooManyRequests, middleware.CodeForwardLimited)
 		expect(telemetry.Forward, fiber.StatusInternalServerError, middleware.CodeInternal)
 		expect(telemetry.Forward, fiber.StatusBadGateway, middleware.CodeUpstream)

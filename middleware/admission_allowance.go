@@ -52,10 +52,15 @@ func (a *allowance) remaining() int64 { return max(0, a.allowed-a.used) }
 // retries in the next period.
 func (a *allowance) secondsLeft(now time.Time) int64 { return max(1, a.period.End().Unix()-now.Unix()) }
 
-func (a *allowance) problem(now time.Time) *Problem {
+// problem returns the refusal, with the status that the project's used_up_status names.
+func (a *allowance) problem(now time.Time, status int) *Problem {
+	text := fmt.Sprintf("The project has used all %d requests for this %s (UTC).", a.allowed, a.period.Unit)
+	if status == fasthttp.StatusPaymentRequired {
+		return &Problem{Status: status, Code: CodeQuotaUsedUp, Text: text}
+	}
 	return &Problem{
-		Status: fasthttp.StatusTooManyRequests, Code: CodeForwardLimited, RetryAfter: a.secondsLeft(now),
-		Text: fmt.Sprintf("The project has used all %d requests for this %s (UTC).", a.allowed, a.period.Unit),
+		Status: fasthttp.StatusTooManyRequests, Code: CodeForwardLimited, Text: text,
+		RetryAfter: a.secondsLeft(now), isUsedUp: true,
 	}
 }
 

@@ -84,5 +84,7 @@ func overQuota(counter ratelimit.Counter, d store.Decision) *Problem {
 	return &Problem{
 		Status: fiber.StatusTooManyRequests, Code: quotas[counter].code, RetryAfter: quota.RetryAfter(d.At),
 		Text: fmt.Sprintf("%s has used all %d %s for %s.", of.who, quota.Limit, quotas[counter].requests, of.period),
+
+		isUsedUp: of == callerDay,
 	}
 }

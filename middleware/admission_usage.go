@@ -89,7 +89,7 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 		account.addRefusal(r, usedUp.limit)
 		a.Refusals.Count(caller.Project, caller.Policy.Name)
 		left.setHeaders(c, r)
-		return usedUp.problem(r.Time)
+		return usedUp.problem(r.Time, caller.Policy.UsedUpStatus)
 	}
 	if unavailable != nil {
 		return unavailable

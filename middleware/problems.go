@@ -36,6 +36,7 @@ const (
 	// Forwarded requests only.
 	CodeLeaseEnded       = "lease_ended"
 	CodeForwardLimited   = "rate_limited"
+	CodeQuotaUsedUp      = "quota_used_up"
 	CodeQuotaUnavailable = "quota_unavailable"
 	CodeUpstream         = "upstream_unavailable"
 	CodeUpstreamTimeout  = "upstream_timeout"
@@ -57,6 +58,8 @@ type Problem struct {
 	Cause      error  `json:"-"` // underlying error, which only the log gets
 
 	job *jobBody // lease_limit_reached: the job's state, since a job that is done needs no lease
+
+	isUsedUp bool // true if a quota per day or month has refused the request, so that a retry would be hours away
 
 	unverified *auth.Refusal // why the gateway can't tell yet whether the credential is valid
 }
@@ -152,6 +155,9 @@ func writeProblem(c *fasthttp.RequestCtx, p *Problem) {
 	}
 	if p.RetryAfter > 0 {
 		header.Set(fiber.HeaderRetryAfter, strconv.FormatInt(p.RetryAfter, 10))
+	}
+	if p.isUsedUp { // some SDKs would otherwise sleep for as long as Retry-After says
+		header.Set("X-Should-Retry", "false")
 	}
 	if p.Allow != "" {
 		header.Set(fiber.HeaderAllow, p.Allow)

@@ -61,5 +61,6 @@ func (l Limits) explain(source string) []Explanation {
 		{"requests_per_month", number(l.RequestsPerMonth), source},
 		{"caller_requests_per_day", number(l.CallerRequestsPerDay), source},
 		{"when_usage_unavailable", string(l.WhenUsageUnavailable), source},
+		{"used_up_status", number(int64(l.UsedUpStatus)), source},
 	}
 }

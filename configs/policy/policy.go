@@ -11,6 +11,7 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
+	"net/http"
 	"slices"
 
 	"github.com/google/uuid"
@@ -71,11 +72,14 @@ type Limits struct {
 	// WhenUsageUnavailable says what happens to forwarded requests while usage can't be read or written. It
 	// matters only with RequestsPerDay or RequestsPerMonth.
 	WhenUsageUnavailable WhenUnavailable
+
+	// UsedUpStatus is the status of a request over RequestsPerDay or RequestsPerMonth: 429 or 402.
+	UsedUpStatus int
 }
 
 var builtIn = Limits{
 	LocksPerMinute: DefaultLocksPerMinute, HolderReserve: DefaultHolderReserve, MaxLeases: DefaultMaxLeases,
-	WhenUnavailable: Allow, WhenUsageUnavailable: Allow,
+	WhenUnavailable: Allow, WhenUsageUnavailable: Allow, UsedUpStatus: http.StatusTooManyRequests,
 }
 
 // inherit fills in the fields that aren't set.
@@ -90,6 +94,7 @@ func (l *Limits) inherit(from Limits) {
 	l.WhenUnavailable = cmp.Or(l.WhenUnavailable, from.WhenUnavailable)
 	l.CallerRequestsPerDay = cmp.Or(l.CallerRequestsPerDay, from.CallerRequestsPerDay)
 	l.WhenUsageUnavailable = cmp.Or(l.WhenUsageUnavailable, from.WhenUsageUnavailable)
+	l.UsedUpStatus = cmp.Or(l.UsedUpStatus, from.UsedUpStatus)
 }
 
 // WhenUnavailable is the value of when_store_unavailable or when_usage_unavailable.

@@ -22,6 +22,7 @@ func (p *parser) limits(limits *Limits) fields {
 		"caller_requests_per_day":    func(n *yaml.Node) { limits.CallerRequestsPerDay = p.number(n, maxPerPeriod) },
 		"when_usage_unavailable":     func(n *yaml.Node) { limits.WhenUsageUnavailable = oneOf(p, n, Allow, Refuse) },
 		"when_store_unavailable":     func(n *yaml.Node) { limits.WhenUnavailable = oneOf(p, n, Allow, Refuse) },
+		"used_up_status":             func(n *yaml.Node) { limits.UsedUpStatus = p.usedUpStatus(n) },
 	}
 }
 

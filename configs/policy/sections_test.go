@@ -24,24 +24,27 @@ func wantErrors(t *testing.T, wants map[string]string) {
 func TestPlans_ComeBetweenProjectAndDefault(t *testing.T) {
 	policy := parse(t, inProject("{plan: pro, locks_per_minute: 1}")+`
 plans:
-  pro: {locks_per_minute: 2, holder_reserve: 0, caller_requests_per_minute: 3, requests_per_day: 8, caller_requests_per_day: 6}
+  pro: {locks_per_minute: 2, holder_reserve: 0, caller_requests_per_minute: 3, requests_per_day: 8, caller_requests_per_day: 6, used_up_status: 402}
 default: {locks_per_minute: 4, holder_reserve: 5, caller_requests_per_minute: 6, max_leases: 7, requests_per_month: 9000000000}`)
 	want := Limits{
 		LocksPerMinute: 1, CallerRequestsPerMinute: 3, MaxLeases: 7, RequestsPerDay: 8, RequestsPerMonth: 9e9,
-		WhenUnavailable: Allow, WhenUsageUnavailable: Allow, CallerRequestsPerDay: 6,
+		WhenUnavailable: Allow, WhenUsageUnavailable: Allow, CallerRequestsPerDay: 6, UsedUpStatus: 402,
 	}
 	if got := policy.Project(billing); got.Limits != want || got.Plan != "pro" {
 		t.Errorf("got %+v", got)
 	}
 	const explained = "[{locks_per_minute 1 project} {holder_reserve 0 plan pro} {max_leases 7 default} {requests_per_minute unlimited built in} " +
 		"{caller_requests_per_minute 3 plan pro} {when_store_unavailable allow built in} " +
-		"{requests_per_day 8 plan pro} {requests_per_month 9000000000 default} {caller_requests_per_day 6 plan pro} {when_usage_unavailable allow built in}]"
+		"{requests_per_day 8 plan pro} {requests_per_month 9000000000 default} {caller_requests_per_day 6 plan pro} {when_usage_unavailable allow built in} " +
+		"{used_up_status 402 plan pro}]"
 	if got := fmt.Sprint(policy.Explain(billing)); got != explained {
 		t.Errorf("explained as %s", got)
 	}
 	wantErrors(t, map[string]string{
 		inProject("plan: Pro") + "plans: {pro: }": `3: unknown plan "Pro"`,
 		inProject(`plan: ""`):                     "3: must not be empty",
+		inProject("used_up_status: 403"):          "3: must be the number 402 or 429, not 403",
+		inProject("used_up_status: '402'"):        "3: must be the number 402 or 429, not the text",
 		"plans:\n  pro: {suspended: true}":        "2: unknown field",
 	})
 }

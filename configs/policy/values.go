@@ -38,6 +38,15 @@ func (p *parser) reserve(n *yaml.Node) int64 {
 	return p.limit(n)
 }
 
+func (p *parser) usedUpStatus(n *yaml.Node) int {
+	if !isScalar(n, "!!int") || (n.Value != "402" && n.Value != "429") {
+		p.errorf(n.Line, "must be the number 402 or 429, not %s", describe(n))
+		return 0
+	}
+	status, _ := strconv.Atoi(n.Value)
+	return status
+}
+
 func (p *parser) flag(n *yaml.Node) bool {
 	flag, err := strconv.ParseBool(n.Value)
 	if err != nil || !isScalar(n, "!!bool") {

@@ -73,7 +73,8 @@ func OverridesMethod(h *fasthttp.RequestHeader) bool {
 }
 
 // exposed lists the headers of the gateway's errors that a browser hides from a page unless they are exposed.
-const exposed = "Retry-After, WWW-Authenticate, X-Volcano-Request-Id, X-RateLimit-Limit, X-RateLimit-Remaining, X-RateLimit-Reset, RateLimit, RateLimit-Policy"
+const exposed = "Retry-After, X-Should-Retry, WWW-Authenticate, X-Volcano-Request-Id, " +
+	"X-RateLimit-Limit, X-RateLimit-Remaining, X-RateLimit-Reset, RateLimit, RateLimit-Policy"
 
 // AllowOrigin sets the CORS headers that let the calling page read the response. Use it only for the gateway's own
 // errors. Those reveal nothing about the page's visitor, because the gateway doesn't authenticate by cookies.

@@ -13,6 +13,7 @@ var results = map[string]string{
 	"lock_rate_limited":        "refused: the quota is used up",
 	"lease_limit_reached":      "refused: too many leases",
 	"lock_service_unavailable": "failed: the store was unavailable",
+	"quota_used_up":            "refused: the quota per day or month is used up",
 	"rate_limited":             "refused: the quota is used up",
 	"lease_ended":              "refused: the lease had ended",
 	"quota_unavailable":        "failed: the store was unavailable",

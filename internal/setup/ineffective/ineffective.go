@@ -64,7 +64,7 @@ func (f *finder) fields(why string, names ...string) {
 
 var requestLimits = []string{
 	"requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day", "requests_per_day", "requests_per_month",
-	"when_store_unavailable", "when_usage_unavailable",
+	"when_store_unavailable", "when_usage_unavailable", "used_up_status",
 }
 
 // forwarding warns about the settings and limits for forwarded requests that can't take effect with these routes.
@@ -98,14 +98,14 @@ func (f *finder) forwarding() {
 	}
 }
 
-// refusals warns about when_store_unavailable and when_usage_unavailable, if there is no limit that they apply to.
+// refusals warns about the fields that say how a limit refuses requests, if there is no limit that they apply to.
 func (f *finder) refusals() {
 	setsAny := func(names ...string) bool { return slices.ContainsFunc(names, f.policy.Sets) }
 	if !setsAny("requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day") {
 		f.fields("forwarded requests aren't counted; set requests_per_minute", "when_store_unavailable")
 	}
 	if !setsAny("requests_per_day", "requests_per_month") {
-		f.fields("no limit depends on usage; set requests_per_day or requests_per_month", "when_usage_unavailable")
+		f.fields("no limit depends on usage; set requests_per_day or requests_per_month", "when_usage_unavailable", "used_up_status")
 	}
 }
 

@@ -37,6 +37,7 @@ func TestSettings(t *testing.T) {
 		{proxied + "-X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host", "{}", ""},
 		{proxied + "-X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host", limits, "GATEWAY_TRUSTED_HEADERS: has -X-Forwarded-For"},
 		{api, "default: {when_usage_unavailable: refuse, requests_per_minute: 1}", "1: when_usage_unavailable"},
+		{api, "default: {used_up_status: 402, caller_requests_per_day: 1}", "1: used_up_status"},
 		{api, "default: {when_store_unavailable: refuse, caller_requests_per_day: 1}", ""},
 		{api, "routes: {/a: {auth: off, billable: false}, /b: {billable: false}}", "1: billable of route /a"},
 		{api + "TRUSTED_PROXIES=10.0.0.1", "{}", "GATEWAY_TRUSTED_HEADERS: not set"},
