@@ -29,17 +29,25 @@ func guard(do func() error) (err error) {
 	return do()
 }
 
-// openFile opens a store file. It checks the whole file first: if bbolt found a damaged page itself, it would panic on
-// a goroutine of its own, which ends the process.
-func openFile(path string) (db *bbolt.DB, err error) {
+// fileKind says how to open a file.
+type fileKind struct {
+	name        string                // what errors call the file
+	checkFormat func(*bbolt.Tx) error // refuses the files of other kinds, and of newer gateways
+	readOnly    bool
+}
+
+// openFile opens a file of locks or a registry. It checks the whole file first: if bbolt found a damaged page itself, it
+// would panic on a goroutine of its own, which ends the process.
+func openFile(path string, kind fileKind) (db *bbolt.DB, err error) {
 	options := bbolt.Options{
 		Timeout:        time.Millisecond, // try to lock the file only once
 		FreelistType:   bbolt.FreelistMapType,
 		NoFreelistSync: true, // smaller commits; bbolt rebuilds the list when it opens the file
+		ReadOnly:       kind.readOnly,
 	}
 
 	err = guard(func() error {
-		if err := checkFile(path, options); err != nil {
+		if err := checkFile(path, options, kind.checkFormat); err != nil {
 			return err
 		}
 		db, err = bbolt.Open(path, 0o600, &options)
@@ -47,18 +55,18 @@ func openFile(path string) (db *bbolt.DB, err error) {
 	})
 	switch {
 	case errors.Is(err, bolterrors.ErrTimeout):
-		return nil, fmt.Errorf("store file %s is %w: stop that process, choose another file, or use a shared store", path, storeerr.ErrInUse)
+		return nil, fmt.Errorf("%s %s is %w: stop that process, choose another file, or use a shared store", kind.name, path, storeerr.ErrInUse)
 	case errors.Is(err, bolterrors.ErrInvalid), errors.Is(err, bolterrors.ErrChecksum), errors.Is(err, bolterrors.ErrVersionMismatch):
 		err = fmt.Errorf("%w (%w)", errDamaged, err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("opening store file %s: %w", path, err)
+		return nil, fmt.Errorf("opening %s %s: %w", kind.name, path, err)
 	}
 	return db, nil
 }
 
 // checkFile reads all records of a store file, and returns an error if it's damaged or has a newer format.
-func checkFile(path string, options bbolt.Options) error {
+func checkFile(path string, options bbolt.Options, checkFormat func(*bbolt.Tx) error) error {
 	info, err := os.Stat(path)
 	switch {
 	case err == nil && info.IsDir():

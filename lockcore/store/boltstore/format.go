@@ -1,6 +1,7 @@
 package boltstore
 
 import (
+	"errors"
 	"fmt"
 
 	"go.etcd.io/bbolt"
@@ -15,19 +16,26 @@ var (
 	formatKey  = []byte("format")
 )
 
-// checkFormat returns an error if the file has a newer format.
+// checkFormat returns an error if the file has a newer format, or is a registry.
 func checkFormat(tx *bbolt.Tx) error {
+	if tx.Bucket(registryBucket) != nil {
+		return errors.New("it's the file of a registry: give GATEWAY_STORE and GATEWAY_REGISTRY a file each")
+	}
+
 	meta := tx.Bucket(metaBucket)
 	if meta == nil {
 		return nil
 	}
+	return checkNumber(meta.Get(formatKey), format)
+}
 
-	record := meta.Get(formatKey)
+// checkNumber returns an error unless a record has a format number up to newest.
+func checkNumber(record []byte, newest int64) error {
 	if len(record) != 8 || decodeInt(record) < 1 {
 		return fmt.Errorf("%w (its format number is invalid)", errDamaged)
 	}
-	if found := decodeInt(record); found > format {
-		return fmt.Errorf("it has format %d, but this gateway only reads formats up to %d: run the newer gateway that wrote it", found, format)
+	if found := decodeInt(record); found > newest {
+		return fmt.Errorf("it has format %d, but this gateway only reads formats up to %d: run the newer gateway that wrote it", found, newest)
 	}
 	return nil
 }

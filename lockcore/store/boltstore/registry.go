@@ -1,0 +1,187 @@
+package boltstore
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+
+	"github.com/google/uuid"
+	"go.etcd.io/bbolt"
+
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+var _ changes.Storage = (*registryFile)(nil)
+
+// registryFile implements changes.Storage.
+type registryFile struct {
+	path string
+	db   *bbolt.DB // nil if the file is only read, and doesn't exist
+}
+
+// OpenRegistry opens the registry in the file at path, for gateway.Config.Registry. It creates the file and its folder if
+// necessary, and fails at once if the file is damaged, isn't a registry, has a newer format, or is used by another
+// process. With readOnly, nothing is ever written, and a missing file is an empty registry.
+func OpenRegistry(path string, readOnly bool) (io.Closer, error) {
+	if readOnly && isMissing(path) {
+		return &registryFile{path: path}, nil
+	}
+
+	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
+		return nil, fmt.Errorf("creating the folder of registry file %s: %w", path, err)
+	}
+	db, err := openFile(path, fileKind{name: "registry file", checkFormat: checkRegistryFormat, readOnly: readOnly})
+	if err != nil {
+		return nil, err
+	}
+
+	if !readOnly {
+		if err := guard(func() error { return db.Update(prepareRegistry) }); err != nil {
+			return nil, errors.Join(fmt.Errorf("preparing registry file %s: %w", path, err), db.Close())
+		}
+	}
+	return &registryFile{path: path, db: db}, nil
+}
+
+// isMissing reports whether a file doesn't exist or is empty.
+func isMissing(path string) bool {
+	info, err := os.Stat(path)
+	if err != nil {
+		return errors.Is(err, fs.ErrNotExist)
+	}
+	return !info.IsDir() && info.Size() == 0
+}
+
+// Read implements changes.Storage. It calls visit after the transaction, because an open transaction delays a commit that
+// grows the file, and that commit delays all other reads.
+func (f *registryFile) Read(ctx context.Context, q changes.Query, visit func(changes.Change) error) error {
+	if f.db == nil {
+		return ctx.Err()
+	}
+
+	var selected []changes.Change
+	err := guard(func() error {
+		return f.db.View(func(tx *bbolt.Tx) (err error) {
+			selected, err = selectChanges(tx, q)
+			return err
+		})
+	})
+	if err != nil {
+		return fmt.Errorf("reading registry file %s: %w", f.path, err)
+	}
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+
+	for _, c := range selected {
+		if err := visit(c); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// selectChanges returns the changes that a query selects. The file has no index of projects: a scan that skips the
+// others' records is fast enough for one gateway.
+func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, err error) {
+	bucket := tx.Bucket(changesBucket)
+	if bucket == nil {
+		return nil, nil // the file is only read, and the process that created it stopped before it was prepared
+	}
+
+	type subject struct {
+		project uuid.UUID
+		keyID   string
+	}
+	latest := map[subject]int{} // index into selected
+
+	cursor := bucket.Cursor()
+	for k, v := cursor.Seek(appendInts(nil, max(q.From, 0))); k != nil; k, v = cursor.Next() {
+		if q.Project != uuid.Nil && isOfOtherProject(v, q.Project) {
+			continue
+		}
+		c, err := decodeChange(k, v)
+		if err != nil {
+			return nil, err
+		}
+		tooLate := !q.Before.IsZero() && !c.Time.Before(q.Before)
+		unwantedKey := q.NoKeys && c.KeyID != ""
+		if tooLate || unwantedKey {
+			continue
+		}
+
+		if q.Latest {
+			if i, ok := latest[subject{c.Project, c.KeyID}]; ok {
+				selected[i] = c
+				continue
+			}
+			latest[subject{c.Project, c.KeyID}] = len(selected)
+		}
+		if selected = append(selected, c); len(selected) == q.Limit {
+			break
+		}
+	}
+	return selected, nil
+}
+
+// Append implements changes.Storage. Each commit waits for the disk, even if it adds nothing.
+func (f *registryFile) Append(ctx context.Context, last changes.Position, added []changes.Change) error {
+	if f.db == nil {
+		return fmt.Errorf("%w: the registry was opened only for reading", changes.ErrNotApplied)
+	}
+
+	mayBeStored := false
+	err := guard(func() error {
+		return f.db.Update(func(tx *bbolt.Tx) error {
+			if err := putChanges(tx.Bucket(changesBucket), last, added); err != nil {
+				return err
+			}
+			if err := ctx.Err(); err != nil {
+				return err
+			}
+			mayBeStored = true
+			return nil
+		})
+	})
+
+	switch {
+	case err == nil, errors.Is(err, changes.ErrBehind):
+		return err
+	case mayBeStored:
+		return fmt.Errorf("writing registry file %s: %w", f.path, err)
+	}
+	return fmt.Errorf("%w: registry file %s: %w", changes.ErrNotApplied, f.path, err)
+}
+
+// putChanges adds changes, or returns changes.ErrBehind unless the bucket ends with last.
+func putChanges(bucket *bbolt.Bucket, last changes.Position, added []changes.Change) (err error) {
+	var found changes.Change
+	if k, v := bucket.Cursor().Last(); k != nil {
+		if found, err = decodeChange(k, v); err != nil {
+			return err
+		}
+	}
+	if found.Position != last {
+		return changes.ErrBehind
+	}
+
+	bucket.FillPercent = 1 // nothing is ever inserted between two records
+	for _, c := range added {
+		if err := bucket.Put(appendInts(nil, c.Number), encodeChange(c)); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Close implements changes.Storage.
+func (f *registryFile) Close() error {
+	if f.db == nil {
+		return nil
+	}
+	return f.db.Close()
+}

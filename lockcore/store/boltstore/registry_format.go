@@ -1,0 +1,93 @@
+package boltstore
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+	"go.etcd.io/bbolt"
+
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+// registryFormat is the number of the layout below. Raise it for a change that an older gateway would misread.
+const registryFormat = 1
+
+// A registry's file has two buckets. registryBucket has the format, under formatKey. changesBucket has a record for each
+// change, under its number:
+//
+//	project (16 bytes), stamp (16), time in Unix milliseconds (8), request id, author, key id, state
+//
+// The three texts each begin with their length, as a varint. The state is the rest of the record.
+var (
+	registryBucket = []byte("registry")
+	changesBucket  = []byte("changes")
+)
+
+const changeHeader = 16 + 16 + 8
+
+var errDamagedChange = fmt.Errorf("%w (a change is cut short)", errDamaged)
+
+// checkRegistryFormat returns an error unless the file is new, or a registry in a format that this gateway knows.
+func checkRegistryFormat(tx *bbolt.Tx) error {
+	if first, _ := tx.Cursor().First(); first == nil {
+		return nil
+	}
+
+	registry := tx.Bucket(registryBucket)
+	if registry == nil {
+		return errors.New("it isn't a registry: give the registry a file of its own")
+	}
+	return checkNumber(registry.Get(formatKey), registryFormat)
+}
+
+// prepareRegistry creates the buckets that are missing, and records the format.
+func prepareRegistry(tx *bbolt.Tx) error {
+	for _, name := range [][]byte{registryBucket, changesBucket} {
+		if _, err := tx.CreateBucketIfNotExists(name); err != nil {
+			return err
+		}
+	}
+	return tx.Bucket(registryBucket).Put(formatKey, appendInts(nil, registryFormat))
+}
+
+func encodeChange(c changes.Change) []byte {
+	record := append(c.Project[:], c.Stamp[:]...)
+	record = appendInts(record, c.Time.UnixMilli())
+	for _, text := range []string{c.RequestID, c.By, c.KeyID} {
+		record = binary.AppendUvarint(record, uint64(len(text)))
+		record = append(record, text...)
+	}
+	return append(record, c.State...)
+}
+
+// decodeChange returns a change that stays valid after the transaction.
+func decodeChange(key, record []byte) (c changes.Change, err error) {
+	if len(key) != 8 || len(record) < changeHeader {
+		return c, errDamagedChange
+	}
+	c.Number = decodeInt(key)
+	c.Project = uuid.UUID(record[:16])
+	c.Stamp = uuid.UUID(record[16:32])
+	c.Time = time.UnixMilli(decodeInt(record[32:])).UTC()
+
+	rest := record[changeHeader:]
+	for _, text := range []*string{&c.RequestID, &c.By, &c.KeyID} {
+		length, size := binary.Uvarint(rest)
+		if size <= 0 || length > uint64(len(rest[size:])) {
+			return c, errDamagedChange
+		}
+		*text = string(rest[size:][:length])
+		rest = rest[size:][length:]
+	}
+	c.State = bytes.Clone(rest)
+	return c, nil
+}
+
+// isOfOtherProject reports whether a record can be skipped without decoding it.
+func isOfOtherProject(record []byte, project uuid.UUID) bool {
+	return len(record) >= changeHeader && uuid.UUID(record[:16]) != project
+}

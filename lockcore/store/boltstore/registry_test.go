@@ -1,0 +1,105 @@
+package boltstore
+
+import (
+	"errors"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"go.etcd.io/bbolt"
+
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/records/registry/changes/changestest"
+	"github.com/project-locks/gateway/internal/storeerr"
+)
+
+func openRegistry(t *testing.T, path string, readOnly bool) *registryFile {
+	t.Helper()
+	opened, err := OpenRegistry(path, readOnly)
+	must(t, err)
+	t.Cleanup(func() { must(t, opened.Close()) })
+	return opened.(*registryFile)
+}
+
+func TestRegistry_Conformance(t *testing.T) {
+	changestest.Run(t, func(t *testing.T) (changes.Storage, changes.Storage) {
+		f := openRegistry(t, filepath.Join(t.TempDir(), "new folder", "registry.db"), false)
+		return f, f
+	})
+}
+
+func TestRegistry_OpensOnlyOnce(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "registry.db")
+	first := openRegistry(t, path, false)
+	list := changestest.Fill(t, first, 3)
+
+	for _, readOnly := range []bool{false, true} {
+		if _, err := OpenRegistry(path, readOnly); !errors.Is(err, storeerr.ErrInUse) {
+			t.Errorf("opening it again with readOnly=%t: got %v, want ErrInUse", readOnly, err)
+		}
+	}
+
+	must(t, first.Close())
+	changestest.Want(t, openRegistry(t, path, false), list)
+}
+
+func TestRegistry_ReaderWritesNothing(t *testing.T) {
+	dir := t.TempDir()
+	missing := openRegistry(t, filepath.Join(dir, "folder", "registry.db"), true)
+	changestest.Want(t, missing, nil)
+	if entries, _ := os.ReadDir(dir); len(entries) > 0 {
+		t.Errorf("reading a missing registry created %v", entries)
+	}
+
+	writer := openRegistry(t, filepath.Join(dir, "registry.db"), false)
+	list := changestest.Fill(t, writer, 1)
+	must(t, writer.Close())
+	existing := openRegistry(t, writer.path, true)
+	changestest.Want(t, existing, list)
+
+	for _, reader := range []*registryFile{missing, existing} {
+		if err := reader.Append(t.Context(), list[0].Position, nil); !errors.Is(err, changes.ErrNotApplied) {
+			t.Errorf("appending to %s: got %v, want ErrNotApplied", reader.path, err)
+		}
+	}
+}
+
+func TestRegistry_RefusesOtherFiles(t *testing.T) {
+	dir := t.TempDir()
+	locks, err := Open(filepath.Join(dir, "locks.db"), nil)
+	must(t, err)
+	must(t, locks.Close())
+	must(t, os.WriteFile(filepath.Join(dir, "text"), []byte(strings.Repeat("projects:\n", 2000)), 0o600))
+
+	newer := openRegistry(t, filepath.Join(dir, "newer.db"), false)
+	must(t, newer.db.Update(func(tx *bbolt.Tx) error {
+		return tx.Bucket(registryBucket).Put(formatKey, appendInts(nil, registryFormat+1))
+	}))
+	must(t, newer.Close())
+
+	for name, want := range map[string]string{"locks.db": "isn't a registry", "text": "damaged", "newer.db": "run the newer gateway", "": "it's a folder"} {
+		for _, readOnly := range []bool{false, true} {
+			if _, err := OpenRegistry(filepath.Join(dir, name), readOnly); err == nil || !strings.Contains(err.Error(), want) {
+				t.Errorf("opening %q with readOnly=%t: got %v, want %q", name, readOnly, err, want)
+			}
+		}
+	}
+	if _, err := Open(newer.path, nil); err == nil || !strings.Contains(err.Error(), "the file of a registry") {
+		t.Errorf("opening a registry as the lock store: got %v, want a refusal", err)
+	}
+}
+
+// A change that can't be read may be a revocation, so it must not be skipped.
+func TestRegistry_ReportsDamagedChange(t *testing.T) {
+	f := openRegistry(t, filepath.Join(t.TempDir(), "registry.db"), false)
+	change := changestest.Fill(t, f, 1)[0]
+	record := encodeChange(change)
+
+	for _, length := range []int{0, changeHeader - 1, changeHeader, changeHeader + 5} {
+		must(t, f.db.Update(func(tx *bbolt.Tx) error { return tx.Bucket(changesBucket).Put(appendInts(nil, 1), record[:length]) }))
+		if err := f.Read(t.Context(), changes.Query{Project: change.Project}, nil); !errors.Is(err, errDamaged) {
+			t.Errorf("reading a record of %d bytes: got %v, want errDamaged", length, err)
+		}
+	}
+}

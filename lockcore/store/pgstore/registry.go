@@ -1,0 +1,174 @@
+package pgstore
+
+import (
+	"context"
+	"embed"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"sync/atomic"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
+)
+
+const (
+	registryConnections = 2               // size of each pool for reading
+	registryTimeout     = 4 * time.Second // time of a typical call, from which the time limits for connecting follow
+)
+
+//go:embed registry/migrations
+var registryMigrations embed.FS
+
+// errRestoring means that the table "migrations" is empty. A restore creates all tables before it fills them.
+var errRestoring = errors.New("the schema gateway_registry is incomplete: wait until its restore has ended, or restore all of its tables")
+
+var _ changes.Storage = (*registryTable)(nil)
+
+// registryTable implements changes.Storage.
+type registryTable struct {
+	schema         postgres.Schema
+	requireStandby bool
+	readOnly       bool
+	migrated       atomic.Bool // the tables have been brought up to date
+
+	// Each kind of call has its own connections, so that neither a hanging commit nor a slow search stops a gateway from
+	// following the table.
+	following, searching, appending *postgres.DB
+}
+
+// OpenRegistry returns the registry in a database, for gateway.Config.Registry. It fails if the URL is invalid, but
+// doesn't connect yet. The schema gateway_registry is created on first use. With readOnly, nothing is ever written, and a
+// database without that schema is an empty registry.
+func OpenRegistry(config Config, readOnly bool) (io.Closer, error) {
+	files, _ := fs.Sub(registryMigrations, "registry") // the name is valid
+	r := &registryTable{schema: postgres.NewSchema("gateway_registry", files), requireStandby: config.RequireStandby, readOnly: readOnly}
+
+	open := func(size int32) (*postgres.DB, error) {
+		if readOnly {
+			return postgres.OpenReader(config.URL, registryTimeout, false)
+		}
+		return postgres.Open(config.URL, size, registryTimeout)
+	}
+
+	var err error
+	if r.following, err = open(registryConnections); err != nil {
+		return nil, err
+	}
+	if r.searching, err = open(registryConnections); err != nil {
+		r.following.Close()
+		return nil, err
+	}
+	if r.appending, err = open(1); err != nil {
+		r.following.Close()
+		r.searching.Close()
+		return nil, err
+	}
+	return r, nil
+}
+
+// migrate brings the tables up to date. After its first success it does nothing: if they disappear later, a restore is
+// about to create them, and would fail if they existed.
+func (r *registryTable) migrate(ctx context.Context, db *postgres.DB) error {
+	if r.readOnly || r.migrated.Load() {
+		return nil
+	}
+
+	if err := r.schema.Migrate(ctx, db); err != nil {
+		return err
+	}
+	r.migrated.Store(true)
+	return nil
+}
+
+// checkVersion adds a statement that fails unless the tables are complete, and this gateway knows their layout.
+func (r *registryTable) checkVersion(b *pgx.Batch) {
+	b.Queue("SELECT coalesce(max(version), 0) FROM gateway_registry.migrations").QueryRow(func(row pgx.Row) error {
+		var version int
+		if err := row.Scan(&version); err != nil {
+			return err
+		}
+		if version == 0 {
+			return errRestoring
+		}
+		return r.schema.Check(version)
+	})
+}
+
+// Read implements changes.Storage.
+func (r *registryTable) Read(ctx context.Context, q changes.Query, visit func(changes.Change) error) error {
+	db := r.following
+	if q != (changes.Query{From: q.From, Latest: q.Latest}) {
+		db = r.searching
+	}
+	if err := r.migrate(ctx, db); err != nil {
+		return err
+	}
+
+	var b pgx.Batch
+	r.checkVersion(&b)
+	sql, arguments := selectChanges(q)
+	b.Queue(sql, arguments...).Query(func(rows pgx.Rows) error { return visitChanges(rows, visit) })
+
+	err := db.Transact(ctx, &b)
+	if r.readOnly && postgres.Code(err) == postgres.NoTable && lacksRegistry(ctx, db) {
+		return nil
+	}
+	return err
+}
+
+// lacksRegistry reports whether the database certainly has no table of the registry.
+func lacksRegistry(ctx context.Context, db *postgres.DB) (lacks bool) {
+	err := db.With(ctx, func(conn *pgx.Conn) error {
+		return conn.QueryRow(ctx, "SELECT NOT EXISTS (SELECT FROM pg_tables WHERE schemaname = 'gateway_registry')").Scan(&lacks)
+	})
+	return err == nil && lacks
+}
+
+// selectChanges returns the statement for a query. It has only the conditions that apply, so that the server can choose
+// the right index once for each kind of query.
+func selectChanges(q changes.Query) (sql string, arguments []any) {
+	placeholder := func(value any) string {
+		arguments = append(arguments, value)
+		return fmt.Sprintf("$%d", len(arguments))
+	}
+
+	sql = "number, stamp, time, request_id, made_by, project, key_id, state FROM gateway_registry.changes WHERE number >= " + placeholder(q.From)
+	if q.Project != [16]byte{} {
+		sql += " AND project = " + placeholder([16]byte(q.Project))
+	}
+	if !q.Before.IsZero() {
+		sql += " AND time < " + placeholder(q.Before)
+	}
+	if q.NoKeys {
+		sql += " AND key_id = ''"
+	}
+
+	if q.Latest {
+		return "SELECT DISTINCT ON (project, key_id) " + sql + " ORDER BY project, key_id, number DESC", arguments
+	}
+	sql = "SELECT " + sql + " ORDER BY number"
+	if q.Limit > 0 {
+		sql += " LIMIT " + placeholder(q.Limit)
+	}
+	return sql, arguments
+}
+
+func visitChanges(rows pgx.Rows, visit func(changes.Change) error) error {
+	var c changes.Change
+	targets := []any{&c.Number, intoUUID(&c.Stamp), intoUTC{&c.Time}, &c.RequestID, &c.By, intoUUID(&c.Project), &c.KeyID, (*[]byte)(&c.State)}
+	_, err := pgx.ForEachRow(rows, targets, func() error { return visit(c) })
+	return err
+}
+
+// Close implements changes.Storage.
+func (r *registryTable) Close() error {
+	r.following.Close()
+	r.searching.Close()
+	r.appending.Close()
+	return nil
+}
