@@ -121,7 +121,8 @@ func (g *Gateway) open(config Config) error {
 		Credentials: credentials, Policy: g.policy.Current, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
 		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // half of the connections may wait for the store
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
-		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, OnCredential: g.records.Keys.Note,
+		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage,
+		OnCredential: g.records.Keys.Note, OnExpired: g.records.Keys.Note,
 	})
 
 	g.joinFleet()

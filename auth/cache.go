@@ -3,6 +3,7 @@ package auth
 import (
 	"bytes"
 	"crypto/sha256"
+	"errors"
 	"time"
 
 	lru "github.com/hashicorp/golang-lru/v2"
@@ -43,19 +44,26 @@ func (c *Cache) Verify(credential []byte) (Principal, error) {
 // result, so it stays cheap even if more credentials are followed than the cache holds. It isn't safe for concurrent use.
 func (c *Cache) Follow(credential []byte) func() (Principal, error) {
 	credential = bytes.Clone(credential)
-	var result *verified
-	return func() (_ Principal, err error) {
-		if !c.isValid(result) {
-			if result, err = c.verify(credential); err != nil {
-				return Principal{}, err
-			}
+	var (
+		result *verified
+		err    error
+	)
+	return func() (Principal, error) {
+		isStillExpired := err != nil && result != nil && c.verifier.isCurrent(result)
+		if !isStillExpired && (err != nil || !c.isValid(result)) {
+			result, err = c.verify(credential)
+		}
+
+		if err != nil {
+			return Principal{}, err
 		}
 		return result.Principal, nil
 	}
 }
 
 // verify returns the cached result for a credential if that is still valid. Otherwise it verifies the credential, and
-// caches a success.
+// caches a success. If the credential has only expired, it returns the refusal and a result, which has the keys that
+// the refusal depends on.
 func (c *Cache) verify(credential []byte) (*verified, error) {
 	if len(credential) > MaxLength {
 		return nil, refuse(tooLong)
@@ -69,6 +77,9 @@ func (c *Cache) verify(credential []byte) (*verified, error) {
 	result, err := c.verifier.verify(string(credential))
 	if err != nil {
 		c.entries.Remove(key)
+		if refusal, ok := errors.AsType[*Refusal](err); ok && refusal.Expired != nil {
+			return &result, err
+		}
 		return nil, err
 	}
 	c.entries.Add(key, &result)

@@ -178,11 +178,12 @@ func (v *Verifier) verifyIssued(t token, issuer *listedIssuer) (Principal, *keyr
 		keys = issuer.keys.current()
 		err = v.readClaims(t, (*keys)[t.key], &c)
 	}
-	if err != nil {
+	if err != nil && !isRefusal(err, expired) {
 		return Principal{}, nil, err
 	}
 
-	p, err := issuer.principal(&c, t.prefixed)
+	p, mismatch := issuer.principal(&c, t.prefixed)
+	p, err = withExpiry(err, p, mismatch)
 	return p, keys, err
 }
 
@@ -201,10 +202,16 @@ func (v *Verifier) verifyOwn(t token) (Principal, error) {
 	if v.mayBePublished(t.key) && v.keyWasReplaced(t, err, v.keyURL, sets.published) {
 		err = v.readClaims(t, v.keySets().find(t.key), &c)
 	}
-	if err != nil {
+	if err != nil && !isRefusal(err, expired) {
 		return Principal{}, err
 	}
 
+	p, mismatch := v.ownPrincipal(t, &c)
+	return withExpiry(err, p, mismatch)
+}
+
+// ownPrincipal checks the claims of a token that one of the gateway's own keys has signed.
+func (v *Verifier) ownPrincipal(t token, c *claims) (Principal, error) {
 	// If the configuration names an issuer or an audience, the token's iss and aud must match.
 	if err := cmp.Or(v.issuer.check(wrongIssuer, c.Issuer), v.audience.check(wrongAudience, c.Audience...)); err != nil {
 		return Principal{}, err

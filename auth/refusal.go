@@ -21,11 +21,27 @@ type Refusal struct {
 
 	RetryAfter time.Duration // how long to wait before trying again, if Unavailable is true
 	Issuer     string        // the listed issuer that the token names; the token may be forged
+
+	// Expired is the credential's owner, if the credential would be valid but for its expiry. Otherwise it's nil.
+	// Use it to name the credential, never to admit a request.
+	Expired *Principal
 }
 
 func (r *Refusal) Error() string { return r.Reason }
 
 func refuse(reason string) error { return &Refusal{Reason: reason} }
+
+// withExpiry combines the result of readClaims, which is nil or a refusal for expiry, with that of the later checks.
+// It returns the owner of an expired credential only if those checks have passed.
+func withExpiry(expiry error, p Principal, err error) (Principal, error) {
+	switch {
+	case expiry == nil:
+		return p, err
+	case err != nil:
+		return Principal{}, expiry
+	}
+	return Principal{}, &Refusal{Reason: expired, Expired: new(p)}
+}
 
 func isRefusal(err error, reason string) bool { return err != nil && err.Error() == reason }
 

@@ -64,7 +64,8 @@ func (v *Verifier) hasExpired(t token) bool {
 	return v.peek(t, &c) && Principal{ExpiresAt: c.ExpiresAt.Time}.Expired((*v.now)())
 }
 
-// readClaims parses the payload, and verifies the signature, exp and nbf.
+// readClaims parses the payload, and verifies the signature, exp and nbf. It refuses a token as expired only if
+// the signature is valid.
 func (v *Verifier) readClaims(t token, keys []jwt.VerificationKey, into jwt.Claims) error {
 	_, err := v.parser.ParseWithClaims(t.text, into, func(*jwt.Token) (any, error) { return jwt.VerificationKeySet{Keys: keys}, nil })
 	if err != nil {

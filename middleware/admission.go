@@ -39,6 +39,9 @@ type Admission struct {
 	// block, and may be nil.
 	OnCredential func(p auth.Principal, revoked bool, at time.Time)
 
+	// OnExpired is like OnCredential, for each credential that is refused only because it has expired.
+	OnExpired func(p auth.Principal, revoked bool, at time.Time)
+
 	OldSecrets     atomic.Int64 // requests whose credential was signed with an old secret
 	CallerRefusals atomic.Int64 // requests over their caller's limit
 	Uncounted      atomic.Int64 // requests to the API that passed uncounted because the store was unavailable
@@ -77,6 +80,9 @@ func (a *Admission) Authenticate(c *fasthttp.RequestCtx) (Caller, error) {
 func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
 	principal, err := a.Credentials.Verify(credential)
 	if refusal, ok := errors.AsType[*auth.Refusal](err); ok {
+		if refusal.Expired != nil {
+			a.noteExpired(RecordOf(c), *refusal.Expired)
+		}
 		return Caller{}, RecordOf(c).notAccepted(refusal)
 	}
 	if err != nil {
@@ -98,6 +104,15 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 		return Caller{}, Unauthorized("Not accepted: this key was revoked.")
 	}
 	return caller, nil
+}
+
+// noteExpired names an expired credential in the audit log and the list of keys, so that an operator can tell whose
+// requests fail.
+func (a *Admission) noteExpired(r *Record, p auth.Principal) {
+	r.setPrincipal(p)
+	if a.OnExpired != nil {
+		a.OnExpired(p, a.Policy().Project(p.Project).Revoked(p.KeyID), r.Time)
+	}
 }
 
 // bearer returns the credential in the Authorization header.
