@@ -18,47 +18,82 @@ const notAdmitted = "route no longer admits the caller"
 // The function says in a few words why a route no longer admits the caller, or returns "" if it still does. It may
 // wait up to a second for a key set, and isn't safe for concurrent use.
 func (a *Admission) Recheck(r *Record) func(policy.Route) (reason string) {
-	if r.Caller.Kind == "" {
-		return recheckAnonymous
-	}
-
-	caller := r.Caller
-	verify := a.Credentials.Follow(r.credential)
+	recheck := a.RecheckResponse(r)
 	return func(route policy.Route) string {
-		current, err := verify()
-		// If the issuer's key set is unavailable, assume that the credential is still valid. If the set is there
-		// but lacks the signing key, the key was withdrawn: it can't be new, since it has verified this credential
-		// before.
-		if refusal, ok := errors.AsType[*auth.Refusal](err); ok && refusal.Unavailable && !refusal.NewKey {
-			current = caller.Principal
-			err = nil
-		}
-
-		switch project := a.Policy().Project(caller.Project); {
-		case caller.Expired(time.Now()):
-			return "credential expired"
-		case err != nil:
-			return "credential no longer accepted"
-		case current.Kind != caller.Kind || current.Project != caller.Project:
-			return "role or project changed"
-		case slices.ContainsFunc(caller.Permissions, func(had string) bool { return !current.Can(had) }):
-			return "permission withdrawn" // the upstream was told that the caller has it
-		case project.Revoked(caller.KeyID):
-			return "key revoked"
-		case project.Suspended:
-			return "project suspended"
-		case project.Denied:
-			return "project no longer listed"
-		case PermitRoute(&Caller{current, project}, &route) == nil:
-			return ""
-		case route.Auth == string(auth.ServiceRole):
-			return "service-role key required"
-		}
-		return notAdmitted
+		reason, _ := recheck(route)
+		return reason
 	}
 }
 
-// recheckAnonymous is the function that Recheck returns for a request without a credential.
+// RecheckResponse is like Recheck, for a response that ends by itself. Its function also reports whether the response
+// may finish despite the reason. That is so if the credential has only expired, or the project is only partly suspended.
+func (a *Admission) RecheckResponse(r *Record) func(policy.Route) (reason string, mayFinish bool) {
+	if r.Caller.Kind == "" {
+		return func(route policy.Route) (string, bool) { return recheckAnonymous(route), false }
+	}
+
+	admitted := r.Caller.Principal
+	verify := a.Credentials.Follow(r.credential)
+	return func(route policy.Route) (string, bool) {
+		current, err := verify()
+		refusal, _ := errors.AsType[*auth.Refusal](err)
+		isExpired := admitted.Expired(time.Now())
+		switch {
+		case err == nil:
+		case refusal != nil && refusal.Expired != nil: // go on, so that the expiry doesn't hide a revocation
+			current = *refusal.Expired
+			isExpired = true
+		case refusal != nil && refusal.Unavailable && !refusal.NewKey:
+			// The issuer's key set is unavailable, so assume that the credential is still valid. If the set is there
+			// but lacks the signing key, the key was withdrawn: it can't be new, since it has verified this credential
+			// before.
+			current = admitted
+		default:
+			return "credential no longer accepted", false
+		}
+
+		project := a.Policy().Project(admitted.Project)
+		if reason := withdrawal(&admitted, Caller{current, project}, &route); reason != "" {
+			return reason, false
+		}
+
+		switch {
+		case isExpired:
+			return "credential expired", true
+		case project.Suspended:
+			return "project suspended", true
+		}
+		return "", false
+	}
+}
+
+// withdrawal says why a caller has lost the access that it was admitted with, or returns "". A partial suspension
+// doesn't count.
+func withdrawal(admitted *auth.Principal, current Caller, route *policy.Route) (reason string) {
+	switch project := &current.Policy; {
+	case current.Kind != admitted.Kind || current.Project != admitted.Project:
+		return "role or project changed"
+	case slices.ContainsFunc(admitted.Permissions, func(had string) bool { return !current.Can(had) }):
+		return "permission withdrawn" // the upstream was told that the caller has it
+	case project.Revoked(admitted.KeyID):
+		return "key revoked"
+	case project.Denied && project.Suspended:
+		return "project suspended"
+	case project.Denied:
+		return "project no longer listed"
+	}
+
+	current.Policy.Suspended = false // a route with roles would refuse the caller for that alone
+	switch {
+	case PermitRoute(&current, route) == nil:
+		return ""
+	case route.Auth == string(auth.ServiceRole):
+		return "service-role key required"
+	}
+	return notAdmitted
+}
+
+// recheckAnonymous checks a request without a credential.
 func recheckAnonymous(route policy.Route) (reason string) {
 	if route.Auth == configs.ProxyAuthOff || route.Auth == configs.ProxyAuthOptional {
 		return ""

@@ -13,6 +13,9 @@ func (p *Proxy) SetBodyIdleTimeout(d time.Duration) { p.bodyIdleTimeout = d }
 // SetLastPartTimeout gives a busy machine more time to finish an upload.
 func (p *Proxy) SetLastPartTimeout(d time.Duration) { p.lastPartTimeout = d }
 
+// SetAnswerGrace shortens the time for which an answer outlasts its credential.
+func (p *Proxy) SetAnswerGrace(d time.Duration) { p.answerGrace = d }
+
 // TrustUpstream accepts an upstream with this certificate.
 func (p *Proxy) TrustUpstream(certificate *x509.Certificate) {
 	for _, s := range p.routes().services {

@@ -48,6 +48,7 @@ type gateway struct {
 
 	verifier *auth.Verifier
 	issuers  *auth.Issuers
+	ahead    *atomic.Int64 // how far the clock for credentials is ahead, in nanoseconds
 
 	policy atomic.Pointer[policy.Policy] // the current one
 }
@@ -69,15 +70,17 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 	}
 	issuers := auth.NewIssuers(slog.Default())
 	t.Cleanup(func() { _ = issuers.Close() })
-	verifier, err := auth.NewVerifier(auth.Config{Secrets: [][]byte{secret}, Now: time.Now, Issuers: issuers})
+	ahead := new(atomic.Int64)
+	now := func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }
+	verifier, err := auth.NewVerifier(auth.Config{Secrets: [][]byte{secret}, Now: now, Issuers: issuers})
 	if err != nil {
 		t.Fatal(err)
 	}
-	credentials, err := auth.NewCache(verifier, time.Now)
+	credentials, err := auth.NewCache(verifier, now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	g := &gateway{t: t, addr: listener.Addr().String(), store: &stubStore{}, verifier: verifier, issuers: issuers}
+	g := &gateway{t: t, addr: listener.Addr().String(), store: &stubStore{}, verifier: verifier, issuers: issuers, ahead: ahead}
 	g.policy.Store(settings.Policy)
 	g.proxy = proxy.New(settings, &middleware.Admission{
 		Credentials: credentials, Policy: g.policy.Load,

@@ -23,7 +23,7 @@ var (
 	errNoStreamSlot = upstreamUnavailable("The upstream responded with an event stream, but too many are open; it has processed the request.",
 		errors.New("too many event streams: raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS"))
 
-	errStreamEnded = errors.New("the gateway has ended the event stream")
+	errStreamEnded = errors.New("the gateway has ended the stream")
 	errStopped     = errors.New("the gateway has stopped")
 	errUnsent      = errors.New("nothing was sent")
 	errNoResponse  = errors.New("the upstream closed the connection")

@@ -28,6 +28,7 @@ type Proxy struct {
 	tracing         *telemetry.Tracing // nil without tracing
 	bodyIdleTimeout time.Duration      // longest pause while a body is transferred; tests shorten it
 	lastPartTimeout time.Duration      // time to finish sending an upload's last part after the response has arrived; tests extend it
+	answerGrace     time.Duration      // the constant of that name; tests shorten it
 
 	current     atomic.Pointer[routes]
 	reloading   sync.Mutex // held while current is replaced
@@ -45,6 +46,7 @@ func New(settings configs.Settings, admission *middleware.Admission, tracing *te
 		tracing:         tracing,
 		bodyIdleTimeout: 30 * time.Second,
 		lastPartTimeout: 100 * time.Millisecond,
+		answerGrace:     answerGrace,
 		closed:          make(chan struct{}),
 	}
 	p.current.Store(p.newRoutes(p.policy(), nil))

@@ -27,10 +27,14 @@ func (x *exchange) respond() error {
 	}
 
 	isComplete := r.length >= 0 && r.length <= int64(x.reader.Buffered())
-	if !isComplete && !x.hasNoBody() && r.isEventStream() {
+	switch {
+	case isComplete || x.hasNoBody():
+	case r.isEventStream():
 		if err := x.beginEventStream(); err != nil {
 			return err
 		}
+	case r.length < 0: // it may be a feed that never ends
+		x.open.Store(x.newAnswer(endlessGrace))
 	}
 
 	x.setHeaders()

@@ -1,9 +1,10 @@
 package proxy
 
 import (
+	"bytes"
 	"errors"
+	"math"
 	"net/http"
-	"strings"
 	"time"
 
 	"github.com/project-locks/gateway/configs/policy"
@@ -12,22 +13,40 @@ import (
 // recheckInterval is how often the open streams are checked against the current keys and policy.
 const recheckInterval = 500 * time.Millisecond
 
-// stream is an open WebSocket or event stream. It can stay open forever, so the gateway ends it at shutdown, and when
-// its request would no longer be admitted. It shares no memory with the request, because a check may still be running
-// after the request has ended.
+// How long a response may go on after its credential has expired, or its project was partly suspended.
+const (
+	answerGrace  = 15 * time.Minute             // an event stream that doesn't answer a GET, such as a language model's answer
+	endlessGrace = time.Duration(math.MaxInt64) // any other response of unknown length, such as a download
+)
+
+// stream is an open WebSocket, event stream, or other response of unknown length. It can stay open forever, so the
+// gateway ends it when its request would no longer be admitted. It shares no memory with the request, because a check
+// may still be running after the request has ended.
 type stream struct {
 	path      string
-	recheck   func(policy.Route) (reason string)
-	webSocket *webSocket // nil for an event stream
-	resumable bool       // true if the client can reconnect without repeating an action
+	recheck   func(policy.Route) (reason string, mayFinish bool)
+	webSocket *webSocket // nil for a response
+	resumable bool       // true if the client can reconnect without repeating an action, so that a shutdown ends it
+
+	grace     time.Duration // how long it may go on after an expiry or a partial suspension
+	graceFrom time.Time     // when a check first found one of those; zero if the last check found none
 
 	routes *routes // the routes at the time of the last check
 	route  *route  // the path's route at that time; nil if it had none
 }
 
+// newStream returns the stream of a subscription: a WebSocket, or an event stream that answers a GET if w is nil.
 func (x *exchange) newStream(w *webSocket) *stream {
-	path, _, _ := strings.Cut(string(x.client.Request.Header.RequestURI()), "?")
-	return &stream{path: path, recheck: x.proxy.admission.Recheck(x.record), webSocket: w, resumable: w != nil || x.record.Method == http.MethodGet}
+	s := x.newAnswer(0)
+	s.webSocket = w
+	s.resumable = true
+	return s
+}
+
+// newAnswer returns the stream of a response that the client can't resume. If it's cut off, it doesn't look complete.
+func (x *exchange) newAnswer(grace time.Duration) *stream {
+	path, _, _ := bytes.Cut(x.client.Request.Header.RequestURI(), []byte("?"))
+	return &stream{path: string(path), recheck: x.proxy.admission.RecheckResponse(x.record), grace: grace}
 }
 
 // beginEventStream is called when the response turns out to be an event stream. If the request didn't ask for one,
@@ -43,7 +62,11 @@ func (x *exchange) beginEventStream() error {
 		x.slots = streams
 	}
 
-	x.open.Store(x.newStream(nil))
+	if x.record.Method == http.MethodGet {
+		x.open.Store(x.newStream(nil))
+	} else {
+		x.open.Store(x.newAnswer(x.proxy.answerGrace))
+	}
 	return nil
 }
 
@@ -52,15 +75,15 @@ func (x *exchange) beginEventStream() error {
 func (p *Proxy) recheckStreams(now time.Time) {
 	for _, x := range p.exchanges.startedBefore(now.Add(-minPoll)) {
 		if s := x.open.Load(); s != nil {
-			if reason := s.refusal(p.routes()); reason != "" {
+			if reason := s.refusal(p.routes(), now); reason != "" {
 				x.endStream(s, closePolicyViolation, reason)
 			}
 		}
 	}
 }
 
-// refusal returns why the stream is no longer admitted, or "".
-func (s *stream) refusal(current *routes) string {
+// refusal returns why the stream has to end, or "".
+func (s *stream) refusal(current *routes, now time.Time) string {
 	if s.routes != current { // the policy has changed, or this is the first check
 		s.routes = current
 		s.route, _ = current.find(s.path)
@@ -69,7 +92,20 @@ func (s *stream) refusal(current *routes) string {
 	if s.route == nil {
 		return "path no longer forwarded"
 	}
-	return s.recheck(s.route.Route.Route)
+
+	reason, mayFinish := s.recheck(s.route.Route.Route)
+	if !mayFinish {
+		s.graceFrom = time.Time{}
+		return reason
+	}
+
+	if s.graceFrom.IsZero() {
+		s.graceFrom = now
+	}
+	if now.Sub(s.graceFrom) < s.grace {
+		return ""
+	}
+	return reason
 }
 
 // endStream ends a stream without waiting. Only a WebSocket can tell the client why.
