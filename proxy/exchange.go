@@ -102,6 +102,7 @@ func (x *exchange) run() error {
 	}
 
 	if err != nil {
+		x.noteIfLost()
 		err = x.problem(err)
 		x.recordOutcome(err)
 		return err

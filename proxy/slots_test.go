@@ -11,14 +11,14 @@ import (
 
 func address(i int) netip.Addr { return netip.MustParseAddr(fmt.Sprintf("192.0.%d.%d", i/256, i%256)) }
 
-// waiter is an exchange that waits for a slot.
-type waiter struct {
+// attempt is an exchange that has asked for a slot.
+type attempt struct {
 	cancel func()
 	result chan bool // whether it got one
 }
 
-func (s *slots) wait(client netip.Addr) waiter {
-	w := waiter{result: make(chan bool, 1)}
+func (s *slots) wait(client netip.Addr) attempt {
+	w := attempt{result: make(chan bool, 1)}
 	go func() {
 		w.result <- s.acquire(client, func(abort func()) error {
 			w.cancel = abort
@@ -53,11 +53,11 @@ func TestSlots_ClientsTakeTurns(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSlots(1)
 		holder := s.wait(address(0))
-		greedy := []waiter{s.wait(address(1)), s.wait(address(1)), s.wait(address(1))}
+		greedy := []attempt{s.wait(address(1)), s.wait(address(1)), s.wait(address(1))}
 		modest := s.wait(address(2))
 		client := address(0)
 		for i, next := range []struct {
-			waiter
+			attempt
 			client netip.Addr
 		}{{holder, client}, {greedy[0], address(1)}, {modest, address(2)}, {greedy[1], address(1)}, {greedy[2], address(1)}} {
 			if i > 0 {
