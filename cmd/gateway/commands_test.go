@@ -73,9 +73,9 @@ func TestComplete(t *testing.T) {
 		words []string
 		want  string // candidates
 	}{
-		{[]string{""}, "dev run locks jobs audit usage serve check policy store key completion version"},
+		{[]string{""}, "dev run locks jobs audit usage project serve check policy store key completion version"},
 		{[]string{"ke"}, "key"},
-		{[]string{"key", ""}, "create inspect list"},
+		{[]string{"key", ""}, "issue revoke create inspect list"},
 		{[]string{"key", "create", ""}, ""},
 		{[]string{"key", "create", "--p"}, "--permissions --project"},
 		{[]string{"run", "report", "--b"}, "--busy-exit"},

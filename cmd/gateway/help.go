@@ -13,6 +13,11 @@ var (
 		{Name: keyVariable, Meaning: "a key from gateway key create"},
 		{Name: "LOCKS_KEY_FILE", Meaning: "file with the key, instead of LOCKS_KEY"},
 	}
+	managerVariables = []cli.Variable{
+		{Name: "LOCKS_URL", Meaning: "address of a gateway that has a registry"},
+		{Name: keyVariable, Meaning: "a manager's key, from gateway key create --permissions " + managePermission},
+		{Name: "LOCKS_KEY_FILE", Meaning: "file with the key, instead of LOCKS_KEY"},
+	}
 	adminVariables = []cli.Variable{
 		{Name: "GATEWAY_ADMIN_ADDR", Meaning: "admin listener of any gateway, unless you give --admin"},
 		{Name: "GATEWAY_ADMIN_PASSWORD_FILE", Meaning: "file with its password, unless you give --password-file"},
@@ -81,6 +86,17 @@ var commandHelp = map[string]cli.Help{
 	"usage":       {Example: "gateway usage --month last --csv", Reads: adminVariables},
 	"serve":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway serve", Reads: serveVariables},
 	"check":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway check --strict", Reads: serverVariables},
+
+	"project add":     {Example: "ACME=$(gateway project add acme plan=free)", Reads: managerVariables},
+	"project set":     {Example: "gateway project set acme plan=pro requests_per_minute=5000 requests_per_day=", Reads: managerVariables},
+	"project suspend": {Example: "gateway project suspend acme --partly", Reads: managerVariables},
+	"project resume":  {Example: "gateway project resume acme", Reads: managerVariables},
+	"project remove":  {Example: "gateway project remove acme", Reads: managerVariables},
+	"project show":    {Example: "gateway project show acme", Reads: managerVariables},
+	"project list":    {Example: "gateway project list --json", Reads: managerVariables},
+	"project changes": {Example: "gateway project changes acme", Reads: managerVariables},
+	"key issue":       {Example: "KEY=$(gateway key issue acme --permissions orders --expires 1y --label ci)", Reads: managerVariables},
+	"key revoke":      {Example: "gateway key revoke acme key_0123456789abcdef --in 24h", Reads: managerVariables},
 
 	"policy check": {Example: "gateway policy check --strict policy.yaml", Reads: routeVariables},
 	"policy explain": {

@@ -96,8 +96,7 @@ func (f keyFlags) grant(settings configs.Settings) (grant auth.Grant, err error)
 	}
 
 	if len(f.permissions) > 0 {
-		last := input.Clean(f.permissions[len(f.permissions)-1])
-		grant.Permissions = strings.FieldsFunc(last, func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+		grant.Permissions = splitPermissions(f.permissions[len(f.permissions)-1])
 	}
 
 	if input.Clean(f.project) != "" {
@@ -110,6 +109,10 @@ func (f keyFlags) grant(settings configs.Settings) (grant auth.Grant, err error)
 
 	grant.ExpiresAt, err = f.expiry(grant.Kind)
 	return grant, err
+}
+
+func splitPermissions(list string) []string {
+	return strings.FieldsFunc(input.Clean(list), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 }
 
 // expiry returns when the new key expires, or the zero time for never. By default, only credentials of users expire.
@@ -149,17 +152,23 @@ func describeGrant(grant auth.Grant, names *policy.Policy) string {
 		project = " for project " + describeProject(names, grant.Project)
 	}
 
-	hasDefault := grant.Kind == auth.ServiceRole && grant.Permissions == nil
-	permissions := "no permissions"
-	switch {
-	case hasDefault || slices.Contains(grant.Permissions, "*"):
-		permissions = "all permissions"
-	case len(grant.Permissions) > 0:
-		permissions = "the permissions " + plain(strings.Join(grant.Permissions, ", "))
+	permissions := grant.Permissions
+	if grant.Kind == auth.ServiceRole && permissions == nil {
+		permissions = []string{"*"}
 	}
 
 	return fmt.Sprintf("Created %s with the id %q%s. It has %s. %s",
-		grant.Kind.Describe(), grant.KeyID, project, permissions, describeExpiry(grant.ExpiresAt, grant.IssuedAt))
+		grant.Kind.Describe(), grant.KeyID, project, describePermissions(permissions), describeExpiry(grant.ExpiresAt, grant.IssuedAt))
+}
+
+func describePermissions(permissions []string) string {
+	switch {
+	case slices.Contains(permissions, "*"):
+		return "all permissions"
+	case len(permissions) > 0:
+		return "the permissions " + plain(strings.Join(permissions, ", "))
+	}
+	return "no permissions"
 }
 
 // keySettings loads the settings for signing and verifying keys. If data names the folder of gateway dev, its secret is used.

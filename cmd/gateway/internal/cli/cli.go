@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/project-locks/gateway/internal/mask"
 )
 
 // Program is a command-line program with several commands.
@@ -63,7 +65,7 @@ func (p Program) Run(ctx context.Context, args []string) error {
 		return err
 	}
 
-	fmt.Fprintf(p.Stderr, "unknown command %.100q", strings.Join(args, " "))
+	fmt.Fprintf(p.Stderr, "unknown command %.100q", mask.Tokens(strings.Join(args, " ")))
 	if name := p.closestCommand(args); name != "" {
 		fmt.Fprintf(p.Stderr, ": did you mean gateway %s?\n", name)
 	} else {

@@ -4,6 +4,11 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/internal/mask"
 )
 
 // Parse parses the flags of a command that takes no arguments.
@@ -12,7 +17,7 @@ func Parse(set *flag.FlagSet, args []string) error {
 		return FlagError(err)
 	}
 	if set.NArg() > 0 {
-		fmt.Fprintf(set.Output(), "%s: unexpected argument %q\n", set.Name(), set.Arg(0))
+		fmt.Fprintf(set.Output(), "%s: unexpected argument %q\n", set.Name(), mask.Tokens(set.Arg(0)))
 		set.Usage()
 		return ErrUsage
 	}
@@ -32,6 +37,45 @@ func ParseArgument(set *flag.FlagSet, args []string, what string) (argument stri
 	}
 	argument = set.Arg(0)
 	return argument, Parse(set, set.Args()[1:])
+}
+
+// AnyMore lets [ParseArguments] take any number of optional arguments.
+const AnyMore = math.MaxInt
+
+// ParseArguments parses flags that stand before, between or after the arguments, and returns the arguments without
+// spaces around them. All words after "--" are arguments. The texts in required name the first arguments in errors, and
+// optional is how many may follow them. An empty argument is an error, because it usually comes from an unset variable.
+func ParseArguments(set *flag.FlagSet, args []string, optional int, required ...string) (arguments []string, err error) {
+	for len(args) > 0 {
+		if err := set.Parse(args); err != nil {
+			return nil, FlagError(err)
+		}
+
+		rest := set.Args()
+		parsed := args[:len(args)-len(rest)]
+		taken := min(1, len(rest))
+		if len(parsed) > 0 && parsed[len(parsed)-1] == "--" {
+			taken = len(rest)
+		}
+
+		for _, argument := range rest[:taken] {
+			arguments = append(arguments, strings.TrimSpace(argument))
+		}
+		args = rest[taken:]
+	}
+
+	switch {
+	case len(arguments) < len(required):
+		fmt.Fprintf(set.Output(), "%s: the %s is missing\n", set.Name(), required[len(arguments)])
+	case len(arguments)-len(required) > optional:
+		fmt.Fprintf(set.Output(), "%s: unexpected argument %q\n", set.Name(), arguments[len(required)+optional])
+	case slices.Contains(arguments, ""):
+		fmt.Fprintf(set.Output(), "%s: an argument is empty\n", set.Name())
+	default:
+		return arguments, nil
+	}
+	set.Usage()
+	return nil, ErrUsage
 }
 
 // FlagError turns an error of the flag package, which has already printed it, into ErrUsage. It keeps flag.ErrHelp.

@@ -77,5 +77,10 @@ func (c Command) line() string {
 	if c.Name == "" {
 		return "\n"
 	}
-	return fmt.Sprintf("  %-29s  %s\n", c.synopsis(), c.Does)
+
+	const width = 29
+	if len(c.synopsis()) > width {
+		return fmt.Sprintf("  %s\n  %*s  %s\n", c.synopsis(), width, "", c.Does)
+	}
+	return fmt.Sprintf("  %-*s  %s\n", width, c.synopsis(), c.Does)
 }

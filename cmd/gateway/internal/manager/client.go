@@ -1,0 +1,162 @@
+// Package manager makes the calls below /registry for the commands that manage customers.
+//
+// A gateway without GATEWAY_REGISTRY forwards such a call to its API, which may respond with anything. So a response
+// counts as a success only if it's the project or key that was asked for.
+package manager
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"strings"
+	"time"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/httperr"
+	"github.com/project-locks/gateway/middleware"
+)
+
+const (
+	responseTimeout = 30 * time.Second // time limit for one attempt
+	maxResponse     = 16 << 20         // bytes; a page has 1,000 entries of about 4 KiB at most
+)
+
+var (
+	// ErrNoRegistry means that the response didn't come from a registry.
+	ErrNoRegistry = errors.New("the response isn't from a registry: check that LOCKS_URL is a gateway's public address, " +
+		"that every gateway has GATEWAY_REGISTRY, and that the balancer lets you reach /registry")
+
+	// ErrUnknownOutcome is part of the error of a change that may have been applied.
+	ErrUnknownOutcome = errors.New("the change may have been applied")
+)
+
+// Client calls the registry through a gateway.
+type Client struct {
+	base, key string
+	http      http.Client
+}
+
+// New returns a client with a manager's key. Its errors quote neither argument, because they may have been swapped.
+func New(gatewayURL, key string) (*Client, error) {
+	u, err := url.Parse(gatewayURL)
+	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
+	if !isHTTP || u.Host == "" {
+		return nil, errors.New("LOCKS_URL: not an http or https URL; use for example https://api.example.com")
+	}
+	if key == "" || strings.ContainsFunc(key, func(r rune) bool { return r <= ' ' || r > '~' }) {
+		return nil, errors.New("LOCKS_KEY or LOCKS_KEY_FILE: not a key; it has to be one word of ASCII characters, like sk-eyJhbGci")
+	}
+
+	c := &Client{base: u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/") + "/registry", key: key}
+	c.http.Timeout = responseTimeout
+	c.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return c, nil
+}
+
+// call is one call of the registry.
+type call struct {
+	method, path string
+	body         any         // sent as JSON, unless it's nil
+	result       any         // gets the decoded response
+	isExpected   func() bool // reports whether result is what the registry would have sent
+}
+
+// do makes a call. It repeats a change once if its outcome is unknown, unless that could issue a second key.
+func (c *Client) do(ctx context.Context, r call) error {
+	err := c.attempt(ctx, r)
+	if !errors.Is(err, ErrUnknownOutcome) || r.method == http.MethodPost {
+		return err
+	}
+
+	// A second failure doesn't tell what the first attempt did.
+	if c.attempt(ctx, r) != nil {
+		return err
+	}
+	return nil
+}
+
+func (c *Client) attempt(ctx context.Context, r call) error {
+	request, err := c.newRequest(ctx, r)
+	if err != nil {
+		return err
+	}
+
+	response, err := c.http.Do(request)
+	if failed, ok := errors.AsType[*net.OpError](err); ok && failed.Op == "dial" {
+		return fmt.Errorf("can't reach the gateway: %w", failed)
+	}
+	if err != nil {
+		return r.unknown(fmt.Errorf("no response from %s: %w", request.URL.Host, httperr.Redact(err)))
+	}
+	defer response.Body.Close() //nolint:errcheck // only read
+
+	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
+	switch {
+	case err != nil:
+		return r.unknown(fmt.Errorf("incomplete response from %s: %w", request.URL.Host, httperr.Redact(err)))
+	case response.StatusCode != http.StatusOK && response.StatusCode != http.StatusCreated:
+		return r.refusal(response, body)
+	case json.Unmarshal(body, r.result) != nil || !r.isExpected():
+		return fmt.Errorf("status %d, but %w", response.StatusCode, ErrNoRegistry)
+	}
+	return nil
+}
+
+func (c *Client) newRequest(ctx context.Context, r call) (*http.Request, error) {
+	var body []byte
+	if r.body != nil {
+		var err error
+		if body, err = json.Marshal(r.body); err != nil {
+			return nil, err
+		}
+	}
+
+	request, err := http.NewRequestWithContext(ctx, r.method, c.base+r.path, bytes.NewReader(body))
+	if err != nil {
+		return nil, httperr.Redact(err)
+	}
+	request.Header.Set("Authorization", "Bearer "+c.key)
+	if r.body != nil {
+		request.Header.Set("Content-Type", "application/json")
+	}
+	return request, nil
+}
+
+// refusal returns the error for a response that isn't a success.
+func (r call) refusal(response *http.Response, body []byte) error {
+	var said struct{ Error, Code, Outcome string }
+	_ = json.Unmarshal(body, &said) // the response of a balancer or an API may not be JSON
+
+	status := response.StatusCode
+	err := &locks.Error{
+		Status: status, Code: said.Code, Message: cmp.Or(said.Error, http.StatusText(status)),
+		RequestID: response.Header.Get("X-Volcano-Request-Id"),
+	}
+
+	// The registry always has the list of projects, and never needs the upstream.
+	isListMissing := status == http.StatusNotFound && strings.HasPrefix(r.path, "/projects?")
+	switch {
+	case isListMissing || said.Code == middleware.CodeUpstream || said.Code == middleware.CodeUpstreamTimeout:
+		return fmt.Errorf("status %d, so %w", status, ErrNoRegistry)
+	case status >= http.StatusInternalServerError && said.Outcome != "not_applied":
+		return r.unknown(err)
+	case said.Code == "":
+		return fmt.Errorf("status %d, and %w", status, ErrNoRegistry)
+	}
+	return err
+}
+
+// unknown adds ErrUnknownOutcome to the error of a change.
+func (r call) unknown(err error) error {
+	if r.method == http.MethodGet {
+		return err
+	}
+	return fmt.Errorf("%w; %w", err, ErrUnknownOutcome)
+}

@@ -1,0 +1,91 @@
+package manager
+
+import (
+	"context"
+	"errors"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/issuedkey"
+)
+
+// Grant is what a new key allows.
+type Grant struct {
+	Label       string    `json:"label,omitempty"`
+	Role        auth.Kind `json:"role"`
+	Permissions []string  `json:"permissions,omitempty"`
+	ExpiresAt   time.Time `json:"expires_at,omitzero"` // zero if it never expires
+}
+
+// Key is an issued key, or a signed key that was revoked.
+type Key struct {
+	Grant
+	Project  uuid.UUID `json:"project_id"`
+	ID       string    `json:"key_id"`
+	LastFour string    `json:"last_four"`
+	Revoked  bool      `json:"revoked"`
+	Signed   bool      `json:"signed"`
+	Secret   string    `json:"key"` // the key itself; only [Client.Issue] returns it
+
+	Members Members `json:"-"` // the whole object
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (k *Key) UnmarshalJSON(data []byte) error {
+	type fields Key
+	return decodeTwice(data, (*fields)(k), &k.Members)
+}
+
+func (k *Key) isValid() bool { return k.Project != uuid.Nil && k.ID != "" }
+
+// Issue issues a key.
+func (c *Client) Issue(ctx context.Context, project uuid.UUID, grant Grant) (Key, error) {
+	var k Key
+	err := c.do(ctx, call{http.MethodPost, projectPath(project) + "/keys", grant, &k, func() bool {
+		return k.isValid() && k.Project == project && issuedkey.IsWhole([]byte(k.Secret))
+	}})
+	return k, err
+}
+
+// Revoke revokes a key for good. If signed is true, the id is that of a signed key, which the registry doesn't know.
+func (c *Client) Revoke(ctx context.Context, project uuid.UUID, id string, signed bool) (k Key, err error) {
+	path, err := keyPath(project, id)
+	if err != nil {
+		return k, err
+	}
+	if signed {
+		path += "?signed=true"
+	}
+
+	err = c.do(ctx, call{http.MethodDelete, path, nil, &k, func() bool { return k.Project == project && k.ID == id && k.Revoked }})
+	return k, err
+}
+
+// Expire lets an issued key expire at a time, unless it ends sooner anyway.
+func (c *Client) Expire(ctx context.Context, project uuid.UUID, id string, at time.Time) (k Key, err error) {
+	path, err := keyPath(project, id)
+	if err != nil {
+		return k, err
+	}
+
+	err = c.do(ctx, call{http.MethodPatch, path, map[string]time.Time{"expires_at": at.UTC()}, &k, func() bool {
+		endsInTime := !k.ExpiresAt.IsZero() && !k.ExpiresAt.After(at)
+		return k.Project == project && k.ID == id && (k.Revoked || endsInTime)
+	}})
+	return k, err
+}
+
+// keyPath returns the path of a key. It refuses an id like "..", which a balancer may resolve to the path of the
+// project, so that the call would remove that.
+func keyPath(project uuid.UUID, id string) (string, error) {
+	if slices.Contains(strings.Split(id, "/"), "..") || id == "." {
+		return "", errors.New("this key id can't be part of a URL; add it to revoked_keys in the policy file")
+	}
+	return projectPath(project) + "/keys/" + url.PathEscape(id), nil
+}

@@ -1,0 +1,96 @@
+package manager
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"net/http"
+	"net/url"
+	"path"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+const pageSize = "1000"
+
+// Change is the new state of one project or key.
+type Change struct {
+	Number  int64     `json:"number"`
+	Time    time.Time `json:"time"`
+	By      string    `json:"by"`
+	Project uuid.UUID `json:"project_id"`
+	KeyID   string    `json:"key_id"` // empty for a change of the project itself
+	State   Members   `json:"state"`
+
+	Members Members `json:"-"` // the whole object
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (c *Change) UnmarshalJSON(data []byte) error {
+	type fields Change
+	return decodeTwice(data, (*fields)(c), &c.Members)
+}
+
+func (c *Change) isValid() bool { return c.Number > 0 && c.State != nil }
+
+// Projects calls visit with each page of the registered projects.
+func (c *Client) Projects(ctx context.Context, visit func([]Project) error) error {
+	return pages(ctx, c, "/projects", url.Values{}, visit)
+}
+
+// Keys calls visit with each page of a project's keys.
+func (c *Client) Keys(ctx context.Context, project uuid.UUID, visit func([]Key) error) error {
+	return pages(ctx, c, projectPath(project)+"/keys", url.Values{}, visit)
+}
+
+// Changes calls visit with each page of a project's changes, the oldest first. uuid.Nil stands for all projects.
+func (c *Client) Changes(ctx context.Context, project uuid.UUID, visit func([]Change) error) error {
+	query := url.Values{}
+	if project != uuid.Nil {
+		query.Set("project", project.String())
+	}
+	return pages(ctx, c, "/changes", query, visit)
+}
+
+// entry is a pointer to an entry of a list.
+type entry[T any] interface {
+	*T
+	isValid() bool
+}
+
+func pages[T any, P entry[T]](ctx context.Context, c *Client, list string, query url.Values, visit func([]T) error) error {
+	query.Set("limit", pageSize)
+	for {
+		entries, next, err := page[T, P](ctx, c, list, query)
+		if err != nil {
+			return err
+		}
+		if err := visit(entries); err != nil || next == "" {
+			return err
+		}
+
+		if next == query.Get("cursor") {
+			return errors.New("the list doesn't advance to its next page: check that the balancer passes on the query")
+		}
+		query.Set("cursor", next)
+	}
+}
+
+// page returns one page of a list, and the cursor of the next one. The last part of a list's path is also the name of
+// the member with its entries.
+func page[T any, P entry[T]](ctx context.Context, c *Client, list string, query url.Values) (entries []T, next string, err error) {
+	var members Members
+	err = c.do(ctx, call{http.MethodGet, list + "?" + query.Encode(), nil, &members, func() bool {
+		if json.Unmarshal(members[path.Base(list)], &entries) != nil || json.Unmarshal(members["next_cursor"], &next) != nil {
+			return false
+		}
+		for i := range entries {
+			if !P(&entries[i]).isValid() {
+				return false
+			}
+		}
+		return true
+	}})
+	return entries, next, err
+}

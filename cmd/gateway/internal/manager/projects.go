@@ -1,0 +1,107 @@
+package manager
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"strings"
+
+	"github.com/google/uuid"
+)
+
+// ErrNoSuchName means that no registered project has a name.
+var ErrNoSuchName = errors.New("the registry has no project named")
+
+// Project is a registered project.
+type Project struct {
+	ID        uuid.UUID `json:"project_id"`
+	Name      string    `json:"name"`
+	Plan      string    `json:"plan"`
+	Suspended any       `json:"suspended"` // false, "fully" or "partly"
+	Removed   bool      `json:"removed"`
+
+	// Only [Client.Show] fills in these.
+	Limits Members `json:"limits"`
+	Usage  *struct {
+		Today     int64 `json:"today"`
+		ThisMonth int64 `json:"this_month"`
+	} `json:"usage"` // nil if usage is unavailable
+	Warnings []string `json:"warnings"`
+
+	Members Members `json:"-"` // the whole object
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (p *Project) UnmarshalJSON(data []byte) error {
+	type fields Project
+	return decodeTwice(data, (*fields)(p), &p.Members)
+}
+
+func (p *Project) isValid() bool { return p.ID != uuid.Nil && (p.Suspended != nil || p.Removed) }
+
+// OwnLimits returns the limits that the project's entry sets.
+func (p *Project) OwnLimits() Members {
+	return p.Members.Without("project_id", "name", "plan", "suspended", "removed", "limits", "usage", "warnings")
+}
+
+func projectPath(id uuid.UUID) string { return "/projects/" + id.String() }
+
+// Check returns an error unless the gateway has a registry that the key may manage. Call it, or Find, before a change,
+// so that the change isn't forwarded to an API.
+func (c *Client) Check(ctx context.Context) error {
+	_, _, err := page[Project](ctx, c, "/projects", url.Values{"limit": {"1"}})
+	return err
+}
+
+// Find returns the UUID of the project that text names, by its UUID or by its name in any letter case. A UUID doesn't
+// have to be registered.
+func (c *Client) Find(ctx context.Context, text string) (uuid.UUID, error) {
+	if id, err := uuid.Parse(text); err == nil {
+		return id, c.Check(ctx)
+	}
+
+	found, _, err := page[Project](ctx, c, "/projects", url.Values{"name": {text}})
+	switch {
+	case err != nil:
+		return uuid.Nil, err
+	case len(found) == 0:
+		return uuid.Nil, fmt.Errorf("%w %.100q; gateway project list shows the names, and a removed project has only its UUID", ErrNoSuchName, text)
+	case len(found) > 1 || !isSameName(found[0].Name, text):
+		return uuid.Nil, ErrNoRegistry
+	}
+	return found[0].ID, nil
+}
+
+func isSameName(a, b string) bool {
+	return strings.EqualFold(a, b) || strings.EqualFold(strings.ToLower(a), strings.ToLower(b))
+}
+
+// Add creates a project. It also succeeds if the project exists with the same fields.
+func (c *Client) Add(ctx context.Context, id uuid.UUID, fields map[string]any) (Project, error) {
+	return c.project(ctx, http.MethodPut, id, fields)
+}
+
+// Set changes fields of a project. A nil value removes the field.
+func (c *Client) Set(ctx context.Context, id uuid.UUID, fields map[string]any) (Project, error) {
+	return c.project(ctx, http.MethodPatch, id, fields)
+}
+
+// Remove removes a project, and revokes its issued keys.
+func (c *Client) Remove(ctx context.Context, id uuid.UUID) (Project, error) {
+	return c.project(ctx, http.MethodDelete, id, nil)
+}
+
+// Show returns a project with its limits, usage and warnings.
+func (c *Client) Show(ctx context.Context, id uuid.UUID) (Project, error) {
+	return c.project(ctx, http.MethodGet, id, nil)
+}
+
+func (c *Client) project(ctx context.Context, method string, id uuid.UUID, body any) (Project, error) {
+	var p Project
+	err := c.do(ctx, call{method, projectPath(id), body, &p, func() bool {
+		return p.isValid() && p.ID == id && p.Removed == (method == http.MethodDelete)
+	}})
+	return p, err
+}
