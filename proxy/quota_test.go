@@ -79,6 +79,38 @@ func TestQuota(t *testing.T) {
 	}
 }
 
+func TestQuota_UpstreamsEntriesStayBesideOurs(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header()["RateLimit"] = r.Header["Send"]
+		w.Header()["ratelimit-policy"] = r.Header["Send"]
+	}))
+	g.setPolicy("default: {requests_per_minute: 9}")
+	now := time.Unix(1_800_000_000, 0)
+	g.store.decide = func() (store.Decision, error) {
+		return store.Decision{At: now, Quota: ratelimit.NewResult(true, 9, 1, now)}, nil
+	}
+	key := "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.Anon})
+
+	for sent, kept := range map[string]string{
+		`"tokens";r=5;t=1`:                      `, "tokens";r=5;t=1`,
+		`"a"; r=5; pk=:YQ==:,"b, \"c";qu="x,y"`: `, "a"; r=5; pk=:YQ==:, "b, \"c";qu="x,y"`,
+		`"a";r=1` + "\r\nSend: " + `"b";r=2`:    `, "a";r=1, "b";r=2`,
+		`"requests";r=99, "a";r=1`:              `, "a";r=1`,
+		`limit=100, remaining=50, reset=5`:      ``,
+		`100;w=60`:                              ``,
+		`"open;r=1`:                             ``,
+		`"a";r=, "b" c, "d";R=1, "e";r=1`:       `, "e";r=1`,
+	} {
+		header := g.get("/", key, "Send: "+sent).Header
+		for name, own := range map[string]string{"RateLimit": `"requests";r=8;t=60`, "RateLimit-Policy": `"requests";q=9;w=60`} {
+			if got := header.Values(name); len(got) != 1 || got[0] != own+kept {
+				t.Errorf("the upstream sent %s: %s, and the client got %s, want %s", name, sent, got, own+kept)
+			}
+		}
+	}
+}
+
 func TestQuota_UpstreamsRefusalKeepsItsOwnHeaders(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, _ *http.Request) {

@@ -69,20 +69,6 @@ func (r *response) isEventStream() bool {
 	})
 }
 
-// chooseQuotaHeaders decides whose quota headers the client gets. Normally the gateway's replace the upstream's.
-// If the upstream responds with 429, the gateway's are removed, because they would say that requests are left.
-func (x *exchange) chooseQuotaHeaders() {
-	r, to := &x.response, &x.client.Response.Header
-	if r.status != http.StatusTooManyRequests {
-		r.headers = slices.DeleteFunc(r.headers, func(h header) bool { return len(to.PeekBytes(h.name)) > 0 })
-		return
-	}
-
-	for _, name := range [...]string{"X-RateLimit-Limit", "X-RateLimit-Remaining", "X-RateLimit-Reset", "RateLimit", "RateLimit-Policy"} {
-		to.Del(name)
-	}
-}
-
 // setHeaders copies the status and the headers of the upstream's response to the response for the client.
 func (x *exchange) setHeaders() {
 	r, to := &x.response, &x.client.Response.Header
@@ -101,6 +87,11 @@ func (x *exchange) setHeaders() {
 		} else {
 			to.AddBytesKV(h.name, h.value)
 		}
+	}
+
+	// A cache knows that a response to Authorization is private, but would give this one to any client.
+	if x.route.KeyHeader != "" {
+		addVary(to, x.route.KeyHeader)
 	}
 
 	// Upgrade is a hop-by-hop header, but these two statuses mean nothing without it.

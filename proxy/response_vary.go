@@ -1,0 +1,32 @@
+package proxy
+
+import (
+	"bytes"
+	"slices"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/middleware"
+)
+
+// addVary adds the name of a request header to a response's Vary. It leaves a single Vary header, because nginx before
+// 1.23 reads only the last one.
+func addVary(to *fasthttp.ResponseHeader, name string) {
+	var names [][]byte
+	for _, list := range to.PeekAll(fiber.HeaderVary) {
+		for other := range bytes.SplitSeq(list, []byte(",")) {
+			if other = bytes.TrimSpace(other); len(other) > 0 && !middleware.IsHeader(other, name) {
+				names = append(names, other)
+			}
+		}
+	}
+
+	vary := bytes.Join(append(names, []byte(name)), []byte(", "))
+	if slices.ContainsFunc(names, func(other []byte) bool { return string(other) == "*" }) {
+		vary = []byte("*") // it forbids all reuse, but nginx sees it only if it stands alone
+	}
+
+	to.Del(fiber.HeaderVary)
+	to.SetBytesV(fiber.HeaderVary, vary)
+}
