@@ -128,7 +128,9 @@ func (p *parser) checkRule(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 	if i := slices.IndexFunc(earlier, func(first auth.IssuerRule) bool { return hides(first, rule) }); i >= 0 {
 		p.errorf(rule.Line, "this rule has no effect, because the one on line %d matches all its tokens first; "+
 			"move it above that one, or make that one narrower", earlier[i].Line)
+		return
 	}
+	p.checkScopes(rule, earlier)
 }
 
 func (p *parser) checkPermissions(rule auth.IssuerRule) {
