@@ -1,5 +1,5 @@
 // Package keys remembers the keys that gateways have seen, so that an operator can tell which ones exist, which are
-// unused, and whether a revoked key is still being tried.
+// unused, and whether a revoked or expired key is still being tried.
 //
 // Each service-role or anon key with an id has one row in a list that all gateways share. A request only changes its
 // gateway's memory. In the background, the gateway writes a new or changed key within seconds, and later uses every

@@ -21,8 +21,9 @@ const (
 
 // query is the query of /keys. A zero field matches all keys.
 type query struct {
-	project *uuid.UUID
-	unused  time.Duration
+	project  *uuid.UUID
+	unused   time.Duration
+	expiring time.Duration
 }
 
 // ServeHTTP serves GET /keys.
@@ -46,6 +47,9 @@ func (r *Recorder) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 	if q.unused > 0 {
 		list = list.UnusedSince(time.Now().Add(-q.unused))
 	}
+	if q.expiring > 0 {
+		list = list.expiring(time.Now(), q.expiring)
+	}
 
 	adminapi.SetHeaders(w)
 	w.Header().Set(HeaderSince, list.Since.UTC().Format(time.RFC3339))
@@ -56,7 +60,7 @@ func (r *Recorder) ServeHTTP(w http.ResponseWriter, request *http.Request) {
 }
 
 func (r *Recorder) parseQuery(raw string) (q query, err error) {
-	values, err := adminapi.ParseQuery(raw, "project", "unused")
+	values, err := adminapi.ParseQuery(raw, "project", "unused", "expiring")
 	if err != nil {
 		return q, err
 	}
@@ -76,6 +80,16 @@ func (r *Recorder) parseQuery(raw string) (q query, err error) {
 		}
 		if q.unused < time.Hour {
 			return q, errors.New("unused must be at least 1h, because the last use of a key is only known to the hour; for days, write 30d")
+		}
+	}
+
+	if values.Has("expiring") {
+		q.expiring, err = input.ParseDuration(values.Get("expiring"))
+		if err != nil {
+			return q, fmt.Errorf("expiring must be a duration: %w", err)
+		}
+		if q.expiring <= 0 {
+			return q, errors.New("expiring must be longer than 0, for example 30d")
 		}
 	}
 	return q, nil

@@ -131,6 +131,17 @@ func (l List) UnusedSince(t time.Time) List {
 	return l.only(func(r Row) bool { return r.LastUsed != nil && r.LastUsed.Before(t) })
 }
 
+// expiring returns the list of the keys that expire within a time from now, the next one first. It leaves out those
+// that are refused already.
+func (l List) expiring(now time.Time, within time.Duration) List {
+	l = l.only(func(r Row) bool {
+		stillWorks := !r.Revoked && !r.Denied && !r.isExpired(now)
+		return stillWorks && r.isExpired(now.Add(within))
+	})
+	slices.SortStableFunc(l.Rows, func(a, b Row) int { return a.ExpiresAt.Compare(*b.ExpiresAt) })
+	return l
+}
+
 func (l List) only(match func(Row) bool) List {
 	rows := []Row{}
 	for _, row := range l.Rows {

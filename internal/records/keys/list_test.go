@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"encoding/json"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -54,6 +55,46 @@ func TestList_ShowsThatAProjectIsShutOut(t *testing.T) {
 	})
 }
 
+func TestList_ExpiringHasTheNextKeysThatStillWork(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.setPolicy("projects: {" + shop.String() + ": {revoked_keys: [revoked]}}")
+		r := c.start()
+		use(r, key(shop, "never"))
+		for id, days := range map[string]time.Duration{"a-second": 30, "b-first": 1, "later": 31, "expired": 0, "revoked": 2} {
+			expiring := key(shop, id)
+			expiring.ExpiresAt = time.Now().Add(days * 24 * time.Hour)
+			use(r, expiring)
+		}
+
+		response := httptest.NewRecorder()
+		r.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/keys?expiring=30d", nil))
+
+		var rows []Row
+		err := json.NewDecoder(response.Body).Decode(&rows)
+		if err != nil || len(rows) != 2 || rows[0].KeyID != "b-first" || rows[1].KeyID != "a-second" {
+			t.Errorf("expiring=30d: got %+v, %v, want b-first and a-second", rows, err)
+		}
+	})
+}
+
+func TestList_ShowsAtOnceThatAnExpiredKeyIsTried(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.start()
+		expiring := key(shop, "k")
+		expiring.ExpiresAt = time.Now().Add(time.Minute)
+
+		use(r, expiring)
+		pass(time.Minute)
+		c.want("k: expired")
+
+		use(r, expiring)
+		pass(tick)
+		c.want("k: expired, still tried")
+	})
+}
+
 func TestServeHTTP(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := newCluster(t)
@@ -75,6 +116,8 @@ func TestServeHTTP(t *testing.T) {
 			"project=shp":              `use \"shop\"`,
 			"unused=12m":               "at least 1h",
 			"unused=30":                "add a unit",
+			"expiring=30":              "add a unit",
+			"expiring=0s":              "expiring must be",
 			"revoked=true":             "not a parameter",
 		} {
 			response := httptest.NewRecorder()

@@ -52,7 +52,7 @@ func Start(c Config) *Recorder {
 	return r
 }
 
-// Note records that a request had a valid credential, and whether the policy has revoked it. It does no I/O.
+// Note records that a request had a valid or expired credential, and whether the policy has revoked it. It does no I/O.
 func (r *Recorder) Note(p auth.Principal, revoked bool, at time.Time) {
 	isKey := (p.Kind == auth.ServiceRole || p.Kind == auth.Anon) && p.Issuer == ""
 	if !isKey || p.KeyID == "" {

@@ -72,7 +72,10 @@ func (r Row) State(now time.Time) string {
 	if r.Denied {
 		notes = append(notes, "project shut out")
 	}
-	if r.ExpiresAt != nil && !now.Before(*r.ExpiresAt) {
+	switch {
+	case r.isExpired(*r.LastUsed):
+		notes = append(notes, "expired, still tried")
+	case r.isExpired(now):
 		notes = append(notes, "expired")
 	}
 	if r.OldSecret {
@@ -80,6 +83,8 @@ func (r Row) State(now time.Time) string {
 	}
 	return cmp.Or(strings.Join(notes, ", "), "ok")
 }
+
+func (r Row) isExpired(at time.Time) bool { return r.ExpiresAt != nil && !at.Before(*r.ExpiresAt) }
 
 func (r Row) stateWithoutUse() string {
 	if len(r.UsedBy) == 0 {

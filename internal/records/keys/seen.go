@@ -47,6 +47,11 @@ func (s *seen) add(key id, use *details, at time.Time) {
 		e.Permissions = slices.Clone(use.Permissions) // copy, so that the permissions that were cut off can be freed
 		e.due = time.Time{}
 	}
+	isFirstAfterExpiry := e.LastUsed.Before(e.ExpiresAt) && !at.Before(e.ExpiresAt)
+	if isFirstAfterExpiry {
+		e.due = time.Time{}
+	}
+
 	if e.isWritten() {
 		e.FirstUsed = at
 	}
