@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore"
@@ -24,6 +25,9 @@ import (
 	"github.com/project-locks/gateway/middleware"
 	"github.com/project-locks/gateway/ratelimit"
 )
+
+// firstWithRecords is the first release that stored usage and lists. It stored no keys and no gaps.
+const firstWithRecords = "215a077"
 
 // records is the content of NAME.records.json: who was waiting, and the last answers of the admin listener.
 type records struct {
@@ -36,6 +40,18 @@ type records struct {
 	Callers  []usageapi.Row
 	Jobs     []jobs.Row
 	Gateways []fleet.Gateway
+
+	// Releases after firstWithRecords also have the following.
+	Policy string // the gateway's policy file
+	Keys   []keys.Row
+	Days   []struct {
+		Project, Caller uuid.UUID
+		Count           int64 // admitted requests
+	}
+	Gaps struct {
+		AskedAt time.Time `json:"asked_at"`
+		Lacks   []string  // what the next gateway said about this month's usage
+	}
 }
 
 func readRecords(t *testing.T, name string) (r records) {
@@ -76,7 +92,7 @@ type Keeper interface {
 	audit.Keeper
 }
 
-// WantRecords checks that a store has exactly the usage, the jobs and the gateways of NAME.records.json.
+// WantRecords checks that a store has exactly the usage, jobs, gateways, keys and gaps of NAME.records.json.
 func WantRecords(t *testing.T, name string, s Keeper) {
 	t.Helper()
 	want := readRecords(t, name)
@@ -84,8 +100,12 @@ func WantRecords(t *testing.T, name string, s Keeper) {
 	rows := history.RowsBeside(h)
 
 	want.checkUsage(t, rows.Usage)
-	want.checkJobs(t, rows.Lists, s)
+	want.checkJobs(t, name, rows.Lists, s)
 	want.checkGateways(t, rows.Lists)
+	if name != firstWithRecords {
+		want.checkKeys(t, rows.Lists)
+		want.checkGaps(t, rows.Lists)
+	}
 	must(t, h.Close()) // a local file can only be open once
 }
 
@@ -138,7 +158,7 @@ func sumsOf(row usageapi.Row) usage.Sums {
 	return sums
 }
 
-func (r records) checkJobs(t *testing.T, rows lists.Storage, s store.Store) {
+func (r records) checkJobs(t *testing.T, name string, rows lists.Storage, s store.Store) {
 	t.Helper()
 	watcher := jobs.Watch(jobs.Config{
 		Storage: rows, Store: s, Suspended: func(uuid.UUID) bool { return false }, Log: slog.New(slog.DiscardHandler),
@@ -147,11 +167,11 @@ func (r records) checkJobs(t *testing.T, rows lists.Storage, s store.Store) {
 	listed, err := watcher.List(t.Context(), uuid.Nil)
 	must(t, err)
 
-	// The release counted the default deadline of --every from the end of the last success. While the job's mark lasts,
-	// it counts from the start.
+	// The release 215a077 counted the default deadline of --every from the end of the last success. While the job's
+	// mark lasts, it counts from the start.
 	for i, job := range listed {
 		countsFromStart := job.LastSuccess != nil && job.OverdueAt.Sub(job.LastSuccess.StartedAt)%time.Hour == 0
-		if countsFromStart {
+		if name == firstWithRecords && countsFromStart {
 			listed[i].OverdueAt = job.OverdueAt.Add(job.LastSuccess.EndedAt.Sub(job.LastSuccess.StartedAt))
 		}
 	}

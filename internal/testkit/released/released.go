@@ -5,6 +5,7 @@ package released
 
 import (
 	"bytes"
+	"cmp"
 	"compress/gzip"
 	"encoding/json"
 	"io"
@@ -58,6 +59,7 @@ func Responses(t *testing.T, name string) Acknowledged {
 		Key, Holder    string
 		TTL            int64
 		Released       bool
+		AcquiredAt     time.Time `json:"acquired_at"` // only for a job's mark, which dates from the end of the run
 		ExpiresAt      time.Time `json:"expires_at"`
 		Token          int64     `json:"fencing_token"`
 	}
@@ -67,7 +69,8 @@ func Responses(t *testing.T, name string) Acknowledged {
 		all.Fences[a.Project] = a.Token
 		all.End = a.ExpiresAt.Add(-time.Duration(a.TTL) * time.Second)
 		if !a.Released {
-			lease := lockcore.Lease{Owner: a.Owner, FencingToken: a.Token, ExpiresAt: a.ExpiresAt, AcquiredAt: all.End, Holder: a.Holder}
+			acquiredAt := cmp.Or(a.AcquiredAt, all.End)
+			lease := lockcore.Lease{Owner: a.Owner, FencingToken: a.Token, ExpiresAt: a.ExpiresAt, AcquiredAt: acquiredAt, Holder: a.Holder}
 			all.Leases[store.LockID{Project: a.Project, Key: a.Key}] = lease
 		}
 	}

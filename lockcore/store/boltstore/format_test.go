@@ -42,7 +42,7 @@ func openFixture(t *testing.T, fixture string, now time.Time) *Store {
 }
 
 func TestReleasedFormats_OpenWhole(t *testing.T) {
-	for _, fixture := range []string{"format1", "format2", "cb5295e", "215a077"} {
+	for _, fixture := range []string{"format1", "format2", "cb5295e", "215a077", "c53052f"} {
 		t.Run(fixture, func(t *testing.T) {
 			want := released.Responses(t, fixture)
 			want.WantLeases(t, openFixture(t, fixture, want.End))
@@ -51,11 +51,15 @@ func TestReleasedFormats_OpenWhole(t *testing.T) {
 }
 
 func TestReleasedLine_OpensWhole(t *testing.T) {
-	released.WantLine(t, "215a077", openFixture(t, "215a077", released.Responses(t, "215a077").End))
+	for _, release := range []string{"215a077", "c53052f"} {
+		t.Run(release, func(t *testing.T) {
+			released.WantLine(t, release, openFixture(t, release, released.Responses(t, release).End))
+		})
+	}
 }
 
 func TestReleasedHistory_OpensWhole(t *testing.T) {
-	for _, release := range []string{"cb5295e", "215a077"} {
+	for _, release := range []string{"cb5295e", "215a077", "c53052f"} {
 		s := newKeeper(t)
 		must(t, os.WriteFile(s.db.Path()+".audit", released.Unpack(t, release+".db.audit.gz"), 0o600))
 		released.WantHistory(t, release, s)
@@ -63,9 +67,13 @@ func TestReleasedHistory_OpensWhole(t *testing.T) {
 }
 
 func TestReleasedRecords_OpenWhole(t *testing.T) {
-	s := newKeeper(t)
-	must(t, os.WriteFile(s.db.Path()+".usage", released.Unpack(t, "215a077.db.usage.gz"), 0o600))
-	released.WantRecords(t, "215a077", s)
+	for _, release := range []string{"215a077", "c53052f"} {
+		t.Run(release, func(t *testing.T) {
+			s := newKeeper(t)
+			must(t, os.WriteFile(s.db.Path()+".usage", released.Unpack(t, release+".db.usage.gz"), 0o600))
+			released.WantRecords(t, release, s)
+		})
+	}
 }
 
 func TestNewerFormat_IsRefusedAndUnchanged(t *testing.T) {

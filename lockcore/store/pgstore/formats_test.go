@@ -19,7 +19,7 @@ func openRelease(t *testing.T, release string) gateway {
 
 func TestReleasedTables_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"cb5295e", "215a077"} {
+	for _, release := range []string{"cb5295e", "215a077", "c53052f"} {
 		t.Run(release, func(t *testing.T) {
 			g := openRelease(t, release)
 			released.Responses(t, release).WantLeases(t, g)
@@ -30,7 +30,16 @@ func TestReleasedTables_OpenWhole(t *testing.T) {
 
 func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
 	t.Parallel()
-	g := openRelease(t, "215a077")
-	released.WantLine(t, "215a077", g)
-	released.WantRecords(t, "215a077", g)
+	for _, release := range []string{"215a077", "c53052f"} {
+		t.Run(release, func(t *testing.T) {
+			g := openRelease(t, release)
+			released.WantLine(t, release, g)
+			released.WantRecords(t, release, g)
+		})
+	}
+}
+
+func TestReleasedDays_OpenWhole(t *testing.T) {
+	t.Parallel()
+	released.WantDays(t, "c53052f", openRelease(t, "c53052f"))
 }

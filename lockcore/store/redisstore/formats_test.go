@@ -113,7 +113,7 @@ func openRelease(t *testing.T, release string) *Store {
 
 func TestReleasedKeys_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"cb5295e", "215a077"} {
+	for _, release := range []string{"cb5295e", "215a077", "c53052f"} {
 		t.Run(release, func(t *testing.T) {
 			s := openRelease(t, release)
 			released.Responses(t, release).WantLeases(t, s)
@@ -124,7 +124,16 @@ func TestReleasedKeys_OpenWhole(t *testing.T) {
 
 func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
 	t.Parallel()
-	s := openRelease(t, "215a077")
-	released.WantLine(t, "215a077", s)
-	released.WantRecords(t, "215a077", s)
+	for _, release := range []string{"215a077", "c53052f"} {
+		t.Run(release, func(t *testing.T) {
+			s := openRelease(t, release)
+			released.WantLine(t, release, s)
+			released.WantRecords(t, release, s)
+		})
+	}
+}
+
+func TestReleasedDays_OpenWhole(t *testing.T) {
+	t.Parallel()
+	released.WantDays(t, "c53052f", openRelease(t, "c53052f"))
 }
