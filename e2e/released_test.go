@@ -87,6 +87,7 @@ func TestReleased_Metrics(t *testing.T) {
 	g := start(t, allFeatures(t))
 	sendUsualRequests(t, g)
 	makeJobOverdue(t, g)
+	makeJobFail(t, g)
 	nearlyReachQuota(t, g)
 	useUpMonth(t, g)
 	_, metrics := g.adminGet("/metrics")
