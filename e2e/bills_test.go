@@ -194,6 +194,7 @@ func TestBills_CountBesideThePreviousRelease(t *testing.T) {
 			previous.client(t, project).do(get("/page"))
 			firstDay := time.Now().UTC().Format(time.DateOnly)
 			previous.wantBilled(t, "1 requests, 0 failed")
+			began := call(t, nil, "", "usage", "--admin", previous.admin, "--since", firstDay).stderr
 
 			current := start(t, s)
 			for _, g := range []*gateway{previous, current} {
@@ -203,14 +204,17 @@ func TestBills_CountBesideThePreviousRelease(t *testing.T) {
 			}
 			previous.wantBilled(t, "3 requests, 0 failed")
 			current.wantBilled(t, "3 requests, 0 failed")
-			if r := call(t, nil, "", "usage", "--admin", current.admin, "--since", firstDay); strings.Contains(r.stderr, "warning") {
-				t.Errorf("about the days that were counted: %s", r.stderr)
+			for _, g := range []*gateway{previous, current} {
+				warnings := call(t, nil, "", "usage", "--admin", g.admin, "--since", firstDay).stderr
+				if warnings != began || strings.Count(warnings, "warning") != 1 {
+					t.Errorf("after the restarts, usage warns %q; want only when counting began, as before: %q", warnings, began)
+				}
 			}
 		})
 	}
 }
 
-func TestBills_RememberACrashOfThePreviousRelease(t *testing.T) {
+func TestBills_RememberACrashOfAReleaseWithoutHeartbeats(t *testing.T) {
 	t.Parallel()
 	server := startRedis(t)
 	client := server.Client(t)

@@ -222,8 +222,9 @@ func TestPreviousRelease_TakesAFailureWithAReason(t *testing.T) {
 	if lock := current.client(t, project).read("at-previous").String(); !strings.Contains(lock, `"held":false`) {
 		t.Errorf("the lock is still held: %s", lock)
 	}
-	current.wantStates(t, map[string]string{"at-current": "failed: exit code 1", "at-previous": "failed: "})
-	previous.wantStates(t, map[string]string{"at-current": "failed: ", "at-previous": "failed: "})
+	for _, g := range []*gateway{current, previous} {
+		g.wantStates(t, map[string]string{"at-current": "failed: exit code 1", "at-previous": "failed: exit code 1"})
+	}
 }
 
 func causeOverdueJob(t *testing.T, p *prometheus) {

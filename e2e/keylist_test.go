@@ -9,6 +9,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -140,17 +141,34 @@ func TestKeyList_BesideThePreviousRelease(t *testing.T) {
 			g.clientWith(t, g.keyOf(t, project, id)).read("job").free()
 		}
 
-		testkit.Eventually(t, "two keys are stored", func() bool { return stored() == 2 })
-		if got := a.keyList(t); !strings.Contains(got, "at-b") || !strings.Contains(got, "warning: Some gateways are too old") {
-			t.Errorf("want the other gateway's key, and a warning: %s", got)
-		}
-
-		previous.stop()
+		testkit.Eventually(t, "three keys are stored", func() bool { return stored() == 3 })
 		a.kill()
-		if got := b.keyList(t); !strings.Contains(got, "at-a") || strings.Contains(got, "warning") {
-			t.Errorf("want the killed gateway's key, and no warning: %s", got)
+		for _, g := range []*gateway{b, previous} {
+			got := g.keyList(t)
+			hasAll := strings.Contains(got, "at-a") && strings.Contains(got, "at-b") && strings.Contains(got, "at-previous")
+			if !hasAll || strings.Contains(got, "warning") {
+				t.Errorf("want the keys of all three gateways, and no warning: %s", got)
+			}
 		}
 	})
+}
+
+func TestKeyList_WarnsOfAReleaseThatRecordsNoKeys(t *testing.T) {
+	t.Parallel()
+	server := startRedis(t)
+	client := server.Client(t)
+	row := fmt.Sprintf(`{"name":"old-1","version":"215a077","reported_at":%q}`, time.Now().Format(time.RFC3339))
+	client.HSet(t.Context(), "{audit}{lists}:gateways", "all/old", row)
+
+	g := start(t, settings{"GATEWAY_STORE": server.URL()})
+	if got := g.keyList(t); !strings.Contains(got, "warning: Some gateways are too old") {
+		t.Errorf("beside a gateway of 215a077, want a warning: %s", got)
+	}
+
+	client.HDel(t.Context(), "{audit}{lists}:gateways", "all/old")
+	if got := g.keyList(t); strings.Contains(got, "warning") {
+		t.Errorf("after that gateway has stopped, want no warning: %s", got)
+	}
 }
 
 func TestKeyList_StaysBoundedWith100000Keys(t *testing.T) {

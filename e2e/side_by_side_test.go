@@ -7,9 +7,11 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
@@ -23,7 +25,10 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
-			shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": store(t), "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page")}
+			shared := settings{
+				"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": store(t), "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"),
+				"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {caller_requests_per_day: 100}"),
+			}
 			project, owner := uuid.New(), uuid.New()
 			previous := startPrevious(t, shared)
 			held := previous.client(t, project).acquire("upgrade", owner, 600).granted(http.StatusCreated)
@@ -36,6 +41,7 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 					handOverALock(t, pair[0], pair[1])
 					shareALine(t, pair[0], pair[1])
 					shareAQuota(t, pair[0], pair[1])
+					shareACallersDay(t, pair[0], pair[1])
 					shareTheHistory(t, pair[0], pair[1])
 				})
 			}
@@ -109,6 +115,23 @@ func shareAQuota(t *testing.T, first, second *gateway) {
 		}
 	}
 	t.Error("the gateways don't count against one quota")
+}
+
+// shareACallersDay checks that both gateways count a visitor, and a user, under the same name.
+func shareACallersDay(t *testing.T, first, second *gateway) {
+	for caller, grant := range map[string]auth.Grant{
+		"a visitor": {Kind: auth.Anon, Project: uuid.New()},
+		"a user":    {Kind: auth.AuthUser, Project: uuid.New(), UserID: "user-1", ExpiresAt: time.Now().Add(time.Hour)},
+	} {
+		key := first.mint(t, grant)
+		before := first.clientWith(t, key).do(get("/page")).quota()
+		after := second.clientWith(t, key).do(get("/page")).quota()
+
+		isSameDay := after.reset == before.reset
+		if isSameDay && after.remaining != before.remaining-1 {
+			t.Errorf("%s: %d requests were left at the first gateway, and then %d at the second; want one less", caller, before.remaining, after.remaining)
+		}
+	}
 }
 
 func shareTheHistory(t *testing.T, first, second *gateway) {
