@@ -17,8 +17,8 @@ import (
 )
 
 const (
-	registryConnections = 2               // size of each pool for reading
-	registryTimeout     = 4 * time.Second // time of a typical call, from which the time limits for connecting follow
+	searchConnections = 2
+	registryTimeout   = 4 * time.Second // time of a typical call, from which the time limits for connecting follow
 )
 
 //go:embed registry/migrations
@@ -56,10 +56,10 @@ func OpenRegistry(config Config, readOnly bool) (io.Closer, error) {
 	}
 
 	var err error
-	if r.following, err = open(registryConnections); err != nil {
+	if r.following, err = open(1); err != nil {
 		return nil, err
 	}
-	if r.searching, err = open(registryConnections); err != nil {
+	if r.searching, err = open(searchConnections); err != nil {
 		r.following.Close()
 		return nil, err
 	}
@@ -101,9 +101,9 @@ func (r *registryTable) checkVersion(b *pgx.Batch) {
 
 // Read implements changes.Storage.
 func (r *registryTable) Read(ctx context.Context, q changes.Query, visit func(changes.Change) error) error {
-	db := r.following
-	if q != (changes.Query{From: q.From, Latest: q.Latest}) {
-		db = r.searching
+	db := r.searching
+	if q.Follows {
+		db = r.following
 	}
 	if err := r.migrate(ctx, db); err != nil {
 		return err

@@ -40,6 +40,9 @@ type Query struct {
 	Latest bool
 
 	Limit int // largest number of changes; 0 means no limit
+
+	// Follows marks a read that keeps a gateway up to date. It never waits for the other reads, which may be slow.
+	Follows bool
 }
 
 // Errors of [Storage.Append]. After any other error, the changes may be stored or not.

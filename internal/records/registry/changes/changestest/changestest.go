@@ -253,7 +253,9 @@ func slowReadStopsNothing(t *testing.T, s, _ changes.Storage) {
 
 	more := After(list[1].Position, 1000) // enough to make a file grow
 	wantAppend(t, s, list[1].Position, more, nil)
-	Want(t, s, append(list, more...))
+	if got := Read(t, s, changes.Query{From: more[0].Number, Limit: 1001, Follows: true}); len(got) != len(more) {
+		t.Errorf("the follower saw %d new changes, want %d", len(got), len(more))
+	}
 
 	close(resume)
 	for range searches {
