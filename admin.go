@@ -16,8 +16,8 @@ import (
 func (g *Gateway) Admin() http.Handler {
 	return admin.New(admin.Config{
 		Addr: g.settings.AdminAddr, Hosts: g.settings.AdminHosts, Passwords: g.passwords,
-		Running: g.running, Ready: g.ready, Problems: g.problems,
-		Records: g.records, Policy: g.policy.Current, AuditSearch: g.auditSearch,
+		Running: g.readyToForward, Ready: g.ready, Problems: g.problems,
+		Records: g.records, Policy: g.currentPolicy, AuditSearch: g.auditSearch,
 		PolicyStatus: func() any { return g.policyStatus() },
 		KeySets:      func() any { return g.keySets() },
 		Metrics:      telemetry.Handler(g.log, telemetry.NewRegistry(), g.metrics),

@@ -38,6 +38,9 @@ type Config struct {
 	// stores.FromSettings.
 	Stores func(configs.Settings) (store.Opener, audit.Keeper)
 
+	// Registry opens the registry of customers, if Settings name one. Use stores.Registry.
+	Registry func(configs.Settings) (io.Closer, error)
+
 	// AuditLog gets a line of JSON for each audited request. Default: stdout, or the log that Settings name.
 	AuditLog io.Writer
 
@@ -61,7 +64,17 @@ type Config struct {
 // settings checks the Config, and returns the settings that it stands for. The error names all mistakes.
 func (c Config) settings() (configs.Settings, error) {
 	settings, err := c.load()
-	return settings, errors.Join(c.checkStore(), err)
+	return settings, errors.Join(c.checkStore(), c.checkRegistry(settings), err)
+}
+
+func (c Config) checkRegistry(settings configs.Settings) error {
+	switch {
+	case c.Registry == nil && settings.Registry.Scheme != "":
+		return errors.New("gateway.Config.Registry: missing, although GATEWAY_REGISTRY is set; use stores.Registry")
+	case c.Registry != nil && c.Settings == nil:
+		return errors.New("gateway.Config.Registry: set without Settings; get them from configs.Load, with GATEWAY_REGISTRY")
+	}
+	return nil
 }
 
 func (c Config) checkStore() error {

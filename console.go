@@ -16,7 +16,7 @@ func (g *Gateway) newConsole() *console.Console {
 
 	return console.New(console.Config{
 		Gateway: build.Instance(), Version: build.Version, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
-		Lister: lister, Recoverer: recoverer, Lines: lines, Policy: g.policy.Current, PolicyStatus: g.policy.Status, Logger: g.log,
+		Lister: lister, Recoverer: recoverer, Lines: lines, Policy: g.currentPolicy, PolicyStatus: g.policy.Status, Logger: g.log,
 		Archive: g.records.History, Served: g.audit.Projects, Waiting: g.queues.Waiting,
 		Usage: g.records.Usage, Jobs: g.records.Jobs, Keys: g.records.Keys.List,
 		Gateways: g.records.Fleet.List, Alone: !g.records.Shared, Edge: g.edge,
@@ -28,7 +28,7 @@ func (g *Gateway) newConsole() *console.Console {
 // edge returns the current routes, with the state of their instances and of the key sets.
 func (g *Gateway) edge() console.Edge {
 	edge := console.Edge{
-		Routes:    routing.New(g.settings, g.policy.Current()).Routes(),
+		Routes:    routing.New(g.settings, g.currentPolicy()).Routes(),
 		KeySets:   g.issuers.Status(),
 		OwnKeySet: g.keyURL.Status(),
 	}

@@ -52,7 +52,7 @@ func (g *Gateway) openIssuers() {
 // preparePolicy logs the warnings about a new version of the policy, and sets its issuers. It's called before that
 // version becomes the current one.
 func (g *Gateway) preparePolicy(next *policy.Policy) error {
-	g.warn(g.mismatches(next))
+	g.warn(g.mismatches(g.withRegistered(next)))
 	return g.issuers.Set(next.Issuers())
 }
 

@@ -25,10 +25,10 @@ func (g *Gateway) joinFleet() {
 
 		return fleet.Gateway{
 			Name: name, Version: build.Version, PolicyVersion: g.policy.Status().Version,
-			Warnings: slices.Concat(problems, g.settings.Warnings, cache.get(g)), Problems: len(problems),
-			Instances: g.failingInstances(), Issuers: g.failingIssuers(),
+			Warnings: slices.Concat(problems, g.settings.Warnings, cache.get(g), g.registry.Warnings()), Problems: len(problems),
+			Instances: g.failingInstances(), Issuers: g.failingIssuers(), RegistryChange: g.registryChange(),
 		}
-	})
+	}, g.watchOthers())
 }
 
 // warningCache keeps the warnings about the current policy, because they take time to work out.
@@ -37,6 +37,7 @@ type warningCache struct {
 	known    bool           // false until warnings is first filled
 	policy   *policy.Policy // the policy that the warnings are about
 	serving  bool           // the result of isServing when the warnings were worked out
+	change   int64          // the registry's last change at that time
 	warnings []string
 }
 
@@ -44,12 +45,14 @@ func (c *warningCache) get(g *Gateway) []string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
-	current := g.policy.Current()
+	current := g.currentPolicy()
 	serving := g.isServing()
-	if !c.known || c.policy != current || c.serving != serving {
+	change := g.registry.Status().Change
+	if !c.known || c.policy != current || c.serving != serving || c.change != change {
 		c.known = true
 		c.policy = current
 		c.serving = serving
+		c.change = change
 		c.warnings = g.policyWarnings()
 	}
 	return c.warnings

@@ -20,6 +20,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/records"
 	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/registry"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/password"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -37,6 +38,10 @@ type Gateway struct {
 	policy   *policy.File
 	keyURL   *auth.KeyURL // nil without GATEWAY_JWKS_URL
 	issuers  *auth.Issuers
+
+	registry        *registry.Registry       // nil without GATEWAY_REGISTRY
+	hasRegistry     atomic.Bool              // true once registry is set; atomic, because policy reloads begin before that
+	withoutRegistry atomic.Pointer[[]string] // names of the other gateways that don't follow the registry
 
 	store     store.Store
 	opened    store.Store // the store without its wrappers, for finding its optional interfaces
@@ -109,6 +114,9 @@ func (g *Gateway) open(config Config) error {
 	if err := g.openStore(config.Store); err != nil {
 		return err
 	}
+	if err := g.openRegistry(config.Registry); err != nil {
+		return err
+	}
 	g.warnAboutMissingParts(config.AuditHistory != nil)
 	if err := g.openRecords(config.AuditHistory); err != nil {
 		return err
@@ -118,10 +126,10 @@ func (g *Gateway) open(config Config) error {
 	}
 
 	g.assemble(&middleware.Admission{
-		Credentials: credentials, Policy: g.policy.Current, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
+		Credentials: credentials, Policy: g.currentPolicy, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
 		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // half of the connections may wait for the store
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
-		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage,
+		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, Registry: g.registry,
 		OnCredential: g.records.Keys.Note, OnExpired: g.records.Keys.Note,
 	})
 

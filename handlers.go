@@ -13,7 +13,7 @@ import (
 )
 
 // Handler serves the lock endpoints, and passes all other requests on. Add it with app.Use. With a prefix, as in
-// app.Use("/v1", g.Handler()), the endpoints are below /v1/locks.
+// app.Use("/v1", g.Handler()), the endpoints are below /v1/locks. With a registry, it also serves /registry.
 //
 // It matches paths as the protocol says, whatever the app's settings for routing are. When the app shuts down,
 // requests that wait for a lock get their response at once.
@@ -54,7 +54,7 @@ func (g *Gateway) guard(needs *policy.Requirement) fiber.Handler {
 	if len(g.policy.Current().Routes()) > 0 {
 		g.warn([]string{"routes: have no effect on Guard and GuardFor; say who may call in the Requirement of GuardFor"})
 	}
-	g.warnAboutLimits.Do(func() { g.warn(g.limitWarnings(g.policy.Current())) })
+	g.warnAboutLimits.Do(func() { g.warn(g.limitWarnings(g.currentPolicy())) })
 
 	return g.embedded.GuardFor(needs, func(c *fiber.Ctx, r *middleware.Record) {
 		caller := Caller{

@@ -20,6 +20,7 @@ func (g *Gateway) problems() []health.Problem {
 		health.Of("the audit log can't be opened again", g.auditFile.Err()),
 		g.policyProblems(),
 		g.keyProblems(),
+		g.registryProblems(),
 		g.records.Problems(),
 	)
 }
@@ -79,9 +80,12 @@ func (g *Gateway) running() error {
 	return nil
 }
 
+// readyToForward returns an error while customers' requests to the API should go to another gateway.
+func (g *Gateway) readyToForward() error { return cmp.Or(g.running(), g.registry.Ready()) }
+
 // ready returns an error while lock requests would fail.
 func (g *Gateway) ready(ctx context.Context) error {
-	if err := cmp.Or(g.running(), g.keyURLProblem()); err != nil {
+	if err := cmp.Or(g.readyToForward(), g.keyURLProblem()); err != nil {
 		return err
 	}
 	if err := g.audit.Err(); err != nil && g.settings.AuditRequired {

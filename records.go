@@ -24,7 +24,7 @@ func (g *Gateway) openRecords(keeper audit.Keeper) (err error) {
 		Keeper:    keeper,
 		Retention: audit.Retention{Age: g.settings.AuditHistoryAge, Size: int64(g.settings.AuditHistorySize)},
 		Store:     g.store,
-		Policy:    g.policy.Current,
+		Policy:    g.currentPolicy,
 		Metrics:   g.metrics,
 		Logger:    g.log,
 	})

@@ -25,7 +25,7 @@ func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 
 	clients := g.limitPublic(public)
 	adminServer := g.newAdminServer()
-	g.warn(g.mismatches(g.policy.Current()))
+	g.warn(g.mismatches(g.currentPolicy()))
 	g.log.Info("serving", "public", public.Addr().String(), "admin", admin.Addr().String(), "settings", g.settings)
 
 	// Serve until a listener fails or ctx ends.

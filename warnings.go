@@ -60,7 +60,7 @@ func (g *Gateway) usageWarnings(p *policy.Policy) []string {
 
 // policyWarnings returns all warnings about the current policy.
 func (g *Gateway) policyWarnings() []string {
-	current := g.policy.Current()
+	current := g.currentPolicy()
 	return slices.Concat(current.Warnings(), g.mismatches(current))
 }
 
@@ -71,5 +71,5 @@ type policyStatus struct {
 }
 
 func (g *Gateway) policyStatus() policyStatus {
-	return policyStatus{g.policy.Status(), g.policyWarnings()}
+	return policyStatus{g.policy.Status(), slices.Concat(g.policyWarnings(), g.registry.Warnings())}
 }

@@ -73,6 +73,7 @@ func (p *problems) checkValues(s *Settings) {
 
 func (p *problems) checkStore(s *Settings) {
 	p.checkRedis(s)
+	p.checkRegistry(s)
 	p.inRange("GATEWAY_STORE_TIMEOUT", s.StoreTimeout, "10ms", "30s")
 }
 

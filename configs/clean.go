@@ -44,7 +44,7 @@ func (p *problems) cleanValue(name, typed string) string {
 		return p.cleanSecret(typed)
 	case clean == "" || (name == "GATEWAY_AUDIT_LOG" && isStream(clean)):
 		return clean
-	case name == "GATEWAY_STORE" && strings.HasPrefix(clean, boltPrefix):
+	case (name == "GATEWAY_STORE" || name == "GATEWAY_REGISTRY") && strings.HasPrefix(clean, boltPrefix):
 		return boltPrefix + p.cleanPath(name, strings.TrimPrefix(typed, boltPrefix), input.Trim(clean[len(boltPrefix):]))
 	case variables[name].Get("path") != "":
 		return p.cleanPath(name, typed, clean)

@@ -89,6 +89,10 @@ func (p *problems) parse(s *Settings, environ map[string]string) {
 			continue
 		}
 
+		if name == "GATEWAY_REGISTRY" && errors.Is(invalid.Err, errStoreURL) { // that error would advise Redis
+			invalid.Err = errRegistryURL
+		}
+
 		switch invalid.Type {
 		case reflect.TypeFor[time.Duration]():
 			p.add(name, "%q is not a duration; use for example %s", environ[name], field.Tag.Get("envDefault"))

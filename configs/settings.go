@@ -70,6 +70,11 @@ type Settings struct {
 	AuditHistorySize  Size          `env:"GATEWAY_AUDIT_HISTORY_SIZE" doc:"Size beyond which the oldest events are removed from the history, like 256MiB. Unset: 1GiB in a local file, 256MiB in PostgreSQL, 64MiB in Redis, and 4MiB in a Redis that hides its limit."`
 	AdminPasswordFile string        `env:"GATEWAY_ADMIN_PASSWORD_FILE" path:"read" doc:"File with the password of the admin listener. Health checks and metrics need none. Unset: no password."`
 
+	// The registry of customers.
+
+	Registry         StoreURL   `env:"GATEWAY_REGISTRY" doc:"Database of customers and their keys: a postgres:// URL, which may be the store's, or bolt://PATH for one gateway. Unset: only the policy file has projects."`
+	RegistryManagers ProjectIDs `env:"GATEWAY_REGISTRY_MANAGERS" doc:"Projects whose signed keys may call /registry, if they list the permission registry.manage: UUIDs, separated by commas. Unset: none."`
+
 	// Contents of the files, read by Load.
 
 	Secrets []Secret       // HS256 secrets: the first signs, all verify

@@ -38,10 +38,12 @@ func (u *StoreURL) UnmarshalText(text []byte) (err error) {
 	case SchemePostgres, "postgresql":
 		*u, err = parsePostgres(string(text))
 	default:
-		err = errors.New("not a store URL; use bolt://PATH, redis://HOST:PORT, rediss://HOST:PORT, unix:///PATH or postgres://HOST:PORT/DATABASE")
+		err = errStoreURL
 	}
 	return err
 }
+
+var errStoreURL = errors.New("not a store URL; use bolt://PATH, redis://HOST:PORT, rediss://HOST:PORT, unix:///PATH or postgres://HOST:PORT/DATABASE")
 
 // parseBolt parses the part of a URL after bolt://. It takes the path literally, without percent-decoding.
 func parseBolt(path string) (StoreURL, error) {

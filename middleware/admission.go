@@ -35,6 +35,9 @@ type Admission struct {
 	// project's limits per day and month don't apply.
 	Usage any
 
+	// Registry is the registry of customers, which only package gateway can set. Without it, issued keys are refused.
+	Registry any
+
 	// OnCredential is called with each valid credential and the time at which its request arrived. It must not
 	// block, and may be nil.
 	OnCredential func(p auth.Principal, revoked bool, at time.Time)
@@ -78,7 +81,10 @@ func (a *Admission) Authenticate(c *fasthttp.RequestCtx) (Caller, error) {
 
 // verify checks a credential and notes it in the record. It refuses a key that the policy has revoked.
 func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
-	principal, err := a.Credentials.Verify(credential)
+	principal, err := a.identify(credential)
+	if err == nil {
+		err = a.checkKnown(principal.Project)
+	}
 	if refusal, ok := errors.AsType[*auth.Refusal](err); ok {
 		if refusal.Expired != nil {
 			a.noteExpired(RecordOf(c), *refusal.Expired)

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-var errSuspendedStream = Forbidden("This project is suspended in the policy file, so it can't open WebSockets or event streams; " +
+var errSuspendedStream = Forbidden("This project is suspended, so it can't open WebSockets or event streams; " +
 	"only the gateway's operator can change that.")
 
 // Admit decides whether a request may reach the API: it checks the caller and the fence, and counts the request.

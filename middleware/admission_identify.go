@@ -45,7 +45,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	// The API may use the query parameters access_token and apikey for credentials of its own. So if a route's
 	// credential is optional, a bad one in the query makes the request anonymous, unless it was clearly meant for the
 	// gateway.
-	isForGateway := isIssuersNewKey(err) || caller.Policy.Denied
+	isForGateway := isIssuersNewKey(err) || isRegistryUnread(err) || caller.Policy.Denied
 	mayBeForTheAPI := inQuery && !required && !isForGateway
 	switch {
 	case err != nil && mayBeForTheAPI:

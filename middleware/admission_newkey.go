@@ -6,6 +6,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/records/registry"
 	"github.com/project-locks/gateway/lockcore"
 )
 
@@ -18,7 +19,7 @@ const maxAwaitingKeys = 256
 const keyPause = 100 * time.Millisecond
 
 // verifyPatiently is like verify, but lets a renewal wait if its token has an unknown signing key, which the
-// issuer may have just added. See [Patience] for why renewals wait. The wait can't depend on the TTL, because the
+// issuer may have just added, or if the registry can't tell yet. See [Patience] for why renewals wait. The wait can't depend on the TTL, because the
 // body is read only after the credential is accepted.
 func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
 	r := RecordOf(c)
@@ -44,6 +45,12 @@ func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (
 func isNewKey(err error) bool {
 	p, ok := errors.AsType[*Problem](err)
 	return ok && p.unverified != nil && p.unverified.NewKey
+}
+
+// isRegistryUnread reports whether a credential couldn't be checked because the registry can't be read.
+func isRegistryUnread(err error) bool {
+	p, ok := errors.AsType[*Problem](err)
+	return ok && p.unverified != nil && registry.IsUnread(p.unverified)
 }
 
 // isIssuersNewKey is isNewKey for a token that names an issuer of the policy.

@@ -33,7 +33,7 @@ func (a *Admission) RecheckResponse(r *Record) func(policy.Route) (reason string
 	}
 
 	admitted := r.Caller.Principal
-	verify := a.Credentials.Follow(r.credential)
+	verify := a.follow(r.credential)
 	return func(route policy.Route) (string, bool) {
 		current, err := verify()
 		refusal, _ := errors.AsType[*auth.Refusal](err)

@@ -14,13 +14,17 @@ import (
 
 var (
 	errDenied    = Forbidden("This path is closed to all callers.")
-	errSuspended = Forbidden("This project is suspended in the policy file; only the gateway's operator can change that.")
+	errSuspended = Forbidden("This project is suspended; only the gateway's operator can change that.")
 	errUnlisted  = Forbidden("This project isn't listed in the policy file; only the gateway's operator can change that.")
+	errRemoved   = Forbidden("This project was removed; only the gateway's operator can change that.")
 )
 
 // blocked returns the response to a project that is suspended or denied.
 func blocked(project *policy.Project) error {
-	if project.Suspended {
+	switch {
+	case project.Removed:
+		return errRemoved
+	case project.Suspended:
 		return errSuspended
 	}
 	return errUnlisted

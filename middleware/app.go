@@ -18,7 +18,8 @@ import (
 )
 
 // NewApp returns the Fiber app of the public listener, without routes. The app's router gets only requests for
-// /locks and the paths below it. All others go straight to forward, or get a 404 if forward is nil.
+// /locks and the paths below it, and likewise for /registry if the Observer says so. All others go straight to forward,
+// or get a 404 if forward is nil.
 func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 	o.MaxHeader = cmp.Or(o.MaxHeader, MaxHeader)
 	app := fiber.New(fiber.Config{
@@ -34,18 +35,18 @@ func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 	server := app.Server()
 	serve := allowAnyMethod(app)
 	if forward != nil {
-		serve = forwardOthers(serve, forward)
+		serve = o.forwardOthers(serve, forward)
 	}
-	server.Handler = trackConnection(o.wrap(recoverPanic(serve)))
+	server.Handler = trackConnection(o.wrap(o.recoverPanic(serve)))
 
 	server.ErrorHandler = func(c *fasthttp.RequestCtx, err error) {
 		browser.AllowOriginOfMalformed(c) // the request may have been for the upstream, from a page on another origin
 		o.refuseMalformed(c, err)
 	}
-	server.HeaderReceived = streamForwardedBodies
+	server.HeaderReceived = o.streamForwardedBodies
 	server.LazyRequestTime = true // the server needn't read the clock, because the Record has the time of arrival
 	server.ConnState = clientconn.StateChanged
-	server.ExpectHandler = refuseBeforeBody(server.Handler)
+	server.ExpectHandler = o.refuseBeforeBody(server.Handler)
 	return app
 }
 
@@ -66,11 +67,11 @@ func trackConnection(handle fasthttp.RequestHandler) fasthttp.RequestHandler {
 }
 
 // recoverPanic logs a panic, and responds to its request.
-func recoverPanic(serve fasthttp.RequestHandler) fasthttp.RequestHandler {
+func (o Observer) recoverPanic(serve fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		defer func() {
 			if value := recover(); value != nil {
-				if !isForLocks(c.Request.Header.RequestURI()) {
+				if !o.isOwn(c.Request.Header.RequestURI()) {
 					browser.AllowOrigin(c)
 				}
 				writeProblem(c, problem(fmt.Errorf("panic: %v\n%s", value, debug.Stack())))
@@ -80,11 +81,11 @@ func recoverPanic(serve fasthttp.RequestHandler) fasthttp.RequestHandler {
 	}
 }
 
-// forwardOthers passes requests for the lock endpoints to serveLocks, and all others to forward.
-func forwardOthers(serveLocks fasthttp.RequestHandler, forward func(*fasthttp.RequestCtx) error) fasthttp.RequestHandler {
+// forwardOthers passes requests for the gateway's own endpoints to serveOwn, and all others to forward.
+func (o Observer) forwardOthers(serveOwn fasthttp.RequestHandler, forward func(*fasthttp.RequestCtx) error) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
-		if isForLocks(c.Request.Header.RequestURI()) {
-			serveLocks(c)
+		if o.isOwn(c.Request.Header.RequestURI()) {
+			serveOwn(c)
 		} else if err := forward(c); err != nil {
 			browser.AllowOrigin(c)
 			writeProblem(c, problem(err))
@@ -92,9 +93,16 @@ func forwardOthers(serveLocks fasthttp.RequestHandler, forward func(*fasthttp.Re
 	}
 }
 
-// isForLocks reports whether the path is /locks or below it.
-func isForLocks(target []byte) bool {
-	rest, found := bytes.CutPrefix(target, []byte("/locks"))
+// isOwn reports whether the gateway serves a request itself.
+func (o Observer) isOwn(target []byte) bool {
+	return isForLocks(target) || (o.HasRegistry && isAtOrBelow(target, registryPath))
+}
+
+func isForLocks(target []byte) bool { return isAtOrBelow(target, "/locks") }
+
+// isAtOrBelow reports whether the path of a request target is the given one, or below it.
+func isAtOrBelow(target []byte, path string) bool {
+	rest, found := bytes.CutPrefix(target, []byte(path))
 	return found && (len(rest) == 0 || rest[0] == '/' || rest[0] == '?')
 }
 
@@ -137,9 +145,9 @@ const SmallBody = 8 << 10
 
 // streamForwardedBodies makes the server call the handler as soon as the headers have arrived, if a forwarded body
 // is larger than SmallBody. By default the server would wait for the first 4 KiB of the body.
-func streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp.RequestConfig {
+func (o Observer) streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp.RequestConfig {
 	switch {
-	case bytes.HasPrefix(header.RequestURI(), []byte("/locks/")):
+	case o.isOwn(header.RequestURI()):
 		return fasthttp.RequestConfig{}
 	case header.ContentLength() <= SmallBody:
 		return fasthttp.RequestConfig{MaxRequestBodySize: SmallBody}
@@ -149,9 +157,9 @@ func streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp.RequestConfi
 
 // refuseBeforeBody serves a client that waits for 100 (Continue) before it sends the body. If handle
 // responds with that status, the server passes it on, and calls handle again with the body.
-func refuseBeforeBody(handle fasthttp.RequestHandler) func(*fasthttp.RequestCtx) int {
+func (o Observer) refuseBeforeBody(handle fasthttp.RequestHandler) func(*fasthttp.RequestCtx) int {
 	return func(c *fasthttp.RequestCtx) int {
-		if bytes.HasPrefix(c.RequestURI(), []byte("/locks/")) { // a lock request's body is small, so just accept it
+		if o.isOwn(c.RequestURI()) { // these bodies are small, so just accept them
 			return fiber.StatusContinue
 		}
 

@@ -77,7 +77,13 @@ func (a *Audit) sender(c *fasthttp.RequestCtx, r *Record) auditlog.Caller {
 func (a *Audit) event(c *fasthttp.RequestCtx, r *Record) audit.Event {
 	r.Client = a.client(c)
 	r.Gateway = a.Gateway
-	return r.event()
+
+	e := r.event()
+	if r.Operation == registryOperation {
+		e.Method = shorten(r.Method, maxAuditedName)
+		e.Path = pathOf(c.Request.Header.RequestURI())
+	}
+	return e
 }
 
 // client returns the client's address. The first call for a request stores it in the record, together with the

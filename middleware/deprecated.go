@@ -45,7 +45,9 @@ func Ambiguous(h *fasthttp.RequestHeader) error {
 // EarlyBody makes the server hand over a large upload as soon as its headers have arrived.
 //
 // Deprecated: [NewApp] sets that up.
-func EarlyBody(h *fasthttp.RequestHeader) fasthttp.RequestConfig { return streamForwardedBodies(h) }
+func EarlyBody(h *fasthttp.RequestHeader) fasthttp.RequestConfig {
+	return Observer{}.streamForwardedBodies(h)
+}
 
 // Lean drops the buffers of an unusually large request after next has handled it.
 //

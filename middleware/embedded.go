@@ -22,12 +22,12 @@ func (e Embedded) Handler() fiber.Handler {
 	router := fiber.New(fiber.Config{CaseSensitive: true, StrictRouting: true, ErrorHandler: writeError})
 	e.Locks.AddRoutes(router)
 	router.Handler() // builds the routing tree
-	serve := recoverPanic(allowAnyMethod(router))
+	serve := e.Observer.recoverPanic(allowAnyMethod(router))
 
 	proxies := new(hostProxies)
 	return func(host *fiber.Ctx) error {
 		path := belowMount(host)
-		if !isForLocks(path) {
+		if !e.Observer.isOwn(path) {
 			return host.Next()
 		}
 

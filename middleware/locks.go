@@ -151,7 +151,7 @@ func PermitLocks(caller Caller) error {
 	return nil
 }
 
-// AddRoutes adds the lock endpoints to an app from NewApp.
+// AddRoutes adds the lock endpoints to an app from NewApp, and the calls of the registry if there is one.
 func (l Locks) AddRoutes(app *fiber.App) {
 	const list, lock, lease = "/locks", "/locks/:key", "/locks/:key/lease"
 	const job = "/locks/:key/job"
@@ -169,6 +169,11 @@ func (l Locks) AddRoutes(app *fiber.App) {
 
 	app.Get(list, l.Handle(lockcore.List)) // also serves HEAD
 	app.All(list, l.MethodNotAllowed("GET, HEAD"))
+
+	if l.Admission != nil && l.registry() != nil {
+		app.All(registryPath, l.serveRegistry)
+		app.All(registryPath+"/*", l.serveRegistry)
+	}
 
 	app.Use(NotFound)
 }

@@ -26,6 +26,7 @@ type Observer struct {
 	MaxHeader int // limit for the request line and all headers, in bytes; 0 means [MaxHeader]
 
 	IgnoreForwardedFor bool // true if the trusted proxies don't set X-Forwarded-For, so only a client can have sent it
+	HasRegistry        bool // true if the gateway serves /registry, so that it isn't forwarded
 }
 
 // dropUntrusted removes X-Forwarded-For if the trusted proxies don't set it. That has to happen before limits, usage,

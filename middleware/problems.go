@@ -33,6 +33,8 @@ const (
 	CodeInternal        = "internal"
 	CodeUnavailable     = "lock_service_unavailable"
 
+	CodeConflict = "conflict" // calls of the registry only
+
 	// Forwarded requests only.
 	CodeLeaseEnded       = "lease_ended"
 	CodeForwardLimited   = "rate_limited"

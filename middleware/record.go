@@ -76,7 +76,7 @@ type Record struct {
 	unverified     *auth.Refusal // why the gateway can't tell yet whether the credential is valid
 	credential     []byte        // the Caller's credential, in the request's buffer; only for Recheck
 	proxyRequestID string        // X-Request-Id from a trusted proxy
-	permitted      bool          // true if this is a lock request whose caller may use locks
+	permitted      bool          // true if the caller may use the locks or the registry that the request is for
 	unbilled       bool          // true if the route has billable: false, so that no limit per day or month counts the request
 	ambiguity      error         // why another server could parse the request differently; see inspect
 	invalidID      bool          // the client sent an invalid request id

@@ -17,7 +17,7 @@ type Explanation struct {
 
 // Explain returns all limits of a project, as [Policy.Project] finds them.
 func (p *Policy) Explain(id uuid.UUID) []Explanation {
-	project := p.orDefault().projects[id]
+	project := p.orDefault().entry(id)
 	return override(p.ExplainPlan(project.Plan), project.explain("project"))
 }
 

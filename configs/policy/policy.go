@@ -8,7 +8,6 @@
 package policy
 
 import (
-	"bytes"
 	"cmp"
 	"maps"
 	"net/http"
@@ -30,9 +29,9 @@ const (
 	maxPerPeriod = 1_000_000_000_000
 )
 
-// Policy says what each project may do. It never changes and is safe for concurrent use. A nil Policy
-// is the default: DefaultLocksPerMinute for every project, no limit on forwarded requests, nothing
-// suspended or revoked.
+// Policy says what each project may do. It's safe for concurrent use, and never changes, apart from the
+// projects that [Policy.WithRegistry] adds. A nil Policy is the default: DefaultLocksPerMinute for every
+// project, no limit on forwarded requests, nothing suspended or revoked.
 type Policy struct {
 	file     string // name of the file, for messages
 	version  string // start of the file's SHA-256, in hex
@@ -43,6 +42,7 @@ type Policy struct {
 	issuers  []auth.Issuer
 	warnings []string
 	fields   map[string]int // the first line of each field name
+	registry Registry       // nil if only the file has projects
 
 	deniesUnlisted bool
 }
@@ -112,16 +112,20 @@ type Project struct {
 	Name      string // name for people; may be empty
 	Plan      string // name of its plan; may be empty
 	Suspended bool   // true if it's suspended partly or fully, so it can't use locks or WebSockets
-	Denied    bool   // all its credentials are refused: it's fully suspended, or unlisted with unlisted_projects: deny
+	Denied    bool   // all its credentials are refused: it's fully suspended, removed, or unlisted with unlisted_projects: deny
 	Line      int    // line of its entry in the file; 0 if it has none
 
 	Suspension string // the value of suspended: fully, partly or true; empty if it isn't suspended
 
-	revokedKeys []string // ids of its revoked keys, sorted
+	Registered bool // true if it's in the registry, which then has its name, plan and limits
+	Removed    bool // true if it was removed from the registry
+
+	revokedKeys  []string      // ids of the keys that the file revokes, sorted
+	registration *Registration // nil if it was never registered
 }
 
-// Listed reports whether the project has an entry under projects.
-func (p Project) Listed() bool { return p.Line > 0 }
+// Listed reports whether the project has an entry under projects, or is registered.
+func (p Project) Listed() bool { return p.Line > 0 || p.Registered }
 
 // Blocked reports whether the project is suspended or denied. Then it can't use locks, streams or routes with roles.
 func (p Project) Blocked() bool { return p.Suspended || p.Denied }
@@ -130,7 +134,7 @@ func (p Project) Blocked() bool { return p.Suspended || p.Denied }
 // It doesn't allocate.
 func (p *Policy) Project(id uuid.UUID) Project {
 	p = p.orDefault()
-	project := p.projects[id]
+	project := p.entry(id)
 	if p.deniesUnlisted && !project.Listed() {
 		project.Denied = id != uuid.Nil // the nil id stands for a request without a project, which isn't denied
 	}
@@ -145,15 +149,21 @@ func (p *Policy) Project(id uuid.UUID) Project {
 }
 
 // Projects returns the number of projects that the policy names.
-func (p *Policy) Projects() int { return len(p.orDefault().projects) }
+func (p *Policy) Projects() int {
+	if p = p.orDefault(); p.registry == nil {
+		return len(p.projects)
+	}
+	return len(p.IDs())
+}
 
 // IDs returns the projects that the policy names, in order.
 func (p *Policy) IDs() []uuid.UUID {
-	return slices.SortedFunc(maps.Keys(p.orDefault().projects), func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
+	p = p.orDefault()
+	return p.withRegistered(slices.SortedFunc(maps.Keys(p.projects), compareIDs))
 }
 
 // Revoked reports whether the key with this id (claim jti) has been revoked.
 func (p Project) Revoked(keyID string) bool {
 	_, found := slices.BinarySearch(p.revokedKeys, keyID)
-	return found
+	return found || p.registration.revokes(keyID)
 }

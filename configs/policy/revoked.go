@@ -10,6 +10,7 @@ import (
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v4"
 
+	"github.com/project-locks/gateway/internal/issuedkey"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
@@ -37,7 +38,7 @@ func (p *parser) revokedKeys(n *yaml.Node, project uuid.UUID) (ids []string) {
 			p.errorf(item.Line, "empty key id; write the id, or remove it")
 		}
 		ids = append(ids, id)
-		if strings.Contains(id, "eyJ") || strings.ContainsFunc(id, isOddInID) {
+		if strings.Contains(id, "eyJ") || strings.Contains(id, issuedkey.Marker) || strings.ContainsFunc(id, isOddInID) {
 			ids = append(ids, p.meantIDs(item, project)...)
 		}
 	})
@@ -51,10 +52,14 @@ func isOddInID(r rune) bool { return r <= ' ' || r > '~' || strings.ContainsRune
 // meantIDs returns the ids that an odd item was probably meant to revoke. Its warnings never quote the item, which
 // may be a whole key.
 func (p *parser) meantIDs(item *yaml.Node, project uuid.UUID) []string {
-	ids := splitIDs(tokenPayload.ReplaceAllString(item.Value, ""))
+	ids := splitIDs(withoutKeys(item.Value))
 	tokens := tokenPayload.FindAllStringSubmatch(item.Value, -1)
+	issued := issuedkey.Pattern.FindAllString(item.Value, -1)
 	switch {
-	case len(tokens) > 0:
+	case len(tokens) > 0 || len(issued) > 0:
+		for _, key := range issued {
+			ids = append(ids, p.issuedID(item.Line, []byte(key))...)
+		}
 		for _, token := range tokens {
 			if id := p.pastedID(item.Line, token[1], project); id != "" {
 				ids = append(ids, id)
@@ -71,6 +76,25 @@ func (p *parser) meantIDs(item *yaml.Node, project uuid.UUID) []string {
 	}
 	return ids
 }
+
+// withoutKeys removes the keys from an item, and the starts of keys.
+func withoutKeys(item string) string {
+	return tokenPayload.ReplaceAllString(issuedkey.Pattern.ReplaceAllString(item, ""), "")
+}
+
+// issuedID returns the id of an issued key that was listed instead of its id, or nothing for a part of one.
+func (p *parser) issuedID(line int, key []byte) []string {
+	if !issuedkey.IsWhole(key) {
+		p.warnf(line, partOfKey)
+		return nil
+	}
+
+	id := issuedkey.HashOf(key).ID()
+	p.warnf(line, "this is an issued key, not its id; it is revoked if it belongs to this project, but write %q instead", id)
+	return []string{id}
+}
+
+const partOfKey = "this is part of a key, and revokes nothing; write the key's id, which gateway key inspect shows"
 
 // splitIDs splits an item into key ids. It splits at spaces only if every word has a digit: "billing old" must not
 // revoke "billing".
@@ -99,7 +123,7 @@ func (p *parser) pastedID(line int, payload string, project uuid.UUID) string {
 	data, err := base64.RawURLEncoding.DecodeString(payload)
 	switch {
 	case err != nil || json.Unmarshal(data, &key) != nil:
-		p.warnf(line, "this is part of a key, and revokes nothing; write the key's id, which gateway key inspect shows")
+		p.warnf(line, partOfKey)
 	case key.ID == "":
 		p.warnf(line, "this key has no id (jti), so it can't be revoked and still works; replace the secret that signed it")
 	case key.Project != project:

@@ -9,11 +9,20 @@ func (p *Policy) Warnings() []string { return slices.Clone(p.orDefault().warning
 // Warning formats a warning about a line of the file like those of [Policy.Warnings]. It's for problems that
 // also depend on the gateway's settings. field is a name or a path, such as routes./admin.
 func (p *Policy) Warning(line int, field, text string) string {
-	return string(placeOf(p.orDefault().file, line, field)) + ": " + text
+	p = p.orDefault()
+	source := p.file
+	if line == 0 && p.registry != nil && p.registry.Sets(field) {
+		source = "GATEWAY_REGISTRY"
+	}
+	return string(placeOf(source, line, field)) + ": " + text
 }
 
-// Sets reports whether the file has a field of this name anywhere, such as requests_per_minute.
-func (p *Policy) Sets(field string) bool { return p.Line(field) > 0 }
+// Sets reports whether the file has a field of this name anywhere, such as requests_per_minute, or a registered project
+// has such a limit.
+func (p *Policy) Sets(field string) bool {
+	p = p.orDefault()
+	return p.Line(field) > 0 || (p.registry != nil && p.registry.Sets(field))
+}
 
 // Line returns the first line that has a field of this name, or 0.
 func (p *Policy) Line(field string) int { return p.orDefault().fields[field] }

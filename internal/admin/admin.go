@@ -24,7 +24,7 @@ type Config struct {
 	Hosts     configs.Hosts // additional host names of the listener
 	Passwords *password.Set // nil if no password is required
 
-	Running  func() error                // returns an error while the gateway shuts down
+	Running  func() error                // returns an error while the gateway shuts down, or hasn't read its registry
 	Ready    func(context.Context) error // returns an error while lock requests would fail
 	Problems func() []health.Problem
 

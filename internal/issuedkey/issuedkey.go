@@ -16,7 +16,10 @@ import (
 )
 
 // Marker follows the prefix of every issued key.
-const Marker = "lockgw_"
+const Marker = MarkerWord + "_"
+
+// MarkerWord is the part of Marker that no encoder of URLs changes.
+const MarkerWord = "lockgw"
 
 // The prefixes, which show a key's role.
 const (

@@ -4,6 +4,8 @@ package mask
 import (
 	"regexp"
 	"strings"
+
+	"github.com/project-locks/gateway/internal/issuedkey"
 )
 
 const (
@@ -13,13 +15,23 @@ const (
 
 	signed    = object + part + `{8,}` + dot + object + part + `+` + dot + part + `*`
 	encrypted = `eyJ` + part + `{16,}(?:` + dot + part + `*){4}`
+	issued    = issuedkey.MarkerWord + `(?:_|%(?:25)*5[Ff])[0-9A-Za-z]{8,}` // also matches the start of one
 )
 
-var token = regexp.MustCompile(signed + `|` + encrypted)
+var (
+	token       = regexp.MustCompile(signed + `|` + encrypted + `|` + issued)
+	signedStart = regexp.MustCompile(`\beyJ[\w-]{10,}`)
+)
 
-// Tokens replaces each JSON Web Token in a path with "[token]". A prefix like sk- stays.
+// HasKey reports whether a text contains a signed or issued key, or the start of one.
+func HasKey(text string) bool {
+	return Tokens(text) != text || (strings.Contains(text, "eyJ") && signedStart.MatchString(text))
+}
+
+// Tokens replaces each JSON Web Token and each issued key in a path with "[token]". A prefix like sk- stays.
 func Tokens(path string) string {
-	if !strings.Contains(path, "ey") && !strings.Contains(path, "ew") { // a shortcut for most paths
+	mayHaveOne := strings.Contains(path, "ey") || strings.Contains(path, "ew") || strings.Contains(path, issuedkey.MarkerWord)
+	if !mayHaveOne { // a shortcut for most paths
 		return path
 	}
 	return token.ReplaceAllLiteralString(path, "[token]")

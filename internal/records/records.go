@@ -125,10 +125,10 @@ func silenceOf(g fleet.Gateway) usage.Silence {
 }
 
 // JoinFleet starts reporting this gateway to the others. It's separate from Open, because describe needs all parts of
-// the gateway, and some of those need the records.
-func (r *Records) JoinFleet(describe func() fleet.Gateway) {
+// the gateway, and some of those need the records. watch is [fleet.Config.Watch].
+func (r *Records) JoinFleet(describe func() fleet.Gateway, watch func([]fleet.Gateway)) {
 	r.Fleet = fleet.Start(fleet.Config{
-		Lists: r.lists, Private: !r.Shared, Describe: describe, Logger: r.config.Logger,
+		Lists: r.lists, Private: !r.Shared, Describe: describe, Watch: watch, Logger: r.config.Logger,
 		Forget: func(ctx context.Context, g fleet.Gateway) error { return silenceOf(g).Store(ctx, r.lists) },
 	})
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/issuedkey"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
@@ -106,10 +107,11 @@ func parseText(text string) (string, error) {
 	return text, nil
 }
 
-// parseKeyID refuses a whole key (a JWT) in place of its id. The key is a secret, and searching for it would find
+// parseKeyID refuses a whole key in place of its id. The key is a secret, and searching for it would find
 // nothing.
 func parseKeyID(text string) (string, error) {
-	if strings.Contains(text, "eyJ") && strings.Count(text, ".") == 2 {
+	isSigned := strings.Contains(text, "eyJ") && strings.Count(text, ".") == 2
+	if isSigned || issuedkey.Pattern.MatchString(text) {
 		return "", errors.New("the id of a key, not the key itself; gateway key inspect shows the id")
 	}
 	return parseText(text)

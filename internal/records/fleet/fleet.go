@@ -22,7 +22,8 @@ const (
 	list = "gateways"
 
 	reportInterval = 30 * time.Second
-	pollInterval   = 2 * time.Second                   // time between checks for changes, and before a failed report is retried
+	pollInterval   = 2 * time.Second // time between checks for changes, and before a failed report is retried
+	watchInterval  = 3 * pollInterval
 	silentAge      = 2*reportInterval + 10*time.Second // a gateway without a report for this long is silent
 	leaveAge       = time.Hour                         // a gateway without a report for this long is removed
 	maxSilent      = 200                               // maximum number of silent gateways; one that keeps crashing adds a row each time
@@ -37,6 +38,9 @@ type Config struct {
 	Private  bool           // true if Lists is only in this gateway's memory
 	Describe func() Gateway // returns this gateway's state; it's called every few seconds, so it must not do I/O
 	Logger   *slog.Logger   // nil: the default logger
+
+	// Watch gets the other gateways whenever they have been read, and at least every few seconds. It may be nil.
+	Watch func(others []Gateway)
 
 	// Forget is called before a silent gateway is removed from the list, if that gateway is of an older release that
 	// writes no usage heartbeat. If Forget returns an error, the gateway stays in the list. Forget may be nil.
@@ -80,8 +84,14 @@ func (f *Fleet) run(ctx context.Context) {
 	var (
 		last     Gateway
 		reported time.Time
+		watched  time.Time
 	)
 	for {
+		if f.config.Watch != nil && time.Since(watched) > watchInterval-pollInterval/2 {
+			watched = time.Now()
+			f.watch(ctx)
+		}
+
 		current := f.config.Describe().bounded()
 		now := time.Now()
 		isDue := now.Sub(reported) > reportInterval-pollInterval/2
@@ -100,6 +110,12 @@ func (f *Fleet) run(ctx context.Context) {
 		case <-ticker.C:
 		}
 	}
+}
+
+func (f *Fleet) watch(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	_, _ = f.others(ctx) // it calls Watch; after an error, the last list stays
 }
 
 // report stores this gateway's row. The first report also removes outdated rows.
@@ -186,6 +202,10 @@ func (f *Fleet) others(ctx context.Context) (others []Gateway, err error) {
 
 	if len(gone) > 0 {
 		_, _ = f.config.Lists.Swap(ctx, list, 0, gone[:min(len(gone), maxSilent)]) // a later call removes what is left
+	}
+
+	if err == nil && f.config.Watch != nil {
+		f.config.Watch(others)
 	}
 	return others, err
 }

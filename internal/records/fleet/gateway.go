@@ -18,6 +18,9 @@ type Gateway struct {
 	Instances     []Instance `json:"failing_instances"`
 	Issuers       []Issuer   `json:"failing_issuers"`
 
+	// RegistryChange is the number of the last change that the gateway has read. It's nil if the gateway has no registry.
+	RegistryChange *int64 `json:"registry_change,omitempty"`
+
 	// A Fleet sets the following.
 	Started       time.Time `json:"started_at"`
 	Reported      time.Time `json:"reported_at"`

@@ -19,7 +19,10 @@ func Embedded(s configs.Settings, replaced Replaced) []string {
 	if replaced.Store {
 		const why = "the app chooses the store in Config.Store" + useStores
 		f.variable(why, "GATEWAY_STORE")
-		f.variables(why, "GATEWAY_REDIS_", "GATEWAY_POSTGRES_")
+		f.variables(why, "GATEWAY_REDIS_")
+		if s.Registry.Scheme != configs.SchemePostgres {
+			f.variables(why, "GATEWAY_POSTGRES_")
+		}
 	}
 	if replaced.History {
 		f.variable("the app chooses the history in Config.AuditHistory"+useStores, "GATEWAY_AUDIT_HISTORY")

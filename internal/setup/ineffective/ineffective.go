@@ -25,6 +25,7 @@ func Settings(s configs.Settings, p *policy.Policy) []string {
 	f.store()
 	f.keys()
 	f.admin()
+	f.registry()
 	return f.warnings
 }
 
@@ -134,7 +135,7 @@ func (f *finder) store() {
 	if !storeIsRedis && !historyUsesRedisTLS {
 		f.variables("GATEWAY_STORE isn't Redis", "GATEWAY_REDIS_")
 	}
-	if !strings.HasPrefix(f.Store.Scheme, "postgres") {
+	if f.Store.Scheme != configs.SchemePostgres && f.Registry.Scheme != configs.SchemePostgres {
 		f.variables("GATEWAY_STORE isn't PostgreSQL", "GATEWAY_POSTGRES_")
 	}
 }

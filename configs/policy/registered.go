@@ -1,0 +1,111 @@
+package policy
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/google/uuid"
+	"go.yaml.in/yaml/v4"
+)
+
+// Registry has the projects that are kept in a database instead of the file. It's exported only for the gateway's
+// wiring. Its methods are safe for concurrent use, and do no I/O.
+type Registry interface {
+	Registration(id uuid.UUID) *Registration // nil if the project was never registered
+	IDs() []uuid.UUID                        // a new list of the projects that aren't removed, in order
+	Sets(field string) bool                  // reports whether one of them has a limit of this name
+}
+
+// Registration is what a [Registry] says about a project. It never changes.
+type Registration struct {
+	Limits
+	Name       string
+	Plan       string
+	Suspension string // fully, partly, or empty
+	Removed    bool
+
+	RevokedSigned, RevokedIssued []string // ids of its revoked keys, sorted
+}
+
+// WithRegistry returns a policy that also has the registered projects, as they are at the time of each call. For such a
+// project, an entry in the file can only suspend it and revoke its keys.
+func (p *Policy) WithRegistry(registry Registry) *Policy {
+	combined := *p.orDefault()
+	combined.registry = registry
+	return &combined
+}
+
+// entry returns what is set for a project itself, without what it inherits.
+func (p *Policy) entry(id uuid.UUID) Project {
+	project := p.projects[id]
+	if p.registry != nil {
+		if registration := p.registry.Registration(id); registration != nil {
+			project.register(registration)
+		}
+	}
+	return project
+}
+
+func (p *Project) register(r *Registration) {
+	p.Limits = r.Limits
+	p.Name = r.Name
+	p.Plan = r.Plan
+	p.Registered = !r.Removed
+	p.Removed = r.Removed
+	p.registration = r
+
+	// Of the two suspensions, the stricter one applies.
+	if !r.Removed && (r.Suspension == "fully" || p.Suspension == "") {
+		p.Suspension = r.Suspension
+	}
+	p.Suspended = p.Suspension != ""
+	p.Denied = p.Suspension == "fully" || r.Removed
+}
+
+// revokes reports whether the registry has revoked a key. r may be nil.
+func (r *Registration) revokes(keyID string) bool {
+	if r == nil {
+		return false
+	}
+	_, signed := slices.BinarySearch(r.RevokedSigned, keyID)
+	_, issued := slices.BinarySearch(r.RevokedIssued, keyID)
+	return signed || issued
+}
+
+// withRegistered adds the registered projects to a sorted list of those in the file.
+func (p *Policy) withRegistered(inFile []uuid.UUID) []uuid.UUID {
+	if p.registry == nil {
+		return inFile
+	}
+
+	all := append(p.registry.IDs(), inFile...)
+	slices.SortFunc(all, compareIDs)
+	return slices.Compact(all)
+}
+
+func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
+
+// Set sets the limit that has this name in the file to a value in JSON, with the checks of the file. The error begins
+// with the name.
+func (l *Limits) Set(field string, value []byte) error {
+	n := &yaml.Node{Kind: yaml.ScalarNode, Value: string(value)}
+	if bytes.HasPrefix(value, []byte(`"`)) && json.Unmarshal(value, &n.Value) == nil {
+		n.Style = yaml.DoubleQuotedStyle
+		n.Tag = "!!str"
+	}
+
+	var p parser
+	parse, known := p.limits(l)[field]
+	if !known {
+		return fmt.Errorf("%.40q is not a limit", field)
+	}
+
+	parse(n)
+	if p.errs.count > 0 {
+		return fmt.Errorf("%s: %w", field, errors.Unwrap(p.errs.first[0])) // without the place in a file
+	}
+	return nil
+}

@@ -1,0 +1,57 @@
+package configs
+
+import (
+	"errors"
+	"fmt"
+	"path/filepath"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// ProjectIDs is a list of projects.
+type ProjectIDs []uuid.UUID
+
+// UnmarshalText parses UUIDs that are separated by commas. Its errors never quote the text, which may be a key.
+func (ids *ProjectIDs) UnmarshalText(text []byte) error {
+	*ids = nil
+	for i, item := range strings.Split(string(text), ",") {
+		item = input.Clean(item)
+		id, err := uuid.Parse(item)
+		if err != nil || len(item) != 36 || id == uuid.Nil {
+			return fmt.Errorf("item %d is not a project id; use UUIDs in their 36-character form, separated by commas", i+1)
+		}
+		*ids = append(*ids, id)
+	}
+	return nil
+}
+
+func (ids ProjectIDs) String() string { return strings.Join(uuid.UUIDs(ids).Strings(), ",") }
+
+var errRegistryURL = errors.New("not the URL of a registry; use postgres://HOST:PORT/DATABASE, or bolt://PATH for one gateway")
+
+func (p *problems) checkRegistry(s *Settings) {
+	const name, managers = "GATEWAY_REGISTRY", "GATEWAY_REGISTRY_MANAGERS"
+	switch s.Registry.Scheme {
+	case "":
+		if len(s.RegistryManagers) > 0 && !p.about[name] {
+			p.warn(managers, "has no effect, because %s isn't set", name)
+		}
+	case SchemePostgres:
+		p.checkSearchPath(name, s.Registry)
+	case SchemeBolt:
+		if s.Store.Scheme == SchemeBolt && isSamePath(s.Registry.Path, s.Store.Path) {
+			p.add(name, "this is the file of GATEWAY_STORE; give the registry a file of its own, like bolt://gateway-data/registry.db")
+		}
+	default:
+		p.add(name, "Redis can lose a confirmed write, and so a revocation; use postgres://HOST:PORT/DATABASE, or bolt://PATH for one gateway")
+	}
+}
+
+func isSamePath(a, b string) bool {
+	a, errA := filepath.Abs(a)
+	b, errB := filepath.Abs(b)
+	return errA == nil && errB == nil && a == b
+}

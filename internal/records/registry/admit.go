@@ -1,0 +1,102 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/issuedkey"
+)
+
+// maxWaitingKeys limits how many requests may wait for a read because their key is unknown.
+const maxWaitingKeys = 256
+
+// Verify authenticates an issued key. Like [auth.Cache.Verify], it leaves revocation to the policy, and its error is
+// an *auth.Refusal. It waits only for an unknown key, which another gateway may have just issued.
+func (r *Registry) Verify(key []byte) (auth.Principal, error) {
+	p, known := r.Principal(key)
+	if !known {
+		if !issuedkey.IsWhole(key) {
+			return p, &auth.Refusal{Reason: "the key is incomplete or mistyped; copy it again"}
+		}
+
+		err := r.awaitKeys()
+		if p, known = r.Principal(key); !known && err != nil {
+			return p, notYet(mayBeNew)
+		}
+	}
+	return accept(p, known)
+}
+
+// Reverify is like Verify, for a key that has been accepted before. It never waits.
+func (r *Registry) Reverify(key []byte) (auth.Principal, error) { return accept(r.Principal(key)) }
+
+func accept(p auth.Principal, known bool) (auth.Principal, error) {
+	switch {
+	case !known:
+		return auth.Principal{}, &auth.Refusal{Reason: "the registry doesn't know this key"}
+	case p.Expired(time.Now()):
+		return auth.Principal{}, &auth.Refusal{Reason: "the credential has expired; use a new one", Expired: new(p)}
+	}
+	return p, nil
+}
+
+const (
+	mayBeNew  = "the key is unknown, and the gateway can't check now whether it's new"
+	notLoaded = "the gateway hasn't been able to read the registry since it started"
+)
+
+// IsUnread reports whether a credential was refused only because the registry can't be read.
+func IsUnread(refusal *auth.Refusal) bool {
+	return refusal.Reason == mayBeNew || refusal.Reason == notLoaded
+}
+
+// notYet is the refusal of a credential that may be valid. A renewal that gets it is tried again for a while.
+func notYet(reason string) error {
+	return &auth.Refusal{Reason: reason, Unavailable: true, NewKey: true, RetryAfter: followInterval}
+}
+
+// Principal returns the owner of an issued key, even if the key has expired or was revoked.
+func (r *Registry) Principal(key []byte) (p auth.Principal, known bool) {
+	hash := issuedkey.HashOf(key)
+
+	r.mu.RLock()
+	found := r.state.keys[hash]
+	r.mu.RUnlock()
+
+	if found == nil {
+		return p, false
+	}
+	return found.principal(), true
+}
+
+var errManyWaiting = errors.New("too many requests with unknown keys are waiting")
+
+func (r *Registry) awaitKeys() error {
+	f := r.follower
+	if f == nil {
+		return nil
+	}
+
+	defer f.waitingKeys.Add(-1)
+	if f.waitingKeys.Add(1) > maxWaitingKeys {
+		return errManyWaiting
+	}
+	return f.await(context.Background(), f.unknownKeys, unknownKeyPause+r.config.Timeout)
+}
+
+// CheckKnown returns an *auth.Refusal if the registry may have suspended a project or revoked its keys, but hasn't been
+// read yet. Call it before looking the project up in the policy.
+func (r *Registry) CheckKnown(project uuid.UUID) error {
+	r.mu.RLock()
+	loaded := r.loaded
+	r.mu.RUnlock()
+
+	if loaded || project == uuid.Nil || r.IsManager(project) || r.fileView().named().projects[project] {
+		return nil
+	}
+	return notYet(notLoaded)
+}

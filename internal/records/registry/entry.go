@@ -1,0 +1,199 @@
+package registry
+
+import (
+	"bytes"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+)
+
+// The values of [Entry.Suspended].
+const (
+	fully  = "fully"
+	partly = "partly"
+)
+
+// Entry is what the registry knows about a project, apart from its keys.
+type Entry struct {
+	Name      string // may be empty
+	Plan      string // may be empty
+	Suspended string // fully, partly, or empty
+	Removed   bool
+
+	// own has the project's own limits, by the policy's names. It also keeps members that only a later release knows,
+	// so that a change by this one doesn't erase them. Copies of an Entry share it, so it's never changed.
+	own members
+}
+
+// Project is a registered project.
+type Project struct {
+	ID uuid.UUID
+	Entry
+}
+
+// limitNames are the policy's names for limits.
+var limitNames = func() (names []string) {
+	for _, limit := range new(policy.Policy).ExplainPlan("") {
+		names = append(names, limit.Field)
+	}
+	return names
+}()
+
+// entryNames are the members that a call can set.
+var entryNames = slices.Concat([]string{"name", "plan", "suspended"}, limitNames)
+
+// Members returns the members of the project's JSON.
+func (p Project) Members() map[string]any {
+	all := p.members()
+	all["project_id"] = p.ID
+	return all
+}
+
+// MarshalJSON returns the project as the calls show it.
+func (p Project) MarshalJSON() ([]byte, error) { return json.Marshal(p.Members()) }
+
+func (e Entry) members() map[string]any {
+	all := map[string]any{"suspended": false}
+	for name, value := range e.own {
+		all[name] = value
+	}
+	for name, text := range map[string]string{"name": e.Name, "plan": e.Plan, "suspended": e.Suspended} {
+		if text != "" {
+			all[name] = text
+		}
+	}
+	if e.Removed {
+		all["removed"] = true
+	}
+	return all
+}
+
+// encode returns the state that a change stores. Equal entries have equal bytes, because the members are sorted.
+func (e Entry) encode() json.RawMessage {
+	state, _ := json.Marshal(e.members()) // can't fail: all members are plain, or valid JSON
+	return state
+}
+
+func (e Entry) equals(other Entry) bool { return bytes.Equal(e.encode(), other.encode()) }
+
+// decodeEntry is the reverse of encode.
+func decodeEntry(state json.RawMessage) (e Entry, err error) {
+	var all members
+	if err := json.Unmarshal(state, &all); err != nil {
+		return e, err
+	}
+
+	for name, value := range all {
+		switch name {
+		case "name":
+			err = json.Unmarshal(value, &e.Name)
+		case "plan":
+			err = json.Unmarshal(value, &e.Plan)
+		case "suspended":
+			e.Suspended, err = parseSuspension(value)
+		case "removed":
+			err = json.Unmarshal(value, &e.Removed)
+		default:
+			if e.own == nil {
+				e.own = members{}
+			}
+			e.own[name] = value
+		}
+		if err != nil {
+			return e, err
+		}
+	}
+
+	_, err = e.limits()
+	return e, err
+}
+
+// limits returns the project's own limits.
+func (e Entry) limits() (limits policy.Limits, err error) {
+	for name, value := range e.own {
+		if slices.Contains(limitNames, name) {
+			err = errors.Join(err, limits.Set(name, value))
+		}
+	}
+	return limits, err
+}
+
+// patched returns the entry with a JSON merge patch applied. It checks only the members of the patch.
+func (e Entry) patched(patch members, file *policy.Policy) (_ Entry, err error) {
+	own := members{}
+	maps.Copy(own, e.own)
+	e.own = own
+
+	for _, name := range patch.names() {
+		switch value := patch[name]; {
+		case name == "name":
+			e.Name, err = parseName(value)
+		case name == "plan":
+			e.Plan, err = parsePlan(value, file)
+		case name == "suspended":
+			e.Suspended, err = parseSuspension(value)
+		case isNull(value):
+			delete(own, name)
+		default:
+			own[name], err = parseLimit(name, value)
+		}
+		if err != nil {
+			return Entry{}, err
+		}
+	}
+	return e, nil
+}
+
+func parseName(value json.RawMessage) (string, error) {
+	name, err := parseText("name", value)
+	if err == nil && uuid.Validate(name) == nil {
+		return "", refuse(Invalid, "The name must not be a UUID, because commands would take it for a project's id; choose another.")
+	}
+	return name, err
+}
+
+// fold returns the same text for names that differ only in letter case.
+func fold(name string) string { return strings.ToLower(strings.ToUpper(name)) }
+
+func parsePlan(value json.RawMessage, file *policy.Policy) (plan string, err error) {
+	const mostListed = 10
+	plans := file.Plans()
+	switch {
+	case json.Unmarshal(value, &plan) != nil:
+		return "", refuse(Invalid, "The member plan must be a string.")
+	case isNull(value) || slices.Contains(plans, plan):
+		return plan, nil
+	case len(plans) == 0 || len(plans) > mostListed:
+		return "", refuse(Invalid, "The policy file has no plan %.40q; check the spelling, or add it to plans.", plan)
+	}
+	return "", refuse(Invalid, "The policy file has no plan %.40q; add it to plans, or use one of these: %s.", plan, strings.Join(plans, ", "))
+}
+
+func parseSuspension(value json.RawMessage) (word string, err error) {
+	switch {
+	case isNull(value) || string(value) == "false":
+		return "", nil
+	case json.Unmarshal(value, &word) == nil && (word == fully || word == partly):
+		return word, nil
+	}
+	return "", refuse(Invalid, `The member suspended must be "fully" to refuse all requests, "partly" to refuse locks and streams, or false.`)
+}
+
+// parseLimit checks the value of a limit, and returns it in its one spelling.
+func parseLimit(name string, value json.RawMessage) (json.RawMessage, error) {
+	if err := new(policy.Limits).Set(name, value); err != nil {
+		return nil, refuse(Invalid, "The member %v.", err)
+	}
+
+	var word string
+	if json.Unmarshal(value, &word) == nil {
+		return json.Marshal(word)
+	}
+	return value, nil
+}

@@ -1,0 +1,156 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+const (
+	followInterval = time.Second
+
+	// unknownKeyPause is the least time from one read to the next that unknown keys cause. Anyone can send such keys.
+	unknownKeyPause = 100 * time.Millisecond
+
+	// startWait is how long a starting gateway waits for its first load, before it serves without it.
+	startWait = 10 * time.Second
+)
+
+// follower has what other goroutines need to ask for a read, and to wait for it.
+type follower struct {
+	next        atomic.Pointer[round] // the read that starts next
+	calls       chan struct{}         // asks for a read at once
+	unknownKeys chan struct{}         // asks for a read after unknownKeyPause
+	waitingKeys atomic.Int64          // number of requests that wait because their key is unknown
+
+	stop    context.CancelFunc
+	stopped chan struct{}
+}
+
+// round is one read of the database.
+type round struct {
+	done chan struct{}
+	err  error // set before done is closed
+}
+
+func newRound() *round { return &round{done: make(chan struct{})} }
+
+// Follow loads the registry, and keeps up with it until Close. If the database is unavailable, it still returns,
+// and goes on trying.
+func Follow(storage changes.Storage, config Config) *Registry {
+	ctx, stop := context.WithCancel(context.Background())
+	r := newRegistry(storage, config)
+	r.follower = &follower{calls: make(chan struct{}, 1), unknownKeys: make(chan struct{}, 1), stop: stop, stopped: make(chan struct{})}
+
+	first := newRound()
+	r.follower.next.Store(first)
+	go r.follow(ctx)
+
+	select {
+	case <-first.done:
+	case <-time.After(startWait):
+	}
+	return r
+}
+
+// Close stops following. It doesn't close the storage.
+func (r *Registry) Close() error {
+	r.follower.stop()
+	<-r.follower.stopped
+	return nil
+}
+
+func (r *Registry) follow(ctx context.Context) {
+	defer close(r.follower.stopped)
+
+	var reviewed time.Time
+	for ctx.Err() == nil {
+		started := time.Now()
+		current := r.follower.next.Swap(newRound())
+		current.err = r.read(ctx)
+		if ctx.Err() == nil {
+			r.noteRead(current.err)
+		}
+
+		// A review takes time with a large policy file, so a burst of calls doesn't cause one each.
+		if time.Since(reviewed) >= followInterval/2 {
+			r.review()
+			reviewed = started
+		}
+		close(current.done)
+
+		r.follower.pause(ctx, started)
+	}
+}
+
+// pause waits until the next read is due. The previous one began at started.
+func (f *follower) pause(ctx context.Context, started time.Time) {
+	due := time.NewTimer(time.Until(started.Add(followInterval)))
+	defer due.Stop()
+
+	for {
+		select {
+		case <-f.unknownKeys:
+			due.Reset(time.Until(started.Add(unknownKeyPause)))
+		case <-f.calls:
+			return
+		case <-due.C:
+			return
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+// noteRead keeps the result of a read, and logs the start and the end of an outage.
+func (r *Registry) noteRead(err error) {
+	r.mu.Lock()
+	before := r.failure
+	r.failure = err
+	r.mu.Unlock()
+
+	switch {
+	case err != nil && before == nil:
+		r.config.Logger.Error("the registry can't be read", "error", err)
+	case err == nil && before != nil:
+		r.config.Logger.Info("the registry can be read again")
+	}
+}
+
+var errSlowRead = errors.New("the database didn't respond in time")
+
+// await asks for a read, and returns the result of the first one that starts from now on.
+func (f *follower) await(ctx context.Context, ask chan<- struct{}, timeout time.Duration) error {
+	next := f.next.Load()
+	select {
+	case ask <- struct{}{}:
+	default: // another goroutine has asked already
+	}
+
+	select {
+	case <-next.done:
+		return next.err
+	case <-time.After(timeout):
+		return errSlowRead
+	case <-ctx.Done():
+		return errSlowRead
+	}
+}
+
+// CatchUp returns when the Registry has every change that was committed before the call.
+func (r *Registry) CatchUp(ctx context.Context) (err error) {
+	if r.follower == nil {
+		err = r.read(ctx)
+	} else {
+		err = r.follower.await(ctx, r.follower.calls, r.config.Timeout)
+	}
+
+	if err != nil {
+		return fmt.Errorf("the registry can't be read: %w", err)
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package registry
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+// Change is a change as people see it. It has either an Entry or a Key, which is the new state.
+type Change struct {
+	Number    int64
+	Time      time.Time
+	RequestID string
+	By        string
+	Project   uuid.UUID
+	Entry     *Entry
+	Key       *Key
+}
+
+// MarshalJSON returns the change as the calls show it.
+func (c Change) MarshalJSON() ([]byte, error) {
+	all := map[string]any{"number": c.Number, "time": c.Time.UTC(), "request_id": c.RequestID, "by": c.By, "project_id": c.Project}
+	if c.Key != nil {
+		all["key_id"] = c.Key.ID
+		all["state"] = c.Key
+	} else {
+		all["state"] = Project{c.Project, *c.Entry}
+	}
+	return json.Marshal(all)
+}
+
+// Changes reads up to limit changes from a number on, the oldest first. With uuid.Nil, it reads those of all projects.
+func (r *Registry) Changes(ctx context.Context, project uuid.UUID, from int64, limit int) (page []Change, err error) {
+	ctx, cancel := context.WithTimeout(ctx, r.config.Timeout)
+	defer cancel()
+
+	err = r.storage.Read(ctx, changes.Query{Project: project, From: from, Limit: limit}, func(change changes.Change) error {
+		d, err := decode(change)
+		page = append(page, Change{
+			Number: d.Number, Time: d.Time, RequestID: d.RequestID, By: d.By, Project: d.Project, Entry: d.entry, Key: d.key,
+		})
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("the registry can't be read: %w", err)
+	}
+	return page, nil
+}
+
+// EntriesAt reads the entry that each project had just before a time. That includes removed projects.
+func (r *Registry) EntriesAt(ctx context.Context, t time.Time) (map[uuid.UUID]Entry, error) {
+	if err := r.CatchUp(ctx); err != nil { // it notices a table that is empty because of a restore
+		return nil, err
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
+	defer cancel()
+
+	entries := map[uuid.UUID]Entry{}
+	err := r.storage.Read(ctx, changes.Query{Latest: true, NoKeys: true, Before: t}, func(change changes.Change) error {
+		d, err := decode(change)
+		entries[d.Project] = *d.entry
+		return err
+	})
+	if err != nil {
+		return nil, fmt.Errorf("the registry can't be read: %w", err)
+	}
+	return entries, nil
+}

@@ -1,0 +1,194 @@
+package registry
+
+import (
+	"encoding/hex"
+	"encoding/json"
+	"errors"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/mask"
+)
+
+// maxKeyID is the length of the longest id of a signed key that a call can revoke, in characters.
+const maxKeyID = 256
+
+// Key is an issued key, or the revocation of a signed one. It doesn't have the key itself.
+type Key struct {
+	Project     uuid.UUID
+	ID          string
+	Label       string
+	LastFour    string // the key's last characters, so that its owner can recognize it
+	Role        auth.Kind
+	Permissions []string  // read-only: shared by all copies
+	ExpiresAt   time.Time // zero if it never expires
+	Revoked     bool
+	Signed      bool // true if the gateway's secret has signed the key; the registry then knows only that it's revoked
+
+	hash    issuedkey.Hash
+	changed time.Time // time of its latest change
+}
+
+// storedKey is the state that a change of a key stores.
+type storedKey struct {
+	SHA256      string    `json:"sha256,omitzero"`
+	Label       string    `json:"label,omitzero"`
+	LastFour    string    `json:"last_four,omitzero"`
+	Role        auth.Kind `json:"role,omitzero"`
+	Permissions []string  `json:"permissions,omitzero"`
+	ExpiresAt   time.Time `json:"expires_at,omitzero"`
+	Revoked     bool      `json:"revoked,omitzero"`
+	Signed      bool      `json:"signed,omitzero"`
+}
+
+func (k Key) encode() json.RawMessage {
+	stored := storedKey{
+		Label: k.Label, LastFour: k.LastFour, Role: k.Role, Permissions: k.Permissions, ExpiresAt: k.ExpiresAt,
+		Revoked: k.Revoked, Signed: k.Signed,
+	}
+	if !k.Signed {
+		stored.SHA256 = hex.EncodeToString(k.hash[:])
+	}
+
+	state, _ := json.Marshal(stored) // can't fail: parseExpiry has checked the year
+	return state
+}
+
+// decodeKey is the reverse of encode. The project and the id aren't part of the state.
+func decodeKey(state json.RawMessage) (Key, error) {
+	var stored storedKey
+	if err := json.Unmarshal(state, &stored); err != nil {
+		return Key{}, err
+	}
+	if stored.Signed {
+		return Key{Signed: true, Revoked: true}, nil
+	}
+
+	hash, err := hex.DecodeString(stored.SHA256)
+	if err != nil || len(hash) != len(issuedkey.Hash{}) || prefixes[stored.Role] == "" {
+		return Key{}, errors.New("the key has no valid sha256 or role")
+	}
+	return Key{
+		Label: stored.Label, LastFour: stored.LastFour, Role: stored.Role, Permissions: stored.Permissions,
+		ExpiresAt: stored.ExpiresAt, Revoked: stored.Revoked, hash: issuedkey.Hash(hash),
+	}, nil
+}
+
+// Members returns the members of the key's JSON.
+func (k Key) Members() map[string]any {
+	all := map[string]any{"project_id": k.Project, "key_id": k.ID, "revoked": k.Revoked}
+	if k.Signed {
+		all["signed"] = true
+		return all
+	}
+
+	all["label"] = k.Label
+	all["last_four"] = k.LastFour
+	all["role"] = k.Role
+	all["permissions"] = append([]string{}, k.Permissions...)
+	all["expires_at"] = nil
+	if !k.ExpiresAt.IsZero() {
+		all["expires_at"] = k.ExpiresAt
+	}
+	return all
+}
+
+// MarshalJSON returns the key as the calls show it.
+func (k Key) MarshalJSON() ([]byte, error) { return json.Marshal(k.Members()) }
+
+func (k Key) principal() auth.Principal {
+	return auth.Principal{Kind: k.Role, Project: k.Project, KeyID: k.ID, Permissions: k.Permissions, ExpiresAt: k.ExpiresAt}
+}
+
+func (k Key) isLive(now time.Time) bool { return !k.Revoked && !k.principal().Expired(now) }
+
+// end returns when a key that isn't live was revoked or has expired.
+func (k Key) end() time.Time {
+	if k.Revoked && !k.principal().Expired(k.changed) {
+		return k.changed
+	}
+	return k.ExpiresAt
+}
+
+// outlasts reports whether the key expires after a time, or never.
+func (k Key) outlasts(t time.Time) bool { return k.ExpiresAt.IsZero() || t.Before(k.ExpiresAt) }
+
+// prefixes has the roles that an issued key can have.
+var prefixes = map[auth.Kind]string{auth.ServiceRole: issuedkey.ServicePrefix, auth.Anon: issuedkey.AnonPrefix}
+
+// parseNewKey parses the body of the call that issues a key.
+func parseNewKey(body []byte) (Key, error) {
+	sent, err := parseMembers(body, "label", "role", "permissions", "expires_at")
+	if err != nil {
+		return Key{}, err
+	}
+
+	key := Key{Role: auth.ServiceRole}
+	for _, name := range sent.names() {
+		switch value := sent[name]; {
+		case isNull(value):
+		case name == "label":
+			key.Label, err = parseText(name, value)
+		case name == "role":
+			key.Role, err = parseRole(value)
+		case name == "permissions":
+			key.Permissions, err = parsePermissions(value)
+		case name == "expires_at":
+			key.ExpiresAt, err = parseExpiry(value)
+		}
+		if err != nil {
+			return Key{}, err
+		}
+	}
+
+	if !key.isLive(time.Now()) {
+		return Key{}, refuse(Invalid, "The member expires_at is in the past; send a later time, or leave it out.")
+	}
+	return key, nil
+}
+
+func parseRole(value json.RawMessage) (role auth.Kind, err error) {
+	if json.Unmarshal(value, &role) != nil || prefixes[role] == "" {
+		return "", refuse(Invalid, "The member role must be service_role or anon.")
+	}
+	return role, nil
+}
+
+func parsePermissions(value json.RawMessage) (permissions []string, err error) {
+	if json.Unmarshal(value, &permissions) != nil {
+		return nil, refuse(Invalid, `The member permissions must be a list of strings, like ["orders"].`)
+	}
+
+	for _, permission := range permissions {
+		if err := checkText("permission", permission, maxText); err != nil {
+			return nil, err
+		}
+		if permission == "" || strings.ContainsAny(permission, ", |") {
+			return nil, refuse(Invalid, `A permission isn't empty, and has no comma, space or |; send several as a list, like ["orders", "invoices"].`)
+		}
+	}
+	return slices.Clip(permissions), nil
+}
+
+func parseExpiry(value json.RawMessage) (time.Time, error) {
+	var at time.Time
+	err := json.Unmarshal(value, &at)
+	at = at.UTC().Truncate(time.Millisecond)
+	if err != nil || at.Year() < 1970 || at.Year() > 9999 {
+		return time.Time{}, refuse(Invalid, `The member expires_at must be a time in RFC 3339, like "2030-01-31T12:00:00Z".`)
+	}
+	return at, nil
+}
+
+// checkKeyID refuses what can't be the id of a key. Revoking such an id would do nothing, and might go unnoticed.
+func checkKeyID(id string) error {
+	if mask.HasKey(id) {
+		return refuse(Invalid, "The path has a key in place of its id, so nothing was changed; gateway key inspect shows the id.")
+	}
+	return checkText("key id", id, maxKeyID)
+}

@@ -1,0 +1,153 @@
+package registry
+
+import (
+	"context"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/issuedkey"
+)
+
+// Limits for each project.
+const (
+	maxLiveKeys      = 100
+	maxRevokedSigned = 10_000
+)
+
+// Issue makes a key with the members of a JSON object. secret is the key itself, which can't be found out again.
+func (r *Registry) Issue(ctx context.Context, author Author, project uuid.UUID, body []byte) (key Key, secret string, err error) {
+	if key, err = parseNewKey(body); err != nil {
+		return Key{}, "", err
+	}
+
+	secret = issuedkey.New(prefixes[key.Role])
+	key.hash = issuedkey.HashOf([]byte(secret))
+	key.Project = project
+	key.ID = key.hash.ID()
+	key.LastFour = secret[len(secret)-4:]
+
+	err = r.write(ctx, author, func(d *draft) error {
+		p, err := r.find(d.state, d.file, project)
+		if err != nil {
+			return err
+		}
+
+		now := time.Now()
+		if p.countKeys(func(k *Key) bool { return k.isLive(now) }) >= maxLiveKeys {
+			return refuse(Conflict, "The project has %d live keys, which is the limit. Revoke one first.", maxLiveKeys)
+		}
+		d.putKey(key)
+		return nil
+	})
+	if err != nil {
+		return Key{}, "", err
+	}
+	return key, secret, nil
+}
+
+// Revoke ends a key for good. The registry doesn't know signed keys, so it accepts an unknown id only if signed is true.
+func (r *Registry) Revoke(ctx context.Context, author Author, project uuid.UUID, id string, signed bool) (key Key, err error) {
+	if err := checkKeyID(id); err != nil {
+		return key, err
+	}
+
+	err = r.write(ctx, author, func(d *draft) error {
+		p, err := r.find(d.state, d.file, project)
+		if err != nil {
+			return err
+		}
+
+		known := p.key(id)
+		switch {
+		case known == nil && !signed:
+			return refuse(NotFound, "The project has no issued key with this id. Check the id, or add signed=true if it's that of a signed key.")
+		case known == nil && p.countKeys(func(k *Key) bool { return k.Signed }) >= maxRevokedSigned:
+			return refuse(Conflict, "The project has revoked %d signed keys, which is the limit. Suspend it, or use the policy file.", maxRevokedSigned)
+		}
+
+		key = d.revoke(orSigned(known, project, id))
+		return nil
+	})
+	return key, err
+}
+
+// orSigned returns a known key. If that is nil, it returns a signed key with the id.
+func orSigned(known *Key, project uuid.UUID, id string) Key {
+	if known == nil {
+		return Key{Project: project, ID: id, Signed: true}
+	}
+	return *known
+}
+
+// revoke returns the key as a revoked one, and adds that change unless it's revoked already.
+func (d *draft) revoke(key Key) Key {
+	if !key.Revoked {
+		key.Revoked = true
+		d.putKey(key)
+	}
+	return key
+}
+
+// Shorten sets the expiry of an issued key to the member expires_at of a JSON object, if that is sooner.
+func (r *Registry) Shorten(ctx context.Context, author Author, project uuid.UUID, id string, body []byte) (key Key, err error) {
+	if err := checkKeyID(id); err != nil {
+		return key, err
+	}
+	sent, err := parseMembers(body, "expires_at")
+	if err != nil {
+		return key, err
+	}
+	expiry, err := parseExpiry(sent["expires_at"])
+	if err != nil {
+		return key, err
+	}
+
+	err = r.write(ctx, author, func(d *draft) error {
+		p, err := r.find(d.state, d.file, project)
+		if err != nil {
+			return err
+		}
+
+		known := p.key(id)
+		if known == nil {
+			return refuse(NotFound, "The project has no issued key with this id. Check the id; a signed key can only be revoked at once.")
+		}
+
+		key = *known
+		if !key.Revoked && key.outlasts(expiry) {
+			key.ExpiresAt = expiry
+			d.putKey(key)
+		}
+		return nil
+	})
+	return key, err
+}
+
+func (p *project) countKeys(match func(*Key) bool) (n int) {
+	for _, key := range p.keys {
+		if match(key) {
+			n++
+		}
+	}
+	return n
+}
+
+// Keys returns the keys of a project, sorted by id. A key that only the policy file revokes is shown as revoked too.
+func (r *Registry) Keys(project uuid.UUID) (keys []Key) {
+	inFile := r.config.File().Project(project)
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+
+	p := r.state.projects[project]
+	if p == nil {
+		return nil
+	}
+
+	for _, stored := range p.keys {
+		key := *stored
+		key.Revoked = key.Revoked || inFile.Revoked(key.ID)
+		keys = append(keys, key)
+	}
+	return keys
+}

@@ -1,0 +1,96 @@
+package registry
+
+import (
+	"log/slog"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// logLosses logs what a restored database has lost, so that an operator can repeat it.
+func logLosses(log *slog.Logger, old, fresh *state) {
+	log.Warn("the registry's database was restored, so the gateway has loaded it again; repeat what the next lines name (see docs/registry.md)",
+		"last_change_before", old.last.Number, "last_change", fresh.last.Number)
+
+	for _, id := range slices.SortedFunc(maps.Keys(old.projects), compareIDs) {
+		l := losses{log: log, id: id, before: old.projects[id], after: fresh.projects[id]}
+		if l.after == nil {
+			l.after = &project{}
+		}
+		l.ofEntry()
+		l.ofKeys()
+		l.ofForgottenKeys(old.lastTime)
+	}
+}
+
+// losses compares one project before and after a restore.
+type losses struct {
+	log           *slog.Logger
+	id            uuid.UUID
+	before, after *project
+}
+
+func (l losses) note(what string, details ...any) {
+	l.log.Warn("the restored registry has lost "+what, append([]any{"project_id", l.id}, details...)...)
+}
+
+func (l losses) ofEntry() {
+	before := l.before.entry
+	if before == nil {
+		return
+	}
+
+	var after Entry
+	if l.after.entry != nil {
+		after = *l.after.entry
+	}
+
+	switch {
+	case before.Removed && !after.Removed:
+		l.note("a removal")
+	case before.Removed:
+	case !l.after.isRegistered():
+		l.note("a project", "entry", string(before.encode()))
+	case !before.equals(after):
+		l.note("a change of a project", "entry", string(before.encode()))
+	}
+
+	if !before.Removed && isStricter(before.Suspended, after.Suspended) {
+		l.note("a suspension", "suspended", before.Suspended)
+	}
+}
+
+// isStricter reports whether one value of suspended refuses more than another.
+func isStricter(a, b string) bool { return a != b && (a == fully || b == "") }
+
+func (l losses) ofKeys() {
+	now := time.Now()
+	for _, before := range l.before.keys {
+		after := l.after.key(before.ID)
+		worksAgain := after != nil && after.isLive(now)
+
+		switch {
+		case before.Signed && after == nil:
+			l.note("a revocation", "key_id", before.ID, "signed", true)
+		case before.Revoked && worksAgain:
+			l.note("a revocation", "key_id", before.ID)
+		case worksAgain && !before.ExpiresAt.IsZero() && after.outlasts(before.ExpiresAt):
+			l.note("an earlier expiry", "key_id", before.ID, "expires_at", before.ExpiresAt)
+		case after == nil && before.isLive(now):
+			l.note("an issued key", "key_id", before.ID, "label", before.Label)
+		}
+	}
+}
+
+// ofForgottenKeys names live keys that the old state lacks, although they are older than its last change. Those had
+// ended, and were no longer in memory.
+func (l losses) ofForgottenKeys(lastChange time.Time) {
+	now := time.Now()
+	for _, after := range l.after.keys {
+		if after.isLive(now) && after.changed.Before(lastChange) && l.before.key(after.ID) == nil {
+			l.note("a revocation", "key_id", after.ID)
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package registry
+
+import (
+	"bytes"
+	"encoding/json"
+	"maps"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/project-locks/gateway/internal/mask"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// maxText is the length of the longest name, label or permission, in characters.
+const maxText = 100
+
+// members are those of a JSON object.
+type members map[string]json.RawMessage
+
+// parseMembers parses the body of a call. Unlike encoding/json, it refuses a member that is unknown, repeated, or in
+// another letter case. An empty body has no members.
+func parseMembers(body []byte, known ...string) (members, error) {
+	all := members{}
+	body = bytes.TrimSpace(input.Text(body))
+	if len(body) == 0 {
+		return all, nil
+	}
+	if !utf8.Valid(body) || !json.Valid(body) || body[0] != '{' {
+		return nil, refuse(Invalid, "The body must be one JSON object in UTF-8, with straight double quotes.")
+	}
+
+	// The body is a valid object, so the decoder can't fail.
+	decoder := json.NewDecoder(bytes.NewReader(body))
+	_, _ = decoder.Token()
+	for decoder.More() {
+		token, _ := decoder.Token()
+		name, _ := token.(string)
+		var value json.RawMessage
+		_ = decoder.Decode(&value)
+
+		if !slices.Contains(known, name) {
+			return nil, unknownMember(name, known)
+		}
+		if all[name] != nil {
+			return nil, refuse(Invalid, "The body has %s more than once; keep one.", name)
+		}
+		all[name] = value
+	}
+	return all, nil
+}
+
+func unknownMember(name string, known []string) error {
+	if len(known) == 0 {
+		return refuse(Invalid, "This call takes no body; remove it.")
+	}
+	if meant := input.Closest(name, known...); meant != "" {
+		return refuse(Invalid, "The body has the unknown member %.40q; did you mean %s?", mask.Tokens(name), meant)
+	}
+	return refuse(Invalid, "The body has the unknown member %.40q; this call takes %s.", mask.Tokens(name), strings.Join(known, ", "))
+}
+
+func (m members) names() []string { return slices.Sorted(maps.Keys(m)) }
+
+func isNull(value json.RawMessage) bool { return string(value) == "null" }
+
+// parseText parses a name or a label. For null, it returns "".
+func parseText(member string, value json.RawMessage) (text string, err error) {
+	if json.Unmarshal(value, &text) != nil {
+		return "", refuse(Invalid, "The member %s must be a string.", member)
+	}
+	return text, checkText(member, text, maxText)
+}
+
+// checkText accepts only what logs, metrics and terminals can show. It refuses keys, which must not reach the database.
+func checkText(what, text string, longest int) error {
+	switch {
+	case mask.HasKey(text):
+		return refuse(Invalid, "The %s contains a key, which is a secret; remove it.", what)
+	case !isPrintable(text):
+		return refuse(Invalid, "The %s has a control character or an invisible one; remove it.", what)
+	case utf8.RuneCountInString(text) > longest:
+		return refuse(Invalid, "The %s is longer than %d characters; shorten it.", what, longest)
+	case text != strings.TrimSpace(text):
+		return refuse(Invalid, "The %s begins or ends with a space; remove it.", what)
+	}
+	return nil
+}
+
+// isPrintable reports whether a text is valid UTF-8 with only visible characters and spaces.
+func isPrintable(text string) bool {
+	return !strings.ContainsFunc(text, func(c rune) bool { return c == utf8.RuneError || !unicode.IsPrint(c) })
+}

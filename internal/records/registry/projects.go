@@ -1,0 +1,181 @@
+package registry
+
+import (
+	"context"
+	"slices"
+
+	"github.com/google/uuid"
+)
+
+// maxProjects bounds the memory that sign-ups can take. Removed projects count too.
+const maxProjects = 1_000_000
+
+// Create registers a project with the members of a JSON object. Repeating the call succeeds, and reports false.
+func (r *Registry) Create(ctx context.Context, author Author, id uuid.UUID, body []byte) (p Project, created bool, err error) {
+	sent, err := parseMembers(body, entryNames...)
+	if err != nil {
+		return p, false, err
+	}
+
+	p.ID = id
+	if p.Entry, err = p.patched(sent, r.config.File()); err != nil {
+		return p, false, err
+	}
+
+	err = r.write(ctx, author, func(d *draft) error {
+		if err := r.checkAllowed(d.state, d.file, id); err != nil {
+			return err
+		}
+
+		existing := d.projects[id]
+		created = !existing.isRegistered()
+		switch {
+		case !created && existing.entry.equals(p.Entry):
+			return nil
+		case !created:
+			return refuse(Conflict, "The project exists already, with other values. Change it with PATCH, or choose another id.")
+		case existing == nil && len(d.projects) >= maxProjects:
+			return refuse(Conflict, "The registry is at its limit of %d projects.", maxProjects)
+		}
+
+		d.putEntry(id, p.Entry)
+		return d.checkName(id, p.Name)
+	})
+	return p, created, err
+}
+
+// Patch changes a project by a JSON merge patch.
+func (r *Registry) Patch(ctx context.Context, author Author, id uuid.UUID, body []byte) (p Project, err error) {
+	sent, err := parseMembers(body, entryNames...)
+	if err != nil {
+		return p, err
+	}
+
+	p.ID = id
+	err = r.write(ctx, author, func(d *draft) error {
+		existing, err := r.find(d.state, d.file, id)
+		if err != nil {
+			return err
+		}
+		if p.Entry, err = existing.entry.patched(sent, d.file.file); err != nil {
+			return err
+		}
+
+		if !p.equals(*existing.entry) {
+			d.putEntry(id, p.Entry)
+		}
+		if fold(p.Name) == fold(existing.entry.Name) {
+			return nil
+		}
+		return d.checkName(id, p.Name)
+	})
+	return p, err
+}
+
+// Remove shuts a project out, and revokes its issued keys. Repeating the call succeeds.
+func (r *Registry) Remove(ctx context.Context, author Author, id uuid.UUID) (p Project, err error) {
+	p.ID = id
+	err = r.write(ctx, author, func(d *draft) error {
+		if existing := d.projects[id]; existing != nil && existing.entry != nil && existing.entry.Removed {
+			p.Entry = *existing.entry
+			return r.checkAllowed(d.state, d.file, id)
+		}
+
+		existing, err := r.find(d.state, d.file, id)
+		if err != nil {
+			return err
+		}
+
+		// The name and the plan stay, for the last bill.
+		p.Entry = *existing.entry
+		p.Removed = true
+		d.putEntry(id, p.Entry)
+
+		for _, key := range existing.keys {
+			d.revoke(*key)
+		}
+		return nil
+	})
+	return p, err
+}
+
+// checkAllowed refuses calls about a project that isn't the registry's. Otherwise a manager could issue itself a key of
+// a project that the file trusts.
+func (r *Registry) checkAllowed(s *state, file *fileView, id uuid.UUID) error {
+	isKnown := s.projects[id] != nil && s.projects[id].entry != nil
+	switch {
+	case r.IsManager(id):
+		return refuse(Conflict, "This project is in GATEWAY_REGISTRY_MANAGERS, so the registry can't have it. Use the policy file for it.")
+	case !isKnown && file.named().projects[id]:
+		return refuse(Conflict, "The policy file names this project, so the registry can't have it. Change it there, or see gateway registry import.")
+	}
+	return nil
+}
+
+// find returns a registered project that a call may name.
+func (r *Registry) find(s *state, file *fileView, id uuid.UUID) (*project, error) {
+	if err := r.checkAllowed(s, file, id); err != nil {
+		return nil, err
+	}
+	if p := s.projects[id]; p.isRegistered() {
+		return p, nil
+	}
+	return nil, refuse(NotFound, "The registry has no such project, or it was removed. Check the id, or create the project.")
+}
+
+// checkName refuses the name of another project, also of one in the file: commands find projects by name.
+func (d *draft) checkName(id uuid.UUID, name string) error {
+	if name == "" {
+		return nil
+	}
+
+	other, isTaken := d.names[fold(name)]
+	listed, isInFile := d.file.named().names[fold(name)]
+	fileNameApplies := isInFile && listed != id && d.projects[listed] == nil
+	if (isTaken && other != id) || fileNameApplies {
+		return refuse(Conflict, "Another project has this name, in some letter case. Choose another name.")
+	}
+	return nil
+}
+
+// Project returns a registered project.
+func (r *Registry) Project(id uuid.UUID) (Project, error) {
+	file := r.fileView()
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+
+	p, err := r.find(r.state, file, id)
+	if err != nil {
+		return Project{}, err
+	}
+	return Project{id, *p.entry}, nil
+}
+
+// Projects returns up to limit registered projects whose id comes after the given one, in order.
+func (r *Registry) Projects(after uuid.UUID, limit int) (page []Project) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+
+	start, found := slices.BinarySearchFunc(r.state.ids, after, compareIDs)
+	if found {
+		start++
+	}
+
+	rest := r.state.ids[start:]
+	for _, id := range rest[:min(len(rest), limit)] {
+		page = append(page, Project{id, *r.state.projects[id].entry})
+	}
+	return page
+}
+
+// Named returns the registered project with a name, in any letter case.
+func (r *Registry) Named(name string) (p Project, found bool) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+
+	id, found := r.state.names[fold(name)]
+	if !found {
+		return p, false
+	}
+	return Project{id, *r.state.projects[id].entry}, true
+}

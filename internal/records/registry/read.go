@@ -1,0 +1,108 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+const (
+	// loadTimeout is far more than a load takes. It only ends one whose connection has gone silent.
+	loadTimeout = 2 * time.Minute
+
+	// changesPerRead keeps each read within Config.Timeout, also after a large import or a long outage.
+	changesPerRead = 1000
+)
+
+var (
+	errRestored = errors.New("the last change is missing or different")
+	errEmpty    = errors.New("its table is empty, as it is during a restore; if it's meant to be empty, restart the gateway")
+)
+
+// read brings the state up to date. Only one goroutine may call it, so it reads the state without the mutex.
+func (r *Registry) read(ctx context.Context) error {
+	if !r.loaded {
+		return r.load(ctx)
+	}
+
+	for {
+		hasMore, err := r.readPage(ctx)
+		if errors.Is(err, errRestored) {
+			return r.load(ctx)
+		}
+		if err != nil || !hasMore {
+			return err
+		}
+	}
+}
+
+// readPage applies the changes after the state's last one. It reads that one again, to notice a restore.
+func (r *Registry) readPage(ctx context.Context) (hasMore bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, r.config.Timeout)
+	defer cancel()
+
+	last := r.state.last
+	hasLast := last.Number == 0
+	var page []decoded
+	err = r.storage.Read(ctx, changes.Query{From: last.Number, Limit: 1 + changesPerRead}, func(change changes.Change) error {
+		if change.Position == last {
+			hasLast = true
+			return nil
+		}
+		d, err := decode(change)
+		page = append(page, d)
+		return err
+	})
+	switch {
+	case err != nil:
+		return false, err
+	case !hasLast:
+		return false, errRestored
+	case len(page) == 0:
+		return false, nil
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, change := range page {
+		r.state.apply(change)
+	}
+	r.state.settle()
+	return len(page) >= changesPerRead, nil
+}
+
+// load replaces the state with the latest change of each project and key. The old state applies until then.
+func (r *Registry) load(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
+	defer cancel()
+
+	fresh := newState()
+	err := r.storage.Read(ctx, changes.Query{Latest: true}, func(change changes.Change) error {
+		d, err := decode(change)
+		if err == nil {
+			fresh.apply(d)
+		}
+		return err
+	})
+	if err != nil {
+		return err
+	}
+
+	old := r.state
+	if fresh.last.Number == 0 && old.last.Number > 0 {
+		return errEmpty
+	}
+	fresh.settle()
+
+	r.mu.Lock()
+	r.state = fresh
+	r.loaded = true
+	r.mu.Unlock()
+
+	if old.last.Number > 0 {
+		logLosses(r.config.Logger, old, fresh)
+	}
+	return nil
+}

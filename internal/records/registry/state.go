@@ -1,0 +1,222 @@
+package registry
+
+import (
+	"bytes"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+// keptEndedKeys is how many revoked or expired issued keys of a project stay in memory. An older one is refused as
+// unknown, and so isn't named in the audit log.
+const keptEndedKeys = 100
+
+// state is the latest state of all projects and keys, up to one change.
+type state struct {
+	last     changes.Position
+	lastTime time.Time
+
+	projects map[uuid.UUID]*project
+	keys     map[issuedkey.Hash]*Key // the issued keys
+
+	// These cover the projects that aren't removed.
+	ids    []uuid.UUID          // sorted
+	names  map[string]uuid.UUID // by the folded name
+	plans  counts               // number of projects with each plan
+	fields counts               // number of projects that set each limit
+
+	unsettled map[uuid.UUID]bool // projects that have changed since the last call of settle
+}
+
+type project struct {
+	entry *Entry // nil if only changes of its keys have been applied so far
+	keys  []*Key // sorted by id
+
+	registration *policy.Registration // what the policy sees; replaced at each change
+}
+
+// counts has no entry for a count of zero.
+type counts map[string]int
+
+func (c counts) add(name string, n int) {
+	c[name] += n
+	if c[name] == 0 {
+		delete(c, name)
+	}
+}
+
+func newState() *state {
+	return &state{
+		projects: map[uuid.UUID]*project{}, keys: map[issuedkey.Hash]*Key{},
+		names: map[string]uuid.UUID{}, plans: counts{}, fields: counts{},
+	}
+}
+
+// decoded is a change whose state has been parsed. It has either an entry or a key.
+type decoded struct {
+	changes.Change
+	entry *Entry
+	key   *Key
+}
+
+func decode(change changes.Change) (d decoded, err error) {
+	d.Change = change
+	if change.KeyID == "" {
+		d.entry = new(Entry)
+		*d.entry, err = decodeEntry(change.State)
+	} else {
+		d.key = new(Key)
+		*d.key, err = decodeKey(change.State)
+		d.key.Project = change.Project
+		d.key.ID = change.KeyID
+		d.key.changed = change.Time
+	}
+
+	if err != nil {
+		return d, fmt.Errorf("change %d is damaged (%w); restore the database from a backup", change.Number, err)
+	}
+	return d, nil
+}
+
+// apply stores the state of a change. Call settle before the state is used.
+func (s *state) apply(change decoded) {
+	p := s.projects[change.Project]
+	if p == nil {
+		p = &project{}
+		s.projects[change.Project] = p
+	}
+
+	if change.entry != nil {
+		s.index(change.Project, p.entry, -1)
+		s.index(change.Project, change.entry, +1)
+		p.entry = change.entry
+	} else {
+		s.setKey(p, change.key)
+	}
+
+	if s.unsettled == nil {
+		s.unsettled = map[uuid.UUID]bool{}
+	}
+	s.unsettled[change.Project] = true
+
+	if change.Number > s.last.Number { // a load gets the changes in any order
+		s.last = change.Position
+		s.lastTime = change.Time
+	}
+}
+
+// index adds an entry to the indexes if n is +1, and takes it out if n is -1.
+func (s *state) index(id uuid.UUID, e *Entry, n int) {
+	if e == nil || e.Removed {
+		return
+	}
+
+	switch {
+	case e.Name == "":
+	case n > 0:
+		s.names[fold(e.Name)] = id
+	default:
+		delete(s.names, fold(e.Name))
+	}
+
+	if e.Plan != "" {
+		s.plans.add(e.Plan, n)
+	}
+	for name := range e.own {
+		s.fields.add(name, n)
+	}
+}
+
+func (s *state) setKey(p *project, key *Key) {
+	if i, found := p.findKey(key.ID); found {
+		delete(s.keys, p.keys[i].hash)
+		p.keys[i] = key
+	} else {
+		p.keys = slices.Insert(p.keys, i, key)
+	}
+
+	if !key.Signed {
+		s.keys[key.hash] = key
+	}
+}
+
+func (p *project) findKey(id string) (index int, found bool) {
+	return slices.BinarySearchFunc(p.keys, id, func(k *Key, id string) int { return strings.Compare(k.ID, id) })
+}
+
+func (p *project) key(id string) *Key {
+	if i, found := p.findKey(id); found {
+		return p.keys[i]
+	}
+	return nil
+}
+
+func (p *project) isRegistered() bool { return p != nil && p.entry != nil && !p.entry.Removed }
+
+// settle does the work that is needed once for each changed project, however many changes it has had.
+func (s *state) settle() {
+	now := time.Now()
+
+	// In this order, a load only appends to the list of ids.
+	for _, id := range slices.SortedFunc(maps.Keys(s.unsettled), compareIDs) {
+		p := s.projects[id]
+		s.forgetEndedKeys(p, now)
+		p.registration = p.newRegistration()
+
+		switch i, isListed := slices.BinarySearchFunc(s.ids, id, compareIDs); {
+		case p.isRegistered() && !isListed:
+			s.ids = slices.Insert(s.ids, i, id)
+		case !p.isRegistered() && isListed:
+			s.ids = slices.Delete(s.ids, i, i+1)
+		}
+	}
+	s.unsettled = nil
+}
+
+func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
+
+// forgetEndedKeys keeps only the issued keys that are live, or have ended last. The revocation of a signed key always
+// stays, because the key would work again without it.
+func (s *state) forgetEndedKeys(p *project, now time.Time) {
+	var ended []*Key
+	for _, key := range p.keys {
+		if !key.Signed && !key.isLive(now) {
+			ended = append(ended, key)
+		}
+	}
+	if len(ended) <= keptEndedKeys {
+		return
+	}
+
+	slices.SortStableFunc(ended, func(a, b *Key) int { return b.end().Compare(a.end()) })
+	for _, key := range ended[keptEndedKeys:] {
+		delete(s.keys, key.hash)
+	}
+	p.keys = slices.DeleteFunc(p.keys, func(key *Key) bool { return !key.Signed && s.keys[key.hash] == nil })
+}
+
+func (p *project) newRegistration() *policy.Registration {
+	if p.entry == nil {
+		return nil
+	}
+
+	limits, _ := p.entry.limits() // decodeEntry has checked them
+	r := &policy.Registration{Limits: limits, Name: p.entry.Name, Plan: p.entry.Plan, Suspension: p.entry.Suspended, Removed: p.entry.Removed}
+	for _, key := range p.keys {
+		switch {
+		case key.Signed:
+			r.RevokedSigned = append(r.RevokedSigned, key.ID)
+		case key.Revoked:
+			r.RevokedIssued = append(r.RevokedIssued, key.ID)
+		}
+	}
+	return r
+}

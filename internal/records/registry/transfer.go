@@ -1,0 +1,170 @@
+package registry
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+// Imported says what Import has done with the projects of the file.
+type Imported struct {
+	Added       []uuid.UUID
+	Existing    []uuid.UUID // the registry had them already; they got only the file's revocations and its suspension
+	Skipped     []Skipped   // they have to stay in the file
+	Revocations int         // number of revocations that were added
+}
+
+// Skipped is a project that Import has left out.
+type Skipped struct {
+	Project uuid.UUID
+	Why     string // a phrase like "it's a manager"
+}
+
+// Import copies the projects of the file and their revocations, all or none. Repeating it changes nothing.
+func (r *Registry) Import(ctx context.Context) (result Imported, err error) {
+	err = r.write(ctx, Author{RequestID: uuid.NewString(), KeyID: "gateway registry import"}, func(d *draft) error {
+		i := importer{draft: d, newNames: map[string]bool{}}
+		var mistakes []error
+		for _, id := range d.file.file.IDs() {
+			if why := r.whyNotImported(d, id); why != "" {
+				i.Skipped = append(i.Skipped, Skipped{id, why})
+			} else if err := i.add(id); err != nil && len(mistakes) < maxFindings {
+				line := d.file.file.Project(id).Line
+				mistakes = append(mistakes, errors.New(d.file.file.Warning(line, "projects."+id.String(), err.Error())))
+			}
+		}
+
+		result = i.Imported
+		return errors.Join(mistakes...)
+	})
+	if err != nil {
+		return Imported{}, err
+	}
+	return result, nil
+}
+
+func (r *Registry) whyNotImported(d *draft, id uuid.UUID) string {
+	switch {
+	case id == uuid.Nil:
+		return "no credential has this project id"
+	case r.IsManager(id):
+		return "it's a manager"
+	case d.file.named().privileged[id]:
+		return "a route or an issuer names it"
+	case !d.file.file.Project(id).Listed():
+		return "it has no entry, but another project's entry revokes one of its keys"
+	}
+	return ""
+}
+
+type importer struct {
+	*draft
+	Imported
+	newNames map[string]bool // folded names of the added projects
+}
+
+// add puts the changes for one project into the draft. Its revocations come first, so that a gateway that reads the
+// changes in pages never sees the project without them.
+func (i *importer) add(id uuid.UUID) error {
+	inFile := i.file.file.Project(id)
+	existing := i.projects[id]
+	if existing == nil {
+		existing = &project{}
+	}
+
+	for _, keyID := range slices.Compact(inFile.RevokedIDs()) {
+		// The file has an odd item both as it's written and as it was probably meant. Only the second can be stored.
+		if key := orSigned(existing.key(keyID), id, keyID); !key.Revoked && isPrintable(keyID) {
+			i.revoke(key)
+			i.Revocations++
+		}
+	}
+
+	if existing.entry != nil {
+		i.Existing = append(i.Existing, id)
+		i.suspend(id, *existing.entry, suspensionOf(inFile))
+		return nil
+	}
+
+	entry, err := entryIn(i.file.file, id)
+	if err != nil {
+		return err
+	}
+	if _, isTaken := i.names[fold(entry.Name)]; entry.Name != "" && (isTaken || i.newNames[fold(entry.Name)]) {
+		return errors.New("another project has this name, in some letter case; rename one of them")
+	}
+	i.newNames[fold(entry.Name)] = true
+	i.Added = append(i.Added, id)
+	i.putEntry(id, entry)
+	return nil
+}
+
+// suspend keeps the file's suspension of a registered project, which would end when its entry is taken out of the file.
+func (i *importer) suspend(id uuid.UUID, entry Entry, suspension string) {
+	if !entry.Removed && isStricter(suspension, entry.Suspended) {
+		entry.Suspended = suspension
+		i.putEntry(id, entry)
+	}
+}
+
+func suspensionOf(p policy.Project) string {
+	if p.Suspension == "true" {
+		return partly
+	}
+	return p.Suspension
+}
+
+// entryIn returns the entry of a project in the file, with the checks of a call.
+func entryIn(file *policy.Policy, id uuid.UUID) (Entry, error) {
+	p := file.Project(id)
+	patch := members{}
+	for name, text := range map[string]string{"name": p.Name, "plan": p.Plan, "suspended": suspensionOf(p)} {
+		if text != "" {
+			patch[name], _ = json.Marshal(text) // a string can't fail
+		}
+	}
+	for _, limit := range ownLimits(file, id) {
+		patch[limit.Field] = LimitValue(limit)
+	}
+	return Entry{}.patched(patch, file)
+}
+
+// LimitValue returns the JSON of a limit: a number, a word, or null if it's unlimited.
+func LimitValue(limit policy.Explanation) json.RawMessage {
+	if _, err := strconv.ParseInt(limit.Value, 10, 64); err == nil {
+		return json.RawMessage(limit.Value)
+	}
+	if limit.Value == "unlimited" {
+		return json.RawMessage("null")
+	}
+	return json.RawMessage(strconv.Quote(limit.Value))
+}
+
+// Copy fills an empty registry with all changes of another, all or none. It returns their number.
+func Copy(ctx context.Context, from, to changes.Storage) (int, error) {
+	var all []changes.Change
+	err := from.Read(ctx, changes.Query{}, func(change changes.Change) error {
+		all = append(all, change)
+		_, err := decode(change)
+		return err
+	})
+	if err != nil {
+		return 0, fmt.Errorf("the source can't be read: %w", err)
+	}
+
+	switch err := to.Append(ctx, changes.Position{}, all); {
+	case errors.Is(err, changes.ErrBehind):
+		return 0, errors.New("the target already has changes; copy to an empty registry")
+	case err != nil:
+		return 0, fmt.Errorf("the target can't be written: %w", err)
+	}
+	return len(all), nil
+}

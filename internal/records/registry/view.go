@@ -1,0 +1,104 @@
+package registry
+
+import (
+	"slices"
+	"sync"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+)
+
+// Policy returns the file's policy with the registered projects in it. It shows later changes of the registry too, and
+// stays the same value until the file changes.
+func (r *Registry) Policy() *policy.Policy { return r.fileView().combined }
+
+// AddTo is like Policy, for a version of the file that isn't the current one.
+func (r *Registry) AddTo(file *policy.Policy) *policy.Policy { return file.WithRegistry(registered{r}) }
+
+// fileView is what the Registry derives from one version of the policy file.
+type fileView struct {
+	file     *policy.Policy
+	combined *policy.Policy
+	named    func() named
+}
+
+func (r *Registry) fileView() *fileView {
+	if view := r.file.Load(); view != nil && view.file == r.config.File() {
+		return view
+	}
+
+	r.fileMu.Lock()
+	defer r.fileMu.Unlock()
+	file := r.config.File()
+	if view := r.file.Load(); view != nil && view.file == file {
+		return view
+	}
+
+	view := &fileView{file: file, combined: r.AddTo(file), named: sync.OnceValue(func() named { return namedIn(file) })}
+	r.file.Store(view)
+	return view
+}
+
+// named says which projects a policy file names.
+type named struct {
+	listed     []uuid.UUID          // the projects with an entry, in order
+	privileged map[uuid.UUID]bool   // the projects in a route or an issuer
+	projects   map[uuid.UUID]bool   // both of the above
+	names      map[string]uuid.UUID // the listed projects, by their folded name
+}
+
+func namedIn(file *policy.Policy) named {
+	n := named{privileged: map[uuid.UUID]bool{}, projects: map[uuid.UUID]bool{}, names: map[string]uuid.UUID{}}
+	for _, id := range file.IDs() {
+		if project := file.Project(id); project.Listed() {
+			n.listed = append(n.listed, id)
+			n.projects[id] = true
+			n.names[fold(project.Name)] = id
+		}
+	}
+
+	var privileged []uuid.UUID
+	for _, route := range file.Routes() {
+		if route.Requirement != nil {
+			privileged = append(privileged, route.Requirement.Projects...)
+		}
+	}
+	for _, issuer := range file.Issuers() {
+		for _, rule := range issuer.AllRules() {
+			privileged = append(privileged, rule.Project)
+		}
+	}
+
+	for _, id := range privileged {
+		n.privileged[id] = true
+		n.projects[id] = true
+	}
+	return n
+}
+
+// registered shows the state to the policy.
+type registered struct{ r *Registry }
+
+var _ policy.Registry = registered{}
+
+func (v registered) Registration(id uuid.UUID) *policy.Registration {
+	v.r.mu.RLock()
+	defer v.r.mu.RUnlock()
+	if p := v.r.state.projects[id]; p != nil {
+		return p.registration
+	}
+	return nil
+}
+
+func (v registered) IDs() []uuid.UUID {
+	v.r.mu.RLock()
+	defer v.r.mu.RUnlock()
+	return slices.Clone(v.r.state.ids)
+}
+
+func (v registered) Sets(field string) bool {
+	v.r.mu.RLock()
+	defer v.r.mu.RUnlock()
+	return v.r.state.fields[field] > 0
+}

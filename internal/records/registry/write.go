@@ -1,0 +1,115 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/mask"
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+// leastWriteWait is how long a call tries at least, while other calls get ahead of it.
+const leastWriteWait = 10 * time.Second
+
+// Author says who makes a change.
+type Author struct {
+	RequestID string
+	KeyID     string // id of the manager's key, or the name of a command
+}
+
+// by returns the author's key id as a text that any database can store. A signed key may have any id.
+func (a Author) by() string {
+	id := fmt.Sprintf("%.*s", maxKeyID, mask.Tokens(a.KeyID))
+	if !isPrintable(id) {
+		return strconv.QuoteToASCII(id)
+	}
+	return id
+}
+
+// draft collects the changes of one call, and has the state to check them against.
+type draft struct {
+	*state
+	file    *fileView
+	changes []changes.Change
+}
+
+func (d *draft) putEntry(id uuid.UUID, e Entry) {
+	d.changes = append(d.changes, changes.Change{Project: id, State: e.encode()})
+}
+
+func (d *draft) putKey(k Key) {
+	d.changes = append(d.changes, changes.Change{Project: k.Project, KeyID: k.ID, State: k.encode()})
+}
+
+// write commits the changes that decide puts into a draft. It calls decide again whenever another gateway has written
+// first. The error is that of decide, a [changes.ErrNotApplied], or one after which the outcome is unknown.
+func (r *Registry) write(ctx context.Context, author Author, decide func(*draft) error) error {
+	if err := r.CatchUp(ctx); err != nil {
+		return notApplied(err)
+	}
+
+	// The calls of one gateway take turns, because of several at once only one could succeed.
+	patience, cancel := context.WithTimeout(ctx, max(leastWriteWait, r.config.Timeout))
+	defer cancel()
+	select {
+	case r.writing <- struct{}{}:
+		defer func() { <-r.writing }()
+	case <-patience.Done():
+		return errBusy
+	}
+
+	for patience.Err() == nil {
+		err := r.attempt(ctx, author, decide)
+		if !errors.Is(err, changes.ErrBehind) {
+			return err
+		}
+		if err := r.CatchUp(ctx); err != nil {
+			return notApplied(err)
+		}
+	}
+	return errBusy
+}
+
+var errBusy = notApplied(errors.New("other changes of the registry took too long"))
+
+func notApplied(cause error) error { return fmt.Errorf("%w, because %w", changes.ErrNotApplied, cause) }
+
+func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draft) error) error {
+	d := draft{file: r.fileView()}
+	d.file.named() // works it out now, without the mutex
+
+	r.mu.RLock()
+	d.state = r.state
+	last := d.last
+	err := decide(&d)
+	r.mu.RUnlock()
+	if err != nil {
+		return err
+	}
+
+	now := time.Now().UTC().Truncate(time.Millisecond)
+	for i := range d.changes {
+		change := &d.changes[i]
+		change.Position = changes.Position{Number: last.Number + int64(i) + 1, Stamp: uuid.New()}
+		change.Time = now
+		change.RequestID = author.RequestID
+		change.By = author.by()
+	}
+
+	limited, cancel := context.WithTimeout(ctx, r.config.Timeout)
+	defer cancel()
+	if err := r.storage.Append(limited, last, d.changes); err != nil {
+		return err
+	}
+
+	// The change is committed even if this read fails. This gateway then learns of it later, as the others do.
+	if len(d.changes) > 0 {
+		_ = r.CatchUp(ctx)
+	}
+	return nil
+}

@@ -1,0 +1,18 @@
+package ineffective
+
+import "strings"
+
+// registry warns about routes that the registry's calls hide.
+func (f *finder) registry() {
+	if f.Registry.Scheme == "" {
+		return
+	}
+
+	before := len(f.warnings)
+	for _, route := range f.policy.Routes() {
+		if strings.HasPrefix(route.Prefix+"/", "/registry/") {
+			f.warnAt(route.Line, "route "+route.Prefix, "the gateway serves /registry itself while GATEWAY_REGISTRY is set; choose another prefix")
+		}
+	}
+	f.shorten(before, "routes")
+}

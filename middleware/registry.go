@@ -1,0 +1,118 @@
+package middleware
+
+import (
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/records/registry"
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+const (
+	registryPath      = "/registry"
+	registryOperation = "registry"
+	manageRegistry    = "registry.manage"
+)
+
+// serveRegistry serves a call below /registry. It checks the request id, the credential and the permission before it
+// looks at the path, so that only a manager learns anything. No call counts as usage or against a quota.
+func (l Locks) serveRegistry(c *fiber.Ctx) error {
+	r := RecordOf(c.Context())
+	if r == nil {
+		return errForeignApp
+	}
+
+	setHeader(c.Context(), fiber.HeaderCacheControl, "no-store")
+	r.audit = l.Audit
+	r.Operation = registryOperation
+	r.Route = registryPath
+
+	if err := l.Enter(c.Context()); err != nil {
+		return err
+	}
+	caller, err := l.manager(c)
+	if err != nil {
+		return err
+	}
+	if err := l.Audit.check(); err != nil {
+		return err
+	}
+	r.permitted = true
+
+	call := registryCall{
+		Admission: l.Admission, ctx: r.Context, author: registry.Author{RequestID: r.RequestID, KeyID: caller.KeyID},
+		status: fiber.StatusOK,
+	}
+	result, err := call.serve(c, r.Method)
+	if err != nil {
+		return registryProblem(err)
+	}
+
+	body, err := json.Marshal(result)
+	if err != nil {
+		return err
+	}
+	writeJSON(c.Context(), call.status, body)
+	return nil
+}
+
+// manager returns the sender of a request, if they may call the registry.
+func (l Locks) manager(c *fiber.Ctx) (Caller, error) {
+	caller, err := l.Authenticate(c.Context())
+	if err != nil {
+		return caller, err
+	}
+
+	const need = "The registry needs a signed service-role key of a project in GATEWAY_REGISTRY_MANAGERS, with the permission " +
+		manageRegistry + "; "
+	credential, _ := bearer(c.Context()) // Authenticate has found one
+	switch {
+	case caller.Kind != auth.ServiceRole:
+		return caller, Forbidden(need + "this is " + caller.Kind.Describe() + ".")
+	case issuedkey.Is(credential):
+		return caller, Forbidden(need + "this is an issued key.")
+	case caller.Issuer != "":
+		return caller, Forbidden(need + "this is the token of an issuer.")
+	case !l.registry().IsManager(caller.Project):
+		return caller, Forbidden(need + "this key belongs to another project.")
+	case !slices.Contains(caller.Permissions, manageRegistry):
+		return caller, Forbidden(need + "this key doesn't list that permission, and * doesn't include it.")
+	case caller.Policy.Blocked():
+		return caller, blocked(&caller.Policy)
+	}
+	return caller, nil
+}
+
+// registryProblem returns the response to an error of a call.
+func registryProblem(err error) error {
+	if p, ok := errors.AsType[*Problem](err); ok {
+		return p
+	}
+
+	if refusal, ok := errors.AsType[*registry.Refusal](err); ok {
+		switch refusal.Reason {
+		case registry.Invalid:
+			return Invalid(refusal.Text)
+		case registry.NotFound:
+			return &Problem{Status: fiber.StatusNotFound, Code: CodeNotFound, Text: refusal.Text}
+		case registry.Conflict:
+			return &Problem{Status: fiber.StatusConflict, Code: CodeConflict, Text: refusal.Text}
+		}
+	}
+
+	p := &Problem{
+		Status: fiber.StatusServiceUnavailable, Code: CodeUnavailable, Cause: err, Outcome: "unknown",
+		Text: "The registry did not confirm the change, so it may have been applied. Repeating the call is safe, " +
+			"but a repeated POST can leave a key that nobody has received.",
+	}
+	if errors.Is(err, changes.ErrNotApplied) {
+		p.Outcome = "not_applied"
+		p.Text = "The registry is unavailable; nothing was changed. Try again."
+	}
+	return p
+}

@@ -1,0 +1,96 @@
+package gateway
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/registry"
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+// openRegistry loads and follows the registry in GATEWAY_REGISTRY, if there is one.
+func (g *Gateway) openRegistry(open func(configs.Settings) (io.Closer, error)) error {
+	if g.settings.Registry.Scheme == "" {
+		return nil
+	}
+
+	opened, err := open(g.settings)
+	if err != nil {
+		return err
+	}
+	storage, ok := opened.(changes.Storage)
+	if !ok {
+		return errors.New("gateway.Config.Registry: its result is not a registry; use stores.Registry")
+	}
+	g.closeLater(storage)
+
+	followed := registry.Follow(storage, registry.Config{
+		Managers: g.settings.RegistryManagers, File: g.policy.Current, Timeout: g.settings.StoreTimeout, Logger: g.log,
+	})
+	g.closeLater(followed)
+	g.registry = followed
+	g.hasRegistry.Store(true)
+	return nil
+}
+
+// currentPolicy returns the file's policy, with the registered projects in it.
+func (g *Gateway) currentPolicy() *policy.Policy {
+	if g.registry == nil {
+		return g.policy.Current()
+	}
+	return g.registry.Policy()
+}
+
+// withRegistered is currentPolicy for a new version of the file. A reload may call it while the gateway is starting.
+func (g *Gateway) withRegistered(file *policy.Policy) *policy.Policy {
+	if !g.hasRegistry.Load() {
+		return file
+	}
+	return g.registry.AddTo(file)
+}
+
+// registryChange returns the number of the last change that this gateway has read, or nil if it has no registry.
+func (g *Gateway) registryChange() *int64 {
+	if g.registry == nil {
+		return nil
+	}
+	return new(g.registry.Status().Change)
+}
+
+// watchOthers returns the function that gets the other gateways from time to time, or nil if none is needed.
+func (g *Gateway) watchOthers() func([]fleet.Gateway) {
+	if g.registry == nil {
+		return nil
+	}
+
+	return func(others []fleet.Gateway) {
+		var names []string
+		for _, other := range others {
+			if !other.Silent && other.RegistryChange == nil {
+				names = append(names, other.Name)
+			}
+		}
+		slices.Sort(names)
+		g.withoutRegistry.Store(&names)
+	}
+}
+
+// registryProblems returns those of this gateway's registry, and one for other gateways that don't follow it.
+func (g *Gateway) registryProblems() []health.Problem {
+	problems := g.registry.Problems()
+	if names := g.withoutRegistry.Load(); names != nil && len(*names) > 0 {
+		problems = append(problems, health.Problem{
+			Title: "another gateway doesn't follow the registry, so it refuses issued keys and ignores revocations",
+			Details: fmt.Sprintf("upgrade %s to 0.6.0 or later, and set GATEWAY_REGISTRY there",
+				strings.Join(*names, ", ")),
+		})
+	}
+	return problems
+}
