@@ -1,6 +1,7 @@
-// Package stores chooses the lock store and the audit history that the settings name, as the gateway command does:
+// Package stores chooses the lock store, the audit history and the registry that the settings name, as the gateway
+// command does:
 //
-//	g, err := gateway.New(gateway.Config{Settings: &settings, Stores: stores.FromSettings})
+//	g, err := gateway.New(gateway.Config{Settings: &settings, Stores: stores.FromSettings, Registry: stores.Registry})
 //
 // Importing it links all three stores and their drivers. A program that needs only one can use that store's At.
 package stores
@@ -10,6 +11,7 @@ import (
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"io"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
@@ -30,6 +32,23 @@ func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 		return s, nil
 	}
 	return opener, history(settings)
+}
+
+// Registry opens the registry in GATEWAY_REGISTRY, for gateway.Config.Registry. An unavailable server isn't an error.
+func Registry(settings configs.Settings) (registry io.Closer, err error) {
+	switch url := settings.Registry; url.Scheme {
+	case configs.SchemeBolt:
+		registry, err = boltstore.OpenRegistry(url.Path, false)
+	case configs.SchemePostgres:
+		registry, err = pgstore.OpenRegistry(pgstore.Config{URL: string(url.Bytes()), RequireStandby: settings.PostgresRequireStandby}, false)
+	default:
+		err = errors.New("use postgres://HOST:PORT/DATABASE or bolt://PATH")
+	}
+
+	if err != nil {
+		return nil, fmt.Errorf("GATEWAY_REGISTRY: %w", err)
+	}
+	return registry, nil
 }
 
 func openLocks(settings configs.Settings, options store.Options) (store.Store, error) {
