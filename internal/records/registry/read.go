@@ -46,7 +46,7 @@ func (r *Registry) readPage(ctx context.Context) (hasMore bool, err error) {
 	last := r.state.last
 	hasLast := last.Number == 0
 	var page []decoded
-	err = r.storage.Read(ctx, changes.Query{From: last.Number, Limit: 1 + changesPerRead}, func(change changes.Change) error {
+	err = r.storage.Read(ctx, changes.Query{From: last.Number, Limit: 1 + changesPerRead, Follows: true}, func(change changes.Change) error {
 		if change.Position == last {
 			hasLast = true
 			return nil
@@ -79,7 +79,7 @@ func (r *Registry) load(ctx context.Context) error {
 	defer cancel()
 
 	fresh := newState()
-	err := r.storage.Read(ctx, changes.Query{Latest: true}, func(change changes.Change) error {
+	err := r.storage.Read(ctx, changes.Query{Latest: true, Follows: true}, func(change changes.Change) error {
 		d, err := decode(change)
 		if err == nil {
 			fresh.apply(d)
