@@ -16,6 +16,7 @@ default:
 #     caller_requests_per_minute: 300 # for each user
 #     caller_requests_per_day: 20000 # so that one user can't use up the project's day or month
 #     requests_per_month: 5000000 # in UTC; there is requests_per_day too
+#     used_up_status: 402    # for a used-up day or month; with the default, 429, many clients wait for days
 #     when_usage_unavailable: refuse # 503 while the day and month can't be counted; default: allow
 
 # docs/edge.md shows routes, and docs/issuers.md identity providers.

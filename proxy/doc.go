@@ -10,9 +10,9 @@
 // If a client has left or an upstream takes too long, it ends the exchange by closing that connection.
 //
 // Routes come from the policy. Each names its upstream, and the credential that it requires. A path is refused if
-// servers could disagree about which route it belongs to. A WebSocket or an event stream is ended when its request
-// would no longer be admitted. A CORS preflight may pass without a credential, but then gets only the status and the
-// headers that a browser needs, and no body.
+// servers could disagree about which route it belongs to. A WebSocket or a response of unknown length is ended when
+// its request would no longer be admitted, although an answer may outlast an expiry. A CORS preflight may pass without
+// a credential, but then gets only the status and the headers that a browser needs, and no body.
 //
 // The gateway sets the headers that tell the upstream who sent a request and where it came from. If the client sends
 // such headers, they are dropped, except for what a trusted proxy says about the request's origin. Only GET, HEAD

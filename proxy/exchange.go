@@ -56,7 +56,7 @@ type exchange struct {
 	deadline   atomic.Int64           // when the response must have begun, in nanoseconds since the variable start; 0 means no deadline
 	halfClosed atomic.Bool            // true if the client closed its sending side before the response began
 	streaming  atomic.Bool            // true if the response continues after the handler has returned; set after halfClosed
-	open       atomic.Pointer[stream] // nil unless a WebSocket or an event stream is open
+	open       atomic.Pointer[stream] // nil unless a WebSocket, an event stream or a response of unknown length is open
 	writing    sync.Mutex             // held while writing to the client
 	nextPoll   time.Time              // when to check again whether the client is still connected
 }
