@@ -96,6 +96,27 @@ func TestKeyList_SurvivesARestartAndACopy(t *testing.T) {
 	})
 }
 
+func TestKeyList_NamesKeysThatExpire(t *testing.T) {
+	t.Parallel()
+	g, project := start(t, nil), uuid.New()
+	readWith := func(id string, lifetime time.Duration) response {
+		grant := auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: id, IssuedAt: time.Now().Add(-2 * time.Hour)}
+		grant.ExpiresAt = time.Now().Add(lifetime)
+		return g.clientWith(t, g.mint(t, grant)).read("job")
+	}
+
+	readWith("next-week", 7*24*time.Hour).free()
+	refusal := readWith("too-old", -time.Hour).want(http.StatusUnauthorized, "unauthorized")
+	g.auditLines(t, refusal.header.Get(requestIDHeader), 1)[0].wantMembers(t, record{"project_id": project.String(), "key_id": "too-old"})
+
+	if table := g.keyList(t); !strings.Contains(table, "expired, still tried") {
+		t.Errorf("key list lacks the attempt with the expired key: %s", table)
+	}
+	if table := g.keyList(t, "--expiring", "30d"); !strings.Contains(table, "next-week") || strings.Contains(table, "too-old") {
+		t.Errorf("key list --expiring 30d should have only next-week: %s", table)
+	}
+}
+
 func TestTables_ShowTheNameOfAProject(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
