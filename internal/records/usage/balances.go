@@ -211,6 +211,7 @@ func (m *Meter) readBalances(ctx context.Context, projects []uuid.UUID) (map[uui
 			spent.ThisMonth = e.Requests
 		}
 		stored[e.Project] = spent
+		m.pacer.rest(ctx)
 	})
 
 	m.noteRead(err)
@@ -223,6 +224,7 @@ func (m *Meter) readBalances(ctx context.Context, projects []uuid.UUID) (map[uui
 		if day, month := m.config.Allowed(project); day > 0 || month > 0 || projects != nil {
 			m.setBalance(project, today, spent)
 		}
+		m.pacer.rest(ctx)
 	}
 	return stored, nil
 }

@@ -52,12 +52,26 @@ func (m *Meter) finish(ctx context.Context) {
 	}
 }
 
-// noteUnconfirmed copies the queue's waiting entries, so that Close can log them even while a stuck write holds the
-// queue.
-func (m *Meter) noteUnconfirmed() {
+// setUnconfirmed keeps a copy of the queue's waiting entries, so that Close can log them even while a stuck write holds
+// the queue.
+func (m *Meter) setUnconfirmed(entries []queued) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.unconfirmed = slices.Clone(m.queue.waiting())
+	m.unconfirmed = entries
+}
+
+// noteUnconfirmed updates that copy after a write. Both end with the same entry, so it only has to copy again if the
+// store has lost entries.
+func (m *Meter) noteUnconfirmed() {
+	waiting := m.queue.waiting()
+	switch confirmed := len(m.unconfirmed) - len(waiting); {
+	case len(waiting) == 0:
+		m.setUnconfirmed(nil)
+	case confirmed >= 0:
+		m.setUnconfirmed(m.unconfirmed[confirmed:])
+	default:
+		m.setUnconfirmed(slices.Clone(waiting))
+	}
 }
 
 // logUnwritten logs the entries that wait in the queue, and the open sums.

@@ -68,6 +68,7 @@ type Meter struct {
 	lastCopy  time.Time // time of the last copy into the store that this gateway has noticed
 	keeping   housekeeping
 	loading   loading
+	pacer     pacer
 }
 
 // Start returns a Meter that writes in the background until it's closed.
@@ -156,6 +157,9 @@ func (m *Meter) withQueue(ctx context.Context, do func(context.Context)) {
 
 // tick writes the sums, refreshes the balances, and does the housekeeping if it's due.
 func (m *Meter) tick(ctx context.Context) {
+	m.pacer = newPacer()
+	defer func() { m.pacer = pacer{} }() // Flush and Close don't pause
+
 	err := m.write(ctx)
 
 	// A heartbeat is refused if another gateway has changed its row, or the store has lost it. The second write reads
@@ -208,8 +212,9 @@ func (m *Meter) writeSums(ctx context.Context) error {
 	err := m.drain(ctx)
 	if err == nil {
 		taken = time.Now()
-		m.queue.push(m.takeOpen().entries(), taken)
-		m.noteUnconfirmed()
+		entries := m.takeOpen().entries()
+		m.queue.push(entries, taken)
+		m.setUnconfirmed(entries)
 		err = m.confirmAndDrain(ctx)
 	}
 	if err := cmp.Or(err, m.storeGaps(ctx)); err != nil { // store gaps even after an error: a full Redis still accepts them
@@ -225,7 +230,7 @@ func (m *Meter) writeSums(ctx context.Context) error {
 func (m *Meter) hasUnwritten() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.queue.waiting()) > 0 || len(m.open.sums) > 0 || len(m.gaps) > 0
+	return len(m.queue.waiting()) > 0 || !m.open.isEmpty() || len(m.gaps) > 0
 }
 
 // takeOpen returns the sums that are due to be written.
@@ -255,6 +260,7 @@ func (m *Meter) confirmAndDrain(ctx context.Context) error {
 
 func (m *Meter) drain(ctx context.Context) error {
 	for len(m.queue.waiting()) > 0 {
+		m.pacer.rest(ctx)
 		if err := m.writeBatch(ctx); err != nil {
 			return err
 		}

@@ -35,6 +35,7 @@ type queue struct {
 	entries    []queued
 	written    int // number of entries that the store has confirmed
 	sent       int // number of entries that the store may have received
+	portion    int // number of entries that the store has added of the last batch; 0 if it has added all
 	lastWrite  time.Time
 	hourStarts []hourStart // positions at which the writer's hours begin, to tell from when a store has lost entries
 }
@@ -69,9 +70,18 @@ func (q *queue) push(entries []queued, now time.Time) {
 // nextBatch returns the first waiting entries, which may be none.
 func (q *queue) nextBatch(now time.Time) Batch {
 	b := Batch{Writer: q.writer, After: q.base + int64(q.written), Hour: Hour.At(now), Finest: Hour}
-	projects := map[uuid.UUID]bool{} // a batch may have each project only once, but the queue can have it several times
+
+	// A store that adds only a few entries at a time gets a small batch. Otherwise each entry would be copied many times.
+	candidates := q.waiting()
+	if q.portion > 0 {
+		candidates = candidates[:min(len(candidates), 2*q.portion)]
+	}
+
+	most := min(len(candidates), batchSize)
+	b.Entries = slices.Grow(b.Entries, most)
+	projects := make(map[uuid.UUID]bool, most) // a batch may have each project only once, but the queue can have it several times
 	size := 0
-	for i, e := range q.waiting() {
+	for i, e := range candidates {
 		if i == 0 {
 			b.Hour = e.hour
 		}
@@ -115,7 +125,15 @@ func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Ti
 		q.lastWrite = now
 	}
 	q.written = written
-	q.forget(now)
+
+	q.portion = 0
+	if added := int(position - b.After); added > 0 && added < len(b.Entries) {
+		q.portion = added
+	}
+
+	if len(q.waiting()) == 0 { // it visits all entries, so only after the last batch
+		q.forget(now)
+	}
 	return lostFrom, nil
 }
 

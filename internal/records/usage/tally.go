@@ -3,6 +3,7 @@ package usage
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 	"time"
 
@@ -57,11 +58,13 @@ func (r Request) sums() (s Sums) {
 	return s
 }
 
-// tally adds up requests in bounded memory.
+// tally adds up requests in bounded memory. It keeps the callers apart from the sums, because they may be written later.
 type tally struct {
-	sums     map[projectHour]*openSums
-	callers  int    // number of callers in all sums
-	dueGroup uint32 // the group of projects whose callers are written next
+	sums      map[projectHour]*Sums
+	groups    [callerGroups]callerGroup
+	callers   int    // number of callers in all groups
+	dueGroup  uint32 // the group whose callers are written next
+	firstHour int64  // start of the earliest hour that has callers, in Unix seconds
 }
 
 type projectHour struct {
@@ -69,13 +72,20 @@ type projectHour struct {
 	hour    int64 // Unix seconds of its start
 }
 
-type openSums struct {
-	Sums
+// callerGroup has the callers of some projects.
+type callerGroup struct {
+	lists   map[projectHour]*callerList
+	callers int // number of callers in all lists
+}
+
+type callerList struct {
 	callers map[Caller]*CallerCounts
 	missed  int64 // the highest rank of a caller that was dropped
 }
 
-func newTally() *tally { return &tally{sums: map[projectHour]*openSums{}} }
+func newTally() *tally { return &tally{sums: map[projectHour]*Sums{}, firstHour: math.MaxInt64} }
+
+func (t *tally) isEmpty() bool { return len(t.sums) == 0 && t.callers == 0 }
 
 // add counts a request. It returns false if the tally is full.
 func (t *tally) add(r Request) bool {
@@ -85,13 +95,13 @@ func (t *tally) add(r Request) bool {
 		if len(t.sums) == maxProjectHours {
 			return false
 		}
-		open = &openSums{callers: map[Caller]*CallerCounts{}}
+		open = &Sums{}
 		t.sums[key] = open
 	}
 
 	sums := r.sums()
 	open.add(sums)
-	if counts := t.placeOf(open, r.Caller); counts != nil {
+	if counts := t.placeOf(key, r.Caller, open); counts != nil {
 		counts.Add(sums.Counts)
 	} else {
 		open.Unlisted++
@@ -100,39 +110,59 @@ func (t *tally) add(r Request) bool {
 }
 
 // placeOf returns the counts of a caller, which it adds if it's new. It returns nil if the tally has too many callers.
-func (t *tally) placeOf(open *openSums, caller Caller) *CallerCounts {
-	if counts := open.callers[caller]; counts != nil {
-		return counts
-	}
-
-	if len(open.callers) == callersOfOne {
-		t.callers -= open.dropCallers(callersOfOne / 2)
+// open is the project's sums.
+func (t *tally) placeOf(key projectHour, caller Caller, open *Sums) *CallerCounts {
+	group := &t.groups[groupOf(key.project)]
+	list := group.lists[key]
+	if list != nil {
+		if counts := list.callers[caller]; counts != nil {
+			return counts
+		}
+		if len(list.callers) == callersOfOne {
+			dropped := list.dropCallers(callersOfOne/2, open)
+			group.callers -= dropped
+			t.callers -= dropped
+		}
 	}
 	if t.callers == maxCallers {
 		return nil
 	}
 
-	counts := &CallerCounts{Caller: caller, Missed: open.missed}
-	open.callers[caller] = counts
+	if list == nil {
+		list = group.newList(key)
+		t.firstHour = min(t.firstHour, key.hour)
+	}
+	counts := &CallerCounts{Caller: caller, Missed: list.missed}
+	list.callers[caller] = counts
+	group.callers++
 	t.callers++
 	return counts
 }
 
-// dropCallers keeps the n busiest callers, and returns how many it has dropped.
-func (o *openSums) dropCallers(n int) int {
-	if len(o.callers) <= n {
+func (g *callerGroup) newList(key projectHour) *callerList {
+	if g.lists == nil {
+		g.lists = map[projectHour]*callerList{}
+	}
+	list := &callerList{callers: map[Caller]*CallerCounts{}}
+	g.lists[key] = list
+	return list
+}
+
+// dropCallers keeps the n busiest callers, and returns how many it has dropped. It notes their requests in sums.
+func (l *callerList) dropCallers(n int, sums *Sums) int {
+	if len(l.callers) <= n {
 		return 0
 	}
 
-	ranked := slices.AppendSeq(make([]*CallerCounts, 0, len(o.callers)), maps.Values(o.callers))
+	ranked := slices.AppendSeq(make([]*CallerCounts, 0, len(l.callers)), maps.Values(l.callers))
 	slices.SortFunc(ranked, func(a, b *CallerCounts) int {
 		return cmp.Or(cmp.Compare(b.rank(), a.rank()), cmp.Compare(b.All(), a.All()))
 	})
 
-	o.missed = max(o.missed, ranked[n].rank())
+	l.missed = max(l.missed, ranked[n].rank())
 	for _, c := range ranked[n:] {
-		o.Unlisted += max(1, c.All()) // at least 1, since a caller may have only a failure, which All leaves out
-		delete(o.callers, c.Caller)
+		sums.Unlisted += max(1, c.All()) // at least 1, since a caller may have only a failure, which All leaves out
+		delete(l.callers, c.Caller)
 	}
 	return len(ranked) - n
 }
@@ -148,18 +178,38 @@ func (t *tally) requests(project uuid.UUID, p Period, now time.Time) (n int64) {
 	return n
 }
 
-// entries returns the sums in the order of their hours.
+// entries returns the sums with their callers, in the order of their hours. The tally can't be used afterwards.
 func (t *tally) entries() []queued {
-	all := make([]queued, 0, len(t.sums))
-	for key, open := range t.sums {
-		open.dropCallers(OpenCallers)
-		e := Entry{Project: key.project, Sums: open.Sums, Callers: make([]CallerCounts, 0, len(open.callers))}
-		for _, c := range open.callers {
-			e.Callers = append(e.Callers, CallerCounts{Caller: c.Caller, Counts: c.Counts})
+	all := make([]queued, 0, len(t.sums)+t.lists())
+	for _, group := range t.groups {
+		for key, list := range group.lists {
+			e := Entry{Project: key.project}
+			if sums := t.sums[key]; sums != nil { // nil if the project has sent nothing since the last write
+				e.Sums = *sums
+				delete(t.sums, key)
+			}
+
+			list.dropCallers(OpenCallers, &e.Sums)
+			e.Callers = make([]CallerCounts, 0, len(list.callers))
+			for _, c := range list.callers {
+				e.Callers = append(e.Callers, CallerCounts{Caller: c.Caller, Counts: c.Counts})
+			}
+			all = append(all, queued{hour: Period{Hour, key.hour}, Entry: e})
 		}
-		all = append(all, queued{hour: Period{Hour, key.hour}, Entry: e})
+	}
+
+	for key, sums := range t.sums {
+		all = append(all, queued{hour: Period{Hour, key.hour}, Entry: Entry{Project: key.project, Sums: *sums}})
 	}
 
 	slices.SortFunc(all, byHour)
 	return all
+}
+
+// lists returns the number of lists of callers.
+func (t *tally) lists() (n int) {
+	for _, group := range t.groups {
+		n += len(group.lists)
+	}
+	return n
 }

@@ -1,8 +1,10 @@
 package usage
 
 import (
-	"hash/crc32"
+	"hash/maphash"
 	"time"
+
+	"github.com/google/uuid"
 )
 
 // To change one caller, a store rewrites the project's whole list of callers, and lock requests wait meanwhile. So a
@@ -12,29 +14,31 @@ const (
 	callerGroups = uint32(time.Minute / writeInterval)
 )
 
+var groupSeed = maphash.MakeSeed()
+
+func groupOf(project uuid.UUID) uint64 {
+	return maphash.Comparable(groupSeed, project) % uint64(callerGroups)
+}
+
 // holdCallersBack moves the callers whose group isn't due into a new tally, and returns that. The totals stay in t.
+// Requests wait meanwhile, so it moves whole groups, and never visits the projects.
 func (t *tally) holdCallersBack(now time.Time) *tally {
 	held := newTally()
 	held.dueGroup = (t.dueGroup + 1) % callerGroups
 
 	isNearlyFull := t.callers > maxCallers*9/10
-	if len(t.sums) <= fewProjects || isNearlyFull {
+	hasPastHour := t.firstHour < Hour.At(now).start // that hour is about to be compacted, so its callers can't wait
+	if t.lists() <= fewProjects || isNearlyFull || hasPastHour {
 		return held
 	}
 
-	thisHour := Hour.At(now).start // earlier hours are about to be compacted, so their callers can't wait
-	for key, open := range t.sums {
-		group := crc32.ChecksumIEEE(key.project[:]) % callerGroups
-		if key.hour != thisHour || group == t.dueGroup || len(open.callers) == 0 {
-			continue
-		}
+	due := t.groups[t.dueGroup]
+	held.groups = t.groups
+	held.groups[t.dueGroup] = callerGroup{}
+	held.callers = t.callers - due.callers
+	held.firstHour = t.firstHour
 
-		held.sums[key] = &openSums{callers: open.callers, missed: open.missed}
-		held.callers += len(open.callers)
-		open.callers = nil
-		if open.Sums == (Sums{}) { // the project has sent nothing since the last write
-			delete(t.sums, key)
-		}
-	}
+	t.groups = [callerGroups]callerGroup{due}
+	t.callers = due.callers
 	return held
 }

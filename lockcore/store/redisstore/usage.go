@@ -16,7 +16,7 @@ const (
 	usagePrefix = "{audit}{usage}:"
 	periodsKey  = usagePrefix + "periods"
 
-	entriesPerCall = 60  // most entries that the script adds in one run
+	entriesPerCall = 25  // most entries that the script adds in one run
 	callersPerRead = 100 // most projects whose callers are read at once; each may have 15 KiB of them
 )
 

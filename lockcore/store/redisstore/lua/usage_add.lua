@@ -23,7 +23,7 @@ if position < after or position >= after + count then
   return position
 end
 
-local patterns = {}
+local patterns, heads = {}, {}
 for _, length in ipairs({ 6, 7, 12 }) do
   patterns[length] = '^(%d+)' .. string.rep(' (%d+)', length - 1)
 end
@@ -44,6 +44,25 @@ local function add(sums, numbers, length)
     end
   end
   return sums
+end
+
+-- Most entries change only their first few numbers. So add_sums leaves the rest of the stored text as it is.
+local function add_sums(stored, entry)
+  if not stored then return entry.text end
+  local length = entry.length
+  heads[length] = heads[length] or '^(%d+)' .. string.rep(' (%d+)', length - 1) .. '(.*)'
+  local sums = { string.match(stored, heads[length]) }
+  if #sums == 0 then return entry.text end
+  return table.concat(add(sums, entry.numbers, length), ' ', 1, length) .. sums[length + 1]
+end
+
+-- read_entry returns an entry's numbers, and how many they are without the zeros at the end.
+local function read_entry(text)
+  local numbers, length = split(text, 12), 12
+  while length > 1 and numbers[length] == '0' do
+    length = length - 1
+  end
+  return { text = text, numbers = numbers, length = length }
 end
 
 local caller_line = '([%d ]+) ([^\n]*)' -- its numbers, and its name, which starts with a letter
@@ -101,11 +120,11 @@ local has_hour = #KEYS == 7
 local projects, added, new_callers, caller_bytes, work = {}, {}, {}, 0, 0
 local total = { 0, 0, 0, 0, 0 }
 for i = 5 + 3 * (position - after), #ARGV, 3 do
-  local numbers = split(ARGV[i + 1], 12)
+  local entry = read_entry(ARGV[i + 1])
   projects[#projects + 1] = ARGV[i]
-  added[#projects] = numbers
-  for n = 1, 5 do
-    total[n] = total[n] + numbers[n]
+  added[#projects] = entry
+  for n = 1, math.min(5, entry.length) do
+    total[n] = total[n] + entry.numbers[n]
   end
   work = work + 10
   if has_hour and ARGV[i + 2] ~= '' then
@@ -140,7 +159,7 @@ for k = 5, #KEYS do
   local bytes, fields = k == 7 and caller_bytes or 0, {}
   for i, stored in ipairs(redis.call('HMGET', KEYS[k], unpack(projects))) do
     fields[2 * i - 1] = projects[i]
-    fields[2 * i] = table.concat(add(split(stored, 12), added[i], 12), ' ')
+    fields[2 * i] = add_sums(stored, added[i])
     bytes = bytes + (stored and 0 or field_bytes)
   end
   redis.call('HSET', KEYS[k], unpack(fields))
