@@ -109,7 +109,7 @@ compare-locks: servers build ## Measure locks on each store and compare them wit
 	cd e2e/lockbench && go test -run='^TestCompare$$/$(ONLY)' -timeout=$(TIMEOUT) -gateway='$(abspath $(OUTPUT))' -against='$(abspath $(AGAINST))'
 
 compare-forwarding: servers modules ## Measure forwarding and compare it with nginx and haproxy; needs both, and wrk
-	cd e2e && go test -run='^TestCompare(WithNginx|Counting|Rules|Policies)$$' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
+	cd e2e && go test -run='^TestCompare(WithNginx|Counting|Customers|Overload|Rules|Policies)$$' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
 
 sizing: servers modules ## Measure the memory of the gateway and of Redis
 	cd e2e && go test -run='^TestSizing$$' -v -timeout=$(TIMEOUT) . -compare

@@ -1,0 +1,160 @@
+package e2e
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+)
+
+// usageInterval is the time between two writes of a gateway's usage.
+const usageInterval = 5 * time.Second
+
+// TestCompareCustomers prints what it costs when the requests come from many quiet projects, which use no blocks.
+func TestCompareCustomers(t *testing.T) {
+	if !*compare {
+		t.Skip("takes minutes; run it with make compare")
+	}
+	needTools(t, "nginx", "wrk")
+	t.Run("cpu", compareCustomersCPU)
+	t.Run("latency", compareCustomersLatency)
+}
+
+// newKeys returns a key for each of some new projects, as values of the header Authorization.
+func (b countingBench) newKeys(projects int) (keys []string) {
+	issuer := command(b.t, b.shared)
+	for range projects {
+		keys = append(keys, "Bearer "+issuer.mint(b.t, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), KeyID: uuid.NewString()}))
+	}
+	return keys
+}
+
+// startForCustomers starts a gateway, and uses each key once, so that no measurement includes a key's first use. Like
+// a plan, its policy has limits per minute and per month.
+func (b countingBench) startForCustomers(path string, keys []string, perMinute int) server {
+	policy := fmt.Sprintf("default: {requests_per_minute: %d, requests_per_month: 1000000000, locks_per_minute: 1000000}", perMinute)
+	s := b.start(path, 0, settings{"GATEWAY_POLICY_FILE": writeFile(b.t, "policy.yaml", policy)})
+	c := newLoadClient(b.t, s)
+	for _, key := range keys {
+		if err := c.send(get("/").with(authorization, key), maxWait); err != nil {
+			b.t.Fatal(err)
+		}
+	}
+	return s
+}
+
+func compareCustomersCPU(t *testing.T) {
+	b := newCountingBench(t)
+	keys := b.newKeys(1000)
+	script := fmt.Sprintf(`
+		local requests = {}
+		function init()
+			for key in io.lines(%q) do requests[#requests + 1] = wrk.format("GET", "/", {Host = "api", Authorization = key}) end
+		end
+		function request() return requests[math.random(#requests)] end`, writeFile(t, "keys", strings.Join(keys, "\n")))
+
+	var names []any
+	var servers []server
+	eachBinary(func(name, path string) {
+		names = append(names, name)
+		servers = append(servers, b.startForCustomers(path, keys, 1000)) // too low a limit for blocks
+	})
+
+	printRow("", names...)
+	printRow("CPU time with Redis, 1,000 projects", inRounds("%.1f µs", func() (costs []float64) {
+		for _, result := range takeTurns(t, servers, 64, script) {
+			costs = append(costs, float64((result.cpuTime+result.storeTime).Microseconds())/result.requests)
+		}
+		return costs
+	})...)
+	printRow("the same at 1,000 requests a second", inRounds("%.1f µs", func() []float64 { return steadyCosts(t, servers, keys) })...)
+}
+
+// steadyCosts returns the CPU time of each server and its Redis, in microseconds per request. The servers get their
+// requests at the same time, for as long as it takes to write usage once.
+func steadyCosts(t *testing.T, servers []server, keys []string) []float64 {
+	const perSecond = 1000
+	costs := make([]float64, len(servers))
+	var loads sync.WaitGroup
+	for i, s := range servers {
+		c := newLoadClient(t, s)
+		before := s.cpuTime(t) + s.storeTime(t)
+		loads.Go(func() {
+			c.slowestHundredth(t, perSecond, usageInterval, func() request { return anyCustomer(keys) })
+			used := s.cpuTime(t) + s.storeTime(t) - before
+			costs[i] = float64(used.Microseconds()) / usageInterval.Seconds() / perSecond
+		})
+	}
+	loads.Wait()
+	return costs
+}
+
+func anyCustomer(keys []string) request {
+	return get("/").with(authorization, keys[rand.IntN(len(keys))])
+}
+
+// compareCustomersLatency prints the 99th percentile of forwarded requests and of renewals. Only one gateway gets
+// requests at a time, for as long as it takes to write usage once.
+func compareCustomersLatency(t *testing.T) {
+	printRow("99th percentile at 1,000 requests a second", "10,000 projects", "one project")
+	eachBinary(func(name, path string) {
+		t.Run(name, func(t *testing.T) { // stops the gateways before the next ones start
+			b := newCountingBench(t)
+			loads := []customersLoad{b.newCustomersLoad(path, 10_000), b.newCustomersLoad(path, 1)}
+
+			var renewals [][]float64 // by round
+			printRow(name+": forwarded requests", inRounds("%.1f ms", func() (forwarded []float64) {
+				var renewed []float64
+				for _, load := range loads {
+					f, r := load.measure(t)
+					forwarded = append(forwarded, f)
+					renewed = append(renewed, r)
+				}
+				renewals = append(renewals, renewed)
+				return forwarded
+			})...)
+			printRow(name+": renewals", inRounds("%.1f ms", func() (renewed []float64) {
+				renewed, renewals = renewals[0], renewals[1:]
+				return renewed
+			})...)
+		})
+	})
+}
+
+// customersLoad is a gateway with its customers, one of which also holds a lock.
+type customersLoad struct {
+	server  server
+	client  loadClient
+	keys    []string
+	renewal request
+}
+
+func (b countingBench) newCustomersLoad(path string, projects int) customersLoad {
+	l := customersLoad{keys: b.newKeys(projects)}
+	l.server = b.startForCustomers(path, l.keys, 1_000_000)
+	l.client = newLoadClient(b.t, l.server)
+
+	owner := uuid.New()
+	if err := l.client.send(acquire("job", owner, 3600).with(authorization, l.keys[0]), maxWait); err != nil {
+		b.t.Fatal(err)
+	}
+	l.renewal = renew("job", owner, 3600).with(authorization, l.keys[0])
+	return l
+}
+
+// measure returns the 99th percentiles in milliseconds.
+func (l customersLoad) measure(t *testing.T) (forwarded, renewed float64) {
+	var renewing sync.WaitGroup
+	renewing.Go(func() {
+		renewed = l.client.slowestHundredth(t, 100, usageInterval, func() request { return l.renewal })
+	})
+	forwarded = l.client.slowestHundredth(t, 1000, usageInterval, func() request { return anyCustomer(l.keys) })
+	renewing.Wait()
+	return forwarded, renewed
+}
