@@ -108,6 +108,7 @@ compare: compare-locks compare-forwarding ## Run both comparisons
 compare-locks: servers build ## Measure locks on each store and compare them with etcd
 	cd e2e/lockbench && go test -run='^TestCompare$$/$(ONLY)' -timeout=$(TIMEOUT) -gateway='$(abspath $(OUTPUT))' -against='$(abspath $(AGAINST))'
 
+compare-forwarding: TIMEOUT := 20m
 compare-forwarding: servers modules ## Measure forwarding and compare it with nginx and haproxy; needs both, and wrk
 	cd e2e && go test -run='^TestCompare(WithNginx|Counting|Customers|Overload|Rules|Policies)$$' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
 
