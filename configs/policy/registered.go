@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v4"
@@ -95,6 +96,8 @@ func (l *Limits) Set(field string, value []byte) error {
 	if bytes.HasPrefix(value, []byte(`"`)) && json.Unmarshal(value, &n.Value) == nil {
 		n.Style = yaml.DoubleQuotedStyle
 		n.Tag = "!!str"
+	} else if _, err := strconv.ParseInt(n.Value, 10, 64); err == nil {
+		n.Tag = "!!int"
 	}
 
 	var p parser

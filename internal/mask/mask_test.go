@@ -15,6 +15,9 @@ func TestTokens(t *testing.T) {
 		"/ewogImFsZyI6Im5vbmUiCn0.eyAic3ViIjoidSJ9.":     "/[token]",
 		"/eyJhbGciOiJkaXIiLCJlbmMiOiJ4In0..aXY.Y3Q.dGFn": "/[token]",
 
+		"/keys/sk-lockgw_Example0Example0Example0Example01BkCAN/a": "/keys/sk-[token]/a",
+		"/keys/sk-lockgw%5fExample0Example":                        "/keys/sk-[token]",
+
 		"/js/surveyJavascriptBundleOfToday.min.js": "/js/surveyJavascriptBundleOfToday.min.js",
 		"/framework-bundle.framework.js":           "/framework-bundle.framework.js",
 	} {

@@ -1,0 +1,207 @@
+package registry
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+)
+
+func TestCalls_RefuseBadBodies(t *testing.T) {
+	const signed = "sk-eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiJ1In0.c2lnbmF0dXJl"
+	issued := issuedkey.New(issuedkey.ServicePrefix)
+
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		g.must(g.create(acme, ""))
+		check := func(body string, err error, want string) {
+			t.Helper()
+			if outcome(err) != "invalid" || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), issued[10:18]) {
+				t.Errorf("%s: got %v, want it refused with %q, and without the key", body, err, want)
+			}
+		}
+
+		for body, want := range map[string]string{
+			`[]`:                                  "one JSON object",
+			`null`:                                "one JSON object",
+			`{} {}`:                               "one JSON object",
+			`{"Name": "a"}`:                       "did you mean name?",
+			`{"removed": true}`:                   "unknown member",
+			`{"` + issued + `": 1}`:               "unknown member",
+			`{"name": "a", "name": "b"}`:          "more than once",
+			`{"name": 1}`:                         "must be a string",
+			`{"name": " a"}`:                      "space",
+			`{"name": "a\u001b[2J"}`:              "control character",
+			`{"name": "a\ud800"}`:                 "control character",
+			`{"name": "` + globex.String() + `"}`: "must not be a UUID",
+			`{"name": "` + strings.Repeat("é", 101) + `"}`: "longer than 100",
+			`{"name": "` + signed + `"}`:                   "contains a key",
+			`{"name": "my ` + issued + `"}`:                "contains a key",
+			`{"plan": "gold"}`:                             "free, pro",
+			`{"plan": ""}`:                                 "no plan",
+			`{"plan": "` + issued + `"}`:                   "no plan",
+			`{"suspended": true}`:                          `"fully"`,
+			`{"requests_per_minute": 0}`:                   "requests_per_minute: must be a whole number from 1",
+			`{"requests_per_minute": 1.5}`:                 "whole number",
+			`{"requests_per_minute": "5"}`:                 "without quotes",
+			`{"requests_per_minute": {"a": 1}}`:            "whole number",
+			`{"max_leases": "` + issued + `"}`:             "whole number",
+			`{"when_store_unavailable": "no"}`:             "allow or refuse",
+		} {
+			check(body, g.create(globex, body), want)
+			check(body, g.patch(acme, body), want)
+		}
+
+		for body, want := range map[string]string{
+			`{"key_id": "mine"}`:                     "unknown member",
+			`{"label": "` + issued + `"}`:            "contains a key",
+			`{"role": "authenticated"}`:              "service_role or anon",
+			`{"permissions": "orders"}`:              "list of strings",
+			`{"permissions": ["a,b"]}`:               "no comma",
+			`{"permissions": [null]}`:                "isn't empty",
+			`{"expires_at": "tomorrow"}`:             "RFC 3339",
+			`{"expires_at": "0001-01-01T00:00:00Z"}`: "RFC 3339",
+			`{"expires_at": "1999-01-01T00:00:00Z"}`: "in the past",
+		} {
+			_, _, err := g.Issue(t.Context(), author, acme, []byte(body))
+			check(body, err, want)
+		}
+
+		for _, id := range []string{issued, signed, signed[:30]} {
+			check("revoking a key in place of its id", g.revoke(acme, id, true), "a key in place of its id")
+		}
+		if rows := len(db.dump()); rows != 1 {
+			t.Errorf("refused calls have added %d changes", rows-1)
+		}
+	})
+}
+
+func TestCalls_LeaveTheFilesProjectsAlone(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, `
+projects: {LISTED: {name: Staff}}
+routes: {/staff: {auth: {roles: [service_role], projects: [ROUTED]}}}
+issuers: {ci: {jwks_url: "https://ci.example/keys", rules: [{audience: api, project: GLOBEX}]}}`)
+
+		for _, id := range []uuid.UUID{manager, listed, routed, globex} {
+			_, _, issueErr := g.Issue(t.Context(), author, id, nil)
+			_, showErr := g.Project(id)
+			for _, err := range []error{g.create(id, ""), g.patch(id, ""), g.remove(id), g.revoke(id, "k", true), issueErr, showErr} {
+				wantOutcome(t, "a call about "+id.String(), err, "conflict")
+			}
+		}
+		wantOutcome(t, "taking the name of the file's project", g.create(acme, `{"name": "staff"}`), "conflict")
+	})
+}
+
+func TestCalls_RepeatAddsNoChangeButIsConfirmed(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		for i, call := range []func() error{
+			func() error { return g.create(acme, `{"name": "acme", "when_store_unavailable": "\u0072efuse"}`) },
+			func() error { return g.patch(acme, `{"plan": "pro", "when_store_unavailable": "refuse"}`) },
+			func() error { return g.revoke(acme, "old", true) },
+			func() error { return g.remove(acme) },
+		} {
+			g.must(call())
+			g.must(call())
+			if rows, appends := len(db.dump()), g.link.appends.Load(); rows != i+1 || appends != int64(2*rows) {
+				t.Fatalf("%d calls, each made twice, gave %d changes in %d appends", i+1, rows, appends)
+			}
+		}
+	})
+}
+
+func TestPatch_ChecksOnlyWhatWasSent(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		// A later release has written the member burst, and the file has dropped the plan.
+		state := `{"burst":5,"max_leases":7,"plan":"gold","requests_per_day":9}`
+		db.restore([]changes.Change{{Position: changes.Position{Number: 1}, Project: acme, State: []byte(state)}})
+
+		g := start(t, db, plans)
+		g.must(g.patch(acme, `{"suspended": "fully", "max_leases": null, "holder_reserve": 0}`))
+		const want = `{"burst":5,"holder_reserve":0,"plan":"gold","requests_per_day":9,"suspended":"fully"}`
+		if got := string(db.dump()[1].State); got != want {
+			t.Errorf("the patch stored %s, want %s", got, want)
+		}
+	})
+}
+
+func TestKeys_AreLimitedAndEndedOnesForgotten(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		g.must(g.create(acme, ""))
+		g.must(g.revoke(acme, "signed", true))
+
+		_, first := g.issue(acme, `{"expires_at": "2000-01-01T00:30:00Z"}`)
+		var last string
+		for range maxLiveKeys - 1 {
+			_, last = g.issue(acme, `{"expires_at": "2000-01-01T01:00:00Z"}`)
+		}
+		_, _, err := g.Issue(t.Context(), author, acme, nil)
+		wantOutcome(t, "one key too many", err, "conflict")
+
+		time.Sleep(time.Hour)
+		id, _ := g.issue(acme, "")
+		g.must(g.revoke(acme, id, false))
+
+		for _, g := range []*gateway{g, start(t, db, plans)} {
+			_, knowsFirst := g.Principal([]byte(first))
+			_, knowsLast := g.Principal([]byte(last))
+			if keys := g.Status().Keys; keys != keptEndedKeys || knowsFirst || !knowsLast {
+				t.Errorf("%d keys are kept (the first: %v, a later one: %v), want the latest %d", keys, knowsFirst, knowsLast, keptEndedKeys)
+			}
+			g.wantAdmits("after its expiry", last, "401")
+			if got := g.admitsSigned(acme, "signed"); got != "401" {
+				t.Errorf("the signed key that was revoked first got %s, want 401", got)
+			}
+		}
+	})
+}
+
+func TestShorten_NeverExtends(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		g.must(g.create(acme, ""))
+		id, secret := g.issue(acme, "")
+		for _, at := range []string{"2000-01-01T03:00:00Z", "2000-01-01T03:00:00+02:00", "2000-01-01T02:00:00Z"} {
+			_, err := g.Shorten(t.Context(), author, acme, id, fmt.Appendf(nil, `{"expires_at": %q}`, at))
+			g.must(err)
+		}
+		_, err := g.Shorten(t.Context(), author, acme, id, []byte(`{"expires_at": null}`))
+		wantOutcome(t, "removing the expiry", err, "invalid")
+
+		time.Sleep(59 * time.Minute)
+		g.wantAdmits("a minute before the earliest expiry", secret, "in")
+		time.Sleep(time.Minute)
+		g.wantAdmits("at the earliest expiry", secret, "401")
+	})
+}
+
+func TestChanges_HaveTheAuthorAndNoSecret(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		g.must(g.create(acme, ""))
+		key, secret, err := g.Issue(t.Context(), Author{"request", "a\x00b"}, acme, []byte(`{"role": "anon", "label": "web"}`))
+		g.must(err)
+
+		page, err := g.Changes(t.Context(), acme, 2, 10)
+		g.must(err)
+		got, _ := json.Marshal(page)
+		want := fmt.Sprintf(`[{"by":"\"a\\x00b\"","key_id":%q,"number":2,"project_id":%q,"request_id":"request","state":{"expires_at":null,`+
+			`"key_id":%[1]q,"label":"web","last_four":%[3]q,"permissions":[],"project_id":%[2]q,"revoked":false,"role":"anon"},`+
+			`"time":"2000-01-01T00:00:00Z"}]`, key.ID, acme, secret[len(secret)-4:])
+		if string(got) != want {
+			t.Errorf("the change is\n%s, want\n%s", got, want)
+		}
+		if stored := string(db.dump()[1].State); !strings.HasPrefix(secret, "ak-") || strings.Contains(stored, secret[10:20]) {
+			t.Errorf("the anon key begins with %s and is stored as %s; want ak-, and only its hash", secret[:3], stored)
+		}
+	})
+}

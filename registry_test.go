@@ -1,0 +1,169 @@
+package gateway_test
+
+import (
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/stores"
+)
+
+// newManagedHost returns a host with a registry and a guarded route /api. Its key is a manager's.
+func newManagedHost(t *testing.T) *host {
+	t.Helper()
+	h := &host{t: t, app: fiber.New(), audit: &testkit.Log{}, project: uuid.New()}
+	settings, err := configs.Load(map[string]string{
+		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_POLICY_FILE": writePolicy(t, "plans: {free: {requests_per_minute: 50}}"),
+		"GATEWAY_REGISTRY":    "bolt://" + filepath.Join(t.TempDir(), "registry.db"), "GATEWAY_REGISTRY_MANAGERS": h.project.String(),
+	})
+	must(t, err)
+	h.Gateway = open(t, gateway.Config{
+		Store: newStore(t), Registry: stores.Registry, Settings: &settings, AuditLog: h.audit, Logger: slog.New(slog.DiscardHandler),
+	})
+
+	h.app.Use(h.Handler())
+	h.app.Get("/api", h.Guard(), func(c *fiber.Ctx) error { return c.SendString("ok") })
+	h.key, err = auth.Mint([]byte(secret), auth.Grant{
+		Kind: auth.ServiceRole, Project: h.project, KeyID: "signup", Permissions: []string{"registry.manage"}, IssuedAt: time.Now(),
+	})
+	must(t, err)
+	return h
+}
+
+// call is send for a response in JSON.
+func (h *host) call(status int, line, body string) (members map[string]any) {
+	h.t.Helper()
+	_, text := h.send(status, line, body)
+	must(h.t, json.Unmarshal([]byte(text), &members))
+	return members
+}
+
+func TestNew_NeedsTheRegistryOfTheSettings(t *testing.T) {
+	t.Parallel()
+	settings, err := configs.Load(map[string]string{"GATEWAY_JWT_SECRET": secret, "GATEWAY_REGISTRY": "bolt://registry.db"})
+	must(t, err)
+	if _, err := gateway.New(gateway.Config{Store: newStore(t), Settings: &settings}); !strings.Contains(fmt.Sprint(err), "use stores.Registry") {
+		t.Errorf("New without Config.Registry returned %v, want an error that names stores.Registry", err)
+	}
+}
+
+func TestRegistry_GuardAppliesAProjectsOwnMonth(t *testing.T) {
+	t.Parallel()
+	h := newManagedHost(t)
+	project := "/registry/projects/" + uuid.NewString()
+	h.call(201, "PUT "+project, `{"name": "acme", "plan": "free", "requests_per_month": 2}`)
+	h.call(200, "PUT "+project, `{"requests_per_month": 2, "plan": "free", "name": "acme"}`)
+	key := h.call(201, "POST "+project+"/keys", "")
+	bearer := []string{"authorization", fmt.Sprint("Bearer ", key["key"])}
+
+	for _, status := range []int{200, 200, 429} {
+		h.send(status, "GET /api", "", bearer...)
+	}
+	h.send(403, "POST /locks/a/lease", ttl, bearer...) // without permissions, it has none
+
+	shown := h.call(200, "GET "+project, "")
+	limits, _ := shown["limits"].(map[string]any)
+	got := fmt.Sprint(shown["usage"], limits["requests_per_minute"], limits["requests_per_month"], limits["requests_per_day"], shown["suspended"])
+	if want := "map[this_month:2 today:2] 50 2 <nil> false"; got != want {
+		t.Errorf("the usage, three limits and the suspension are %s, want %s", got, want)
+	}
+
+	h.call(400, fmt.Sprint("DELETE ", project, "/keys/", key["key"]), "")
+	h.call(200, fmt.Sprint("DELETE ", project, "/keys/", key["key_id"]), "")
+	h.send(401, "GET /api", "", bearer...)
+
+	must(t, h.Close())
+	masked := h.audit.Count(`"operation":"registry"`, `"key_id":"signup"`, `"method":"DELETE"`, `"path":"`+project+`/keys/sk-[token]"`)
+	if masked != 1 || h.audit.Count(fmt.Sprint(key["key"])[10:30]) > 0 {
+		t.Errorf("want a line for the call that had the key in its path, and the key nowhere:\n%s", h.audit)
+	}
+}
+
+func TestRegistry_ListsComeInPages(t *testing.T) {
+	t.Parallel()
+	h := newManagedHost(t)
+	var project string
+	for n := range 4 {
+		project = uuid.NewString()
+		h.call(201, "PUT /registry/projects/"+project, fmt.Sprintf(`{"name": "A&B %d"}`, n))
+	}
+	for range 2 {
+		h.call(201, "POST /registry/projects/"+project+"/keys", "")
+	}
+	h.call(200, "DELETE /registry/projects/"+project+"/keys/a%2Fb?signed=true", "")
+
+	for path, want := range map[string]string{
+		"projects?":                      "projects 2 2",
+		"projects?name=a%26b+3":          "projects 1",
+		"projects?name=":                 "projects 0",
+		"projects/" + project + "/keys?": "keys 2 1",
+		"changes?":                       "changes 2 2 2 1",
+		"changes?project=" + project:     "changes 2 2",
+	} {
+		name, _, _ := strings.Cut(want, " ")
+		got := name
+		seen := map[string]bool{}
+		for cursor, isFirst := "", true; isFirst || cursor != ""; isFirst = false {
+			page := h.call(200, "GET /registry/"+path+"&limit=2&cursor="+cursor, "")
+			items, _ := page[name].([]any)
+			for _, item := range items {
+				if seen[fmt.Sprint(item)] {
+					t.Fatalf("%s lists this twice: %v", path, item)
+				}
+				seen[fmt.Sprint(item)] = true
+			}
+			got += fmt.Sprint(" ", len(items))
+			cursor, _ = page["next_cursor"].(string)
+		}
+		if got != want {
+			t.Errorf("the pages of %s have %s, want %s", path, got, want)
+		}
+	}
+}
+
+func TestRegistry_RefusesBadRequests(t *testing.T) {
+	t.Parallel()
+	h := newManagedHost(t)
+	project := "/registry/projects/" + uuid.NewString()
+	h.call(201, "PUT "+project, "")
+
+	for _, c := range []struct{ line, body, want string }{
+		{"GET /registry", "", "404 not_found"},
+		{"GET /registry/projects/", "", "404 not_found"},
+		{"GET " + project + "/keys/a/b", "", "404 not_found"},
+		{"GET /registry/projects/" + uuid.NewString() + "/keys", "", "404 not_found"},
+		{"DELETE " + project + "/keys/typo", "", "404 not_found"},
+		{"POST " + project, "", "405 method_not_allowed GET, HEAD, PUT, PATCH, DELETE"},
+		{"PUT " + project, `{"name": "other"}`, "409 conflict"},
+		{"PUT /registry/projects/acme", "", "400 invalid_request"},
+		{"PUT /registry/projects/" + uuid.Nil.String(), "", "400 invalid_request"},
+		{"PATCH " + project, strings.Repeat(" ", 5000), "413 payload_too_large"},
+		{"DELETE " + project + "/keys/a", `{"signed": true}`, "400 invalid_request"},
+		{"DELETE " + project + "/keys/a?signed=1", "", "400 invalid_request"},
+		{"DELETE " + project + "?force=true", "", "400 invalid_request"},
+		{"GET /registry/projects?limit=0", "", "400 invalid_request"},
+		{"GET /registry/changes?cursor=YQ", "", "400 invalid_request"},
+		{"GET /registry/changes?project=acme", "", "400 invalid_request"},
+	} {
+		response, text := h.send(0, c.line, c.body)
+		var body struct{ Code string }
+		must(t, json.Unmarshal([]byte(text), &body))
+		if got := strings.TrimSpace(fmt.Sprint(response.StatusCode, " ", body.Code, " ", response.Header.Get("Allow"))); got != c.want {
+			t.Errorf("%s: got %s (%s), want %s", c.line, got, text, c.want)
+		}
+	}
+	h.call(http.StatusOK, "GET "+project, "")
+}
