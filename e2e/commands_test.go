@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"maps"
 	"net"
+	"net/http"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -194,4 +195,31 @@ func TestDev(t *testing.T) {
 	if out := g.stdout.String(); !strings.Contains(out, "GATEWAY_JWT_SECRET") {
 		t.Errorf("gateway dev doesn't say that it uses the secret from the environment: %s", out)
 	}
+}
+
+func TestDev_KeyInTheConsoleDoesNotManageTheRegistry(t *testing.T) {
+	t.Parallel()
+	data := filepath.Join(t.TempDir(), "data")
+	g := command(t, settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""}, "dev", "--data", data)
+	g.runDev(t, data)
+
+	env := contents(t, filepath.Join(data, "env"))
+	g.admin = "http://" + regexp.MustCompile(`GATEWAY_ADMIN_ADDR='?([\d.:]+)`).FindStringSubmatch(env)[1]
+	_, page := g.adminGet("/start")
+
+	key := regexp.MustCompile(`sk-[\w.-]+`)
+	g.clientWith(t, key.FindString(env)).do(get("/registry/projects")).want(http.StatusOK, "")
+	g.clientWith(t, key.FindString(page)).do(get("/registry/projects")).want(http.StatusForbidden, "forbidden")
+}
+
+func TestDev_TwoGatewaysWithOtherStoresShareAFolder(t *testing.T) {
+	t.Parallel()
+	data := filepath.Join(t.TempDir(), "data")
+	command(t, settings{"GATEWAY_JWT_SECRET": ""}, "dev", "--data", data).runDev(t, data)
+
+	second := command(t, settings{"GATEWAY_JWT_SECRET": ""}, "dev", "--data", data)
+	second.runDev(t, data)
+	testkit.Eventually(t, "the second one says that it has no registry", func() bool {
+		return strings.Contains(second.stderr.String(), "this one has no registry")
+	})
 }

@@ -13,12 +13,15 @@ import (
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/records/registry/changes"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/open"
+	"github.com/project-locks/gateway/internal/storeerr"
+	"github.com/project-locks/gateway/stores"
 )
 
-// check is gateway check. It loads the settings, and tries what they name: keys, tracing, audit log, store and
-// upstreams.
+// check is gateway check. It loads the settings, and tries what they name: keys, tracing, audit log, store,
+// registry and upstreams.
 func (p process) check(ctx context.Context, args []string) error {
 	flags := p.flags("check")
 	strict := strictFlag(flags)
@@ -31,10 +34,14 @@ func (p process) check(ctx context.Context, args []string) error {
 		return err
 	}
 
+	projects, registryState, registryErr := checkRegistry(ctx, settings)
+	settings.Policy = projects.policy
+
 	report, storeErr := checkStores(ctx, settings)
-	warnings := slices.Concat(ineffective.All(settings), report.warnings)
+	warnings := slices.Concat(ineffective.All(settings), projects.findings(), report.warnings)
 	p.warn(warnings)
-	if err := errors.Join(open.CheckKeys(ctx, settings), checkTracing(ctx), checkAudit(settings), storeErr, checkUpstream(ctx, settings)); err != nil {
+	err = errors.Join(open.CheckKeys(ctx, settings), checkTracing(ctx), checkAudit(settings), storeErr, registryErr, checkUpstream(ctx, settings))
+	if err != nil {
 		return err
 	}
 
@@ -42,11 +49,31 @@ func (p process) check(ctx context.Context, args []string) error {
 	for _, line := range report.lines {
 		fmt.Fprintln(p.stdout, "  -", line)
 	}
+	if settings.Registry.Scheme != "" {
+		fmt.Fprintf(p.stdout, "registry %s %s\n", settings.Registry, registryState)
+	}
 	for _, u := range upstreams(settings) {
 		fmt.Fprintf(p.stdout, "upstream %s accepts connections\n", u)
 	}
 
 	return checkStrict(*strict, warnings)
+}
+
+// checkRegistry opens the registry as a gateway would, and reads it. state is the verdict if there is no error.
+func checkRegistry(ctx context.Context, settings configs.Settings) (projects known, state string, err error) {
+	projects = readKnownWith(ctx, settings, func() (changes.Storage, error) {
+		opened, err := stores.Registry(settings)
+		storage, _ := opened.(changes.Storage) // nil after an error
+		return storage, err
+	})
+
+	switch {
+	case errors.Is(projects.unseen, storeerr.ErrInUse):
+		return projects, "was skipped, because another process is using it, so this check can't see its projects and their plans", nil
+	case projects.unseen != nil:
+		return projects, "", fmt.Errorf("GATEWAY_REGISTRY: %w", projects.unseen)
+	}
+	return projects, fmt.Sprintf("can be read; projects in it: %d", projects.registry.Status().Projects), nil
 }
 
 func checkTracing(ctx context.Context) error {

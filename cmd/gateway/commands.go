@@ -36,7 +36,7 @@ func (p process) commands() []cli.Command {
 		p.onProject("project changes", "[NAME]", p.projectChanges, "show who changed what in the registry, and when"),
 		{},
 		{Name: "serve", Run: p.serve, Does: "serve with the settings from the environment"},
-		{Name: "check", Run: p.check, Does: "check the settings, and the connections to the store and the upstream"},
+		{Name: "check", Run: p.check, Does: "check the settings, and the connections to the store, the registry and the upstream"},
 		{Name: "policy check", Args: "FILE", Run: p.policyCheck, Does: "check a policy file before you roll it out"},
 		{Name: "policy explain", Args: "FILE", Run: p.policyExplain, Does: "show a path's route, who gets in, and a project's limits"},
 		{Name: "store copy", Args: "FROM TO", Run: p.storeCopy, Does: "copy leases and usage to another store or a backup; stop the gateways first"},

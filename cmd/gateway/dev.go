@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/rand"
 	"errors"
@@ -22,18 +23,22 @@ import (
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/shell"
+	"github.com/project-locks/gateway/internal/storeerr"
 )
 
-// devProject is the project of the key that gateway dev prints.
+// devProject is the project of the key that gateway dev prints. It manages the registry, so it can't be registered.
 var devProject = uuid.MustParse("00000000-0000-4000-8000-000000000001")
 
-// secretName is the name of the file in the data folder that holds the secret.
-const secretName = "secret"
+// Names of files in the data folder.
+const (
+	secretName   = "secret"
+	registryName = "registry.db"
+)
 
-// dev is gateway dev. It serves with a store and a secret in the data folder, and prints commands to try.
+// dev is gateway dev. It serves with a store, a registry and a secret in the data folder, and prints commands to try.
 func (p process) dev(ctx context.Context, args []string) error {
 	flags := p.flags("dev")
-	data := flags.String("data", "gateway-data", "folder for the store and the secret; created if missing")
+	data := flags.String("data", "gateway-data", "folder for the store, the registry and the secret; created if missing")
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
@@ -50,6 +55,13 @@ func (p process) dev(ctx context.Context, args []string) error {
 		return err
 	}
 
+	if p.isSecondInFolder(settings) {
+		p.warn([]string{"another gateway is using " + settings.Registry.Path + ", so this one has no registry; " +
+			"to have one, choose another folder with --data, or set GATEWAY_REGISTRY"})
+		settings.Registry = configs.StoreURL{}
+		settings.RegistryManagers = nil
+	}
+
 	// By default, audit all forwarded requests. If nothing is forwarded, leave the setting alone: the log would warn
 	// that it has no effect, although the user didn't set it.
 	forwards := settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0
@@ -64,12 +76,38 @@ func (p process) dev(ctx context.Context, args []string) error {
 	return logging.run(ctx, settings, func(g server) { p.printQuickStart(g, *data) })
 }
 
-// withData returns a copy of environ in which the store and the secret default to files in the data folder.
+// isSecondInFolder reports whether another gateway has the registry of the data folder open, while this one has a store
+// elsewhere. Two such gateways share the folder for its secret, and both have to start.
+func (p process) isSecondInFolder(settings configs.Settings) bool {
+	if input.Clean(p.environ["GATEWAY_STORE"]) == "" || input.Clean(p.environ["GATEWAY_REGISTRY"]) != "" {
+		return false
+	}
+
+	storage, err := openRegistryReader(settings.Registry)
+	if err == nil {
+		err = storage.Close()
+	}
+	return errors.Is(err, storeerr.ErrInUse)
+}
+
+// withData returns a copy of environ in which the store, the registry and the secret default to files in the data folder.
 func withData(environ map[string]string, data string) map[string]string {
-	environ = maps.Clone(environ)
+	environ = withDataRegistry(environ, data)
 	setDefault(environ, "GATEWAY_STORE", "bolt://"+filepath.Join(data, "locks.db"))
 	if input.Clean(environ["GATEWAY_JWT_SECRET"]) == "" {
 		setDefault(environ, "GATEWAY_JWT_SECRET_FILE", filepath.Join(data, secretName))
+	}
+	return environ
+}
+
+// withDataRegistry is like withData, for the registry alone. It adds devProject to the managers.
+func withDataRegistry(environ map[string]string, data string) map[string]string {
+	environ = maps.Clone(environ)
+	setDefault(environ, "GATEWAY_REGISTRY", "bolt://"+filepath.Join(data, registryName))
+
+	const managers = "GATEWAY_REGISTRY_MANAGERS"
+	if given := input.Clean(environ[managers]); !strings.Contains(given, devProject.String()) {
+		environ[managers] = strings.TrimPrefix(given+","+devProject.String(), ",")
 	}
 	return environ
 }
@@ -126,10 +164,14 @@ func (p process) printQuickStart(g server, data string) {
 
 	fmt.Fprintf(p.stdout, "Gateway %s\n\nConsole  http://%s\nAPI      %s\n\n", build.Version, localAddress(g.admin), public)
 	if g.settings.Upstream.IsSet() {
-		fmt.Fprintf(p.stdout, "Everything but /locks goes to %s.\n\n", g.settings.Upstream)
+		own := "/locks"
+		if g.settings.Registry.Scheme != "" {
+			own += " and /registry"
+		}
+		fmt.Fprintf(p.stdout, "Everything but %s goes to %s.\n\n", own, g.settings.Upstream)
 	}
 
-	overrides := slices.DeleteFunc([]string{"GATEWAY_STORE", "GATEWAY_JWT_SECRET", "GATEWAY_JWT_SECRET_FILE"},
+	overrides := slices.DeleteFunc([]string{"GATEWAY_STORE", "GATEWAY_REGISTRY", "GATEWAY_JWT_SECRET", "GATEWAY_JWT_SECRET_FILE"},
 		func(name string) bool { return input.Clean(p.environ[name]) == "" })
 	if len(overrides) > 0 {
 		fmt.Fprintf(p.stdout, "Using your environment instead of %s for: %s.\n\n", data, strings.Join(overrides, ", "))
@@ -142,14 +184,13 @@ func (p process) printQuickStart(g server, data string) {
 		fmt.Fprintf(p.stdout, "The policy refuses the key below. To use it, list its project %s, without a suspension.\n\n", devProject)
 	}
 
-	key, err := auth.Mint(g.settings.Secrets[0].Bytes(), auth.Grant{
-		Kind: auth.ServiceRole, Project: devProject, KeyID: "dev",
-		Issuer: g.settings.JWTIssuer, Audience: g.settings.JWTAudience, IssuedAt: time.Now(),
-	})
+	// The console shows its key to every visitor, so only the key in the private file can manage the registry.
+	shownKey, shownErr := devKey(g.settings, "*")
+	key, err := devKey(g.settings, "*", managePermission)
 
 	path := filepath.Join(data, "env")
-	if err == nil {
-		err = writeEnv(path, public, key)
+	if err = cmp.Or(shownErr, err); err == nil {
+		err = writeEnv(path, public, localAddress(g.admin), key)
 	}
 	if err != nil {
 		fmt.Fprintf(p.stderr, "gateway: cannot create a key: %v\n", err)
@@ -157,13 +198,20 @@ func (p process) printQuickStart(g server, data string) {
 	}
 
 	program, _ := os.Executable()
-	g.ShowQuickStart(public, key, shell.Quote(program))
+	g.ShowQuickStart(public, shownKey, shell.Quote(program))
 	fmt.Fprintf(p.stdout, `To hold a lock while a command runs, paste this into another terminal, in the same folder:
 
   source %s
   gateway run demo -- sleep 30
 
 `, shell.Quote(path))
+}
+
+func devKey(settings configs.Settings, permissions ...string) (string, error) {
+	return auth.Mint(settings.Secrets[0].Bytes(), auth.Grant{
+		Kind: auth.ServiceRole, Project: devProject, KeyID: "dev", Permissions: permissions,
+		Issuer: settings.JWTIssuer, Audience: settings.JWTAudience, IssuedAt: time.Now(),
+	})
 }
 
 // localAddress returns the address of a listener for clients on this machine.
@@ -175,17 +223,17 @@ func localAddress(l net.Listener) string {
 	return address
 }
 
-// writeEnv writes a file to source in a shell. It sets LOCKS_URL and LOCKS_KEY, and adds this program
-// to the PATH.
-func writeEnv(path, url, key string) error {
+// writeEnv writes a file to source in a shell. It sets LOCKS_URL, LOCKS_KEY and GATEWAY_ADMIN_ADDR, and adds this
+// program to the PATH.
+func writeEnv(path, url, admin, key string) error {
 	file, err := os.CreateTemp(filepath.Dir(path), "env-*") // only this user can read it
 	if err != nil {
 		return err
 	}
 
 	program, _ := os.Executable()
-	_, err = fmt.Fprintf(file, "export LOCKS_URL=%s\nexport %s=%s\nexport PATH=\"$PATH\":%s\n",
-		shell.Quote(url), keyVariable, shell.Quote(key), shell.Quote(filepath.Dir(program)))
+	_, err = fmt.Fprintf(file, "export LOCKS_URL=%s\nexport %s=%s\nexport GATEWAY_ADMIN_ADDR=%s\nexport PATH=\"$PATH\":%s\n",
+		shell.Quote(url), keyVariable, shell.Quote(key), shell.Quote(admin), shell.Quote(filepath.Dir(program)))
 	if err = errors.Join(err, file.Close()); err == nil {
 		err = os.Rename(file.Name(), path)
 	}

@@ -16,12 +16,12 @@ import (
 // locksFreeAll is gateway locks free-all. It frees a project's locks directly in the store, without a gateway.
 func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	flags := p.flags("locks free-all")
-	id := flags.String("project", "", "`UUID` of the project, or its name in the policy; required")
+	id := flags.String("project", "", "`UUID` of the project, or its name; required")
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
 
-	project, err := p.projectToFree(input.Clean(*id))
+	project, err := p.projectToFree(ctx, input.Clean(*id))
 	if err != nil {
 		return err
 	}
@@ -43,21 +43,27 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 	return err
 }
 
-// projectToFree returns the project that --project names. It reads the policy only if it's given a name, so that a
-// broken policy file can't keep an operator from freeing locks.
-func (p process) projectToFree(text string) (uuid.UUID, error) {
+// projectToFree returns the project that --project names. It reads the policy and the registry only if it's given a
+// name, so that neither can keep an operator from freeing locks.
+func (p process) projectToFree(ctx context.Context, text string) (uuid.UUID, error) {
 	if text == "" {
 		return uuid.Nil, errors.New("--project is missing: add the UUID or the name of the project")
 	}
-
-	file := input.Clean(p.environ["GATEWAY_POLICY_FILE"])
-	if file == "" || uuid.Validate(text) == nil {
+	if !isName(text) {
 		return projectFlag(nil, text)
 	}
 
-	names, err := policy.Read(file)
-	if err != nil {
-		return uuid.Nil, fmt.Errorf("--project: a name needs a valid GATEWAY_POLICY_FILE; use the project's UUID, or correct this:\n%w", err)
+	var file *policy.Policy
+	if path := input.Clean(p.environ["GATEWAY_POLICY_FILE"]); path != "" {
+		var err error
+		if file, err = policy.Read(path); err != nil {
+			return uuid.Nil, fmt.Errorf("--project: a name needs a valid GATEWAY_POLICY_FILE; use the project's UUID, or correct this:\n%w", err)
+		}
 	}
-	return projectFlag(names, text)
+
+	names, err := p.knownWith(ctx, file)
+	if err != nil {
+		return uuid.Nil, err
+	}
+	return names.project(text)
 }

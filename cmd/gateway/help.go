@@ -44,6 +44,7 @@ var (
 	serverVariables = slices.Concat(secretVariables, []cli.Variable{
 		storeVariable,
 		policyVariable,
+		registryVariable,
 		{Name: "GATEWAY_UPSTREAM", Meaning: "URL of the API behind the gateway"},
 		{Name: "GATEWAY_ADDR, GATEWAY_ADMIN_ADDR", Meaning: "where to listen"},
 		{Name: "GATEWAY_*", Meaning: "all other settings: see docs/configuration.md, or man gateway"},
@@ -56,6 +57,9 @@ var (
 	storeVariable  = cli.Variable{Name: "GATEWAY_STORE", Meaning: "where locks are stored: a bolt://, redis:// or postgres:// URL"}
 	policyVariable = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with quotas, routes, issuers and revoked keys"}
 	namesVariable  = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with the names of projects"}
+
+	registryVariable = cli.Variable{Name: "GATEWAY_REGISTRY", Meaning: "database of customers and their keys: a postgres:// or bolt:// URL"}
+	managersVariable = cli.Variable{Name: "GATEWAY_REGISTRY_MANAGERS", Meaning: "projects whose keys may change the registry"}
 )
 
 const exampleProject = "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11"
@@ -78,7 +82,7 @@ var commandHelp = map[string]cli.Help{
 	"locks free":    {Example: "gateway locks free nightly-report", Reads: clientVariables},
 	"locks free-all": {
 		Example: "gateway locks free-all --project " + exampleProject,
-		Reads:   slices.Concat([]cli.Variable{storeVariable, namesVariable}, storeVariables),
+		Reads:   slices.Concat([]cli.Variable{storeVariable, namesVariable, registryVariable}, storeVariables),
 	},
 	"jobs":        {Example: "gateway jobs --overdue", Reads: adminVariables},
 	"jobs forget": {Example: "gateway jobs forget nightly-report", Reads: clientVariables},
@@ -98,10 +102,13 @@ var commandHelp = map[string]cli.Help{
 	"key issue":       {Example: "KEY=$(gateway key issue acme --permissions orders --expires 1y --label ci)", Reads: managerVariables},
 	"key revoke":      {Example: "gateway key revoke acme key_0123456789abcdef --in 24h", Reads: managerVariables},
 
-	"policy check": {Example: "gateway policy check --strict policy.yaml", Reads: routeVariables},
+	"policy check": {
+		Example: "gateway policy check --strict policy.yaml",
+		Reads:   slices.Concat(routeVariables, []cli.Variable{registryVariable, managersVariable}),
+	},
 	"policy explain": {
 		Example: `echo "$KEY" | gateway policy explain policy.yaml --path /orders/7 --credential -`,
-		Reads:   slices.Concat(routeVariables, secretVariables, keySetVariables, claimVariables),
+		Reads:   slices.Concat(routeVariables, []cli.Variable{registryVariable, managersVariable}, secretVariables, keySetVariables, claimVariables),
 	},
 	"store copy": {
 		Example: "gateway store copy bolt://gateway-data/locks.db env:NEW_STORE",
@@ -109,11 +116,11 @@ var commandHelp = map[string]cli.Help{
 	},
 	"key create": {
 		Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway key create --project " + exampleProject + " --permissions locks.manage",
-		Reads:   slices.Concat(secretVariables, claimVariables, []cli.Variable{namesVariable}),
+		Reads:   slices.Concat(secretVariables, claimVariables, []cli.Variable{namesVariable, registryVariable}),
 	},
 	"key inspect": {
 		Example: `echo "$LOCKS_KEY" | gateway key inspect --data gateway-data`,
-		Reads:   slices.Concat(secretVariables, keySetVariables, claimVariables, []cli.Variable{policyVariable}),
+		Reads:   slices.Concat(secretVariables, keySetVariables, claimVariables, []cli.Variable{policyVariable, registryVariable}),
 	},
 	"key list":   {Example: "gateway key list --project billing --unused 30d", Reads: adminVariables},
 	"completion": {Example: "source <(gateway completion bash)"},

@@ -32,7 +32,7 @@ type keyFlags struct {
 }
 
 // keyCreate is gateway key create. It prints the new key on stdout, and a description of it on stderr.
-func (p process) keyCreate(_ context.Context, args []string) error {
+func (p process) keyCreate(ctx context.Context, args []string) error {
 	p.unqueueStderr()
 	f, err := p.parseKeyCreate(args)
 	if err != nil {
@@ -47,7 +47,13 @@ func (p process) keyCreate(_ context.Context, args []string) error {
 		return errors.New("no secret to sign with: set GATEWAY_JWT_SECRET or GATEWAY_JWT_SECRET_FILE, or use --data")
 	}
 
-	grant, err := f.grant(settings)
+	// A UUID needs no registry, so that keys can be signed while its database is down.
+	names := known{policy: settings.Policy}
+	if isName(f.project) {
+		names = readKnown(ctx, settings)
+	}
+
+	grant, err := f.grant(settings, names)
 	if err != nil {
 		return err
 	}
@@ -60,7 +66,7 @@ func (p process) keyCreate(_ context.Context, args []string) error {
 	if _, err := fmt.Fprintln(p.stdout, credential); err != nil {
 		return err
 	}
-	fmt.Fprintln(p.stderr, describeGrant(grant, settings.Policy))
+	fmt.Fprintln(p.stderr, describeGrant(grant, names.policy))
 	return nil
 }
 
@@ -68,11 +74,11 @@ func (p process) parseKeyCreate(args []string) (keyFlags, error) {
 	f := keyFlags{now: time.Now().Truncate(time.Second)}
 	flags := p.flags("key create")
 	flags.StringVar(&f.data, "data", "", "sign with the secret that gateway dev created in this folder")
-	flags.StringVar(&f.project, "project", "", "`UUID` of the project, any that you choose, or its name in the policy; required, except for the role platform")
+	flags.StringVar(&f.project, "project", "", "`UUID` of the project, any that you choose, or its name; required, except for the role platform")
 	flags.StringVar(&f.role, "role", string(auth.ServiceRole), "service_role, anon, authenticated, anonymous or platform")
 	flags.StringVar(&f.id, "id", "", "key id, for the audit log and for revoking the key (default: generated)")
 
-	const permissionsUsage = "`list` of permissions, separated by commas (default for service_role: \"*\", which allows everything)"
+	const permissionsUsage = "`list` of permissions, separated by commas (default for service_role: \"*\", which allows everything but registry.manage)"
 	flags.Func("permissions", permissionsUsage, func(text string) error {
 		f.permissions = append(f.permissions, text)
 		return nil
@@ -89,7 +95,7 @@ func (p process) parseKeyCreate(args []string) (keyFlags, error) {
 }
 
 // grant returns what the new key will say: its role, id, project, permissions and expiry.
-func (f keyFlags) grant(settings configs.Settings) (grant auth.Grant, err error) {
+func (f keyFlags) grant(settings configs.Settings, names known) (grant auth.Grant, err error) {
 	grant = auth.Grant{
 		Kind: auth.Kind(input.Clean(f.role)), KeyID: cmp.Or(input.Trim(f.id), "key_"+uuid.NewString()),
 		Issuer: settings.JWTIssuer, Audience: settings.JWTAudience, IssuedAt: f.now,
@@ -100,7 +106,7 @@ func (f keyFlags) grant(settings configs.Settings) (grant auth.Grant, err error)
 	}
 
 	if input.Clean(f.project) != "" {
-		if grant.Project, err = projectFlag(settings.Policy, f.project); err != nil {
+		if grant.Project, err = names.project(f.project); err != nil {
 			return grant, err
 		}
 	} else if grant.Kind != auth.Platform {
@@ -171,7 +177,8 @@ func describePermissions(permissions []string) string {
 	return "no permissions"
 }
 
-// keySettings loads the settings for signing and verifying keys. If data names the folder of gateway dev, its secret is used.
+// keySettings loads the settings for signing and verifying keys. If data names the folder of gateway dev, its secret and
+// its registry are used.
 func (p process) keySettings(data string) (configs.Settings, error) {
 	if data == "" {
 		return p.load(p.environ)

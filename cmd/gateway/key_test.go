@@ -120,6 +120,6 @@ func TestProjectFlag_TakesANameWhereThePolicyCanBeRead(t *testing.T) {
 		{file + ".missing", exampleProject, exampleProject + " <nil>"},
 	} {
 		p := process{environ: map[string]string{"GATEWAY_POLICY_FILE": c.policy}, stderr: io.Discard}
-		wantTexts(t, fmt.Sprint(p.projectToFree(c.project)), c.want)
+		wantTexts(t, fmt.Sprint(p.projectToFree(t.Context(), c.project)), c.want)
 	}
 }

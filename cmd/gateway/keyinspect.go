@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
 	"strings"
@@ -13,6 +14,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/issuedkey"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/setup/open"
 )
@@ -25,13 +27,16 @@ type inspection struct {
 	ManageLocks bool `json:"can_manage_locks"`
 	Suspended   bool `json:"project_suspended,omitempty"`
 	Denied      bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so requests get 403
+
+	// RegistryUnseen is true if the registry couldn't be read. It may have revoked the key, or suspended the project.
+	RegistryUnseen bool `json:"registry_unseen,omitempty"`
 }
 
 // keyInspect is gateway key inspect. It reads a credential from stdin, prints what it allows as JSON, and exits with 1
 // if it's invalid.
-func (p process) keyInspect(_ context.Context, args []string) error {
+func (p process) keyInspect(ctx context.Context, args []string) error {
 	flags := p.flags("key inspect")
-	data := flags.String("data", "", "verify with the secret that gateway dev created in this folder")
+	data := flags.String("data", "", "verify with the secret and the registry that gateway dev created in this folder")
 	if err := cli.Parse(flags, args); err != nil {
 		return err
 	}
@@ -47,10 +52,14 @@ func (p process) keyInspect(_ context.Context, args []string) error {
 		return err
 	}
 
-	result, err := inspect(settings, strings.TrimPrefix(input.Clean(string(input.Text(text))), "Bearer "))
+	projects := readKnown(ctx, settings)
+	result, err := inspect(settings, projects, strings.TrimPrefix(input.Clean(string(input.Text(text))), "Bearer "))
 	if err != nil {
 		return err
 	}
+
+	result.RegistryUnseen = projects.unseen != nil
+	p.warn(projects.gaps())
 
 	out := json.NewEncoder(p.stdout)
 	out.SetIndent("", "  ")
@@ -62,7 +71,11 @@ func (p process) keyInspect(_ context.Context, args []string) error {
 
 // inspect verifies a credential as a gateway with these settings would. An invalid credential isn't an error: the
 // result says why it was refused.
-func inspect(settings configs.Settings, credential string) (inspection, error) {
+func inspect(settings configs.Settings, projects known, credential string) (inspection, error) {
+	if issuedkey.Is([]byte(credential)) {
+		return inspectIssued(projects, []byte(credential))
+	}
+
 	keys, err := open.KeyURL(settings, slog.Default())
 	if err != nil {
 		return inspection{}, err
@@ -82,7 +95,7 @@ func inspect(settings configs.Settings, credential string) (inspection, error) {
 		fetching := isFirstFetch(keys, issuers)
 		principal, err := verifier.Verify(credential)
 		if err == nil {
-			return applyPolicy(settings.Policy, principal), nil
+			return applyPolicy(projects.policy, principal), nil
 		}
 
 		refusal, _ := errors.AsType[*auth.Refusal](err)
@@ -92,6 +105,29 @@ func inspect(settings configs.Settings, credential string) (inspection, error) {
 			return inspection{Reason: refusal.Reason}, nil
 		}
 	}
+}
+
+// inspectIssued looks an issued key up. Without the registry, that is an error and not a refusal, so that a leaked key
+// isn't taken for a dead one.
+func inspectIssued(projects known, key []byte) (inspection, error) {
+	id := issuedkey.HashOf(key).ID()
+	switch {
+	case !issuedkey.IsWhole(key):
+		return inspection{Reason: "the key is incomplete or mistyped; copy it again"}, nil
+	case projects.unseen != nil:
+		return inspection{}, fmt.Errorf("this is an issued key with the id %s, but this command %w; gateway project show lists a project's keys", id, projects.unseen)
+	case projects.registry == nil:
+		return inspection{}, fmt.Errorf("this is an issued key with the id %s, and only the registry knows more: set GATEWAY_REGISTRY as for the gateway", id)
+	}
+
+	// An expired key still shows its project, and an unknown one its id.
+	principal, _ := projects.registry.Principal(key)
+	principal.KeyID = id
+	_, err := projects.registry.Verify(key)
+	if refusal, isRefused := errors.AsType[*auth.Refusal](err); isRefused {
+		return inspection{Reason: refusal.Reason, Principal: principal}, nil
+	}
+	return applyPolicy(projects.policy, principal), err
 }
 
 // longestInspection limits the wait for a signing key that the key set doesn't have. It allows for two fetches of the

@@ -27,9 +27,6 @@ const managePermission = "registry.manage"
 // projectArgument names a command's first argument in errors.
 const projectArgument = "name or UUID of the project"
 
-// signedKeyStart finds a signed key that was cut off, too.
-var signedKeyStart = regexp.MustCompile(`\beyJ[\w-]{10,}`)
-
 // onProject returns a command that calls the registry, and whose first argument is a project.
 func (p process) onProject(name, args string, run func(context.Context, []string) error, does string) cli.Command {
 	return cli.Command{Name: name, Args: args, Run: p.managing(run), Suggest: p.suggestProjects, Does: does}
@@ -53,7 +50,7 @@ func (p process) managing(run func(context.Context, []string) error) func(contex
 
 		text := plain(mask.Tokens(err.Error()))
 		if hasStatus(err, http.StatusForbidden) {
-			text += "\nLOCKS_KEY has to be a manager's key: see docs/customers.md. With gateway dev, run again: source gateway-data/env"
+			text += "\nPut a manager's key into LOCKS_KEY. With gateway dev, run again: source gateway-data/env"
 		}
 		return errors.New(text)
 	}
@@ -65,7 +62,7 @@ func checkArgument(arg string) error {
 	switch {
 	case issuedkey.IsWhole(key):
 		return fmt.Errorf("an argument is a key, so nothing was sent or changed; to revoke it, give its id, %s", issuedkey.HashOf(key).ID())
-	case len(key) > 0 || signedKeyStart.MatchString(arg) || mask.Tokens(arg) != arg:
+	case mask.HasKey(arg):
 		return errors.New("an argument looks like a key, so nothing was sent or changed; to revoke it, give its id, which gateway key inspect shows")
 	case !utf8.ValidString(arg):
 		return errors.New("an argument isn't valid UTF-8; check the encoding of your terminal or script")

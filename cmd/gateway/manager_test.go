@@ -155,6 +155,16 @@ func TestManager_NeitherSendsNorPrintsAKeyInAnArgument(t *testing.T) {
 	s.fails("key revoke acme "+issued, issuedkey.HashOf([]byte(issued)).ID())
 }
 
+func TestCommand_DoesNotPrintAMisplacedKey(t *testing.T) {
+	key := issuedkey.New(issuedkey.ServicePrefix)
+	s := terminal{t: t, environ: map[string]string{"GATEWAY_JWT_SECRET": strings.Repeat("k", 32)}}
+	for _, line := range []string{"key revok acme ", "key inspect ", "key create --project ", "locks free-all --project "} {
+		if got := s.run(strings.Fields(line + key)...); got.err == nil || strings.Contains(got.String(), key[12:30]) {
+			t.Errorf("gateway %sKEY: want an error without the key, got\n%s", line, got)
+		}
+	}
+}
+
 func TestManager_RefusesAWrongCommandLine(t *testing.T) {
 	s := terminalAt(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.Method != http.MethodGet {

@@ -2,14 +2,16 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/storeerr"
 )
 
 // policyCheck is gateway policy check. It prints a policy file's warnings and a summary of its content.
-func (p process) policyCheck(_ context.Context, args []string) error {
+func (p process) policyCheck(ctx context.Context, args []string) error {
 	flags := p.flags("policy check")
 	strict := strictFlag(flags)
 	path, err := cli.ParseArgument(flags, args, "path of the policy file")
@@ -17,12 +19,12 @@ func (p process) policyCheck(_ context.Context, args []string) error {
 		return err
 	}
 
-	read, err := p.readPolicy(path)
+	projects, err := p.readPolicy(ctx, path)
 	if err != nil {
 		return err
 	}
 
-	settings, err := p.forwardingSettings(read)
+	settings, err := p.forwardingSettings(projects.policy)
 	if err != nil {
 		return err
 	}
@@ -32,14 +34,25 @@ func (p process) policyCheck(_ context.Context, args []string) error {
 	if err := summarize(p.stdout, settings); err != nil {
 		return err
 	}
-	return checkStrict(*strict, append(read.Warnings(), mismatches...))
+
+	// A local registry is in use whenever its gateway runs. If that failed --strict, no policy could be rolled out.
+	if errors.Is(projects.unseen, storeerr.ErrInUse) {
+		projects.unseen = nil
+	}
+	return checkStrict(*strict, append(projects.warnings(), mismatches...))
 }
 
-func (p process) readPolicy(path string) (*policy.Policy, error) {
-	read, err := policy.Read(path)
+// readPolicy reads a policy file and the registry, and prints the warnings about them.
+func (p process) readPolicy(ctx context.Context, path string) (known, error) {
+	file, err := policy.Read(path)
 	if err != nil {
-		return nil, fmt.Errorf("invalid policy:\n%w", err)
+		return known{}, fmt.Errorf("invalid policy:\n%w", err)
 	}
-	p.warn(read.Warnings())
-	return read, nil
+
+	projects, err := p.knownWith(ctx, file)
+	if err != nil {
+		return known{}, err
+	}
+	p.warn(projects.warnings())
+	return projects, nil
 }

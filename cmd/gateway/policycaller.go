@@ -24,7 +24,7 @@ type sender struct {
 // identify verifies a credential as a gateway would whose policy is in file. If credential is "-", the credential is
 // read from stdin instead. data is the value of --data: the folder with the secret of gateway dev, or "" to use the
 // secret that the environment names.
-func (p process) identify(credential, file, data string) (*sender, error) {
+func (p process) identify(projects known, credential, file, data string) (*sender, error) {
 	p.environ = maps.Clone(p.environ)
 	p.environ["GATEWAY_POLICY_FILE"] = file
 	settings, err := p.keySettings(data)
@@ -44,8 +44,8 @@ func (p process) identify(credential, file, data string) (*sender, error) {
 		return nil, errors.New("--credential: empty; give a key or a token, or - to read it from stdin")
 	}
 
-	result, err := inspect(settings, credential)
-	return &sender{result, settings.Policy.Project(result.Project)}, err
+	result, err := inspect(settings, projects, credential)
+	return &sender{result, projects.policy.Project(result.Project)}, err
 }
 
 func (s *sender) describe(table io.Writer) {
@@ -81,12 +81,22 @@ func (s *sender) atRoute(r *routing.Route) string {
 
 	// If the policy denies the sender's whole project, name that entry as the cause, not the route.
 	if s.Denied && s.Kind != auth.Platform && r.Auth != policy.AuthDeny {
-		decider = "unlisted_projects"
-		if s.policy.Listed() {
-			decider = fmt.Sprintf("its project in line %d", s.policy.Line)
-		}
+		decider = s.deniedBy()
 	}
 	return verdict(middleware.PermitRoute(&middleware.Caller{Principal: s.Principal, Policy: s.policy}, &r.Route), ", by "+decider)
+}
+
+// deniedBy names the entry that denies the sender's project.
+func (s *sender) deniedBy() string {
+	switch {
+	case s.policy.Registered && s.policy.Line > 0:
+		return fmt.Sprintf("its project in the registry or in line %d", s.policy.Line)
+	case s.policy.Registered || s.policy.Removed:
+		return "its project in the registry"
+	case s.policy.Listed():
+		return fmt.Sprintf("its project in line %d", s.policy.Line)
+	}
+	return "unlisted_projects"
 }
 
 // atLocks says whether the sender may use /locks.

@@ -6,6 +6,8 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
+	"path/filepath"
 	"strings"
 	"text/tabwriter"
 
@@ -22,25 +24,29 @@ import (
 
 // policyExplain is gateway policy explain. It prints up to three parts: who a credential belongs to, what happens to a
 // request for a path, and the limits of a project.
-func (p process) policyExplain(_ context.Context, args []string) error {
+func (p process) policyExplain(ctx context.Context, args []string) error {
 	flags := p.flags("policy explain")
 	project := flags.String("project", "", "show the limits of the project with this UUID or `name` (default: the credential's, or one that isn't listed)")
 	path := flags.String("path", "", "show the route of this `path`, for example /orders/7")
 	credential := flags.String("credential", "", "say whether this `key` or token gets in; - reads it from stdin, which keeps it out of the list of processes")
-	data := flags.String("data", "", "verify the credential with the secret that gateway dev created in this `folder`")
+	data := flags.String("data", "", "use the secret and the registry that gateway dev created in this `folder`")
 	file, err := cli.ParseArgument(flags, args, "path of the policy file")
 	if err != nil {
 		return err
 	}
-	if *data != "" && !isSet(flags, "credential") {
-		return errors.New("--data: has no effect without --credential; add that, or remove it")
+	if *data != "" {
+		if _, err := os.Stat(filepath.Join(*data, registryName)); err != nil && !isSet(flags, "credential") {
+			return errors.New("--data: has no effect without --credential, because the folder has no registry; add that, or remove it")
+		}
+		p.environ = withDataRegistry(p.environ, *data)
 	}
 
-	read, err := p.readPolicy(file)
+	projects, err := p.readPolicy(ctx, file)
 	if err != nil {
 		return err
 	}
-	id, err := projectFlag(read, cmp.Or(input.Clean(*project), uuid.Nil.String()))
+	read := projects.policy
+	id, err := projects.project(cmp.Or(input.Clean(*project), uuid.Nil.String()))
 	if err != nil {
 		return err
 	}
@@ -48,7 +54,7 @@ func (p process) policyExplain(_ context.Context, args []string) error {
 	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
 	var from *sender
 	if isSet(flags, "credential") {
-		if from, err = p.identify(*credential, file, *data); err != nil {
+		if from, err = p.identify(projects, *credential, file, *data); err != nil {
 			return err
 		}
 		from.describe(table)
@@ -79,6 +85,11 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 	p.warn(p.mismatches(settings))
 
 	defer fmt.Fprintln(table) // an empty line before the project's limits
+
+	if settings.Registry.Scheme != "" && strings.HasPrefix(path+"/", "/registry/") {
+		fmt.Fprintf(table, "Path %q is not forwarded: the gateway serves /registry itself, and only to a manager's key.\n", path)
+		return nil
+	}
 
 	route, err := routing.New(settings, read).Find(path)
 	if err != nil {
@@ -161,6 +172,11 @@ func notForwarded(path string, err error) string {
 func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
 	project := read.Project(id)
 	switch {
+	case project.Removed:
+		fmt.Fprintf(table, "Project %s\n  gets 403, because it was removed from the registry\n", describeProject(read, id))
+		return
+	case project.Registered:
+		fmt.Fprintln(table, strings.TrimSpace(fmt.Sprintf("Registered project %s %s", id, plain(project.Name))))
 	case project.Listed():
 		fmt.Fprintln(table, strings.TrimSpace(fmt.Sprintf("Project %s %s", id, project.Name)))
 	case id == uuid.Nil:

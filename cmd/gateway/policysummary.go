@@ -23,7 +23,7 @@ func summarize(out io.Writer, settings configs.Settings) error {
 	}
 	for _, id := range read.IDs() {
 		if project := read.Project(id); project.Listed() {
-			projects = append(projects, cmp.Or(project.Name, id.String()))
+			projects = append(projects, cmp.Or(plain(project.Name), id.String()))
 		}
 	}
 

@@ -3,12 +3,14 @@ package main
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/mask"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
@@ -22,6 +24,25 @@ func projectFlag(names *policy.Policy, text string) (uuid.UUID, error) {
 		return uuid.Nil, fmt.Errorf("--project: %w", err)
 	}
 	return project, nil
+}
+
+// project is like projectFlag. If a name isn't found, the error says whether the registry couldn't be searched.
+func (k known) project(text string) (uuid.UUID, error) {
+	project, err := projectFlag(k.policy, text)
+	if err != nil && mask.HasKey(text) {
+		return uuid.Nil, errors.New("--project: this is a key; use the UUID or the name of its project, which gateway key inspect shows")
+	}
+	if err != nil && k.unseen != nil {
+		return uuid.Nil, fmt.Errorf("--project: the policy file has no single project named %.100q, and this command %w; "+
+			"use the UUID, which gateway project list shows", text, k.unseen)
+	}
+	return project, err
+}
+
+// isName reports whether the value of --project is a name. Only a name has to be looked up.
+func isName(text string) bool {
+	text = input.Clean(text)
+	return text != "" && uuid.Validate(text) != nil
 }
 
 // describeProject returns "name (id)" for a project with a name, and otherwise its id.

@@ -64,7 +64,9 @@ func (p process) run(ctx context.Context, settings configs.Settings, ready func(
 	defer flushTraces()
 
 	settings.Policy = nil // the gateway reads and reloads the policy file itself, so this copy would only waste memory
-	config := gateway.Config{Settings: &settings, Stores: stores.FromSettings, Traces: traces.Provider, Propagator: traces.Propagator}
+	config := gateway.Config{
+		Settings: &settings, Stores: stores.FromSettings, Registry: stores.Registry, Traces: traces.Provider, Propagator: traces.Propagator,
+	}
 	if settings.AuditLog == "stdout" {
 		config.AuditLog = p.stdout
 	}

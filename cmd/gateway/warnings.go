@@ -39,6 +39,7 @@ func (p process) forwardingSettings(read *policy.Policy) (configs.Settings, erro
 		"GATEWAY_JWT_SECRET":      strings.Repeat("x", auth.MinSecretBytes), // required, but not used
 		"GATEWAY_PROXY_AUTH":      p.environ["GATEWAY_PROXY_AUTH"],
 		"GATEWAY_PROXY_PREFLIGHT": p.environ["GATEWAY_PROXY_PREFLIGHT"],
+		"GATEWAY_REGISTRY":        p.environ["GATEWAY_REGISTRY"],
 		"GATEWAY_UPSTREAM":        cmp.Or(input.Clean(p.environ["GATEWAY_UPSTREAM"]), "http://unknown.invalid"),
 	})
 	settings.Policy = read
