@@ -44,7 +44,8 @@ type Policy struct {
 	fields   map[string]int // the first line of each field name
 	registry Registry       // nil if only the file has projects
 
-	deniesUnlisted bool
+	deniesUnlisted   bool
+	unlistedWarnings map[string]uuid.UUID // the project of each warning that ends when it's registered
 }
 
 var defaultPolicy Policy

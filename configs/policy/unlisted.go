@@ -12,9 +12,13 @@ func (p *Policy) DeniesUnlisted() bool { return p.orDefault().deniesUnlisted }
 
 // checkUnlisted warns about projects that a route or an issuer is meant to admit, but unlisted_projects refuses.
 func (p *parser) checkUnlisted() {
+	p.policy.unlistedWarnings = map[string]uuid.UUID{}
 	check := func(id uuid.UUID, line int, path ...string) {
 		if project := p.policy.Project(id); project.Denied && !project.Listed() {
-			p.warnings.add(placeOf(p.file, line, path...), "project %s gets 403, because unlisted_projects is deny; add it to projects", id)
+			where := placeOf(p.file, line, path...)
+			text := fmt.Sprintf("project %s gets 403, because unlisted_projects is deny; add it to projects", id)
+			p.warnings.add(where, "%s", text)
+			p.policy.unlistedWarnings[string(where)+": "+text] = id
 		}
 	}
 

@@ -4,7 +4,13 @@ import "slices"
 
 // Warnings returns what the file's author should correct although the file is valid. Each names the line, the
 // effect and what to write.
-func (p *Policy) Warnings() []string { return slices.Clone(p.orDefault().warnings) }
+func (p *Policy) Warnings() []string {
+	p = p.orDefault()
+	return slices.DeleteFunc(slices.Clone(p.warnings), func(warning string) bool {
+		id, isAboutUnlisted := p.unlistedWarnings[warning]
+		return isAboutUnlisted && p.entry(id).Registered
+	})
+}
 
 // Warning formats a warning about a line of the file like those of [Policy.Warnings]. It's for problems that
 // also depend on the gateway's settings. field is a name or a path, such as routes./admin.
