@@ -22,10 +22,13 @@ const plans = "plans: {free: {requests_per_day: 5}, pro: {requests_per_day: 500}
 // startRegistry starts a gateway with a local registry. The terminal has the gateway's settings and a manager's key.
 func startRegistry(t *testing.T, policy string) (*testGateway, terminal) {
 	t.Helper()
+	api := httptest.NewServer(http.NotFoundHandler())
+	t.Cleanup(api.Close)
+
 	folder := t.TempDir()
 	s := terminal{t: t, environ: map[string]string{
 		"GATEWAY_JWT_SECRET": strings.Repeat("k", 32), "GATEWAY_POLICY_FILE": writePolicy(t, policy),
-		"GATEWAY_STORE":    "bolt://" + filepath.Join(folder, "locks.db"),
+		"GATEWAY_STORE": "bolt://" + filepath.Join(folder, "locks.db"), "GATEWAY_UPSTREAM": api.URL,
 		"GATEWAY_REGISTRY": "bolt://" + filepath.Join(folder, registryName), "GATEWAY_REGISTRY_MANAGERS": devProject.String(),
 	}}
 
