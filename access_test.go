@@ -25,6 +25,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/stores"
 )
 
 const accessPolicy = `
@@ -50,7 +51,13 @@ issuers:
     rules:
       - {audience: api, subjects: [someone], project: OURS, role: service_role, permissions: [locks.manage]}
       - {audience: api, project: OURS}
+  staff:
+    jwks_url: KEYS
+    rules:
+      - {audience: api, subjects: [someone], project: MANAGER, role: service_role, permissions: [registry.manage]}
 projects:
+  MANAGER:   {revoked_keys: [revoked]}
+  RETIRED:   {suspended: partly}
   OURS:      {revoked_keys: [revoked]}
   THEIRS:    {}
   SUSPENDED: {suspended: true}
@@ -85,7 +92,14 @@ const (
 	fully       in  403      403      403     403   403      403  403   403       403     403       403
 	fullyUser   in  403      403      403     403   403      403  403   403       403     403       403
 	unlisted    in  403      403      403     403   403      403  403   403       403     403       403
-	unlistedWeb in  403      403      403     403   403      403  403   403       403     403       403`
+	unlistedWeb in  403      403      403     403   403      403  403   403       403     403       403
+	manager     in  in       in       in      403   403      403  403   in        403     403       403
+	issued      in  in       in       in      403   403      403  403   in        403     403       403
+	issuedAnon  in  in       in       403     403   in       403  403   403       403     403       403
+	issuedEnded in  401      401      401     401   401      401  401   401       401     401       403
+	notIssued   in  401      401      401     401   401      401  401   401       401     401       403
+	registered  in  in       in       403     in    403      403  403   403       403     403       403
+	removed     in  403      403      403     403   403      403  403   403       403     403       403`
 
 	// Event streams and WebSockets are like plain requests, except for this.
 	streams = `
@@ -119,7 +133,27 @@ const (
 	fully       403 403      403      403     403   403      403  403   403       403     403       403
 	fullyUser   403 403      403      403     403   403      403  403   403       403     403       403
 	unlisted    403 403      403      403     403   403      403  403   403       403     403       403
-	unlistedWeb 403 403      403      403     403   403      403  403   403       403     403       403`
+	unlistedWeb 403 403      403      403     403   403      403  403   403       403     403       403
+	manager     403 403      403      403     403   403      403  403   403       403     403       403
+	issued      in  in       in       in      403   403      403  403   in        403     403       403
+	issuedAnon  403 403      403      403     403   403      403  403   403       403     403       403
+	issuedEnded 401 401      401      401     401   401      401  401   401       401     401       403
+	notIssued   401 401      401      401     401   401      401  401   401       401     401       403
+	registered  403 403      403      403     403   403      403  403   403       403     403       403
+	removed     403 403      403      403     403   403      403  403   403       403     403       403`
+
+	// The calls of the registry. Every credential that has no row gets 403 for each of them.
+	registryCalls = `
+	               list changes create show change issue keys expire revoke remove
+	manager        200  200     201    200  200    201   200  200    200    200
+	none           401  401     401    401  401    401   401  401    401    401
+	forged         401  401     401    401  401    401   401  401    401    401
+	expired        401  401     401    401  401    401   401  401    401    401
+	revoked        401  401     401    401  401    401   401  401    401    401
+	issuedEnded    401  401     401    401  401    401   401  401    401    401
+	notIssued      401  401     401    401  401    401   401  401    401    401
+	managerExpired 401  401     401    401  401    401   401  401    401    401
+	managerRevoked 401  401     401    401  401    401   401  401    401    401`
 
 	// "cors" means that the client gets only the status and the CORS headers. These routes forward preflights whatever
 	// the credential is. To the others, and to every guard, a preflight is a plain request.
@@ -224,8 +258,8 @@ func (d *doors) urlsOf(route string) map[string]string {
 }
 
 func (d *doors) fenceOf(credential string) string {
-	if credential == "theirKey" {
-		return d.fences["theirKey"]
+	if fence, ok := d.fences[credential]; ok {
+		return fence
 	}
 	return d.fences["key"]
 }
@@ -233,6 +267,8 @@ func (d *doors) fenceOf(credential string) string {
 func openDoors(t *testing.T) *doors {
 	ours, theirs, suspended := uuid.New(), uuid.New(), uuid.New()
 	partly, fully, unlisted := uuid.New(), uuid.New(), uuid.New()
+	manager := uuid.New()
+	retired := uuid.New() // a manager that is suspended
 	keys, sign := startIssuer(t)
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if r.Header.Get("Upgrade") != "" {
@@ -247,12 +283,16 @@ func openDoors(t *testing.T) *doors {
 	text := strings.NewReplacer(
 		"OURS", ours.String(), "THEIRS", theirs.String(), "SUSPENDED", suspended.String(),
 		"PARTLY", partly.String(), "FULLY", fully.String(), "UNLISTED", unlisted.String(), "KEYS", "'"+keys+"'",
+		"MANAGER", manager.String(), "RETIRED", retired.String(),
 	).Replace(accessPolicy)
 	settings, err := configs.Load(map[string]string{
 		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writePolicy(t, text),
+		"GATEWAY_REGISTRY": "bolt://" + t.TempDir() + "/registry.db", "GATEWAY_REGISTRY_MANAGERS": fmt.Sprint(manager, ",", retired, ",", unlisted),
 	})
 	must(t, err)
-	g := open(t, gateway.Config{Store: newStore(t), Settings: &settings, AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler)})
+	g := open(t, gateway.Config{
+		Store: newStore(t), Registry: stores.Registry, Settings: &settings, AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler),
+	})
 	d := &doors{proxy: serveWhole(t, g), guarded: map[string]bool{}, fences: map[string]string{}}
 
 	app := fiber.New(fiber.Config{DisableStartupMessage: true})
@@ -298,11 +338,27 @@ func openDoors(t *testing.T) *doors {
 		"fullyUser":   mint(auth.AuthUser, fully, "k", time.Hour),
 		"unlisted":    mint(auth.ServiceRole, unlisted, "k", time.Hour),
 		"unlistedWeb": mint(auth.Anon, unlisted, "k", time.Hour),
+
+		"manager":         mint(auth.ServiceRole, manager, "k", time.Hour, manage),
+		"managerExpired":  mint(auth.ServiceRole, manager, "k", -time.Hour, manage),
+		"managerRevoked":  mint(auth.ServiceRole, manager, "revoked", time.Hour, manage),
+		"managerNoList":   mint(auth.ServiceRole, manager, "k", time.Hour),
+		"manager*":        mint(auth.ServiceRole, manager, "k", time.Hour, "*", "registry.*"),
+		"managerAnon":     mint(auth.Anon, manager, "k", time.Hour, manage),
+		"managerUser":     mint(auth.AuthUser, manager, "k", time.Hour),
+		"managerRetired":  mint(auth.ServiceRole, retired, "k", time.Hour, manage),
+		"managerUnlisted": mint(auth.ServiceRole, unlisted, "k", time.Hour, manage),
+		"issuerManager":   sign("staff"),
+		"theirManager":    mint(auth.ServiceRole, theirs, "k", time.Hour, manage),
 	}
-	for _, key := range []string{"key", "theirKey"} {
+	customer, removed := d.register(t)
+	d.credentials["registered"] = mint(auth.AuthUser, customer, "k", time.Hour)
+	d.credentials["removed"] = mint(auth.ServiceRole, removed, "k", time.Hour)
+
+	for _, key := range []string{"key", "theirKey", "issued"} {
 		d.fences[key] = "job=" + acquireJob(t, d.proxy, d.credentials[key])
 	}
-	for _, token := range []string{"issuerUser", "issuerCI", "issuerLocks"} {
+	for _, token := range []string{"issuerUser", "issuerCI", "issuerLocks", "issuerManager"} {
 		testkit.Eventually(t, "the issuer's keys are fetched", func() bool {
 			return knock(t, "GET", d.proxy+"/required", []string{"Authorization", "Bearer " + d.credentials[token]}) == "in"
 		})

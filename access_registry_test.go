@@ -1,0 +1,128 @@
+package gateway_test
+
+import (
+	"encoding/json"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/issuedkey"
+)
+
+const manage = "registry.manage"
+
+// issued is the response to a call that issues a key.
+type issued struct {
+	ID  string `json:"key_id"`
+	Key string `json:"key"`
+}
+
+// call sends a request with a credential of the tables. The path is sent exactly as it is.
+func (d *doors) call(t *testing.T, credential, method, path, body string) (status int, text string) {
+	t.Helper()
+	request, err := http.NewRequestWithContext(t.Context(), method, d.proxy+path, strings.NewReader(body))
+	must(t, err)
+	if credential != "none" {
+		request.Header.Set("Authorization", "Bearer "+d.credentials[credential])
+	}
+
+	response, err := http.DefaultClient.Do(request)
+	must(t, err)
+	defer response.Body.Close() //nolint:errcheck // only read
+	read, err := io.ReadAll(response.Body)
+	must(t, err)
+	return response.StatusCode, string(read)
+}
+
+// manage sends a call that has to succeed. It returns the key, if the response has one.
+func (d *doors) manage(t *testing.T, method, path, body string) (key issued) {
+	t.Helper()
+	status, text := d.call(t, "manager", method, path, body)
+	if status != http.StatusOK && status != http.StatusCreated {
+		t.Fatalf("%s %s: %d %s", method, path, status, text)
+	}
+	must(t, json.Unmarshal([]byte(text), &key))
+	return key
+}
+
+func projectPath(project uuid.UUID) string { return "/registry/projects/" + project.String() }
+
+// register adds a customer with issued keys, and a project that is removed again.
+func (d *doors) register(t *testing.T) (customer, removed uuid.UUID) {
+	customer = uuid.New()
+	keys := projectPath(customer) + "/keys"
+	d.manage(t, "PUT", projectPath(customer), "{}")
+	d.credentials["issued"] = d.manage(t, "POST", keys, `{"permissions": ["locks.manage"]}`).Key
+	d.credentials["issued*"] = d.manage(t, "POST", keys, `{"permissions": ["*"]}`).Key
+	d.credentials["issuedManager"] = d.manage(t, "POST", keys, `{"permissions": ["`+manage+`"]}`).Key
+	d.credentials["issuedAnon"] = d.manage(t, "POST", keys, `{"role": "anon"}`).Key
+	d.credentials["notIssued"] = issuedkey.New(issuedkey.ServicePrefix)
+
+	ended := d.manage(t, "POST", keys, `{"permissions": ["*"]}`)
+	d.manage(t, "DELETE", keys+"/"+ended.ID, "")
+	d.credentials["issuedEnded"] = ended.Key
+
+	removed = uuid.New()
+	d.manage(t, "PUT", projectPath(removed), "{}")
+	d.manage(t, "DELETE", projectPath(removed), "")
+	return customer, removed
+}
+
+func TestWhoGetsIn_Registry(t *testing.T) {
+	t.Parallel()
+	d := openDoors(t)
+	project := projectPath(uuid.New())
+	d.manage(t, "PUT", project, "{}")
+	key := project + "/keys/" + d.manage(t, "POST", project+"/keys", "{}").ID
+
+	calls := []struct{ name, method, path, body string }{
+		{"list", "GET", "/registry/projects", ""},
+		{"changes", "GET", "/registry/changes", ""},
+		{"create", "PUT", projectPath(uuid.New()), "{}"},
+		{"show", "GET", project, ""},
+		{"change", "PATCH", project, `{"name": "acme"}`},
+		{"issue", "POST", project + "/keys", "{}"},
+		{"keys", "GET", project + "/keys", ""},
+		{"expire", "PATCH", key, `{"expires_at": "2100-01-01T00:00:00Z"}`},
+		{"revoke", "DELETE", key, ""},
+		{"remove", "DELETE", project, ""},
+	}
+	table := parseTable(registryCalls)
+	tryAll := func(credential string) {
+		for _, c := range calls {
+			want, ok := table[credential+" "+c.name]
+			if !ok {
+				want = "403"
+			}
+			if status, text := d.call(t, credential, c.method, c.path, c.body); strconv.Itoa(status) != want {
+				t.Errorf("%s calls %s: got %d %s, want %s", credential, c.name, status, text, want)
+			}
+		}
+	}
+
+	_, before := d.call(t, "manager", "GET", "/registry/changes", "")
+	d.credentials["none"] = ""
+	for credential := range d.credentials {
+		if credential == "manager" {
+			continue
+		}
+		tryAll(credential)
+
+		// Another spelling of the path is refused, or is a request to the API.
+		for _, prefix := range []string{"//registry", "/Registry", "/%72egistry", "/off/../registry", "/off/%2e%2e/registry", "/locks/../registry", "/registry/."} {
+			path := strings.Replace(project, "/registry", prefix, 1) + "/keys"
+			if status, text := d.call(t, credential, "POST", path, "{}"); status < http.StatusBadRequest && text != "content" {
+				t.Errorf("%s sends POST %s: got %d %s, want a refusal or the API's response", credential, path, status, text)
+			}
+		}
+	}
+	if _, after := d.call(t, "manager", "GET", "/registry/changes", ""); after != before {
+		t.Errorf("the changes were\n%s\nand after the refused calls they are\n%s", before, after)
+	}
+
+	tryAll("manager")
+}
