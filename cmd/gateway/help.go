@@ -54,9 +54,10 @@ var (
 		{Name: "NOTIFY_SOCKET", Meaning: "where to report that it's ready; systemd sets it"},
 	})
 
-	storeVariable  = cli.Variable{Name: "GATEWAY_STORE", Meaning: "where locks are stored: a bolt://, redis:// or postgres:// URL"}
-	policyVariable = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with quotas, routes, issuers and revoked keys"}
-	namesVariable  = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with the names of projects"}
+	storeVariable   = cli.Variable{Name: "GATEWAY_STORE", Meaning: "where locks are stored: a bolt://, redis:// or postgres:// URL"}
+	policyVariable  = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with quotas, routes, issuers and revoked keys"}
+	standbyVariable = cli.Variable{Name: "GATEWAY_POSTGRES_REQUIRE_STANDBY", Meaning: "whether to fail without a synchronous standby"}
+	namesVariable   = cli.Variable{Name: "GATEWAY_POLICY_FILE", Meaning: "file with the names of projects"}
 
 	registryVariable = cli.Variable{Name: "GATEWAY_REGISTRY", Meaning: "database of customers and their keys: a postgres:// or bolt:// URL"}
 	managersVariable = cli.Variable{Name: "GATEWAY_REGISTRY_MANAGERS", Meaning: "projects whose keys may change the registry"}
@@ -113,6 +114,18 @@ var commandHelp = map[string]cli.Help{
 	"store copy": {
 		Example: "gateway store copy bolt://gateway-data/locks.db env:NEW_STORE",
 		Reads:   slices.Concat([]cli.Variable{{Name: "NAME", Meaning: "URL of a store that you give as env:NAME"}}, storeVariables),
+	},
+	"registry import": {
+		Example: "GATEWAY_REGISTRY=postgres://gateway@db/locks gateway registry import policy.yaml",
+		Reads: []cli.Variable{
+			{Name: "GATEWAY_REGISTRY", Meaning: "the registry's database: a postgres:// or bolt:// URL"},
+			{Name: "GATEWAY_REGISTRY_MANAGERS", Meaning: "the manager projects, which stay in the file"},
+			standbyVariable,
+		},
+	},
+	"registry copy": {
+		Example: "gateway registry copy bolt://gateway-data/registry.db env:NEW_REGISTRY",
+		Reads:   []cli.Variable{{Name: "NAME", Meaning: "URL of a registry that you give as env:NAME"}, standbyVariable},
 	},
 	"key create": {
 		Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway key create --project " + exampleProject + " --permissions locks.manage",

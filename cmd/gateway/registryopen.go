@@ -8,6 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/registry/changes"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
 	"github.com/project-locks/gateway/lockcore/store/pgstore"
+	"github.com/project-locks/gateway/stores"
 )
 
 // openRegistryReader opens the registry at url for a command that only reads. It creates no file or schema: a registry
@@ -28,4 +29,13 @@ func openRegistryReader(url configs.StoreURL) (changes.Storage, error) {
 		return nil, err
 	}
 	return opened.(changes.Storage), nil //nolint:errcheck,forcetypeassert // both return one
+}
+
+// openRegistryWriter opens the registry as a gateway does, and so creates its file or schema.
+func openRegistryWriter(settings configs.Settings) (changes.Storage, error) {
+	opened, err := stores.Registry(settings)
+	if err != nil {
+		return nil, err
+	}
+	return opened.(changes.Storage), nil //nolint:errcheck,forcetypeassert // it returns one
 }

@@ -63,17 +63,23 @@ func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 	return err
 }
 
-// parseCopy parses the command line of gateway store copy into from and to. Flags may come before, between or after the
-// two URLs. Unlike cli.Parse, it never prints an argument, since a URL may contain a password.
-func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
+// parseCopy parses the command line of gateway store copy into from and to.
+func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) (err error) {
 	const modes = ": single, sentinel or cluster (default GATEWAY_REDIS_MODE)"
 	flags.StringVar(&from.redisMode, "from-redis-mode", "", "`mode` of the source"+modes)
 	flags.StringVar(&to.redisMode, "to-redis-mode", "", "`mode` of the target"+modes)
 
+	from.url, to.url, err = parseTwoURLs(flags, args, "two stores, each by a URL as in GATEWAY_STORE")
+	return err
+}
+
+// parseTwoURLs parses a command line with FROM and TO. Flags may come before, between or after them. Unlike cli.Parse, it
+// never prints an argument, since a URL may contain a password.
+func parseTwoURLs(flags *flag.FlagSet, args []string, what string) (from, to string, err error) {
 	var urls []string
 	for {
 		if err := flags.Parse(args); err != nil {
-			return cli.FlagError(err)
+			return "", "", cli.FlagError(err)
 		}
 		if flags.NArg() == 0 {
 			break
@@ -83,22 +89,30 @@ func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) error {
 	}
 
 	if len(urls) != 2 {
-		fmt.Fprintf(flags.Output(), "%s: name two stores, each by a URL as in GATEWAY_STORE, or by env:VARIABLE\n", flags.Name())
+		fmt.Fprintf(flags.Output(), "%s: name %s, or by env:VARIABLE\n", flags.Name(), what)
 		flags.Usage()
-		return cli.ErrUsage
+		return "", "", cli.ErrUsage
 	}
-	from.url = urls[0]
-	to.url = urls[1]
-	return nil
+	return urls[0], urls[1], nil
+}
+
+// urlArgument returns the URL that an argument stands for: the argument itself, or the value of env:VARIABLE.
+func (p process) urlArgument(argument string) (string, error) {
+	variable, ok := strings.CutPrefix(argument, "env:")
+	if !ok {
+		return argument, nil
+	}
+	if url := p.environ[variable]; url != "" {
+		return url, nil
+	}
+	return "", errors.New("the variable after env: is empty; export it, and pass its name without $")
 }
 
 // load reads the settings of this side's store. It ignores the variables for other kinds of store, since those may be
 // meant for the other side.
 func (s *copySide) load(p process) (err error) {
-	if variable, ok := strings.CutPrefix(s.url, "env:"); ok {
-		if s.url = p.environ[variable]; s.url == "" {
-			return fmt.Errorf("%s: the variable after env: is empty; export it, and pass its name without $", s.name)
-		}
+	if s.url, err = p.urlArgument(s.url); err != nil {
+		return fmt.Errorf("%s: %w", s.name, err)
 	}
 
 	var url configs.StoreURL
