@@ -196,7 +196,7 @@ func TestChanges_HaveTheAuthorAndNoSecret(t *testing.T) {
 		got, _ := json.Marshal(page)
 		want := fmt.Sprintf(`[{"by":"\"a\\x00b\"","key_id":%q,"number":2,"project_id":%q,"request_id":"request","state":{"expires_at":null,`+
 			`"key_id":%[1]q,"label":"web","last_four":%[3]q,"permissions":[],"project_id":%[2]q,"revoked":false,"role":"anon"},`+
-			`"time":"2000-01-01T00:00:00Z"}]`, key.ID, acme, secret[len(secret)-4:])
+			`"time":"2000-01-01T00:00:00.001Z"}]`, key.ID, acme, secret[len(secret)-4:])
 		if string(got) != want {
 			t.Errorf("the change is\n%s, want\n%s", got, want)
 		}

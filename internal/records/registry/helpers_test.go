@@ -84,6 +84,7 @@ func (l *link) Read(_ context.Context, q changes.Query, visit func(changes.Chang
 
 func (l *link) Append(ctx context.Context, last changes.Position, added []changes.Change) error {
 	l.appends.Add(1)
+	time.Sleep(time.Millisecond) // so that a call which tries again for ever reaches its time limit
 	if hook := l.beforeAppend; hook != nil {
 		l.beforeAppend = nil
 		hook(ctx)
