@@ -29,7 +29,7 @@ type stream struct {
 	resumable bool       // true if the client can reconnect without repeating an action, so that a shutdown ends it
 
 	grace     time.Duration // how long it may go on after an expiry or a partial suspension
-	graceFrom time.Time     // when a check first found one of those; zero if the last check found none
+	graceFrom time.Time     // start of the grace; zero while the caller is fully admitted
 
 	routes *routes // the routes at the time of the last check
 	route  *route  // the path's route at that time; nil if it had none
