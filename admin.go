@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/project-locks/gateway/internal/admin"
+	"github.com/project-locks/gateway/internal/admin/usageapi"
 	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/internal/setup/password"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -14,10 +15,15 @@ import (
 // Admin returns the handler for the console, the health checks and the metrics. It shows the locks of all
 // projects, so keep it private. To serve it below a path, wrap it in [http.StripPrefix].
 func (g *Gateway) Admin() http.Handler {
+	var policyAt usageapi.PolicyAt
+	if g.registry != nil {
+		policyAt = g.registry.PolicyAt
+	}
+
 	return admin.New(admin.Config{
 		Addr: g.settings.AdminAddr, Hosts: g.settings.AdminHosts, Passwords: g.passwords,
 		Running: g.readyToForward, Ready: g.ready, Problems: g.problems,
-		Records: g.records, Policy: g.currentPolicy, AuditSearch: g.auditSearch,
+		Records: g.records, Policy: g.currentPolicy, PolicyAt: policyAt, AuditSearch: g.auditSearch,
 		PolicyStatus: func() any { return g.policyStatus() },
 		KeySets:      func() any { return g.keySets() },
 		Metrics:      telemetry.Handler(g.log, telemetry.NewRegistry(), g.metrics),

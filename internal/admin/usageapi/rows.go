@@ -20,7 +20,8 @@ type Row struct {
 	ProjectID   uuid.UUID `json:"project_id"`
 	ProjectName string    `json:"project_name,omitempty"`
 
-	// Only the rows of a month's bill have these. The plan and the limit are those of the current policy.
+	// Only the rows of a month's bill have these. A registered project has the plan and its own limit of the month's end.
+	// Everything that comes from the policy file is as it's now.
 	Month            string `json:"month,omitempty"`
 	Plan             string `json:"plan,omitempty"`
 	RequestsPerMonth int64  `json:"requests_per_month,omitempty"`

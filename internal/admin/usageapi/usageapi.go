@@ -2,10 +2,12 @@
 package usageapi
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/project-locks/gateway/configs/policy"
@@ -32,15 +34,20 @@ type Reader interface {
 	Read(context.Context, usage.Query) (usage.Answer, error)
 }
 
+// PolicyAt returns the policy with the registered projects as they were just before a time.
+type PolicyAt func(context.Context, time.Time) (*policy.Policy, error)
+
 type handler struct {
 	usage  Reader
 	policy func() *policy.Policy
+	past   PolicyAt
 	large  chan struct{} // semaphore for one large response at a time, since each can take over 100 MB
 }
 
-// New returns the handler of GET /usage. The policy has the names, plans and limits of projects.
-func New(reader Reader, current func() *policy.Policy) http.Handler {
-	return handler{usage: reader, policy: current, large: make(chan struct{}, 1)}
+// New returns the handler of GET /usage. The policy has the names, plans and limits of projects. past is nil without a
+// registry.
+func New(reader Reader, current func() *policy.Policy, past PolicyAt) http.Handler {
+	return handler{usage: reader, policy: current, past: past, large: make(chan struct{}, 1)}
 }
 
 func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -72,7 +79,25 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		refuse(w, err)
 		return
 	}
-	_ = respond(w, q, answer, current) // the client may have left
+
+	atEnd, err := h.policyAtEnd(ctx, q, current)
+	if err != nil {
+		lack := "Registered projects may have another name and plan than at the period's end, or none, because " + err.Error() + "."
+		answer.Lacks = append(slices.Clip(answer.Lacks), lack)
+	}
+	_ = respond(w, q, answer, atEnd) // the client may have left
+}
+
+// policyAtEnd returns the policy that names the rows of a query. After an error, that is the current one.
+func (h handler) policyAtEnd(ctx context.Context, q Query, current *policy.Policy) (*policy.Policy, error) {
+	hasEnded := !q.Until.IsZero() && q.Until.Before(time.Now())
+	isBill := q.Month != "" // even this month's has to say if the gateway's copy of the registry may be behind
+	if h.past == nil || (!hasEnded && !isBill) {
+		return current, nil
+	}
+
+	past, err := h.past(ctx, q.Until)
+	return cmp.Or(past, current), err
 }
 
 func refuse(w http.ResponseWriter, err error) {

@@ -2,6 +2,7 @@ package usageapi
 
 import (
 	"context"
+	"errors"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -67,7 +68,7 @@ func TestBill_NamesMonthPlanAndWhatIsMissing(t *testing.T) {
 	h := New(readerFunc(func(q usage.Query) usage.Answer {
 		rows := []usage.Row{{Project: shop, Counts: usage.Counts{Requests: 7}}, {Project: unlisted, Counts: usage.Counts{LockRequests: 2}}}
 		return usage.Answer{Rows: rows, Since: q.Since, Until: q.Until, Lacks: lacks}
-	}), func() *policy.Policy { return p })
+	}), func() *policy.Policy { return p }, nil)
 
 	want := "project_id,project_name,month,plan,requests_per_month,requests,failed,limited,lock_requests,lock_limited,limits_hit\n" +
 		shop.String() + ",'=shop,2020-11,pro,5000,7,0,0,0,0,\n" + unlisted.String() + ",,2020-11,,,0,0,0,2,0,\n"
@@ -84,6 +85,45 @@ func TestBill_NamesMonthPlanAndWhatIsMissing(t *testing.T) {
 	}
 }
 
+func TestBill_HasThePlanOfThePeriodsEnd(t *testing.T) {
+	shop := uuid.New()
+	named := func(name string) *policy.Policy {
+		p, err := policy.Parse("p.yaml", []byte("projects: {"+shop.String()+": {name: "+name+"}}"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return p
+	}
+	var failure error
+	h := New(
+		readerFunc(func(usage.Query) usage.Answer { return usage.Answer{Rows: []usage.Row{{Project: shop}}} }),
+		func() *policy.Policy { return named("current") },
+		func(_ context.Context, end time.Time) (*policy.Policy, error) {
+			if failure != nil {
+				return nil, failure
+			}
+			return named(end.Format("before-2006-01-02")), nil
+		})
+
+	for query, want := range map[string]string{
+		"month=2020-11":               "before-2020-12-01",
+		"since=2020-11&until=2020-12": "before-2020-12-01",
+		"since=2020-11":               "current",
+	} {
+		if r := get(t, h, query); !strings.Contains(r.Body.String(), want) || r.Header().Get(HeaderIncomplete) != "" {
+			t.Errorf("%s got %v %s, want the name %s", query, r.Header(), r.Body, want)
+		}
+	}
+
+	failure = errors.New("the registry can't be read")
+	for query, wantsWarning := range map[string]bool{"month=2020-11": true, "month=this": true, "since=2020-11": false} {
+		r := get(t, h, query)
+		if warns := strings.Contains(r.Header().Get(HeaderIncomplete), "registry"); warns != wantsWarning || !strings.Contains(r.Body.String(), "current") {
+			t.Errorf("without the registry, %s got %v %s, want the current name, and a warning: %v", query, r.Header(), r.Body, wantsWarning)
+		}
+	}
+}
+
 func TestLargeAnswers_AreBuiltOneAtATime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var reading, refused atomic.Int64
@@ -96,7 +136,7 @@ func TestLargeAnswers_AreBuiltOneAtATime(t *testing.T) {
 				reading.Add(-1)
 			}
 			return usage.Answer{}
-		}), func() *policy.Policy { return nil })
+		}), func() *policy.Policy { return nil }, nil)
 
 		var all sync.WaitGroup
 		for range 6 {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/registry/changes"
 )
 
@@ -52,8 +53,9 @@ func (r *Registry) Changes(ctx context.Context, project uuid.UUID, from int64, l
 	return page, nil
 }
 
-// EntriesAt reads the entry that each project had just before a time. That includes removed projects.
-func (r *Registry) EntriesAt(ctx context.Context, t time.Time) (map[uuid.UUID]Entry, error) {
+// PolicyAt returns the current file's policy, with the entry that each registered project had just before a time. That
+// includes removed projects. It's for bills, so it lacks the revoked keys.
+func (r *Registry) PolicyAt(ctx context.Context, t time.Time) (*policy.Policy, error) {
 	if err := r.CatchUp(ctx); err != nil { // it notices a table that is empty because of a restore
 		return nil, err
 	}
@@ -61,14 +63,24 @@ func (r *Registry) EntriesAt(ctx context.Context, t time.Time) (map[uuid.UUID]En
 	ctx, cancel := context.WithTimeout(ctx, loadTimeout)
 	defer cancel()
 
-	entries := map[uuid.UUID]Entry{}
-	err := r.storage.Read(ctx, changes.Query{Latest: true, NoKeys: true, Before: t}, func(change changes.Change) error {
+	past := newRegistry(nil, r.config)
+	applyIfNew := func(change changes.Change) error {
 		d, err := decode(change)
-		entries[d.Project] = *d.entry
+		if err == nil && past.state.projects[d.Project] == nil {
+			past.state.apply(d)
+		}
 		return err
-	})
+	}
+
+	// The second read is for projects that were imported later. Their first entry is the one that they had in the file.
+	err := r.storage.Read(ctx, changes.Query{NoKeys: true, Latest: true, Before: t}, applyIfNew)
+	if err == nil {
+		err = r.storage.Read(ctx, changes.Query{NoKeys: true, From: past.state.last.Number + 1}, applyIfNew)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("the registry can't be read: %w", err)
 	}
-	return entries, nil
+
+	past.state.settle()
+	return past.Policy(), nil
 }
