@@ -5,6 +5,9 @@ import "github.com/project-locks/gateway/lockcore"
 // Forward is the operation of a request that isn't for a lock endpoint.
 const Forward = "forward"
 
+// registryCall is the operation of a call below /registry.
+const registryCall = "registry"
+
 // Class is a class of events. A History keeps each class apart, so that a flood of other events can't evict those
 // of Ownership and Gap.
 type Class string
@@ -14,7 +17,7 @@ const (
 	Ownership Class = "ownership" // a lease began, or was released or freed
 	Renewal   Class = "renewal"   // a lease was extended
 	Unchanged Class = "unchanged" // other lock requests: reads, refusals and failures
-	Forwarded Class = "forwarded" // requests with the operation Forward
+	Forwarded Class = "forwarded" // requests with a method and a path: forwarded ones, and calls of the registry
 	Gap       Class = "gap"       // summaries of events that didn't reach the history
 )
 
@@ -23,7 +26,7 @@ func (e *Event) Class() Class {
 	switch {
 	case e.Dropped > 0:
 		return Gap
-	case e.Operation == Forward:
+	case e.Operation == Forward, e.Operation == registryCall:
 		return Forwarded
 	case e.Ends(), e.begins():
 		return Ownership

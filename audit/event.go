@@ -36,7 +36,7 @@ type Event struct {
 	JobResult  string  `json:"job_result,omitempty"`  // succeeded or failed
 	JobSeconds float64 `json:"job_seconds,omitempty"` // duration of the run
 
-	// Only for the operation Forward.
+	// Only for the operation Forward. Calls of the registry have Method and Path too.
 	Method         string `json:"method,omitempty"`
 	Path           string `json:"path,omitempty"` // path as it was sent, without the query
 	Route          string `json:"route,omitempty"`

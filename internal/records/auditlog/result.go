@@ -22,6 +22,13 @@ var results = map[string]string{
 	"response_incomplete":      "failed: the response broke off",
 }
 
+// registryResults has the codes that mean something else for a call of the registry.
+var registryResults = map[string]string{
+	"not_found":                "refused: no such project, key or call",
+	"conflict":                 "refused: conflicts with the registry or the policy",
+	"lock_service_unavailable": "failed: the registry was unavailable",
+}
+
 // Result describes the outcome of a request in words.
 func Result(e *audit.Entry) string {
 	switch text := results[e.Code]; {
@@ -29,6 +36,8 @@ func Result(e *audit.Entry) string {
 		return e.Summary
 	case e.Outcome == "unknown":
 		return "failed, but may have been applied"
+	case e.Operation == "registry" && registryResults[e.Code] != "":
+		return registryResults[e.Code]
 	case text != "":
 		return text
 	case e.Code != "":
