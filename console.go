@@ -19,7 +19,7 @@ func (g *Gateway) newConsole() *console.Console {
 		Lister: lister, Recoverer: recoverer, Lines: lines, Policy: g.currentPolicy, PolicyStatus: g.policy.Status, Logger: g.log,
 		Archive: g.records.History, Served: g.audit.Projects, Waiting: g.queues.Waiting,
 		Usage: g.records.Usage, Jobs: g.records.Jobs, Keys: g.records.Keys.List,
-		Gateways: g.records.Fleet.List, Alone: !g.records.Shared, Edge: g.edge,
+		Gateways: g.records.Fleet.List, Alone: !g.records.Shared, Edge: g.edge, Registry: g.registry,
 		AuditForwarded: func() string { return g.auditSearch().Forwarded },
 		Free:           func(f middleware.Freeing) (string, error) { return middleware.Free(g.app, f) },
 	})

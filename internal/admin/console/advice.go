@@ -2,6 +2,7 @@ package console
 
 import (
 	"cmp"
+	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/shell"
 )
 
 // A caller that sends at least dominantPercent of a project's requests is named as the cause when a limit is hit.
@@ -31,6 +33,7 @@ type Advice struct {
 	IsOwn         bool       // true if the project's own entry sets the limit
 	IsPerCaller   bool       // true if the limit applies to each user or visitor
 	Edit          PolicyEdit
+	Command       string    // for a registered project, the command that sets Suggested; it has no Edit
 	Dominant      *Dominant // nil if no caller dominates, or if the project has a limit per caller
 }
 
@@ -87,6 +90,13 @@ func (c *Console) advise(data *projectData) (all []Advice) {
 		return nil
 	}
 
+	if data.Policy.Registered {
+		for _, hit := range hits {
+			all = append(all, c.adviceFor(hit, data).withCommands(data.ID))
+		}
+		return all
+	}
+
 	text, err := input.ReadText(data.PolicyFile)
 	canEdit := err == nil || data.PolicyFile == ""
 	for _, hit := range hits {
@@ -97,6 +107,25 @@ func (c *Console) advise(data *projectData) (all []Advice) {
 		all = append(all, advice)
 	}
 	return all
+}
+
+// withCommands adds the commands for a registered project. They name it by its id, because a customer chooses its name,
+// and may have given it up by the time a command is pasted.
+func (a Advice) withCommands(project uuid.UUID) Advice {
+	set := "gateway project set " + project.String()
+	a.Command = fmt.Sprintf("%s %s=%d", set, a.Field, a.Suggested)
+	if a.Plan == nil {
+		return a
+	}
+
+	a.Plan.Command = set
+	if !a.Plan.IsCurrent {
+		a.Plan.Command += " plan=" + shell.Quote(a.Plan.Name)
+	}
+	if a.IsOwn {
+		a.Plan.Command += " " + a.Field + "="
+	}
+	return a
 }
 
 // adviceFor returns the advice for one limit that was hit: a plan that fits, a higher value, and the dominant caller.

@@ -30,6 +30,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
+	"github.com/project-locks/gateway/internal/records/registry"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -64,6 +65,7 @@ type Config struct {
 	Jobs           JobList
 	Keys           func(context.Context) (keys.List, error)
 	Edge           func() Edge
+	Registry       *registry.Registry // nil if the gateway has none
 }
 
 // UsageReader is what the console needs of usage.
@@ -90,6 +92,7 @@ type Console struct {
 	exactLocks cache[string, []store.LockID]    // held locks with a given name, in all projects
 	jobRows    cache[uuid.UUID, []jobs.Row]     // jobs of each project; uuid.Nil stands for all projects
 	keyList    cache[struct{}, keys.List]       // keys of all projects
+	changes    cache[uuid.UUID, ChangeList]     // latest changes of each registered project
 }
 
 const cacheSize = 4096
@@ -119,6 +122,7 @@ func New(config Config) *Console {
 	c.exactLocks = newCache[string, []store.LockID]()
 	c.jobRows = newCache[uuid.UUID, []jobs.Row]()
 	c.keyList = newCache[struct{}, keys.List]()
+	c.changes = newCache[uuid.UUID, ChangeList]()
 
 	layout := template.Must(template.New("layout.html").Funcs(functions).ParseFS(files, "pages/layout.html", "pages/parts.html"))
 	for name := range sections {
@@ -231,7 +235,7 @@ func (c *Console) projectOf(w http.ResponseWriter, r *http.Request) (project uui
 // Project is a project's id with its display name.
 type Project struct {
 	ID   uuid.UUID
-	Name string // name in the policy file; may be empty
+	Name string // name in the policy file or the registry; may be empty
 }
 
 func (c *Console) named(id uuid.UUID) Project { return Project{id, c.Policy().Project(id).Name} }

@@ -20,7 +20,7 @@ func TestProject_ShowsItsKeysWithTheLatestUseFirst(t *testing.T) {
 
 	used := func(project uuid.UUID, id string, ago time.Duration) keys.Row {
 		at := new(time.Now().Add(-ago))
-		return keys.Row{Project: keys.Project{ProjectID: project}, KeyID: id, FirstUsed: at, LastUsed: at, ExpiresAt: at, OldSecret: true}
+		return keys.Row{Project: keys.Project{ProjectID: project}, KeyID: id, FirstUsed: at, LastUsed: at, ExpiresAt: new(at.Add(time.Second)), OldSecret: true}
 	}
 	f.keysErr = nil
 	f.keys = keys.List{Since: time.Date(2026, 3, 1, 0, 0, 0, 0, time.UTC), Rows: []keys.Row{

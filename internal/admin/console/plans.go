@@ -18,7 +18,8 @@ type LimitRow struct {
 // PlanOffer is a plan that has a higher limit than the one that was hit.
 type PlanOffer struct {
 	Name, Value string
-	IsCurrent   bool // true if the project has this plan, but its own limit overrides it
+	IsCurrent   bool   // true if the project has this plan, but its own limit overrides it
+	Command     string // for a registered project, the command that makes the plan apply
 }
 
 // limitRows returns a project's limits. It points out those that the project's entry sets lower than its plan, because

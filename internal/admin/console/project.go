@@ -75,6 +75,7 @@ type projectData struct {
 	Limits     []LimitRow
 	Usage      ProjectUsage
 	Keys       KeyTable
+	Registry   Registration
 	Advice     []Advice
 	Errors     []EventRow // the latest first
 	Forwarded  *Quota     // this minute's quota for forwarded requests; nil if there is none, or if it can't be read
@@ -120,6 +121,7 @@ func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 	reads.Go(func() { c.readStore(ctx, project, &data) })
 	reads.Go(func() { data.Usage = c.readUsage(ctx, project, period) })
 	reads.Go(func() { data.Keys = c.readKeys(ctx, project) })
+	reads.Go(func() { data.Registry = c.readRegistration(ctx, project) })
 	reads.Wait()
 
 	data.Advice = c.advise(&data)

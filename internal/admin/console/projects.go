@@ -35,6 +35,7 @@ type ProjectRow struct {
 	usage.Counts
 	Plan      string
 	Suspended bool
+	Removed   bool
 	Denied    bool   // true if the policy refuses all of the project's requests
 	Quota     *Quota // use of the quota for the period; nil if there is none
 }
@@ -100,6 +101,7 @@ func (c *Console) addPolicy(row *ProjectRow, period Period) {
 	project := c.Policy().Project(row.ID)
 	row.Plan = project.Plan
 	row.Suspended = project.Suspended
+	row.Removed = project.Removed
 	row.Denied = project.Denied
 	row.Quota = quotaFor(period, row.Requests, project.Limits)
 }

@@ -1,0 +1,181 @@
+package console
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/registry"
+)
+
+const (
+	maxChanges     = 20 // changes on a project's page
+	changesPerRead = 1000
+)
+
+var errRegistryDown = errors.New("the gateway's last read of it has failed; the page Gateways has the cause")
+
+// Registration is what the registry knows about a project, besides its entry.
+type Registration struct {
+	Keys     []IssuedKey // the live ones first
+	MoreKeys int         // number of keys that aren't shown
+	Changes  ChangeList
+	Problem  error // why the changes can't be read
+}
+
+// IssuedKey is a key that the registry has issued, with its state.
+type IssuedKey struct {
+	registry.Key
+	Status string // ok, expired or revoked
+}
+
+// ChangeList has the latest changes of a project and its keys.
+type ChangeList struct {
+	Rows []ChangeRow // the latest first
+	More int         // number of older changes
+}
+
+// ChangeRow is a change with its description.
+type ChangeRow struct {
+	registry.Change
+	Text string
+}
+
+// readRegistration returns nothing if the gateway has no registry.
+func (c *Console) readRegistration(ctx context.Context, project uuid.UUID) (r Registration) {
+	if c.Registry == nil {
+		return r
+	}
+
+	keys := issuedKeys(c.Registry.Keys(project))
+	r.Keys = keys[:min(len(keys), maxKeys)]
+	r.MoreKeys = len(keys) - len(r.Keys)
+
+	if !c.Registry.Status().Up { // a read would only make the page wait
+		r.Problem = errRegistryDown
+		return r
+	}
+	r.Changes, r.Problem = c.changes.get(project, func() (ChangeList, error) { return c.readChanges(ctx, project) })
+	return r
+}
+
+// issuedKeys leaves out the revocations of signed keys, which the list of used keys has.
+func issuedKeys(all []registry.Key) (keys []IssuedKey) {
+	for _, key := range all {
+		switch {
+		case key.Signed:
+		case key.Revoked:
+			keys = append(keys, IssuedKey{key, "revoked"})
+		case !key.ExpiresAt.IsZero() && key.ExpiresAt.Before(time.Now()):
+			keys = append(keys, IssuedKey{key, "expired"})
+		default:
+			keys = append(keys, IssuedKey{key, "ok"})
+		}
+	}
+
+	slices.SortStableFunc(keys, func(a, b IssuedKey) int { return compareBool(b.Status == "ok", a.Status == "ok") })
+	return keys
+}
+
+// readChanges reads all of a project's changes, because each has only the new state, and is described by how that
+// differs from the one before.
+func (c *Console) readChanges(ctx context.Context, project uuid.UUID) (list ChangeList, err error) {
+	ctx, cancel := context.WithTimeout(ctx, usageTimeout)
+	defer cancel()
+
+	past := pastState{keys: map[string]bool{}}
+	for from := int64(0); ; {
+		page, err := c.Registry.Changes(ctx, project, from, changesPerRead)
+		if err != nil {
+			return ChangeList{}, err
+		}
+
+		for _, change := range page {
+			list.Rows = append(list.Rows, ChangeRow{change, past.apply(change)})
+			from = change.Number + 1
+		}
+		older := max(0, len(list.Rows)-maxChanges)
+		list.Rows = slices.Delete(list.Rows, 0, older)
+		list.More += older
+
+		if len(page) < changesPerRead {
+			slices.Reverse(list.Rows)
+			return list, nil
+		}
+	}
+}
+
+// pastState is a project's state after some of its changes.
+type pastState struct {
+	entry map[string]any  // members of its JSON; nil while it isn't registered
+	keys  map[string]bool // ids of its keys that aren't revoked
+}
+
+// apply applies the next change, and describes it.
+func (p *pastState) apply(change registry.Change) string {
+	if change.Key != nil {
+		return p.applyKey(*change.Key)
+	}
+	if change.Entry.Removed {
+		p.entry = nil
+		return "Removed"
+	}
+
+	before := p.entry
+	p.entry = registry.Project{Entry: *change.Entry}.Members()
+	if before == nil {
+		return strings.TrimSuffix("Added with "+differences(registry.Project{}.Members(), p.entry), " with ")
+	}
+	return "Set " + differences(before, p.entry)
+}
+
+func (p *pastState) applyKey(key registry.Key) string {
+	switch {
+	case key.Signed:
+		return "Revoked the signed key " + key.ID
+	case key.Revoked:
+		delete(p.keys, key.ID)
+		return "Revoked " + key.ID
+	case p.keys[key.ID]:
+		return "Set " + key.ID + " to expire at " + key.ExpiresAt.UTC().Format(minuteLayout)
+	}
+
+	p.keys[key.ID] = true
+	return "Issued " + key.ID
+}
+
+// differences returns a text like `plan: pro (was free), max_leases: none (was 5)`.
+func differences(before, after map[string]any) string {
+	all := maps.Clone(before)
+	maps.Copy(all, after)
+
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(all)) {
+		was, is := memberText(before[name]), memberText(after[name])
+		switch {
+		case was == is:
+		case before[name] == nil:
+			parts = append(parts, name+": "+is)
+		default:
+			parts = append(parts, fmt.Sprintf("%s: %s (was %s)", name, is, was))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+func memberText(value any) string {
+	switch value := value.(type) {
+	case nil:
+		return "none"
+	case json.RawMessage:
+		return strings.Trim(string(value), `"`)
+	}
+	return fmt.Sprint(value)
+}
