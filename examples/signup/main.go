@@ -1,0 +1,184 @@
+// Command signup is a web app on top of the gateway's registry. It signs a customer up, shows the key once, shows this
+// month's usage, and changes the plan. It needs LOCKS_URL, and a manager's key in LOCKS_KEY.
+package main
+
+import (
+	"cmp"
+	"crypto/rand"
+	"crypto/sha256"
+	_ "embed"
+	"errors"
+	"html/template"
+	"log"
+	"net"
+	"net/http"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// plans are the plans of policy.yaml that customers may choose. They start with the first.
+var plans = []string{"free", "pro"}
+
+//go:embed pages.html
+var pagesText string
+
+var pages = template.Must(template.New("").Parse(pagesText))
+
+func main() {
+	gateway := registry{url: os.Getenv("LOCKS_URL"), key: os.Getenv("LOCKS_KEY")}
+	if gateway.url == "" || gateway.key == "" {
+		log.Fatal("set LOCKS_URL and LOCKS_KEY; for gateway dev, they're in gateway-data/env")
+	}
+
+	s := shop{gateway}
+	mux := http.NewServeMux()
+	mux.Handle("GET /{$}", forCustomer(s.home))
+	mux.Handle("POST /signup", forCustomer(s.signUp))
+	mux.Handle("POST /key", forCustomer(s.replaceKey))
+	mux.Handle("POST /plan", forCustomer(s.changePlan))
+
+	listener, err := net.Listen("tcp", cmp.Or(os.Getenv("ADDR"), "127.0.0.1:4000")) //nolint:noctx // nothing cancels the start
+	if err != nil {
+		log.Fatal(err)
+	}
+	log.Printf("open http://%s", listener.Addr())
+
+	handler := http.NewCrossOriginProtection().Handler(http.MaxBytesHandler(mux, 4<<10))
+	log.Fatal((&http.Server{Handler: handler, ReadTimeout: 10 * time.Second}).Serve(listener))
+}
+
+// forCustomer stands in for your login. The manager's key can change every project, so the project must never come from
+// a form or a URL. Here it's the hash of a secret cookie. Your app would store a random UUID with the customer's account
+// before the first call, so that a retry uses the same one.
+func forCustomer(handle func(http.ResponseWriter, *http.Request, uuid.UUID) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Cache-Control", "no-store") // a page may have a key
+		w.Header().Set("Content-Security-Policy", "frame-ancestors 'none'")
+
+		session, err := r.Cookie("session")
+		if err != nil {
+			if r.Method == http.MethodPost {
+				show(w, http.StatusForbidden, "problem", "This shop needs cookies.")
+				return
+			}
+			session = &http.Cookie{Name: "session", Value: rand.Text(), HttpOnly: true, SameSite: http.SameSiteLaxMode} //nolint:gosec // add Secure when you have TLS
+			http.SetCookie(w, session)
+		}
+
+		project := uuid.NewHash(sha256.New(), uuid.Nil, []byte(session.Value), 8)
+		if err := handle(w, r, project); err != nil {
+			log.Printf("project %s: %v", project, err) // the gateway's messages are for you, not for your customers
+			show(w, http.StatusServiceUnavailable, "problem", "That didn't work. Please try again.")
+		}
+	}
+}
+
+type shop struct{ registry registry }
+
+// home shows the customer's account, or the sign-up form.
+func (s shop) home(w http.ResponseWriter, r *http.Request, id uuid.UUID) error {
+	account, err := s.registry.project(r.Context(), id)
+	if errors.Is(err, errNotFound) {
+		show(w, http.StatusOK, "signup", form{})
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+
+	keys, err := s.registry.keys(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	show(w, http.StatusOK, "account", map[string]any{"Project": account, "Keys": keys, "Plans": plans})
+	return nil
+}
+
+// form is the content of the sign-up form.
+type form struct{ Name, Problem string }
+
+// signUp creates the project and its first key. A retry does only what is still missing.
+func (s shop) signUp(w http.ResponseWriter, r *http.Request, id uuid.UUID) error {
+	name := strings.TrimSpace(r.PostFormValue("name"))
+	if name == "" {
+		show(w, http.StatusBadRequest, "signup", form{Problem: "Please enter a name."})
+		return nil
+	}
+
+	_, err := s.registry.project(r.Context(), id)
+	if errors.Is(err, errNotFound) {
+		err = s.registry.create(r.Context(), id, name, plans[0])
+	}
+	switch {
+	case errors.Is(err, errConflict):
+		show(w, http.StatusConflict, "signup", form{name, "This name is taken."})
+		return nil
+	case errors.Is(err, errInvalid):
+		log.Print(err) // the cause can also be a policy without our plans
+		show(w, http.StatusBadRequest, "signup", form{name, "Please choose another name, of up to 100 printable characters."})
+		return nil
+	case err != nil:
+		return err
+	}
+
+	keys, err := s.registry.keys(r.Context(), id)
+	if err != nil {
+		return err
+	}
+	if len(keys) > 0 { // the customer may be using that key; if it never arrived, the account page replaces it
+		http.Redirect(w, r, "/", http.StatusSeeOther)
+		return nil
+	}
+	return s.showNewKey(w, r, id)
+}
+
+// replaceKey revokes the customer's keys, and issues a new one.
+func (s shop) replaceKey(w http.ResponseWriter, r *http.Request, id uuid.UUID) error {
+	keys, err := s.registry.keys(r.Context(), id)
+	if err != nil {
+		return err
+	}
+
+	for _, old := range keys {
+		if err := s.registry.revoke(r.Context(), id, old.ID); err != nil {
+			return err
+		}
+	}
+	return s.showNewKey(w, r, id)
+}
+
+func (s shop) showNewKey(w http.ResponseWriter, r *http.Request, id uuid.UUID) error {
+	key, err := s.registry.issue(r.Context(), id, "orders")
+	if err != nil {
+		return err
+	}
+	show(w, http.StatusCreated, "key", key)
+	return nil
+}
+
+func (s shop) changePlan(w http.ResponseWriter, r *http.Request, id uuid.UUID) error {
+	plan := r.PostFormValue("plan")
+	if !slices.Contains(plans, plan) { // the policy may have plans that aren't for sale
+		show(w, http.StatusBadRequest, "problem", "We don't offer this plan.")
+		return nil
+	}
+
+	// A real shop would take the payment here.
+	if err := s.registry.setPlan(r.Context(), id, plan); err != nil {
+		return err
+	}
+	http.Redirect(w, r, "/", http.StatusSeeOther)
+	return nil
+}
+
+func show(w http.ResponseWriter, status int, page string, data any) {
+	w.Header().Set("Content-Type", "text/html; charset=utf-8")
+	w.WriteHeader(status)
+	if err := pages.ExecuteTemplate(w, page, data); err != nil {
+		log.Print(err)
+	}
+}

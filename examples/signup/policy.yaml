@@ -1,0 +1,8 @@
+# The shop's plans. Its customers are in the registry, so this file doesn't change when one signs up.
+plans:
+  free: {requests_per_month: 1000}
+  pro: {requests_per_month: 1000000}
+routes:
+  /: {auth: deny}
+  /orders:
+    auth: {roles: [service_role], permissions: [orders]}

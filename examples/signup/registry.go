@@ -1,0 +1,138 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// registry makes the calls of docs/registry.md.
+type registry struct {
+	url string // address of the gateway
+	key string // a manager's key
+}
+
+// The refusals that the shop handles.
+var (
+	errInvalid  = errors.New("invalid request")
+	errNotFound = errors.New("not found")
+	errConflict = errors.New("conflict")
+)
+
+var refusals = map[string]error{
+	"invalid_request": errInvalid, "payload_too_large": errInvalid, "not_found": errNotFound, "conflict": errConflict,
+}
+
+type project struct {
+	Name   string `json:"name"`
+	Plan   string `json:"plan"`
+	Limits struct {
+		PerMonth *int64 `json:"requests_per_month"` // nil if there is no limit
+	} `json:"limits"`
+	Usage struct {
+		ThisMonth *int64 `json:"this_month"` // nil while usage is unavailable
+	} `json:"usage"`
+}
+
+type key struct {
+	ID       string `json:"key_id"`
+	LastFour string `json:"last_four"`
+	Revoked  bool   `json:"revoked"`
+}
+
+func (r registry) create(ctx context.Context, id uuid.UUID, name, plan string) error {
+	return r.call(ctx, http.MethodPut, id, "", map[string]string{"name": name, "plan": plan}, nil)
+}
+
+func (r registry) project(ctx context.Context, id uuid.UUID) (found project, err error) {
+	err = r.call(ctx, http.MethodGet, id, "", nil, &found)
+	return found, err
+}
+
+func (r registry) setPlan(ctx context.Context, id uuid.UUID, plan string) error {
+	return r.call(ctx, http.MethodPatch, id, "", map[string]string{"plan": plan}, nil)
+}
+
+// issue returns a new key. The registry can't return it again.
+func (r registry) issue(ctx context.Context, id uuid.UUID, permissions ...string) (string, error) {
+	var issued struct {
+		Key string `json:"key"`
+	}
+	err := r.call(ctx, http.MethodPost, id, "/keys", map[string]any{"label": "from the shop", "permissions": permissions}, &issued)
+	return issued.Key, err
+}
+
+// keys returns the keys that aren't revoked. The shop leaves a project with so few keys that one page has them all.
+func (r registry) keys(ctx context.Context, id uuid.UUID) ([]key, error) {
+	var page struct {
+		Keys []key `json:"keys"`
+	}
+	err := r.call(ctx, http.MethodGet, id, "/keys?limit=1000", nil, &page)
+	return slices.DeleteFunc(page.Keys, func(k key) bool { return k.Revoked }), err
+}
+
+func (r registry) revoke(ctx context.Context, id uuid.UUID, keyID string) error {
+	return r.call(ctx, http.MethodDelete, id, "/keys/"+url.PathEscape(keyID), nil, nil)
+}
+
+// call sends a request about a project, and decodes the response into result. body and result may be nil.
+func (r registry) call(ctx context.Context, method string, id uuid.UUID, path string, body, result any) error {
+	status, response, err := r.send(ctx, method, "/registry/projects/"+id.String()+path, body)
+	if err != nil {
+		return err
+	}
+
+	var head struct {
+		Error, Code string
+		Project     uuid.UUID `json:"project_id"`
+		NextCursor  *string   `json:"next_cursor"`
+	}
+	isJSON := json.Unmarshal(response, &head) == nil
+	isFromRegistry := isJSON && (head.Project == id || head.NextCursor != nil)
+
+	switch {
+	case refusals[head.Code] != nil:
+		return fmt.Errorf("%w: %s", refusals[head.Code], head.Error)
+	case status >= http.StatusBadRequest:
+		return fmt.Errorf("the gateway responded with %d: %s", status, head.Error)
+	case !isFromRegistry: // a gateway without a registry forwards the call, and the API behind it may respond with 200
+		return errors.New("the response isn't from a registry; set GATEWAY_REGISTRY at the gateway")
+	case result == nil:
+		return nil
+	}
+	return json.Unmarshal(response, result)
+}
+
+func (r registry) send(ctx context.Context, method, path string, body any) (status int, response []byte, err error) {
+	ctx, cancel := context.WithTimeout(ctx, 30*time.Second)
+	defer cancel()
+
+	var text []byte
+	if body != nil {
+		text, _ = json.Marshal(body) // can't fail: the bodies have only strings
+	}
+	request, err := http.NewRequestWithContext(ctx, method, r.url+path, bytes.NewReader(text))
+	if err != nil {
+		return 0, nil, err
+	}
+	request.Header.Set("Authorization", "Bearer "+r.key)
+	request.Header.Set("Content-Type", "application/json")
+
+	got, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return 0, nil, err
+	}
+	defer got.Body.Close() //nolint:errcheck // it's only read
+
+	response, err = io.ReadAll(io.LimitReader(got.Body, 1<<20))
+	return got.StatusCode, response, err
+}
