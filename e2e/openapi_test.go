@@ -48,6 +48,7 @@ func TestOpenAPI_Responses(t *testing.T) {
 	cases := together(t)
 	for name, test := range map[string]func(*testing.T){
 		"locks": a.locks, "errors": a.errors, "outage": a.outage, "timeouts": a.timeouts, "forwarded": a.forwarded,
+		"registry": a.registry, "registry errors": a.registryErrors,
 	} {
 		cases.run(name, test)
 	}

@@ -27,6 +27,10 @@ tags:
     description: For the owner of a lock. Needs the lock token.
   - name: lock
     description: For dashboards and operators. Needs no lock token.
+  - name: registry
+    description: |
+      Customers and their keys. Needs a manager's key, and has no quota. A gateway without a registry forwards these
+      paths, so check that a successful response is the one described here.
 
 # Requests for all other paths, which are forwarded: OpenAPI can't describe "every other path".
 x-forwarded:
@@ -375,6 +379,237 @@ paths:
         "431": {$ref: "#/components/responses/HeadersTooLarge"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/Unavailable"}
+  /registry/projects:
+    parameters:
+      - $ref: "#/components/parameters/RequestId"
+    get:
+      operationId: listProjects
+      tags: [registry]
+      security: [manager: []]
+      summary: List the registered projects.
+      parameters:
+        - name: name
+          in: query
+          description: Only the project with this name, in any letter case.
+          schema: {type: string}
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/Cursor"
+      responses:
+        "200": {$ref: "#/components/responses/Projects"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+  /registry/projects/{project_id}:
+    parameters:
+      - $ref: "#/components/parameters/ProjectId"
+      - $ref: "#/components/parameters/RequestId"
+    put:
+      operationId: createProject
+      tags: [registry]
+      security: [manager: []]
+      summary: Register a project.
+      description: |
+        Safe to retry: a repeat gets `200`, and other values get `409`. It admits a removed project again, without its
+        former keys.
+      requestBody: {$ref: "#/components/requestBodies/Entry"}
+      responses:
+        "200": {$ref: "#/components/responses/Project"}
+        "201": {$ref: "#/components/responses/Project"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/RegistryPayloadTooLarge"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+    get:
+      operationId: getProject
+      tags: [registry]
+      security: [manager: []]
+      summary: Get a project, with its limits and its usage.
+      responses:
+        "200": {$ref: "#/components/responses/ProjectDetails"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "404": {$ref: "#/components/responses/NotRegistered"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+    patch:
+      operationId: changeProject
+      tags: [registry]
+      security: [manager: []]
+      summary: Change a project's name, plan, suspension or limits.
+      description: |
+        A JSON merge patch: it changes the members that you send, and `null` removes one. Safe to retry.
+      requestBody: {$ref: "#/components/requestBodies/Entry"}
+      responses:
+        "200": {$ref: "#/components/responses/Project"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "404": {$ref: "#/components/responses/NotRegistered"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/RegistryPayloadTooLarge"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+    delete:
+      operationId: removeProject
+      tags: [registry]
+      security: [manager: []]
+      summary: Remove a project.
+      description: |
+        Its issued keys are revoked, its other credentials get `403`, and its name is free again. Safe to retry.
+      responses:
+        "200": {$ref: "#/components/responses/Project"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "404": {$ref: "#/components/responses/NotRegistered"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+  /registry/projects/{project_id}/keys:
+    parameters:
+      - $ref: "#/components/parameters/ProjectId"
+      - $ref: "#/components/parameters/RequestId"
+    post:
+      operationId: issueKey
+      tags: [registry]
+      security: [manager: []]
+      summary: Issue a key.
+      description: |
+        Only this response has the key. Each call issues another, so after an unknown outcome, list the keys and revoke
+        the one that you didn't get.
+      requestBody: {$ref: "#/components/requestBodies/NewKey"}
+      responses:
+        "201": {$ref: "#/components/responses/NewKey"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "404": {$ref: "#/components/responses/NotRegistered"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/RegistryPayloadTooLarge"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+    get:
+      operationId: listKeys
+      tags: [registry]
+      security: [manager: []]
+      summary: List a project's keys.
+      description: |
+        Of the issued keys that are revoked or expired, it has the latest 100.
+      parameters:
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/Cursor"
+      responses:
+        "200": {$ref: "#/components/responses/Keys"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "404": {$ref: "#/components/responses/NotRegistered"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+  /registry/projects/{project_id}/keys/{key_id}:
+    parameters:
+      - $ref: "#/components/parameters/ProjectId"
+      - $ref: "#/components/parameters/KeyId"
+      - $ref: "#/components/parameters/RequestId"
+    patch:
+      operationId: expireKey
+      tags: [registry]
+      security: [manager: []]
+      summary: Let an issued key expire sooner.
+      description: |
+        A later time changes nothing, and the response has the key as it is. Safe to retry.
+      requestBody: {$ref: "#/components/requestBodies/Expiry"}
+      responses:
+        "200": {$ref: "#/components/responses/Key"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "404": {$ref: "#/components/responses/NotRegistered"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "413": {$ref: "#/components/responses/RegistryPayloadTooLarge"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+    delete:
+      operationId: revokeKey
+      tags: [registry]
+      security: [manager: []]
+      summary: Revoke a key for good.
+      description: |
+        Safe to retry.
+      parameters:
+        - name: signed
+          in: query
+          description: Says that the id is that of a signed key. Without it, an unknown id gets `404`.
+          schema: {type: boolean, default: false}
+      responses:
+        "200": {$ref: "#/components/responses/Key"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "404": {$ref: "#/components/responses/NotRegistered"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
+  /registry/changes:
+    parameters:
+      - $ref: "#/components/parameters/RequestId"
+    get:
+      operationId: listChanges
+      tags: [registry]
+      security: [manager: []]
+      summary: List who changed what, the oldest first.
+      parameters:
+        - name: project
+          in: query
+          description: Only the changes of this project and its keys.
+          schema: {$ref: "#/components/schemas/UUID"}
+        - $ref: "#/components/parameters/Limit"
+        - $ref: "#/components/parameters/Cursor"
+      responses:
+        "200": {$ref: "#/components/responses/Changes"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
 
 components:
   securitySchemes:
@@ -383,8 +618,15 @@ components:
       scheme: bearer
       bearerFormat: service-role key
       description: |
-        A service-role key with the permission `*` or `locks.manage`: a JWT, with or without the prefix `sk-`.
-        Send the header exactly once. Other valid credentials get `403`.
+        A service-role key with the permission `*` or `locks.manage`: a JWT, with or without the prefix `sk-`, or a
+        key that the registry has issued. Send the header exactly once. Other valid credentials get `403`.
+    manager:
+      type: http
+      scheme: bearer
+      bearerFormat: service-role key
+      description: |
+        A signed service-role key of one of the registry's managers, with the permission `registry.manage`. `*`
+        doesn't count, and an issued key never manages.
 
   parameters:
     Key:
@@ -479,6 +721,29 @@ components:
         with the end of the lease in `X-Volcano-Fence-Expires`.
       schema: {type: string, pattern: "^[A-Za-z0-9._:-]{1,128}=[0-9]+$"}
       example: nightly-report=1784556000000412
+    ProjectId:
+      name: project_id
+      in: path
+      required: true
+      description: A UUID of your choice.
+      schema: {$ref: "#/components/schemas/UUID"}
+    KeyId:
+      name: key_id
+      in: path
+      required: true
+      description: The key's id, percent-encoded. Never the key itself.
+      schema: {type: string}
+      example: key_0123456789abcdef
+    Limit:
+      name: limit
+      in: query
+      description: The most items on a page.
+      schema: {type: integer, minimum: 1, maximum: 1000, default: 50}
+    Cursor:
+      name: cursor
+      in: query
+      description: "`next_cursor` of the page before. None for the first page."
+      schema: {type: string}
 
   requestBodies:
     Acquire:
@@ -512,6 +777,36 @@ components:
             properties:
               ttl_seconds: {$ref: "#/components/schemas/TTLSeconds"}
           example: {ttl_seconds: 30}
+    Entry:
+      required: true
+      description: At most 4 KiB. An unknown member gets `400`.
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Entry"}
+          example: {name: acme, plan: free}
+    NewKey:
+      description: At most 4 KiB.
+      content:
+        application/json:
+          schema:
+            type: object
+            additionalProperties: false
+            properties:
+              label: {type: string, description: A text for people.}
+              role: {enum: [service_role, anon], default: service_role}
+              permissions: {type: array, items: {type: string}, default: []}
+              expires_at: {type: [string, "null"], format: date-time, description: "Without it, the key never expires."}
+          example: {label: ci, permissions: [orders]}
+    Expiry:
+      required: true
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [expires_at]
+            additionalProperties: false
+            properties:
+              expires_at: {type: string, format: date-time}
 
   headers:
     RequestId:
@@ -699,6 +994,7 @@ components:
         - upstream_unavailable
         - quota_unavailable
         - upstream_timeout
+        - conflict
     LockHeld:
       type: object
       description: |
@@ -728,6 +1024,106 @@ components:
         outcome:
           enum: [not_applied, unknown]
           description: "`not_applied`: the request had no effect. `unknown`: it may have been applied."
+    Limit: {type: [integer, "null"], minimum: 1, maximum: 1000000000}
+    LongLimit: {type: [integer, "null"], format: int64, minimum: 1, maximum: 1000000000000}
+    WhenUnavailable: {type: [string, "null"], enum: [allow, refuse, null]}
+    Limits:
+      type: object
+      description: The limits of the policy file, by the same names.
+      properties:
+        locks_per_minute: {$ref: "#/components/schemas/Limit"}
+        holder_reserve: {type: [integer, "null"], minimum: 0, maximum: 1000000000}
+        max_leases: {$ref: "#/components/schemas/Limit"}
+        requests_per_minute: {$ref: "#/components/schemas/Limit"}
+        requests_per_day: {$ref: "#/components/schemas/LongLimit"}
+        requests_per_month: {$ref: "#/components/schemas/LongLimit"}
+        caller_requests_per_minute: {$ref: "#/components/schemas/Limit"}
+        caller_requests_per_day: {$ref: "#/components/schemas/LongLimit"}
+        when_store_unavailable: {$ref: "#/components/schemas/WhenUnavailable"}
+        when_usage_unavailable: {$ref: "#/components/schemas/WhenUnavailable"}
+        used_up_status: {type: [integer, "null"], enum: [402, 429, null]}
+    Entry:
+      description: What you can set for a project. Its own limits override those of its plan.
+      allOf:
+        - $ref: "#/components/schemas/Limits"
+        - type: object
+          properties:
+            name: {type: [string, "null"], maxLength: 100, description: "Unique in any letter case, and never a UUID."}
+            plan: {type: [string, "null"], description: A plan of the policy file.}
+            suspended: {enum: [fully, partly, false, null]}
+    Project:
+      allOf:
+        - $ref: "#/components/schemas/Entry"
+        - type: object
+          required: [project_id, suspended]
+          properties:
+            project_id: {$ref: "#/components/schemas/UUID"}
+            removed: {const: true}
+    Used:
+      type: [integer, "null"]
+      format: int64
+      minimum: 0
+      description: Billable forwarded requests in that period, in UTC. `null` while usage is unavailable.
+    ProjectDetails:
+      allOf:
+        - $ref: "#/components/schemas/Project"
+        - type: object
+          required: [limits, usage]
+          properties:
+            limits:
+              $ref: "#/components/schemas/Limits"
+              description: The limits that apply, from the project, its plan or the default. `null` means no limit.
+            usage:
+              type: object
+              required: [today, this_month]
+              additionalProperties: false
+              properties:
+                today: {$ref: "#/components/schemas/Used"}
+                this_month: {$ref: "#/components/schemas/Used"}
+            warnings: {type: array, items: {$ref: "#/components/schemas/Sentence"}}
+    IssuedKey:
+      type: object
+      required: [project_id, key_id, last_four, role, permissions, expires_at, revoked]
+      properties:
+        project_id: {$ref: "#/components/schemas/UUID"}
+        key_id: {type: string, examples: [key_0123456789abcdef]}
+        label: {type: string}
+        last_four: {type: string, minLength: 4, maxLength: 4}
+        role: {enum: [service_role, anon]}
+        permissions: {type: array, items: {type: string}}
+        expires_at: {type: [string, "null"], format: date-time}
+        revoked: {type: boolean}
+    SignedKey:
+      type: object
+      description: The registry knows a signed key only if it was revoked.
+      required: [project_id, key_id, signed, revoked]
+      additionalProperties: false
+      properties:
+        project_id: {$ref: "#/components/schemas/UUID"}
+        key_id: {type: string}
+        signed: {const: true}
+        revoked: {const: true}
+    Key:
+      oneOf:
+        - $ref: "#/components/schemas/IssuedKey"
+        - $ref: "#/components/schemas/SignedKey"
+    Change:
+      type: object
+      required: [number, time, by, project_id, state]
+      additionalProperties: false
+      properties:
+        number: {type: integer, format: int64, minimum: 1}
+        time: {type: string, format: date-time}
+        request_id: {type: string, description: The call's id in the audit log.}
+        by: {type: string, description: "The id of the manager's key, or the name of a command."}
+        project_id: {$ref: "#/components/schemas/UUID"}
+        key_id: {type: string, description: Only if a key was changed.}
+        state:
+          description: The project or key after the change.
+          anyOf:
+            - $ref: "#/components/schemas/Project"
+            - $ref: "#/components/schemas/Key"
+    NextCursor: {type: string, description: For the next page. Empty on the last one.}
 
   responses:
     InvalidRequest:
@@ -1070,3 +1466,150 @@ components:
             $ref: "#/components/schemas/Error"
             properties:
               code: {const: upstream_timeout}
+    # For the registry.
+    Project:
+      description: The project.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Project"}
+    ProjectDetails:
+      description: The project, with its limits and its usage.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/ProjectDetails"}
+    Key:
+      description: The key's entry.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Key"}
+    NewKey:
+      description: The new key.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            allOf:
+              - $ref: "#/components/schemas/IssuedKey"
+              - type: object
+                required: [key]
+                properties:
+                  key: {type: string, pattern: "^(sk|ak)-lockgw_[A-Za-z0-9]{38}$", description: Shown only this once.}
+    Projects:
+      description: A page of projects.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [projects, next_cursor]
+            additionalProperties: false
+            properties:
+              projects: {type: array, items: {$ref: "#/components/schemas/Project"}}
+              next_cursor: {$ref: "#/components/schemas/NextCursor"}
+    Keys:
+      description: A page of keys.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [keys, next_cursor]
+            additionalProperties: false
+            properties:
+              keys: {type: array, items: {$ref: "#/components/schemas/Key"}}
+              next_cursor: {$ref: "#/components/schemas/NextCursor"}
+    Changes:
+      description: A page of changes.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [changes, next_cursor]
+            additionalProperties: false
+            properties:
+              changes: {type: array, items: {$ref: "#/components/schemas/Change"}}
+              next_cursor: {$ref: "#/components/schemas/NextCursor"}
+    NotAManager:
+      description: The credential isn't a manager's key, or its project is suspended or denied as unlisted.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Error"
+            properties:
+              code: {const: forbidden}
+    NotRegistered:
+      description: The project isn't registered or was removed, or it has no key with this id.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Error"
+            properties:
+              code: {const: not_found}
+    RegistryMethodNotAllowed:
+      description: The path doesn't support this method; `Allow` lists those it does.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+        Allow: {required: true, schema: {type: string}}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Error"
+            properties:
+              code: {const: method_not_allowed}
+    Conflict:
+      description: |
+        The name is taken, the project exists with other values, or it has 100 live keys. Or the project is a manager,
+        or only the policy file names it.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Error"
+            properties:
+              code: {const: conflict}
+    RegistryPayloadTooLarge:
+      description: The body is larger than 4 KiB.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Error"
+            properties:
+              code: {const: payload_too_large}
+    RegistryUnavailable:
+      description: The registry's database is unavailable. `outcome` says whether the change may have been made.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema: {$ref: "#/components/schemas/Unavailable"}
