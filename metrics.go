@@ -34,6 +34,9 @@ func (g *Gateway) observer(admission *middleware.Admission) middleware.Observer 
 	if g.keyURL != nil {
 		g.metrics.MustRegister(telemetry.NewKeySet(g.keyURL.Status))
 	}
+	if g.registry != nil {
+		g.metrics.MustRegister(g.registry.Metrics())
+	}
 	if g.proxy != nil {
 		for kind, read := range g.proxy.Slots() {
 			prometheus.WrapRegistererWith(prometheus.Labels{"kind": kind}, g.metrics).MustRegister(telemetry.NewSlots(read))

@@ -139,6 +139,7 @@ func allFeatures(t *testing.T) settings {
 	issuer := "issuers: {login: {audience: api, project_claim: tid, jwks_url: '" + publish(t, http.StatusOK, keySet) + "'}}\n"
 	return settings{
 		"GATEWAY_STORE":    redistest.Start(t).URL(),
+		"GATEWAY_REGISTRY": boltURL(t),
 		"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"),
 		"GATEWAY_JWKS_URL": publish(t, http.StatusOK, keySet),
 		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {locks_per_minute: 10}\n"+ // little, so that it's nearly reached soon
@@ -184,6 +185,7 @@ func TestDashboard_HasDataInEveryPanel(t *testing.T) {
 	g, p := start(t, allFeatures(t)), newPrometheus(t)
 	other := maps.Clone(g.settings)
 	other["GATEWAY_STORE"] = pgtest.Start(t).URL()
+	other["GATEWAY_REGISTRY"] = other["GATEWAY_STORE"]
 	onPostgres := start(t, other)
 	p.scrape(g, onPostgres)
 	for range 2 {
@@ -288,6 +290,7 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 		{[]string{"GatewayRecoveryConflicts", "GatewayRedisRecovered"}, causeLateRecovery},
 		{[]string{"GatewayPostgresRowBlocked", "GatewayPostgresStandbyLost"}, causePostgresProblems},
 		{[]string{"GatewayPostgresTimelineWentBack"}, causeTimelineSetback},
+		{[]string{"GatewayRegistryDown"}, causeRegistryOutage},
 		{[]string{"GatewayStoreSlow"}, causeSlowStore},
 		{[]string{"GatewayQuotaNearlyUsed"}, causeHighUsage},
 		{[]string{"GatewayJobFailed"}, causeFailedJob},
@@ -355,6 +358,22 @@ func causeLateRecovery(t *testing.T, p *prometheus) {
 		return strings.Contains(text, "gateway_redis_recovery_conflicts_total 1") && strings.Contains(text, "\ngateway_store_up 1")
 	})
 	p.scrape(g)
+}
+
+func causeRegistryOutage(t *testing.T, p *prometheus) {
+	database := pgtest.Start(t)
+	g, manager := startShopGateway(t, settings{"GATEWAY_REGISTRY": database.URL()})
+	calls := registryCalls(uuid.NewString(), "")
+	for _, name := range []string{"createProject", "issueKey", "issueKey"} {
+		manager.do(calls[name])
+	}
+
+	database.Kill()
+	testkit.Eventually(t, "a read has failed", func() bool { return g.hasLoggedError("the registry can't be read") })
+	p.scrape(g)
+	if query := "gateway_registry_projects == 1 and gateway_registry_keys == 2 and gateway_registry_change == 3"; len(p.query(query)) != 1 {
+		t.Errorf("after one project and two keys, this doesn't hold: %s", query)
+	}
 }
 
 func causeSlowStore(t *testing.T, p *prometheus) {

@@ -13,6 +13,17 @@ groups:
             Lock requests get 503 until the store is back; the gateway reconnects by itself. Current leases
             stay valid until they expire. /readyz on the admin listener and the gateway's log show the cause.
 
+      - alert: GatewayRegistryDown
+        expr: gateway_registry_up == 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Gateway {{ $labels.instance }} can't read the registry
+          description: >-
+            Known customers and keys still work, but sign-ups and revocations don't. Don't restart a gateway
+            meanwhile, or its customers get 503: see "When the database is down" in docs/registry.md.
+
       # Anyone can cause a 503 with the code key_unknown, so this alert and the next leave it out.
       - alert: GatewayErrors
         expr: |
@@ -121,7 +132,7 @@ groups:
           summary: Project {{ $labels.project }} exceeds its quota
           description: >-
             {{ $value | humanize }} of its requests got 429 in the last 5 minutes. Slow down its clients or raise
-            its quota in the policy file. "other" stands for several projects with few refusals.
+            its quota in the policy file or the registry. "other" stands for several projects with few refusals.
 
       - alert: GatewayQuotaNearlyUsed
         expr: max by (project, period) (gateway_project_usage_ratio) >= 0.8
@@ -131,7 +142,7 @@ groups:
           summary: Project {{ $labels.project }} has used {{ $value | humanizePercentage }} of its requests for this {{ $labels.period }}
           description: >-
             At 100%, its requests get 429 until the {{ $labels.period }} ends in UTC. Tell the customer, or raise
-            requests_per_{{ $labels.period }} in the policy file. "gateway usage --by caller" shows who sends them.
+            requests_per_{{ $labels.period }} in the policy file or the registry. "gateway usage --by caller" shows who sends them.
 
       - alert: GatewayLeaseLimitReached
         expr: sum(increase(gateway_lease_decisions_total{verdict="lease_limit_reached"}[5m])) > 0
@@ -140,7 +151,7 @@ groups:
         annotations:
           summary: "{{ $value | humanize }} requests got no lock, because their project has too many"
           description: >-
-            gateway_project_leases shows the projects with the most locks. Raise max_leases in the policy file, or free
+            gateway_project_leases shows the projects with the most locks. Raise the project's max_leases, or free
             the locks that were left behind: see "Freeing the locks of a project" in docs/stores.md.
 
       # Every gateway reports every job. The range keeps the alert while they restart, and the first 0 ends it.

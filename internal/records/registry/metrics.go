@@ -1,0 +1,23 @@
+package registry
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/project-locks/gateway/internal/metric"
+)
+
+// Metrics returns the collector of the Registry's [Status].
+func (r *Registry) Metrics() prometheus.Collector {
+	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
+		s := r.Status()
+		up := 0
+		if s.Up {
+			up = 1
+		}
+
+		to <- metric.Gauge("gateway_registry_up", "1 if the last read of the registry's database succeeded, otherwise 0.", up)
+		to <- metric.Gauge("gateway_registry_change", "Number of the last change of the registry that this gateway has read.", s.Change)
+		to <- metric.Gauge("gateway_registry_projects", "Registered projects, without the removed ones.", s.Projects)
+		to <- metric.Gauge("gateway_registry_keys", "Issued keys in memory, including those that have ended lately.", s.Keys)
+	})
+}
