@@ -20,7 +20,11 @@ services:
       GATEWAY_POLICY_FILE: /etc/gateway/policy.yaml
       GATEWAY_UPSTREAM: http://api:8080
       GATEWAY_ADMIN_HOSTS: gateway # so that a Prometheus in this network can reach http://gateway:9090
+      # To keep customers and their keys in a registry: see docs/registry.md.
+      # GATEWAY_REGISTRY: bolt:///data/registry.db
+      # GATEWAY_REGISTRY_MANAGERS: 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11
     volumes:
+      - gateway-data:/data # for the registry
       - ./policy:/etc/gateway:ro # mount the folder: changes to a single mounted file may go unnoticed
     ports:
       - 8080:8080
@@ -61,4 +65,5 @@ networks:
     internal: true # only the gateway can reach Redis
 
 volumes:
+  gateway-data:
   redis-data:

@@ -5,6 +5,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os/exec"
 	"regexp"
 	"strings"
 	"testing"
@@ -95,6 +96,29 @@ func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
 	for path, want := range map[string]int{"/orders": http.StatusTooManyRequests, "/locks/a": http.StatusOK} {
 		if status := send(path, http.Header{}).StatusCode; status != want {
 			t.Errorf("over the limit of its address, %s gets %d", path, status)
+		}
+	}
+}
+
+func TestEdge_NginxKeepsTheRegistryFromStrangers(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	g, manager := startShopGateway(t, exportedByEdgeManual(t))
+	front := redistest.FreeAddr(t)
+	adapt := strings.NewReplacer("listen 80", "listen "+front, "127.0.0.1:8080", strings.TrimPrefix(g.public, "http://"))
+	startNginx(t, "", adapt.Replace(edgeManual(t, "nginx")))
+
+	for _, c := range []struct{ from, path, want string }{
+		{"127.0.0.1", "/registry/projects", `"projects":[]`},
+		{"127.0.0.2", "/registry/projects", "403 Forbidden"},
+		{"127.0.0.2", "http://" + front + "/registry/projects", "403 Forbidden"},
+		{"127.0.0.2", "/registry/projects/a/keys/..%2F..%2F..%2F..%2Fa", "403 Forbidden"}, // a location would take it for /a
+		{"127.0.0.2", "/registry-office", `"code":"forbidden"`},                           // the gateway's route decides
+	} {
+		out, err := exec.CommandContext(t.Context(), "curl", "--silent", "--interface", c.from, "--request-target", c.path, //nolint:gosec // our own arguments
+			"--header", "Authorization: Bearer "+manager.credential, "http://"+front).Output()
+		if err != nil || !strings.Contains(string(out), c.want) {
+			t.Errorf("%s from %s got %q (%v), want %q", c.path, c.from, out, err, c.want)
 		}
 	}
 }

@@ -50,6 +50,16 @@ wait $FIRST
 for i in 1 2; do test "$(status /locks/demo "$LOCKS_KEY")" = '200 '; done
 export GATEWAY_ADMIN_ADDR=127.0.0.1:9091
 until gateway usage --csv | grep shop; do sleep 0.3; done
+until gateway usage --month this --csv | grep ',acme,.*,free,1000,'; do sleep 0.3; done
+
+# A stranger has the manager's key. No spelling of the path may get it into the registry.
+ask() { curl --silent --cacert cert.pem --interface $1 --request-target "$2" $LOCKS_URL -H "Authorization: Bearer $MANAGER_KEY"; }
+ask 127.0.0.1 /registry/projects | grep acme
+for path in /registry/projects $LOCKS_URL/registry/projects /Registry/projects //registry/projects /%72egistry/projects \
+  /registry%2Fprojects /locks/../registry/projects; do
+  response=$(ask 127.0.0.2 $path)
+  test -n "$response" -a "${response/acme/}" = "$response"
+done
 gateway audit --project shop --path /orders --status 200 --json
 `
 
@@ -60,18 +70,18 @@ func TestProduction_PathOfTheManual(t *testing.T) {
 	defer cases.wait()
 	cases.run("redis", func(t *testing.T) {
 		_, port, _ := net.SplitHostPort(redistest.FreeAddr(t))
-		followProductionPath(t, "psql", "6380", port)
+		followProductionPath(t, true, "6380", port)
 	})
-	cases.run("postgres", func(t *testing.T) {
-		server := pgtest.Start(t)
-		server.Exec(t, "ALTER DATABASE postgres OWNER TO postgres; DROP USER gateway") // the page creates it
-		followProductionPath(t, "redis-server", "127.0.0.1:5432", server.Addr,
-			"sudo -u postgres psql", "psql -v ON_ERROR_STOP=1 postgres://postgres@"+server.Addr)
-	})
+	cases.run("postgres", func(t *testing.T) { followProductionPath(t, false) })
 }
 
-// followProductionPath leaves out the block that has the word otherStore. replacements are pairs of old and new text.
-func followProductionPath(t *testing.T, otherStore string, replacements ...string) {
+// followProductionPath runs the page, with or without its block for Redis. replacements are pairs of old and new text.
+func followProductionPath(t *testing.T, withRedis bool, replacements ...string) {
+	server := pgtest.Start(t)
+	server.Exec(t, "ALTER DATABASE postgres OWNER TO postgres; DROP USER gateway") // the page creates it
+	replacements = append(replacements, "127.0.0.1:5432", server.Addr,
+		"sudo -u postgres psql", "psql -v ON_ERROR_STOP=1 postgres://postgres@"+server.Addr)
+
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, "the API got %s over %s\n", r.URL.Path, r.Header.Get("X-Forwarded-Proto")) //nolint:gosec // only curl reads it
 	}))
@@ -87,7 +97,7 @@ func followProductionPath(t *testing.T, otherStore string, replacements ...strin
 
 	var script strings.Builder
 	for _, block := range codeBlocks(t, productionPage, "sh") {
-		if !strings.Contains(block, otherStore) {
+		if withRedis || !strings.Contains(block, "redis-server") {
 			script.WriteString(block)
 		}
 	}
@@ -98,7 +108,7 @@ func followProductionPath(t *testing.T, otherStore string, replacements ...strin
 	out := runShell(t, text, "GATEWAY_ADDR="+public, "GATEWAY_ADMIN_ADDR="+admin, "GATEWAY_STORE_TIMEOUT=20s")
 
 	for _, want := range []string{
-		"I hold the lock\n", "the API got /orders over https\n", `"code":"forbidden"`, "worker's key: 403",
+		"I hold the lock\n", "the API got /orders over https\n", "the API got /orders/1 ", `"code":"forbidden"`, "worker's key: 403",
 		"policy and keys are valid", "30 days", `"key_id":"shop-1"`, `"proxy_request_id":"`,
 	} {
 		if !strings.Contains(out, want) {

@@ -5,6 +5,8 @@
 #   kubectl apply -k deploy/edge
 #
 # Don't set GATEWAY_TRUSTED_PROXIES for this load balancer. It only passes TCP on, so X-Forwarded-For comes from clients.
+# Nor can it keep /registry from strangers. With a registry, put a balancer in front that reads paths, as in
+# docs/production.md; otherwise only the manager's key protects the calls.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:

@@ -43,6 +43,9 @@ spec:
             - name: GATEWAY_STORE
               valueFrom:
                 secretKeyRef: {name: gateway-keys, key: store-url}
+            # To keep customers and their keys in a registry: see docs/registry.md.
+            # - {name: GATEWAY_REGISTRY, valueFrom: {secretKeyRef: {name: gateway-keys, key: registry-url}}}
+            # - {name: GATEWAY_REGISTRY_MANAGERS, value: 3d1f7b64-52c0-4e8a-b7d9-6a2e90c4f513}
             - {name: GATEWAY_JWT_SECRET_FILE, value: /etc/gateway/keys/jwt-secret}
             - {name: GATEWAY_POLICY_FILE, value: /etc/gateway/policy/policy.yaml}
             - {name: GATEWAY_SHUTDOWN_DELAY, value: 5s} # until all nodes have stopped sending requests here

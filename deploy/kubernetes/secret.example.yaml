@@ -11,3 +11,4 @@ type: Opaque
 stringData:
   jwt-secret: replace-me # one secret per line: the first signs new keys, all of them verify
   store-url: redis://gateway:PASSWORD@redis.example:6379/0
+  registry-url: postgres://gateway:PASSWORD@postgres.example:5432/locks # only for the registry: see gateway.yaml
