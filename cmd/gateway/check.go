@@ -17,7 +17,6 @@ import (
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/internal/storeerr"
-	"github.com/project-locks/gateway/stores"
 )
 
 // check is gateway check. It loads the settings, and tries what they name: keys, tracing, audit log, store,
@@ -61,11 +60,7 @@ func (p process) check(ctx context.Context, args []string) error {
 
 // checkRegistry opens the registry as a gateway would, and reads it. state is the verdict if there is no error.
 func checkRegistry(ctx context.Context, settings configs.Settings) (projects known, state string, err error) {
-	projects = readKnownWith(ctx, settings, func() (changes.Storage, error) {
-		opened, err := stores.Registry(settings)
-		storage, _ := opened.(changes.Storage) // nil after an error
-		return storage, err
-	})
+	projects = readKnownWith(ctx, settings, func() (changes.Storage, error) { return openRegistryWriter(settings) })
 
 	switch {
 	case errors.Is(projects.unseen, storeerr.ErrInUse):

@@ -70,7 +70,8 @@ func (p process) parseKeyIssue(args []string, now time.Time) (project string, gr
 	}
 
 	grant.Role = auth.Kind(input.Clean(*role))
-	grant.ExpiresAt, err = keyFlags{now: now, expires: grant.ExpiresAt.UTC()}.expiry(auth.ServiceRole)
+	lifetime := keyFlags{now: now, expires: grant.ExpiresAt.UTC()}
+	grant.ExpiresAt, err = lifetime.expiry(auth.ServiceRole)
 	return words[0], grant, err
 }
 

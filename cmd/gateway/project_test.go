@@ -7,6 +7,7 @@ import (
 	"net/http/httptest"
 	"net/http/httputil"
 	"net/url"
+	"os"
 	"path/filepath"
 	"strings"
 	"sync/atomic"
@@ -15,23 +16,26 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 const plans = "plans: {free: {requests_per_day: 5}, pro: {requests_per_day: 500}, '2027': {}}\n"
 
-// startRegistry starts a gateway with a local registry. The terminal has the gateway's settings and a manager's key.
-func startRegistry(t *testing.T, policy string) (*testGateway, terminal) {
+// startRegistry starts a gateway with a local registry. environ adds to its environment. The terminal has the gateway's
+// settings and a manager's key.
+func startRegistry(t *testing.T, environ map[string]string) (*testGateway, terminal) {
 	t.Helper()
 	api := httptest.NewServer(http.NotFoundHandler())
 	t.Cleanup(api.Close)
 
 	folder := t.TempDir()
 	s := terminal{t: t, environ: map[string]string{
-		"GATEWAY_JWT_SECRET": strings.Repeat("k", 32), "GATEWAY_POLICY_FILE": writePolicy(t, policy),
+		"GATEWAY_JWT_SECRET": strings.Repeat("k", 32), "GATEWAY_POLICY_FILE": writePolicy(t, plans),
 		"GATEWAY_STORE": "bolt://" + filepath.Join(folder, "locks.db"), "GATEWAY_UPSTREAM": api.URL,
 		"GATEWAY_REGISTRY": "bolt://" + filepath.Join(folder, registryName), "GATEWAY_REGISTRY_MANAGERS": devProject.String(),
 	}}
 
+	maps.Copy(s.environ, environ)
 	g := startGateway(t, s.environ)
 	s.environ["LOCKS_URL"] = "http://" + g.public.Addr().String()
 	s.environ["LOCKS_KEY"] = s.word("key create --id support-1 --permissions registry.manage --project " + devProject.String())
@@ -58,7 +62,7 @@ func (s terminal) with(name, value string) terminal {
 func idOf(key string) string { return issuedkey.HashOf([]byte(key)).ID() }
 
 func TestProject_FromAddToRemove(t *testing.T) {
-	_, s := startRegistry(t, plans)
+	_, s := startRegistry(t, nil)
 	id := s.word("project add acme plan=free max_leases=7", "max_leases=7 name=acme plan=free")
 	customer := s.with("LOCKS_KEY", s.word("key issue ACME --permissions locks.manage"))
 
@@ -84,14 +88,30 @@ func TestProject_FromAddToRemove(t *testing.T) {
 	s.succeeds("project changes "+id, "support-1 "+id+" - max_leases=7 name=acme plan=free", "removed=true", "revoked=true")
 }
 
+func TestProjectResume_WarnsIfTheFileStillSuspendsTheProject(t *testing.T) {
+	g, s := startRegistry(t, nil)
+	got := s.run("project", "add", "acme", "--id", exampleProject)
+	if got.err != nil || strings.Contains(got.stderr, "warning") {
+		t.Fatalf("gateway project add: want no error or warning, got\n%s", got)
+	}
+
+	if err := os.WriteFile(s.environ["GATEWAY_POLICY_FILE"], []byte("projects: {"+exampleProject+": {suspended: fully}}\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	g.Reload()
+	testkit.Eventually(t, "gateway project resume warns", func() bool {
+		return strings.Contains(s.run("project", "resume", "acme").stderr, "warning: The policy file suspends")
+	})
+}
+
 func TestProject_NeedsAManagersKey(t *testing.T) {
-	_, s := startRegistry(t, plans)
+	_, s := startRegistry(t, nil)
 	s.with("LOCKS_KEY", s.word("key create --project "+devProject.String())).fails("project list", "403", "a manager's key")
 	s.fails("key issue "+devProject.String(), "409")
 }
 
 func TestProjectAdd_NeverSucceedsWithAnotherCustomersProject(t *testing.T) {
-	_, s := startRegistry(t, plans)
+	_, s := startRegistry(t, nil)
 	id := s.word("project add acme plan=free")
 
 	for _, line := range []string{"project add acme plan=free", "project add ACME", "project add acme plan=free --id " + uuid.NewString()} {
@@ -103,7 +123,7 @@ func TestProjectAdd_NeverSucceedsWithAnotherCustomersProject(t *testing.T) {
 }
 
 func TestProjectAdd_AddsOneProjectWhenResponsesAreLost(t *testing.T) {
-	_, s := startRegistry(t, plans)
+	_, s := startRegistry(t, nil)
 	target, _ := url.Parse(s.environ["LOCKS_URL"])
 	var toLose atomic.Int32
 	lossy := terminalAt(t, func(w http.ResponseWriter, r *http.Request) {
@@ -133,7 +153,7 @@ func TestProjectAdd_AddsOneProjectWhenResponsesAreLost(t *testing.T) {
 }
 
 func TestKeyRevoke_NowLaterOrSigned(t *testing.T) {
-	_, s := startRegistry(t, plans)
+	_, s := startRegistry(t, nil)
 	id := s.word("project add acme")
 	key := s.word("key issue acme --permissions locks.manage --permissions orders --expires 1y --label ci", "locks.manage, orders", "expires in 36")
 	customer := s.with("LOCKS_KEY", key)
@@ -154,7 +174,7 @@ func TestKeyRevoke_NowLaterOrSigned(t *testing.T) {
 }
 
 func TestProjectShow_PrintsJSONWithTheKeys(t *testing.T) {
-	_, s := startRegistry(t, plans)
+	_, s := startRegistry(t, nil)
 	id := s.word("project add acme plan=pro")
 	key := s.word("key issue acme --role anon", "an anon key", "no permissions", "never expires")
 

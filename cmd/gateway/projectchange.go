@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -146,9 +146,6 @@ func (p process) changeProject(ctx context.Context, text, done string, fields ma
 	}
 
 	project, err := client.Set(ctx, id, fields)
-	if hasStatus(err, http.StatusNotFound) {
-		return fmt.Errorf("%w; gateway project list shows the registered projects", err)
-	}
 	if err != nil {
 		return err
 	}
@@ -158,15 +155,16 @@ func (p process) changeProject(ctx context.Context, text, done string, fields ma
 }
 
 // reportProject prints a project's whole entry after a change, so that a mistake is noticed. It adds the gateway's
-// warnings, for example that the policy file still suspends the project.
+// warnings about the policy file, which may still suspend the project, but not those about usage.
 func (p process) reportProject(ctx context.Context, client *manager.Client, done string, project manager.Project) {
 	fmt.Fprintf(p.stderr, "%s project %s: %s\n", done, project.ID, plain(project.Members.Without("project_id").String()))
 
 	shown, err := client.Show(ctx, project.ID)
 	if err != nil {
-		shown.Warnings = []string{"the change is made, but the gateway's warnings about the project can't be read: " + err.Error()}
+		p.warnIncomplete([]string{"the change is made, but the gateway's warnings about the project can't be read: " + err.Error()})
+		return
 	}
-	p.warnIncomplete(shown.Warnings)
+	p.warnIncomplete(slices.DeleteFunc(shown.Warnings, func(warning string) bool { return !strings.Contains(warning, "policy file") }))
 }
 
 // parseFields turns arguments like plan=pro into the members of a call. The gateway checks their names and values.

@@ -12,6 +12,7 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 
 	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
 // reading returns a terminal whose commands get text on stdin.
@@ -21,7 +22,7 @@ func (s terminal) reading(text string) terminal {
 }
 
 func TestRegistered_CommandsThatReadThePolicySeeTheRegistry(t *testing.T) {
-	g, s := startRegistry(t, plans)
+	g, s := startRegistry(t, nil)
 	file := s.environ["GATEWAY_POLICY_FILE"]
 	acme := s.word("project add acme plan=pro max_leases=7")
 	live := s.word("key issue acme --permissions locks.manage")
@@ -72,8 +73,20 @@ func TestRegistered_CommandsThatReadThePolicySeeTheRegistry(t *testing.T) {
 	s.with("GATEWAY_REGISTRY", "").succeeds(explain+" --project acme --data "+data, "Registered project")
 }
 
+func TestRegistered_PostgreSQLCanBeReadWhileItsGatewayRuns(t *testing.T) {
+	_, s := startRegistry(t, map[string]string{"GATEWAY_REGISTRY": pgtest.Start(t).URL(), "GATEWAY_POLICY_FILE": ""})
+	acme := s.word("project add acme")
+	key := s.word("key issue acme")
+
+	s.succeeds("check", "can be read; projects in it: 1")
+	s.succeeds("key create --project acme", acme)
+	s.reading(key).succeeds("key inspect", acme)
+	s.succeeds("key revoke acme " + idOf(key))
+	s.reading(key).fails("key inspect", "was revoked")
+}
+
 func TestRegistered_StrictChecksFailForADroppedPlan(t *testing.T) {
-	g, s := startRegistry(t, plans)
+	g, s := startRegistry(t, nil)
 	s.succeeds("project add acme plan=pro")
 	g.shutDown()
 
@@ -85,7 +98,7 @@ func TestRegistered_StrictChecksFailForADroppedPlan(t *testing.T) {
 }
 
 func TestRegistered_RouteMayNameARegisteredProjectUnderDeny(t *testing.T) {
-	g, s := startRegistry(t, plans)
+	g, s := startRegistry(t, nil)
 	acme := s.word("project add acme")
 	g.shutDown()
 

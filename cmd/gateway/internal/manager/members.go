@@ -49,7 +49,7 @@ func (m Members) String() string {
 	for _, name := range m.Names() {
 		text := m.Text(name)
 		if strings.ContainsAny(text, ` ="`) {
-			text = string(m[name]) // in quotes, so that a name can't pass for several members
+			text = string(m[name]) // the quotes of JSON keep a name from passing for several members
 		}
 		if text != "" {
 			pairs = append(pairs, name+"="+text)
