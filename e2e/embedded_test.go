@@ -65,7 +65,7 @@ func runHost() error {
 		return err
 	}
 	logging.Disable() // go-redis has one logger for the whole process
-	config := library.Config{Settings: &s, Stores: stores.FromSettings, Logger: slog.New(slog.NewJSONHandler(os.Stderr, nil))}
+	config := library.Config{Settings: &s, Stores: stores.FromSettings, Registry: stores.Registry, Logger: slog.New(slog.NewJSONHandler(os.Stderr, nil))}
 	g, err := library.New(config)
 	if err != nil {
 		return err
