@@ -17,8 +17,9 @@ import (
 )
 
 var (
-	acme, globex = uuid.UUID{1}, uuid.UUID{2}
-	start        = time.Date(2026, 3, 31, 23, 59, 59, 0, time.UTC)
+	acme   = uuid.UUID{1}
+	globex = uuid.UUID{2}
+	start  = time.Date(2026, 3, 31, 23, 59, 59, 0, time.UTC)
 )
 
 // Run runs the tests. open returns two storages of one new, empty table. They may be the same.
