@@ -13,8 +13,10 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// usageInterval is the time between two writes of a gateway's usage.
-const usageInterval = 5 * time.Second
+const (
+	usageInterval = 5 * time.Second // time between two writes of a gateway's usage
+	noBlocks      = 1000            // a limit per minute that is too low for blocks
+)
 
 // TestCompareCustomers prints what it costs when the requests come from many quiet projects, which use no blocks.
 func TestCompareCustomers(t *testing.T) {
@@ -23,6 +25,7 @@ func TestCompareCustomers(t *testing.T) {
 	}
 	needTools(t, "nginx", "wrk")
 	t.Run("cpu", compareCustomersCPU)
+	t.Run("steady", compareCustomersSteadyCPU)
 	t.Run("latency", compareCustomersLatency)
 }
 
@@ -63,7 +66,7 @@ func compareCustomersCPU(t *testing.T) {
 	var servers []server
 	eachBinary(func(name, path string) {
 		names = append(names, name)
-		servers = append(servers, b.startForCustomers(path, keys, 1000)) // too low a limit for blocks
+		servers = append(servers, b.startForCustomers(path, keys, noBlocks))
 	})
 
 	printRow("", names...)
@@ -73,7 +76,16 @@ func compareCustomersCPU(t *testing.T) {
 		}
 		return costs
 	})...)
-	printRow("the same at 1,000 requests a second", inRounds("%.1f µs", func() []float64 { return steadyCosts(t, servers, keys) })...)
+}
+
+// compareCustomersSteadyCPU measures at a moderate rate, where writing usage is a larger part of the cost.
+func compareCustomersSteadyCPU(t *testing.T) {
+	b := newCountingBench(t)
+	keys := b.newKeys(10_000)
+	var servers []server
+	eachBinary(func(_, path string) { servers = append(servers, b.startForCustomers(path, keys, noBlocks)) })
+
+	printRow("the same, 10,000 at 1,000 requests a second", inRounds("%.1f µs", func() []float64 { return steadyCosts(t, servers, keys) })...)
 }
 
 // steadyCosts returns the CPU time of each server and its Redis, in microseconds per request. The servers get their

@@ -7,6 +7,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -28,6 +30,46 @@ func TestMeter_LogsItsSumsIfAWriteHangsAtTheStop(t *testing.T) {
 		}
 		sleep(callTimeout)
 	})
+}
+
+func TestMeter_LogsOnlyUnconfirmedSumsIfALaterBatchHangs(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const projects = 3 * slowPortion
+		log := &testkit.Log{}
+		storage := freezingStorage{&slowStorage{Storage: InMemory()}}
+		m := Start(Config{Storage: storage, Logger: slog.New(slog.NewTextHandler(log, nil))})
+		for range projects {
+			m.Add(Request{Time: time.Now(), Project: uuid.New(), Caller: ada})
+		}
+		sleep(writeInterval + time.Second)
+
+		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
+		defer cancel()
+		m.Close(ctx)
+
+		if logged := log.Count("usage that may be missing"); logged != projects-slowPortion {
+			t.Errorf("%d of %d sums were written, and %d are logged; want the rest", slowPortion, projects, logged)
+		}
+		err := storage.Read(t.Context(), Selection{Periods: []Period{Hour.At(time.Now())}}, func(_ Period, e Entry) {
+			if log.Count(e.Project.String()) > 0 {
+				t.Errorf("the sum of %s is logged as missing, but it's stored", e.Project)
+			}
+		})
+		if err != nil {
+			t.Error(err)
+		}
+		sleep(callTimeout)
+	})
+}
+
+// freezingStorage freezes after it has added some entries.
+type freezingStorage struct{ *slowStorage }
+
+func (s freezingStorage) Add(ctx context.Context, b Batch) (int64, error) {
+	if s.added.Load() > 0 {
+		return frozenStorage{}.Add(ctx, b)
+	}
+	return s.slowStorage.Add(ctx, b)
 }
 
 // frozenStorage is like a frozen Redis: a deadline ends a write, but canceling it doesn't.

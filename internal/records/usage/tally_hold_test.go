@@ -58,3 +58,22 @@ func TestMeter_WritesTheCallersOfManyProjectsOnceAMinute(t *testing.T) {
 		}
 	})
 }
+
+func TestTally_HoldsNoCallersOfAPastHourBack(t *testing.T) {
+	const projects = 2 * fewProjects
+	now := time.Now()
+	open := newTally()
+	for range projects {
+		open.add(Request{Time: now, Project: uuid.New(), Caller: ada})
+	}
+
+	held := open.holdCallersBack(now)
+	late := held.callers
+	if late <= fewProjects || held.isEmpty() {
+		t.Fatalf("within their hour, %d of %d callers are held back, want most", late, projects)
+	}
+
+	if next := held.holdCallersBack(now.Add(time.Hour)); !next.isEmpty() || len(held.entries()) != late {
+		t.Errorf("an hour later, %d of %d callers are still held back, want none", next.callers, late)
+	}
+}

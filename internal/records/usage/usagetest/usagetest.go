@@ -39,6 +39,7 @@ func Run(t *testing.T, s usage.Storage) {
 		{"keeps the busiest callers", checker.keepsBusiestCallers},
 		{"merges callers like the rule in Go", checker.mergesLikeGo},
 		{"removes one period", checker.removes},
+		{"adds one number and keeps the others", checker.addsEachNumber},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.run(checker{T: t, s: s, hour: usage.Hour.At(time.Date(2025, time.Month(1+i), 1, 0, 0, 0, 0, time.UTC))})
@@ -109,6 +110,26 @@ func Requests(project uuid.UUID, n int64) usage.Entry {
 
 func user(id string, requests int64) usage.CallerCounts {
 	return usage.CallerCounts{Caller: usage.Caller{Kind: usage.User, ID: id}, Counts: usage.Counts{Requests: requests}}
+}
+
+func (c checker) addsEachNumber() {
+	want := usage.Entry{Project: uuid.New()}
+	for range 2 { // the second time, the other numbers aren't 0
+		for i, total := range want.Fields() {
+			e := usage.Entry{Project: want.Project}
+			*e.Fields()[i] = int64(10 * (i + 1))
+			*total += *e.Fields()[i]
+			AddAll(c, c.s, c.batch(e))
+
+			if got := c.read(c.hour)[want.Project]; got.Sums != want.Sums {
+				c.Fatalf("after adding to number %d, the sums are %+v, want %+v", i+1, got.Sums, want.Sums)
+			}
+		}
+	}
+
+	if got := c.summary(c.hour).Counts; got != want.Counts {
+		c.Errorf("the hour's totals are %+v, want %+v", got, want.Counts)
+	}
 }
 
 func (c checker) addsToPeriods() {
