@@ -17,7 +17,7 @@ const (
 	overloadLosses = 3 // number of requests that have to be lost within overloadWindow
 	overloadWindow = time.Second
 
-	manyClients = 100                    // with more waiting clients than this, some are skipped
+	manyClients = 100                    // number of waiting clients above which some are skipped
 	freshAge    = 500 * time.Millisecond // longest wait of a fresh request
 )
 

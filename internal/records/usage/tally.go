@@ -184,7 +184,7 @@ func (t *tally) entries() []queued {
 	for _, group := range t.groups {
 		for key, list := range group.lists {
 			e := Entry{Project: key.project}
-			if sums := t.sums[key]; sums != nil { // nil if the project has sent nothing since the last write
+			if sums := t.sums[key]; sums != nil { // a project has none if it has sent nothing since the last write
 				e.Sums = *sums
 				delete(t.sums, key)
 			}
