@@ -28,24 +28,28 @@ import (
 var balancers = map[string]func(t *testing.T, one, two string) string{
 	// Without option abortonclose, haproxy keeps the gateway's connection open after the client has closed its own.
 	"haproxy": func(t *testing.T, one, two string) string {
-		address := redistest.FreeAddr(t)
-		config := writeFile(t, "haproxy.cfg", fmt.Sprintf(`
-			defaults
-				mode http
-				maxconn 100
-				timeout connect 5s
-				timeout client 1m
-				timeout server 1m
-			listen gateways
-				bind %s
-				server one %s
-				server two %s`+"\n", address, one, two))
-		return startPeer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", config), address).address //nolint:gosec // our own arguments
+		return startHAProxyWith(t, "server one "+one, "server two "+two)
 	},
 	"nginx": func(t *testing.T, one, two string) string {
 		upstream := fmt.Sprintf("upstream gateways { server %s; server %s; }", one, two)
 		return startNginx(t, "location / { proxy_pass http://gateways; }", upstream).address
 	},
+}
+
+// startHAProxyWith starts haproxy with these lines after its listener's bind, and returns its address.
+func startHAProxyWith(t *testing.T, lines ...string) string {
+	address := redistest.FreeAddr(t)
+	config := writeFile(t, "haproxy.cfg", fmt.Sprintf(`
+		defaults
+			mode http
+			maxconn 100
+			timeout connect 5s
+			timeout client 1m
+			timeout server 1m
+		listen gateways
+			bind %s
+			%s`+"\n", address, strings.Join(lines, "\n")))
+	return startPeer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", config), address).address //nolint:gosec // our own arguments
 }
 
 // eachBalancer runs a test behind each balancer. The client talks to one of the gateways directly.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"os/exec"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -12,7 +11,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // caches start a caching proxy in front of a gateway, and return its address.
@@ -26,23 +24,10 @@ var caches = map[string]func(t *testing.T, behind string) string{
 }
 
 func startCachingHAProxy(t *testing.T, behind, processVary string) string {
-	address := redistest.FreeAddr(t)
-	config := writeFile(t, "haproxy.cfg", fmt.Sprintf(`
-		defaults
-			mode http
-			maxconn 100
-			timeout connect 5s
-			timeout client 1m
-			timeout server 1m
-		cache responses
-			total-max-size 4
-			process-vary %s
-		listen gateways
-			bind %s
-			http-request cache-use responses
-			http-response cache-store responses
-			server one %s`+"\n", processVary, address, behind))
-	return startPeer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", config), address).address //nolint:gosec // our own arguments
+	return startHAProxyWith(t,
+		"http-request cache-use responses", "http-response cache-store responses", "server one "+behind,
+		"cache responses", "total-max-size 4", "process-vary "+processVary,
+	)
 }
 
 func TestCaches_GiveACustomersResponseToNobodyElse(t *testing.T) {
@@ -52,7 +37,7 @@ func TestCaches_GiveACustomersResponseToNobodyElse(t *testing.T) {
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header()["Cache-Control"] = r.URL.Query()["cache"]
 		w.Header()["Vary"] = r.URL.Query()["vary"]
-		fmt.Fprintf(w, "response %d for %s", served.Add(1), r.Header.Get("X-Volcano-Project-Id"))
+		fmt.Fprintf(w, "response %d for %s", served.Add(1), r.Header.Get("X-Volcano-Project-Id")) //nolint:gosec // no browser reads it
 	}))
 	t.Cleanup(api.Close)
 

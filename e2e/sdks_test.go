@@ -69,7 +69,7 @@ func TestSDKs_OpenAIGetsAWholeAnswerOverTheExpiry(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	expired, setExpired := context.WithCancel(t.Context())
-	model := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+	model := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		const part = `data: {"choices":[{"index":0,"delta":{"content":%q}}]}` + "\n\n"
 		w.Header().Set("Content-Type", "text/event-stream")
 		fmt.Fprintf(w, part, "before")
