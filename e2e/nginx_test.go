@@ -1,13 +1,17 @@
 package e2e
 
 import (
+	"bufio"
+	"fmt"
 	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
 	"regexp"
+	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	"github.com/google/uuid"
@@ -120,5 +124,38 @@ func TestEdge_NginxKeepsTheRegistryFromStrangers(t *testing.T) {
 		if err != nil || !strings.Contains(string(out), c.want) {
 			t.Errorf("%s from %s got %q (%v), want %q", c.path, c.from, out, err, c.want)
 		}
+	}
+}
+
+// A resumable upload can continue only from what the API has received before the connection broke.
+func TestEdge_BehindNginxALargeUploadArrivesAsItIsSent(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	const size = 2 << 20
+	var halfArrived atomic.Bool
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		half, err := io.CopyN(io.Discard, r.Body, size/2)
+		halfArrived.Store(err == nil)
+		rest, _ := io.Copy(io.Discard, r.Body) // the client checks the sum
+		fmt.Fprint(w, half+rest)
+	}))
+	t.Cleanup(api.Close)
+
+	given := exportedByEdgeManual(t)
+	given["GATEWAY_UPSTREAM"] = api.URL
+	front := &gateway{public: "http://" + redistest.FreeAddr(t)}
+	adapt := strings.NewReplacer(
+		"listen 80", "listen "+strings.TrimPrefix(front.public, "http://"),
+		"127.0.0.1:8080", strings.TrimPrefix(start(t, given).public, "http://"),
+	)
+	startNginx(t, "", adapt.Replace(edgeManual(t, "nginx")))
+
+	conn := connect(t, front)
+	fmt.Fprintf(conn, "PATCH /files/a HTTP/1.1\r\nHost: api\r\nContent-Length: %d\r\n\r\n%s", size, strings.Repeat("x", size-1))
+	testkit.Eventually(t, "the API has half of the unfinished upload", halfArrived.Load)
+
+	fmt.Fprint(conn, "x")
+	if _, body, err := readResponse(bufio.NewReader(conn), false); err != nil || string(body) != strconv.Itoa(size) {
+		t.Errorf("the upload's response is %q, %v, want the size %d", body, err, size)
 	}
 }
