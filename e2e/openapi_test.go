@@ -19,6 +19,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/apitest"
 	"github.com/project-locks/gateway/internal/admin/api"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // operations are valid requests, by operationId.
@@ -48,7 +49,7 @@ func TestOpenAPI_Responses(t *testing.T) {
 	cases := together(t)
 	for name, test := range map[string]func(*testing.T){
 		"locks": a.locks, "errors": a.errors, "outage": a.outage, "timeouts": a.timeouts, "forwarded": a.forwarded,
-		"registry": a.registry, "registry errors": a.registryErrors,
+		"used up": a.usedUp, "registry": a.registry, "registry errors": a.registryErrors,
 	} {
 		cases.run(name, test)
 	}
@@ -209,6 +210,47 @@ func (a *apiCheck) forwarded(t *testing.T) {
 	c = start(t, given).client(t, counted)
 	a.send(c, apitest.Forwarded, get("/page"), 503)
 	a.send(c, apitest.Forwarded, fenced, 503)
+}
+
+// usedUp gets the refusal of each limit for forwarded requests, and checks what it tells clients about retrying.
+func (a *apiCheck) usedUp(t *testing.T) {
+	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(api.Close)
+
+	cases := []struct {
+		limits      string
+		status      int
+		shouldRetry string
+	}{
+		{"requests_per_month: 1", 429, "false"},
+		{"requests_per_day: 1", 429, "false"},
+		{"requests_per_month: 1, used_up_status: 402", 402, ""},
+		{"requests_per_day: 1, used_up_status: 402", 402, ""},
+		{"caller_requests_per_day: 1, used_up_status: 402", 429, "false"},
+		{"requests_per_minute: 1, requests_per_day: 99, caller_requests_per_day: 9, used_up_status: 402", 429, ""},
+	}
+	projects, policy := make([]uuid.UUID, len(cases)), "projects:\n"
+	for i, c := range cases {
+		projects[i] = uuid.New()
+		policy += fmt.Sprintf("  %s: {%s}\n", projects[i], c.limits)
+	}
+	g := start(t, settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy)})
+
+	for i, c := range cases {
+		visitor := g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.Anon, Project: projects[i]}))
+		var got response
+		testkit.Eventually(t, c.limits+" refuses a request", func() bool {
+			got = visitor.do(get("/page").with("Origin", "https://app.test"))
+			return got.status != http.StatusOK
+		})
+		a.checkResponse(apitest.Forwarded, got, c.status)
+
+		saysWhen := got.header.Get("Retry-After") != ""
+		isExposed := strings.Contains(got.header.Get("Access-Control-Expose-Headers"), "X-Should-Retry")
+		if got.header.Get("X-Should-Retry") != c.shouldRetry || saysWhen != (c.status == 429) || !isExposed {
+			t.Errorf("%s: got %v, want X-Should-Retry %q, exposed, and Retry-After only with 429", c.limits, got.header, c.shouldRetry)
+		}
+	}
 }
 
 // TestOpenAPI_Requests sends requests that the document allows, and others. The gateway must agree.

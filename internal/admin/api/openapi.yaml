@@ -39,6 +39,7 @@ x-forwarded:
   responses:
     "400": ForwardInvalidRequest
     "401": ForwardUnauthorized
+    "402": QuotaUsedUp
     "403": ForwardForbidden
     "404": NotFound
     "408": ForwardRequestTimeout
@@ -991,6 +992,7 @@ components:
         - lock_service_unavailable
         - lease_ended
         - rate_limited
+        - quota_used_up
         - upstream_unavailable
         - quota_unavailable
         - upstream_timeout
@@ -1414,12 +1416,32 @@ components:
           required: true
           description: Seconds until that period ends.
           schema: {type: integer, minimum: 1}
+        X-Should-Retry:
+          description: Only for a limit per day or month. It tells SDKs to fail instead of waiting that long.
+          schema: {type: string, const: "false"}
       content:
         application/json:
           schema:
             $ref: "#/components/schemas/Error"
             properties:
               code: {const: rate_limited}
+    QuotaUsedUp:
+      description: |
+        The project has used up its quota for this day or month, and its policy says `used_up_status: 402`. `RateLimit`
+        says when the period ends. The request was not forwarded.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        X-RateLimit-Limit: {$ref: "#/components/headers/RateLimitLimit"}
+        X-RateLimit-Remaining: {$ref: "#/components/headers/RateLimitRemaining"}
+        X-RateLimit-Reset: {$ref: "#/components/headers/RateLimitReset"}
+        RateLimit: {$ref: "#/components/headers/RateLimit"}
+        RateLimit-Policy: {$ref: "#/components/headers/RateLimitPolicy"}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/Error"
+            properties:
+              code: {const: quota_used_up}
     UpstreamUnavailable:
       description: The API behind the gateway is unavailable or closed the connection. `error` says whether the request was sent.
       headers:
