@@ -99,7 +99,7 @@ func (h *host) send(status int, line, body string, headers ...string) (*http.Res
 	return response, string(text)
 }
 
-func must(t *testing.T, err error) {
+func must(t testing.TB, err error) {
 	t.Helper()
 	if err != nil {
 		t.Fatal(err)

@@ -307,6 +307,7 @@ func (g *gateway) hasLogged(level string, words ...string) bool {
 }
 
 func TestRegistry_NamesGatewayWithoutIt(t *testing.T) {
+	testkit.Long(t) // it waits for heartbeats
 	t.Parallel()
 	cases := together(t)
 	defer cases.wait()

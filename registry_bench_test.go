@@ -1,0 +1,154 @@
+//go:build unix
+
+package gateway_test
+
+import (
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/records/registry/changes/changestest"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/stores"
+)
+
+// BenchmarkRegistry measures the start of a gateway, a sign-up's first call, and a request to a guarded handler with each
+// kind of key. Each project has one key. Requests skip the network, and cpu-µs/op leaves out PostgreSQL's work.
+func BenchmarkRegistry(b *testing.B) {
+	server := pgtest.Start(b, "fsync=on", "shared_buffers=128MB")
+	for _, projects := range []int{10_000, 100_000} {
+		b.Run(fmt.Sprint("PostgreSQL/", projects), func(b *testing.B) { benchRegistry(b, server.NewDatabase(b).URL(), projects) })
+		b.Run(fmt.Sprint("file/", projects), func(b *testing.B) { benchRegistry(b, "bolt://"+b.TempDir()+"/registry.db", projects) })
+	}
+}
+
+func benchRegistry(b *testing.B, url string, projects int) {
+	manager := uuid.New()
+	settings, err := configs.Load(map[string]string{
+		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE": "bolt://" + b.TempDir() + "/locks.db", "GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_REGISTRY": url, "GATEWAY_REGISTRY_MANAGERS": manager.String(),
+	})
+	must(b, err)
+	customer, issuedKey := fillRegistry(b, settings, projects)
+
+	start := func(b *testing.B) *gateway.Gateway {
+		g, err := gateway.New(gateway.Config{
+			Settings: &settings, Stores: stores.FromSettings, Registry: stores.Registry, AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler),
+		})
+		must(b, err)
+		return g
+	}
+	b.Run("start", func(b *testing.B) {
+		measure(b, func() {
+			g := start(b)
+			send(b, handlerOf(g), "GET", "/orders", issuedKey, "", http.StatusOK)
+			must(b, g.Close())
+		})
+	})
+
+	g := start(b)
+	defer func() { must(b, g.Close()) }()
+	handler := handlerOf(g)
+	send(b, handler, "GET", "/orders", issuedKey, "", http.StatusOK) // waits for the load, even if New hasn't
+	mint := func(project uuid.UUID, permission string) string {
+		grant := auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "signed", Permissions: []string{permission}, IssuedAt: time.Now()}
+		key, err := auth.Mint([]byte(secret), grant)
+		must(b, err)
+		return "Bearer " + key
+	}
+
+	managerKey := mint(manager, manage)
+	b.Run("change", func(b *testing.B) {
+		measure(b, func() {
+			id := uuid.New()
+			send(b, handler, "PUT", projectPath(id), managerKey, `{"name": "customer `+id.String()+`"}`, http.StatusCreated)
+		})
+	})
+	for _, key := range []struct{ kind, text string }{{"signed", mint(customer, "orders")}, {"issued", issuedKey}} {
+		b.Run(key.kind, func(b *testing.B) {
+			measure(b, func() { send(b, handler, "GET", "/orders", key.text, "", http.StatusOK) })
+		})
+	}
+}
+
+// fillRegistry adds projects with one key each, in one append. It returns the last project, and its key as a header's value.
+func fillRegistry(b *testing.B, settings configs.Settings, projects int) (project uuid.UUID, key string) {
+	list := changestest.After(changes.Position{}, 2*projects)
+	for i := 0; i < len(list); i += 2 {
+		project = list[i].Project
+		key = issuedkey.New(issuedkey.ServicePrefix)
+		hash := issuedkey.HashOf([]byte(key))
+
+		list[i].State = fmt.Appendf(nil, `{"name":"customer-%d","suspended":false}`, i)
+		list[i+1].Project = project
+		list[i+1].KeyID = hash.ID()
+		list[i+1].State = fmt.Appendf(nil, `{"sha256":"%x","last_four":%q,"role":"service_role","permissions":["orders"]}`, hash[:], key[len(key)-4:])
+	}
+
+	opened, err := stores.Registry(settings)
+	must(b, err)
+	began := time.Now()
+	must(b, opened.(changes.Storage).Append(b.Context(), changes.Position{}, list))
+	b.Logf("appending %d changes took %v", len(list), time.Since(began))
+	must(b, opened.Close())
+	return project, "Bearer " + key
+}
+
+func handlerOf(g *gateway.Gateway) fasthttp.RequestHandler {
+	app := fiber.New()
+	app.Get("/orders", g.Guard(), func(*fiber.Ctx) error { return nil })
+	app.Use(g.Handler())
+	return app.Handler()
+}
+
+// benchContext is reused, as a server's is. Otherwise a longer key would cost more allocations.
+var benchContext fasthttp.RequestCtx
+
+func send(b *testing.B, handler fasthttp.RequestHandler, method, path, authorization, body string, status int) {
+	request := fasthttp.AcquireRequest()
+	defer fasthttp.ReleaseRequest(request)
+	request.Header.SetMethod(method)
+	request.SetRequestURI(path)
+	request.Header.SetHost("gateway")
+	request.Header.Set("Authorization", authorization)
+	request.SetBodyString(body)
+	request.Header.SetContentLength(len(body))
+
+	c := &benchContext
+	c.Init(request, nil, nil)
+	handler(c)
+	if c.Response.StatusCode() != status {
+		b.Fatalf("%s %s: got %s, want %d", method, path, &c.Response, status)
+	}
+	c.ResetUserValues()
+	c.Response.Reset()
+}
+
+// measure also reports this process's CPU time, which depends less on the machine's other work.
+func measure(b *testing.B, operation func()) {
+	cpuTime := func() time.Duration {
+		var usage syscall.Rusage
+		must(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+		return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+	}
+
+	b.ReportAllocs()
+	before := cpuTime()
+	for b.Loop() {
+		operation()
+	}
+	b.ReportMetric((cpuTime()-before).Seconds()*1e6/float64(b.N), "cpu-µs/op")
+}
