@@ -90,6 +90,10 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 	case r.job.event != "":
 		news.setMark(d.Mark)
 		news.Begins = beginsRun(r, d)
+		if foundNoMark := d.Mark.Verdict == lockcore.Observed && !d.Mark.Held(); news.Begins && foundNoMark {
+			news.Holder = d.Lease.Holder
+			news.ExpiresAt = d.Lease.ExpiresAt
+		}
 	case mark.Is(command.Key) && d.Lease.Held() && !d.Lease.Reserved(): // the request is for the mark itself, from a client that reads and writes marks on its own
 		news.Name = mark.JobOf(command.Key)
 		news.setMark(d.Lease)
@@ -211,6 +215,11 @@ type JobNews struct {
 	At      time.Time
 	Overdue time.Duration // time after a success until the job is overdue; 0 doesn't start to watch the job
 	Begins  bool          // true if a worker has got the lock, and most likely begins a run
+
+	// These fields describe the lease of a run that begins for certain, because the job has no mark. Otherwise they are
+	// zero: a worker that finds a mark may skip its turn.
+	Holder    string
+	ExpiresAt time.Time
 
 	// These fields describe a run that has ended. If there is none, EndedAt is zero.
 	Worker             string

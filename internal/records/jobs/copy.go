@@ -19,6 +19,7 @@ func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
 	parts := map[lists.Key]record{}
 	for _, row := range rows {
 		if r := parse(row.Value); r.isWatched() {
+			r.Start = runStart{} // the run's result won't reach the copy, so it would look as if its worker had died
 			parts[row.Key] = r
 		}
 	}

@@ -27,7 +27,10 @@ const (
 var ErrLocksUnread = errors.New("the locks of some jobs can't be read, so a job that is running may be shown in another state")
 
 // leases holds the results of reading a job's lock and its mark.
-type leases struct{ lock, mark lockcore.Result }
+type leases struct {
+	lock, mark lockcore.Result
+	at         time.Time // time at which the lock was read, on the store's clock
+}
 
 // running returns the job's current run, or nil if no worker holds the lock.
 func (l leases) running() *Attempt {
@@ -121,7 +124,7 @@ func (r lockReader) readProject(ctx context.Context, project uuid.UUID, names []
 	}
 	found := make(map[id]leases, len(names))
 	for _, name := range names {
-		found[id{project, name}] = leases{lock: held[name], mark: held[name+mark.Suffix]}
+		found[id{project, name}] = leases{lock: held[name], mark: held[name+mark.Suffix], at: d.At}
 	}
 	return found, nil
 }
@@ -139,7 +142,7 @@ func (r lockReader) readEach(ctx context.Context, project uuid.UUID, names []str
 		if err != nil {
 			return found, err
 		}
-		found[id{project, name}] = leases{lock: lock.Lease, mark: done.Lease}
+		found[id{project, name}] = leases{lock: lock.Lease, mark: done.Lease, at: lock.At}
 	}
 	return found, nil
 }

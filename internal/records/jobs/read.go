@@ -38,6 +38,7 @@ func (w *Watcher) read(ctx context.Context, project uuid.UUID, needsLock lockCho
 }
 
 // checkDue rereads the rows of jobs that seem to have become overdue. Most likely they have succeeded at another gateway.
+// It also checks on the runs whose leases are about to expire.
 func (w *Watcher) checkDue(ctx context.Context) error {
 	asked := time.Now()
 	w.mu.Lock()
@@ -59,8 +60,8 @@ func (w *Watcher) checkDue(ctx context.Context) error {
 }
 
 // show updates the view with rows that were current at the time asked. It reads the lock and the mark of each job that
-// needsLock chooses. Its only error is [ErrLocksUnread]. In that case, jobs that were running before are assumed to be
-// still running.
+// needsLock chooses, or whose follower is due. Its only error is [ErrLocksUnread]. In that case, jobs that were running
+// before are assumed to be still running.
 func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time, needsLock lockChoice) error {
 	statuses := make(map[id]status, len(found))
 	var uncertain []id // jobs whose lock and mark have to be read
@@ -68,7 +69,11 @@ func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time
 	w.mu.Lock()
 	for job, r := range found {
 		s := status{record: w.withUnsent(job, r), suspended: w.Suspended(job.project)}
-		if s.isWatched() && needsLock(s, asked) {
+		f := w.view.followers[job].withRow(s.record)
+		if !f.StartedAt.IsZero() {
+			w.view.followers[job] = f
+		}
+		if s.isWatched() && (needsLock(s, asked) || f.isDue(asked)) {
 			s.running = w.view.jobs[job].Running
 			uncertain = append(uncertain, job)
 		}
@@ -80,6 +85,10 @@ func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
+	for _, job := range uncertain {
+		held, wasRead := current[job]
+		w.follow(job, statuses[job].record, held, wasRead)
+	}
 	for job, s := range statuses {
 		if held, wasRead := current[job]; wasRead {
 			s.running = held.running()
@@ -91,6 +100,27 @@ func (w *Watcher) show(ctx context.Context, found map[id]record, asked time.Time
 		w.view.set(job, s, asked)
 	}
 	return err
+}
+
+// follow passes a job's leases to its follower, and queues what the job's row lacks. The caller holds mu.
+func (w *Watcher) follow(job id, row record, held leases, wasRead bool) {
+	f, ok := w.view.followers[job]
+	if !ok {
+		return
+	}
+
+	part := record{FirstAttempt: row.FirstAttempt}
+	if wasRead {
+		part.LastFailure = f.observe(held, time.Now())
+	} else {
+		f.missRead(time.Now())
+	}
+	w.view.followers[job] = f
+
+	part.Start = f.runStart
+	if row.Start.with(part.Start) != row.Start {
+		w.unsent.add(job, part, true)
+	}
 }
 
 // withUnsent adds what couldn't be written yet to a stored row. The caller holds mu.

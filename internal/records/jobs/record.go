@@ -11,6 +11,7 @@ import (
 //
 // An older gateway drops PeriodSeconds and the reason of a failure when it rewrites the row. The period is then read
 // from the mark. If that has expired, the deadline counts from the end of the last success, which is never too early.
+// It also drops Start, which a [follower] puts back.
 type record struct {
 	FirstAttempt   time.Time `json:"first_attempt"`
 	OverdueSeconds int64     `json:"overdue_seconds"` // 0 in a part that doesn't ask to watch the job
@@ -18,6 +19,7 @@ type record struct {
 	LastSuccess    *Run      `json:"last_success,omitempty"`
 	LastFailure    *Run      `json:"last_failure,omitempty"`
 	PeriodSeconds  int64     `json:"period_seconds,omitempty"` // period of the last success; 0 if it isn't known
+	Start          runStart  `json:"start,omitzero"`
 
 	lastStart time.Time // start of the latest run that a part knows of; not stored
 }
@@ -27,6 +29,9 @@ func recordOf(news middleware.JobNews) record {
 	r := record{FirstAttempt: stored(news.At), lastStart: stored(news.StartedAt)}
 	if news.Begins {
 		r.lastStart = stored(news.At)
+	}
+	if !news.ExpiresAt.IsZero() {
+		r.Start = runStart{StartedAt: stored(news.At), Worker: news.Holder, ExpiresAt: stored(news.ExpiresAt)}
 	}
 	if news.Overdue > 0 {
 		r.OverdueSeconds = int64(news.Overdue / time.Second)
@@ -53,7 +58,7 @@ func parse(value []byte) (r record) {
 	if json.Unmarshal(value, &r) != nil {
 		return record{}
 	}
-	return r
+	return r.reconciled() // an older gateway may have added a result
 }
 
 func (r record) encode() []byte {
@@ -75,9 +80,8 @@ func (r record) with(other record) record {
 	if other.lastStart.After(r.lastStart) {
 		r.lastStart = other.lastStart
 	}
-	if endsLater(other.LastFailure, r.LastFailure) {
-		r.LastFailure = other.LastFailure
-	}
+	r.Start = r.Start.with(other.Start)
+	r.LastFailure = laterFailure(r.LastFailure, other.LastFailure)
 
 	// A period that was derived from a mark can be too long. So for the same run, the shorter period is the right one.
 	isSameSuccess := !endsLater(r.LastSuccess, other.LastSuccess)
@@ -89,7 +93,7 @@ func (r record) with(other record) record {
 	case isSameSuccess && hasBetterPeriod:
 		r.PeriodSeconds = other.PeriodSeconds
 	}
-	return r
+	return r.reconciled()
 }
 
 // learnsFrom reports whether a part has a later success, or knows more about the last one.

@@ -3,6 +3,7 @@
 // A job is watched once a worker has said when it's overdue. It then has one row in a list that all gateways share.
 // Each gateway adds what it learns from its own requests to the list in the background, and reads the list once a
 // minute. Whether a job is running is read from its lock, not from its row, since a worker can die without notice.
+// A run whose lease expires without a result has failed; see [follower].
 // The rows are only information: whether a job runs is decided by its mark, the lock that records its last success.
 package jobs
 
@@ -85,7 +86,7 @@ type Run struct {
 	Worker    string    `json:"worker"`
 	StartedAt time.Time `json:"started_at"`
 	EndedAt   time.Time `json:"ended_at"`
-	Reason    string    `json:"reason,omitempty"` // why it failed, such as "exit code 3", if the worker has said so
+	Reason    string    `json:"reason,omitempty"` // why it failed, such as "exit code 3", if that is known
 }
 
 // Duration returns how long the run took.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"strings"
 	"sync"
 	"testing"
@@ -21,10 +22,11 @@ import (
 // lockStore has the locks of one project. They stay until a test changes them.
 type lockStore struct {
 	store.Store
-	mu    sync.Mutex
-	held  map[string]lockcore.Result
-	calls int
-	down  bool
+	mu      sync.Mutex
+	held    map[string]lockcore.Result
+	calls   int
+	down    bool
+	expires bool // true if leases also end by themselves
 }
 
 func (s *lockStore) Decide(_ context.Context, _ ratelimit.Charge, c lockcore.Command) (store.Decision, error) {
@@ -33,6 +35,10 @@ func (s *lockStore) Decide(_ context.Context, _ ratelimit.Charge, c lockcore.Com
 	s.calls++
 	if s.down {
 		return store.Decision{}, store.ErrDown
+	}
+
+	if s.expires {
+		maps.DeleteFunc(s.held, func(_ string, lease lockcore.Result) bool { return !time.Now().Before(lease.AvailableAt()) })
 	}
 
 	d := store.Decision{At: time.Now(), Lease: s.held[c.Key], Page: &store.Page{}}

@@ -15,18 +15,19 @@ const warningPause = time.Hour
 
 // view is what this gateway knows about all jobs.
 type view struct {
-	log      *slog.Logger
-	jobs     map[id]Row
-	expected map[id]bool             // jobs whose first row is yet to be written
-	sizes    map[uuid.UUID]int       // number of jobs of each project, including the expected ones
-	warned   map[uuid.UUID]time.Time // time of the last warning that a project has too many jobs
-	alarms   []alarm
+	log       *slog.Logger
+	jobs      map[id]Row
+	followers map[id]follower         // for the jobs whose latest start is known
+	expected  map[id]bool             // jobs whose first row is yet to be written
+	sizes     map[uuid.UUID]int       // number of jobs of each project, including the expected ones
+	warned    map[uuid.UUID]time.Time // time of the last warning that a project has too many jobs
+	alarms    []alarm
 }
 
 func newView(log *slog.Logger) view {
 	return view{
 		log: log, jobs: map[id]Row{}, expected: map[id]bool{}, sizes: map[uuid.UUID]int{}, warned: map[uuid.UUID]time.Time{},
-		alarms: []alarm{newAlarm(Overdue, log), newAlarm(Failed, log)},
+		followers: map[id]follower{}, alarms: []alarm{newAlarm(Overdue, log), newAlarm(Failed, log)},
 	}
 }
 
@@ -71,6 +72,8 @@ func (v *view) set(job id, s status, now time.Time) {
 	if s.isWatched() {
 		v.jobs[job] = s.row(job, now)
 		v.sizes[job.project]++
+	} else {
+		delete(v.followers, job)
 	}
 	if v.sizes[job.project] == 0 {
 		delete(v.sizes, job.project)
@@ -99,7 +102,8 @@ func (v *view) keepOnly(project uuid.UUID, found map[id]record, now time.Time) {
 	maps.DeleteFunc(v.warned, func(_ uuid.UUID, at time.Time) bool { return now.Sub(at) > warningPause })
 }
 
-// due returns the jobs whose state has to be checked: their deadline has passed, or the policy has changed for their project.
+// due returns the jobs whose state has to be checked: their deadline has passed, the policy has changed for their
+// project, or the lease of their run is about to expire.
 func (v *view) due(now time.Time, isSuspended func(uuid.UUID) bool) (jobs []id) {
 	suspended := map[uuid.UUID]bool{}
 	for project := range v.sizes {
@@ -110,7 +114,7 @@ func (v *view) due(now time.Time, isSuspended func(uuid.UUID) bool) (jobs []id) 
 
 	for job, row := range v.jobs {
 		hasBecomeOverdue := !row.Overdue && !row.Suspended && !now.Before(row.OverdueAt)
-		if hasBecomeOverdue || row.Suspended != suspended[job.project] {
+		if hasBecomeOverdue || row.Suspended != suspended[job.project] || v.followers[job].isDue(now) {
 			jobs = append(jobs, job)
 		}
 	}

@@ -1,0 +1,266 @@
+package jobs
+
+import (
+	"encoding/json"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/internal/mark"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/middleware"
+)
+
+const (
+	workerTTL = 30 * time.Second
+
+	// untilFailed is the longest time from a worker's last renewal until its job has failed.
+	untilFailed = workerTTL + resultWait + 4*tick
+)
+
+// worker runs the job "report". It has got the lock at its gateway.
+type worker struct {
+	*gateway
+	locks   *lockStore
+	started time.Time
+}
+
+// withWorker runs a test with a gateway at which a run has just begun.
+func withWorker(t *testing.T, name string, test func(t *testing.T, w *worker)) {
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			w := &worker{locks: &lockStore{expires: true}}
+			w.gateway = startWith(t, lists.InMemory(), w.locks)
+			time.Sleep(tick / 2) // so that the worker never acts at the same time as a gateway
+			w.begin()
+			test(t, w)
+		})
+	})
+}
+
+func (w *worker) begin() {
+	w.started = time.Now()
+	w.locks.hold("report", "cron-1", workerTTL)
+
+	news := attempt("report")
+	news.Begins = true
+	news.Holder = "cron-1"
+	news.ExpiresAt = w.started.Add(workerTTL)
+	w.Note(news)
+}
+
+// work lets time pass, and renews the lease as a client does.
+func (w *worker) work(d time.Duration) {
+	for range d / (workerTTL / 3) {
+		time.Sleep(workerTTL / 3)
+		w.locks.mu.Lock()
+		lease := w.locks.held["report"]
+		lease.ExpiresAt = time.Now().Add(workerTTL)
+		w.locks.held["report"] = lease
+		w.locks.mu.Unlock()
+	}
+}
+
+// result returns the report of a run that ends now: a failure if there is a reason, and otherwise a success.
+func (w *worker) result(reason string) middleware.JobNews {
+	news := run("cron-1")
+	news.StartedAt = w.started
+	news.Failed = reason != ""
+	news.Reason = reason
+	return news
+}
+
+// rewriteAsOlderGateway sets these fields of the job's row, and drops the start.
+func (w *worker) rewriteAsOlderGateway(fields map[string]any) {
+	w.t.Helper()
+	_, err := lists.Merge(w.t.Context(), w.Storage, listName, PerProject, keysOf([]id{{project, "report"}}), func(_ lists.Key, old []byte) []byte {
+		var row map[string]any
+		_ = json.Unmarshal(old, &row)
+		delete(row, "start")
+		for name, value := range fields {
+			row[name] = value
+		}
+		value, _ := json.Marshal(row)
+		return value
+	})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+}
+
+func (s *lockStore) setDown(down bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.down = down
+}
+
+// wantJob checks the job's state, and the reason of its last failure.
+func (g *gateway) wantJob(state State, reason string) {
+	g.t.Helper()
+	row := g.list()[0]
+	got := ""
+	if row.LastFailure != nil {
+		got = row.LastFailure.Reason
+	}
+	if row.State != state || got != reason {
+		g.t.Errorf("the job is %s and its last failure is %q, want %s and %q", row.State, got, state, reason)
+	}
+}
+
+func TestWatcher_JobHasFailedIfItsWorkerDies(t *testing.T) {
+	withWorker(t, "until the next success", func(t *testing.T, w *worker) {
+		other := startWith(t, w.Storage, w.locks)
+		w.work(5 * time.Minute)
+		expiry := time.Now().Add(workerTTL)
+		time.Sleep(untilFailed)
+		for _, g := range []*gateway{w.gateway, other} {
+			g.wantMetric(Failed, 1)
+			g.wantLogged("a job has failed", 1)
+		}
+		want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(expiry), Reason: reasonNoResult}
+		if got := other.list()[0].LastFailure; got == nil || *got != want {
+			t.Errorf("the last failure is %+v, want %+v", got, want)
+		}
+
+		w.begin()
+		w.work(time.Minute)
+		w.locks.free("report")
+		w.Note(w.result(""))
+		w.wantJob(OK, reasonNoResult)
+	})
+
+	withWorker(t, "together with its gateway", func(t *testing.T, w *worker) {
+		w.work(time.Minute)
+		w.Close(t.Context())
+		time.Sleep(10 * time.Minute)
+		next := startWith(t, w.Storage, w.locks)
+		time.Sleep(resultWait + 2*tick)
+		next.wantMetric(Failed, 1)
+	})
+
+	withWorker(t, "after an older gateway has dropped the start", func(t *testing.T, w *worker) {
+		w.work(time.Minute)
+		w.rewriteAsOlderGateway(nil)
+		w.work(time.Minute)
+		w.Close(t.Context())
+		next := startWith(t, w.Storage, w.locks)
+		time.Sleep(untilFailed)
+		next.wantMetric(Failed, 1)
+	})
+
+	withWorker(t, "after its predecessor has reported late", func(_ *testing.T, w *worker) {
+		w.work(10 * time.Second)
+		w.Note(failure("report"))
+		time.Sleep(untilFailed)
+		w.wantJob(Failed, reasonNoResult)
+	})
+}
+
+func TestWatcher_LivingWorkerIsNeverTakenForDead(t *testing.T) {
+	for name, happens := range map[string]func(w *worker){
+		"a long run": func(w *worker) {
+			w.work(20 * time.Minute)
+			w.locks.free("report")
+			w.Note(w.result(""))
+		},
+		"a release at once, without a result": func(w *worker) { w.locks.free("report") },
+		"a later release without a result, and a gateway that starts then": func(w *worker) {
+			w.work(90 * time.Second)
+			w.locks.free("report")
+			startWith(w.t, w.Storage, w.locks)
+		},
+		"a success at an older gateway": func(w *worker) {
+			w.work(time.Minute)
+			w.locks.setDown(true) // so that only the row shows it
+			w.rewriteAsOlderGateway(map[string]any{"last_success": recordOf(w.result("")).LastSuccess})
+			time.Sleep(time.Minute)
+			w.locks.setDown(false)
+		},
+		"a success that only the mark shows": func(w *worker) {
+			w.locks.setDown(true)
+			w.locks.hold("report.done", mark.Holder("cron-1", w.started.Add(-time.Second)), 2*time.Minute)
+			time.Sleep(time.Minute)
+			w.locks.setDown(false)
+		},
+		"a store that only the gateway can't read": func(w *worker) {
+			w.locks.setDown(true)
+			w.work(5 * time.Minute)
+			w.locks.setDown(false)
+			w.work(time.Minute)
+			w.locks.free("report")
+		},
+		"a success that is reported after an outage": func(w *worker) {
+			success := w.result("")
+			time.Sleep(workerTTL + resultWait/2)
+			w.locks.setDown(true)
+			time.Sleep(time.Minute)
+			w.locks.setDown(false)
+			time.Sleep(resultWait - tick)
+			w.Note(success)
+		},
+	} {
+		withWorker(t, name, func(_ *testing.T, w *worker) {
+			happens(w)
+			time.Sleep(10 * time.Minute)
+			w.wantLogged("a job has failed", 0)
+			w.wantJob(OK, "")
+		})
+	}
+}
+
+func TestWatcher_LateResultReplacesAPresumedFailure(t *testing.T) {
+	for name, c := range map[string]struct {
+		reason string
+		want   State
+	}{"a success": {"", OK}, "a failure": {"lock lost", Failed}} {
+		withWorker(t, name, func(_ *testing.T, w *worker) {
+			w.work(time.Minute)
+			result := w.result(c.reason)
+			time.Sleep(untilFailed)
+			w.wantJob(Failed, reasonNoResult)
+
+			w.Note(result)
+			w.wantJob(c.want, c.reason)
+		})
+	}
+
+	withWorker(t, "a success at an older gateway", func(_ *testing.T, w *worker) {
+		success := recordOf(w.result("")).LastSuccess
+		time.Sleep(untilFailed + tick)
+		w.rewriteAsOlderGateway(map[string]any{"last_success": success})
+		w.wantJob(OK, "")
+	})
+}
+
+func TestWatcher_ReadsALeaseAboutOnceForEachTTL(t *testing.T) {
+	withWorker(t, "for ten minutes", func(t *testing.T, w *worker) {
+		w.work(10 * time.Minute)
+		w.locks.free("report")
+		w.Note(w.result(""))
+		time.Sleep(30 * time.Minute)
+
+		w.Close(t.Context())
+		if w.locks.calls > 60 {
+			t.Errorf("%d calls to the store, want fewer than the worker's 60 renewals", w.locks.calls)
+		}
+	})
+}
+
+func TestAdd_LeavesOutARunThatIsGoing(t *testing.T) {
+	withWorker(t, "in a backup", func(t *testing.T, w *worker) {
+		w.work(time.Minute)
+		restored := lists.InMemory()
+		rows, err := Read(t.Context(), w.Storage)
+		if err == nil {
+			err = Add(t.Context(), restored, rows)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		time.Sleep(time.Minute)
+		g := startWith(t, restored, &lockStore{})
+		time.Sleep(untilFailed)
+		g.wantJob(OK, "")
+	})
+}
