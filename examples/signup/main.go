@@ -8,7 +8,7 @@ import (
 	"crypto/sha256"
 	_ "embed"
 	"errors"
-	"html/template"
+	"html/template" //nolint:depguard // that rule keeps the gateway small, and this is an app of its own
 	"log"
 	"net"
 	"net/http"
@@ -41,7 +41,7 @@ func main() {
 	mux.Handle("POST /key", forCustomer(s.replaceKey))
 	mux.Handle("POST /plan", forCustomer(s.changePlan))
 
-	listener, err := net.Listen("tcp", cmp.Or(os.Getenv("ADDR"), "127.0.0.1:4000")) //nolint:noctx // nothing cancels the start
+	listener, err := net.Listen("tcp", cmp.Or(os.Getenv("ADDR"), "127.0.0.1:4000"))
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -71,7 +71,8 @@ func forCustomer(handle func(http.ResponseWriter, *http.Request, uuid.UUID) erro
 
 		project := uuid.NewHash(sha256.New(), uuid.Nil, []byte(session.Value), 8)
 		if err := handle(w, r, project); err != nil {
-			log.Printf("project %s: %v", project, err) // the gateway's messages are for you, not for your customers
+			// The gateway's messages are for you, not for your customers.
+			log.Printf("project %s: %q", project, err) //nolint:gosec // %q keeps it on one line
 			show(w, http.StatusServiceUnavailable, "problem", "That didn't work. Please try again.")
 		}
 	}

@@ -120,14 +120,14 @@ func (r registry) send(ctx context.Context, method, path string, body any) (stat
 	if body != nil {
 		text, _ = json.Marshal(body) // can't fail: the bodies have only strings
 	}
-	request, err := http.NewRequestWithContext(ctx, method, r.url+path, bytes.NewReader(text))
+	request, err := http.NewRequestWithContext(ctx, method, r.url+path, bytes.NewReader(text)) //nolint:gosec // the host comes from LOCKS_URL
 	if err != nil {
 		return 0, nil, err
 	}
 	request.Header.Set("Authorization", "Bearer "+r.key)
 	request.Header.Set("Content-Type", "application/json")
 
-	got, err := http.DefaultClient.Do(request)
+	got, err := http.DefaultClient.Do(request) //nolint:gosec // as above
 	if err != nil {
 		return 0, nil, err
 	}
