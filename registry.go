@@ -35,6 +35,7 @@ func (g *Gateway) openRegistry(open func(configs.Settings) (io.Closer, error)) e
 		Managers: g.settings.RegistryManagers, File: g.policy.Current, Timeout: g.settings.StoreTimeout, Logger: g.log,
 	})
 	g.closeLater(followed)
+	g.policy.WarnWith(followed.View())
 	g.registry = followed
 	g.hasRegistry.Store(true)
 	return nil
@@ -53,7 +54,7 @@ func (g *Gateway) withRegistered(file *policy.Policy) *policy.Policy {
 	if !g.hasRegistry.Load() {
 		return file
 	}
-	return g.registry.AddTo(file)
+	return file.WithRegistry(g.registry.View())
 }
 
 // registryChange returns the number of the last change that this gateway has read, or nil if it has no registry.
@@ -87,9 +88,8 @@ func (g *Gateway) registryProblems() []health.Problem {
 	problems := g.registry.Problems()
 	if names := g.withoutRegistry.Load(); names != nil && len(*names) > 0 {
 		problems = append(problems, health.Problem{
-			Title: "another gateway doesn't follow the registry, so it refuses issued keys and ignores revocations",
-			Details: fmt.Sprintf("upgrade %s to 0.6.0 or later, and set GATEWAY_REGISTRY there",
-				strings.Join(*names, ", ")),
+			Title:   "another gateway doesn't follow the registry, so it refuses issued keys and ignores revocations",
+			Details: fmt.Sprintf("upgrade %s to 0.6.0 or later, and set GATEWAY_REGISTRY there", strings.Join(*names, ", ")),
 		})
 	}
 	return problems

@@ -15,8 +15,9 @@ import (
 type File struct {
 	*reload.Files // nil without a file
 
-	path    string
-	current atomic.Pointer[Policy]
+	path     string
+	current  atomic.Pointer[Policy]
+	registry atomic.Pointer[Registry]
 }
 
 // Status describes a policy file and its current policy.
@@ -54,7 +55,11 @@ func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File
 
 		previous := f.current.Swap(policy)
 		log.Info("policy loaded", "file", path, "version", policy.version, "projects", policy.Projects())
-		for _, warning := range policy.warnings {
+
+		if registry := f.registry.Load(); registry != nil {
+			policy = policy.WithRegistry(*registry)
+		}
+		for _, warning := range policy.Warnings() {
 			log.Warn("check the policy", "warning", warning)
 		}
 		for _, warning := range policy.readmissions(previous) {
@@ -67,6 +72,9 @@ func OpenWith(path string, log *slog.Logger, prepare func(*Policy) error) (*File
 	}
 	return f, nil
 }
+
+// WarnWith makes the warnings about later versions take registered projects into account. It doesn't affect Current.
+func (f *File) WarnWith(registry Registry) { f.registry.Store(&registry) }
 
 // Current returns the current policy. Without a file, that is nil, which stands for the default policy. It costs
 // one atomic load. Call it once per request, so that all decisions about the request use the same policy.

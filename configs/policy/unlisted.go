@@ -56,7 +56,7 @@ func (p *Policy) readmissions(previous *Policy) []error {
 		before := previous.Project(id)
 		now := p.Project(id)
 		restoresKey := slices.ContainsFunc(before.revokedKeys, func(key string) bool { return !now.Revoked(key) })
-		if !now.Listed() && (before.Suspended || restoresKey) {
+		if !now.Listed() && !now.Removed && (before.Suspended || restoresKey) {
 			found.add(place(p.file), "%s was suspended or had revoked keys; without its entry, all its keys work again, with the default limits; "+
 				"restore the entry, or set unlisted_projects: deny", describeProject(id, before.Name))
 		}

@@ -87,3 +87,33 @@ func TestFile_WarnsIfAReloadLetsSomebodyBackIn(t *testing.T) {
 		}
 	}
 }
+
+// imported is a Registry in which one project is fully suspended.
+type imported uuid.UUID
+
+func (i imported) IDs() []uuid.UUID { return []uuid.UUID{uuid.UUID(i)} }
+func (imported) Sets(string) bool   { return false }
+
+func (i imported) Registration(id uuid.UUID) *Registration {
+	if id != uuid.UUID(i) {
+		return nil
+	}
+	return &Registration{Suspension: "fully"}
+}
+
+func TestFile_DoesNotWarnIfAnImportedProjectLeavesIt(t *testing.T) {
+	var log strings.Builder
+	path := filepath.Join(t.TempDir(), "policy.yaml")
+	write(t, path, inProject("suspended: fully"))
+	f, err := OpenWith(path, slog.New(slog.NewTextHandler(&log, nil)), func(*Policy) error { return nil })
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	f.WarnWith(imported(billing))
+	write(t, path, "{}")
+	f.Reload()
+	if err := f.Close(); err != nil || f.Current().Projects() > 0 || strings.Contains(log.String(), "WARN") {
+		t.Errorf("taking an imported project out of the file gave %v and this log, want a reload without a warning:\n%s", err, &log)
+	}
+}

@@ -13,8 +13,8 @@ import (
 // stays the same value until the file changes.
 func (r *Registry) Policy() *policy.Policy { return r.fileView().combined }
 
-// AddTo is like Policy, for a version of the file that isn't the current one.
-func (r *Registry) AddTo(file *policy.Policy) *policy.Policy { return file.WithRegistry(registered{r}) }
+// View returns the registered projects, for a version of the file that isn't the current one.
+func (r *Registry) View() policy.Registry { return registered{r} }
 
 // fileView is what the Registry derives from one version of the policy file.
 type fileView struct {
@@ -35,7 +35,7 @@ func (r *Registry) fileView() *fileView {
 		return view
 	}
 
-	view := &fileView{file: file, combined: r.AddTo(file), named: sync.OnceValue(func() named { return namedIn(file) })}
+	view := &fileView{file: file, combined: file.WithRegistry(r.View()), named: sync.OnceValue(func() named { return namedIn(file) })}
 	r.file.Store(view)
 	return view
 }
