@@ -35,20 +35,28 @@ func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 }
 
 // Registry opens the registry in GATEWAY_REGISTRY, for gateway.Config.Registry. An unavailable server isn't an error.
-func Registry(settings configs.Settings) (registry io.Closer, err error) {
-	switch url := settings.Registry; url.Scheme {
-	case configs.SchemeBolt:
-		registry, err = boltstore.OpenRegistry(url.Path, false)
-	case configs.SchemePostgres:
-		registry, err = pgstore.OpenRegistry(pgstore.Config{URL: string(url.Bytes()), RequireStandby: settings.PostgresRequireStandby}, false)
-	default:
-		err = errors.New("use postgres://HOST:PORT/DATABASE or bolt://PATH")
-	}
-
+func Registry(settings configs.Settings) (io.Closer, error) {
+	registry, err := openRegistry(settings, false)
 	if err != nil {
 		return nil, fmt.Errorf("GATEWAY_REGISTRY: %w", err)
 	}
 	return registry, nil
+}
+
+// RegistryReader opens a registry without creating or changing it. It's exported only for the gateway's commands.
+func RegistryReader(url configs.StoreURL) (io.Closer, error) {
+	return openRegistry(configs.Settings{Registry: url}, true)
+}
+
+func openRegistry(settings configs.Settings, readOnly bool) (io.Closer, error) {
+	url := settings.Registry
+	switch url.Scheme {
+	case configs.SchemeBolt:
+		return boltstore.OpenRegistry(url.Path, readOnly)
+	case configs.SchemePostgres:
+		return pgstore.OpenRegistry(pgstore.Config{URL: string(url.Bytes()), RequireStandby: settings.PostgresRequireStandby}, readOnly)
+	}
+	return nil, fmt.Errorf("%s can't hold a registry; use postgres://HOST:PORT/DATABASE or bolt://PATH", url)
 }
 
 func openLocks(settings configs.Settings, options store.Options) (store.Store, error) {
