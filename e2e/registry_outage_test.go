@@ -53,7 +53,7 @@ func (f *registryFleet) keepHolding(key string) {
 func (f *registryFleet) wantDown() {
 	f.t.Helper()
 	for _, g := range f.gateways {
-		g.untilAdmin(f.t, "/readyz", http.StatusOK, "registry")
+		g.untilAdmin(f.t, "/readyz", "registry")
 		g.wantAdmin("/readyz/forwarding", http.StatusOK, "")
 	}
 
@@ -88,7 +88,7 @@ func testOutage(t *testing.T, given settings, begin, end func(*pgtest.Server)) {
 
 	begin(f.db)
 	f.wantDown()
-	f.gateways[1].untilAdmin(t, "/gateways", http.StatusOK, `"registry_change":6`)
+	f.gateways[1].untilAdmin(t, "/gateways", `"registry_change":6`)
 
 	// The file can still shut out a project or a key.
 	rewrite(t, f.policy, fmt.Sprintf("%s  %s: {suspended: fully}\n  %s: {revoked_keys: [%s]}\n", fleetPolicy, abuser.Project, leaked.Project, leaked.KeyID))
@@ -105,7 +105,7 @@ func testOutage(t *testing.T, given settings, begin, end func(*pgtest.Server)) {
 	}
 
 	end(f.db)
-	late.untilAdmin(t, "/readyz", http.StatusOK, "")
+	late.untilAdmin(t, "/readyz", "")
 	late.clientWith(t, acme.Key).read("report").free()
 	f.untilNoProblem()
 	f.gateways[1].clientWith(t, f.signUp("afterwards").Key).read("report").free()

@@ -49,7 +49,7 @@ func startRegistryFleet(t *testing.T, given settings) *registryFleet {
 	for i := range f.gateways {
 		f.gateways[i] = start(t, shared)
 		f.gateways[i].traffic.addSecret(pgtest.Password)
-		f.gateways[i].untilAdmin(t, "/readyz", http.StatusOK, "")
+		f.gateways[i].untilAdmin(t, "/readyz", "")
 	}
 	return f
 }
@@ -115,12 +115,12 @@ func (f *registryFleet) untilKeyGets(key string, status int) {
 	}
 }
 
-// untilAdmin is wantAdmin for a state that takes a moment.
-func (g *gateway) untilAdmin(t *testing.T, path string, status int, words string) {
+// untilAdmin waits until a path of the admin listener responds with 200, and these words.
+func (g *gateway) untilAdmin(t *testing.T, path, words string) {
 	t.Helper()
-	testkit.Eventually(t, fmt.Sprintf("%s responds with %d and %q", path, status, words), func() bool {
+	testkit.Eventually(t, fmt.Sprintf("%s responds with 200 and %q", path, words), func() bool {
 		got, body := g.adminGet(path)
-		return got == status && strings.Contains(body, words)
+		return got == http.StatusOK && strings.Contains(body, words)
 	})
 }
 
@@ -236,8 +236,8 @@ func TestRegistry_KeyIsShownOnlyOnce(t *testing.T) {
 	}
 
 	last := customer.acquire("report", uuid.New(), 600).want(http.StatusCreated, "")
-	g.untilAdmin(t, "/audit?project="+acme.Project.String(), http.StatusOK, last.header.Get(requestIDHeader))
-	g.untilAdmin(t, "/keys", http.StatusOK, acme.KeyID)
+	g.untilAdmin(t, "/audit?project="+acme.Project.String(), last.header.Get(requestIDHeader))
+	g.untilAdmin(t, "/keys", acme.KeyID)
 	for _, path := range []string{"/", "/audit?since=1h", "/keys", "/usage", "/gateways", "/policy", "/metrics", "/projects/" + acme.Project.String()} {
 		status, page := g.adminGet(path)
 		if status != http.StatusOK {
@@ -289,7 +289,7 @@ func TestRegistry_BesideThePolicyFile(t *testing.T) {
 	}
 	rewrite(t, f.policy, withoutPlan)
 	untilLimit(1_000_000)
-	g.untilAdmin(t, "/readyz", http.StatusOK, "plan")
+	g.untilAdmin(t, "/readyz", "plan")
 }
 
 // hasLogged reports whether the service log has a line of this level with all these words.
@@ -321,7 +321,7 @@ func TestRegistry_NamesGatewayWithoutIt(t *testing.T) {
 			delete(given, "GATEWAY_REGISTRY")
 			delete(given, "GATEWAY_REGISTRY_MANAGERS")
 			other := startOther(t, given)
-			g.untilAdmin(t, "/readyz", http.StatusOK, "registry")
+			g.untilAdmin(t, "/readyz", "registry")
 
 			// It refuses issued keys, but shares the project's locks.
 			other.clientWith(t, acme.Key).read("report").want(http.StatusUnauthorized, "unauthorized")

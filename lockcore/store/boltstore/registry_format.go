@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
@@ -55,7 +56,7 @@ func prepareRegistry(tx *bbolt.Tx) error {
 }
 
 func encodeChange(c changes.Change) []byte {
-	record := append(c.Project[:], c.Stamp[:]...)
+	record := slices.Concat(c.Project[:], c.Stamp[:])
 	record = appendInts(record, c.Time.UnixMilli())
 	for _, text := range []string{c.RequestID, c.By, c.KeyID} {
 		record = binary.AppendUvarint(record, uint64(len(text)))

@@ -19,7 +19,7 @@ func openRegistry(t *testing.T, path string, readOnly bool) *registryFile {
 	opened, err := OpenRegistry(path, readOnly)
 	must(t, err)
 	t.Cleanup(func() { must(t, opened.Close()) })
-	return opened.(*registryFile)
+	return opened.(*registryFile) //nolint:errcheck // it returns one
 }
 
 func TestRegistry_Conformance(t *testing.T) {

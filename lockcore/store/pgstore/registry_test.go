@@ -17,7 +17,7 @@ func openRegistry(t testing.TB, config Config, readOnly bool) changes.Storage {
 	opened, err := OpenRegistry(config, readOnly)
 	must(t, err)
 	t.Cleanup(func() { must(t, opened.Close()) })
-	return opened.(changes.Storage)
+	return opened.(changes.Storage) //nolint:errcheck // it returns one
 }
 
 func registryAt(t testing.TB, url string) changes.Storage {
