@@ -33,6 +33,7 @@ func (g *Gateway) openCredentials() (*auth.Cache, error) {
 		return nil, err
 	}
 	g.follow(keyFiles)
+	g.secretFingerprints = verifier.SecretFingerprints
 	g.metrics.MustRegister(telemetry.NewSecrets(verifier.SecretFingerprints))
 	g.metrics.MustRegister(telemetry.NewFiles("keys", keyFiles.Status))
 
@@ -49,11 +50,18 @@ func (g *Gateway) openIssuers() {
 	g.metrics.MustRegister(telemetry.NewIssuers(g.issuers.Status))
 }
 
-// preparePolicy logs the warnings about a new version of the policy, and sets its issuers. It's called before that
-// version becomes the current one.
+// preparePolicy logs the warnings about a new version of the policy and what it changes, and sets its issuers. It's
+// called before that version becomes the current one.
 func (g *Gateway) preparePolicy(next *policy.Policy) error {
 	g.warn(g.mismatches(g.withRegistered(next)))
-	return g.issuers.Set(next.Issuers())
+	if err := g.issuers.Set(next.Issuers()); err != nil {
+		return err
+	}
+
+	if previous := g.lastPrepared.Swap(next); previous != nil {
+		logPolicyChange(g.log, g.withRegistered(previous), g.withRegistered(next))
+	}
+	return nil
 }
 
 // keyURLProblem returns an error until the key set at GATEWAY_JWKS_URL has been fetched.

@@ -18,6 +18,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/console"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/records"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/registry"
@@ -38,6 +39,10 @@ type Gateway struct {
 	policy   *policy.File
 	keyURL   *auth.KeyURL // nil without GATEWAY_JWKS_URL
 	issuers  *auth.Issuers
+
+	lastPrepared       atomic.Pointer[policy.Policy] // the file's last good version; reloads begin before policy is set
+	secretFingerprints func() []string
+	traffic            *traffic.Watch
 
 	registry        *registry.Registry       // nil without GATEWAY_REGISTRY
 	hasRegistry     atomic.Bool              // true once registry is set; atomic, because policy reloads begin before that
@@ -125,11 +130,12 @@ func (g *Gateway) open(config Config) error {
 		return err
 	}
 
+	g.watchTraffic()
 	g.assemble(&middleware.Admission{
 		Credentials: credentials, Policy: g.currentPolicy, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
 		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // half of the connections may wait for the store
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
-		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, Registry: g.registry,
+		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, Registry: g.registry, Traffic: g.traffic,
 		OnCredential: g.records.Keys.Note, OnExpired: g.records.Keys.Note,
 	})
 

@@ -192,7 +192,7 @@ func (v *Verifier) verifyIssued(t token, issuer *listedIssuer) (Principal, *keyr
 func (v *Verifier) verifyOwn(t token) (Principal, error) {
 	sets, err := v.setsFor(t)
 	if err != nil {
-		return Principal{}, err
+		return Principal{}, v.withClaimedProject(t, err)
 	}
 
 	// Verify the signature and the times. A bad signature may mean that the key at the KeyURL was replaced by a new one
@@ -201,6 +201,9 @@ func (v *Verifier) verifyOwn(t token) (Principal, error) {
 	err = v.readClaims(t, sets.find(t.key), &c)
 	if v.mayBePublished(t.key) && v.keyWasReplaced(t, err, v.keyURL, sets.published) {
 		err = v.readClaims(t, v.keySets().find(t.key), &c)
+	}
+	if isRefusal(err, badSignature) {
+		return Principal{}, &Refusal{Reason: badSignature, ClaimedProject: c.Project.UUID}
 	}
 	if err != nil && !isRefusal(err, expired) {
 		return Principal{}, err

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/golang-jwt/jwt/v5"
+	"github.com/google/uuid"
 )
 
 // Refusal is the error for an invalid credential. Reason is safe to show to the
@@ -25,6 +26,10 @@ type Refusal struct {
 	// Expired is the credential's owner, if the credential would be valid but for its expiry. Otherwise it's nil.
 	// Use it to name the credential, never to admit a request.
 	Expired *Principal
+
+	// ClaimedProject is the project that a credential names, if none of the gateway's own keys verifies its signature.
+	// Otherwise it's the nil UUID. Anyone can make such a credential, so never show the project or act on it alone.
+	ClaimedProject uuid.UUID
 }
 
 func (r *Refusal) Error() string { return r.Reason }

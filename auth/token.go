@@ -2,6 +2,7 @@ package auth
 
 import (
 	"encoding/json"
+	"errors"
 	"strings"
 
 	"github.com/golang-jwt/jwt/v5"
@@ -53,6 +54,18 @@ func (v *Verifier) issuerOf(t token, issuers *issuerTable) *listedIssuer {
 		return nil
 	}
 	return issuers.byName[named.Issuer]
+}
+
+// withClaimedProject adds the token's unverified project to the refusal for its key, unless that key may still turn up.
+func (v *Verifier) withClaimedProject(t token, err error) error {
+	var c struct {
+		Project projectID `json:"project_id"`
+	}
+	refusal, ok := errors.AsType[*Refusal](err)
+	if !ok || refusal.Unavailable || !v.peek(t, &c) {
+		return err
+	}
+	return &Refusal{Reason: refusal.Reason, ClaimedProject: c.Project.UUID}
 }
 
 // hasExpired reports whether the token's unverified exp has passed. No key can make such a token valid, so it must not

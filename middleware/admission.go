@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -37,6 +38,9 @@ type Admission struct {
 
 	// Registry is the registry of customers, which only package gateway can set. Without it, issued keys are refused.
 	Registry any
+
+	// Traffic notices failing routes and shut-out customers. Only package gateway can set it.
+	Traffic any
 
 	// OnCredential is called with each valid credential and the time at which its request arrived. It must not
 	// block, and may be nil.
@@ -89,6 +93,7 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 		if refusal.Expired != nil {
 			a.noteExpired(RecordOf(c), *refusal.Expired)
 		}
+		a.traffic().Checked(refusal.ClaimedProject, traffic.WronglySigned)
 		return Caller{}, RecordOf(c).notAccepted(refusal)
 	}
 	if err != nil {
@@ -109,6 +114,8 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 	if revoked {
 		return Caller{}, Unauthorized("Not accepted: this key was revoked.")
 	}
+
+	a.noteVerified(&caller)
 	return caller, nil
 }
 

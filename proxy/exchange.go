@@ -105,10 +105,12 @@ func (x *exchange) run() error {
 		x.noteIfLost()
 		err = x.problem(err)
 		x.recordOutcome(err)
+		x.noteForRoute(err)
 		return err
 	}
 
 	x.recordOutcome(nil)
+	x.noteForRoute(nil)
 	return x.respond()
 }
 

@@ -38,6 +38,16 @@ groups:
             503 points to the store, 502 and 504 to the upstream, 500 to the gateway itself. See the label
             "code". The gateway's log has the cause of each failure, with its request id.
 
+      - alert: GatewayCustomersRefused
+        expr: max by (job) (gateway_projects_shut_out) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Most customers are refused: {{ $value }} projects are shut out"
+          description: >-
+            The policy no longer lists them, or their credentials are wrongly signed; gateway status says which.
+            Undo the last change of the policy file, the registry or the secret.
+
       - alert: GatewayNoNewLocks
         expr: |
           sum by (job) (rate(gateway_requests_total{operation="acquire",status="503",code!="key_unknown"}[5m]))
@@ -127,7 +137,7 @@ groups:
               unless on (job, instance) up offset 5m == 0
           ) > 0
         labels:
-          severity: warning
+          severity: info
         annotations:
           summary: Project {{ $labels.project }} exceeds its quota
           description: >-
@@ -137,7 +147,7 @@ groups:
       - alert: GatewayQuotaNearlyUsed
         expr: max by (project, period) (gateway_project_usage_ratio) >= 0.8
         labels:
-          severity: warning
+          severity: info
         annotations:
           summary: Project {{ $labels.project }} has used {{ $value | humanizePercentage }} of its requests for this {{ $labels.period }}
           description: >-

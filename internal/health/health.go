@@ -7,6 +7,12 @@ import "strings"
 // StoreUnavailable is the title of the problem of a gateway that can't use its store.
 const StoreUnavailable = "the store is unavailable, so lock requests get 503"
 
+// The titles of the problems that package traffic finds.
+const (
+	RouteFailing     = "most requests of a route fail"
+	CustomersRefused = "most customers are refused"
+)
+
 // separator stands between the title and the details, so a title must not contain it.
 const separator = ": "
 
@@ -14,6 +20,7 @@ const separator = ": "
 type Problem struct {
 	Title   string // a whole phrase; /readyz shows it without a password, so it has no addresses or paths
 	Details string // the cause, and what to do; may be empty
+	Link    string // path of the console's page with the affected requests; may be empty
 }
 
 // Of returns the problem that an error causes, or none for nil. The error's text may start with the title.
@@ -32,7 +39,7 @@ func (p Problem) String() string {
 	return p.Title + separator + p.Details
 }
 
-// Parse is the reverse of String.
+// Parse is the reverse of String, so its result has no Link.
 func Parse(text string) Problem {
 	title, details, _ := strings.Cut(text, separator)
 	return Problem{Title: title, Details: details}

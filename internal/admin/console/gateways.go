@@ -58,8 +58,11 @@ func (f Fleet) trouble() []Trouble {
 	return slices.Concat(few(failures, "/status"), few(f.differences(), "/status"), few(f.collect(warningsAt), "/status"))
 }
 
-// Failing returns the instances and issuers that fail at any gateway.
-func (f Fleet) Failing() []Trouble { return f.collect(failingAt) }
+// Failing returns the routes, instances and issuers that fail at any gateway.
+func (f Fleet) Failing() []Trouble {
+	routes := slices.DeleteFunc(f.collect(problemsAt), func(t Trouble) bool { return t.Title != sentence(health.RouteFailing) })
+	return append(routes, f.collect(failingAt)...)
+}
 
 func failingAt(g fleet.Gateway) (found []Trouble) {
 	for _, instance := range g.Instances {
@@ -79,7 +82,8 @@ func problemsAt(g fleet.Gateway) (found []Trouble) {
 	for i, text := range g.Warnings {
 		if i < g.Problems {
 			problem := health.Parse(text)
-			found = append(found, Trouble{Bad: true, Kind: "Problem", Title: sentence(problem.Title), Text: problem.Details, Link: "/status"})
+			link := cmp.Or(g.Links[problem.Title], "/status")
+			found = append(found, Trouble{Bad: true, Kind: "Problem", Title: sentence(problem.Title), Text: problem.Details, Link: link})
 		}
 	}
 	return found

@@ -18,6 +18,9 @@ type Gateway struct {
 	Instances     []Instance `json:"failing_instances"`
 	Issuers       []Issuer   `json:"failing_issuers"`
 
+	Links   map[string]string `json:"problem_links,omitempty"`       // paths of the console, by the titles of the problems that have one
+	Secrets []string          `json:"secret_fingerprints,omitempty"` // as in the metric gateway_secret_info
+
 	// RegistryChange is the number of the last change that the gateway has read. It's nil if the gateway has no registry.
 	RegistryChange *int64 `json:"registry_change,omitempty"`
 
@@ -70,6 +73,7 @@ func (g Gateway) bounded() Gateway {
 	g.Problems = min(g.Problems, len(g.Warnings))
 	g.Instances = first(g.Instances)
 	g.Issuers = first(g.Issuers)
+	g.Secrets = g.Secrets[:min(len(g.Secrets), maxElements)]
 
 	for i, warning := range g.Warnings {
 		g.Warnings[i] = shorten(warning)

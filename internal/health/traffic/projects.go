@@ -1,0 +1,214 @@
+package traffic
+
+import (
+	"context"
+	"hash/maphash"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+
+	"github.com/google/uuid"
+)
+
+const (
+	shardCount   = 64
+	maxVerified  = 2048 // a verified credential adds its project only to a shard with fewer than this
+	maxClaimed   = 128  // the same for a wrongly signed one; lower, so that made-up ids can't fill a shard
+	readInterval = 2    // number of intervals between two reads of usage
+)
+
+// Verdict says what became of a credential.
+type Verdict int
+
+// The verdicts. Other refusals are either intended, or name no project.
+const (
+	Admitted      Verdict = iota // it's valid, and the policy admits its project
+	Unlisted                     // it's valid, but the policy doesn't list its project
+	WronglySigned                // no key verifies it, so anyone may have made it, for any project
+	verdicts
+)
+
+// Checked notes the verdict on a credential of a project.
+func (w *Watch) Checked(project uuid.UUID, verdict Verdict) {
+	if w != nil && project != uuid.Nil {
+		w.projects.note(project, verdict)
+	}
+}
+
+// tick is the number of an interval. The first one is far above 0, so that 0 stands for "long ago".
+type tick = int64
+
+// sightings has the last tick of each verdict on a project.
+type sightings [verdicts]tick
+
+// verdict returns the one that counts for the minute that ends with now, or false if there is none. A verified credential
+// outweighs any number of wrongly signed ones.
+func (s sightings) verdict(now tick) (Verdict, bool) {
+	for verdict := range verdicts {
+		if now-s[verdict] < window {
+			return verdict, true
+		}
+	}
+	return 0, false
+}
+
+// projects has the verdicts of the last minute, by project.
+type projects struct {
+	config Config
+	log    *slog.Logger
+	seed   maphash.Seed
+	shards [shardCount]shard
+	now    atomic.Int64 // the current tick
+	wanted atomic.Int64 // tick of the last refusal
+
+	// Only check uses these fields.
+	recent        map[uuid.UUID]use // the projects with recent usage; nil while none is refused
+	lastRead      tick              // when recent was read
+	secretsDiffer bool
+}
+
+type shard struct {
+	mu   sync.Mutex
+	seen map[uuid.UUID]sightings
+}
+
+// use is a project's usage at all gateways.
+type use struct {
+	requests   int64
+	quietSince tick // it's known to have had no request from about then until the last read
+}
+
+func (p *projects) init(config Config, log *slog.Logger) {
+	p.config = config
+	p.log = log
+	p.seed = maphash.MakeSeed()
+	p.now.Store(2 * window)
+	for i := range p.shards {
+		p.shards[i].seen = map[uuid.UUID]sightings{}
+	}
+}
+
+func (p *projects) shardOf(project uuid.UUID) *shard {
+	return &p.shards[maphash.Bytes(p.seed, project[:])%shardCount]
+}
+
+func (p *projects) note(project uuid.UUID, verdict Verdict) {
+	now := p.now.Load()
+	if verdict != Admitted && p.wanted.Load() != now {
+		p.wanted.Store(now)
+	}
+
+	limit := maxVerified
+	if verdict == WronglySigned {
+		limit = maxClaimed
+	}
+
+	s := p.shardOf(project)
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	seen, known := s.seen[project]
+	if seen[verdict] == now || (!known && len(s.seen) >= limit) {
+		return
+	}
+	if verdict != WronglySigned { // of the verified credentials, the last one counts
+		seen = sightings{}
+	}
+	seen[verdict] = now
+	s.seen[project] = seen
+}
+
+// check ends an interval, and counts the projects of the last minute.
+func (p *projects) check(ctx context.Context) census {
+	now := p.now.Add(1) - 1
+	switch {
+	case now-p.wanted.Load() >= window:
+		p.recent = nil
+	case now-p.lastRead >= readInterval:
+		p.readUsage(ctx, now)
+	}
+
+	var c census
+	for project := range p.recent {
+		if !p.config.IsBlocked(project) {
+			c.customers++
+		}
+	}
+
+	for i := range p.shards {
+		for project, verdict := range p.sweep(&p.shards[i], now) {
+			p.count(&c, project, verdict)
+		}
+	}
+	return c
+}
+
+// sweep returns the verdicts of a shard, and removes the projects that are of no more interest. While no project is
+// refused, it returns none.
+func (p *projects) sweep(s *shard, now tick) map[uuid.UUID]Verdict {
+	found := map[uuid.UUID]Verdict{}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	for project, seen := range s.seen {
+		verdict, isActive := seen.verdict(now)
+		_, isRecent := p.recent[project]
+		switch {
+		case isActive && p.recent != nil:
+			found[project] = verdict
+		case !isActive && !isRecent:
+			delete(s.seen, project)
+		}
+	}
+	return found
+}
+
+func (p *projects) count(c *census, project uuid.UUID, verdict Verdict) {
+	used, isRecent := p.recent[project]
+	if verdict != Admitted && (!isRecent || p.config.IsBlocked(project)) {
+		return
+	}
+
+	// If a gateway with the same secrets admits the project, this one would too. So the wrongly signed credentials
+	// aren't the project's usual ones.
+	mayBeAdmittedElsewhere := p.lastRead-used.quietSince < window && !p.secretsDiffer
+	if verdict == WronglySigned && mayBeAdmittedElsewhere {
+		verdict = Admitted
+	}
+	c.projects[verdict]++
+}
+
+// readUsage updates the projects with recent usage. After an error, the last ones stay.
+func (p *projects) readUsage(ctx context.Context, now tick) {
+	requests, err := p.config.Usage(ctx)
+	if err != nil {
+		p.log.Debug("can't tell whether the refused projects are customers", "error", err) // only Debug: usage reports its own outage
+		return
+	}
+
+	recent := make(map[uuid.UUID]use, len(requests))
+	for project, count := range requests {
+		before, known := p.recent[project]
+		switch {
+		case !known:
+			before.quietSince = now
+		case count > before.requests:
+			before.quietSince = p.lastRead
+		}
+		recent[project] = use{count, before.quietSince}
+		p.shardOf(project).reserve(project)
+	}
+
+	p.recent = recent
+	p.lastRead = now
+	p.secretsDiffer = p.config.SecretsDiffer(ctx)
+}
+
+// reserve gives a customer an entry, so that its refusals are noted even in a flood of made-up ids.
+func (s *shard) reserve(project uuid.UUID) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if _, known := s.seen[project]; !known && len(s.seen) < maxVerified {
+		s.seen[project] = sightings{}
+	}
+}

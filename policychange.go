@@ -1,0 +1,50 @@
+package gateway
+
+import (
+	"log/slog"
+	"reflect"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+)
+
+// severalShutOut is the number of shut-out projects from which a reload gets a warning.
+const severalShutOut = 3
+
+// logPolicyChange logs what a new version of the policy file does to the projects. Both versions have to include the
+// registered projects, so that moving a project into the registry doesn't look like shutting it out.
+func logPolicyChange(log *slog.Logger, before, after *policy.Policy) {
+	ids := map[uuid.UUID]bool{}
+	for _, id := range slices.Concat(before.IDs(), after.IDs()) {
+		ids[id] = true
+	}
+
+	var added, changed, shutOut int
+	for id := range ids {
+		switch was, is := before.Project(id), after.Project(id); {
+		case is.Denied && !was.Denied:
+			shutOut++
+		case is.Listed() && !was.Listed():
+			added++
+		case !isSameProject(was, is):
+			changed++
+		}
+	}
+
+	counts := []any{"added", added, "changed", changed, "shut_out", shutOut}
+	switch {
+	case shutOut >= severalShutOut:
+		log.Warn("the new policy shuts out several projects; if that is a mistake, restore the file", counts...)
+	case after.DeniesUnlisted() && !before.DeniesUnlisted():
+		log.Warn("the new policy shuts out all projects that it doesn't list; they aren't in these counts", counts...)
+	default:
+		log.Info("projects in the new policy", counts...)
+	}
+}
+
+func isSameProject(a, b policy.Project) bool {
+	a.Line = b.Line // an entry that has only moved is the same
+	return reflect.DeepEqual(a, b)
+}
