@@ -291,6 +291,7 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 		{[]string{"GatewayPostgresRowBlocked", "GatewayPostgresStandbyLost"}, causePostgresProblems},
 		{[]string{"GatewayPostgresTimelineWentBack"}, causeTimelineSetback},
 		{[]string{"GatewayRegistryDown"}, causeRegistryOutage},
+		{[]string{"GatewayCustomersRefused"}, causeShutOut},
 		{[]string{"GatewayStoreSlow"}, causeSlowStore},
 		{[]string{"GatewayQuotaNearlyUsed"}, causeHighUsage},
 		{[]string{"GatewayJobFailed"}, causeFailedJob},

@@ -35,10 +35,12 @@ type adminFlags struct {
 	address, passwordFile string
 }
 
+const passwordFileUsage = "`file` with the admin password (default: GATEWAY_ADMIN_PASSWORD_FILE)"
+
 func addAdminFlags(flags *flag.FlagSet) *adminFlags {
 	f := &adminFlags{}
 	flags.StringVar(&f.address, "admin", "", "`URL` of any gateway's admin listener (default: GATEWAY_ADMIN_ADDR, or http://127.0.0.1:9090)")
-	flags.StringVar(&f.passwordFile, "password-file", "", "`file` with the admin password (default: GATEWAY_ADMIN_PASSWORD_FILE)")
+	flags.StringVar(&f.passwordFile, "password-file", "", passwordFileUsage)
 	return f
 }
 

@@ -23,6 +23,7 @@ func (p process) commands() []cli.Command {
 		{Name: "locks release", Args: "FILE", Run: p.locksRelease, Does: "release such a lease; fails if it had ended"},
 		{Name: "jobs", Run: p.jobsList, Does: "list scheduled jobs with their last runs, overdue ones first"},
 		{Name: "jobs forget", Args: "NAME", Run: p.jobsForget, Does: "stop watching a job that was retired"},
+		{Name: "status", Run: p.status, Does: "show what needs attention at any gateway; fails if it's urgent"},
 		{Name: "audit", Args: "[REQUEST_ID]", Run: p.audit, Does: "show what happened to a request, a lock or a project, at any gateway"},
 		{Name: "usage", Run: p.showUsage, Does: "show what each project has used, by day, hour or caller"},
 		{},

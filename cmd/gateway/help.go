@@ -87,6 +87,7 @@ var commandHelp = map[string]cli.Help{
 	},
 	"jobs":        {Example: "gateway jobs --overdue", Reads: adminVariables},
 	"jobs forget": {Example: "gateway jobs forget nightly-report", Reads: clientVariables},
+	"status":      {Example: "gateway status --quiet --admin 10.0.0.1:9090 --admin 10.0.0.2:9090", Reads: adminVariables},
 	"audit":       {Example: "gateway audit --project billing --status 429 --since 2h", Reads: adminVariables},
 	"usage":       {Example: "gateway usage --month last --csv", Reads: adminVariables},
 	"serve":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway serve", Reads: serveVariables},

@@ -145,6 +145,7 @@ func (c *Console) AddRoutes(mux *http.ServeMux) {
 		"GET /projects":                             c.projects,
 		"GET /projects/{project}/jobs/{name}":       c.job,
 		"GET /routes":                               c.routes,
+		"GET /notices":                              c.notices,
 		"GET /start":                                c.start,
 
 		// The obvious paths for these pages are taken: /locks belongs to the lock API, and /jobs, /gateways and /audit return JSON.

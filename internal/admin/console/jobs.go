@@ -20,6 +20,9 @@ const (
 	maxRunEvents = 2000 // events read to find those runs; standby workers also take the lock, without a run
 )
 
+// jobRetryTime is how long another worker has to make up for a failed run, before the failure is critical.
+const jobRetryTime = 10 * time.Minute
+
 // JobList is what the console needs of the watched jobs.
 type JobList interface {
 	List(ctx context.Context, project uuid.UUID) ([]jobs.Row, error)
@@ -133,7 +136,9 @@ func (c *Console) troubledJobs() (all []Trouble) {
 		default:
 			title += " has failed"
 		}
-		all = append(all, Trouble{Bad: true, Kind: "Job", Title: title, Text: text, Link: jobPath(row.Project, row.Name)})
+
+		mayBeRetried := row.State == jobs.Failed && now.Sub(row.LastFailure.EndedAt) < jobRetryTime
+		all = append(all, Trouble{Bad: true, CanWait: mayBeRetried, Kind: "Job", Title: title, Text: text, Link: jobPath(row.Project, row.Name)})
 	}
 	return few(all, "/scheduled")
 }

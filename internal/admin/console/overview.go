@@ -33,7 +33,10 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	ctx := r.Context()
+	c.render(w, r, http.StatusOK, "overview", c.readOverview(r.Context()))
+}
+
+func (c *Console) readOverview(ctx context.Context) overviewData {
 	data := overviewData{Usage: c.usage()}
 	var atLimit []Trouble
 	var all sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
@@ -52,8 +55,7 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 	data.MoreRows = data.More || data.Elsewhere || len(data.Rows) > overviewLocks
 	data.Rows = data.Rows[:min(len(data.Rows), overviewLocks)]
 	data.Done = data.Done[:min(len(data.Done), overviewLocks)]
-
-	c.render(w, r, http.StatusOK, "overview", data)
+	return data
 }
 
 // unreadSources returns an entry for each source of the overview that can't be read.

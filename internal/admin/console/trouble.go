@@ -14,12 +14,18 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
-// maxTrouble is how many entries of one kind the overview shows.
-const maxTrouble = 5
+const (
+	maxTrouble   = 5         // number of entries of one kind that the overview shows
+	namedAtLimit = 3         // number of projects that the entry about limits names
+	recoveryAge  = time.Hour // age from which a recovery is no longer critical
+
+	limitKind = "Limit"
+)
 
 // Trouble is something that needs an operator's attention.
 type Trouble struct {
 	Bad         bool // true if requests fail or work isn't done; false for a warning
+	CanWait     bool // true if it's Bad, but too new or too old to call an operator
 	Kind        string
 	Title, Text string
 	Link        string // path of the page with the details; may be empty
@@ -33,7 +39,7 @@ func few(all []Trouble, link string) []Trouble {
 
 	hidden := all[maxTrouble:]
 	isBad := slices.ContainsFunc(hidden, func(t Trouble) bool { return t.Bad })
-	rest := Trouble{Bad: isBad, Kind: all[0].Kind, Title: fmt.Sprintf("%d more like these", len(hidden)), Link: link}
+	rest := Trouble{Bad: isBad, CanWait: !hasCritical(hidden), Kind: all[0].Kind, Title: fmt.Sprintf("%d more like these", len(hidden)), Link: link}
 	return append(all[:maxTrouble:maxTrouble], rest)
 }
 
@@ -56,11 +62,12 @@ func (c *Console) recoveries() []Trouble {
 		text += " A lock in conflict may have had two owners: see the service log."
 	}
 
-	return []Trouble{{Bad: r.Conflicts > 0, Kind: "Store", Title: "Recovery of the store at " + clock(time.Now(), r.Last.At), Text: text}}
+	title := "Recovery of the store at " + clock(time.Now(), r.Last.At)
+	return []Trouble{{Bad: r.Conflicts > 0, CanWait: time.Since(r.Last.At) > recoveryAge, Kind: "Store", Title: title, Text: text}}
 }
 
-// projectsAtLimit returns the projects that had requests refused in this hour or the last, and those that have used most
-// of their quota for the day or the month. Each project has one entry.
+// projectsAtLimit returns one entry for the projects that had requests refused in this hour or the last, and those that
+// have used most of their quota for the day or the month. That is normal business, so it must not crowd out failures.
 func (c *Console) projectsAtLimit(ctx context.Context, u *Usage) []Trouble {
 	since := hourOf(time.Now().Add(-time.Hour)).Start
 	var refused []usage.Row
@@ -92,7 +99,28 @@ func (c *Console) projectsAtLimit(ctx context.Context, u *Usage) []Trouble {
 		}
 	}
 
-	return slices.Concat(few(hit, "/projects?sort=limited&period=today"), few(near, "/projects"))
+	if len(hit) > 0 {
+		return inOneEntry(slices.Concat(hit, near), "/projects?sort=limited&period=today")
+	}
+	return inOneEntry(near, "/projects")
+}
+
+// inOneEntry merges the entries of several projects into one that names the first, and leads to link.
+func inOneEntry(all []Trouble, link string) []Trouble {
+	if len(all) <= 1 {
+		return all
+	}
+
+	var parts []string
+	for _, t := range all[:min(len(all), namedAtLimit)] {
+		parts = append(parts, t.Title)
+	}
+	if more := len(all) - len(parts); more > 0 {
+		parts = append(parts, "and "+number(int64(more))+" more")
+	}
+
+	title := number(int64(len(all))) + " projects are at or near a limit"
+	return []Trouble{{Kind: limitKind, Title: title, Text: strings.Join(parts, "; ") + ".", Link: link}}
 }
 
 // hitLimit returns the entry of a project that had requests refused.
@@ -103,7 +131,7 @@ func (c *Console) hitLimit(row usage.Row, since time.Time, shares []usage.Share)
 	}
 
 	title := c.named(row.Project).Label() + " has hit " + strings.Join(c.limitsHit(row.Project, row), " and ")
-	return Trouble{Bad: true, Kind: "Limit", Title: title, Text: text, Link: projectPath(row.Project)}
+	return Trouble{Kind: limitKind, Title: title, Text: text, Link: projectPath(row.Project)}
 }
 
 // nearLimit returns the entry of a project without recent refusals. shares are its quotas that are nearly used up.
@@ -115,7 +143,7 @@ func (c *Console) nearLimit(shares []usage.Share) Trouble {
 
 	project := shares[0].Project
 	title := c.named(project).Label() + " has used " + describeShares(shares)
-	return Trouble{Kind: "Limit", Title: title, Text: strings.Join(amounts, " and "), Link: projectPath(project)}
+	return Trouble{Kind: limitKind, Title: title, Text: strings.Join(amounts, " and "), Link: projectPath(project)}
 }
 
 // describeShares returns a text like "93% of its requests_per_month".

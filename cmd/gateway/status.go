@@ -1,0 +1,90 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/health"
+)
+
+var noticesRoute = adminRoute{"notices", 20 * time.Second}
+
+// status is gateway status. It exits with 1 if no gateway responds, or if a notice is critical.
+func (p process) status(ctx context.Context, args []string) error {
+	flags := p.flags("status")
+	var addresses []string
+	flags.Func("admin", "`URL` of a gateway's admin listener; repeat it to name others to try (default: GATEWAY_ADMIN_ADDR, or http://127.0.0.1:9090)",
+		func(address string) error {
+			addresses = append(addresses, address)
+			return nil
+		})
+	passwordFile := flags.String("password-file", "", passwordFileUsage)
+	quiet := flags.Bool("quiet", false, "print nothing unless it fails, as cron needs it")
+	asJSON := flags.Bool("json", false, "print a JSON array, as /notices on the admin listener does")
+	if err := cli.Parse(flags, args); err != nil {
+		return err
+	}
+
+	notices, unanswered, err := p.fetchNotices(ctx, addresses, *passwordFile)
+	if err != nil {
+		return err
+	}
+
+	fails := slices.ContainsFunc(notices, func(n health.Notice) bool { return n.Severity == health.Critical })
+	if *quiet && !fails {
+		return nil
+	}
+
+	for _, failure := range unanswered {
+		fmt.Fprintln(p.stderr, "warning:", failure)
+	}
+	if *asJSON {
+		err = json.NewEncoder(p.stdout).Encode(notices)
+	} else {
+		err = printNotices(p.stdout, notices)
+	}
+
+	if err == nil && fails {
+		return cli.ExitCode(1)
+	}
+	return err
+}
+
+// fetchNotices returns the notices of the first gateway that responds, and the errors of those before it.
+func (p process) fetchNotices(ctx context.Context, addresses []string, passwordFile string) (notices []health.Notice, unanswered []error, err error) {
+	if len(addresses) == 0 {
+		addresses = []string{""} // stands for the default
+	}
+
+	for _, address := range addresses {
+		_, err := p.fetch(ctx, &adminFlags{address, passwordFile}, noticesRoute, nil, &notices)
+		if err == nil {
+			return notices, unanswered, nil
+		}
+		unanswered = append(unanswered, err)
+	}
+	return nil, nil, fmt.Errorf("no gateway has responded with its status, which those before 0.6.0 lack:\n%w", errors.Join(unanswered...))
+}
+
+func printNotices(out io.Writer, notices []health.Notice) error {
+	var lines strings.Builder
+	for _, n := range notices {
+		fmt.Fprintf(&lines, "%-8s  %s\n", plain(string(n.Severity)), plain(n.Title))
+		if n.Text != "" {
+			fmt.Fprintf(&lines, "%-8s  %s\n", "", plain(n.Text))
+		}
+	}
+	if len(notices) == 0 {
+		lines.WriteString("All is well.\n")
+	}
+
+	_, err := io.WriteString(out, lines.String())
+	return err
+}

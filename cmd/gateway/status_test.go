@@ -1,0 +1,52 @@
+package main
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+)
+
+func TestStatus_FailsOnlyForCriticalNoticesOrWithoutAGateway(t *testing.T) {
+	admin := func(status int, body string) string {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(status)
+			_, _ = io.WriteString(w, body)
+		}))
+		t.Cleanup(server.Close)
+		return " --admin " + server.URL
+	}
+	well := admin(http.StatusOK, `[]`)
+	calm := admin(http.StatusOK, `[{"severity":"warning","title":"Versions differ"},{"severity":"info","title":"At a limit"}]`)
+	broken := admin(http.StatusOK, `[{"severity":"critical","title":"A job has failed","text":"\u001b[2J"}]`)
+	down := admin(http.StatusBadGateway, "")
+
+	for _, c := range []struct {
+		args  string
+		fails bool
+		want  string // a part of the output; empty if there must be none
+	}{
+		{well, false, "All is well."},
+		{"--json" + well, false, "[]"},
+		{calm, false, "warning   Versions differ\ninfo      At a limit\n"},
+		{"--quiet" + calm, false, ""},
+		{"--quiet" + broken, true, "critical  A job has failed\n          ?[2J\n"},
+		{"--quiet" + down + well, false, ""},
+		{down + well, false, "warning: 127.0.0.1"},
+		{"--quiet" + down + down, true, "no gateway has responded"},
+	} {
+		var out strings.Builder
+		err := process{stdout: &out, stderr: &out}.status(t.Context(), strings.Fields(c.args))
+		if _, isCode := errors.AsType[cli.ExitCode](err); err != nil && !isCode {
+			out.WriteString(err.Error())
+		}
+
+		if got := out.String(); (err != nil) != c.fails || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("status %s: got %q and the error %v; want %q, and failure: %v", c.args, got, err, c.want, c.fails)
+		}
+	}
+}

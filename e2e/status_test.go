@@ -1,0 +1,101 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// listing returns a policy that admits only these projects.
+func listing(projects ...uuid.UUID) string {
+	text := "unlisted_projects: deny\nprojects:\n"
+	for _, project := range projects {
+		text += fmt.Sprintf("  %s: {}\n", project)
+	}
+	return text
+}
+
+func causeShutOut(t *testing.T, p *prometheus) {
+	project := uuid.New()
+	path := writeFile(t, "policy.yaml", listing(project))
+	g := start(t, settings{"GATEWAY_POLICY_FILE": path})
+	c := g.client(t, project)
+	c.read("key").free()
+	p.scrape(g)
+
+	rewrite(t, path, listing(uuid.New()))
+	g.signal(syscall.SIGHUP)
+	testkit.Eventually(t, "the only customer counts as shut out", func() bool {
+		c.read("key")
+		_, text := g.adminGet("/metrics")
+		return strings.Contains(text, "\ngateway_projects_shut_out 1")
+	})
+	p.scrape(g)
+}
+
+func TestStatus_NamesWhatUsersFeelAtEitherGateway(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	var apiStatus atomic.Int64
+	apiStatus.Store(http.StatusOK)
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(int(apiStatus.Load())) }))
+	t.Cleanup(api.Close)
+
+	projects := []uuid.UUID{uuid.New(), uuid.New(), uuid.New(), uuid.New()}
+	path := writeFile(t, "policy.yaml", listing(projects...))
+	busy := start(t, settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": path})
+	idle := start(t, busy.settings)
+
+	var customers []*client
+	for _, project := range projects {
+		customers = append(customers, busy.client(t, project))
+	}
+
+	// until sends each customer's requests until both gateways show these texts, and exit with this code.
+	until := func(code int, texts ...string) {
+		t.Helper()
+		for _, g := range []*gateway{busy, idle} {
+			for began := time.Now(); ; time.Sleep(time.Second) {
+				for _, c := range customers {
+					c.do(get("/page"))
+				}
+
+				r := call(t, nil, "", "status", "--admin", g.admin)
+				_, page := g.adminGet("/")
+				if r.code == code && hasAll(r.stdout, texts) && hasAll(page, texts) {
+					break
+				}
+				if time.Since(began) > 3*time.Minute {
+					t.Fatalf("gateway status at %s: got %+v; want the exit code %d, and %q there and in the overview", g.admin, r, code, texts)
+				}
+			}
+		}
+	}
+	until(0, "All is well")
+
+	apiStatus.Store(http.StatusInternalServerError)
+	rewrite(t, path, listing(projects[0]))
+	until(1, "Most requests of a route fail", "responded with 5xx", "Most customers are refused", "3 of 4 projects")
+	busy.wantAdmin("/readyz", http.StatusOK, "most customers are refused")
+	if !strings.Contains(busy.stderr.String(), `"shut_out":3`) {
+		t.Errorf("the log doesn't say that the reload has shut out 3 projects:\n%s", busy.stderr)
+	}
+
+	apiStatus.Store(http.StatusOK)
+	rewrite(t, path, listing(projects...))
+	until(0, "All is well")
+}
+
+func hasAll(text string, parts []string) bool {
+	return !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(text, part) })
+}
