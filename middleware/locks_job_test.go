@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -67,6 +68,43 @@ func TestJobReason_IsMadeShortAndPrintable(t *testing.T) {
 	} {
 		if got := jobReason([]byte(given)); got != want {
 			t.Errorf("%q: got %q", given, got)
+		}
+	}
+}
+
+// lastNews is a JobWatcher that keeps what it was told last.
+type lastNews struct {
+	JobWatcher
+	JobNews
+}
+
+func (w *lastNews) Note(news JobNews) bool {
+	w.JobNews = news
+	return true
+}
+
+func TestJob_RunOnlyBeginsForCertainWithoutAMark(t *testing.T) {
+	expiry := time.Now().Add(time.Minute)
+	noMark := lockcore.Result{Verdict: lockcore.Observed}
+	for name, c := range map[string]struct {
+		verdict lockcore.Verdict
+		mark    lockcore.Result
+		begins  bool
+	}{
+		"no mark":                    {lockcore.Granted, noMark, true},
+		"a takeover":                 {lockcore.TakenOver, noMark, true},
+		"a mark":                     {lockcore.Granted, lockcore.Result{Verdict: lockcore.Observed, ExpiresAt: expiry}, false},
+		"another holder":             {lockcore.LockHeld, noMark, false},
+		"a store that ignores marks": {lockcore.Granted, lockcore.Result{}, false},
+	} {
+		watcher := &lastNews{}
+		request := &fasthttp.RequestCtx{}
+		request.SetUserValue(recordKey{}, &Record{job: jobRequest{jobHeader: jobHeader{event: jobStart}}})
+		d := store.Decision{Lease: lockcore.Result{Verdict: c.verdict, Holder: "cron-1", ExpiresAt: expiry}, Mark: c.mark}
+		Locks{Jobs: watcher}.noteJob(request, uuid.New(), lockcore.Command{Op: lockcore.Acquire, Key: "job"}, d)
+
+		if hasLease := watcher.Holder == "cron-1" && watcher.ExpiresAt.Equal(expiry); hasLease != c.begins {
+			t.Errorf("%s: the watcher was told %+v; want the lease: %v", name, watcher.JobNews, c.begins)
 		}
 	}
 }

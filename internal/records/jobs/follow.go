@@ -76,7 +76,9 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 // missRead notes that the job's leases couldn't be read. Then the worker may not be able to report either.
 func (f *follower) missRead(now time.Time) {
 	f.freeSince = time.Time{}
-	if now.After(f.ExpiresAt) { // until then, the next tick may still see a release
+
+	// Before the expiry, the next tick may still see a release, so it tries again at once.
+	if now.After(f.ExpiresAt) {
 		f.checkAt = now.Add(retryPause)
 	}
 }

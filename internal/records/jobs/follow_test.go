@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"encoding/json"
+	"maps"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -77,9 +78,7 @@ func (w *worker) rewriteAsOlderGateway(fields map[string]any) {
 		var row map[string]any
 		_ = json.Unmarshal(old, &row)
 		delete(row, "start")
-		for name, value := range fields {
-			row[name] = value
-		}
+		maps.Copy(row, fields)
 		value, _ := json.Marshal(row)
 		return value
 	})
@@ -176,9 +175,12 @@ func TestWatcher_LivingWorkerIsNeverTakenForDead(t *testing.T) {
 			time.Sleep(time.Minute)
 			w.locks.setDown(false)
 		},
-		"a success that only the mark shows": func(w *worker) {
+		"a lease that was taken again to report an earlier success": func(w *worker) {
+			w.locks.hold("report.done", mark.Holder("cron-1", w.started), 2*time.Minute)
+			w.locks.free("report")
 			w.locks.setDown(true)
-			w.locks.hold("report.done", mark.Holder("cron-1", w.started.Add(-time.Second)), 2*time.Minute)
+			time.Sleep(tick / 10)
+			w.begin()
 			time.Sleep(time.Minute)
 			w.locks.setDown(false)
 		},
