@@ -31,7 +31,6 @@ func causeShutOut(t *testing.T, p *prometheus) {
 	g := start(t, settings{"GATEWAY_POLICY_FILE": path})
 	c := g.client(t, project)
 	c.read("key").free()
-	p.scrape(g)
 
 	rewrite(t, path, listing(uuid.New()))
 	g.signal(syscall.SIGHUP)

@@ -63,7 +63,7 @@ type projects struct {
 
 	// Only check uses these fields.
 	recent        map[uuid.UUID]use // the projects with recent usage; nil while none is refused
-	lastRead      tick              // when recent was read
+	lastRead      tick              // tick of the last successful read of usage
 	secretsDiffer bool
 }
 
@@ -111,7 +111,7 @@ func (p *projects) note(project uuid.UUID, verdict Verdict) {
 	if seen[verdict] == now || (!known && len(s.seen) >= limit) {
 		return
 	}
-	if verdict != WronglySigned { // of the verified credentials, the last one counts
+	if verdict != WronglySigned { // only the last verified credential counts
 		seen = sightings{}
 	}
 	seen[verdict] = now

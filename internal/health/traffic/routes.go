@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	minRequests = 20 // with fewer requests in a minute, a route never counts as failing
+	minRequests = 20 // least number of requests in a minute for a route to count as failing
 	namedRoutes = 3  // number of failing routes that the problem names
 )
 

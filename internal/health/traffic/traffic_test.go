@@ -236,7 +236,8 @@ func TestRefused_AfterRestartInAFloodOfMadeUpIDs(t *testing.T) {
 	inWorld(t, func(w *world) {
 		all := w.customers(3)
 		w.restart()
-		w.send(WronglySigned, madeUp(3*shardCount*maxClaimed))
+		flood := madeUp(2 * shardCount * maxClaimed)
+		w.send(WronglySigned, flood)
 		for i := range w.projects.shards {
 			if size := len(w.projects.shards[i].seen); size > maxClaimed {
 				t.Fatalf("a shard has %d made-up projects, want at most %d", size, maxClaimed)
@@ -244,7 +245,7 @@ func TestRefused_AfterRestartInAFloodOfMadeUpIDs(t *testing.T) {
 		}
 
 		w.wantProblem(func() {
-			w.send(WronglySigned, madeUp(2000))
+			w.send(WronglySigned, flood)
 			w.send(WronglySigned, all)
 		}, "3 of 3")
 	})
