@@ -18,10 +18,11 @@ func TestRecovery_FailureIsInTheListOfProblems(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	redis("acl", "setuser", "gateway", "on", "nopass", "~*", "&*", "+@all", "-script")
+	redis("acl", "setuser", "gateway", "on", "nopass", "~*", "&*", "+@all")
 	g := start(t, settings{"GATEWAY_STORE": "redis://gateway:any@" + server.Addr})
 	g.client(t, uuid.New()).acquire("key", uuid.New(), 600).granted(http.StatusCreated)
 
+	redis("acl", "setuser", "gateway", "-eval") // Redis has the scripts for requests and checks by now
 	redis("flushall")
 	testkit.Eventually(t, "/readyz names the problem", func() bool {
 		_, body := g.adminGet("/readyz")

@@ -53,7 +53,8 @@ func endPause(t testing.TB, server *redistest.Server, stores ...*Store) {
 	}
 	settle(t, stores...)
 	client := server.Client(t)
-	const script = `return redis.call('SET', KEYS[1], (string.gsub(redis.call('GET', KEYS[1]), '^(%d+) %d+', '%1 %1')))`
+	const script = `redis.call('PERSIST', KEYS[1]) -- lets the script write to a full server
+		return redis.call('SET', KEYS[1], (string.gsub(redis.call('GET', KEYS[1]), '^(%d+) %d+', '%1 %1')))`
 	for _, key := range client.Keys(t.Context(), "*:primary").Val() {
 		must(t, client.Eval(t.Context(), script, []string{key}).Err())
 	}

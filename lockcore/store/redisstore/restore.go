@@ -42,8 +42,11 @@ const (
 // tally counts the results of restore.lua.
 type tally struct {
 	sent, restored, conflicts uint64
-	omitted                   uint64 // releases for which Redis had no memory
-	releaseBytes              int64  // size of the releases that were sent so far
+	freed                     uint64       // leases that a release has ended
+	omitted                   uint64       // releases for which Redis had no memory
+	leftOut                   []ledger.Due // those releases, until the watcher takes them
+	releaseBytes              int64        // size of the releases that were sent so far
+	deadline                  int64        // time in microseconds from which Redis must ignore the changes; 0 if there is none
 }
 
 // restore puts back the changes that the primary may have lost.
@@ -64,16 +67,28 @@ func (w *watcher) restore(server *redis.Client) (err error) {
 		// if yet another epoch has begun.
 		if t.sent > 0 {
 			w.restoring.Store(true)
-			if _, err := w.readEpoch(restoreHold); err != nil {
+			if err := w.confirmEpoch(e, restoreHold); err != nil {
 				return err
 			}
-			if w.latest.Load().id != e.id {
-				return store.ErrRecovering // the next check starts over
-			}
 		}
-		if err := w.putBack(server, e, batch, &t); err != nil {
+
+		err := w.putBack(server, e, batch, &t)
+		w.leftOut.releases = append(w.leftOut.releases, t.leftOut...)
+		t.leftOut = nil
+		if err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+// confirmEpoch checks that the primary is still in the epoch e, and leaves at least hold of the pause.
+func (w *watcher) confirmEpoch(e *epoch, hold time.Duration) error {
+	if _, err := w.readEpoch(hold); err != nil {
+		return err
+	}
+	if w.latest.Load().id != e.id {
+		return store.ErrRecovering // the next check starts over
 	}
 	return nil
 }
@@ -89,11 +104,14 @@ func isolateRefusal(err error) error {
 }
 
 // byUrgency sorts leases before releases, because a missing lease can give its lock a second owner. A missing release
-// at worst keeps a lock taken until its lease would have ended. Leases are sorted by project, and releases start with
-// the one whose lease would have lasted longest.
+// at worst keeps a lock taken until its lease would have ended. Leases are sorted by project. Releases start with those
+// whose lease another gateway is likely to put back, and then with the one whose lease would have lasted longest.
 func byUrgency(a, b ledger.Due) int {
 	switch {
 	case a.IsRelease() && b.IsRelease():
+		if a.IsShared() != b.IsShared() {
+			return digit(b.IsShared()) - digit(a.IsShared())
+		}
 		return cmp.Compare(b.Expires, a.Expires)
 	case a.IsRelease():
 		return 1
@@ -103,8 +121,8 @@ func byUrgency(a, b ledger.Due) int {
 	return bytes.Compare(a.Lock.Project[:], b.Lock.Project[:])
 }
 
-// putBack sends changes in one round trip. If a project's slot is moving, its changes stay due in the ledger, so that
-// the watcher of the slot's primary tries again.
+// putBack sends changes, normally in one round trip. If a project's slot is moving, its changes stay due in the ledger,
+// so that the watcher of the slot's primary tries again.
 func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, t *tally) error {
 	ctx, cancel := context.WithTimeout(w.ctx, w.recovery.store.timeout)
 	defer cancel()
@@ -115,38 +133,68 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 		groups[c.Lock.Project] = append(groups[c.Lock.Project], c)
 	}
 
-	// Run restore.lua once for each project. It gets the epoch, whether releases fit into memory, and each lock's
-	// record.
-	pipe := server.Pipeline()
-	replies := map[uuid.UUID]*redis.Cmd{}
-	pipe.ScriptLoad(ctx, restoreSource)
-	for project, group := range groups {
-		locks := make([]string, len(group))
-		args := []any{e.id, releasesFit}
-		for i, c := range group {
-			locks[i] = c.Lock.Key
-			args = append(args, recordOf(c.Version))
+	// Run restore.lua once for each project. The first command brings the script, because the Redis user may not have
+	// SCRIPT LOAD. A node that redirects that command doesn't keep the script, so the others may need another round.
+	for len(groups) > 0 {
+		pipe := server.Pipeline()
+		replies := map[uuid.UUID]*redis.Cmd{}
+		for project, group := range groups {
+			keys, args := restoreArguments(e, group, releasesFit, t.deadline)
+			if len(replies) == 0 {
+				replies[project] = pipe.Eval(ctx, restoreSource, keys, args...)
+			} else {
+				replies[project] = pipe.EvalSha(ctx, restoreHash, keys, args...)
+			}
 		}
-		replies[project] = pipe.EvalSha(ctx, restoreHash, writeKeys(project, locks...), args...)
-	}
-	_, failed := pipe.Exec(ctx)
+		_, failed := pipe.Exec(ctx)
 
-	// A reply has the server's time, and the numbers of leases put back, of conflicts, and of releases left out.
-	for project, group := range groups {
-		switch reply, err := replies[project].Uint64Slice(); {
-		case err == nil:
-			w.recovery.ledger.Restored(group, e.id, int64(reply[0])) //nolint:gosec // a time in microseconds fits
-			t.sent += uint64(len(group))
-			t.restored += reply[1]
-			t.conflicts += reply[2]
-			t.omitted += reply[3]
-		case redis.HasErrorPrefix(err, "NOSCRIPT"): // the pipeline's first error says why the script wasn't loaded
-			return cmp.Or(failed, err)
-		case !isElsewhere(err) && !errors.Is(convertError(err), store.ErrCorrupt): // a damaged project can be skipped, because it gets no locks
-			return cmp.Or(replies[project].Err(), failed, err)
+		var refusal error
+		for project, command := range replies {
+			switch reply, err := command.Int64Slice(); {
+			case err == nil:
+				w.recovery.ledger.Restored(groups[project], e.id, reply[0])
+				t.add(groups[project], reply)
+			case redis.HasErrorPrefix(err, "NOSCRIPT"):
+				continue
+			case !isElsewhere(err) && !errors.Is(convertError(err), store.ErrCorrupt): // a damaged project can be skipped, because it gets no locks
+				refusal = cmp.Or(command.Err(), failed, err)
+			}
+			delete(groups, project)
+		}
+		if refusal != nil {
+			return refusal
 		}
 	}
 	return nil
+}
+
+// restoreArguments returns the keys and arguments of restore.lua for some changes of one project.
+func restoreArguments(e *epoch, changes []ledger.Due, releasesFit bool, deadline int64) (keys []string, args []any) {
+	locks := make([]string, len(changes))
+	args = []any{e.id, releasesFit}
+	for i, c := range changes {
+		locks[i] = c.Lock.Key
+		args = append(args, recordOf(c.Version))
+	}
+
+	if deadline != 0 {
+		args = append(args, deadline)
+	}
+	return writeKeys(changes[0].Lock.Project, locks...), args
+}
+
+// add counts the reply of restore.lua to some changes.
+//
+//nolint:gosec // counts aren't negative
+func (t *tally) add(changes []ledger.Due, reply []int64) {
+	t.sent += uint64(len(changes))
+	t.restored += uint64(reply[1])
+	t.conflicts += uint64(reply[2])
+	t.freed += uint64(reply[3])
+	for _, position := range reply[4:] {
+		t.omitted++
+		t.leftOut = append(t.leftOut, changes[position])
+	}
 }
 
 // addReleases adds the size of a batch's releases to t.releaseBytes, and reports whether Redis has memory for them.
@@ -172,18 +220,21 @@ func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []l
 	}
 }
 
-// noteOutcome keeps the error of a restore for as long as leases still have to be put back. Of several errors in a row,
-// it logs only the first.
+// noteOutcome keeps the error of a restore for as long as leases still have to be put back. It also keeps a refusal of
+// releases: that makes lock requests fail while Redis looks healthy. Of several errors in a row, it logs only the first.
 func (w *watcher) noteOutcome(err error, e *epoch) {
 	if errors.Is(err, store.ErrRecovering) || errors.Is(err, store.ErrGone) || w.ctx.Err() != nil {
 		return
 	}
 
 	isLease := func(c ledger.Due) bool { return !c.IsRelease() }
-	if err == nil || !slices.ContainsFunc(w.recovery.ledger.Due(w.addr, e.now), isLease) {
+	_, isRefusal := errors.AsType[redis.Error](err)
+	lacksLeases := err != nil && slices.ContainsFunc(w.recovery.ledger.Due(w.addr, e.now), isLease)
+	if !isRefusal && !lacksLeases {
 		w.failure.Store(nil)
 		return
 	}
+
 	if w.failure.Swap(new(err.Error())) == nil {
 		w.log().Error("leases can't be put back into Redis, so their locks can get a second owner: run gateway check", "error", err)
 	}
@@ -193,8 +244,8 @@ func (w *watcher) noteOutcome(err error, e *epoch) {
 func (w *watcher) report(t tally) {
 	w.recovery.reportRestored(t)
 	if t.omitted > 0 {
-		w.log().Warn("Redis has too little memory to put back all releases, so a released lock may be held until its lease ends: "+
-			"raise maxmemory", "omitted", t.omitted)
+		w.log().Warn("Redis has too little memory to put back all releases, so a released lock may be held until its lease ends "+
+			"if a gateway misses the pause: raise maxmemory", "omitted", t.omitted)
 	}
 	if t.conflicts > 0 {
 		w.log().Error("leases were put back into Redis, but some locks had been granted again and may have had two owners",

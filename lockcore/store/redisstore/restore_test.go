@@ -2,6 +2,7 @@ package redisstore
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -44,14 +45,29 @@ func TestRecovery_PutsLeasesBackFirst(t *testing.T) {
 	}
 }
 
+func TestRecovery_PutsReleasesOfOtherGatewaysLeasesBeforeItsOwn(t *testing.T) {
+	l := ledger.New(2, func(uuid.UUID) string { return "" })
+	own := store.LockID{Key: "own"}
+	l.Acknowledge(ledger.Origin{Epoch: 1},
+		ledger.Change{Lock: own, Version: ledger.Version{Owner: uuid.Max, Fence: 1, Expires: 2000}},
+		ledger.Change{Lock: own, Version: ledger.Version{Fence: 1, Expires: 2000}},
+		ledger.Change{Lock: store.LockID{Key: "other"}, Version: ledger.Version{Fence: 2, Expires: 1000}})
+	l.Review("", ledger.Epoch{ID: 2}, 0)
+
+	if first := slices.MinFunc(l.Due("", 0), byUrgency).Lock.Key; first != "other" {
+		t.Errorf("the release of the lock %q comes first, want the one that another gateway has granted", first)
+	}
+}
+
 func TestRecovery_SaysWhileLeasesCantBePutBack(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no")
-	do(t, server, "acl setuser gateway on nopass ~* &* +@all -script")
+	do(t, server, "acl setuser gateway on nopass ~* &* +@all")
 	log := &testkit.Log{}
 	s := openAt(t, Config{URL: "redis://gateway:any@" + server.Addr, Recovery: time.Hour}, timeout, log)
 	holder := newWorker(uuid.New()).acquires(t, s)
 
+	do(t, server, "acl setuser gateway -eval") // Redis has all other scripts by now
 	do(t, server, "flushall")
 	testkit.Eventually(t, "the failure is reported", func() bool { return strings.Contains(s.Recoveries().Failure, "NOPERM") })
 	holder.fails(t, s, lockcore.Renew, store.ErrNotApplied) // after another attempt
@@ -60,10 +76,74 @@ func TestRecovery_SaysWhileLeasesCantBePutBack(t *testing.T) {
 		t.Errorf("%d errors in:\n%s", count, log)
 	}
 
-	do(t, server, "acl setuser gateway +script")
+	do(t, server, "acl setuser gateway +eval")
 	endPause(t, server, s)
 	holders{holder}.keepTheirLeases(t, s)
 	if failure := s.Recoveries().Failure; failure != "" {
 		t.Errorf("the failure %q has outlasted its cause", failure)
 	}
+}
+
+func TestRecovery_SaysWhileReleasesCantBePutBack(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s := openPaused(t, server.URL(), Single)
+	newWorker(uuid.New()).acquires(t, s).gets(t, s, lockcore.Release, lockcore.Released)
+
+	do(t, server, "acl setuser default -eval")
+	do(t, server, "flushall")
+	err := checkAll(t.Context(), s)
+	if failure := s.Recoveries().Failure; !strings.Contains(failure, "NOPERM") {
+		t.Errorf("checks fail with %v, and the reported failure is %q; want NOPERM", err, failure)
+	}
+}
+
+func TestRecovery_NeedsNoPermissionToLoadScripts(t *testing.T) {
+	t.Parallel()
+	for name, lose := range map[string]func(*redistest.Server, testing.TB){
+		"Redis loses nothing":    (*redistest.Server).Restart,
+		"Redis loses everything": (*redistest.Server).RestartEmpty,
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server := redistest.Start(t, strings.Fields("--user gateway on nopass ~* &* +@all -script")...)
+			s := openPaused(t, "redis://gateway:any@"+server.Addr, Single)
+			all := hundredHolders(t, s)
+			released := newWorker(uuid.New()).acquires(t, s).gets(t, s, lockcore.Release, lockcore.Released)
+
+			lose(server, t)
+			all.survive(t, server, s)
+			released.rival().acquires(t, s)
+		})
+	}
+}
+
+func TestRecovery_NeedsNoPermissionToLoadScriptsInACluster(t *testing.T) {
+	t.Parallel()
+	c := newClusterScene(t, redistest.StartCluster(t))
+	for _, node := range c.Nodes {
+		do(t, node, "acl setuser default -script")
+	}
+	s := openPaused(t, c.URL(), Cluster)
+	all := hundredHolders(t, s)
+
+	do(t, c.Nodes[1], "flushall")
+	all.survive(t, c.Nodes[1], s)
+
+	// A node doesn't keep the script of a command that it redirects. Only one of these projects is on this node.
+	here := newWorker(c.callerAt(t, s, 0).project)
+	changes := []ledger.Due{releaseOf(here.LockID)}
+	for range 100 {
+		changes = append(changes, releaseOf(newWorker(c.callerAt(t, s, 2).project).LockID))
+	}
+
+	var result tally
+	w := s.recovery.watch(c.Nodes[0].Addr)
+	if err := w.putBack(c.Nodes[0].Client(t), w.latest.Load(), changes, &result); err != nil || result.sent != 1 {
+		t.Errorf("among projects that have moved, %d changes were put back, with the error %v; want 1", result.sent, err)
+	}
+}
+
+func releaseOf(lock store.LockID) ledger.Due {
+	return ledger.Due{Change: ledger.Change{Lock: lock, Version: ledger.Version{Fence: 1}}}
 }

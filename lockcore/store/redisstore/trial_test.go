@@ -30,7 +30,8 @@ func TestDurability_PromisesOnlyWhatItHasTried(t *testing.T) {
 		"no INFO in scripts":     {shardtest.Proxy{Shards: one, NoInfoInScripts: true}.Start(t), "master_replid", []string{blind}},
 		"two shards":             {shardtest.Proxy{Shards: two}.Start(t), "several shards", []string{shards}},
 		"both":                   {shardtest.Proxy{Shards: two, NoInfoInScripts: true}.Start(t), "several shards", []string{blind, shards}},
-		"no SCRIPT LOAD":         {without("-script"), "putting a lease back", []string{"recovery doesn't work"}},
+		"no SCRIPT LOAD":         {without("-script"), "", []string{promise}},
+		"not the key 'trial'":    {without("resetkeys ~*[^l]"), "putting a lease back", []string{"recovery doesn't work"}},
 		"no PUBLISH":             {without("-publish"), releasesChannel, []string{promise, "can undo"}},
 		"no SUBSCRIBE":           {without("-subscribe"), releasesChannel, []string{promise, "can undo"}},
 	} {

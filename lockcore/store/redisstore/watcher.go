@@ -35,6 +35,7 @@ type watcher struct {
 	asked    chan chan error // requests for a check; each is the channel for its result
 	writes   uint64          // the ledger's count of writes at the last check
 	missed   int64           // an epoch that the gateway has noticed too late, or 0
+	leftOut  leftOut
 
 	dials     atomic.Uint64          // number of connections that were opened to the primary
 	latest    atomic.Pointer[epoch]  // the epoch that was last read from the primary
@@ -125,8 +126,13 @@ func (w *watcher) check() error {
 	if err == nil && w.missed == w.latest.Load().id {
 		server, err = w.readEpoch(0) // the gateway is late for this epoch, so this call starts another
 	}
+
+	anyLeftOut := len(w.leftOut.releases) > 0 // by an earlier check
 	if err == nil {
 		err = isolateRefusal(w.restore(server))
+	}
+	if err == nil && anyLeftOut {
+		err = isolateRefusal(w.repeatReleases(server))
 	}
 	if err != nil {
 		w.trusted.Store(nil)
@@ -193,6 +199,7 @@ func (w *watcher) readEpochAt(ctx context.Context, server *redis.Client, project
 	e.project = project
 	e.dials = dials
 	w.writes = writes
+	w.leftOut.follow(e)
 	w.adopt(e, known)
 	return nil
 }

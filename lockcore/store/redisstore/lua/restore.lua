@@ -1,14 +1,20 @@
 -- Puts back what a gateway remembers of some locks of a project. Runs after merge.lua.
 --
 -- KEYS  1 to 3 as in write.lua, then the lease of each lock
--- ARGV  1 start of the epoch in microseconds  2 '1' if there is memory for releases; then the record of each lock
--- Returns the time in microseconds, and the numbers of leases put back, of conflicts, and of releases left out.
+-- ARGV  1 start of the epoch in microseconds  2 '1' if there is memory for releases; then the record of each lock;
+--       then, optionally, the time in microseconds from which the script does nothing
+-- Returns the time in microseconds; the numbers of leases put back, of conflicts, and of leases that a release has ended;
+-- and then the position of each release that was left out, from 0.
 
 local seconds, micros = clock()
 local now = seconds * 1000000 + micros
 local ms = math.floor(now / 1000)
+local deadline = tonumber(ARGV[#KEYS])
+if deadline and now >= deadline then return {now, 0, 0, 0} end
+
 local last = whole(redis.call('GET', fence_key) or '0', 'fence record')
-local restored, conflicts, omitted = 0, 0, 0
+local restored, conflicts, freed = 0, 0, 0
+local omitted = {}
 
 -- granted_again reports whether the lock of a remembered lease went to another owner in this epoch.
 local function granted_again(remembered, found)
@@ -16,20 +22,27 @@ local function granted_again(remembered, found)
     and tonumber(found.fence) > math.max(tonumber(ARGV[1]), tonumber(remembered.fence))
 end
 
-local function restore(found, remembered)
+-- release leaves a lock free. Without memory for releases it leaves no record either, or else the releases that replace
+-- other gateways' leases could keep Redis full.
+local function release(found, lease, position)
+  local was_held = found and found.expires > 0
+  local was_released = found and found.expires == 0
+  if found then unindex(string.sub(lease.key, LOCK_START)) end
+  if was_held then freed = freed + 1 end
+  if ARGV[2] == '1' or was_released then return mark_released(lease) end
+
+  if was_held then redis.call('DEL', lease.key) end
+  omitted[#omitted + 1] = position
+end
+
+local function restore(found, remembered, position)
   local lock = string.sub(remembered.key, LOCK_START)
   local is_mark = string.sub(lock, -5) == '.done' -- each success replaces it, and no work runs under it
   if granted_again(remembered, found) and not is_mark then conflicts = conflicts + 1 end
   last = math.max(last, tonumber(remembered.fence))
   local lease = merge(found, remembered)
-  if lease.expires == 0 and not found and ARGV[2] ~= '1' then -- one that replaces a record needs no memory
-    omitted = omitted + 1
-    return
-  end
-  if lease.expires == 0 then
-    if found then unindex(lock) end
-    return mark_released(lease)
-  end
+  if lease.expires == 0 then return release(found, lease, position) end
+
   -- An eviction may have taken the lease, or either of the sorted sets.
   if index({lease}) == 0 then redis.call('ZADD', names_key, '0', lock) end
   if lease == remembered then
@@ -42,8 +55,8 @@ write_even_if_full()
 for i, value in ipairs(redis.call('MGET', unpack(KEYS, 4))) do
   local key = KEYS[i + 3]
   local intact, found = pcall(read_lease, key, value) -- a damaged record keeps its lock from being granted
-  if intact then restore(found, read_lease(key, ARGV[i + 2])) end
+  if intact then restore(found, read_lease(key, ARGV[i + 2]), i - 1) end
 end
 redis.call('SET', fence_key, format('%d', last))
 keep_indexes(ms)
-return {now, restored, conflicts, omitted}
+return {now, restored, conflicts, freed, unpack(omitted)}

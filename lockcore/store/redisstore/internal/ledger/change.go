@@ -42,6 +42,7 @@ type entry struct {
 	earlier int64 // latest expiry of the lock's other versions, which another gateway may remember
 	epoch   int64 // epoch in which the primary last had this version; the constant lost if it may not have it any more
 	at      int64 // when the primary got this version, in microseconds; 0 if that was before the epoch
+	shared  bool  // another gateway has granted or renewed a lease of the lock, as far as this one can tell
 }
 
 // lost is the epoch of a version that the primary may have lost. No real epoch has this id.
@@ -58,6 +59,16 @@ func (e *entry) follows(old *entry) bool {
 		return false
 	}
 	return e.IsRelease() || e.at >= old.at || e.Expires > old.Expires
+}
+
+// skipsVersions reports whether the lease of e has had a version after old, which another gateway must have made. It
+// misses a renewal between two renewals at this gateway.
+func (e *entry) skipsVersions(old *entry) bool {
+	if e.IsRelease() {
+		return e.Fence != old.Fence || e.Expires != old.Expires
+	}
+	isGrant := e.Acquired == e.at/1000
+	return e.Fence != old.Fence && !isGrant
 }
 
 // isLease reports whether the entry keeps its lock taken at now, in microseconds.

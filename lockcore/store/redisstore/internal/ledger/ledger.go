@@ -109,6 +109,7 @@ func (l *Ledger) add(lock store.LockID, e entry) {
 	}
 
 	e.earlier = max(old.earlier, old.Expires)
+	e.shared = old.shared || e.skipsVersions(old)
 	e.Holder = l.share(e.Holder)
 	*old = e
 }

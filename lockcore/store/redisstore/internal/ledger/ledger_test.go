@@ -201,6 +201,31 @@ func TestDue_WaitsForTheProjectsPrimary(t *testing.T) {
 	wantDue(t, l, 0, "a 5 until 60") // putting it back has failed
 }
 
+func TestDue_KnowsWhichLocksAnotherGatewayRemembers(t *testing.T) {
+	renewal := lease("a", 5, 60)
+	renewal.Acquired = -1 // before the command, unlike a grant
+
+	for name, c := range map[string]struct {
+		changes []Change
+		want    bool
+	}{
+		"granted here":                 {[]Change{lease("a", 5, 60), release("a", 5, 60)}, false},
+		"granted and renewed here":     {[]Change{lease("a", 5, 30), renewal, release("a", 5, 60)}, false},
+		"granted here twice":           {[]Change{lease("a", 4, 60), release("a", 4, 60), lease("a", 5, 60), release("a", 5, 60)}, false},
+		"granted elsewhere":            {[]Change{release("a", 5, 60)}, true},
+		"only renewed here":            {[]Change{renewal, release("a", 5, 60)}, true},
+		"renewed elsewhere":            {[]Change{lease("a", 5, 30), release("a", 5, 60)}, true},
+		"granted elsewhere, then here": {[]Change{release("a", 4, 60), lease("a", 5, 60), release("a", 5, 60)}, true},
+	} {
+		l := newLedger(1)
+		l.Acknowledge(at(1), c.changes...)
+		l.Review("", Epoch{ID: 2}, 0)
+		if got := l.Due("", 0)[0].IsShared(); got != c.want {
+			t.Errorf("a released lock that was %s counts as shared: %t, want %t", name, got, c.want)
+		}
+	}
+}
+
 func TestRestored(t *testing.T) {
 	for name, c := range map[string]struct {
 		before, after func(*Ledger)

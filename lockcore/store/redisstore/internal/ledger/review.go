@@ -70,6 +70,10 @@ type Due struct {
 	review Ticket
 }
 
+// IsShared reports whether another gateway is known to remember a lease of the lock. It's only a hint: false doesn't
+// rule that out.
+func (d *Due) IsShared() bool { return d.entry.shared }
+
 // Due returns what has to be put back at a primary at now, in microseconds. It returns each change
 // again until Restored has been called with it.
 func (l *Ledger) Due(primary string, now int64) (all []Due) {

@@ -1,0 +1,173 @@
+package redisstore
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"strconv"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// useLocks acquires and releases new locks of a project, each step at a random gateway.
+func useLocks(t *testing.T, project uuid.UUID, count int, gateways ...*Store) {
+	t.Helper()
+	random := rand.New(rand.NewPCG(1, 0))
+
+	for range count / 100 {
+		var workers holders
+		for range 100 {
+			workers = append(workers, newWorker(project))
+		}
+
+		for _, op := range []lockcore.Op{lockcore.Acquire, lockcore.Release} {
+			calls := map[*Store][]*store.Call{}
+			for _, w := range workers {
+				s := gateways[random.IntN(len(gateways))]
+				calls[s] = append(calls[s], w.call(op))
+			}
+
+			for s, batch := range calls {
+				s.run(batch)
+				for _, call := range batch {
+					must(t, call.Err)
+				}
+			}
+		}
+	}
+}
+
+func TestRecovery_FreesReleasedLocksInASmallRedis(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ gateways, locks int }{{3, 9000}, {1, 12_000}} {
+		t.Run(fmt.Sprintf("gateways=%d", c.gateways), func(t *testing.T) {
+			t.Parallel()
+			server := redistest.Start(t, "--appendonly", "no")
+			client := server.Client(t)
+			empty := memoryOf(client.InfoMap(t.Context(), "memory").Val()).used
+
+			var gateways []*Store
+			for range c.gateways {
+				gateways = append(gateways, openPaused(t, server.URL(), Single))
+			}
+
+			project := uuid.New()
+			all := hundredHolders(t, gateways...)
+			useLocks(t, project, c.locks, gateways...)
+
+			// Leave 2.2 MB for connections and data, whatever this version of Redis needs for itself.
+			do(t, server, "config set maxmemory "+strconv.FormatInt(empty+2_200_000, 10))
+			do(t, server, "flushall")
+			settle(t, gateways...) // all leases are back before the last checks of the pause
+
+			endPause(t, server, gateways...)
+			if held := client.ZCard(t.Context(), hashTag(project)+":leases").Val(); held > 0 {
+				t.Errorf("%d of %d released locks are held after the recovery, want none", held, c.locks)
+			}
+			all.keepTheirLeases(t, gateways[0])
+			newWorker(project).acquires(t, gateways[0]) // a full Redis would refuse it
+		})
+	}
+}
+
+// slowGateway is a scene in which one gateway puts back its leases only after the other has left out its releases.
+type slowGateway struct {
+	server          *redistest.Server
+	proxy           *redistest.Proxy
+	slow, releasing *Store
+}
+
+func newSlowGateway(t *testing.T) *slowGateway {
+	t.Helper()
+	server := redistest.Start(t, "--appendonly", "no")
+	proxy := redistest.StartProxy(t, server.Addr)
+	return &slowGateway{server, proxy, openPaused(t, proxy.URL(), Single), openPaused(t, server.URL(), Single)}
+}
+
+// loseData empties Redis, and leaves it without memory for releases. The slow gateway is cut off.
+func (g *slowGateway) loseData(t *testing.T) {
+	t.Helper()
+	g.proxy.Stop()
+	do(t, g.server, "config set maxmemory 1")
+	do(t, g.server, "flushall")
+	settle(t, g.releasing)
+}
+
+func TestRecovery_SendsLeftOutReleasesAgain(t *testing.T) {
+	t.Parallel()
+	g := newSlowGateway(t)
+	release := func(w *worker) *worker { return w.gets(t, g.releasing, lockcore.Release, lockcore.Released) }
+	renew := func(w *worker, s *Store) *worker { return w.gets(t, s, lockcore.Renew, lockcore.Extended) }
+	grant := func(s *Store) *worker { return newWorker(uuid.New()).acquires(t, s) }
+
+	held := grant(g.slow)
+	released := map[string]*worker{
+		"granted at the other gateway":         release(grant(g.slow)),
+		"renewed at the other gateway":         release(renew(renew(grant(g.releasing), g.slow), g.releasing)),
+		"granted there, and then granted here": release(release(grant(g.slow)).rival().acquires(t, g.releasing)),
+	}
+
+	g.loseData(t)
+	g.proxy.Resume(t)
+	settle(t, g.slow, g.releasing)
+	endPause(t, g.server, g.slow, g.releasing)
+	do(t, g.server, "config set maxmemory 0")
+
+	holders{held}.keepTheirLeases(t, g.releasing)
+	for name, w := range released {
+		if got, err := w.rival().try(g.releasing, lockcore.Acquire); got.Verdict != lockcore.Granted {
+			t.Errorf("acquiring a released lock that was %s: %v, %v; want it granted", name, got.Verdict, err)
+		}
+	}
+}
+
+// A client that uses its lock token again gets the lease that has come back. The old release must not end that.
+func TestRecovery_SendsNoReleaseAgainAfterThePause(t *testing.T) {
+	t.Parallel()
+	g := newSlowGateway(t)
+	w := newWorker(uuid.New()).acquires(t, g.slow).gets(t, g.releasing, lockcore.Release, lockcore.Released)
+
+	g.loseData(t)
+	endPause(t, g.server, g.releasing)
+	g.proxy.Resume(t)
+	settle(t, g.slow)
+	do(t, g.server, "config set maxmemory 0")
+	w.gets(t, g.slow, lockcore.Acquire, lockcore.Extended)
+
+	// This release was sent during the pause, and arrives after it.
+	watcher := g.releasing.recovery.watch("")
+	delayed := releaseOf(w.LockID)
+	delayed.Fence = w.lease.FencingToken
+	e := watcher.latest.Load()
+	must(t, watcher.putBack(g.server.Client(t), e, []ledger.Due{delayed}, &tally{deadline: e.pausedUntil}))
+
+	settle(t, g.releasing)
+	holders{w}.keepTheirLeases(t, g.releasing)
+}
+
+func TestLeftOut_IsDroppedUnlessThePauseHasLasted(t *testing.T) {
+	for name, c := range map[string]struct {
+		next *epoch
+		kept bool
+	}{
+		"the pause goes on":         {&epoch{id: 1, now: 9, pausedUntil: 10}, true},
+		"it was extended in time":   {&epoch{id: 1, now: 9, pausedUntil: 20}, true},
+		"it's over":                 {&epoch{id: 1, now: 10, pausedUntil: 10}, false},
+		"it may have begun again":   {&epoch{id: 1, now: 11, pausedUntil: 20}, false},
+		"another epoch has started": {&epoch{id: 8, now: 9, pausedUntil: 20}, false},
+	} {
+		var l leftOut
+		l.follow(&epoch{id: 1, now: 5, pausedUntil: 10})
+		l.releases = make([]ledger.Due, 1)
+
+		l.follow(c.next)
+		if kept := len(l.releases) > 0; kept != c.kept {
+			t.Errorf("%s: the releases are kept: %t, want %t", name, kept, c.kept)
+		}
+	}
+}
