@@ -1,12 +1,16 @@
 package redisstore
 
 import (
+	"net"
 	"strconv"
+	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
@@ -66,4 +70,33 @@ func TestDay_LeavesMemoryToLeases(t *testing.T) {
 	wantToday(storetest.Me, 3)
 	must(t, client.ConfigSet(t.Context(), "maxmemory", "0").Err())
 	wantToday(storetest.Other, 1)
+}
+
+func TestDay_CountsNewCallersWhileAReplicaStalls(t *testing.T) {
+	t.Parallel()
+	const limit = 16 << 20
+	server := redistest.Start(t, "--appendonly", "no", "--repl-diskless-sync-delay", "0", "--maxmemory", strconv.Itoa(limit))
+	s := openStore(t, server.URL())
+	client := server.Client(t)
+
+	host, port, _ := net.SplitHostPort(server.Addr)
+	replica := redistest.Start(t, "--appendonly", "no")
+	must(t, replica.Client(t).Do(t.Context(), "REPLICAOF", host, port).Err())
+	testkit.Eventually(t, "the replica is online", func() bool {
+		return strings.Contains(client.Info(t.Context(), "replication").Val(), "state=online")
+	})
+	replica.Signal(t, syscall.SIGSTOP)
+
+	// The data stays small, but the writes pile up for the replica.
+	value := strings.Repeat("x", 1<<20)
+	testkit.Eventually(t, "the replica's buffer is larger than the limit", func() bool {
+		must(t, client.Set(t.Context(), "ballast", value, 0).Err())
+		buffers, _ := strconv.Atoi(client.InfoMap(t.Context(), "memory").Item("Memory", "mem_not_counted_for_evict"))
+		return buffers > limit
+	})
+
+	charge := ratelimit.Charge{Project: uuid.New(), Counter: ratelimit.Requests, Caller: storetest.Me, CallerDayLimit: 9}
+	if got := decide(t, s, charge, lockcore.Command{}).Quota; got.CallerDayUsed != 1 {
+		t.Errorf("a new caller's request got %+v, want it counted for the day", got)
+	}
 }

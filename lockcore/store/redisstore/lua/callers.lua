@@ -56,7 +56,9 @@ local function is_short_of_memory(string_key)
   if type(info) == 'string' then
     local used = tonumber(string.match(info, '\nused_memory:(%d+)'))
     local limit = tonumber(string.match(info, '\nmaxmemory:(%d+)'))
-    if used and limit and limit > 0 then return used > limit * DAY_MEMORY_SHARE end
+    -- These are the buffers for replicas and the append-only file. Redis doesn't count them against its limit.
+    local buffers = tonumber(string.match(info, '\nmem_not_counted_for_evict:(%d+)')) or 0
+    if used and limit and limit > 0 then return used - buffers > limit * DAY_MEMORY_SHARE end
   end
 
   -- The server may hide its limit. This write changes nothing, but a full server refuses it.
