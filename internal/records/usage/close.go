@@ -93,7 +93,11 @@ func (m *Meter) writeLast(ctx context.Context) error {
 	if err := m.checkStore(ctx); err != nil {
 		return err
 	}
+
 	err := m.writeSums(ctx)
+	if err == nil {
+		err = m.recheckLower(ctx, 0) // this may be the only gateway that knows the higher totals
+	}
 
 	last := m.heartbeat(err)
 	last.Ended = last.Reported

@@ -31,6 +31,7 @@ const (
 	causeSilent  = "silent"
 	causeFailing = "failing"
 	causeLate    = "late"
+	causeLower   = "lower" // the stored totals have just gone down
 )
 
 // gap is a period for which some usage may be missing.
@@ -81,6 +82,8 @@ func (g gap) String() string {
 		return fmt.Sprintf("%s can't write its usage, so its requests since %s still wait in its memory.", who, from)
 	case causeLate:
 		return fmt.Sprintf("%s hasn't written its usage after %s yet; ask again in a few seconds.", who, from)
+	case causeLower:
+		return "Some usage " + span + " is missing: the store has just lost it, and gateways may write it again; ask again in a minute."
 	}
 	return "Some usage " + span + " is missing: the store has lost it."
 }
@@ -107,39 +110,6 @@ func (m *Meter) noteLoss(from, until time.Time) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.gaps.note(gap{Cause: causeLost, From: from, Until: until})
-}
-
-// periods reads the stored periods, and notes a gap if the total of a month has gone down.
-func (m *Meter) periods(ctx context.Context) (periods, error) {
-	before := m.lastPeriods.Load() // load it before the read, so that it can't be newer than what is read
-	stored, err := readPeriods(ctx, m.config.Storage)
-	if err != nil {
-		return nil, err
-	}
-
-	now := time.Now()
-	if before != nil {
-		for _, month := range before.shrunk(stored, Month, now.AddDate(0, 0, 1-keptDays), Month.At(now).End()) {
-			// Narrow the gap to the days that have gone down, if there are any.
-			lost := before.shrunk(stored, Day, month.Start(), month.End())
-			if len(lost) == 0 {
-				lost = []Period{month}
-			}
-			m.noteLoss(lost[0].Start(), earlier(lost[len(lost)-1].last(), now))
-		}
-	}
-	m.lastPeriods.Store(&stored) // store it last, so that every answer sees either the decrease or its gap
-	return stored, nil
-}
-
-// shrunk returns the periods between since and until whose counts are lower in after than in stored.
-func (stored periods) shrunk(after periods, u Unit, since, until time.Time) (found []Period) {
-	for _, s := range stored.within(u, since, until) {
-		if s.minus(countsOf(after.within(u, s.Start(), s.End()))) != (Counts{}) {
-			found = append(found, s.Period)
-		}
-	}
-	return found
 }
 
 // storeGaps tells all gateways about this one's gaps.

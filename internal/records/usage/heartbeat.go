@@ -139,7 +139,7 @@ func (m *Meter) checkStore(ctx context.Context) error {
 // gateway's stored heartbeat, or nil. The heartbeat is stored last, so that the signs of the loss remain if the gateway
 // dies before it has recorded the gap.
 func (m *Meter) join(ctx context.Context, found origin, row []byte) error {
-	stored, err := m.periods(ctx)
+	stored, _, err := m.periods(ctx)
 	if err != nil {
 		return err
 	}

@@ -76,7 +76,7 @@ func (m *Meter) keepHouse(ctx context.Context) {
 func (m *Meter) tidy(ctx context.Context, space Room) error {
 	s := m.config.Storage
 	now := time.Now()
-	stored, err := m.periods(ctx)
+	stored, _, err := m.periods(ctx)
 	if err != nil {
 		return err
 	}

@@ -11,7 +11,8 @@ const maxGapsShown = 5
 
 // lacksWithin returns sentences about usage in a plan's time that never reached the Storage, or was lost there. The
 // state must have been read before the rows. Otherwise a heartbeat could confirm sums that the rows don't have yet.
-func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods, now time.Time) (lacks []string, err error) {
+// lower has the temporary gaps that were found in stored.
+func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods, lower []gap, now time.Time) (lacks []string, err error) {
 	switch began := stored.began(s.origin, now); {
 	case m.config.Private:
 		lacks = append(lacks, "Usage is kept in memory, so this is only what this gateway has served since "+timeText(m.started)+".")
@@ -27,6 +28,7 @@ func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods
 		return nil, err
 	}
 
+	all = append(all, lower...)
 	all = joinOverlapping(slices.DeleteFunc(all, func(g gap) bool { return !g.overlaps(p.since, p.until) }))
 	for _, g := range all[:min(len(all), maxGapsShown)] {
 		lacks = append(lacks, g.String())

@@ -49,7 +49,7 @@ type Meter struct {
 	stop    context.CancelFunc
 	stopped chan struct{}
 
-	lastPeriods atomic.Pointer[periods] // result of the last read of the periods
+	baseline atomic.Pointer[baseline] // never nil
 
 	mu            sync.Mutex // guards the fields of this group
 	open          *tally     // sums that aren't queued for writing yet
@@ -95,6 +95,7 @@ func Start(c Config) *Meter {
 		open: newTally(), balances: balances{}, reserved: map[uuid.UUID]int64{}, gaps: gaps{}, written: now,
 		queueLock: make(chan struct{}, 1), pulse: pulse{key: lists.Key{Group: heartbeats, Name: rand.Text()}},
 	}
+	m.baseline.Store(&baseline{})
 	go m.run(ctx)
 	return m
 }
@@ -170,6 +171,9 @@ func (m *Meter) tick(ctx context.Context) {
 
 	if ctx.Err() == nil {
 		m.reportWrite(err)
+	}
+	if err == nil {
+		_ = m.recheckLower(ctx, keepWritten) // the next tick tries again
 	}
 
 	m.refreshBalances(ctx)

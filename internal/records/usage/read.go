@@ -35,7 +35,7 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 	s.beats = slices.DeleteFunc(s.beats, func(b storedBeat) bool { return b.row.Key == m.pulse.key })
 	s.beats = append(s.beats, storedBeat{heartbeat: own})
 
-	stored, err := m.periods(ctx)
+	stored, lower, err := m.periods(ctx)
 	if err != nil {
 		return Answer{}, unreadable(err)
 	}
@@ -46,7 +46,7 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 		return Answer{}, err
 	}
 
-	lacks, err := m.lacksWithin(ctx, p, s, stored, now)
+	lacks, err := m.lacksWithin(ctx, p, s, stored, lower, now)
 	if err != nil {
 		return Answer{}, unreadable(err)
 	}
