@@ -54,6 +54,7 @@ type Admission struct {
 	Uncounted      atomic.Int64 // requests to the API that passed uncounted because the store was unavailable
 
 	deadlines    deadlines
+	lifted       liftedLimits
 	awaitingKeys atomic.Int64 // number of renewals that are waiting in verifyPatiently
 }
 
@@ -165,6 +166,7 @@ func (a *Admission) Count(c *fasthttp.RequestCtx, caller *Caller, charge ratelim
 	}
 
 	if d.Quota.Admitted {
+		a.lifted.note(RecordOf(c).log, caller.Project, d.Quota, d.At)
 		return d, nil
 	}
 	if d.Quota.OverCallerLimit() {

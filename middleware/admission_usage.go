@@ -105,6 +105,8 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 		left.reserve(&r.account)
 	case problem == nil || problem.Code != CodeForwardLimited:
 		// Only a refusal by a limit is recorded.
+	case d.Quota.OverCallerDayLimit():
+		account.addRefusal(r, usage.CallerPerDay)
 	case d.Quota.OverCallerLimit():
 		account.addRefusal(r, usage.CallerPerMinute)
 	default:

@@ -130,11 +130,6 @@ func (a Advice) withCommands(project uuid.UUID) Advice {
 
 // adviceFor returns the advice for one limit that was hit: a plan that fits, a higher value, and the dominant caller.
 func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
-	hasOnlyCallerDay := data.Policy.CallerRequestsPerMinute == 0 && data.Policy.CallerRequestsPerDay > 0
-	if isPerCaller(hit.Field) && hasOnlyCallerDay { // usage counts a caller's daily refusals under the limit per minute
-		hit.Field = "caller_requests_per_day"
-	}
-
 	limit := explain(c.Policy(), data.ID, hit.Field)
 	advice := Advice{Hit: hit, Value: limit.Value, Source: limit.Source, IsOwn: limit.Source == "project", IsPerCaller: isPerCaller(hit.Field)}
 	if field := missingCallerLimit(hit.Field, data.Policy.Limits); field != "" {

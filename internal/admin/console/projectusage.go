@@ -83,7 +83,7 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	byHour := u.read(ctx, usage.Query{Project: project, Since: hourOf(now).End.Add(-keptHours * time.Hour), By: usage.ByHour})
 	columns := u.linkedColumns(project, byHour, latest(chartHours, hourOf, now))
 	u.Hours = newChart("Requests by hour", trafficSeries, columns, 60*limits.RequestsPerMinute, "60 × requests_per_minute")
-	u.HitHours = c.hitHours(project, byHour)
+	u.HitHours = hitHours(project, byHour)
 	u.hits = hitsIn(byHour, u.Period)
 	u.readCallers(ctx, project)
 	return u
@@ -118,10 +118,10 @@ func periodPath(project uuid.UUID, period Period) string {
 }
 
 // hitHours returns the latest hours in which a limit refused requests of the project.
-func (c *Console) hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHour) {
+func hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHour) {
 	for _, row := range byHour {
 		if period := hourOf(row.Time); refusals(row) > 0 {
-			hours = append(hours, HitHour{period, c.limitsHit(project, row), refusals(row), periodPath(project, period)})
+			hours = append(hours, HitHour{period, limitsHit(row), refusals(row), periodPath(project, period)})
 		}
 	}
 

@@ -10,7 +10,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
@@ -130,7 +129,7 @@ func (c *Console) hitLimit(row usage.Row, since time.Time, shares []usage.Share)
 		text += " It has used " + describeShares(shares) + "."
 	}
 
-	title := c.named(row.Project).Label() + " has hit " + strings.Join(c.limitsHit(row.Project, row), " and ")
+	title := c.named(row.Project).Label() + " has hit " + strings.Join(limitsHit(row), " and ")
 	return Trouble{Kind: limitKind, Title: title, Text: text, Link: projectPath(row.Project)}
 }
 
@@ -159,26 +158,11 @@ func describeShares(shares []usage.Share) string {
 func refusals(row usage.Row) int64 { return row.Limited + row.LockLimited }
 
 // limitsHit returns the policy's fields for the limits that refused requests of a row.
-func (c *Console) limitsHit(project uuid.UUID, row usage.Row) (fields []string) {
+func limitsHit(row usage.Row) (fields []string) {
 	for limit := range usage.Limits {
-		switch {
-		case row.Hits[limit] == 0:
-		case limit == usage.CallerPerMinute:
-			fields = append(fields, callerLimits(c.Policy().Project(project).Limits))
-		default:
+		if row.Hits[limit] > 0 {
 			fields = append(fields, limit.String())
 		}
 	}
 	return fields
-}
-
-// callerLimits names the limits per caller that may have refused a request. Usage has one column for both.
-func callerLimits(limits policy.Limits) string {
-	switch {
-	case limits.CallerRequestsPerDay == 0:
-		return "caller_requests_per_minute"
-	case limits.CallerRequestsPerMinute == 0:
-		return "caller_requests_per_day"
-	}
-	return "caller_requests_per_minute or caller_requests_per_day"
 }

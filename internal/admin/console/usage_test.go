@@ -177,18 +177,11 @@ func TestChart_KeepsBarsAndLimitInView(t *testing.T) {
 	}
 }
 
-func TestUsage_NamesTheLimitsPerCallerThatTheProjectHas(t *testing.T) {
+func TestUsage_NamesTheLimitPerCallerThatWasHit(t *testing.T) {
 	f := newFixture(t)
-	f.use(time.Now(), ada, usage.Refused, usage.CallerPerMinute, 1)
+	f.setPolicy("default: {caller_requests_per_minute: 5, caller_requests_per_day: 9}")
+	f.use(time.Now(), ada, usage.Refused, usage.CallerPerDay, 1)
 
-	for limits, want := range map[string]string{
-		"caller_requests_per_minute: 5":                             "has hit caller_requests_per_minute<",
-		"caller_requests_per_day: 9":                                "has hit caller_requests_per_day<",
-		"caller_requests_per_minute: 5, caller_requests_per_day: 9": "has hit caller_requests_per_minute or caller_requests_per_day<",
-	} {
-		f.setPolicy("default: {" + limits + "}")
-		f.wantOrder("/", want)
-	}
-	f.setPolicy("default: {caller_requests_per_day: 9}")
+	f.wantOrder("/", "has hit caller_requests_per_day<")
 	f.wantOrder(projectPath(f.project), "Hours at a limit", "<code>caller_requests_per_day</code>", "<h2>Limits", "may send 9 per day")
 }

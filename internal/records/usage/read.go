@@ -159,7 +159,7 @@ type grouper interface {
 type byTime []Row
 
 func (g *byTime) add(p Period, e Entry) {
-	*g = append(*g, Row{Project: e.Project, Time: p.Start(), Counts: e.Counts, Hits: e.Hits})
+	*g = append(*g, Row{Project: e.Project, Time: p.Start(), Counts: e.Counts, Hits: e.allHits()})
 }
 
 func (g *byTime) size() int { return len(*g) }
@@ -183,7 +183,7 @@ func (g byProject) size() int { return len(g) }
 func (g byProject) rows() []Row {
 	rows := make([]Row, 0, len(g))
 	for project, sums := range g {
-		rows = append(rows, Row{Project: project, Counts: sums.Counts, Hits: sums.Hits})
+		rows = append(rows, Row{Project: project, Counts: sums.Counts, Hits: sums.allHits()})
 	}
 	slices.SortFunc(rows, byUse)
 	return rows

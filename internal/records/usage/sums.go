@@ -54,12 +54,14 @@ const (
 	PerMonth
 	LocksPerMinute
 	MaxLeases
+	CallerPerDay // has no stored number; see Sums.allHits
 
 	Limits // the number of limits
 )
 
 var limitNames = [Limits]string{
 	"requests_per_minute", "caller_requests_per_minute", "requests_per_day", "requests_per_month", "locks_per_minute", "max_leases",
+	"caller_requests_per_day",
 }
 
 // String returns the limit's field in the policy file.
@@ -82,6 +84,13 @@ func (s *Sums) Fields() []*int64 {
 		&s.Hits[PerMinute], &s.Hits[CallerPerMinute], &s.Hits[PerDay], &s.Hits[PerMonth], &s.Hits[LocksPerMinute], &s.Hits[MaxLeases],
 		&s.Unlisted,
 	}
+}
+
+// allHits returns the stored Hits, and those of CallerPerDay: the refused requests that no other limit accounts for.
+func (s *Sums) allHits() Hits {
+	hits := s.Hits
+	hits[CallerPerDay] = max(0, s.Limited-hits[PerMinute]-hits[CallerPerMinute]-hits[PerDay]-hits[PerMonth])
+	return hits
 }
 
 func (s *Sums) add(other Sums) {

@@ -1,0 +1,58 @@
+package middleware
+
+import (
+	"cmp"
+	"log/slog"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+const maxLiftedLimits = 1000 // number of warnings about lifted limits in a day
+
+// liftedLimits warns, once for each project, limit and day, that the store takes no further callers. Those callers
+// pass without their limit. The zero value is ready for use.
+type liftedLimits struct {
+	mu     sync.Mutex
+	day    time.Time
+	warned map[liftedLimit]bool
+}
+
+type liftedLimit struct {
+	project uuid.UUID
+	field   string // name of the limit in the policy
+}
+
+// note checks the quota of an admitted request. A caller that was counted has used at least this one request.
+func (l *liftedLimits) note(log *slog.Logger, project uuid.UUID, quota ratelimit.Result, at time.Time) {
+	if quota.CallerLimit != ratelimit.Unlimited && quota.CallerUsed == 0 {
+		l.warn(log, liftedLimit{project, "caller_requests_per_minute"}, ratelimit.MaxCallers, at)
+	}
+	if quota.CallerDayLimit != ratelimit.Unlimited && quota.CallerDayUsed == 0 {
+		l.warn(log, liftedLimit{project, "caller_requests_per_day"}, ratelimit.MaxDayCallers, at)
+	}
+}
+
+func (l *liftedLimits) warn(log *slog.Logger, limit liftedLimit, maxCallers int, at time.Time) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	if day := ratelimit.DayStart(at); day.After(l.day) {
+		l.day = day
+		l.warned = map[liftedLimit]bool{}
+	}
+	if l.warned[limit] || len(l.warned) == maxLiftedLimits {
+		return
+	}
+	l.warned[limit] = true
+
+	log = cmp.Or(log, slog.Default())
+	log.Warn("a limit per caller doesn't apply to a project's new callers, because it has too many or the store is short of space; "+
+		"its other limits still apply", "project_id", limit.project.String(), "limit", limit.field, "max_callers", maxCallers)
+	if len(l.warned) == maxLiftedLimits {
+		log.Warn("further projects whose limits per caller don't apply won't be logged until midnight in UTC")
+	}
+}

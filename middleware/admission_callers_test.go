@@ -1,0 +1,89 @@
+package middleware
+
+import (
+	"log/slog"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// visit sends a request of one visitor, in a project with these limits per caller.
+func visit(t *testing.T, a *Admission, log *testkit.Log, perMinute, perDay int64) error {
+	r := &Record{Context: t.Context(), Time: time.Now(), log: slog.New(slog.NewTextHandler(log, nil))}
+	r.Caller.Principal = auth.Principal{Kind: auth.Anon, Project: uuid.Max}
+	r.Caller.Policy.CallerRequestsPerMinute = perMinute
+	r.Caller.Policy.CallerRequestsPerDay = perDay
+	return a.Permit(requestFrom("192.0.2.1", r), r)
+}
+
+func TestPermit_WarnsOnceIfCallersAreTooManyToLimit(t *testing.T) {
+	for name, c := range map[string]struct {
+		inMinute, inDay int64 // callers that the project already has
+		want            string
+	}{
+		"the last caller that fits": {inMinute: ratelimit.MaxCallers - 1, inDay: ratelimit.MaxDayCallers - 1},
+		"too many in the minute":    {inMinute: ratelimit.MaxCallers, want: "limit=caller_requests_per_minute"},
+		"too many in the day":       {inDay: ratelimit.MaxDayCallers, want: "limit=caller_requests_per_day"},
+	} {
+		a := &Admission{Store: &windowStore{
+			project: ratelimit.Window{Start: storetest.T, Callers: c.inMinute},
+			callers: map[uuid.UUID]ratelimit.Window{},
+			day:     ratelimit.Day{Start: ratelimit.DayStart(storetest.T), Callers: c.inDay},
+		}}
+
+		var log testkit.Log
+		for range 3 {
+			if err := visit(t, a, &log, 9, 9); err != nil {
+				t.Fatal(err)
+			}
+		}
+
+		if c.want == "" && log.String() != "" {
+			t.Errorf("%s: logged %s, want nothing", name, &log)
+		}
+		if c.want != "" && (log.Count("WARN") != 1 || log.Count(c.want) != 1) {
+			t.Errorf("%s: logged %q, want one warning with %s", name, &log, c.want)
+		}
+	}
+}
+
+func TestLiftedLimits_WarnForEachProjectAndDayUpToALimit(t *testing.T) {
+	var lifted liftedLimits
+	for day := range 2 {
+		var log testkit.Log
+		for project := range maxLiftedLimits + 5 {
+			id := uuid.UUID{byte(project), byte(project >> 8)}
+			lifted.note(slog.New(slog.NewTextHandler(&log, nil)), id, ratelimit.Result{CallerDayLimit: 9}, storetest.T.AddDate(0, 0, day))
+		}
+
+		if named, last := log.Count("project_id="), log.Count("further projects"); named != maxLiftedLimits || last != 1 {
+			t.Errorf("day %d: %d warnings and %d notes about the rest, want %d and 1", day, named, last, maxLiftedLimits)
+		}
+	}
+}
+
+func TestPermit_BillsARefusalUnderTheCallersLimitThatMadeIt(t *testing.T) {
+	meter := usage.Start(usage.Config{Storage: usage.InMemory()})
+	defer meter.Close(t.Context())
+	a := &Admission{Store: &windowStore{callers: map[uuid.UUID]ratelimit.Window{}}, Usage: meter}
+
+	// After the first request, one is over the minute, one over the day, and one over both.
+	for _, limits := range [][2]int64{{9, 9}, {1, 9}, {9, 1}, {1, 1}} {
+		_ = visit(t, a, &testkit.Log{}, limits[0], limits[1])
+	}
+
+	want := usage.Hits{usage.CallerPerMinute: 1, usage.CallerPerDay: 2}
+	for _, by := range []usage.Grouping{usage.ByProject, usage.ByDay} {
+		answer, err := meter.Read(t.Context(), usage.Query{By: by, Since: time.Now().Add(-time.Hour)})
+		if err != nil || len(answer.Rows) != 1 || answer.Rows[0].Hits != want {
+			t.Errorf("by %s: got %+v, %v; want the hits %v", by, answer.Rows, err, want)
+		}
+	}
+}
