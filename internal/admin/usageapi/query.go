@@ -104,6 +104,9 @@ func (q *Query) readTimes(values url.Values, now time.Time) (err error) {
 		return err
 	}
 
+	// A span with an end may be a bill. Verifying reads all projects, which is too much for every look at recent usage.
+	q.Verify = values.Has("until")
+
 	switch {
 	case q.Since.After(now):
 		return errors.New("since is in the future; times without a zone are in UTC")

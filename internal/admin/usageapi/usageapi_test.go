@@ -58,6 +58,15 @@ func TestMonth_CoversExactlyOneMonthInUTC(t *testing.T) {
 	}
 }
 
+func TestSpan_WithAnEndNoticesLostSums(t *testing.T) {
+	for query, want := range map[string]bool{"since=2020-11-15&until=2020-12-15": true, "until=2020-12-15&by=day": true, "since=3h": false} {
+		values, _ := url.ParseQuery(query)
+		if q, err := ParseWithoutProject(values, time.Now()); err != nil || q.Verify != want {
+			t.Errorf("%s: Verify is %v, want %v; error %v", query, q.Verify, want, err)
+		}
+	}
+}
+
 func TestBill_NamesMonthPlanAndWhatIsMissing(t *testing.T) {
 	shop, unlisted := uuid.New(), uuid.New()
 	p, err := policy.Parse("p.yaml", []byte("plans: {pro: {requests_per_month: 5000}}\nprojects: {"+shop.String()+": {name: =shop, plan: pro}}"))
