@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
@@ -18,20 +19,24 @@ import (
 type usageFlags struct {
 	query         url.Values
 	asked         usageapi.Query // the parsed query, without its project
+	began         time.Time      // start of the command
 	admin         *adminFlags
 	asJSON, asCSV bool
+
+	allowIncomplete bool
 }
 
 // showUsage is gateway usage. With --month, it exits with 1 if usage is missing, so that a script doesn't bill from it.
 func (p process) showUsage(ctx context.Context, args []string) error {
 	p.unqueueStderr()
-	f, err := p.parseUsage(args)
+	f, err := p.parseUsage(args, time.Now())
 	if err != nil {
 		return err
 	}
 
-	var rows []usageapi.Row
-	header, err := p.fetch(ctx, f.admin, usageRoute, f.query, &rows)
+	rows, header, err := f.fetchSettled(ctx, func(rows *[]usageapi.Row) (http.Header, error) {
+		return p.fetch(ctx, f.admin, usageRoute, f.query, rows)
+	})
 	if err != nil {
 		return err
 	}
@@ -39,8 +44,8 @@ func (p process) showUsage(ctx context.Context, args []string) error {
 	err = p.printUsage(f, header, rows)
 	p.explainUsage(f, header, rows)
 
-	isIncompleteBill := f.asked.Month != "" && header.Get(usageapi.HeaderIncomplete) != ""
-	if err == nil && isIncompleteBill {
+	isIncompleteBill := f.asked.Month != "" && len(f.lacks(header)) > 0
+	if err == nil && isIncompleteBill && !f.allowIncomplete {
 		return cli.ExitCode(1)
 	}
 	return err
@@ -70,12 +75,9 @@ func (p process) explainUsage(f usageFlags, header http.Header, rows []usageapi.
 		fmt.Fprintf(p.stderr, "note: The month %s hasn't ended, so this is its usage so far.\n", f.asked.Month)
 	}
 
-	p.warnIncomplete(header.Values(usageapi.HeaderIncomplete))
+	p.warnIncomplete(f.lacks(header))
 	if slices.ContainsFunc(rows, func(r usageapi.Row) bool { return r.Estimate }) {
 		fmt.Fprintln(p.stderr, "note: Some callers are estimates, because there were many. Each sent at least this much; the total of a project is exact.")
-	}
-	if slices.ContainsFunc(rows, func(r usageapi.Row) bool { return r.LimitsHit[usage.CallerPerMinute.String()] > 0 }) {
-		fmt.Fprintln(p.stderr, "note: The refusals under caller_requests_per_minute include those by caller_requests_per_day.")
 	}
 }
 
@@ -100,8 +102,8 @@ func usageTime(header http.Header) string {
 	return fmt.Sprintf("from %s to %s UTC", since.Format(layout), until.Format(layout))
 }
 
-func (p process) parseUsage(args []string) (usageFlags, error) {
-	f := usageFlags{query: url.Values{}}
+func (p process) parseUsage(args []string, now time.Time) (usageFlags, error) {
+	f := usageFlags{query: url.Values{}, began: now}
 	flags := p.flags("usage")
 	queryFlag(flags, f.query, "project", "only the project with this UUID or `name`")
 	queryFlag(flags, f.query, "by", "a row for each `unit`: project, day, hour or caller (default project)")
@@ -111,11 +113,12 @@ func (p process) parseUsage(args []string) (usageFlags, error) {
 	f.admin = addAdminFlags(flags)
 	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array")
 	flags.BoolVar(&f.asCSV, "csv", false, "print CSV")
+	flags.BoolVar(&f.allowIncomplete, "allow-incomplete", false, "exit with 0 even if the bill has a warning")
 	if err := cli.Parse(flags, args); err != nil {
 		return f, err
 	}
 
-	q, err := usageapi.ParseWithoutProject(f.query, time.Now())
+	q, err := usageapi.ParseWithoutProject(f.query, now)
 	if f.asJSON && f.asCSV {
 		err = errors.New("use either --json or --csv")
 	}
@@ -126,5 +129,9 @@ func (p process) parseUsage(args []string) (usageFlags, error) {
 	}
 
 	f.asked = q
+	if strings.EqualFold(f.query.Get("month"), "last") {
+		f.query.Set("month", q.Month) // a gateway whose clock is a second behind would choose the month before
+		return f, checkLastMonth(now)
+	}
 	return f, nil
 }

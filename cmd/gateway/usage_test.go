@@ -32,16 +32,6 @@ func TestUsageCommand_SaysWhenAFileCoversMoreThanWasAskedFor(t *testing.T) {
 	}
 }
 
-func TestUsageCommand_SaysThatTheLimitsPerCallerShareAName(t *testing.T) {
-	for field, wantsNote := range map[string]bool{"caller_requests_per_minute": true, "requests_per_day": false} {
-		var stderr bytes.Buffer
-		process{stderr: &stderr}.explainUsage(usageFlags{}, nil, []usageapi.Row{{LimitsHit: map[string]int64{field: 1}}})
-		if strings.Contains(stderr.String(), "caller_requests_per_day") != wantsNote {
-			t.Errorf("after refusals by %s: %q", field, &stderr)
-		}
-	}
-}
-
 func TestUsageTable_EndsWithTheTotal(t *testing.T) {
 	rows := []usageapi.Row{
 		{Counts: usage.Counts{Requests: 10, Failed: 1, Limited: 2}, LimitsHit: map[string]int64{"requests_per_day": 2}},
