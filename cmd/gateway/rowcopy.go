@@ -13,6 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/storeerr"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/stores"
 )
@@ -25,24 +26,27 @@ func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
 		return err
 	}
 
-	var sides []history.Rows // the source, then the target
-	for _, keeper := range keepers {
-		opened, failed := keeper.OpenHistory(audit.Retention{})
-		if failed != nil {
-			return failed
-		}
-		defer func() { err = errors.Join(err, opened.Close()) }()
-		sides = append(sides, history.RowsBeside(opened))
+	source, err := history.OpenToRead(keepers[0])
+	if err != nil {
+		return err
 	}
+	defer func() { err = errors.Join(err, source.Close()) }()
 
-	if err := copyUsage(ctx, sides[0], sides[1], p.stderr); err != nil {
-		return fmt.Errorf("the leases were copied and verified, but not all usage; it's safe to run the command again: %w", err)
+	target, err := keepers[1].OpenHistory(audit.Retention{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, target.Close()) }()
+
+	sides := []history.Rows{history.RowsBeside(source), history.RowsBeside(target)}
+	if err := copyUsage(ctx, sides[0], sides[1], from.usageFile(), p.stderr); err != nil {
+		return fmt.Errorf("the copy is incomplete: it has the leases, but not all usage; it's safe to run the command again: %w", err)
 	}
 	if err := copyJobs(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
-		return fmt.Errorf("the leases were copied and verified, but not all watched jobs; it's safe to run the command again: %w", err)
+		return fmt.Errorf("the copy is incomplete: it has the leases, but not all watched jobs; it's safe to run the command again: %w", err)
 	}
 	if err := copyKeys(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
-		return fmt.Errorf("the leases were copied and verified, but not the whole list of keys; it's safe to run the command again: %w", err)
+		return fmt.Errorf("the copy is incomplete: it has the leases, but not the whole list of keys; it's safe to run the command again: %w", err)
 	}
 	return nil
 }
@@ -72,18 +76,29 @@ func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err er
 		return keepers, err
 	}
 	fmt.Fprintf(p.stderr, "usage and the lists of %s are in GATEWAY_AUDIT_HISTORY (%s)\n", sides[i].name, place)
+	sides[i].rowsAreElsewhere = true
 	_, keepers[i] = stores.FromSettings(server.settings)
 	return keepers, nil
 }
 
-// copyUsage copies the daily and monthly usage. A source without readable usage only gets a message, not an error.
-func copyUsage(ctx context.Context, from, to history.Rows, progress io.Writer) error {
+// usageFile returns the file that has the usage and the lists of a local store, or "" if they are on a server.
+func (s *copySide) usageFile() string {
+	if s.settings.Store.Path == "" || s.rowsAreElsewhere {
+		return ""
+	}
+	return s.settings.Store.Path + ".usage"
+}
+
+// copyUsage copies the daily and monthly usage. A source that has none only gets a message, but one that can't be read
+// is an error. sourceFile is the source's usageFile.
+func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, progress io.Writer) error {
 	lacks, err := usage.Copy(ctx, from.UsagePlace(), to.UsagePlace())
 	switch {
-	case errors.Is(err, usage.ErrNoUsage):
-		fmt.Fprintf(progress, "no usage was copied, because %v; if the gateways have GATEWAY_AUDIT_HISTORY, set it for this command too\n", err)
-	case errors.Is(err, usage.ErrUnreadable): // for example, a read-only database that has no tables for usage
-		fmt.Fprintf(progress, "warning: no usage was copied, because %v\n", err)
+	case errors.Is(err, usage.ErrNoUsage) && sourceFile != "":
+		fmt.Fprintf(progress, "warning: no usage was copied, because %s is missing or empty; a backup needs that file too. "+
+			"If the gateways have GATEWAY_AUDIT_HISTORY, set it for this command\n", sourceFile)
+	case errors.Is(err, usage.ErrNoUsage), errors.Is(err, usage.ErrUnreadable) && errors.Is(err, storeerr.ErrNoTables):
+		fmt.Fprintln(progress, "warning: no usage was copied, because the source has none; if the gateways have GATEWAY_AUDIT_HISTORY, set it for this command too")
 	case err != nil:
 		return err
 	default:
@@ -99,9 +114,8 @@ func copyUsage(ctx context.Context, from, to history.Rows, progress io.Writer) e
 // copyJobs copies the watched jobs. Otherwise a job that never runs again after the move would raise no alarm.
 func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
 	rows, err := jobs.Read(ctx, from)
-	if err != nil {
-		fmt.Fprintf(progress, "warning: no watched jobs were copied, because the source has none that can be read: %v\n", err)
-		return nil
+	if err != nil && !errors.Is(err, storeerr.ErrNoTables) {
+		return err
 	}
 	if len(rows) == 0 {
 		return nil
@@ -114,9 +128,8 @@ func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) e
 // copyKeys copies the list of keys. Otherwise the target would never list the keys that are no longer used.
 func copyKeys(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
 	rows, err := keys.Read(ctx, from)
-	if err != nil {
-		fmt.Fprintf(progress, "warning: the list of keys wasn't copied, because the source has none that can be read: %v\n", err)
-		return nil
+	if err != nil && !errors.Is(err, storeerr.ErrNoTables) {
+		return err
 	}
 	if len(rows) == 0 {
 		return nil

@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"maps"
+	"os"
 	"strings"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
@@ -21,6 +22,7 @@ type copySide struct {
 	open                 func(configs.Settings) (store.Store, error)
 	settings             configs.Settings
 	store                store.Store // nil until it's opened
+	rowsAreElsewhere     bool        // its usage and lists are on the server of GATEWAY_AUDIT_HISTORY
 }
 
 // storeCopy is gateway store copy. It copies the leases and fencing counters first, and then usage, jobs and keys.
@@ -58,9 +60,22 @@ func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 		return err
 	}
 
+	p.noteWhatToKeep(from, to)
 	_, err = fmt.Fprintf(p.stdout, "copied and verified %s to %s (leases: %d, projects: %d)\n",
 		from.settings.Store, to.settings.Store, totals.Leases, totals.Projects)
 	return err
+}
+
+// noteWhatToKeep says what a whole backup consists of: a second file, and the registry, which isn't copied.
+func (p process) noteWhatToKeep(from, to *copySide) {
+	if _, err := os.Stat(to.usageFile()); err == nil {
+		fmt.Fprintf(p.stderr, "note: The copy is two files, so keep both: %s and %s\n", to.settings.Store.Path, to.usageFile())
+	}
+
+	// A database may hold the registry too, even if this command wasn't given the setting.
+	if from.settings.Registry.Scheme != "" || from.settings.Store.Scheme == configs.SchemePostgres {
+		fmt.Fprintln(p.stderr, "note: This doesn't copy a registry of customers (GATEWAY_REGISTRY). Back that up separately, or move it with gateway registry copy.")
+	}
 }
 
 // parseCopy parses the command line of gateway store copy into from and to.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"log/slog"
@@ -14,8 +15,11 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storeerr"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -84,4 +88,60 @@ func TestStoreCopy_KeepsJobsWatched(t *testing.T) {
 			t.Errorf("got %+v, %v; want the backup overdue, and the report's later run", rows, err)
 		}
 	})
+}
+
+func TestStoreCopy_FailsIfTheServerWithUsageIsDown(t *testing.T) {
+	from := t.TempDir() + "/locks.db"
+	watchJobsIn(t, from, func(*jobs.Watcher) {})
+	environ := map[string]string{"GATEWAY_STORE": "bolt://" + from, "GATEWAY_AUDIT_HISTORY": "redis://" + redistest.FreeAddr(t)}
+
+	var said testkit.Log
+	err := process{stdout: &said, stderr: &said, environ: environ}.storeCopy(t.Context(), []string{"env:GATEWAY_STORE", "bolt://" + from + ".backup"})
+	if !strings.Contains(fmt.Sprint(err), "not all usage") || strings.Contains(fmt.Sprint(err, &said), "copied and verified") {
+		t.Errorf("the backup returned %v and said:\n%s\nwant an error about usage", err, &said)
+	}
+}
+
+// unreadableLists fails every read of a whole list.
+type unreadableLists struct {
+	lists.Storage
+	err error
+}
+
+func (l unreadableLists) Rows(context.Context, string, string) ([]lists.Row, error) {
+	return nil, l.err
+}
+
+func TestStoreCopy_ForgivesOnlyMissingTables(t *testing.T) {
+	for failure, wantsError := range map[error]bool{storeerr.ErrNoTables: false, io.ErrUnexpectedEOF: true} {
+		from, to := history.RowsBeside(nil), history.RowsBeside(nil)
+		from.Lists = unreadableLists{err: failure}
+
+		for what, err := range map[string]error{
+			"usage": copyUsage(t.Context(), from, to, "", io.Discard),
+			"jobs":  copyJobs(t.Context(), from.Lists, to.Lists, io.Discard),
+			"keys":  copyKeys(t.Context(), from.Lists, to.Lists, io.Discard),
+		} {
+			if (err != nil) != wantsError {
+				t.Errorf("copying %s after %q returned %v, want an error: %v", what, failure, err, wantsError)
+			}
+		}
+	}
+}
+
+func TestStoreCopy_SaysWhatItHasNotCopied(t *testing.T) {
+	from := t.TempDir() + "/backup.db"
+	watchJobsIn(t, from, func(*jobs.Watcher) {})
+	if err := os.RemoveAll(from + ".usage"); err != nil {
+		t.Fatal(err)
+	}
+
+	var said testkit.Log
+	p := process{stdout: io.Discard, stderr: &said, environ: map[string]string{"GATEWAY_REGISTRY": "bolt://" + from + ".registry"}}
+	err := p.storeCopy(t.Context(), []string{"bolt://" + from, "bolt://" + t.TempDir() + "/locks.db"})
+	for _, want := range []string{"warning: no usage was copied, because " + from + ".usage is missing", "doesn't copy a registry"} {
+		if err != nil || !strings.Contains(said.String(), want) {
+			t.Errorf("a restore from one file returned %v and said:\n%s\nwant %q", err, &said, want)
+		}
+	}
 }

@@ -53,7 +53,7 @@ func TestCopyUsage_TakesAlongWhatIsKnownToBeMissing(t *testing.T) {
 		Key:   lists.Key{Group: "lost", Name: "2026-12-01"},
 		Value: []byte(`{"cause":"lost","from":"2026-12-01T10:00:00Z","until":"2026-12-01T11:00:00Z"}`),
 	}
-	if err := errors.Join(from.Lists.Put(t.Context(), "usage_gaps", gap), copyUsage(t.Context(), from, to, io.Discard)); err != nil {
+	if err := errors.Join(from.Lists.Put(t.Context(), "usage_gaps", gap), copyUsage(t.Context(), from, to, "", io.Discard)); err != nil {
 		t.Fatal(err)
 	}
 	if rows, err := to.Lists.Rows(t.Context(), "usage_gaps", ""); len(rows) != 1 || !bytes.Equal(rows[0].Value, gap.Value) {

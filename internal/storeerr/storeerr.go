@@ -6,6 +6,9 @@ import "errors"
 // ErrInUse means that another process has opened the local store.
 var ErrInUse = errors.New("in use by another process")
 
+// ErrNoTables means that a database which is only being read lacks the tables, so it has none of their data.
+var ErrNoTables = errors.New("the database has no such tables")
+
 type lastingError struct{ error }
 
 func (e lastingError) Unwrap() error { return e.error }

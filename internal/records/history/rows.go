@@ -15,6 +15,20 @@ type Host interface {
 	Lists() lists.Storage
 }
 
+// ReadOpener is an audit.Keeper that can open its history without creating tables for it.
+type ReadOpener interface {
+	OpenHistoryToRead() (audit.History, error)
+}
+
+// OpenToRead opens a history whose rows will only be read. If its tables don't exist, reads fail with
+// storeerr.ErrNoTables.
+func OpenToRead(keeper audit.Keeper) (audit.History, error) {
+	if opener, ok := keeper.(ReadOpener); ok {
+		return opener.OpenHistoryToRead()
+	}
+	return keeper.OpenHistory(audit.Retention{})
+}
+
 // Rows gives access to the usage and the lists that are stored beside a history.
 type Rows struct {
 	Usage     usage.Storage

@@ -1,9 +1,9 @@
 package pgstore
 
 import (
+	"cmp"
 	"context"
 	"embed"
-	"errors"
 	"io/fs"
 	"sync/atomic"
 	"time"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/storeerr"
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
@@ -44,6 +45,13 @@ func (s *pgStore) OpenHistory(r audit.Retention) (audit.History, error) {
 	return history.New(tables, r), nil
 }
 
+var _ history.ReadOpener = (*pgStore)(nil)
+
+// OpenHistoryToRead implements history.ReadOpener.
+func (s *pgStore) OpenHistoryToRead() (audit.History, error) {
+	return cmp.Or(s.readOnly.Load(), &source{url: s.config.URL}).openHistory(audit.Retention{})
+}
+
 // OpenHistory implements audit.Keeper, for a database that needn't be the lock store. The history creates
 // the schema gateway_audit when it's first used.
 func (c Config) OpenHistory(r audit.Retention) (audit.History, error) {
@@ -58,7 +66,7 @@ func (c Config) OpenHistory(r audit.Retention) (audit.History, error) {
 type historyTables struct {
 	db           *postgres.DB
 	schema       postgres.Schema
-	readOnly     bool         // the database is read-only, so the tables are used without migrating them
+	readOnly     bool         // the tables are only read, so they aren't migrated
 	migrated     atomic.Bool  // the tables are up to date; reset after an error, so that a dropped schema is created again
 	locksRefused *atomic.Bool // a lock request has failed for lack of space since the history last checked
 }
@@ -82,7 +90,7 @@ func (h *historyTables) send(ctx context.Context, queue func(*pgx.Batch)) error 
 	queue(&batch)
 	err := h.db.Transact(ctx, &batch)
 	if h.readOnly && postgres.Code(err) == postgres.NoTable {
-		return errors.New("the database is read-only, and from a release without these tables")
+		return storeerr.ErrNoTables
 	}
 
 	// After an error, the next call prepares the tables again, in case they were dropped. A full disk is the exception:
