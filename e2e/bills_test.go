@@ -164,6 +164,37 @@ func TestBills_CheckAndCopyFindTheHistorysOwnServer(t *testing.T) {
 	g.wantBilled(t, "1 requests, 0 failed")
 }
 
+func TestBills_CheckFindsAGatewayThatCountsElsewhere(t *testing.T) {
+	t.Parallel()
+	const warning = "some gateways write their usage to GATEWAY_STORE instead"
+	cases := together(t)
+	defer cases.wait()
+	for name, url := range map[string]func(*testing.T) string{
+		"redis":    func(t *testing.T) string { return startRedis(t).URL() },
+		"postgres": func(t *testing.T) string { return pgtest.Start(t).URL() },
+	} {
+		cases.run(name, func(t *testing.T) {
+			locks, records := url(t), startRedis(t).URL()
+			wantWarning := func(when, history string, want bool) {
+				t.Helper()
+				r := call(t, command(t, settings{"GATEWAY_STORE": locks, "GATEWAY_AUDIT_HISTORY": history}).settings, "", "check")
+				if said := r.stdout + r.stderr; r.code != 0 || strings.Contains(said, warning) != want || strings.Contains(said, "it's unknown") {
+					t.Errorf("%s, check gave %+v; want the warning: %v", when, r, want)
+				}
+			}
+			wantWarning("before any gateway has run", records, false)
+
+			stray := start(t, settings{"GATEWAY_STORE": locks})
+			stray.wantBilled(t, "0 requests, 0 failed") // it has stored its heartbeat now
+			wantWarning("while a gateway lacks the setting", records, true)
+			wantWarning("if the setting names the lock store", locks, false)
+
+			stray.stop()
+			wantWarning("after that gateway has stopped", records, false)
+		})
+	}
+}
+
 func TestBills_FollowTheHistoryToItsOwnServer(t *testing.T) {
 	t.Parallel()
 	g := start(t, selling(t, publish(t, http.StatusOK, "a page"), ""))

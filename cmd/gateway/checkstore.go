@@ -52,6 +52,12 @@ func checkStores(ctx context.Context, settings configs.Settings) (storeReport, e
 			r.warnings = append(r.warnings, failed.Error()+"; locks work without the history")
 		}
 	}
+
+	isShared := settings.Store.Path == "" // no other gateway can have a local store open
+	if usageIsElsewhere := keeper != nil || settings.AuditHistory.Memory; err == nil && isShared && usageIsElsewhere {
+		r.checkSplitUsage(ctx, s, keeper)
+	}
+
 	if s != nil {
 		err = errors.Join(err, s.Close())
 	}

@@ -3,9 +3,12 @@ package usage
 import (
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/lists"
 )
 
 // Check tests that usage can be read and written, without storing a count or the start of counting. It writes zeros to
@@ -21,4 +24,26 @@ func Check(ctx context.Context, p Place) error {
 	}
 	_, err := readSums(ctx, p.Usage, hour)
 	return errors.Join(err, p.Usage.Remove(ctx, hour))
+}
+
+// RunningOnlyIn returns the names of the running gateways that write their usage to other, and not to own. The two may
+// be the same server under different addresses.
+func RunningOnlyIn(ctx context.Context, other, own lists.Storage) (names []string, err error) {
+	there, err := readState(ctx, other)
+	if err != nil {
+		return nil, err
+	}
+	here, err := readState(ctx, own) // read second, so that the same server has no earlier heartbeats
+	if err != nil {
+		return nil, err
+	}
+
+	for _, b := range there.beats {
+		isRunning := !b.Complete && b.Ended.IsZero() && time.Since(b.Reported) <= silentAge
+		isHere := slices.ContainsFunc(here.beats, func(h storedBeat) bool { return h.row.Key == b.row.Key && !h.Reported.Before(b.Reported) })
+		if isRunning && !isHere {
+			names = append(names, b.Gateway)
+		}
+	}
+	return names, nil
 }
