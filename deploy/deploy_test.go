@@ -132,13 +132,23 @@ func compose(t *testing.T) deployment {
 	return deployment{gateway.Environment, read(t, "deploy/policy/policy.yaml"), gateway.Grace}
 }
 
+// docker is the image, started by the manual's docker run.
+func docker(t *testing.T) deployment {
+	t.Helper()
+	grace := 10 * time.Second // Docker's default
+	if flag := regexp.MustCompile(`--stop-timeout (\d+) gateway\n`).FindStringSubmatch(read(t, "docs/deploying.md")); flag != nil {
+		grace, _ = time.ParseDuration(flag[1] + "s")
+	}
+	return deployment{variables(read(t, "Dockerfile"), "ENV "), "{}", grace}
+}
+
 func TestDeployments_HaveValidSettings(t *testing.T) {
 	for name, d := range map[string]deployment{
 		"Kubernetes":                   kubernetes(t),
 		"Compose":                      compose(t),
 		"systemd":                      systemd(t, "(?:Environment=)?"),
 		"systemd, all lines activated": systemd(t, "(?:#|Environment=)?"),
-		"Dockerfile":                   {variables(read(t, "Dockerfile"), "ENV "), "{}", time.Hour},
+		"Dockerfile":                   docker(t),
 	} {
 		t.Run(name, func(t *testing.T) {
 			if len(d.environment) == 0 || d.policy == "" {
