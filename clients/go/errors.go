@@ -84,6 +84,8 @@ type Error struct {
 	notApplied bool          // true if the gateway says that the request has changed nothing
 	oldKey     bool          // true if the key was refused, but the key file has a new key by now
 	job        *jobState     // job state that comes with lease_limit_reached, if the acquire has asked for it
+	noTunnel   bool          // true if a proxy has refused to connect, so the request wasn't sent
+	through    string        // words that name the proxy, if the response may be its own
 }
 
 // Error implements error.
@@ -95,7 +97,7 @@ func (e *Error) Error() string {
 	if e.RequestID != "" {
 		text += ", request " + e.RequestID
 	}
-	return text + ")"
+	return text + e.through + ")"
 }
 
 // newError returns a [*HeldError] or an [*Error].
@@ -119,6 +121,9 @@ func newError(response *http.Response, body []byte) error {
 	}
 	if to := response.Header.Get("Location"); to != "" {
 		e.Message = "Redirected to " + to + ": use the URL of that server."
+	}
+	if e.Status == http.StatusProxyAuthRequired {
+		e.Message = proxyWantsPassword
 	}
 	if e.Code != codeHeld {
 		return e

@@ -3,6 +3,7 @@ package locks
 import (
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
 	"net/http"
 	"strings"
@@ -14,7 +15,15 @@ type setupError struct{ error }
 
 func (e setupError) Unwrap() error { return e.error }
 
-var errNoGateway = setupError{errors.New("invalid response: it doesn't come from a gateway, so check the URL")}
+// noResponseError means that a request failed before its response began.
+type noResponseError struct{ error }
+
+func (e noResponseError) Unwrap() error { return e.error }
+
+// noGateway returns the error for a successful response that a gateway wouldn't send.
+func (c *Client) noGateway() error {
+	return setupError{fmt.Errorf("invalid response%s: it doesn't come from a gateway, so check the URL", c.through())}
+}
 
 // isMismatch reports whether a connection failed because client and server don't trust each other,
 // or speak different protocols.
@@ -77,5 +86,5 @@ func hadNoEffect(err error) bool {
 
 	e, ok := errors.AsType[*net.OpError](err)
 	neverConnected := ok && e.Op == "dial"
-	return neverConnected || isPermanent(err)
+	return neverConnected || stoppedAtProxy(err) || isPermanent(err)
 }

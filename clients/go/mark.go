@@ -68,7 +68,7 @@ func (a *acquisition) readMark() (Lock, error) {
 	key := a.key + markSuffix
 	err := a.client.send(a.ctx, request{method: http.MethodGet, path: lockPath(key), timeout: a.withinWait(responseTimeout)}, &state)
 	if err == nil && state.Held == nil {
-		err = errNoGateway
+		err = a.client.noGateway()
 	}
 	if err != nil {
 		return Lock{}, inLock(key, err)

@@ -91,7 +91,7 @@ func (l *Lease) extend(ctx context.Context, r request) (grant, error) {
 		return grant{}, err
 	}
 	if lease.FencingToken <= 0 {
-		return grant{}, errNoGateway
+		return grant{}, l.client.noGateway()
 	}
 
 	l.mu.Lock()

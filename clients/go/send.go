@@ -29,6 +29,8 @@ var defaultTransport = &http.Transport{
 	MaxIdleConnsPerHost: 100, // enough for 100 leases that renew at the same time
 	IdleConnTimeout:     90 * time.Second,
 	TLSHandshakeTimeout: 10 * time.Second, // a handshake goes on when its request has timed out
+
+	OnProxyConnectResponse: checkTunnel,
 }
 
 func http1() *http.Protocols {
@@ -45,7 +47,7 @@ type request struct {
 	onHeader     func(http.Header) // gets the header of the response, whatever its status; may be nil
 }
 
-// send sends a request once and decodes the response into result, unless that is nil. If the
+// send sends a request and decodes the response into result, unless that is nil. If the
 // response is an error, it returns an [*Error].
 func (c *Client) send(ctx context.Context, r request, result any) error {
 	if c.err != nil {
@@ -55,7 +57,11 @@ func (c *Client) send(ctx context.Context, r request, result any) error {
 	timeout := cmp.Or(r.timeout, responseTimeout)
 	ctx, cancel := context.WithTimeoutCause(ctx, timeout, fmt.Errorf("timed out after %v", timeout.Round(time.Second/10)))
 	defer cancel()
+	return c.sendOrRepeat(ctx, r, result)
+}
 
+// exchange is one attempt of [Client.send].
+func (c *Client) exchange(ctx context.Context, r request, result any) error {
 	key, err := c.serviceKey()
 	if err != nil {
 		return setupError{err}
@@ -74,13 +80,13 @@ func (c *Client) send(ctx context.Context, r request, result any) error {
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxBody))
 	switch {
 	case err != nil:
-		return fmt.Errorf("incomplete response: %w", err)
+		return fmt.Errorf("incomplete response%s: %w", c.through(), err)
 	case response.StatusCode < 200 || response.StatusCode > 299:
-		return c.noteOldKey(newError(response, body), key)
+		return c.noteOldKey(c.noteProxy(newError(response, body)), key)
 	case result == nil && response.StatusCode == http.StatusNoContent:
 		return nil
 	case result == nil || json.Unmarshal(body, result) != nil:
-		return errNoGateway
+		return c.noGateway()
 	}
 	return nil
 }
@@ -114,10 +120,18 @@ func (c *Client) do(ctx context.Context, r request, key string) (*http.Response,
 		client.CloseIdleConnections() // they may lead to the same dead gateway
 	}
 	if e, ok := errors.AsType[*url.Error](err); ok { // unwrap it, because it quotes the whole URL
-		if isMismatch(e.Err) {
-			return nil, setupError{fmt.Errorf("can't connect to %s://%s: %w", req.URL.Scheme, req.URL.Host, e.Err)}
-		}
-		return nil, fmt.Errorf("no response from %s: %w", req.URL.Host, e.Err)
+		return nil, c.connectionError(req.URL, e.Err)
 	}
 	return response, err
+}
+
+// connectionError explains an error of the transport.
+func (c *Client) connectionError(to *url.URL, err error) error {
+	if refusal, ok := asTunnelError(err); ok {
+		return c.noteProxy(refusal)
+	}
+	if isMismatch(err) || isSOCKSRefusal(err) {
+		return setupError{fmt.Errorf("can't connect to %s://%s%s: %w", to.Scheme, to.Host, c.through(), err)}
+	}
+	return noResponseError{fmt.Errorf("no response from %s%s: %w", to.Host, c.through(), err)}
 }

@@ -3,6 +3,7 @@ import { LockHeldError } from './errors.js'
 import { hadNoEffect, isUnknownHost } from './failures.js'
 import { lockPath, patience } from './gateway.js'
 import { enclosingTokens } from './nested.js'
+import { stoppedAtProxy } from './proxy.js'
 import { candidates } from './slots.js'
 
 // longestWait is how long the gateway may hold back a response until the lock is free.
@@ -218,7 +219,8 @@ export class Acquisition {
     this.#failures++
     this.#inDoubt ||= !hadNoEffect(error)
     // A first request that waits has no response to show that it has arrived.
-    if (this.#waiting && (this.#inDoubt || performance.now() - this.#sent >= 1000)) this.#claim.contact.reached = true
+    const mayHaveWaited = performance.now() - this.#sent >= 1000 && !stoppedAtProxy(error)
+    if (this.#waiting && (this.#inDoubt || mayHaveWaited)) this.#claim.contact.reached = true
     return retryDelay(error, this.left()) + Math.min(this.#failures - 1, 4) * 1000
   }
 }

@@ -4,7 +4,7 @@ import { basename } from 'node:path'
 
 import { linger, now, retryDelay, since, sleep } from './clock.js'
 import { Contact } from './contact.js'
-import { InvalidResponse, isLost } from './failures.js'
+import { isLost } from './failures.js'
 import { lockPath, patience } from './gateway.js'
 import { candidates, checkSlots, slotAt } from './slots.js'
 
@@ -105,7 +105,7 @@ export class Claim {
     let location
     const onHeaders = (headers) => { location = headers.get('Location') }
     const { fencing_token: token, expires_at: expires, job } = await this.#gateway.send({ ...request, onHeaders }, signal)
-    if (!Number.isSafeInteger(token) || token <= 0) throw new InvalidResponse('invalid response: it has no fencing token')
+    if (!Number.isSafeInteger(token) || token <= 0) throw this.#gateway.invalidResponse('it has no fencing token')
     if (takesSlot) this.slot = slotAt(location, this.name, this.slots)
     this.fencingToken = token
     this.#noteRenewal(sent)

@@ -75,7 +75,9 @@ function describe(response, { error, code }) {
   const id = requestId(response)
   let message = typeof error === 'string' ? error : STATUS_CODES[response.status] // a proxy may send anything
   if (location) message = `Redirected to ${location}: use the URL of that server.`
-  return `${message} (${response.status}${code ? ` ${code}` : ''}${id ? `, request ${id}` : ''})`
+  if (response.status === 407) message = 'The proxy needs a valid user and password: put them in its URL.'
+  const source = id ? `, request ${id}` : response.through ?? '' // without an id, it may be the proxy's own response
+  return `${message} (${response.status}${code ? ` ${code}` : ''}${source})`
 }
 
 function requestId(response) {

@@ -1,6 +1,7 @@
 // @ts-check
 
 import { ResponseError } from './errors.js'
+import { stoppedAtProxy } from './proxy.js'
 
 /** @typedef {Error & { code?: string, cause?: { code?: string } }} Failure */
 
@@ -45,7 +46,7 @@ export function isUnknownHost(error) {
  */
 export function hadNoEffect(error) {
   if (error instanceof ResponseError && (error.status < 500 || error.outcome === 'not_applied')) return true
-  return notConnected.includes(causeCode(error)) || isPermanent(error)
+  return notConnected.includes(causeCode(error)) || stoppedAtProxy(error) || isPermanent(error)
 }
 
 /** @param {Failure | null} error the reason of a signal can be anything */

@@ -1,7 +1,9 @@
 import { afterIdle, onAbort } from './clock.js'
 import { LockHeldError, ResponseError } from './errors.js'
 import { InvalidResponse } from './failures.js'
-import { fetchHTTP1 } from './http1.js'
+import { fetchHTTP1, throughHTTP1 } from './http1.js'
+import { tunnelError, withoutPassword } from './proxy.js'
+import { sendOrRepeat } from './repeat.js'
 import { keySource, parseURL } from './settings.js'
 import { renewInThread } from './thread.js'
 
@@ -22,19 +24,43 @@ export class Gateway {
     this.#fetch = fetch
   }
 
-  // send sends a request once and returns the content of the response. If the response is an error,
-  // it throws a ResponseError.
-  async send(request, signal) {
-    const response = await this.#exchange(request, signal)
+  // send sends a request and returns the content of the response. If the response is an error, it
+  // throws a ResponseError.
+  async send({ timeout = patience, ...request }, signal) {
+    signal?.throwIfAborted()
+    const controller = new AbortController()
+    const ignore = onAbort(signal, () => controller.abort(signal.reason))
+    const stopTimer = afterIdle(timeout, () => {
+      controller.abort(new Error(`no response${this.#through()} within ${Math.round(timeout / 100) / 10} s`))
+    })
+    try {
+      return await sendOrRepeat(request, async (onStale) => this.#content(request, await this.#exchange(request, controller.signal, onStale)))
+    } finally {
+      stopTimer()
+      ignore()
+    }
+  }
+
+  #content(request, response) {
     request.onHeaders?.(response.headers)
     const body = parse(response.text)
     if (response.ok) {
-      if (!body && request.method !== 'DELETE') throw new InvalidResponse("invalid response: it isn't JSON")
-      if (response.status !== 204 && request.method === 'DELETE') throw new InvalidResponse('invalid response: a gateway would respond with 204')
+      if (!body && request.method !== 'DELETE') throw this.invalidResponse("it isn't JSON")
+      if (response.status !== 204 && request.method === 'DELETE') throw this.invalidResponse('a gateway would respond with 204')
       return body
     }
     if (body?.code === 'lock_held') throw new LockHeldError(response, body, request.lock)
-    throw new ResponseError(response, body ?? {})
+    throw new ResponseError({ ...response, through: this.#through() }, body ?? {})
+  }
+
+  // invalidResponse returns the error for a successful response that a gateway wouldn't send.
+  invalidResponse(why) {
+    return new InvalidResponse(`invalid response${this.#through()}: ${why}`)
+  }
+
+  // through names the proxy for a message. That of the caller's own fetch isn't known.
+  #through() {
+    return this.#fetch === fetchHTTP1 ? throughHTTP1(this.#url) : ''
   }
 
   async free(name, fencingToken, signal) {
@@ -51,27 +77,24 @@ export class Gateway {
     return { method, headers: { ...headers, Authorization: `Bearer ${key}` }, body, redirect: 'manual' }
   }
 
-  async #exchange({ path, timeout = patience, ...request }, signal) {
-    signal?.throwIfAborted()
-    const controller = new AbortController()
-    const ignore = onAbort(signal, () => controller.abort(signal.reason))
-    const stopTimer = afterIdle(timeout, () => controller.abort(new Error(`no response within ${Math.round(timeout / 100) / 10} s`)))
-    const fetch = this.#fetch
+  async #exchange(request, signal, onStale) {
+    const fetch = this.#fetch === fetchHTTP1 ? (url, init) => fetchHTTP1(url, init, onStale) : this.#fetch
     const key = this.#key()
     try {
-      const response = await fetch(this.#url + path, { ...this.#init(request, key), signal: controller.signal })
+      const response = await fetch(this.#url + request.path, { ...this.#init(request, key), signal })
       const { status, ok } = response
       const oldKey = status === 401 && key !== this.#key() // it may expire during a long wait
       return { status, ok, oldKey, headers: response.headers, text: await read(response.body) }
     } catch (error) {
-      controller.signal.throwIfAborted()
+      signal.throwIfAborted()
       const cause = error.cause ?? error // fetch wraps the error that says what is wrong
-      const why = /wrong version number/.test(cause.message) ? "the server doesn't use TLS, but the URL starts with https" : cause.message
-      throw new Error(`no response: ${why || cause.code}`, { cause })
-    } finally {
-      stopTimer()
-      ignore()
+      throw tunnelError(cause, this.#through()) ?? this.#noResponse(withoutPassword(cause))
     }
+  }
+
+  #noResponse(cause) {
+    const why = /wrong version number/.test(cause.message) ? "the server doesn't use TLS, but the URL starts with https" : cause.message
+    return new Error(`no response${this.#through()}: ${why || cause.code}`, { cause })
   }
 }
 

@@ -8,7 +8,6 @@
 import { acquireLinger } from './acquire.js'
 import { linger } from './clock.js'
 import { longestOutage } from './contact.js'
-import { InvalidResponse } from './failures.js'
 import { lockPath, patience } from './gateway.js'
 
 /** @import { Acquisition } from './acquire.js' */
@@ -42,7 +41,7 @@ export function markedRun(mark) {
 export function readMark(gateway, { claim, acquisition }, signal) {
   const read = async () => {
     const mark = await gateway.send({ method: 'GET', path: lockPath(claim.lock + markSuffix), timeout: acquisition.withinWait(patience) }, signal)
-    if (typeof mark.held !== 'boolean') throw new InvalidResponse("invalid response: it doesn't say whether the lock is held")
+    if (typeof mark.held !== 'boolean') throw gateway.invalidResponse("it doesn't say whether the lock is held")
     return mark
   }
   return claim.contact.retry(read, signal, performance.now() + Math.min(longestOutage, acquisition.left()))
