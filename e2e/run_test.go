@@ -127,7 +127,12 @@ func TestRun_ExitCodes(t *testing.T) {
 	}{
 		{[]string{"key", "--", "true"}, 0, ""},
 		{[]string{"key", "--", "sh", "-c", "exit 7"}, 7, ""},
-		{[]string{"key", "--", "sh", "-c", "kill -TERM $$"}, 128 + 15, ""},
+		{[]string{"key", "--", "sh", "-c", "kill -TERM $$"}, 128 + 15, "key: the command died of signal 15 (terminated)\n"},
+		{[]string{"key", "--quiet", "--", "sh", "-c", "kill -KILL $$"}, 128 + 9, "died of signal 9 (killed)"},
+		{[]string{"key", "--quiet", "--", "sh", "-c", "ulimit -c 0; kill -SEGV $$"}, 128 + 11, "died of signal 11 (segmentation fault"},
+		{[]string{"key", "--", "sh", "-c", "kill -PIPE $$"}, 128 + 13, ""},
+		{[]string{"key", "--", "sh", "-c", "exit 137"}, 137, ""},
+		{[]string{"key", "--", "cd / && echo ran"}, 127, "gateway run key -- sh -c 'cd / && echo ran'\n"},
 		{[]string{"key", "--", "missing-command"}, 127, "missing-command: command not found"},
 		{[]string{"key", "--", notExecutable}, 126, "chmod +x"},
 		{[]string{"key", "--", fromWindows}, 126, "CR LF"},
@@ -143,6 +148,24 @@ func TestRun_ExitCodes(t *testing.T) {
 		}
 	}
 	c.read("key").free()
+}
+
+// On macOS and Red Hat, cd is also a program. If it succeeded, every machine would run what follows it.
+func TestRun_RefusesCd(t *testing.T) {
+	t.Parallel()
+	c := start(t, nil).client(t, uuid.New())
+	cd := writeFile(t, "cd", "#!/bin/sh\n")
+	if err := os.Chmod(cd, 0o700); err != nil { //nolint:gosec // a program
+		t.Fatal(err)
+	}
+
+	environment := c.locking()
+	environment["PATH"] = filepath.Dir(cd)
+	r := call(t, environment, "", "run", "key", "--every", "24h", "--", "cd", "/app")
+	if want := "gateway run key --every 24h -- sh -c 'cd /app && COMMAND'"; r.code != 127 || !strings.Contains(r.stderr, want) {
+		t.Errorf("exit code %d and %q, want 127 and %q", r.code, r.stderr, want)
+	}
+	c.read("key.done").free()
 }
 
 func TestRun_CommandGetsStreamsAndFencingToken(t *testing.T) {

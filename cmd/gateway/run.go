@@ -86,6 +86,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 		o.Command = args[i+1:]
 		args = args[:i]
 	}
+	o.Arguments = args
 	if o.Name, err = cli.ParseArgument(flags, args, "name of the lock"); err != nil {
 		return o, err
 	}

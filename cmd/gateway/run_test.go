@@ -34,6 +34,7 @@ func TestRun_ParsesFlagsBeforeAndAfterTheName(t *testing.T) {
 		},
 	} {
 		want := standard
+		want.Arguments = strings.Fields(args)
 		change(&want)
 		got, err := process{}.parseRun("4711", append(strings.Fields(args), "--", "bin/report.sh", "--ttl", "x"))
 		if err != nil || !reflect.DeepEqual(got, want) {

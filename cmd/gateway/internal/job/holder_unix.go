@@ -31,6 +31,8 @@ type Holder struct {
 	exited      bool // the command has exited, though processes that it started may still run
 	interrupted bool // the command was sent a signal that asks it to end
 	signaled    bool // the command was sent a signal that may end a parent before its children
+
+	status syscall.WaitStatus // how the command has ended
 }
 
 // Attach makes this process the holder for a supervisor. The returned context ends if the supervisor is killed. It
@@ -174,6 +176,7 @@ func (h *Holder) ended(status syscall.WaitStatus) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.exited = true
+	h.status = status
 	if h.terminal.take() && status.Signal() == syscall.SIGINT {
 		_ = syscall.Kill(-h.terminal.supervisor, syscall.SIGINT) // Ctrl-C must also reach a script that called gateway run
 	}
@@ -246,6 +249,22 @@ func (h *Holder) Leftover() string {
 		return fmt.Sprintf("%q, pid %d", members[0].name, members[0].id)
 	}
 	return ""
+}
+
+// Death names the signal that has ended the command, like "signal 9 (killed)". It's empty if there was none. As in a
+// shell, SIGINT and SIGPIPE don't count: they're the usual result of Ctrl-C, and of a reader like head.
+func (h *Holder) Death() string {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+
+	s := h.status.Signal()
+	if !h.status.Signaled() || s == syscall.SIGINT || s == syscall.SIGPIPE {
+		return ""
+	}
+	if h.status.CoreDump() {
+		return fmt.Sprintf("signal %d (%v, core dumped)", int(s), s)
+	}
+	return fmt.Sprintf("signal %d (%v)", int(s), s)
 }
 
 // WasInterrupted reports whether a signal that asks the command to end was passed on to it.

@@ -71,6 +71,9 @@ func (h *Holder) Kill() { _ = h.command.Process.Kill() }
 // Leftover returns "": this system doesn't report which processes the command has started.
 func (h *Holder) Leftover() string { return "" }
 
+// Death returns "": this system has no signals that end a command.
+func (h *Holder) Death() string { return "" }
+
 // WasInterrupted reports whether Ctrl-C was pressed.
 func (h *Holder) WasInterrupted() bool { return h.interrupted.Load() }
 

@@ -19,6 +19,7 @@ type holder interface {
 	Kill()
 	IsRunning() bool
 	Leftover() string
+	Death() string
 	WasInterrupted() bool
 }
 
@@ -52,6 +53,7 @@ func (c *command) execute(ctx context.Context) error {
 		select {
 		case c.code = <-exited:
 			c.exited = true
+			c.sayDeath(ctx)
 			late = time.After(time.Second)
 		case <-late:
 			c.note("the command has ended, but processes that it started are still running: waiting for them")
@@ -60,6 +62,14 @@ func (c *command) execute(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// sayDeath says which signal has ended the command, even with --quiet: cron mails output, but no exit code.
+func (c *command) sayDeath(ctx context.Context) {
+	stoppedByUs := c.stopped != 0 || ctx.Err() != nil
+	if death := c.holder.Death(); death != "" && !stoppedByUs {
+		c.say("the command died of %s", death)
+	}
 }
 
 // failure returns the reason why a started command doesn't count as done, or nil if it succeeded.

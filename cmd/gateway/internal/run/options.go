@@ -23,6 +23,7 @@ const NoWaitGiven time.Duration = math.MaxInt64
 type Options struct {
 	Supervisor int // process id of gateway run
 	Name       string
+	Arguments  []string // the arguments of gateway run in front of the command, for messages
 	Command    []string
 	Environ    map[string]string // the command's environment
 

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os/exec"
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
@@ -28,9 +27,8 @@ const signalDelay = 100 * time.Millisecond
 // Hold acquires the lock, runs the command and releases the lock. It returns the exit code.
 // It takes over the signals and the children of this process.
 func Hold(ctx context.Context, client *locks.Client, o Options, stderr io.Writer) int {
-	var unusable exitError                                 // exit code if the command of a watched job can't be started; otherwise 0
-	if _, err := exec.LookPath(o.Command[0]); err != nil { // check before waiting for the lock, to fail early
-		text, code := explain(err, o.Command[0])
+	var unusable exitError                         // exit code if the command of a watched job can't be started; otherwise 0
+	if text, code := o.checkCommand(); code != 0 { // check before waiting for the lock, to fail early
 		fmt.Fprintf(stderr, "gateway run: %s\n", text)
 		if !o.isWatched() {
 			return code

@@ -1,0 +1,96 @@
+package run
+
+import (
+	"errors"
+	"fmt"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"syscall"
+)
+
+// builtIns are the commands that only prepare a shell for the next command, with the shell that has each.
+var builtIns = map[string]string{
+	"cd": "sh", "umask": "sh", "ulimit": "sh", "export": "sh", "unset": "sh", "set": "sh", ".": "sh",
+	"source": "bash", "pushd": "bash",
+}
+
+var (
+	assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
+	plainWord  = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
+)
+
+// checkCommand returns why the command can't be started, and the exit code. The code is 0 if nothing is wrong.
+func (o Options) checkCommand() (text string, code int) {
+	name := o.Command[0]
+	_, err := exec.LookPath(name)
+	if err == nil && !changesOnlyItself(o.Command) {
+		return "", 0
+	}
+
+	switch {
+	case builtIns[name] != "":
+		hint := o.shellHint(builtIns[name], preparation(o.Command))
+		return name + " only works in a shell, and what follows && or ; runs without the lock. " + hint, exitNotFound
+	case isMissing(err) && assignment.MatchString(name):
+		variable := assignment.FindString(name) + "..." // its value may be a secret
+		return variable + ": command not found. " + o.shellHint("sh", variable+" COMMAND"), exitNotFound
+	case isMissing(err) && strings.ContainsAny(name, " \t\n;&|<>$`*"):
+		line := name
+		if len(o.Command) > 1 {
+			line += " ..."
+		}
+		text, code = explain(err, name)
+		return text + ". " + o.shellHint("sh", line), code
+	}
+	return explain(err, name)
+}
+
+// isMissing reports whether a search for a program has found no file.
+func isMissing(err error) bool {
+	return errors.Is(err, exec.ErrNotFound) || errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ENAMETOOLONG)
+}
+
+// changesOnlyItself reports whether the command would succeed without any effect. macOS and Red Hat have programs for
+// some built-ins. After `gateway run job -- cd /app && ./job`, every machine would then run ./job without the lock.
+//
+// Other such programs stay allowed, because they can do something: command, read, or ulimit -n, which prints a limit.
+func changesOnlyItself(command []string) bool {
+	switch command[0] {
+	case "cd":
+		return true
+	case "umask", "ulimit":
+		return slices.ContainsFunc(command[1:], func(arg string) bool { return !strings.HasPrefix(arg, "-") })
+	}
+	return false
+}
+
+// preparation returns a line that starts with a built-in. A shell has usually kept the rest of the line for itself.
+func preparation(command []string) string {
+	if command[0] == "export" { // its values may be secrets
+		return "export ... && COMMAND"
+	}
+
+	// Without a shell, as under systemd, the operator is an argument.
+	if end := slices.IndexFunc(command, func(arg string) bool { return arg == "&&" || arg == ";" }); end >= 0 {
+		command = command[:end]
+	}
+	return quote(command...) + " && COMMAND"
+}
+
+// shellHint shows how to run a line in a shell under the lock.
+func (o Options) shellHint(shell, line string) string {
+	return fmt.Sprintf("To run a whole line under the lock, write:\n  gateway run %s -- %s -c %s", quote(o.Arguments...), shell, quote(line))
+}
+
+// quote joins words so that a shell reads them unchanged.
+func quote(words ...string) string {
+	quoted := slices.Clone(words)
+	for i, word := range words {
+		if !plainWord.MatchString(word) {
+			quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
+		}
+	}
+	return strings.Join(quoted, " ")
+}

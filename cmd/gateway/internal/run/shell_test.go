@@ -1,0 +1,65 @@
+//go:build unix
+
+package run
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// installPrograms makes these the only programs in the PATH.
+func installPrograms(t *testing.T, names ...string) (folder string) {
+	t.Helper()
+	folder = t.TempDir()
+	t.Setenv("PATH", folder)
+	for _, name := range names {
+		if err := os.WriteFile(filepath.Join(folder, name), []byte("#!/bin/sh\n"), 0o700); err != nil { //nolint:gosec // a program
+			t.Fatal(err)
+		}
+	}
+	return folder
+}
+
+func TestCheckCommand_ShowsTheLineWithAShell(t *testing.T) {
+	installPrograms(t, "cd", "umask", "ulimit")
+	for want, command := range map[string][]string{
+		`sh -c 'cd /app && COMMAND'`:            {"cd", "/app"},
+		`sh -c 'cd /srv && COMMAND'`:            {"cd", "/srv", "&&", "./job", "s3cret"},
+		`sh -c 'cd '\''/my app'\'' && COMMAND'`: {"cd", "/my app"},
+		`sh -c 'umask 077 && COMMAND'`:          {"umask", "077"},
+		`sh -c 'ulimit -n 4096 && COMMAND'`:     {"ulimit", "-n", "4096"},
+		`sh -c '. ./env && COMMAND'`:            {".", "./env"},
+		`bash -c 'source env && COMMAND'`:       {"source", "env"},
+		`sh -c 'export ... && COMMAND'`:         {"export", "TOKEN=s3cret"},
+		`sh -c 'TOKEN=... COMMAND'`:             {"TOKEN=s3cret", "./job"},
+		`sh -c 'cd / && echo ran'`:              {"cd / && echo ran"},
+		`sh -c 'dump|upload ...'`:               {"dump|upload", "s3cret"},
+		`sh -c 'echo '\''a b'\'''`:              {"echo 'a b'"},
+	} {
+		want = "\n  gateway run job --holder 'cron 2' -- " + want
+		text, code := Options{Arguments: []string{"job", "--holder", "cron 2"}, Command: command}.checkCommand()
+		if code != exitNotFound || !strings.HasSuffix(text, want) || strings.Contains(text, "s3cret") {
+			t.Errorf("%q: got exit code %d and %q, want 127 and %q, without the secret", command, code, text, want)
+		}
+	}
+}
+
+func TestCheckCommand_AllowsProgramsThatCanDoSomething(t *testing.T) {
+	folder := installPrograms(t, "cd", "umask", "ulimit", "command", "read", "export", "my job", "a=b")
+	for _, command := range [][]string{
+		{folder + "/cd", "production"}, {"umask"}, {"ulimit", "-n"}, {"command", "./job"}, {"read"}, {"export", "orders"}, {"my job"}, {"a=b"},
+	} {
+		if text, code := (Options{Command: command}).checkCommand(); code != 0 {
+			t.Errorf("%q is refused: %s", command, text)
+		}
+	}
+}
+
+func TestCheckCommand_HasNoHintForAMissingProgram(t *testing.T) {
+	installPrograms(t)
+	if text, _ := (Options{Command: []string{"./report.sh", "a b"}}).checkCommand(); text != "./report.sh: command not found" {
+		t.Errorf("got %q, want only that the command wasn't found", text)
+	}
+}
