@@ -200,6 +200,11 @@ func TestUnit_PassesSystemdAnalyze(t *testing.T) {
 	if out := run(t, analyze, "verify", writeFile(t, "gateway.service", unit)); out != "" {
 		t.Error(out)
 	}
+
+	const job = "../examples/nightly-job/nightly-report"
+	if out := run(t, analyze, "verify", job+".service", job+".timer"); out != "" {
+		t.Error(out)
+	}
 }
 
 func TestUnit_ReportsAFailedStartAndKeepsTrying(t *testing.T) {

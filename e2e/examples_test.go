@@ -7,6 +7,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"syscall"
@@ -115,6 +116,22 @@ func TestExamples_NightlyJobRunsOnce(t *testing.T) {
 	}
 	if strings.Count(said, "writing the report") != 1 || strings.Contains(said, "nightly-report") {
 		t.Errorf("the machines said %q", said)
+	}
+}
+
+func TestExamples_TimerAndCronJobShareTheJob(t *testing.T) {
+	t.Parallel()
+	c, said := start(t, nil).client(t, uuid.New()), ""
+	for file, command := range map[string]string{"nightly-report.service": `ExecStart=(.+)`, "cronjob.yaml": `command: \[(.+)\]`} {
+		line := regexp.MustCompile(command).FindStringSubmatch(contents(t, "../examples/nightly-job/"+file))
+		if line == nil {
+			t.Fatalf("%s has no command", file)
+		}
+		job := strings.NewReplacer(",", "", "gateway", binary, "./report.sh", "echo writing the report").Replace(line[1])
+		said += startExample(t, c, "", job).wantSuccess()
+	}
+	if strings.Count(said, "writing the report") != 1 {
+		t.Errorf("the machines said %q, want one report", said)
 	}
 }
 

@@ -19,6 +19,7 @@ spec:
     spec:
       serviceAccountName: worker
       containers:
+        # No probe on the command's port: the pod that waits hasn't started the command, so it would fail the probe.
         - name: worker
           # Your image. Add the program with: COPY --from=registry.example/gateway:1 /gateway /usr/local/bin/gateway
           image: registry.example/worker:1
