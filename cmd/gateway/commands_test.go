@@ -73,7 +73,7 @@ func TestComplete(t *testing.T) {
 		words []string
 		want  string // candidates
 	}{
-		{[]string{""}, "dev run locks jobs audit usage project serve check policy store registry key completion version"},
+		{[]string{""}, "dev run locks jobs status audit usage project serve check policy store registry key completion version"},
 		{[]string{"ke"}, "key"},
 		{[]string{"key", ""}, "issue revoke create inspect list"},
 		{[]string{"key", "create", ""}, ""},
