@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-const proxyWantsPassword = "The proxy needs a valid user and password: put them in its URL." //nolint:gosec // a message
+const proxyWantsPassword = "The proxy needs a valid user and password: put them in its URL."
 
 // through returns " through the proxy HOST" for a message, or "" if the client connects directly.
 func (c *Client) through() string {
@@ -61,7 +61,7 @@ func tunnelError(status int) *Error {
 
 // asTunnelError finds a proxy's refusal in the error of a transport.
 func asTunnelError(err error) (*Error, bool) {
-	if err.Error() == http.StatusText(http.StatusProxyAuthRequired) { // from a transport without checkTunnel
+	if err.Error() == http.StatusText(http.StatusProxyAuthRequired) { // a transport without checkTunnel returns only this text
 		return tunnelError(http.StatusProxyAuthRequired), true
 	}
 	return errors.AsType[*Error](err)

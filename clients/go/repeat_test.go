@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
+	"net/http/httptrace"
 	"slices"
 	"strings"
 	"sync"
@@ -125,6 +127,52 @@ func TestRepeat_NotOnNewConnection(t *testing.T) {
 		t.Error("Acquire succeeded, want the error of the broken connection")
 	}
 	b.wantRequests(t, "POST DELETE")
+}
+
+// They have probably been closed too.
+func TestRepeat_UsesNoOtherIdleConnection(t *testing.T) {
+	b, client := startBalancer(t)
+	var bodies []io.ReadCloser
+	for range 2 { // each unread response keeps its connection busy
+		response, err := client.do(t.Context(), request{method: http.MethodGet, path: "/locks/job"}, "sk-key")
+		if err != nil {
+			t.Fatal(err)
+		}
+		bodies = append(bodies, response.Body)
+	}
+	for _, body := range bodies {
+		_, _ = io.Copy(io.Discard, body)
+		_ = body.Close()
+	}
+
+	var reused []bool
+	trace := &httptrace.ClientTrace{GotConn: func(info httptrace.GotConnInfo) { reused = append(reused, info.Reused) }}
+	b.follow(drop)
+	_, err := client.AcquireDetached(httptrace.WithClientTrace(t.Context(), trace), "job", Wait(0))
+	if err != nil || !slices.Equal(reused, []bool{true, false}) {
+		t.Errorf("got %v, and these attempts reused a connection: %v; want only the first", err, reused)
+	}
+}
+
+func TestRepeat_ReleaseDoesNotTakeNextHolderForALoss(t *testing.T) {
+	b, client := startBalancer(t)
+	lease, err := client.Acquire(t.Context(), "job")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// The lock gets its next holder, as it can once the first attempt has been applied.
+	if err := client.Free(t.Context(), "job", lease.FencingToken); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := client.AcquireDetached(t.Context(), "job"); err != nil {
+		t.Fatal(err)
+	}
+
+	b.follow(drop)
+	if err := lease.Release(t.Context()); err != nil {
+		t.Errorf("Release returned %v, want no error", err)
+	}
 }
 
 func TestRepeat_SaysWhoHoldsTheLock(t *testing.T) {
