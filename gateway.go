@@ -48,11 +48,10 @@ type Gateway struct {
 	hasRegistry     atomic.Bool              // true once registry is set; atomic, because policy reloads begin before that
 	withoutRegistry atomic.Pointer[[]string] // names of the other gateways that don't follow the registry
 
-	store     store.Store
-	opened    store.Store // the store without its wrappers, for finding its optional interfaces
-	breaker   *store.CircuitBreaker
-	fullStore *fullStoreWatch
-	queues    *middleware.Queues // requests that wait for locks
+	store   store.Store
+	opened  store.Store // the store without its wrappers, for finding its optional interfaces
+	breaker *store.CircuitBreaker
+	queues  *middleware.Queues // requests that wait for locks
 
 	records   *records.Records
 	audit     *middleware.Audit

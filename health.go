@@ -29,14 +29,10 @@ func (g *Gateway) problems() []health.Problem {
 // storeProblems returns a problem if the store is unavailable, is full, or was full a moment ago.
 func (g *Gateway) storeProblems() []health.Problem {
 	err := g.breaker.Err()
-	if err != nil && !errors.Is(err, store.ErrFull) {
-		return health.Of(health.StoreUnavailable, err)
-	}
-
-	if err != nil || g.fullStore.refusedRecently() {
+	if errors.Is(err, store.ErrFull) {
 		return []health.Problem{{Title: "the store was too full to write a lock", Details: "free some space on it, or give it more"}}
 	}
-	return nil
+	return health.Of(health.StoreUnavailable, err)
 }
 
 // recoveryProblems returns a problem while the store lacks leases that this gateway remembers.

@@ -41,8 +41,7 @@ func (g *Gateway) openStore(opener store.Opener) error {
 	g.opened = opened
 	g.breaker = store.NewCircuitBreakerWith(opened, options)
 	measured := g.measure(opened, g.breaker)
-	g.fullStore = &fullStoreWatch{Store: measured}
-	g.store = store.NewDenyCache(blocks.New(g.fullStore, options.Timeout, measured.CountFromBlock))
+	g.store = store.NewDenyCache(blocks.New(measured, options.Timeout, measured.CountFromBlock))
 
 	g.onClose(func() error {
 		g.queues.Close()

@@ -27,6 +27,10 @@ const (
 	probePauseLasting = 2 * time.Second
 )
 
+// fullMemory is how long Err reports a full store after it has refused a request. A probe can miss that: the store may
+// still have space for the probe's lease, but not for a client's new one.
+const fullMemory = 30 * time.Second
+
 // CircuitBreaker fails fast while a store is down, so that requests don't all wait for their timeout. It probes the
 // store in the background. Only a failure of the store opens the breaker, never a caller that stops waiting. A
 // successful probe closes it.
@@ -36,7 +40,8 @@ type CircuitBreaker struct {
 	store        Store
 	probeTimeout time.Duration
 	log          *slog.Logger
-	circuits     sync.Map // the *circuit of each part, with the part's Store as the key
+	circuits     sync.Map                  // the *circuit of each part, with the part's Store as the key
+	lastFull     atomic.Pointer[time.Time] // when a request last failed with ErrFull
 	ctx          context.Context
 	stop         context.CancelFunc
 	probers      sync.WaitGroup
@@ -113,6 +118,9 @@ func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, co
 	}
 	if err != nil && !isOutage(err) {
 		c.logFailure(charge.Project, err)
+	}
+	if errors.Is(err, ErrFull) {
+		b.lastFull.Store(new(time.Now()))
 	}
 	return d, err
 }
@@ -191,7 +199,7 @@ func (b *CircuitBreaker) Down() bool {
 }
 
 // Err returns why lock requests fail in at least one part of the store, or nil. That's the cause of an outage, or else
-// the error of the last probe. Err doesn't ask the store.
+// the error of the last probe, or else ErrFull if a request has just failed with it. Err doesn't ask the store.
 func (b *CircuitBreaker) Err() error {
 	var failedProbe error
 	for c := range b.all() {
@@ -201,6 +209,10 @@ func (b *CircuitBreaker) Err() error {
 		if err := c.probed.Load(); err != nil && !errors.Is(*err, ErrGone) {
 			failedProbe = cmp.Or(failedProbe, *err)
 		}
+	}
+
+	if full := b.lastFull.Load(); failedProbe == nil && full != nil && time.Since(*full) < fullMemory {
+		return ErrFull
 	}
 	return failedProbe
 }

@@ -304,3 +304,25 @@ func TestCircuitBreaker_IsReadyRightAfterPartsChange(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestBreaker_ReportsAFullStoreForAWhileAfterARefusal(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := &fakeStore{}
+		b := store.NewCircuitBreaker(f, time.Second)
+		defer b.Close() //nolint:errcheck // the fake's Close returns nil
+
+		// Only the request is refused. All probes succeed.
+		f.fail(store.ErrFull)
+		_, _ = b.Decide(t.Context(), ratelimit.Charge{}, lockcore.Command{})
+		f.fail(nil)
+
+		time.Sleep(29 * time.Second)
+		if err := b.Err(); !errors.Is(err, store.ErrFull) || b.Down() {
+			t.Errorf("29 s after the refusal, Err is %v and Down is %v; want ErrFull and false", err, b.Down())
+		}
+		time.Sleep(time.Second)
+		if err := b.Err(); err != nil {
+			t.Errorf("30 s after the refusal, Err is %v, want nil", err)
+		}
+	})
+}
