@@ -12,6 +12,28 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
+// Redis runs one text for each script, so the Lua files are joined. A file can use the top-level locals of all files
+// before it. The script that decides locks has these 13, in this order:
+//
+//	File                     Has                                Later files use
+//	lua/clock.lua            the time; tests replace it         clock
+//	lockcore/lease.lua       the rule for leases                step, phase, by_holder, is_reservation, the constants
+//	lua/records.lua          the format of the keys             read_lease, describe, whole, corrupt, format
+//	lua/write.lua            writing leases and their indexes   fence_key, index_key, names_key, LOCK_START, its functions
+//	ratelimit/window.lua     the rule for quotas                take, WINDOW, UNLIMITED
+//	lua/quota.lua            the record of a window             read_window, write_window
+//	lua/guard.lua            the check for lost data            guard, write_epoch
+//	internal/line/line.lua   the rule for waiting               load_line_rule, correct
+//	internal/marks/marks.lua the rule for jobs                  step_mark
+//	lua/turns.lua            the record of a line               line_rule, open_turn, describe_turn, write_line, count_waiters
+//	lua/list.lua             a page of locks                    list
+//	lua/decide.lua           the loop over the requests         changed, ended, turns, notices, fence, window, replies
+//	lua/commit.lua           the writes for what was decided
+//
+// The four rules are pure functions, each with a twin in Go. The scripts that restore, copy, free and convert leases
+// begin with the first four files too; see compose. make lint checks the joined scripts, and so finds a name that is used
+// before its file.
+
 var (
 	//go:embed lua/clock.lua
 	clockScript string

@@ -80,15 +80,19 @@ local function keep_mark(command, ends_own_lease)
   return '\n' .. verdict .. (mark and describe(mark) or '')
 end
 
+-- The steps of this loop aren't functions, because Redis would create those anew in each run: that costs 10 % more time.
 for i = 1, (#ARGV - 5) / 7 do
+  -- 1. Read the request.
   local key = KEYS[i + 5]
   local op, owner, holder, ttl, max_leases, option, request = unpack(ARGV, 7 * i - 1, 7 * i + 5)
   local command = {
     op = op, owner = owner, holder = holder, ttl = ttl + 0, max_leases = max_leases + 0,
     queued = option == 'queued', fence = op == 'force_release' and option ~= '' and option,
   }
+
+  -- 2. Find the lease that it's about. If the lock has a line or slots, the line chooses it.
   local frees = op == 'release' or op == 'force_release'
-  local uses_line = frees or request ~= '' and op ~= 'list'
+  local uses_line = frees or (request ~= '' and op ~= 'list')
   local turn = uses_line and open_turn(op, request, i + 5, records, is_exhausted(), now)
   local old
   if turn then
@@ -99,29 +103,45 @@ for i = 1, (#ARGV - 5) / 7 do
   else
     old = read_lease(key, records[i + 3])
   end
+
+  -- 3. Apply the lease rule. Its result takes effect only in step 6, if the quota admits the request.
   local verdict, lease, next_fence, reported = step(old, fence, command, now, held)
   verdict = correct(verdict, old)
   local is_holder = by_holder(old, command, verdict, now)
+
+  -- 4. During a recovery, serve only holders. Nothing has been written yet, so the whole call can still be refused.
   if now < paused_until and not is_holder then
     if new_epoch then write_epoch(epoch_key, new_epoch) end
     return redis.error_reply('PAUSED for a recovery')
   end
 
-  local admitted, leases, details, start = false, 0, '', ''
-  window, admitted = take(window, turn and turn.free and UNLIMITED or limit, reserve, is_holder, now)
+  -- 5. Count the request. A poll that continues a long wait is free, and a holder may use the reserve.
+  local is_free_poll = turn and turn.free
+  local admitted
+  window, admitted = take(window, is_free_poll and UNLIMITED or limit, reserve, is_holder, now)
   any_admitted = any_admitted or admitted
+
+  -- 6. Note what commit.lua has to write for the verdict.
+  local leases = 0 -- number of the project's leases, if the reply has it
+  local details = ''
+  local is_first_waiter = verdict == 'lock_held' and option == 'first' and not (turn and turn.ended)
   if not admitted then
-    verdict, reported = 'nothing', nil
+    verdict = 'nothing'
+    reported = nil
     if turn and turn.claimed then claims = claims - 1 end
   elseif verdict == 'granted' or verdict == 'taken_over' then
-    fence, grants = next_fence, grants + 1
-    lease.key, lease.fence, leases = key, format('%d', fence), held()
+    fence = next_fence
+    grants = grants + 1
+    lease.key = key
+    lease.fence = format('%d', fence)
+    leases = held()
     changed[#changed + 1] = lease
   elseif verdict == 'extended' then
-    lease.key, lease.awaited = key, old.awaited
+    lease.key = key
+    lease.awaited = old.awaited
     changed[#changed + 1] = lease
-  elseif verdict == 'lock_held' and option == 'first' and reported and not old.awaited and not (turn and turn.ended) then
-    old.awaited = true
+  elseif is_first_waiter and reported and not old.awaited then
+    old.awaited = true -- so that its release is announced
     changed[#changed + 1] = old
   elseif verdict == 'released' and old then
     if phase(old, ms) ~= 'free' then reported = old end
@@ -132,10 +152,16 @@ for i = 1, (#ARGV - 5) / 7 do
   elseif op == 'list' then
     details = '\n' .. list(string.sub(key, 1, LOCK_START - 1), string.sub(key, LOCK_START), option, request == 'count', ms)
   end
+
+  -- 7. For a job, read or write its mark.
   local mark = ''
   if is_job and admitted then
-    mark = keep_mark(command, op == 'release' and is_holder and not is_reservation(old))
+    local ends_own_lease = op == 'release' and is_holder and not is_reservation(old)
+    mark = keep_mark(command, ends_own_lease)
   end
+
+  -- 8. Let the line move: it may reserve a lock that has become free.
+  local start = ''
   if turn and admitted then
     settle(turn, verdict, old, lease)
     if verdict == 'lock_held' then -- if the lock was free, it may be reserved by now
@@ -144,6 +170,8 @@ for i = 1, (#ARGV - 5) / 7 do
     end
     start = describe_turn(turn)
   end
+
+  -- 9. Put the reply together.
   if reported then details = describe(reported) end
   local count = format(admitted and ' 1 %d ' or ' 0 %d ', window.count + window.reserve)
   replies[i] = start .. seconds .. ' ' .. micros .. count .. verdict .. format(' %d', leases) .. details .. mark
