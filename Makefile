@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help setup run build dist test test-e2e test-cached test-uncached test-js test-race test-long other-systems lint
+.PHONY: help setup run build dist test test-e2e test-cached test-uncached test-js test-race test-long other-systems lint lint-lua
 .PHONY: bench compare compare-locks compare-forwarding sizing faults fuzz tidy modules gcc servers long-servers apt-install
 
 GOLANGCI_LINT_VERSION := v2.15.0
@@ -93,9 +93,16 @@ other-systems: ## Check that the gateway compiles for Windows and macOS
 
 # The comparison with etcd has no tests for make test.
 lint: MODULES += e2e/lockbench
-lint: $(GOLANGCI_LINT) $(NODE_MODULES) ## Run the linters and check the formatting
+lint: $(GOLANGCI_LINT) $(NODE_MODULES) lint-lua ## Run the linters and check the formatting
 	$(call each-module,'$(CURDIR)/$(GOLANGCI_LINT)' run)
 	cd clients/js && npm run lint
+
+# A Lua file uses the names of the files before it, so only the joined scripts can be checked. Messages name their lines.
+lint-lua:
+	@command -v luacheck >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=lua-check
+	rm -rf .tools/lua
+	$(GO_TEST) ./lockcore/store/redisstore -run='^TestScripts_' -write-scripts='$(CURDIR)/.tools/lua'
+	luacheck --quiet --no-color --codes .tools/lua/*.lua
 
 bench: servers modules ## Run all benchmarks
 	$(call each-module,$(GO_TEST) -run='^$$' -bench=. ./...)

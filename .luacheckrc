@@ -1,0 +1,16 @@
+-- For make lint, which checks the Lua scripts as Redis gets them. Every exception needs a reason.
+std = 'lua51'
+read_globals = { 'redis', 'struct', 'KEYS', 'ARGV' }
+max_line_length = false -- the Go code has no limit either
+
+-- Several scripts begin with the same files, and each needs only some of their functions.
+ignore = {
+  '211/step', '211/by_holder', '211/take_caller', '211/read_lease', '211/describe', '211/write_even_if_full', '211/index',
+  '211/unindex', '211/keep_indexes', '211/write_lease', '211/mark_released', '211/announce_freed',
+}
+
+-- Two parameters hide the function index of write.lua, in functions that write nothing.
+files['**/decide.lua'].ignore = { '431/index' }
+
+-- Only read_lease needs MAX_LIFETIME, and this script reads no lease. admitted is declared together with two counts.
+files['**/count.lua'].ignore = { '113/MAX_LIFETIME', '311/admitted' }
