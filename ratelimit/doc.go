@@ -18,4 +18,27 @@
 //
 // Most stores call these functions; Redis runs the same rule in window.lua and forwarded.lua. Both must
 // pass the cases in testdata/window.json, and those for callers in package storetest.
+//
+// # The way of a quota
+//
+// This package sees only a [Charge]. For a request to the API, four files of package middleware lead here:
+//
+//  1. admission.go verifies the credential, and looks the project's limits up in the policy.
+//  2. admission_usage.go checks the project's day and month. Those aren't windows: they come from the sums of usage, which
+//     are written in the background, so they can be exceeded for a few seconds.
+//  3. admission_api.go turns the limits per minute and per caller into a charge. Without such a limit, it skips the store.
+//     If the store is unavailable, it lets the request pass, unless the policy says refuse.
+//  4. admission_quota.go turns the [Result] into headers, and into a 429 if the request was refused.
+//
+// A lock request gets its charge in locks.go, and never passes without the store.
+//
+// Between the steps 3 and 4, Admission.Count gives the charge to the store, through these wrappers. Package gateway puts
+// them together, in store.go.
+//
+//  1. store.DenyCache refuses at once if the store has just refused the same charge.
+//  2. Package blocks admits a busy project's forwarded requests from a block that was counted ahead.
+//  3. telemetry.Store measures and traces the call.
+//  4. store.CircuitBreaker fails at once while the store is down.
+//
+// Then the store applies [Take], on its own clock.
 package ratelimit
