@@ -19,7 +19,7 @@ const longestMove = time.Hour
 // Errors about the source of a copy. With either, no usage was copied.
 var (
 	ErrNoUsage    = errors.New("the source has none")
-	ErrUnreadable = errors.New("the source has none that can be read")
+	ErrUnreadable = errors.New("the source's usage can't be read")
 )
 
 // Place is where usage is kept.

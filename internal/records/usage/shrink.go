@@ -12,7 +12,7 @@ import (
 // lower totals only become a stored gap after keepWritten. Until then the baseline stays, and each read warns.
 type baseline struct {
 	periods
-	lowerSince time.Time // when the stored totals were first lower than these; zero if they aren't
+	lowerSince time.Time // time of the first read that found lower totals; zero if they aren't lower
 }
 
 // periods reads the stored periods. If a month's total has gone down, it either notes a gap, or returns a temporary one.
