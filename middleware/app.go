@@ -98,6 +98,11 @@ func (o Observer) isOwn(target []byte) bool {
 	return isForLocks(target) || (o.HasRegistry && isAtOrBelow(target, registryPath))
 }
 
+// takesSmallBody reports whether a request is for one of the gateway's own endpoints that may have a body.
+func (o Observer) takesSmallBody(target []byte) bool {
+	return bytes.HasPrefix(target, []byte("/locks/")) || (o.HasRegistry && bytes.HasPrefix(target, []byte(registryPath+"/")))
+}
+
 func isForLocks(target []byte) bool { return isAtOrBelow(target, "/locks") }
 
 // isAtOrBelow reports whether the path of a request target is the given one, or below it.
@@ -147,7 +152,7 @@ const SmallBody = 8 << 10
 // is larger than SmallBody. By default the server would wait for the first 4 KiB of the body.
 func (o Observer) streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp.RequestConfig {
 	switch {
-	case o.isOwn(header.RequestURI()):
+	case o.takesSmallBody(header.RequestURI()):
 		return fasthttp.RequestConfig{}
 	case header.ContentLength() <= SmallBody:
 		return fasthttp.RequestConfig{MaxRequestBodySize: SmallBody}
@@ -159,7 +164,7 @@ func (o Observer) streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp
 // responds with that status, the server passes it on, and calls handle again with the body.
 func (o Observer) refuseBeforeBody(handle fasthttp.RequestHandler) func(*fasthttp.RequestCtx) int {
 	return func(c *fasthttp.RequestCtx) int {
-		if o.isOwn(c.RequestURI()) { // these bodies are small, so just accept them
+		if o.takesSmallBody(c.RequestURI()) { // so just accept it
 			return fiber.StatusContinue
 		}
 
