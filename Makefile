@@ -169,13 +169,15 @@ gcc:
 	@command -v $$(go env CC) >/dev/null || { \
 		echo 'The race detector needs a C compiler: install gcc, for example with apt-get install gcc libc6-dev' >&2; exit 1; }
 
-# Tests start their own servers and never use a running one. The console needs a browser, and docs/production.md a load balancer.
+# Tests start their own servers and never use a running one. The console needs a browser, docs/production.md a load balancer,
+# and docs/writing-a-client.md Python.
 servers:
 	@command -v redis-server >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=redis-server
 	@PATH="$$PATH:$$(echo /usr/lib/postgresql/*/bin)" && command -v postgres >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=postgresql
 	@PATH="$$PATH:/usr/sbin" && command -v pgbouncer >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=pgbouncer
 	@PATH="$$PATH:/usr/sbin" && command -v haproxy >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=haproxy
 	@command -v curl >/dev/null && command -v openssl >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES='curl openssl'
+	@command -v python3 >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=python3
 	@command -v chromium >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=chromium
 	@command -v promtool >/dev/null || $(MAKE) --no-print-directory --silent .tools/bin/promtool
 	@test "$$(uname)" != Linux || command -v systemd-analyze >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=systemd
