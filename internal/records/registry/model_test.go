@@ -163,7 +163,7 @@ func (w *world) restore() {
 
 // call makes a random call, and compares its result with the model's.
 func (w *world) call(g *gateway, losesReply bool) {
-	id := uuid.UUID{0xa0, byte(w.random.IntN(4))}
+	id := uuid.UUID{0xa0, pick[byte](w, 0, 1, 2, 3)}
 	call := pick(w, w.create, w.create, w.rename, w.suspend, w.remove, w.issue, w.issue, w.revoke, w.revokeSigned)
 
 	g.link.losesReply.Store(losesReply)
