@@ -3,6 +3,7 @@ package e2e
 import (
 	"net/http"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -34,17 +35,19 @@ func TestLogs_NobodyReads(t *testing.T) {
 		}
 		c.do(get("/")).want(http.StatusBadGateway, "upstream_unavailable") // the service log has its cause
 	}
-	testkit.Eventually(t, "the audit log is stuck", func() bool {
+
+	// The failing route may be a problem too, so look only for this one.
+	const stuck = "the audit log can't be written"
+	isStuck := func() bool {
 		_, body := g.adminGet("/readyz")
-		return len(body) > 0 && body != "{\"status\":\"ok\"}\n"
-	})
-	g.wantAdmin("/readyz", http.StatusOK, "the audit log can't be written")
+		return strings.Contains(body, stuck)
+	}
+	testkit.Eventually(t, "the audit log is stuck", isStuck)
+	g.wantAdmin("/readyz", http.StatusOK, stuck)
+
 	g.stderr.resumeReading()
 	g.stdout.resumeReading() // no line is lost: stop checks it
-	testkit.Eventually(t, "the service log has recovered", func() bool {
-		_, body := g.adminGet("/readyz")
-		return body == "{\"status\":\"ok\"}\n"
-	})
+	testkit.Eventually(t, "the audit log has recovered", func() bool { return !isStuck() })
 }
 
 // TestLogs_NobodyReadsAtShutdown would hang if the process waited for its logs.
