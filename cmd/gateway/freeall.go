@@ -21,7 +21,7 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 		return err
 	}
 
-	project, err := p.projectToFree(ctx, input.Clean(*id))
+	project, err := p.projectToFree(ctx, *id)
 	if err != nil {
 		return err
 	}
@@ -46,7 +46,7 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 // projectToFree returns the project that --project names. It reads the policy and the registry only if it's given a
 // name, so that neither can keep an operator from freeing locks.
 func (p process) projectToFree(ctx context.Context, text string) (uuid.UUID, error) {
-	if text == "" {
+	if input.Clean(text) == "" {
 		return uuid.Nil, errors.New("--project is missing: add the UUID or the name of the project")
 	}
 	if !isName(text) {

@@ -46,7 +46,10 @@ func (p process) policyExplain(ctx context.Context, args []string) error {
 		return err
 	}
 	read := projects.policy
-	id, err := projects.project(cmp.Or(input.Clean(*project), uuid.Nil.String()))
+	if input.Clean(*project) == "" {
+		*project = uuid.Nil.String()
+	}
+	id, err := projects.project(*project)
 	if err != nil {
 		return err
 	}
@@ -165,7 +168,7 @@ func notForwarded(path string, err error) string {
 	if isForLocks(path) {
 		return "the gateway serves /locks itself."
 	}
-	return "it gets 404. The upstream might take it for /locks, or for a path outside its base path."
+	return "it gets 404. The upstream might take it for /locks or /registry, or for a path outside its base path."
 }
 
 // explainProject prints a project's limits, and where each is set. uuid.Nil stands for any project that isn't listed.

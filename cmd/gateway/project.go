@@ -16,7 +16,12 @@ import (
 
 // projectFlag returns the project that --project names: by its UUID, or by its name in the policy, which may be nil.
 func projectFlag(names *policy.Policy, text string) (uuid.UUID, error) {
-	project, err := adminapi.Project(names, input.Clean(text))
+	// A customer may be named "acme #2", which cleaning would turn into the name of another.
+	project, err := adminapi.Project(names, text)
+	if err != nil {
+		project, err = adminapi.Project(names, input.Clean(text))
+	}
+
 	switch {
 	case err != nil && names == nil:
 		return uuid.Nil, fmt.Errorf("--project: not a UUID; use for example %s, or set GATEWAY_POLICY_FILE to use a project's name", exampleProject)

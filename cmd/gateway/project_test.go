@@ -2,6 +2,7 @@ package main
 
 import (
 	"encoding/json"
+	"fmt"
 	"maps"
 	"net/http"
 	"net/http/httptest"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/issuedkey"
 	"github.com/project-locks/gateway/internal/testkit"
 )
@@ -217,5 +219,19 @@ func TestProject_NamesAndLabelsStayText(t *testing.T) {
 
 	if got := s.run("complete", "project", "show", ""); !strings.HasPrefix(got.stdout, exampleProject+"\t") {
 		t.Errorf("the completion is %q, want the UUID in place of a name that a shell would run", got.stdout)
+	}
+}
+
+func TestProjectFlag_PrefersTheNameAsItIsWritten(t *testing.T) {
+	first, second := uuid.New(), uuid.New()
+	names, err := policy.Parse("", fmt.Appendf(nil, `projects: {%s: {name: acme}, %s: {name: "acme #2"}}`, first, second))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for text, want := range map[string]uuid.UUID{"acme #2": second, `"acme"`: first} {
+		if got, err := projectFlag(names, text); got != want {
+			t.Errorf("--project %s gave %s (%v), want %s", text, got, err, want)
+		}
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // The values of [Entry.Suspended].
@@ -152,10 +153,16 @@ func (e Entry) patched(patch members, file *policy.Policy) (_ Entry, err error) 
 
 func parseName(value json.RawMessage) (string, error) {
 	name, err := parseText("name", value)
-	if err == nil && uuid.Validate(name) == nil {
+	if err == nil && (readsAsUUID(name) || readsAsUUID(input.Clean(name))) {
 		return "", refuse(Invalid, "The name must not be a UUID, because commands would take it for a project's id; choose another.")
 	}
 	return name, err
+}
+
+// readsAsUUID reports whether commands would take a text for a UUID. Their parser ignores any two characters around one.
+func readsAsUUID(text string) bool {
+	_, err := uuid.Parse(text)
+	return err == nil
 }
 
 // fold returns the same text for names that differ only in letter case.
