@@ -13,7 +13,7 @@ import (
 
 // The reasons why a path isn't forwarded.
 var (
-	ErrNotFound   = errors.New("the path has no upstream, or the upstream might take it for /locks or a path outside its base path")
+	ErrNotFound   = errors.New("the path has no upstream, or the upstream might take it for /locks, /registry or a path outside its base path")
 	ErrAmbiguous  = errors.New("servers may read the path in ways that lead to different routes")
 	ErrOtherRoute = errors.New("at the upstream, the path belongs to a route with a stricter check")
 )
@@ -37,6 +37,8 @@ type Route struct {
 type Table struct {
 	routes []*Route
 	tree   Tree[Route]
+
+	hasRegistry bool // true if the gateway serves /registry
 }
 
 // New returns the table for a policy, which may be nil. It ignores settings.Policy, and connects to nothing.
@@ -47,7 +49,7 @@ func New(settings configs.Settings, from *policy.Policy) *Table {
 		given = slices.Concat([]policy.Route{{}}, given)
 	}
 
-	t := &Table{}
+	t := &Table{hasRegistry: settings.Registry.Scheme != ""}
 	known := accesses{}
 	for i, g := range given {
 		r := newRoute(&settings, g, known)
@@ -92,7 +94,7 @@ func (t *Table) Routes() []*Route { return t.routes }
 
 // Find returns the route of a path. That route either has an upstream, or denies all requests.
 func (t *Table) Find(path string) (*Route, error) {
-	if MightReachLocks(path) {
+	if MightReachLocks(path) || (t.hasRegistry && registry.MightReach(path)) {
 		return nil, ErrNotFound
 	}
 

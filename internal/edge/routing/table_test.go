@@ -129,3 +129,15 @@ func TestRoute_AdmitsNobodyIfStrippingClosesIt(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestTable_RefusesSpellingsOfTheRegistryOnlyIfThereIsOne(t *testing.T) {
+	settings := configs.Settings{Upstream: configs.UpstreamURL{Scheme: "http", Host: "api"}}
+	for scheme, want := range map[string]error{"": nil, configs.SchemeBolt: ErrNotFound} {
+		settings.Registry.Scheme = scheme
+		for _, path := range []string{"//registry/projects", "/Registry", "/%72egistry/changes"} {
+			if _, err := New(settings, nil).Find(path); !errors.Is(err, want) {
+				t.Errorf("with the registry %q, %s gave %v, want %v", scheme, path, err, want)
+			}
+		}
+	}
+}

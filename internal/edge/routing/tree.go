@@ -107,6 +107,10 @@ func (t *Tree[T]) hasPrefixOf(path string, counts func(*T) bool) bool {
 
 var locks = Tree[bool]{children: map[string]*Tree[bool]{"locks": {value: new(true)}}}
 
+// registry finds misspelled calls like //registry. If one were forwarded, the upstream would get a manager's key, and its
+// 200 could be taken for a revocation.
+var registry = Tree[bool]{children: map[string]*Tree[bool]{"registry": {value: new(true)}}}
+
 // MightReachLocks reports whether an upstream might take the path for /locks or something below it.
 func MightReachLocks(path string) bool { return locks.MightReach(path) }
 
