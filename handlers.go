@@ -32,7 +32,8 @@ func (g *Gateway) Guard() fiber.Handler { return g.guard(nil) }
 // GuardFor is like [Gateway.Guard], but admits only callers who meet a requirement, as a route of the policy does.
 // Others get 403, and so do suspended projects. Without Roles, it admits nobody.
 //
-// A request that passes several guards has to meet all their requirements, and counts once.
+// A request that passes several guards has to meet all their requirements, and counts once. This gateway doesn't let a
+// manager register one of the Projects.
 func (g *Gateway) GuardFor(needs policy.Requirement) fiber.Handler {
 	if len(needs.Roles) == 0 {
 		g.warn([]string{"GuardFor: admits nobody, because Requirement.Roles is empty; list who may call, like auth.ServiceRole"})
@@ -41,6 +42,10 @@ func (g *Gateway) GuardFor(needs policy.Requirement) fiber.Handler {
 		if !slices.Contains([]auth.Kind{auth.ServiceRole, auth.AuthUser, auth.Guest, auth.Anon}, role) {
 			g.warn([]string{fmt.Sprintf("GuardFor: no caller has the role %q; use auth.ServiceRole, AuthUser, Guest or Anon", role)})
 		}
+	}
+
+	if g.registry != nil {
+		g.registry.Reserve(needs.Projects)
 	}
 
 	return g.guard(&policy.Requirement{

@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/stores"
 )
@@ -166,4 +167,12 @@ func TestRegistry_RefusesBadRequests(t *testing.T) {
 		}
 	}
 	h.call(http.StatusOK, "GET "+project, "")
+}
+
+func TestRegistry_RefusesAProjectThatAGuardNames(t *testing.T) {
+	t.Parallel()
+	h := newManagedHost(t)
+	staff := uuid.New()
+	h.GuardFor(policy.Requirement{Roles: []auth.Kind{auth.ServiceRole}, Projects: []uuid.UUID{staff}})
+	h.call(http.StatusConflict, "PUT /registry/projects/"+staff.String(), "")
 }

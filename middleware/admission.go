@@ -86,7 +86,7 @@ func (a *Admission) Authenticate(c *fasthttp.RequestCtx) (Caller, error) {
 
 // verify checks a credential and notes it in the record. It refuses a key that the policy has revoked.
 func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
-	principal, err := a.identify(credential)
+	principal, revoked, err := a.identify(credential)
 	if err == nil {
 		err = a.checkKnown(principal.Project)
 	}
@@ -108,7 +108,7 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 	r.setPrincipal(principal) // before the check below, so that a revoked key appears in the audit log too
 
 	caller := Caller{principal, a.Policy().Project(principal.Project)}
-	revoked := caller.Policy.Revoked(principal.KeyID)
+	revoked = revoked || caller.Policy.Revoked(principal.KeyID)
 	if a.OnCredential != nil {
 		a.OnCredential(principal, revoked, r.Time)
 	}

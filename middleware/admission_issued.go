@@ -17,13 +17,14 @@ func (a *Admission) registry() *registry.Registry {
 }
 
 // identify returns the owner of an issued or a signed credential. Issued keys are never cached, so that a new expiry
-// and a restore take effect at once.
-func (a *Admission) identify(credential []byte) (auth.Principal, error) {
+// and a restore take effect at once. If revoked is false, the policy may still revoke the key.
+func (a *Admission) identify(credential []byte) (p auth.Principal, revoked bool, err error) {
 	switch {
 	case !issuedkey.Is(credential):
-		return a.Credentials.Verify(credential)
+		p, err = a.Credentials.Verify(credential)
+		return p, false, err
 	case a.registry() == nil:
-		return auth.Principal{}, &auth.Refusal{Reason: "this key was issued by a registry, and this gateway has none"}
+		return p, false, &auth.Refusal{Reason: "this key was issued by a registry, and this gateway has none"}
 	}
 	return a.registry().Verify(credential)
 }

@@ -123,7 +123,7 @@ func inspectIssued(projects known, key []byte) (inspection, error) {
 	// An expired key still shows its project, and an unknown one its id.
 	principal, _ := projects.registry.Principal(key)
 	principal.KeyID = id
-	_, err := projects.registry.Verify(key)
+	_, _, err := projects.registry.Verify(key)
 	if refusal, isRefused := errors.AsType[*auth.Refusal](err); isRefused {
 		return inspection{Reason: refusal.Reason, Principal: principal}, nil
 	}

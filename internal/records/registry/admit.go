@@ -14,31 +14,37 @@ import (
 // maxWaitingKeys limits how many requests may wait for a read because their key is unknown.
 const maxWaitingKeys = 256
 
-// Verify authenticates an issued key. Like [auth.Cache.Verify], it leaves revocation to the policy, and its error is
-// an *auth.Refusal. It waits only for an unknown key, which another gateway may have just issued.
-func (r *Registry) Verify(key []byte) (auth.Principal, error) {
-	p, known := r.Principal(key)
-	if !known {
+// Verify authenticates an issued key. Its error is an *auth.Refusal. It waits only for an unknown key, which another
+// gateway may have just issued.
+//
+// The policy knows about a revocation too, but may have forgotten an old key by the time that it's asked.
+func (r *Registry) Verify(key []byte) (p auth.Principal, revoked bool, err error) {
+	found := r.lookUp(key)
+	if found == nil {
 		if !issuedkey.IsWhole(key) {
-			return p, &auth.Refusal{Reason: "the key is incomplete or mistyped; copy it again"}
+			return p, false, &auth.Refusal{Reason: "the key is incomplete or mistyped; copy it again"}
 		}
 
 		err := r.awaitKeys()
-		if p, known = r.Principal(key); !known && err != nil {
-			return p, notYet(mayBeNew)
+		if found = r.lookUp(key); found == nil && err != nil {
+			return p, false, notYet(mayBeNew)
 		}
 	}
-	return accept(p, known)
+
+	p, err = accept(found)
+	return p, found != nil && found.Revoked, err
 }
 
 // Reverify is like Verify, for a key that has been accepted before. It never waits.
-func (r *Registry) Reverify(key []byte) (auth.Principal, error) { return accept(r.Principal(key)) }
+func (r *Registry) Reverify(key []byte) (auth.Principal, error) { return accept(r.lookUp(key)) }
 
-func accept(p auth.Principal, known bool) (auth.Principal, error) {
-	switch {
-	case !known:
+func accept(found *Key) (auth.Principal, error) {
+	if found == nil {
 		return auth.Principal{}, &auth.Refusal{Reason: "the registry doesn't know this key"}
-	case p.Expired(time.Now()):
+	}
+
+	p := found.principal()
+	if p.Expired(time.Now()) {
 		return auth.Principal{}, &auth.Refusal{Reason: "the credential has expired; use a new one", Expired: new(p)}
 	}
 	return p, nil
@@ -61,16 +67,19 @@ func notYet(reason string) error {
 
 // Principal returns the owner of an issued key, even if the key has expired or was revoked.
 func (r *Registry) Principal(key []byte) (p auth.Principal, known bool) {
+	if found := r.lookUp(key); found != nil {
+		return found.principal(), true
+	}
+	return p, false
+}
+
+// lookUp returns nil for an unknown key.
+func (r *Registry) lookUp(key []byte) *Key {
 	hash := issuedkey.HashOf(key)
 
 	r.mu.RLock()
-	found := r.state.keys[hash]
-	r.mu.RUnlock()
-
-	if found == nil {
-		return p, false
-	}
-	return found.principal(), true
+	defer r.mu.RUnlock()
+	return r.state.keys[hash]
 }
 
 var errManyWaiting = errors.New("too many requests with unknown keys are waiting")

@@ -28,18 +28,20 @@ func TestCalls_RefuseBadBodies(t *testing.T) {
 		}
 
 		for body, want := range map[string]string{
-			`[]`:                                  "one JSON object",
-			`null`:                                "one JSON object",
-			`{} {}`:                               "one JSON object",
-			`{"Name": "a"}`:                       "did you mean name?",
-			`{"removed": true}`:                   "unknown member",
-			`{"` + issued + `": 1}`:               "unknown member",
-			`{"name": "a", "name": "b"}`:          "more than once",
-			`{"name": 1}`:                         "must be a string",
-			`{"name": " a"}`:                      "space",
-			`{"name": "a\u001b[2J"}`:              "control character",
-			`{"name": "a\ud800"}`:                 "control character",
-			`{"name": "` + globex.String() + `"}`: "must not be a UUID",
+			`[]`:                                     "one JSON object",
+			`null`:                                   "one JSON object",
+			`{} {}`:                                  "one JSON object",
+			`{"Name": "a"}`:                          "did you mean name?",
+			`{"removed": true}`:                      "unknown member",
+			`{"` + issued + `": 1}`:                  "unknown member",
+			`{"name": "a", "name": "b"}`:             "more than once",
+			`{"name": "x` + globex.String() + `x"}`:  "must not be a UUID",
+			`{"name": "` + globex.String() + ` #2"}`: "must not be a UUID",
+			`{"name": 1}`:                            "must be a string",
+			`{"name": " a"}`:                         "space",
+			`{"name": "a\u001b[2J"}`:                 "control character",
+			`{"name": "a\ud800"}`:                    "control character",
+			`{"name": "` + globex.String() + `"}`:    "must not be a UUID",
 			`{"name": "` + strings.Repeat("é", 101) + `"}`: "longer than 100",
 			`{"name": "` + signed + `"}`:                   "contains a key",
 			`{"name": "my ` + issued + `"}`:                "contains a key",
@@ -161,6 +163,19 @@ func TestKeys_AreLimitedAndEndedOnesForgotten(t *testing.T) {
 			if got := g.admitsSigned(acme, "signed"); got != "401" {
 				t.Errorf("the signed key that was revoked first got %s, want 401", got)
 			}
+		}
+	})
+}
+
+func TestVerify_ReportsARevocationItself(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		g.must(g.create(acme, ""))
+		id, secret := g.issue(acme, "")
+		g.must(g.revoke(acme, id, false))
+
+		if p, revoked, err := g.Verify([]byte(secret)); err != nil || !revoked || !g.Policy().Project(acme).Revoked(p.KeyID) {
+			t.Errorf("a revoked key gave %+v, revoked %v and %v; want it named, and revoked by both Verify and the policy", p, revoked, err)
 		}
 	})
 }

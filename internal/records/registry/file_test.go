@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
 )
 
 func TestPolicy_HasRegisteredProjects(t *testing.T) {
@@ -129,6 +131,23 @@ projects:
 			t.Errorf("the project that was registered is %+v, want its own plan and the file's suspension", p)
 		}
 		g.wantAdmits("after the file's revocation was imported", secret, "401")
+	})
+}
+
+func TestImport_KeepsARevocationThatIsUnderAnotherProject(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		g.must(g.create(globex, ""))
+		key, err := auth.Mint(make([]byte, 32), auth.Grant{Kind: auth.ServiceRole, Project: globex, KeyID: "leaked"})
+		g.must(err)
+
+		g.setFile("projects: {ACME: {revoked_keys: [" + key + "]}}")
+		_, err = g.Import(t.Context())
+		g.must(err)
+		g.setFile(plans)
+		if got := g.admitsSigned(globex, "leaked"); got != "401" {
+			t.Errorf("after the import, the key that another project's entry had revoked got %s, want 401", got)
+		}
 	})
 }
 

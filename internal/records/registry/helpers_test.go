@@ -195,12 +195,12 @@ func (g *gateway) issue(project uuid.UUID, body string) (id, secret string) {
 
 // admits returns what a lock request with an issued key would get: in, 401, 403 or 503.
 func (g *gateway) admits(secret string) string {
-	p, err := g.Verify([]byte(secret))
+	p, revoked, err := g.Verify([]byte(secret))
 	refusal, _ := errors.AsType[*auth.Refusal](err)
 	switch {
 	case refusal != nil && refusal.Unavailable:
 		return "503"
-	case refusal != nil:
+	case refusal != nil || revoked:
 		return "401"
 	}
 	return g.admitsSigned(p.Project, p.KeyID)

@@ -108,6 +108,8 @@ func (r *Registry) checkAllowed(s *state, file *fileView, id uuid.UUID) error {
 		return refuse(Conflict, "This project is in GATEWAY_REGISTRY_MANAGERS, so the registry can't have it. Use the policy file for it.")
 	case !isKnown && file.named().projects[id]:
 		return refuse(Conflict, "The policy file names this project, so the registry can't have it. Change it there, or see gateway registry import.")
+	case !isKnown && r.reserved[id]:
+		return refuse(Conflict, "A guard of the app names this project, so the registry can't have it. Choose another id.")
 	}
 	return nil
 }

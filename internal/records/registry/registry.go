@@ -33,6 +33,7 @@ type Registry struct {
 	loaded   bool  // true once a read has succeeded
 	failure  error // error of the last read
 	findings findings
+	reserved map[uuid.UUID]bool // see Reserve
 
 	file     atomic.Pointer[fileView]
 	fileMu   sync.Mutex    // held while file is replaced
@@ -46,7 +47,7 @@ func newRegistry(storage changes.Storage, config Config) *Registry {
 	if config.File == nil {
 		config.File = func() *policy.Policy { return nil }
 	}
-	return &Registry{config: config, storage: storage, state: newState(), writing: make(chan struct{}, 1)}
+	return &Registry{config: config, storage: storage, state: newState(), reserved: map[uuid.UUID]bool{}, writing: make(chan struct{}, 1)}
 }
 
 // Load reads the registry once, for a command. The result isn't safe for concurrent calls, and needs no Close.
@@ -62,6 +63,15 @@ func Load(ctx context.Context, storage changes.Storage, config Config) (*Registr
 // IsManager reports whether the keys of a project may make calls.
 func (r *Registry) IsManager(project uuid.UUID) bool {
 	return slices.Contains(r.config.Managers, project)
+}
+
+// Reserve keeps calls from registering projects that an app's guard trusts, like those that a route names.
+func (r *Registry) Reserve(projects []uuid.UUID) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, id := range projects {
+		r.reserved[id] = true
+	}
 }
 
 // Status describes a Registry.

@@ -59,8 +59,8 @@ func (r *Registry) whyNotImported(d *draft, id uuid.UUID) string {
 		return "it's a manager"
 	case d.file.named().privileged[id]:
 		return "a route or an issuer names it"
-	case !d.file.file.Project(id).Listed():
-		return "it has no entry, but another project's entry revokes one of its keys"
+	case !d.file.file.Project(id).Listed() && d.projects[id] == nil:
+		return "another project's entry revokes one of its keys, so move that revocation to an entry of its own first"
 	}
 	return ""
 }
