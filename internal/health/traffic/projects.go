@@ -4,6 +4,7 @@ import (
 	"context"
 	"hash/maphash"
 	"log/slog"
+	"math/rand/v2"
 	"sync"
 	"sync/atomic"
 
@@ -14,7 +15,11 @@ const (
 	shardCount   = 64
 	maxVerified  = 2048 // a verified credential adds its project only to a shard with fewer than this
 	maxClaimed   = 128  // the same for a wrongly signed one; lower, so that made-up ids can't fill a shard
+	maxAsked     = 100  // most unknown ids whose usage is read at once
 	readInterval = 2    // number of intervals between two reads of usage
+
+	// calmInterval is the number of intervals between two reads of all projects' usage while no customer is refused.
+	calmInterval = 10 * window
 )
 
 // Verdict says what became of a credential.
@@ -52,6 +57,9 @@ func (s sightings) verdict(now tick) (Verdict, bool) {
 	return 0, false
 }
 
+// hasRefusal reports whether a credential was refused in the minute that ends with now.
+func (s sightings) hasRefusal(now tick) bool { return now-max(s[Unlisted], s[WronglySigned]) < window }
+
 // projects has the verdicts of the last minute, by project.
 type projects struct {
 	config Config
@@ -62,8 +70,9 @@ type projects struct {
 	wanted atomic.Int64 // tick of the last refusal
 
 	// Only check uses these fields.
-	recent        map[uuid.UUID]use // the projects with recent usage; nil while none is refused
-	lastRead      tick              // tick of the last successful read of usage
+	recent        map[uuid.UUID]use // the projects with recent usage; nil if none was refused for a long time
+	lastRead      tick              // tick of the last successful read of all usage
+	lastAttempt   tick              // the same, successful or not
 	secretsDiffer bool
 }
 
@@ -82,7 +91,7 @@ func (p *projects) init(config Config, log *slog.Logger) {
 	p.config = config
 	p.log = log
 	p.seed = maphash.MakeSeed()
-	p.now.Store(2 * window)
+	p.now.Store(2 * calmInterval)
 	for i := range p.shards {
 		p.shards[i].seen = map[uuid.UUID]sightings{}
 	}
@@ -121,11 +130,12 @@ func (p *projects) note(project uuid.UUID, verdict Verdict) {
 // check ends an interval, and counts the projects of the last minute.
 func (p *projects) check(ctx context.Context) census {
 	now := p.now.Add(1) - 1
+	isRefusing := now-p.wanted.Load() < window
 	switch {
-	case now-p.wanted.Load() >= window:
-		p.recent = nil
-	case now-p.lastRead >= readInterval:
+	case isRefusing && p.needsUsage(ctx, now):
 		p.readUsage(ctx, now)
+	case !isRefusing && now-p.lastAttempt >= calmInterval:
+		p.recent = nil
 	}
 
 	var c census
@@ -143,8 +153,54 @@ func (p *projects) check(ctx context.Context) census {
 	return c
 }
 
-// sweep returns the verdicts of a shard, and removes the projects that are of no more interest. While no project is
-// refused, it returns none.
+// needsUsage reports whether to read the usage of all projects. That is expensive, and anyone can send made-up ids. So
+// it's rare, unless a refused id is a customer.
+func (p *projects) needsUsage(ctx context.Context, now tick) bool {
+	switch age := now - p.lastAttempt; {
+	case age < readInterval:
+		return false
+	case age >= calmInterval:
+		return true
+	}
+
+	var unknown []uuid.UUID
+	for _, project := range p.refused(now) {
+		_, isRecent := p.recent[project]
+		switch {
+		case p.config.IsBlocked(project):
+		case isRecent:
+			return true
+		default:
+			unknown = append(unknown, project)
+		}
+	}
+	if len(unknown) == 0 || now%readInterval != 0 {
+		return false
+	}
+
+	// They may have become customers since the last read, so ask about a sample of them.
+	rand.Shuffle(len(unknown), func(i, j int) { unknown[i], unknown[j] = unknown[j], unknown[i] })
+	requests, err := p.config.Usage(ctx, unknown[:min(len(unknown), maxAsked)])
+	return err == nil && len(requests) > 0 // usage reports its own outage
+}
+
+// refused returns the projects that had a credential refused in the last minute.
+func (p *projects) refused(now tick) (all []uuid.UUID) {
+	for i := range p.shards {
+		s := &p.shards[i]
+		s.mu.Lock()
+		for project, seen := range s.seen {
+			if seen.hasRefusal(now) {
+				all = append(all, project)
+			}
+		}
+		s.mu.Unlock()
+	}
+	return all
+}
+
+// sweep returns the verdicts of a shard, and removes the projects that are of no more interest. While the customers
+// aren't known, it returns none.
 func (p *projects) sweep(s *shard, now tick) map[uuid.UUID]Verdict {
 	found := map[uuid.UUID]Verdict{}
 	s.mu.Lock()
@@ -180,17 +236,19 @@ func (p *projects) count(c *census, project uuid.UUID, verdict Verdict) {
 
 // readUsage updates the projects with recent usage. After an error, the last ones stay.
 func (p *projects) readUsage(ctx context.Context, now tick) {
-	requests, err := p.config.Usage(ctx)
+	p.lastAttempt = now
+	requests, err := p.config.Usage(ctx, nil)
 	if err != nil {
 		p.log.Debug("can't tell whether the refused projects are customers", "error", err) // only Debug: usage reports its own outage
 		return
 	}
 
+	followsPause := now-p.lastRead > 2*readInterval // then a change may have been at any time in it
 	recent := make(map[uuid.UUID]use, len(requests))
 	for project, count := range requests {
 		before, known := p.recent[project]
 		switch {
-		case !known:
+		case !known, followsPause && count != before.requests:
 			before.quietSince = now
 		case count > before.requests:
 			before.quietSince = p.lastRead

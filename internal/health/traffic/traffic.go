@@ -24,10 +24,11 @@ const (
 	window      = 12              // number of intervals in a minute
 )
 
-// Config says what a Watch needs of its gateway. It calls the functions only while projects are being refused.
+// Config says what a Watch needs of its gateway. It calls the functions only if projects were refused recently.
 type Config struct {
-	// Usage returns the projects that have recent usage, each with its number of requests at all gateways.
-	Usage func(context.Context) (map[uuid.UUID]int64, error)
+	// Usage returns the projects that have recent usage, each with its number of requests at all gateways. It reads
+	// only the projects of among, or all if that is nil.
+	Usage func(ctx context.Context, among []uuid.UUID) (map[uuid.UUID]int64, error)
 
 	// SecretsDiffer reports whether another gateway has a secret that this one lacks.
 	SecretsDiffer func(context.Context) bool

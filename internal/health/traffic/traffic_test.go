@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -28,7 +29,8 @@ type world struct {
 	mu            sync.Mutex
 	usage         map[uuid.UUID]int64
 	usageErr      error
-	reads         int
+	reads         int // reads of all projects
+	mostAsked     int // most projects in any other read
 	blocked       map[uuid.UUID]bool
 	secretsDiffer bool
 }
@@ -46,10 +48,15 @@ func inWorld(t *testing.T, test func(*world)) {
 func (w *world) start() {
 	w.Watch = Start(Config{
 		Logger: slog.New(slog.DiscardHandler),
-		Usage: func(context.Context) (requests map[uuid.UUID]int64, err error) {
+		Usage: func(_ context.Context, among []uuid.UUID) (requests map[uuid.UUID]int64, err error) {
 			w.set(func() {
-				w.reads++
 				requests, err = maps.Clone(w.usage), w.usageErr
+				if among == nil {
+					w.reads++
+					return
+				}
+				w.mostAsked = max(w.mostAsked, len(among))
+				maps.DeleteFunc(requests, func(project uuid.UUID, _ int64) bool { return !slices.Contains(among, project) })
 			})
 			return requests, err
 		},
@@ -289,6 +296,13 @@ func TestRefused_NoFalseAlarm(t *testing.T) {
 			}
 			w.send(WronglySigned, five)
 		},
+		"forged ids after made-up ones": func(w *world, five []uuid.UUID, second int) {
+			w.admitElsewhere(five)
+			w.send(WronglySigned, madeUp(1))
+			if second > 200 {
+				w.send(WronglySigned, five)
+			}
+		},
 		"forged ids during restarts": func(w *world, five []uuid.UUID, second int) {
 			switch second % 45 {
 			case 0:
@@ -330,4 +344,45 @@ func TestWatch_CostsLittleWhileAllIsWell(t *testing.T) {
 			t.Errorf("%d idle projects are still in memory, want none", left)
 		}
 	})
+}
+
+func TestWatch_MadeUpIDsCauseFewReads(t *testing.T) {
+	for name, c := range map[string]struct {
+		pause, ids int // seconds between two bursts, and ids in each
+		err        error
+	}{
+		"one a minute":        {pause: 59, ids: 1},
+		"with calm between":   {pause: 90, ids: 1},
+		"many":                {pause: 59, ids: 3 * maxAsked},
+		"usage can't be read": {pause: 59, ids: 1, err: context.DeadlineExceeded},
+	} {
+		inWorld(t, func(w *world) {
+			w.customers(5)
+			w.set(func() { w.usageErr = c.err })
+			w.wantCalm(1800, func(second int) {
+				if second%c.pause == 0 {
+					w.send(WronglySigned, madeUp(c.ids))
+				}
+			})
+
+			if w.reads > 3 || w.mostAsked > maxAsked {
+				t.Errorf("%s: half an hour had %d reads of all projects, and one of %d ids; want at most 3, and %d", name, w.reads, w.mostAsked, maxAsked)
+			}
+		})
+	}
+}
+
+func TestRefused_BeginsInTimeAfterMadeUpIDs(t *testing.T) {
+	for _, areNew := range []bool{false, true} {
+		inWorld(t, func(w *world) {
+			all := madeUp(3)
+			if !areNew {
+				w.admitElsewhere(all)
+			}
+			w.wantCalm(200, func(int) { w.send(WronglySigned, madeUp(1)) })
+
+			w.send(Admitted, all)
+			w.wantProblem(func() { w.send(WronglySigned, append(madeUp(1), all...)) }, "3 of 3")
+		})
+	}
 }
