@@ -20,7 +20,7 @@ const (
 	maxRunEvents = 2000 // events read to find those runs; standby workers also take the lock, without a run
 )
 
-// jobRetryTime is how long another worker has to make up for a failed run, before the failure is critical.
+// jobRetryTime is how long workers have to make up for a failed run, before that is critical. A failed retry doesn't extend it.
 const jobRetryTime = 10 * time.Minute
 
 // JobList is what the console needs of the watched jobs.
@@ -137,7 +137,7 @@ func (c *Console) troubledJobs() (all []Trouble) {
 			title += " has failed"
 		}
 
-		mayBeRetried := row.State == jobs.Failed && now.Sub(row.LastFailure.EndedAt) < jobRetryTime
+		mayBeRetried := row.State == jobs.Failed && now.Sub(row.FailingSince) < jobRetryTime
 		all = append(all, Trouble{Bad: true, CanWait: mayBeRetried, Kind: "Job", Title: title, Text: text, Link: jobPath(row.Project, row.Name)})
 	}
 	return few(all, "/scheduled")

@@ -34,7 +34,7 @@ func (r recovered) Recoveries() store.Recoveries { return store.Recoveries(r) }
 
 func TestNotices_AreCriticalOnlyIfAnOperatorIsNeeded(t *testing.T) {
 	failedJob := func(ago time.Duration) jobs.Row {
-		return jobs.Row{Name: "report", State: jobs.Failed, LastFailure: &jobs.Run{EndedAt: time.Now().Add(-ago)}}
+		return jobs.Row{Name: "report", State: jobs.Failed, FailingSince: time.Now().Add(-ago), LastFailure: &jobs.Run{EndedAt: time.Now()}}
 	}
 	conflict := func(ago time.Duration) recovered {
 		r := recovered{Count: 1, Conflicts: 1}

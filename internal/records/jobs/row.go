@@ -47,6 +47,10 @@ type Row struct {
 
 	// Suspended says that the policy suspends or denies the project. The job can't run, so it's neither overdue nor failed.
 	Suspended bool `json:"suspended,omitempty"`
+
+	// FailingSince is the end of the first failure since the last success that this gateway has seen, or zero if the last
+	// run didn't fail. It isn't stored, because an older gateway would drop it with each retry.
+	FailingSince time.Time `json:"-"`
 }
 
 // SetState works out State from the other fields.

@@ -63,6 +63,7 @@ func (v *view) refuse(job id) {
 
 // set replaces a job's row with one that was current at now. The zero status removes it.
 func (v *view) set(job id, s status, now time.Time) {
+	before := v.jobs[job]
 	if v.counts(job) {
 		v.sizes[job.project]--
 	}
@@ -70,7 +71,9 @@ func (v *view) set(job id, s status, now time.Time) {
 	delete(v.expected, job)
 
 	if s.isWatched() {
-		v.jobs[job] = s.row(job, now)
+		row := s.row(job, now)
+		row.FailingSince = failingSince(row, before.FailingSince)
+		v.jobs[job] = row
 		v.sizes[job.project]++
 	} else {
 		delete(v.followers, job)
@@ -82,6 +85,18 @@ func (v *view) set(job id, s status, now time.Time) {
 	for _, a := range v.alarms {
 		a.set(job, v.jobs[job].State, s.deadline())
 	}
+}
+
+// failingSince returns the FailingSince of a row. known is that of the job's previous row.
+func failingSince(row Row, known time.Time) time.Time {
+	hasSucceededSince := row.LastSuccess != nil && !row.LastSuccess.EndedAt.Before(known)
+	switch {
+	case !row.lastRunFailed():
+		return time.Time{}
+	case known.IsZero() || hasSucceededSince:
+		return row.LastFailure.EndedAt
+	}
+	return known
 }
 
 // report brings the log and the metrics up to date.
