@@ -92,3 +92,8 @@ func HashOf(key []byte) Hash { return sha256.Sum256(key) }
 
 // ID returns the id of the key. It comes from the hash, so that the id of a leaked key can be found without the registry.
 func (h Hash) ID() string { return "key_" + hex.EncodeToString(h[:8]) }
+
+var idPattern = regexp.MustCompile(`^key_[0-9a-f]{16}$`)
+
+// IsID reports whether a key id has the form that [Hash.ID] returns.
+func IsID(id string) bool { return idPattern.MatchString(id) }

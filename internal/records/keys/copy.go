@@ -21,7 +21,7 @@ func Add(ctx context.Context, to lists.Storage, rows []lists.Row) error {
 
 	keys := listKeys(slices.Collect(maps.Keys(added)))
 	refused, err := lists.Merge(ctx, to, listName, overdraft*perProject, keys, func(key lists.Key, old []byte) []byte {
-		return parse(old).with(added[idOf(key)]).encode()
+		return parse(old).with(idOf(key), added[idOf(key)]).encode()
 	})
 	if err != nil {
 		return err

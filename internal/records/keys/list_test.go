@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/issuedkey"
 )
 
 func TestList_ShowsRevocationsThatHitNothing(t *testing.T) {
@@ -92,6 +93,52 @@ func TestList_ShowsAtOnceThatAnExpiredKeyIsTried(t *testing.T) {
 		use(r, expiring)
 		pass(tick)
 		c.want("k: expired, still tried")
+	})
+}
+
+func TestList_KeepsARenewedKeyWhileItsOldCopyIsTried(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		both, onlyOld, onlyRenewed := c.start(), c.start(), c.start()
+		old, renewed := key(shop, "k"), key(shop, "k")
+		old.ExpiresAt = time.Now()
+		renewed.ExpiresAt = time.Now().Add(time.Hour)
+
+		use(onlyRenewed, renewed) // used earlier, but written later
+		pass(time.Second)
+		use(onlyOld, old)
+		onlyOld.Close(t.Context())
+		pass(tick)
+		c.want("k: ok")
+
+		use(both, renewed)
+		pass(tick)
+		use(c.start(), old)
+		pass(2 * tick)
+		c.want("k: ok")
+
+		before := c.calls.Load()
+		use(both, old)
+		pass(tick)
+		if calls := c.calls.Load() - before; calls > 0 {
+			t.Errorf("a use of the old copy has caused %d calls of the storage, want none", calls)
+		}
+		c.want("k: ok")
+	})
+}
+
+func TestList_ShowsTheShortenedExpiryOfAnIssuedKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.start()
+		issued := key(shop, issuedkey.HashOf(nil).ID())
+		use(r, issued)
+		pass(tick)
+
+		issued.ExpiresAt = time.Now()
+		use(r, issued)
+		pass(tick)
+		c.want(issued.KeyID + ": expired, still tried")
 	})
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/issuedkey"
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
@@ -80,7 +81,7 @@ func (d *details) equal(other *details) bool {
 
 // record is the stored form of a row, or uses that are yet to be added to it. The zero record has no uses.
 type record struct {
-	details             // details of the last use
+	details             // details of the last use, unless that was of an old copy; see isOldCopy
 	FirstUsed time.Time `json:"first_used"`
 	LastUsed  time.Time `json:"last_used"`
 }
@@ -101,14 +102,33 @@ func (r record) encode() []byte {
 	return value
 }
 
-// with returns r merged with other uses. The order of merges doesn't matter, and neither does a repetition.
-func (r record) with(other record) record {
+// isOldCopy reports whether r's last use had expired, and other has a later expiry. The key was then renewed under
+// the same id, and a client still sends the old one. An issued key has no copies: its expiry was shortened.
+func (r record) isOldCopy(key id, other record) bool {
+	wasExpired := !r.ExpiresAt.IsZero() && !r.LastUsed.Before(r.ExpiresAt)
+	lastsLonger := other.ExpiresAt.IsZero() || other.ExpiresAt.After(r.ExpiresAt)
+	return wasExpired && lastsLonger && !other.LastUsed.IsZero() && !issuedkey.IsID(key.name)
+}
+
+// detailsAfter returns the details to show for a key that had the uses of r, and then those of later.
+func (r record) detailsAfter(key id, later record) details {
+	if !later.isOldCopy(key, r) {
+		return later.details
+	}
+	r.Revoked = later.Revoked // a revocation applies to all copies
+	return r.details
+}
+
+// with returns r merged with other uses of a key. It doesn't matter which of the two is r, and neither does a repetition.
+func (r record) with(key id, other record) record {
 	if r.FirstUsed.IsZero() || other.FirstUsed.Before(r.FirstUsed) {
 		r.FirstUsed = other.FirstUsed
 	}
 	if other.LastUsed.After(r.LastUsed) {
+		r.details = r.detailsAfter(key, other)
 		r.LastUsed = other.LastUsed
-		r.details = other.details
+	} else {
+		r.details = other.detailsAfter(key, r)
 	}
 	return r
 }
@@ -121,7 +141,7 @@ func combine(rows []lists.Row, unwritten map[id]record) map[id]record {
 	}
 
 	for key, uses := range unwritten {
-		all[key] = all[key].with(uses)
+		all[key] = all[key].with(key, uses)
 	}
 	return all
 }

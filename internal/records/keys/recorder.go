@@ -133,7 +133,7 @@ func (r *Recorder) merge(ctx context.Context, some []id, uses map[id]record, sho
 		}
 
 		r.needsTrim = r.needsTrim || isNew[key]
-		return parse(old).with(uses[key]).encode()
+		return parse(old).with(key, uses[key]).encode()
 	})
 	if err != nil {
 		return err

@@ -42,9 +42,9 @@ func (s *seen) add(key id, use *details, at time.Time) {
 		return
 	}
 
-	if !e.equal(use) { // the details have changed, so the key is due at once
-		e.details = *use
-		e.Permissions = slices.Clone(use.Permissions) // copy, so that the permissions that were cut off can be freed
+	if next := e.detailsAfter(key, record{details: *use, LastUsed: at}); !e.equal(&next) { // the key is then due at once
+		e.details = next
+		e.Permissions = slices.Clone(next.Permissions) // copy, so that the permissions that were cut off can be freed
 		e.due = time.Time{}
 	}
 	isFirstAfterExpiry := e.LastUsed.Before(e.ExpiresAt) && !at.Before(e.ExpiresAt)
