@@ -35,18 +35,21 @@ func (g *Gateway) storeProblems() []health.Problem {
 	return health.Of(health.StoreUnavailable, err)
 }
 
-// recoveryProblems returns a problem while the store lacks leases that this gateway remembers.
+// recoveryProblems returns a problem while the store lacks leases or releases that this gateway remembers.
 func (g *Gateway) recoveryProblems() []health.Problem {
 	recoverer, ok := store.As[store.Recoverer](g.opened)
 	if !ok {
 		return nil
 	}
 
-	failure := recoverer.Recoveries().Failure
-	if failure == "" {
+	report := recoverer.Recoveries()
+	switch {
+	case report.Failure == "":
 		return nil
+	case report.OnlyReleasesFail:
+		return []health.Problem{{Title: "releases can't be put back into Redis, so lock requests fail", Details: report.Failure}}
 	}
-	return []health.Problem{{Title: "leases can't be put back into Redis, so their locks can get a second owner", Details: failure}}
+	return []health.Problem{{Title: "leases can't be put back into Redis, so their locks can get a second owner", Details: report.Failure}}
 }
 
 // policyProblems returns a problem if the policy file has changed, but its new version was refused.

@@ -23,7 +23,10 @@ type Recoveries struct {
 	Last       Recovery // the latest recovery; zero if Count is 0
 	Remembered int      // leases and releases in the gateway's memory
 	Forgotten  uint64   // leases that were dropped before their end, because that memory was full
-	Failure    string   // the error that keeps leases from being put back right now, or ""
+	Failure    string   // the error that keeps leases or releases from being put back right now, or ""
+
+	// OnlyReleasesFail says that Failure concerns only releases. No lease is missing, so no lock can get a second owner.
+	OnlyReleasesFail bool
 }
 
 // Recovery is one gateway's part in a recovery.

@@ -153,8 +153,10 @@ func (s *Store) Recoveries() store.Recoveries {
 
 	report := r.report
 	for _, w := range r.watchers {
-		if failure := w.failure.Load(); failure != nil {
-			report.Failure = *failure
+		lacksLeases := report.Failure != "" && !report.OnlyReleasesFail // that is worse, so another primary must not hide it
+		if failure := w.failure.Load(); failure != nil && !lacksLeases {
+			report.Failure = failure.cause
+			report.OnlyReleasesFail = !failure.lacksLeases
 		}
 	}
 	return report

@@ -220,8 +220,14 @@ func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []l
 	}
 }
 
+// setback says why a restore has failed.
+type setback struct {
+	cause       string
+	lacksLeases bool // false if only releases are due
+}
+
 // noteOutcome keeps the error of a restore for as long as leases still have to be put back. It also keeps a refusal of
-// releases: that makes lock requests fail while Redis looks healthy. Of several errors in a row, it logs only the first.
+// releases: that makes lock requests fail while Redis looks healthy. Of several like errors in a row, it logs the first.
 func (w *watcher) noteOutcome(err error, e *epoch) {
 	if errors.Is(err, store.ErrRecovering) || errors.Is(err, store.ErrGone) || w.ctx.Err() != nil {
 		return
@@ -235,8 +241,12 @@ func (w *watcher) noteOutcome(err error, e *epoch) {
 		return
 	}
 
-	if w.failure.Swap(new(err.Error())) == nil {
+	switch before := w.failure.Swap(&setback{err.Error(), lacksLeases}); {
+	case before != nil && before.lacksLeases == lacksLeases: // it's logged already
+	case lacksLeases:
 		w.log().Error("leases can't be put back into Redis, so their locks can get a second owner: run gateway check", "error", err)
+	default:
+		w.log().Error("releases can't be put back into Redis, so lock requests fail: run gateway check", "error", err)
 	}
 }
 

@@ -72,8 +72,8 @@ func TestRecovery_SaysWhileLeasesCantBePutBack(t *testing.T) {
 	testkit.Eventually(t, "the failure is reported", func() bool { return strings.Contains(s.Recoveries().Failure, "NOPERM") })
 	holder.fails(t, s, lockcore.Renew, store.ErrNotApplied) // after another attempt
 	holder.fails(t, s, lockcore.Renew, store.ErrIsolated)   // probes succeed, so a circuit breaker would keep opening and closing
-	if count := log.Count("ERROR", "can't be put back"); count != 1 {
-		t.Errorf("%d errors in:\n%s", count, log)
+	if count := log.Count("ERROR", "second owner"); count != 1 || s.Recoveries().OnlyReleasesFail {
+		t.Errorf("got %+v and %d errors, want one about leases:\n%s", s.Recoveries(), count, log)
 	}
 
 	do(t, server, "acl setuser gateway +eval")
@@ -87,7 +87,8 @@ func TestRecovery_SaysWhileLeasesCantBePutBack(t *testing.T) {
 func TestRecovery_SaysWhileReleasesCantBePutBack(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
-	s := openPaused(t, server.URL(), Single)
+	log := &testkit.Log{}
+	s := openAt(t, Config{URL: server.URL(), Recovery: time.Hour}, timeout, log)
 	newWorker(uuid.New()).acquires(t, s).gets(t, s, lockcore.Release, lockcore.Released)
 
 	do(t, server, "acl setuser default -eval")
@@ -95,6 +96,11 @@ func TestRecovery_SaysWhileReleasesCantBePutBack(t *testing.T) {
 	err := checkAll(t.Context(), s)
 	if failure := s.Recoveries().Failure; !strings.Contains(failure, "NOPERM") {
 		t.Errorf("checks fail with %v, and the reported failure is %q; want NOPERM", err, failure)
+	}
+
+	namesReleases := log.Count("ERROR", "releases can't be put back") == 1 && s.Recoveries().OnlyReleasesFail
+	if !namesReleases || log.Count("ERROR", "second owner") > 0 {
+		t.Errorf("got %+v, want one error about releases and none about second owners:\n%s", s.Recoveries(), log)
 	}
 }
 

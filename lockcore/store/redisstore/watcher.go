@@ -37,11 +37,11 @@ type watcher struct {
 	missed   int64           // an epoch that the gateway has noticed too late, or 0
 	leftOut  leftOut
 
-	dials     atomic.Uint64          // number of connections that were opened to the primary
-	latest    atomic.Pointer[epoch]  // the epoch that was last read from the primary
-	trusted   atomic.Pointer[epoch]  // the latest epoch, once everything is put back; nil after a failed check
-	restoring atomic.Bool            // a restore that takes several round trips is running
-	failure   atomic.Pointer[string] // why leases can't be put back; nil if they can, or if none are due
+	dials     atomic.Uint64           // number of connections that were opened to the primary
+	latest    atomic.Pointer[epoch]   // the epoch that was last read from the primary
+	trusted   atomic.Pointer[epoch]   // the latest epoch, once everything is put back; nil after a failed check
+	restoring atomic.Bool             // a restore that takes several round trips is running
+	failure   atomic.Pointer[setback] // why changes can't be put back; nil if they can, or if none are due
 }
 
 // trustedEpoch returns the epoch to decide with, or unchecked if the primary needs a check first. It needs one after
