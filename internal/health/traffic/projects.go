@@ -179,7 +179,7 @@ func (p *projects) needsUsage(ctx context.Context, now tick) bool {
 	}
 
 	// They may have become customers since the last read, so ask about a sample of them.
-	rand.Shuffle(len(unknown), func(i, j int) { unknown[i], unknown[j] = unknown[j], unknown[i] })
+	rand.Shuffle(len(unknown), func(i, j int) { unknown[i], unknown[j] = unknown[j], unknown[i] }) //nolint:gosec // only a sample
 	requests, err := p.config.Usage(ctx, unknown[:min(len(unknown), maxAsked)])
 	return err == nil && len(requests) > 0 // usage reports its own outage
 }
