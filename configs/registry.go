@@ -34,6 +34,7 @@ var errRegistryURL = errors.New("not the URL of a registry; use postgres://HOST:
 
 func (p *problems) checkRegistry(s *Settings) {
 	const name, managers = "GATEWAY_REGISTRY", "GATEWAY_REGISTRY_MANAGERS"
+
 	switch s.Registry.Scheme {
 	case "":
 		if len(s.RegistryManagers) > 0 && !p.about[name] {

@@ -97,7 +97,7 @@ func (call *registryCall) usage() (*projectUsage, []string) {
 		return nil, unavailable
 	}
 
-	ctx, cancel := context.WithTimeout(call.ctx, 2*call.StoreTimeout) // for a write and a read
+	ctx, cancel := context.WithTimeout(call.ctx, 2*call.StoreTimeout) // the meter writes its sums before it reads
 	defer cancel()
 	answer, err := meter.Read(ctx, usage.Query{Project: call.project, By: usage.ByDay})
 	if err != nil {

@@ -22,12 +22,12 @@ type registryCall struct {
 	ctx    context.Context
 	author registry.Author
 
-	project uuid.UUID // from the path
-	keyID   string    // from the path, decoded
+	project uuid.UUID // project that the path names
+	keyID   string    // key that the path names, decoded
 	query   url.Values
 	body    []byte
 
-	status int // of the response to a success
+	status int // status of the response, if the call succeeds
 }
 
 // registryRoute is one of the calls.

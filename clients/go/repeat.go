@@ -12,7 +12,7 @@ import (
 // sendOrRepeat sends a request, and sends it once more if a reused connection breaks. A load balancer closes idle
 // connections, and a process that was frozen notices that only when it uses one.
 //
-// The first attempt may have been applied all the same. So its error stands unless the second response settles the
+// The first attempt may still have been applied. So its error stands unless the second response settles the
 // matter, and callers treat it like any other request without a response.
 func (c *Client) sendOrRepeat(ctx context.Context, r request, result any) error {
 	var reused atomic.Bool

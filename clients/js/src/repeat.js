@@ -10,7 +10,7 @@ import { hadNoEffect } from './failures.js'
  * Sends a request, and sends it once more if a reused connection breaks. A load balancer closes idle connections,
  * and a process that was blocked notices that only when it uses one.
  *
- * The first attempt may have been applied all the same. So its error stands unless the second response settles the
+ * The first attempt may still have been applied. So its error stands unless the second response settles the
  * matter, and callers treat it like any other request without a response.
  * @template T
  * @param {Request} request

@@ -153,7 +153,8 @@ func (e Entry) patched(patch members, file *policy.Policy) (_ Entry, err error) 
 
 func parseName(value json.RawMessage) (string, error) {
 	name, err := parseText("name", value)
-	if err == nil && (readsAsUUID(name) || readsAsUUID(input.Clean(name))) {
+	isLikeAnID := readsAsUUID(name) || readsAsUUID(input.Clean(name))
+	if err == nil && isLikeAnID {
 		return "", refuse(Invalid, "The name must not be a UUID, because commands would take it for a project's id; choose another.")
 	}
 	return name, err

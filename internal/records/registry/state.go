@@ -29,7 +29,7 @@ type state struct {
 
 	// These cover the projects that aren't removed.
 	ids    []uuid.UUID          // sorted
-	names  map[string]uuid.UUID // by the folded name
+	names  map[string]uuid.UUID // the project with each folded name
 	plans  counts               // number of projects with each plan
 	fields counts               // number of projects that set each limit
 

@@ -20,7 +20,7 @@ type Position struct {
 // Change is the new state of one project or key.
 type Change struct {
 	Position
-	Time      time.Time // on the writer's clock, in UTC and whole milliseconds
+	Time      time.Time // time on the writer's clock, in UTC and whole milliseconds
 	RequestID string
 	By        string // key id of the manager, or the name of a command
 	Project   uuid.UUID
