@@ -5,6 +5,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -49,7 +50,7 @@ func (m Members) String() string {
 	for _, name := range m.Names() {
 		text := m.Text(name)
 		if strings.ContainsAny(text, ` ="`) {
-			text = string(m[name]) // the quotes of JSON keep a name from passing for several members
+			text = strconv.Quote(text) // the quotes keep a name from passing for several members
 		}
 		if text != "" {
 			pairs = append(pairs, name+"="+text)
