@@ -70,7 +70,8 @@ func FreeAddr(t testing.TB) string {
 	t.Helper()
 	for range 200 {
 		port := firstPort + rand.IntN(lastPort-firstPort) //nolint:gosec // any port does
-		if !free(port) || !free(port+busOffset) {
+		isOurs := reserve(t, port) && reserve(t, port+busOffset)
+		if !isOurs || !free(port) || !free(port+busOffset) {
 			continue
 		}
 		if _, taken := used.LoadOrStore(port, true); !taken {
@@ -79,6 +80,16 @@ func FreeAddr(t testing.TB) string {
 	}
 	t.Fatal("no free port")
 	return ""
+}
+
+// reserve keeps the tests of other processes from choosing a port, and reports false if one of them has chosen it. A TCP
+// port looks free before its server starts, and while that is down. So the test holds the UDP port of the same number.
+func reserve(t testing.TB, port int) bool {
+	socket, err := net.ListenUDP("udp", &net.UDPAddr{IP: net.IPv4(127, 0, 0, 1), Port: port})
+	if err == nil {
+		t.Cleanup(func() { _ = socket.Close() })
+	}
+	return err == nil
 }
 
 func free(port int) bool {
