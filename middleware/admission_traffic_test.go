@@ -76,7 +76,9 @@ func TestShutOut_CountsOnlyUnintendedRefusals(t *testing.T) {
 func problemsAfter(t *testing.T, current *policy.Policy, secret []byte, customer uuid.UUID, credentials []string) string {
 	t.Helper()
 	watch := traffic.Start(traffic.Config{
-		Usage:         func(context.Context, []uuid.UUID) (map[uuid.UUID]int64, error) { return map[uuid.UUID]int64{customer: 1}, nil },
+		Usage: func(context.Context, []uuid.UUID) (map[uuid.UUID]int64, error) {
+			return map[uuid.UUID]int64{customer: 1}, nil
+		},
 		SecretsDiffer: func(context.Context) bool { return false },
 		IsBlocked:     func(uuid.UUID) bool { return false },
 		Logger:        slog.New(slog.DiscardHandler),
