@@ -252,7 +252,7 @@ func TestWaiting_ClientLeavesAFrozenGateway(t *testing.T) {
 	conn := connect(t, g)
 	fmt.Fprintf(conn, "POST /locks/key/lease HTTP/1.1\r\nHost: gateway\r\nPrefer: wait=55\r\n%s: %s\r\n%s: Bearer %s\r\n%s: %s\r\n%s\r\n%s",
 		requestIDHeader, id, authorization, c.credential, lockTokenHeader, uuid.New(), lengthOf(ttlBody(600)), ttlBody(600))
-	_ = conn.Close()
+	hangUp(conn)
 	g.signal(syscall.SIGCONT)
 
 	g.auditLines(t, id, 1)[0].wantMembers(t, record{"code": "lock_held"})

@@ -230,6 +230,13 @@ func connect(t testing.TB, g *gateway) net.Conn {
 	return conn
 }
 
+// hangUp closes a connection so that the gateway can see that at once. Close alone isn't enough: while another test
+// starts a program, the new process has a copy of the socket, and keeps it open.
+func hangUp(conn net.Conn) {
+	_ = conn.(*net.TCPConn).CloseWrite() //nolint:errcheck // a TCP connection, which the gateway may have closed already
+	_ = conn.Close()
+}
+
 // dial is connect for any goroutine. The caller closes the connection.
 func dial(t testing.TB, g *gateway) (net.Conn, error) {
 	_, address, _ := strings.Cut(g.public, "://")

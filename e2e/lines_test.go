@@ -188,7 +188,7 @@ func TestLines_ThousandWaitersGoAway(t *testing.T) {
 				c.gateway.kill()
 			}
 			for _, conn := range conns {
-				_ = conn.Close()
+				hangUp(conn)
 			}
 			clients[0].release(how, first).want(http.StatusNoContent, "")
 

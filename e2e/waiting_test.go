@@ -26,11 +26,10 @@ func TestWaiting_Ends(t *testing.T) {
 		end        func(release func(), conn net.Conn, g *gateway)
 		status     int
 		retryAfter string
-		isHeld     bool // the lock, after that
 	}{
-		"the lock is released":   {func(release func(), _ net.Conn, _ *gateway) { release() }, 201, "", true},
-		"the gateway shuts down": {func(_ func(), _ net.Conn, g *gateway) { g.signal(syscall.SIGTERM) }, 409, "1", true},
-		"the client disconnects": {func(release func(), conn net.Conn, _ *gateway) { _ = conn.Close(); release() }, 409, "", false},
+		"the lock is released":   {func(release func(), _ net.Conn, _ *gateway) { release() }, 201, ""},
+		"the gateway shuts down": {func(_ func(), _ net.Conn, g *gateway) { g.signal(syscall.SIGTERM) }, 409, "1"},
+		"the client disconnects": {func(_ func(), conn net.Conn, _ *gateway) { hangUp(conn) }, 409, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -47,14 +46,22 @@ func TestWaiting_Ends(t *testing.T) {
 				_, metrics := g.adminGet("/metrics")
 				return refused.MatchString(metrics)
 			})
-			c.end(func() { other.release("key", owner).want(http.StatusNoContent, "") }, conn, g)
+			release := sync.OnceFunc(func() { other.release("key", owner).want(http.StatusNoContent, "") })
+			c.end(release, conn, g)
 
-			g.auditLines(t, id, 1)[0].wantMembers(t, record{"status": float64(c.status)})
+			line := g.auditLines(t, id, 1)[0]
+			line.wantMembers(t, record{"status": float64(c.status)})
+			if took, ok := line["duration_ms"].(float64); !ok || took >= 55_000 {
+				t.Errorf("the request took %v ms, want it to end before its 55 seconds are up", line["duration_ms"])
+			}
 			if r, _, err := readResponse(bufio.NewReader(conn), false); err == nil && r.Header.Get("Retry-After") != c.retryAfter {
 				t.Errorf("Retry-After is %q, want %q", r.Header.Get("Retry-After"), c.retryAfter)
 			}
-			if r := other.read("key"); strings.Contains(r.body, `"held":true`) != c.isHeld {
-				t.Errorf("after that, the lock is %s", r.body)
+
+			// An earlier release could overtake an attempt that was on its way to the store when the client left.
+			release()
+			if r, want := other.read("key"), c.status == http.StatusCreated; strings.Contains(r.body, `"held":true`) != want {
+				t.Errorf("after the first owner's release, the lock is %s, want held: %t", r.body, want)
 			}
 		})
 	}
