@@ -34,6 +34,8 @@ func TestTable_ClosesOrNamesEachWayAroundACheck(t *testing.T) {
 		{"required", "/hooks: {auth: off, strip_prefix: true}", "/hooks/orders /hooks", "/orders", "/hooks: all its requests get 400"},
 		{"optional", "/: {auth: deny}, /v1: {auth: required, strip_prefix: true}", "/v1/a", "", "/v1: all its requests get 400"},
 		{"optional", "/admin: {auth: required}, /x: {strip_prefix: true, upstream: API/admin}", "/x/a", "/admin/a", "/x: all its requests get 400"},
+		{"required", "/x: {auth: off, strip_prefix: true}", "/x/a", "", "/x: like http://HOST/x;"},
+		{"required", "/a: {strip_prefix: true, upstream: http://b/x}, /x: {auth: off, strip_prefix: true, upstream: http://b/x}", "/x/a", "/a", "/x: like http://HOST/x/PATH"},
 		{"required", "/v1: {strip_prefix: true}, /health: {auth: off}", "", "/v1/a /v1/health /health", ""},
 		{"required", "/files: {auth: off, strip_prefix: true, upstream: http://files}", "", "/files/a", ""},
 		{"optional", "/admin: {auth: required, strip_prefix: true}", "", "/admin/a /a", "/admin: can also be reached through the default route"},

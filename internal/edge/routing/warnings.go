@@ -34,8 +34,13 @@ func closedWarning(r *Route) *Warning {
 		return nil
 	}
 
+	example := r.Stripped
+	if r.Target.Path != "" { // the upstream has a path already, so the prefix is no good guess for a deeper one
+		example = r.Target.Path + "/PATH"
+	}
+
 	stricter := r.closedBy.route
-	advice := "remove strip_prefix, or let upstream name the path that it may reach, like http://HOST" + r.Target.Path + r.Stripped
+	advice := "remove strip_prefix, or let upstream name the path that it may reach, like http://HOST" + example
 	if stricter.matched() == "" && stricter.Upstream == nil {
 		advice += "; to open the whole upstream, name it only in this route, and not in GATEWAY_UPSTREAM"
 	}
