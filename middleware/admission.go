@@ -86,7 +86,7 @@ func (a *Admission) Authenticate(c *fasthttp.RequestCtx) (Caller, error) {
 
 // verify checks a credential and notes it in the record. It refuses a key that the policy has revoked.
 func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
-	principal, revoked, err := a.identify(credential)
+	principal, revoked, err := a.ownerOf(credential)
 	if err == nil {
 		err = a.checkKnown(principal.Project)
 	}

@@ -16,9 +16,9 @@ func (a *Admission) registry() *registry.Registry {
 	return r
 }
 
-// identify returns the owner of an issued or a signed credential. Issued keys are never cached, so that a new expiry
+// ownerOf returns the owner of an issued or a signed credential. Issued keys are never cached, so that a new expiry
 // and a restore take effect at once. If revoked is false, the policy may still revoke the key.
-func (a *Admission) identify(credential []byte) (p auth.Principal, revoked bool, err error) {
+func (a *Admission) ownerOf(credential []byte) (p auth.Principal, revoked bool, err error) {
 	switch {
 	case !issuedkey.Is(credential):
 		p, err = a.Credentials.Verify(credential)
@@ -29,7 +29,7 @@ func (a *Admission) identify(credential []byte) (p auth.Principal, revoked bool,
 	return a.registry().Verify(credential)
 }
 
-// follow is [auth.Cache.Follow] for an issued or a signed credential that identify has accepted.
+// follow is [auth.Cache.Follow] for an issued or a signed credential that ownerOf has accepted.
 func (a *Admission) follow(credential []byte) func() (auth.Principal, error) {
 	if !issuedkey.Is(credential) {
 		return a.Credentials.Follow(credential)

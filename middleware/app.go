@@ -164,7 +164,7 @@ func (o Observer) streamForwardedBodies(header *fasthttp.RequestHeader) fasthttp
 // responds with that status, the server passes it on, and calls handle again with the body.
 func (o Observer) refuseBeforeBody(handle fasthttp.RequestHandler) func(*fasthttp.RequestCtx) int {
 	return func(c *fasthttp.RequestCtx) int {
-		if o.takesSmallBody(c.RequestURI()) { // so just accept it
+		if o.takesSmallBody(c.RequestURI()) { // such a body costs little, so it's accepted without a check
 			return fiber.StatusContinue
 		}
 

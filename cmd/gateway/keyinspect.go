@@ -113,7 +113,7 @@ func inspectIssued(projects known, key []byte) (inspection, error) {
 	id := issuedkey.HashOf(key).ID()
 	switch {
 	case !issuedkey.IsWhole(key):
-		return inspection{Reason: "the key is incomplete or mistyped; copy it again"}, nil
+		return inspection{Reason: issuedkey.NotWhole}, nil
 	case projects.unseen != nil:
 		return inspection{}, fmt.Errorf("this is an issued key with the id %s, but this command %w; gateway project show lists a project's keys", id, projects.unseen)
 	case projects.registry == nil:

@@ -65,6 +65,9 @@ func Is(credential []byte) bool {
 	return start == ServicePrefix+Marker || start == AnonPrefix+Marker
 }
 
+// NotWhole is the reason for refusing a key that fails [IsWhole].
+const NotWhole = "the key is incomplete or mistyped; copy it again"
+
 // IsWhole reports whether a credential is an issued key with the right length and checksum.
 func IsWhole(credential []byte) bool {
 	if len(credential) != length || !Is(credential) {

@@ -22,7 +22,7 @@ func (r *Registry) Verify(key []byte) (p auth.Principal, revoked bool, err error
 	found := r.lookUp(key)
 	if found == nil {
 		if !issuedkey.IsWhole(key) {
-			return p, false, &auth.Refusal{Reason: "the key is incomplete or mistyped; copy it again"}
+			return p, false, &auth.Refusal{Reason: issuedkey.NotWhole}
 		}
 
 		err := r.awaitKeys()
