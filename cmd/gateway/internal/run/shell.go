@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 	"syscall"
+
+	"github.com/project-locks/gateway/internal/shell"
 )
 
 // builtIns are the commands that only prepare a shell for the next command, with the shell that has each.
@@ -16,10 +18,7 @@ var builtIns = map[string]string{
 	"source": "bash", "pushd": "bash",
 }
 
-var (
-	assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
-	plainWord  = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
-)
+var assignment = regexp.MustCompile(`^[A-Za-z_]\w*=`)
 
 // checkCommand returns why the command can't be started, and the exit code. The code is 0 if nothing is wrong.
 func (o Options) checkCommand() (text string, code int) {
@@ -80,17 +79,15 @@ func preparation(command []string) string {
 }
 
 // shellHint shows how to run a line in a shell under the lock.
-func (o Options) shellHint(shell, line string) string {
-	return fmt.Sprintf("To run a whole line under the lock, write:\n  gateway run %s -- %s -c %s", quote(o.Arguments...), shell, quote(line))
+func (o Options) shellHint(program, line string) string {
+	return fmt.Sprintf("To run a whole line under the lock, write:\n  gateway run %s -- %s -c %s", quote(o.Arguments...), program, quote(line))
 }
 
 // quote joins words so that a shell reads them unchanged.
 func quote(words ...string) string {
-	quoted := slices.Clone(words)
+	quoted := make([]string, len(words))
 	for i, word := range words {
-		if !plainWord.MatchString(word) {
-			quoted[i] = "'" + strings.ReplaceAll(word, "'", `'\''`) + "'"
-		}
+		quoted[i] = shell.Quote(word)
 	}
 	return strings.Join(quoted, " ")
 }
