@@ -20,7 +20,7 @@ const (
 	changesPerRead = 1000
 )
 
-var errRegistryDown = errors.New("the gateway's last read of it has failed; the page Gateways has the cause")
+var errRegistryDown = errors.New("the gateway's last attempt to read it failed; the Gateways page shows why")
 
 // Registration is what the registry knows about a project, besides its entry.
 type Registration struct {
@@ -73,7 +73,7 @@ func issuedKeys(all []registry.Key) (keys []IssuedKey) {
 		case key.Signed:
 		case key.Revoked:
 			keys = append(keys, IssuedKey{key, "revoked"})
-		case !key.ExpiresAt.IsZero() && key.ExpiresAt.Before(time.Now()):
+		case !key.IsLive(time.Now()):
 			keys = append(keys, IssuedKey{key, "expired"})
 		default:
 			keys = append(keys, IssuedKey{key, "ok"})

@@ -105,7 +105,8 @@ func (k Key) principal() auth.Principal {
 	return auth.Principal{Kind: k.Role, Project: k.Project, KeyID: k.ID, Permissions: k.Permissions, ExpiresAt: k.ExpiresAt}
 }
 
-func (k Key) isLive(now time.Time) bool { return !k.Revoked && !k.principal().Expired(now) }
+// IsLive reports whether the key is neither revoked nor expired.
+func (k Key) IsLive(now time.Time) bool { return !k.Revoked && !k.principal().Expired(now) }
 
 // end returns when a key that isn't live was revoked or has expired.
 func (k Key) end() time.Time {
@@ -146,7 +147,7 @@ func parseNewKey(body []byte) (Key, error) {
 		}
 	}
 
-	if !key.isLive(time.Now()) {
+	if !key.IsLive(time.Now()) {
 		return Key{}, refuse(Invalid, "The member expires_at is in the past; send a later time, or leave it out.")
 	}
 	return key, nil

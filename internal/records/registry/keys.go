@@ -34,7 +34,7 @@ func (r *Registry) Issue(ctx context.Context, author Author, project uuid.UUID, 
 		}
 
 		now := time.Now()
-		if p.countKeys(func(k *Key) bool { return k.isLive(now) }) >= maxLiveKeys {
+		if p.countKeys(func(k *Key) bool { return k.IsLive(now) }) >= maxLiveKeys {
 			return refuse(Conflict, "The project has %d live keys, which is the limit. Revoke one first.", maxLiveKeys)
 		}
 		d.putKey(key)

@@ -69,7 +69,7 @@ func (l losses) ofKeys() {
 	now := time.Now()
 	for _, before := range l.before.keys {
 		after := l.after.key(before.ID)
-		worksAgain := after != nil && after.isLive(now)
+		worksAgain := after != nil && after.IsLive(now)
 
 		switch {
 		case before.Signed && after == nil:
@@ -78,7 +78,7 @@ func (l losses) ofKeys() {
 			l.note("a revocation", "key_id", before.ID)
 		case worksAgain && !before.ExpiresAt.IsZero() && after.outlasts(before.ExpiresAt):
 			l.note("an earlier expiry", "key_id", before.ID, "expires_at", before.ExpiresAt)
-		case after == nil && before.isLive(now):
+		case after == nil && before.IsLive(now):
 			l.note("an issued key", "key_id", before.ID, "label", before.Label)
 		}
 	}
@@ -89,7 +89,7 @@ func (l losses) ofKeys() {
 func (l losses) ofForgottenKeys(lastChange time.Time) {
 	now := time.Now()
 	for _, after := range l.after.keys {
-		if after.isLive(now) && after.changed.Before(lastChange) && l.before.key(after.ID) == nil {
+		if after.IsLive(now) && after.changed.Before(lastChange) && l.before.key(after.ID) == nil {
 			l.note("a revocation", "key_id", after.ID)
 		}
 	}

@@ -188,7 +188,7 @@ func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
 func (s *state) forgetEndedKeys(p *project, now time.Time) {
 	var ended []*Key
 	for _, key := range p.keys {
-		if !key.Signed && !key.isLive(now) {
+		if !key.Signed && !key.IsLive(now) {
 			ended = append(ended, key)
 		}
 	}
