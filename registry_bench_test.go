@@ -101,7 +101,7 @@ func fillRegistry(b *testing.B, settings configs.Settings, projects int) (projec
 	opened, err := stores.Registry(settings)
 	must(b, err)
 	began := time.Now()
-	must(b, opened.(changes.Storage).Append(b.Context(), changes.Position{}, list)) //nolint:errcheck // it returns one
+	must(b, opened.(changes.Storage).Append(b.Context(), changes.Position{}, list)) //nolint:errcheck // the type is known
 	b.Logf("appending %d changes took %v", len(list), time.Since(began))
 	must(b, opened.Close())
 	return project, "Bearer " + key

@@ -10,65 +10,55 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-
-	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// commandOfTheManual returns the line of docs/stores.md that ends with a comment.
-func commandOfTheManual(t *testing.T, comment string) string {
+// manualCommand returns the first command on a page of the manual that matches a pattern.
+func manualCommand(t *testing.T, page, pattern string) string {
 	t.Helper()
-	line := regexp.MustCompile(`(?m)^gateway .*# ` + comment + `$`).FindString(contents(t, "../docs/stores.md"))
+	line := regexp.MustCompile(`(?m)^` + pattern + `$`).FindString(strings.Join(codeBlocks(t, "../docs/"+page, "sh"), ""))
 	if line == "" {
-		t.Fatalf("docs/stores.md has no command with the comment %q", comment)
+		t.Fatalf("docs/%s has no command that matches %q", page, pattern)
 	}
-	return line + "\n"
+	return line
 }
 
-func TestBackup_OfTheManualRestoresTheSameBill(t *testing.T) {
+func TestBackup_DocumentedCommandsRestoreTheSameBill(t *testing.T) {
 	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
-	for name, newStore := range map[string]func(*testing.T) string{
-		"local":    func(t *testing.T) string { return boltURL(t) },
-		"redis":    func(t *testing.T) string { return startRedis(t).URL() },
-		"postgres": func(t *testing.T) string { return pgtest.Start(t).URL() },
-	} {
-		cases.run(name, func(t *testing.T) {
-			s := selling(t, publish(t, http.StatusOK, "a page"), "")
-			s["GATEWAY_STORE"] = newStore(t)
-			g := start(t, s)
-			month := time.Now().UTC().Format("2006-01")
-			bill := func() string { return g.usageText(t, "--month", month, "--csv", "--allow-incomplete") }
+	eachStoreKind(t, func(t *testing.T, newStore func(testing.TB) string) {
+		s := selling(t, publish(t, http.StatusOK, "a page"), "")
+		s["GATEWAY_STORE"] = newStore(t)
+		g := start(t, s)
+		month := time.Now().UTC().Format("2006-01")
+		bill := func() string { return g.usageText(t, "--month", month, "--csv", "--allow-incomplete") }
 
-			for requests := range 3 {
-				c := g.client(t, uuid.New())
-				c.acquire("job", uuid.New(), 60).granted(http.StatusCreated)
-				for range requests {
-					c.do(get("/page"))
-				}
+		for requests := range 3 {
+			c := g.client(t, uuid.New())
+			c.acquire("job", uuid.New(), 60).granted(http.StatusCreated)
+			for range requests {
+				c.do(get("/page"))
 			}
-			before := bill()
-			g.stop()
+		}
+		before := bill()
+		g.stop()
 
-			// Keep only the files that the command names, as a script that uploads them would.
-			made, kept := t.TempDir(), t.TempDir()
-			said := runShell(t, "cd "+made+"\n"+commandOfTheManual(t, "back up"), "GATEWAY_STORE="+s["GATEWAY_STORE"])
-			files := regexp.MustCompile(`keep both: (\S+) and (\S+)`).FindStringSubmatch(said)
-			if files == nil {
-				t.Fatalf("the backup doesn't name its two files:\n%s", said)
+		// Keep only the files that the command names, as a script that uploads them would.
+		made, kept := t.TempDir(), t.TempDir()
+		said := runShell(t, "cd "+made+"\n"+manualCommand(t, "stores.md", "gateway .*# back up"), "GATEWAY_STORE="+s["GATEWAY_STORE"])
+		files := regexp.MustCompile(`keep both: (\S+) and (\S+)`).FindStringSubmatch(said)
+		if files == nil {
+			t.Fatalf("the backup doesn't name its two files:\n%s", said)
+		}
+		for _, file := range files[1:] {
+			if err := os.Rename(filepath.Join(made, file), filepath.Join(kept, file)); err != nil {
+				t.Fatal(err)
 			}
-			for _, file := range files[1:] {
-				if err := os.Rename(filepath.Join(made, file), filepath.Join(kept, file)); err != nil {
-					t.Fatal(err)
-				}
-			}
+		}
 
-			g.settings["GATEWAY_STORE"] = newStore(t)
-			runShell(t, "cd "+kept+"\n"+commandOfTheManual(t, "restore"), "GATEWAY_STORE="+g.settings["GATEWAY_STORE"])
-			g.run()
-			if after := bill(); after != before || strings.Count(before, month) != 3 {
-				t.Errorf("the bill for 3 projects was\n%s\nand after the restore it is\n%s", before, after)
-			}
-		})
-	}
+		g.settings["GATEWAY_STORE"] = newStore(t)
+		runShell(t, "cd "+kept+"\n"+manualCommand(t, "stores.md", "gateway .*# restore"), "GATEWAY_STORE="+g.settings["GATEWAY_STORE"])
+		g.run()
+		if after := bill(); after != before || strings.Count(before, month) != 3 {
+			t.Errorf("the bill for 3 projects was\n%s\nand after the restore it is\n%s", before, after)
+		}
+	})
 }

@@ -295,6 +295,11 @@ func eachStore(t *testing.T, test func(t *testing.T, g *gateway)) {
 
 // eachStoreURL runs a test with an empty store of each kind, in parallel.
 func eachStoreURL(t *testing.T, test func(t *testing.T, url string)) {
+	eachStoreKind(t, func(t *testing.T, newStore func(testing.TB) string) { test(t, newStore(t)) })
+}
+
+// eachStoreKind is eachStoreURL for a test that needs several stores of a kind. newStore returns the URL of an empty one.
+func eachStoreKind(t *testing.T, test func(t *testing.T, newStore func(testing.TB) string)) {
 	stores := map[string]func(testing.TB) string{
 		"bolt": boltURL, "redis": func(t testing.TB) string { return startRedis(t).URL() },
 		"postgres": func(t testing.TB) string { return pgtest.Start(t).URL() },
@@ -302,7 +307,7 @@ func eachStoreURL(t *testing.T, test func(t *testing.T, url string)) {
 	cases := together(t)
 	defer cases.wait()
 	for _, kind := range slices.Sorted(maps.Keys(stores)) {
-		cases.run(kind, func(t *testing.T) { test(t, stores[kind](t)) })
+		cases.run(kind, func(t *testing.T) { test(t, stores[kind]) })
 	}
 }
 

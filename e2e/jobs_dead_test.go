@@ -40,14 +40,8 @@ func (g *gateway) wantJob(t *testing.T, project uuid.UUID, state, reason string)
 // untilJobFails waits for the end of the lease of "job", and then for the metric, which needs no request for the list.
 func untilJobFails(t *testing.T, c *client, project uuid.UUID) {
 	t.Helper()
-	testkit.Eventually(t, "the lease has ended", func() bool {
-		_, rows := c.gateway.adminGet("/jobs?project=" + project.String())
-		return strings.Contains(rows, `"running":null`)
-	})
-	testkit.Eventually(t, "the metric shows the failure", func() bool {
-		_, text := c.gateway.adminGet("/metrics")
-		return strings.Contains(text, fmt.Sprintf(`gateway_job_failed{lock="job",project="%s"} 1`, project))
-	})
+	c.gateway.untilAdmin(t, "/jobs?project="+project.String(), `"running":null`)
+	c.gateway.untilAdmin(t, "/metrics", fmt.Sprintf(`gateway_job_failed{lock="job",project="%s"} 1`, project))
 }
 
 func TestPreviousRelease_SeesThatAWorkerHasDied(t *testing.T) {
@@ -129,7 +123,7 @@ func endRunsElsewhere(t *testing.T, current, previous *gateway) {
 	end(skipped, plain.with(jobHeader, "succeeded; period=10; started="+begin(skipped)))
 	begin(skipped)
 
-	// The last run does die. Once that shows, the others have had their time.
+	// The last worker really dies. By the time its job fails, a false failure of the others would have shown too.
 	begin(dead)
 	untilJobFails(t, current.client(t, dead), dead)
 	current.wantJob(t, failed, "failed", "exit code 3")
@@ -138,7 +132,7 @@ func endRunsElsewhere(t *testing.T, current, previous *gateway) {
 	}
 }
 
-func TestJobs_RecoveryIsNoDeadWorker(t *testing.T) {
+func TestJobs_RecoveryDoesNotFailARunningJob(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	server := startRedis(t)

@@ -34,6 +34,16 @@ func exportedByEdgeManual(t *testing.T) settings {
 	return exported
 }
 
+// startManualNginx starts the manual's nginx in front of a gateway, and returns its address. replacements are pairs of old
+// and new text for its configuration.
+func startManualNginx(t *testing.T, g *gateway, replacements ...string) string {
+	t.Helper()
+	front := redistest.FreeAddr(t)
+	replacements = append(replacements, "listen 80", "listen "+front, "127.0.0.1:8080", strings.TrimPrefix(g.public, "http://"))
+	startNginx(t, "", strings.NewReplacer(replacements...).Replace(edgeManual(t, "nginx")))
+	return front
+}
+
 func TestEdge_PolicyOfTheManualIsSound(t *testing.T) {
 	t.Parallel()
 	r := call(t, exportedByEdgeManual(t), "", "policy", "check", "--strict", writeFile(t, "policy.yaml", edgeManual(t, "yaml")))
@@ -56,12 +66,7 @@ func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
 	given := exportedByEdgeManual(t)
 	given["GATEWAY_UPSTREAM"], given["GATEWAY_PROXY_AUTH"], given["GATEWAY_AUDIT_FORWARDED"] = api.URL, "required", "all"
 	g := start(t, given)
-	front := redistest.FreeAddr(t)
-	adapt := strings.NewReplacer(
-		"listen 80", "listen "+front, "127.0.0.1:8080", strings.TrimPrefix(g.public, "http://"),
-		"rate=100r/s", "rate=1r/m", "burst=100", "burst=1", // two requests pass
-	)
-	startNginx(t, "", adapt.Replace(edgeManual(t, "nginx")))
+	front := startManualNginx(t, g, "rate=100r/s", "rate=1r/m", "burst=100", "burst=1") // two requests pass
 
 	visitor := &http.Client{Transport: &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}).DialContext}}
 	send := func(path string, header http.Header) *http.Response {
@@ -108,9 +113,7 @@ func TestEdge_NginxKeepsTheRegistryFromStrangers(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	g, manager := startShopGateway(t, exportedByEdgeManual(t))
-	front := redistest.FreeAddr(t)
-	adapt := strings.NewReplacer("listen 80", "listen "+front, "127.0.0.1:8080", strings.TrimPrefix(g.public, "http://"))
-	startNginx(t, "", adapt.Replace(edgeManual(t, "nginx")))
+	front := startManualNginx(t, g)
 
 	for _, c := range []struct{ from, path, want string }{
 		{"127.0.0.1", "/registry/projects", `"projects":[]`},
@@ -143,12 +146,7 @@ func TestEdge_BehindNginxALargeUploadArrivesAsItIsSent(t *testing.T) {
 
 	given := exportedByEdgeManual(t)
 	given["GATEWAY_UPSTREAM"] = api.URL
-	front := &gateway{public: "http://" + redistest.FreeAddr(t)}
-	adapt := strings.NewReplacer(
-		"listen 80", "listen "+strings.TrimPrefix(front.public, "http://"),
-		"127.0.0.1:8080", strings.TrimPrefix(start(t, given).public, "http://"),
-	)
-	startNginx(t, "", adapt.Replace(edgeManual(t, "nginx")))
+	front := &gateway{public: "http://" + startManualNginx(t, start(t, given))}
 
 	conn := connect(t, front)
 	fmt.Fprintf(conn, "PATCH /files/a HTTP/1.1\r\nHost: api\r\nContent-Length: %d\r\n\r\n%s", size, strings.Repeat("x", size-1))

@@ -79,8 +79,7 @@ func (w *pythonWorker) wantStopped(exception string) {
 // importLock is what a read says about the worker's lock.
 type importLock struct {
 	lease
-	Held    bool `json:"held"`
-	Waiting int  `json:"waiting"`
+	Held bool `json:"held"`
 }
 
 func (c *client) importLock() (lock importLock) {
@@ -91,8 +90,8 @@ func (c *client) importLock() (lock importLock) {
 // startWithHighQuota starts a gateway whose quota allows a test to poll a lock.
 func startWithHighQuota(t *testing.T) *client {
 	t.Helper()
-	policy := writeFile(t, "policy.yaml", "default:\n  locks_per_minute: 100000\n")
-	return start(t, settings{"GATEWAY_POLICY_FILE": policy}).client(t, uuid.New())
+	project := uuid.New()
+	return start(t, settings{"GATEWAY_POLICY_FILE": unlimited(t, project)}).client(t, project)
 }
 
 // refuseRenewals returns the URL of a load balancer that responds with 502 to the first renewals.
@@ -123,7 +122,7 @@ func TestPython_WaitsHoldsRenewsAndReleases(t *testing.T) {
 	c.acquire("import", other, 300).granted(http.StatusCreated)
 
 	w := startPython(t, refuseRenewals(t, c.gateway, 1), c.credential)
-	testkit.Eventually(t, "the worker waits", func() bool { return c.importLock().Waiting == 1 })
+	c.untilWaiting("import", 1)
 	c.release("import", other).want(http.StatusNoContent, "")
 	w.save("first")
 	held := c.importLock()

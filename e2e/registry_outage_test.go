@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -118,10 +117,10 @@ func TestRegistry_IsRestored(t *testing.T) {
 
 	// The commands of the manual restore in one transaction.
 	cases.run("as in the manual", func(t *testing.T) {
-		testRestore(t, func(_ *registryFleet, shell func(string)) { shell(manualCommand(t, "pg_restore")) })
+		testRestore(t, func(_ *registryFleet, shell func(string)) { shell(manualCommand(t, "postgres.md", "pg_restore .*")) })
 	})
 
-	// Without one, gateways see each state that a restore passes through.
+	// Without a transaction, gateways see each intermediate state of the restore.
 	cases.run("step by step", func(t *testing.T) {
 		testRestore(t, func(f *registryFleet, shell func(string)) {
 			restore := func(section string) {
@@ -139,17 +138,6 @@ func TestRegistry_IsRestored(t *testing.T) {
 	})
 }
 
-// manualCommand returns the line of docs/postgres.md that runs a program.
-func manualCommand(t *testing.T, program string) string {
-	t.Helper()
-	lines := strings.Split(strings.Join(codeBlocks(t, "../docs/postgres.md", "sh"), ""), "\n")
-	i := slices.IndexFunc(lines, func(line string) bool { return strings.HasPrefix(line, program+" ") })
-	if i < 0 {
-		t.Fatalf("docs/postgres.md has no command with %s", program)
-	}
-	return lines[i]
-}
-
 func testRestore(t *testing.T, restore func(f *registryFleet, shell func(command string))) {
 	f := startRegistryFleet(t, nil)
 	dump := filepath.Join(t.TempDir(), "registry.dump")
@@ -163,7 +151,7 @@ func testRestore(t *testing.T, restore func(f *registryFleet, shell func(command
 	suspended := f.signUp("suspended")
 	removed := f.signUp("removed")
 	f.keepHolding(acme.Key)
-	shell(manualCommand(t, "pg_dump"))
+	shell(manualCommand(t, "postgres.md", "pg_dump .*"))
 
 	f.change(http.MethodDelete, revoked.keyPath(), "")
 	f.change(http.MethodPatch, registryPath(suspended.Project), `{"suspended":"fully"}`)
@@ -173,7 +161,7 @@ func testRestore(t *testing.T, restore func(f *registryFleet, shell func(command
 
 	restore(f, shell)
 
-	// The database is right, and each gateway says what it has lost.
+	// The gateways follow the restored database, and log the changes that were lost.
 	f.untilKeyGets(newer.Key, http.StatusUnauthorized)
 	for _, back := range []signedUp{revoked, suspended, removed} {
 		f.untilKeyGets(back.Key, http.StatusOK)

@@ -5,6 +5,7 @@ import (
 	"io"
 	"maps"
 	"net/http"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -128,7 +129,7 @@ func TestRegistry_KeyWorksAtOnceAndEndsAtBothGateways(t *testing.T) {
 	t.Parallel()
 	f := startRegistryFleet(t, nil)
 
-	// Without waiting for the next read, most of these would be unknown at the second gateway.
+	// The second gateway would refuse most of these keys if it didn't wait for its next read of the registry.
 	var acme signedUp
 	for i := range 5 {
 		acme = f.signUp(fmt.Sprint("acme-", i))
@@ -294,16 +295,9 @@ func TestRegistry_BesideThePolicyFile(t *testing.T) {
 
 // hasLogged reports whether the service log has a line of this level with all these words.
 func (g *gateway) hasLogged(level string, words ...string) bool {
-	for _, line := range g.stderr.lines() {
-		found := strings.Contains(line, `"level":"`+level)
-		for _, word := range words {
-			found = found && strings.Contains(line, word)
-		}
-		if found {
-			return true
-		}
-	}
-	return false
+	return slices.ContainsFunc(g.stderr.lines(), func(line string) bool {
+		return strings.Contains(line, `"level":"`+level) && hasAll(line, words)
+	})
 }
 
 func TestRegistry_NamesGatewayWithoutIt(t *testing.T) {

@@ -3,7 +3,6 @@ package e2e
 import (
 	"fmt"
 	"os"
-	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -44,14 +43,7 @@ func TestPolicyFile_Reloads(t *testing.T) {
 }
 
 // hasLoggedError reports whether the service log has an error that mentions words.
-func (g *gateway) hasLoggedError(words string) bool {
-	for _, line := range g.stderr.lines() {
-		if strings.Contains(line, `"level":"ERROR"`) && strings.Contains(line, words) {
-			return true
-		}
-	}
-	return false
-}
+func (g *gateway) hasLoggedError(words string) bool { return g.hasLogged("ERROR", words) }
 
 // readContinuously reads a lock until stop is called, and fails the test if a read does.
 func readContinuously(t *testing.T, c *client) (stop func()) {

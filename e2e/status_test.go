@@ -42,7 +42,7 @@ func causeShutOut(t *testing.T, p *prometheus) {
 	p.scrape(g)
 }
 
-func TestStatus_NamesWhatUsersFeelAtEitherGateway(t *testing.T) {
+func TestStatus_ShowsFailingRoutesAndRefusedCustomersAtBothGateways(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	var apiStatus atomic.Int64

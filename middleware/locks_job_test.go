@@ -83,7 +83,7 @@ func (w *lastNews) Note(news JobNews) bool {
 	return true
 }
 
-func TestJob_RunOnlyBeginsForCertainWithoutAMark(t *testing.T) {
+func TestJob_RunIsCertainOnlyIfThereIsNoMark(t *testing.T) {
 	expiry := time.Now().Add(time.Minute)
 	noMark := lockcore.Result{Verdict: lockcore.Observed}
 	for name, c := range map[string]struct {

@@ -160,7 +160,7 @@ func (w *world) wantEnd(requests func()) {
 			return
 		}
 	}
-	w.t.Fatalf("%d s after its cause, there is still the problem %v", patience, w.Problems())
+	w.t.Fatalf("%d s after the cause ended, got the problems %v, want none", patience, w.Problems())
 }
 
 func TestFailing_BeginsAndEnds(t *testing.T) {
@@ -366,7 +366,7 @@ func TestWatch_MadeUpIDsCauseFewReads(t *testing.T) {
 			})
 
 			if w.reads > 3 || w.mostAsked > maxAsked {
-				t.Errorf("%s: half an hour had %d reads of all projects, and one of %d ids; want at most 3, and %d", name, w.reads, w.mostAsked, maxAsked)
+				t.Errorf("%s: got %d reads of all projects in 30 minutes, and up to %d ids in one read; want at most 3 reads and %d ids", name, w.reads, w.mostAsked, maxAsked)
 			}
 		})
 	}

@@ -248,7 +248,7 @@ func TestWatcher_ReadsALeaseAboutOnceForEachTTL(t *testing.T) {
 	})
 }
 
-func TestAdd_LeavesOutARunThatIsGoing(t *testing.T) {
+func TestAdd_LeavesOutARunInProgress(t *testing.T) {
 	withWorker(t, "in a backup", func(t *testing.T, w *worker) {
 		w.work(time.Minute)
 		restored := lists.InMemory()

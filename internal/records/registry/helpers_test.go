@@ -84,7 +84,7 @@ func (l *link) Read(_ context.Context, q changes.Query, visit func(changes.Chang
 
 func (l *link) Append(ctx context.Context, last changes.Position, added []changes.Change) error {
 	l.appends.Add(1)
-	time.Sleep(time.Millisecond) // so that a call which tries again for ever reaches its time limit
+	time.Sleep(time.Millisecond) // advances the fake clock, so that an endless retry loop times out
 	if hook := l.beforeAppend; hook != nil {
 		l.beforeAppend = nil
 		hook(ctx)

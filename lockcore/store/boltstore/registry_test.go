@@ -19,7 +19,7 @@ func openRegistry(t *testing.T, path string, readOnly bool) *registryFile {
 	opened, err := OpenRegistry(path, readOnly)
 	must(t, err)
 	t.Cleanup(func() { must(t, opened.Close()) })
-	return opened.(*registryFile) //nolint:errcheck // it returns one
+	return opened.(*registryFile) //nolint:errcheck // the type is known
 }
 
 func TestRegistry_Conformance(t *testing.T) {

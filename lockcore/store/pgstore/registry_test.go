@@ -17,7 +17,7 @@ func openRegistry(t testing.TB, config Config, readOnly bool) changes.Storage {
 	opened, err := OpenRegistry(config, readOnly)
 	must(t, err)
 	t.Cleanup(func() { must(t, opened.Close()) })
-	return opened.(changes.Storage) //nolint:errcheck // it returns one
+	return opened.(changes.Storage) //nolint:errcheck // the type is known
 }
 
 func registryAt(t testing.TB, url string) changes.Storage {

@@ -1,7 +1,6 @@
 package redisstore
 
 import (
-	"net"
 	"strconv"
 	"strings"
 	"syscall"
@@ -75,17 +74,11 @@ func TestDay_LeavesMemoryToLeases(t *testing.T) {
 func TestDay_CountsNewCallersWhileAReplicaStalls(t *testing.T) {
 	t.Parallel()
 	const limit = 16 << 20
-	server := redistest.Start(t, "--appendonly", "no", "--repl-diskless-sync-delay", "0", "--maxmemory", strconv.Itoa(limit))
+	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", strconv.Itoa(limit))
 	s := openStore(t, server.URL())
 	client := server.Client(t)
 
-	host, port, _ := net.SplitHostPort(server.Addr)
-	replica := redistest.Start(t, "--appendonly", "no")
-	must(t, replica.Client(t).Do(t.Context(), "REPLICAOF", host, port).Err())
-	testkit.Eventually(t, "the replica is online", func() bool {
-		return strings.Contains(client.Info(t.Context(), "replication").Val(), "state=online")
-	})
-	replica.Signal(t, syscall.SIGSTOP)
+	startReplica(t, server).Signal(t, syscall.SIGSTOP)
 
 	// The data stays small, but the writes pile up for the replica.
 	value := strings.Repeat("x", 1<<20)
