@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// severalShutOut is the number of shut-out projects from which a reload gets a warning.
+// severalShutOut is how many projects a reload has to shut out to get a warning.
 const severalShutOut = 3
 
 // logPolicyChange logs what a new version of the policy file does to the projects. Both versions have to include the

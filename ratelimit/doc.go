@@ -19,7 +19,7 @@
 // Most stores call these functions; Redis runs the same rule in window.lua and forwarded.lua. Both must
 // pass the cases in testdata/window.json, and those for callers in package storetest.
 //
-// # The way of a quota
+// # How a request is checked against its quotas
 //
 // This package sees only a [Charge]. For a request to the API, four files of package middleware lead here:
 //

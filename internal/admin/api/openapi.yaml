@@ -520,7 +520,7 @@ paths:
       security: [manager: []]
       summary: List a project's keys.
       description: |
-        Of the issued keys that are revoked or expired, it has the latest 100.
+        The list includes only the latest 100 issued keys that are revoked or expired.
       parameters:
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/Cursor"

@@ -16,7 +16,7 @@ import (
 const (
 	maxTrouble   = 5         // number of entries of one kind that the overview shows
 	namedAtLimit = 3         // number of projects that the entry about limits names
-	recoveryAge  = time.Hour // age from which a recovery is no longer critical
+	recoveryAge  = time.Hour // how long a recovery counts as critical
 
 	limitKind = "Limit"
 )

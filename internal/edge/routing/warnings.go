@@ -35,7 +35,7 @@ func closedWarning(r *Route) *Warning {
 	}
 
 	example := r.Stripped
-	if r.Target.Path != "" { // the upstream has a path already, so the prefix is no good guess for a deeper one
+	if r.Target.Path != "" { // the upstream has a path already, and adding the prefix could double it
 		example = r.Target.Path + "/PATH"
 	}
 

@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/internal/health"
 )
 
-// minShutOut is the number of shut-out projects from which they're a problem, unless there are fewer customers.
+// minShutOut is how many projects have to be shut out to count as a problem. With fewer customers, all have to be.
 const minShutOut = 3
 
 // census counts the projects of the last minute.

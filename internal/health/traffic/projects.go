@@ -46,8 +46,8 @@ type tick = int64
 // sightings has the last tick of each verdict on a project.
 type sightings [verdicts]tick
 
-// verdict returns the one that counts for the minute that ends with now, or false if there is none. A verified credential
-// outweighs any number of wrongly signed ones.
+// verdict returns the project's verdict for the last minute, or false if it has sent no credential in that time. A
+// verified credential outweighs any number of wrongly signed ones.
 func (s sightings) verdict(now tick) (Verdict, bool) {
 	for verdict := range verdicts {
 		if now-s[verdict] < window {
@@ -57,7 +57,7 @@ func (s sightings) verdict(now tick) (Verdict, bool) {
 	return 0, false
 }
 
-// hasRefusal reports whether a credential was refused in the minute that ends with now.
+// hasRefusal reports whether a credential was refused in the last minute.
 func (s sightings) hasRefusal(now tick) bool { return now-max(s[Unlisted], s[WronglySigned]) < window }
 
 // projects has the verdicts of the last minute, by project.
@@ -84,7 +84,7 @@ type shard struct {
 // use is a project's usage at all gateways.
 type use struct {
 	requests   int64
-	quietSince tick // it's known to have had no request from about then until the last read
+	quietSince tick // roughly when it last had a request, as far as the last read shows
 }
 
 func (p *projects) init(config Config, log *slog.Logger) {
@@ -199,8 +199,8 @@ func (p *projects) refused(now tick) (all []uuid.UUID) {
 	return all
 }
 
-// sweep returns the verdicts of a shard, and removes the projects that are of no more interest. While the customers
-// aren't known, it returns none.
+// sweep returns the verdicts of a shard, and removes the projects that are neither active nor customers. It returns no
+// verdicts while the customers aren't known.
 func (p *projects) sweep(s *shard, now tick) map[uuid.UUID]Verdict {
 	found := map[uuid.UUID]Verdict{}
 	s.mu.Lock()
@@ -243,7 +243,7 @@ func (p *projects) readUsage(ctx context.Context, now tick) {
 		return
 	}
 
-	followsPause := now-p.lastRead > 2*readInterval // then a change may have been at any time in it
+	followsPause := now-p.lastRead > 2*readInterval // the count may have changed at any time during the pause
 	recent := make(map[uuid.UUID]use, len(requests))
 	for project, count := range requests {
 		before, known := p.recent[project]

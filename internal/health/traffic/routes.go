@@ -133,7 +133,7 @@ type minute struct {
 
 func (m minute) failed() int64 { return m.total - m.counts[Responded] }
 
-// mainFailure returns the most frequent one.
+// mainFailure returns the most frequent kind of failure.
 func (m minute) mainFailure() Outcome {
 	most := ServerError
 	for outcome := ServerError; outcome < outcomes; outcome++ {

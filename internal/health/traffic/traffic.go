@@ -1,7 +1,7 @@
 // Package traffic finds the problems that a gateway's users notice: a route whose requests fail, and customers that
 // are shut out.
 //
-// Each gateway judges its own requests of the last minute. A request only leaves a note, without allocating. A
+// Each gateway checks its own requests of the last minute. A request only leaves a note, without allocating. A
 // background loop turns the notes into problems every few seconds.
 package traffic
 

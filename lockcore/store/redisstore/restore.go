@@ -46,7 +46,7 @@ type tally struct {
 	omitted                   uint64       // releases for which Redis had no memory
 	leftOut                   []ledger.Due // those releases, until the watcher takes them
 	releaseBytes              int64        // size of the releases that were sent so far
-	deadline                  int64        // time in microseconds from which Redis must ignore the changes; 0 if there is none
+	deadline                  int64        // Redis ignores the changes at or after this time, in microseconds; 0 means no deadline
 }
 
 // restore puts back the changes that the primary may have lost.
@@ -227,7 +227,7 @@ type setback struct {
 }
 
 // noteOutcome keeps the error of a restore for as long as leases still have to be put back. It also keeps a refusal of
-// releases: that makes lock requests fail while Redis looks healthy. Of several like errors in a row, it logs the first.
+// releases: that makes lock requests fail while Redis looks healthy. A repeated error is logged only once.
 func (w *watcher) noteOutcome(err error, e *epoch) {
 	if errors.Is(err, store.ErrRecovering) || errors.Is(err, store.ErrGone) || w.ctx.Err() != nil {
 		return
