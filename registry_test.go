@@ -75,10 +75,13 @@ func TestRegistry_GuardAppliesAProjectsOwnMonth(t *testing.T) {
 	}
 	h.send(403, "POST /locks/a/lease", ttl, bearer...) // without permissions, it has none
 
-	shown := h.call(200, "GET "+project, "")
-	limits, _ := shown["limits"].(map[string]any)
-	got := fmt.Sprint(shown["usage"], limits["requests_per_minute"], limits["requests_per_month"], limits["requests_per_day"], shown["suspended"])
-	if want := "map[this_month:2 today:2] 50 2 <nil> false"; got != want {
+	const want = "map[this_month:2 today:2] 50 2 <nil> false"
+	got := testkit.Await(want, func() string {
+		shown := h.call(200, "GET "+project, "")
+		limits, _ := shown["limits"].(map[string]any)
+		return fmt.Sprint(shown["usage"], limits["requests_per_minute"], limits["requests_per_month"], limits["requests_per_day"], shown["suspended"])
+	})
+	if got != want {
 		t.Errorf("the usage, three limits and the suspension are %s, want %s", got, want)
 	}
 

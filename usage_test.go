@@ -41,11 +41,12 @@ func (h *host) adminGet(target string) *httptest.ResponseRecorder {
 	return response
 }
 
-// wantUsage compares rows of /usage. PROJECT stands for the members that name the host's project.
+// wantUsage waits until /usage has these rows. PROJECT stands for the members that name the host's project.
 func (h *host) wantUsage(query string, rows ...string) {
 	h.t.Helper()
 	want := strings.ReplaceAll("[\n"+strings.Join(rows, ",\n")+"\n]\n", "PROJECT", fmt.Sprintf(`"project_id":"%s","project_name":"shop"`, h.project))
-	if got := h.adminGet("/usage?" + query).Body.String(); got != want {
+	read := func() string { return h.adminGet("/usage?" + query).Body.String() }
+	if got := testkit.Await(want, read); got != want {
 		h.t.Errorf("%s: got %s, want %s", query, got, want)
 	}
 }

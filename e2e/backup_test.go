@@ -38,6 +38,7 @@ func TestBackup_DocumentedCommandsRestoreTheSameBill(t *testing.T) {
 				c.do(get("/page"))
 			}
 		}
+		untilUsageHas(t, g, 6) // three for locks, and three for the page
 		before := bill()
 		g.stop()
 

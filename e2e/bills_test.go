@@ -32,9 +32,10 @@ func (g *gateway) billed(t *testing.T) string {
 	return fmt.Sprint(total.Requests, " requests, ", total.Failed, " failed")
 }
 
+// wantBilled waits until billed returns want.
 func (g *gateway) wantBilled(t *testing.T, want string) {
 	t.Helper()
-	if got := g.billed(t); got != want {
+	if got := testkit.Await(want, func() string { return g.billed(t) }); got != want {
 		t.Errorf("billed: %s, want %s", got, want)
 	}
 }
@@ -185,7 +186,8 @@ func TestBills_CheckFindsAGatewayThatCountsElsewhere(t *testing.T) {
 			wantWarning("before any gateway has run", records, false)
 
 			stray := start(t, settings{"GATEWAY_STORE": locks})
-			stray.wantBilled(t, "0 requests, 0 failed") // it has stored its heartbeat now
+			stray.client(t, uuid.New()).read("key").free()
+			untilUsageHas(t, stray, 1) // its heartbeat is stored before its first sums
 			wantWarning("while a gateway lacks the setting", records, true)
 			wantWarning("if the setting names the lock store", locks, false)
 

@@ -18,6 +18,7 @@ import (
 )
 
 // usageText returns what gateway usage prints. It fails the test after any warning but that the store is new.
+// On a busy machine, the report can lack even this gateway's last requests, so wait until it has them.
 func (g *gateway) usageText(t *testing.T, args ...string) string {
 	t.Helper()
 	r := call(t, nil, "", append([]string{"usage", "--admin", g.admin}, args...)...)
@@ -42,6 +43,7 @@ func TestUsage_OutlivesRestartsAndMoves(t *testing.T) {
 	for range 3 {
 		g.clientWith(t, g.mint(t, user)).do(get("/page"))
 	}
+	untilUsageHas(t, g, 3)
 	if got, want := g.usageText(t, "--project", "billing", "--by", "caller", "--csv"),
 		"project_id,project_name,caller_kind,caller,requests,failed,limited,lock_requests,lock_limited,estimate\n"+
 			project.String()+",billing,user,'=1+1,3,0,0,0,0,false\n"; got != want {
@@ -63,6 +65,7 @@ func TestUsage_OutlivesRestartsAndMoves(t *testing.T) {
 			return strings.Contains(metrics, `gateway_project_usage_ratio{period="day",project="billing"} 1`)
 		})
 		g.client(t, project).do(get("/page")).want(http.StatusTooManyRequests, "rate_limited")
+		untilUsageHas(t, g, int64(4+i))
 		want := fmt.Sprintf("%s billing %s 3 0 %d 0 0 requests_per_day:%[3]d", project, time.Now().UTC().Format(time.DateOnly), i+1)
 		if got := g.usageText(t, "--by", "day"); !strings.HasSuffix(strings.Join(strings.Fields(got), " "), want) {
 			t.Errorf("in %s: got %s, want %s", to, got, want)

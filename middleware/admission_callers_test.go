@@ -78,6 +78,9 @@ func TestPermit_BillsARefusalUnderTheCallersLimitThatMadeIt(t *testing.T) {
 	for _, limits := range [][2]int64{{9, 9}, {1, 9}, {9, 1}, {1, 1}} {
 		_ = visit(t, a, &testkit.Log{}, limits[0], limits[1])
 	}
+	if err := meter.Flush(t.Context()); err != nil {
+		t.Fatal(err)
+	}
 
 	want := usage.Hits{usage.CallerPerMinute: 1, usage.CallerPerDay: 2}
 	for _, by := range []usage.Grouping{usage.ByProject, usage.ByDay} {

@@ -20,8 +20,8 @@ const (
 // ErrTooManyRows means that an Answer would take too much memory.
 var ErrTooManyRows = errors.New("the answer would have more than 320,000 rows; ask for a shorter time, or for one project")
 
-// Read returns the usage of all gateways. It includes this gateway's requests up to now, and those of other gateways
-// up to a few seconds ago.
+// Read returns the usage of all gateways, up to a few seconds ago. It includes this gateway's requests up to now if they
+// can be written within flushTimeout.
 func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 	now := time.Now() // taken before the flush, so that the flush covers everything up to it
 	own := m.flushForRead(ctx)
