@@ -9,8 +9,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// clockPeriod is how long an estimate stays before a less precise one may replace it.
-const clockPeriod = 10 * time.Second
+const (
+	// clockPeriod is how long an estimate stays before a less precise one may replace it.
+	clockPeriod = 10 * time.Second
+
+	// slowestRoundTrip limits the error of an estimate, so that one slow call can't raise the alert about the clocks.
+	slowestRoundTrip = 500 * time.Millisecond
+)
 
 // clock estimates the offset of the store's clock as NTP does. An estimate can be wrong by half the round trip, so
 // the fastest call of each period is used.
@@ -36,6 +41,10 @@ func newClock(metrics promauto.Factory) *clock {
 // observe updates the estimate; at is the store's time of a decision. If two calls
 // race, either may win: both are recent.
 func (c *clock) observe(sent time.Time, took time.Duration, at time.Time) {
+	if took > slowestRoundTrip {
+		return
+	}
+
 	best := c.best.Load()
 	if best != nil && took > best.took && sent.Sub(best.sent) < clockPeriod {
 		return

@@ -110,12 +110,13 @@ func TestClock_TrustsFastestCallOfEachPeriod(t *testing.T) {
 		after, took, offset time.Duration
 		want                float64
 	}{
-		{0, time.Second, 2 * time.Second, 2},                           // first
+		{0, 400 * time.Millisecond, 2 * time.Second, 2},                // first
 		{time.Second, 10 * time.Millisecond, time.Second, 1},           // faster
 		{2 * time.Second, 20 * time.Millisecond, 5 * time.Second, 1},   // slower
 		{3 * time.Second, 10 * time.Millisecond, -3 * time.Second, -3}, // as fast, and newer
 		{13 * time.Second, 30 * time.Millisecond, 4 * time.Second, 4},  // slower, in a new period
-		{14 * time.Second, 2 * time.Second, 9 * time.Second, 4},        // slower
+		{14 * time.Second, 40 * time.Millisecond, 9 * time.Second, 4},  // slower
+		{time.Minute, 2 * time.Second, -time.Second, 4},                // too slow to tell, even in a new period
 	} {
 		sent := start.Add(call.after)
 		c.observe(sent, call.took, sent.Add(call.took/2).Add(call.offset))
