@@ -141,28 +141,33 @@ func (r *Records) Problems() []health.Problem {
 	)
 }
 
-// Close writes the remaining records. If the store is unavailable, it keeps trying to write usage until shutdownEnd,
-// because people bill by it.
+// Close writes the remaining records, and waits for a slow store until shutdownEnd. After an error, only usage is
+// tried again, because people bill by it.
 func (r *Records) Close(shutdownEnd time.Time) {
-	brief, cancelBrief := context.WithTimeout(context.Background(), LastWriteTime)
-	defer cancelBrief()
-	patient, cancelPatient := context.WithTimeout(context.Background(), max(time.Until(shutdownEnd), LastWriteTime))
-	defer cancelPatient()
+	ctx, cancel := untilShutdown(shutdownEnd)
+	defer cancel()
 
 	// The last writes run side by side, so that none uses up the time of another.
 	var writes sync.WaitGroup
-	writes.Go(func() { r.Jobs.Close(brief) })
-	writes.Go(func() { r.Keys.Close(brief) })
-	writes.Go(func() { r.Usage.Close(patient) })
+	writes.Go(func() { r.Jobs.Close(ctx) })
+	writes.Go(func() { r.Keys.Close(ctx) })
+	writes.Go(func() { r.Usage.Close(ctx) })
 	writes.Wait()
 
-	// A gateway leaves the list only after its last usage is written.
+	// A gateway leaves the list only after its last usage is written. A full store may have used up the time for that.
 	if r.Fleet != nil {
-		r.Fleet.Close()
+		leaving, cancelLeaving := untilShutdown(shutdownEnd)
+		defer cancelLeaving()
+		r.Fleet.Close(leaving)
 	}
 
 	// The history is last, because the other records use its connections.
 	if err := r.History.Close(); err != nil {
 		r.config.Logger.Warn("the last audit events are only in the audit log", "error", err)
 	}
+}
+
+// untilShutdown returns a context that lasts until end, and at least for LastWriteTime.
+func untilShutdown(end time.Time) (context.Context, context.CancelFunc) {
+	return context.WithTimeout(context.Background(), max(time.Until(end), LastWriteTime))
 }

@@ -28,8 +28,7 @@ const (
 	leaveAge       = time.Hour                         // a gateway without a report for this long is removed
 	maxSilent      = 200                               // maximum number of silent gateways; one that keeps crashing adds a row each time
 
-	callTimeout  = 5 * time.Second
-	leaveTimeout = time.Second
+	callTimeout = 5 * time.Second
 )
 
 // Config configures a Fleet.
@@ -254,11 +253,8 @@ func (f *Fleet) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = json.NewEncoder(w).Encode(all) // the client may have left
 }
 
-// Close removes the gateway from the list. If the store doesn't respond within a second, the row stays and turns silent.
-func (f *Fleet) Close() {
-	ctx, cancel := context.WithTimeout(context.Background(), leaveTimeout)
-	defer cancel()
-
+// Close removes the gateway from the list. If the store doesn't respond before ctx ends, the row stays and turns silent.
+func (f *Fleet) Close(ctx context.Context) {
 	close(f.closing)
 
 	// Abort a running report only when the time is up. An aborted report could still arrive after the removal below.

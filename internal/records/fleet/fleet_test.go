@@ -60,7 +60,7 @@ func TestFleet_FollowsGateways(t *testing.T) {
 		shared := lists.InMemory()
 		a, b, twin := join(shared, "a"), join(shared, "b"), join(shared, "b")
 		a.want(t, "a v0 0", "b v0 0", "b v0 0")
-		twin.Close()
+		twin.Close(t.Context())
 		a.policy.Add(1)
 		time.Sleep(pollInterval)
 		b.want(t, "a v1 2", "b v0 2")
@@ -82,8 +82,8 @@ func TestFleet_FollowsGateways(t *testing.T) {
 		a.link.cut.Store(false)
 		time.Sleep(pollInterval)
 		b.want(t, "a v1 3676", "b v0 3676")
-		a.Close()
-		b.Close()
+		a.Close(t.Context())
+		b.Close(t.Context())
 	})
 }
 
@@ -94,7 +94,7 @@ func TestFleet_HandsOverOlderGatewaysThatFellSilent(t *testing.T) {
 		_ = shared.Put(t.Context(), list, lists.Row{Key: lists.Key{Group: "all", Name: "older"}, Value: older})
 		current := join(shared, "current")
 		current.link.cut.Store(true)
-		defer current.Close()
+		defer current.Close(t.Context())
 
 		var handed []string
 		refusal := errors.New("the gap can't be stored")
@@ -102,7 +102,7 @@ func TestFleet_HandsOverOlderGatewaysThatFellSilent(t *testing.T) {
 			handed = append(handed, g.Name)
 			return refusal
 		}})
-		defer f.Close()
+		defer f.Close(t.Context())
 
 		time.Sleep(leaveAge + time.Minute)
 		if silent, _ := f.SilentWithoutHeartbeat(t.Context()); len(silent) != 1 || silent[0].Name != "older" {

@@ -1,0 +1,84 @@
+package records
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/keys"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/wait"
+	"github.com/project-locks/gateway/middleware"
+)
+
+// slowLists delays each swap.
+type slowLists struct {
+	lists.Storage
+	delay time.Duration
+}
+
+func (s slowLists) Swap(ctx context.Context, list string, perGroup int, changes []lists.Change) ([]lists.Outcome, error) {
+	if !wait.Sleep(ctx, s.delay) {
+		return nil, ctx.Err()
+	}
+	return s.Storage.Swap(ctx, list, perGroup, changes)
+}
+
+// fullUsage refuses all sums.
+type fullUsage struct{ usage.Storage }
+
+func (fullUsage) Add(context.Context, usage.Batch) (int64, error) { return 0, errors.New("full") }
+
+// startWithNews returns records that haven't yet written a request, its key and its job.
+func startWithNews(rows lists.Storage, sums usage.Storage) *Records {
+	log := slog.New(slog.DiscardHandler)
+	r := &Records{
+		History: auditlog.InMemory(),
+		Usage:   usage.Start(usage.Config{Storage: sums, Logger: log}),
+		Jobs:    jobs.Watch(jobs.Config{Storage: rows, Log: log, Suspended: func(uuid.UUID) bool { return false }}),
+		Keys:    keys.Start(keys.Config{Lists: rows, Logger: log, Short: func() bool { return false }}),
+		config:  Config{Logger: log},
+		lists:   rows,
+	}
+	r.JoinFleet(func() fleet.Gateway { return fleet.Gateway{Name: "a"} }, nil)
+	synctest.Wait()
+
+	project := uuid.New()
+	r.Usage.Add(usage.Request{Time: time.Now(), Project: project})
+	r.Keys.Note(auth.Principal{Kind: auth.ServiceRole, Project: project, KeyID: "worker"}, false, time.Now())
+	r.Jobs.Note(middleware.JobNews{Project: project, Name: "report", At: time.Now(), Overdue: time.Hour})
+	return r
+}
+
+func TestClose_UpdatesTheLists(t *testing.T) {
+	for name, c := range map[string]struct {
+		delay time.Duration
+		sums  usage.Storage
+	}{
+		"in a slow store":                      {LastWriteTime + time.Second, usage.InMemory()},
+		"after usage has used up all the time": {time.Millisecond, fullUsage{usage.InMemory()}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				stored := slowLists{lists.InMemory(), c.delay}
+				startWithNews(stored, c.sums).Close(time.Now().Add(time.Minute))
+
+				for list, want := range map[string]int{"jobs": 1, "keys": 1, "gateways": 0} {
+					if rows, err := stored.Rows(t.Context(), list, ""); err != nil || len(rows) != want {
+						t.Errorf("after Close, the list of %s has %d rows, want %d; error: %v", list, len(rows), want, err)
+					}
+				}
+			})
+		})
+	}
+}
