@@ -117,7 +117,9 @@ func TestRegistry_IsRestored(t *testing.T) {
 
 	// The commands of the manual restore in one transaction.
 	cases.run("as in the manual", func(t *testing.T) {
-		testRestore(t, func(_ *registryFleet, shell func(string)) { shell(manualCommand(t, "postgres.md", "pg_restore .*")) })
+		testRestore(t, func(_ *registryFleet, shell func(string)) {
+			shell(despiteDeadlocks(manualCommand(t, "postgres.md", "pg_restore .*")))
+		})
 	})
 
 	// Without a transaction, gateways see each intermediate state of the restore.
@@ -127,7 +129,7 @@ func TestRegistry_IsRestored(t *testing.T) {
 				shell(`pg_restore --section ` + section + ` --file - registry.dump | psql --set ON_ERROR_STOP=1 "$GATEWAY_REGISTRY"`)
 			}
 
-			f.db.Exec(t, "DROP SCHEMA gateway_registry CASCADE")
+			shell(despiteDeadlocks(`psql --command 'DROP SCHEMA gateway_registry CASCADE' "$GATEWAY_REGISTRY"`))
 			f.wantDown()
 			restore("pre-data")
 			f.wantDown()
@@ -136,6 +138,11 @@ func TestRegistry_IsRestored(t *testing.T) {
 			restore("post-data")
 		})
 	})
+}
+
+// despiteDeadlocks returns a script that repeats a command after a deadlock with a gateway's read, as the manual advises.
+func despiteDeadlocks(command string) string {
+	return "until " + command + " 2> errors.log; do grep 'deadlock detected' errors.log; done"
 }
 
 func testRestore(t *testing.T, restore func(f *registryFleet, shell func(command string))) {
