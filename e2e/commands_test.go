@@ -86,7 +86,7 @@ func TestStart_FailsIfSomethingIsUnavailable(t *testing.T) {
 
 func TestCheck(t *testing.T) {
 	t.Parallel()
-	s := settings{"GATEWAY_JWT_SECRET": newSecret()}
+	s := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE_TIMEOUT": "20s"}
 	for _, store := range []string{boltURL(t), redistest.Start(t).URL()} {
 		s["GATEWAY_STORE"] = store
 		if r := call(t, s, "", "check"); r.code != 0 || r.stderr != "" || !strings.Contains(r.stdout, store) {

@@ -90,7 +90,7 @@ func TestExample_Embedded(t *testing.T) {
 	app := startExample(t, c, "", fmt.Sprintf("cd %s && ADDR=%s JWT_SECRET=%s exec %s",
 		t.TempDir(), address, g.settings["GATEWAY_JWT_SECRET"], buildExample(t, "embedded")))
 	app.untilPrinted(address, 1)
-	c.acquire("key", uuid.New(), 60).granted(http.StatusCreated)
+	c.untilDecided(acquire("key", uuid.New(), 60)).granted(http.StatusCreated)
 	c.do(get("/hello")).want(http.StatusOK, "")
 	c.do(get("/hello").with("X-Volcano-Fence", "key=1")).want(http.StatusPreconditionFailed, "lease_ended")
 	app.send(syscall.SIGTERM)

@@ -20,6 +20,7 @@ import (
 	"github.com/project-locks/gateway/e2e/apitest"
 	"github.com/project-locks/gateway/internal/admin/api"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // operations are valid requests, by operationId.
@@ -202,7 +203,7 @@ func (a *apiCheck) forwarded(t *testing.T) {
 	head := "POST /page HTTP/1.1\r\nHost: gateway\r\nAuthorization: Bearer " + c.credential + "\r\n"
 	a.sendText(t, g, apitest.Forwarded, head+strings.Repeat("x", 16<<10-len(head)), 431)
 	a.sendText(t, g, apitest.Forwarded, head, 408) // no end of the headers
-	upstream.Close()
+	given["GATEWAY_UPSTREAM"] = "http://" + redistest.FreeAddr(t)
 	delete(given, "GATEWAY_UPSTREAM_TIMEOUT") // on a busy machine, it could pass before the connection is refused
 	a.send(start(t, given).client(t, counted), apitest.Forwarded, get("/page"), 502)
 

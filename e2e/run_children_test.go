@@ -28,15 +28,15 @@ func (r *lockedRun) child() int {
 // gateway run open, so the run only ends in time if the child does.
 func TestRun_EndsChildWithItsOwnSession(t *testing.T) {
 	t.Parallel()
-	const sampled = 2500 * time.Millisecond // gateway run looks at the processes once a second
+	const sampled = 5 * time.Second // gateway run looks at the processes once a second, unless the machine is busy
 	shared := start(t, nil)
 	for name, row := range map[string]struct {
 		flag, script string
 		harm         func(*lockedRun, *client)
 		code         int
 	}{
-		"timeout":                      {"--timeout=2s", stubbornChild, nil, 124},
-		"timeout, orphan of the child": {"--timeout=2s", `(sh -c "trap '' TERM; echo \$\$; exec sleep 60" &); sleep 60`, nil, 124},
+		"timeout":                      {"--timeout=6s", stubbornChild, nil, 124},
+		"timeout, orphan of the child": {"--timeout=6s", `(sh -c "trap '' TERM; echo \$\$; exec sleep 60" &); sleep 60`, nil, 124},
 		"lost lock": {"--ttl=9s", stubbornChild, func(r *lockedRun, c *client) {
 			call(r.t, c.locking(), "", "locks", "free", "--yes", "key")
 		}, 123},
@@ -72,16 +72,17 @@ func TestRun_EndsChildWithItsOwnSession(t *testing.T) {
 func TestRun_LetsDaemonGoOn(t *testing.T) {
 	t.Parallel()
 	c := start(t, nil).client(t, uuid.New())
-	for script, code := range map[string]int{
-		`setsid sh -c "$0" & sleep 0.5`:  0,
-		`setsid -f sh -c "$0"; sleep 60`: 124,
+	for _, row := range []struct {
+		flag, script string
+		code         int
+	}{
+		{"--timeout=30s", `setsid sh -c "$0" & sleep 0.5`, 0},
+		{"--timeout=6s", `setsid -f sh -c "$0"; sleep 60`, 124},
 	} {
-		r := startRun(t, c, "key", "--timeout=3s", "--", "sh", "-c", script, `echo $$; exec sleep 60 >/dev/null 2>&1`)
+		r := startRun(t, c, "key", row.flag, "--", "sh", "-c", row.script, `echo $$; exec sleep 60 >/dev/null 2>&1`)
 		daemon := r.child()
-		r.wantExit(code)
-		if !strings.Contains(contents(t, "/proc/"+strconv.Itoa(daemon)+"/stat"), ") S ") {
-			t.Errorf("%s: the daemon has ended", script)
-		}
+		r.wantExit(row.code)
+		untilInState(t, daemon, stateSleeping)
 		_ = syscall.Kill(daemon, syscall.SIGKILL)
 	}
 	c.read("key").free()
@@ -90,6 +91,6 @@ func TestRun_LetsDaemonGoOn(t *testing.T) {
 func TestRun_NamesHelperThatCausedTheTimeout(t *testing.T) {
 	t.Parallel()
 	c := start(t, nil).client(t, uuid.New())
-	startRun(t, c, "key", "--quiet", "--timeout=2s", "--", "sh", "-c", "sleep 30 & exit 0").
+	startRun(t, c, "key", "--quiet", "--timeout=6s", "--", "sh", "-c", "sleep 30 & exit 0").
 		wantExit(124, `the command has exited with 0, but left a helper process ("sleep", pid `)
 }

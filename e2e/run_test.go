@@ -5,6 +5,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -110,6 +111,28 @@ func signalAll(ids []int, s syscall.Signal) {
 	for _, id := range ids {
 		_ = syscall.Kill(id, s) // it may have ended
 	}
+}
+
+// States of a process, as /proc shows them.
+const (
+	stateSleeping = "S"
+	stateStopped  = "T"
+)
+
+// untilInState waits until all threads of a process are in a state. Sending a signal doesn't wait for its effect.
+func untilInState(t *testing.T, id int, state string) {
+	t.Helper()
+	if runtime.GOOS != "linux" {
+		t.Skip("this system has no /proc")
+	}
+
+	testkit.Eventually(t, fmt.Sprintf("the process %d is in the state %s", id, state), func() bool {
+		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", id))
+		return len(threads) > 0 && !slices.ContainsFunc(threads, func(path string) bool {
+			text, _ := os.ReadFile(path) // it may have ended
+			return !strings.Contains(string(text), ") "+state+" ")
+		})
+	})
 }
 
 func TestRun_ExitCodes(t *testing.T) {
@@ -295,7 +318,9 @@ func TestRun_OneJobAtATime(t *testing.T) {
 		}},
 		"machine is asleep": {ownGroup, func(r *lockedRun) {
 			all := r.descendants()
-			signalAll(append([]int{r.Process.Pid}, all...), syscall.SIGSTOP)
+			r.send(syscall.SIGSTOP)
+			untilInState(r.t, r.Process.Pid, stateStopped) // or it would continue the holder
+			signalAll(all, syscall.SIGSTOP)
 			time.Sleep(ttl + 2*time.Second)
 			signalAll([]int{r.Process.Pid, all[0]}, syscall.SIGCONT) // it has to kill the others
 		}},

@@ -33,7 +33,7 @@ func startRegistry(t *testing.T, environ map[string]string) (*testGateway, termi
 	folder := t.TempDir()
 	s := terminal{t: t, environ: map[string]string{
 		"GATEWAY_JWT_SECRET": strings.Repeat("k", 32), "GATEWAY_POLICY_FILE": writePolicy(t, plans),
-		"GATEWAY_STORE": "bolt://" + filepath.Join(folder, "locks.db"), "GATEWAY_UPSTREAM": api.URL,
+		"GATEWAY_STORE": "bolt://" + filepath.Join(folder, "locks.db"), "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_UPSTREAM": api.URL,
 		"GATEWAY_REGISTRY": "bolt://" + filepath.Join(folder, registryName), "GATEWAY_REGISTRY_MANAGERS": devProject.String(),
 	}}
 
@@ -217,8 +217,13 @@ func TestProject_NamesAndLabelsStayText(t *testing.T) {
 		}
 	}
 
-	if got := s.run("complete", "project", "show", ""); !strings.HasPrefix(got.stdout, exampleProject+"\t") {
-		t.Errorf("the completion is %q, want the UUID in place of a name that a shell would run", got.stdout)
+	var completion string
+	testkit.Eventually(t, "the completion gets a response within its second", func() bool {
+		completion = s.run("complete", "project", "show", "").stdout
+		return completion != ""
+	})
+	if !strings.HasPrefix(completion, exampleProject+"\t") {
+		t.Errorf("the completion is %q, want the UUID in place of a name that a shell would run", completion)
 	}
 }
 

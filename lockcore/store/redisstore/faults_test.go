@@ -198,7 +198,7 @@ func TestFaults(t *testing.T) {
 				fault.end(s)
 			}
 
-			c.recovers()
+			newCaller(t, c.s).recovers() // a probe that times out mustn't count as the failed call
 			held := c.mustDecide(lockcore.Read, "key").Lease.Held()
 			applied := c.applied(s.client)
 			if applied < fault.applied[0] || applied > fault.applied[1] {

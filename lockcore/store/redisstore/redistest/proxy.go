@@ -3,12 +3,16 @@ package redistest
 import (
 	"bytes"
 	"context"
+	"errors"
 	"io"
 	"net"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // Proxy forwards connections to a server. It can cut them, and delay replies.
@@ -59,7 +63,14 @@ func (p *Proxy) Stop() {
 // Resume accepts connections again after Stop.
 func (p *Proxy) Resume(t testing.TB) {
 	t.Helper()
-	listener, err := net.Listen("tcp", p.Addr)
+
+	// While another test starts a program, the new process has a copy of the closed listener, and keeps its port.
+	var listener net.Listener
+	var err error
+	testkit.Await(false, func() bool {
+		listener, err = net.Listen("tcp", p.Addr)
+		return errors.Is(err, syscall.EADDRINUSE)
+	})
 	if err != nil {
 		t.Fatal(err)
 	}
