@@ -1,6 +1,12 @@
 package redisstore
 
-import "strconv"
+import (
+	_ "embed"
+	"strconv"
+)
+
+//go:embed lua/memory.lua
+var memoryScript string
 
 // memory is what INFO says about a server's memory, in bytes. A number that it doesn't show is negative.
 type memory struct{ limit, used int64 }

@@ -36,7 +36,7 @@ func TestMerge_AnyOrderOfGateways(t *testing.T) {
 		versions, lock := rapid.SliceOfN(version, 1, 8).Draw(t, "versions"), store.LockID{Project: uuid.New(), Key: "key"}
 		k, l := writeKeys(lock.Project, lock.Key), ledger.New(1, func(uuid.UUID) string { return "" })
 		for _, v := range versions {
-			if err := client.Eval(t.Context(), restoreSource, k, 0, true, recordOf(v.Version)).Err(); err != nil {
+			if err := client.Eval(t.Context(), restoreSource, k, 0, int64(allReleases), recordOf(v.Version)).Err(); err != nil {
 				t.Fatal(err)
 			}
 			l.Acknowledge(ledger.Origin{Epoch: 1, At: v.at}, ledger.Change{Lock: lock, Version: v.Version})

@@ -23,20 +23,13 @@ var (
 	//go:embed lua/restore.lua
 	restoreScript string
 
-	restoreSource = newScript(clockScript).compose(mergeScript, restoreScript)
+	restoreSource = newScript(clockScript).compose(memoryScript, mergeScript, restoreScript)
 	restoreHash   = redis.NewScript(restoreSource).Hash()
 )
 
 const (
 	restoreBatch = 1000        // most changes in one round trip
 	restoreHold  = time.Second // while more batches are to come, the pause is extended to last at least this much longer
-)
-
-// These limits bound the memory that releases take in Redis once they are put back. They stay there for two minutes.
-const (
-	releaseSize        = 250     // bytes of one release, without its lock key
-	releasesPercent    = 85      // share of maxmemory from which no more releases are added
-	hiddenReleasesSize = 4 << 20 // bytes of all releases, if Redis hides its limit
 )
 
 // tally counts the results of restore.lua.
@@ -126,7 +119,7 @@ func byUrgency(a, b ledger.Due) int {
 func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, t *tally) error {
 	ctx, cancel := context.WithTimeout(w.ctx, w.recovery.store.timeout)
 	defer cancel()
-	releasesFit := t.addReleases(ctx, server, changes)
+	room := t.addReleases(ctx, server, changes)
 
 	groups := map[uuid.UUID][]ledger.Due{}
 	for _, c := range changes {
@@ -139,7 +132,7 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 		pipe := server.Pipeline()
 		replies := map[uuid.UUID]*redis.Cmd{}
 		for project, group := range groups {
-			keys, args := restoreArguments(e, group, releasesFit, t.deadline)
+			keys, args := restoreArguments(e, group, room, t.deadline)
 			if len(replies) == 0 {
 				replies[project] = pipe.Eval(ctx, restoreSource, keys, args...)
 			} else {
@@ -169,9 +162,9 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 }
 
 // restoreArguments returns the keys and arguments of restore.lua for some changes of one project.
-func restoreArguments(e *epoch, changes []ledger.Due, releasesFit bool, deadline int64) (keys []string, args []any) {
+func restoreArguments(e *epoch, changes []ledger.Due, room ceiling, deadline int64) (keys []string, args []any) {
 	locks := make([]string, len(changes))
-	args = []any{e.id, releasesFit}
+	args = []any{e.id, room.before(changes)}
 	for i, c := range changes {
 		locks[i] = c.Lock.Key
 		args = append(args, recordOf(c.Version))
@@ -194,29 +187,6 @@ func (t *tally) add(changes []ledger.Due, reply []int64) {
 	for _, position := range reply[4:] {
 		t.omitted++
 		t.leftOut = append(t.leftOut, changes[position])
-	}
-}
-
-// addReleases adds the size of a batch's releases to t.releaseBytes, and reports whether Redis has memory for them.
-func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.Due) (fit bool) {
-	var size int64
-	for _, c := range batch {
-		if c.IsRelease() {
-			size += releaseSize + int64(len(c.Lock.Key))
-		}
-	}
-	if size == 0 {
-		return true
-	}
-
-	t.releaseBytes += size
-	switch m := memoryOf(server.InfoMap(ctx, "memory").Val()); {
-	case m.isUnlimited():
-		return true
-	case !m.isKnown():
-		return t.releaseBytes <= hiddenReleasesSize
-	default:
-		return size <= m.spare(releasesPercent)
 	}
 }
 

@@ -75,6 +75,30 @@ func TestRecovery_FreesReleasedLocksInASmallRedis(t *testing.T) {
 	}
 }
 
+func TestRestore_LeavesOutReleasesIfOthersHaveTakenTheMemory(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "20mb")
+	client := server.Client(t)
+	room := new(tally).addReleases(t.Context(), client, []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)})
+
+	wantOmitted := func(when string, want uint64) {
+		t.Helper()
+		changes := []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)}
+		keys, args := restoreArguments(&epoch{}, changes, room, 0)
+		reply, err := client.Eval(t.Context(), restoreSource, keys, args...).Int64Slice()
+		must(t, err)
+
+		var got tally
+		if got.add(changes, reply); got.omitted != want {
+			t.Errorf("%s, %d releases were left out, want %d", when, got.omitted, want)
+		}
+	}
+
+	wantOmitted("in an empty Redis", 0)
+	must(t, client.SetRange(t.Context(), "others", 18<<20, "x").Err())
+	wantOmitted("after the memory was taken", 1)
+}
+
 // slowGateway is a scene in which one gateway puts back its leases only after the other has left out its releases.
 type slowGateway struct {
 	server          *redistest.Server

@@ -69,7 +69,9 @@ func newCode(source string) code { return code{source, redis.NewScript(source).H
 func newScript(clock string) *script {
 	s := &script{clock: clock + "\n"}
 	s.code = newCode(s.compose(ratelimit.Script, quotaScript, guardScript, line.Script, marks.Script, turnsScript, listScript, decideScript, commitScript))
-	s.count = newCode(strings.Join([]string{clock, recordsScript, ratelimit.Script, ratelimit.ForwardedScript, quotaScript, callersScript, countScript}, "\n"))
+	s.count = newCode(strings.Join([]string{
+		clock, recordsScript, ratelimit.Script, ratelimit.ForwardedScript, quotaScript, memoryScript, callersScript, countScript,
+	}, "\n"))
 	return s
 }
 

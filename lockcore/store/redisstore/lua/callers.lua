@@ -1,4 +1,4 @@
--- Reads and writes the counts of a project's callers, for a minute or a day. Runs after records.lua.
+-- Reads and writes the counts of a project's callers, for a minute or a day. Runs after records.lua and memory.lua.
 
 -- Above this share of maxmemory, no caller is added to a day. Unlike the history, which shrinks above 75 %, the counts
 -- stay until midnight. So they must never take the memory that the next leases need.
@@ -52,14 +52,8 @@ end
 -- is_short_of_memory has to run before the first write of a script, because a full server refuses only that one.
 -- string_key is any key of the script that holds a string or nothing.
 local function is_short_of_memory(string_key)
-  local info = redis.pcall('INFO', 'memory')
-  if type(info) == 'string' then
-    local used = tonumber(string.match(info, '\nused_memory:(%d+)'))
-    local limit = tonumber(string.match(info, '\nmaxmemory:(%d+)'))
-    -- These are the buffers for replicas and the append-only file. Redis doesn't count them against its limit.
-    local buffers = tonumber(string.match(info, '\nmem_not_counted_for_evict:(%d+)')) or 0
-    if used and limit and limit > 0 then return used - buffers > limit * DAY_MEMORY_SHARE end
-  end
+  local used, limit = memory()
+  if used and limit and limit > 0 then return used > limit * DAY_MEMORY_SHARE end
 
   -- The server may hide its limit. This write changes nothing, but a full server refuses it.
   return type(redis.pcall('SETRANGE', string_key, '0', '')) ~= 'number'

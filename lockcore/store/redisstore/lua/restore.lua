@@ -1,8 +1,9 @@
--- Puts back what a gateway remembers of some locks of a project. Runs after merge.lua.
+-- Puts back what a gateway remembers of some locks of a project. Runs after memory.lua and merge.lua.
 --
 -- KEYS  1 to 3 as in write.lua, then the lease of each lock
--- ARGV  1 start of the epoch in microseconds  2 '1' if there is memory for releases; then the record of each lock;
---       then, optionally, the time in microseconds from which the script does nothing
+-- ARGV  1 start of the epoch in microseconds  2 the most bytes that the server may use for releases to be written: 0 for
+--       no releases, -1 for all; then the record of each lock; then, optionally, the time in microseconds from which the
+--       script does nothing
 -- Returns the time in microseconds; the numbers of leases put back, of conflicts, and of leases that a release has ended;
 -- and then the position of each release that was left out, from 0.
 
@@ -15,6 +16,9 @@ if deadline and now >= deadline then return {now, 0, 0, 0} end
 local last = whole(redis.call('GET', fence_key) or '0', 'fence record')
 local restored, conflicts, freed = 0, 0, 0
 local omitted = {}
+
+local ceiling = tonumber(ARGV[2])
+local releases_fit = ceiling < 0 or ceiling > 0 and (memory() or 0) <= ceiling -- the gateway has checked too
 
 -- granted_again reports whether the lock of a remembered lease went to another owner in this epoch.
 local function granted_again(remembered, found)
@@ -29,7 +33,7 @@ local function release(found, lease, position)
   local was_released = found and found.expires == 0
   if found then unindex(string.sub(lease.key, LOCK_START)) end
   if was_held then freed = freed + 1 end
-  if ARGV[2] == '1' or was_released then return mark_released(lease) end
+  if releases_fit or was_released then return mark_released(lease) end
 
   if was_held then redis.call('DEL', lease.key) end
   omitted[#omitted + 1] = position

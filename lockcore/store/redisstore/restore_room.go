@@ -1,0 +1,60 @@
+package redisstore
+
+import (
+	"context"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
+)
+
+// These limits bound the memory that releases take in Redis once they are put back. They stay there for two minutes.
+const (
+	releaseSize        = 250     // bytes of one release, without its lock key
+	releasesPercent    = 85      // share of maxmemory from which no more releases are added
+	hiddenReleasesSize = 4 << 20 // bytes of all releases, if Redis hides its limit
+)
+
+// ceiling is the number of used bytes up to which Redis may be filled with releases. restore.lua checks it, because all
+// gateways put back their releases at the same time, and each may have seen the same free memory.
+type ceiling int64
+
+const (
+	noReleases  ceiling = 0
+	allReleases ceiling = -1
+)
+
+// before returns how much Redis may use before the releases among these changes are written.
+func (c ceiling) before(changes []ledger.Due) int64 {
+	if c == allReleases {
+		return int64(c)
+	}
+	return max(0, int64(c)-sizeOfReleases(changes))
+}
+
+// addReleases adds the size of a batch's releases to t.releaseBytes, and returns their ceiling.
+func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.Due) ceiling {
+	size := sizeOfReleases(batch)
+	if size == 0 {
+		return allReleases
+	}
+
+	t.releaseBytes += size
+	switch m := memoryOf(server.InfoMap(ctx, "memory").Val()); {
+	case m.isUnlimited(), !m.isKnown() && t.releaseBytes <= hiddenReleasesSize:
+		return allReleases
+	case m.isKnown() && size <= m.spare(releasesPercent): // the only check if scripts can't call INFO
+		return ceiling(m.used + m.spare(releasesPercent))
+	default:
+		return noReleases
+	}
+}
+
+func sizeOfReleases(changes []ledger.Due) (size int64) {
+	for _, c := range changes {
+		if c.IsRelease() {
+			size += releaseSize + int64(len(c.Lock.Key))
+		}
+	}
+	return size
+}
