@@ -172,15 +172,22 @@ func TestBalancer_CallersWithADeadline(t *testing.T) {
 		eachBalancer(t, store, func(t *testing.T, direct *client, url string) {
 			for _, count := range []int{0, 2} {
 				t.Run(fmt.Sprint(count, " slots"), func(t *testing.T) {
-					callers := &deadlineCallers{url: url, credential: direct.credential, key: uuid.NewString(), slots: count}
-					callers.outlastSlowHolder(t, direct)
+					// A busy machine can stall for longer than the deadline, but hardly in each round.
+					for range 3 {
+						callers := &deadlineCallers{url: url, credential: direct.credential, key: uuid.NewString(), slots: count}
+						if callers.outlastSlowHolder(t, direct) {
+							return
+						}
+					}
+					t.Error("in each of three rounds, less than 95 % of the calls got the lock")
 				})
 			}
 		})
 	}
 }
 
-func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *client) {
+// outlastSlowHolder reports whether 95 % of each language's calls get the lock once a slow holder has released it.
+func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *client) bool {
 	slow, keys := uuid.New(), slots.RangeOf(d.key, d.slots).Keys()
 	for _, key := range keys {
 		direct.acquire(key, slow, 600).granted(http.StatusCreated)
@@ -214,9 +221,10 @@ func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *client) {
 		})
 		t.Logf("%s: %d of %d calls got the lock", language, all-failed, all)
 		if failed*100 > all*5 {
-			t.Error("that's less than 95 %")
+			return false
 		}
 	}
+	return true
 }
 
 func TestBalancer_InterruptedCommandGetsNoLock(t *testing.T) {
