@@ -25,7 +25,7 @@ import (
 
 const (
 	timeout      = 10 * time.Second       // enough on a busy machine
-	shortTimeout = time.Second            // for tests that wait for it
+	shortTimeout = 3 * time.Second        // for tests that wait for it
 	pause        = 100 * time.Millisecond // of a recovery, for tests that no second gateway has to be in time for
 )
 
