@@ -17,8 +17,9 @@ local last = whole(redis.call('GET', fence_key) or '0', 'fence record')
 local restored, conflicts, freed = 0, 0, 0
 local omitted = {}
 
+-- If scripts can't call INFO, only the gateway's earlier check of the memory counts.
 local ceiling = tonumber(ARGV[2])
-local releases_fit = ceiling < 0 or ceiling > 0 and (memory() or 0) <= ceiling -- the gateway has checked too
+local releases_fit = ceiling < 0 or ceiling > 0 and (memory() or 0) <= ceiling
 
 -- granted_again reports whether the lock of a remembered lease went to another owner in this epoch.
 local function granted_again(remembered, found)
