@@ -28,6 +28,9 @@ func memoryOf(found info) memory {
 func (m memory) isUnlimited() bool { return m.limit == 0 }
 func (m memory) isKnown() bool     { return m.limit >= 0 && m.used >= 0 }
 
+// share returns a percentage of the limit, in bytes.
+func (m memory) share(percent int64) int64 { return m.limit / 100 * percent }
+
 // spare returns how many bytes can be added until this percentage of the limit is used. It's negative if more is used
 // already.
-func (m memory) spare(percent int64) int64 { return m.limit/100*percent - m.used }
+func (m memory) spare(percent int64) int64 { return m.share(percent) - m.used }

@@ -119,7 +119,7 @@ func byUrgency(a, b ledger.Due) int {
 func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, t *tally) error {
 	ctx, cancel := context.WithTimeout(w.ctx, w.recovery.store.timeout)
 	defer cancel()
-	room := t.addReleases(ctx, server, changes)
+	ceiling := t.addReleases(ctx, server, changes)
 
 	groups := map[uuid.UUID][]ledger.Due{}
 	for _, c := range changes {
@@ -132,7 +132,7 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 		pipe := server.Pipeline()
 		replies := map[uuid.UUID]*redis.Cmd{}
 		for project, group := range groups {
-			keys, args := restoreArguments(e, group, room, t.deadline)
+			keys, args := restoreArguments(e, group, ceiling, t.deadline)
 			if len(replies) == 0 {
 				replies[project] = pipe.Eval(ctx, restoreSource, keys, args...)
 			} else {
@@ -162,9 +162,9 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 }
 
 // restoreArguments returns the keys and arguments of restore.lua for some changes of one project.
-func restoreArguments(e *epoch, changes []ledger.Due, room ceiling, deadline int64) (keys []string, args []any) {
+func restoreArguments(e *epoch, changes []ledger.Due, ceiling releaseCeiling, deadline int64) (keys []string, args []any) {
 	locks := make([]string, len(changes))
-	args = []any{e.id, room.before(changes)}
+	args = []any{e.id, ceiling.before(changes)}
 	for i, c := range changes {
 		locks[i] = c.Lock.Key
 		args = append(args, recordOf(c.Version))

@@ -79,12 +79,12 @@ func TestRestore_LeavesOutReleasesIfOthersHaveTakenTheMemory(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "20mb")
 	client := server.Client(t)
-	room := new(tally).addReleases(t.Context(), client, []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)})
+	ceiling := new(tally).addReleases(t.Context(), client, []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)})
 
 	wantOmitted := func(when string, want uint64) {
 		t.Helper()
 		changes := []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)}
-		keys, args := restoreArguments(&epoch{}, changes, room, 0)
+		keys, args := restoreArguments(&epoch{}, changes, ceiling, 0)
 		reply, err := client.Eval(t.Context(), restoreSource, keys, args...).Int64Slice()
 		must(t, err)
 

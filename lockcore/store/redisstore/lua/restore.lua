@@ -1,9 +1,9 @@
 -- Puts back what a gateway remembers of some locks of a project. Runs after memory.lua and merge.lua.
 --
 -- KEYS  1 to 3 as in write.lua, then the lease of each lock
--- ARGV  1 start of the epoch in microseconds  2 the most bytes that the server may use for releases to be written: 0 for
---       no releases, -1 for all; then the record of each lock; then, optionally, the time in microseconds from which the
---       script does nothing
+-- ARGV  1 start of the epoch in microseconds  2 the ceiling: releases are written only if the server uses at most this
+--       many bytes (0 means never, -1 always); then the record of each lock; then, optionally, the time in microseconds
+--       from which the script does nothing
 -- Returns the time in microseconds; the numbers of leases put back, of conflicts, and of leases that a release has ended;
 -- and then the position of each release that was left out, from 0.
 

@@ -15,17 +15,17 @@ const (
 	hiddenReleasesSize = 4 << 20 // bytes of all releases, if Redis hides its limit
 )
 
-// ceiling is the number of used bytes up to which Redis may be filled with releases. restore.lua checks it, because all
+// releaseCeiling is how many bytes Redis may use in all once releases are written. restore.lua checks it, because all
 // gateways put back their releases at the same time, and each may have seen the same free memory.
-type ceiling int64
+type releaseCeiling int64
 
 const (
-	noReleases  ceiling = 0
-	allReleases ceiling = -1
+	noReleases  releaseCeiling = 0
+	allReleases releaseCeiling = -1
 )
 
 // before returns how much Redis may use before the releases among these changes are written.
-func (c ceiling) before(changes []ledger.Due) int64 {
+func (c releaseCeiling) before(changes []ledger.Due) int64 {
 	if c == allReleases {
 		return int64(c)
 	}
@@ -33,7 +33,7 @@ func (c ceiling) before(changes []ledger.Due) int64 {
 }
 
 // addReleases adds the size of a batch's releases to t.releaseBytes, and returns their ceiling.
-func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.Due) ceiling {
+func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.Due) releaseCeiling {
 	size := sizeOfReleases(batch)
 	if size == 0 {
 		return allReleases
@@ -44,7 +44,7 @@ func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []l
 	case m.isUnlimited(), !m.isKnown() && t.releaseBytes <= hiddenReleasesSize:
 		return allReleases
 	case m.isKnown() && size <= m.spare(releasesPercent): // the only check if scripts can't call INFO
-		return ceiling(m.used + m.spare(releasesPercent))
+		return releaseCeiling(m.share(releasesPercent))
 	default:
 		return noReleases
 	}
