@@ -172,7 +172,7 @@ func TestBalancer_CallersWithADeadline(t *testing.T) {
 		eachBalancer(t, store, func(t *testing.T, direct *client, url string) {
 			for _, count := range []int{0, 2} {
 				t.Run(fmt.Sprint(count, " slots"), func(t *testing.T) {
-					// A busy machine can stall for longer than the deadline, but hardly in each round.
+					// A busy machine can stall for longer than the deadline, but is unlikely to do so in every round.
 					for range 3 {
 						callers := &deadlineCallers{url: url, credential: direct.credential, key: uuid.NewString(), slots: count}
 						if callers.outlastSlowHolder(t, direct) {

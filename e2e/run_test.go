@@ -126,7 +126,7 @@ func untilInState(t *testing.T, id int, state string) {
 		t.Skip("this system has no /proc")
 	}
 
-	testkit.Eventually(t, fmt.Sprintf("the process %d is in the state %s", id, state), func() bool {
+	testkit.Eventually(t, fmt.Sprintf("process %d is in state %s", id, state), func() bool {
 		threads, _ := filepath.Glob(fmt.Sprintf("/proc/%d/task/*/stat", id))
 		return len(threads) > 0 && !slices.ContainsFunc(threads, func(path string) bool {
 			text, _ := os.ReadFile(path) // it may have ended

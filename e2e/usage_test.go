@@ -18,7 +18,7 @@ import (
 )
 
 // usageText returns what gateway usage prints. It fails the test after any warning but that the store is new.
-// On a busy machine, the report can lack even this gateway's last requests, so wait until it has them.
+// On a busy machine, the report can lack even this gateway's last requests, so call untilUsageHas first.
 func (g *gateway) usageText(t *testing.T, args ...string) string {
 	t.Helper()
 	r := call(t, nil, "", append([]string{"usage", "--admin", g.admin}, args...)...)

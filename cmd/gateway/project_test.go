@@ -218,7 +218,7 @@ func TestProject_NamesAndLabelsStayText(t *testing.T) {
 	}
 
 	var completion string
-	testkit.Eventually(t, "the completion gets a response within its second", func() bool {
+	testkit.Eventually(t, "the completion responds before it times out", func() bool {
 		completion = s.run("complete", "project", "show", "").stdout
 		return completion != ""
 	})

@@ -154,7 +154,8 @@ func (r *Records) Close(shutdownEnd time.Time) {
 	writes.Go(func() { r.Usage.Close(ctx) })
 	writes.Wait()
 
-	// A gateway leaves the list only after its last usage is written. A full store may have used up the time for that.
+	// A gateway leaves the list only after its last usage is written. Leaving gets its own time limit, because a full store
+	// can keep usage waiting until shutdownEnd.
 	if r.Fleet != nil {
 		leaving, cancelLeaving := untilShutdown(shutdownEnd)
 		defer cancelLeaving()

@@ -39,8 +39,8 @@ type fullUsage struct{ usage.Storage }
 
 func (fullUsage) Add(context.Context, usage.Batch) (int64, error) { return 0, errors.New("full") }
 
-// startWithNews returns records that haven't yet written a request, its key and its job.
-func startWithNews(rows lists.Storage, sums usage.Storage) *Records {
+// startWithPendingWrites returns records that haven't yet written a request, its key and its job.
+func startWithPendingWrites(rows lists.Storage, sums usage.Storage) *Records {
 	log := slog.New(slog.DiscardHandler)
 	r := &Records{
 		History: auditlog.InMemory(),
@@ -71,7 +71,7 @@ func TestClose_UpdatesTheLists(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				stored := slowLists{lists.InMemory(), c.delay}
-				startWithNews(stored, c.sums).Close(time.Now().Add(time.Minute))
+				startWithPendingWrites(stored, c.sums).Close(time.Now().Add(time.Minute))
 
 				for list, want := range map[string]int{"jobs": 1, "keys": 1, "gateways": 0} {
 					if rows, err := stored.Rows(t.Context(), list, ""); err != nil || len(rows) != want {

@@ -14,8 +14,8 @@ func Eventually(t testing.TB, what string, condition func() bool) {
 	}
 }
 
-// Await calls read until it returns want, or the time of Eventually is up. It returns the last value, so that a test
-// that fails can show it.
+// Await calls read until it returns want, for up to a minute. It returns the last value, so that a failing test can
+// show it.
 func Await[T comparable](want T, read func() T) T {
 	for began := time.Now(); ; {
 		got := read()
