@@ -155,7 +155,7 @@ func (a *Admission) Count(c *fasthttp.RequestCtx, caller *Caller, charge ratelim
 		return d, unavailable(err)
 	}
 
-	a.record(RecordOf(c), caller, d)
+	a.record(RecordOf(c), caller, charge.Counter, d)
 	setQuotaHeaders(c, charge.Counter, d)
 
 	// The metrics show how much of its lock quota a project has used, but only once that is more than half.
@@ -174,12 +174,13 @@ func (a *Admission) Count(c *fasthttp.RequestCtx, caller *Caller, charge ratelim
 	} else {
 		a.Refusals.Count(caller.Project, caller.Policy.Name)
 	}
-	return d, overQuota(charge.Counter, d)
+	return d, countedQuota(charge.Counter, d.Quota).problem(d.At)
 }
 
 // record notes a decision in the request's record, and the project's number of leases in the metrics.
-func (a *Admission) record(r *Record, caller *Caller, d store.Decision) {
-	d.Quota, _ = tighter(d.Quota)
+func (a *Admission) record(r *Record, caller *Caller, counter ratelimit.Counter, d store.Decision) {
+	shown := countedQuota(counter, d.Quota)
+	d.Quota = ratelimit.Result{Limit: shown.allowed, Used: shown.used}
 	r.setDecision(d)
 	if d.Lease.Leases > 0 {
 		a.Leases.Set(caller.Project, caller.Policy.Name, float64(d.Lease.Leases))

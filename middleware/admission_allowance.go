@@ -1,8 +1,6 @@
 package middleware
 
 import (
-	"fmt"
-	"strconv"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -17,15 +15,20 @@ var errUsageUnavailable = &Problem{
 	Text: "The project's quota per day or month is unavailable; the request was not forwarded. Try again.",
 }
 
-// allowance is the state of a limit per day or month.
-type allowance struct {
-	limit         usage.Limit
-	period        usage.Period
-	used, allowed int64 // numbers of requests; allowed is 0 if there is no limit
-}
+// The limits that are compared with usage.
+var (
+	projectDay = &limit{
+		name: "day", hit: usage.PerDay, code: CodeForwardLimited,
+		usedUp: "The project has used all %d requests for this day (UTC).",
+	}
+	projectMonth = &limit{
+		name: "month", hit: usage.PerMonth, code: CodeForwardLimited,
+		usedUp: "The project has used all %d requests for this month (UTC).",
+	}
+)
 
-// allowances holds the allowance of the day, and that of the month.
-type allowances [2]allowance
+// allowances are a project's quotas per day and month, in the order in which they reset.
+type allowances [2]quota
 
 // allowancesOf returns the last known allowances. It also returns an error if usage is unavailable and the policy
 // says to refuse requests in that case.
@@ -40,56 +43,33 @@ func allowancesOf(of account, limits *policy.Limits) (all allowances, err error)
 	}
 
 	spent, day := of.meter.Spent(of.project)
+	month := usage.Month.At(day.Start())
 	return allowances{
-		{usage.PerDay, day, spent.Today, limits.RequestsPerDay},
-		{usage.PerMonth, usage.Month.At(day.Start()), spent.ThisMonth, limits.RequestsPerMonth},
+		{limit: projectDay, used: spent.Today, allowed: limits.RequestsPerDay, window: 24 * time.Hour, reset: day.End()},
+		{limit: projectMonth, used: spent.ThisMonth, allowed: limits.RequestsPerMonth, window: month.End().Sub(month.Start()), reset: month.End()},
 	}, err
 }
 
-func (a *allowance) remaining() int64 { return max(0, a.allowed-a.used) }
+// usedUp returns the quota that refuses a request, if there is one.
+func (all *allowances) usedUp() (q quota, isUsedUp bool) {
+	q = tightest(all[:]...)
+	return q, q.exists() && q.remaining() == 0
+}
 
-// secondsLeft returns the time until the period ends. It's rounded up, so that a client that waits that long
-// retries in the next period.
-func (a *allowance) secondsLeft(now time.Time) int64 { return max(1, a.period.End().Unix()-now.Unix()) }
-
-// problem returns the refusal, with the status that the project's used_up_status names.
-func (a *allowance) problem(now time.Time, status int) *Problem {
-	text := fmt.Sprintf("The project has used all %d requests for this %s (UTC).", a.allowed, a.period.Unit)
+// usedUpProblem returns the refusal by an allowance, with the status that the project's used_up_status names.
+func usedUpProblem(q quota, now time.Time, status int) *Problem {
+	problem := q.problem(now)
 	if status == fasthttp.StatusPaymentRequired {
-		return &Problem{Status: status, Code: CodeQuotaUsedUp, Text: text}
+		return &Problem{Status: status, Code: CodeQuotaUsedUp, Text: problem.Text}
 	}
-	return &Problem{
-		Status: fasthttp.StatusTooManyRequests, Code: CodeForwardLimited, Text: text,
-		RetryAfter: a.secondsLeft(now), isUsedUp: true,
-	}
-}
-
-// tightest returns the allowance with the fewest requests left, or nil if there is no limit. In a tie, it returns
-// the month's.
-func (all *allowances) tightest() (tightest *allowance) {
-	for i := range all {
-		a := &all[i]
-		if a.allowed > 0 && (tightest == nil || a.remaining() <= tightest.remaining()) {
-			tightest = a
-		}
-	}
-	return tightest
-}
-
-// usedUp returns the allowance that refuses a request, or nil.
-func (all *allowances) usedUp() *allowance {
-	if a := all.tightest(); a != nil && a.remaining() == 0 {
-		return a
-	}
-	return nil
+	return problem
 }
 
 // reserve takes one request from each allowance.
 func (all *allowances) reserve(in *account) {
-	if all.tightest() == nil {
+	if !tightest(all[:]...).exists() {
 		return
 	}
-
 	in.meter.Reserve(in.project)
 	in.reserved = true
 	for i := range all {
@@ -100,48 +80,22 @@ func (all *allowances) reserve(in *account) {
 // setHeaders adds the allowances to the headers that setQuotaHeaders has set. The X-Ratelimit headers and the
 // record can show only one quota, so they get the one with the fewest requests left.
 func (all *allowances) setHeaders(c *fasthttp.RequestCtx, r *Record) {
-	tightest := all.tightest()
-	if tightest == nil {
+	shown := tightest(all[:]...)
+	if !shown.exists() {
 		return
 	}
 
-	// The IETF's headers list every limit: q is the quota, w the window in seconds, r the remaining requests, and t the
-	// seconds until the reset.
-	for i := range all {
-		if a := &all[i]; a.allowed > 0 {
-			window := int64(a.period.End().Sub(a.period.Start()).Seconds())
-			addMember(c, "Ratelimit-Policy", string(a.period.Unit), parameter{'q', a.allowed}, parameter{'w', window})
-			addMember(c, "Ratelimit", string(a.period.Unit), parameter{'r', a.remaining()}, parameter{'t', a.secondsLeft(r.Time)})
+	for _, q := range all {
+		if q.exists() {
+			q.addToLists(c, r.Time)
 		}
 	}
 
 	// The X-Ratelimit headers and the record already show the quota from setQuotaHeaders. Keep it if it's tighter.
-	if r.QuotaLimit > 0 && r.QuotaLimit-r.QuotaUsed < tightest.remaining() {
+	if r.QuotaLimit > 0 && r.QuotaLimit-r.QuotaUsed < shown.remaining() {
 		return
 	}
-
-	r.QuotaUsed = tightest.used
-	r.QuotaLimit = tightest.allowed
-	setHeader(c, "X-Ratelimit-Limit", strconv.FormatInt(tightest.allowed, 10))
-	setHeader(c, "X-Ratelimit-Remaining", strconv.FormatInt(tightest.remaining(), 10))
-	setHeader(c, "X-Ratelimit-Reset", strconv.FormatInt(tightest.period.End().Unix(), 10))
-}
-
-type parameter struct {
-	name  byte
-	value int64
-}
-
-// addMember adds a member like "day";r=5;t=60 to a header that is a list.
-func addMember(c *fasthttp.RequestCtx, header, name string, parameters ...parameter) {
-	list := append(make([]byte, 0, 128), c.Response.Header.Peek(header)...)
-	if len(list) > 0 {
-		list = append(list, ", "...)
-	}
-
-	list = append(append(append(list, '"'), name...), '"')
-	for _, p := range parameters {
-		list = strconv.AppendInt(append(list, ';', p.name, '='), p.value, 10)
-	}
-	setHeader(c, header, string(list))
+	r.QuotaUsed = shown.used
+	r.QuotaLimit = shown.allowed
+	shown.setSingleHeaders(c)
 }

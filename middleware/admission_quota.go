@@ -1,90 +1,87 @@
 package middleware
 
 import (
-	"cmp"
 	"fmt"
 	"strconv"
 	"time"
 
-	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// quotas has the name of each quota, the error code when it's exhausted, and what it counts.
-var quotas = [...]struct{ name, code, requests string }{
-	ratelimit.Locks:    {"locks", CodeRateLimited, "lock requests"},
-	ratelimit.Requests: {"requests", CodeForwardLimited, "requests"},
+// limit describes one kind of limit of the policy.
+type limit struct {
+	name   string      // name in the RateLimit header
+	hit    usage.Limit // name under which usage records its refusals
+	code   string      // error code of a refusal with 429
+	usedUp string      // text of a refusal; %d is the allowed number
 }
 
-// quotaScope says whose requests a limit counts, and for how long.
-type quotaScope struct {
-	name    string // name in the RateLimit header; if it's empty, the counter's name is used
-	seconds string // length of the window
-	who     string // subject of the sentence in a refusal, like "The project"
-	period  string // name of the window in a refusal
+// quota is the state of one limit. The zero quota means that there is no limit.
+type quota struct {
+	*limit
+	used, allowed int64
+	window        time.Duration // length of the period that it counts
+	reset         time.Time     // end of that period
 }
 
-var (
-	projectMinute = &quotaScope{seconds: "60", who: "The project", period: "this minute"}
-	callerMinute  = &quotaScope{name: "caller", seconds: "60", who: "This user or address", period: "this minute"}
-	callerDay     = &quotaScope{name: "caller-day", seconds: "86400", who: "This user or address", period: "this day (UTC)"}
-)
+func (q quota) exists() bool { return q.allowed > 0 }
 
-// tighter returns the quota that has the fewest requests left: the project's, or one of the caller's. If several
-// are used up, it returns the one that resets last, since the client has to wait for that one.
-func tighter(all ratelimit.Result) (quota ratelimit.Result, of *quotaScope) {
-	quota = all
-	of = projectMinute
+func (q quota) remaining() int64 { return max(0, q.allowed-q.used) }
 
-	// The quotas are considered in the order in which they reset, and a later one wins a tie.
-	consider := func(other *quotaScope, limit, used int64, reset time.Time) {
-		candidate := ratelimit.Result{Admitted: all.Admitted, Limit: limit, Used: used, Reset: reset}
-		if quota.Limit == ratelimit.Unlimited || candidate.Remaining() <= quota.Remaining() {
-			quota = candidate
-			of = other
+// secondsLeft returns the time until the reset. It's rounded up, so that a client that waits that long retries in
+// the next period.
+func (q quota) secondsLeft(now time.Time) int64 { return ratelimit.CeilSeconds(q.reset.Sub(now)) }
+
+// tightest returns the quota that has the fewest requests left. List the quotas in the order in which they reset:
+// a later one wins a tie, since a client that has used up both has to wait for that one.
+func tightest(quotas ...quota) (tightest quota) {
+	for _, q := range quotas {
+		if q.exists() && (!tightest.exists() || q.remaining() <= tightest.remaining()) {
+			tightest = q
 		}
 	}
-
-	if all.CallerLimit != ratelimit.Unlimited {
-		consider(callerMinute, all.CallerLimit, all.CallerUsed, all.Reset)
-	}
-	if all.CallerDayLimit != ratelimit.Unlimited {
-		// Reset is the end of the current minute, which may be midnight. So take the day from the start of that minute.
-		today := ratelimit.DayStart(all.Reset.Add(-ratelimit.Length))
-		consider(callerDay, all.CallerDayLimit, all.CallerDayUsed, today.Add(ratelimit.DayLength))
-	}
-	return quota, of
+	return tightest
 }
 
-// setQuotaHeaders sets the usual headers for the state of a quota, and those of the IETF's
-// draft-ietf-httpapi-ratelimit-headers. A request that isn't counted gets none.
-func setQuotaHeaders(c *fasthttp.RequestCtx, counter ratelimit.Counter, d store.Decision) {
-	quota, of := tighter(d.Quota)
-	if quota.Limit == ratelimit.Unlimited {
-		return
-	}
-
-	name := `"` + cmp.Or(of.name, quotas[counter].name) + `"`
-	limit := strconv.FormatInt(quota.Limit, 10)
-	remaining := strconv.FormatInt(quota.Remaining(), 10)
-
-	setHeader(c, "X-Ratelimit-Limit", limit)
-	setHeader(c, "X-Ratelimit-Remaining", remaining)
-	setHeader(c, "X-Ratelimit-Reset", strconv.FormatInt(quota.Reset.Unix(), 10)) // end of the window, in Unix seconds
-	setHeader(c, "Ratelimit-Policy", name+";q="+limit+";w="+of.seconds)
-	setHeader(c, "Ratelimit", name+";r="+remaining+";t="+strconv.FormatInt(quota.RetryAfter(d.At), 10))
-}
-
-// overQuota is the response to a request that a quota has refused.
-func overQuota(counter ratelimit.Counter, d store.Decision) *Problem {
-	quota, of := tighter(d.Quota)
+// problem returns the 429 for a request that the quota has refused.
+func (q quota) problem(now time.Time) *Problem {
 	return &Problem{
-		Status: fiber.StatusTooManyRequests, Code: quotas[counter].code, RetryAfter: quota.RetryAfter(d.At),
-		Text: fmt.Sprintf("%s has used all %d %s for %s.", of.who, quota.Limit, quotas[counter].requests, of.period),
-
-		isUsedUp: of == callerDay,
+		Status: fasthttp.StatusTooManyRequests, Code: q.code, Text: fmt.Sprintf(q.usedUp, q.allowed),
+		RetryAfter: q.secondsLeft(now), isUsedUp: q.window > ratelimit.Length,
 	}
+}
+
+// setSingleHeaders sets the usual X-Ratelimit headers, which can show only one quota.
+func (q quota) setSingleHeaders(c *fasthttp.RequestCtx) {
+	setHeader(c, "X-Ratelimit-Limit", strconv.FormatInt(q.allowed, 10))
+	setHeader(c, "X-Ratelimit-Remaining", strconv.FormatInt(q.remaining(), 10))
+	setHeader(c, "X-Ratelimit-Reset", strconv.FormatInt(q.reset.Unix(), 10))
+}
+
+// addToLists adds the quota to the two headers of the IETF's draft-ietf-httpapi-ratelimit-headers. There, q is the
+// quota, w the window in seconds, r what remains, and t the seconds until the reset.
+func (q quota) addToLists(c *fasthttp.RequestCtx, now time.Time) {
+	addMember(c, "Ratelimit-Policy", q.name, parameter{'q', q.allowed}, parameter{'w', int64(q.window / time.Second)})
+	addMember(c, "Ratelimit", q.name, parameter{'r', q.remaining()}, parameter{'t', q.secondsLeft(now)})
+}
+
+type parameter struct {
+	name  byte
+	value int64
+}
+
+// addMember adds a member like "day";r=5;t=60 to a header that is a list.
+func addMember(c *fasthttp.RequestCtx, header, name string, parameters ...parameter) {
+	list := append(make([]byte, 0, 256), c.Response.Header.Peek(header)...)
+	if len(list) > 0 {
+		list = append(list, ", "...)
+	}
+	list = append(append(append(list, '"'), name...), '"')
+	for _, p := range parameters {
+		list = strconv.AppendInt(append(list, ';', p.name, '='), p.value, 10)
+	}
+	setHeader(c, header, string(list))
 }

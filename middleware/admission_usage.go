@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/ratelimit"
 )
 
 // account says which project and caller a request's usage belongs to. The zero account counts nothing.
@@ -85,11 +86,11 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 	if !r.unbilled {
 		left, unavailable = allowancesOf(account, &caller.Policy.Limits)
 	}
-	if usedUp := left.usedUp(); usedUp != nil {
-		account.addRefusal(r, usedUp.limit)
+	if q, isUsedUp := left.usedUp(); isUsedUp {
+		account.addRefusal(r, q.hit)
 		a.Refusals.Count(caller.Project, caller.Policy.Name)
 		left.setHeaders(c, r)
-		return usedUp.problem(r.Time, caller.Policy.UsedUpStatus)
+		return usedUpProblem(q, r.Time, caller.Policy.UsedUpStatus)
 	}
 	if unavailable != nil {
 		return unavailable
@@ -103,14 +104,8 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 	case err == nil:
 		r.account = account
 		left.reserve(&r.account)
-	case problem == nil || problem.Code != CodeForwardLimited:
-		// Only a refusal by a limit is recorded.
-	case d.Quota.OverCallerDayLimit():
-		account.addRefusal(r, usage.CallerPerDay)
-	case d.Quota.OverCallerLimit():
-		account.addRefusal(r, usage.CallerPerMinute)
-	default:
-		account.addRefusal(r, usage.PerMinute)
+	case problem != nil && problem.Code == CodeForwardLimited:
+		account.addRefusal(r, countedQuota(ratelimit.Requests, d.Quota).hit)
 	}
 
 	left.setHeaders(c, r)

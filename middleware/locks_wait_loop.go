@@ -104,7 +104,7 @@ func (w *waiter) repeat(caller *Caller) (store.Decision, error) {
 
 	d.Quota.Limit = w.charge.Limit                      // a repeated charge has no limit, but the response has to show the real one
 	setQuotaHeaders(w.c.Context(), w.charge.Counter, d) // a new minute may have begun
-	w.locks.record(w.record, caller, d)
+	w.locks.record(w.record, caller, w.charge.Counter, d)
 	return d, nil
 }
 
