@@ -50,6 +50,9 @@ func (p *problems) checkValues(s *Settings) {
 			p.add(name, "%d is out of range; use 1 to 100000", limit)
 		}
 	}
+	if s.UpstreamCapacity < 0 || s.UpstreamCapacity > 100_000 {
+		p.add("GATEWAY_UPSTREAM_CAPACITY", "%d is out of range; use 1 to 100000, or 0 for no such limit", s.UpstreamCapacity)
+	}
 
 	if s.MaxHeaderBytes < 1<<10 || s.MaxHeaderBytes > 1<<20 {
 		p.add("GATEWAY_MAX_HEADER_BYTES", "%d is out of range; use 1024 to 1048576", s.MaxHeaderBytes)

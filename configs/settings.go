@@ -51,7 +51,8 @@ type Settings struct {
 
 	Upstream              UpstreamURL   `env:"GATEWAY_UPSTREAM" doc:"Base URL of the API behind the gateway, or those of several instances, separated by commas. Unset: only routes with their own upstream are forwarded."`
 	UpstreamTimeout       time.Duration `env:"GATEWAY_UPSTREAM_TIMEOUT" envDefault:"30s" doc:"Time until the upstream starts to respond, 10ms to 1h, including the wait for a free connection. After that, the client gets 504."`
-	UpstreamMaxConns      int           `env:"GATEWAY_UPSTREAM_MAX_CONNS" envDefault:"512" doc:"Requests in progress at each upstream, 1 to 100000. Further ones wait."`
+	UpstreamCapacity      int           `env:"GATEWAY_UPSTREAM_CAPACITY" envDefault:"0" doc:"Requests in progress at each upstream, including uploads and streamed answers, up to 100000. Further ones wait. Set it to survive an overload. 0: only the next three limits apply."`
+	UpstreamMaxConns      int           `env:"GATEWAY_UPSTREAM_MAX_CONNS" envDefault:"512" doc:"Requests in progress at each upstream, 1 to 100000, without uploads, WebSockets and event streams. Further ones wait."`
 	UpstreamMaxUploads    int           `env:"GATEWAY_UPSTREAM_MAX_UPLOADS" envDefault:"512" doc:"Uploads in progress at each upstream, 1 to 100000: requests whose body has over 8 KiB or an unknown length."`
 	UpstreamMaxWebSockets int           `env:"GATEWAY_UPSTREAM_MAX_WEBSOCKETS" envDefault:"512" doc:"Limit for open WebSockets at each upstream, 1 to 100000. Event streams have a separate limit of the same size."`
 	UpstreamIdleTimeout   time.Duration `env:"GATEWAY_UPSTREAM_IDLE_TIMEOUT" envDefault:"4s" doc:"Time after which idle connections to the upstream are closed, 10ms to 1h. Keep it shorter than the upstream's own, or requests may fail."`

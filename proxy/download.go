@@ -94,6 +94,9 @@ func (d *download) WriteTo(w io.Writer) (total int64, err error) {
 	if err == nil || d.x.endsNormally() {
 		err = d.pace.extend(d.x.clientConn.SetWriteDeadline) // the server still has to send the end of a chunked body
 	}
+	if isWriteFailure(err) {
+		d.x.lost.Store(true)
+	}
 	if err != nil && !d.wasAbandoned(err) {
 		middleware.AuditIncomplete(d.x.client)
 	}
@@ -104,10 +107,14 @@ func (d *download) WriteTo(w io.Writer) (total int64, err error) {
 // wasAbandoned reports whether the client disconnected during a response of unknown length. That's the normal way
 // for an event stream to end.
 func (d *download) wasAbandoned(err error) bool {
-	failed, ok := errors.AsType[*net.OpError](err)
-	writeFailed := ok && failed.Op == "write" && !failed.Timeout()
-	left := errors.Is(d.x.cancelled(), errClientLeft) || writeFailed
+	left := errors.Is(d.x.cancelled(), errClientLeft) || isWriteFailure(err)
 	return left && d.x.response.length < 0
+}
+
+// isWriteFailure reports whether err comes from writing to a client that has disconnected.
+func isWriteFailure(err error) bool {
+	failed, ok := errors.AsType[*net.OpError](err)
+	return ok && failed.Op == "write" && !failed.Timeout()
 }
 
 // Write sends a part of the body, unless the client is too slow.

@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/proxy/internal/slots"
 )
 
 // exchange is one forwarded request and its response. It ends when the handler returns or, if the body is streamed
@@ -32,7 +33,14 @@ type exchange struct {
 	route            *route
 	kind             kind
 	trace            propagation.MapCarrier // tracing headers for the upstream; nil without tracing
-	slots            *slots                 // the set in which the exchange holds a slot; nil until it has one
+
+	// Its slots; see slots.go.
+	slot          slots.Slot  // the slot of its kind
+	capacity      slots.Slot  // its slot of the upstream's capacity, if that is limited
+	holdsCapacity atomic.Bool // true until that slot is released
+	usesSlots     atomic.Bool // true once the request may be sent
+	lost          atomic.Bool // true if the client seems to have left, although the exchange wasn't cancelled
+	subscribed    bool        // true once a WebSocket, or an event stream that answers a GET, has begun
 
 	conn     *upstream.Conn
 	request  []byte // the bytes for the upstream: the head and, if it's small, the body
@@ -54,6 +62,7 @@ type exchange struct {
 	supervised bool                   // true if the supervisor may still hold a pointer to it, so it can't be reused
 	started    time.Time              // a copy of record.Time, because the record may be reused while the supervisor reads this
 	deadline   atomic.Int64           // when the response must have begun, in nanoseconds since the variable start; 0 means no deadline
+	seenOpen   atomic.Bool            // true once a check has found that the client hasn't closed its sending side
 	halfClosed atomic.Bool            // true if the client closed its sending side before the response began
 	streaming  atomic.Bool            // true if the response continues after the handler has returned; set after halfClosed
 	open       atomic.Pointer[stream] // nil unless a WebSocket, an event stream or a response of unknown length is open
@@ -91,7 +100,7 @@ func (x *exchange) run() error {
 		}
 	}()
 
-	err := x.acquireSlot()
+	err := x.acquireSlots()
 	if err == nil {
 		err = x.send()
 	}
@@ -102,13 +111,13 @@ func (x *exchange) run() error {
 	}
 
 	if err != nil {
-		x.noteIfLost()
 		err = x.problem(err)
 		x.recordOutcome(err)
 		x.noteForRoute(err)
 		return err
 	}
 
+	x.noteIfClientLeft()
 	x.recordOutcome(nil)
 	x.noteForRoute(nil)
 	return x.respond()
@@ -135,18 +144,6 @@ func (x *exchange) recordOutcome(err error) {
 	if status >= fiber.StatusInternalServerError {
 		x.conn.Outcome = upstream.Failed
 	}
-}
-
-// acquireSlot waits until the exchange may use the upstream.
-func (x *exchange) acquireSlot() error {
-	slots := x.route.service.slots[x.kind]
-	if !slots.acquire(x.hops[0], x.onCancel) {
-		x.proxy.withoutSlot[x.kind].Add(1)
-		return errNoSlot
-	}
-
-	x.slots = slots
-	return nil
 }
 
 // hijack takes over the client's connection when the handler has returned: it sends the head of the
@@ -193,7 +190,7 @@ func (x *exchange) cancelled() error {
 	return x.cause
 }
 
-// end releases the upstream connection and the slot. When it returns, nothing reads the request body anymore.
+// end releases the upstream connection and the slots. When it returns, nothing reads the request body anymore.
 func (x *exchange) end() {
 	cancelled := x.onCancel(nil) != nil // also removes the abort function, so a later cancel can't close a reused connection
 	x.proxy.exchanges.remove(x)
@@ -204,9 +201,7 @@ func (x *exchange) end() {
 	if x.upload != nil {
 		x.upload.stop()
 	}
-	if x.slots != nil {
-		x.slots.release(x.hops[0])
-	}
+	x.releaseSlots()
 
 	x.client.SetUserValue(exchangeKey{}, x) // the server calls Close when it no longer needs the response
 }

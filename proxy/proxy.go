@@ -32,11 +32,12 @@ type Proxy struct {
 	lastPartTimeout time.Duration      // time to finish sending an upload's last part after the response has arrived; tests extend it
 	answerGrace     time.Duration      // the constant of that name; tests shorten it
 
-	current     atomic.Pointer[routes]
-	reloading   sync.Mutex // held while current is replaced
-	exchanges   exchanges
-	withoutSlot [len(kindNames)]atomic.Int64 // number of exchanges that failed to get a slot, by kind
-	closed      chan struct{}
+	current         atomic.Pointer[routes]
+	reloading       sync.Mutex // held while current is replaced
+	exchanges       exchanges
+	withoutSlot     [len(kindNames)]atomic.Int64 // number of exchanges that failed to get a slot, by kind
+	withoutCapacity atomic.Int64                 // number of exchanges that failed to get a slot of an upstream's capacity
+	closed          chan struct{}
 }
 
 // New returns a Proxy for settings.Upstream and the routes of the policy. tracing may be nil.

@@ -3,6 +3,7 @@ package proxy
 import (
 	"maps"
 	"slices"
+	"sync/atomic"
 
 	"github.com/valyala/fasthttp"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/proxy/internal/slots"
 )
 
 // kind is a kind of exchange. Each kind has its own slots, so that long exchanges can't block short ones.
@@ -40,13 +42,17 @@ func kindOf(c *fasthttp.RequestCtx, r *middleware.Record) kind {
 type service struct {
 	scheme, hosts string // as written in the upstream's URL
 	pool          *upstream.Pool
-	slots         [len(kindNames)]*slots
+	slots         [len(kindNames)]*slots.Slots
+	capacity      *slots.Slots // shared by all kinds; nil without GATEWAY_UPSTREAM_CAPACITY
 }
 
 func (p *Proxy) newService(u upstream.URL) *service {
 	s := &service{scheme: u.Scheme, hosts: u.Host, pool: upstream.NewPool(u)}
 	for k := range s.slots {
-		s.slots[k] = newSlots(p.limit(kind(k)))
+		s.slots[k] = slots.New(p.limit(kind(k)))
+	}
+	if limit := p.settings.UpstreamCapacity; limit > 0 {
+		s.capacity = slots.New(limit)
 	}
 	return s
 }
@@ -79,18 +85,27 @@ func (p *Proxy) Instances() (all []Instance) {
 	return all
 }
 
-// Slots returns, for each kind of exchange, how many are in progress and how many are allowed. With several
-// upstreams it describes the busiest one, because a sum would hide that one of them has no slot left.
+// Slots returns, for each kind of exchange, how many are in progress and how many are allowed. If the upstreams'
+// capacity is limited, it also returns that, as the kind "capacity".
 func (p *Proxy) Slots() map[string]func() telemetry.Slots {
 	all := map[string]func() telemetry.Slots{}
 	for k, name := range kindNames {
-		all[name] = func() telemetry.Slots {
-			stats := telemetry.Slots{Limit: p.limit(kind(k)), Failed: int(p.withoutSlot[k].Load())}
-			for _, s := range p.routes().services {
-				stats.Used = max(stats.Used, s.slots[k].used())
-			}
-			return stats
-		}
+		all[name] = p.measureSlots(p.limit(kind(k)), &p.withoutSlot[k], func(s *service) *slots.Slots { return s.slots[k] })
+	}
+	if limit := p.settings.UpstreamCapacity; limit > 0 { // an alert divides by the limit
+		all["capacity"] = p.measureSlots(limit, &p.withoutCapacity, func(s *service) *slots.Slots { return s.capacity })
 	}
 	return all
+}
+
+// measureSlots returns a function that describes one kind of slots. With several upstreams it describes the busiest
+// one, because a sum would hide that one of them has no slot left.
+func (p *Proxy) measureSlots(limit int, failed *atomic.Int64, of func(*service) *slots.Slots) func() telemetry.Slots {
+	return func() telemetry.Slots {
+		stats := telemetry.Slots{Limit: limit, Failed: int(failed.Load())}
+		for _, s := range p.routes().services {
+			stats.Used = max(stats.Used, of(s).Used())
+		}
+		return stats
+	}
 }

@@ -1,137 +1,178 @@
 package proxy
 
 import (
-	"container/list"
-	"net/netip"
-	"slices"
-	"sync"
+	"errors"
 	"time"
 
 	"github.com/project-locks/gateway/internal/edge/clientconn"
-	"github.com/project-locks/gateway/internal/edge/shares"
+	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/middleware"
+	"github.com/project-locks/gateway/proxy/internal/slots"
 )
 
-// slots limits how many exchanges of one kind are in progress. Further exchanges wait, and free slots go to the
-// waiting clients in rotation. One client can't take all slots. slots_overload.go changes the order while the upstream
-// can't keep up.
-type slots struct {
-	mu       sync.Mutex
-	shares   shares.Shares[netip.Addr]
-	queues   map[netip.Addr]*queue // one queue for each client that waits
-	rotation list.List             // the same queues, in the order in which they get a slot
-	losses   losses
+// An exchange holds a slot of its kind. With GATEWAY_UPSTREAM_CAPACITY, it also holds one of the upstream's capacity,
+// which all kinds share. Package slots decides which waiting exchange is next, and learns that from the outcomes that
+// this file reports.
+
+// longWait is the wait after which a client that has just closed its connection is taken to have left. A client that
+// only closes its sending side does that right after its request, so the supervisor has seen it by then.
+const longWait = 2 * minPoll
+
+var errCallerChanged = middleware.Unauthorized("Not accepted: the credential or its route changed while the request waited; " +
+	"the request was not sent. Try again.")
+
+// acquireSlots waits until the exchange may use the upstream. It returns an error if the request must not be sent.
+func (x *exchange) acquireSlots() error {
+	// The slots of subscriptions can stay taken for hours, so a request must not wait for one while it holds capacity.
+	first, second := x.acquireCapacity, x.acquireSlotOfKind
+	if x.asksToSubscribe() {
+		first, second = second, first
+	}
+	if !first() || !second() {
+		return errNoSlot
+	}
+
+	if x.hasWaited() {
+		if x.leftWhileWaiting() {
+			x.cancel(errClientLeft)
+			return errClientLeft
+		}
+		if err := x.recheckCaller(); err != nil {
+			return err
+		}
+	}
+
+	x.usesSlots.Store(true)
+	return nil
 }
 
-// queue holds the waiting exchanges of one client.
-type queue struct {
-	client  netip.Addr
-	element *list.Element // its entry in slots.rotation
-	waiting []waiter      // the oldest first
-}
-
-// waiter is an exchange that waits for a slot.
-type waiter struct {
-	since   time.Time
-	granted chan bool // receives whether it got a slot
-}
-
-func newSlots(limit int) *slots {
-	return &slots{shares: shares.New[netip.Addr](limit), queues: map[netip.Addr]*queue{}}
-}
-
-// acquire waits until it gets a slot or the exchange is cancelled, and reports whether it got one. Pass
-// exchange.onCancel as onCancel.
-func (s *slots) acquire(address netip.Addr, onCancel func(abort func()) error) bool {
-	client := clientconn.Client(address)
-	s.mu.Lock()
-	if s.shares.Take(client) {
-		s.mu.Unlock()
+func (x *exchange) acquireCapacity() (ok bool) {
+	capacity := x.route.service.capacity
+	if capacity == nil {
 		return true
 	}
 
-	// The client can't have a slot now, so wait in its queue. Either release or abort sends the result.
-	q := s.queues[client]
-	if q == nil {
-		q = &queue{client: client}
-		q.element = s.rotation.PushBack(q)
-		s.queues[client] = q
+	if x.capacity, ok = capacity.Acquire(clientconn.Client(x.hops[0]), x.started, x.onCancel); !ok {
+		x.proxy.withoutCapacity.Add(1)
 	}
-	w := waiter{since: time.Now(), granted: make(chan bool, 1)}
-	q.waiting = append(q.waiting, w)
-	s.mu.Unlock()
-
-	abort := func() {
-		s.mu.Lock()
-		defer s.mu.Unlock()
-		if i := slices.Index(q.waiting, w); i >= 0 { // if it isn't in the queue, it has just got a slot
-			s.leave(q, i)
-			w.granted <- false
-		}
-	}
-	if onCancel(abort) != nil {
-		abort()
-	}
-	return <-w.granted
+	x.holdsCapacity.Store(ok)
+	return ok
 }
 
-// tryAcquire takes a slot if the client can have one at once.
-func (s *slots) tryAcquire(address netip.Addr) bool {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.shares.Take(clientconn.Client(address))
+func (x *exchange) acquireSlotOfKind() (ok bool) {
+	if x.slot, ok = x.route.service.slots[x.kind].Acquire(clientconn.Client(x.hops[0]), x.started, x.onCancel); !ok {
+		x.proxy.withoutSlot[x.kind].Add(1)
+	}
+	return ok
 }
 
-// leave removes an exchange from its queue.
-func (s *slots) leave(q *queue, i int) {
-	if q.waiting = slices.Delete(q.waiting, i, i+1); len(q.waiting) == 0 {
-		s.rotation.Remove(q.element)
-		delete(s.queues, q.client)
-	}
+// asksToSubscribe reports whether the request asks for a WebSocket, or is a GET that asks for an event stream.
+func (x *exchange) asksToSubscribe() bool {
+	return x.kind == kindWebSocket || x.kind == kindEventStream && x.client.IsGet()
 }
 
-// release frees a slot. The next client in the rotation gets it, unless that client has used up its share.
-func (s *slots) release(address netip.Addr) {
-	client := clientconn.Client(address)
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (x *exchange) hasWaited() bool { return x.capacity.WasWaitedFor() || x.slot.WasWaitedFor() }
 
-	s.shares.Release(client)
-	if len(s.queues) == 0 {
-		return
-	}
-
-	now := time.Now()
-	overloaded := s.losses.showOverload(now)
-	if overloaded && len(s.queues) > manyClients {
-		s.grant(overloaded, now.Add(-freshAge))
-	}
-	s.grant(overloaded, time.Time{}) // no slot stays free while a client could use it
+// leftWhileWaiting reports whether the client has left since the supervisor's last check.
+func (x *exchange) leftWhileWaiting() bool {
+	closingMeansLeaving := x.seenOpen.Load() && time.Since(x.started) > longWait
+	return socket.Broken(x.clientConn) || closingMeansLeaving && x.hasJustClosed()
 }
 
-// grant gives the free slots to the clients in rotation, each to that client's oldest or newest exchange. It skips the
-// clients whose exchanges have all been waiting since before cutoff. Those keep their places.
-func (s *slots) grant(newestFirst bool, cutoff time.Time) {
-	for next := s.rotation.Front(); next != nil && s.shares.Used < s.shares.Limit; {
-		q := next.Value.(*queue) //nolint:errcheck,forcetypeassert // the list has nothing else
-		next = next.Next()
+// hasJustClosed reports whether the client has closed its connection, and the supervisor hasn't seen that yet.
+func (x *exchange) hasJustClosed() bool {
+	return !x.halfClosed.Load() && socket.PeerClosed(x.clientConn)
+}
 
-		newest := len(q.waiting) - 1
-		if q.waiting[newest].since.Before(cutoff) || !s.shares.Take(q.client) {
-			continue
-		}
+// recheckCaller returns the error that a new request would get, if the caller has lost its access during the wait. As
+// with an answer in progress, an expiry or a partial suspension doesn't count.
+func (x *exchange) recheckCaller() error {
+	if x.isUnverified() { // a preflight has no credential
+		return nil
+	}
 
-		chosen := 0
-		if newestFirst {
-			chosen = newest
-		}
-		q.waiting[chosen].granted <- true
-		s.rotation.MoveToBack(q.element)
-		s.leave(q, chosen)
+	path, err := checkTarget(&x.client.Request.Header)
+	if err != nil {
+		return err
+	}
+	current, err := x.proxy.routes().find(path)
+	if err != nil {
+		return err
+	}
+
+	admission, r := x.proxy.admission, x.record
+	if reason, mayFinish := admission.RecheckResponse(r)(current.Route.Route); reason == "" || mayFinish {
+		return nil
+	}
+
+	// The route may still admit the caller, for example with fewer permissions. The upstream then gets the new
+	// identity, unless that isn't the one that the request was counted for.
+	counted := r.Caller.Principal
+	r.Caller = middleware.Caller{}
+	if err := admission.Identify(x.client, r, current.Route.Route); err != nil {
+		return err
+	}
+	if r.Caller.Kind != counted.Kind || r.Caller.Project != counted.Project {
+		return errCallerChanged
+	}
+	return nil
+}
+
+// noteIfClientLeft is called when the response begins, because a fast upstream responds before the supervisor notices
+// that a client has left. The response is still passed on, in case the client has closed only its sending side.
+func (x *exchange) noteIfClientLeft() {
+	if x.hasWaited() && (socket.Broken(x.clientConn) || x.hasJustClosed()) {
+		x.lost.Store(true)
 	}
 }
 
-func (s *slots) used() int {
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return s.shares.Used
+// beginSubscription is called when the upstream has accepted a WebSocket, or responds to a GET with an event stream.
+// That is no longer work for the upstream, and it normally ends when the client leaves.
+func (x *exchange) beginSubscription() {
+	x.releaseCapacity()
+	x.subscribed = true
+}
+
+// tradeForStreamSlot gives up the exchange's slot for that of an event stream. It doesn't wait for that, because the
+// exchange already holds a connection.
+func (x *exchange) tradeForStreamSlot() error {
+	slot, ok := x.route.service.slots[kindEventStream].TryAcquire(clientconn.Client(x.hops[0]))
+	if !ok {
+		x.proxy.withoutSlot[kindEventStream].Add(1)
+		return errNoStreamSlot
+	}
+
+	x.slot.Release(x.outcome())
+	x.slot = slot
+	return nil
+}
+
+// releaseCapacity frees the exchange's slot of the upstream's capacity, if it still holds one. Any goroutine may call
+// it, but not while it holds x.mu.
+func (x *exchange) releaseCapacity() {
+	if x.holdsCapacity.Swap(false) {
+		x.capacity.Release(x.outcome())
+	}
+}
+
+// releaseSlots frees the slots of an exchange that ends.
+func (x *exchange) releaseSlots() {
+	outcome := slots.Finished
+	if !x.subscribed {
+		outcome = x.outcome()
+	}
+
+	x.slot.Release(outcome) // first, so that the exchange that gets the capacity doesn't have to wait again
+	x.releaseCapacity()
+}
+
+// outcome returns what has become of the request so far.
+func (x *exchange) outcome() slots.Outcome {
+	switch cause := x.cancelled(); {
+	case !x.usesSlots.Load():
+		return slots.Unused
+	case x.lost.Load(), errors.Is(cause, errClientLeft), errors.Is(cause, errResponseTimeout), errors.Is(cause, errIncompleteBody):
+		return slots.Lost
+	}
+	return slots.Finished
 }

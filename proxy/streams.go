@@ -50,19 +50,16 @@ func (x *exchange) newAnswer(grace time.Duration) *stream {
 }
 
 // beginEventStream is called when the response turns out to be an event stream. If the request didn't ask for one,
-// the exchange trades its slot for a stream's slot. It doesn't wait for that, because it already holds a connection.
+// the exchange trades its slot for a stream's slot.
 func (x *exchange) beginEventStream() error {
 	if x.kind != kindEventStream {
-		streams := x.route.service.slots[kindEventStream]
-		if !streams.tryAcquire(x.hops[0]) {
-			x.proxy.withoutSlot[kindEventStream].Add(1)
-			return errNoStreamSlot
+		if err := x.tradeForStreamSlot(); err != nil {
+			return err
 		}
-		x.slots.release(x.hops[0])
-		x.slots = streams
 	}
 
 	if x.record.Method == http.MethodGet {
+		x.beginSubscription()
 		x.open.Store(x.newStream(nil))
 	} else {
 		x.open.Store(x.newAnswer(x.proxy.answerGrace))

@@ -122,7 +122,10 @@ func (x *exchange) clientLeft() bool {
 	switch {
 	case socket.Broken(x.clientConn):
 		return true
-	case x.halfClosed.Load() || !socket.PeerClosed(x.clientConn):
+	case x.halfClosed.Load():
+		return false
+	case !socket.PeerClosed(x.clientConn):
+		x.seenOpen.Store(true)
 		return false
 	case streaming || !x.isHTTP11: // no interim response can be sent, so assume that the client has left
 		return true

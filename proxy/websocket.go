@@ -37,6 +37,7 @@ func (x *exchange) upgrade() error {
 		return upstreamUnavailable("The upstream switched to a protocol the client did not request.", errors.New("unexpected status 101"))
 	}
 
+	x.beginSubscription()
 	x.setHeaders()
 	s := x.newStream(&webSocket{x: x})
 	x.hijack(func(client net.Conn) {

@@ -14,9 +14,12 @@ func New[Client comparable](limit int) Shares[Client] {
 	return Shares[Client]{Limit: limit, Clients: map[Client]int{}}
 }
 
+// Allows reports whether the client may have another slot.
+func (s *Shares[Client]) Allows(client Client) bool { return s.Clients[client] < 3*(s.Limit-s.Used) }
+
 // Take takes a slot if the client may have one, and reports whether it did.
 func (s *Shares[Client]) Take(client Client) bool {
-	if s.Clients[client] >= 3*(s.Limit-s.Used) {
+	if !s.Allows(client) {
 		return false
 	}
 	s.Used++

@@ -1,0 +1,192 @@
+package slots
+
+import (
+	"container/list"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/project-locks/gateway/internal/edge/shares"
+)
+
+// Slots is a limited number of slots, with the requests that wait for one. It's safe for concurrent use.
+type Slots struct {
+	mu       sync.Mutex
+	shares   shares.Shares[netip.Addr]
+	queues   map[netip.Addr]*queue // one queue for each client that waits
+	rotation list.List             // the same queues, in the order of their turns
+	recent   recentSlots
+	common   commonRange
+}
+
+// New returns limit free slots.
+func New(limit int) *Slots {
+	return &Slots{shares: shares.New[netip.Addr](limit), queues: map[netip.Addr]*queue{}}
+}
+
+// Slot is one request's slot. The zero Slot is none, and releasing it does nothing.
+type Slot struct {
+	of      *Slots
+	client  netip.Addr
+	arrived time.Time     // when the request arrived; zero if it didn't have to wait
+	wait    time.Duration // the request's age when it got the slot
+}
+
+// Outcome says what became of the request that had a slot.
+type Outcome int
+
+// The outcomes of a request.
+const (
+	Finished Outcome = iota // it ended while its client still waited, with any response or error
+	Lost                    // its client left, or it timed out, before the response had ended
+	Unused                  // it ended before the upstream was asked
+)
+
+// Acquire waits until the request gets a slot or is cancelled, and reports whether it got one.
+//
+// If the request has to wait, Acquire passes onCancel a function that ends the wait. onCancel returns an error if the
+// request was cancelled already.
+func (s *Slots) Acquire(client netip.Addr, arrived time.Time, onCancel func(abort func()) error) (Slot, bool) {
+	s.mu.Lock()
+	if s.shares.Take(client) {
+		s.mu.Unlock()
+		return Slot{of: s, client: client}, true
+	}
+
+	// The client can't have a slot now, so wait in its queue. Either grant or abort sends the result.
+	w := waiter{arrived: arrived, granted: make(chan Slot, 1)}
+	q := s.queueOf(client)
+	q.add(w)
+	s.mu.Unlock()
+
+	abort := func() {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if i := q.index(w); i >= 0 { // if it isn't in the queue, it has just got a slot
+			s.leave(q, i)
+			w.granted <- Slot{}
+		}
+	}
+	if onCancel(abort) != nil {
+		abort()
+	}
+
+	slot := <-w.granted
+	return slot, slot.of != nil
+}
+
+// TryAcquire takes a slot if the client can have one at once.
+func (s *Slots) TryAcquire(client netip.Addr) (Slot, bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if !s.shares.Take(client) {
+		return Slot{}, false
+	}
+	return Slot{of: s, client: client}, true
+}
+
+// Used returns the number of slots in use.
+func (s *Slots) Used() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.shares.Used
+}
+
+// Waiting returns the number of requests that wait for a slot.
+func (s *Slots) Waiting() (n int) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for _, q := range s.queues {
+		n += len(q.waiting)
+	}
+	return n
+}
+
+// WasWaitedFor reports whether the request had to wait for the slot.
+func (slot Slot) WasWaitedFor() bool { return !slot.arrived.IsZero() }
+
+// Release frees the slot for the next request. Call it only once.
+func (slot Slot) Release(outcome Outcome) {
+	s := slot.of
+	if s == nil {
+		return
+	}
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.shares.Release(slot.client)
+	if slot.WasWaitedFor() && outcome != Unused {
+		s.learn(slot, outcome, time.Now())
+	}
+	if len(s.queues) > 0 {
+		s.grant(time.Now())
+	}
+}
+
+// grant gives the free slots to waiting requests. No slot stays free while a client could use it.
+func (s *Slots) grant(now time.Time) {
+	for s.shares.Used < s.shares.Limit {
+		q, i := s.next(now)
+		if q == nil {
+			return
+		}
+
+		w := q.waiting[i]
+		s.shares.Take(q.client)
+		w.granted <- Slot{of: s, client: q.client, arrived: w.arrived, wait: now.Sub(w.arrived)}
+
+		s.rotation.MoveToBack(q.element)
+		s.leave(q, i)
+	}
+}
+
+// next returns the queue and the position of the request that gets the next slot. The queue is nil if every waiting
+// client has used up its share. Clients that are passed over keep their places in the rotation.
+func (s *Slots) next(now time.Time) (*queue, int) {
+	common := s.common.at(now)
+
+	var newest *queue // the queue with the newest of the risky requests
+	for e := s.rotation.Front(); e != nil; e = e.Next() {
+		q := e.Value.(*queue) //nolint:errcheck,forcetypeassert // the list has nothing else
+		if !s.shares.Allows(q.client) {
+			continue
+		}
+
+		risky := [2]ages{q.risky.at(now)}
+		if s.common.appliesTo(q.client) {
+			risky[1] = common
+		}
+		if i := q.oldestOutside(risky, now); i >= 0 {
+			return q, i
+		}
+
+		if newest == nil || q.lastArrival().After(newest.lastArrival()) {
+			newest = q
+		}
+	}
+
+	if newest == nil {
+		return nil, 0
+	}
+	return newest, len(newest.waiting) - 1
+}
+
+// queueOf returns the client's queue. A new one goes to the end of the rotation.
+func (s *Slots) queueOf(client netip.Addr) *queue {
+	q := s.queues[client]
+	if q == nil {
+		q = &queue{client: client}
+		q.element = s.rotation.PushBack(q)
+		s.queues[client] = q
+	}
+	return q
+}
+
+// leave removes a request from its queue, and an empty queue from the rotation.
+func (s *Slots) leave(q *queue, i int) {
+	q.remove(i)
+	if len(q.waiting) == 0 {
+		s.rotation.Remove(q.element)
+		delete(s.queues, q.client)
+	}
+}
