@@ -89,10 +89,8 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 		news.Reason = r.job.reason
 	case r.job.event != "":
 		news.setMark(d.Mark)
-		news.Begins = beginsRun(r, d)
-		if foundNoMark := d.Mark.Verdict == lockcore.Observed && !d.Mark.Held(); news.Begins && foundNoMark {
-			news.Holder = d.Lease.Holder
-			news.ExpiresAt = d.Lease.ExpiresAt
+		if beginsRun(r, d) {
+			news.setStart(r.Owner, d)
 		}
 	case mark.Is(command.Key) && d.Lease.Held() && !d.Lease.Reserved(): // the request is for the mark itself, from a client that reads and writes marks on its own
 		news.Name = mark.JobOf(command.Key)
@@ -120,9 +118,27 @@ func (l Locks) noteJob(c *fasthttp.RequestCtx, project uuid.UUID, command lockco
 // beginsRun reports whether a worker has got a job's lock and will probably run the job. If it has waited for the lock
 // and then finds a mark, another worker has just done the job, so it won't run it.
 func beginsRun(r *Record, d store.Decision) bool {
-	gotLock := d.Lease.Verdict == lockcore.Granted || d.Lease.Verdict == lockcore.TakenOver
+	verdict := d.Lease.Verdict
+	gotLock := verdict == lockcore.Granted || verdict == lockcore.TakenOver || verdict == lockcore.Extended
 	isStandby := r.waited > 0 && d.Mark.Held()
 	return gotLock && !isStandby
+}
+
+// setStart fills in the run that an acquire begins.
+func (n *JobNews) setStart(owner string, d store.Decision) {
+	n.Begins = true
+
+	// An extension repeats the acquire that got the lease, whose result may never have reached a gateway. If it has,
+	// the same time tells the watcher that this is the same run.
+	if d.Lease.Verdict == lockcore.Extended {
+		n.At = d.Lease.AcquiredAt
+	}
+
+	if foundNoMark := d.Mark.Verdict == lockcore.Observed && !d.Mark.Held(); foundNoMark {
+		n.Holder = d.Lease.Holder
+		n.Owner = owner
+		n.ExpiresAt = d.Lease.ExpiresAt
+	}
 }
 
 // setMark fills in the successful run that a job's mark records, if the mark exists.
@@ -219,6 +235,7 @@ type JobNews struct {
 	// These fields describe the lease of a run that begins for certain, because the job has no mark. Otherwise they are
 	// zero: a worker that finds a mark may skip its turn.
 	Holder    string
+	Owner     string // fingerprint of the lock token
 	ExpiresAt time.Time
 
 	// These fields describe a run that has ended. If there is none, EndedAt is zero.

@@ -84,7 +84,8 @@ func (w *lastNews) Note(news JobNews) bool {
 }
 
 func TestJob_RunIsCertainOnlyIfThereIsNoMark(t *testing.T) {
-	expiry := time.Now().Add(time.Minute)
+	acquired := time.Now()
+	expiry := acquired.Add(time.Minute)
 	noMark := lockcore.Result{Verdict: lockcore.Observed}
 	for name, c := range map[string]struct {
 		verdict lockcore.Verdict
@@ -93,17 +94,23 @@ func TestJob_RunIsCertainOnlyIfThereIsNoMark(t *testing.T) {
 	}{
 		"no mark":                    {lockcore.Granted, noMark, true},
 		"a takeover":                 {lockcore.TakenOver, noMark, true},
+		"a repeated acquire":         {lockcore.Extended, noMark, true},
 		"a mark":                     {lockcore.Granted, lockcore.Result{Verdict: lockcore.Observed, ExpiresAt: expiry}, false},
 		"another holder":             {lockcore.LockHeld, noMark, false},
 		"a store that ignores marks": {lockcore.Granted, lockcore.Result{}, false},
 	} {
 		watcher := &lastNews{}
 		request := &fasthttp.RequestCtx{}
-		request.SetUserValue(recordKey{}, &Record{job: jobRequest{jobHeader: jobHeader{event: jobStart}}})
-		d := store.Decision{Lease: lockcore.Result{Verdict: c.verdict, Holder: "cron-1", ExpiresAt: expiry}, Mark: c.mark}
+		request.SetUserValue(recordKey{}, &Record{Owner: "0123456789abcdef", job: jobRequest{jobHeader: jobHeader{event: jobStart}}})
+		lease := lockcore.Result{Verdict: c.verdict, Holder: "cron-1", AcquiredAt: acquired, ExpiresAt: expiry}
+		d := store.Decision{At: acquired, Lease: lease, Mark: c.mark}
+		if c.verdict == lockcore.Extended {
+			d.At = acquired.Add(time.Second)
+		}
 		Locks{Jobs: watcher}.noteJob(request, uuid.New(), lockcore.Command{Op: lockcore.Acquire, Key: "job"}, d)
 
-		if hasLease := watcher.Holder == "cron-1" && watcher.ExpiresAt.Equal(expiry); hasLease != c.begins {
+		hasTimes := watcher.At.Equal(acquired) && watcher.ExpiresAt.Equal(expiry)
+		if hasLease := hasTimes && watcher.Holder == "cron-1" && watcher.Owner == "0123456789abcdef"; hasLease != c.begins {
 			t.Errorf("%s: the watcher was told %+v; want the lease: %v", name, watcher.JobNews, c.begins)
 		}
 	}

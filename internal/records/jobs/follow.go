@@ -18,6 +18,8 @@ const (
 // before each expiry. If it's gone by then, it was released, at whichever gateway and of whichever version. Each new
 // expiry goes into the row, for gateways that learn of the run later.
 //
+// If the next run begins before the follower has waited for a result, [record.withStart] records the failure.
+//
 // The follower has its own copy of the start, because an older gateway drops that when it rewrites the row.
 type follower struct {
 	runStart
@@ -56,8 +58,8 @@ func (f *follower) observe(l leases, now time.Time) (failure *Run) {
 		f.runStart = f.ended()
 
 	case l.lock.Held():
-		if hasItsLease {
-			f.runStart = f.with(runStart{StartedAt: f.StartedAt, Worker: f.Worker, ExpiresAt: stored(l.lock.ExpiresAt)})
+		if expiry := stored(l.lock.ExpiresAt); hasItsLease && expiry.After(f.ExpiresAt) {
+			f.ExpiresAt = expiry
 		}
 		f.freeSince = time.Time{}
 		f.checkAt = now.Add(min(l.lock.ExpiresAt.Sub(l.at)-checkAhead, readPause))

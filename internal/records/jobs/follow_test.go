@@ -9,6 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/mark"
 	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -24,6 +25,7 @@ type worker struct {
 	*gateway
 	locks   *lockStore
 	started time.Time
+	owner   string // fingerprint of its lock token
 }
 
 // withWorker runs a test with a gateway at which a run has just begun.
@@ -39,14 +41,21 @@ func withWorker(t *testing.T, name string, test func(t *testing.T, w *worker)) {
 	})
 }
 
+// begin begins a run, with a new lock token.
 func (w *worker) begin() {
 	w.started = time.Now()
+	w.owner = w.started.String()
+	w.acquire()
+}
+
+func (w *worker) acquire() {
 	w.locks.hold("report", "cron-1", workerTTL)
 
 	news := attempt("report")
 	news.Begins = true
 	news.Holder = "cron-1"
-	news.ExpiresAt = w.started.Add(workerTTL)
+	news.Owner = w.owner
+	news.ExpiresAt = time.Now().Add(workerTTL)
 	w.Note(news)
 }
 
@@ -155,6 +164,49 @@ func TestWatcher_JobHasFailedIfItsWorkerDies(t *testing.T) {
 	})
 }
 
+// untilFree is the time from a worker's last renewal until the next worker can get the lock.
+const untilFree = workerTTL + lockcore.Grace
+
+func TestWatcher_RunHasFailedIfTheNextOneTakesOver(t *testing.T) {
+	for name, c := range map[string]struct {
+		works time.Duration
+		next  func(w *worker) *gateway // returns the gateway at which the next run begins
+	}{
+		"at the same gateway": {0, func(w *worker) *gateway { return w.gateway }},
+		"after renewals":      {5 * time.Minute, func(w *worker) *gateway { return w.gateway }},
+		"after its gateway has stopped": {time.Minute, func(w *worker) *gateway {
+			w.Close(w.t.Context())
+			return startWith(w.t, w.Storage, w.locks)
+		}},
+	} {
+		withWorker(t, name, func(t *testing.T, w *worker) {
+			for death := range 21 {
+				w.work(c.works)
+				want := Run{Worker: "cron-1", StartedAt: stored(w.started), EndedAt: stored(time.Now().Add(workerTTL)), Reason: reasonNoResult}
+				time.Sleep(untilFree)
+				w.gateway = c.next(w)
+				w.begin()
+
+				if got := w.list()[0].LastFailure; got == nil || *got != want {
+					t.Fatalf("after death %d and a new start, the last failure is %+v, want %+v", death+1, got, want)
+				}
+			}
+		})
+	}
+
+	withWorker(t, "and that raises nothing if the standby succeeds", func(_ *testing.T, w *worker) {
+		time.Sleep(untilFree)
+		w.begin()
+		w.work(20 * time.Minute)
+		w.locks.free("report")
+		w.Note(w.result(""))
+		time.Sleep(10 * time.Minute)
+
+		w.wantLogged("a job has failed", 0)
+		w.wantJob(OK, reasonNoResult)
+	})
+}
+
 func TestWatcher_LivingWorkerIsNeverTakenForDead(t *testing.T) {
 	for name, happens := range map[string]func(w *worker){
 		"a long run": func(w *worker) {
@@ -183,6 +235,27 @@ func TestWatcher_LivingWorkerIsNeverTakenForDead(t *testing.T) {
 			w.begin()
 			time.Sleep(time.Minute)
 			w.locks.setDown(false)
+		},
+		"a lease that was taken again, long before the report": func(w *worker) {
+			w.work(time.Minute)
+			success := w.result("")
+			time.Sleep(untilFree)
+			w.acquire()
+			w.work(20 * time.Second)
+			w.wantJob(Running, "")
+			w.locks.free("report")
+			w.Note(success)
+		},
+		"a release without a result, and a new run at once": func(w *worker) {
+			w.work(time.Minute)
+			w.begin()
+			w.locks.free("report")
+		},
+		"a release without a result, and a new run later": func(w *worker) {
+			w.locks.free("report")
+			time.Sleep(untilFree)
+			w.begin()
+			w.locks.free("report")
 		},
 		"a store that only the gateway can't read": func(w *worker) {
 			w.locks.setDown(true)

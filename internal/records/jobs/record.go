@@ -31,7 +31,7 @@ func recordOf(news middleware.JobNews) record {
 		r.lastStart = stored(news.At)
 	}
 	if !news.ExpiresAt.IsZero() {
-		r.Start = runStart{StartedAt: stored(news.At), Worker: news.Holder, ExpiresAt: stored(news.ExpiresAt)}
+		r.Start = runStart{StartedAt: stored(news.At), Worker: news.Holder, Owner: news.Owner, ExpiresAt: stored(news.ExpiresAt)}
 	}
 	if news.Overdue > 0 {
 		r.OverdueSeconds = int64(news.Overdue / time.Second)
@@ -68,7 +68,8 @@ func (r record) encode() []byte {
 
 func (r record) isWatched() bool { return r.OverdueSeconds > 0 }
 
-// with returns r merged with another part. The order of merges doesn't matter, and neither does a repetition.
+// with returns r merged with another part. A repetition changes nothing. Neither does the order of merges, except that
+// a dead worker's run isn't recorded as failed once a later run has a result.
 func (r record) with(other record) record {
 	if r.FirstAttempt.IsZero() || other.FirstAttempt.Before(r.FirstAttempt) {
 		r.FirstAttempt = other.FirstAttempt
@@ -80,7 +81,6 @@ func (r record) with(other record) record {
 	if other.lastStart.After(r.lastStart) {
 		r.lastStart = other.lastStart
 	}
-	r.Start = r.Start.with(other.Start)
 	r.LastFailure = laterFailure(r.LastFailure, other.LastFailure)
 
 	// A period that was derived from a mark can be too long. So for the same run, the shorter period is the right one.
@@ -93,7 +93,7 @@ func (r record) with(other record) record {
 	case isSameSuccess && hasBetterPeriod:
 		r.PeriodSeconds = other.PeriodSeconds
 	}
-	return r.reconciled()
+	return r.withStart(other.Start).reconciled()
 }
 
 // learnsFrom reports whether a part has a later success, or knows more about the last one.

@@ -9,6 +9,7 @@ const reasonNoResult = "no result was reported"
 type runStart struct {
 	StartedAt time.Time `json:"started_at"`
 	Worker    string    `json:"worker,omitempty"`    // empty once the run has ended
+	Owner     string    `json:"owner,omitempty"`     // fingerprint of its lock token; empty once the run has ended, or if 0.6.0 wrote the row
 	ExpiresAt time.Time `json:"expires_at,omitzero"` // last known expiry of its lease; zero once the run has ended
 }
 
@@ -25,6 +26,14 @@ func (s runStart) with(other runStart) runStart {
 		return other
 	}
 	return s
+}
+
+// wasTakenOverBy reports whether the run's lease expired without a release, and another worker then began the next run.
+// The same lock token isn't another worker: a client takes its lease again if that has expired before its report.
+func (s runStart) wasTakenOverBy(next runStart) bool {
+	hasExpired := s.isOpen() && !next.StartedAt.Before(s.ExpiresAt)
+	isSameWorker := s.Owner != "" && s.Owner == next.Owner
+	return hasExpired && !isSameWorker
 }
 
 // asFailure returns the run as one that has failed when its lease expired.
@@ -45,6 +54,24 @@ func laterFailure(a, b *Run) *Run {
 		return b
 	}
 	return a
+}
+
+// withStart returns r with the later of two starts. If the earlier run has no result among those of r, and the later
+// one has taken its lock over, it has failed. A [follower] can't record that, because it waits for the lock to stay free.
+func (r record) withStart(other runStart) record {
+	earlier := r.Start
+	if other.StartedAt.Before(earlier.StartedAt) {
+		earlier = other
+	}
+	latest := r.Start.with(other)
+
+	r.Start = earlier
+	if r.reconciled().Start.wasTakenOverBy(latest) {
+		r.LastFailure = laterFailure(r.LastFailure, earlier.asFailure())
+	}
+
+	r.Start = latest
+	return r
 }
 
 // reconciled returns r without what its results contradict: an open run that has ended, or a presumed failure of a run
