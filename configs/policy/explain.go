@@ -24,7 +24,10 @@ func (p *Policy) Explain(id uuid.UUID) []Explanation {
 // ExplainPlan is like Explain, for a project that has this plan and no limits of its own. The name may be empty.
 func (p *Policy) ExplainPlan(name string) []Explanation {
 	p = p.orDefault()
-	defaults := override(builtIn.explain("built in"), p.defaults.explain("default"))
+	standard := builtIn
+	standard.BillingDay = 1 // what 0 stands for; Project keeps the 0, so that programs for 0.6.0 can still compare Limits
+
+	defaults := override(standard.explain("built in"), p.defaults.explain("default"))
 	return override(defaults, p.plans[name].explain("plan "+name))
 }
 
@@ -62,5 +65,8 @@ func (l Limits) explain(source string) []Explanation {
 		{"caller_requests_per_day", number(l.CallerRequestsPerDay), source},
 		{"when_usage_unavailable", string(l.WhenUsageUnavailable), source},
 		{"used_up_status", number(int64(l.UsedUpStatus)), source},
+		{"credits_per_day", number(l.CreditsPerDay), source},
+		{"credits_per_month", number(l.CreditsPerMonth), source},
+		{"billing_day", number(int64(l.BillingDay)), source},
 	}
 }

@@ -40,6 +40,7 @@ func (p *parser) checkLimits() {
 		project, caller := at.quotas(all)
 		p.checkReachable(at, project)
 		p.checkReachable(at, caller)
+		p.checkReachable(at, at.credits(all))
 		p.checkCallerMinute(at, project[0], caller[0])
 		p.checkCallerDay(at, project[1:], caller[0], caller[1])
 		p.checkRefusal(at, all)
@@ -51,7 +52,7 @@ func (p *parser) checkLimits() {
 type quota struct {
 	field   string
 	minutes int64 // length of its period
-	limit   int64 // number of requests; 0 means no limit
+	limit   int64 // number of requests or credits; 0 means no limit
 	isOwn   bool  // true if the level sets it, false if it's inherited
 }
 
@@ -67,6 +68,14 @@ func (at level) quotas(all Limits) (project, caller []quota) {
 		{"caller_requests_per_day", minutesPerDay, all.CallerRequestsPerDay, at.own.CallerRequestsPerDay > 0},
 	}
 	return project, caller
+}
+
+// credits returns the limits on a project's credits.
+func (at level) credits(all Limits) []quota {
+	return []quota{
+		{"credits_per_day", minutesPerDay, all.CreditsPerDay, at.own.CreditsPerDay > 0},
+		{"credits_per_month", minutesPerMonth, all.CreditsPerMonth, at.own.CreditsPerMonth > 0},
+	}
 }
 
 // restricts reports whether the quota is meant as a limit. A value of MaxPerMinute or more is how a file lifts an
@@ -120,13 +129,17 @@ func (p *parser) checkCallerDay(at level, longer []quota, callerMinute, callerDa
 	}
 }
 
+// dependsOnUsage reports whether there is a limit on a project's day or month.
+func (l *Limits) dependsOnUsage() bool {
+	return cmp.Or(l.RequestsPerDay, l.RequestsPerMonth, l.CreditsPerDay, l.CreditsPerMonth) > 0
+}
+
 // checkRefusal warns if when_store_unavailable: refuse seems meant to protect a limit per day or month, which it
 // doesn't.
 func (p *parser) checkRefusal(at level, all Limits) {
-	hasLongLimit := cmp.Or(all.RequestsPerDay, all.RequestsPerMonth) > 0
-	setsEither := at.own.WhenUnavailable == Refuse || cmp.Or(at.own.RequestsPerDay, at.own.RequestsPerMonth) > 0
-	if setsEither && hasLongLimit && all.WhenUnavailable == Refuse && all.WhenUsageUnavailable == "" {
-		p.warnf(at.line, "when_store_unavailable: refuse doesn't cover requests_per_day and requests_per_month, so they can be exceeded "+
+	setsEither := at.own.WhenUnavailable == Refuse || at.own.dependsOnUsage()
+	if setsEither && all.dependsOnUsage() && all.WhenUnavailable == Refuse && all.WhenUsageUnavailable == "" {
+		p.warnf(at.line, "when_store_unavailable: refuse doesn't cover a project's limits per day and month, so they can be exceeded "+
 			"while usage is unavailable; add when_usage_unavailable: refuse, or allow if that is meant")
 	}
 }

@@ -14,6 +14,9 @@ func TestLimits_WarnIfAnInheritedOneComesFirst(t *testing.T) {
 		day + "{}\n" + inProject("{plan: pro, max_leases: 1}"):          "",
 		day + "{}\n" + inProject("{plan: pro, requests_per_day: 5000}"): "",
 
+		"default: {credits_per_day: 100}\nplans: {pro: {credits_per_month: 50000}}":  "2: inherited credits_per_day (100) allows only 3100",
+		"default: {requests_per_day: 100}\nplans: {pro: {credits_per_month: 50000}}": "",
+
 		inProject("{plan: a, requests_per_day: 1441}") + "plans: {a: {requests_per_minute: 1}}":   "3: allows only 1440",
 		inProject("{plan: a, requests_per_day: 1001}") + "plans: {a: {requests_per_month: 1000}}": "3: allows only 1000",
 		inProject("caller_requests_per_minute: 101") + "default: {caller_requests_per_day: 100}":  "3: allows only 100",
@@ -39,6 +42,7 @@ func TestLimits_WarnIfRefusalDoesNotCoverUsage(t *testing.T) {
 		refuse + "plans: {a: {requests_per_month: 9}}":                                 "2: add when_usage_unavailable",
 		refuse + "plans: {a: {requests_per_day: 9, when_usage_unavailable: allow}}":    "",
 		refuse + "plans: {a: {requests_per_day: 9, when_store_unavailable: allow}}":    "",
+		refuse + "plans: {a: {credits_per_month: 9}}":                                  "2: add when_usage_unavailable",
 		refuse + "plans: {a: {requests_per_minute: 9}}":                                "",
 		inProject("when_store_unavailable: refuse") + "default: {requests_per_day: 9}": "3: add when_usage_unavailable",
 	})

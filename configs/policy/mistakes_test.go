@@ -148,7 +148,7 @@ func TestErrors_NameTheCause(t *testing.T) {
 		"default: {requests_per_minute: $LIMIT}":              "1: variable",
 		"default: {requests_per_second: 5}":                   "1: convert the number, and use requests_per_",
 		"default:\n  max_leases:\u00a05":                      "2: no-break space",
-		"default: {suspended: true}":                          "1: here you can use caller_requests_per_day, ",
+		"default: {suspended: true}":                          "1: here you can use billing_day, caller_requests_per_day, ",
 		"routes:\n  /a: {auth:service_role}":                  "2: as in auth: VALUE",
 		"routes:\n  /a:\n    upstream: http://a:1,http://b:1": "3: as a list",
 		"routes:\n  /a:\n    upstream: http://a, http://b":    "3: as a list",

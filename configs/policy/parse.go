@@ -36,6 +36,7 @@ func Parse(name string, data []byte) (*Policy, error) {
 		p.checkAnchors(root, map[string]int{})
 		p.sections(root)
 		p.checkPlans()
+		p.limitRoutes()
 		p.revokeMisplaced()
 		p.checkLimits()
 		p.checkUnlisted()
@@ -65,17 +66,20 @@ type parser struct {
 	planUses  map[string]place // the first use of each plan, which may come before its definition
 	misplaced []pastedKey      // revoked keys that are listed under another project than their own
 	levels    []level          // the projects, plans and default that set limits
+
+	routeLimits []routeLimit // the limits of routes, which may come before the routes themselves
 }
 
 func (p *parser) sections(root *yaml.Node) {
 	known := fields{
-		"default":  func(n *yaml.Node) { p.policy.defaults = p.sharedLimits(n) },
+		"default":  func(n *yaml.Node) { p.policy.defaults = p.sharedLimits(n, "") },
 		"plans":    p.plans,
 		"projects": p.projects,
 		"routes":   p.routes,
 		"issuers":  p.issuers,
 
 		"unlisted_projects": func(n *yaml.Node) { p.policy.deniesUnlisted = oneOf(p, n, "allow", "deny") == "deny" },
+		"send_plan":         func(n *yaml.Node) { p.policy.sendsPlan = p.flag(n) },
 	}
 	p.mapping(root, func(key, value *yaml.Node) {
 		if !strings.HasPrefix(key.Value, "x-") { // keys that begin with x- only hold anchors, as in Compose files

@@ -25,8 +25,10 @@ const (
 	DefaultMaxLeases      = 10_000
 
 	MaxPerMinute = 1_000_000_000 // highest value of every limit, except those per day and month
+	MaxCost      = 1_000_000_000 // highest number of credits that one request can cost
 
-	maxPerPeriod = 1_000_000_000_000
+	maxPerPeriod  = 1_000_000_000_000
+	maxBillingDay = 31
 )
 
 // Policy says what each project may do. It's safe for concurrent use, and never changes, apart from the
@@ -44,6 +46,7 @@ type Policy struct {
 	fields   map[string]int // the first line of each field name
 	registry Registry       // nil if only the file has projects
 
+	sendsPlan        bool
 	deniesUnlisted   bool
 	unlistedWarnings map[string]uuid.UUID // the project of each warning that ends when it's registered
 }
@@ -71,11 +74,19 @@ type Limits struct {
 	CallerRequestsPerDay int64
 
 	// WhenUsageUnavailable says what happens to forwarded requests while usage can't be read or written. It
-	// matters only with RequestsPerDay or RequestsPerMonth.
+	// matters only with a limit on a project's requests or credits per day or month.
 	WhenUsageUnavailable WhenUnavailable
 
-	// UsedUpStatus is the status of a request over RequestsPerDay or RequestsPerMonth: 429 or 402.
+	// UsedUpStatus is the status of a request over such a limit: 429 or 402.
 	UsedUpStatus int
+
+	// CreditsPerDay and CreditsPerMonth limit the credits that routes with a cost use in a day or month in UTC.
+	// 0: no limit.
+	CreditsPerDay, CreditsPerMonth int64
+
+	// BillingDay is the day, from 1 to 31, on which the month of RequestsPerMonth and CreditsPerMonth begins. A month
+	// that is too short uses its last day. 0: the 1st.
+	BillingDay int
 }
 
 var builtIn = Limits{
@@ -96,6 +107,9 @@ func (l *Limits) inherit(from Limits) {
 	l.CallerRequestsPerDay = cmp.Or(l.CallerRequestsPerDay, from.CallerRequestsPerDay)
 	l.WhenUsageUnavailable = cmp.Or(l.WhenUsageUnavailable, from.WhenUsageUnavailable)
 	l.UsedUpStatus = cmp.Or(l.UsedUpStatus, from.UsedUpStatus)
+	l.CreditsPerDay = cmp.Or(l.CreditsPerDay, from.CreditsPerDay)
+	l.CreditsPerMonth = cmp.Or(l.CreditsPerMonth, from.CreditsPerMonth)
+	l.BillingDay = cmp.Or(l.BillingDay, from.BillingDay)
 }
 
 // WhenUnavailable is the value of when_store_unavailable or when_usage_unavailable.
@@ -148,6 +162,9 @@ func (p *Policy) Project(id uuid.UUID) Project {
 	project.HolderReserve = max(0, project.HolderReserve)
 	return project
 }
+
+// SendsPlan reports whether the policy has send_plan: true, so that the API is told each project's plan.
+func (p *Policy) SendsPlan() bool { return p.orDefault().sendsPlan }
 
 // Projects returns the number of projects that the policy names.
 func (p *Policy) Projects() int {

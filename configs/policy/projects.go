@@ -23,12 +23,18 @@ func (p *parser) limits(limits *Limits) fields {
 		"when_usage_unavailable":     func(n *yaml.Node) { limits.WhenUsageUnavailable = oneOf(p, n, Allow, Refuse) },
 		"when_store_unavailable":     func(n *yaml.Node) { limits.WhenUnavailable = oneOf(p, n, Allow, Refuse) },
 		"used_up_status":             func(n *yaml.Node) { limits.UsedUpStatus = p.usedUpStatus(n) },
+		"credits_per_day":            func(n *yaml.Node) { limits.CreditsPerDay = p.number(n, maxPerPeriod) },
+		"credits_per_month":          func(n *yaml.Node) { limits.CreditsPerMonth = p.number(n, maxPerPeriod) },
+		"billing_day":                func(n *yaml.Node) { limits.BillingDay = p.billingDay(n) },
 	}
 }
 
-// sharedLimits parses a plan or the default.
-func (p *parser) sharedLimits(n *yaml.Node) (limits Limits) {
-	p.fields(n, p.limits(&limits))
+// sharedLimits parses a plan, or the default if plan is empty.
+func (p *parser) sharedLimits(n *yaml.Node, plan string) (limits Limits) {
+	known := p.limits(&limits)
+	known["routes"] = func(n *yaml.Node) { p.limitedRoutes(n, plan) }
+
+	p.fields(n, known)
 	p.noteLimits(n, limits, "")
 	return limits
 }
@@ -37,7 +43,8 @@ func (p *parser) plans(n *yaml.Node) {
 	p.policy.plans = map[string]Limits{}
 	p.mapping(n, func(key, value *yaml.Node) {
 		p.checkPlan(key, value)
-		p.policy.plans[p.planName(key)] = p.sharedLimits(value)
+		name := p.planName(key)
+		p.policy.plans[name] = p.sharedLimits(value, name)
 	})
 }
 

@@ -19,6 +19,7 @@ type Requirement struct {
 	Roles       []auth.Kind // the caller needs one of these roles
 	Projects    []uuid.UUID // the caller has to belong to one of these; nil admits any project, an empty list none
 	Permissions []string    // the caller needs all of these, or the permission *
+	Plans       []string    // the caller's project has to be on one of these; nil admits any project, an empty list none
 }
 
 // auth parses the value of a route's auth: a word, or a requirement.
@@ -44,6 +45,7 @@ func (p *parser) requirement(n *yaml.Node) *Requirement {
 		"roles":       func(n *yaml.Node) { r.Roles = boundedList(p, n, p.role) },
 		"projects":    func(n *yaml.Node) { r.Projects = boundedList(p, n, p.admittedProject) },
 		"permissions": func(n *yaml.Node) { r.Permissions = p.neededPermissions(n) },
+		"plans":       func(n *yaml.Node) { r.Plans = boundedList(p, n, p.usePlan) },
 	})
 
 	if r.Roles == nil && p.errs.count == before {

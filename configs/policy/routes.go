@@ -40,6 +40,12 @@ type Route struct {
 	Plain       bool         // true if the route is written as {}, which explicitly asks for the defaults
 	Line        int          // line in the file
 	Unbilled    bool         // true with billable: false; its requests count only for the limits per minute
+
+	Cost       int64  // credits that a request uses, up to MaxCost
+	HasCost    bool   // true if the route has a cost, even one of 0
+	CostHeader string // header in which the API's response can name another cost; set only if Cost is above 0
+
+	perMinute map[string]int64 // its limit in each plan that has one; the empty name stands for default
 }
 
 // Routes returns the routes in the order of the file. Don't change them.
@@ -81,8 +87,13 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"upstream":     func(n *yaml.Node) { route.Upstream = p.upstream(n) },
 		"strip_prefix": func(n *yaml.Node) { route.StripPrefix = p.flag(n) },
 		"billable":     func(n *yaml.Node) { route.Unbilled = !p.flag(n) },
+		"cost":         func(n *yaml.Node) { p.cost(n, &route) },
+		"cost_header":  func(n *yaml.Node) { route.CostHeader = p.costHeader(n) },
 	})
 
+	if p.errs.count == before { // after an error, a route may only seem to have no cost
+		p.checkCost(&route)
+	}
 	if route.Auth == AuthDeny && route.Preflight == PreflightForward {
 		p.errorf(key.Line, "auth: deny refuses preflights too; remove preflight")
 	}

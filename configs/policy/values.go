@@ -18,12 +18,16 @@ const maxNameLength = 100
 
 func (p *parser) limit(n *yaml.Node) int64 { return p.number(n, MaxPerMinute) }
 
-// number parses a whole number from 1 to highest. It accepts plain decimal digits only: people read 0600 as 600,
-// but YAML reads it as 384.
+// wholeNumber accepts plain decimal digits only: people read 0600 as 600, but YAML reads it as 384.
+func wholeNumber(n *yaml.Node) (number int64, ok bool) {
+	number, err := strconv.ParseInt(n.Value, 10, 64)
+	return number, err == nil && isScalar(n, "!!int") && strconv.FormatInt(number, 10) == n.Value
+}
+
+// number parses a whole number from 1 to highest.
 func (p *parser) number(n *yaml.Node, highest int64) int64 {
-	limit, err := strconv.ParseInt(n.Value, 10, 64)
-	isPlainNumber := err == nil && isScalar(n, "!!int") && strconv.FormatInt(limit, 10) == n.Value
-	if !isPlainNumber || limit < 1 || limit > highest {
+	limit, isNumber := wholeNumber(n)
+	if !isNumber || limit < 1 || limit > highest {
 		p.errorf(n.Line, "%s", notANumber(n, highest))
 		return 0
 	}
@@ -45,6 +49,15 @@ func (p *parser) usedUpStatus(n *yaml.Node) int {
 	}
 	status, _ := strconv.Atoi(n.Value)
 	return status
+}
+
+func (p *parser) billingDay(n *yaml.Node) int {
+	day, isNumber := wholeNumber(n)
+	if !isNumber || day < 1 || day > maxBillingDay {
+		p.errorf(n.Line, "must be a day of the month, as a number from 1 to %d, not %s", maxBillingDay, describe(n))
+		return 0
+	}
+	return int(day)
 }
 
 func (p *parser) flag(n *yaml.Node) bool {

@@ -1,0 +1,81 @@
+package policy
+
+import (
+	"slices"
+	"testing"
+)
+
+func TestPlans_HaveCreditsFeaturesAndLimitsPerRoute(t *testing.T) {
+	policy := parse(t, inProject("{plan: free, billing_day: 17}")+`
+send_plan: true
+default:
+  credits_per_month: 1000
+  routes: {/scrape/: {requests_per_minute: 60}}
+plans:
+  pro: {}
+  free:
+    credits_per_day: 100
+    routes: {/scrape: {requests_per_minute: 5}}
+routes:
+  /: {auth: off}
+  /scrape: {auth: required, cost: 5, cost_header: X-Credits-Used}
+  /export: {auth: {roles: [service_role], plans: [pro]}, cost: 0}`)
+
+	if got := policy.Project(billing); got.CreditsPerDay != 100 || got.CreditsPerMonth != 1000 || got.BillingDay != 17 {
+		t.Errorf("the project has %+v, want 100 credits a day, 1000 a month, and billing day 17", got.Limits)
+	}
+	if !policy.SendsPlan() || (*Policy)(nil).SendsPlan() {
+		t.Error("SendsPlan should be true with send_plan, and false by default")
+	}
+
+	open, scrape, export := policy.Routes()[0], policy.Routes()[1], policy.Routes()[2]
+	if open.HasCost || !export.HasCost || export.Cost != 0 || scrape.Cost != 5 || scrape.CostHeader != "X-Credits-Used" {
+		t.Errorf("the routes are %+v, want no cost, a cost of 5 with a header, and a cost of 0", policy.Routes())
+	}
+	if !slices.Equal(export.Requirement.Plans, []string{"pro"}) {
+		t.Errorf("/export admits the plans %q, want pro", export.Requirement.Plans)
+	}
+
+	for plan, want := range map[string]int64{"free": 5, "pro": 60, "": 60} {
+		if got := scrape.RequestsPerMinute(plan); got != want {
+			t.Errorf("/scrape admits %d requests a minute on plan %q, want %d", got, plan, want)
+		}
+	}
+	if open.IsLimited() || open.RequestsPerMinute("free") != 0 {
+		t.Error("/ has a limit, although only /scrape is limited")
+	}
+}
+
+func TestPlans_Mistakes(t *testing.T) {
+	const route = "routes:\n  /a: "
+	const limited = "routes: {/a: {}}\nplans:\n  free:\n    routes: "
+	wantErrors(t, map[string]string{
+		route + "{cost: -1}":                                   "2: from 0 to 1000000000",
+		route + "{cost: 0.5}":                                  "2: a whole number of credits",
+		route + "{cost: '5'}":                                  "2: without quotes",
+		route + "{cost: 1000000001, cost_header: X-Cost}":      "2: from 0 to 1000000000",
+		route + "{cost: }":                                     "2: not nothing",
+		route + "{cost: 1, billable: false}":                   "2: has a cost, but billable: false",
+		route + "{cost_header: X-Cost}":                        "2: needs a cost above 0",
+		route + "{cost: 0, cost_header: X-Cost}":               "2: needs a cost above 0",
+		route + "{cost: 1, cost_header: Content-Length}":       "2: has only the cost",
+		route + "{cost: 1, cost_header: x-volcano-plan}":       "2: has only the cost",
+		route + "{cost: 1, cost_header: 'X Cost'}":             "2: has only the cost",
+		route + "{cost: 1, cost_header: Key, key_header: key}": "2: the same as key_header",
+		route + "{auth: {roles: anon, plans: [pro]}}":          `2: unknown plan "pro"`,
+		route + "{auth: {roles: anon, plans: }}":               "2: write [] for none",
+		limited + "{/b: {requests_per_minute: 5}}":             "4: plans.free.routes./b: unknown route",
+		limited + "{/a/b: {requests_per_minute: 5}}":           "4: add it to routes",
+		limited + "{/A: {requests_per_minute: 5}}":             "4: did you mean /a (line 1)?",
+		limited + "{/a: {}}":                                   "4: has no limit",
+		limited + "{/a: 5}":                                    "4: must be a mapping",
+		limited + "{/a: {requests_per_day: 5}}":                "4: use requests_per_minute",
+		limited + "{/a: &l {requests_per_minute: 5}, /a/: *l}": "4: duplicate of line 4",
+		inProject("billing_day: 32"):                           "3: from 1 to 31",
+		inProject("billing_day: 0"):                            "3: from 1 to 31",
+		inProject("billing_day: 2026-11-17"):                   "3: a day of the month",
+		inProject("credits_per_minute: 5"):                     "3: use credits_per_day or credits_per_month",
+		inProject("routes: {/a: {requests_per_minute: 5}}"):    "3: unknown field",
+		"send_plan: yes":                                       "1: true or false",
+	})
+}

@@ -1,0 +1,56 @@
+package policy
+
+import (
+	"slices"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+	"golang.org/x/net/http/httpguts"
+)
+
+// cost parses a route's cost. Unlike a limit, it may be 0.
+func (p *parser) cost(n *yaml.Node, route *Route) {
+	cost, isNumber := wholeNumber(n)
+	if !isNumber || cost < 0 || cost > MaxCost {
+		p.errorf(n.Line, "must be a whole number of credits from 0 to %d, without quotes or separators, not %s", MaxCost, describe(n))
+		return
+	}
+
+	route.Cost = cost
+	route.HasCost = true
+}
+
+// takenHeaders can't be a cost_header, like reservedHeaders and those of takenPrefixes. HTTP or the gateway gives them a
+// meaning, so removing them from a request would change it, or their number in a response isn't a cost.
+var (
+	takenHeaders = []string{
+		"age", "date", "expect", "keep-alive", "origin", "range", "retry-after", "te", "trailer", "upgrade", "forwarded",
+		"ratelimit", "ratelimit-policy",
+	}
+	takenPrefixes = []string{"x-volcano-", "x-forwarded-", "x-ratelimit-", "sec-websocket-"}
+)
+
+func (p *parser) costHeader(n *yaml.Node) string {
+	before := p.errs.count
+	name := p.exact(n)
+
+	lower := strings.ToLower(name)
+	isTaken := slices.Contains(reservedHeaders, lower) || slices.Contains(takenHeaders, lower) ||
+		slices.ContainsFunc(takenPrefixes, func(prefix string) bool { return strings.HasPrefix(lower, prefix) })
+	if p.errs.count == before && (isTaken || !httpguts.ValidHeaderFieldName(name)) {
+		p.errorf(n.Line, "must be the name of a header that has only the cost, such as X-Credits-Used, not %s", describe(n))
+	}
+	return name
+}
+
+// checkCost refuses fields of a route that contradict its cost.
+func (p *parser) checkCost(route *Route) {
+	switch {
+	case route.HasCost && route.Unbilled:
+		p.errorf(route.Line, "has a cost, but billable: false; keep the cost to count its requests as usage, or else billable: false")
+	case route.CostHeader != "" && route.Cost == 0:
+		p.errorf(route.Line, "cost_header needs a cost above 0, which a project must have left to be admitted; add the usual cost, as in cost: 1")
+	case route.CostHeader != "" && strings.EqualFold(route.CostHeader, route.KeyHeader):
+		p.errorf(route.Line, "cost_header is the same as key_header, and would be removed from requests; choose another name")
+	}
+}
