@@ -78,7 +78,8 @@ func (m *Meter) noteUnconfirmed() {
 func (m *Meter) logUnwritten(waiting []queued, err error) {
 	unwritten := slices.Concat(waiting, m.takeOpen().entries())
 
-	unwritten = slices.DeleteFunc(unwritten, func(e queued) bool { return e.Counts == Counts{} }) // entries with only callers don't affect a bill
+	// Entries with only callers don't affect a bill.
+	unwritten = slices.DeleteFunc(unwritten, func(e queued) bool { return e.Counts == Counts{} && e.Credits == 0 })
 	if len(unwritten) == 0 {
 		m.config.Logger.Warn("the store wasn't told that this gateway's usage is written, so answers will say that some may be missing", "error", err)
 		return
@@ -109,6 +110,7 @@ func (m *Meter) writeLast(ctx context.Context) error {
 func (m *Meter) logSums(sums []queued) {
 	for _, e := range sums {
 		m.config.Logger.Warn("usage that may be missing", "project_id", e.Project.String(), "hour", e.hour.Start(),
-			"requests", e.Requests, "failed", e.Failed, "limited", e.Limited, "lock_requests", e.LockRequests, "lock_limited", e.LockLimited)
+			"requests", e.Requests, "failed", e.Failed, "limited", e.Limited, "lock_requests", e.LockRequests, "lock_limited", e.LockLimited,
+			"credits", e.Credits)
 	}
 }

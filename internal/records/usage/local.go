@@ -2,6 +2,7 @@ package usage
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -24,7 +25,7 @@ const (
 	keyBytes = 150 // estimated bytes for a key with short numbers, in a map or in half-empty pages
 )
 
-func sumsBucket(p Period) string       { return "usage:" + p.String() }            // project → Sums
+func sumsBucket(p Period) string       { return "usage:" + p.String() }            // project → Sums; also see CreditsPrefix
 func callersBucket(hour Period) string { return "usage:callers:" + hour.String() } // project → callers
 
 func (l local) Add(_ context.Context, b Batch) (position int64, err error) {
@@ -72,14 +73,9 @@ func addTo(tx kv.Tx, p Period, entries []Entry) {
 	bucket := sumsBucket(p)
 	for _, e := range entries {
 		project := e.Project.String()
-		var sums Sums
-		stored := tx.Get(bucket, project)
-		ParseNumbers(stored, sums.Fields())
-		sums.add(e.Sums)
-		tx.Put(bucket, project, FormatNumbers(sums.Fields()))
-
-		if stored == "" {
-			summary.Bytes += keyBytes
+		summary.Bytes += addNumbers(tx, bucket, project, e.RequestFields())
+		if e.FormatCredits() != "" {
+			summary.Bytes += addNumbers(tx, bucket, CreditsPrefix+project, e.CreditFields())
 		}
 		if p.Unit == Hour && len(e.Callers) > 0 {
 			summary.Bytes += changeCallers(tx, p, project, func(stored []CallerCounts) []CallerCounts { return mergeCallers(stored, e.Callers) })
@@ -89,6 +85,27 @@ func addTo(tx kv.Tx, p Period, entries []Entry) {
 		summary.Open++
 	}
 	tx.Put(periodsBucket, p.String(), FormatNumbers(summary.Fields()))
+}
+
+// addNumbers adds numbers to those of a key, and returns by how many bytes the bucket has grown.
+func addNumbers(tx kv.Tx, bucket, key string, numbers []*int64) (grown int64) {
+	values := make([]int64, len(numbers))
+	sums := make([]*int64, len(numbers))
+	for i := range sums {
+		sums[i] = &values[i]
+	}
+
+	stored := tx.Get(bucket, key)
+	ParseNumbers(stored, sums)
+	for i, n := range numbers {
+		values[i] += *n
+	}
+	tx.Put(bucket, key, FormatNumbers(sums))
+
+	if stored == "" {
+		return keyBytes
+	}
+	return 0
 }
 
 // changeCallers applies change to a project's callers in an hour, and returns by how many bytes they have grown.
@@ -132,7 +149,7 @@ func readPeriod(tx kv.Tx, p Period, s Selection, visit func(Period, Entry)) {
 	sums := sumsBucket(p)
 	callers := callersBucket(p)
 	found := func(project, text string) {
-		e, ok := ParseEntry(project, text)
+		e, ok := ParseEntry(project, text, tx.Get(sums, CreditsPrefix+project))
 		if !ok {
 			return
 		}
@@ -186,10 +203,18 @@ func ParseSummary(name, numbers string) (s Summary, ok bool) {
 	return s, ok
 }
 
-// ParseEntry reads a project's id and its numbers. It reports false if either is missing.
-func ParseEntry(project, numbers string) (e Entry, ok bool) {
+// ParseEntry reads a project's id, its RequestFields and its CreditFields. It reports false if one of the first two is
+// missing.
+func ParseEntry(project, numbers, credits string) (e Entry, ok bool) {
+	if numbers == "" || strings.HasPrefix(project, CreditsPrefix) {
+		return e, false
+	}
+
 	id, err := uuid.Parse(project)
 	e.Project = id
-	ParseNumbers(numbers, e.Fields())
-	return e, err == nil && numbers != ""
+	ParseNumbers(numbers, e.RequestFields())
+	if credits != "" {
+		ParseNumbers(credits, e.CreditFields())
+	}
+	return e, err == nil
 }

@@ -64,3 +64,22 @@ func ParsePeriod(name string) (p Period, ok bool) {
 	start, err := time.Parse(layout, date)
 	return Period{Unit(unit), start.Unix()}, known && err == nil
 }
+
+// Span is the time from Start until just before End.
+type Span struct{ Start, End time.Time }
+
+// BillingMonth returns the month of a project that contains t. It begins on billingDay, at midnight in UTC, or on the
+// last day of a calendar month that is too short. A billingDay of 0 means the 1st.
+func BillingMonth(billingDay int, t time.Time) Span {
+	year, month, _ := t.UTC().Date()
+	startIn := func(month time.Month) time.Time {
+		lastDay := time.Date(year, month+1, 0, 0, 0, 0, 0, time.UTC).Day()
+		return time.Date(year, month, min(max(1, billingDay), lastDay), 0, 0, 0, 0, time.UTC)
+	}
+
+	start := startIn(month)
+	if t.Before(start) {
+		return Span{startIn(month - 1), start}
+	}
+	return Span{start, startIn(month + 1)}
+}

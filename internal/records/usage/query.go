@@ -23,13 +23,13 @@ type Query struct {
 	Until   time.Time // not included; if zero, now
 	Project uuid.UUID // if Nil, all projects
 	By      Grouping  // if empty, ByProject
-	Total   bool      // add up all projects, without Hits; only with ByDay and ByHour
+	Total   bool      // add up all projects, without Credits and Hits; only with ByDay and ByHour
 	Verify  bool      // notice lost sums even with a Project, which means reading the sums of all projects
 }
 
 // Answer is the result of a Query.
 type Answer struct {
-	Rows         []Row // periods without requests have no row
+	Rows         []Row // periods without usage have no row
 	Since, Until time.Time
 	Lacks        []string // sentences that say what is missing
 }
@@ -41,5 +41,6 @@ type Row struct {
 	Caller   Caller
 	Estimate bool // the caller may have sent more; the rest is then in the row of kind Others
 	Counts
-	Hits Hits // empty with ByCaller
+	Credits int64 // 0 with ByCaller
+	Hits    Hits  // empty with ByCaller
 }

@@ -172,7 +172,7 @@ type grouper interface {
 type byTime []Row
 
 func (g *byTime) add(p Period, e Entry) {
-	*g = append(*g, Row{Project: e.Project, Time: p.Start(), Counts: e.Counts, Hits: e.allHits()})
+	*g = append(*g, Row{Project: e.Project, Time: p.Start(), Counts: e.Counts, Credits: e.Credits, Hits: e.allHits()})
 }
 
 func (g *byTime) size() int { return len(*g) }
@@ -196,7 +196,7 @@ func (g byProject) size() int { return len(g) }
 func (g byProject) rows() []Row {
 	rows := make([]Row, 0, len(g))
 	for project, sums := range g {
-		rows = append(rows, Row{Project: project, Counts: sums.Counts, Hits: sums.allHits()})
+		rows = append(rows, Row{Project: project, Counts: sums.Counts, Credits: sums.Credits, Hits: sums.allHits()})
 	}
 	slices.SortFunc(rows, byUse)
 	return rows

@@ -55,13 +55,15 @@ const (
 	LocksPerMinute
 	MaxLeases
 	CallerPerDay // has no stored number; see Sums.allHits
+	CreditsPerDay
+	CreditsPerMonth
 
 	Limits // the number of limits
 )
 
 var limitNames = [Limits]string{
 	"requests_per_minute", "caller_requests_per_minute", "requests_per_day", "requests_per_month", "locks_per_minute", "max_leases",
-	"caller_requests_per_day",
+	"caller_requests_per_day", "credits_per_day", "credits_per_month",
 }
 
 // String returns the limit's field in the policy file.
@@ -73,12 +75,17 @@ type Hits [Limits]int64
 // Sums is what a project has used in a period.
 type Sums struct {
 	Counts
+	Credits  int64 // credits that were charged, in the period in which the responses began
 	Hits     Hits
 	Unlisted int64 // requests that aren't counted for any caller, because a gateway had too many callers
 }
 
 // Fields returns the numbers in the order in which stores keep them.
-func (s *Sums) Fields() []*int64 {
+func (s *Sums) Fields() []*int64 { return append(s.RequestFields(), s.CreditFields()...) }
+
+// RequestFields returns the first part of Fields: the numbers that 0.6.0 knows. In a text, they must not get a further
+// number, because 0.5.0 would erase it.
+func (s *Sums) RequestFields() []*int64 {
 	return []*int64{
 		&s.Requests, &s.Failed, &s.Limited, &s.LockRequests, &s.LockLimited,
 		&s.Hits[PerMinute], &s.Hits[CallerPerMinute], &s.Hits[PerDay], &s.Hits[PerMonth], &s.Hits[LocksPerMinute], &s.Hits[MaxLeases],
@@ -86,15 +93,41 @@ func (s *Sums) Fields() []*int64 {
 	}
 }
 
-// allHits returns the stored Hits, and those of CallerPerDay: the refused requests that no other limit accounts for.
+// CreditFields returns the rest of Fields.
+func (s *Sums) CreditFields() []*int64 {
+	return []*int64{&s.Credits, &s.Hits[CreditsPerDay], &s.Hits[CreditsPerMonth]}
+}
+
+// CreditsPrefix begins the name under which a hash or bucket has a project's CreditFields. The project's id follows.
+// Gateways of 0.6.0 and before skip such a name, and delete it with its period.
+const CreditsPrefix = "credits:"
+
+// FormatCredits returns the CreditFields as a text, or "" if they are all 0, and so needn't be stored.
+func (s *Sums) FormatCredits() string {
+	if s.Credits == 0 && s.Hits[CreditsPerDay] == 0 && s.Hits[CreditsPerMonth] == 0 {
+		return ""
+	}
+	return FormatNumbers(s.CreditFields())
+}
+
+// countedAlsoAs has, for each limit on credits, the limit that its refusals are stored under as well. Otherwise 0.6.0
+// would report them as those of CallerPerDay.
+var countedAlsoAs = map[Limit]Limit{CreditsPerDay: PerDay, CreditsPerMonth: PerMonth}
+
+// allHits returns the refusals of each limit, from the stored Hits. Those of CallerPerDay are the refused requests
+// that no other limit accounts for.
 func (s *Sums) allHits() Hits {
 	hits := s.Hits
 	hits[CallerPerDay] = max(0, s.Limited-hits[PerMinute]-hits[CallerPerMinute]-hits[PerDay]-hits[PerMonth])
+	for limit, other := range countedAlsoAs {
+		hits[other] = max(0, hits[other]-hits[limit])
+	}
 	return hits
 }
 
 func (s *Sums) add(other Sums) {
 	s.Add(other.Counts)
+	s.Credits += other.Credits
 	for limit, n := range other.Hits {
 		s.Hits[limit] += n
 	}

@@ -24,6 +24,7 @@ type Request struct {
 	Caller  Caller
 	Outcome Outcome
 	Limit   Limit // the limit that has refused it, if Outcome is Refused
+	Credits int64 // what it costs, if Outcome is Charged
 
 	Reserved bool // true if Reserve was called for it; Add then ends that reservation
 }
@@ -37,6 +38,7 @@ const (
 	Failed                       // failed after it was admitted; such a request is added once with each outcome
 	LockPermitted                // a lock request that was permitted, and within the limits
 	Refused                      // refused by a limit
+	Charged                      // its response has begun, and costs credits; it was added as Admitted before
 )
 
 func (r Request) sums() (s Sums) {
@@ -47,8 +49,13 @@ func (r Request) sums() (s Sums) {
 		s.Failed = 1
 	case LockPermitted:
 		s.LockRequests = 1
+	case Charged:
+		s.Credits = r.Credits
 	case Refused:
 		s.Hits[r.Limit] = 1
+		if other, found := countedAlsoAs[r.Limit]; found {
+			s.Hits[other] = 1
+		}
 		if r.Limit == LocksPerMinute || r.Limit == MaxLeases {
 			s.LockLimited = 1
 		} else {
@@ -101,6 +108,10 @@ func (t *tally) add(r Request) bool {
 
 	sums := r.sums()
 	open.add(sums)
+	if r.Outcome == Charged { // credits aren't counted by caller
+		return true
+	}
+
 	if counts := t.placeOf(key, r.Caller, open); counts != nil {
 		counts.Add(sums.Counts)
 	} else {

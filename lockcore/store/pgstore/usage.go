@@ -59,7 +59,7 @@ func (u usageTables) Add(ctx context.Context, batch usage.Batch) (position int64
 	units, starts := splitPeriods(batch.Periods())
 
 	err = u.tables.send(ctx, func(b *pgx.Batch) {
-		b.Queue(`SELECT gateway_audit.add_usage($1, $2, $3, $4, $5, $6, $7, $8)`,
+		b.Queue(`SELECT gateway_audit.add_usage_with_credits($1, $2, $3, $4, $5, $6, $7, $8)`,
 			batch.Writer, batch.After, usage.WriterAge, usage.OpenCallers, units, starts, entriesJSON, callersJSON).
 			QueryRow(func(row pgx.Row) error { return row.Scan(&position) })
 	})
@@ -99,18 +99,27 @@ func (u usageTables) Periods(ctx context.Context) (all []usage.Summary, err erro
 	return all, err
 }
 
-// selectUsage reads the entries of some periods. It returns their callers in the format of usage.FormatCallers.
+// selectUsage begins the statement that reads the entries of some periods. The columns of credits follow, and then a FROM
+// clause. It returns the callers in the format of usage.FormatCallers.
 const selectUsage = `SELECT u.period, u.start, u.project_id, CASE WHEN $3 THEN coalesce((
 		SELECT string_agg(concat_ws(' ', requests, failed, limited, lock_requests, lock_limited, missed, kind, caller), E'\n')
 		FROM gateway_audit.usage_callers c WHERE u.period = 'hour' AND c.start = u.start AND c.project_id = u.project_id), '') ELSE '' END,
 	requests, failed, limited, lock_requests, lock_limited, over_requests_per_minute, over_caller_requests_per_minute,
-	over_requests_per_day, over_requests_per_month, over_locks_per_minute, over_max_leases, unlisted
-	FROM unnest($1::text[], $2::timestamptz[]) p (period, start)`
+	over_requests_per_day, over_requests_per_month, over_locks_per_minute, over_max_leases, unlisted, `
+
+const (
+	creditColumns = `credits, over_credits_per_day, over_credits_per_month`
+
+	// The source of a copy isn't migrated, so it may have the tables of 0.6.0, which lack those columns.
+	creditColumnsIfAny = `coalesce((to_jsonb(u) ->> 'credits')::bigint, 0),
+		coalesce((to_jsonb(u) ->> 'over_credits_per_day')::bigint, 0), coalesce((to_jsonb(u) ->> 'over_credits_per_month')::bigint, 0)`
+)
 
 // OFFSET 0 makes PostgreSQL look up each period, instead of joining whole tables.
 const (
-	ofAllProjects  = selectUsage + `, LATERAL (SELECT * FROM gateway_audit.usage WHERE period = p.period AND start = p.start OFFSET 0) u`
-	ofSomeProjects = selectUsage + `, unnest($4::uuid[]) w (id),
+	fromPeriods    = ` FROM unnest($1::text[], $2::timestamptz[]) p (period, start)`
+	ofAllProjects  = fromPeriods + `, LATERAL (SELECT * FROM gateway_audit.usage WHERE period = p.period AND start = p.start OFFSET 0) u`
+	ofSomeProjects = fromPeriods + `, unnest($4::uuid[]) w (id),
 		LATERAL (SELECT * FROM gateway_audit.usage WHERE period = p.period AND start = p.start AND project_id = w.id OFFSET 0) u`
 )
 
@@ -129,8 +138,13 @@ func (u usageTables) Read(ctx context.Context, s usage.Selection, visit func(usa
 	return nil
 }
 
-// read runs ofAllProjects or ofSomeProjects, and calls visit for each row.
-func (u usageTables) read(ctx context.Context, visit func(usage.Period, usage.Entry), sql string, args ...any) error {
+// read selects from ofAllProjects or ofSomeProjects, and calls visit for each row.
+func (u usageTables) read(ctx context.Context, visit func(usage.Period, usage.Entry), from string, args ...any) error {
+	sql := selectUsage + creditColumns + from
+	if u.tables.readOnly {
+		sql = selectUsage + creditColumnsIfAny + from
+	}
+
 	var (
 		unit    usage.Unit
 		start   time.Time

@@ -1,13 +1,18 @@
 package pgstore
 
 import (
+	"crypto/rand"
 	"strings"
 	"testing"
+	"time"
+
+	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/records/usage/usagetest"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 
 func TestUsage_OnlyHoursGiveWay(t *testing.T) {
@@ -69,4 +74,54 @@ func faultyServer(t *testing.T, db pgtest.Database) usagetest.Server {
 			}
 		},
 	}
+}
+
+// A backup holds a lock that keeps the columns for credits from being added. A copy from the tables needs no new
+// column, and a gateway adds them as soon as it can.
+func TestUsage_TablesOf060(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Start(t)
+	entry := usagetest.Requests(uuid.New(), 2)
+	add := func(tables *historyTables) error {
+		b := usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(time.Now()), Finest: usage.Day, Entries: []usage.Entry{entry}}
+		_, err := tables.Usage().Add(t.Context(), b)
+		return err
+	}
+	wantSums := func(when string, tables *historyTables, requests, credits int64) {
+		t.Helper()
+		var got usage.Sums
+		months := []usage.Period{usage.Month.At(time.Now()), usage.Month.At(usage.Month.At(time.Now()).Start().Add(-time.Hour))}
+		must(t, tables.Usage().Read(t.Context(), usage.Selection{Periods: months}, func(_ usage.Period, e usage.Entry) {
+			got.Requests += e.Requests
+			got.Credits += e.Credits
+		}))
+		if got.Requests != requests || got.Credits != credits {
+			t.Errorf("%s: %d requests and %d credits, want %d and %d", when, got.Requests, got.Credits, requests, credits)
+		}
+	}
+
+	tables, err := openHistoryTables(server.URL())
+	must(t, err)
+	defer tables.db.Close()
+	must(t, add(tables))
+	backup := server.Connect(t)
+	_, err = backup.Exec(t.Context(), `ALTER TABLE gateway_audit.usage DROP credits, DROP over_credits_per_day, DROP over_credits_per_month;
+		DROP FUNCTION gateway_audit.add_usage_with_credits; DELETE FROM gateway_audit.additions WHERE topic = 'usage' AND version = 2`)
+	must(t, err)
+	tables.migrated.Store(false)
+
+	_, err = backup.Exec(t.Context(), `BEGIN; LOCK gateway_audit.usage IN ACCESS SHARE MODE`)
+	must(t, err)
+	source := &historyTables{db: tables.db, readOnly: true}
+	wantSums("a source without the columns", source, 2, 0)
+	entry.Credits = 5
+	if err := add(tables); postgres.Code(err) != postgres.LockTimeout {
+		t.Errorf("a write during the backup: got %v, want a lock timeout", err)
+	}
+
+	_, err = backup.Exec(t.Context(), `COMMIT`)
+	must(t, err)
+	must(t, add(tables))
+	wantSums("after the backup", tables, 4, 5)
+	wantSums("a source with the columns", source, 4, 5)
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	_ "embed"
 	"slices"
+	"strings"
 
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
@@ -48,7 +49,7 @@ func (u usageKeys) Add(ctx context.Context, b usage.Batch) (int64, error) {
 
 	args := []any{b.Writer, b.After, int64(usage.WriterAge.Seconds()), usage.OpenCallers}
 	for _, e := range b.Entries[:min(len(b.Entries), entriesPerCall)] {
-		args = append(args, e.Project.String(), usage.FormatNumbers(e.Fields()), usage.FormatCallers(e.Callers))
+		args = append(args, e.Project.String(), usage.FormatNumbers(e.RequestFields()), usage.FormatCallers(e.Callers), e.FormatCredits())
 	}
 	return addUsage.Run(ctx, u.client, keys, args...).Int64()
 }
@@ -71,9 +72,14 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 	}
 
 	for _, p := range s.Periods {
+		credits, err := u.creditsIn(ctx, p)
+		if err != nil {
+			return err
+		}
+
 		var projects []uuid.UUID
-		err := scanHash(ctx, u.client, sumsKey(p), func(project, numbers string) {
-			e, ok := usage.ParseEntry(project, numbers)
+		err = scanHash(ctx, u.client, sumsKey(p), func(project, numbers string) {
+			e, ok := usage.ParseEntry(project, numbers, credits[project])
 			switch {
 			case ok && s.Callers:
 				projects = append(projects, e.Project)
@@ -94,6 +100,20 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 	return nil
 }
 
+// creditsIn returns the texts of a period's credits, by project. They get a scan of their own, because a project's two
+// fields may be far apart in a scan of all.
+func (u usageKeys) creditsIn(ctx context.Context, p usage.Period) (map[string]string, error) {
+	credits := map[string]string{}
+	scan := u.client.HScan(ctx, sumsKey(p), 0, usage.CreditsPrefix+"*", fieldsPerScan).Iterator()
+	for scan.Next(ctx) {
+		project := strings.TrimPrefix(scan.Val(), usage.CreditsPrefix)
+		if scan.Next(ctx) { // a value follows each name
+			credits[project] = scan.Val()
+		}
+	}
+	return credits, scan.Err()
+}
+
 // readProjects reads the selected projects, in one round trip for all periods. It reads the callers before the sums, so
 // that the callers' counts never exceed the sums.
 func (u usageKeys) readProjects(ctx context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
@@ -101,9 +121,12 @@ func (u usageKeys) readProjects(ctx context.Context, s usage.Selection, visit fu
 		return nil
 	}
 
-	projects := make([]string, len(s.Projects))
+	// The first half of the fields has the projects' sums, and the second their credits.
+	fields := make([]string, 2*len(s.Projects))
+	projects := fields[:len(s.Projects)]
 	for i, id := range s.Projects {
 		projects[i] = id.String()
+		fields[len(projects)+i] = usage.CreditsPrefix + projects[i]
 	}
 
 	pipe := u.client.Pipeline()
@@ -113,7 +136,7 @@ func (u usageKeys) readProjects(ctx context.Context, s usage.Selection, visit fu
 		if s.Callers {
 			callers[i] = pipe.HMGet(ctx, usageCallersKey(p), projects...)
 		}
-		sums[i] = pipe.HMGet(ctx, sumsKey(p), projects...)
+		sums[i] = pipe.HMGet(ctx, sumsKey(p), fields...)
 	}
 	if _, err := pipe.Exec(ctx); err != nil {
 		return err
@@ -121,7 +144,7 @@ func (u usageKeys) readProjects(ctx context.Context, s usage.Selection, visit fu
 
 	for i, p := range s.Periods {
 		for j, project := range projects {
-			e, ok := usage.ParseEntry(project, textAt(sums[i], j))
+			e, ok := usage.ParseEntry(project, textAt(sums[i], j), textAt(sums[i], len(projects)+j))
 			if !ok {
 				continue
 			}

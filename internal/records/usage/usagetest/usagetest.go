@@ -191,6 +191,7 @@ func (c checker) countsOnce() {
 	var all []usage.Entry
 	for range 4 {
 		e := Requests(uuid.New(), 1)
+		e.Credits = 5
 		e.Callers = []usage.CallerCounts{user("ada", 1)}
 		all = append(all, e)
 	}
@@ -229,7 +230,9 @@ func (c checker) concurrentWriters() {
 	const writers, projects = 3, 1200 // enough projects to need several calls and pages
 	var entries []usage.Entry
 	for range projects {
-		entries = append(entries, Requests(uuid.New(), 1))
+		e := Requests(uuid.New(), 1)
+		e.Credits = int64(len(entries) % 3) // some projects have none
+		entries = append(entries, e)
 	}
 
 	var all sync.WaitGroup
@@ -244,8 +247,8 @@ func (c checker) concurrentWriters() {
 
 	got := c.read(usage.Day.At(c.hour.Start()))
 	for _, e := range entries {
-		if got[e.Project].Requests != writers {
-			c.Fatalf("a project has %d requests", got[e.Project].Requests)
+		if sums := got[e.Project]; sums.Requests != writers || sums.Credits != writers*e.Credits {
+			c.Fatalf("a project has %d requests and %d credits, want %d and %d", sums.Requests, sums.Credits, writers, writers*e.Credits)
 		}
 	}
 }
@@ -313,6 +316,7 @@ func (c checker) mergesLikeGo() {
 
 func (c checker) removes() {
 	e := Requests(uuid.New(), 1)
+	e.Credits = 5
 	e.Callers = []usage.CallerCounts{user("ada", 1)}
 	AddAll(c, c.s, c.batch(e))
 

@@ -1,30 +1,31 @@
 -- Adds a gateway's sums to the usage; see Add in package usage, and mergeCallers for the rule on callers.
 -- Numbers have a space between them. Those of a project are: requests, failed, limited, lock requests, lock limited,
--- the refusals of each limit, and the requests without a caller.
+-- the refusals of each limit, and the requests without a caller. Its credits are three further numbers: the credits,
+-- and the refusals of their limits per day and per month.
 --
 -- KEYS  1 {audit}{usage}:writers         hash: writer -> how many of its entries were added
 --       2 {audit}{usage}:writers:seen    sorted set: writers, by the time of their last write
 --       3 {audit}{usage}:periods         hash: period -> the five counts of all projects, bytes, entries since compaction
 --       4 {audit}{usage}:callers:<hour>  hash: project -> a line for each caller, the busiest first: its five counts,
 --                                        the requests that it may have sent before, its kind and its id
---       5... {audit}{usage}:<period>     hash: project -> its numbers; the month, perhaps the day, perhaps the hour.
---                                        A copy names only one of them
+--       5... {audit}{usage}:<period>     hash: project -> its numbers, and credits:<project> -> its credits, if any.
+--                                        The month, perhaps the day, perhaps the hour; a copy names only one of them
 -- ARGV  1 writer  2 number of its entries before these  3 seconds to remember a writer  4 callers of a project
---       5... project, numbers and callers of each entry
+--       5... project, numbers, callers and credits of each entry; the last two may be empty
 -- Returns how many of the writer's entries were added so far.
 
 local field_bytes = 150 -- of a field with its value and its bucket
 local work_limit = 600  -- callers and entries in one call: lock requests wait meanwhile
 
 local after, max_callers = tonumber(ARGV[2]), tonumber(ARGV[4])
-local count = (#ARGV - 4) / 3
+local count = (#ARGV - 4) / 4
 local position = tonumber(redis.call('HGET', KEYS[1], ARGV[1])) or 0
 if position < after or position >= after + count then
   return position
 end
 
 local patterns, heads = {}, {}
-for _, length in ipairs({ 6, 7, 12 }) do
+for _, length in ipairs({ 3, 6, 7, 12 }) do
   patterns[length] = '^(%d+)' .. string.rep(' (%d+)', length - 1)
 end
 
@@ -57,8 +58,8 @@ local function add_sums(stored, entry)
 end
 
 -- read_entry returns an entry's numbers, and how many they are without the zeros at the end.
-local function read_entry(text)
-  local numbers, length = split(text, 12), 12
+local function read_entry(text, length)
+  local numbers = split(text, length)
   while length > 1 and numbers[length] == '0' do
     length = length - 1
   end
@@ -117,16 +118,25 @@ end
 
 -- Work out everything before the first write. A full Redis refuses that one, and permits all after it.
 local has_hour = #KEYS == 7
-local projects, added, new_callers, caller_bytes, work = {}, {}, {}, 0, 0
+local changed, added = {}, {} -- the fields to change in each period, and what to add to each
+local taken, new_callers, caller_bytes, work = 0, {}, 0, 0
 local total = { 0, 0, 0, 0, 0 }
-for i = 5 + 3 * (position - after), #ARGV, 3 do
-  local entry = read_entry(ARGV[i + 1])
-  projects[#projects + 1] = ARGV[i]
-  added[#projects] = entry
+for i = 5 + 4 * (position - after), #ARGV, 4 do
+  taken = taken + 1
+  local entry = read_entry(ARGV[i + 1], 12)
+  changed[#changed + 1] = ARGV[i]
+  added[#changed] = entry
   for n = 1, math.min(5, entry.length) do
     total[n] = total[n] + entry.numbers[n]
   end
   work = work + 10
+
+  if ARGV[i + 3] ~= '' then
+    changed[#changed + 1] = 'credits:' .. ARGV[i]
+    added[#changed] = read_entry(ARGV[i + 3], 3)
+    work = work + 10
+  end
+
   if has_hour and ARGV[i + 2] ~= '' then
     local stored = redis.call('HGET', KEYS[4], ARGV[i])
     local merged, merged_count = merge_callers(stored or '', ARGV[i + 2])
@@ -141,7 +151,7 @@ for i = 5 + 3 * (position - after), #ARGV, 3 do
 end
 
 local is_new = position == 0
-position = position + #projects
+position = position + taken
 redis.call('HSET', KEYS[1], ARGV[1], string.format('%d', position))
 local now = tonumber(redis.call('TIME')[1])
 redis.call('ZADD', KEYS[2], now, ARGV[1])
@@ -157,8 +167,8 @@ if #new_callers > 0 then
 end
 for k = 5, #KEYS do
   local bytes, fields = k == 7 and caller_bytes or 0, {}
-  for i, stored in ipairs(redis.call('HMGET', KEYS[k], unpack(projects))) do
-    fields[2 * i - 1] = projects[i]
+  for i, stored in ipairs(redis.call('HMGET', KEYS[k], unpack(changed))) do
+    fields[2 * i - 1] = changed[i]
     fields[2 * i] = add_sums(stored, added[i])
     bytes = bytes + (stored and 0 or field_bytes)
   end
@@ -167,7 +177,7 @@ for k = 5, #KEYS do
   local period = string.match(KEYS[k], '}:(.*)')
   local summary = split(redis.call('HGET', KEYS[3], period), 7)
   total[6] = math.max(bytes, -summary[6]) -- shorter callers may have replaced others
-  total[7] = #projects
+  total[7] = taken
   redis.call('HSET', KEYS[3], period, table.concat(add(summary, total, 7), ' '))
 end
 return position
