@@ -42,8 +42,8 @@ linters:
               desc: "it makes the program 16 MB larger: use github.com/DataDog/datadog-agent/pkg/template/html"
             - pkg: text/template
               desc: "it makes the program 16 MB larger: use github.com/DataDog/datadog-agent/pkg/template/text"
-        # Imports run one way: cmd/gateway → gateway → proxy, admin → middleware → store → lockcore, ratelimit;
-        # cmd/gateway → stores → the three stores → store; and admin → records → setup, edge.
+        # Imports run one way: cmd/gateway → gateway → assembly → proxy, admin → middleware → store → lockcore, ratelimit;
+        # cmd/gateway → stores → the three stores → store; and admin → registry, records → setup, edge.
         # The compiler refuses cycles; these rules refuse the other imports that go up or sideways.
         rules:
           files: ["${base-path}/lockcore/*.go", "${base-path}/ratelimit/*.go", "!$test"]
@@ -61,9 +61,9 @@ linters:
         admin:
           files: ["${base-path}/internal/admin/**", "!$test"]
           deny:
-            - {pkg: github.com/project-locks/gateway/proxy, desc: only the root package joins them}
+            - {pkg: github.com/project-locks/gateway/proxy, desc: only the assembly joins them}
         below-admin:
-          files: ["${base-path}/proxy/**", "${base-path}/middleware/**", "${base-path}/internal/**", "!${base-path}/internal/admin/**", "!${base-path}/internal/testkit/**", "!$test"]
+          files: ["${base-path}/proxy/**", "${base-path}/middleware/**", "${base-path}/internal/**", "!${base-path}/internal/admin/**", "!${base-path}/internal/assembly/**", "!${base-path}/internal/testkit/**", "!$test"]
           deny:
             - {pkg: github.com/project-locks/gateway/internal/admin$, desc: the admin listener is above it}
             - {pkg: github.com/project-locks/gateway/internal/admin/, desc: the admin listener is above it}
@@ -71,6 +71,7 @@ linters:
           files: ["${base-path}/internal/setup/**", "${base-path}/internal/edge/**", "${base-path}/configs/**", "!$test"]
           deny:
             - {pkg: github.com/project-locks/gateway/internal/records, desc: the records are above it}
+            - {pkg: github.com/project-locks/gateway/internal/registry, desc: the registry is above it}
         plumbing:
           files: ["${base-path}/internal/**", "!$test"]
           deny:

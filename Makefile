@@ -57,7 +57,7 @@ test-e2e:
 
 # Go skips a package whose code and files haven't changed. It doesn't notice files outside the module, or those that
 # another program reads. So these packages and the other modules always run.
-UNCACHED := . ./deploy
+UNCACHED := ./internal/assembly ./deploy
 
 test-cached:
 	@$(GO_TEST) $(filter-out $(shell go list $(UNCACHED)),$(shell go list -e ./...))

@@ -12,6 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/assembly"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/lockcore/store"
 )
@@ -91,9 +92,20 @@ func (c Config) checkStore() error {
 	return nil
 }
 
-// replaced returns which parts the app has passed in itself, so that the settings for them have no effect.
-func (c Config) replaced() ineffective.Replaced {
-	return ineffective.Replaced{Store: c.Store != nil, History: c.AuditHistory != nil, AuditLog: c.AuditLog != nil}
+// forAssembly returns what a gateway is built from. The Config has to be valid.
+func (c Config) forAssembly(settings configs.Settings) assembly.Config {
+	settings.Policy = nil // the gateway follows the file, so don't keep its first version in memory
+	config := assembly.Config{
+		Settings: settings,
+		Replaced: ineffective.Replaced{Store: c.Store != nil, History: c.AuditHistory != nil, AuditLog: c.AuditLog != nil},
+		Store:    c.Store, Registry: c.Registry, AuditLog: c.AuditLog, AuditHistory: c.AuditHistory,
+		Logger: c.Logger, Metrics: c.Metrics, Traces: c.Traces, Propagator: c.Propagator,
+	}
+
+	if c.Stores != nil {
+		config.Store, config.AuditHistory = c.Stores(settings)
+	}
+	return config
 }
 
 // load returns Config.Settings or, if that is nil, the default settings with Secret and PolicyFile filled in.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/issuedkey"
-	"github.com/project-locks/gateway/internal/records/registry"
+	"github.com/project-locks/gateway/internal/registry"
 )
 
 // registry returns nil for a gateway without one.

@@ -6,7 +6,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/records/registry"
+	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/lockcore"
 )
 

@@ -4,17 +4,20 @@ import (
 	"encoding/json"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/issuedkey"
-	"github.com/project-locks/gateway/internal/records/registry"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/registry/calls"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 const (
-	registryPath      = "/registry"
+	registryPath      = calls.Path
 	registryOperation = "registry"
 	manageRegistry    = "registry.manage"
 )
@@ -44,11 +47,19 @@ func (l Locks) serveRegistry(c *fiber.Ctx) error {
 	}
 	r.permitted = true
 
-	call := registryCall{
-		Admission: l.Admission, ctx: r.Context, author: registry.Author{RequestID: r.RequestID, KeyID: caller.KeyID},
-		status: fiber.StatusOK,
-	}
-	result, err := call.serve(c, r.Method)
+	meter, _ := l.Usage.(*usage.Meter)
+	server := calls.Server{Registry: l.registry(), Policy: l.Policy, Usage: meter, StoreTimeout: l.StoreTimeout}
+	status, result, err := server.Serve(r.Context, calls.Request{
+		Author: registry.Author{RequestID: r.RequestID, KeyID: caller.KeyID},
+		Method: r.Method, Target: string(c.Request().Header.RequestURI()),
+		ReadBody: func() ([]byte, error) {
+			body, err := readBody(c)
+			if err != nil {
+				return nil, problem(err)
+			}
+			return body, nil
+		},
+	})
 	if err != nil {
 		return registryProblem(err)
 	}
@@ -57,7 +68,7 @@ func (l Locks) serveRegistry(c *fiber.Ctx) error {
 	if err != nil {
 		return err
 	}
-	writeJSON(c.Context(), call.status, body)
+	writeJSON(c.Context(), status, body)
 	return nil
 }
 
@@ -92,6 +103,12 @@ func (l Locks) manager(c *fiber.Ctx) (Caller, error) {
 func registryProblem(err error) error {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
+	}
+
+	if wrong, ok := errors.AsType[*calls.WrongMethodError](err); ok {
+		p := problemByStatus[fiber.StatusMethodNotAllowed]
+		p.Allow = strings.Join(wrong.Allowed, ", ")
+		return &p
 	}
 
 	if refusal, ok := errors.AsType[*registry.Refusal](err); ok {

@@ -32,7 +32,7 @@
 //
 // A lock request gets its charge in locks.go, and never passes without the store.
 //
-// Between the steps 3 and 4, Admission.Count gives the charge to the store, through these wrappers. Package gateway puts
+// Between the steps 3 and 4, Admission.Count gives the charge to the store, through these wrappers. Package assembly puts
 // them together, in store.go.
 //
 //  1. store.DenyCache refuses at once if the store has just refused the same charge.

@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/edge/upstream"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/internal/storeerr"

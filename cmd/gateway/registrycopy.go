@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/records/registry"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 // registryCopyTimeout is far more than a copy takes. It ends one whose database has frozen, or lacks its standby.

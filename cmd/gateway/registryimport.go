@@ -8,8 +8,8 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/records/registry"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 // registryImport is gateway registry import. It copies a policy file's projects and revocations, directly into the database.

@@ -4,7 +4,7 @@ import (
 	"io"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/stores"
 )
 

@@ -1,4 +1,4 @@
-package gateway_test
+package assembly_test
 
 import (
 	"encoding/json"

@@ -1,4 +1,4 @@
-package gateway
+package assembly
 
 import (
 	"fmt"
@@ -12,8 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
-// Admin returns the handler for the console, the health checks and the metrics. It shows the locks of all
-// projects, so keep it private. To serve it below a path, wrap it in [http.StripPrefix].
+// Admin returns the handler for the console, the health checks and the metrics.
 func (g *Gateway) Admin() http.Handler {
 	var policyAt usageapi.PolicyAt
 	if g.registry != nil {

@@ -1,4 +1,4 @@
-package gateway
+package assembly
 
 import (
 	"errors"
@@ -14,10 +14,7 @@ import (
 // timeout.
 const leastCloseTime = 200 * time.Millisecond
 
-// Close writes the last audit lines and closes the store. Leases stay valid. Shut the server down first: later
-// lock requests get 503. Closing again does nothing.
-//
-// If a store doesn't respond, Close returns at most 2.5 seconds after the shutdown timeout.
+// Close closes all parts. Closing again does nothing.
 func (g *Gateway) Close() (err error) {
 	g.closed.Do(func() {
 		g.shuttingDown.Store(true)

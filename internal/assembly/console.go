@@ -1,4 +1,4 @@
-package gateway
+package assembly
 
 import (
 	"github.com/project-locks/gateway/internal/admin/console"
@@ -41,8 +41,7 @@ func (g *Gateway) edge() console.Edge {
 	return edge
 }
 
-// ShowQuickStart makes the console show commands to paste, with the gateway's URL, a key and the path of the
-// gateway program. It's for development only, because it reveals the key. Call it before serving.
+// ShowQuickStart makes the console show commands to paste, which reveal the key.
 func (g *Gateway) ShowQuickStart(url, key, program string) {
 	g.console.Start = &console.Start{URL: url, Key: key, Program: program}
 }

@@ -1,4 +1,4 @@
-package gateway
+package assembly
 
 import (
 	"cmp"
@@ -21,7 +21,7 @@ import (
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/records"
 	"github.com/project-locks/gateway/internal/records/auditlog"
-	"github.com/project-locks/gateway/internal/records/registry"
+	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/password"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -30,7 +30,7 @@ import (
 	"github.com/project-locks/gateway/proxy"
 )
 
-// Gateway serves locks, and guards the routes of an API. It's safe for concurrent use.
+// Gateway has the open parts of one gateway. It's safe for concurrent use.
 type Gateway struct {
 	settings configs.Settings
 	log      *slog.Logger
@@ -76,14 +76,9 @@ type Gateway struct {
 	shutdownEnd  func() time.Time // returns when the shutdown timeout ends; the first call starts it
 }
 
-// New checks the configuration and opens the store. After an error, nothing stays open.
+// New opens all parts of a gateway. After an error, nothing stays open.
 func New(config Config) (*Gateway, error) {
-	settings, err := config.settings()
-	if err != nil {
-		return nil, err
-	}
-
-	settings.Policy = nil // g.policy follows the file, so don't keep its first version in memory
+	settings := config.Settings
 	g := &Gateway{
 		settings: settings, log: cmp.Or(config.Logger, slog.Default()), metrics: prometheus.NewRegistry(),
 		tracing:     telemetry.NewTracing(config.Traces, config.Propagator),
@@ -91,11 +86,8 @@ func New(config Config) (*Gateway, error) {
 	}
 
 	g.warn(settings.Warnings)
-	g.warn(ineffective.Embedded(settings, config.replaced()))
+	g.warn(ineffective.Embedded(settings, config.Replaced))
 
-	if config.Stores != nil {
-		config.Store, config.AuditHistory = config.Stores(settings)
-	}
 	if err := g.open(config); err != nil {
 		return nil, errors.Join(err, g.Close())
 	}
@@ -160,8 +152,7 @@ func (g *Gateway) assemble(admission *middleware.Admission) {
 	g.embedded = middleware.Embedded{Observer: observer, Locks: locks}
 }
 
-// Reload reads the policy, the keys and the certificate again at once, and opens a rotated audit log again. Without
-// a call of Reload, a changed file takes effect within a few seconds.
+// Reload reads all files that the gateway follows, and fetches its key sets.
 func (g *Gateway) Reload() {
 	for _, reload := range g.reload {
 		reload()

@@ -1,4 +1,4 @@
-package gateway_test
+package assembly_test
 
 import (
 	"log/slog"
@@ -59,7 +59,7 @@ func TestNew_SharesARegistryWithOtherGateways(t *testing.T) {
 }
 
 func TestHost_LinksOnlyItsOwnStore(t *testing.T) {
-	linked, err := exec.CommandContext(t.Context(), "go", "list", "-deps", ".", "./lockcore/store/boltstore", "./gatewaytest").Output()
+	linked, err := exec.CommandContext(t.Context(), "go", "list", "-deps", "../..", "../../lockcore/store/boltstore", "../../gatewaytest").Output()
 	must(t, err)
 	for _, unwanted := range []string{"google.golang.org/grpc", "go-redis", "jackc/pgx"} {
 		if strings.Contains(string(linked), unwanted) {

@@ -1,4 +1,4 @@
-package gateway_test
+package assembly_test
 
 import (
 	"fmt"
@@ -43,7 +43,7 @@ func TestEmbedded_OrderOfTheManualKeepsProjectsApart(t *testing.T) {
 	t.Parallel()
 	source, err := os.ReadFile("hostorder_test.go")
 	must(t, err)
-	page, err := os.ReadFile("docs/embedding.md")
+	page, err := os.ReadFile("../../docs/embedding.md")
 	must(t, err)
 	_, example, _ := strings.Cut(string(source), "fiber.Router {")
 	example, _, _ = strings.Cut(example, "\treturn api\n")

@@ -1,4 +1,4 @@
-package gateway
+package assembly
 
 import (
 	"log/slog"

@@ -1,4 +1,4 @@
-package gateway
+package assembly
 
 import (
 	"errors"
@@ -11,8 +11,8 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/fleet"
-	"github.com/project-locks/gateway/internal/records/registry"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 // openRegistry loads and follows the registry in GATEWAY_REGISTRY, if there is one.

@@ -1,6 +1,6 @@
 //go:build unix
 
-package gateway_test
+package assembly_test
 
 import (
 	"fmt"
@@ -19,8 +19,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/issuedkey"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
-	"github.com/project-locks/gateway/internal/records/registry/changes/changestest"
+	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes/changestest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/stores"
 )

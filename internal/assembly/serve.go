@@ -1,4 +1,4 @@
-package gateway
+package assembly
 
 import (
 	"context"
@@ -15,9 +15,7 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
-// Serve runs the gateway as a server of its own, as gateway serve does: locks and forwarding on public, and
-// [Gateway.Admin] on admin. When ctx ends, it finishes the requests in flight and closes both listeners. It can be
-// called only once.
+// Serve serves both listeners until ctx ends, and then shuts down. It can be called only once.
 func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 	if !g.servedAdmin.CompareAndSwap(nil, new(admin.Addr().String())) {
 		return errors.New("this gateway has served before: create another one")

@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/issuedkey"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 func TestFollow_StartWithoutDatabaseServesOnlyTheFile(t *testing.T) {

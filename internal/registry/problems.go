@@ -11,7 +11,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/health"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 // maxFindings limits the dropped plans that are named, and separately the projects with a warning.

@@ -5,7 +5,7 @@ import (
 	"errors"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 const (

@@ -12,7 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/issuedkey"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 // keptEndedKeys is how many revoked or expired issued keys of a project stay in memory. An older one is refused as

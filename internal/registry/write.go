@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/mask"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 // leastWriteWait is how long a call tries at least, while other calls get ahead of it.

@@ -12,7 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/records/registry"
+	"github.com/project-locks/gateway/internal/registry"
 )
 
 const (

@@ -11,9 +11,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/registry"
-	"github.com/project-locks/gateway/internal/records/registry/changes"
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 

@@ -1,4 +1,4 @@
-package middleware
+package calls
 
 import (
 	"encoding/base64"
@@ -8,15 +8,19 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/records/registry"
+	"github.com/project-locks/gateway/internal/registry"
 )
 
-const defaultRegistryPage = 50
+// The number of items on a page.
+const (
+	defaultPage = 50
+	maxPage     = 1000
+)
 
-var errCursor = Invalid("The cursor is invalid: send the next_cursor of the page before, or none for the first page.")
+var errCursor = invalid("The cursor is invalid: send the next_cursor of the page before, or none for the first page.")
 
-func (call *registryCall) listProjects() (any, error) {
-	limit, cursor, err := call.page()
+func (c *call) listProjects() (any, error) {
+	limit, cursor, err := c.page()
 	if err != nil {
 		return nil, err
 	}
@@ -30,33 +34,33 @@ func (call *registryCall) listProjects() (any, error) {
 
 	var projects []registry.Project
 	switch {
-	case !call.query.Has("name"):
-		projects = call.registry().Projects(after, limit+1)
+	case !c.query.Has("name"):
+		projects = c.Registry.Projects(after, limit+1)
 	case cursor != "":
 		return nil, errCursor // a search by name has only one page
 	default:
-		if project, found := call.registry().Named(call.query.Get("name")); found {
+		if project, found := c.Registry.Named(c.query.Get("name")); found {
 			projects = append(projects, project)
 		}
 	}
 	return pageOf("projects", projects, limit, func(p registry.Project) string { return p.ID.String() }), nil
 }
 
-func (call *registryCall) listKeys() (any, error) {
-	limit, after, err := call.page()
+func (c *call) listKeys() (any, error) {
+	limit, after, err := c.page()
 	if err != nil {
 		return nil, err
 	}
-	if _, err := call.registry().Project(call.project); err != nil {
+	if _, err := c.Registry.Project(c.project); err != nil {
 		return nil, err
 	}
 
-	keys := slices.DeleteFunc(call.registry().Keys(call.project), func(k registry.Key) bool { return k.ID <= after })
+	keys := slices.DeleteFunc(c.Registry.Keys(c.project), func(k registry.Key) bool { return k.ID <= after })
 	return pageOf("keys", keys, limit, func(k registry.Key) string { return k.ID }), nil
 }
 
-func (call *registryCall) listChanges() (any, error) {
-	limit, cursor, err := call.page()
+func (c *call) listChanges() (any, error) {
+	limit, cursor, err := c.page()
 	if err != nil {
 		return nil, err
 	}
@@ -69,13 +73,13 @@ func (call *registryCall) listChanges() (any, error) {
 	}
 
 	var project uuid.UUID
-	if call.query.Has("project") {
-		if project, err = parseProjectID("The parameter project", call.query.Get("project")); err != nil {
+	if c.query.Has("project") {
+		if project, err = parseProjectID("The parameter project", c.query.Get("project")); err != nil {
 			return nil, err
 		}
 	}
 
-	found, err := call.registry().Changes(call.ctx, project, int64(after)+1, limit+1)
+	found, err := c.Registry.Changes(c.ctx, project, int64(after)+1, limit+1)
 	if err != nil {
 		return nil, unread(err)
 	}
@@ -83,15 +87,15 @@ func (call *registryCall) listChanges() (any, error) {
 }
 
 // page returns the parameters that all lists have. The cursor is decoded: it names the last item of the page before.
-func (call *registryCall) page() (limit int, cursor string, err error) {
-	limit = defaultRegistryPage
-	if text := call.query.Get("limit"); text != "" {
-		if limit, err = strconv.Atoi(text); err != nil || limit < 1 || limit > MaxPage {
-			return 0, "", Invalid(fmt.Sprintf("The limit must be from 1 to %d.", MaxPage))
+func (c *call) page() (limit int, cursor string, err error) {
+	limit = defaultPage
+	if text := c.query.Get("limit"); text != "" {
+		if limit, err = strconv.Atoi(text); err != nil || limit < 1 || limit > maxPage {
+			return 0, "", invalid(fmt.Sprintf("The limit must be from 1 to %d.", maxPage))
 		}
 	}
 
-	decoded, err := base64.RawURLEncoding.DecodeString(call.query.Get("cursor"))
+	decoded, err := base64.RawURLEncoding.DecodeString(c.query.Get("cursor"))
 	if err != nil {
 		return 0, "", errCursor
 	}

@@ -1,72 +1,71 @@
-package middleware
+package calls
 
 import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/http"
 	"slices"
 	"time"
 
-	"github.com/gofiber/fiber/v2"
-
-	"github.com/project-locks/gateway/internal/records/registry"
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/registry"
 )
 
-func (call *registryCall) createProject() (any, error) {
-	project, created, err := call.registry().Create(call.ctx, call.author, call.project, call.body)
+func (c *call) createProject() (any, error) {
+	project, created, err := c.Registry.Create(c.ctx, c.Author, c.project, c.body)
 	if created {
-		call.status = fiber.StatusCreated
+		c.status = http.StatusCreated
 	}
 	return project, err
 }
 
-func (call *registryCall) patchProject() (any, error) {
-	return call.registry().Patch(call.ctx, call.author, call.project, call.body)
+func (c *call) patchProject() (any, error) {
+	return c.Registry.Patch(c.ctx, c.Author, c.project, c.body)
 }
 
-func (call *registryCall) removeProject() (any, error) {
-	return call.registry().Remove(call.ctx, call.author, call.project)
+func (c *call) removeProject() (any, error) {
+	return c.Registry.Remove(c.ctx, c.Author, c.project)
 }
 
-func (call *registryCall) issueKey() (any, error) {
-	key, secret, err := call.registry().Issue(call.ctx, call.author, call.project, call.body)
+func (c *call) issueKey() (any, error) {
+	key, secret, err := c.Registry.Issue(c.ctx, c.Author, c.project, c.body)
 	if err != nil {
 		return nil, err
 	}
 
-	call.status = fiber.StatusCreated
+	c.status = http.StatusCreated
 	members := key.Members()
 	members["key"] = secret
 	return members, nil
 }
 
-func (call *registryCall) shortenKey() (any, error) {
-	return call.registry().Shorten(call.ctx, call.author, call.project, call.keyID, call.body)
+func (c *call) shortenKey() (any, error) {
+	return c.Registry.Shorten(c.ctx, c.Author, c.project, c.keyID, c.body)
 }
 
-func (call *registryCall) revokeKey() (any, error) {
-	signed := call.query.Get("signed")
-	if call.query.Has("signed") && signed != "true" && signed != "false" {
-		return nil, Invalid("The parameter signed must be true or false.")
+func (c *call) revokeKey() (any, error) {
+	signed := c.query.Get("signed")
+	if c.query.Has("signed") && signed != "true" && signed != "false" {
+		return nil, invalid("The parameter signed must be true or false.")
 	}
-	return call.registry().Revoke(call.ctx, call.author, call.project, call.keyID, signed == "true")
+	return c.Registry.Revoke(c.ctx, c.Author, c.project, c.keyID, signed == "true")
 }
 
 // showProject returns a project's entry, the limits that apply to it, and its usage.
-func (call *registryCall) showProject() (any, error) {
-	project, err := call.registry().Project(call.project)
+func (c *call) showProject() (any, error) {
+	project, err := c.Registry.Project(c.project)
 	if err != nil {
 		return nil, err
 	}
 
-	current := call.Policy()
+	current := c.Policy()
 	limits := map[string]json.RawMessage{}
 	for _, limit := range current.Explain(project.ID) {
 		limits[limit.Field] = registry.LimitValue(limit)
 	}
 
-	used, warnings := call.usage()
+	used, warnings := c.usage()
 	if project.Plan != "" && !slices.Contains(current.Plans(), project.Plan) {
 		warnings = append(warnings, "The policy file no longer has the project's plan, so the default limits apply.")
 	}
@@ -90,16 +89,15 @@ type projectUsage struct {
 }
 
 // usage returns the project's usage, and sentences that say what it lacks. If usage can't be read, it's nil.
-func (call *registryCall) usage() (*projectUsage, []string) {
+func (c *call) usage() (*projectUsage, []string) {
 	unavailable := []string{"The project's usage can't be read now. Try again."}
-	meter, _ := call.Usage.(*usage.Meter)
-	if meter == nil {
+	if c.Usage == nil {
 		return nil, unavailable
 	}
 
-	ctx, cancel := context.WithTimeout(call.ctx, 2*call.StoreTimeout) // the meter writes its sums before it reads
+	ctx, cancel := context.WithTimeout(c.ctx, 2*c.StoreTimeout) // the meter writes its sums before it reads
 	defer cancel()
-	answer, err := meter.Read(ctx, usage.Query{Project: call.project, By: usage.ByDay})
+	answer, err := c.Usage.Read(ctx, usage.Query{Project: c.project, By: usage.ByDay})
 	if err != nil {
 		return nil, unavailable
 	}

@@ -11,7 +11,7 @@ import (
 	"github.com/google/uuid"
 	"go.etcd.io/bbolt"
 
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
 // registryFormat is the number of the layout below. Raise it for a change that an older gateway would misread.

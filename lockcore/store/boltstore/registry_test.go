@@ -9,8 +9,8 @@ import (
 
 	"go.etcd.io/bbolt"
 
-	"github.com/project-locks/gateway/internal/records/registry/changes"
-	"github.com/project-locks/gateway/internal/records/registry/changes/changestest"
+	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes/changestest"
 	"github.com/project-locks/gateway/internal/storeerr"
 )
 

@@ -9,7 +9,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/project-locks/gateway/internal/records/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )
 

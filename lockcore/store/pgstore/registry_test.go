@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/records/registry/changes"
-	"github.com/project-locks/gateway/internal/records/registry/changes/changestest"
+	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes/changestest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"
 )

@@ -1,4 +1,4 @@
--- The registry of projects and keys. Rows are only added; package internal/records/registry/changes describes them.
+-- The registry of projects and keys. Rows are only added; package internal/registry/changes describes them.
 
 CREATE TABLE gateway_registry.changes (
     number     bigint PRIMARY KEY, -- counts from 1, without gaps
