@@ -2,6 +2,7 @@ package assembly
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"time"
 
@@ -37,10 +38,9 @@ func (g *Gateway) openCredentials() (*auth.Cache, error) {
 	g.metrics.MustRegister(telemetry.NewSecrets(verifier.SecretFingerprints))
 	g.metrics.MustRegister(telemetry.NewFiles("keys", keyFiles.Status))
 
-	if g.policy, err = policy.OpenWith(g.settings.PolicyFile, g.log, g.preparePolicy); err != nil {
-		return nil, fmt.Errorf("GATEWAY_POLICY_FILE: %w", err)
+	if err := g.openPolicy(); err != nil {
+		return nil, err
 	}
-	g.follow(g.policy)
 	return auth.NewCache(verifier, time.Now)
 }
 
@@ -50,17 +50,39 @@ func (g *Gateway) openIssuers() {
 	g.metrics.MustRegister(telemetry.NewIssuers(g.issuers.Status))
 }
 
-// preparePolicy logs the warnings about a new version of the policy and what it changes, and sets its issuers. It's
-// called before that version becomes the current one.
-func (g *Gateway) preparePolicy(next *policy.Policy) error {
+// openPolicy reads the policy file, and follows it.
+func (g *Gateway) openPolicy() (err error) {
+	isFirst := true
+	g.policy, err = policy.OpenWith(g.settings.PolicyFile, g.log, func(next *policy.Policy) error {
+		if isFirst {
+			isFirst = false
+			return g.issuers.Set(next.Issuers())
+		}
+		return g.prepareReload(next)
+	})
+	if err != nil {
+		return fmt.Errorf("GATEWAY_POLICY_FILE: %w", err)
+	}
+
+	g.follow(g.policy)
+	return nil
+}
+
+// prepareReload logs the warnings about a new version of the policy and what it changes, and sets its issuers. It's
+// called before that version becomes the current one. While the gateway is starting, it waits.
+func (g *Gateway) prepareReload(next *policy.Policy) error {
+	g.opening.Lock()
+	defer g.opening.Unlock()
+	if g.openErr != nil {
+		return errors.New("the gateway didn't start")
+	}
+
 	g.warn(g.mismatches(g.withRegistered(next)))
 	if err := g.issuers.Set(next.Issuers()); err != nil {
 		return err
 	}
 
-	if previous := g.lastPrepared.Swap(next); previous != nil {
-		logPolicyChange(g.log, g.withRegistered(previous), g.withRegistered(next))
-	}
+	logPolicyChange(g.log, g.currentPolicy(), g.withRegistered(next))
 	return nil
 }
 

@@ -40,12 +40,10 @@ type Gateway struct {
 	keyURL   *auth.KeyURL // nil without GATEWAY_JWKS_URL
 	issuers  *auth.Issuers
 
-	lastPrepared       atomic.Pointer[policy.Policy] // the file's last good version; reloads begin before policy is set
 	secretFingerprints func() []string
 	traffic            *traffic.Watch
 
 	registry        *registry.Registry       // nil without GATEWAY_REGISTRY
-	hasRegistry     atomic.Bool              // true once registry is set; atomic, because policy reloads begin before that
 	withoutRegistry atomic.Pointer[[]string] // names of the other gateways that don't follow the registry
 
 	store   store.Store
@@ -58,15 +56,16 @@ type Gateway struct {
 	auditFile *auditlog.File // nil if the app has passed its own Config.AuditLog
 	proxy     *proxy.Proxy   // nil without an upstream or a policy file
 
-	usageInMemory   atomic.Bool // true if usage is kept only in memory; atomic, because policy reloads begin before it's set
-	lacksDays       atomic.Bool // true if the store may ignore caller_requests_per_day; atomic, because policy reloads read it
-	warnAboutLimits sync.Once   // makes only the first guard log the limitWarnings
+	warnAboutLimits sync.Once // makes only the first guard log the limitWarnings
 
 	certificate *configs.Certificate
 	app         *fiber.App // app of the public listener
 	embedded    middleware.Embedded
 	console     *console.Console
 	passwords   *password.Set // passwords of the admin listener; nil if it has none
+
+	opening sync.Mutex // held by New, so that a reload of the policy waits for all parts
+	openErr error      // why New has failed
 
 	reload       []func()       // functions that Reload calls
 	closers      []func() error // functions that close the parts, in the order in which those were opened
@@ -88,8 +87,12 @@ func New(config Config) (*Gateway, error) {
 	g.warn(settings.Warnings)
 	g.warn(ineffective.Embedded(settings, config.Replaced))
 
-	if err := g.open(config); err != nil {
-		return nil, errors.Join(err, g.Close())
+	g.opening.Lock()
+	g.openErr = g.open(config)
+	g.opening.Unlock()
+
+	if g.openErr != nil {
+		return nil, errors.Join(g.openErr, g.Close())
 	}
 	return g, nil
 }

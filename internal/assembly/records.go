@@ -32,7 +32,6 @@ func (g *Gateway) openRecords(keeper audit.Keeper) (err error) {
 		return err
 	}
 
-	g.usageInMemory.Store(!g.records.Shared)
 	g.onClose(func() error {
 		g.records.Close(g.shutdownEnd())
 		return nil

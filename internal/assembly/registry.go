@@ -37,7 +37,6 @@ func (g *Gateway) openRegistry(open func(configs.Settings) (io.Closer, error)) e
 	g.closeLater(followed)
 	g.policy.WarnWith(followed.View())
 	g.registry = followed
-	g.hasRegistry.Store(true)
 	return nil
 }
 
@@ -49,9 +48,9 @@ func (g *Gateway) currentPolicy() *policy.Policy {
 	return g.registry.Policy()
 }
 
-// withRegistered is currentPolicy for a new version of the file. A reload may call it while the gateway is starting.
+// withRegistered is currentPolicy for a new version of the file.
 func (g *Gateway) withRegistered(file *policy.Policy) *policy.Policy {
-	if !g.hasRegistry.Load() {
+	if g.registry == nil {
 		return file
 	}
 	return file.WithRegistry(g.registry.View())

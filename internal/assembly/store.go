@@ -33,10 +33,6 @@ func (g *Gateway) openStore(opener store.Opener) error {
 		return err
 	}
 
-	// caller_requests_per_day needs the store's support. Unless the store confirms that, dayWarnings warns about it.
-	days, saysSo := store.As[store.DayKeeper](opened)
-	g.lacksDays.Store(!saysSo || !days.KeepsDays())
-
 	// Wrap the store, from the inside out. So a call passes the cache of refusals first, and the circuit breaker last.
 	g.opened = opened
 	g.breaker = store.NewCircuitBreakerWith(opened, options)

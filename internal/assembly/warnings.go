@@ -5,6 +5,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
+	"github.com/project-locks/gateway/lockcore/store"
 )
 
 func (g *Gateway) warn(warnings []string) {
@@ -43,7 +44,9 @@ func (g *Gateway) limitWarnings(p *policy.Policy) []string {
 // counts each caller's requests per day.
 func (g *Gateway) dayWarnings(p *policy.Policy) []string {
 	const field = "caller_requests_per_day"
-	if !g.lacksDays.Load() || !p.Sets(field) {
+	days, saysSo := store.As[store.DayKeeper](g.opened)
+	keepsDays := saysSo && days.KeepsDays()
+	if keepsDays || !p.Sets(field) {
 		return nil
 	}
 	return []string{p.Warning(p.Line(field), field, "may have no effect, because Config.Store doesn't say that it counts a caller's day; "+
@@ -52,7 +55,7 @@ func (g *Gateway) dayWarnings(p *policy.Policy) []string {
 
 // usageWarnings returns a warning for each limit per day or month in the policy, if usage is kept only in memory.
 func (g *Gateway) usageWarnings(p *policy.Policy) []string {
-	if !g.usageInMemory.Load() {
+	if g.records.Shared {
 		return nil
 	}
 	return ineffective.UsageInMemory(p)

@@ -1,0 +1,27 @@
+package assembly_test
+
+import (
+	"log/slog"
+	"os"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store"
+)
+
+func TestPolicy_ChangeDuringASlowStartAppliesAfterIt(t *testing.T) {
+	t.Parallel()
+	path := writePolicy(t, "default: {requests_per_minute: 5}")
+	log := &testkit.Log{}
+
+	slowStore := func(options store.Options) (store.Store, error) {
+		must(t, os.WriteFile(path, []byte("default: {requests_per_day: 7}"), 0o600))
+		time.Sleep(2500 * time.Millisecond) // two polls of the file, which can't be observed
+		return newStore(t)(options)
+	}
+	open(t, gateway.Config{Store: slowStore, Secret: secret, PolicyFile: path, Logger: slog.New(slog.NewTextHandler(log, nil))})
+
+	testkit.Eventually(t, "the second version of the policy", func() bool { return log.Count("policy loaded") == 2 })
+}
