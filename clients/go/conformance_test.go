@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"log"
 	"net/http"
 	"os"
 	"strings"
@@ -38,6 +39,7 @@ type scenario struct {
 	WallClock []struct{ At, Moves float64 } `json:"wall_clock"`
 	Requests  []step
 	Told      *window
+	Warned    []window
 	Result    string
 	Status    int
 	Returns   *window
@@ -87,6 +89,11 @@ func (s scenario) play(t *testing.T, responses map[string]response) {
 	for _, clock := range s.WallClock {
 		time.AfterFunc(seconds(clock.At), func() { offset.Add(int64(seconds(clock.Moves))) })
 	}
+
+	warnings := &refusalWarnings{gateway: gateway, expected: s.Warned}
+	defer log.SetOutput(log.Writer())
+	log.SetOutput(warnings) // the default logger of slog writes there
+
 	err := s.call(t, client, func(ctx context.Context, lease *Lease) error {
 		if lease.FencingToken != 1<<53-1 {
 			t.Errorf("the work got the fencing token %d", lease.FencingToken)
@@ -102,6 +109,29 @@ func (s scenario) play(t *testing.T, responses map[string]response) {
 	}
 	gateway.finish()
 	s.checkResult(t, err)
+
+	synctest.Wait()
+	if len(warnings.expected) > 0 {
+		t.Errorf("no warning of a refused renewal at %v s", warnings.expected)
+	}
+}
+
+// refusalWarnings is a log that checks the warnings of refused renewals.
+type refusalWarnings struct {
+	gateway  *scriptedGateway
+	expected []window
+}
+
+func (w *refusalWarnings) Write(line []byte) (int, error) {
+	switch {
+	case !strings.Contains(string(line), "a renewal was refused"):
+	case len(w.expected) == 0:
+		w.gateway.t.Errorf("unexpected warning after %v: %s", time.Since(w.gateway.start), line)
+	default:
+		w.gateway.checkTime("the warning came", w.expected[0])
+		w.expected = w.expected[1:]
+	}
+	return len(line), nil
 }
 
 func (s scenario) call(t *testing.T, client *Client, work func(context.Context, *Lease) error) error {

@@ -14,13 +14,20 @@ const longestOutage = time.Minute
 //
 // At first, a response from something else, such as a proxy's 404, means that the URL is wrong. Once the call has
 // reached the gateway, the URL is right, and such a response is an outage.
-type contact struct{ reached bool }
+type contact struct {
+	reached bool
+
+	// canReport reports whether a run's result could still be reported under its lease. It's nil until a job's work has
+	// returned. Giving up then would cost a run, so a refused key counts as an outage: it may be replaced in time.
+	canReport func() bool
+}
 
 // isHopeless reports whether repeating a request that has failed with this error is pointless.
 func (c *contact) isHopeless(err error) bool {
 	if isFromGateway(err) {
 		c.reached = true
-		return isPermanent(err)
+		waitsForKey := isKeyRefused(err) && c.canReport != nil && c.canReport()
+		return isPermanent(err) && !waitsForKey
 	}
 	return !c.reached && isPermanent(err)
 }

@@ -70,6 +70,12 @@ func isPermanent(err error) bool {
 	return e.Status < 500
 }
 
+// isKeyRefused reports whether the key is invalid, or lacks a permission.
+func isKeyRefused(err error) bool {
+	e, ok := errors.AsType[*Error](err)
+	return ok && (e.Status == http.StatusUnauthorized || e.Status == http.StatusForbidden)
+}
+
 func isUnknownHost(err error) bool {
 	e, ok := errors.AsType[*net.DNSError](err)
 	return ok && e.IsNotFound

@@ -94,8 +94,12 @@ func (l *Lease) Remaining() time.Duration {
 	if l.active.Err() != nil {
 		return 0
 	}
-	left := min(l.ttl-l.sinceRenewal(), longestLease-l.client.since(l.acquired))
-	return max(0, min(left-margin, l.untilTimeout()))
+	return max(0, min(l.untilExpiry(), l.untilTimeout()))
+}
+
+// untilExpiry returns how long the last renewal lasts, even if the lease has been stopped in this process.
+func (l *Lease) untilExpiry() time.Duration {
+	return min(l.ttl-l.sinceRenewal(), longestLease-l.client.since(l.acquired)) - margin
 }
 
 func (l *Lease) untilTimeout() time.Duration {

@@ -24,9 +24,9 @@ type Run struct {
 	// Unwatched says that the gateway won't notice if the job is overdue, because its project has too many jobs.
 	Unwatched bool
 
-	// OffSchedule says that [Client.Every] has skipped the work because of a run that began unusually early: more
-	// than a tenth of the interval before this call. That run was probably started by hand, so it's worth a line
-	// in your log.
+	// OffSchedule says that [Client.Every] has skipped the work because of a run that began more than a tenth of the
+	// interval before this call. Either this call is late, or that run was early, for example because it was started
+	// by hand. It's worth a line in your log.
 	OffSchedule bool
 }
 
@@ -123,6 +123,7 @@ func (a *acquisition) runIfDue(ctx context.Context, work func(context.Context, *
 		run = Run{Ran: true, By: workerName(a.holder), StartedAt: a.grantedAt}
 		defer func() {
 			a.finished = &finishedRun{Run: run, ended: a.client.now(), reason: failureReason(ctx, err), expected: a.job != nil}
+			a.contact.canReport = func() bool { return a.untilExpiry() > 0 }
 		}()
 		if err := work(ctx, lease); err != nil {
 			return err

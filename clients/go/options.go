@@ -23,8 +23,10 @@ type options struct {
 	wait        time.Duration
 	workTimeout time.Duration // time limit for the work; 0 means none
 	holder      string
-	slots       int                // number of slots; 0 locks the key itself
-	onWait      func(reason error) // may be nil
+	slots       int // number of slots; 0 locks the key itself
+
+	onWait    func(reason error)                     // may be nil
+	onRefusal func(reason error, left time.Duration) // nil to log a warning
 
 	// The remaining options are for jobs.
 	period  time.Duration // how long a success counts; 0 if this isn't a job
@@ -90,6 +92,13 @@ func Overdue(d time.Duration) Option {
 // is a [*HeldError], or the error of a failed request. For a job, knowing the holder costs one more request.
 func OnWait(f func(reason error)) Option {
 	return func(o *options) { o.onWait = f }
+}
+
+// OnRefusal calls f when the gateway begins to refuse renewals, for example because the key was revoked. The lease lasts
+// for the time that is left, and renewals are repeated until then. f runs in a goroutine of its own, and isn't called for
+// an outage. Without this option, the client logs a warning with [log/slog.Default].
+func OnRefusal(f func(reason error, left time.Duration)) Option {
+	return func(o *options) { o.onRefusal = f }
 }
 
 // Holder sets the name that others see while this process holds the lock: up to 128 printable ASCII

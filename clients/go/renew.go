@@ -3,6 +3,7 @@ package locks
 import (
 	"context"
 	"fmt"
+	"log/slog"
 	"net/http"
 	"time"
 )
@@ -30,6 +31,7 @@ func (l *Lease) untilDue() bool {
 // renew repeats a renewal until it succeeds or the lease ends. Only lock_ownership_lost ends the lease
 // early; after any other error, it's still valid.
 func (l *Lease) renew() {
+	warned := false
 	for r := l.request(http.MethodPatch, newUUID()); l.check() > 0; {
 		_, err := l.extend(l.active, r)
 		if err == nil {
@@ -39,11 +41,28 @@ func (l *Lease) renew() {
 			l.finish(l.lost(err))
 		}
 
+		// An outage ends by itself, but a refusal needs a person.
+		if isRefusal := isFromGateway(err) && isPermanent(err); isRefusal && !warned {
+			warned = true
+			go l.warnOfRefusal(err, l.untilExpiry()) // a log that blocks must not hold up the renewal
+		}
+
 		l.mu.Lock()
 		l.problem = err
 		l.mu.Unlock()
 		sleep(l.active, retryDelay(err, l.Remaining()))
 	}
+}
+
+func (l *Lease) warnOfRefusal(reason error, left time.Duration) {
+	left = max(0, left)
+	if l.onRefusal != nil {
+		l.onRefusal(reason, left)
+		return
+	}
+
+	text := fmt.Sprintf("locks: a renewal was refused, so the lock will be lost in %v unless the cause is fixed", left.Truncate(time.Second))
+	slog.WarnContext(l.active, text, "lock", l.Key(), "error", reason)
 }
 
 // request builds a request that acquires (POST), renews (PATCH) or releases (DELETE) the lease. A retry sends the

@@ -177,7 +177,10 @@ export interface Run {
 /** A run by another worker. It has either succeeded, or is still going. */
 export interface OtherRun extends Omit<Run, 'endedAt'> {
   endedAt: Date | undefined
-  /** The run began more than a tenth of `every` before this call. It was probably started by hand, so it's worth a line in your log. */
+  /**
+   * The run began more than a tenth of `every` before this call. Either this call is late, or that run was early, for
+   * example because it was started by hand. It's worth a line in your log.
+   */
   offSchedule?: true
 }
 

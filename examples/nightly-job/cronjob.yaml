@@ -14,6 +14,8 @@ spec:
   startingDeadlineSeconds: 3600 # a start that is half a day late would run the job again
   jobTemplate:
     spec:
+      # Without a deadline, a pod that never starts stays for good, or runs the job at any time of day once it can.
+      activeDeadlineSeconds: 37800 # 10.5 hours: more than the wait of 8 plus the timeout of 2, and less than half a day
       backoffLimit: 1 # one more attempt after a failure
       template:
         spec:

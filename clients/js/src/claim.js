@@ -39,7 +39,8 @@ export class Claim {
   maybeReleased = false // a release that has reported a success may have been applied
   /** @type {{ lost?: unknown } | undefined} the result of such a release, if no other one is needed */
   settled
-  contact = new Contact() // for all requests but renewals, which are repeated whatever the error
+  // The contact is for all requests but renewals, which are repeated whatever the error.
+  contact = new Contact(() => Boolean(this.finished) && this.left() > 0)
   #fromThread // the last renewal from another thread
   #gateway
   #token = randomUUID() // proves to the gateway who owns the lease

@@ -2,7 +2,7 @@
 
 import { retryDelay, sleep } from './clock.js'
 import { ResponseError } from './errors.js'
-import { isLost, isPermanent } from './failures.js'
+import { isKeyRefused, isLost, isPermanent } from './failures.js'
 
 /** @import { Failure } from './failures.js' */
 
@@ -22,6 +22,15 @@ const gatewayCodes = [
  */
 export class Contact {
   reached = false
+  #canReport
+
+  /**
+   * @param {() => boolean} canReport reports whether a run has a result that could still be reported under its lease.
+   * Giving up then would cost a run, so a refused key counts as an outage: it may be replaced in time.
+   */
+  constructor(canReport) {
+    this.#canReport = canReport
+  }
 
   /**
    * Reports whether repeating a request that has failed with this error is pointless.
@@ -30,7 +39,8 @@ export class Contact {
   isHopeless(error) {
     if (isFromGateway(error)) {
       this.reached = true
-      return isPermanent(error)
+      const waitsForKey = isKeyRefused(error) && this.#canReport()
+      return isPermanent(error) && !waitsForKey
     }
     return !this.reached && isPermanent(error)
   }
@@ -56,6 +66,14 @@ export class Contact {
       }
     }
   }
+}
+
+/**
+ * Reports whether the gateway has refused a request for a reason that a person has to fix.
+ * @param {Failure} error
+ */
+export function isRefusal(error) {
+  return isFromGateway(error) && isPermanent(error)
 }
 
 /**

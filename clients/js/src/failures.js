@@ -35,6 +35,14 @@ export function isPermanent(error) {
   return mismatch.test(causeCode(error)) || error instanceof InvalidResponse
 }
 
+/**
+ * Reports whether the key is invalid, or lacks a permission.
+ * @param {Failure} error
+ */
+export function isKeyRefused(error) {
+  return error instanceof ResponseError && [401, 403].includes(error.status)
+}
+
 /** @param {Failure} error */
 export function isUnknownHost(error) {
   return causeCode(error) === 'ENOTFOUND'

@@ -1,4 +1,5 @@
 import { jitter, onAbort, retryDelay, since, sleep } from './clock.js'
+import { isRefusal } from './contact.js'
 import { LockLostError, WorkTimeoutError } from './errors.js'
 import { isLost } from './failures.js'
 import { enclose } from './nested.js'
@@ -131,6 +132,7 @@ export class Lease {
   // early, by saying that it's lost; other errors say nothing about the lease.
   async #renew() {
     const request = this.#claim.request('PATCH')
+    let warned = false
     while (this.#check() > 0) {
       try {
         await this.#claim.extend(request, this.#ended.signal)
@@ -139,9 +141,21 @@ export class Lease {
       } catch (error) {
         if (isLost(error)) this.#lose(new LockLostError(this.name, error.message, error))
         this.#problem = error
+
+        // An outage ends by itself, but a refusal needs a person.
+        if (isRefusal(error) && !warned) {
+          warned = true
+          this.#warnOfRefusal(error)
+        }
         await this.#sleep(retryDelay(error, this.#check()))
       }
     }
+  }
+
+  /** @param {Error} reason */
+  #warnOfRefusal(reason) {
+    const left = Math.floor(this.remaining)
+    process.emitWarning(`${this.name}: a renewal was refused, so the lock will be lost in ${left} s unless the cause is fixed: ${reason.message}`)
   }
 
   // A process that has nothing else to do can exit. The lock then expires.

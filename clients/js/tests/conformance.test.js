@@ -17,7 +17,7 @@ const keyFile = join(folder, 'key')
 after(() => rmSync(folder, { recursive: true }))
 
 for (const scenario of suite.scenarios) {
-  test(scenario.name, (t) => inVirtualTime(t, (clock) => play(scenario, clock)))
+  test(scenario.name, (t) => inVirtualTime(t, (clock) => play(t, scenario, clock)))
 }
 
 const errorOfWork = new Error('the work failed')
@@ -41,7 +41,7 @@ const isResult = {
 // Node's timers take at least a millisecond.
 const isWithin = (time, [from, to]) => time > from - 0.01 && time < to + 0.01
 
-async function play({ ttl, wait, once, every, overdue, slots, work = {}, ...scenario }, clock) {
+async function play(t, { ttl, wait, once, every, overdue, slots, work = {}, ...scenario }, clock) {
   const problems = [] // The client would catch errors that the gateway throws.
   const check = (ok, problem) => { if (!ok) problems.push(`after ${clock.time} s: ${problem}`) }
   for (const { at, moves } of scenario.wall_clock ?? []) setTimeout(() => { clock.offset = moves }, at * 1000)
@@ -54,6 +54,8 @@ async function play({ ttl, wait, once, every, overdue, slots, work = {}, ...scen
   if (scenario.cancel) setTimeout(() => caller.abort(), scenario.cancel * 1000)
   process.env.LOCKS_HELD = scenario.locks_held ?? ''
   let told
+  const warned = []
+  t.mock.method(process, 'emitWarning', (text) => { if (/a renewal was refused/.test(text)) warned.push(clock.time) })
 
   async function call(action) {
     const options = { ttl, wait, slots, workTimeout: scenario.work_timeout, signal: caller.signal, onWait: scenario.on_wait && (() => {}) }
@@ -79,6 +81,8 @@ async function play({ ttl, wait, once, every, overdue, slots, work = {}, ...scen
   check(isResult[scenario.result](error, scenario.status), `got ${error}, want the result "${scenario.result}"`)
   check(error?.position === scenario.position && /, 3rd in line$/.test(error) === (scenario.position === 3), `the position in ${error}`)
   check(scenario.told ? isWithin(told, scenario.told) : told === undefined, `the work was told after ${told} s`)
+  const warnings = scenario.warned ?? []
+  check(warned.length === warnings.length && warned.every((time, i) => isWithin(time, warnings[i])), `warnings of refused renewals after [${warned}] s`)
   check(isWithin(clock.time, scenario.returns ?? [0, Infinity]), 'the call returned')
   check(gateway.isDone(), 'a request is missing')
   assert.deepEqual(problems, [])

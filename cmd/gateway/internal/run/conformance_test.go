@@ -44,6 +44,7 @@ type scenario struct {
 	Work                  work
 	Requests              []step
 	Told, Returns         *window
+	Warned                []window
 }
 
 type work struct {
@@ -119,6 +120,7 @@ type player struct {
 	mu        sync.Mutex // also for Requests
 	repeating *step
 
+	stderr               bytes.Buffer // without the expected warnings of refused renewals
 	told                 chan bool
 	running, interrupted atomic.Bool
 }
@@ -135,14 +137,17 @@ func (p *player) play() {
 			}
 		})
 	}
-	var stderr bytes.Buffer
-	r := lockedRun{Options: p.options(), stderr: &stderr, holder: p, client: p.client()}
+	r := lockedRun{Options: p.options(), stderr: p, holder: p, client: p.client()}
 	r.client.HTTPClient.Transport = p
 	code, want := r.run(ctx), results[p.Result]
-	if p.OffSchedule {
-		want.says = "started the job early"
+	synctest.Wait()
+	if len(p.Warned) > 0 {
+		p.t.Errorf("no warning of a refused renewal at %v s", p.Warned)
 	}
-	said, _, _ := strings.Cut(stderr.String(), "nightly-report: the lock couldn't be released")
+	if p.OffSchedule {
+		want.says = "this machine is late"
+	}
+	said, _, _ := strings.Cut(p.stderr.String(), "nightly-report: the lock couldn't be released")
 	noisy := r.Quiet && want.says == "" && said != ""
 	if code != want.code || !strings.Contains(said, want.says) || noisy {
 		p.t.Errorf("exit code %d after %q, want %+v", code, said, want)
@@ -156,6 +161,17 @@ func (p *player) play() {
 	if len(p.Requests) > 0 {
 		p.t.Errorf("missing requests: %v", p.Requests)
 	}
+}
+
+// Write is the stderr of gateway run.
+func (p *player) Write(line []byte) (int, error) {
+	if len(p.Warned) == 0 || !bytes.Contains(line, []byte("a renewal was refused")) {
+		return p.stderr.Write(line)
+	}
+
+	p.checkTime("the warning", &p.Warned[0])
+	p.Warned = p.Warned[1:]
+	return len(line), nil
 }
 
 func (p *player) client() *locks.Client {

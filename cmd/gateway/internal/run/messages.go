@@ -4,12 +4,15 @@ import (
 	"errors"
 	"fmt"
 	"strings"
+	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
 )
 
 func (r *lockedRun) say(format string, args ...any) {
+	r.writing.Lock()
+	defer r.writing.Unlock()
 	fmt.Fprintf(r.stderr, "%s: %s\n", r.Name, fmt.Sprintf(format, args...))
 }
 
@@ -28,14 +31,21 @@ func (r *lockedRun) note(format string, args ...any) {
 func (r *lockedRun) saySkipped(other locks.Run) {
 	started := timetext.Clock(other.StartedAt)
 	switch {
-	case other.OffSchedule: // a scheduled run is lost, so print this even with --quiet
-		r.say("nothing to do: this turn is skipped, because %s started the job early, at %s. "+
+	case other.OffSchedule: // a scheduled run may be lost, so print this even with --quiet
+		r.say("nothing to do: this turn is skipped, because %s started the job at %s, well before this machine. "+
+			"Either this machine is late, or that run was early: check the timers and clocks. "+
 			"To repeat a job by hand without skipping its next turn, use --once 5s instead of --every", other.By, started)
 	case other.EndedAt.IsZero() && r.Every > 0:
 		r.note("%s has been running this turn since %s, nothing to do", other.By, started)
 	default:
 		r.note("done by %s at %s, nothing to do", other.By, timetext.Clock(other.EndedAt))
 	}
+}
+
+// sayRefusal warns that renewals are being refused, even with --quiet. left is the time that remains of the lease.
+func (r *lockedRun) sayRefusal(reason error, left time.Duration) {
+	untilStop := max(0, left-r.Grace).Truncate(time.Second)
+	r.say("a renewal was refused, so the command will be stopped in %v unless the cause is fixed: %v", untilStop, reason)
 }
 
 func (r *lockedRun) waiting(reason error) { r.note("%s", WhyWaiting(reason)) }

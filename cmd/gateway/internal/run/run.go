@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"sync"
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
@@ -15,9 +16,11 @@ import (
 // lockedRun runs a command while it holds a lock.
 type lockedRun struct {
 	Options
-	stderr io.Writer
 	client *locks.Client
 	holder holder
+
+	writing sync.Mutex // guards stderr, since refused renewals are reported from another goroutine
+	stderr  io.Writer
 }
 
 // signalDelay is how long to wait for a signal before recording a success. systemd signals all processes of a
@@ -34,6 +37,8 @@ func Hold(ctx context.Context, client *locks.Client, o Options, stderr io.Writer
 			return code
 		}
 		unusable = exitError(code)
+	} else if warning := o.commandWarning(); warning != "" {
+		fmt.Fprintf(stderr, "gateway run: warning: %s\n", warning)
 	}
 
 	r := &lockedRun{Options: o, client: client, stderr: stderr}
@@ -96,7 +101,7 @@ func (r *lockedRun) run(ctx context.Context) int {
 
 // withLock calls work while it holds the lock, through the client's Every, Once or WithLock, as the options say.
 func (r *lockedRun) withLock(ctx context.Context, work func(context.Context, *locks.Lease) error) (locks.Run, error) {
-	options := []locks.Option{locks.TTL(r.TTL), locks.Holder(r.shownAs())}
+	options := []locks.Option{locks.TTL(r.TTL), locks.Holder(r.shownAs()), locks.OnRefusal(r.sayRefusal)}
 	if r.Wait != NoWaitGiven {
 		options = append(options, locks.Wait(r.Wait))
 	}

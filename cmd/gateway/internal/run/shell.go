@@ -46,6 +46,28 @@ func (o Options) checkCommand() (text string, code int) {
 	return explain(err, name)
 }
 
+// commandWarning returns a warning if the command only checks a condition, as many lines of a crontab do first. In
+// `gateway run job -- test -x job && job`, every machine runs the job without the lock. A test alone may be meant, so
+// it isn't refused.
+func (o Options) commandWarning() string {
+	start := o.Command[0]
+	name := strings.TrimPrefix(strings.TrimPrefix(start, "/usr/bin/"), "/bin/") // ./test is the user's own program
+
+	// The arguments are left out, because they may be secrets.
+	var line string
+	switch {
+	case name == "test", name == "which":
+		line = start + " ..."
+	case name == "[":
+		line = start + " ... ]"
+	case name == "command" && len(o.Command) > 1 && o.Command[1] == "-v":
+		line = start + " -v ..."
+	default:
+		return ""
+	}
+	return "only " + start + " runs under the lock. What follows && or || runs without it, on every machine. " + o.shellHint("sh", line+" && COMMAND")
+}
+
 // isMissing reports whether a search for a program has found no file.
 func isMissing(err error) bool {
 	return errors.Is(err, exec.ErrNotFound) || errors.Is(err, syscall.ENOENT) || errors.Is(err, syscall.ENAMETOOLONG)

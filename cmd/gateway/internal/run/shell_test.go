@@ -57,6 +57,28 @@ func TestCheckCommand_AllowsProgramsThatCanDoSomething(t *testing.T) {
 	}
 }
 
+func TestCommandWarning_ShowsATestWithAShell(t *testing.T) {
+	for want, command := range map[string][]string{
+		`sh -c 'test ... && COMMAND'`:          {"test", "-n", "s3cret"},
+		`sh -c '[ ... ] && COMMAND'`:           {"[", "-x", "/usr/bin/job", "]"},
+		`sh -c '/usr/bin/test ... && COMMAND'`: {"/usr/bin/test", "-x", "job"},
+		`sh -c 'which ... && COMMAND'`:         {"which", "job"},
+		`sh -c 'command -v ... && COMMAND'`:    {"command", "-v", "job"},
+	} {
+		want = "\n  gateway run job --quiet -- " + want
+		text := Options{Arguments: []string{"job", "--quiet"}, Command: command}.commandWarning()
+		if !strings.HasSuffix(text, want) || strings.Contains(text, "s3cret") {
+			t.Errorf("%q: got the warning %q, want %q, without the secret", command, text, want)
+		}
+	}
+
+	for _, command := range [][]string{{"./test"}, {"bin/test"}, {"go", "test"}, {"command", "./job"}, {"command"}, {"sh", "-c", "test -x job && job"}} {
+		if text := (Options{Command: command}).commandWarning(); text != "" {
+			t.Errorf("%q: got the warning %q, want none", command, text)
+		}
+	}
+}
+
 func TestCheckCommand_HasNoHintForAMissingProgram(t *testing.T) {
 	installPrograms(t)
 	if text, _ := (Options{Command: []string{"./report.sh", "a b"}}).checkCommand(); text != "./report.sh: command not found" {
