@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -54,7 +55,7 @@ func deploy(t *testing.T, s setup, protected bool) *deployment {
 		"default: {locks_per_minute: %d}\nprojects: {%s: {locks_per_minute: 1000000}, %s: {locks_per_minute: 1000000}}\n",
 		quota, mainProject, otherProject), 0o600))
 	d := &deployment{confirmed: s.confirmed, protected: protected, gateways: make([]*gateway, 3), evidence: evidenceFolder(t)}
-	d.settings = map[string]string{"GATEWAY_JWT_SECRET": rand.Text() + rand.Text(), "GATEWAY_POLICY_FILE": policy, "GATEWAY_ADMIN_ADDR": "127.0.0.1:0"}
+	d.settings = map[string]string{"GATEWAY_JWT_SECRET": rand.Text() + rand.Text(), "GATEWAY_POLICY_FILE": policy}
 	s.start(t, d)
 	if d.redis != nil {
 		d.protectRedis()
@@ -62,7 +63,7 @@ func deploy(t *testing.T, s setup, protected bool) *deployment {
 	for i := range d.gateways {
 		log, err := os.Create(filepath.Join(d.evidence, fmt.Sprintf("gateway-%d.log", i)))
 		must(t, err)
-		g := &gateway{t: t, binary: *binary, address: redistest.FreeAddr(t), settings: d.settings, log: log}
+		g := &gateway{t: t, binary: *binary, address: redistest.FreeAddr(t), admin: redistest.FreeAddr(t), settings: d.settings, log: log}
 		if i == 1 && *beside != "" {
 			g.binary = *beside
 		}
@@ -87,25 +88,36 @@ func startLocal(t *testing.T, d *deployment) {
 	d.gateways = d.gateways[:1]
 }
 
-// gateway is a gateway that keeps its address across restarts.
+// gateway is a gateway that keeps its addresses across restarts.
 type gateway struct {
 	t        *testing.T
 	binary   string
 	address  string
+	admin    string // address of the admin listener
 	settings map[string]string
 	log      *os.File
 	cmd      *exec.Cmd
 	exited   chan struct{} // closed when the process has exited
 	stopped  time.Time     // when it last did
+
+	process atomic.Pointer[process] // the latest one; clients may read it while a fault restarts the gateway
+}
+
+// process is one run of a gateway.
+type process struct {
+	name    string // as in notices
+	started time.Time
 }
 
 func (g *gateway) start() {
 	g.cmd = exec.CommandContext(g.t.Context(), g.binary, "serve") //nolint:gosec // the program under test
-	g.cmd.Stderr, g.cmd.Env = g.log, []string{"GATEWAY_ADDR=" + g.address}
+	g.cmd.Stderr, g.cmd.Env = g.log, []string{"GATEWAY_ADDR=" + g.address, "GATEWAY_ADMIN_ADDR=" + g.admin}
 	for name, value := range g.settings {
 		g.cmd.Env = append(g.cmd.Env, name+"="+value)
 	}
 	must(g.t, g.cmd.Start())
+	host, _ := os.Hostname()
+	g.process.Store(&process{name: fmt.Sprint(host, "-", g.cmd.Process.Pid), started: time.Now()})
 	g.exited = make(chan struct{})
 	go func() {
 		_ = g.cmd.Wait() // stop checks the exit code

@@ -1,10 +1,12 @@
-// Package relay makes a local server look like a hosted one: far away, or hiding its memory limit.
+// Package relay makes a local server look like a hosted one: far away, behind a name that moves, or hiding its memory
+// limit.
 package relay
 
 import (
 	"bytes"
 	"context"
 	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 )
@@ -12,18 +14,38 @@ import (
 // Distant returns an address at which every round trip to the server takes longer.
 func Distant(t testing.TB, server string, roundTrip time.Duration) string {
 	t.Helper()
-	return start(t, server, roundTrip/2, func(reply []byte) []byte { return reply })
+	return start(t, func() string { return server }, roundTrip/2, unchanged)
 }
 
 // HideLimit returns an address at which the INFO of a Redis has neither maxmemory nor its policy.
 func HideLimit(t testing.TB, server string) string {
 	t.Helper()
-	return start(t, server, 0, func(reply []byte) []byte {
+	return start(t, func() string { return server }, 0, func(reply []byte) []byte {
 		return bytes.ReplaceAll(reply, []byte("\nmaxmemory"), []byte("\nsomething")) // keeps the length, which the reply's header states
 	})
 }
 
-func start(t testing.TB, server string, delay time.Duration, rewrite func([]byte) []byte) string {
+// Name is an address that behaves like a name in DNS: when it moves, open connections stay with their server.
+type Name struct {
+	Addr   string
+	server atomic.Pointer[string]
+}
+
+// NewName returns a name that leads to a server.
+func NewName(t testing.TB, server string) *Name {
+	t.Helper()
+	n := &Name{}
+	n.MoveTo(server)
+	n.Addr = start(t, func() string { return *n.server.Load() }, 0, unchanged)
+	return n
+}
+
+// MoveTo leads new connections to another server.
+func (n *Name) MoveTo(server string) { n.server.Store(&server) }
+
+func unchanged(data []byte) []byte { return data }
+
+func start(t testing.TB, server func() string, delay time.Duration, rewrite func([]byte) []byte) string {
 	t.Helper()
 	listener, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -38,13 +60,13 @@ func start(t testing.TB, server string, delay time.Duration, rewrite func([]byte
 				return // the test has ended
 			}
 
-			upstream, err := new(net.Dialer).DialContext(context.Background(), "tcp", server)
+			upstream, err := new(net.Dialer).DialContext(context.Background(), "tcp", server())
 			if err != nil {
 				_ = client.Close()
 				continue
 			}
 
-			go forward(upstream, client, delay, func(request []byte) []byte { return request })
+			go forward(upstream, client, delay, unchanged)
 			go forward(client, upstream, delay, rewrite)
 		}
 	}()
