@@ -58,6 +58,25 @@ projects: {`+devProject.String()+`: {plan: pro}}`)
 	}
 }
 
+func TestPolicy_ShowsWhatAPlanSells(t *testing.T) {
+	file := writePolicy(t, `send_plan: true
+routes:
+  /: {auth: required, cost: 1}
+  /scrape: {auth: required, cost: 5, cost_header: X-Credits-Used}
+  /export: {auth: {roles: [service_role], plans: [pro]}, cost: 0}
+default: {routes: {/: {requests_per_minute: 60}}}
+plans:
+  pro: {credits_per_month: 50000}
+  free: {credits_per_day: 100, routes: {/scrape: {requests_per_minute: 5}}}
+projects: {`+devProject.String()+`: {plan: free, billing_day: 17}}`)
+
+	wantTexts(t, printed(t, nil, "", "policy", "explain", file, "--project", devProject.String(), "--path", "/scrape"),
+		"cost 5 route /scrape, line 4", "cost_header X-Credits-Used", "plan free project", "credits_per_day 100 plan free", "billing_day 17 project",
+		"requests_per_minute at / 60 default", "requests_per_minute at /scrape 5 plan free")
+	wantTexts(t, printed(t, nil, "", "policy", "check", "--strict", file),
+		"the API gets each project's plan", "/scrape line 4, cost 5, limited", "/export line 5, cost 0 role service_role, on plan pro")
+}
+
 func TestPolicyExplain_SaysWhetherACredentialGetsIn(t *testing.T) {
 	file := writePolicy(t, "routes:\n  /admin: {auth: {roles: [service_role], permissions: [admin]}}\n  /hooks: {auth: off}")
 	environ := map[string]string{"GATEWAY_JWT_SECRET": strings.Repeat("k", 32), "GATEWAY_PROXY_AUTH": "required"}

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"text/tabwriter"
 
@@ -151,6 +152,12 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 	if route.Unbilled {
 		row("billable", "false", true, "")
 	}
+	if route.HasCost {
+		row("cost", strconv.FormatInt(route.Cost, 10), true, "")
+	}
+	if route.CostHeader != "" {
+		row("cost_header", route.CostHeader, true, "")
+	}
 
 	fmt.Fprintf(table, "Admitted: %s.\n", route.Admits())
 	if route.Auth == configs.ProxyAuthOff {
@@ -195,7 +202,14 @@ func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
 	if project.Suspended {
 		fmt.Fprintf(table, "  suspended\t%s\tproject\n", project.Suspension)
 	}
+	if project.Plan != "" {
+		fmt.Fprintf(table, "  plan\t%s\tproject\n", plain(project.Plan))
+	}
+
 	for _, limit := range read.Explain(id) {
 		fmt.Fprintf(table, "  %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)
+	}
+	for _, limit := range read.ExplainRoutes(project.Plan) {
+		fmt.Fprintf(table, "  requests_per_minute at %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)
 	}
 }

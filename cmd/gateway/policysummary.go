@@ -33,6 +33,9 @@ func summarize(out io.Writer, settings configs.Settings) error {
 	if read.DeniesUnlisted() {
 		fmt.Fprintln(table, "unlisted projects: denied")
 	}
+	if read.SendsPlan() {
+		fmt.Fprintln(table, "the API gets each project's plan")
+	}
 	summarizeRoutes(table, routing.New(settings, read).Routes())
 	return table.Flush()
 }
@@ -54,6 +57,12 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 
 		if r.Unbilled {
 			source += ", not billable"
+		}
+		if r.HasCost {
+			source += fmt.Sprintf(", cost %d", r.Cost)
+		}
+		if r.IsLimited() {
+			source += ", limited"
 		}
 
 		if i < maxSummarized {

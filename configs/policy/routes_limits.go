@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"strconv"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -17,6 +18,21 @@ func (r *Route) RequestsPerMinute(plan string) int64 {
 
 // IsLimited reports whether a plan or the default limits the route.
 func (r *Route) IsLimited() bool { return len(r.perMinute) > 0 }
+
+// ExplainRoutes returns the limits per minute that routes have for a project on this plan, in the order of the routes.
+// The Field of each is the route's prefix.
+func (p *Policy) ExplainRoutes(plan string) (limits []Explanation) {
+	for _, route := range p.Routes() {
+		source := "default"
+		if _, isOwn := route.perMinute[plan]; isOwn && plan != "" {
+			source = "plan " + plan
+		}
+		if limit := route.RequestsPerMinute(plan); limit > 0 {
+			limits = append(limits, Explanation{route.Prefix, strconv.FormatInt(limit, 10), source})
+		}
+	}
+	return limits
+}
 
 // routeLimit is an entry under routes in a plan or the default.
 type routeLimit struct {

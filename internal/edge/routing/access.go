@@ -16,18 +16,18 @@ import (
 type access struct {
 	everyone   bool // true if no credential is needed; roles and the fields after it are then zero
 	preflights bool // true if CORS preflights pass without a credential
-	unbilled   bool // true if the route has billable: false
-	bills      bool // true if requests count towards their project's daily and monthly usage
+	terms           // what a request costs its project, and which limit counts it
 
 	roles       []auth.Kind        // the admitted roles; empty admits no credential
 	projects    map[uuid.UUID]bool // the admitted projects; nil admits all
+	plans       []string           // the admitted plans; nil admits all projects, also those without a plan
 	permissions []string           // a caller needs all of these
 	suspended   bool               // true if suspended projects are admitted too
 }
 
 var allRoles = []auth.Kind{auth.ServiceRole, auth.AuthUser, auth.Guest, auth.Anon}
 
-// accessOf returns the callers that a route admits. newRoute fills in the fields about preflights and billing.
+// accessOf returns the callers that a route admits. newRoute fills in the preflights and the terms.
 func accessOf(r *policy.Route) access {
 	switch r.Auth {
 	case configs.ProxyAuthOff, configs.ProxyAuthOptional:
@@ -42,10 +42,14 @@ func accessOf(r *policy.Route) access {
 	return access{roles: allRoles, suspended: true}
 }
 
-// accessBy returns the callers that a requirement admits. Without a list of projects it admits all projects, and with
-// an empty list none.
+// accessBy returns the callers that a requirement admits. Without a list of projects or plans it admits all projects,
+// and with an empty list none.
 func accessBy(r *policy.Requirement) access {
-	a := access{roles: r.Roles, permissions: r.Permissions}
+	if r.Plans != nil && len(r.Plans) == 0 {
+		return access{}
+	}
+
+	a := access{roles: r.Roles, plans: r.Plans, permissions: r.Permissions}
 	if r.Projects == nil {
 		return a
 	}
@@ -65,15 +69,17 @@ func (a *access) admitsBrowsers() bool {
 	return a.everyone || slices.ContainsFunc(a.roles, func(role auth.Kind) bool { return role != auth.ServiceRole })
 }
 
-// exceeds reports whether a is weaker than b: it admits a request that b refuses, or doesn't bill one that b bills.
+// exceeds reports whether a is weaker than b: it admits a request that b refuses, or admits one on better terms.
 func (a *access) exceeds(b *access) bool {
-	return a != b && (a.evadesBill(b) || a.hasOtherPreflights(b) || a.hasOtherCallers(b))
+	return a != b && (a.evadedTerm(b) != nil || a.hasOtherPreflights(b) || a.hasOtherCallers(b))
 }
 
-// evadesBill reports whether a lets requests through without billing them, while b bills its requests.
-func (a *access) evadesBill(b *access) bool {
-	hasCallers := a.everyone || len(a.roles) > 0
-	return hasCallers && a.unbilled && b.bills
+// evadedTerm returns a term of b that the callers of a would get around, or nil.
+func (a *access) evadedTerm(b *access) *term {
+	if hasCallers := a.everyone || len(a.roles) > 0; !hasCallers {
+		return nil
+	}
+	return a.evaded(&b.terms)
 }
 
 // hasOtherPreflights reports whether a forwards preflights that b refuses.
@@ -81,7 +87,7 @@ func (a *access) hasOtherPreflights(b *access) bool {
 	return a.preflights && !b.preflights && !b.everyone
 }
 
-// hasOtherCallers reports whether a admits a caller that b refuses. Unlike exceeds, it ignores preflights and billing.
+// hasOtherCallers reports whether a admits a caller that b refuses. Unlike exceeds, it ignores preflights and terms.
 func (a *access) hasOtherCallers(b *access) bool {
 	switch {
 	case b.everyone:
@@ -96,7 +102,8 @@ func (a *access) hasOtherCallers(b *access) bool {
 
 	// Both need a credential, so compare what they ask of it. A caller with the permission * has all permissions.
 	needsLess := !slices.Contains(a.permissions, "*") && !containsAll(a.permissions, b.permissions)
-	return needsLess || !containsAll(b.roles, a.roles) || a.hasOtherProjects(b)
+	hasOtherPlans := b.plans != nil && (a.plans == nil || !containsAll(b.plans, a.plans))
+	return needsLess || hasOtherPlans || !containsAll(b.roles, a.roles) || a.hasOtherProjects(b)
 }
 
 // hasOtherProjects reports whether a admits a project that b refuses.
@@ -151,6 +158,9 @@ func (r *Route) callers() string {
 	text := "role " + join(r.Requirement.Roles, " or ")
 	if projects := r.Requirement.Projects; projects != nil {
 		text += ", of project " + join(projects, " or ")
+	}
+	if plans := r.Requirement.Plans; plans != nil {
+		text += ", on plan " + join(plans, " or ")
 	}
 	if permissions := r.Requirement.Permissions; permissions != nil {
 		text += ", with permission " + join(permissions, " and ")

@@ -39,6 +39,7 @@ type modelRoute struct {
 	plain      bool
 	free       bool // billable: false
 	billed     bool // its callers pay
+	cost       int  // credits that its callers pay
 }
 
 func (r modelRoute) atUpstream(path string) string {
@@ -84,6 +85,10 @@ func randomPolicy(random *rand.Rand, proxyAuth string, auths []string) (routes [
 			fields = append(fields, "billable: false")
 		}
 		r.billed = !r.free && cmp.Or(r.auth, proxyAuth) != "off"
+		if cost := random.IntN(6); r.billed && cost < 3 {
+			r.cost = cost
+			fields = append(fields, fmt.Sprint("cost: ", cost))
+		}
 		if r.strip {
 			fields = append(fields, "strip_prefix: true")
 		}
@@ -137,7 +142,7 @@ func unexplainedLeak(routes []modelRoute, r modelRoute, path string) string {
 	for _, owner := range owners(others, r.host, r.atUpstream(path)) {
 		isNarrower := len(r.root()) > len(owner.root())
 		isException := isNarrower && (saysSo || len(r.base) > len(owner.root()))
-		evadesBill := r.free && r.passes != "" && owner.billed && !isNarrower // a narrower route says itself what is free
+		evadesBill := (r.free && owner.billed || r.cost < owner.cost) && r.passes != "" && !isNarrower // a narrower route says itself what is free
 		if exceeds(owner) && !isException || evadesBill {
 			return "it reaches " + r.atUpstream(path) + ", which belongs to " + cmp.Or(owner.prefix, "the default route")
 		}

@@ -82,8 +82,7 @@ func newRoute(settings *configs.Settings, given policy.Route, known accesses) *R
 	}
 
 	a.preflights = !a.everyone && r.Preflight == policy.PreflightForward
-	a.unbilled = r.Unbilled
-	a.bills = !r.Unbilled && r.Auth != configs.ProxyAuthOff
+	a.terms = termsOf(&r.Route)
 	r.access = known.share(a)
 	return r
 }

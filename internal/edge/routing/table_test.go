@@ -10,10 +10,15 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// tableOf returns the table for routes in YAML's flow style, without braces. GATEWAY_UPSTREAM is API.
+// tableOf returns the table for routes in YAML's flow style, without braces. GATEWAY_UPSTREAM is API. The route
+// /limited has a limit per minute.
 func tableOf(t testing.TB, proxyAuth, routes string) *Table {
 	t.Helper()
-	parsed, err := policy.Parse("p", []byte("routes: {"+strings.ReplaceAll(routes, "API", "http://api")+"}"))
+	limits := ""
+	if strings.Contains(routes, "/limited:") {
+		limits = "default: {routes: {/limited: {requests_per_minute: 5}}}"
+	}
+	parsed, err := policy.Parse("p", []byte("routes: {"+strings.ReplaceAll(routes, "API", "http://api")+"}\nplans: {pro: {}, team: {}}\n"+limits))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -67,6 +72,19 @@ func TestTable_ClosesOrNamesEachWayAroundACheck(t *testing.T) {
 		{"required", "/v1: {strip_prefix: true}, /v1/internal: {auth: deny}", "/internal", "/a", ""},
 		{"required", "/a: {preflight: refuse}, /v1: {strip_prefix: true}", "/v1/a", "", ""},
 		{"optional", "/: {auth: deny}, /a: {auth: " + users + "}, /b: {}, /c: {auth: off, upstream: http://c, strip_prefix: true}", "", "/a /b /c", ""},
+
+		// Costs, limits and plans.
+		{"required", "/a: {cost: 5}, /b: {cost: 1}, /v1: {cost: 1, strip_prefix: true}", "/v1/a /v1/%41", "/v1/b", "/v1: give both the same auth and cost"},
+		{"required", "/: {cost: 1}, /a: {cost: 1, cost_header: N}, /v1: {cost: 1, strip_prefix: true}", "/v1/a", "/v1/b", ""},
+		{"required", "/: {cost: 2}, /v1: {cost: 1, strip_prefix: true}", "/v1/a", "/a", "/v1: which costs more"},
+		{"required", "/: {cost: 2}, /cheap: {cost: 1}, /limited: {cost: 2}, /limited/free: {cost: 0}", "", "/cheap /limited/free", ""},
+		{"optional", "/: {cost: 1}, /v1: {auth: off, cost: 1, strip_prefix: true}", "/v1/a", "", "/v1: which costs more"},
+		{"required", "/limited: {}, /v1: {strip_prefix: true}", "/v1/limited", "/v1/a /limited", ""},
+		{"required", "/limited: {strip_prefix: true}", "", "/limited/a /a", "/limited: give them different paths"},
+		{"required", "/a: {auth: {roles: anon, plans: pro}}, /v1: {strip_prefix: true}", "/v1/a", "", ""},
+		{"required", "/: {auth: {roles: anon, plans: pro}}, /v1: {auth: {roles: anon}, strip_prefix: true}", "/v1/a", "", "/v1: on plan pro"},
+		{"required", "/: {auth: {roles: anon, plans: pro}}, /v1: {auth: {roles: anon, plans: [pro, team]}, strip_prefix: true}", "/v1/a", "", "/v1: 400"},
+		{"required", "/: {auth: {roles: anon, plans: [team, pro]}}, /v1: {auth: {roles: anon, plans: [pro, team]}, strip_prefix: true}", "", "/v1/a", ""},
 	} {
 		table := tableOf(t, c.proxyAuth, c.routes)
 		for paths, want := range map[string]error{c.closed: ErrOtherRoute, c.open: nil} {

@@ -89,13 +89,16 @@ func detour(r *Route, a *area) *Warning {
 	}
 
 	ofWeaker, ofStricter := contrast(r, a.route)
-	fields := "auth"
-	if r.access.evadesBill(a.route.access) {
-		fields = "auth and billable"
+	advice := "give both the same auth, or"
+	switch evaded := r.access.evadedTerm(a.route.access); {
+	case evaded == limitTerm: // no two routes share a count
+		advice = "give them"
+	case evaded != nil:
+		advice = "give both the same auth and " + evaded.field + ", or"
 	}
 	return &Warning{about, fmt.Sprintf("%s %s, but the upstream's %s can also be reached through %s, which %s; "+
-		"give both the same %s, or different paths at the upstream",
-		a.route.Name(), ofStricter, cmp.Or(r.atUpstream(), "/"), r.Name(), ofWeaker, fields)}
+		"%s different paths at the upstream",
+		a.route.Name(), ofStricter, cmp.Or(r.atUpstream(), "/"), r.Name(), ofWeaker, advice)}
 }
 
 // isExceptionTo reports whether the policy deliberately lets r open a part of another route's area. That's so if the
@@ -116,7 +119,7 @@ func (r *Route) saysItExceeds(other *Route) bool {
 	}
 
 	explainsPreflights := r.Given.Preflight != "" || !r.access.hasOtherPreflights(other.access)
-	return explainsPreflights && !r.access.hasOtherCallers(other.access) // billing needs no check: only an explicit billable: false turns it off
+	return explainsPreflights && !r.access.hasOtherCallers(other.access) // a missing cost has a warning of its own, and a limit is meant for one route
 }
 
 // Name returns a phrase that identifies the route in a message.
@@ -144,7 +147,8 @@ func (r *Route) difference(other *Route) string {
 func contrast(weaker, stricter *Route) (ofWeaker, ofStricter string) {
 	admitsMore := weaker.access.hasOtherCallers(stricter.access) || weaker.access.hasOtherPreflights(stricter.access)
 	if !admitsMore {
-		return "has billable: false", "is billable"
+		evaded := weaker.access.evadedTerm(stricter.access)
+		return evaded.ofWeaker, evaded.ofStricter
 	}
 	return weaker.difference(stricter), stricter.difference(weaker)
 }

@@ -65,7 +65,7 @@ func (f *finder) fields(why string, names ...string) {
 
 var requestLimits = []string{
 	"requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day", "requests_per_day", "requests_per_month",
-	"when_store_unavailable", "when_usage_unavailable", "used_up_status",
+	"when_store_unavailable", "when_usage_unavailable", "used_up_status", "credits_per_day", "credits_per_month", "billing_day",
 }
 
 // forwarding warns about the settings and limits for forwarded requests that can't take effect with these routes.
@@ -76,14 +76,17 @@ func (f *finder) forwarding() {
 		const why = "nothing is forwarded; set GATEWAY_UPSTREAM, or the upstream of a route"
 		f.variables(why, "GATEWAY_UPSTREAM_", "GATEWAY_PROXY_", "GATEWAY_AUDIT_FORWARDED", "GATEWAY_TRUSTED_HEADERS")
 		f.fields(why, requestLimits...)
+		f.sendPlan(why)
 		f.userIssuers(why)
 		return
 	case !slices.ContainsFunc(routes, authenticates):
 		const why = "authentication is off for all forwarded requests; change GATEWAY_PROXY_AUTH, or the auth of a route"
 		f.fields(why, requestLimits...)
+		f.sendPlan(why)
 		f.userIssuers(why)
 	default:
 		f.refusals()
+		f.costs(routes)
 	}
 
 	f.trust()
@@ -105,8 +108,8 @@ func (f *finder) refusals() {
 	if !setsAny("requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day") {
 		f.fields("forwarded requests aren't counted; set requests_per_minute", "when_store_unavailable")
 	}
-	if !setsAny("requests_per_day", "requests_per_month") {
-		f.fields("no limit depends on usage; set requests_per_day or requests_per_month", "when_usage_unavailable", "used_up_status")
+	if !setsAny(usageLimits...) {
+		f.fields("no limit depends on usage; set requests or credits per day or month", "when_usage_unavailable", "used_up_status")
 	}
 }
 

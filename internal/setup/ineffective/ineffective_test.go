@@ -40,6 +40,9 @@ func TestSettings(t *testing.T) {
 		{api, "default: {used_up_status: 402, caller_requests_per_day: 1}", "1: used_up_status"},
 		{api, "default: {when_store_unavailable: refuse, caller_requests_per_day: 1}", ""},
 		{api, "routes: {/a: {auth: off, billable: false}, /b: {billable: false}}", "1: billable of route /a"},
+		{api, "default: {credits_per_day: 1, used_up_status: 402}\nroutes: {/: {cost: 0}}", "1: credits_per_day"},
+		{api, "routes: {/: {auth: off, cost: 1}, /a: {auth: required, cost: 1}}", "1: cost of route /"},
+		{api + "PROXY_AUTH=off", "send_plan: true\ndefault: {billing_day: 2}", "2: billing_day, 1: send_plan"},
 		{api + "TRUSTED_PROXIES=10.0.0.1", "{}", "GATEWAY_TRUSTED_HEADERS: not set"},
 		{api + "TRUSTED_HEADERS=X-Real-IP", "{}", "GATEWAY_TRUSTED_HEADERS: no proxy is trusted"},
 		{api + "JWT_SECRET= JWT_AUDIENCE=api", issuer, "GATEWAY_JWT_AUDIENCE"},
@@ -66,6 +69,28 @@ func TestSettings(t *testing.T) {
 		}
 		if got := strings.Join(names, ", "); got != test.want {
 			t.Errorf("%s with %s: got %q, want %q", test.settings, test.policy, got, test.want)
+		}
+	}
+}
+
+func TestRoutes_WarnAboutWaysToAvoidACostOrLimit(t *testing.T) {
+	const paid = "routes: {/a: {auth: required, cost: 5}, "
+	for text, want := range map[string]string{
+		"routes: {/: {cost: 1}}": "cost of route /: a client can avoid it by sending no credential",
+		"routes: {/: {}}\ndefault: {routes: {/: {requests_per_minute: 1}}}":              "limit of route /: a client can avoid it",
+		paid + "/: {auth: required}}":                                                    "routes./: uses no credits, although route /a (line 1) has a cost",
+		paid + "/b: {auth: off}}":                                                        "routes./a: has a cost, but paths without a route use no credits",
+		paid + "/: {cost: 0}, /b: {auth: off}, /c: {billable: false}, /d: {auth: deny}}": "",
+	} {
+		p, err := policy.Parse("p", []byte(text))
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		f := finder{Settings: configs.Settings{ProxyAuth: "optional", Upstream: configs.UpstreamURL{Scheme: "http", Host: "a"}}, policy: p}
+		f.costs(f.routes())
+		if got := strings.Join(f.warnings, "\n"); !strings.Contains(got, want) || len(f.warnings) != min(1, len(want)) {
+			t.Errorf("%s\ngot:  %s\nwant: %s", text, got, want)
 		}
 	}
 }

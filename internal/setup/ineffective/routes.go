@@ -56,6 +56,7 @@ func (f *finder) route(r *routing.Route) {
 	if r.Unbilled && (denies || !authenticates(r)) {
 		f.warnAt(r.Line, "billable of "+name, "its auth is "+r.Auth+", so its requests belong to no project; remove billable")
 	}
+	f.routeTerms(r)
 	if r.Given.Preflight == policy.PreflightRefuse && !r.NeedsCredential() {
 		f.warnAt(r.Line, "preflight of "+name, "a request without a credential passes too; use auth: required, or remove it")
 	}

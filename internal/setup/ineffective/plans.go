@@ -1,0 +1,60 @@
+package ineffective
+
+import (
+	"slices"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
+)
+
+// routeTerms warns about a cost or a limit that some or all of a route's requests don't have to observe.
+func (f *finder) routeTerms(r *routing.Route) {
+	warn := func(what string) {
+		switch {
+		case r.Auth == policy.AuthDeny || !authenticates(r):
+			f.warnAt(r.Line, what+" of route "+r.Prefix, "its auth is "+r.Auth+", so its requests belong to no project; use auth: required, or remove it")
+		case !r.NeedsCredential():
+			f.warnings = append(f.warnings, f.policy.Warning(r.Line, what+" of route "+r.Prefix,
+				"a client can avoid it by sending no credential, because its auth is "+r.Auth+"; use auth: required"))
+		}
+	}
+
+	if r.Cost > 0 {
+		warn("cost")
+	}
+	if r.IsLimited() {
+		warn("limit")
+	}
+}
+
+// costs warns about limits on credits that nothing uses, and about routes that are probably free by mistake. It takes
+// the routes that forward requests.
+func (f *finder) costs(routes []*routing.Route) {
+	first := slices.IndexFunc(routes, func(r *routing.Route) bool { return r.Cost > 0 })
+	if first < 0 {
+		f.fields("no route has a cost above 0; add one, as in cost: 1", "credits_per_day", "credits_per_month")
+		return
+	}
+
+	before := len(f.warnings)
+	costly := routes[first]
+	for _, r := range routes {
+		switch isBillable := authenticates(r) && !r.Unbilled; {
+		case !isBillable || r.HasCost:
+		case r.Prefix == "":
+			f.warnings = append(f.warnings, f.policy.Warning(costly.Line, "routes."+costly.Prefix,
+				"has a cost, but paths without a route use no credits; add the route / with a cost, or with cost: 0 if that is meant"))
+		default:
+			f.warnings = append(f.warnings, f.policy.Warning(r.Line, "routes."+r.Prefix,
+				"uses no credits, although "+costly.Name()+" has a cost; a route inherits nothing, so give it a cost, or cost: 0 if that is meant"))
+		}
+	}
+	f.shorten(before, "routes")
+}
+
+// sendPlan warns about send_plan: true; why says why no request has a plan to send.
+func (f *finder) sendPlan(why string) {
+	if f.policy.SendsPlan() {
+		f.fields(why, "send_plan")
+	}
+}
