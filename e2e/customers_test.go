@@ -127,25 +127,6 @@ func TestCustomers_PathOfTheManual(t *testing.T) {
 	runShell(t, untilLoaded+withChecks(t, script, 15), "GATEWAY_ADDR="+public, "GATEWAY_ADMIN_ADDR="+admin, "GATEWAY_STORE_TIMEOUT=20s")
 }
 
-// TestCustomers_PathOfTheReadme runs the section "One customer" beside gateway dev, in a data folder from before the registry.
-func TestCustomers_PathOfTheReadme(t *testing.T) {
-	t.Parallel()
-	_, section, _ := strings.Cut(contents(t, "../README.md"), "\n## One customer\n")
-	section, _, _ = strings.Cut(section, "\n## ")
-	script := strings.Join(codeBlocks(t, writeFile(t, "section.md", section), "sh"), "")
-
-	const before = `
-mkdir -m 700 gateway-data
-(umask 077; openssl rand -hex 26 > gateway-data/secret; echo 'export LOCKS_KEY=sk-of-an-earlier-start' > gateway-data/env)
-gateway dev > dev.log 2>&1 &
-until grep -q 'gateway run demo' dev.log; do kill -0 $!; sleep 0.1; done
-`
-	const after = `
-gateway audit --project acme > /dev/null
-`
-	runShell(t, before+withChecks(t, script, 2)+after, "GATEWAY_ADDR=127.0.0.1:0", "GATEWAY_ADMIN_ADDR=127.0.0.1:0", "GATEWAY_STORE_TIMEOUT=20s")
-}
-
 // withChecks turns each comment beside a command into a check that the command prints it. Usage and the list of keys
 // may need some seconds; everything else has to be right at once.
 func withChecks(t *testing.T, script string, atLeast int) string {

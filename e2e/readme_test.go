@@ -1,0 +1,87 @@
+package e2e
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// afterMakeRun starts what make run does, in a data folder from before the registry.
+const afterMakeRun = `
+mkdir -m 700 gateway-data
+(umask 077; openssl rand -hex 26 > gateway-data/secret; echo 'export LOCKS_KEY=sk-of-an-earlier-start' > gateway-data/env)
+gateway dev > dev.log 2>&1 &
+until grep -q 'gateway run demo' dev.log; do kill -0 $!; sleep 0.1; done
+`
+
+func TestReadme_LockAPI(t *testing.T) {
+	t.Parallel()
+	section := readmeSection(t, "The lock API")
+
+	// The owner acquires again, and another worker is refused: those are the two responses that the section shows.
+	const twoWorkers = `
+echo RESPONSES
+api -X POST $LOCKS_URL/locks/report/lease -d '{"ttl_seconds": 60}'
+TOKEN=6f1d4b3f-8f0c-4f4f-8a1c-9d220b8a9f0e api -X POST $LOCKS_URL/locks/report/lease -d '{"ttl_seconds": 60}'
+`
+	_, got, _ := strings.Cut(runReadme(t, withStatusChecks(t, section, 4)+twoWorkers), "RESPONSES\n")
+
+	shown := regexp.QuoteMeta(codeBlocks(t, section, "text")[0])
+	shown = regexp.MustCompile(`\d{4}-[^"]*|\d{16}|…`).ReplaceAllString(shown, ".*")
+	if !regexp.MustCompile("^" + shown + "$").MatchString(got) {
+		t.Errorf("two workers acquired one lock, and got\n%swant what the README shows:\n%s", got, shown)
+	}
+}
+
+func TestReadme_OneCommand(t *testing.T) {
+	t.Parallel()
+	section := readmeSection(t, "One command")
+	command := strings.Replace(strings.Join(codeBlocks(t, section, "sh"), ""), "sleep 30", "echo held", 1)
+	job := strings.TrimPrefix(codeBlocks(t, section, "crontab")[0], "0 2 * * *")
+
+	const report = `printf '#!/bin/sh\necho reported\n' > report.sh; chmod +x report.sh` + "\n"
+	got := runReadme(t, command+report+job+job)
+
+	if strings.Count(got, "held\n") != 1 || strings.Count(got, "reported\n") != 1 {
+		t.Errorf("ran the command, and the crontab's line for two machines, and got\n%swant held and reported, once each", got)
+	}
+}
+
+func TestReadme_OneCustomer(t *testing.T) {
+	t.Parallel()
+
+	// The quota is for one clock minute, so both requests have to be in the same one.
+	const earlyInAMinute = "until [ $(date +%-S) -lt 45 ]; do sleep 1; done\n"
+	script := strings.Replace(withStatusChecks(t, readmeSection(t, "One customer"), 2), "curl ", earlyInAMinute+"curl ", 1)
+
+	runReadme(t, script+"gateway audit --project acme > /dev/null\n")
+}
+
+// readmeSection returns the path of a file with one section of the README.
+func readmeSection(t *testing.T, title string) string {
+	t.Helper()
+	_, section, found := strings.Cut(contents(t, "../README.md"), "\n## "+title+"\n")
+	if !found {
+		t.Fatalf("the README has no section %q", title)
+	}
+
+	section, _, _ = strings.Cut(section, "\n## ")
+	return writeFile(t, "section.md", section)
+}
+
+// withStatusChecks returns a section's commands. Each one with a status as its comment has to print that status.
+func withStatusChecks(t *testing.T, section string, want int) string {
+	t.Helper()
+	script := strings.Join(codeBlocks(t, section, "sh"), "")
+	checks := regexp.MustCompile(`(?m) +# (\d{3})$`)
+	if got := len(checks.FindAllString(script, -1)); got != want {
+		t.Fatalf("%d commands say which status they get, want %d", got, want)
+	}
+	return checks.ReplaceAllString(script, ` | grep ' $1$$'`)
+}
+
+// runReadme runs a script beside a new gateway for development, and returns its output.
+func runReadme(t *testing.T, script string) string {
+	t.Helper()
+	return runShell(t, afterMakeRun+script, "GATEWAY_ADDR=127.0.0.1:0", "GATEWAY_ADMIN_ADDR=127.0.0.1:0", "GATEWAY_STORE_TIMEOUT=20s")
+}
