@@ -1,6 +1,7 @@
 package middleware
 
 import (
+	"slices"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -25,35 +26,75 @@ var (
 		name: "month", hit: usage.PerMonth, code: CodeForwardLimited,
 		usedUp: "The project has used all %d requests for this month (UTC).",
 	}
+	creditsDay = &limit{
+		name: "credits-day", hit: usage.CreditsPerDay, code: CodeForwardLimited, inCredits: true,
+		usedUp: "The project has %d of its %d credits for this day (UTC) left, but this request costs %d.",
+	}
+	creditsMonth = &limit{
+		name: "credits-month", hit: usage.CreditsPerMonth, code: CodeForwardLimited, inCredits: true,
+		usedUp: "The project has %d of its %d credits for this month (UTC) left, but this request costs %d.",
+	}
 )
 
-// allowances are a project's quotas per day and month, in the order in which they reset.
-type allowances [2]quota
+// allowances are a request's quotas per day and month, in the order in which they reset.
+type allowances [4]quota
 
-// allowancesOf returns the last known allowances. It also returns an error if usage is unavailable and the policy
-// says to refuse requests in that case.
-func allowancesOf(of account, limits *policy.Limits) (all allowances, err error) {
-	if limits.RequestsPerDay == 0 && limits.RequestsPerMonth == 0 {
-		return all, nil
+// allowancesOf returns the allowances that apply to a request. They have no usage yet; see update.
+func allowancesOf(r *Record, limits *policy.Limits) (all allowances) {
+	if r.unbilled {
+		return all
 	}
 
-	// Call meter.Unavailable before meter.Spent: it may wait until the stored usage is loaded, which Spent then includes.
-	if limits.WhenUsageUnavailable == policy.Refuse && of.meter.Unavailable() != nil {
-		err = errUsageUnavailable
+	all[0] = quota{limit: projectDay, allowed: limits.RequestsPerDay}
+	all[2] = quota{limit: projectMonth, allowed: limits.RequestsPerMonth}
+	if price := r.account.price; price.isSet {
+		all[1] = quota{limit: creditsDay, allowed: limits.CreditsPerDay, cost: price.cost}
+		all[3] = quota{limit: creditsMonth, allowed: limits.CreditsPerMonth, cost: price.cost}
 	}
-
-	spent, day := of.meter.Spent(of.project)
-	month := usage.Month.At(day.Start())
-	return allowances{
-		{limit: projectDay, used: spent.Today, allowed: limits.RequestsPerDay, window: 24 * time.Hour, reset: day.End()},
-		{limit: projectMonth, used: spent.ThisMonth, allowed: limits.RequestsPerMonth, window: month.End().Sub(month.Start()), reset: month.End()},
-	}, err
+	return all
 }
 
-// usedUp returns the quota that refuses a request, if there is one.
-func (all *allowances) usedUp() (q quota, isUsedUp bool) {
-	q = tightest(all[:]...)
-	return q, q.exists() && q.remaining() == 0
+// exist reports whether there is any allowance.
+func (all *allowances) exist() bool {
+	return all[0].exists() || all[1].exists() || all[2].exists() || all[3].exists()
+}
+
+// canRefuse reports whether there is an allowance that the request takes something from.
+func (all *allowances) canRefuse() bool {
+	return slices.ContainsFunc(all[:], func(q quota) bool { return q.exists() && q.need() > 0 })
+}
+
+// update sets the allowances to a balance, and reports whether the request fits into all of them.
+func (all *allowances) update(b usage.Balance) (fits bool) {
+	day := usage.Span{Start: b.Day.Start(), End: b.Day.End()}
+	set := func(q *quota, used int64, period usage.Span) {
+		q.used = used
+		q.window = period.End.Sub(period.Start)
+		q.reset = period.End
+	}
+
+	set(&all[0], b.Today.Requests, day)
+	set(&all[1], b.Today.Credits, day)
+	set(&all[2], b.ThisMonth.Requests, b.Month)
+	set(&all[3], b.ThisMonth.Credits, b.Month)
+	return tightest(all[:]...).requestsLeft() > 0
+}
+
+// reserve sets the request and its cost aside, and reports whether they still fit. Other requests may have taken what
+// was left while this one waited for the store.
+func (all *allowances) reserve(in *account, billingDay int) (fits bool) {
+	amount := usage.Amount{Requests: 1, Credits: in.price.cost}
+	if !in.meter.Reserve(in.project, billingDay, amount, all.update) {
+		return false
+	}
+
+	in.reserved = amount
+	for i := range all {
+		if all[i].exists() {
+			all[i].used += all[i].need()
+		}
+	}
+	return true
 }
 
 // usedUpProblem returns the refusal by an allowance, with the status that the project's used_up_status names.
@@ -65,23 +106,10 @@ func usedUpProblem(q quota, now time.Time, status int) *Problem {
 	return problem
 }
 
-// reserve takes one request from each allowance.
-func (all *allowances) reserve(in *account) {
-	if !tightest(all[:]...).exists() {
-		return
-	}
-	in.meter.Reserve(in.project)
-	in.reserved = true
-	for i := range all {
-		all[i].used++
-	}
-}
-
 // setHeaders adds the allowances to the headers that setQuotaHeaders has set. The X-Ratelimit headers and the
 // record can show only one quota, so they get the one with the fewest requests left.
 func (all *allowances) setHeaders(c *fasthttp.RequestCtx, r *Record) {
-	shown := tightest(all[:]...)
-	if !shown.exists() {
+	if !all.exist() {
 		return
 	}
 
@@ -92,7 +120,8 @@ func (all *allowances) setHeaders(c *fasthttp.RequestCtx, r *Record) {
 	}
 
 	// The X-Ratelimit headers and the record already show the quota from setQuotaHeaders. Keep it if it's tighter.
-	if r.QuotaLimit > 0 && r.QuotaLimit-r.QuotaUsed < shown.remaining() {
+	shown := tightest(all[:]...)
+	if r.QuotaLimit > 0 && r.QuotaLimit-r.QuotaUsed < shown.requestsLeft() {
 		return
 	}
 	r.QuotaUsed = shown.used

@@ -2,6 +2,7 @@ package middleware
 
 import (
 	"fmt"
+	"math"
 	"strconv"
 	"time"
 
@@ -17,12 +18,16 @@ type limit struct {
 	hit    usage.Limit // name under which usage records its refusals
 	code   string      // error code of a refusal with 429
 	usedUp string      // text of a refusal; %d is the allowed number
+
+	// inCredits is true if it counts credits instead of requests. usedUp then gets what is left, what is allowed, and the cost.
+	inCredits bool
 }
 
 // quota is the state of one limit. The zero quota means that there is no limit.
 type quota struct {
 	*limit
 	used, allowed int64
+	cost          int64         // credits that the request needs; only for a limit in credits
 	window        time.Duration // length of the period that it counts
 	reset         time.Time     // end of that period
 }
@@ -30,6 +35,22 @@ type quota struct {
 func (q quota) exists() bool { return q.allowed > 0 }
 
 func (q quota) remaining() int64 { return max(0, q.allowed-q.used) }
+
+// need returns how much a request takes from the quota.
+func (q quota) need() int64 {
+	if q.inCredits {
+		return q.cost
+	}
+	return 1
+}
+
+// requestsLeft returns how many requests like this one still fit.
+func (q quota) requestsLeft() int64 {
+	if !q.exists() || q.need() == 0 {
+		return math.MaxInt64
+	}
+	return q.remaining() / q.need()
+}
 
 // secondsLeft returns the time until the reset. It's rounded up, so that a client that waits that long retries in
 // the next period.
@@ -39,7 +60,7 @@ func (q quota) secondsLeft(now time.Time) int64 { return ratelimit.CeilSeconds(q
 // a later one wins a tie, since a client that has used up both has to wait for that one.
 func tightest(quotas ...quota) (tightest quota) {
 	for _, q := range quotas {
-		if q.exists() && (!tightest.exists() || q.remaining() <= tightest.remaining()) {
+		if q.exists() && q.requestsLeft() <= tightest.requestsLeft() {
 			tightest = q
 		}
 	}
@@ -48,8 +69,13 @@ func tightest(quotas ...quota) (tightest quota) {
 
 // problem returns the 429 for a request that the quota has refused.
 func (q quota) problem(now time.Time) *Problem {
+	numbers := []any{q.allowed}
+	if q.inCredits {
+		numbers = []any{q.remaining(), q.allowed, q.cost}
+	}
+
 	return &Problem{
-		Status: fasthttp.StatusTooManyRequests, Code: q.code, Text: fmt.Sprintf(q.usedUp, q.allowed),
+		Status: fasthttp.StatusTooManyRequests, Code: q.code, Text: fmt.Sprintf(q.usedUp, numbers...),
 		RetryAfter: q.secondsLeft(now), isUsedUp: q.window > ratelimit.Length,
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -21,8 +22,16 @@ type account struct {
 	caller  usage.Caller
 
 	// These fields are only for requests to the API.
-	reserved bool      // true while the meter has set aside one of the project's remaining requests for this one
-	sentAt   time.Time // when the request was sent to the API; zero until then
+	price    price
+	reserved usage.Amount // what the meter has set aside: the request until it's sent, and its cost until the response
+	sentAt   time.Time    // when the request was sent to the API; zero until then
+	charged  int64        // credits that the response has cost
+}
+
+// price is the cost of a request's route. It's known before the caller is.
+type price struct {
+	cost  int64
+	isSet bool // true if the route has a cost, even one of 0
 }
 
 // accountOf returns the account for a caller's usage. Within its project, the caller is named by its user id, or else
@@ -46,54 +55,78 @@ func (a *Admission) accountOf(c *fasthttp.RequestCtx, caller *Caller) account {
 }
 
 func (a *account) add(at time.Time, outcome usage.Outcome) {
-	a.meter.Add(usage.Request{Time: at, Project: a.project, Caller: a.caller, Outcome: outcome, Reserved: a.reserved})
-	a.reserved = false
+	a.meter.Add(usage.Request{Time: at, Project: a.project, Caller: a.caller, Outcome: outcome})
 }
 
 func (a *account) addRefusal(r *Record, by usage.Limit) {
 	a.meter.Add(usage.Request{Time: r.Time, Project: a.project, Caller: a.caller, Outcome: usage.Refused, Limit: by})
 }
 
-// release gives back the reservation of a request that ends without being sent.
+// release gives back what is still reserved when a request ends.
 func (a *account) release() {
-	if a.reserved {
-		a.meter.Release(a.project)
-		a.reserved = false
+	if a.reserved != (usage.Amount{}) {
+		a.meter.Release(a.project, a.reserved)
+		a.reserved = usage.Amount{}
 	}
 }
 
 // MarkSent records that an admitted request may have reached the API, so that it counts as usage from now on.
 // Counting can't wait for the response, which may take hours. Further calls do nothing.
 func (r *Record) MarkSent() {
-	if a := &r.account; a.meter != nil && a.sentAt.IsZero() {
-		a.sentAt = time.Now()
-		a.add(a.sentAt, usage.Admitted)
+	a := &r.account
+	if a.meter == nil || !a.sentAt.IsZero() {
+		return
 	}
+
+	a.sentAt = time.Now()
+	used := usage.Amount{Requests: a.reserved.Requests}
+	a.meter.Add(usage.Request{Time: a.sentAt, Project: a.project, Caller: a.caller, Outcome: usage.Admitted, Reserved: used})
+	a.reserved.Requests = 0
+}
+
+// Charge adds credits to the usage of the request's project, in place of the cost that was reserved. The proxy calls it
+// once, when the API's response begins. It does nothing for a request without a project.
+func (r *Record) Charge(credits int64) {
+	a := &r.account
+	if a.meter == nil || credits <= 0 {
+		return
+	}
+
+	a.meter.Add(usage.Request{Time: time.Now(), Project: a.project, Outcome: usage.Charged, Credits: credits, Reserved: a.reserved})
+	a.reserved = usage.Amount{}
+	a.charged += credits
 }
 
 // meter checks a request to the API against the limits per day and month, and then calls count for the other
-// checks. A refusal is recorded as usage at once. An admitted request is only reserved, and becomes usage when
-// it's sent.
+// checks. A refusal is recorded as usage at once. An admitted request is only reserved. It becomes usage when
+// it's sent, and its cost when the response begins.
 func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, count func() (store.Decision, error)) error {
 	account := a.accountOf(c, caller)
 	if account.meter == nil {
 		_, err := count()
 		return err
 	}
+	account.price = r.account.price
 
-	var left allowances
-	var unavailable error
-	if !r.unbilled {
-		left, unavailable = allowancesOf(account, &caller.Policy.Limits)
-	}
-	if q, isUsedUp := left.usedUp(); isUsedUp {
-		account.addRefusal(r, q.hit)
+	limits := &caller.Policy.Limits
+	left := allowancesOf(r, limits)
+	refuse := func() error {
+		usedUp := tightest(left[:]...)
+		account.addRefusal(r, usedUp.hit)
 		a.Refusals.Count(caller.Project, caller.Policy.Name)
 		left.setHeaders(c, r)
-		return usedUpProblem(q, r.Time, caller.Policy.UsedUpStatus)
+		return usedUpProblem(usedUp, r.Time, limits.UsedUpStatus)
 	}
-	if unavailable != nil {
-		return unavailable
+
+	if left.exist() {
+		// Call Unavailable before Balance: it may wait until the stored usage is loaded, which the balance then includes.
+		isUnavailable := limits.WhenUsageUnavailable == policy.Refuse && left.canRefuse() && account.meter.Unavailable() != nil
+		if !left.update(account.meter.Balance(account.project, limits.BillingDay)) {
+			return refuse()
+		}
+		if isUnavailable {
+			return errUsageUnavailable
+		}
 	}
 
 	d, err := count()
@@ -102,8 +135,10 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 	case err == nil && r.unbilled:
 		// The route doesn't count as usage.
 	case err == nil:
+		if left.exist() && !left.reserve(&account, limits.BillingDay) {
+			return refuse()
+		}
 		r.account = account
-		left.reserve(&r.account)
 	case problem != nil && problem.Code == CodeForwardLimited:
 		account.addRefusal(r, countedQuota(ratelimit.Requests, d.Quota).hit)
 	}
@@ -115,11 +150,13 @@ func (a *Admission) meter(c *fasthttp.RequestCtx, r *Record, caller *Caller, cou
 // addUsage adds what only the response shows: the outcome of a lock request, or the failure of a request that was
 // sent to the API.
 func (r *Record) addUsage() {
+	r.account.release()
+
 	switch isForLocks := r.permitted; {
 	case r.account.meter == nil:
 		// The request belongs to no account.
 	case !isForLocks && r.account.sentAt.IsZero():
-		r.account.release()
+		// It was admitted, but never sent.
 	case !isForLocks && r.Status >= fasthttp.StatusInternalServerError:
 		r.account.add(r.account.sentAt, usage.Failed)
 	case !isForLocks:

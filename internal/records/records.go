@@ -97,14 +97,18 @@ func (r *Records) startUsage(rows history.Rows) {
 	r.Usage = usage.Start(usage.Config{
 		Storage: rows.Usage, Lists: rows.Lists, Private: !rows.Shared, Room: rows.UsageRoom, Logger: r.config.Logger,
 		Silent: r.silentGateways,
-		Allowed: func(project uuid.UUID) (day, month int64) {
+		Allowed: func(project uuid.UUID) usage.Allowed {
 			limits := current().Project(project).Limits
-			return limits.RequestsPerDay, limits.RequestsPerMonth
+			return usage.Allowed{
+				PerDay:     usage.Amount{Requests: limits.RequestsPerDay, Credits: limits.CreditsPerDay},
+				PerMonth:   usage.Amount{Requests: limits.RequestsPerMonth, Credits: limits.CreditsPerMonth},
+				BillingDay: limits.BillingDay,
+			}
 		},
 		HasLimits: func() bool {
-			p := current()
-			return p.Sets("requests_per_day") || p.Sets("requests_per_month")
+			return slices.ContainsFunc([]string{"requests_per_day", "requests_per_month", "credits_per_day", "credits_per_month"}, current().Sets)
 		},
+		HasBillingDays: func() bool { return current().Sets("billing_day") },
 	})
 
 	nameOf := func(project uuid.UUID) string { return current().Project(project).Name }

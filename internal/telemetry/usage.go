@@ -20,7 +20,8 @@ type usageMetrics struct {
 
 // NewUsage measures the writing of usage, and the projects that are near a limit per day or month. name may return "".
 func NewUsage(m *usage.Meter, name func(uuid.UUID) string) []prometheus.Collector {
-	const help = "Fraction of a project's daily or monthly quota that is used across all gateways, by project name or id. Exported at 0.8 or more."
+	const help = "Fraction of a project's daily or monthly quota that is used across all gateways, by project name or id. " +
+		"Of a quota of requests and one of credits, the higher fraction. Exported at 0.8 or more."
 	return []prometheus.Collector{
 		usageMetrics{m, name, prometheus.NewDesc("gateway_project_usage_ratio", help, []string{"project", "period"}, nil)},
 		prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
@@ -35,19 +36,30 @@ func (u usageMetrics) Describe(to chan<- *prometheus.Desc) { to <- u.ratio }
 
 // Collect implements prometheus.Collector.
 func (u usageMetrics) Collect(to chan<- prometheus.Metric) {
+	type series struct {
+		project uuid.UUID
+		period  usage.Unit
+	}
+	sent := map[series]bool{}
 	owners := map[string]uuid.UUID{}
-	shares := u.meter.NearLimits()
-	for _, s := range shares[:min(len(shares), maxUsageShares)] {
+
+	for _, s := range u.meter.NearLimits() {
+		period := usage.Month
+		if s.Limit == usage.PerDay || s.Limit == usage.CreditsPerDay {
+			period = usage.Day
+		}
+
+		// A period can have two limits, but only one series. The higher share comes first.
+		if sent[series{s.Project, period}] || len(sent) == maxUsageShares {
+			continue
+		}
+		sent[series{s.Project, period}] = true
+
 		label := projectLabel(s.Project, u.name(s.Project), func(label string) bool {
 			owner, taken := owners[label]
 			return taken && owner != s.Project
 		})
 		owners[label] = s.Project
-
-		period := usage.Month
-		if s.Limit == usage.PerDay {
-			period = usage.Day
-		}
 		to <- prometheus.MustNewConstMetric(u.ratio, prometheus.GaugeValue, s.Ratio(), label, string(period))
 	}
 }

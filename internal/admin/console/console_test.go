@@ -106,7 +106,6 @@ func newFixture(t *testing.T) *fixture {
 		Storage: usage.InMemory(), Lists: lists.InMemory(), Logger: slog.New(slog.DiscardHandler),
 		Room:      func() usage.Room { return usage.Room{HourBytes: 1 << 30, DayBytes: 1 << 30} },
 		HasLimits: func() bool { return false },
-		Allowed:   func(uuid.UUID) (day, month int64) { return 0, 0 },
 	})
 	t.Cleanup(func() { f.usage.Close(context.Background()) })
 	f.console = New(Config{

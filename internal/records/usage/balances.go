@@ -1,48 +1,79 @@
 package usage
 
 import (
-	"cmp"
-	"context"
-	"slices"
 	"time"
 
 	"github.com/google/uuid"
 )
 
-const (
-	maxBalances = 200_000
+const maxBalances = 200_000
 
-	// All balances are read at each tick, so that even a gateway without requests knows who has used up a quota. Each
-	// projectsPerTick projects add one tick to that interval, up to idleLoadInterval. That longest interval also
-	// applies if no gateway has had a request for quietTime.
-	projectsPerTick  = 10_000
-	idleLoadInterval = time.Minute
-	quietTime        = 10 * time.Minute
+// Amount is what the limits per day and month count.
+type Amount struct{ Requests, Credits int64 }
 
-	// If a request finds a balance older than this, the balance is read again at once.
-	staleAge = writeInterval + time.Second
-	// Reads of stale balances are at least this far apart.
-	stalePause = 500 * time.Millisecond
+func (s *Sums) amount() Amount { return Amount{s.Requests, s.Credits} }
 
-	projectsPerRead = 500
-	nearLimit       = 0.8 // fraction of a quota from which NearLimits reports it
-)
+func (a Amount) plus(b Amount) Amount  { return Amount{a.Requests + b.Requests, a.Credits + b.Credits} }
+func (a Amount) minus(b Amount) Amount { return Amount{a.Requests - b.Requests, a.Credits - b.Credits} }
 
-// Spent is the number of a project's admitted requests, as far as this gateway knows.
-type Spent struct{ Today, ThisMonth int64 }
+func (a Amount) atLeast(b Amount) Amount {
+	return Amount{max(a.Requests, b.Requests), max(a.Credits, b.Credits)}
+}
 
-// balance is what a project with a limit per day or month has spent.
+// Allowed is what the policy allows a project.
+type Allowed struct {
+	PerDay, PerMonth Amount // 0 means no limit
+	BillingDay       int    // see BillingMonth
+}
+
+// Any reports whether there is a limit.
+func (a Allowed) Any() bool { return a.PerDay != Amount{} || a.PerMonth != Amount{} }
+
+// Balance is what a project has spent in its current day and month, as far as this gateway knows.
+type Balance struct {
+	Today, ThisMonth Amount
+	Day              Period
+	Month            Span
+}
+
+// balance is the Balance of a project that has a limit per day or month, without its reservations.
 type balance struct {
-	Spent
-	day    Period    // the day that Today refers to
-	read   time.Time // time of the last read from the Storage
-	wanted bool      // a request has asked for the balance since then
+	Balance
+	billingDay int       // from 1
+	read       time.Time // time of the last read from the Storage
+	wanted     bool      // a request has asked for the balance since then
+	daysDue    time.Time // when the month's earlier days have to be read again; unused if it's a calendar month
+}
+
+// advance moves a balance to the day and the month that contain now.
+func (b *balance) advance(billingDay int, now time.Time) {
+	today := Day.At(now)
+	billingDay = max(1, billingDay)
+	if today == b.Day && billingDay == b.billingDay {
+		return
+	}
+
+	if today != b.Day {
+		b.Day = today
+		b.Today = Amount{}
+	}
+
+	// If the month begins later than it did, only today is known to be a part of it.
+	month := BillingMonth(billingDay, now)
+	if month.Start.After(b.Month.Start) {
+		b.ThisMonth = b.Today
+	}
+	b.Month = month
+
+	if billingDay != b.billingDay { // the month has other days now, so the balance is out of date
+		*b = balance{Balance: b.Balance, billingDay: billingDay}
+	}
 }
 
 type balances map[uuid.UUID]*balance
 
-// of returns the balance of a project. It creates a missing one, and resets the counts on a new day or month.
-func (all balances) of(project uuid.UUID, now time.Time) *balance {
+// of returns the current balance of a project. It creates a missing one.
+func (all balances) of(project uuid.UUID, billingDay int, now time.Time) *balance {
 	b := all[project]
 	if b == nil {
 		all.evictIfFull()
@@ -50,13 +81,7 @@ func (all balances) of(project uuid.UUID, now time.Time) *balance {
 		all[project] = b
 	}
 
-	if today := Day.At(now); today != b.day {
-		if Month.At(now) != Month.At(b.day.Start()) {
-			b.ThisMonth = 0
-		}
-		b.Today = 0
-		b.day = today
-	}
+	b.advance(billingDay, now)
 	return b
 }
 
@@ -71,44 +96,32 @@ func (all balances) evictIfFull() {
 	}
 }
 
-func (all balances) spend(project uuid.UUID) {
-	if b := all[project]; b != nil {
-		b.Today++
-		b.ThisMonth++
+// spend adds to a project's balance, if it has one.
+func (all balances) spend(project uuid.UUID, spent Amount, at time.Time) {
+	b := all[project]
+	if b == nil {
+		return
 	}
-}
 
-// Reserve counts a request in what Spent returns. It doesn't add it to the sums yet, because those never go down. The
-// caller must then either call Release, or Add a [Request] with Reserved set.
-func (m *Meter) Reserve(project uuid.UUID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.reserved[project]++
-}
-
-// Release ends the reservation of a request that was never sent.
-func (m *Meter) Release(project uuid.UUID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.release(project)
-}
-
-func (m *Meter) release(project uuid.UUID) {
-	m.reserved[project]--
-	if m.reserved[project] <= 0 {
-		delete(m.reserved, project)
+	if at.After(b.Day.last()) { // a response can begin on the day after its request
+		b.advance(b.billingDay, at)
 	}
+	b.Today = b.Today.plus(spent)
+	b.ThisMonth = b.ThisMonth.plus(spent)
 }
 
-// Spent returns what a project has used or reserved, and today's date, without waiting for the Storage. It includes
-// this gateway's requests at once, and those of other gateways after a few seconds. While the Storage can't be read,
-// it uses the last known sums of the other gateways.
-func (m *Meter) Spent(project uuid.UUID) (spent Spent, today Period) {
+// Balance returns what a project has used or reserved, without waiting for the Storage. It includes this gateway's
+// requests at once, and those of other gateways after a few seconds. While the Storage can't be read, it uses the last
+// known sums of the other gateways.
+func (m *Meter) Balance(project uuid.UUID, billingDay int) Balance {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	return m.balance(project, billingDay)
+}
 
+func (m *Meter) balance(project uuid.UUID, billingDay int) Balance {
 	now := time.Now() // read under the lock, so that a balance never goes back to yesterday
-	b := m.balances.of(project, now)
+	b := m.balances.of(project, billingDay, now)
 
 	// If the balance is out of date, wake the background goroutine to read it. This request doesn't wait for that.
 	if !b.wanted && now.Sub(b.read) > staleAge {
@@ -119,170 +132,40 @@ func (m *Meter) Spent(project uuid.UUID) (spent Spent, today Period) {
 	}
 	b.wanted = true
 
+	current := b.Balance
 	reserved := m.reserved[project]
-	return Spent{Today: b.Today + reserved, ThisMonth: b.ThisMonth + reserved}, b.day
+	current.Today = current.Today.plus(reserved)
+	current.ThisMonth = current.ThisMonth.plus(reserved)
+	return current
 }
 
-// loading is what a Meter remembers about reading all balances.
-type loading struct {
-	next     time.Time // time of the next read
-	requests int64     // total requests of all projects in this month
-	changed  time.Time // time of the last change of that total
-}
-
-// note schedules the next read of all balances, given the result of the read that started at began.
-func (l *loading) note(began time.Time, stored map[uuid.UUID]Spent) {
-	var requests int64
-	for _, spent := range stored {
-		requests += spent.ThisMonth
-	}
-	if requests != l.requests || l.changed.IsZero() {
-		l.requests = requests
-		l.changed = began
-	}
-
-	interval := min(writeInterval*time.Duration(1+len(stored)/projectsPerTick), idleLoadInterval)
-	if began.Sub(l.changed) > quietTime {
-		interval = idleLoadInterval
-	}
-	l.next = began.Add(interval - writeInterval/2) // a little early, because ticks aren't exact
-}
-
-// refreshBalances reads all balances if that is due, and then those that requests have asked for. After an error, the
-// next tick tries again.
-func (m *Meter) refreshBalances(ctx context.Context) {
-	if !m.config.HasLimits() {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		clear(m.balances)
-		m.loading = loading{}
-		m.reads = outcomes{}
-		return
-	}
-
-	if now := time.Now(); !now.Before(m.loading.next) {
-		stored, err := m.readBalances(ctx, nil)
-		if err != nil {
-			return
-		}
-		m.loading.note(now, stored)
-	}
-
-	m.refreshWanted(ctx)
-}
-
-func (m *Meter) refreshWanted(ctx context.Context) {
-	for projects := range slices.Chunk(m.wantedBalances(), projectsPerRead) {
-		if _, err := m.readBalances(ctx, projects); err != nil {
-			return
-		}
-	}
-}
-
-func (m *Meter) wantedBalances() (projects []uuid.UUID) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	for project, b := range m.balances {
-		if b.wanted {
-			projects = append(projects, project)
-		}
-	}
-	return projects
-}
-
-// readBalances reads the balances of some projects, or of all that have usage if projects is nil. It returns the
-// stored sums.
-func (m *Meter) readBalances(ctx context.Context, projects []uuid.UUID) (map[uuid.UUID]Spent, error) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-
-	today := Day.At(time.Now())
-	stored := make(map[uuid.UUID]Spent, len(projects))
-	for _, project := range projects {
-		stored[project] = Spent{}
-	}
-
-	selection := Selection{Periods: []Period{today, Month.At(today.Start())}, Projects: projects}
-	err := m.config.Storage.Read(ctx, selection, func(p Period, e Entry) {
-		spent := stored[e.Project]
-		if p == today {
-			spent.Today = e.Requests
-		} else {
-			spent.ThisMonth = e.Requests
-		}
-		stored[e.Project] = spent
-		m.pacer.rest(ctx)
-	})
-
-	m.noteRead(err)
-	if err != nil {
-		return nil, err
-	}
-
-	for project, spent := range stored {
-		// Keep a balance only for projects that have a limit, or that were asked for by name.
-		if day, month := m.config.Allowed(project); day > 0 || month > 0 || projects != nil {
-			m.setBalance(project, today, spent)
-		}
-		m.pacer.rest(ctx)
-	}
-	return stored, nil
-}
-
-// setBalance sets a balance to the stored sums, plus the sums that this gateway hasn't queued for writing yet.
-func (m *Meter) setBalance(project uuid.UUID, day Period, spent Spent) {
+// Reserve sets an amount aside if fits accepts the project's Balance, and reports whether it has. Both happen in one
+// step, so simultaneous requests can't take the same remainder. fits must not call the Meter.
+//
+// A reservation counts in the Balance, but not in the sums, because those never go down. The caller must end it with
+// Release, or with the field Reserved of a [Request].
+func (m *Meter) Reserve(project uuid.UUID, billingDay int, amount Amount, fits func(Balance) bool) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	now := time.Now()
-	b := m.balances.of(project, now)
-	if b.day != day { // the day has changed since the read
-		return
+	if !fits(m.balance(project, billingDay)) {
+		return false
 	}
-
-	spent.Today += m.open.requests(project, day, now)
-	spent.ThisMonth += m.open.requests(project, Month.At(now), now)
-	// The Storage may or may not have the queued sums yet, so don't let the balance go down.
-	if len(m.queue.waiting()) > 0 {
-		spent.Today = max(spent.Today, b.Today)
-		spent.ThisMonth = max(spent.ThisMonth, b.ThisMonth)
-	}
-	*b = balance{Spent: spent, day: day, read: now}
+	m.reserved[project] = m.reserved[project].plus(amount)
+	return true
 }
 
-// Share is the part of a limit per day or month that a project has used.
-type Share struct {
-	Project       uuid.UUID
-	Limit         Limit
-	Used, Allowed int64
-}
-
-// Ratio returns the fraction of the limit that is used. It's 1 when the limit is reached.
-func (s Share) Ratio() float64 { return float64(s.Used) / float64(s.Allowed) }
-
-// NearLimits returns the shares of 80 % or more, the highest first. It does no I/O.
-func (m *Meter) NearLimits() (near []Share) {
-	for project, spent := range m.allSpent() {
-		day, month := m.config.Allowed(project)
-		for _, s := range []Share{{project, PerDay, spent.Today, day}, {project, PerMonth, spent.ThisMonth, month}} {
-			if s.Allowed > 0 && s.Ratio() >= nearLimit {
-				near = append(near, s)
-			}
-		}
-	}
-	slices.SortFunc(near, func(a, b Share) int {
-		return cmp.Or(cmp.Compare(b.Ratio(), a.Ratio()), compareIDs(a.Project, b.Project), cmp.Compare(a.Limit, b.Limit))
-	})
-	return near
-}
-
-func (m *Meter) allSpent() map[uuid.UUID]Spent {
+// Release ends a reservation that wasn't used.
+func (m *Meter) Release(project uuid.UUID, amount Amount) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	now := time.Now()
-	all := make(map[uuid.UUID]Spent, len(m.balances))
-	for project := range m.balances {
-		all[project] = m.balances.of(project, now).Spent
+	m.release(project, amount)
+}
+
+func (m *Meter) release(project uuid.UUID, amount Amount) {
+	if rest := m.reserved[project].minus(amount); rest != (Amount{}) {
+		m.reserved[project] = rest
+	} else {
+		delete(m.reserved, project)
 	}
-	return all
 }

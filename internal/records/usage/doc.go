@@ -18,6 +18,10 @@
 //     heartbeat is older than the one it wrote.
 //   - Gaps record what gateways and [Copy] know to be missing. They're kept as long as the total of their month.
 //
+// Limits per day and month are compared with a project's [Balance]: its stored sums, which a Meter reads every few
+// seconds, plus what this gateway has counted or reserved since. Nothing is ever reset or refunded. Credits are only
+// reserved until a response begins, and added then. A month that begins on a billing day is the sum of its days.
+//
 // Totals are exact. Callers are counted with the Space-Saving algorithm: a full list drops its least busy caller, and a
 // new caller is ranked as if it had already sent as much as the dropped one, because it may have. So a busy caller is
 // found among any number of others, and a caller's count is never too high. An [Answer] says when it may be too low.

@@ -226,7 +226,7 @@ func TestRead_NoticesSumsThatAreDeleted(t *testing.T) {
 
 func TestUnavailable_AfterTenSecondsOfFailures(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
-		s.perDay = 1000
+		s.allowed.PerDay.Requests = 1000
 		m := s.gateway()
 		serve := func(when string, want error) {
 			t.Helper()

@@ -32,10 +32,12 @@ type Config struct {
 	Room    func() Room   // returns how much space usage may take
 	Logger  *slog.Logger
 
-	// Allowed returns a project's limits per day and per month; 0 means none.
-	Allowed func(project uuid.UUID) (day, month int64)
+	// Allowed returns a project's limits per day and per month.
+	Allowed func(project uuid.UUID) Allowed
 	// HasLimits reports whether any project has such a limit.
 	HasLimits func() bool
+	// HasBillingDays reports whether any project has a billing day.
+	HasBillingDays func() bool
 	// Silent returns the gateways of an older release that have stopped reporting.
 	Silent func(context.Context) ([]Silence, error)
 }
@@ -54,10 +56,10 @@ type Meter struct {
 	mu            sync.Mutex // guards the fields of this group
 	open          *tally     // sums that aren't queued for writing yet
 	balances      balances
-	reserved      map[uuid.UUID]int64 // number of requests that are admitted, but not sent yet
-	gaps          gaps                // gaps that aren't stored yet
-	dropped       int64               // number of requests that couldn't be counted since the start
-	written       time.Time           // all usage before this time is stored, or covered by a stored gap
+	reserved      map[uuid.UUID]Amount // requests that aren't sent yet, and credits that aren't charged yet
+	gaps          gaps                 // gaps that aren't stored yet
+	dropped       int64                // number of requests that couldn't be counted since the start
+	written       time.Time            // all usage before this time is stored, or covered by a stored gap
 	reads, writes outcomes
 	closing       bool     // true during Close; then no callers are held back
 	unconfirmed   []queued // copy of the queue's waiting entries, for a Close that can't wait for a write
@@ -84,6 +86,9 @@ func Start(c Config) *Meter {
 	if c.HasLimits == nil {
 		c.HasLimits = func() bool { return false }
 	}
+	if c.HasBillingDays == nil {
+		c.HasBillingDays = func() bool { return false }
+	}
 	if c.Silent == nil {
 		c.Silent = func(context.Context) ([]Silence, error) { return nil, nil }
 	}
@@ -92,7 +97,7 @@ func Start(c Config) *Meter {
 	now := time.Now()
 	m := &Meter{
 		config: c, started: now, tried: make(chan struct{}), stale: make(chan struct{}, 1), stop: stop, stopped: make(chan struct{}),
-		open: newTally(), balances: balances{}, reserved: map[uuid.UUID]int64{}, gaps: gaps{}, written: now,
+		open: newTally(), balances: balances{}, reserved: map[uuid.UUID]Amount{}, gaps: gaps{}, written: now,
 		queueLock: make(chan struct{}, 1), pulse: pulse{key: lists.Key{Group: heartbeats, Name: rand.Text()}},
 	}
 	m.baseline.Store(&baseline{})
@@ -107,11 +112,11 @@ func (m *Meter) Add(r Request) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	if r.Reserved {
-		m.release(r.Project)
+	if r.Reserved != (Amount{}) {
+		m.release(r.Project, r.Reserved)
 	}
-	if r.Outcome == Admitted {
-		m.balances.spend(r.Project)
+	if sums := r.sums(); sums.amount() != (Amount{}) {
+		m.balances.spend(r.Project, sums.amount(), r.Time)
 	}
 	if !m.open.add(r) {
 		m.dropped++

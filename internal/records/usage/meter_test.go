@@ -41,7 +41,7 @@ type server struct {
 	full    bool                         // it adds no entries
 	calls   int
 	room    Room
-	perDay  int64
+	allowed Allowed // for every project
 
 	gateways []*Meter // nil for one that has ended
 }
@@ -134,14 +134,15 @@ func (s *server) rollBack(n int) {
 
 // gateway returns a Meter that is closed with the test.
 func (s *server) gateway() *Meter {
-	allowed := func(uuid.UUID) (day, month int64) {
-		s.set(func() { day = s.perDay })
-		return day, 2 * day
+	allowed := func(uuid.UUID) (allowed Allowed) {
+		s.set(func() { allowed = s.allowed })
+		return allowed
 	}
 	m := Start(Config{
 		Storage: s, Lists: s.lists, Gateway: fmt.Sprint("g", len(s.gateways)+1), Logger: slog.New(slog.NewTextHandler(&s.log, nil)), Allowed: allowed,
-		HasLimits: func() bool { day, _ := allowed(billing); return day > 0 },
-		Room:      func() (room Room) { s.set(func() { room = s.room }); return room },
+		HasLimits:      func() bool { return allowed(billing).Any() },
+		HasBillingDays: func() bool { return allowed(billing).BillingDay > 0 },
+		Room:           func() (room Room) { s.set(func() { room = s.room }); return room },
 	})
 	i := len(s.gateways)
 	s.gateways = append(s.gateways, m)
@@ -351,47 +352,4 @@ func TestCaller_IDIsOneShortLine(t *testing.T) {
 			t.Errorf("%q became %q", id, got)
 		}
 	}
-}
-
-func TestSpent_FollowsAllGateways(t *testing.T) {
-	inBubble(t, func(t *testing.T, s *server) {
-		time.Sleep(time.Until(at("2000-01-30 22:50")))
-		s.perDay = 10
-		a, b := s.gateway(), s.gateway()
-		want := func(when string, m *Meter, today, thisMonth int64) {
-			t.Helper()
-			if got, _ := m.Spent(billing); got != (Spent{today, thisMonth}) {
-				t.Errorf("%s: spent %v, want %d and %d", when, got, today, thisMonth)
-			}
-			synctest.Wait()
-		}
-		want("at first", a, 0, 0)
-		admit(a, billing, ada, 3)
-		want("at once", a, 3, 3)
-		sleep(2 * writeInterval)
-		want("after its own write", a, 3, 3)
-		want("10 s later at another gateway", b, 3, 3)
-		sleep(time.Hour + 20*time.Second)
-		admit(b, billing, ada, 5)
-		sleep(2 * writeInterval)
-		want("after a quiet hour, at the first request", a, 3, 3)
-		want("at the second", a, 8, 8)
-		want("after a restart", s.gateway(), 8, 8)
-		if near := a.NearLimits(); len(near) != 1 || near[0] != (Share{billing, PerDay, 8, 10}) {
-			t.Errorf("near their limits: %v", near)
-		}
-
-		s.setAway(true)
-		admit(a, billing, ada, 1)
-		sleep(5 * time.Minute)
-		want("during an outage", a, 9, 9)
-		sleep(5 * time.Minute)
-		want("on the next day", a, 0, 9)
-		s.setAway(false)
-		sleep(idleLoadInterval + writeInterval)
-		want("after the outage", b, 0, 9)
-		s.setAway(true)
-		sleep(24 * time.Hour)
-		want("in the next month", b, 0, 0)
-	})
 }

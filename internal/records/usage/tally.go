@@ -26,7 +26,7 @@ type Request struct {
 	Limit   Limit // the limit that has refused it, if Outcome is Refused
 	Credits int64 // what it costs, if Outcome is Charged
 
-	Reserved bool // true if Reserve was called for it; Add then ends that reservation
+	Reserved Amount // the part of its reservation that Add ends
 }
 
 // Outcome is what happened to a request.
@@ -178,15 +178,15 @@ func (l *callerList) dropCallers(n int, sums *Sums) int {
 	return len(ranked) - n
 }
 
-// requests returns a project's admitted requests in the current and the previous hour, as far as those are within p.
-func (t *tally) requests(project uuid.UUID, p Period, now time.Time) (n int64) {
+// spent returns what a project has spent in the current and the previous hour, unless that hour began before since.
+func (t *tally) spent(project uuid.UUID, since, now time.Time) (total Amount) {
 	for _, at := range [...]time.Time{now, now.Add(-time.Hour)} {
 		hour := Hour.At(at).start
-		if open := t.sums[projectHour{project, hour}]; open != nil && hour >= p.start {
-			n += open.Requests
+		if open := t.sums[projectHour{project, hour}]; open != nil && hour >= since.Unix() {
+			total = total.plus(open.amount())
 		}
 	}
-	return n
+	return total
 }
 
 // entries returns the sums with their callers, in the order of their hours. The tally can't be used afterwards.

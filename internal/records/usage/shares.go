@@ -1,0 +1,56 @@
+package usage
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+const nearLimit = 0.8 // fraction of a quota from which NearLimits reports it
+
+// Share is the part of a limit per day or month that a project has used.
+type Share struct {
+	Project       uuid.UUID
+	Limit         Limit
+	Used, Allowed int64
+}
+
+// Ratio returns the fraction of the limit that is used. It's 1 when the limit is reached.
+func (s Share) Ratio() float64 { return float64(s.Used) / float64(s.Allowed) }
+
+// NearLimits returns the shares of 80 % or more, the highest first. It does no I/O.
+func (m *Meter) NearLimits() (near []Share) {
+	for project, b := range m.copyBalances() {
+		allowed := m.config.Allowed(project)
+		b.advance(allowed.BillingDay, time.Now())
+
+		for _, s := range []Share{
+			{project, PerDay, b.Today.Requests, allowed.PerDay.Requests},
+			{project, PerMonth, b.ThisMonth.Requests, allowed.PerMonth.Requests},
+			{project, CreditsPerDay, b.Today.Credits, allowed.PerDay.Credits},
+			{project, CreditsPerMonth, b.ThisMonth.Credits, allowed.PerMonth.Credits},
+		} {
+			if s.Allowed > 0 && s.Ratio() >= nearLimit {
+				near = append(near, s)
+			}
+		}
+	}
+
+	slices.SortFunc(near, func(a, b Share) int {
+		return cmp.Or(cmp.Compare(b.Ratio(), a.Ratio()), compareIDs(a.Project, b.Project), cmp.Compare(a.Limit, b.Limit))
+	})
+	return near
+}
+
+func (m *Meter) copyBalances() map[uuid.UUID]balance {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	all := make(map[uuid.UUID]balance, len(m.balances))
+	for project, b := range m.balances {
+		all[project] = *b
+	}
+	return all
+}
