@@ -84,7 +84,7 @@ func TestStatus_ShowsFailingRoutesAndRefusedCustomersAtBothGateways(t *testing.T
 
 	apiStatus.Store(http.StatusInternalServerError)
 	rewrite(t, path, listing(projects[0]))
-	until(1, "Most requests of a route fail", "responded with 5xx", "Most customers are refused", "3 of 4 projects")
+	until(1, "Most requests of a route fail", "responded with 500", "Most customers are refused", "3 of 4 projects")
 	busy.wantAdmin("/readyz", http.StatusOK, "most customers are refused")
 	if !strings.Contains(busy.stderr.String(), `"shut_out":3`) {
 		t.Errorf("the log doesn't say that the reload has shut out 3 projects:\n%s", busy.stderr)

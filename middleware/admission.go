@@ -12,7 +12,6 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -86,22 +85,23 @@ func (a *Admission) Authenticate(c *fasthttp.RequestCtx) (Caller, error) {
 
 // verify checks a credential and notes it in the record. It refuses a key that the policy has revoked.
 func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, error) {
+	r := RecordOf(c)
+	r.ballot.credential = credential
+
 	principal, revoked, err := a.ownerOf(credential)
 	if err == nil {
 		err = a.checkKnown(principal.Project)
 	}
 	if refusal, ok := errors.AsType[*auth.Refusal](err); ok {
 		if refusal.Expired != nil {
-			a.noteExpired(RecordOf(c), *refusal.Expired)
+			a.noteExpired(r, *refusal.Expired)
 		}
-		a.traffic().Checked(refusal.ClaimedProject, traffic.WronglySigned)
-		return Caller{}, RecordOf(c).notAccepted(refusal)
+		return Caller{}, r.notAccepted(refusal)
 	}
 	if err != nil {
 		return Caller{}, err
 	}
 
-	r := RecordOf(c)
 	if principal.OldSecret && !r.OldSecret { // count a waiting request only once, although it's verified many times
 		a.OldSecrets.Add(1)
 	}
@@ -109,14 +109,13 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 
 	caller := Caller{principal, a.Policy().Project(principal.Project)}
 	revoked = revoked || caller.Policy.Revoked(principal.KeyID)
+	r.ballot.setCaller(&caller, revoked)
 	if a.OnCredential != nil {
 		a.OnCredential(principal, revoked, r.Time)
 	}
 	if revoked {
 		return Caller{}, Unauthorized("Not accepted: this key was revoked.")
 	}
-
-	a.noteVerified(&caller)
 	return caller, nil
 }
 
@@ -124,6 +123,7 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte) (Caller, e
 // requests fail.
 func (a *Admission) noteExpired(r *Record, p auth.Principal) {
 	r.setPrincipal(p)
+	r.ballot.isExcused = true
 	if a.OnExpired != nil {
 		a.OnExpired(p, a.Policy().Project(p.Project).Revoked(p.KeyID), r.Time)
 	}

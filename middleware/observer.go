@@ -23,6 +23,9 @@ type Observer struct {
 	Audit    *Audit              // if nil, only lock requests are audited
 	Logger   *slog.Logger        // nil means the default logger
 
+	// Admission is the gateway's admission. If it's nil, requests don't count for the gateway's status.
+	Admission *Admission
+
 	MaxHeader int // limit for the request line and all headers, in bytes; 0 means [MaxHeader]
 
 	IgnoreForwardedFor bool // true if the trusted proxies don't set X-Forwarded-For, so only a client can have sent it
@@ -112,6 +115,7 @@ func (o Observer) begin(c *fasthttp.RequestCtx) *Record {
 	has, ambiguity := inspect(&c.Request.Header)
 	r := o.newRecord(c, has)
 	r.ambiguity = ambiguity
+	r.ballot.begin(o.Admission.watch(), &c.Request.Header)
 
 	if o.Tracing != nil {
 		r.Context, r.span = o.Tracing.Request(traceHeaders{&c.Request.Header}, r.Method)
@@ -135,6 +139,7 @@ func (o Observer) end(c *fasthttp.RequestCtx, r *Record, now time.Time) {
 	r.Duration = now.Sub(r.Time)
 	r.requests = o.Requests
 	r.addUsage()
+	r.noteForStatus(c)
 	if r.span != nil {
 		r.describeSpan(c)
 	}

@@ -70,6 +70,7 @@ type Record struct {
 	hostStopping   <-chan struct{} // closed when the app that embeds the gateway shuts down; nil without one
 	audit          *Audit          // nil if the request isn't audited
 	account        account         // whose usage the request is; set once it's admitted, or may use locks
+	ballot         ballot          // what the gateway's status needs to know
 	userID         string
 	issuer         string
 	reason         string        // why the credential was refused

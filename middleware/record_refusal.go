@@ -33,6 +33,7 @@ func (r *Record) setProblem(p *Problem) {
 	r.Code = p.Code
 	r.Outcome = p.Outcome
 	r.unverified = p.unverified
+	r.ballot.errorText = p.Text
 	if p.Status == fiber.StatusUnauthorized || p.Status == fiber.StatusForbidden || p.unverified != nil {
 		r.reason = p.Text
 	}

@@ -113,13 +113,11 @@ func (x *exchange) run() error {
 	if err != nil {
 		err = x.problem(err)
 		x.recordOutcome(err)
-		x.noteForRoute(err)
 		return err
 	}
 
 	x.noteIfClientLeft()
 	x.recordOutcome(nil)
-	x.noteForRoute(nil)
 	return x.respond()
 }
 

@@ -8,13 +8,16 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/httperr"
 	"github.com/project-locks/gateway/middleware"
 )
 
 // The reasons why an exchange can fail. All requests share these values, so never modify them.
 var (
-	errClientLeft     = middleware.Invalid("The client closed the connection.")
+	errClientLeft = &middleware.Problem{
+		Status: traffic.StatusClientLeft, Code: "client_left", Text: "The client closed the connection before the response.",
+	}
 	errIncompleteBody = middleware.Invalid("The request body was incomplete.")
 	errNoSlot         = upstreamTimeout("No upstream connection became free in time; the request was not sent. Try again.",
 		errors.New("no upstream connection became free in time"))
@@ -37,6 +40,11 @@ func (x *exchange) problem(err error) error {
 	timedOutUnsent := (errors.Is(err, errNoSlot) || errors.Is(err, syscall.ECONNREFUSED)) && errors.Is(cause, errResponseTimeout)
 	if cause != nil && !timedOutUnsent {
 		err = cause // err is only a consequence of the cancellation
+	}
+
+	// A client that leaves during its upload says nothing about the API.
+	if errors.Is(err, errClientLeft) && x.upload != nil && !x.sent.Load() {
+		return errIncompleteBody
 	}
 
 	if problem, ok := errors.AsType[*middleware.Problem](err); ok {

@@ -13,7 +13,6 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/upstream"
-	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/middleware"
@@ -26,7 +25,6 @@ type Proxy struct {
 	settings        configs.Settings
 	trustedHeaders  trustedHeaders
 	admission       *middleware.Admission
-	traffic         *traffic.Watch     // nil outside a gateway
 	tracing         *telemetry.Tracing // nil without tracing
 	bodyIdleTimeout time.Duration      // longest pause while a body is transferred; tests shorten it
 	lastPartTimeout time.Duration      // time to finish sending an upload's last part after the response has arrived; tests extend it
@@ -46,7 +44,6 @@ func New(settings configs.Settings, admission *middleware.Admission, tracing *te
 		settings:        settings,
 		trustedHeaders:  newTrustedHeaders(settings.TrustedHeaders),
 		admission:       admission,
-		traffic:         watchOf(admission),
 		tracing:         tracing,
 		bodyIdleTimeout: 30 * time.Second,
 		lastPartTimeout: 100 * time.Millisecond,

@@ -1,8 +1,3 @@
-// Package traffic finds the problems that a gateway's users notice: a route whose requests fail, and customers that
-// are shut out.
-//
-// Each gateway checks its own requests of the last minute. A request only leaves a note, without allocating. A
-// background loop turns the notes into problems every few seconds.
 package traffic
 
 import (
@@ -10,28 +5,26 @@ import (
 	"context"
 	"log/slog"
 	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/lists"
 )
 
 const (
-	interval    = 5 * time.Second // time between two checks
-	readTimeout = 4 * time.Second // time limit for the reads of one check; shorter than interval, so that none is skipped
-	window      = 12              // number of intervals in a minute
+	interval = 5 * time.Second // time between two checks
+
+	minRefused    = 3       // least number of refused customers that is a problem, unless fewer are known
+	maxRouteVotes = 100_000 // maximum number of votes in the polls of all routes
 )
 
-// Config says what a Watch needs of its gateway. It calls the functions only if projects were refused recently.
+// Config says what a Watch needs of its gateway.
 type Config struct {
-	// Usage returns the projects that have recent usage, each with its number of requests at all gateways. It reads
-	// only the projects of among, or all if that is nil.
-	Usage func(ctx context.Context, among []uuid.UUID) (map[uuid.UUID]int64, error)
-
-	// SecretsDiffer reports whether another gateway has a secret that this one lacks.
-	SecretsDiffer func(context.Context) bool
+	Lists lists.Storage // carries the remembered credentials over a restart
 
 	// IsBlocked reports whether a project was suspended or removed, so that its refusals are intended.
 	IsBlocked func(uuid.UUID) bool
@@ -39,37 +32,44 @@ type Config struct {
 	Logger *slog.Logger // nil means the default logger
 }
 
-// Watch watches the requests of one gateway. It's safe for concurrent use. A nil Watch ignores the requests.
+// Watch watches the requests of one gateway. It's safe for concurrent use.
 type Watch struct {
-	log      *slog.Logger
-	routes   routes
-	projects projects
-	found    atomic.Pointer[findings]
+	config    Config
+	customers customers
+	found     atomic.Pointer[findings]
+
+	// Only check uses these fields.
+	now        tick
+	admissions poll
+	refusing   streak
+	routes     map[string]*routePoll
 
 	stop    context.CancelFunc
-	stopped chan struct{}
+	running sync.WaitGroup
 }
 
 // findings is the result of one check.
 type findings struct {
 	problems []health.Problem
-	shutOut  int // number of projects that are shut out; 0 unless that is a problem
+	shutOut  int // number of projects that are refused; 0 unless that is a problem
+	failing  int // number of routes that fail
 }
 
 // Start watches until Close.
 func Start(config Config) *Watch {
+	config.Logger = cmp.Or(config.Logger, slog.Default())
 	ctx, stop := context.WithCancel(context.Background())
-	w := &Watch{log: cmp.Or(config.Logger, slog.Default()), stop: stop, stopped: make(chan struct{})}
-	w.routes.init()
-	w.projects.init(config, w.log)
+	w := &Watch{config: config, now: reach, routes: map[string]*routePoll{}, stop: stop}
+	w.customers.init()
 	w.found.Store(&findings{})
 
-	go w.run(ctx)
+	// The storage has a loop of its own, so that the checks go on while it hangs.
+	w.running.Go(func() { w.keepChecking(ctx) })
+	w.running.Go(func() { w.keepSaved(ctx) })
 	return w
 }
 
-func (w *Watch) run(ctx context.Context) {
-	defer close(w.stopped)
+func (w *Watch) keepChecking(ctx context.Context) {
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 
@@ -78,28 +78,103 @@ func (w *Watch) run(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		case <-ticker.C:
-			w.check(ctx)
+			w.check()
 		}
 	}
 }
 
-func (w *Watch) check(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
-	defer cancel()
+// check ends an interval, and judges all polls.
+func (w *Watch) check() {
+	w.now++
+	w.collectVotes()
 
-	next := &findings{problems: w.routes.check()}
-	if refused := w.projects.check(ctx); refused.isProblem() {
-		next.problems = append(next.problems, refused.problem())
-		next.shutOut = refused.count()
+	next := &findings{}
+	if failing := w.failingRoutes(); len(failing) > 0 {
+		next.problems = append(next.problems, describeFailing(failing))
+		next.failing = len(failing)
+	}
+	if refused, isProblem := w.refusedCustomers(); isProblem {
+		next.problems = append(next.problems, describeRefused(refused))
+		next.shutOut = refused.suffering
 	}
 
 	previous := w.found.Swap(next)
 	for _, problem := range missingFrom(previous.problems, next.problems) {
-		w.log.Error(problem.Title, "details", problem.Details)
+		w.config.Logger.Error(problem.Title, "details", problem.Details)
 	}
 	for _, problem := range missingFrom(next.problems, previous.problems) {
-		w.log.Info("a problem has ended", "problem", problem.Title)
+		w.config.Logger.Info("a problem has ended", "problem", problem.Title)
 	}
+}
+
+// collectVotes moves the counts of the last interval to the polls.
+func (w *Watch) collectVotes() {
+	spareVotes := maxRouteVotes
+	for _, route := range w.routes {
+		spareVotes -= len(route.customers.votes)
+	}
+
+	for project, c := range w.customers.drain() {
+		if c.route == wholeGateway {
+			w.admissions.add(w.now, project, c.counts)
+			continue
+		}
+
+		route := w.routes[c.route]
+		if route == nil {
+			route = &routePoll{}
+			w.routes[c.route] = route
+		}
+
+		if isNew := project != anonymous && route.customers.votes[project] == nil; isNew {
+			if spareVotes <= 0 {
+				continue
+			}
+			spareVotes--
+		}
+		route.add(w.now, project, c.counts)
+	}
+}
+
+// failingRoutes returns the results of the routes that fail.
+func (w *Watch) failingRoutes() (failing []failingRoute) {
+	for name, route := range w.routes {
+		r := route.judge(w.now)
+		if route.streak.confirms(r.isBad()) {
+			failing = append(failing, failingRoute{name, r})
+		}
+		if route.isEmpty() {
+			delete(w.routes, name)
+		}
+	}
+	return failing
+}
+
+// refusedCustomers judges the poll of the whole gateway.
+func (w *Watch) refusedCustomers() (r result, isProblem bool) {
+	for project := range w.admissions.votes {
+		if w.config.IsBlocked(project) {
+			delete(w.admissions.votes, project)
+		}
+	}
+
+	// At night, one customer with a mistake of its own may be the only one that sends anything.
+	r = w.admissions.judge(w.now)
+	areEnough := r.isBad() && (r.suffering >= minRefused || !w.knowsMoreThan(r.suffering))
+	return r, w.refusing.confirms(areEnough)
+}
+
+// knowsMoreThan reports whether more than n customers are known, apart from the blocked ones.
+func (w *Watch) knowsMoreThan(n int) bool {
+	for project := range w.customers.known() {
+		if !w.config.IsBlocked(project) {
+			n--
+		}
+		if n < 0 {
+			return true
+		}
+	}
+	return false
 }
 
 // missingFrom returns the problems whose titles a list lacks.
@@ -112,12 +187,18 @@ func missingFrom(list, problems []health.Problem) []health.Problem {
 // Problems returns the problems that the last check has found. Don't change them.
 func (w *Watch) Problems() []health.Problem { return w.found.Load().problems }
 
-// ShutOut returns the number of projects that are shut out, or 0 if they are too few to be a problem.
+// ShutOut returns the number of projects that are refused, or 0 if they are too few to be a problem.
 func (w *Watch) ShutOut() int { return w.found.Load().shutOut }
 
-// Close implements io.Closer.
-func (w *Watch) Close() error {
+// FailingRoutes returns the number of routes that fail for most of their customers.
+func (w *Watch) FailingRoutes() int { return w.found.Load().failing }
+
+// Close stops the checks, and saves the remembered credentials unless ctx ends first.
+func (w *Watch) Close(ctx context.Context) {
 	w.stop()
-	<-w.stopped
-	return nil
+	w.running.Wait()
+
+	if w.customers.changed.Load() {
+		w.save(ctx)
+	}
 }

@@ -61,19 +61,6 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 	return Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(p.lacks, lacks)}, nil
 }
 
-// RecentRequests returns the number of requests of today and yesterday, for each project that has usage. It reads only
-// the projects of among, or all if that is nil. Unlike Read, it writes nothing, so it lacks the last few seconds.
-func (m *Meter) RecentRequests(ctx context.Context, among []uuid.UUID) (map[uuid.UUID]int64, error) {
-	now := time.Now()
-	selection := Selection{Periods: []Period{Day.At(now.Add(-24 * time.Hour)), Day.At(now)}, Projects: among}
-
-	requests := map[uuid.UUID]int64{}
-	if err := m.config.Storage.Read(ctx, selection, func(_ Period, e Entry) { requests[e.Project] += e.All() }); err != nil {
-		return nil, unreadable(err)
-	}
-	return requests, nil
-}
-
 // fallsShort reports whether the rows of all projects add up to less than the totals of the periods. The totals were
 // read first, so they can only be higher if the store has lost rows.
 func (m *Meter) fallsShort(ctx context.Context, q Query, rows []Row, periods []Summary) (isShort bool, err error) {

@@ -31,26 +31,6 @@ func fill(t *testing.T, s Storage, since, until time.Time, step time.Duration) {
 	}
 }
 
-func TestRecentRequests_ReadsTwoDaysWithoutWriting(t *testing.T) {
-	inBubble(t, func(t *testing.T, s *server) {
-		time.Sleep(time.Until(at("2000-01-03 12:30")))
-		fill(t, s, newYear, time.Now(), 24*time.Hour)
-		m := s.gateway()
-		admit(m, shop, ada, 1)
-
-		all, err := m.RecentRequests(t.Context(), nil)
-		if err != nil || len(all) != 1 || all[billing] != 2 {
-			t.Errorf("all projects: got %v, %v, want only the 2 stored requests of billing", all, err)
-		}
-
-		sleep(2 * writeInterval)
-		some, err := m.RecentRequests(t.Context(), []uuid.UUID{shop, uuid.Max})
-		if err != nil || len(some) != 1 || some[shop] != 1 {
-			t.Errorf("shop and a made-up id: got %v, %v, want only the request of shop", some, err)
-		}
-	})
-}
-
 func TestRead_CoversTheTimeOrSaysWhatItLacks(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		time.Sleep(time.Until(at("2000-02-10 12:30")))

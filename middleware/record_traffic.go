@@ -1,0 +1,160 @@
+package middleware
+
+import (
+	"bytes"
+
+	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/telemetry"
+)
+
+// ballot has what package traffic needs to know about a request, beyond the rest of its Record.
+type ballot struct {
+	watch *traffic.Watch // nil outside a gateway, and once the request was noted
+
+	credential  []byte    // the credential that was checked, in the request's buffer
+	project     uuid.UUID // the credential's project, if it was verified
+	isExcused   bool      // true if a refusal is intended, or if anyone could have caused it
+	isPreflight bool
+	isGuarded   bool   // true if the request is for an embedding app's own handlers
+	errorText   string // text of the gateway's own error
+}
+
+// watch returns nil for an Admission that isn't part of a gateway.
+func (a *Admission) watch() *traffic.Watch {
+	if a == nil {
+		return nil
+	}
+	w, _ := a.Traffic.(*traffic.Watch)
+	return w
+}
+
+// begin reads what is needed of the headers. Later, an upload may be adding trailers to them.
+func (b *ballot) begin(watch *traffic.Watch, header *fasthttp.RequestHeader) {
+	b.watch = watch
+	b.isPreflight = header.IsOptions() && len(header.Peek(fasthttp.HeaderAccessControlRequestMethod)) > 0
+}
+
+// setCaller notes the owner of a valid credential.
+func (b *ballot) setCaller(caller *Caller, revoked bool) {
+	if caller.Kind == auth.Platform { // it's anonymous, even if it names a project
+		return
+	}
+
+	// Anyone can send an anon key to a path that refuses it. But only the operator can unlist its project.
+	project := &caller.Policy
+	isPublic := caller.Kind == auth.Anon && !project.Denied
+
+	b.project = caller.Project
+	b.isExcused = revoked || project.Suspended || project.Removed || isPublic
+}
+
+// NoteClientLeft tells the gateway's status at once that the client of a forwarded request has left, although the
+// handler goes on. Whatever the request ends with then doesn't count.
+//
+// Another goroutine may call it, once the request is admitted. The caller then needs a lock which ensures that the call
+// is over before the handler returns.
+func (r *Record) NoteClientLeft() {
+	r.vote(nil, traffic.Cause{Status: traffic.StatusClientLeft, Text: "The client has left."}, "")
+}
+
+// noteForStatus counts a finished request in the gateway's status.
+func (r *Record) noteForStatus(c *fasthttp.RequestCtx) {
+	// Managers aren't customers, and anyone can cause the 503 for an unverified credential.
+	if r.Operation != registryOperation && r.unverified == nil {
+		r.vote(&c.Request.Header, traffic.Cause{Status: r.Status, Text: r.ballot.errorText}, r.Code)
+	}
+}
+
+// vote notes a request, unless that has happened already. code is empty unless the response is the gateway's own error.
+func (r *Record) vote(header *fasthttp.RequestHeader, response traffic.Cause, code string) {
+	b := &r.ballot
+	watch := b.watch
+	if watch == nil {
+		return
+	}
+	b.watch = nil
+
+	request := traffic.Request{
+		Project: b.project, IsPublic: r.Kind == auth.Anon, Route: r.Route, IsPreflight: b.isPreflight, Cause: response,
+	}
+	if b.isGuarded {
+		request.Route = traffic.Guarded
+	}
+	if r.Operation == telemetry.Forward {
+		request.ForRoute = b.outcomeForRoute(response.Status, code)
+	}
+
+	isOwnRefusal := code == CodeUnauthorized || code == CodeForbidden || code == CodeNotFound
+	isRefusal := isOwnRefusal || response.Status == fasthttp.StatusUnauthorized || response.Status == fasthttp.StatusForbidden
+	switch {
+	case !isOwnRefusal && isLimit(response.Status, code):
+		return
+	case !isRefusal:
+		request.ForAdmission = traffic.Good
+	case !b.isExcused:
+		request.ForAdmission = traffic.Doubtful
+	}
+
+	switch isVerified := b.project != uuid.Nil; {
+	case isVerified && !isOwnRefusal:
+		request.Credential = b.credential
+	case !isVerified && isOwnRefusal && !b.isExcused:
+		request.Project = b.findOwner(watch, header)
+	}
+
+	if request.Project != uuid.Nil || request.ForRoute != traffic.Ignored {
+		watch.Note(&request)
+	}
+}
+
+// isLimit reports whether the gateway has refused a request because of its project's quotas or plan.
+func isLimit(status int, code string) bool {
+	switch status {
+	case fasthttp.StatusTooManyRequests, fasthttp.StatusPaymentRequired, fasthttp.StatusForbidden:
+		return code != ""
+	}
+	return false
+}
+
+// outcomeForRoute returns what a response says about whether its route works.
+func (b *ballot) outcomeForRoute(status int, code string) traffic.Outcome {
+	switch {
+	case b.isPreflight && status < fasthttp.StatusBadGateway: // a framework answers preflights even if all else fails
+		return traffic.Ignored
+	case status >= fasthttp.StatusInternalServerError:
+		return traffic.Failed
+	case status == traffic.StatusClientLeft:
+		return traffic.Doubtful
+	case code != "": // the gateway hasn't asked the API
+		return traffic.Ignored
+	}
+	return traffic.Good
+}
+
+// minCredential is the length in bytes that every credential exceeds. Shorter headers aren't looked up.
+const minCredential = 24
+
+// findOwner returns the customer of a request that the gateway has refused without verifying a credential, or the nil
+// UUID. It looks in all headers, because the mistake may be that the gateway no longer reads the right one.
+func (b *ballot) findOwner(watch *traffic.Watch, header *fasthttp.RequestHeader) uuid.UUID {
+	if b.credential != nil {
+		if owner := watch.Owner(b.credential); owner != uuid.Nil {
+			return owner
+		}
+	}
+
+	for _, value := range header.All() {
+		value = value[bytes.LastIndexByte(value, ' ')+1:] // without a scheme like Bearer
+		if len(value) < minCredential || len(value) > auth.MaxLength || bytes.Equal(value, b.credential) {
+			continue
+		}
+		if owner := watch.Owner(value); owner != uuid.Nil {
+			return owner
+		}
+	}
+	return uuid.Nil
+}

@@ -1,0 +1,133 @@
+package middleware
+
+import (
+	"log/slog"
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/telemetry"
+)
+
+// watched is a gateway without sockets, for a fake clock. It has the real admission, routes and observer. A function
+// stands for the proxy and the API.
+type watched struct {
+	t        *testing.T
+	lists    lists.Storage
+	observer atomic.Pointer[Observer]
+	policy   atomic.Pointer[policy.Policy]
+	routes   atomic.Pointer[routing.Table]
+}
+
+// api returns the status of an admitted request. 499, 502 and 504 become the gateway's own errors.
+type api func(*Record) int
+
+func respondWith(status int) api { return func(*Record) int { return status } }
+
+func newWatched(t *testing.T, policyText string) *watched {
+	t.Helper()
+	w := &watched{t: t, lists: lists.InMemory()}
+	w.setPolicy(policyText)
+	w.restart(secret)
+	t.Cleanup(func() { w.watch().Close(t.Context()) })
+	return w
+}
+
+func (w *watched) setPolicy(text string) {
+	p, err := policy.Parse("policy.yaml", []byte(text))
+	if err != nil {
+		w.t.Fatalf("%v in:\n%s", err, text)
+	}
+	w.policy.Store(p)
+	w.routes.Store(routing.New(configs.Settings{ProxyAuth: configs.ProxyAuthRequired}, p))
+}
+
+// restart replaces everything that a gateway has in its memory.
+func (w *watched) restart(secret []byte) {
+	if w.observer.Load() != nil {
+		w.watch().Close(w.t.Context())
+	}
+
+	verifier, err := auth.NewVerifier(auth.Config{Secrets: [][]byte{secret}, Now: time.Now})
+	if err != nil {
+		w.t.Fatal(err)
+	}
+	credentials, _ := auth.NewCache(verifier, time.Now)
+
+	log := slog.New(slog.DiscardHandler)
+	watch := traffic.Start(traffic.Config{
+		Lists: w.lists, Logger: log,
+		IsBlocked: func(id uuid.UUID) bool { return w.policy.Load().Project(id).Suspended },
+	})
+	w.observer.Store(&Observer{Logger: log, Admission: &Admission{Credentials: credentials, Policy: w.policy.Load, Traffic: watch}})
+}
+
+func (w *watched) watch() *traffic.Watch { return w.observer.Load().Admission.watch() }
+
+// send returns the status of a request. headers has names and values in turn.
+func (w *watched) send(respond api, method, path string, headers ...string) int {
+	c := &fasthttp.RequestCtx{}
+	c.Request.Header.SetMethod(method)
+	c.Request.SetRequestURI(path)
+	for i := 0; i < len(headers); i += 2 {
+		c.Request.Header.Set(headers[i], headers[i+1])
+	}
+
+	o := w.observer.Load()
+	r := o.begin(c)
+	defer c.ResetUserValues()
+
+	if err := w.forward(c, o.Admission, respond); err != nil {
+		writeProblem(c, problem(err))
+	}
+	o.end(c, r, time.Now())
+	return c.Response.StatusCode()
+}
+
+func (w *watched) forward(c *fasthttp.RequestCtx, a *Admission, respond api) error {
+	r := RecordOf(c)
+	r.Operation = telemetry.Forward
+	route, err := w.routes.Load().Find(string(c.Request.Header.RequestURI()))
+	if err != nil {
+		return fiber.ErrNotFound
+	}
+
+	r.Route = route.Prefix
+	if err := a.Admit(c, r, route.Route); err != nil {
+		return err
+	}
+
+	status := respond(r)
+	codes := map[int]string{traffic.StatusClientLeft: "client_left", http.StatusBadGateway: CodeUpstream, http.StatusGatewayTimeout: CodeUpstreamTimeout}
+	if code, isOwn := codes[status]; isOwn {
+		return &Problem{Status: status, Code: code, Text: "No response."}
+	}
+	c.SetStatusCode(status)
+	return nil
+}
+
+// sendPreflight sends what a browser sends before a request to another origin.
+func (w *watched) sendPreflight(respond api, path string) int {
+	return w.send(respond, http.MethodOptions, path, "Origin", "https://shop.example", "Access-Control-Request-Method", "GET")
+}
+
+func mint(t *testing.T, secret []byte, grant auth.Grant) string {
+	t.Helper()
+	grant.IssuedAt = time.Now()
+	key, err := auth.Mint(secret, grant)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return key
+}
