@@ -6,6 +6,8 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/reason"
 )
 
 // Refusal is the error for an invalid credential. Reason is safe to show to the
@@ -34,7 +36,7 @@ type Refusal struct {
 
 func (r *Refusal) Error() string { return r.Reason }
 
-func refuse(reason string) error { return &Refusal{Reason: reason} }
+func refuse(why string) error { return &Refusal{Reason: why} }
 
 // withExpiry combines the result of readClaims, which is nil or a refusal for expiry, with that of the later checks.
 // It returns the owner of an expired credential only if those checks have passed.
@@ -48,13 +50,17 @@ func withExpiry(expiry error, p Principal, err error) (Principal, error) {
 	return Principal{}, &Refusal{Reason: expired, Expired: new(p)}
 }
 
-func isRefusal(err error, reason string) bool { return err != nil && err.Error() == reason }
+// isRefusal reports whether an error is the refusal with one of the reasons below.
+func isRefusal(err error, why string) bool {
+	refusal, ok := errors.AsType[*Refusal](err)
+	return ok && refusal.Reason == why
+}
 
 const (
 	noKeysYet     = "the key set of the credential's issuer could not be fetched yet"
 	keyMayBeNew   = "the credential's key (kid) is unknown, and may be newer than the gateway's copy of the key set"
 	badSignature  = "the credential's signature is invalid"
-	expired       = "the credential has expired; use a new one"
+	expired       = reason.Expired
 	wrongIssuer   = "the credential has the wrong issuer (iss)"
 	wrongAudience = "the credential is for another audience (aud)"
 	unknownKey    = "the credential's key id (kid) is unknown, or belongs to a key for another algorithm"

@@ -15,6 +15,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 // eventPrinter prints events in one format. If print fails, flush returns the error.
@@ -82,7 +83,7 @@ func eventReason(e *audit.Entry) string {
 // plain replaces characters that could change the terminal's state.
 func plain(text string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
+		if spelling.IsPrint(r) {
 			return r
 		}
 		return '?'

@@ -90,6 +90,16 @@ func TestProject_FromAddToRemove(t *testing.T) {
 	s.succeeds("project changes "+id, "support-1 "+id+" - max_leases=7 name=acme plan=free", "removed=true", "revoked=true")
 }
 
+func TestProject_NamesKeepTheirSpacesAndJoiners(t *testing.T) {
+	const name = "株式会社\u3000山田\u200d商店"
+	_, s := startRegistry(t, nil)
+	id := strings.TrimSpace(s.run("project", "add", name).stdout)
+
+	if got := s.run("project", "show", "株式会社 山田商店"); got.err != nil || !strings.Contains(got.stdout, id) || !strings.Contains(got.stdout, name) {
+		t.Errorf("gateway project show with a plain space: want project %q with its name unchanged, got\n%s", id, got)
+	}
+}
+
 func TestProjectResume_WarnsIfTheFileStillSuspendsTheProject(t *testing.T) {
 	g, s := startRegistry(t, nil)
 	got := s.run("project", "add", "acme", "--id", exampleProject)

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
@@ -51,7 +50,7 @@ func (p process) projectAdd(ctx context.Context, args []string) error {
 		return err
 	}
 
-	p.reportProject(ctx, client, "Registered", project)
+	p.reportProject("Registered", project)
 	_, err = fmt.Fprintln(p.stdout, project.ID)
 	return err
 }
@@ -150,21 +149,15 @@ func (p process) changeProject(ctx context.Context, text, done string, fields ma
 		return err
 	}
 
-	p.reportProject(ctx, client, done, project)
+	p.reportProject(done, project)
 	return nil
 }
 
 // reportProject prints a project's whole entry after a change, so that a mistake is noticed. It adds the gateway's
-// warnings about the policy file, which may still suspend the project, but not those about usage.
-func (p process) reportProject(ctx context.Context, client *manager.Client, done string, project manager.Project) {
-	fmt.Fprintf(p.stderr, "%s project %s: %s\n", done, project.ID, plain(project.Members.Without("project_id").String()))
-
-	shown, err := client.Show(ctx, project.ID)
-	if err != nil {
-		p.warnIncomplete([]string{"the change is made, but the gateway's warnings about the project can't be read: " + err.Error()})
-		return
-	}
-	p.warnIncomplete(slices.DeleteFunc(shown.Warnings, func(warning string) bool { return !strings.Contains(warning, "policy file") }))
+// warnings, because the policy file may still suspend the project.
+func (p process) reportProject(done string, project manager.Project) {
+	fmt.Fprintf(p.stderr, "%s project %s: %s\n", done, project.ID, plain(project.Members.Without("project_id", "warnings").String()))
+	p.warnIncomplete(project.Warnings)
 }
 
 // parseFields turns arguments like plan=pro into the members of a call. The gateway checks their names and values.

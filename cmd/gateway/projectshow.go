@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
+	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // projectShow is gateway project show. It prints a project's entry, usage, limits and keys.
@@ -82,9 +83,9 @@ func printProject(out io.Writer, project manager.Project) error {
 	for _, name := range project.Limits.Names() {
 		source := "inherited"
 		if own[name] != nil {
-			source = "project"
+			source = explained.ByProject
 		}
-		printCells(table, []string{name, cmp.Or(project.Limits.Text(name), "unlimited"), source})
+		printCells(table, []string{name, cmp.Or(project.Limits.Text(name), explained.Unlimited), source})
 	}
 	return table.Flush()
 }

@@ -6,6 +6,8 @@ import (
 	"strconv"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // Explanation says which value a limit has for a project, and why. It's for people to read.
@@ -18,7 +20,7 @@ type Explanation struct {
 // Explain returns all limits of a project, as [Policy.Project] finds them.
 func (p *Policy) Explain(id uuid.UUID) []Explanation {
 	project := p.orDefault().entry(id)
-	return override(p.ExplainPlan(project.Plan), project.explain("project"))
+	return override(p.ExplainPlan(project.Plan), project.explain(explained.ByProject))
 }
 
 // ExplainPlan is like Explain, for a project that has this plan and no limits of its own. The name may be empty.
@@ -28,13 +30,13 @@ func (p *Policy) ExplainPlan(name string) []Explanation {
 	standard.BillingDay = 1 // what 0 stands for; Project keeps the 0, so that programs for 0.6.0 can still compare Limits
 
 	defaults := override(standard.explain("built in"), p.defaults.explain("default"))
-	return override(defaults, p.plans[name].explain("plan "+name))
+	return override(defaults, p.plans[name].explain(explained.ByPlan(name)))
 }
 
 // override replaces the inherited limits with those that are set.
 func override(inherited, own []Explanation) []Explanation {
 	for i, limit := range own {
-		if limit.Value != unlimited && limit.Value != "" {
+		if limit.Value != explained.Unlimited && limit.Value != "" {
 			inherited[i] = limit
 		}
 	}
@@ -44,12 +46,10 @@ func override(inherited, own []Explanation) []Explanation {
 // Plans returns the names of the plans, in order.
 func (p *Policy) Plans() []string { return slices.Sorted(maps.Keys(p.orDefault().plans)) }
 
-const unlimited = "unlimited"
-
 func (l Limits) explain(source string) []Explanation {
 	number := func(limit int64) string {
 		if limit == 0 {
-			return unlimited
+			return explained.Unlimited
 		}
 		return strconv.FormatInt(max(0, limit), 10)
 	}

@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 const maxNameLength = 100
@@ -150,7 +151,7 @@ func (p *parser) projectID(n *yaml.Node) uuid.UUID {
 // name parses the name of a project or plan. It accepts only what logs and metrics can show.
 func (p *parser) name(n *yaml.Node) string {
 	name, _ := p.text(n)
-	if i := strings.IndexFunc(name, unprintable); i >= 0 {
+	if i := strings.IndexFunc(name, func(c rune) bool { return !spelling.IsPrint(c) }); i >= 0 {
 		invisible, _ := utf8.DecodeRuneInString(name[i:])
 		p.errorf(n.Line, "has the invisible character %U, which logs and metrics can't show; write the name without it", invisible)
 	} else if utf8.RuneCountInString(name) > maxNameLength {

@@ -14,6 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 // ParseQuery reads the query of a URL. Unlike [url.URL.Query], it ignores nothing: a parameter that is malformed,
@@ -46,38 +47,29 @@ func unknownParameter(name string, known []string) error {
 	return fmt.Errorf("%.40q is not a parameter; the choices are %s", name, strings.Join(known, ", "))
 }
 
-// Project returns the project that text names: by its UUID, or by its name in the policy, in any letter case.
+// Project returns the project that text names: by its UUID, or by its name in the policy, in any spelling.
 func Project(p *policy.Policy, text string) (uuid.UUID, error) {
 	text = strings.TrimSpace(text)
 	if id, err := uuid.Parse(text); err == nil {
 		return id, nil
 	}
 
-	var exact, otherCase []uuid.UUID
-	var names []string
-	for _, id := range p.IDs() {
-		switch name := p.Project(id).Name; {
-		case name == "":
-		case name == text:
-			exact = append(exact, id)
-		case strings.EqualFold(name, text):
-			otherCase = append(otherCase, id)
-		default:
-			names = append(names, name)
-		}
-	}
+	ids := p.IDs()
+	nameOf := func(id uuid.UUID) string { return p.Project(id).Name }
 
-	found := exact
-	if len(found) == 0 {
-		found = otherCase
-	}
-	switch {
+	switch found := spelling.Find(ids, text, nameOf); {
 	case len(found) == 1:
 		return found[0], nil
 	case len(found) > 1:
 		return uuid.Nil, fmt.Errorf("%d projects are named %.100q; use a UUID, such as %s or %s", len(found), text, found[0], found[1])
 	}
 
+	var names []string
+	for _, id := range ids {
+		if name := nameOf(id); name != "" {
+			names = append(names, name)
+		}
+	}
 	if meant := input.Closest(text, names...); meant != "" {
 		return uuid.Nil, fmt.Errorf("the policy has no project named %.100q; use %q or a UUID", text, meant)
 	}

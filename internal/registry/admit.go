@@ -9,6 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/reason"
 )
 
 // maxWaitingKeys limits how many requests may wait for a read because their key is unknown.
@@ -27,7 +28,7 @@ func (r *Registry) Verify(key []byte) (p auth.Principal, revoked bool, err error
 
 		err := r.awaitKeys()
 		if found = r.lookUp(key); found == nil && err != nil {
-			return p, false, notYet(mayBeNew)
+			return p, false, errMayBeNew
 		}
 	}
 
@@ -45,25 +46,23 @@ func accept(found *Key) (auth.Principal, error) {
 
 	p := found.principal()
 	if p.Expired(time.Now()) {
-		return auth.Principal{}, &auth.Refusal{Reason: "the credential has expired; use a new one", Expired: new(p)}
+		return auth.Principal{}, &auth.Refusal{Reason: reason.Expired, Expired: new(p)}
 	}
 	return p, nil
 }
 
-const (
-	mayBeNew  = "the key is unknown, and the gateway can't check now whether it's new"
-	notLoaded = "the gateway hasn't been able to read the registry since it started"
+// The refusals of a credential that may be valid. A renewal that gets one is tried again for a while.
+var (
+	errMayBeNew  = notYet("the key is unknown, and the gateway can't check now whether it's new")
+	errNeverRead = notYet("the gateway hasn't been able to read the registry since it started")
 )
 
-// IsUnread reports whether a credential was refused only because the registry can't be read.
-func IsUnread(refusal *auth.Refusal) bool {
-	return refusal.Reason == mayBeNew || refusal.Reason == notLoaded
+func notYet(why string) *auth.Refusal {
+	return &auth.Refusal{Reason: why, Unavailable: true, NewKey: true, RetryAfter: followInterval}
 }
 
-// notYet is the refusal of a credential that may be valid. A renewal that gets it is tried again for a while.
-func notYet(reason string) error {
-	return &auth.Refusal{Reason: reason, Unavailable: true, NewKey: true, RetryAfter: followInterval}
-}
+// IsUnread reports whether a credential was refused only because the registry can't be read.
+func IsUnread(err error) bool { return errors.Is(err, errMayBeNew) || errors.Is(err, errNeverRead) }
 
 // Principal returns the owner of an issued key, even if the key has expired or was revoked.
 func (r *Registry) Principal(key []byte) (p auth.Principal, known bool) {
@@ -107,5 +106,5 @@ func (r *Registry) CheckKnown(project uuid.UUID) error {
 	if loaded || project == uuid.Nil || r.IsManager(project) || r.fileView().named().projects[project] {
 		return nil
 	}
-	return notYet(notLoaded)
+	return errNeverRead
 }

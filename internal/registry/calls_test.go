@@ -40,6 +40,8 @@ func TestCalls_RefuseBadBodies(t *testing.T) {
 			`{"name": 1}`:                            "must be a string",
 			`{"name": " a"}`:                         "space",
 			`{"name": "a\u001b[2J"}`:                 "control character",
+			`{"name": "a\u202eb"}`:                   "invisible",
+			`{"name": "a\u3000"}`:                    "space",
 			`{"name": "a\ud800"}`:                    "control character",
 			`{"name": "` + globex.String() + `"}`:    "must not be a UUID",
 			`{"name": "` + strings.Repeat("é", 101) + `"}`: "longer than 100",
@@ -66,6 +68,7 @@ func TestCalls_RefuseBadBodies(t *testing.T) {
 			`{"role": "authenticated"}`:              "service_role or anon",
 			`{"permissions": "orders"}`:              "list of strings",
 			`{"permissions": ["a,b"]}`:               "no comma",
+			`{"permissions": ["a\u00a0b"]}`:          "no comma, space",
 			`{"permissions": [null]}`:                "isn't empty",
 			`{"expires_at": "tomorrow"}`:             "RFC 3339",
 			`{"expires_at": "0001-01-01T00:00:00Z"}`: "RFC 3339",
@@ -185,10 +188,19 @@ func TestShorten_NeverExtends(t *testing.T) {
 		g := start(t, db, plans)
 		g.must(g.create(acme, ""))
 		id, secret := g.issue(acme, "")
-		for _, at := range []string{"2000-01-01T03:00:00Z", "2000-01-01T03:00:00+02:00", "2000-01-01T02:00:00Z"} {
-			_, err := g.Shorten(t.Context(), author, acme, id, fmt.Appendf(nil, `{"expires_at": %q}`, at))
+		shorten := func(at, wantWarning string) {
+			t.Helper()
+			result, err := g.Shorten(t.Context(), author, acme, id, fmt.Appendf(nil, `{"expires_at": %q}`, at))
 			g.must(err)
+			if got := strings.Join(result.Warnings, " "); !strings.Contains(got, wantWarning) || (got == "") != (wantWarning == "") {
+				t.Errorf("setting the expiry to %s warns %q, want %q", at, got, wantWarning)
+			}
 		}
+
+		shorten("2000-01-01T03:00:00Z", "")
+		shorten("2000-01-01T03:00:00+02:00", "")
+		shorten("2000-01-01T01:00:00Z", "") // a repeat
+		shorten("2000-01-01T02:00:00Z", "keeps its expiry")
 		_, err := g.Shorten(t.Context(), author, acme, id, []byte(`{"expires_at": null}`))
 		wantOutcome(t, "removing the expiry", err, "invalid")
 
@@ -196,6 +208,9 @@ func TestShorten_NeverExtends(t *testing.T) {
 		g.wantAdmits("a minute before the earliest expiry", secret, "in")
 		time.Sleep(time.Minute)
 		g.wantAdmits("at the earliest expiry", secret, "401")
+
+		g.must(g.revoke(acme, id, false))
+		shorten("2000-01-01T00:30:00Z", "is revoked")
 	})
 }
 

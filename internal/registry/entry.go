@@ -11,7 +11,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // The values of [Entry.Suspended].
@@ -150,24 +149,6 @@ func (e Entry) patched(patch members, file *policy.Policy) (_ Entry, err error) 
 	}
 	return e, nil
 }
-
-func parseName(value json.RawMessage) (string, error) {
-	name, err := parseText("name", value)
-	isLikeAnID := readsAsUUID(name) || readsAsUUID(input.Clean(name))
-	if err == nil && isLikeAnID {
-		return "", refuse(Invalid, "The name must not be a UUID, because commands would take it for a project's id; choose another.")
-	}
-	return name, err
-}
-
-// readsAsUUID reports whether commands would take a text for a UUID. Their parser ignores any two characters around one.
-func readsAsUUID(text string) bool {
-	_, err := uuid.Parse(text)
-	return err == nil
-}
-
-// fold returns the same text for names that differ only in letter case.
-func fold(name string) string { return strings.ToLower(strings.ToUpper(name)) }
 
 func parsePlan(value json.RawMessage, file *policy.Policy) (plan string, err error) {
 	const mostListed = 10

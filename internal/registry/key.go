@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/google/uuid"
 
@@ -169,12 +170,14 @@ func parsePermissions(value json.RawMessage) (permissions []string, err error) {
 		if err := checkText("permission", permission, maxText); err != nil {
 			return nil, err
 		}
-		if permission == "" || strings.ContainsAny(permission, ", |") {
+		if permission == "" || strings.ContainsAny(permission, ",|") || strings.ContainsFunc(permission, isSpaceOrJoiner) {
 			return nil, refuse(Invalid, `A permission isn't empty, and has no comma, space or |; send several as a list, like ["orders", "invoices"].`)
 		}
 	}
 	return slices.Clip(permissions), nil
 }
+
+func isSpaceOrJoiner(c rune) bool { return c == ' ' || !unicode.IsPrint(c) }
 
 func parseExpiry(value json.RawMessage) (time.Time, error) {
 	var at time.Time

@@ -2,6 +2,7 @@ package registry
 
 import (
 	"context"
+	"fmt"
 	"time"
 
 	"github.com/google/uuid"
@@ -59,10 +60,15 @@ func (r *Registry) Revoke(ctx context.Context, author Author, project uuid.UUID,
 		}
 
 		known := p.key(id)
-		switch {
-		case known == nil && !signed:
+		if known == nil && !signed {
 			return refuse(NotFound, "The project has no issued key with this id. Check the id, or add signed=true if it's that of a signed key.")
-		case known == nil && p.countKeys(func(k *Key) bool { return k.Signed }) >= maxRevokedSigned:
+		}
+		if known == nil || known.Signed {
+			if err := d.checkNotIssued(id); err != nil {
+				return err
+			}
+		}
+		if known == nil && p.countKeys(func(k *Key) bool { return k.Signed }) >= maxRevokedSigned {
 			return refuse(Conflict, "The project has revoked %d signed keys, which is the limit. Suspend it, or use the policy file.", maxRevokedSigned)
 		}
 
@@ -70,6 +76,30 @@ func (r *Registry) Revoke(ctx context.Context, author Author, project uuid.UUID,
 		return nil
 	})
 	return key, err
+}
+
+// checkNotIssued refuses the id of another project's issued key. Revoking it as a signed key would succeed, and the key
+// would go on working.
+func (s *state) checkNotIssued(id string) error {
+	if !issuedkey.IsID(id) {
+		return nil
+	}
+
+	for _, key := range s.keys {
+		if key.ID == id {
+			return refuse(Conflict, "This is the id of an issued key of project %s, so nothing was changed. Revoke it in that project.",
+				s.describe(key.Project))
+		}
+	}
+	return nil
+}
+
+// describe returns a project's id, and its name if it has one.
+func (s *state) describe(id uuid.UUID) string {
+	if entry := s.projects[id].entry; entry != nil && entry.Name != "" {
+		return fmt.Sprintf("%s (%s)", id, entry.Name)
+	}
+	return id.String()
 }
 
 // orSigned returns a known key. If that is nil, it returns a signed key with the id.
@@ -89,18 +119,24 @@ func (d *draft) revoke(key Key) Key {
 	return key
 }
 
+// Shortened is a key after a call of Shorten.
+type Shortened struct {
+	Key      Key
+	Warnings []string // sentences that say why the key hasn't got the expiry
+}
+
 // Shorten sets the expiry of an issued key to the member expires_at of a JSON object, if that is sooner.
-func (r *Registry) Shorten(ctx context.Context, author Author, project uuid.UUID, id string, body []byte) (key Key, err error) {
+func (r *Registry) Shorten(ctx context.Context, author Author, project uuid.UUID, id string, body []byte) (result Shortened, err error) {
 	if err := checkKeyID(id); err != nil {
-		return key, err
+		return result, err
 	}
 	sent, err := parseMembers(body, "expires_at")
 	if err != nil {
-		return key, err
+		return result, err
 	}
 	expiry, err := parseExpiry(sent["expires_at"])
 	if err != nil {
-		return key, err
+		return result, err
 	}
 
 	err = r.write(ctx, author, func(d *draft) error {
@@ -114,14 +150,20 @@ func (r *Registry) Shorten(ctx context.Context, author Author, project uuid.UUID
 			return refuse(NotFound, "The project has no issued key with this id. Check the id; a signed key can only be revoked at once.")
 		}
 
-		key = *known
-		if !key.Revoked && key.outlasts(expiry) {
-			key.ExpiresAt = expiry
-			d.putKey(key)
+		result = Shortened{Key: *known}
+		switch {
+		case known.ExpiresAt.Equal(expiry): // the call is repeated
+		case known.Revoked:
+			result.Warnings = []string{"The key is revoked, so its expiry wasn't changed."}
+		case !known.outlasts(expiry):
+			result.Warnings = []string{"The key keeps its expiry, because that can only be brought forward. For a later one, issue a new key."}
+		default:
+			result.Key.ExpiresAt = expiry
+			d.putKey(result.Key)
 		}
 		return nil
 	})
-	return key, err
+	return result, err
 }
 
 func (p *project) countKeys(match func(*Key) bool) (n int) {
@@ -150,4 +192,20 @@ func (r *Registry) Keys(project uuid.UUID) (keys []Key) {
 		keys = append(keys, key)
 	}
 	return keys
+}
+
+// Expiry returns the expiry of an issued key, or the zero time if it has none or isn't known. r may be nil.
+func (r *Registry) Expiry(project uuid.UUID, id string) time.Time {
+	if r == nil {
+		return time.Time{}
+	}
+
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	if p := r.state.projects[project]; p != nil {
+		if key := p.key(id); key != nil {
+			return key.ExpiresAt
+		}
+	}
+	return time.Time{}
 }

@@ -6,11 +6,11 @@ import (
 	"maps"
 	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/project-locks/gateway/internal/mask"
 	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 // maxText is the length of the longest name, label or permission, in characters.
@@ -88,7 +88,7 @@ func checkText(what, text string, longest int) error {
 	return nil
 }
 
-// isPrintable reports whether a text is valid UTF-8 with only visible characters and spaces.
+// isPrintable reports whether a text is valid UTF-8 with only visible characters, spaces and joiners.
 func isPrintable(text string) bool {
-	return !strings.ContainsFunc(text, func(c rune) bool { return c == utf8.RuneError || !unicode.IsPrint(c) })
+	return !strings.ContainsFunc(text, func(c rune) bool { return c == utf8.RuneError || !spelling.IsPrint(c) })
 }

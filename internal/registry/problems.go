@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // maxFindings limits the dropped plans that are named, and separately the projects with a warning.
@@ -19,8 +20,9 @@ const maxFindings = 20
 
 // findings are the places where one version of the file and one state don't fit together.
 type findings struct {
-	file *fileView
-	last changes.Position
+	file   *fileView
+	last   changes.Position
+	loaded bool
 
 	problems []health.Problem
 	warnings []string
@@ -65,13 +67,13 @@ func (r *Registry) Warnings() []string {
 // the goroutine that reads may call it.
 func (r *Registry) review() {
 	before := r.findings
-	now := findings{file: r.fileView(), last: r.state.last}
-	if now.file == before.file && now.last == before.last {
+	now := findings{file: r.fileView(), last: r.state.last, loaded: r.loaded}
+	if now.file == before.file && now.last == before.last && now.loaded == before.loaded {
 		return
 	}
 
 	now.problems = droppedPlans(now.file.file, r.state)
-	now.warnings = slices.Concat(r.managerWarnings(now.file.combined), ignoredFields(now.file, r.state))
+	now.warnings = slices.Concat(r.storageWarnings(), r.managerWarnings(now.file.combined), ignoredFields(now.file, r.state))
 
 	r.mu.Lock()
 	r.findings = now
@@ -111,6 +113,15 @@ func droppedPlans(file *policy.Policy, s *state) (problems []health.Problem) {
 	return problems
 }
 
+func (r *Registry) storageWarnings() (warnings []string) {
+	if warner, ok := r.storage.(changes.Warner); ok {
+		for _, warning := range warner.Warnings() {
+			warnings = append(warnings, "GATEWAY_REGISTRY: "+warning)
+		}
+	}
+	return warnings
+}
+
 // managerWarnings warns about manager projects whose keys can't make calls.
 func (r *Registry) managerWarnings(current *policy.Policy) (warnings []string) {
 	for _, id := range r.config.Managers {
@@ -146,5 +157,5 @@ func ignoredFields(view *fileView, s *state) (warnings []string) {
 
 // ownLimits returns the limits that a project's entry sets itself.
 func ownLimits(file *policy.Policy, id uuid.UUID) []policy.Explanation {
-	return slices.DeleteFunc(file.Explain(id), func(limit policy.Explanation) bool { return limit.Source != "project" })
+	return slices.DeleteFunc(file.Explain(id), func(limit policy.Explanation) bool { return limit.Source != explained.ByProject })
 }

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 // maxProjects bounds the memory that sign-ups can take. Removed projects count too.
@@ -64,7 +66,7 @@ func (r *Registry) Patch(ctx context.Context, author Author, id uuid.UUID, body 
 		if !p.equals(*existing.entry) {
 			d.putEntry(id, p.Entry)
 		}
-		if fold(p.Name) == fold(existing.entry.Name) {
+		if spelling.DiffersOnlyInCase(p.Name, existing.entry.Name) {
 			return nil
 		}
 		return d.checkName(id, p.Name)
@@ -125,21 +127,6 @@ func (r *Registry) find(s *state, file *fileView, id uuid.UUID) (*project, error
 	return nil, refuse(NotFound, "The registry has no such project, or it was removed. Check the id, or create the project.")
 }
 
-// checkName refuses the name of another project, also of one in the file: commands find projects by name.
-func (d *draft) checkName(id uuid.UUID, name string) error {
-	if name == "" {
-		return nil
-	}
-
-	other, isTaken := d.names[fold(name)]
-	listed, isInFile := d.file.named().names[fold(name)]
-	fileNameApplies := isInFile && listed != id && d.projects[listed] == nil
-	if (isTaken && other != id) || fileNameApplies {
-		return refuse(Conflict, "Another project has this name, in some letter case. Choose another name.")
-	}
-	return nil
-}
-
 // Project returns a registered project.
 func (r *Registry) Project(id uuid.UUID) (Project, error) {
 	file := r.fileView()
@@ -168,16 +155,4 @@ func (r *Registry) Projects(after uuid.UUID, limit int) (page []Project) {
 		page = append(page, Project{id, *r.state.projects[id].entry})
 	}
 	return page
-}
-
-// Named returns the registered project with a name, in any letter case.
-func (r *Registry) Named(name string) (p Project, found bool) {
-	r.mu.RLock()
-	defer r.mu.RUnlock()
-
-	id, found := r.state.names[fold(name)]
-	if !found {
-		return p, false
-	}
-	return Project{id, *r.state.projects[id].entry}, true
 }

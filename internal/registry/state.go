@@ -28,10 +28,10 @@ type state struct {
 	keys     map[issuedkey.Hash]*Key // the issued keys
 
 	// These cover the projects that aren't removed.
-	ids    []uuid.UUID          // sorted
-	names  map[string]uuid.UUID // the project with each folded name
-	plans  counts               // number of projects with each plan
-	fields counts               // number of projects that set each limit
+	ids    []uuid.UUID // sorted
+	names  nameIndex
+	plans  counts // number of projects with each plan
+	fields counts // number of projects that set each limit
 
 	unsettled map[uuid.UUID]bool // projects that have changed since the last call of settle
 }
@@ -39,6 +39,8 @@ type state struct {
 type project struct {
 	entry *Entry // nil if only changes of its keys have been applied so far
 	keys  []*Key // sorted by id
+
+	newlyEnded int // number of ended keys that were applied since the last call of forgetEndedKeys
 
 	registration *policy.Registration // what the policy sees; replaced at each change
 }
@@ -56,7 +58,7 @@ func (c counts) add(name string, n int) {
 func newState() *state {
 	return &state{
 		projects: map[uuid.UUID]*project{}, keys: map[issuedkey.Hash]*Key{},
-		names: map[string]uuid.UUID{}, plans: counts{}, fields: counts{},
+		names: nameIndex{}, plans: counts{}, fields: counts{},
 	}
 }
 
@@ -119,12 +121,10 @@ func (s *state) index(id uuid.UUID, e *Entry, n int) {
 		return
 	}
 
-	switch {
-	case e.Name == "":
-	case n > 0:
-		s.names[fold(e.Name)] = id
-	default:
-		delete(s.names, fold(e.Name))
+	if n > 0 {
+		s.names.add(e.Name, id)
+	} else {
+		s.names.remove(e.Name, id)
 	}
 
 	if e.Plan != "" {
@@ -143,8 +143,17 @@ func (s *state) setKey(p *project, key *Key) {
 		p.keys = slices.Insert(p.keys, i, key)
 	}
 
-	if !key.Signed {
-		s.keys[key.hash] = key
+	if key.Signed {
+		return
+	}
+	s.keys[key.hash] = key
+
+	// A load gets every key that was ever issued, so it can't wait for settle to forget them.
+	if now := time.Now(); !key.IsLive(now) {
+		p.newlyEnded++
+		if p.newlyEnded == keptEndedKeys {
+			s.forgetEndedKeys(p, now)
+		}
 	}
 }
 
@@ -186,6 +195,8 @@ func compareIDs(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) }
 // forgetEndedKeys keeps only the issued keys that are live, or have ended last. The revocation of a signed key always
 // stays, because the key would work again without it.
 func (s *state) forgetEndedKeys(p *project, now time.Time) {
+	p.newlyEnded = 0
+
 	var ended []*Key
 	for _, key := range p.keys {
 		if !key.Signed && !key.IsLive(now) {

@@ -7,11 +7,14 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
+	"strings"
+	"unicode/utf8"
 
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // Imported says what Import has done with the projects of the file.
@@ -31,7 +34,7 @@ type Skipped struct {
 // Import copies the projects of the file and their revocations, all or none. Repeating it changes nothing.
 func (r *Registry) Import(ctx context.Context) (result Imported, err error) {
 	err = r.write(ctx, Author{RequestID: uuid.NewString(), KeyID: "gateway registry import"}, func(d *draft) error {
-		i := importer{draft: d, newNames: map[string]bool{}}
+		i := importer{draft: d, newNames: nameIndex{}}
 		var mistakes []error
 		for _, id := range d.file.file.IDs() {
 			if why := r.whyNotImported(d, id); why != "" {
@@ -68,7 +71,7 @@ func (r *Registry) whyNotImported(d *draft, id uuid.UUID) string {
 type importer struct {
 	*draft
 	Imported
-	newNames map[string]bool // folded names of the added projects
+	newNames nameIndex // the added projects
 }
 
 // add puts the changes for one project into the draft. Its revocations come first, so that a gateway that reads the
@@ -80,12 +83,8 @@ func (i *importer) add(id uuid.UUID) error {
 		existing = &project{}
 	}
 
-	for _, keyID := range slices.Compact(inFile.RevokedIDs()) {
-		// The file has an odd item both as it's written and as it was probably meant. Only the second can be stored.
-		if key := orSigned(existing.key(keyID), id, keyID); !key.Revoked && isPrintable(keyID) {
-			i.revoke(key)
-			i.Revocations++
-		}
+	if err := i.addRevocations(id, existing); err != nil {
+		return err
 	}
 
 	if existing.entry != nil {
@@ -98,12 +97,33 @@ func (i *importer) add(id uuid.UUID) error {
 	if err != nil {
 		return err
 	}
-	if _, isTaken := i.names[fold(entry.Name)]; entry.Name != "" && (isTaken || i.newNames[fold(entry.Name)]) {
-		return errors.New("another project has this name, in some letter case; rename one of them")
+	if len(i.names.with(entry.Name))+len(i.newNames.with(entry.Name)) > 0 && entry.Name != "" {
+		return errors.New("another project has this name, or one that differs only in letter case, spaces or invisible characters; " +
+			"rename one of them")
 	}
-	i.newNames[fold(entry.Name)] = true
+	i.newNames.add(entry.Name, id)
 	i.Added = append(i.Added, id)
 	i.putEntry(id, entry)
+	return nil
+}
+
+// addRevocations revokes each id that the file revokes, or fails. The file has an odd item both as it's written and as it
+// was probably meant, and a key may have either id.
+func (i *importer) addRevocations(id uuid.UUID, existing *project) error {
+	inFile := i.file.file.Project(id)
+	if inFile.HidesRevokedIDs() {
+		return errors.New("an item of revoked_keys has both a key and other text, which may be an id or a secret; write only ids")
+	}
+
+	for _, keyID := range slices.Compact(inFile.RevokedIDs()) {
+		if keyID == "" || !utf8.ValidString(keyID) || strings.ContainsRune(keyID, 0) {
+			return fmt.Errorf("a database can't store the revoked id %.100q; correct it, or revoke the key by replacing the secret", keyID)
+		}
+		if key := orSigned(existing.key(keyID), id, keyID); !key.Revoked {
+			i.revoke(key)
+			i.Revocations++
+		}
+	}
 	return nil
 }
 
@@ -142,7 +162,7 @@ func LimitValue(limit policy.Explanation) json.RawMessage {
 	if _, err := strconv.ParseInt(limit.Value, 10, 64); err == nil {
 		return json.RawMessage(limit.Value)
 	}
-	if limit.Value == "unlimited" {
+	if limit.Value == explained.Unlimited {
 		return json.RawMessage("null")
 	}
 	return json.RawMessage(strconv.Quote(limit.Value))

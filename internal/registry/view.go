@@ -42,19 +42,19 @@ func (r *Registry) fileView() *fileView {
 
 // named says which projects a policy file names.
 type named struct {
-	listed     []uuid.UUID          // the projects with an entry, in order
-	privileged map[uuid.UUID]bool   // the projects in a route or an issuer
-	projects   map[uuid.UUID]bool   // both of the above
-	names      map[string]uuid.UUID // the listed projects, by their folded name
+	listed     []uuid.UUID        // the projects with an entry, in order
+	privileged map[uuid.UUID]bool // the projects in a route or an issuer
+	projects   map[uuid.UUID]bool // both of the above
+	names      nameIndex          // the listed projects
 }
 
 func namedIn(file *policy.Policy) named {
-	n := named{privileged: map[uuid.UUID]bool{}, projects: map[uuid.UUID]bool{}, names: map[string]uuid.UUID{}}
+	n := named{privileged: map[uuid.UUID]bool{}, projects: map[uuid.UUID]bool{}, names: nameIndex{}}
 	for _, id := range file.IDs() {
 		if project := file.Project(id); project.Listed() {
 			n.listed = append(n.listed, id)
 			n.projects[id] = true
-			n.names[fold(project.Name)] = id
+			n.names.add(project.Name, id)
 		}
 	}
 

@@ -6,7 +6,8 @@ import (
 	"encoding/csv"
 	"io"
 	"strings"
-	"unicode"
+
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 // formulaStarts are the characters that spreadsheets take for the start of a formula, with their full-width forms.
@@ -39,14 +40,14 @@ func escape(cell string) string {
 	var safe strings.Builder
 	atStart := true
 	for _, r := range cell {
-		if !unicode.IsPrint(r) {
+		if !spelling.IsPrint(r) {
 			r = '?'
 		}
 		if atStart && strings.ContainsRune(formulaStarts, r) {
 			safe.WriteByte('\'')
 		}
 		safe.WriteRune(r)
-		if r != ' ' && r != '"' {
+		if !spelling.IsBlank(r) && r != '"' {
 			atStart = r == ';'
 		}
 	}

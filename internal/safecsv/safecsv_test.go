@@ -7,17 +7,19 @@ import (
 
 func TestWriter_CellsStayText(t *testing.T) {
 	for cell, want := range map[string]string{
-		"user-7@a.test": "user-7@a.test",
-		"=1+1":          "'=1+1",
-		"+1":            "'+1",
-		"-1":            "'-1",
-		"@SUM(A1)":      "'@SUM(A1)",
-		"＝1":            "'＝1",
-		" =1":           `" '=1"`, //nolint:gocritic // the space is the case
-		"a;=1":          "a;'=1",
-		`a;"=1`:         `"a;""'=1"`,
-		"a,b":           `"a,b"`,
-		"\t=1\n\x1b[2J": "?=1??[2J",
+		"user-7@a.test":  "user-7@a.test",
+		"=1+1":           "'=1+1",
+		"+1":             "'+1",
+		"-1":             "'-1",
+		"@SUM(A1)":       "'@SUM(A1)",
+		"＝1":             "'＝1",
+		" =1":            `" '=1"`, //nolint:gocritic // the space is the case
+		"山田\u3000商店":     "山田\u3000商店",
+		"\u200d\u3000=1": "\u200d\u3000'=1",
+		"a;=1":           "a;'=1",
+		`a;"=1`:          `"a;""'=1"`,
+		"a,b":            `"a,b"`,
+		"\t=1\n\x1b[2J":  "?=1??[2J",
 	} {
 		var out strings.Builder
 		w := NewWriter(&out)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/setup/explained"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/shell"
 )
@@ -131,7 +132,7 @@ func (a Advice) withCommands(project uuid.UUID) Advice {
 // adviceFor returns the advice for one limit that was hit: a plan that fits, a higher value, and the dominant caller.
 func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 	limit := explain(c.Policy(), data.ID, hit.Field)
-	advice := Advice{Hit: hit, Value: limit.Value, Source: limit.Source, IsOwn: limit.Source == "project", IsPerCaller: isPerCaller(hit.Field)}
+	advice := Advice{Hit: hit, Value: limit.Value, Source: limit.Source, IsOwn: limit.Source == explained.ByProject, IsPerCaller: isPerCaller(hit.Field)}
 	if field := missingCallerLimit(hit.Field, data.Policy.Limits); field != "" {
 		advice.Dominant = dominant(data.Usage.Callers, field)
 	}

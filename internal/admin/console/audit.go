@@ -8,12 +8,12 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/shell"
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 const (
@@ -123,7 +123,7 @@ func exportCommand(filters url.Values) string {
 // printable replaces control characters, which a terminal would act on even within quotes.
 func printable(text string) string {
 	return strings.Map(func(r rune) rune {
-		if unicode.IsPrint(r) {
+		if spelling.IsPrint(r) {
 			return r
 		}
 		return '?'

@@ -7,6 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // LimitRow is a limit of a project.
@@ -29,7 +30,7 @@ func limitRows(p *policy.Policy, project uuid.UUID) (rows []LimitRow) {
 	ofPlan := p.ExplainPlan(plan)
 	for i, limit := range p.Explain(project) {
 		row := LimitRow{Explanation: limit}
-		if ofPlan[i].Source == "plan "+plan && amount(limit) < amount(ofPlan[i]) {
+		if ofPlan[i].Source == explained.ByPlan(plan) && amount(limit) < amount(ofPlan[i]) {
 			row.OfPlan = ofPlan[i].Value
 		}
 		rows = append(rows, row)

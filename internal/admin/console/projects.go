@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 const pageProjects = 50
@@ -106,10 +107,10 @@ func (c *Console) addPolicy(row *ProjectRow, period Period) {
 	row.Quota = quotaFor(period, row.Requests, project.Limits)
 }
 
-// matches reports whether the name contains a text, or the id starts with it, in any letter case.
+// matches reports whether the name contains a text, or the id starts with it, in any spelling.
 func (p Project) matches(text string) bool {
-	text = strings.ToLower(text)
-	return strings.Contains(strings.ToLower(p.Name), text) || strings.HasPrefix(p.ID.String(), text)
+	text = spelling.Fold(text)
+	return strings.Contains(spelling.Fold(p.Name), text) || strings.HasPrefix(p.ID.String(), text)
 }
 
 func projectPath(id uuid.UUID) string { return "/projects/" + id.String() }

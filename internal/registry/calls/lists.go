@@ -39,8 +39,8 @@ func (c *call) listProjects() (any, error) {
 	case cursor != "":
 		return nil, errCursor // a search by name has only one page
 	default:
-		if project, found := c.Registry.Named(c.query.Get("name")); found {
-			projects = append(projects, project)
+		if projects, err = c.Registry.Named(c.query.Get("name")); err != nil {
+			return nil, err
 		}
 	}
 	return pageOf("projects", projects, limit, func(p registry.Project) string { return p.ID.String() }), nil

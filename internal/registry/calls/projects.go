@@ -14,14 +14,22 @@ import (
 
 func (c *call) createProject() (any, error) {
 	project, created, err := c.Registry.Create(c.ctx, c.Author, c.project, c.body)
+	if err != nil {
+		return nil, err
+	}
+
 	if created {
 		c.status = http.StatusCreated
 	}
-	return project, err
+	return withWarnings(project.Members(), c.policyWarnings(project)), nil
 }
 
 func (c *call) patchProject() (any, error) {
-	return c.Registry.Patch(c.ctx, c.Author, c.project, c.body)
+	project, err := c.Registry.Patch(c.ctx, c.Author, c.project, c.body)
+	if err != nil {
+		return nil, err
+	}
+	return withWarnings(project.Members(), c.policyWarnings(project)), nil
 }
 
 func (c *call) removeProject() (any, error) {
@@ -41,7 +49,11 @@ func (c *call) issueKey() (any, error) {
 }
 
 func (c *call) shortenKey() (any, error) {
-	return c.Registry.Shorten(c.ctx, c.Author, c.project, c.keyID, c.body)
+	result, err := c.Registry.Shorten(c.ctx, c.Author, c.project, c.keyID, c.body)
+	if err != nil {
+		return nil, err
+	}
+	return withWarnings(result.Key.Members(), result.Warnings), nil
 }
 
 func (c *call) revokeKey() (any, error) {
@@ -65,21 +77,30 @@ func (c *call) showProject() (any, error) {
 		limits[limit.Field] = registry.LimitValue(limit)
 	}
 
-	used, warnings := c.usage()
+	used, lacks := c.usage()
+	members := project.Members()
+	members["limits"] = limits
+	members["usage"] = used
+	return withWarnings(members, slices.Concat(lacks, c.policyWarnings(project))), nil
+}
+
+// policyWarnings returns a sentence for each part of a project's entry that the policy file keeps from applying.
+func (c *call) policyWarnings(project registry.Project) (warnings []string) {
+	current := c.Policy()
 	if project.Plan != "" && !slices.Contains(current.Plans(), project.Plan) {
 		warnings = append(warnings, "The policy file no longer has the project's plan, so the default limits apply.")
 	}
 	if applied := current.Project(project.ID); applied.Line > 0 && applied.Suspension != project.Suspended {
 		warnings = append(warnings, fmt.Sprintf("The policy file suspends the project, on line %d.", applied.Line))
 	}
+	return warnings
+}
 
-	members := project.Members()
-	members["limits"] = limits
-	members["usage"] = used
+func withWarnings(members map[string]any, warnings []string) map[string]any {
 	if len(warnings) > 0 {
 		members["warnings"] = warnings
 	}
-	return members, nil
+	return members
 }
 
 // projectUsage has the forwarded requests that count against a project's limits per day and month.

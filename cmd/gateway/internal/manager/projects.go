@@ -6,9 +6,10 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
-	"strings"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 // ErrNoSuchName means that no registered project has a name.
@@ -21,6 +22,7 @@ type Project struct {
 	Plan      string    `json:"plan"`
 	Suspended any       `json:"suspended"` // false, "fully" or "partly"
 	Removed   bool      `json:"removed"`
+	Warnings  []string  `json:"warnings"`
 
 	// Only [Client.Show] fills in these.
 	Limits Members `json:"limits"`
@@ -28,7 +30,6 @@ type Project struct {
 		Today     int64 `json:"today"`
 		ThisMonth int64 `json:"this_month"`
 	} `json:"usage"` // nil if usage is unavailable
-	Warnings []string `json:"warnings"`
 
 	Members Members `json:"-"` // the whole object
 }
@@ -55,7 +56,7 @@ func (c *Client) Check(ctx context.Context) error {
 	return err
 }
 
-// Find returns the UUID of the project that text names, by its UUID or by its name in any letter case. A UUID doesn't
+// Find returns the UUID of the project that text names, by its UUID or by its name in any spelling. A UUID doesn't
 // have to be registered.
 func (c *Client) Find(ctx context.Context, text string) (uuid.UUID, error) {
 	if id, err := uuid.Parse(text); err == nil {
@@ -68,14 +69,10 @@ func (c *Client) Find(ctx context.Context, text string) (uuid.UUID, error) {
 		return uuid.Nil, err
 	case len(found) == 0:
 		return uuid.Nil, fmt.Errorf("%w %.100q; gateway project list shows the names, and a removed project has only its UUID", ErrNoSuchName, text)
-	case len(found) > 1 || !isSameName(found[0].Name, text):
+	case len(found) > 1 || spelling.Fold(found[0].Name) != spelling.Fold(text):
 		return uuid.Nil, ErrNoRegistry
 	}
 	return found[0].ID, nil
-}
-
-func isSameName(a, b string) bool {
-	return strings.EqualFold(a, b) || strings.EqualFold(strings.ToLower(a), strings.ToLower(b))
 }
 
 // Add creates a project. It also succeeds if the project exists with the same fields.

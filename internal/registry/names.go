@@ -1,0 +1,85 @@
+package registry
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/spelling"
+)
+
+// nameIndex has the projects with each name, in any spelling. A name has several only if 0.6.0 has registered them.
+type nameIndex map[string][]uuid.UUID
+
+func (n nameIndex) add(name string, id uuid.UUID) {
+	if name != "" {
+		folded := spelling.Fold(name)
+		n[folded] = append(n[folded], id)
+	}
+}
+
+func (n nameIndex) remove(name string, id uuid.UUID) {
+	folded := spelling.Fold(name)
+	n[folded] = slices.DeleteFunc(n[folded], func(other uuid.UUID) bool { return other == id })
+	if len(n[folded]) == 0 {
+		delete(n, folded)
+	}
+}
+
+func (n nameIndex) with(name string) []uuid.UUID { return n[spelling.Fold(name)] }
+
+func parseName(value json.RawMessage) (string, error) {
+	name, err := parseText("name", value)
+	isLikeAnID := readsAsUUID(name) || readsAsUUID(input.Clean(name))
+	if err == nil && isLikeAnID {
+		return "", refuse(Invalid, "The name must not be a UUID, because commands would take it for a project's id; choose another.")
+	}
+	return name, err
+}
+
+// readsAsUUID reports whether commands would take a text for a UUID. Their parser ignores any two characters around one.
+func readsAsUUID(text string) bool {
+	_, err := uuid.Parse(text)
+	return err == nil
+}
+
+// checkName refuses a new name that looks like that of another project, also of one in the file: commands find projects
+// by name.
+func (d *draft) checkName(id uuid.UUID, name string) error {
+	if name == "" {
+		return nil
+	}
+	if spelling.Fold(name) == "" {
+		return refuse(Invalid, "The name has only invisible characters; choose another.")
+	}
+
+	isTaken := slices.ContainsFunc(d.names.with(name), func(other uuid.UUID) bool { return other != id })
+	isTakenInFile := slices.ContainsFunc(d.file.named().names.with(name), func(listed uuid.UUID) bool {
+		return listed != id && d.projects[listed] == nil // the file's name of a registered project has no effect
+	})
+	if isTaken || isTakenInFile {
+		return refuse(Conflict, "Another project has this name, or one that differs only in letter case, spaces or invisible characters. "+
+			"Choose another name.")
+	}
+	return nil
+}
+
+// Named returns the registered project with a name in any spelling, or none. It refuses to choose between two.
+func (r *Registry) Named(name string) ([]Project, error) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+
+	var alike []Project
+	for _, id := range r.state.names.with(name) {
+		alike = append(alike, Project{id, *r.state.projects[id].entry})
+	}
+
+	found := spelling.Find(alike, name, func(p Project) string { return p.Name })
+	if len(found) > 1 {
+		return nil, refuse(Conflict, "%d projects have a name that looks like this one. Use a UUID, such as %s or %s.",
+			len(found), found[0].ID, found[1].ID)
+	}
+	return found, nil
+}

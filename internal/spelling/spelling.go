@@ -1,0 +1,73 @@
+// Package spelling says which characters a name may have, and when two spellings are the same name.
+package spelling
+
+import (
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/unicode/norm"
+)
+
+// IsPrint is like [unicode.IsPrint], but also accepts the spaces of all scripts, and the invisible characters that some
+// scripts need within a word. Terminals act on none of them.
+func IsPrint(c rune) bool { return unicode.IsGraphic(c) || isJoiner(c) }
+
+// isJoiner reports whether a character only changes how its neighbors are joined, as in Persian, Sinhala or Mongolian.
+func isJoiner(c rune) bool {
+	const nonJoiner, joiner, vowelSeparator = '\u200c', '\u200d', '\u180e'
+	return c == nonJoiner || c == joiner || c == vowelSeparator
+}
+
+// IsBlank reports whether a character leaves no mark: it's a space, or invisible.
+func IsBlank(c rune) bool { return isSpace(c) || isInvisible(c) }
+
+func isSpace(c rune) bool {
+	const brailleBlank = '\u2800'
+	return unicode.IsSpace(c) || c == brailleBlank
+}
+
+func isInvisible(c rune) bool {
+	return c > unicode.MaxASCII && unicode.In(c, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point)
+}
+
+// Fold returns the same text for all spellings of a name. They may differ in letter case, in how an accent is encoded,
+// in the kind and number of spaces between words, and in invisible characters. A blank name gives "".
+func Fold(name string) string {
+	visible := strings.Map(func(c rune) rune {
+		if isInvisible(c) {
+			return -1
+		}
+		return c
+	}, name)
+	spaced := strings.Join(strings.FieldsFunc(visible, isSpace), " ")
+
+	// Some letters have a capital only without their accent, so the case changes while the two are apart.
+	return strings.ToLower(norm.NFC.String(strings.ToUpper(norm.NFD.String(spaced))))
+}
+
+// DiffersOnlyInCase reports whether two names are equal apart from letter case. That was the rule of 0.6.0, so a registry
+// can have several names with the same [Fold], but never two that differ only in case.
+func DiffersOnlyInCase(a, b string) bool {
+	return strings.ToLower(strings.ToUpper(a)) == strings.ToLower(strings.ToUpper(b)) //nolint:staticcheck // EqualFold tells the Turkish i's apart
+}
+
+// Find returns the items whose name is spelled most like a text: exactly, or else in another letter case, or else in
+// any spelling.
+func Find[T any](items []T, text string, nameOf func(T) string) (found []T) {
+	folded := Fold(text)
+	for _, matches := range []func(name string) bool{
+		func(name string) bool { return name == text },
+		func(name string) bool { return DiffersOnlyInCase(name, text) },
+		func(name string) bool { return folded != "" && Fold(name) == folded },
+	} {
+		for _, item := range items {
+			if name := nameOf(item); name != "" && matches(name) {
+				found = append(found, item)
+			}
+		}
+		if len(found) > 0 {
+			break
+		}
+	}
+	return found
+}
