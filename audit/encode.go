@@ -48,6 +48,7 @@ func (e *Event) encode() []byte {
 	o = o.text("route", e.Route)
 	o = o.text("upstream", e.Upstream)
 	o = o.text("proxy_request_id", e.ProxyRequestID)
+	o = o.integer("credits", e.Credits)
 
 	o = o.integer("status", int64(e.Status))
 	o = o.text("code", e.Code)

@@ -42,6 +42,7 @@ type Event struct {
 	Route          string `json:"route,omitempty"`
 	Upstream       string `json:"upstream,omitempty"`         // the instance that got the request
 	ProxyRequestID string `json:"proxy_request_id,omitempty"` // X-Request-Id from a trusted proxy
+	Credits        int64  `json:"credits,omitempty"`          // what the request has cost
 
 	Status       int       `json:"status,omitempty"`
 	Code         string    `json:"code,omitempty"`    // error code

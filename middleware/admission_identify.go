@@ -18,6 +18,7 @@ import (
 // admit that caller. route.Auth must be set.
 func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Route) error {
 	r.unbilled = route.Unbilled
+	r.account.price = price{cost: route.Cost, isSet: route.HasCost}
 
 	switch route.Auth {
 	case configs.ProxyAuthOff:

@@ -34,7 +34,10 @@ func (a *Audit) writeForwarded(c *fasthttp.RequestCtx, r *Record) {
 	e.ProxyRequestID = r.proxyRequestID
 	e.Method = shorten(r.Method, maxAuditedName)
 	e.Path = pathOf(c.Request.Header.RequestURI())
+	e.Credits = r.account.charged
 	a.addForwarded(c, r, e)
+
+	r.account.charged = 0 // a response that breaks off gets a second line, which must not show a second charge
 }
 
 // writeMalformed records a request that couldn't be parsed. Its path is unknown, so it may have been for the upstream.
@@ -73,7 +76,10 @@ func (a *Audit) wants(c *fasthttp.RequestCtx, r *Record) bool {
 func (a *Audit) wantsEach(r *Record) bool {
 	// A 503 for an unverified credential doesn't count as a failure: anyone can cause one with a made-up key id.
 	hasFailed := r.Status >= fasthttp.StatusInternalServerError && r.unverified == nil
-	isFromTheAPI := r.Code == "" // only the gateway's own errors have a code
+
+	// Only the gateway's own errors have a code. A request whose client has left has one too, even if the API's response
+	// was charged.
+	isFromTheAPI := r.Code == "" || r.account.charged > 0
 	return hasFailed || (isFromTheAPI && (r.Has.Fence || a.Forwarded == configs.AuditAll))
 }
 

@@ -53,9 +53,11 @@ type exchange struct {
 	sent     atomic.Bool // true once the whole request was sent
 	received bool        // true once the whole response was read
 
-	mu    sync.Mutex // guards cause and abort
-	cause error      // why the exchange was cancelled; nil if it wasn't
-	abort func()     // interrupts whatever the exchange waits for
+	mu             sync.Mutex // guards the fields of this group
+	cause          error      // why the exchange was cancelled; nil if it wasn't
+	abort          func()     // interrupts whatever the exchange waits for
+	outlivesClient bool       // true while it has to wait for the response even if the client leaves; see cost.go
+	orphaned       bool       // true if the client has left meanwhile
 
 	// What the supervisor needs to know; see supervisor.go.
 	index      int                    // position in the list of all exchanges
@@ -104,6 +106,7 @@ func (x *exchange) run() error {
 	if err == nil {
 		err = x.send()
 	}
+	isOrphaned := x.endAttempts()
 
 	x.writing.Lock() // never unlocked: from here on, the supervisor must not write to the client
 	if x.kind == kindUpload && (x.upload == nil || !x.upload.isComplete()) {
@@ -113,12 +116,26 @@ func (x *exchange) run() error {
 	if err != nil {
 		err = x.problem(err)
 		x.recordOutcome(err)
+		if isOrphaned && !errors.Is(err, errIncompleteBody) {
+			return errClientLeft
+		}
 		return err
 	}
 
 	x.noteIfClientLeft()
 	x.recordOutcome(nil)
-	return x.respond()
+
+	cost := x.cost()
+	if isOrphaned {
+		x.record.Charge(cost)
+		return errClientLeft
+	}
+
+	if err := x.respond(); err != nil { // the client gets an error of the gateway instead, which is free
+		return err
+	}
+	x.record.Charge(cost)
+	return nil
 }
 
 // recordOutcome notes for the pool whether the upstream's instance succeeded or failed. It notes nothing if the
@@ -164,6 +181,10 @@ func (x *exchange) hijack(serve func(client net.Conn)) {
 func (x *exchange) cancel(cause error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
+	x.cancelLocked(cause)
+}
+
+func (x *exchange) cancelLocked(cause error) {
 	if x.cause == nil {
 		x.cause = cause
 		if x.abort != nil {

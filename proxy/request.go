@@ -106,7 +106,7 @@ func (x *exchange) appendClientHeaders(b []byte) []byte {
 		}
 
 		normalized := clientconn.NormalizeHeader(buffer[:0], name)
-		if !x.proxy.trustedHeaders.mayPass(name, normalized, x.fromTrustedProxy) {
+		if !x.proxy.trustedHeaders.mayPass(name, normalized, x.fromTrustedProxy) || x.route.costHeader.is(normalized) {
 			continue
 		}
 		if string(normalized) == "authorization" {

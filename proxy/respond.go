@@ -132,6 +132,8 @@ func (x *exchange) passInformational() error {
 	x.writing.Lock()
 	defer x.writing.Unlock()
 	_ = x.clientConn.SetWriteDeadline(time.Now().Add(x.proxy.bodyIdleTimeout)) // if this fails, so does the next write
-	_, err := x.clientConn.Write(b)
-	return err
+	if _, err := x.clientConn.Write(b); err != nil && !x.loseClient() {
+		return err
+	}
+	return nil
 }

@@ -15,7 +15,8 @@ import (
 type route struct {
 	*routing.Route
 
-	service *service // nil if the route forwards nothing
+	service    *service    // nil if the route forwards nothing
+	costHeader *costHeader // nil if it has none
 }
 
 // routes holds the routes of one version of the policy. It never changes: a reload replaces it.
@@ -96,7 +97,7 @@ func (p *Proxy) newRoutes(from *policy.Policy, known map[string]*service) *route
 			}
 			rs.services[name] = s
 		}
-		rs.all = append(rs.all, route{r, s})
+		rs.all = append(rs.all, route{r, s, newCostHeader(r.CostHeader)})
 	}
 	return rs
 }

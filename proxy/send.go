@@ -36,6 +36,9 @@ func (x *exchange) send() (err error) {
 		if err := x.buildRequest(); err != nil {
 			return err
 		}
+		if err := x.beginAttempt(); err != nil {
+			return err
+		}
 
 		// Only a connection that closed before any response had arrived can lead to a retry.
 		err := x.try()

@@ -92,7 +92,7 @@ func (p *Proxy) every(interval time.Duration, f func(now time.Time)) {
 	}
 }
 
-// check cancels the exchange if the client has left or the upstream takes too long.
+// check notices if the client has left, or the upstream takes too long.
 func (x *exchange) check(now time.Time) {
 	if deadline := x.deadline.Load(); deadline != 0 && !x.streaming.Load() && int64(now.Sub(start)) > deadline {
 		x.cancel(errResponseTimeout)
@@ -110,7 +110,7 @@ func (x *exchange) check(now time.Time) {
 		return // the WebSocket's own reads notice a client that has left
 	}
 	if x.clientLeft() {
-		x.cancel(errClientLeft)
+		x.loseClient()
 	}
 }
 

@@ -1,0 +1,271 @@
+package assembly_test
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+const pricedRoutes = `
+routes:
+  /: {auth: required}
+  /balance: {auth: required, cost: 0}
+  /scrape: {auth: required, cost: 5, cost_header: X-Credits-Used}
+`
+
+var auditAll = map[string]string{"GATEWAY_AUDIT_FORWARDED": "all"}
+
+// respondAsAsked responds with the query's status and cost headers, and echoes the request's own cost header.
+func respondAsAsked(w http.ResponseWriter, r *http.Request) {
+	w.Header()["X-Credits-Used"] = append(r.URL.Query()["cost"], r.Header.Values("X-Credits-Used")...)
+	w.Header()["X-Credits-Used"] = append(w.Header()["X-Credits-Used"], r.Header.Values("X_credits_used")...)
+	if status, err := strconv.Atoi(r.URL.Query().Get("status")); err == nil {
+		w.WriteHeader(status)
+	}
+}
+
+func (s shop) get(target string, headers ...string) (*http.Response, string) {
+	request, _ := http.NewRequestWithContext(s.t.Context(), http.MethodGet, s.url+target, nil) // the URL is valid
+	request.Header.Set("Authorization", "Bearer "+s.key)
+	for i := 0; i < len(headers); i += 2 {
+		request.Header.Set(headers[i], headers[i+1])
+	}
+
+	response, err := http.DefaultClient.Do(request)
+	if err != nil {
+		s.t.Error(err)
+		return &http.Response{}, ""
+	}
+	defer response.Body.Close() //nolint:errcheck // only read
+	body, _ := io.ReadAll(response.Body)
+	return response, string(body)
+}
+
+var creditsLeftInHeader = regexp.MustCompile(`"credits-\w+";r=(\d+)`)
+
+// creditsLeft returns what a customer sees on a route that costs nothing.
+func (s shop) creditsLeft() int {
+	response, _ := s.get("/balance")
+	match := creditsLeftInHeader.FindStringSubmatch(response.Header.Get("RateLimit"))
+	if match == nil {
+		s.t.Fatalf("/balance has no credits in its headers: %d %v", response.StatusCode, response.Header)
+	}
+	left, _ := strconv.Atoi(match[1])
+	return left
+}
+
+func TestCredits_ResponseDecidesTheCost(t *testing.T) {
+	t.Parallel()
+	s := openShop(t, respondAsAsked, pricedRoutes+"default: {credits_per_day: 2000000000}", auditAll)
+
+	for _, c := range []struct {
+		target  string
+		headers []string
+		want    int
+	}{
+		{"/scrape", nil, 5},
+		{"/scrape?status=404", nil, 5},
+		{"/scrape?status=429", nil, 5},
+		{"/scrape?status=500", nil, 0},
+		{"/scrape?status=503&cost=2", nil, 2},
+		{"/scrape?cost=0", nil, 0},
+		{"/scrape?cost=1000000000", nil, 1000000000},
+		{"/scrape?cost=3&cost=9&cost=4", nil, 9},
+		{"/scrape?cost=" + url.QueryEscape("3, 8"), nil, 8},
+		{"/scrape?cost=1000000001", nil, 5},
+		{"/scrape?cost=1,000", nil, 5},
+		{"/scrape?cost=-1", nil, 5},
+		{"/scrape?cost=1.5&status=500", nil, 0},
+		{"/scrape?cost=", nil, 5},
+		{"/scrape", []string{"X-Credits-Used", "0", "X_credits_used", "1"}, 5},
+		{"/scrape", []string{"Authorization", "Bearer nonsense"}, 0},
+		{"/scrape", []string{"X-Volcano-Fence", "job=1"}, 0},
+		{"/other?cost=7", nil, 0},
+	} {
+		before := s.creditsLeft()
+		response, _ := s.get(c.target, c.headers...)
+		if got := before - s.creditsLeft(); got != c.want {
+			t.Errorf("%s with %q cost %d credits, want %d", c.target, c.headers, got, c.want)
+		}
+
+		line := response.Header.Get("X-Volcano-Request-Id") + fmt.Sprintf(`.*"credits":%d,`, c.want)
+		if c.want > 0 {
+			testkit.Eventually(t, "the audit log has "+line, func() bool { return regexp.MustCompile(line).MatchString(s.audit.String()) })
+		}
+	}
+
+	if response, _ := s.get("/scrape?cost=3"); response.Header.Get("X-Credits-Used") != "3" {
+		t.Errorf("the client got %v, want the API's X-Credits-Used", response.Header)
+	}
+}
+
+func TestCredits_RefuseLikeRequests(t *testing.T) {
+	t.Parallel()
+	billingDay := time.Now().UTC().AddDate(0, 0, 3).Day()
+	month := usage.BillingMonth(billingDay, time.Now())
+	limits := fmt.Sprintf("projects: {PROJECT: {name: shop, requests_per_month: 5, credits_per_month: 13, billing_day: %d}}", billingDay)
+	s := openShop(t, respondAsAsked, pricedRoutes+limits, nil)
+
+	response, _ := s.get("/scrape")
+	window := int(month.End.Sub(month.Start).Seconds())
+	for name, want := range map[string]string{
+		"RateLimit-Policy":      fmt.Sprintf(`"month";q=5;w=%d, "credits-month";q=13;w=%[1]d`, window),
+		"RateLimit":             `"month";r=4, "credits-month";r=8`,
+		"X-RateLimit-Remaining": "8", // enough for one more request, which is fewer than four
+		"X-RateLimit-Reset":     strconv.FormatInt(month.End.Unix(), 10),
+	} {
+		if got := regexp.MustCompile(`;t=\d+`).ReplaceAllString(response.Header.Get(name), ""); got != want {
+			t.Errorf("%s is %s, want %s", name, got, want)
+		}
+	}
+
+	s.get("/scrape?cost=7")
+	response, body := s.get("/scrape")
+	const refusal = "has 1 of its 13 credits for this month (UTC) left, but this request costs 5"
+	if response.StatusCode != http.StatusTooManyRequests || !strings.Contains(body, refusal) {
+		t.Errorf("with 1 credit left: %d %s, want 429 and %q", response.StatusCode, body, refusal)
+	}
+
+	s.get("/balance")
+	if response, _ := s.get("/other"); response.StatusCode != http.StatusOK || strings.Contains(response.Header.Get("RateLimit"), "credits") {
+		t.Errorf("a route without a cost: %d %v, want 200 and no limit on credits", response.StatusCode, response.Header)
+	}
+
+	if rows := s.adminGet("/usage").Body.String(); !strings.Contains(rows, `"limits_hit":{"credits_per_month":1}`) {
+		t.Errorf("usage is %s, want one refusal by credits_per_month", rows)
+	}
+
+	// The month has 4 of 5 requests too, but only one series.
+	const series = `gateway_project_usage_ratio{period="month",project="shop"} 0.92`
+	if metrics := s.adminGet("/metrics"); !strings.Contains(metrics.Body.String(), series) {
+		t.Errorf("the metrics lack %s: %d", series, metrics.Code)
+	}
+}
+
+func TestCredits_SimultaneousRequestsShareWhatIsLeft(t *testing.T) {
+	t.Parallel()
+	const clients, credits = 60, 5
+	arrived := make(chan bool, clients)
+	respond := make(chan struct{})
+	api := func(http.ResponseWriter, *http.Request) {
+		arrived <- true
+		<-respond
+	}
+
+	// With a limit per minute, requests wait for the store between their first check and their reservation.
+	s := openShop(t, api, "routes: {/: {auth: required, cost: 2}}\n"+
+		"default: {credits_per_day: 5, requests_per_minute: 100, caller_requests_per_minute: 100, used_up_status: 402}", nil)
+
+	var all sync.WaitGroup
+	for range clients {
+		all.Go(func() {
+			if response, _ := s.get("/"); response.StatusCode == http.StatusPaymentRequired {
+				arrived <- false
+			}
+		})
+	}
+
+	admitted := 0
+	for range clients {
+		if <-arrived {
+			admitted++
+		}
+	}
+	close(respond)
+	all.Wait()
+
+	if admitted != credits/2 {
+		t.Errorf("%d of %d requests that cost 2 got the last %d credits, want %d", admitted, clients, credits, credits/2)
+	}
+}
+
+// leave sends a request, and resets the connection once the API has it.
+func (s shop) leave(request string, arrived <-chan struct{}) {
+	conn, err := new(net.Dialer).DialContext(s.t.Context(), "tcp", strings.TrimPrefix(s.url, "http://"))
+	must(s.t, err)
+	line, rest, _ := strings.Cut(request, "\r\n")
+	_, err = fmt.Fprintf(conn, "%s HTTP/1.1\r\nHost: shop\r\nAuthorization: Bearer %s\r\n%s", line, s.key, rest)
+	must(s.t, err)
+
+	<-arrived
+	must(s.t, conn.(*net.TCPConn).SetLinger(0))
+	must(s.t, conn.Close())
+}
+
+func TestCredits_ClientThatLeavesPaysForTheResponse(t *testing.T) {
+	t.Parallel()
+	large := strings.Repeat("x", 1<<20)
+	for name, c := range map[string]struct {
+		request string
+		want    int
+	}{
+		"success":          {"GET /scrape\r\n\r\n", 5},
+		"named cost":       {"GET /scrape?cost=8\r\n\r\n", 8},
+		"failure":          {"GET /scrape?status=500\r\n\r\n", 0},
+		"interim response": {"GET /scrape?hints=1\r\n\r\n", 5},
+		"whole upload":     {fmt.Sprintf("POST /scrape\r\nContent-Length: %d\r\n\r\n%s", len(large), large), 5},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			arrived := make(chan struct{})
+			respond, mayRespond := context.WithCancel(t.Context())
+			defer mayRespond()
+			api := func(w http.ResponseWriter, r *http.Request) {
+				if r.URL.Path != "/scrape" {
+					return
+				}
+				_, _ = io.Copy(io.Discard, r.Body) // the response's cost shows whether it arrived
+				close(arrived)
+				<-respond.Done()
+				if r.URL.Query().Has("hints") {
+					w.WriteHeader(http.StatusEarlyHints)
+				}
+				respondAsAsked(w, r)
+			}
+			s := openShop(t, api, pricedRoutes+"default: {credits_per_day: 100}",
+				map[string]string{"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_UPSTREAM_CAPACITY": "1"})
+			s.leave(c.request, arrived)
+
+			// This request gets the only slot of the capacity once the gateway has noticed that the client has left.
+			if left := s.creditsLeft(); left != 95 {
+				t.Errorf("%d credits are left while the gateway waits, want 95", left)
+			}
+
+			mayRespond()
+			testkit.Eventually(t, "the request is audited as 499", func() bool { return s.audit.Count(`"status":499`) == 1 })
+			if left := s.creditsLeft(); left != 100-c.want {
+				t.Errorf("the request has cost %d credits, want %d", 100-left, c.want)
+			}
+		})
+	}
+}
+
+func TestCredits_UploadThatBreaksOffIsFree(t *testing.T) {
+	t.Parallel()
+	arrived := make(chan struct{})
+	api := func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/scrape" {
+			close(arrived)
+			_, _ = io.Copy(io.Discard, r.Body) // it fails when the gateway closes the connection
+		}
+	}
+	s := openShop(t, api, pricedRoutes+"default: {credits_per_day: 100}", nil)
+
+	s.leave("POST /scrape\r\nContent-Length: 1000000\r\n\r\nthe beginning", arrived)
+	testkit.Eventually(t, "the request is audited as 400", func() bool { return s.audit.Count(`"status":400`) == 1 })
+	if left := s.creditsLeft(); left != 100 {
+		t.Errorf("the request has cost %d credits, want none", 100-left)
+	}
+}

@@ -1,0 +1,141 @@
+package proxy
+
+import (
+	"bytes"
+	"cmp"
+	"log/slog"
+	"net/http"
+	"strconv"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/middleware"
+)
+
+// A request is charged once, when its response begins. Nothing is refunded later, so no crash can make a bill too high.
+//
+// So an exchange that may cost something outlives its client, until the response begins. Otherwise a client could have
+// the work done for free by leaving, or would have to pay for an API that hangs.
+
+// costHeader is the cost_header of a route.
+type costHeader struct {
+	name       string
+	normalized string       // see clientconn.NormalizeHeader
+	warnedAt   atomic.Int64 // minute of the last warning about its value, in Unix time
+}
+
+// newCostHeader returns nil if name is empty.
+func newCostHeader(name string) *costHeader {
+	if name == "" {
+		return nil
+	}
+	return &costHeader{name: name, normalized: string(clientconn.NormalizeHeader(nil, []byte(name)))}
+}
+
+// is reports whether a request's header is the cost header, in any spelling. The API might echo it, so it's removed.
+func (h *costHeader) is(normalized []byte) bool {
+	return h != nil && h.normalized == string(normalized)
+}
+
+// cost returns the credits that the upstream's response costs. Call it before the body is read.
+func (x *exchange) cost() int64 {
+	if named, found := x.namedCost(); found {
+		return named
+	}
+	if x.response.status >= http.StatusInternalServerError {
+		return 0
+	}
+	return x.route.Cost
+}
+
+// namedCost returns the highest valid number in the response's cost headers.
+func (x *exchange) namedCost() (highest int64, found bool) {
+	if x.route.costHeader == nil {
+		return 0, false
+	}
+
+	for _, h := range x.response.headers {
+		if !middleware.IsHeader(h.name, x.route.costHeader.name) {
+			continue
+		}
+
+		// Servers may join several headers into one. They add a space, so 1,000 isn't mistaken for two numbers.
+		for value := range bytes.SplitSeq(h.value, []byte(", ")) {
+			n, err := strconv.ParseUint(string(value), 10, 63)
+			if err != nil || n > policy.MaxCost {
+				x.warnAboutCost()
+				continue
+			}
+			highest = max(highest, int64(n))
+			found = true
+		}
+	}
+	return highest, found
+}
+
+// warnAboutCost logs an invalid cost header, at most once a minute for each route.
+func (x *exchange) warnAboutCost() {
+	h := x.route.costHeader
+	if minute := time.Now().Unix() / 60; h.warnedAt.Swap(minute) == minute {
+		return
+	}
+	cmp.Or(x.proxy.Logger, slog.Default()).Warn("a cost header was ignored; the API has to send a whole number from 0 to 1000000000",
+		"route", x.route.Prefix, "header", h.name, "request_id", x.record.RequestID)
+}
+
+// beginAttempt is called before the request is written to a connection. From then on, an exchange that may cost
+// something outlives its client. It returns an error if the client has left during an earlier attempt.
+func (x *exchange) beginAttempt() error {
+	if x.route.Cost == 0 || x.record.Caller.Project == uuid.Nil { // an anonymous request has no project to charge
+		return nil
+	}
+
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.orphaned {
+		return errClientLeft
+	}
+	x.outlivesClient = true
+	return nil
+}
+
+// loseClient is called when the client has left. It cancels the exchange, unless that has to wait for its cost, and
+// reports whether the exchange goes on. Any goroutine may call it, and more than once.
+func (x *exchange) loseClient() (goesOn bool) {
+	x.mu.Lock()
+	if !x.outlivesClient {
+		x.cancelLocked(errClientLeft)
+		x.mu.Unlock()
+		return false
+	}
+
+	// Waiting must hide no outage, so status learns of it now. A client that leaves during its upload says nothing about
+	// the API. That upload ends the exchange, unless the rest of the body has arrived already.
+	x.orphaned = true
+	if x.kind != kindUpload || x.sent.Load() {
+		x.record.NoteClientLeft()
+	}
+	x.mu.Unlock()
+
+	// Other routes must not wait for it.
+	x.lost.Store(true)
+	x.releaseCapacity()
+	return true
+}
+
+// endAttempts is called when the response has begun, or won't come. It reports whether the exchange has outlived its
+// client. Afterwards, loseClient no longer uses the record.
+func (x *exchange) endAttempts() (isOrphaned bool) {
+	if x.route.Cost == 0 {
+		return false
+	}
+
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.outlivesClient = false
+	return x.orphaned
+}
