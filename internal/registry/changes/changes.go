@@ -6,6 +6,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"time"
 
 	"github.com/google/uuid"
@@ -43,13 +44,44 @@ type Query struct {
 
 	// Follows marks a read that keeps a gateway up to date. It never waits for the other reads, which may be slow.
 	Follows bool
+
+	// Numbers selects the changes with these numbers, in any order. If it isn't empty, only Follows and Commits may be set.
+	Numbers []int64
+
+	// Commits makes the read fail unless its server could confirm an Append, which a former primary can't. It waits for a
+	// running Append.
+	Commits bool
 }
+
+// Connections names some of a storage's connections to its server.
+type Connections int
+
+// The connections, by their use.
+const (
+	Readers   Connections = iota // for all reads
+	Searchers                    // for the reads without Query.Follows
+	Writer                       // for Append
+)
 
 // Errors of [Storage.Append]. After any other error, the changes may be stored or not.
 var (
 	ErrBehind     = errors.New("the registry has changed meanwhile") // nothing was stored
 	ErrNotApplied = errors.New("the change was not applied")
+
+	// ErrOlder is the ErrBehind of a table that hasn't grown, but lacks the caller's last change.
+	ErrOlder = fmt.Errorf("%w, and has lost a change", ErrBehind)
 )
+
+// CheckLast returns the error of an Append after last to a table that ends with found, or nil if they're the same.
+func CheckLast(last, found Position) error {
+	switch {
+	case found == last:
+		return nil
+	case found.Number > last.Number:
+		return ErrBehind
+	}
+	return ErrOlder
+}
 
 // Storage holds the table. It's safe for concurrent use, and only the context limits how long a call takes.
 type Storage interface {
@@ -57,12 +89,15 @@ type Storage interface {
 	// visit ends the call, and is returned. Read never waits for an Append, and visit may keep the change.
 	Read(ctx context.Context, q Query, visit func(Change) error) error
 
-	// Append adds all changes or none. Their numbers continue from last. It returns ErrBehind unless last is the table's
-	// last change, or the zero Position for an empty table.
+	// Append adds all changes or none. Their numbers continue from last. It returns the error of [CheckLast] unless last is
+	// the table's last change, or the zero Position for an empty table.
 	//
 	// When it returns nil, the table is as durable as a lease, up to the last change. That also holds if there was
 	// nothing to add, because the caller may be repeating a call whose outcome was unknown.
 	Append(ctx context.Context, last Position, changes []Change) error
+
+	// Reconnect makes later calls use new connections, because the database may have moved. It doesn't wait.
+	Reconnect(which Connections)
 
 	Close() error
 }

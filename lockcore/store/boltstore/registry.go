@@ -8,6 +8,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"github.com/google/uuid"
 	"go.etcd.io/bbolt"
@@ -19,8 +20,9 @@ var _ changes.Storage = (*registryFile)(nil)
 
 // registryFile implements changes.Storage.
 type registryFile struct {
-	path string
-	db   *bbolt.DB // nil if the file is only read, and doesn't exist
+	path     string
+	db       *bbolt.DB // nil if the file is only read, and doesn't exist
+	identity *fileIdentity
 }
 
 // OpenRegistry opens the registry in the file at path, for gateway.Config.Registry. It creates the file and its folder if
@@ -44,7 +46,12 @@ func OpenRegistry(path string, readOnly bool) (io.Closer, error) {
 			return nil, errors.Join(fmt.Errorf("preparing registry file %s: %w", path, err), db.Close())
 		}
 	}
-	return &registryFile{path: path, db: db}, nil
+
+	identity, err := identify(db)
+	if err != nil {
+		return nil, errors.Join(fmt.Errorf("opening registry file %s: %w", path, err), db.Close())
+	}
+	return &registryFile{path: path, db: db, identity: identity}, nil
 }
 
 // isMissing reports whether a file doesn't exist or is empty.
@@ -65,6 +72,9 @@ func (f *registryFile) Read(ctx context.Context, q changes.Query, visit func(cha
 
 	var selected []changes.Change
 	err := guard(func() error {
+		if err := f.identity.check(f.db); err != nil {
+			return err
+		}
 		return f.db.View(func(tx *bbolt.Tx) (err error) {
 			selected, err = selectChanges(tx, q)
 			return err
@@ -91,6 +101,10 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 	bucket := tx.Bucket(changesBucket)
 	if bucket == nil {
 		return nil, nil // the file is only read, and the process that created it stopped before it was prepared
+	}
+
+	if len(q.Numbers) > 0 {
+		return changesWithNumbers(bucket, q.Numbers)
 	}
 
 	type subject struct {
@@ -128,6 +142,23 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 	return selected, nil
 }
 
+func changesWithNumbers(bucket *bbolt.Bucket, numbers []int64) (selected []changes.Change, err error) {
+	for _, number := range slices.Compact(slices.Sorted(slices.Values(numbers))) {
+		key := appendInts(nil, number)
+		record := bucket.Get(key)
+		if record == nil {
+			continue
+		}
+
+		c, err := decodeChange(key, record)
+		if err != nil {
+			return nil, err
+		}
+		selected = append(selected, c)
+	}
+	return selected, nil
+}
+
 // Append implements changes.Storage. Each commit waits for the disk, even if it adds nothing.
 func (f *registryFile) Append(ctx context.Context, last changes.Position, added []changes.Change) error {
 	if f.db == nil {
@@ -136,6 +167,9 @@ func (f *registryFile) Append(ctx context.Context, last changes.Position, added 
 
 	mayBeStored := false
 	err := guard(func() error {
+		if err := f.identity.check(f.db); err != nil {
+			return err
+		}
 		return f.db.Update(func(tx *bbolt.Tx) error {
 			if err := putChanges(tx.Bucket(changesBucket), last, added); err != nil {
 				return err
@@ -147,6 +181,9 @@ func (f *registryFile) Append(ctx context.Context, last changes.Position, added 
 			return nil
 		})
 	})
+	if err == nil {
+		err = f.identity.check(f.db) // the file may have been replaced during the commit
+	}
 
 	switch {
 	case err == nil, errors.Is(err, changes.ErrBehind):
@@ -165,8 +202,8 @@ func putChanges(bucket *bbolt.Bucket, last changes.Position, added []changes.Cha
 			return err
 		}
 	}
-	if found.Position != last {
-		return changes.ErrBehind
+	if err := changes.CheckLast(last, found.Position); err != nil {
+		return err
 	}
 
 	bucket.FillPercent = 1 // nothing is ever inserted between two records
@@ -177,6 +214,9 @@ func putChanges(bucket *bbolt.Bucket, last changes.Position, added []changes.Cha
 	}
 	return nil
 }
+
+// Reconnect implements changes.Storage. A file has no connections.
+func (f *registryFile) Reconnect(changes.Connections) {}
 
 // Close implements changes.Storage.
 func (f *registryFile) Close() error {

@@ -109,16 +109,61 @@ func (r *registryTable) Read(ctx context.Context, q changes.Query, visit func(ch
 		return err
 	}
 
-	var b pgx.Batch
-	r.checkVersion(&b)
-	sql, arguments := selectChanges(q)
-	b.Queue(sql, arguments...).Query(func(rows pgx.Rows) error { return visitChanges(rows, visit) })
+	err := db.Transact(ctx, r.readBatch(q, visit))
+	if errors.Is(err, errDemoted) { // nothing was visited yet
+		db.Reconnect()
+		err = db.Transact(ctx, r.readBatch(q, visit))
+	}
 
-	err := db.Transact(ctx, &b)
 	if r.readOnly && postgres.Code(err) == postgres.NoTable && lacksRegistry(ctx, db) {
 		return nil
 	}
 	return err
+}
+
+// readBatch returns the statements of a read.
+func (r *registryTable) readBatch(q changes.Query, visit func(changes.Change) error) *pgx.Batch {
+	var b pgx.Batch
+	if !r.readOnly {
+		checkWritable(&b)
+	}
+	if q.Commits && !r.readOnly {
+		b.Queue(configureAppend, milliseconds(appendIdle))
+		b.Queue(lockRegistry)
+		r.checkStandby(&b)
+	}
+
+	r.checkVersion(&b)
+	sql, arguments := selectChanges(q)
+	b.Queue(sql, arguments...).Query(func(rows pgx.Rows) error { return visitChanges(rows, visit) })
+	return &b
+}
+
+var errDemoted = fmt.Errorf("the server has become read-only: %w", postgres.ErrReadOnly)
+
+// checkWritable adds a statement that fails if the server has become read-only since the gateway connected. Another
+// server may get the changes then.
+func checkWritable(b *pgx.Batch) {
+	b.Queue("SELECT current_setting('transaction_read_only')::bool").QueryRow(func(row pgx.Row) error {
+		var isReadOnly bool
+		if err := row.Scan(&isReadOnly); err != nil || !isReadOnly {
+			return err
+		}
+		return errDemoted
+	})
+}
+
+// Reconnect implements changes.Storage.
+func (r *registryTable) Reconnect(which changes.Connections) {
+	switch which {
+	case changes.Readers:
+		r.following.Reconnect()
+		r.searching.Reconnect()
+	case changes.Searchers:
+		r.searching.Reconnect()
+	case changes.Writer:
+		r.appending.Reconnect()
+	}
 }
 
 // lacksRegistry reports whether the database certainly has no table of the registry.
@@ -143,6 +188,9 @@ func selectChanges(q changes.Query) (sql string, arguments []any) {
 	}
 	if !q.Before.IsZero() {
 		sql += " AND time < " + placeholder(q.Before)
+	}
+	if len(q.Numbers) > 0 {
+		sql += " AND number = ANY(" + placeholder(q.Numbers) + ")"
 	}
 	if q.NoKeys {
 		sql += " AND key_id = ''"

@@ -83,10 +83,8 @@ func (r *registryTable) lockAt(ctx context.Context, conn *pgx.Conn, last changes
 		return err
 	case !locked:
 		return errRestoring
-	case found != last:
-		return changes.ErrBehind
 	}
-	return nil
+	return changes.CheckLast(last, found)
 }
 
 // insert adds the changes and commits. After an error, they may be stored unless the server has reported a rollback.

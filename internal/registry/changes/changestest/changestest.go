@@ -128,12 +128,14 @@ func queries(t *testing.T, writer, reader changes.Storage) {
 		{changes.Query{Project: uuid.New()}, nil},
 		{changes.Query{NoKeys: true}, []int64{1, 3, 5}},
 		{changes.Query{Before: list[2].Time}, []int64{1, 2, 6}},
+		{changes.Query{Numbers: []int64{0, 2, 2, 7, 8}}, []int64{2, 7}},
+		{changes.Query{Numbers: []int64{1}, Follows: true, Commits: true}, []int64{1}},
 		{changes.Query{Latest: true}, []int64{3, 4, 5, 6, 7}},
 		{changes.Query{Latest: true, Project: acme, From: 6}, []int64{6, 7}},
 		{changes.Query{Latest: true, NoKeys: true, Before: list[4].Time}, []int64{1, 3}},
 	} {
 		found := Read(t, reader, c.query)
-		if c.query.Latest {
+		if c.query.Latest || len(c.query.Numbers) > 0 {
 			slices.SortFunc(found, func(a, b changes.Change) int { return cmp.Compare(a.Number, b.Number) })
 		}
 

@@ -152,6 +152,9 @@ func (db *DB) Transact(ctx context.Context, batch *pgx.Batch) error {
 	return db.With(ctx, func(conn *pgx.Conn) error { return Send(ctx, conn, &all) })
 }
 
+// Reconnect makes later calls use new connections. Running calls keep theirs.
+func (db *DB) Reconnect() { db.pool.Reset() }
+
 // RoundTrip returns how long a round trip to a distant server takes. For one nearby, it's 0.
 func (db *DB) RoundTrip() time.Duration { return time.Duration(db.roundTrip.Load()) }
 
