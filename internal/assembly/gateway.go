@@ -120,6 +120,7 @@ func (g *Gateway) open(config Config) error {
 	if err := g.openRecords(config.AuditHistory); err != nil {
 		return err
 	}
+	g.keepReceipts()
 	if err := g.openAudit(config.AuditLog); err != nil {
 		return err
 	}

@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io"
@@ -38,6 +39,23 @@ func (g *Gateway) openRegistry(open func(configs.Settings) (io.Closer, error)) e
 	g.policy.WarnWith(followed.View())
 	g.registry = followed
 	return nil
+}
+
+// keepReceipts starts checking the registry against the receipts, which are among the records.
+func (g *Gateway) keepReceipts() {
+	if g.registry == nil {
+		return
+	}
+
+	// One server can have several names, so the URLs don't tell whether it's the same.
+	place := cmp.Or(g.settings.AuditHistory.URL.Scheme, g.settings.Store.Scheme)
+	mayShareServer := g.records.Shared && place == configs.SchemePostgres && g.settings.Registry.Scheme == configs.SchemePostgres
+
+	stop := g.registry.KeepReceipts(registry.ReceiptsConfig{Lists: g.records.Lists(), MayShareServer: mayShareServer})
+	g.onClose(func() error {
+		stop()
+		return nil
+	})
 }
 
 // currentPolicy returns the file's policy, with the registered projects in it.

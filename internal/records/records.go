@@ -137,6 +137,9 @@ func (r *Records) JoinFleet(describe func() fleet.Gateway, watch func([]fleet.Ga
 	})
 }
 
+// Lists returns the storage of the lists, for the parts of a gateway that have one of their own.
+func (r *Records) Lists() lists.Storage { return r.lists }
+
 // Problems returns what is wrong with the records at the moment. It does no I/O.
 func (r *Records) Problems() []health.Problem {
 	return slices.Concat(

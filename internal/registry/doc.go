@@ -10,8 +10,23 @@
 //     change is still the table's last. Otherwise it starts again. No transaction spans the check, so a slow gateway
 //     blocks no other.
 //   - If the last change is missing or different, the database was restored. The gateway loads everything again, and logs
-//     what was lost. An empty table counts as unavailable instead, because a restore passes through that state.
+//     what was lost. Three cases count as unavailable instead: an empty table, because a restore passes through that
+//     state; a table whose first change differs; and a server that can't commit, which may be a former primary.
 //   - While the database is unavailable, the last state applies, for as long as it takes.
+//
+// # Receipts
+//
+// A registry that has lost changes looks like one that never had them. So each change leaves a [Receipt] elsewhere, in
+// one row of package lists. Once a second, and before a call responds, a gateway adds the receipt of its last change, and
+// looks the others up. It drops those that its registry has, because its own receipt covers them. Any other is a problem,
+// until the change is found or [Registry.Accept] names it. A gateway also remembers the receipts that its state no longer
+// covers, in case the row is lost with them.
+//
+// A receipt with a higher number than the server has is evidence that the database has moved, so the gateway connects
+// again.
+//
+// Two other designs have failed. Replacing the connection every few seconds drew healthy gateways back to a former
+// primary. Enforcing lost revocations from memory makes gateways disagree, so a holder can lose its lock between two.
 //
 // [Registry.Policy] is how the rest of the gateway sees the registered projects.
 package registry

@@ -16,6 +16,10 @@ const (
 	// unknownKeyPause is the least time from one read to the next that unknown keys cause. Anyone can send such keys.
 	unknownKeyPause = 100 * time.Millisecond
 
+	// stalledRead is how long a read may run before that is a problem. Its own time limit may be longer than the ten
+	// seconds in which a revocation has to hold.
+	stalledRead = 5 * time.Second
+
 	// startWait is how long a starting gateway waits for its first load, before it serves without it.
 	startWait = 10 * time.Second
 )
@@ -31,7 +35,7 @@ type follower struct {
 	stopped chan struct{}
 }
 
-// round is one read of the database.
+// round is one read of the database, or one check of the receipts.
 type round struct {
 	done chan struct{}
 	err  error // set before done is closed
@@ -71,6 +75,7 @@ func (r *Registry) follow(ctx context.Context) {
 	for ctx.Err() == nil {
 		started := time.Now()
 		current := r.follower.next.Swap(newRound())
+		r.noteReadStart(started)
 		current.err = r.read(ctx)
 		if ctx.Err() == nil {
 			r.noteRead(current.err)
@@ -106,11 +111,27 @@ func (f *follower) pause(ctx context.Context, started time.Time) {
 	}
 }
 
+func (r *Registry) noteReadStart(started time.Time) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.readingSince = started
+}
+
+// readFailure returns why the state may be outdated, or nil. The caller holds the mutex.
+func (r *Registry) readFailure() error {
+	isStalled := !r.readingSince.IsZero() && time.Since(r.readingSince) > stalledRead
+	if r.failure == nil && isStalled {
+		return errSlowRead
+	}
+	return r.failure
+}
+
 // noteRead keeps the result of a read, and logs the start and the end of an outage.
 func (r *Registry) noteRead(err error) {
 	r.mu.Lock()
 	before := r.failure
 	r.failure = err
+	r.readingSince = time.Time{}
 	r.mu.Unlock()
 
 	switch {
@@ -125,7 +146,11 @@ var errSlowRead = errors.New("the database didn't respond in time")
 
 // await asks for a read, and returns the result of the first one that starts from now on.
 func (f *follower) await(ctx context.Context, ask chan<- struct{}, timeout time.Duration) error {
-	next := f.next.Load()
+	return f.next.Load().await(ctx, ask, timeout)
+}
+
+// await asks for a round that hasn't started yet, and returns its result. With a nil ask, it only waits.
+func (next *round) await(ctx context.Context, ask chan<- struct{}, timeout time.Duration) error {
 	select {
 	case ask <- struct{}{}:
 	default: // another goroutine has asked already

@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -24,6 +25,8 @@ import (
 type table struct {
 	mu   sync.Mutex
 	rows []changes.Change
+
+	isFormer atomic.Bool // it's a former primary, so it can't commit
 }
 
 func (t *table) dump() []changes.Change {
@@ -47,9 +50,29 @@ type link struct {
 	appends    atomic.Int64
 
 	beforeAppend func(context.Context) // runs once, before the next append
+
+	movedTo atomic.Pointer[table]                     // where new connections lead, if not to table
+	open    [changes.Writer + 1]atomic.Pointer[table] // the server of each open connection
 }
 
-var errDown = errors.New("the database is down")
+var (
+	errDown      = errors.New("the database is down")
+	errNoStandby = errors.New("no standby confirms the commit")
+)
+
+// connect returns the server of a connection, and opens that if necessary.
+func (l *link) connect(which changes.Connections) *table {
+	server := cmp.Or(l.open[which].Load(), l.movedTo.Load(), l.table)
+	l.open[which].Store(server)
+	return server
+}
+
+func (l *link) Reconnect(which changes.Connections) {
+	l.open[which].Store(nil)
+	if which == changes.Readers {
+		l.open[changes.Searchers].Store(nil)
+	}
+}
 
 func (l *link) Read(_ context.Context, q changes.Query, visit func(changes.Change) error) error {
 	l.reads.Add(1)
@@ -57,7 +80,18 @@ func (l *link) Read(_ context.Context, q changes.Query, visit func(changes.Chang
 		return errDown
 	}
 
-	rows := slices.DeleteFunc(l.dump(), func(c changes.Change) bool {
+	server := l.connect(changes.Searchers)
+	if q.Follows {
+		server = l.connect(changes.Readers)
+	}
+	if q.Commits && server.isFormer.Load() {
+		return errNoStandby
+	}
+
+	rows := slices.DeleteFunc(server.dump(), func(c changes.Change) bool {
+		if len(q.Numbers) > 0 {
+			return !slices.Contains(q.Numbers, c.Number)
+		}
 		isLate := !q.Before.IsZero() && !c.Time.Before(q.Before)
 		return c.Number < q.From || (q.Project != uuid.Nil && c.Project != q.Project) || (q.NoKeys && c.KeyID != "") || isLate
 	})
@@ -93,17 +127,21 @@ func (l *link) Append(ctx context.Context, last changes.Position, added []change
 		return changes.ErrNotApplied
 	}
 
-	l.mu.Lock()
-	defer l.mu.Unlock()
+	server := l.connect(changes.Writer)
+	server.mu.Lock()
+	defer server.mu.Unlock()
 	var current changes.Position
-	if len(l.rows) > 0 {
-		current = l.rows[len(l.rows)-1].Position
+	if len(server.rows) > 0 {
+		current = server.rows[len(server.rows)-1].Position
 	}
-	if current != last {
-		return changes.ErrBehind
+	if err := changes.CheckLast(last, current); err != nil {
+		return err
+	}
+	if server.isFormer.Load() {
+		return errNoStandby
 	}
 
-	l.rows = append(l.rows, added...)
+	server.rows = append(server.rows, added...)
 	if l.losesReply.Swap(false) {
 		return errLostReply
 	}

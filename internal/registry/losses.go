@@ -4,6 +4,7 @@ import (
 	"log/slog"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -72,6 +73,7 @@ func (l losses) ofKeys() {
 		worksAgain := after != nil && after.IsLive(now)
 
 		switch {
+		case l.id == acceptProject && strings.HasPrefix(before.ID, acceptPrefix): // no revocation, although it's stored as one
 		case before.Signed && after == nil:
 			l.note("a revocation", "key_id", before.ID, "signed", true)
 		case before.Revoked && worksAgain:

@@ -10,14 +10,17 @@ import (
 func (r *Registry) Metrics() prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		s := r.Status()
-		up := 0
-		if s.Up {
-			up = 1
-		}
-
-		to <- metric.Gauge("gateway_registry_up", "1 if the last read of the registry's database succeeded, otherwise 0.", up)
+		to <- metric.Gauge("gateway_registry_up", "1 if the last read of the registry's database succeeded, otherwise 0.", oneIf(s.Up))
+		to <- metric.Gauge("gateway_registry_lacks_changes", "1 if this gateway's registry lacks confirmed changes, otherwise 0.", oneIf(s.Lacks))
 		to <- metric.Gauge("gateway_registry_change", "Number of the last change of the registry that this gateway has read.", s.Change)
 		to <- metric.Gauge("gateway_registry_projects", "Registered projects, without the removed ones.", s.Projects)
 		to <- metric.Gauge("gateway_registry_keys", "Issued keys in memory, including those that have ended lately.", s.Keys)
 	})
+}
+
+func oneIf(condition bool) int {
+	if condition {
+		return 1
+	}
+	return 0
 }

@@ -23,15 +23,32 @@ var (
 
 // read brings the state up to date. Only one goroutine may call it, so it reads the state without the mutex.
 func (r *Registry) read(ctx context.Context) error {
+	if err := r.readChanges(ctx); err != nil {
+		return err
+	}
+	return r.noteFirst(ctx)
+}
+
+func (r *Registry) readChanges(ctx context.Context) error {
 	if !r.loaded {
 		return r.load(ctx)
 	}
+	if err := r.readPages(ctx); !errors.Is(err, errRestored) {
+		return err
+	}
 
+	switch isRestored, err := r.confirmRestore(ctx); {
+	case err != nil:
+		return err
+	case isRestored:
+		return r.load(ctx)
+	}
+	return r.readPages(ctx) // the new connection leads to a server that has the last change
+}
+
+func (r *Registry) readPages(ctx context.Context) error {
 	for {
 		hasMore, err := r.readPage(ctx)
-		if errors.Is(err, errRestored) {
-			return r.load(ctx)
-		}
 		if err != nil || !hasMore {
 			return err
 		}
@@ -99,6 +116,7 @@ func (r *Registry) load(ctx context.Context) error {
 	r.mu.Lock()
 	r.state = fresh
 	r.loaded = true
+	r.rememberLoss(old)
 	r.mu.Unlock()
 
 	if old.last.Number > 0 {

@@ -35,10 +35,18 @@ type Registry struct {
 	findings findings
 	reserved map[uuid.UUID]bool // see Reserve
 
+	readingSince time.Time // start of the running read; zero between two reads
+	lastWrite    lastWrite
+	remembered   []Receipt // of changes that this gateway has confirmed or read, but that the state may lack
+	missing      []Receipt // of changes that the registry lacks, the newest first; replaced, never changed
+
+	first changes.Position // tells this registry from others; only the goroutine that reads uses it
+
 	file     atomic.Pointer[fileView]
 	fileMu   sync.Mutex    // held while file is replaced
 	writing  chan struct{} // has an element while a call writes
 	follower *follower     // nil for a Registry from Load
+	keeper   *keeper       // nil until KeepReceipts
 }
 
 func newRegistry(storage changes.Storage, config Config) *Registry {
@@ -78,6 +86,7 @@ func (r *Registry) Reserve(projects []uuid.UUID) {
 type Status struct {
 	Loaded   bool  // true once the registry has been read
 	Up       bool  // true if the last read has succeeded
+	Lacks    bool  // true if the registry lacks confirmed changes
 	Change   int64 // number of the last change that has been read
 	Projects int   // number of projects, without the removed ones
 	Keys     int   // number of issued keys in memory
@@ -92,7 +101,7 @@ func (r *Registry) Status() Status {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return Status{
-		Loaded: r.loaded, Up: r.loaded && r.failure == nil, Change: r.state.last.Number,
-		Projects: len(r.state.ids), Keys: len(r.state.keys),
+		Loaded: r.loaded, Up: r.loaded && r.failure == nil, Lacks: len(r.missing) > 0,
+		Change: r.state.last.Number, Projects: len(r.state.ids), Keys: len(r.state.keys),
 	}
 }

@@ -13,8 +13,13 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 )
 
-// leastWriteWait is how long a call tries at least, while other calls get ahead of it.
-const leastWriteWait = 10 * time.Second
+const (
+	// leastWriteWait is how long a call tries at least, while other calls get ahead of it.
+	leastWriteWait = 10 * time.Second
+
+	// failedWriteAge is how long a failed write is a problem. Only another write would show that its cause has ended.
+	failedWriteAge = time.Minute
+)
 
 // Author says who makes a change.
 type Author struct {
@@ -49,6 +54,18 @@ func (d *draft) putKey(k Key) {
 // write commits the changes that decide puts into a draft. It calls decide again whenever another gateway has written
 // first. The error is that of decide, a [changes.ErrNotApplied], or one after which the outcome is unknown.
 func (r *Registry) write(ctx context.Context, author Author, decide func(*draft) error) error {
+	if err := r.writeInTurn(ctx, author, decide); err != nil {
+		return err
+	}
+
+	// The change holds without its receipt too, so a failing store only delays the call.
+	if r.keeper != nil {
+		_ = r.keeper.await(ctx, receiptWait)
+	}
+	return nil
+}
+
+func (r *Registry) writeInTurn(ctx context.Context, author Author, decide func(*draft) error) error {
 	if err := r.CatchUp(ctx); err != nil {
 		return notApplied(err)
 	}
@@ -64,12 +81,18 @@ func (r *Registry) write(ctx context.Context, author Author, decide func(*draft)
 	}
 
 	for patience.Err() == nil {
-		err := r.attempt(ctx, author, decide)
+		last, err := r.attempt(ctx, author, decide)
 		if !errors.Is(err, changes.ErrBehind) {
 			return err
 		}
+
 		if err := r.CatchUp(ctx); err != nil {
 			return notApplied(err)
+		}
+		if r.lastChange() == last { // another attempt would fail in the same way
+			err = r.reunite(err)
+			r.noteWrite(err)
+			return err
 		}
 	}
 	return errBusy
@@ -79,17 +102,25 @@ var errBusy = notApplied(errors.New("other changes of the registry took too long
 
 func notApplied(cause error) error { return fmt.Errorf("%w, because %w", changes.ErrNotApplied, cause) }
 
-func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draft) error) error {
+func (r *Registry) lastChange() changes.Position {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return r.state.last
+}
+
+// attempt decides and appends once. last is the change that it has tried to continue from.
+func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draft) error) (last changes.Position, err error) {
 	d := draft{file: r.fileView()}
 	d.file.named() // works it out now, without the mutex
 
 	r.mu.RLock()
 	d.state = r.state
-	last := d.last
-	err := decide(&d)
+	last = d.last
+	before := d.receipt()
+	err = decide(&d)
 	r.mu.RUnlock()
 	if err != nil {
-		return err
+		return last, err
 	}
 
 	now := time.Now().UTC().Truncate(time.Millisecond)
@@ -103,13 +134,38 @@ func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draf
 
 	limited, cancel := context.WithTimeout(ctx, r.config.Timeout)
 	defer cancel()
-	if err := r.storage.Append(limited, last, d.changes); err != nil {
-		return err
+	err = r.storage.Append(limited, last, d.changes)
+	if !errors.Is(err, changes.ErrBehind) && ctx.Err() == nil {
+		r.noteWrite(err)
+	}
+	if err != nil || len(d.changes) == 0 {
+		return last, err
 	}
 
+	final := d.changes[len(d.changes)-1]
+	r.remember(Receipt{Number: final.Number, Stamp: final.Stamp, Time: final.Time}, before)
+
 	// The change is committed even if this read fails. This gateway then learns of it later, as the others do.
-	if len(d.changes) > 0 {
-		_ = r.CatchUp(ctx)
+	_ = r.CatchUp(ctx)
+	return last, nil
+}
+
+// lastWrite is the result of the last write.
+type lastWrite struct {
+	err error // nil if it has succeeded
+	at  time.Time
+}
+
+func (r *Registry) noteWrite(err error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.lastWrite = lastWrite{err, time.Now()}
+}
+
+// writeFailure returns the error of the last write, if that was recent. The caller holds the mutex.
+func (r *Registry) writeFailure() error {
+	if time.Since(r.lastWrite.at) > failedWriteAge {
+		return nil
 	}
-	return nil
+	return r.lastWrite.err
 }

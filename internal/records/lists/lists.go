@@ -31,9 +31,12 @@ type Storage interface {
 	Put(ctx context.Context, list string, row Row) error
 }
 
+// Receipts is the list in which gateways note what the registry has confirmed.
+const Receipts = "registry_receipts"
+
 // IsEssential reports whether a Storage should apply a Swap in this list even when its server is full. These few rows
-// record the gaps in usage, and a full server is one cause of such gaps.
-func IsEssential(list string) bool { return strings.HasPrefix(list, "usage_") }
+// show that something was lost: usage, for which a full server is one cause, or changes of the registry.
+func IsEssential(list string) bool { return strings.HasPrefix(list, "usage_") || list == Receipts }
 
 // Key names a row. Both parts are valid UTF-8 without NUL. Group has no slash, and isn't empty.
 type Key struct{ Group, Name string }

@@ -30,11 +30,19 @@ var routes = []route{
 	{method: http.MethodDelete, path: "projects/*/keys/*", handle: (*call).revokeKey, parameters: []string{"signed"}},
 
 	{method: http.MethodGet, path: "changes", handle: (*call).listChanges, parameters: []string{"limit", "cursor", "project"}},
+	{method: http.MethodPost, path: "accept", handle: (*call).accept},
+}
+
+// accept ends the problem that the registry lacks confirmed changes.
+func (c *call) accept() (any, error) {
+	accepted, err := c.Registry.Accept(c.ctx, c.Author)
+	return map[string]any{"accepted": accepted}, err
 }
 
 var errNoSuchCall = &registry.Refusal{
 	Reason: registry.NotFound,
-	Text:   "Not found. The registry's paths are /registry/projects, /registry/projects/{uuid}, …/keys, …/keys/{id} and /registry/changes.",
+	Text: "Not found. The registry's paths are /registry/projects, /registry/projects/{uuid}, …/keys, …/keys/{id}, " +
+		"/registry/changes and /registry/accept.",
 }
 
 // WrongMethodError is the error for a path that exists, but not for the request's method.

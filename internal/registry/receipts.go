@@ -1,0 +1,180 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+// receiptWait is how long a call waits for the receipt of its change to be stored. The gateway goes on trying after that.
+const receiptWait = time.Second
+
+// ReceiptsConfig says where the gateways keep their receipts.
+type ReceiptsConfig struct {
+	Lists lists.Storage
+
+	// MayShareServer is true if Lists may be on the registry's server. A gateway that stays with a former primary then
+	// sees no newer receipts either, so it has to look for a newer server by itself.
+	MayShareServer bool
+}
+
+// keeper stores a gateway's receipts, and looks those of the others up in its registry. It has a goroutine of its own,
+// because a hanging store must not stop the gateway from following the registry.
+type keeper struct {
+	registry *Registry
+	lists    lists.Storage
+
+	next atomic.Pointer[round] // the round that starts next
+	asks chan struct{}         // asks for a round at once
+
+	// Only the keeper's goroutine uses these.
+	covered    []Receipt // found in the last round, and so to be dropped from the row
+	storeFails bool      // the row couldn't be merged in the last round
+	lacked     bool      // the last check found missing receipts
+}
+
+// KeepReceipts stores and checks receipts until stop is called. Call it once, after Follow and before the first change.
+func (r *Registry) KeepReceipts(config ReceiptsConfig) (stop func()) {
+	r.keeper = &keeper{registry: r, lists: config.Lists, asks: make(chan struct{}, 1)}
+	first := newRound()
+	r.keeper.next.Store(first)
+
+	ctx, cancel := context.WithCancel(context.Background())
+	var running sync.WaitGroup
+	running.Go(func() { r.keeper.run(ctx) })
+	if config.MayShareServer {
+		running.Go(func() { r.scout(ctx) })
+	}
+
+	// A gateway that starts with an outdated registry should say so from its first request on.
+	_ = first.await(ctx, nil, receiptWait)
+
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+func (k *keeper) run(ctx context.Context) {
+	ticker := time.NewTicker(followInterval)
+	defer ticker.Stop()
+
+	for ctx.Err() == nil {
+		current := k.next.Swap(newRound())
+		current.err = k.round(ctx)
+		close(current.done)
+
+		select {
+		case <-ticker.C:
+		case <-k.asks:
+		case <-ctx.Done():
+		}
+	}
+}
+
+// await asks for a round, and returns the result of the first one that starts from now on.
+func (k *keeper) await(ctx context.Context, timeout time.Duration) error {
+	return k.next.Load().await(ctx, k.asks, timeout)
+}
+
+// round stores this gateway's receipts, and then checks all. In that order, a change has its receipt even if the
+// registry fails right after confirming it.
+func (k *keeper) round(ctx context.Context) error {
+	r := k.registry
+	own, missing := r.receiptsInMemory()
+
+	// One missing receipt is enough to keep the problem if the row gets lost. With all of them, a gateway that is stuck on
+	// an old server would put back every receipt that the others have dropped.
+	added := union(own, missing[:min(len(missing), 1)])
+	stored, storeErr := k.merge(ctx, added)
+	if storeErr != nil {
+		stored = union(own, missing)
+		storeErr = fmt.Errorf("the registry's receipts can't be stored: %w", storeErr)
+	}
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
+	k.noteStore(storeErr)
+
+	found, err := r.check(ctx, stored)
+	if err == nil {
+		k.noteVerdict(found)
+	}
+	return errors.Join(storeErr, err)
+}
+
+// noteStore logs when the store begins to fail. That's no problem of its own, because the history is on the same server.
+func (k *keeper) noteStore(err error) {
+	if err != nil && !k.storeFails {
+		k.registry.config.Logger.Warn("the registry's receipts are only in this gateway's memory for now", "error", err)
+	}
+	k.storeFails = err != nil
+}
+
+// noteVerdict keeps the result of a check, and logs the start and the end of the problem.
+func (k *keeper) noteVerdict(v verdict) {
+	r := k.registry
+	r.mu.Lock()
+	if v.of == r.state { // otherwise a restore has outdated it
+		k.covered = v.covered
+		r.missing = v.missing
+		r.remembered = without(r.remembered, v.covered)
+	}
+	problems := r.lacks()
+	r.mu.Unlock()
+
+	lacks := len(problems) > 0
+	switch {
+	case lacks && !k.lacked:
+		r.config.Logger.Error(problems[0].Title, "details", problems[0].Details)
+	case !lacks && k.lacked:
+		r.config.Logger.Info("the registry no longer lacks confirmed changes")
+	}
+	k.lacked = lacks
+}
+
+// receiptsInMemory returns the receipts of the changes that this gateway has had, and those that it has found missing.
+func (r *Registry) receiptsInMemory() (own, missing []Receipt) {
+	r.mu.RLock()
+	defer r.mu.RUnlock()
+	return union(r.remembered, []Receipt{r.state.receipt()}), r.missing
+}
+
+// remember keeps the receipt of a change that this gateway has confirmed, in place of that of the change before it.
+func (r *Registry) remember(receipt, before Receipt) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.remembered = union(without(r.remembered, []Receipt{before}), []Receipt{receipt})
+}
+
+// rememberLoss keeps the receipt of a state that a restore has just replaced. It's missing from that moment on, so that no
+// revoked key works before the problem is named. The caller holds the mutex.
+func (r *Registry) rememberLoss(old *state) {
+	lost := []Receipt{old.receipt()}
+	if old.last.Number > 0 && !r.state.hasAccepted(lost[0]) {
+		r.remembered = union(r.remembered, lost)
+		r.missing = union(r.missing, lost)
+	}
+}
+
+// lacks returns a problem if receipts are missing. The caller holds the mutex.
+func (r *Registry) lacks() []health.Problem {
+	if len(r.missing) == 0 {
+		return nil
+	}
+
+	has := "is empty"
+	if r.state.last.Number > 0 {
+		has = "ends with " + r.state.receipt().String()
+	}
+
+	details := fmt.Sprintf("it %s, and lacks %s. If a gateway reads the wrong database, correct that. "+
+		`Otherwise repeat what was lost, and run gateway registry accept: see "After a restore" in docs/registry.md`, has, r.missing[0])
+	return []health.Problem{{Title: health.RegistryLacksChanges, Details: details}}
+}

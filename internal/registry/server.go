@@ -1,0 +1,105 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/wait"
+)
+
+// scoutInterval leaves a gateway time to move within the ten seconds that a revocation may take.
+const scoutInterval = 5 * time.Second
+
+var errOtherRegistry = errors.New("its database now has another registry, whose first change differs; " +
+	"correct the database or GATEWAY_REGISTRY, or restart the gateway if it's meant to use that registry")
+
+// positions returns the changes that a query selects, as a set.
+func (r *Registry) positions(ctx context.Context, q changes.Query) (map[changes.Position]bool, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.config.Timeout)
+	defer cancel()
+
+	found := map[changes.Position]bool{}
+	err := r.storage.Read(ctx, q, func(change changes.Change) error {
+		found[change.Position] = true
+		return nil
+	})
+	return found, err
+}
+
+// noteFirst finds out the registry's first change, unless that is known. Only the goroutine that reads may call it.
+func (r *Registry) noteFirst(ctx context.Context) error {
+	if r.first.Number > 0 || r.state.last.Number == 0 {
+		return nil
+	}
+
+	has, err := r.positions(ctx, changes.Query{Numbers: []int64{1, r.state.last.Number}, Follows: true})
+	if err != nil || !has[r.state.last] { // the next read deals with a table that has changed meanwhile
+		return err
+	}
+	for position := range has {
+		if position.Number == 1 {
+			r.first = position
+		}
+	}
+	return nil
+}
+
+// confirmRestore is called when a read has missed the state's last change. It reports whether the registry has really
+// gone back. A server that only looks like that gives an error. Only the goroutine that reads may call it.
+func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err error) {
+	r.storage.Reconnect(changes.Readers)
+
+	// A former primary has an older state too, but no standby confirms its commits.
+	has, err := r.positions(ctx, changes.Query{Numbers: []int64{1, r.state.last.Number}, Follows: true, Commits: true})
+	switch {
+	case err != nil:
+		return false, fmt.Errorf("its server lacks the last change, and can't commit; if it's a former primary, stop it (%w)", err)
+	case has[r.state.last]:
+		return false, nil
+	case len(has) == 0:
+		return false, errEmpty
+	case r.first.Number > 0 && !has[r.first]:
+		return false, errOtherRegistry
+	}
+	return true, nil
+}
+
+// scout looks for a newer server until ctx ends: see [ReceiptsConfig.MayShareServer]. Only the searches get a new
+// connection for that. If the follower got one without evidence, it could end up at a former primary.
+func (r *Registry) scout(ctx context.Context) {
+	for wait.Sleep(ctx, scoutInterval) {
+		if r.hasNewerServer(ctx) {
+			r.storage.Reconnect(changes.Readers)
+		}
+	}
+}
+
+// hasNewerServer reports whether a new connection leads to a server that can commit, and has a change that the follower
+// doesn't find.
+func (r *Registry) hasNewerServer(ctx context.Context) bool {
+	next := r.Status().Change + 1
+	hasNext := func(commits bool) bool {
+		found, err := r.positions(ctx, changes.Query{Numbers: []int64{next}, Commits: commits})
+		return err == nil && len(found) > 0
+	}
+
+	r.storage.Reconnect(changes.Searchers)
+	if !hasNext(false) || r.CatchUp(ctx) != nil || r.Status().Change >= next {
+		return false
+	}
+	return hasNext(true)
+}
+
+// reunite is called when an append has found another end of the table than the follower does, so that the two use
+// different servers. It connects the one again that has less, and returns the error for the call.
+func (r *Registry) reunite(appendErr error) error {
+	if errors.Is(appendErr, changes.ErrOlder) {
+		r.storage.Reconnect(changes.Writer)
+	} else {
+		r.storage.Reconnect(changes.Readers)
+	}
+	return notApplied(errors.New("the gateway reads from one server and writes to another; it's connecting again"))
+}
