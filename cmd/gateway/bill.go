@@ -2,6 +2,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -41,6 +42,21 @@ func (f usageFlags) lacks(header http.Header) []string {
 		lacks = append(lacks, "By the gateway's clock, the period hasn't ended yet.")
 	}
 	return lacks
+}
+
+// checkExact returns the error of --strict, unless a response has all usage of exactly the span that was asked for.
+func (f usageFlags) checkExact(header http.Header) error {
+	switch {
+	case f.asked.Until.IsZero():
+		return errors.New("--strict: the span has no end; add --until, or use --month")
+	case !f.hasEnded():
+		return fmt.Errorf("--strict: the span hasn't ended; run this again at %s UTC or later", f.asked.Until.UTC().Format(time.DateTime))
+	case coversMore(header, f.asked.Query):
+		return fmt.Errorf("--strict: this is the usage %s, which is more than was asked for; give --since and --until as dates in UTC", usageTime(header))
+	case len(f.lacks(header)) > 0:
+		return errors.New("--strict: usage may be missing, as the warnings above say")
+	}
+	return nil
 }
 
 // fetchSettled gets the rows. If the period has just ended, as when cron makes a bill at midnight, it waits until all

@@ -3,6 +3,7 @@ package main
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -47,6 +48,36 @@ func TestUsageCommand_FailsOnlyForAnIncompleteBill(t *testing.T) {
 	args := strings.Fields("usage --month 2020-11 --allow-incomplete --admin " + admin.URL)
 	if err := (process{stdout: io.Discard, stderr: io.Discard}).command(t.Context(), args); err == nil {
 		t.Error("--allow-incomplete succeeded without a gateway, want an error")
+	}
+}
+
+func TestUsageCommand_StrictFailsUnlessTheSpanIsExact(t *testing.T) {
+	admin := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		w.Header().Set("Content-Type", "application/json")
+		w.Header().Set(usageapi.HeaderSince, "2020-11-17T00:00:00Z")
+		w.Header().Set(usageapi.HeaderUntil, "2020-12-17T00:00:00Z")
+		if r.URL.Query().Has("project") {
+			w.Header().Set(usageapi.HeaderIncomplete, "A gateway has crashed.")
+		}
+		_, _ = w.Write([]byte(`[{"credits": 4711}]`))
+	}))
+	defer admin.Close()
+
+	for args, want := range map[string]string{
+		"--since 2020-11-17 --until 2020-12-17":                "<nil>",
+		"--since 2020-11-17 --until 2020-12-17 --project acme": "usage may be missing",
+		"--since 2020-11-17 --until 2020-12-18":                "usage may be missing", // by the gateway's clock, it hasn't ended
+		"--since 2020-11-17T00:30 --until 2020-12-17":          "more than was asked for",
+		"--since 2020-11-17 --until 2020-12-16T23:30":          "more than was asked for",
+		"--since 2020-11-17 --until 2999-12-17":                "run this again at 2999-12-17 00:00:00 UTC",
+		"--month this":                                         "hasn't ended",
+		"--since 2020-11-17":                                   "has no end",
+	} {
+		var stdout bytes.Buffer
+		err := process{stdout: &stdout, stderr: io.Discard}.command(t.Context(), strings.Fields("usage --strict --csv --admin "+admin.URL+" "+args))
+		if !strings.Contains(fmt.Sprint(err), want) || !strings.Contains(stdout.String(), "4711") {
+			t.Errorf("usage --strict %s: %v, want %s, and the rows in any case\n%s", args, err, want, &stdout)
+		}
 	}
 }
 

@@ -23,10 +23,11 @@ type usageFlags struct {
 	admin         *adminFlags
 	asJSON, asCSV bool
 
-	allowIncomplete bool
+	allowIncomplete, strict bool
 }
 
-// showUsage is gateway usage. With --month, it exits with 1 if usage is missing, so that a script doesn't bill from it.
+// showUsage is gateway usage. With --month or --strict, it exits with 1 if usage is missing, so that a script
+// doesn't bill from it.
 func (p process) showUsage(ctx context.Context, args []string) error {
 	p.unqueueStderr()
 	f, err := p.parseUsage(args, time.Now())
@@ -43,6 +44,10 @@ func (p process) showUsage(ctx context.Context, args []string) error {
 
 	err = p.printUsage(f, header, rows)
 	p.explainUsage(f, header, rows)
+
+	if err == nil && f.strict {
+		return f.checkExact(header)
+	}
 
 	isIncompleteBill := f.asked.Month != "" && len(f.lacks(header)) > 0
 	if err == nil && isIncompleteBill && !f.allowIncomplete {
@@ -114,6 +119,7 @@ func (p process) parseUsage(args []string, now time.Time) (usageFlags, error) {
 	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array")
 	flags.BoolVar(&f.asCSV, "csv", false, "print CSV")
 	flags.BoolVar(&f.allowIncomplete, "allow-incomplete", false, "exit with 0 even if the bill has a warning")
+	flags.BoolVar(&f.strict, "strict", false, "exit with 1 if the span may lack usage, hasn't ended, or was widened to whole hours or days")
 	if err := cli.Parse(flags, args); err != nil {
 		return f, err
 	}
@@ -121,6 +127,9 @@ func (p process) parseUsage(args []string, now time.Time) (usageFlags, error) {
 	q, err := usageapi.ParseWithoutProject(f.query, now)
 	if f.asJSON && f.asCSV {
 		err = errors.New("use either --json or --csv")
+	}
+	if f.strict && f.allowIncomplete {
+		err = errors.New("use either --strict or --allow-incomplete")
 	}
 	if err != nil {
 		fmt.Fprintf(flags.Output(), "%s: %v\n", flags.Name(), err)

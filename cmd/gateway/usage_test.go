@@ -34,14 +34,14 @@ func TestUsageCommand_SaysWhenAFileCoversMoreThanWasAskedFor(t *testing.T) {
 
 func TestUsageTable_EndsWithTheTotal(t *testing.T) {
 	rows := []usageapi.Row{
-		{Counts: usage.Counts{Requests: 10, Failed: 1, Limited: 2}, LimitsHit: map[string]int64{"requests_per_day": 2}},
-		{Counts: usage.Counts{Requests: 20, Limited: 3, LockRequests: 4, LockLimited: 5}},
+		{Counts: usage.Counts{Requests: 10, Failed: 1, Limited: 2}, LimitsHit: map[string]int64{"requests_per_day": 2}, Credits: new(int64(7))},
+		{Counts: usage.Counts{Requests: 20, Limited: 3, LockRequests: 4, LockLimited: 5}, Credits: new(int64(8))},
 	}
-	for _, by := range []usage.Grouping{usage.ByProject, usage.ByDay, usage.ByCaller} {
+	for by, credits := range map[usage.Grouping]string{usage.ByProject: " 15", usage.ByDay: " 15", usage.ByCaller: ""} {
 		var out bytes.Buffer
 		err := printUsageTable(&out, usageapi.Query{Query: usage.Query{By: by}}, rows)
 		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
-		if last := strings.Join(strings.Fields(lines[len(lines)-1]), " "); err != nil || last != "total 30 1 5 4 5" {
+		if last := strings.Join(strings.Fields(lines[len(lines)-1]), " "); err != nil || last != "total 30 1 5 4 5"+credits {
 			t.Errorf("by %s: %v\n%s", by, err, &out)
 		}
 	}

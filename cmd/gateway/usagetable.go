@@ -32,8 +32,13 @@ func printUsageTable(out io.Writer, q usageapi.Query, rows []usageapi.Row) error
 // totalCells returns the last line of the table, so that the days of a month needn't be added up by hand.
 func totalCells(columns usageapi.Columns, rows []usageapi.Row) []string {
 	var total usageapi.Row
+	var credits int64
 	for _, row := range rows {
 		total.Add(row.Counts)
+		if row.Credits != nil {
+			credits += *row.Credits
+			total.Credits = &credits
+		}
 	}
 
 	cells := make([]string, len(columns))

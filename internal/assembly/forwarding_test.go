@@ -75,7 +75,7 @@ func TestBillable_FalseCountsOnlyForTheMinute(t *testing.T) {
 			map[string]string{
 				"requests_per_day":   `"requests_per_day":1,"requests_per_minute":1`,
 				"requests_per_month": `"requests_per_minute":1,"requests_per_month":1`,
-			}[limit]+`}}`)
+			}[limit]+`},"credits":0}`)
 	}
 }
 

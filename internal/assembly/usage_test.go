@@ -81,7 +81,7 @@ func TestUsage_CountsEachKindOfRequest(t *testing.T) {
 	h.send(429, "GET /200", "")
 
 	h.wantUsage("project=shop", `{PROJECT,"requests":5,"failed":1,"limited":2,"lock_requests":2,"lock_limited":2,`+
-		`"limits_hit":{"caller_requests_per_minute":1,"locks_per_minute":1,"max_leases":1,"requests_per_minute":1}}`)
+		`"limits_hit":{"caller_requests_per_minute":1,"locks_per_minute":1,"max_leases":1,"requests_per_minute":1},"credits":0}`)
 	h.wantUsage("by=caller&since=1d",
 		`{PROJECT,"caller":"worker","caller_kind":"key","requests":3,"failed":0,"limited":1,"lock_requests":2,"lock_limited":2}`,
 		`{PROJECT,"caller":"ada","caller_kind":"user","requests":1,"failed":1,"limited":1,"lock_requests":0,"lock_limited":0}`,
@@ -121,7 +121,7 @@ func TestUsage_QuotasPerDayAndMonth(t *testing.T) {
 			t.Errorf("%s: Retry-After is %d; %s", c.limits, wait, body)
 		}
 		h.send(201, "POST /locks/job/lease", ttl)
-		h.wantUsage("", `{PROJECT,"requests":2,"failed":0,"limited":1,"lock_requests":1,"lock_limited":0,"limits_hit":{"requests_per_`+c.hit+`":1}}`)
+		h.wantUsage("", `{PROJECT,"requests":2,"failed":0,"limited":1,"lock_requests":1,"lock_limited":0,"limits_hit":{"requests_per_`+c.hit+`":1},"credits":0}`)
 		if metrics := h.adminGet("/metrics").Body.String(); !strings.Contains(metrics, `gateway_project_usage_ratio{period="`+c.hit+`",project="shop"} 1`) {
 			t.Errorf("%s: no metric", c.limits)
 		}

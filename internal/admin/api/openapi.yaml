@@ -828,7 +828,7 @@ components:
       schema: {$ref: "#/components/schemas/Count"}
     RateLimit:
       required: true
-      description: "The same in the form of an IETF draft: `r` requests are left, and `t` seconds of the period. A project's quotas per day and month are further members."
+      description: "The same in the form of an IETF draft: `r` requests are left, and `t` seconds of the period. A project's quotas per day and month are further members. `credits-day` and `credits-month` count credits, and show what is left after the route's cost."
       schema: {$ref: "#/components/schemas/RateLimit"}
     RateLimitPolicy:
       required: true
@@ -857,8 +857,8 @@ components:
       pattern: "^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{12}$"
     Quota: {type: integer, minimum: 1}
     Count: {type: integer, minimum: 0}
-    RateLimit: {type: string, pattern: '^("(locks|requests|caller|caller-day|day|month)";r=[0-9]+;t=[0-9]+(, |$))+$'}
-    RateLimitPolicy: {type: string, pattern: '^("(locks|requests|caller|caller-day|day|month)";q=[0-9]+;w=[0-9]+(, |$))+$'}
+    RateLimit: {type: string, pattern: '^("(locks|requests|caller|caller-day|route|day|month|credits-day|credits-month)";r=[0-9]+;t=[0-9]+(, |$))+$'}
+    RateLimitPolicy: {type: string, pattern: '^("(locks|requests|caller|caller-day|route|day|month|credits-day|credits-month)";q=[0-9]+;w=[0-9]+(, |$))+$'}
     NoStore: {const: no-store}
     ETag: {type: string, pattern: '^"[1-9][0-9]{0,15}"$', examples: ['"1784556000000412"']}
     KeyPart: {type: string, maxLength: 128, pattern: "^[A-Za-z0-9._:-]*$"}
@@ -993,6 +993,7 @@ components:
         - lease_ended
         - rate_limited
         - quota_used_up
+        - not_in_plan
         - upstream_unavailable
         - quota_unavailable
         - upstream_timeout
@@ -1044,6 +1045,13 @@ components:
         when_store_unavailable: {$ref: "#/components/schemas/WhenUnavailable"}
         when_usage_unavailable: {$ref: "#/components/schemas/WhenUnavailable"}
         used_up_status: {type: [integer, "null"], enum: [402, 429, null]}
+        credits_per_day: {$ref: "#/components/schemas/LongLimit"}
+        credits_per_month: {$ref: "#/components/schemas/LongLimit"}
+        billing_day:
+          type: [integer, "null"]
+          minimum: 1
+          maximum: 31
+          description: The day on which the project's month begins, at midnight in UTC. A shorter month uses its last day.
     Entry:
       description: What you can set for a project. Its own limits override those of its plan.
       allOf:
@@ -1349,7 +1357,8 @@ components:
     ForwardForbidden:
       description: |
         The request has an `X-Volcano-Fence` header, and its credential can't manage locks. Or it asks for a
-        WebSocket, and the project is suspended. Or the project is fully suspended, or denied as unlisted.
+        WebSocket, and the project is suspended. Or the project is fully suspended, or denied as unlisted. Or the route
+        doesn't admit the caller. The code is `not_in_plan` if only the project's plan is in the way.
       headers:
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
       content:
@@ -1357,7 +1366,7 @@ components:
           schema:
             $ref: "#/components/schemas/Error"
             properties:
-              code: {const: forbidden}
+              code: {enum: [forbidden, not_in_plan]}
     ForwardUnauthorized:
       description: The credential is invalid, or missing where one is required.
       headers:
@@ -1404,7 +1413,9 @@ components:
             properties:
               code: {const: lease_ended}
     ForwardRateLimited:
-      description: The project has used up its quota for this minute, day or month, or the caller has reached its limit per minute or day. The request was not forwarded.
+      description: >-
+        The project has used up its requests for this minute, day or month, its credits, or this minute's requests on the
+        route. Or the caller has reached its limit per minute or day. The request was not forwarded.
       headers:
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
         X-RateLimit-Limit: {$ref: "#/components/headers/RateLimitLimit"}
@@ -1427,8 +1438,8 @@ components:
               code: {const: rate_limited}
     QuotaUsedUp:
       description: |
-        The project has used up its quota for this day or month, and its policy says `used_up_status: 402`. `RateLimit`
-        says when the period ends. The request was not forwarded.
+        The project has used up its requests or credits for this day or month, and its policy says `used_up_status: 402`.
+        `RateLimit` says when the period ends. The request was not forwarded.
       headers:
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
         X-RateLimit-Limit: {$ref: "#/components/headers/RateLimitLimit"}

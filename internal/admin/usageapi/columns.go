@@ -28,7 +28,11 @@ var (
 	billColumns = Columns{
 		{Name: "month", Cell: func(r Row) string { return r.Month }},
 		{Name: "plan", Cell: func(r Row) string { return r.Plan }},
-		{Name: "requests_per_month", Cell: monthlyLimit},
+		{Name: "requests_per_month", Cell: func(r Row) string { return unlessZero(r.RequestsPerMonth) }},
+	}
+	lateBillColumns = Columns{ // they come last, so that the columns of 0.6.0 keep their positions
+		{Name: "credits_per_month", Cell: func(r Row) string { return unlessZero(r.CreditsPerMonth) }},
+		{Name: "billing_day", Cell: func(r Row) string { return unlessZero(int64(r.BillingDay)) }},
 	}
 	callerColumns = Columns{
 		{Name: "caller_kind", Cell: func(r Row) string { return r.CallerKind }},
@@ -37,18 +41,14 @@ var (
 	countColumns = Columns{count("requests", 0), count("failed", 1), count("limited", 2), count("lock_requests", 3), count("lock_limited", 4)}
 
 	limitsColumn   = Column{Name: "limits_hit", Cell: limitsHit}
+	creditsColumn  = Column{Name: "credits", Cell: credits, IsCount: true}
 	estimateColumn = Column{Name: "estimate", Cell: func(r Row) string { return strconv.FormatBool(r.Estimate) }}
 )
 
 // ColumnsOf returns the columns for a query. Hours are formatted with hourLayout.
 func ColumnsOf(q Query, hourLayout string) Columns {
-	first := projectColumns
-	if q.Month != "" {
-		first = slices.Concat(projectColumns, billColumns)
-	}
-
 	var group Columns
-	last := limitsColumn
+	totals := Columns{limitsColumn, creditsColumn}
 	switch q.By {
 	case usage.ByProject:
 	case usage.ByDay:
@@ -57,10 +57,13 @@ func ColumnsOf(q Query, hourLayout string) Columns {
 		group = Columns{timeColumn(hourLayout)}
 	case usage.ByCaller:
 		group = callerColumns
-		last = estimateColumn
+		totals = Columns{estimateColumn}
 	}
 
-	return slices.Concat(first, group, countColumns, Columns{last})
+	if q.Month == "" {
+		return slices.Concat(projectColumns, group, countColumns, totals)
+	}
+	return slices.Concat(projectColumns, billColumns, group, countColumns, totals, lateBillColumns)
 }
 
 // Names returns the name of each column.
@@ -90,12 +93,19 @@ func timeColumn(layout string) Column {
 	return Column{Name: "time", Cell: func(r Row) string { return r.Time.UTC().Format(layout) }}
 }
 
-// monthlyLimit returns "" for a project without a limit.
-func monthlyLimit(r Row) string {
-	if r.RequestsPerMonth == 0 {
+// unlessZero returns "" for a limit that a project doesn't have.
+func unlessZero(limit int64) string {
+	if limit == 0 {
 		return ""
 	}
-	return strconv.FormatInt(r.RequestsPerMonth, 10)
+	return strconv.FormatInt(limit, 10)
+}
+
+func credits(r Row) string {
+	if r.Credits == nil {
+		return ""
+	}
+	return strconv.FormatInt(*r.Credits, 10)
 }
 
 // limitsHit returns a text like "requests_per_day:12 max_leases:1".

@@ -25,6 +25,8 @@ type Row struct {
 	Month            string `json:"month,omitempty"`
 	Plan             string `json:"plan,omitempty"`
 	RequestsPerMonth int64  `json:"requests_per_month,omitempty"`
+	CreditsPerMonth  int64  `json:"credits_per_month,omitempty"`
+	BillingDay       int    `json:"billing_day,omitempty"` // day on which the project's own month begins; the row is a calendar month
 
 	Time       time.Time `json:"time,omitzero"`
 	Caller     string    `json:"caller,omitempty"`
@@ -32,21 +34,22 @@ type Row struct {
 	Estimate   bool      `json:"estimate,omitempty"`
 	usage.Counts
 	LimitsHit map[string]int64 `json:"limits_hit,omitempty"` // number of refusals, by the limit's field in the policy
+	Credits   *int64           `json:"credits,omitempty"`    // nil in a caller's row, and from a gateway of 0.6.0
 }
 
 // rowsOf converts the rows of an answer one by one, so that a large answer isn't in memory twice.
 func rowsOf(answer usage.Answer, q Query, p *policy.Policy) iter.Seq[Row] {
 	return func(yield func(Row) bool) {
 		for _, r := range answer.Rows {
-			if !yield(newRow(r, q.Month, p.Project(r.Project))) {
+			if !yield(newRow(r, q, p.Project(r.Project))) {
 				return
 			}
 		}
 	}
 }
 
-// newRow converts a row of usage for the response. month is empty unless the row is part of a bill.
-func newRow(r usage.Row, month string, project policy.Project) Row {
+// newRow converts a row of usage for the response.
+func newRow(r usage.Row, q Query, project policy.Project) Row {
 	row := Row{
 		ProjectID: r.Project, ProjectName: project.Name, Time: r.Time,
 		Caller: r.Caller.ID, CallerKind: r.Caller.Kind, Estimate: r.Estimate, Counts: r.Counts,
@@ -54,10 +57,15 @@ func newRow(r usage.Row, month string, project policy.Project) Row {
 	if r.Caller.Kind == usage.Others {
 		row.Caller = usage.Others
 	}
-	if month != "" {
-		row.Month = month
+	if q.By != usage.ByCaller {
+		row.Credits = &r.Credits
+	}
+	if q.Month != "" {
+		row.Month = q.Month
 		row.Plan = project.Plan
 		row.RequestsPerMonth = project.RequestsPerMonth
+		row.CreditsPerMonth = project.CreditsPerMonth
+		row.BillingDay = max(1, project.BillingDay)
 	}
 
 	for limit := range usage.Limits {

@@ -69,18 +69,19 @@ func TestSpan_WithAnEndNoticesLostSums(t *testing.T) {
 
 func TestBill_NamesMonthPlanAndWhatIsMissing(t *testing.T) {
 	shop, unlisted := uuid.New(), uuid.New()
-	p, err := policy.Parse("p.yaml", []byte("plans: {pro: {requests_per_month: 5000}}\nprojects: {"+shop.String()+": {name: =shop, plan: pro}}"))
+	p, err := policy.Parse("p.yaml", []byte("plans: {pro: {requests_per_month: 5000, credits_per_month: 900}}\nprojects: {"+shop.String()+": {name: =shop, plan: pro, billing_day: 17}}"))
 	if err != nil {
 		t.Fatal(err)
 	}
 	var lacks []string
 	h := New(readerFunc(func(q usage.Query) usage.Answer {
-		rows := []usage.Row{{Project: shop, Counts: usage.Counts{Requests: 7}}, {Project: unlisted, Counts: usage.Counts{LockRequests: 2}}}
+		rows := []usage.Row{{Project: shop, Counts: usage.Counts{Requests: 7}, Credits: 35}, {Project: unlisted, Counts: usage.Counts{LockRequests: 2}}}
 		return usage.Answer{Rows: rows, Since: q.Since, Until: q.Until, Lacks: lacks}
 	}), func() *policy.Policy { return p }, nil)
 
-	want := "project_id,project_name,month,plan,requests_per_month,requests,failed,limited,lock_requests,lock_limited,limits_hit\n" +
-		shop.String() + ",'=shop,2020-11,pro,5000,7,0,0,0,0,\n" + unlisted.String() + ",,2020-11,,,0,0,0,2,0,\n"
+	want := "project_id,project_name,month,plan,requests_per_month,requests,failed,limited,lock_requests,lock_limited,limits_hit," +
+		"credits,credits_per_month,billing_day\n" +
+		shop.String() + ",'=shop,2020-11,pro,5000,7,0,0,0,0,,35,900,17\n" + unlisted.String() + ",,2020-11,,,0,0,0,2,0,,0,,1\n"
 	for _, name := range []string{`"usage-2020-11.csv"`, `"usage-2020-11-incomplete.csv"`} {
 		r := get(t, h, "month=2020-11&format=csv")
 		if file := r.Header().Get("Content-Disposition"); r.Body.String() != want || !strings.HasSuffix(file, name) {
@@ -91,6 +92,11 @@ func TestBill_NamesMonthPlanAndWhatIsMissing(t *testing.T) {
 
 	if body := get(t, h, "since=2020-11&until=2020-12").Body.String(); strings.Contains(body, "month") || strings.Contains(body, "plan") {
 		t.Errorf("without month: %s", body)
+	}
+	for _, query := range []string{"by=caller", "by=caller&format=csv"} {
+		if body := get(t, h, query).Body.String(); strings.Contains(body, "credits") {
+			t.Errorf("%s got %s, want no credits, which aren't kept by caller", query, body)
+		}
 	}
 }
 
