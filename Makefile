@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help setup run build dist test test-e2e test-cached test-uncached test-js test-race test-long other-systems lint lint-lua
+.PHONY: help setup run build dist test test-e2e test-cached test-uncached test-js test-race test-long other-systems lint lint-lua lint-python
 .PHONY: bench compare compare-locks compare-forwarding sizing faults fuzz tidy modules gcc servers long-servers apt-install
 
 GOLANGCI_LINT_VERSION := v2.15.0
@@ -93,7 +93,7 @@ other-systems: ## Check that the gateway compiles for Windows and macOS
 
 # The comparison with etcd has no tests for make test.
 lint: MODULES += e2e/lockbench
-lint: $(GOLANGCI_LINT) $(NODE_MODULES) lint-lua ## Run the linters and check the formatting
+lint: $(GOLANGCI_LINT) $(NODE_MODULES) lint-lua lint-python ## Run the linters and check the formatting
 	$(call each-module,'$(CURDIR)/$(GOLANGCI_LINT)' run)
 	cd clients/js && npm run lint
 
@@ -103,6 +103,13 @@ lint-lua:
 	rm -rf .tools/lua
 	$(GO_TEST) ./lockcore/store/redisstore -run='^TestScripts_' -write-scripts='$(CURDIR)/.tools/lua'
 	luacheck --quiet --no-color --codes .tools/lua/*.lua
+
+PYTHON_FILES = $(shell find * -name '*.py' -not -path '*/node_modules/*')
+
+lint-python:
+	@command -v flake8 >/dev/null && command -v mypy >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES='flake8 mypy'
+	flake8 --max-line-length=130 $(PYTHON_FILES)
+	mypy --strict --cache-dir=.tools/mypy $(PYTHON_FILES)
 
 bench: servers modules ## Run all benchmarks
 	$(call each-module,$(GO_TEST) -run='^$$' -bench=. ./...)
@@ -170,7 +177,7 @@ gcc:
 		echo 'The race detector needs a C compiler: install gcc, for example with apt-get install gcc libc6-dev' >&2; exit 1; }
 
 # Tests start their own servers and never use a running one. The console needs a browser, docs/production.md a load balancer,
-# and docs/writing-a-client.md Python.
+# and examples/python Python.
 servers:
 	@command -v redis-server >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=redis-server
 	@PATH="$$PATH:$$(echo /usr/lib/postgresql/*/bin)" && command -v postgres >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=postgresql

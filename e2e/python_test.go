@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// pythonWorker is the running program of docs/writing-a-client.md. It saves each line of its input under the lock "import".
+// pythonWorker is a running program that uses examples/python/locks.py.
 type pythonWorker struct {
 	t              *testing.T
 	cmd            *exec.Cmd
@@ -28,22 +28,40 @@ type pythonWorker struct {
 	stdout, stderr output
 }
 
-// startPython starts the page's program with the page's client. Only the TTL is shorter.
-func startPython(t *testing.T, gatewayURL, key string) *pythonWorker {
+// manualsPython returns the programs of docs/writing-a-client.md.
+func manualsPython(t *testing.T) (holding, scheduling string) {
 	t.Helper()
 	blocks := codeBlocks(t, "../docs/writing-a-client.md", "python")
 	if len(blocks) != 2 {
-		t.Fatalf("docs/writing-a-client.md has %d blocks of Python, want the client and a program", len(blocks))
+		t.Fatalf("docs/writing-a-client.md has %d blocks of Python, want one for hold and one for every", len(blocks))
 	}
-	client := writeFile(t, "locks.py", blocks[0])
-	program := strings.Replace(blocks[1], "ttl=30", "ttl=9", 1)
+	return blocks[0], blocks[1]
+}
 
-	ctx, cancel := context.WithTimeout(t.Context(), 2*maxWait)
+// startPython starts the manual's program that saves each line of its input under the lock "import". Only the TTL is shorter.
+func startPython(t *testing.T, gatewayURL, key string) *pythonWorker {
+	t.Helper()
+	program, _ := manualsPython(t)
+	return runPython(t, strings.Replace(program, "ttl=30", "ttl=9", 1), "LOCKS_URL="+gatewayURL, "LOCKS_KEY="+key)
+}
+
+// python starts a program with the client's gateway and key.
+func (c *client) python(t *testing.T, program string) *pythonWorker {
+	t.Helper()
+	return runPython(t, program, "LOCKS_URL="+c.gateway.public, "LOCKS_KEY="+c.credential)
+}
+
+// runPython starts a program beside a copy of the client.
+func runPython(t *testing.T, program string, environ ...string) *pythonWorker {
+	t.Helper()
+	client := writeFile(t, "locks.py", contents(t, "../examples/python/locks.py"))
+
+	ctx, cancel := context.WithTimeout(t.Context(), 5*maxWait)
 	t.Cleanup(cancel)
 
-	w := &pythonWorker{t: t, cmd: exec.CommandContext(ctx, "python3", "-c", program)} //nolint:gosec // from our own manual
+	w := &pythonWorker{t: t, cmd: exec.CommandContext(ctx, "python3", "-c", program)} //nolint:gosec // our own programs
 	w.cmd.Dir = filepath.Dir(client)
-	w.cmd.Env = append(os.Environ(), "LOCKS_URL="+gatewayURL, "LOCKS_KEY="+key)
+	w.cmd.Env = append(os.Environ(), environ...)
 	w.cmd.Stdout = &w.stdout
 	w.cmd.Stderr = &w.stderr
 	w.stdin, _ = w.cmd.StdinPipe() // if this fails, so does Start
@@ -64,6 +82,14 @@ func (w *pythonWorker) save(row string) {
 func (w *pythonWorker) finish() error {
 	_ = w.stdin.Close()
 	return w.cmd.Wait()
+}
+
+// wantOutput ends the worker's input, and checks that it succeeds with this output.
+func (w *pythonWorker) wantOutput(want string) {
+	w.t.Helper()
+	if err := w.finish(); err != nil || w.stdout.String() != want {
+		w.t.Errorf("the worker printed %q and %q, and ended with %v; want %q", &w.stdout, &w.stderr, err, want)
+	}
 }
 
 // wantStopped gives the worker a row, and checks that it fails with this exception instead of saving it.
@@ -130,11 +156,7 @@ func TestPython_WaitsHoldsRenewsAndReleases(t *testing.T) {
 	testkit.Eventually(t, "the worker renews, after one failure", func() bool { return c.importLock().ExpiresAt.After(held.ExpiresAt) })
 	w.save("second")
 
-	err := w.finish()
-	want := fmt.Sprintf("saved first with token %d\nsaved second with token %[1]d\n", held.Token)
-	if err != nil || w.stdout.String() != want {
-		t.Errorf("the worker printed %q and %q, and ended with %v; want %q", &w.stdout, &w.stderr, err, want)
-	}
+	w.wantOutput(fmt.Sprintf("saved first with token %d\nsaved second with token %[1]d\n", held.Token))
 	c.read("import").free()
 }
 
@@ -179,4 +201,47 @@ func TestPython_ExtendsTheLeaseAfterALongWait(t *testing.T) {
 func TestPython_FailsWithAWrongKey(t *testing.T) {
 	t.Parallel()
 	startPython(t, start(t, nil).public, "sk-wrong").wantStopped("status 401")
+}
+
+func TestPython_StopsWaitingWhenTheTimeIsUp(t *testing.T) {
+	t.Parallel()
+	c := start(t, nil).client(t, uuid.New())
+	c.acquire("import", uuid.New(), 300).granted(http.StatusCreated)
+
+	c.python(t, "from locks import hold\nwith hold('import', wait=1): print('late')").wantStopped("NotAcquired: import: the wait is over")
+}
+
+func TestPython_ForkedChildLeavesTheLockAlone(t *testing.T) {
+	t.Parallel()
+	const work = `
+import os, sys
+from locks import every, hold
+
+def work(lease):
+    for leave in (sys.exit, lease.check, lambda: None):
+        if os.fork() == 0:
+            return leave()
+        print(os.waitstatus_to_exitcode(os.wait()[1]), end=" ", flush=True)
+    print("saved", input(), flush=True)
+    sys.stdin.read()
+
+`
+	for name, call := range map[string]string{
+		"hold":  "with hold('import', ttl=300) as lease: work(lease)",
+		"every": "every('import', 3600, work)",
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			c := start(t, nil).client(t, uuid.New())
+			w := c.python(t, work+call)
+
+			w.save("first")
+			if !c.importLock().Held {
+				t.Error("the lock is free after the children have exited, want it held by their parent")
+			}
+
+			w.wantOutput("0 1 0 saved first\n") // the child that checks the lease fails
+			c.read("import").free()
+		})
+	}
 }

@@ -1,0 +1,178 @@
+package e2e
+
+import (
+	"fmt"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// pythonJob is a program for one turn of the job "import". Its work saves a line of its input, and lasts until that ends.
+const pythonJob = `
+import sys
+from locks import every
+
+def work(lease):
+    print("saved", input(), flush=True)
+    if sys.stdin.read():
+        raise KeyError("s3cret")
+
+print(every("import", 3600, work))
+`
+
+func TestPython_StandbyTakesOverAFailedJob(t *testing.T) {
+	t.Parallel()
+	project := uuid.New()
+	c := start(t, settings{"GATEWAY_POLICY_FILE": unlimited(t, project)}).client(t, project)
+	failing := c.python(t, pythonJob)
+	failing.save("first")
+	second := c.python(t, pythonJob)
+	c.untilWaiting("import", 1)
+	third := c.python(t, pythonJob)
+	c.untilWaiting("import", 2)
+
+	failing.wantStopped("KeyError")
+	second.save("second")
+	second.wantOutput("saved second\nTrue\n")
+	third.wantOutput("False\n")
+
+	c.gateway.wantJob(t, project, "ok", "KeyError")
+	startRun(t, c, "import", "--every", "1h", "--", "false").wantExit(0, "nothing to do")
+}
+
+func TestPython_SkipsATurnThatTheCommandHasDone(t *testing.T) {
+	t.Parallel()
+	c := start(t, nil).client(t, uuid.New())
+	startRun(t, c, "import", "--every", "1h", "--", "true").wantExit(0)
+
+	c.python(t, pythonJob).wantOutput("False\n")
+	c.read("import").free()
+}
+
+func TestPython_LeavesTheTurnToAWorkerThatIsStillRunningIt(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	c := start(t, nil).client(t, uuid.New())
+
+	// A call waits for 10 seconds, and a turn lasts for 15. So the second call finds the holder of an earlier turn.
+	c.python(t, `
+import time
+from locks import NotAcquired, every, hold
+
+with hold("import", ttl=300):
+    print(every("import", 30, print))
+    time.sleep(7)
+    try:
+        every("import", 30, print)
+    except NotAcquired as error:
+        print(error.response.status)
+`).wantOutput("False\n409\n")
+}
+
+func TestPython_RepeatsAReportUntilTheKeyIsReplaced(t *testing.T) {
+	t.Parallel()
+	c := start(t, nil).client(t, uuid.New())
+	keyFile := writeFile(t, "key", c.credential)
+	w := runPython(t, pythonJob, "LOCKS_URL="+c.gateway.public, "LOCKS_KEY=", "LOCKS_KEY_FILE="+keyFile)
+	w.save("first")
+
+	rewrite(t, keyFile, "sk-refused")
+	_ = w.stdin.Close()
+	testkit.Eventually(t, "the report is refused", func() bool { return strings.Contains(w.stderr.String(), "DELETE got 401") })
+	rewrite(t, keyFile, c.credential)
+
+	w.wantOutput("saved first\nTrue\n")
+	c.python(t, pythonJob).wantOutput("False\n")
+}
+
+func TestPython_TakesTheLockAgainToReportASuccess(t *testing.T) {
+	t.Parallel()
+	c := start(t, nil).client(t, uuid.New())
+	c.python(t, `
+import os, urllib.request
+from locks import every
+
+def free_the_lock(lease):
+    headers = {"Authorization": "Bearer " + os.environ["LOCKS_KEY"]}
+    urllib.request.urlopen(urllib.request.Request(os.environ["LOCKS_URL"] + "/locks/import", None, headers, method="DELETE"))
+
+print(every("import", 3600, free_the_lock))
+`).wantOutput("True\n")
+
+	c.python(t, pythonJob).wantOutput("False\n")
+}
+
+func TestPython_RunsAJobFromAsyncioButRefusesACoroutine(t *testing.T) {
+	t.Parallel()
+	c := start(t, nil).client(t, uuid.New())
+	const program = `
+import asyncio
+from locks import every
+
+async def work(lease):
+    print("worked")
+
+print(asyncio.run(asyncio.to_thread(every, "import", 3600, %s)))
+`
+	c.python(t, fmt.Sprintf(program, "work")).wantStopped("TypeError")
+	c.python(t, fmt.Sprintf(program, "lambda lease: asyncio.run(work(lease))")).wantOutput("worked\nTrue\n")
+}
+
+func TestPython_FourProcessesRunAJobOnceInEachTurn(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL()}
+	gateways := []*gateway{start(t, shared), start(t, shared)}
+	project := uuid.New()
+
+	// This is the manual's program, with the shortest interval in which a standby outlasts a dead worker's lease. The
+	// first process to find the file "die" is killed in the middle of its work.
+	die := filepath.Join(t.TempDir(), "die")
+	_, program := manualsPython(t)
+	program = strings.NewReplacer("3600", "45", `print("sending the digests", flush=True)`, fmt.Sprintf(`import os
+    if os.path.exists(%[1]q):
+        os.remove(%[1]q)
+        os.kill(os.getpid(), 9)
+    print("turn", int(time.time() + 1) // 45, flush=True)`, die)).Replace(program) + "import sys; sys.stdin.read()"
+
+	var workers []*pythonWorker
+	for i := range 4 {
+		workers = append(workers, gateways[i%2].client(t, project).python(t, program))
+	}
+	runs := func() (turns map[string]int) {
+		turns = map[string]int{}
+		for _, w := range workers {
+			for line := range strings.Lines(w.stdout.String()) {
+				turns[line]++
+			}
+		}
+		return turns
+	}
+
+	for turn := 1; turn <= 3; turn++ {
+		testkit.Eventually(t, fmt.Sprint("turn ", turn, " is run"), func() bool { return len(runs()) == turn })
+		if turn == 1 {
+			rewrite(t, die, "")
+		}
+	}
+	gateways[0].wantJob(t, project, "ok", noResult)
+
+	killed := 0
+	for _, w := range workers {
+		if w.finish() != nil {
+			killed++
+		}
+		if said := w.stderr.String(); said != "" {
+			t.Errorf("a worker said %q, want nothing", said)
+		}
+	}
+	for turn, count := range runs() {
+		if count != 1 || killed != 1 {
+			t.Errorf("%q was run %d times and %d processes were killed, want 1 and 1", turn, count, killed)
+		}
+	}
+}
