@@ -8,12 +8,12 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 )
 
-// commands lists all commands in the order of the usage text. An empty entry becomes an empty line in that text.
+// commands lists all commands. Each one that users see also has a place in overview.
 func (p process) commands() []cli.Command {
 	return []cli.Command{
 		{Name: "dev", Run: p.dev, Does: "try it: start with a local store, and print commands to paste"},
 		{Name: "run", Args: "NAME -- COMMAND", Run: p.runSupervised, Does: "run a command while holding a lock, so that only one machine runs it"},
-		{},
+
 		{Name: "locks", Run: p.locksList, Does: "list the locks that are held"},
 		{Name: "locks show", Args: "NAME", Run: p.locksShow, Suggest: p.suggestLocks, Does: "show who holds a lock"},
 		{Name: "locks free", Args: "NAME", Run: p.locksFree, Suggest: p.suggestLocks, Does: "take a lock away from its holder"},
@@ -26,7 +26,7 @@ func (p process) commands() []cli.Command {
 		{Name: "status", Run: p.status, Does: "show what needs attention at any gateway; fails if it's urgent"},
 		{Name: "audit", Args: "[REQUEST_ID]", Run: p.audit, Does: "show what happened to a request, a lock or a project, at any gateway"},
 		{Name: "usage", Run: p.showUsage, Does: "show what each project has used, by day, hour or caller"},
-		{},
+
 		{Name: "project add", Args: "NAME [FIELD=VALUE...]", Run: p.managing(p.projectAdd), Does: "register a customer, and print its UUID"},
 		p.onProject("project set", "NAME FIELD=VALUE...", p.projectSet, "change its name, plan or limits; an empty value removes one"),
 		p.onProject("project suspend", "NAME", p.projectSuspend, "refuse all its requests"),
@@ -35,7 +35,7 @@ func (p process) commands() []cli.Command {
 		p.onProject("project show", "NAME", p.projectShow, "show its plan, usage, limits and keys"),
 		{Name: "project list", Run: p.managing(p.projectList), Does: "list the registered projects"},
 		p.onProject("project changes", "[NAME]", p.projectChanges, "show who changed what in the registry, and when"),
-		{},
+
 		{Name: "serve", Run: p.serve, Does: "serve with the settings from the environment"},
 		{Name: "check", Run: p.check, Does: "check the settings, and the connections to the store, the registry and the upstream"},
 		{Name: "policy check", Args: "FILE", Run: p.policyCheck, Does: "check a policy file before you roll it out"},
@@ -48,7 +48,7 @@ func (p process) commands() []cli.Command {
 		{Name: "key create", Run: p.keyCreate, Does: "print a new credential, signed with the secret"},
 		{Name: "key inspect", Run: p.keyInspect, Does: "read a credential from stdin and show what it allows"},
 		{Name: "key list", Run: p.keyList, Does: "list the keys that gateways have seen, with their last use"},
-		{},
+
 		{Name: "completion", Args: "SHELL", Run: p.completion, Suggest: cli.SuggestShells, Does: "print a script that completes commands in bash, zsh or fish"},
 		{Name: "version", Run: p.version, Does: "print version, commit and Go version"},
 		{Name: "hold", Run: p.hold}, // gateway run starts this as its second process
@@ -57,13 +57,10 @@ func (p process) commands() []cli.Command {
 	}
 }
 
-const introduction = `gateway serves locks over HTTP, so that only one worker at a time does a job.
-It can also stand in front of your API, to check credentials and count usage.
-`
-
 func (p process) program() cli.Program {
 	return cli.Program{
-		Introduction: introduction, Commands: p.commands(), Help: commandHelp, FlagsOf: p.flagsOf, Stdout: p.stdout, Stderr: p.stderr,
+		Introduction: introduction, Overview: overview, Commands: p.commands(), Help: commandHelp, FlagsOf: p.flagsOf,
+		Stdout: p.stdout, Stderr: p.stderr,
 	}
 }
 

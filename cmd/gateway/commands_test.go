@@ -23,7 +23,7 @@ func TestCommand_SuggestsTheClosestOne(t *testing.T) {
 		"key creat --id 7":      "key create",
 		"keys inspect":          "key inspect",
 		"polcy check rules.yml": "policy check",
-		"key":                   "",
+		"key destroy":           "",
 		"start":                 "",
 		"x":                     "",
 		"hodl":                  "", // internal
@@ -43,8 +43,10 @@ func TestCommand_SuggestsTheClosestOne(t *testing.T) {
 func TestCommand_ListsTheCommandsOfAGroup(t *testing.T) {
 	var stderr bytes.Buffer
 	err := process{stderr: &stderr}.command(t.Context(), []string{"key"})
-	if out := stderr.String(); !errors.Is(err, cli.ErrUsage) || !strings.Contains(out, "gateway key inspect") || strings.Contains(out, "gateway serve") {
-		t.Errorf("got %v, %q", err, out)
+	out := stderr.String()
+	listsOnlyTheGroup := strings.Contains(out, "gateway key inspect") && !strings.Contains(out, "gateway serve")
+	if !errors.Is(err, cli.ErrUsage) || !listsOnlyTheGroup || strings.Contains(out, "unknown command") {
+		t.Errorf("gateway key: got %v, %q; want a usage error with only the commands for keys", err, out)
 	}
 }
 

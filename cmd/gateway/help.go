@@ -114,7 +114,11 @@ var commandHelp = map[string]cli.Help{
 	},
 	"store copy": {
 		Example: "gateway store copy bolt://gateway-data/locks.db env:NEW_STORE",
-		Reads:   slices.Concat([]cli.Variable{{Name: "NAME", Meaning: "URL of a store that you give as env:NAME"}}, storeVariables),
+		Reads: slices.Concat([]cli.Variable{
+			{Name: "NAME", Meaning: "URL of a store that you give as env:NAME"},
+			{Name: "GATEWAY_AUDIT_HISTORY", Meaning: "server that has the usage and the lists, if the gateways keep them outside their store"},
+			{Name: "GATEWAY_STORE", Meaning: "the store that this server belongs to; it has to equal FROM or TO"},
+		}, storeVariables),
 	},
 	"registry import": {
 		Example: "GATEWAY_REGISTRY=postgres://gateway@db/locks gateway registry import policy.yaml",

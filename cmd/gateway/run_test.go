@@ -84,7 +84,7 @@ func TestRun_ExplainsInvalidArguments(t *testing.T) {
 			t.Errorf("%q: got %v and %q, want %q", args, err, stderr.String(), want)
 		}
 	}
-	if _, err := (process{stderr: new(bytes.Buffer)}).parseRun("4711", []string{"-h"}); !errors.Is(err, flag.ErrHelp) {
+	if _, err := (process{stdout: new(bytes.Buffer)}).parseRun("4711", []string{"-h"}); !errors.Is(err, flag.ErrHelp) {
 		t.Errorf("got %v for -h", err)
 	}
 }

@@ -18,7 +18,8 @@ import (
 // Program is a command-line program with several commands.
 type Program struct {
 	Introduction   string
-	Commands       []Command                          // commands in the order of the help; a zero Command prints an empty line
+	Overview       string                             // the short list of commands that --help prints after the introduction
+	Commands       []Command                          // commands in the order of the man page and of completions
 	Help           map[string]Help                    // help texts by the name of the command
 	FlagsOf        func(command string) *flag.FlagSet // returns a command's flags; not called for internal commands
 	Stdout, Stderr io.Writer
@@ -59,10 +60,16 @@ func (p Program) Run(ctx context.Context, args []string) error {
 	}
 
 	// No command matches. The first word may still name a group of commands, such as "key".
-	help := cmp.Or(p.usageOf(args[0]), p.usage())
+	group := p.usageOf(args[0])
+	help := cmp.Or(group, p.usage())
 	if slices.Contains([]string{"help", "-h", "--help"}, args[len(args)-1]) {
 		_, err := fmt.Fprint(p.Stdout, help)
 		return err
+	}
+
+	if group != "" && len(args) == 1 {
+		fmt.Fprintf(p.Stderr, "Choose one of these commands:\n%s", group)
+		return ErrUsage
 	}
 
 	fmt.Fprintf(p.Stderr, "unknown command %.100q", mask.Tokens(strings.Join(args, " ")))

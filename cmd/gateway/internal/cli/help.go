@@ -3,6 +3,8 @@ package cli
 import (
 	"flag"
 	"fmt"
+	"io"
+	"slices"
 	"strings"
 )
 
@@ -18,69 +20,83 @@ func (h Help) text() string {
 		return ""
 	}
 
-	var b strings.Builder
-	fmt.Fprintf(&b, "\nExample:\n  %s\n\nVariables:\n", h.Example)
-
-	width := 0
+	var variables []row
 	for _, v := range h.Reads {
-		width = max(width, len(v.Name))
+		variables = append(variables, row{v.Name, v.Meaning})
 	}
 
-	for _, v := range h.Reads {
-		fmt.Fprintf(&b, "  %-*s  %s\n", width, v.Name, v.Meaning)
+	text := "\nExample:\n" + shellCommand(h.Example) + "\nVariables:\n" + table(variables)
+	if len(variables) == 0 {
+		text += paragraph("none")
 	}
-	if len(h.Reads) == 0 {
-		b.WriteString("  none\n")
-	}
-	return b.String()
+	return text
 }
 
-// NewFlags returns an empty flag set for a command. Its help starts with the command's line in the usage text.
+// NewFlags returns an empty flag set for a command. Its Usage prints the command's help: to stdout if the user has asked
+// for it, and to stderr if it follows an error. So print such an error to the set's Output.
 func (p Program) NewFlags(name string) *flag.FlagSet {
 	set := flag.NewFlagSet("gateway "+name, flag.ContinueOnError)
-	set.SetOutput(p.Stderr)
+	output := &errorOutput{to: p.Stderr}
+	set.SetOutput(output)
+
 	set.Usage = func() {
-		c, _ := p.find(strings.Fields(name))
-		fmt.Fprint(p.Stderr, c.line())
-		set.PrintDefaults()
-		fmt.Fprint(p.Stderr, p.usageOf(name))
-		fmt.Fprint(p.Stderr, p.Help[name].text())
+		if output.isUsed {
+			fmt.Fprint(p.Stderr, "\n"+p.helpOf(name, set))
+			return
+		}
+		fmt.Fprint(p.Stdout, p.helpOf(name, set))
 	}
 	return set
 }
 
-func (p Program) usage() string {
-	var b strings.Builder
-	b.WriteString(p.Introduction + "\n")
-	for _, c := range p.Commands {
-		if c.Does != "" || c.Name == "" {
-			b.WriteString(c.line())
-		}
-	}
-	return b.String() + "\nAdd -h to a command to see its flags, an example and its variables. docs/configuration.md describes the settings.\n"
+// errorOutput notes whether an error was printed. Package flag calls Usage for -h and for errors, and doesn't say which.
+type errorOutput struct {
+	to     io.Writer
+	isUsed bool
 }
 
-// usageOf returns the usage lines of a group of commands, such as "key" for key create and key list.
-func (p Program) usageOf(group string) (lines string) {
+func (o *errorOutput) Write(text []byte) (int, error) {
+	o.isUsed = true
+	return o.to.Write(text)
+}
+
+// helpOf returns the help of a command.
+func (p Program) helpOf(name string, set *flag.FlagSet) string {
+	c, _ := p.find(strings.Fields(name))
+	text := c.synopsis() + "\n" + paragraph(c.Does)
+
+	if flags := flagRows(set); len(flags) > 0 {
+		text += "\nFlags:\n" + table(flags)
+	}
+	if related := p.usageOf(name); related != "" {
+		text += "\nRelated commands:\n" + related
+	}
+	return text + p.Help[name].text()
+}
+
+// flagRows describes each flag with two dashes, as the manual writes them.
+func flagRows(set *flag.FlagSet) (rows []row) {
+	set.VisitAll(func(f *flag.Flag) {
+		value, text := flag.UnquoteUsage(f)
+		if !slices.Contains([]string{"", "0", "0s", "false"}, f.DefValue) {
+			text += " (default " + f.DefValue + ")"
+		}
+		rows = append(rows, row{strings.TrimSpace("--" + f.Name + " " + value), text})
+	})
+	return rows
+}
+
+func (p Program) usage() string { return p.Introduction + "\n" + p.Overview }
+
+// usageOf lists a group of commands, such as key create and key list for "key". It returns "" if there is no such group.
+func (p Program) usageOf(group string) string {
+	var rows []row
 	for _, c := range p.Commands {
 		if strings.HasPrefix(c.Name, group+" ") {
-			lines += c.line()
+			rows = append(rows, row{c.synopsis(), c.Does})
 		}
 	}
-	return lines
+	return table(rows)
 }
 
 func (c Command) synopsis() string { return strings.TrimSpace("gateway " + c.Name + " " + c.Args) }
-
-// line returns the command's line in the usage text.
-func (c Command) line() string {
-	if c.Name == "" {
-		return "\n"
-	}
-
-	const width = 29
-	if len(c.synopsis()) > width {
-		return fmt.Sprintf("  %s\n  %*s  %s\n", c.synopsis(), width, "", c.Does)
-	}
-	return fmt.Sprintf("  %-*s  %s\n", width, c.synopsis(), c.Does)
-}

@@ -1,9 +1,7 @@
 package cli
 
 import (
-	"flag"
 	"fmt"
-	"slices"
 	"strings"
 )
 
@@ -21,13 +19,9 @@ func (p Program) Man(version string, variables []Variable) string {
 			continue
 		}
 		fmt.Fprintf(&b, ".TP\n.B %s\n%s\n.RS\n", roff(c.synopsis()), roff(c.Does))
-		p.FlagsOf(c.Name).VisitAll(func(f *flag.Flag) {
-			value, text := flag.UnquoteUsage(f)
-			if !slices.Contains([]string{"", "0", "0s", "false"}, f.DefValue) {
-				text += " (default " + f.DefValue + ")"
-			}
-			fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", roff(strings.TrimSpace("--"+f.Name+" "+value)), roff(text))
-		})
+		for _, f := range flagRows(p.FlagsOf(c.Name)) {
+			fmt.Fprintf(&b, ".TP\n.B %s\n%s\n", roff(f.term), roff(f.text))
+		}
 		fmt.Fprintf(&b, ".PP\nExample: %s\n.RE\n", roff(p.Help[c.Name].Example))
 	}
 

@@ -1,0 +1,40 @@
+package main
+
+const introduction = `gateway serves locks over HTTP, so that only one worker at a time does a job.
+It can also stand in front of your API, to check credentials and count usage.
+`
+
+// overview is what gateway --help prints after the introduction. It groups the commands by what they need. Tests check
+// that it names every command, and that it stays short and narrow.
+const overview = `Try it:
+  dev                          start with a local store, and show what to try
+
+Work under a lock, with LOCKS_URL and LOCKS_KEY:
+  run NAME -- COMMAND          run a command on only one machine at a time
+  locks, locks show|free       list the locks that are held; show or free one
+  locks acquire|renew|release  hold a lock across the steps of a pipeline
+  jobs forget                  stop watching a job that was retired
+
+Manage customers, with LOCKS_URL and a manager's key in LOCKS_KEY:
+  project add|set|remove       register a customer; change or remove it
+  project suspend|resume       refuse its requests; admit them again
+  project show|list|changes    show one customer, all, or who changed what
+  key issue|revoke             give a customer a key; take one away
+
+See what happens, through any gateway's admin listener:
+  status                       what needs attention; fails if it's urgent
+  audit                        what happened to a request, a lock or a project
+  usage                        what each project has used
+  jobs                         scheduled jobs, overdue ones first
+  key list                     the keys that gateways have seen
+
+Run a gateway, with its settings (see docs/configuration.md):
+  serve, check                 start it; check its settings and connections
+  policy check|explain         check a policy file; show what it allows
+  key create|inspect           sign a key; show what a key allows
+  store copy                   move or back up leases and usage
+  registry import|copy         fill the registry from a policy or a registry
+  locks free-all               free a project's locks, directly in the store
+
+Add -h to any command to learn more. Other commands: version, completion
+`
