@@ -17,9 +17,12 @@
 //  2. A free slot goes to the first client in turn that has a request outside the range, and to its oldest such
 //     request. The others are passed over, but never refused. If all requests are risky, the newest one goes.
 //  3. The range shrinks at each end by a twentieth of the time that passes.
-//  4. If the client whose slot was wasted still has requests waiting, the range applies only to its own queue.
-//     Otherwise the upstream keeps the range, which applies to other clients only once a second client has widened
-//     it. So one client can't change the order of another's requests.
+//  4. If the client whose slot was wasted has requests that have been waiting since before it got that slot, the range
+//     applies only to its own queue. Otherwise the upstream keeps the range, which applies to other clients only once a
+//     second client has widened it. So one client can't change the order of another's requests.
+//
+// Step 4 leaves out later requests, because those may be retries. If they counted, the upstream would learn nothing
+// from a crowd of clients that each retry at once.
 //
 // For example, clients leave after 10 s, and their requests get a slot after 9. Ages from 4.5 to 15 s become risky,
 // so younger requests go first. A patient worker's request that has waited for 20 s goes too.

@@ -22,7 +22,8 @@ func (s *Slots) learn(slot Slot, outcome Outcome, now time.Time) {
 	}
 
 	risky := ages{from: slot.wait / 2, to: age + age/2}
-	if q := s.queues[slot.client]; q != nil {
+	granted := slot.arrived.Add(slot.wait)
+	if q := s.queues[slot.client]; q != nil && !q.firstArrival().After(granted) {
 		q.risky.widen(risky, now)
 	} else {
 		s.common.widenFor(slot.client, risky, now)
@@ -73,7 +74,7 @@ func (r *riskyRange) widen(more ages, now time.Time) {
 	r.widenedAt = now
 }
 
-// commonRange is the upstream's risky range. It's learned from clients that had no further request waiting.
+// commonRange is the upstream's risky range. It's learned from clients that had no queue of their own.
 type commonRange struct {
 	riskyRange
 

@@ -109,3 +109,18 @@ func TestRule_NoSlotStaysFreeForAClientWithoutAShare(t *testing.T) {
 		s.wantNext(t, "risky")
 	})
 }
+
+func TestRule_RetryDoesNotKeepTheRangeFromOthers(t *testing.T) {
+	withOneSlot(t, func(t *testing.T, s *oneSlot) {
+		s.waste(9, 9, 9)
+		s.send(1, 9*time.Second, "wasted")
+		s.wantNext(t, "wasted")
+
+		time.Sleep(time.Second)
+		s.send(2, 8*time.Second, "other's old")
+		s.send(1, 0, "retry")
+		if got := s.pass(Lost); got != "retry" {
+			t.Errorf("a second client wasted a slot, and the next went to the %s request, want the retry", got)
+		}
+	})
+}

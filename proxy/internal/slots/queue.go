@@ -33,6 +33,8 @@ func (q *queue) index(w waiter) int { return slices.Index(q.waiting, w) }
 
 func (q *queue) remove(i int) { q.waiting = slices.Delete(q.waiting, i, i+1) }
 
+func (q *queue) firstArrival() time.Time { return q.waiting[0].arrived }
+
 func (q *queue) lastArrival() time.Time { return q.waiting[len(q.waiting)-1].arrived }
 
 // firstAfter returns the position of the first request that arrived after t, or the queue's length.

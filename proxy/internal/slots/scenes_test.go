@@ -125,10 +125,11 @@ func TestOverload_APIDeliversItsCapacityToOtherCrowds(t *testing.T) {
 		crowd
 		want float64
 	}{
-		"varied patience":      {crowd{varied: true}, 90},
-		"two retries":          {crowd{retries: 2}, 90},
-		"stops abandoned work": {crowd{stops: true}, 90},
-		"long-tailed service":  {crowd{longTail: true}, 85},
+		"varied patience":       {crowd{varied: true}, 90},
+		"two retries":           {crowd{retries: 2}, 90},
+		"two retries, slow API": {crowd{retries: 2, service: 10 * time.Second}, 90},
+		"stops abandoned work":  {crowd{stops: true}, 90},
+		"long-tailed service":   {crowd{longTail: true}, 85},
 	} {
 		c.patience = 10
 		c.load = 2
