@@ -1,0 +1,48 @@
+package proxy
+
+import (
+	"time"
+
+	"github.com/project-locks/gateway/proxy/internal/slots"
+)
+
+// Waiting returns the number of requests that wait for any slot.
+func (p *Proxy) Waiting() (n int) {
+	for _, s := range p.routes().services {
+		for _, ofKind := range s.slots {
+			n += ofKind.Waiting()
+		}
+		if s.capacity != nil {
+			n += s.capacity.Waiting()
+		}
+	}
+	return n
+}
+
+// StopWatching stops the supervisor and the checks of streams, so that a test decides when clients are checked.
+func (p *Proxy) StopWatching() {
+	p.closed <- struct{}{}
+	p.closed <- struct{}{}
+}
+
+// CheckClients does one round of the supervisor's work. Call StopWatching first.
+func (p *Proxy) CheckClients() {
+	for _, x := range p.exchanges.startedBefore(time.Now()) {
+		x.nextPoll = time.Time{}
+		x.check(time.Now())
+	}
+}
+
+// NewestOutcome returns a function that says what has become of the newest exchange, also after its end.
+func (p *Proxy) NewestOutcome() func() slots.Outcome {
+	var newest *exchange
+	for _, x := range p.exchanges.startedBefore(time.Now()) {
+		if newest == nil || x.started.After(newest.started) {
+			newest = x
+		}
+	}
+	return newest.outcome
+}
+
+// LongWait is the constant of that name.
+const LongWait = longWait

@@ -1,0 +1,293 @@
+package proxy_test
+
+import (
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/proxy"
+	"github.com/project-locks/gateway/proxy/internal/slots"
+)
+
+func withCapacity(n int) func(*configs.Settings) {
+	return func(s *configs.Settings) { s.UpstreamCapacity = n }
+}
+
+// requestText returns a request without a body. line is its method and path.
+func requestText(line string, headers ...string) string {
+	return line + " HTTP/1.1\r\nHost: x\r\n" + strings.Join(append(headers, ""), "\r\n") + "\r\n"
+}
+
+func (g *gateway) untilWaiting(n int) {
+	g.t.Helper()
+	testkit.Eventually(g.t, fmt.Sprint(n, " requests wait for a slot"), func() bool { return g.proxy.Waiting() == n })
+}
+
+func TestCapacity_IsHeldUntilTheResponseEnds(t *testing.T) {
+	t.Parallel()
+	const accept = "Accept: text/event-stream"
+	upstream := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		if r.URL.Path == "/download" {
+			flush(w)
+			<-r.Context().Done()
+		}
+		serveEvents(w, r)
+	})
+
+	for name, request := range map[string]string{
+		"download":                    requestText("GET /download"),
+		"upload":                      requestText("POST /download", "Content-Length: 9000") + strings.Repeat("x", 9000),
+		"streamed answer":             requestText("POST /events", accept),
+		"unannounced streamed answer": requestText("POST /events"),
+		"only asks for events":        requestText("GET /download", accept),
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startGateway(t, upstream, withCapacity(1))
+			holder, next := g.connect(), g.connect()
+			holder.write(request)
+			readHead(holder.r)
+
+			next.write(requestText("GET /"))
+			g.untilWaiting(1)
+
+			_ = holder.Close()
+			next.read(http.MethodGet).want(t, "the request that waited", "")
+		})
+	}
+}
+
+func TestCapacity_IsNotHeldBySubscriptions(t *testing.T) {
+	t.Parallel()
+	sockets, _ := startWebSocketUpstream(t)
+	g := startGateway(t, startUpstream(t, serveEvents), withCapacity(1), func(s *configs.Settings) { s.UpstreamMaxWebSockets = 2 })
+	g.setPolicy("routes: {/: {auth: optional}, /chat: {upstream: %q}}", sockets)
+
+	g.openEvents("GET", "Accept: text/event-stream")
+	g.openEvents("GET", "Accept: */*")
+	g.openWebSocket()
+	g.openWebSocket()
+
+	// These wait for a slot of their own kind.
+	g.connect().write(requestText("GET /events", "Accept: text/event-stream"))
+	g.connect().write(webSocketRequest)
+	g.untilWaiting(2)
+
+	if used := g.proxy.Slots()["capacity"]().Used; used != 0 {
+		t.Errorf("only subscriptions are open or wait, and they use %d slots of the capacity, want none", used)
+	}
+}
+
+func TestCapacity_IsMeasuredOnlyIfSet(t *testing.T) {
+	t.Parallel()
+	upstream := startUpstream(t, serveEvents)
+	if startGateway(t, upstream).proxy.Slots()["capacity"] != nil {
+		t.Error("the capacity isn't limited, but is measured")
+	}
+
+	g := startGateway(t, upstream, withCapacity(1))
+	g.openEvents("POST", "Accept: */*")
+	waiter := g.connect()
+	waiter.write(requestText("GET /"))
+	g.untilWaiting(1)
+	_ = waiter.Close()
+
+	measure := g.proxy.Slots()["capacity"]
+	testkit.Eventually(t, "the failed wait is counted", func() bool { return measure().Failed == 1 })
+	if got := measure(); got.Limit != 1 || got.Used != 1 {
+		t.Errorf("%d of %d slots are in use, want 1 of 1", got.Used, got.Limit)
+	}
+}
+
+// busyGateway is a gateway whose only slot is taken.
+type busyGateway struct {
+	*gateway
+	free      func()       // frees the slot
+	forwarded atomic.Int64 // number of further requests that have reached the upstream
+}
+
+func startBusyGateway(t *testing.T, handle http.HandlerFunc, options ...func(*configs.Settings)) *busyGateway {
+	t.Helper()
+	freed := make(chan struct{})
+	g := &busyGateway{free: func() { close(freed) }}
+	g.gateway = startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path != "/hold" {
+			g.forwarded.Add(1)
+			handle(w, r)
+			return
+		}
+
+		flush(w)
+		select {
+		case <-freed:
+		case <-r.Context().Done():
+		}
+	}), options...)
+	g.proxy.StopWatching()
+
+	holder := g.connect()
+	holder.write(requestText("GET /hold"))
+	readHead(holder.r)
+	return g
+}
+
+// queue sends a request, and returns when it waits for the slot.
+func (g *busyGateway) queue(request string) *client {
+	g.t.Helper()
+	c := g.connect()
+	c.write(request)
+	g.untilWaiting(1)
+	return c
+}
+
+func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
+	t.Parallel()
+	project := uuid.New()
+	key := requestText("GET /a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon, Project: project, KeyID: "k"}))
+	user := requestText("GET /a", "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.AuthUser, UserID: "u"}))
+	inQuery := requestText("GET /a?apikey="+newCredential(t, auth.Grant{Kind: auth.Anon, Project: project, KeyID: "k"}), "Accept: text/event-stream")
+	preflight := requestText("OPTIONS /a", "Origin: http://app.test", "Access-Control-Request-Method: GET")
+
+	const required = "routes: {/a: {auth: required, preflight: forward}}"
+	revoked := fmt.Sprintf("projects: {%s: {revoked_keys: [k]}}", project)
+	for name, c := range map[string]struct {
+		request       string
+		before, after string // policies
+		passes        time.Duration
+		status        int
+		text          string
+	}{
+		"nothing changes":        {key, required, required, 0, 200, ""},
+		"revoked":                {key, "{}", revoked, 0, 401, "this key was revoked"},
+		"suspended":              {key, "{}", fmt.Sprintf("projects: {%s: {suspended: fully}}", project), 0, 403, "suspended"},
+		"partly suspended":       {key, "{}", fmt.Sprintf("projects: {%s: {suspended: partly}}", project), 0, 200, ""},
+		"expired":                {user, required, required, 2 * time.Hour, 200, ""},
+		"route closed":           {key, "{}", "routes: {/a: {auth: deny}}", 0, 403, "closed"},
+		"credential now needed":  {requestText("GET /a"), "{}", required, 0, 401, "missing"},
+		"credential now checked": {key, "routes: {/a: {auth: off}}", required, 0, 401, "while the request waited"},
+		"now anonymous":          {inQuery, "{}", revoked, 0, 401, "while the request waited"},
+		"preflight":              {preflight, required, required, 0, 200, ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startBusyGateway(t, serveEvents, withCapacity(1))
+			g.setPolicy("%s", c.before)
+			waiter := g.queue(c.request)
+
+			g.setPolicy("%s", c.after)
+			g.ahead.Store(int64(c.passes))
+			g.free()
+
+			if r := waiter.read(http.MethodGet); r.StatusCode != c.status || !strings.Contains(r.body, c.text) {
+				t.Errorf("status %d, %s; want %d with %q", r.StatusCode, r.body, c.status, c.text)
+			}
+			if wasSent := g.forwarded.Load() > 0; wasSent != (c.status == http.StatusOK) {
+				t.Errorf("the upstream got the request: %t, want %t", wasSent, !wasSent)
+			}
+		})
+	}
+}
+
+func TestAfterAWait_ClientIsCheckedAgain(t *testing.T) {
+	t.Parallel()
+	nothing := func(*net.TCPConn) {}
+	halfClose := func(c *net.TCPConn) { _ = c.CloseWrite() }
+	closeAll := func(c *net.TCPConn) { _ = c.Close() }
+	reset := func(c *net.TCPConn) { _ = c.SetLinger(0); _ = c.Close() }
+
+	for name, c := range map[string]struct {
+		atOnce, inTheEnd func(*net.TCPConn)
+		isChecked        bool // true if the supervisor checks the client in between
+		want             int64
+	}{
+		"closed":                            {nothing, closeAll, true, 0},
+		"reset":                             {reset, nothing, false, 0},
+		"half-closed":                       {halfClose, nothing, true, 1},
+		"half-closed, with no check so far": {halfClose, nothing, false, 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			g := startBusyGateway(t, serveEvents, withMaxConns(1))
+			conn, _ := g.queue(requestText("GET /")).Conn.(*net.TCPConn)
+
+			c.atOnce(conn)
+			time.Sleep(proxy.LongWait)
+			if c.isChecked {
+				g.proxy.CheckClients()
+			}
+			c.inTheEnd(conn)
+			g.free()
+
+			g.untilWaiting(0)
+			testkit.Eventually(t, "the slot is free", func() bool { return g.proxy.Slots()["request"]().Used == 0 })
+			if got := g.forwarded.Load(); got != c.want {
+				t.Errorf("the upstream got %d requests, want %d", got, c.want)
+			}
+		})
+	}
+}
+
+func TestOverload_ReportsWhatBecameOfASlot(t *testing.T) {
+	t.Parallel()
+	fail := func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }
+	hang := func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }
+
+	for name, c := range map[string]struct {
+		handle     http.HandlerFunc
+		leaves     string // when the client leaves: before or during the response, or never
+		supervised bool
+		want       slots.Outcome
+	}{
+		"response":                  {serveEvents, "never", false, slots.Finished},
+		"upstream fails":            {fail, "never", false, slots.Finished},
+		"client leaves":             {hang, "before", true, slots.Lost},
+		"response comes too late":   {serveEvents, "before", false, slots.Lost},
+		"client leaves in the body": {writeForever, "during", false, slots.Lost},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			proceed := make(chan struct{})
+			g := startBusyGateway(t, func(w http.ResponseWriter, r *http.Request) {
+				<-proceed
+				c.handle(w, r)
+			}, withCapacity(1))
+			waiter := g.queue(requestText("POST /"))
+			outcome := g.proxy.NewestOutcome()
+			if got := outcome(); got != slots.Unused {
+				t.Errorf("the request still waits, and its outcome is %d, want %d", got, slots.Unused)
+			}
+
+			g.free()
+			testkit.Eventually(t, "the request is sent", func() bool { return g.forwarded.Load() == 1 })
+			if c.leaves == "before" {
+				_ = waiter.Close()
+			}
+			close(proceed)
+			if c.leaves == "during" {
+				readHead(waiter.r)
+				_ = waiter.Close()
+			}
+
+			testkit.Eventually(t, "the slot is free", func() bool {
+				if c.supervised {
+					g.proxy.CheckClients()
+				}
+				return g.proxy.Slots()["capacity"]().Used == 0
+			})
+			if got := outcome(); got != c.want {
+				t.Errorf("the outcome is %d, want %d", got, c.want)
+			}
+		})
+	}
+}
