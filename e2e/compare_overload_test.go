@@ -1,76 +1,131 @@
 package e2e
 
 import (
+	"bytes"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"net/netip"
+	"os"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 )
 
-// The API of TestCompareOverload waits instead of computing, so its capacity doesn't depend on the machine.
-const (
-	apiWorkers  = 50
-	apiWork     = 100 * time.Millisecond // time for one request
-	apiCapacity = int(apiWorkers * time.Second / apiWork)
-)
+const apiWorkers = 50
 
-// TestCompareOverload prints how much of its capacity an API delivers to clients that wait 3 s, if they send twice as
-// many requests as it can serve.
+// overloadScene is an API that gets twice as many requests as it can serve. It waits instead of computing, so its
+// capacity doesn't depend on the machine.
+type overloadScene struct {
+	name      string
+	work      time.Duration // the API's time for one request
+	patience  time.Duration // time after which a client leaves
+	addresses int
+	body      int  // size of a request's body, in bytes
+	streams   bool // true if the API responds with an event stream
+}
+
+// TestCompareOverload prints how much of its capacity an overloaded API delivers to its clients.
 func TestCompareOverload(t *testing.T) {
 	if !*compare {
-		t.Skip("takes a minute; run it with make compare")
+		t.Skip("takes minutes; run it with make compare")
 	}
 
 	var names []any
 	eachBinary(func(name, _ string) { names = append(names, name) })
 	printRow("capacity that an overloaded API delivers", names...)
-	for _, addresses := range []int{1, 50, 10_000} {
+
+	const fast = 100 * time.Millisecond
+	for _, scene := range []overloadScene{
+		{name: "client addresses: 1", work: fast, patience: 3 * time.Second, addresses: 1},
+		{name: "client addresses: 50", work: fast, patience: 3 * time.Second, addresses: 50},
+		{name: "client addresses: 10000", work: fast, patience: 3 * time.Second, addresses: 10_000},
+		{name: "bodies of 9 KB", work: fast, patience: 3 * time.Second, addresses: 10_000, body: 9000},
+		{name: "streamed answers", work: time.Second, patience: 5 * time.Second, addresses: 10_000, body: 100, streams: true},
+		{name: "a slow API", work: 4 * time.Second, patience: 15 * time.Second, addresses: 10_000},
+	} {
 		var cells []any
 		eachBinary(func(name, path string) {
-			t.Run(fmt.Sprint(name, "/", addresses), func(t *testing.T) {
-				cells = append(cells, fmt.Sprintf("%.0f %%", 100*deliveredShare(t, path, addresses)))
+			t.Run(name+"/"+scene.name, func(t *testing.T) {
+				cells = append(cells, fmt.Sprintf("%.0f %%", 100*scene.deliveredShare(t, path)))
 			})
 		})
-		printRow(fmt.Sprint("client addresses: ", addresses), cells...)
+		printRow(scene.name, cells...)
 	}
 }
 
 // deliveredShare returns the responses that clients got once the queue had built up, as a share of the API's capacity.
-func deliveredShare(t *testing.T, path string, addresses int) float64 {
-	const (
-		patience = 3 * time.Second
-		buildUp  = 9 * time.Second
-		measured = 5 * time.Second
-	)
+func (s overloadScene) deliveredShare(t *testing.T, path string) float64 {
 	c := newLoadClient(t, startMeasured(t, path, settings{
-		"GATEWAY_UPSTREAM": startLimitedAPI(t), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
-		"GATEWAY_UPSTREAM_MAX_CONNS": fmt.Sprint(apiWorkers * 3 / 2), // as the manual advises
+		"GATEWAY_UPSTREAM": s.startAPI(t), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
+		overloadSetting(t, path): fmt.Sprint(apiWorkers * 3 / 2), // as the manual advises
 	}))
+
+	capacity := apiWorkers / s.work.Seconds()
+	buildUp := 3 * s.patience
+	measured := max(5*time.Second, 10*s.work)
 
 	var delivered atomic.Int64
 	from := time.Now().Add(buildUp)
-	steadily(2*apiCapacity, buildUp+measured, func(i int) {
-		n := i % addresses
-		address := netip.AddrFrom4([4]byte{10, 0, byte(n >> 8), byte(n)}) //nolint:gosec // its bytes
-		err := c.send(get("/").with("X-Forwarded-For", address.String()), patience)
+	steadily(int(2*capacity), buildUp+measured, func(i int) {
+		err := c.send(s.request(i), s.patience)
 		if since := time.Since(from); err == nil && since >= 0 && since < measured {
 			delivered.Add(1)
 		}
 	})
-	return float64(delivered.Load()) / measured.Seconds() / float64(apiCapacity)
+	return float64(delivered.Load()) / measured.Seconds() / capacity
 }
 
-// startLimitedAPI returns the URL of an API that works on apiWorkers requests at once, and queues the others. Like most,
-// it doesn't notice that a client has left.
-func startLimitedAPI(t *testing.T) string {
+// overloadSetting returns the limit that a gateway's manual advises for an overload. 0.6.0 and earlier releases don't
+// start with GATEWAY_UPSTREAM_CAPACITY.
+func overloadSetting(t *testing.T, path string) string {
+	const capacity = "GATEWAY_UPSTREAM_CAPACITY"
+	program, err := os.ReadFile(path)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if bytes.Contains(program, []byte(capacity)) {
+		return capacity
+	}
+	return "GATEWAY_UPSTREAM_MAX_CONNS"
+}
+
+func (s overloadScene) request(i int) request {
+	n := i % s.addresses
+	address := netip.AddrFrom4([4]byte{10, 0, byte(n >> 8), byte(n)}) //nolint:gosec // its bytes
+
+	r := get("/").with("X-Forwarded-For", address.String())
+	if s.body > 0 {
+		r.method = http.MethodPost
+		r.body = strings.Repeat("x", s.body)
+	}
+	return r
+}
+
+// startAPI returns the URL of an API that works on apiWorkers requests at once, and queues the others. Like most, it
+// doesn't notice that a client has left.
+func (s overloadScene) startAPI(t *testing.T) string {
 	workers := make(chan struct{}, apiWorkers)
-	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		event := func() {
+			if s.streams {
+				w.Header().Set("Content-Type", "text/event-stream")
+				_, _ = io.WriteString(w, "data: word\n\n")
+				_ = http.NewResponseController(w).Flush()
+			}
+		}
+
+		event() // like a language model's server, it responds before the work begins
 		workers <- struct{}{}
-		time.Sleep(apiWork)
+		time.Sleep(s.work / 2)
+		event()
+		time.Sleep(s.work / 2)
 		<-workers
+		event()
 	}))
 	t.Cleanup(api.Close)
 	return api.URL
