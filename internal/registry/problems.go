@@ -39,7 +39,12 @@ func (r *Registry) Problems() []health.Problem {
 	if !r.loaded {
 		return health.Of(errNotLoaded.Error(), cmp.Or(r.failure, errSlowRead))
 	}
-	return slices.Concat(health.Of("the registry can't be read, so its changes don't take effect", r.failure), r.findings.problems)
+
+	outage := health.Of("the registry can't be read, so its changes don't take effect", r.readFailure())
+	if outage == nil {
+		outage = health.Of("the registry can't be written, so sign-ups and revocations get 503", r.writeFailure())
+	}
+	return slices.Concat(r.lacks(), outage, r.findings.problems)
 }
 
 var errNotLoaded = errors.New("the registry hasn't been read since the start, so its customers get 503")

@@ -1,0 +1,427 @@
+package registry
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/registry/changes"
+)
+
+const (
+	lacks      = health.RegistryLacksChanges
+	unreadable = "the registry can't be read"
+	unwritable = "the registry can't be written"
+)
+
+// receiptStore is the lists that gateways share, with faults.
+type receiptStore struct {
+	lists.Storage
+	hangs atomic.Bool
+}
+
+func newReceiptStore() *receiptStore { return &receiptStore{Storage: lists.InMemory()} }
+
+func (s *receiptStore) Get(ctx context.Context, list string, keys []lists.Key) ([][]byte, error) {
+	if s.hangs.Load() {
+		<-ctx.Done()
+		return nil, ctx.Err()
+	}
+	return s.Storage.Get(ctx, list, keys)
+}
+
+func (s *receiptStore) row() string {
+	values, _ := s.Storage.Get(context.Background(), lists.Receipts, []lists.Key{receiptsKey})
+	return string(values[0])
+}
+
+func (s *receiptStore) setRow(text string) {
+	_, _ = s.Swap(context.Background(), lists.Receipts, 1, []lists.Change{{Key: receiptsKey, Old: []byte(s.row()), New: []byte(text)}})
+}
+
+// scene has two gateways with receipts, and a key that works.
+type scene struct {
+	t             *testing.T
+	db            *table
+	store         *receiptStore
+	first, second *gateway
+	id, secret    string
+	backup        []changes.Change // has the key, which isn't revoked
+	stops         []func()
+}
+
+func inScene(t *testing.T, test func(*scene)) {
+	t.Helper()
+	inBubble(t, func(t *testing.T, db *table) {
+		s := &scene{t: t, db: db, store: newReceiptStore()}
+		s.first = s.start(db, false)
+		s.second = s.start(db, false)
+
+		s.first.must(s.first.create(acme, ""))
+		s.id, s.secret = s.first.issue(acme, "")
+		s.backup = db.dump()
+		settle()
+		test(s)
+	})
+}
+
+func (s *scene) start(db *table, mayShareServer bool) *gateway {
+	g := start(s.t, db, plans)
+	stop := g.KeepReceipts(ReceiptsConfig{Lists: s.store, MayShareServer: mayShareServer})
+	s.t.Cleanup(stop)
+	s.stops = append(s.stops, stop)
+	return g
+}
+
+// stopAll ends the gateways' part in the receipts at once, as a crash does.
+func (s *scene) stopAll() {
+	for _, stop := range s.stops {
+		stop()
+	}
+}
+
+func (s *scene) revokeAt(g *gateway) {
+	s.t.Helper()
+	g.must(g.revoke(acme, s.id, false))
+}
+
+// promote returns a copy of the table, to which the new connections of some gateways lead.
+func (s *scene) promote(gateways ...*gateway) *table {
+	promoted := &table{rows: s.db.dump()}
+	for _, g := range gateways {
+		g.link.movedTo.Store(promoted)
+	}
+	return promoted
+}
+
+// wantProblem checks that the gateway has one problem with this title, or none for "".
+func (g *gateway) wantProblem(when, title string) {
+	g.t.Helper()
+	problems := g.Problems()
+	isRight := len(problems) == 1 && strings.HasPrefix(problems[0].Title, title)
+	if title == "" {
+		isRight = len(problems) == 0
+	}
+	if !isRight || g.Ready() != nil || g.Status().Lacks != (title == lacks) {
+		g.t.Errorf("%s, the gateway has the problems %v and the status %+v; want %q, and readiness", when, problems, g.Status(), title)
+	}
+}
+
+func (g *gateway) accept() []Receipt {
+	g.t.Helper()
+	accepted, err := g.Accept(g.t.Context(), author)
+	g.must(err)
+	return accepted
+}
+
+func TestReceipts_RowKeepsOnlyTheLast(t *testing.T) {
+	inScene(t, func(s *scene) {
+		for n := range 20 {
+			g := []*gateway{s.first, s.second}[n%2]
+			g.must(g.create(uuid.New(), ""))
+			if stamp := g.lastChange().Stamp.String(); !strings.Contains(s.store.row(), stamp) {
+				s.t.Fatalf("a call has returned, but the row lacks its receipt %s: %s", stamp, s.store.row())
+			}
+			time.Sleep(time.Duration(n) * 100 * time.Millisecond)
+		}
+		settle()
+
+		if row := s.store.row(); strings.Count(row, "stamp") != 1 || s.first.log.Count("lacks")+s.second.log.Count("lacks") > 0 {
+			s.t.Errorf("after 20 changes, the row is %s; want one receipt, and no problem in the logs:\n%s%s", row, &s.first.log, &s.second.log)
+		}
+	})
+}
+
+func TestReceipts_LossIsAProblemUntilAccepted(t *testing.T) {
+	for name, meanwhile := range map[string]func(*scene){
+		"the gateways run":          func(*scene) {},
+		"the receipts are lost too": func(s *scene) { s.store.setRow("") },
+		"the receipts are damaged":  func(s *scene) { s.store.setRow(`{"receipts": 7}`) },
+		"the gateways have crashed": func(s *scene) {
+			s.stopAll()
+			s.first, s.second = s.start(s.db, false), s.start(s.db, false)
+			s.first.wantProblem("right after the start", lacks)
+		},
+		"the receipts are lost after the restart": func(s *scene) {
+			s.stopAll()
+			s.first, s.second = s.start(s.db, false), s.start(s.db, false)
+			s.store.setRow("")
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inScene(t, func(s *scene) {
+				s.revokeAt(s.first)
+				lost := s.first.lastChange()
+				s.db.restore(s.backup)
+				meanwhile(s)
+				settle()
+				s.second.wantAdmits("after the restore", s.secret, "in")
+
+				// The repeat takes the number of the lost change, and others follow.
+				s.revokeAt(s.second)
+				s.second.must(s.second.create(globex, ""))
+				time.Sleep(time.Hour)
+				s.first.wantProblem("after the repeat", lacks)
+				s.second.wantProblem("after the repeat", lacks)
+
+				if accepted := s.second.accept(); len(accepted) != 1 || accepted[0].position() != lost {
+					s.t.Errorf("accepted %v, want only %v", accepted, lost)
+				}
+				s.second.wantProblem("right after accept", "")
+				settle()
+				s.first.wantProblem("after accept", "")
+
+				rows := len(s.db.dump())
+				if again := s.first.accept(); len(again) > 0 || len(s.db.dump()) > rows || strings.Count(s.store.row(), "stamp") != 1 {
+					s.t.Errorf("accepting again returned %v and left the row %s; want no change, and one receipt", again, s.store.row())
+				}
+			})
+		})
+	}
+}
+
+func TestReceipts_ProblemBeginsWithTheOlderState(t *testing.T) {
+	inScene(t, func(s *scene) {
+		s.revokeAt(s.first)
+		s.store.hangs.Store(true)
+		s.db.restore(s.backup)
+
+		s.first.must(s.first.CatchUp(s.t.Context()))
+		s.first.wantProblem("as soon as the key works again", lacks)
+		time.Sleep(time.Minute)
+		s.first.wantProblem("while the store hangs", lacks)
+
+		_, err := s.first.Accept(s.t.Context(), author)
+		wantOutcome(s.t, "accepting without the other gateways' receipts", err, "not applied")
+	})
+}
+
+func TestReceipts_ProblemEndsWhenTheChangeIsBack(t *testing.T) {
+	inScene(t, func(s *scene) {
+		s.revokeAt(s.first)
+		whole := s.db.dump()
+		s.db.restore(s.backup)
+		settle()
+
+		s.db.restore(whole)
+		settle()
+		s.first.wantProblem("after restoring the right backup", "")
+	})
+}
+
+func TestReceipts_LostAcceptanceIsALoss(t *testing.T) {
+	inScene(t, func(s *scene) {
+		s.revokeAt(s.first)
+		s.db.restore(s.backup)
+		s.first.accept()
+
+		s.db.restore(s.backup)
+		settle()
+		s.first.wantProblem("after the second restore", lacks)
+		if s.first.log.Count(acceptPrefix) > 0 {
+			s.t.Errorf("the log tells the operator to repeat an acceptance as a revocation:\n%s", &s.first.log)
+		}
+	})
+}
+
+func TestReceipts_AcceptDoesNotHideTwoRegistries(t *testing.T) {
+	inScene(t, func(s *scene) {
+		other := s.start(&table{}, false)
+		other.wantProblem("with an empty registry", lacks)
+		s.first.wantProblem("beside a gateway with an empty registry", "")
+
+		for _, g := range []*gateway{other, s.first, other} {
+			g.accept()
+			settle()
+			if !other.Status().Lacks && !s.first.Status().Lacks {
+				s.t.Error("after accept, neither of two gateways with different registries has a problem")
+			}
+		}
+	})
+}
+
+func TestReceipts_FailingStoreOnlyDelaysCalls(t *testing.T) {
+	inScene(t, func(s *scene) {
+		s.store.hangs.Store(true)
+		began := time.Now()
+		s.revokeAt(s.first)
+		if took := time.Since(began); took > receiptWait+10*time.Millisecond {
+			s.t.Errorf("while the store hangs, a call took %v, want about %v", took, receiptWait)
+		}
+
+		settle()
+		s.second.wantAdmits("while the store hangs", s.secret, "401")
+		s.store.hangs.Store(false)
+		time.Sleep(time.Minute)
+		if stamp := s.first.lastChange().Stamp.String(); !strings.Contains(s.store.row(), stamp) {
+			s.t.Errorf("the store is back, but its row lacks the receipt %s: %s", stamp, s.store.row())
+		}
+	})
+}
+
+func TestReceipts_GatewayOnAnOldServerKeepsTheRowShort(t *testing.T) {
+	inScene(t, func(s *scene) {
+		s.promote(s.first)
+		s.first.link.Reconnect(changes.Writer)
+		for range 50 {
+			s.first.must(s.first.create(uuid.New(), ""))
+			settle()
+		}
+
+		s.first.wantProblem("on the new server", "")
+		s.second.wantProblem("on the old server", lacks)
+		if row := s.store.row(); strings.Count(row, "stamp") > 3 {
+			s.t.Errorf("the row has grown to %s, want at most three receipts", row)
+		}
+	})
+}
+
+func TestServer_GatewaysFollowAMovedName(t *testing.T) {
+	inScene(t, func(s *scene) {
+		s.promote(s.first, s.second)
+		s.first.link.Reconnect(changes.Writer)
+		s.revokeAt(s.first)
+		s.first.wantAdmits("right after the revocation", s.secret, "401")
+
+		settle()
+		s.second.wantAdmits("after the revocation on the new server", s.secret, "401")
+		if s.first.log.Count("lacks")+s.second.log.Count("lacks") > 0 {
+			s.t.Errorf("nothing was lost, but a gateway has said so:\n%s%s", &s.first.log, &s.second.log)
+		}
+	})
+}
+
+func TestServer_ScoutMovesOnlyToANewerServerThatCanCommit(t *testing.T) {
+	inScene(t, func(s *scene) {
+		s.stopAll()
+		s.store = newReceiptStore() // stays on the old server too
+		stuck := s.start(s.db, true)
+
+		promoted := s.promote(s.first, stuck)
+		s.first.link.Reconnect(changes.Writer)
+		s.revokeAt(s.first)
+
+		promoted.isFormer.Store(true)
+		time.Sleep(time.Minute)
+		stuck.wantAdmits("while the other server can't commit", s.secret, "in")
+
+		promoted.isFormer.Store(false)
+		time.Sleep(scoutInterval + 2*followInterval)
+		stuck.wantAdmits("without a receipt", s.secret, "401")
+
+		stuck.link.movedTo.Store(s.db)
+		time.Sleep(time.Minute)
+		stuck.wantAdmits("while the name leads to the old server again", s.secret, "401")
+		stuck.wantProblem("while the name leads to the old server again", "")
+	})
+}
+
+func TestServer_CallFailsAtOnceIfReaderAndWriterDiffer(t *testing.T) {
+	for _, moved := range []changes.Connections{changes.Readers, changes.Writer} {
+		inBubble(t, func(t *testing.T, db *table) {
+			g := start(t, db, plans)
+			g.must(g.create(acme, ""))
+			promoted := &table{rows: db.dump()}
+			other := start(t, promoted, plans)
+			other.must(other.create(globex, ""))
+
+			g.link.movedTo.Store(promoted)
+			g.link.Reconnect(moved)
+			before := g.link.appends.Load()
+			wantOutcome(t, fmt.Sprint("a call after moving the connections ", moved), g.create(listed, ""), "not applied")
+			if appends := g.link.appends.Load() - before; appends != 1 {
+				t.Errorf("the call has tried %d appends, want 1", appends)
+			}
+			wantOutcome(t, "its repeat", g.create(listed, ""), "ok")
+		})
+	}
+}
+
+func TestServer_RunningGatewayKeepsItsState(t *testing.T) {
+	for name, server := range map[string]func(*scene) *table{
+		"can't commit": func(s *scene) *table {
+			former := &table{rows: s.backup}
+			former.isFormer.Store(true)
+			return former
+		},
+		"another registry": func(s *scene) *table {
+			rows := slices.Clone(s.backup)
+			for i := range rows {
+				rows[i].Stamp = uuid.New()
+			}
+			return &table{rows: rows}
+		},
+		"empty": func(*scene) *table { return &table{} },
+	} {
+		inScene(t, func(s *scene) {
+			s.revokeAt(s.first)
+			s.first.link.movedTo.Store(server(s))
+			s.first.link.Reconnect(changes.Readers)
+			settle()
+
+			s.first.wantAdmits(name, s.secret, "401")
+			s.first.wantProblem(name, unreadable)
+			if s.first.log.Count(name) != 1 {
+				s.t.Errorf("the log doesn't say %q:\n%s", name, &s.first.log)
+			}
+
+			s.first.link.movedTo.Store(s.db)
+			settle()
+			s.first.wantProblem("when the name leads to the right server again", "")
+		})
+	}
+}
+
+func TestWrite_FailureIsAProblemForAMinute(t *testing.T) {
+	inScene(t, func(s *scene) {
+		wantOutcome(s.t, "a refused call", s.first.remove(globex), "not found")
+		s.first.wantProblem("after a refused call", "")
+
+		for name, end := range map[string]func(){
+			"a successful write": func() { s.first.must(s.first.create(listed, "")) },
+			"a minute":           func() { time.Sleep(failedWriteAge + time.Second) },
+		} {
+			s.first.link.losesReply.Store(true)
+			wantOutcome(s.t, "a write whose reply is lost", s.first.create(globex, ""), "unknown")
+			s.first.wantProblem("after a failed write", unwritable)
+			end()
+			s.first.wantProblem("after "+name, "")
+		}
+	})
+}
+
+// hangingReads is a database whose reads never end, once hangs is set.
+type hangingReads struct {
+	*link
+	hangs atomic.Bool
+}
+
+func (h *hangingReads) Read(ctx context.Context, q changes.Query, visit func(changes.Change) error) error {
+	if h.hangs.Load() {
+		<-ctx.Done()
+		return errors.New("no response")
+	}
+	return h.link.Read(ctx, q, visit)
+}
+
+func TestFollow_HangingReadIsAProblemBeforeItsTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		db := &hangingReads{link: &link{table: &table{}}}
+		g := &gateway{t: t, Registry: Follow(db, Config{Timeout: time.Minute})}
+		t.Cleanup(func() { _ = g.Close() })
+
+		db.hangs.Store(true)
+		time.Sleep(7 * time.Second)
+		g.wantProblem("7 seconds after the reads began to hang", unreadable)
+	})
+}
