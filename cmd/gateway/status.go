@@ -76,9 +76,9 @@ func (p process) fetchNotices(ctx context.Context, addresses []string, passwordF
 func printNotices(out io.Writer, notices []health.Notice) error {
 	var lines strings.Builder
 	for _, n := range notices {
-		fmt.Fprintf(&lines, "%-8s  %s\n", plain(string(n.Severity)), plain(n.Title))
+		fmt.Fprintf(&lines, "%-8s  %s\n", plain(string(n.Severity)), plain(health.OneLine(n.Title))) // 0.6.0 sends line breaks
 		if n.Text != "" {
-			fmt.Fprintf(&lines, "%-8s  %s\n", "", plain(n.Text))
+			fmt.Fprintf(&lines, "%-8s  %s\n", "", plain(health.OneLine(n.Text)))
 		}
 	}
 	if len(notices) == 0 {

@@ -60,7 +60,7 @@ type jobRows []jobs.Row
 func (r *jobRows) List(context.Context, uuid.UUID) ([]jobs.Row, error) { return *r, nil }
 
 func (r *jobRows) Troubled() []jobs.Row {
-	return slices.DeleteFunc(slices.Clone(*r), func(row jobs.Row) bool { return row.State != jobs.Overdue && row.State != jobs.Failed })
+	return slices.DeleteFunc(slices.Clone(*r), func(row jobs.Row) bool { return !row.IsTroubled() })
 }
 
 // countingStore counts what is read.

@@ -52,11 +52,19 @@ func appendNew(list []string, text string) []string {
 	return append(list, text)
 }
 
-// trouble returns the failures, differences and warnings of all gateways, without duplicates.
-func (f Fleet) trouble() []Trouble {
-	failures := f.collect(func(g fleet.Gateway) []Trouble { return slices.Concat(failingAt(g), problemsAt(g)) })
+// trouble returns the failures, differences and warnings of all gateways, without duplicates. unread has the entries
+// for what this page couldn't read, which an outage may explain.
+func (f Fleet) trouble(unread []Trouble) []Trouble {
+	// Problems come before instances, and a loss in the registry before all, so that few doesn't cut them off.
+	failures := inOutages(slices.Concat(f.collect(func(g fleet.Gateway) []Trouble { return slices.Concat(problemsAt(g), failingAt(g)) }), unread))
+	slices.SortStableFunc(failures, func(a, b Trouble) int {
+		return cmp.Or(compareBool(isRegistryLoss(b), isRegistryLoss(a)), compareUrgency(a, b))
+	})
+
 	return slices.Concat(few(failures, "/status"), few(f.differences(), "/status"), few(f.collect(warningsAt), "/status"))
 }
+
+var isRegistryLoss = startsWith(sentence(health.RegistryLacksChanges))
 
 // Failing returns the routes, instances and issuers that fail at any gateway.
 func (f Fleet) Failing() []Trouble {
@@ -65,9 +73,11 @@ func (f Fleet) Failing() []Trouble {
 }
 
 func failingAt(g fleet.Gateway) (found []Trouble) {
+	// Other instances may serve the customers, and an instance keeps its state until its next request. If customers
+	// suffer, the problem of their route is critical.
 	for _, instance := range g.Instances {
 		title := fmt.Sprintf("The instance %s is %s", cmp.Or(instance.Address, instance.Host), instance.State)
-		found = append(found, Trouble{Bad: true, Kind: "Upstream", Title: title, Text: instance.Service, Link: "/routes"})
+		found = append(found, Trouble{Bad: true, CanWait: true, Kind: upstreamKind, Title: title, Text: instance.Service, Link: "/routes"})
 	}
 
 	for _, issuer := range g.Issuers {
@@ -117,6 +127,7 @@ func (f Fleet) collect(of func(fleet.Gateway) []Trouble) (all []Trouble) {
 
 		seen := map[string]bool{}
 		for _, t := range of(g) {
+			t.Text = health.OneLine(t.Text)
 			title := titleOf(t)
 			if names[title] == nil {
 				all = append(all, t)
@@ -129,7 +140,9 @@ func (f Fleet) collect(of func(fleet.Gateway) []Trouble) (all []Trouble) {
 	}
 
 	for i, t := range all {
-		if at := names[titleOf(t)]; len(at) < f.Reporting {
+		at := names[titleOf(t)]
+		all[i].at = at
+		if len(at) < f.Reporting {
 			all[i].Text += " (at " + strings.Join(at, ", ") + ")"
 		}
 	}
@@ -147,9 +160,26 @@ func (f Fleet) differences() (all []Trouble) {
 
 	for _, g := range f.Gateways {
 		if g.Silent {
-			text := "Its last report was " + span(time.Since(g.Reported)) + " ago. It may have crashed, or lost its connection to the store."
-			all = append(all, Trouble{Bad: true, Kind: "Gateways", Title: g.Name + " has fallen silent", Text: text, Link: "/status"})
+			all = append(all, silence(g))
 		}
 	}
+
+	slices.SortStableFunc(all, compareUrgency)
 	return all
+}
+
+// silenceIsCritical is how long after its last report a silent gateway is critical. A check that runs every five minutes
+// sees that once. Later it's a warning, because the gateway is most likely gone for good.
+const silenceIsCritical = 6 * time.Minute
+
+func silence(g fleet.Gateway) Trouble {
+	age := time.Since(g.Reported)
+	ifRunning := "it can't reach the store"
+	if g.RegistryChange != nil {
+		ifRunning += ", and may miss revocations"
+	}
+
+	text := "Its last report was " + span(age) + " ago. It may have crashed. If it's still running, " + ifRunning +
+		". See docs/outages.md#a-gateway-has-fallen-silent"
+	return Trouble{Bad: age < silenceIsCritical, Kind: "Gateways", Title: g.Name + " has fallen silent", Text: text, Link: "/status"}
 }

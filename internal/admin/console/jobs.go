@@ -118,7 +118,7 @@ func durationChart(runs []*audit.Entry) Chart {
 	return newChart("Duration of each run, in seconds", []Series{{"used", "seconds, succeeded"}, {"failed", "seconds, failed"}}, columns, 0, "")
 }
 
-// troubledJobs returns the overview's entries for jobs that are overdue or have failed.
+// troubledJobs returns the overview's entries for jobs that are overdue or have failed, or keep failing.
 func (c *Console) troubledJobs() (all []Trouble) {
 	now := time.Now()
 	for _, row := range c.Jobs.Troubled() {
@@ -137,7 +137,12 @@ func (c *Console) troubledJobs() (all []Trouble) {
 			title += " has failed"
 		}
 
-		mayBeRetried := row.State == jobs.Failed && now.Sub(row.FailingSince) < jobRetryTime
+		if row.State == jobs.Running {
+			text += " It's running again."
+		}
+		text += " See docs/outages.md#a-job-has-failed-or-is-overdue"
+
+		mayBeRetried := row.State != jobs.Overdue && now.Sub(row.FailingSince) < jobRetryTime
 		all = append(all, Trouble{Bad: true, CanWait: mayBeRetried, Kind: "Job", Title: title, Text: text, Link: jobPath(row.Project, row.Name)})
 	}
 	return few(all, "/scheduled")

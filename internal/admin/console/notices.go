@@ -16,15 +16,7 @@ func (c *Console) notices(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	// The page shows these two outside its list.
-	data := c.readOverview(r.Context())
-	if err := data.Problem; err != nil && !data.StoreListed {
-		data.Trouble = append(data.Trouble, Trouble{Bad: true, Kind: "Store", Title: "The store isn't available", Text: err.Error()})
-	}
-	if err := data.Usage.Problem; err != nil {
-		data.Trouble = append(data.Trouble, Trouble{Kind: "Console", Title: "Projects at a limit may be missing", Text: err.Error()})
-	}
-
+	data := c.readOverview(r.Context(), true)
 	notices := []health.Notice{}
 	for _, severity := range []health.Severity{health.Critical, health.Warning, health.Info} {
 		for _, t := range data.Trouble {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"net/http"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,7 +16,8 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-func (f *fixture) wantSeverities(after string, want ...health.Severity) {
+// wantSeverities also checks what holds for all notices, and returns them.
+func (f *fixture) wantSeverities(after string, want ...health.Severity) []health.Notice {
 	f.t.Helper()
 	body := f.do(http.MethodGet, "/notices", "").Body
 	var notices []health.Notice
@@ -26,6 +28,14 @@ func (f *fixture) wantSeverities(after string, want ...health.Severity) {
 	if !slices.EqualFunc(notices, want, func(n health.Notice, s health.Severity) bool { return n.Severity == s && n.Title != "" }) {
 		f.t.Errorf("%s: got %s, want notices with titles and the severities %v", after, body, want)
 	}
+
+	for _, n := range notices {
+		saysWhatToDo := strings.Contains(n.Text, "docs/outages.md#") || strings.Contains(n.Text, "in the console")
+		if strings.ContainsAny(n.Title+n.Text, "\n\t") || (n.Severity == health.Critical && !saysWhatToDo) {
+			f.t.Errorf("%s: got %+v, want one line, with advice if it's critical", after, n)
+		}
+	}
+	return notices
 }
 
 type recovered store.Recoveries
@@ -41,24 +51,39 @@ func TestNotices_AreCriticalOnlyIfAnOperatorIsNeeded(t *testing.T) {
 		r.Last.At = time.Now().Add(-ago)
 		return r
 	}
+	runningJob := func(ago time.Duration, failures int) jobs.Row {
+		first := time.Now().Add(-ago)
+		last := first.Add(time.Duration(failures-1) * time.Minute)
+		return jobs.Row{Name: "report", State: jobs.Running, FailingSince: first, LastFailure: &jobs.Run{StartedAt: last.Add(-time.Second), EndedAt: last}}
+	}
+	silentFor := func(d time.Duration) func(*fixture) {
+		return func(f *fixture) {
+			f.gateways = []fleet.Gateway{{Name: "b", Silent: true, Reported: time.Now().Add(-d)}}
+		}
+	}
 	critical, warning := []health.Severity{health.Critical}, []health.Severity{health.Warning}
 
 	for name, c := range map[string]struct {
 		cause func(*fixture)
 		want  []health.Severity
 	}{
-		"idle gateway":          {func(*fixture) {}, nil},
-		"customer at its quota": {func(f *fixture) { f.use(time.Now(), ada, usage.Refused, usage.PerMonth, 50) }, []health.Severity{health.Info}},
-		"rolling upgrade":       {func(f *fixture) { f.gateways = []fleet.Gateway{{Version: "v1"}, {Version: "v2"}} }, warning},
-		"warning about a file":  {func(f *fixture) { f.gateways = []fleet.Gateway{{Warnings: []string{"guards nothing"}}} }, warning},
-		"silent gateway":        {func(f *fixture) { f.gateways = []fleet.Gateway{{Name: "b", Silent: true}} }, critical},
-		"store is down":         {func(f *fixture) { f.store.err = errors.New("connection refused") }, critical},
-		"usage can't be read":   {func(f *fixture) { f.console.Usage = unreadableUsage{f.usage} }, warning},
-		"job has just failed":   {func(f *fixture) { f.jobs = jobRows{failedJob(time.Minute)} }, warning},
-		"job failed long ago":   {func(f *fixture) { f.jobs = jobRows{failedJob(11 * time.Minute)} }, critical},
-		"job is overdue":        {func(f *fixture) { f.jobs = jobRows{{Name: "report", State: jobs.Overdue}} }, critical},
-		"recent conflict":       {func(f *fixture) { f.console.Recoverer = conflict(time.Minute) }, critical},
-		"old conflict":          {func(f *fixture) { f.console.Recoverer = conflict(2 * time.Hour) }, warning},
+		"idle gateway":                {func(*fixture) {}, nil},
+		"customer at its quota":       {func(f *fixture) { f.use(time.Now(), ada, usage.Refused, usage.PerMonth, 50) }, []health.Severity{health.Info}},
+		"rolling upgrade":             {func(f *fixture) { f.gateways = []fleet.Gateway{{Version: "v1"}, {Version: "v2"}} }, warning},
+		"warning about a file":        {func(f *fixture) { f.gateways = []fleet.Gateway{{Warnings: []string{"guards nothing"}}} }, warning},
+		"silent gateway":              {silentFor(5 * time.Minute), critical},
+		"gateway is long gone":        {silentFor(7 * time.Minute), warning},
+		"one instance is down":        {func(f *fixture) { f.gateways = []fleet.Gateway{{Instances: []fleet.Instance{{State: "unreachable"}}}} }, warning},
+		"job runs after one failure":  {func(f *fixture) { f.jobs = jobRows{runningJob(time.Hour, 1)} }, nil},
+		"job runs after two failures": {func(f *fixture) { f.jobs = jobRows{runningJob(5*time.Minute, 2)} }, warning},
+		"job has kept failing":        {func(f *fixture) { f.jobs = jobRows{runningJob(11*time.Minute, 2)} }, critical},
+		"store is down":               {func(f *fixture) { f.store.err = errors.New("connection refused") }, critical},
+		"usage can't be read":         {func(f *fixture) { f.console.Usage = unreadableUsage{f.usage} }, warning},
+		"job has just failed":         {func(f *fixture) { f.jobs = jobRows{failedJob(time.Minute)} }, warning},
+		"job failed long ago":         {func(f *fixture) { f.jobs = jobRows{failedJob(11 * time.Minute)} }, critical},
+		"job is overdue":              {func(f *fixture) { f.jobs = jobRows{{Name: "report", State: jobs.Overdue}} }, critical},
+		"recent conflict":             {func(f *fixture) { f.console.Recoverer = conflict(time.Minute) }, critical},
+		"old conflict":                {func(f *fixture) { f.console.Recoverer = conflict(2 * time.Hour) }, warning},
 		"many jobs have just failed": {
 			func(f *fixture) { f.jobs = slices.Repeat(jobRows{failedJob(time.Minute)}, 9) }, slices.Repeat(warning, 6),
 		},

@@ -33,24 +33,31 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 
-	c.render(w, r, http.StatusOK, "overview", c.readOverview(r.Context()))
+	c.render(w, r, http.StatusOK, "overview", c.readOverview(r.Context(), false))
 }
 
-func (c *Console) readOverview(ctx context.Context) overviewData {
+// readOverview reads the data of the overview. The page has places of its own to say that the store or usage can't be
+// read. If listsAll is true, Trouble says that too.
+func (c *Console) readOverview(ctx context.Context, listsAll bool) overviewData {
 	data := overviewData{Usage: c.usage()}
-	var atLimit []Trouble
+	var atLimit, expired []Trouble
+	var keysErr error
 	var all sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
 	all.Go(func() { data.locksData = c.readLockList(ctx, "", 0) })
 	all.Go(func() { data.Fleet = c.readFleet(ctx) })
+	all.Go(func() { expired, keysErr = c.expiredKeys(ctx) })
 	all.Go(func() {
 		data.readTraffic(ctx)
 		atLimit = c.projectsAtLimit(ctx, data.Usage)
 	})
 	all.Wait()
 
-	data.Trouble = slices.Concat(data.Fleet.trouble(), c.recoveries(), c.troubledJobs(), atLimit, data.unreadSources())
-	slices.SortStableFunc(data.Trouble, func(a, b Trouble) int { return compareBool(b.Bad, a.Bad) }) // failures first: a phone shows only three entries
-	data.StoreListed = slices.ContainsFunc(data.Trouble, func(t Trouble) bool { return t.Title == sentence(health.StoreUnavailable) })
+	unread := data.unreadSources(c.Gateway, keysErr, listsAll)
+	data.Trouble = slices.Concat(data.Fleet.trouble(unread), c.recoveries(), c.troubledJobs(), expired, atLimit)
+	slices.SortStableFunc(data.Trouble, compareUrgency) // a phone shows only three entries
+	data.StoreListed = slices.ContainsFunc(data.Trouble, func(t Trouble) bool {
+		return t.Title == sentence(health.StoreUnavailable) || slices.Contains(t.replaced, sentence(health.StoreUnavailable))
+	})
 
 	data.MoreRows = data.More || data.Elsewhere || len(data.Rows) > overviewLocks
 	data.Rows = data.Rows[:min(len(data.Rows), overviewLocks)]
@@ -58,14 +65,22 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 	return data
 }
 
-// unreadSources returns an entry for each source of the overview that can't be read.
-func (data *overviewData) unreadSources() (all []Trouble) {
-	if err := data.History.Problem; err != nil {
-		text := "It only knows the latest requests at this gateway: " + err.Error()
-		all = append(all, Trouble{Kind: "Console", Title: "This page is incomplete", Text: text})
+// unreadSources returns an entry for each source of the overview that this gateway can't read.
+func (data *overviewData) unreadSources(gateway string, keysErr error, listsAll bool) (all []Trouble) {
+	add := func(t Trouble, err error) {
+		if err != nil {
+			t.Text += health.OneLine(err.Error())
+			t.at = []string{gateway}
+			all = append(all, t)
+		}
 	}
-	if err := data.Fleet.Problem; err != nil {
-		all = append(all, Trouble{Kind: "Console", Title: "Trouble at other gateways may be missing", Text: err.Error()})
+
+	add(Trouble{Kind: "Console", Title: historyUnread, Text: "It only knows the latest requests at this gateway: "}, data.History.Problem)
+	add(Trouble{Kind: "Console", Title: fleetUnread}, data.Fleet.Problem)
+	add(Trouble{Kind: "Console", Title: keysUnread}, keysErr)
+	if listsAll {
+		add(Trouble{Bad: true, Kind: "Store", Title: storeUnread}, data.Problem)
+		add(Trouble{Kind: "Console", Title: usageUnread}, data.Usage.Problem)
 	}
 	return all
 }

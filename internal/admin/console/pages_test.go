@@ -33,8 +33,8 @@ func TestOverview_ShowsTheTroubleOfAllGateways(t *testing.T) {
 	f.gateways[1].PolicyVersion = "old"
 	f.gateways[1].Issuers = []fleet.Issuer{{Name: "https://login.test", Error: "status 500"}}
 	f.gateways[1].Warnings = []string{"p.yaml:3: guards nothing"}
-	f.gateways = append(f.gateways, fleet.Gateway{Name: "c", Version: "v1", Silent: true, Warnings: []string{"outdated"}})
-	f.wantOrder("/", "10.0.0.9:80 is unreachable", "https://login.test can't be read", "status 500 (at b)", "c has fallen silent", "different policies",
+	f.gateways = append(f.gateways, fleet.Gateway{Name: "c", Version: "v1", Silent: true, Reported: time.Now().Add(-2 * time.Minute), Warnings: []string{"outdated"}})
+	f.wantOrder("/", "https://login.test can't be read", "status 500 (at b)", "c has fallen silent", "10.0.0.9:80 is unreachable", "different policies",
 		"guards nothing (at b)", "!http://api (at", "!different versions", "!outdated", "!All is well")
 	f.wantOrder("/status", "different policies", "<b>a</b>", "unreachable", "<b>b</b>", "old", "guards nothing", "<b>c</b>", "silent")
 }

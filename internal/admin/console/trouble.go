@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
@@ -18,16 +19,26 @@ const (
 	namedAtLimit = 3         // number of projects that the entry about limits names
 	recoveryAge  = time.Hour // how long a recovery counts as critical
 
-	limitKind = "Limit"
+	limitKind    = "Limit"
+	upstreamKind = "Upstream"
 )
 
 // Trouble is something that needs an operator's attention.
 type Trouble struct {
 	Bad         bool // true if requests fail or work isn't done; false for a warning
-	CanWait     bool // true if it's Bad, but too new or too old to call an operator
+	CanWait     bool // true if it's Bad, but no reason to call an operator now
 	Kind        string
 	Title, Text string
 	Link        string // path of the page with the details; may be empty
+
+	at       []string // names of the gateways that have it
+	replaced []string // titles of the entries that follow from it
+}
+
+// compareUrgency sorts critical entries first, and then the other failures.
+func compareUrgency(a, b Trouble) int {
+	isCritical := func(t Trouble) bool { return t.severity() == health.Critical }
+	return cmp.Or(compareBool(isCritical(b), isCritical(a)), compareBool(b.Bad, a.Bad))
 }
 
 // few shortens a long list to its first entries, and adds an entry that counts the rest and leads to link.
@@ -39,6 +50,9 @@ func few(all []Trouble, link string) []Trouble {
 	hidden := all[maxTrouble:]
 	isBad := slices.ContainsFunc(hidden, func(t Trouble) bool { return t.Bad })
 	rest := Trouble{Bad: isBad, CanWait: !hasCritical(hidden), Kind: all[0].Kind, Title: fmt.Sprintf("%d more like these", len(hidden)), Link: link}
+	if hasCritical(hidden) {
+		rest.Text = "Open " + link + " in the console to see all."
+	}
 	return append(all[:maxTrouble:maxTrouble], rest)
 }
 
@@ -58,7 +72,7 @@ func (c *Console) recoveries() []Trouble {
 		text += fmt.Sprintf(" In all %d recoveries since it started: %d put back, %d in conflict.", r.Count, r.Restored, r.Conflicts)
 	}
 	if r.Conflicts > 0 {
-		text += " A lock in conflict may have had two owners: see the service log."
+		text += " A lock in conflict may have had two owners: the service log names it. See docs/outages.md#after-a-loss-of-data"
 	}
 
 	title := "Recovery of the store at " + clock(time.Now(), r.Last.At)

@@ -67,6 +67,13 @@ func (r *Row) SetState() {
 	}
 }
 
+// IsTroubled reports whether the job is overdue or has failed. A job that has failed twice since its last success stays
+// troubled while it runs again: if it's restarted at once, it would hardly ever be seen as failed.
+func (r *Row) IsTroubled() bool {
+	hasFailedAgain := !r.FailingSince.IsZero() && r.LastFailure.EndedAt.After(r.FailingSince) && !r.LastFailure.StartedAt.Before(r.FailingSince)
+	return r.State == Overdue || r.State == Failed || (hasFailedAgain && !r.Suspended)
+}
+
 func (r *Row) lastRunFailed() bool {
 	failure := r.LastFailure
 	success := r.LastSuccess

@@ -112,10 +112,10 @@ func (w *Watcher) List(ctx context.Context, project uuid.UUID) (rows []Row, err 
 	return rows, err
 }
 
-// Troubled returns the jobs that were overdue or had failed when they were last read. That is at most a minute ago,
-// unless the store is unavailable.
+// Troubled returns the jobs that were troubled when they were last read; see [Row.IsTroubled]. That is at most a minute
+// ago, unless the store is unavailable.
 func (w *Watcher) Troubled() []Row {
-	return w.rows(func(r Row) bool { return r.State == Overdue || r.State == Failed })
+	return w.rows(func(r Row) bool { return r.IsTroubled() })
 }
 
 func (w *Watcher) rows(keep func(Row) bool) []Row {

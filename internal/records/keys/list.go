@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
 )
 
@@ -129,6 +130,15 @@ func (l List) Of(project uuid.UUID) List {
 // UnusedSince returns the list of the keys whose last use was before a time.
 func (l List) UnusedSince(t time.Time) List {
 	return l.only(func(r Row) bool { return r.LastUsed != nil && r.LastUsed.Before(t) })
+}
+
+// TriedAfterExpiry returns the list of the service keys that were last tried after their expiry, and after a time. It
+// leaves out those that would be refused anyway.
+func (l List) TriedAfterExpiry(since time.Time) List {
+	return l.only(func(r Row) bool {
+		wasTried := r.LastUsed != nil && r.LastUsed.After(since) && r.isExpired(*r.LastUsed)
+		return wasTried && r.Role == auth.ServiceRole && !r.Revoked && !r.Denied
+	})
 }
 
 // expiring returns the list of the keys that expire within a time from now, the next one first. It leaves out those
