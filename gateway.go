@@ -93,6 +93,7 @@ type Caller struct {
 	FencingToken int64     // fencing token of the sender's lease on LockKey
 	LeaseEnd     time.Time // when the sender's lease expires at the earliest, on this machine's clock
 	Suspended    bool      // true if the policy has partly suspended the project
+	Plan         string    // the project's plan; empty if it has none
 }
 
 // CallerOf returns the sender of a request. It reports false if the request hasn't passed [Gateway.Guard].
@@ -106,7 +107,7 @@ type callerKey struct{}
 // storeCaller keeps the sender of an admitted request for [CallerOf].
 func storeCaller(c *fiber.Ctx, r *middleware.Record) {
 	caller := Caller{
-		Principal: r.Caller.Principal, Suspended: r.Caller.Policy.Suspended,
+		Principal: r.Caller.Principal, Suspended: r.Caller.Policy.Suspended, Plan: r.Caller.Policy.Plan,
 		RequestID: r.RequestID, LockKey: r.LockKey, FencingToken: r.Fence, LeaseEnd: r.FencedUntil,
 	}
 	caller.Permissions = slices.Clone(caller.Permissions) // a copy, so that a handler can't change the cached credential

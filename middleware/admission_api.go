@@ -58,12 +58,12 @@ func (a *Admission) Permit(c *fasthttp.RequestCtx, r *Record) error {
 // matters more than its quota.
 func (a *Admission) countRequest(c *fasthttp.RequestCtx, r *Record) (store.Decision, error) {
 	charge := a.chargeOf(c, &r.Caller)
-	isUnlimited := charge.Limit == ratelimit.Unlimited && !charge.LimitsCaller()
+	isUnlimited := charge.Limit == ratelimit.Unlimited && !charge.LimitsCaller() && r.routeLimit.perMinute == 0
 	if charge.Project == uuid.Nil || isUnlimited {
 		return store.Decision{}, nil
 	}
 
-	d, err := a.Count(c, &r.Caller, charge, lockcore.Command{Op: lockcore.NoOp})
+	d, err := a.countForwarded(c, &r.Caller, charge, lockcore.Command{Op: lockcore.NoOp})
 	problem, failed := errors.AsType[*Problem](err)
 	if !failed || problem.Code != CodeUnavailable {
 		return d, err

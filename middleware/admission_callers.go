@@ -36,6 +36,13 @@ func (l *liftedLimits) note(log *slog.Logger, project uuid.UUID, quota ratelimit
 	}
 }
 
+// noteRoute is note for a charge whose caller is a route.
+func (l *liftedLimits) noteRoute(log *slog.Logger, project uuid.UUID, quota ratelimit.Result, at time.Time) {
+	if quota.CallerUsed == 0 {
+		l.warn(log, liftedLimit{project, "requests_per_minute of a route, which counts as a caller"}, ratelimit.MaxCallers, at)
+	}
+}
+
 func (l *liftedLimits) warn(log *slog.Logger, limit liftedLimit, maxCallers int, at time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

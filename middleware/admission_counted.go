@@ -1,6 +1,8 @@
 package middleware
 
 import (
+	"time"
+
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/records/usage"
@@ -44,14 +46,16 @@ func countedQuota(counter ratelimit.Counter, r ratelimit.Result) quota {
 
 // setQuotaHeaders sets the headers for the tightest quota of a decision. A request that isn't counted gets none.
 func setQuotaHeaders(c *fasthttp.RequestCtx, counter ratelimit.Counter, d store.Decision) {
-	q := countedQuota(counter, d.Quota)
-	if !q.exists() {
-		return
+	if q := countedQuota(counter, d.Quota); q.exists() {
+		q.replaceHeaders(c, d.At)
 	}
-	q.setSingleHeaders(c)
+}
 
-	// A request that waits, or has a fence, has several decisions. The headers show only the last.
+// replaceHeaders makes the headers show only this quota. A request that waits, has a fence or takes a limited route
+// has several decisions, and the last one counts.
+func (q quota) replaceHeaders(c *fasthttp.RequestCtx, now time.Time) {
+	q.setSingleHeaders(c)
 	setHeader(c, "Ratelimit-Policy", "")
 	setHeader(c, "Ratelimit", "")
-	q.addToLists(c, d.At)
+	q.addToLists(c, now)
 }

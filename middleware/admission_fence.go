@@ -11,7 +11,6 @@ import (
 
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/ratelimit"
 )
 
 var errFenceEnded = &Problem{
@@ -49,36 +48,39 @@ func (a *Admission) CheckFence(c *fasthttp.RequestCtx, r *Record) (err error) {
 
 	// Only the first check counts the request. If it succeeds, it sets FencedUntil.
 	charge := a.chargeOf(c, &caller)
+	read := lockcore.Command{Op: lockcore.Read, Key: key}
 	if countedBefore := !r.FencedUntil.IsZero(); countedBefore {
-		_, err := a.confirmFence(c, &caller, charge.Repeat(), key, token)
-		return err
+		d, err := a.Count(c, &caller, charge.Repeat(), read)
+		return r.confirmFence(token, d, err)
 	}
-	return a.meter(c, r, &caller, func() (store.Decision, error) { return a.confirmFence(c, &caller, charge, key, token) })
+
+	return a.meter(c, r, &caller, func() (store.Decision, error) {
+		d, err := a.countForwarded(c, &caller, charge, read)
+		return d, r.confirmFence(token, d, err)
+	})
 }
 
-// confirmFence counts a request, and returns an error unless the lock has a lease with this fencing token.
-func (a *Admission) confirmFence(c *fasthttp.RequestCtx, caller *Caller, charge ratelimit.Charge, key string, token int64) (store.Decision, error) {
-	d, err := a.Count(c, caller, charge, lockcore.Command{Op: lockcore.Read, Key: key})
+// confirmFence takes the result of reading a lock, and returns an error unless it has a lease with this fencing token.
+func (r *Record) confirmFence(token int64, d store.Decision, err error) error {
 	problem, failed := errors.AsType[*Problem](err)
 	switch {
 	case failed && problem.Code == CodeUnavailable:
-		return d, &Problem{
+		return &Problem{
 			Status: http.StatusServiceUnavailable, Code: CodeUnavailable, Cause: problem.Cause, Outcome: "not_applied",
 			Text: "The lease in the " + HeaderFence + " header can't be checked now; the request was not forwarded. Try again.",
 		}
 	case err != nil:
-		return d, err
+		return err
 	}
 
 	remaining := d.Lease.ExpiresAt.Sub(d.At) // on the store's clock
 	if d.Lease.FencingToken != token || remaining <= 0 {
-		return d, errFenceEnded
+		return errFenceEnded
 	}
 
-	r := RecordOf(c)
 	r.FencedAt = time.Now()
 	r.FencedUntil = r.Sent.Add(remaining) // measured from before the store was asked, so it's never later than the real end
-	return d, nil
+	return nil
 }
 
 // fenceJustConfirmed reports whether the store has confirmed the fence so recently that it needn't be asked again.

@@ -54,6 +54,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	case err == nil && caller.Kind != auth.Platform: // a platform token counts as anonymous, even if it names a project
 		r.Caller = caller
 		r.credential = credential
+		r.routeLimit = routeLimit{route.Prefix, route.RequestsPerMinute(caller.Policy.Plan)}
 	}
 	return err
 }

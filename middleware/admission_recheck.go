@@ -26,13 +26,15 @@ func (a *Admission) Recheck(r *Record) func(policy.Route) (reason string) {
 }
 
 // RecheckResponse is like Recheck, for a response that ends by itself. Its function also reports whether the response
-// may finish despite the reason. That is so if the credential has only expired, or the project is only partly suspended.
+// may finish despite the reason. That is so if the credential has only expired, the project is only partly suspended,
+// or it has changed to another plan that the route admits too.
 func (a *Admission) RecheckResponse(r *Record) func(policy.Route) (reason string, mayFinish bool) {
 	if r.Caller.Kind == "" {
 		return func(route policy.Route) (string, bool) { return recheckAnonymous(route), false }
 	}
 
 	admitted := r.Caller.Principal
+	admittedPlan := r.Caller.Policy.Plan
 	verify := a.follow(r.credential)
 	return func(route policy.Route) (string, bool) {
 		current, err := verify()
@@ -52,7 +54,8 @@ func (a *Admission) RecheckResponse(r *Record) func(policy.Route) (reason string
 			return "credential no longer accepted", false
 		}
 
-		project := a.Policy().Project(admitted.Project)
+		latest := a.Policy()
+		project := latest.Project(admitted.Project)
 		if reason := withdrawal(&admitted, Caller{current, project}, &route); reason != "" {
 			return reason, false
 		}
@@ -62,6 +65,8 @@ func (a *Admission) RecheckResponse(r *Record) func(policy.Route) (reason string
 			return "credential expired", true
 		case project.Suspended:
 			return "project suspended", true
+		case latest.SendsPlan() && project.Plan != admittedPlan: // the upstream was told the old one
+			return "plan changed", true
 		}
 		return "", false
 	}

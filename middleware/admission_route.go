@@ -2,6 +2,7 @@ package middleware
 
 import (
 	"fmt"
+	"net/http"
 	"slices"
 	"strings"
 
@@ -17,6 +18,11 @@ var (
 	errSuspended = Forbidden("This project is suspended; only the gateway's operator can change that.")
 	errUnlisted  = Forbidden("This project isn't listed in the policy file; only the gateway's operator can change that.")
 	errRemoved   = Forbidden("This project was removed; only the gateway's operator can change that.")
+
+	errNotInPlan = &Problem{
+		Status: http.StatusForbidden, Code: CodeNotInPlan,
+		Text: "The project's plan doesn't include this path; change to a plan that does.",
+	}
 )
 
 // blocked returns the response to a project that is suspended or denied.
@@ -51,7 +57,8 @@ func PermitRoute(caller *Caller, route *policy.Route) error {
 	return nil
 }
 
-// checkRequirement returns an error that says what the caller lacks. It doesn't reveal the projects that may call.
+// checkRequirement returns an error that says what the caller lacks. It reveals neither the projects that may call
+// nor the plans, whose names may be private.
 func checkRequirement(caller *Caller, needs *policy.Requirement) error {
 	switch {
 	case needs == nil || !slices.Contains(needs.Roles, caller.Kind):
@@ -66,6 +73,11 @@ func checkRequirement(caller *Caller, needs *policy.Requirement) error {
 		if !caller.Can(permission) {
 			return Forbidden(fmt.Sprintf("This path needs the permission %.100s, which the credential lacks.", permission))
 		}
+	}
+
+	// The plan comes last, so that a customer is told to upgrade only if that would help.
+	if needs.Plans != nil && (caller.Policy.Plan == "" || !slices.Contains(needs.Plans, caller.Policy.Plan)) {
+		return errNotInPlan
 	}
 	return nil
 }

@@ -36,6 +36,7 @@ const (
 	CodeConflict = "conflict" // calls of the registry only
 
 	// Forwarded requests only.
+	CodeNotInPlan        = "not_in_plan"
 	CodeLeaseEnded       = "lease_ended"
 	CodeForwardLimited   = "rate_limited"
 	CodeQuotaUsedUp      = "quota_used_up"

@@ -20,6 +20,7 @@ const (
 	HeaderPermissions = "X-Volcano-Permissions"        // a comma-separated list; * stands for all permissions
 	HeaderExpires     = "X-Volcano-Credential-Expires" // a time in RFC 3339 format
 	HeaderSuspended   = "X-Volcano-Project-Suspended"  // "true" for a suspended project, otherwise absent
+	HeaderPlan        = "X-Volcano-Plan"               // the project's plan, if it has one and the policy has send_plan: true
 )
 
 // appendIdentity appends the headers that say who sent the request, and which restrictions apply to that caller.
@@ -52,25 +53,36 @@ func (x *exchange) appendIdentity(b []byte) []byte {
 	if caller.Policy.Suspended {
 		b = appendHeader(b, HeaderSuspended, "true")
 	}
+	if x.route.sendsPlan && caller.Policy.Plan != "" {
+		b = append(b, HeaderPlan+": "...)
+		b = appendEncoded(b, caller.Policy.Plan)
+		b = append(b, "\r\n"...)
+	}
 
 	return b
 }
 
-// appendPermissions appends the header with the list of permissions. It percent-encodes characters that would break
-// the list or the header. Otherwise the single permission "a,*" would be read as two, one of them the wildcard.
+// appendPermissions appends the header with the list of permissions.
 func appendPermissions(b []byte, permissions []string) []byte {
 	b = append(b, HeaderPermissions+": "...)
 	for i, permission := range permissions {
 		if i > 0 {
 			b = append(b, ',')
 		}
-		for _, c := range []byte(permission) {
-			if c <= ' ' || c > '~' || c == ',' || c == '%' {
-				b = fmt.Appendf(b, "%%%02X", c)
-			} else {
-				b = append(b, c)
-			}
-		}
+		b = appendEncoded(b, permission)
 	}
 	return append(b, "\r\n"...)
+}
+
+// appendEncoded appends a name, and percent-encodes the characters that would break a list or a header. Otherwise the
+// single permission "a,*" would be read as two, one of them the wildcard.
+func appendEncoded(b []byte, name string) []byte {
+	for _, c := range []byte(name) {
+		if c <= ' ' || c > '~' || c == ',' || c == '%' {
+			b = fmt.Appendf(b, "%%%02X", c)
+		} else {
+			b = append(b, c)
+		}
+	}
+	return b
 }

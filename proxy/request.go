@@ -109,6 +109,9 @@ func (x *exchange) appendClientHeaders(b []byte) []byte {
 		if !x.proxy.trustedHeaders.mayPass(name, normalized, x.fromTrustedProxy) || x.route.costHeader.is(normalized) {
 			continue
 		}
+		if x.route.sendsPlan && string(normalized) == "xvolcanoplan" { // without send_plan, it's an ordinary header
+			continue
+		}
 		if string(normalized) == "authorization" {
 			x.logsIn = x.logsIn || authenticatesConnection(value)
 		} else if named[string(normalized)] && !x.proxy.trustedHeaders.isSetByProxy(normalized) {

@@ -17,6 +17,7 @@ type route struct {
 
 	service    *service    // nil if the route forwards nothing
 	costHeader *costHeader // nil if it has none
+	sendsPlan  bool        // true if its policy has send_plan: true
 }
 
 // routes holds the routes of one version of the policy. It never changes: a reload replaces it.
@@ -97,7 +98,7 @@ func (p *Proxy) newRoutes(from *policy.Policy, known map[string]*service) *route
 			}
 			rs.services[name] = s
 		}
-		rs.all = append(rs.all, route{r, s, newCostHeader(r.CostHeader)})
+		rs.all = append(rs.all, route{r, s, newCostHeader(r.CostHeader), from.SendsPlan()})
 	}
 	return rs
 }

@@ -21,14 +21,15 @@
 //
 // # How a request is checked against its quotas
 //
-// This package sees only a [Charge]. For a request to the API, four files of package middleware lead here:
+// This package sees only a [Charge]. For a request to the API, these files of package middleware lead here:
 //
 //  1. admission.go verifies the credential, and looks the project's limits up in the policy.
 //  2. admission_usage.go checks the project's day and month. Those aren't windows: they come from the sums of usage, which
 //     are written in the background, so they can be exceeded for a few seconds.
 //  3. admission_api.go turns the limits per minute and per caller into a charge. Without such a limit, it skips the store.
-//     If the store is unavailable, it lets the request pass, unless the policy says refuse.
-//  4. admission_quota.go turns the [Result] into headers, and into a 429 if the request was refused.
+//     If the store is unavailable, it lets the request pass, unless the policy says refuse. admission_perroute.go
+//     counts a route with a limit as one more caller.
+//  4. admission_counted.go turns the [Result] into headers, and into a 429 if the request was refused.
 //
 // A lock request gets its charge in locks.go, and never passes without the store.
 //

@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/gofiber/fiber/v2"
@@ -45,6 +46,24 @@ func TestGuardFor_AppliesBehindAnotherGuard(t *testing.T) {
 	must(t, h.Close())
 	if h.audit.Count(`"path":"/users"`) != 1 || h.audit.Count(`"status":403`, `"code":"forbidden"`) != 1 {
 		t.Errorf("audit log:\n%s", h.audit)
+	}
+}
+
+func TestGuardFor_AdmitsOnlyItsPlans(t *testing.T) {
+	t.Parallel()
+	h := newHostWith(t, fiber.Config{}, "plans: {free: {}, pro: {}}\nprojects: {PROJECT: {plan: free}}")
+	sendPlan := func(c *fiber.Ctx) error {
+		caller, _ := gateway.CallerOf(c)
+		return c.SendString(caller.Plan)
+	}
+	for path, plans := range map[string][]string{"/all": nil, "/both": {"free", "pro"}, "/pro": {"pro"}, "/none": {}} {
+		h.app.Get(path, h.GuardFor(policy.Requirement{Roles: []auth.Kind{auth.ServiceRole}, Plans: plans}), sendPlan)
+	}
+
+	for path, want := range map[string]string{"/all": "free", "/both": "free", "/pro": "not_in_plan", "/none": "not_in_plan"} {
+		if _, body := h.send(0, "GET "+path, ""); !strings.Contains(body, want) {
+			t.Errorf("a project on the plan free got %s at %s, want %s", body, path, want)
+		}
 	}
 }
 

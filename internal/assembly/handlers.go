@@ -31,12 +31,19 @@ func (g *Gateway) GuardFor(needs policy.Requirement, admitted Admitted) fiber.Ha
 		}
 	}
 
+	for _, plan := range needs.Plans {
+		if !slices.Contains(g.policy.Current().Plans(), plan) {
+			g.warn([]string{fmt.Sprintf("GuardFor: the policy has no plan %q; check the spelling, or add it to plans", plan)})
+		}
+	}
+
 	if g.registry != nil {
 		g.registry.Reserve(needs.Projects)
 	}
 
 	return g.guard(&policy.Requirement{
 		Roles: slices.Clone(needs.Roles), Projects: slices.Clone(needs.Projects), Permissions: slices.Clone(needs.Permissions),
+		Plans: slices.Clone(needs.Plans),
 	}, admitted)
 }
 

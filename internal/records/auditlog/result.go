@@ -7,6 +7,7 @@ var results = map[string]string{
 	"invalid_request":          "invalid request",
 	"unauthorized":             "refused: invalid key",
 	"forbidden":                "refused: not allowed",
+	"not_in_plan":              "refused: not in the project's plan",
 	"lock_held":                "refused: another owner has the lock",
 	"lock_ownership_lost":      "refused: doesn't own the lock",
 	"lock_changed":             "refused: the lease had ended",
