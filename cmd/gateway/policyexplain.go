@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"text/tabwriter"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -18,6 +19,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/middleware"
 	"github.com/project-locks/gateway/proxy"
@@ -211,5 +213,11 @@ func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
 	}
 	for _, limit := range read.ExplainRoutes(project.Plan) {
 		fmt.Fprintf(table, "  requests_per_minute at %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)
+	}
+
+	if project.BillingDay > 1 {
+		month := usage.BillingMonth(project.BillingDay, time.Now())
+		fmt.Fprintf(table, "Its month began on %s, and the next begins on %s, at midnight in UTC.\n",
+			month.Start.Format(time.DateOnly), month.End.Format(time.DateOnly))
 	}
 }

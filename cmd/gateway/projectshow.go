@@ -77,6 +77,10 @@ func printProject(out io.Writer, project manager.Project) error {
 	printCells(table, []string{"plan", project.Plan})
 	printCells(table, []string{"suspended", cmp.Or(project.Members.Text("suspended"), "no")})
 	printCells(table, []string{"requests", used})
+	if u := project.Usage; u != nil && !u.MonthEndsAt.IsZero() {
+		printCells(table, []string{"credits", fmt.Sprintf("%d today, %d this month", u.CreditsToday, u.CreditsThisMonth)})
+		printCells(table, []string{"month ends", u.MonthEndsAt.UTC().Format("2006-01-02 15:04 UTC")})
+	}
 
 	fmt.Fprintln(table, "\nLIMIT\tVALUE\tFROM")
 	own := project.OwnLimits()

@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/stores"
 )
@@ -65,8 +66,8 @@ func TestRegistry_GuardAppliesAProjectsOwnMonth(t *testing.T) {
 	t.Parallel()
 	h := newManagedHost(t)
 	project := "/registry/projects/" + uuid.NewString()
-	h.call(201, "PUT "+project, `{"name": "acme", "plan": "free", "requests_per_month": 2}`)
-	h.call(200, "PUT "+project, `{"requests_per_month": 2, "plan": "free", "name": "acme"}`)
+	h.call(201, "PUT "+project, `{"name": "acme", "plan": "free", "requests_per_month": 2, "billing_day": 17}`)
+	h.call(200, "PUT "+project, `{"requests_per_month": 2, "billing_day": 17, "plan": "free", "name": "acme"}`)
 	key := h.call(201, "POST "+project+"/keys", "")
 	bearer := []string{"authorization", fmt.Sprint("Bearer ", key["key"])}
 
@@ -75,7 +76,8 @@ func TestRegistry_GuardAppliesAProjectsOwnMonth(t *testing.T) {
 	}
 	h.send(403, "POST /locks/a/lease", ttl, bearer...) // without permissions, it has none
 
-	const want = "map[this_month:2 today:2] 50 2 <nil> false"
+	end := usage.BillingMonth(17, time.Now()).End.Format(time.RFC3339)
+	want := "map[credits_this_month:0 credits_today:0 month_ends_at:" + end + " this_month:2 today:2] 50 2 <nil> false"
 	got := testkit.Await(want, func() string {
 		shown := h.call(200, "GET "+project, "")
 		limits, _ := shown["limits"].(map[string]any)

@@ -1069,11 +1069,7 @@ components:
           properties:
             project_id: {$ref: "#/components/schemas/UUID"}
             removed: {const: true}
-    Used:
-      type: [integer, "null"]
-      format: int64
-      minimum: 0
-      description: Billable forwarded requests in that period, in UTC. `null` while usage is unavailable.
+    Used: {type: integer, format: int64, minimum: 0}
     ProjectDetails:
       allOf:
         - $ref: "#/components/schemas/Project"
@@ -1084,12 +1080,16 @@ components:
               $ref: "#/components/schemas/Limits"
               description: The limits that apply, from the project, its plan or the default. `null` means no limit.
             usage:
-              type: object
+              type: [object, "null"]
+              description: Days are in UTC, and the month begins on the project's `billing_day`. `null` while usage is unavailable.
               required: [today, this_month]
               additionalProperties: false
               properties:
-                today: {$ref: "#/components/schemas/Used"}
-                this_month: {$ref: "#/components/schemas/Used"}
+                today: {$ref: "#/components/schemas/Used", description: Billable forwarded requests.}
+                this_month: {$ref: "#/components/schemas/Used", description: Billable forwarded requests.}
+                credits_today: {$ref: "#/components/schemas/Used"}
+                credits_this_month: {$ref: "#/components/schemas/Used"}
+                month_ends_at: {type: string, format: date-time, description: When the project's next month begins.}
             warnings: {type: array, items: {$ref: "#/components/schemas/Sentence"}}
     IssuedKey:
       type: object

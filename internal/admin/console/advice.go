@@ -36,6 +36,8 @@ type Advice struct {
 	Edit          PolicyEdit
 	Command       string    // for a registered project, the command that sets Suggested; it has no Edit
 	Dominant      *Dominant // nil if no caller dominates, or if the project has a limit per caller
+
+	Routes []policy.Explanation // for requests_per_minute, the limits of routes, whose refusals have the same name
 }
 
 func isPerCaller(field string) bool { return strings.HasPrefix(field, "caller_") }
@@ -137,6 +139,10 @@ func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 		advice.Dominant = dominant(data.Usage.Callers, field)
 	}
 
+	if hit.Field == "requests_per_minute" {
+		advice.Routes = data.RouteLimits
+	}
+
 	current := amount(limit)
 	if current == math.MaxInt64 { // the policy no longer has this limit
 		return advice
@@ -156,7 +162,7 @@ func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 // missingCallerLimit returns the limit per caller that would keep one caller from using up the limit that was hit.
 // It returns "" if there is no such limit, or if the project already has it.
 func missingCallerLimit(hit string, limits policy.Limits) (field string) {
-	isDailyOrMonthly := hit == "requests_per_day" || hit == "requests_per_month"
+	isDailyOrMonthly := !isPerCaller(hit) && (strings.HasSuffix(hit, "_per_day") || strings.HasSuffix(hit, "_per_month"))
 	switch {
 	case hit == "requests_per_minute" && limits.CallerRequestsPerMinute == 0:
 		return "caller_requests_per_minute"

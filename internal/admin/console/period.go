@@ -2,6 +2,8 @@ package console
 
 import (
 	"time"
+
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // hourLayout is the format of an hour in a page's URL. Days use time.DateOnly.
@@ -14,6 +16,8 @@ type Period struct {
 }
 
 func (p Period) contains(t time.Time) bool { return !t.Before(p.Start) && t.Before(p.End) }
+
+func (p Period) isDay() bool { return p.ID == "today" || p.ID == "yesterday" }
 
 // tick returns the text below the period's bar. Most bars have none.
 func (p Period) tick() string {
@@ -65,14 +69,15 @@ func last24Hours(now time.Time) Period {
 	return Period{Name: "the last 24 hours", Start: end.Add(-day), End: end}
 }
 
-// billingPeriods returns today, yesterday, this month and last month, in this order.
-func billingPeriods(now time.Time) []Period {
+// billingPeriods returns today, yesterday, this month and last month, in this order. Months begin on billingDay.
+func billingPeriods(billingDay int, now time.Time) []Period {
 	today := dayOf(now)
-	month := today.Start.AddDate(0, 0, 1-today.Start.Day())
+	month := usage.BillingMonth(billingDay, now)
+	lastMonth := usage.BillingMonth(billingDay, month.Start.Add(-day))
 	return []Period{
 		{"today", "Today", today.Start, today.End},
 		{"yesterday", "Yesterday", today.Start.Add(-day), today.Start},
-		{"month", "This month", month, today.End},
-		{"last-month", "Last month", month.AddDate(0, -1, 0), month},
+		{"month", "This month", month.Start, today.End},
+		{"last-month", "Last month", lastMonth.Start, lastMonth.End},
 	}
 }

@@ -73,7 +73,7 @@ func lowersAny(plan, present []policy.Explanation) bool {
 // amount returns a limit as a number. A value that isn't a number means unlimited, and becomes math.MaxInt64.
 func amount(limit policy.Explanation) int64 {
 	number, err := strconv.ParseInt(limit.Value, 10, 64)
-	if err != nil || limit.Field == "used_up_status" { // a status isn't an amount
+	if err != nil || limit.Field == "used_up_status" || limit.Field == "billing_day" { // these numbers aren't amounts
 		return math.MaxInt64
 	}
 	return number

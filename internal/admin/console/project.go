@@ -70,24 +70,25 @@ func (c *Console) readProject(ctx context.Context, id uuid.UUID, prefix, after s
 
 type projectData struct {
 	projectState
-	Policy     policy.Project
-	PolicyFile string // path of the policy file; empty without one
-	Limits     []LimitRow
-	Usage      ProjectUsage
-	Keys       KeyTable
-	Registry   Registration
-	Advice     []Advice
-	Errors     []EventRow // the latest first
-	Forwarded  *Quota     // this minute's quota for forwarded requests; nil if there is none, or if it can't be read
-	Done       []Row      // marks of finished jobs
-	History    *History
-	Partial    bool // true if the last hour had more lock requests than were read
-	Minutes    Chart
-	Since      time.Time // time of the first request in ByKeyID and ByLock
-	Requests   int       // number of requests in ByKeyID and ByLock
-	ByKeyID    []Share
-	ByLock     []Share
-	After      string // cursor of this page of locks
+	Policy      policy.Project
+	PolicyFile  string // path of the policy file; empty without one
+	Limits      []LimitRow
+	RouteLimits []policy.Explanation // the limits per minute that its routes have
+	Usage       ProjectUsage
+	Keys        KeyTable
+	Registry    Registration
+	Advice      []Advice
+	Errors      []EventRow // the latest first
+	Forwarded   *Quota     // this minute's quota for forwarded requests; nil if there is none, or if it can't be read
+	Done        []Row      // marks of finished jobs
+	History     *History
+	Partial     bool // true if the last hour had more lock requests than were read
+	Minutes     Chart
+	Since       time.Time // time of the first request in ByKeyID and ByLock
+	Requests    int       // number of requests in ByKeyID and ByLock
+	ByKeyID     []Share
+	ByLock      []Share
+	After       string // cursor of this page of locks
 }
 
 // Share is the part that one key id or lock has in the requests of a project.
@@ -116,6 +117,7 @@ func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 		Policy: c.Policy().Project(project), Limits: limitRows(c.Policy(), project), PolicyFile: c.PolicyStatus().Path,
 		After: r.FormValue("after"), History: h,
 	}
+	data.RouteLimits = c.Policy().ExplainRoutes(data.Policy.Plan)
 
 	var reads sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
 	reads.Go(func() { c.readStore(ctx, project, &data) })

@@ -25,6 +25,7 @@ type projectsData struct {
 	Name, Sort string // the query parameters name and sort
 	Usage      *Usage
 	Rows       []ProjectRow
+	HasCredits bool   // true if the list has a column for credits
 	Total      int64  // number of projects that match
 	First      bool   // true on the first page
 	Next       string // path of the next page; empty on the last
@@ -33,18 +34,17 @@ type projectsData struct {
 // ProjectRow is a project with its usage in a period.
 type ProjectRow struct {
 	Project
-	usage.Counts
+	Tile
 	Plan      string
 	Suspended bool
 	Removed   bool
-	Denied    bool   // true if the policy refuses all of the project's requests
-	Quota     *Quota // use of the quota for the period; nil if there is none
+	Denied    bool // true if the policy refuses all of the project's requests
 }
 
 // projects serves a page of the list of projects, with their usage in the chosen billing period.
 func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	query := r.URL.Query()
-	data := projectsData{Periods: billingPeriods(time.Now()), Name: strings.TrimSpace(query.Get("name")), Sort: query.Get("sort"), Usage: c.usage()}
+	data := projectsData{Periods: billingPeriods(1, time.Now()), Name: strings.TrimSpace(query.Get("name")), Sort: query.Get("sort"), Usage: c.usage()}
 	chosen := slices.IndexFunc(data.Periods, func(p Period) bool { return p.ID == cmp.Or(query.Get("period"), "month") })
 	if chosen < 0 || !slices.Contains([]string{"", "limited"}, data.Sort) {
 		c.notFound(w, r, "No such list", "The periods are today, yesterday, month and last-month. The only other order is sort=limited.")
@@ -69,6 +69,7 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 	}
 
 	data.Total = int64(len(rows))
+	data.HasCredits = c.Policy().Sets("cost") || slices.ContainsFunc(rows, func(row ProjectRow) bool { return row.Credits > 0 })
 	data.First = from == 0
 	data.Rows = rows[from:end]
 	for i := range data.Rows {
@@ -82,18 +83,18 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 // in the policy or the store, but had no requests in the period.
 func (c *Console) projectRows(ctx context.Context, data *projectsData) (rows []ProjectRow) {
 	seen := map[uuid.UUID]bool{}
-	add := func(id uuid.UUID, counts usage.Counts) {
+	add := func(id uuid.UUID, sum Sum) {
 		if project := c.named(id); !seen[id] && project.matches(data.Name) {
-			rows = append(rows, ProjectRow{Project: project, Counts: counts})
+			rows = append(rows, ProjectRow{Project: project, Tile: Tile{Sum: sum}})
 		}
 		seen[id] = true
 	}
 
 	for _, row := range data.Usage.read(ctx, usage.Query{Since: data.Period.Start, Until: data.Period.End, By: usage.ByProject}) {
-		add(row.Project, row.Counts)
+		add(row.Project, Sum{Counts: row.Counts, Credits: row.Credits})
 	}
 	for _, id := range slices.Concat(c.Policy().IDs(), c.listProjects(ctx).ids) {
-		add(id, usage.Counts{})
+		add(id, Sum{})
 	}
 	return rows
 }
@@ -104,7 +105,10 @@ func (c *Console) addPolicy(row *ProjectRow, period Period) {
 	row.Suspended = project.Suspended
 	row.Removed = project.Removed
 	row.Denied = project.Denied
-	row.Quota = quotaFor(period, row.Requests, project.Limits)
+
+	// The list has calendar months. If the project's month is another, the page shows its dates in place of its quotas.
+	own := billingPeriods(project.BillingDay, time.Now())
+	row.Tile = newTile(own[slices.IndexFunc(own, func(p Period) bool { return p.ID == period.ID })], row.Sum, project.Limits)
 }
 
 // matches reports whether the name contains a text, or the id starts with it, in any spelling.

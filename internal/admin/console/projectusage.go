@@ -26,6 +26,7 @@ const (
 type ProjectUsage struct {
 	*Usage
 	Tiles       []Tile
+	HasCredits  bool // true if the tiles show credits
 	Hours, Days Chart
 	HitHours    []HitHour // the latest first
 
@@ -34,13 +35,14 @@ type ProjectUsage struct {
 	Callers []CallerRow
 	hits    []Hit // limits that were hit in the Period
 
-	spent map[string]int64 // requests of today and of this month, by the field of their limit
+	spent map[string]int64 // requests and credits of today and of this month, by the field of their limit
 }
 
 // Tile is the usage of a billing period.
 type Tile struct {
 	Sum
-	Quota *Quota // nil if the period has none
+	Dates              string // first and last day of a month that doesn't begin on the 1st; otherwise empty
+	Quota, CreditQuota *Quota // nil if the period has none
 }
 
 // HitHour is an hour in which limits refused requests.
@@ -65,18 +67,21 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	u := ProjectUsage{Usage: c.usage(), Period: cmp.Or(chosen, last24Hours(now)), Chosen: chosen.ID != ""}
 
 	// One read of the daily rows serves both the tiles and the chart of days.
-	billing := billingPeriods(now)
+	billing := billingPeriods(limits.BillingDay, now)
 	days := latest(chartDays, dayOf, now)
 	since := slices.MinFunc([]time.Time{billing[len(billing)-1].Start, days[0].Start}, time.Time.Compare)
 	byDay := u.read(ctx, usage.Query{Project: project, Since: since, By: usage.ByDay})
 	for _, period := range billing {
-		sum := sumOf(byDay, period)
-		u.Tiles = append(u.Tiles, Tile{sum, quotaFor(period, sum.Requests, limits)})
+		u.Tiles = append(u.Tiles, newTile(period, sumOf(byDay, period), limits))
 	}
+	u.HasCredits = c.Policy().Sets("cost") || slices.ContainsFunc(u.Tiles, func(t Tile) bool { return t.Credits > 0 })
 
-	today := billing[0]
-	month := billing[2]
-	u.spent = map[string]int64{"requests_per_day": sumOf(byDay, today).Requests, "requests_per_month": sumOf(byDay, month).Requests}
+	today := u.Tiles[0]
+	month := u.Tiles[2]
+	u.spent = map[string]int64{
+		"requests_per_day": today.Requests, "requests_per_month": month.Requests,
+		"credits_per_day": today.Credits, "credits_per_month": month.Credits,
+	}
 	u.Days = newChart("Requests by day", trafficSeries, u.linkedColumns(project, byDay, days), limits.RequestsPerDay, "requests_per_day")
 
 	// The hourly rows give the chart of hours, and the limits that were hit.
@@ -89,12 +94,22 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	return u
 }
 
-// quotaFor returns the use of the quota for a day or a month, or nil if there is none.
-func quotaFor(period Period, used int64, limits policy.Limits) *Quota {
-	limit := limits.RequestsPerMonth
-	if period.ID == "today" || period.ID == "yesterday" {
-		limit = limits.RequestsPerDay
+// newTile compares the usage of one of the billingPeriods with a project's limits.
+func newTile(period Period, sum Sum, limits policy.Limits) Tile {
+	if period.isDay() {
+		return Tile{Sum: sum, Quota: quotaOf(sum.Requests, limits.RequestsPerDay), CreditQuota: quotaOf(sum.Credits, limits.CreditsPerDay)}
 	}
+
+	tile := Tile{Sum: sum, Quota: quotaOf(sum.Requests, limits.RequestsPerMonth), CreditQuota: quotaOf(sum.Credits, limits.CreditsPerMonth)}
+	if limits.BillingDay > 1 {
+		month := usage.BillingMonth(limits.BillingDay, period.Start)
+		tile.Dates = month.Start.Format("2 Jan") + " to " + month.End.Add(-day).Format("2 Jan")
+	}
+	return tile
+}
+
+// quotaOf returns nil if there is no limit.
+func quotaOf(used, limit int64) *Quota {
 	if limit == 0 {
 		return nil
 	}

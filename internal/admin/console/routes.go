@@ -21,9 +21,11 @@ type Edge struct {
 }
 
 type routesData struct {
-	Routes  []RouteRow
-	Issuers []IssuerRow
-	Fleet   Fleet
+	Routes    []RouteRow
+	Issuers   []IssuerRow
+	Fleet     Fleet
+	HasTerms  bool // true if a route has a cost or a limit
+	SendsPlan bool
 }
 
 // RouteRow is a route as the page shows it.
@@ -33,6 +35,7 @@ type RouteRow struct {
 	Open                   bool // true if the route needs no credential
 	Stripped               bool // true if the upstream gets the path without the prefix
 	Instances              []upstream.Status
+	Terms                  []string // its cost and its limits, in words
 }
 
 // IssuerRow is an issuer as the page shows it.
@@ -45,10 +48,14 @@ type IssuerRow struct {
 // routes serves the page of the routes and the issuers, with the state of their upstreams and keys.
 func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 	edge := c.Edge()
-	data := routesData{Fleet: c.readFleet(r.Context())}
+	data := routesData{Fleet: c.readFleet(r.Context()), SendsPlan: c.Policy().SendsPlan()}
+	plans := c.Policy().Plans()
 	for _, route := range edge.Routes {
 		if route.HasUpstream() || route.Prefix != "" {
-			data.Routes = append(data.Routes, edge.describe(route))
+			row := edge.describe(route)
+			row.Terms = describeTerms(route, plans)
+			data.HasTerms = data.HasTerms || len(row.Terms) > 0
+			data.Routes = append(data.Routes, row)
 		}
 	}
 
@@ -79,6 +86,30 @@ func (e Edge) describe(route *routing.Route) RouteRow {
 		}
 	}
 	return row
+}
+
+// describeTerms says what a request on a route costs, and how many a minute each plan admits.
+func describeTerms(route *routing.Route, plans []string) (terms []string) {
+	switch {
+	case route.CostHeader != "":
+		terms = append(terms, "cost "+number(route.Cost)+", or as in "+route.CostHeader)
+	case route.HasCost:
+		terms = append(terms, "cost "+number(route.Cost))
+	}
+	if !route.IsLimited() {
+		return terms
+	}
+
+	standard := route.RequestsPerMinute("")
+	if standard > 0 {
+		terms = append(terms, number(standard)+" a minute by default")
+	}
+	for _, plan := range plans {
+		if limit := route.RequestsPerMinute(plan); limit != standard {
+			terms = append(terms, number(limit)+" a minute on plan "+plan)
+		}
+	}
+	return terms
 }
 
 // describeRule says which tokens a rule matches, and which role and project they get.

@@ -52,7 +52,8 @@ func (u *Usage) read(ctx context.Context, q usage.Query) []usage.Row {
 // Sum is the usage of a period.
 type Sum struct {
 	usage.Counts
-	Name string // name of the period
+	Credits int64
+	Name    string // name of the period
 }
 
 // sumOf adds up the rows of hours or days in a period.
@@ -61,6 +62,7 @@ func sumOf(rows []usage.Row, p Period) Sum {
 	for _, row := range rows {
 		if p.contains(row.Time) {
 			sum.Add(row.Counts)
+			sum.Credits += row.Credits
 		}
 	}
 	return sum

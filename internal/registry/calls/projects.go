@@ -77,7 +77,7 @@ func (c *call) showProject() (any, error) {
 		limits[limit.Field] = registry.LimitValue(limit)
 	}
 
-	used, lacks := c.usage()
+	used, lacks := c.usage(current.Project(project.ID).BillingDay)
 	members := project.Members()
 	members["limits"] = limits
 	members["usage"] = used
@@ -103,14 +103,18 @@ func withWarnings(members map[string]any, warnings []string) map[string]any {
 	return members
 }
 
-// projectUsage has the forwarded requests that count against a project's limits per day and month.
+// projectUsage has the forwarded requests and the credits that count against a project's limits per day and month.
 type projectUsage struct {
 	Today     int64 `json:"today"`
 	ThisMonth int64 `json:"this_month"`
+
+	CreditsToday     int64     `json:"credits_today"`
+	CreditsThisMonth int64     `json:"credits_this_month"`
+	MonthEndsAt      time.Time `json:"month_ends_at"` // the project's next billing day
 }
 
 // usage returns the project's usage, and sentences that say what it lacks. If usage can't be read, it's nil.
-func (c *call) usage() (*projectUsage, []string) {
+func (c *call) usage(billingDay int) (*projectUsage, []string) {
 	unavailable := []string{"The project's usage can't be read now. Try again."}
 	if c.Usage == nil {
 		return nil, unavailable
@@ -118,17 +122,22 @@ func (c *call) usage() (*projectUsage, []string) {
 
 	ctx, cancel := context.WithTimeout(c.ctx, 2*c.StoreTimeout) // the meter writes its sums before it reads
 	defer cancel()
-	answer, err := c.Usage.Read(ctx, usage.Query{Project: c.project, By: usage.ByDay})
+
+	now := time.Now()
+	month := usage.BillingMonth(billingDay, now)
+	answer, err := c.Usage.Read(ctx, usage.Query{Project: c.project, Since: month.Start, By: usage.ByDay})
 	if err != nil {
 		return nil, unavailable
 	}
 
-	var used projectUsage
-	today := time.Now().UTC().Truncate(24 * time.Hour)
+	used := projectUsage{MonthEndsAt: month.End}
+	today := usage.Day.At(now).Start()
 	for _, row := range answer.Rows {
 		used.ThisMonth += row.Requests
+		used.CreditsThisMonth += row.Credits
 		if row.Time.Equal(today) {
 			used.Today += row.Requests
+			used.CreditsToday += row.Credits
 		}
 	}
 	return &used, answer.Lacks

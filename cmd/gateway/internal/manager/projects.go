@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/url"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -29,6 +30,11 @@ type Project struct {
 	Usage  *struct {
 		Today     int64 `json:"today"`
 		ThisMonth int64 `json:"this_month"`
+
+		// A gateway of 0.6.0 leaves these out.
+		CreditsToday     int64     `json:"credits_today"`
+		CreditsThisMonth int64     `json:"credits_this_month"`
+		MonthEndsAt      time.Time `json:"month_ends_at"`
 	} `json:"usage"` // nil if usage is unavailable
 
 	Members Members `json:"-"` // the whole object

@@ -1,0 +1,56 @@
+package console
+
+import (
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+const soldPlans = `
+send_plan: true
+routes:
+  /scrape: {auth: required, cost: 5, cost_header: X-Credits-Used}
+  /export: {auth: {roles: service_role, plans: pro}, cost: 0}
+default: {routes: {/scrape: {requests_per_minute: 60}}}
+plans:
+  free: {credits_per_month: 100, billing_day: 28, routes: {/scrape: {requests_per_minute: 5}}}
+  pro: {credits_per_month: 5000, billing_day: 2}
+`
+
+func TestProject_ShowsCreditsInItsOwnMonth(t *testing.T) {
+	f := newFixture(t)
+	f.console.PolicyStatus = func() policy.Status { return policy.Status{} }
+	now := time.Now()
+	month := usage.BillingMonth(17, now)
+	dates := month.Start.Format("2 Jan") + " to " + month.End.Add(-day).Format("2 Jan")
+
+	f.setPolicy(fmt.Sprintf("projects: {%s: {plan: free, billing_day: 17}}", f.project) + soldPlans)
+	f.usage.Add(usage.Request{Time: month.Start.Add(-time.Hour), Project: f.project, Outcome: usage.Charged, Credits: 70})
+	f.usage.Add(usage.Request{Time: month.Start, Project: f.project, Outcome: usage.Charged, Credits: 450})
+	f.use(now, ada, usage.Refused, usage.CreditsPerMonth, 2)
+	f.use(now, ada, usage.Refused, usage.PerMinute, 1)
+
+	f.wantOrder(projectPath(f.project), "This month, "+dates, "450 <small>credits", "450% of 100", "Last month, 17 ", "70 <small>credits",
+		"<code>credits_per_month</code> was hit", "The plan pro fits", "credits_per_month: 800",
+		"<code>requests_per_minute</code> was hit", "<code>/scrape</code> has 5 (plan free)",
+		"<code>requests_per_minute</code> at <code>/scrape</code>", "!below its plan")
+
+	// The list has calendar months, which say nothing about this project's quota.
+	f.wantOrder("/projects", ">Credits<", "its month is "+dates, "!% of 100")
+	f.setPolicy(fmt.Sprintf("projects: {%s: {plan: free, billing_day: 1}}", f.project) + soldPlans)
+	f.wantOrder("/projects", "% of 100", "!its month is")
+}
+
+func TestRoutes_ShowCostsLimitsAndPlans(t *testing.T) {
+	f := newFixture(t)
+	f.setPolicy(soldPlans)
+	f.console.Edge = func() Edge { return Edge{Routes: routing.New(configs.Settings{}, f.console.Policy()).Routes()} }
+
+	f.wantOrder("/routes", "/scrape", "cost 5, or as in X-Credits-Used", "60 a minute by default", "5 a minute on plan free",
+		"/export", "on plan pro", "cost 0", "X-Volcano-Plan", "!a minute on plan pro")
+}
