@@ -16,21 +16,20 @@ import (
 
 const shutdownTimeout = 10 * time.Second
 
-var projects = []uuid.UUID{{1}, {2}, {3}}
+var (
+	projects    = []uuid.UUID{{1}, {2}, {3}}
+	billingDays = map[uuid.UUID]int{{1}: 1, {2}: 31, {3}: 15}
+)
 
-// deployment is two gateways on a real server, in a synctest bubble. It counts the requests that they have served.
+// deployment is two gateways on a real server, in a synctest bubble. It counts what they have served and charged.
 type deployment struct {
-	t        *testing.T
-	random   *rand.Rand
-	outside  *outside
-	servers  [2]Server // the first is in use
-	gateways []*gateway
-	sent     map[monthOf]int64
-}
-
-type monthOf struct {
-	month   usage.Period
-	project uuid.UUID
+	t         *testing.T
+	random    *rand.Rand
+	outside   *outside
+	servers   [2]Server // the first is in use
+	gateways  []*gateway
+	served    []usage.Request
+	hasLimits bool // true if new gateways keep balances, which takes many more calls
 }
 
 type gateway struct {
@@ -80,7 +79,16 @@ func (d *deployment) links() (all []*link) {
 
 func (d *deployment) start() *gateway {
 	l := d.link()
-	g := &gateway{usage.Start(usage.Config{Storage: l, Lists: l, Logger: slog.New(slog.DiscardHandler)}), l}
+	config := usage.Config{Storage: l, Lists: l, Logger: slog.New(slog.DiscardHandler)}
+	if d.hasLimits {
+		config.HasLimits = func() bool { return true }
+		config.HasBillingDays = config.HasLimits
+		config.Allowed = func(project uuid.UUID) usage.Allowed {
+			return usage.Allowed{PerMonth: usage.Amount{Credits: 1}, BillingDay: billingDays[project]}
+		}
+	}
+
+	g := &gateway{usage.Start(config), l}
 	synctest.Wait()
 	return g
 }
@@ -96,7 +104,8 @@ func (d *deployment) endAll(end func(*gateway)) {
 	d.gateways = nil
 }
 
-// serve sends a few requests over a period of time. Its last step always sends one to each gateway.
+// serve sends a few requests over a period of time. Its last step always sends one to each gateway. Charges are drawn
+// by themselves, because a response may begin long after its request, so that a write has nothing but credits.
 func (d *deployment) serve(length time.Duration) {
 	const steps = 4
 	for step := range steps {
@@ -105,9 +114,13 @@ func (d *deployment) serve(length time.Duration) {
 			if step < steps-1 && d.oneIn(3) {
 				continue
 			}
-			project := projects[d.random.IntN(len(projects))]
-			g.Add(usage.Request{Time: time.Now(), Project: project, Caller: usage.Caller{Kind: usage.User, ID: "ada"}})
-			d.sent[monthOf{usage.Month.At(time.Now()), project}]++
+			r := usage.Request{Time: time.Now(), Project: projects[d.random.IntN(len(projects))], Caller: usage.Caller{Kind: usage.User, ID: "ada"}}
+			if d.oneIn(2) {
+				r.Outcome = usage.Charged
+				r.Credits = 1 + d.random.Int64N(1e9)
+			}
+			g.Add(r)
+			d.served = append(d.served, r)
 		}
 	}
 }
@@ -126,28 +139,36 @@ func (d *deployment) copy(from, to usage.Place) {
 	}
 }
 
-func (d *deployment) checkMonth(month usage.Period, harmless bool) {
-	if month.Start().After(time.Now()) {
-		return
-	}
-
-	answer, err := d.gateways[0].Read(d.t.Context(), usage.Query{Since: month.Start(), Until: month.End()})
-	d.must(err)
-
-	billed := map[uuid.UUID]int64{}
-	for _, row := range answer.Rows {
-		billed[row.Project] = row.Requests
-	}
-
-	warns := len(answer.Lacks) > 0
-	for _, project := range projects {
-		sent := d.sent[monthOf{month, project}]
-		silentlyShort := billed[project] < sent && !warns
-		if billed[project] > sent || silentlyShort {
-			d.t.Errorf("at %s, %s has %d of %d requests, and lacks %q", time.Now().UTC(), month, billed[project], sent, answer.Lacks)
+// checkBill compares a project's bill for its month that contains a time with what was served.
+func (d *deployment) checkBill(project uuid.UUID, within time.Time, harmless bool) {
+	month := usage.BillingMonth(billingDays[project], within)
+	var served, billed usage.Amount
+	for _, r := range d.served {
+		if r.Project != project || r.Time.Before(month.Start) || !r.Time.Before(month.End) {
+			continue
 		}
+		if r.Outcome == usage.Admitted {
+			served.Requests++
+		}
+		served.Credits += r.Credits
+	}
+
+	answer, err := d.gateways[0].Read(d.t.Context(), usage.Query{Since: month.Start, Until: month.End, Project: project, Verify: true})
+	d.must(err)
+	for _, row := range answer.Rows {
+		billed = usage.Amount{Requests: row.Requests, Credits: row.Credits}
+	}
+
+	isTooHigh := billed.Requests > served.Requests || billed.Credits > served.Credits
+	warns := len(answer.Lacks) > 0
+	if isTooHigh || (billed != served && !warns) {
+		d.t.Errorf("at %s, the bill for %v has %+v of %+v, and lacks %q", time.Now().UTC(), month, billed, served, answer.Lacks)
 	}
 	if harmless && warns {
-		d.t.Errorf("at %s, %s lacks %q, although nothing was lost", time.Now().UTC(), month, answer.Lacks)
+		d.t.Errorf("at %s, the bill for %v lacks %q, although nothing was lost", time.Now().UTC(), month, answer.Lacks)
+	}
+
+	if balance := d.gateways[1].Balance(project, billingDays[project]); balance.Month == month && balance.ThisMonth != billed {
+		d.t.Errorf("at %s, the limits count %+v for %v, but the bill has %+v", time.Now().UTC(), balance.ThisMonth, month, billed)
 	}
 }

@@ -40,7 +40,7 @@ var events = []struct {
 	{"a restored backup", false, (*deployment).restoreBackup},
 }
 
-// RunFaults applies random events, and checks that a month's usage is never too high, and is either exact or reported
+// RunFaults applies random events, and checks that a project's bill is never too high, and is either exact or reported
 // as incomplete. After harmless events, it must be exact and have no warning. A round has one sequence of events that
 // starts with each kind. RunFaults empties the servers.
 func RunFaults(t *testing.T, servers [2]Server, rounds int) {
@@ -52,7 +52,7 @@ func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 			servers[0].Empty()
 			synctest.Test(t, func(t *testing.T) {
 				random := rand.New(rand.NewPCG(uint64(seed), 1)) //nolint:gosec // repeatable
-				d := &deployment{t: t, random: random, outside: outside, servers: servers, sent: map[monthOf]int64{}}
+				d := &deployment{t: t, random: random, outside: outside, servers: servers}
 				defer d.killAll()
 				d.live(seed % len(events))
 			})
@@ -60,13 +60,19 @@ func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 	}
 }
 
+// earlierDay is a day with usage, in the month whose end the events surround.
+var earlierDay = time.Date(2000, time.February, 9, 0, 0, 0, 0, time.UTC)
+
 func (d *deployment) live(first int) {
-	// The bubble's clock starts on January 1, when counting begins. The events happen around the end of January.
-	january := usage.Month.At(time.Now())
-	d.startAll()
-	d.serve(time.Minute)
-	d.stopAll()
-	time.Sleep(time.Until(january.End()) - d.upTo(10*time.Minute))
+	// The bubble's clock starts on January 1, 2000, when counting begins. The events happen when a month ends: on
+	// February 29 for billing day 31, or on March 1 for the calendar.
+	monthEnd := time.Date(2000, time.February, 29+d.random.IntN(2), 0, 0, 0, 0, time.UTC)
+	for _, until := range []time.Time{earlierDay, monthEnd.Add(-d.upTo(10 * time.Minute))} {
+		d.startAll()
+		d.serve(time.Minute)
+		d.stopAll()
+		time.Sleep(time.Until(until))
+	}
 	d.startAll()
 
 	harmless := true
@@ -79,13 +85,16 @@ func (d *deployment) live(first int) {
 	d.serve(d.upTo(time.Minute))
 
 	// Ask new gateways, which have seen none of the events.
+	d.hasLimits = true
 	for _, pause := range []time.Duration{90 * time.Second, 7 * 24 * time.Hour} {
 		d.stopAll()
 		time.Sleep(pause)
 		d.startAll()
 		d.wait(6 * time.Second)
-		d.checkMonth(january, harmless)
-		d.checkMonth(usage.Month.At(january.End()), harmless)
+		for _, project := range projects {
+			d.checkBill(project, monthEnd.Add(-time.Hour), harmless)
+			d.checkBill(project, time.Now(), harmless)
+		}
 	}
 }
 
@@ -140,7 +149,7 @@ func (d *deployment) restoreOverItself() {
 	backup := d.backUp()
 	d.serve(d.upTo(time.Minute))
 	d.stopAll()
-	d.must(d.link().Remove(d.t.Context(), usage.Day.At(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC))))
+	d.must(d.link().Remove(d.t.Context(), usage.Day.At(earlierDay)))
 	d.copy(backup, d.link().place())
 	d.startAll()
 }
