@@ -1,5 +1,8 @@
 // Package logqueue writes log lines in the background, so that a log that can't be written never
 // stops the program.
+//
+// Each write wakes a thread, and in a quiet program that costs more than the line. So lines that aren't urgent can wait
+// for others. All lines are written in the order in which they were added.
 package logqueue
 
 import (
@@ -15,13 +18,15 @@ import (
 )
 
 const (
-	groupBytes = 4 << 10 // size of a group of lines; a write of this size isn't interleaved with those of other processes
-	maxGroups  = 2 << 10 // most groups that may wait, which makes 8 MiB
+	groupBytes   = 4 << 10 // size of a group of lines; a write of this size isn't interleaved with those of other processes
+	maxGroups    = 2 << 10 // most groups that may wait, which makes 8 MiB
+	enoughGroups = 32      // number of groups that end a delay, so that a burst can't fill the queue
 
-	gather     = 5 * time.Millisecond   // pause after writing, so that more lines can collect
-	stuckAfter = 2 * time.Second        // a write that takes longer than this counts as stuck
-	retryAfter = time.Second            // pause after a failed write
-	closeTime  = 100 * time.Millisecond // extra time that Close allows after its context has ended
+	longestDelay = 100 * time.Millisecond // how long a line of WriteLater waits for more
+	gather       = 5 * time.Millisecond   // pause after writing, so that more lines can collect
+	stuckAfter   = 2 * time.Second        // a write that takes longer than this counts as stuck
+	retryAfter   = time.Second            // pause after a failed write
+	closeTime    = 100 * time.Millisecond // extra time that Close allows after its context has ended
 )
 
 var buffers = sync.Pool{New: func() any { return new([groupBytes]byte) }}
@@ -34,15 +39,19 @@ var (
 // Queue is a bounded queue of log lines, with a goroutine that writes them in groups. It tries a
 // failed write again until it succeeds.
 type Queue struct {
-	name string
-	out  io.Writer
-	log  *slog.Logger
-	quit chan struct{} // closed when Close times out
-	done chan struct{} // closed when the goroutine has ended
+	name  string
+	out   io.Writer
+	log   *slog.Logger
+	delay *time.Timer // ends the wait of lines from WriteLater
+
+	hurry chan struct{} // closed when Close begins
+	quit  chan struct{} // closed when Close times out
+	done  chan struct{} // closed when the goroutine has ended
 
 	mu      sync.Mutex
-	changed sync.Cond // signalled when there is a new group, or the queue is closing
+	changed sync.Cond // signalled when the groups are due, or the queue is closing
 	groups  [][]byte  // the groups that wait to be written; new lines join the last one
+	due     bool      // true if there are groups, and they may not wait any longer
 	closing bool
 	ended   bool // true once the queue is closed and everything is written
 	writing bool
@@ -53,36 +62,73 @@ type Queue struct {
 // New returns a queue for lines that go to out. Messages about the queue itself use name, and go to log. If log is
 // nil, they go to whichever logger is the default at that time, which may itself write to this queue.
 func New(name string, out io.Writer, log *slog.Logger) *Queue {
-	q := &Queue{name: name, out: out, log: log, quit: make(chan struct{}), done: make(chan struct{})}
+	q := &Queue{name: name, out: out, log: log, hurry: make(chan struct{}), quit: make(chan struct{}), done: make(chan struct{})}
 	q.changed.L = &q.mu
+	q.delay = time.AfterFunc(longestDelay, q.endDelay)
 	go q.run()
 	return q
 }
 
 // Write adds one line to the queue. It doesn't block: if the queue is full, the line is lost. The exception is a call
 // after Close has written everything, which writes the line directly.
-func (q *Queue) Write(line []byte) (int, error) {
+func (q *Queue) Write(line []byte) (int, error) { return q.add(line, true) }
+
+// WriteLater is like Write, but the line waits up to 100 ms for more. A line from Write takes it along.
+func (q *Queue) WriteLater(line []byte) (int, error) { return q.add(line, false) }
+
+func (q *Queue) add(line []byte, isUrgent bool) (int, error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 
-	last := len(q.groups) - 1
-	switch {
-	case q.ended: // for example, a request has finished after the shutdown timeout
+	if q.ended { // for example, a request has finished after the shutdown timeout
 		return q.out.Write(line)
-	case last >= 0 && len(q.groups[last])+len(line) <= groupBytes:
-		q.groups[last] = append(q.groups[last], line...)
-		return len(line), nil
-	case last+1 == maxGroups:
+	}
+
+	isFirst := len(q.groups) == 0
+	if !q.push(line) {
 		q.lost++
 		return 0, errSlow
+	}
+
+	switch {
+	case isUrgent, len(q.groups) >= enoughGroups:
+		q.setDue()
+	case isFirst:
+		q.delay.Reset(longestDelay)
+	}
+	return len(line), nil
+}
+
+// push appends a line to the last group, or to a new one. It reports whether the queue had space.
+func (q *Queue) push(line []byte) bool {
+	last := len(q.groups) - 1
+	switch {
+	case last >= 0 && len(q.groups[last])+len(line) <= groupBytes:
+		q.groups[last] = append(q.groups[last], line...)
+		return true
+	case last+1 == maxGroups:
+		return false
 	case last+1 == maxGroups/2:
 		q.fail(errSlow)
 	}
 
 	buffer := buffers.Get().(*[groupBytes]byte) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	q.groups = append(q.groups, append(buffer[:0], line...))
-	q.changed.Signal()
-	return len(line), nil
+	return true
+}
+
+// setDue lets the goroutine write the waiting groups.
+func (q *Queue) setDue() {
+	if !q.due && len(q.groups) > 0 {
+		q.due = true
+		q.changed.Signal()
+	}
+}
+
+func (q *Queue) endDelay() {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.setDue()
 }
 
 // Err returns an error while lines can't be written, or more than half of the queue is in use.
@@ -103,6 +149,9 @@ func (q *Queue) Lost() uint64 {
 // already ended.
 func (q *Queue) Close(ctx context.Context) error {
 	q.mu.Lock()
+	if !q.closing {
+		close(q.hurry)
+	}
 	q.closing = true
 	q.changed.Signal()
 	q.mu.Unlock()
@@ -130,8 +179,9 @@ func (q *Queue) run() {
 	defer close(q.done)
 	stuck := time.AfterFunc(time.Hour, q.stuck)
 	defer stuck.Stop()
+	defer q.delay.Stop()
 
-	for ; q.wait(); time.Sleep(gather) {
+	for ; q.wait(); q.pause() {
 		for group := q.take(); group != nil; group = q.take() {
 			stuck.Reset(stuckAfter)
 			complete := q.write(group)
@@ -144,11 +194,19 @@ func (q *Queue) run() {
 	}
 }
 
-// wait waits for lines. It returns false when the queue is closed and empty.
+// pause lets more lines collect after a write, unless the queue is closing.
+func (q *Queue) pause() {
+	select {
+	case <-time.After(gather):
+	case <-q.hurry:
+	}
+}
+
+// wait waits until lines are due. It returns false when the queue is closed and empty.
 func (q *Queue) wait() bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	for len(q.groups) == 0 && !q.closing {
+	for !q.due && !q.closing {
 		q.changed.Wait()
 	}
 	q.ended = len(q.groups) == 0
@@ -165,6 +223,11 @@ func (q *Queue) take() (group []byte) {
 	group = q.groups[0]
 	q.groups = q.groups[1:]
 	q.writing = true
+
+	if len(q.groups) == 0 {
+		q.due = false
+		q.delay.Stop()
+	}
 	return group
 }
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -135,6 +136,85 @@ func TestQueue_CloseGivesUp(t *testing.T) {
 		}
 		close(out.reading)
 		<-q.done
+	})
+}
+
+// startQueue returns a queue with a log that is read.
+func startQueue(t *testing.T) (*Queue, *testkit.Log) {
+	out := &testkit.Log{}
+	q := New("log", out, nil)
+	t.Cleanup(func() { _ = q.Close(context.Background()) })
+	return q, out
+}
+
+// wantAfter waits, and then compares the whole log.
+func wantAfter(t *testing.T, wait time.Duration, out *testkit.Log, want string) {
+	t.Helper()
+	time.Sleep(wait)
+	synctest.Wait()
+	if got := out.String(); got != want {
+		t.Errorf("after another %v, the log has %q, want %q", wait, got, want)
+	}
+}
+
+func TestWriteLater_GathersLinesForALimitedTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q, out := startQueue(t)
+		written := ""
+		for range 3 {
+			_, _ = q.WriteLater([]byte("first\n"))
+			wantAfter(t, longestDelay-time.Millisecond, out, written)
+
+			_, _ = q.WriteLater([]byte("second\n")) // doesn't prolong the delay
+			written += "first\nsecond\n"
+			wantAfter(t, time.Millisecond, out, written)
+		}
+	})
+}
+
+func TestWriteLater_UrgentLineTakesTheOthersAlong(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q, out := startQueue(t)
+		_, _ = q.WriteLater([]byte("1\n"))
+		wantAfter(t, time.Millisecond, out, "")
+		_, _ = q.Write([]byte("2\n"))
+		wantAfter(t, 0, out, "1\n2\n")
+
+		// Right after a write, an urgent line waits only for the short pause.
+		_, _ = q.WriteLater([]byte("3\n"))
+		_, _ = q.Write([]byte("4\n"))
+		wantAfter(t, gather, out, "1\n2\n3\n4\n")
+	})
+}
+
+func TestWriteLater_BurstEndsTheDelay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q := New("log", io.Discard, nil)
+		defer q.Close(t.Context()) //nolint:errcheck // can't fail without a file
+
+		// Within one delay, this is more than the queue can hold.
+		for range 2 * maxGroups {
+			_, _ = q.WriteLater(make([]byte, groupBytes))
+			if err := q.Err(); err != nil {
+				t.Fatalf("a burst to a working log: %v, want no error", err)
+			}
+			time.Sleep(longestDelay / (2 * maxGroups))
+		}
+	})
+}
+
+func TestQueue_CloseEndsEveryPause(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		q, out := startQueue(t)
+		_, _ = q.Write([]byte("1\n"))
+		synctest.Wait()
+		_, _ = q.WriteLater([]byte("2\n"))
+
+		began := time.Now()
+		err := q.Close(t.Context())
+		if took := time.Since(began); err != nil || took != 0 || out.String() != "1\n2\n" {
+			t.Errorf("Close took %v, with the error %v and the log %q; want both lines at once", took, err, out)
+		}
 	})
 }
 

@@ -57,8 +57,19 @@ func (l *Log) addToFlood(e audit.Event, flood Flood, caller Caller) {
 	l.write(entry)
 }
 
+// write ignores errors, because the queue counts and logs what it loses.
 func (l *Log) write(entry *audit.Entry) {
-	_, _ = l.queue.Write(entry.Line) // the queue counts and logs what it loses
+	if isRoutine(entry) {
+		_, _ = l.queue.WriteLater(entry.Line)
+		return
+	}
+	_, _ = l.queue.Write(entry.Line)
+}
+
+// isRoutine reports whether an event is a successful forwarded request that doesn't depend on a lock. Only such events
+// may wait for more before they're written, because a crash loses what waits.
+func isRoutine(e *audit.Entry) bool {
+	return e.Operation == audit.Forward && e.OK() && e.LockKey == "" && e.Summary == ""
 }
 
 // Err returns an error while lines can't be written.

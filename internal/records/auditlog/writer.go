@@ -19,9 +19,10 @@ const (
 	busyEvents       = 500      // with this many queued events, writes become less frequent
 
 	writeInterval = 250 * time.Millisecond
-	retryInterval = 2 * time.Second  // pause after an error if no events are queued
-	writeTimeout  = 10 * time.Second // time limit for one batch
-	closeTimeout  = 2 * time.Second  // time limit for the last events
+	gatherTime    = 5 * writeInterval / 2 // from the start of a write; so routine events are written at every third tick
+	retryInterval = 2 * time.Second       // pause after an error if no events are queued
+	writeTimeout  = 10 * time.Second      // time limit for one batch
+	closeTimeout  = 2 * time.Second       // time limit for the last events
 )
 
 // writer appends events to a history in batches. Events stay in its bounded queue until they're written.
@@ -89,6 +90,7 @@ func (w *writer) run(ctx context.Context) {
 	defer ticker.Stop()
 
 	var lastEvent time.Time
+	lastStart := time.Now()
 	w.report(w.write(ctx)) // write at once, so that the history knows of this gateway even if it crashes soon
 	lastWrite := time.Now()
 
@@ -105,8 +107,12 @@ func (w *writer) run(ctx context.Context) {
 		if time.Since(lastWrite) < pause(state, lastWrite.Sub(lastEvent)) {
 			continue
 		}
+		if time.Since(lastStart) < gatherTime && mayGather(state) {
+			continue
+		}
 
 		// Write one batch, and go on at once for as long as a full batch is waiting.
+		lastStart = time.Now()
 		err := w.write(ctx)
 		if err == nil {
 			err = w.writeWhile(ctx, batchEvents)
@@ -131,6 +137,12 @@ func pause(s writerState, idle time.Duration) time.Duration {
 		return 3 * writeInterval // larger batches cost less per event
 	}
 	return 0
+}
+
+// mayGather reports whether the waiting events may wait for more. A write costs nearly the same for few events as for many.
+func mayGather(s writerState) bool {
+	isUrgent := func(e *audit.Entry) bool { return !isRoutine(e) }
+	return s.err == nil && len(s.waiting) < busyEvents && !slices.ContainsFunc(s.waiting, isUrgent)
 }
 
 // drain writes all queued events, until ctx ends. After an error, it tries again at each tick of retry, because the

@@ -1,0 +1,71 @@
+package auditlog
+
+import (
+	"io"
+	"net/http"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// eventKinds says which events may wait for more. A crash would lose those.
+var eventKinds = map[string]struct {
+	event   audit.Event
+	mayWait bool
+}{
+	"a forwarded request":       {audit.Event{Operation: audit.Forward, Status: http.StatusOK}, true},
+	"a fenced request":          {audit.Event{Operation: audit.Forward, Status: http.StatusOK, LockKey: "report"}, false},
+	"a refusal":                 {audit.Event{Operation: audit.Forward, Status: http.StatusTooManyRequests, Code: "rate_limited"}, false},
+	"an error of the API":       {audit.Event{Operation: audit.Forward, Status: http.StatusNotFound}, false},
+	"a response that broke off": {audit.Event{Operation: audit.Forward, Status: http.StatusOK, Code: "response_incomplete"}, false},
+	"a summary":                 {audit.Event{Operation: audit.Forward, Status: http.StatusOK, Summary: "9 more"}, false},
+	"a list of locks":           {audit.Event{Operation: "list", Status: http.StatusOK}, false},
+	"an acquire":                {audit.Event{Operation: "acquire", Status: http.StatusCreated, LockKey: "report"}, false},
+	"a change of the registry":  {audit.Event{Operation: "registry", Status: http.StatusOK}, false},
+}
+
+func TestLog_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
+	for name, c := range eventKinds {
+		synctest.Test(t, func(t *testing.T) {
+			out := &testkit.Log{}
+			l := New(out, Config{Keep: func(*audit.Entry) {}})
+			defer l.Close(t.Context()) //nolint:errcheck // can't fail without a file
+
+			l.Add(c.event)
+			time.Sleep(5 * time.Millisecond)
+			if waits := out.Count("") == 0; waits != c.mayWait {
+				t.Errorf("the line of %s still waits after 5 ms: %t, want %t", name, waits, c.mayWait)
+			}
+		})
+	}
+}
+
+func TestArchive_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
+	for name, c := range eventKinds {
+		synctest.Test(t, func(t *testing.T) {
+			a := share(t, &freezable{}, io.Discard)
+			synctest.Wait()
+
+			for round := range 3 {
+				a.Add(audit.NewEntry(audit.Event{Operation: audit.Forward, Status: http.StatusOK}))
+				a.Add(audit.NewEntry(c.event))
+				added := time.Now()
+				for a.Waiting() > 0 {
+					time.Sleep(writeInterval)
+					synctest.Wait()
+				}
+
+				want := writeInterval
+				if c.mayWait {
+					want = 750 * time.Millisecond // the manual promises a second
+				}
+				if took := time.Since(added); took != want {
+					t.Errorf("round %d: %s reached the history after %v, want %v", round, name, took, want)
+				}
+			}
+		})
+	}
+}
