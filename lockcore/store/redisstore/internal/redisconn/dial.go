@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"net"
+	"syscall"
 	"time"
 
 	"github.com/project-locks/gateway/internal/edge/socket"
@@ -26,6 +27,17 @@ func dialer(secure *tls.Config, timeout time.Duration) func(context.Context, str
 		if secure != nil {
 			return handshake(ctx, c, forNode(secure, address))
 		}
-		return socket.New(c), nil
+		return plainConn{socket.New(c)}, nil
 	}
+}
+
+// plainConn is a connection without TLS. go-redis checks a connection before each use, with a system call that wakes
+// Go's monitor thread. So plainConn looks first, in a cheaper way, and shows the socket only if there is something to find.
+type plainConn struct{ net.Conn }
+
+func (c plainConn) SyscallConn() (syscall.RawConn, error) {
+	if raw, ok := c.Conn.(syscall.Conn); ok && socket.Readable(c.Conn) {
+		return raw.SyscallConn()
+	}
+	return quiet{}, nil
 }
