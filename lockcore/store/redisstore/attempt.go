@@ -37,9 +37,12 @@ func (s *Store) prepare(ctx context.Context, a *attempt) {
 	script := s.script.Load()
 	code := &script.count
 	perCall := 1 // number of arguments for each call
-	if a.hasLockOps {
+	switch {
+	case a.hasLockOps:
 		code = &script.code
 		perCall = 8
+	case a.isPlain():
+		code = &script.plainCount
 	}
 
 	// Call the script by its hash. If the last run has shown that the server lacks the script, send its source instead.

@@ -13,6 +13,8 @@ var (
 	callersScript string
 	//go:embed lua/count.lua
 	countScript string
+	//go:embed lua/count_plain.lua
+	plainCountScript string
 )
 
 // counting is the part of a charge that only count.lua reads.
@@ -27,6 +29,13 @@ func countingOf(c *ratelimit.Charge) counting {
 		callerLimit: c.CallerLimit, dayLimit: c.CallerDayLimit,
 		ahead: c.Ahead, unused: c.Unused, countedInMicros: c.CountedIn.UnixMicro(),
 	}
+}
+
+// isPlain reports whether count_plain.lua can do the counting.
+func (c *counting) isPlain() bool {
+	limitsCaller := c.callerLimit != ratelimit.Unlimited || c.dayLimit != ratelimit.Unlimited
+	hasBlock := c.ahead != 0 || c.unused != 0
+	return !limitsCaller && !hasBlock
 }
 
 // countArguments appends the keys and arguments of count.lua. It names only the keys that the script needs: one that

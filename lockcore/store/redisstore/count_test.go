@@ -52,3 +52,24 @@ func TestCount_OneRunDecidesLikeTheRule(t *testing.T) {
 		}
 	})
 }
+
+func TestCount_FullServerStillCounts(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s := openAt(t, Config{URL: server.URL(), Recovery: NoRecovery}, timeout, io.Discard)
+	s.setNow(storetest.T)
+	do(t, server, "config set maxmemory 1")
+
+	for name, ahead := range map[string]int64{"without a block": 0, "with a block": 1} { // each has a script of its own
+		charge := ratelimit.Charge{Project: uuid.New(), Counter: ratelimit.Requests, Limit: 2, Ahead: ahead}
+		batch := []*store.Call{{Charge: charge}, {Charge: charge}, {Charge: charge}}
+		s.run(batch[:1])
+		s.run(batch[1:])
+
+		for i, call := range batch {
+			if want := i < 2; call.Err != nil || call.Decision.Quota.Admitted != want {
+				t.Errorf("%s, request %d with a limit of 2: %+v, %v; want admitted: %t", name, i+1, call.Decision.Quota, call.Err, want)
+			}
+		}
+	}
+}

@@ -58,8 +58,9 @@ var (
 // script is the script that decides requests.
 type script struct {
 	code
-	count code // a smaller script, for requests that are only counted
-	clock string
+	count      code // a smaller script, for requests that are only counted
+	plainCount code // a still smaller one, for those that have neither a block nor a limit per caller
+	clock      string
 }
 
 type code struct{ source, hash string }
@@ -72,6 +73,7 @@ func newScript(clock string) *script {
 	s.count = newCode(strings.Join([]string{
 		clock, recordsScript, ratelimit.Script, ratelimit.ForwardedScript, quotaScript, memoryScript, callersScript, countScript,
 	}, "\n"))
+	s.plainCount = newCode(strings.Join([]string{clock, recordsScript, ratelimit.Script, quotaScript, plainCountScript}, "\n"))
 	return s
 }
 

@@ -18,6 +18,7 @@ func joinedScripts() map[string]string {
 	return map[string]string{
 		"decide":        s.source,
 		"count":         s.count.source,
+		"count_plain":   s.plainCount.source,
 		"restore":       restoreSource,
 		"export":        s.compose(exportScript),
 		"import":        s.compose(importScript),
