@@ -16,6 +16,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/deadline"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -75,8 +76,7 @@ func newCaller(t testing.TB, s *Store) *caller {
 
 func (c *caller) call(op lockcore.Op, key string) (store.Decision, error) {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), 2*c.s.timeout) // the store's own timeout comes first
-	defer cancel()
+	ctx := deadline.At(time.Now().Add(2 * c.s.timeout)) // the store's own timeout comes first
 	d, err := c.s.Decide(ctx, ratelimit.Charge{Project: c.project, Limit: 1_000_000},
 		lockcore.Command{Op: op, Key: key, Owner: storetest.Me, TTL: lockcore.MaxTTL})
 	c.count(d, err)

@@ -27,6 +27,9 @@ type primary struct {
 	// If replicas have to confirm lock operations, calls that only count have a second batcher, so that they don't wait
 	// for the replicas.
 	batchers []*store.Batcher
+
+	inProgress  atomic.Int64  // number of calls of Decide that haven't returned yet
+	directCalls atomic.Uint64 // number of calls that have run without a batcher
 }
 
 func (s *Store) newPrimary(addr string) *primary {
@@ -91,9 +94,13 @@ func (s *Store) all() func(yield func(*primary) bool) {
 	}
 }
 
-// Batches returns the counters of all batches.
+// Batches returns the counters of all batches. A direct call counts as a batch of one.
 func (s *Store) Batches() (sum store.BatchStats) {
 	for p := range s.all() {
+		direct := p.directCalls.Load()
+		sum.Batches += direct
+		sum.Calls += direct
+
 		for _, batcher := range p.batchers {
 			stats := batcher.Stats()
 			sum.Batches += stats.Batches
@@ -137,6 +144,12 @@ func (p *primary) Decide(ctx context.Context, charge ratelimit.Charge, command l
 	}
 	if s.recovery != nil || command.Waiting != lockcore.NotWaiting {
 		s.releases.follow(s.client)
+	}
+
+	isAlone := p.inProgress.Add(1) == 1
+	defer p.inProgress.Add(-1)
+	if isAlone && s.canRunDirectly(ctx, &command) {
+		return p.runDirectly(charge, command)
 	}
 
 	if command.Op == lockcore.NoOp && s.config.MinReplicas > 0 {

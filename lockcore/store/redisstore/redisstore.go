@@ -2,7 +2,7 @@
 //
 // Each request is decided in one run of one script, so it's atomic and uses the server's clock. scripts.go puts that
 // script together, and records.lua describes the records. Concurrent calls share a pipeline, and those of one project
-// share a run (group.go).
+// share a run (group.go). A call that only counts a request, and is alone, runs in its caller's goroutine (direct.go).
 //
 // A command that may have reached the server is never sent again. Its error is store.ErrUnknown, and the caller decides
 // whether repeating it is safe.
@@ -36,8 +36,9 @@ var _ interface {
 // make the batches smaller, which costs Redis more work, whether or not replicas confirm them.
 const pipelines = 2
 
-// poolSize is the number of connections to a node: the pipelines for locks, those for counting, a probe and a watcher.
-const poolSize = 2*pipelines + 2
+// poolSize is the number of connections to a node: the pipelines for locks, those for counting, a direct call, a probe
+// and a watcher.
+const poolSize = 2*pipelines + 3
 
 // Store implements store.Split.
 type Store struct {
