@@ -69,3 +69,14 @@ func TestConn_SilentClientGetsNoResponse(t *testing.T) {
 		}
 	})
 }
+
+func TestNoteResponse_IsBusyOnlySoonAfterAnother(t *testing.T) {
+	now := clock() + int64(time.Hour)
+	noteResponse(now)
+	for _, gap := range []time.Duration{busyGap / 2, 5 * time.Millisecond, busyGap / 2} {
+		now += int64(gap)
+		if got, want := noteResponse(now), gap < busyGap; got != want {
+			t.Errorf("a response %v after the last one: busy is %t, want %t", gap, got, want)
+		}
+	}
+}

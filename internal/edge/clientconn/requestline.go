@@ -8,6 +8,7 @@ import (
 	"net"
 	"os"
 	"runtime"
+	"sync/atomic"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -26,12 +27,22 @@ const (
 	IdleTimeout = 620 * time.Second
 )
 
+// busyGap is the longest time between two responses, on any connections, at which the process counts as busy.
+const busyGap = 200 * time.Microsecond
+
+// lastResponse is the clock() of the latest response on any connection.
+var lastResponse atomic.Int64
+
+// noteResponse records a response, and reports whether the process is busy.
+func noteResponse(now int64) (busy bool) { return now-lastResponse.Swap(now) < int64(busyGap) }
+
 // requestLine waits for the first line of each request, and checks how it ends.
 type requestLine struct {
 	originFinder
 
 	isNew    bool // true until the first read on the connection
 	expected bool // true if the next read returns the beginning of a request
+	yields   bool // true if other goroutines should run before that read
 	bareLF   bool // true if the first line ended with LF instead of CR LF
 }
 
@@ -46,8 +57,9 @@ func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 	if l.isNew {
 		l.isNew = false
 		read = readFirst
-	} else if l.expected {
+	} else if l.expected && l.yields {
 		// Let other goroutines run first. If the request arrives meanwhile, the read doesn't have to wait, which is cheaper.
+		// That pays only in a busy process. In a quiet one, it wakes a thread that finds nothing to do.
 		runtime.Gosched()
 	}
 	n, err := read(from, p)
@@ -87,8 +99,10 @@ func HasBareLF(c net.Conn) bool {
 
 func (l *requestLine) stateChanged(state fasthttp.ConnState) {
 	switch state {
-	case fasthttp.StateNew, fasthttp.StateIdle:
-		*l = requestLine{expected: true, isNew: state == fasthttp.StateNew}
+	case fasthttp.StateNew:
+		*l = requestLine{expected: true, isNew: true}
+	case fasthttp.StateIdle:
+		*l = requestLine{expected: true, yields: noteResponse(clock())}
 	case fasthttp.StateActive:
 		l.expected = false // the request has begun; the server may have read its start with the previous request
 	case fasthttp.StateHijacked, fasthttp.StateClosed: // other goroutines may be reading, so change nothing
