@@ -124,7 +124,7 @@ compare-locks: servers build ## Measure locks on each store and compare them wit
 
 compare-forwarding: TIMEOUT := 20m
 compare-forwarding: servers modules ## Measure forwarding and compare it with nginx and haproxy; needs both, and wrk
-	cd e2e && go test -run='^TestCompare(WithNginx|Counting|Customers|Overload|Rules|Policies)$$' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
+	cd e2e && go test -run='^TestCompare.*($(value ONLY))' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
 
 sizing: servers modules ## Measure the memory of the gateway and of Redis
 	cd e2e && go test -run='^TestSizing$$' -v -timeout=$(TIMEOUT) . -compare
