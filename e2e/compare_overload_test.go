@@ -120,7 +120,12 @@ func (s overloadScene) startAPI(t *testing.T) string {
 		}
 
 		event() // like a language model's server, it responds before the work begins
-		workers <- struct{}{}
+		select {
+		case workers <- struct{}{}:
+		case <-t.Context().Done(): // its queue may be minutes long by then
+			return
+		}
+
 		time.Sleep(s.work / 2)
 		event()
 		time.Sleep(s.work / 2)

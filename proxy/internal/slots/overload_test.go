@@ -124,3 +124,20 @@ func TestRule_RetryDoesNotKeepTheRangeFromOthers(t *testing.T) {
 		}
 	})
 }
+
+func TestRule_PassedOverClientIsConsideredAgain(t *testing.T) {
+	withOneSlot(t, func(t *testing.T, s *oneSlot) {
+		s.waste(8, 8, 8, 9)
+		s.send(1, 13*time.Second, "grows old")
+		s.send(2, 5*time.Second, "stays risky")
+		s.send(3, 0, "first")
+		s.send(3, time.Second, "second")
+		s.wantNext(t, "second")
+
+		s.send(2, 0, "fresh")
+		s.wantNext(t, "fresh")
+
+		time.Sleep(1950 * time.Millisecond) // the range now ends just below 14.95 s
+		s.wantNext(t, "grows old")
+	})
+}

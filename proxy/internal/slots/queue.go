@@ -2,6 +2,7 @@ package slots
 
 import (
 	"container/list"
+	"math"
 	"net/netip"
 	"slices"
 	"sort"
@@ -14,6 +15,10 @@ type queue struct {
 	element *list.Element // its entry in Slots.rotation
 	waiting []waiter      // the oldest first
 	risky   riskyRange    // applies only to this queue, and ends with it
+
+	// passedOverUntil is a time until which all its requests are sure to stay risky. It only saves work: thousands of
+	// queues may be passed over for each slot.
+	passedOverUntil time.Time
 }
 
 // waiter is a request that waits for a slot.
@@ -26,6 +31,7 @@ type waiter struct {
 // else since it arrived.
 func (q *queue) add(w waiter) {
 	q.waiting = slices.Insert(q.waiting, q.firstAfter(w.arrived), w)
+	q.passedOverUntil = time.Time{}
 }
 
 // index returns the position of a request, or -1 if it no longer waits.
@@ -42,17 +48,22 @@ func (q *queue) firstAfter(t time.Time) int {
 	return sort.Search(len(q.waiting), func(i int) bool { return q.waiting[i].arrived.After(t) })
 }
 
-// oldestOutside returns the position of the oldest request whose age is in neither range, or -1.
+// oldestOutside returns the position of the oldest request whose age is in neither range. If there is none, it returns
+// -1, and sets passedOverUntil.
 func (q *queue) oldestOutside(ranges [2]ages, now time.Time) int {
+	margin := time.Duration(math.MaxInt64) // the least distance of a request's age from the upper end of its range
 	for i := 0; i < len(q.waiting); {
-		switch age := now.Sub(q.waiting[i].arrived); {
-		case ranges[0].contain(age):
-			i = q.firstAfter(now.Add(-ranges[0].from))
-		case ranges[1].contain(age):
-			i = q.firstAfter(now.Add(-ranges[1].from))
-		default:
+		age := now.Sub(q.waiting[i].arrived)
+		in := slices.IndexFunc(ranges[:], func(a ages) bool { return a.contain(age) })
+		if in < 0 {
 			return i
 		}
+
+		margin = min(margin, ranges[in].to-age)
+		i = q.firstAfter(now.Add(-ranges[in].from))
 	}
+
+	// A request can leave a range only at the upper end. That end moves toward it, but more slowly than it ages.
+	q.passedOverUntil = now.Add(margin / 2)
 	return -1
 }

@@ -143,32 +143,41 @@ func (s *Slots) grant(now time.Time) {
 // next returns the queue and the position of the request that gets the next slot. The queue is nil if every waiting
 // client has used up its share. Clients that are passed over keep their places in the rotation.
 func (s *Slots) next(now time.Time) (*queue, int) {
-	common := s.common.at(now)
-
-	var newest *queue // the queue with the newest of the risky requests
-	for e := s.rotation.Front(); e != nil; e = e.Next() {
-		q := e.Value.(*queue) //nolint:errcheck,forcetypeassert // the list has nothing else
-		if !s.shares.Allows(q.client) {
+	for q := range s.inTurn {
+		if now.Before(q.passedOverUntil) || !s.shares.Allows(q.client) {
 			continue
 		}
 
 		risky := [2]ages{q.risky.at(now)}
 		if s.common.appliesTo(q.client) {
-			risky[1] = common
+			risky[1] = s.common.at(now)
 		}
 		if i := q.oldestOutside(risky, now); i >= 0 {
 			return q, i
 		}
+	}
+	return s.newest()
+}
 
-		if newest == nil || q.lastArrival().After(newest.lastArrival()) {
-			newest = q
+// newest is like next, for when all requests are risky.
+func (s *Slots) newest() (chosen *queue, i int) {
+	for q := range s.inTurn {
+		isNewer := chosen == nil || q.lastArrival().After(chosen.lastArrival())
+		if isNewer && s.shares.Allows(q.client) {
+			chosen = q
+			i = len(q.waiting) - 1
 		}
 	}
+	return chosen, i
+}
 
-	if newest == nil {
-		return nil, 0
+// inTurn yields the queues in the order of their turns.
+func (s *Slots) inTurn(yield func(*queue) bool) {
+	for e := s.rotation.Front(); e != nil; e = e.Next() {
+		if !yield(e.Value.(*queue)) { //nolint:errcheck,forcetypeassert // the list has nothing else
+			return
+		}
 	}
-	return newest, len(newest.waiting) - 1
 }
 
 // queueOf returns the client's queue. A new one goes to the end of the rotation.
