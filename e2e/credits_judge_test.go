@@ -1,0 +1,292 @@
+package e2e
+
+import (
+	"context"
+	"flag"
+	"fmt"
+	"io"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+)
+
+var billsSeed = flag.Uint64("bills-seed", 1, "the seed from which TestCredits_BillEqualsTheTallyOfTheAPI draws its scenes")
+
+// TestCredits_BillEqualsTheTallyOfTheAPI is the judge for bills. It knows only what the API has responded: a bill is
+// never above that, and equals it unless it warns. usagetest.RunFaults does the same across the end of a month, where
+// it can set the clock.
+func TestCredits_BillEqualsTheTallyOfTheAPI(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	cases := together(t)
+	defer cases.wait()
+
+	cases.run("bolt", func(t *testing.T) { // only one gateway can open the file, and no reply can get lost
+		judgeBills(t, 1, func() (string, *replyCutter) { return boltURL(t), &replyCutter{} })
+	})
+	cases.run("redis", func(t *testing.T) {
+		judgeBills(t, 2, func() (string, *replyCutter) {
+			cutter := startReplyCutter(t, startRedis(t).Addr)
+			return "redis://" + cutter.addr, cutter
+		})
+	})
+	cases.run("postgres", func(t *testing.T) {
+		judgeBills(t, 2, func() (string, *replyCutter) {
+			server := pgtest.Start(t)
+			cutter := startReplyCutter(t, server.Addr)
+			return server.URLAt(cutter.addr), cutter
+		})
+	})
+}
+
+func judgeBills(t *testing.T, gateways int, newStore func() (string, *replyCutter)) {
+	store, cutter := newStore()
+	b := openBusiness(t, store, gateways)
+	first := b.gateways[0]
+
+	scenes := []struct {
+		name string
+		play func()
+	}{
+		{"a restart", func() {
+			b.serve(first.stop)
+			first.run()
+		}},
+		{"lost replies", func() {
+			cutter.cutting.Store(true)
+			for more := true; more; more = cutter.addr != "" && cutter.cuts.Load() < 3 {
+				b.serve(func() { first.adminGet("/usage") }) // makes the gateway write its sums
+			}
+			cutter.cutting.Store(false)
+		}},
+		{"a store copy", func() {
+			b.serve(func() {})
+			store, cutter = newStore()
+			b.moveTo(store)
+		}},
+	}
+	b.random.Shuffle(len(scenes), func(i, j int) { scenes[i], scenes[j] = scenes[j], scenes[i] })
+	for _, scene := range scenes {
+		scene.play()
+		b.judge(scene.name, false)
+	}
+
+	// This comes last, because every later bill may warn.
+	b.serve(first.kill)
+	first.run()
+	b.serve(func() {})
+	b.judge("a kill", true)
+}
+
+// business is an API that sells credits, with its gateways and customers.
+type business struct {
+	t        *testing.T
+	random   *rand.Rand
+	routes   []pricedRoute
+	gateways []*gateway
+	keys     []string
+
+	mu      sync.Mutex
+	tally   map[uuid.UUID]int64 // what the API's responses cost, by project
+	working int                 // number of requests that the API is working on
+}
+
+type pricedRoute struct {
+	cost      int64
+	hasHeader bool
+}
+
+func openBusiness(t *testing.T, store string, gateways int) *business {
+	b := &business{t: t, random: rand.New(rand.NewPCG(*billsSeed, 0)), tally: map[uuid.UUID]int64{}} //nolint:gosec // repeatable
+	b.routes = []pricedRoute{{}, {cost: 1}, {cost: 1 + b.random.Int64N(50), hasHeader: true}}
+	for range 3 {
+		b.routes = append(b.routes, pricedRoute{cost: 1 + b.random.Int64N(1000), hasHeader: b.random.IntN(2) == 0})
+	}
+
+	// One project has no limit, one never reaches its limit, and one does.
+	projects := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
+	policy := fmt.Sprintf("projects:\n  %s: {credits_per_month: 900000000000, billing_day: 31}\n  %s: {credits_per_day: 5000}\nroutes:\n",
+		projects[1], projects[2])
+	for i, route := range b.routes {
+		header := ""
+		if route.hasHeader {
+			header = ", cost_header: X-Cost"
+		}
+		policy += fmt.Sprintf("  /%d: {auth: required, cost: %d%s}\n", i, route.cost, header)
+	}
+
+	api := httptest.NewServer(b)
+	t.Cleanup(api.Close)
+	s := settings{
+		"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy),
+		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_UPSTREAM_CAPACITY": "8", "GATEWAY_SHUTDOWN_TIMEOUT": "50s",
+	}
+	for range gateways {
+		b.gateways = append(b.gateways, start(t, s))
+	}
+	for _, project := range projects {
+		b.keys = append(b.keys, b.gateways[0].mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project}))
+	}
+	return b
+}
+
+// ServeHTTP responds as the query asks, and adds up what the manual says that costs. It doesn't notice a cancellation.
+func (b *business) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	b.update(func() { b.working++ })
+	defer b.update(func() { b.working-- })
+	if _, err := io.Copy(io.Discard, r.Body); err != nil {
+		panic(http.ErrAbortHandler)
+	}
+
+	query := r.URL.Query()
+	pause, _ := time.ParseDuration(query.Get("pause"))
+	time.Sleep(pause)
+	if query.Get("manner") == "crash" {
+		panic(http.ErrAbortHandler)
+	}
+	if query.Get("manner") == "hints" {
+		w.WriteHeader(http.StatusEarlyHints)
+	}
+
+	index, _ := strconv.Atoi(r.URL.Path[1:])
+	status, _ := strconv.Atoi(query.Get("status"))
+	cost := b.routes[index].cost
+	if status >= 500 {
+		cost = 0
+	}
+	if query.Has("cost") {
+		w.Header().Set("X-Cost", query.Get("cost"))
+	}
+	if named, err := strconv.ParseInt(query.Get("cost"), 10, 64); err == nil && b.routes[index].hasHeader {
+		cost = named
+	}
+	if cost > 0 {
+		b.update(func() { b.tally[uuid.MustParse(r.Header.Get("X-Volcano-Project-Id"))] += cost })
+	}
+
+	if query.Get("manner") != "broken stream" {
+		w.WriteHeader(status)
+		return
+	}
+	w.Header().Set("Content-Type", "text/event-stream")
+	w.WriteHeader(status)
+	_ = http.NewResponseController(w).Flush() // the gateway may have been killed
+	time.Sleep(50 * time.Millisecond)
+	panic(http.ErrAbortHandler)
+}
+
+func (b *business) update(change func()) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	change()
+}
+
+// serve lets some clients send their requests, and calls event meanwhile.
+func (b *business) serve(event func()) {
+	const clients, requests = 12, 8
+	var all sync.WaitGroup
+	for i := range clients {
+		base := b.gateways[i%len(b.gateways)].public
+		random := rand.New(rand.NewPCG(b.random.Uint64(), 0)) //nolint:gosec // repeatable
+		all.Go(func() {
+			for range requests {
+				b.send(random, base)
+			}
+		})
+	}
+
+	time.Sleep(time.Second + time.Duration(b.random.Int64N(int64(time.Second))))
+	event()
+	all.Wait()
+}
+
+func oneOf[T any](random *rand.Rand, choices ...T) T { return choices[random.IntN(len(choices))] }
+
+// send draws a request and its response. Some clients leave, at any point.
+func (b *business) send(random *rand.Rand, base string) {
+	query := url.Values{
+		"status": {oneOf(random, "200", "200", "201", "304", "404", "429", "500", "503")},
+		"pause":  {oneOf(random, "0s", "0s", "100ms", "1200ms")},
+		"manner": {oneOf(random, "plain", "plain", "plain", "hints", "broken stream", "crash")},
+	}
+	if random.IntN(2) == 0 {
+		query.Set("cost", oneOf(random, "0", "3", "2500", "many"))
+	}
+	patience := oneOf(random, maxWait, maxWait, time.Duration(random.Int64N(int64(500*time.Millisecond))))
+	method := oneOf(random, http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut)
+	body := strings.Repeat("x", map[string]int{http.MethodPost: 100, http.MethodPut: 200_000}[method])
+
+	ctx, cancel := context.WithTimeout(b.t.Context(), patience)
+	defer cancel()
+	target := fmt.Sprintf("%s/%d?%s", base, random.IntN(len(b.routes)), query.Encode())
+	request, _ := http.NewRequestWithContext(ctx, method, target, strings.NewReader(body)) // the URL is valid
+	request.Header.Set(authorization, "Bearer "+oneOf(random, b.keys...))
+	request.Close = true
+
+	if response, err := http.DefaultClient.Do(request); err == nil { // what the client gets is no part of the verdict
+		_, _ = io.Copy(io.Discard, response.Body)
+		_ = response.Body.Close()
+	}
+}
+
+// moveTo moves the gateways to another store, as the manual says.
+func (b *business) moveTo(store string) {
+	for _, g := range b.gateways {
+		g.stop()
+	}
+	if r := call(b.t, nil, "", "store", "copy", b.gateways[0].settings["GATEWAY_STORE"], store); r.code != 0 {
+		b.t.Fatalf("store copy: %+v", r)
+	}
+	for _, g := range b.gateways {
+		g.settings["GATEWAY_STORE"] = store
+		g.run()
+	}
+}
+
+// judge waits until each gateway's bill equals the API's tally without a warning, or, after a loss, warns.
+func (b *business) judge(after string, mayWarn bool) {
+	var tally map[uuid.UUID]int64
+	for _, g := range b.gateways {
+		for began := time.Now(); ; time.Sleep(time.Second) {
+			bill, warnings := g.creditsBilled(b.t)
+			var isIdle bool
+			b.update(func() {
+				tally = maps.Clone(b.tally)
+				isIdle = b.working == 0
+			})
+
+			for project, credits := range bill {
+				if credits > tally[project] {
+					b.t.Fatalf("after %s, the bill is %v, above the API's tally %v", after, bill, tally)
+				}
+			}
+
+			isRight := maps.Equal(bill, tally) && len(warnings) == 0
+			admitsLoss := mayWarn && strings.Contains(fmt.Sprint(warnings), "has crashed")
+			if isIdle && (isRight || admitsLoss) {
+				b.t.Logf("after %s, the bill is %v, and the tally %v; warnings: %q", after, bill, tally, warnings)
+				break
+			}
+			if time.Since(began) > 2*maxWait { // a killed gateway is noticed after 70 seconds
+				b.t.Fatalf("after %s, the bill is %v with the warnings %q; want the API's tally %v", after, bill, warnings, tally)
+			}
+		}
+	}
+
+	if len(tally) == 0 {
+		b.t.Errorf("after %s, the API hasn't sent any response that costs something", after)
+	}
+}
