@@ -16,6 +16,7 @@ default:
 #     caller_requests_per_minute: 300 # for each user
 #     caller_requests_per_day: 20000 # so that one user can't use up the project's day or month
 #     requests_per_month: 5000000 # in UTC; there is requests_per_day too
+#     credits_per_month: 50000 # for routes with a cost; there is credits_per_day too
 #     used_up_status: 402    # for a used-up day or month; with the default, 429, many clients wait for days
 #     when_usage_unavailable: refuse # 503 while the day and month can't be counted; default: allow
 
@@ -24,6 +25,7 @@ default:
 projects:
   6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11:
     name: billing            # for people; shown in metrics and the console
+    # billing_day: 17        # its month begins on this day; default: 1
     locks_per_minute: 1200
     requests_per_minute: 30000
     when_store_unavailable: refuse # forwarded requests get 503 while the store is down; default: allow

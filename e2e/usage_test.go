@@ -66,7 +66,7 @@ func TestUsage_OutlivesRestartsAndMoves(t *testing.T) {
 		})
 		g.client(t, project).do(get("/page")).want(http.StatusTooManyRequests, "rate_limited")
 		untilUsageHas(t, g, int64(4+i))
-		want := fmt.Sprintf("%s billing %s 3 0 %d 0 0 requests_per_day:%[3]d", project, time.Now().UTC().Format(time.DateOnly), i+1)
+		want := fmt.Sprintf("%s billing %s 3 0 %d 0 0 requests_per_day:%[3]d 0", project, time.Now().UTC().Format(time.DateOnly), i+1)
 		if got := g.usageText(t, "--by", "day"); !strings.HasSuffix(strings.Join(strings.Fields(got), " "), want) {
 			t.Errorf("in %s: got %s, want %s", to, got, want)
 		}
