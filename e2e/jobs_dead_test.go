@@ -86,7 +86,7 @@ func killAWorker(t *testing.T, program string, current, previous *gateway) {
 	signalAll(processes, syscall.SIGKILL)
 	_ = worker.Wait() // it was killed
 
-	// This request makes the previous release rewrite the row, without the start.
+	// This request makes the previous release rewrite the row.
 	old.do(acquire("job", owner, 60).with(jobHeader, watchedStart)).want(http.StatusConflict, "lock_held")
 
 	untilJobFails(t, c, project)

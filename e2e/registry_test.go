@@ -305,7 +305,7 @@ func TestRegistry_NamesGatewayWithoutIt(t *testing.T) {
 	t.Parallel()
 	cases := together(t)
 	defer cases.wait()
-	for name, startOther := range map[string]func(testing.TB, settings) *gateway{"without the setting": start, "previous release": startPrevious} {
+	for name, startOther := range map[string]func(testing.TB, settings) *gateway{"this release": start, "previous release": startPrevious} {
 		cases.run(name, func(t *testing.T) {
 			f := startRegistryFleet(t, nil)
 			g := f.gateways[0]

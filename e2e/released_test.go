@@ -65,18 +65,26 @@ func TestReleased_CommandsAndFlags(t *testing.T) {
 
 func TestReleased_Routes(t *testing.T) {
 	t.Parallel()
-	g, project, owner := start(t, nil), uuid.New(), uuid.New()
+	f, given := newEmptyFleet(t, boltURL(t), boltURL(t))
+	g, project, owner := start(t, given), uuid.New(), uuid.New()
+	f.gateways = [2]*gateway{g, g}
+	customer := f.signUp("acme")
 	c := g.client(t, project)
 	c.do(acquire("nightly", owner, 600).with(jobHeader, "start; overdue=3600")).want(http.StatusCreated, "")
-	fill := strings.NewReplacer("{project}", project.String(), "{request}", c.read("key").header.Get(requestIDHeader))
-	listeners := map[string]*client{"public": c, "admin": (&gateway{public: g.admin, traffic: g.traffic}).clientWith(t, "")}
+
+	fill := strings.NewReplacer("{project}", project.String(), "{request}", c.read("key").header.Get(requestIDHeader),
+		"{customer}", customer.Project.String(), "{key}", customer.KeyID)
+	callers := map[string]*client{"public": c, "manager": f.managerAt(g), "admin": (&gateway{public: g.admin, traffic: g.traffic}).clientWith(t, "")}
 	for _, line := range released(t, "routes") {
-		parts := strings.Fields(line) // listener, method, path, status
+		parts := strings.Fields(line) // caller, method, path, status, and perhaps a body
 		r := request{method: parts[1], path: fill.Replace(parts[2]), header: tokenHeader(owner)}
-		if r.method == http.MethodPost || r.method == http.MethodPatch {
+		switch {
+		case len(parts) > 4:
+			r.body = parts[4]
+		case r.method == http.MethodPost || r.method == http.MethodPatch:
 			r.body = ttlBody(600)
 		}
-		if got := listeners[parts[0]].do(r); strconv.Itoa(got.status) != parts[3] {
+		if got := callers[parts[0]].do(r); strconv.Itoa(got.status) != parts[3] {
 			t.Errorf("%s: got %d", line, got.status)
 		}
 	}

@@ -3,6 +3,7 @@ package released
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"testing"
 
 	"github.com/project-locks/gateway/configs/policy"
@@ -25,6 +26,9 @@ func (r records) checkKeys(t *testing.T, rows lists.Storage) {
 	defer recorder.Close(t.Context())
 	list, err := recorder.List(t.Context())
 	must(t, err)
+
+	// A revoked id that was never used isn't stored. If the policy file lacks its project, it came from the registry.
+	r.Keys = slices.DeleteFunc(r.Keys, func(key keys.Row) bool { return key.LastUsed == nil && !rules.Project(key.ProjectID).Listed() })
 
 	// A gateway's answer includes the later uses of a key, which it writes only every half hour.
 	for i := range min(len(list.Rows), len(r.Keys)) {

@@ -155,6 +155,7 @@ func sumsOf(row usageapi.Row) usage.Sums {
 	for limit := range usage.Limits {
 		sums.Hits[limit] = row.LimitsHit[limit.String()]
 	}
+	sums.Hits[usage.CallerPerDay] = 0 // not stored: it follows from the other numbers
 	return sums
 }
 

@@ -1,6 +1,6 @@
 // Package released checks that a store opens what a released gateway has written. A store's folder testdata has
-// that data, the gateway's responses (NAME.json), its audit log (NAME.audit.jsonl), and what its admin listener
-// showed (NAME.records.json).
+// that data, the gateway's responses (NAME.json), its audit log (NAME.audit.jsonl), what its admin listener showed
+// (NAME.records.json), and what it had registered (NAME.registry.json).
 package released
 
 import (

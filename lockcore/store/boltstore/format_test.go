@@ -42,7 +42,7 @@ func openFixture(t *testing.T, fixture string, now time.Time) *Store {
 }
 
 func TestReleasedFormats_OpenWhole(t *testing.T) {
-	for _, fixture := range []string{"format1", "format2", "cb5295e", "215a077", "c53052f"} {
+	for _, fixture := range []string{"format1", "format2", "cb5295e", "215a077", "c53052f", "73aae419"} {
 		t.Run(fixture, func(t *testing.T) {
 			want := released.Responses(t, fixture)
 			want.WantLeases(t, openFixture(t, fixture, want.End))
@@ -51,7 +51,7 @@ func TestReleasedFormats_OpenWhole(t *testing.T) {
 }
 
 func TestReleasedLine_OpensWhole(t *testing.T) {
-	for _, release := range []string{"215a077", "c53052f"} {
+	for _, release := range []string{"215a077", "c53052f", "73aae419"} {
 		t.Run(release, func(t *testing.T) {
 			released.WantLine(t, release, openFixture(t, release, released.Responses(t, release).End))
 		})
@@ -59,7 +59,7 @@ func TestReleasedLine_OpensWhole(t *testing.T) {
 }
 
 func TestReleasedHistory_OpensWhole(t *testing.T) {
-	for _, release := range []string{"cb5295e", "215a077", "c53052f"} {
+	for _, release := range []string{"cb5295e", "215a077", "c53052f", "73aae419"} {
 		s := newKeeper(t)
 		must(t, os.WriteFile(s.db.Path()+".audit", released.Unpack(t, release+".db.audit.gz"), 0o600))
 		released.WantHistory(t, release, s)
@@ -67,13 +67,19 @@ func TestReleasedHistory_OpensWhole(t *testing.T) {
 }
 
 func TestReleasedRecords_OpenWhole(t *testing.T) {
-	for _, release := range []string{"215a077", "c53052f"} {
+	for _, release := range []string{"215a077", "c53052f", "73aae419"} {
 		t.Run(release, func(t *testing.T) {
-			s := newKeeper(t)
+			s := openFixture(t, release, released.Responses(t, release).End) // a job's deadline depends on its lease
 			must(t, os.WriteFile(s.db.Path()+".usage", released.Unpack(t, release+".db.usage.gz"), 0o600))
 			released.WantRecords(t, release, s)
 		})
 	}
+}
+
+func TestReleasedRegistry_OpensWhole(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "registry.db")
+	must(t, os.WriteFile(path, released.Unpack(t, "73aae419.registry.db.gz"), 0o600))
+	released.WantRegistry(t, "73aae419", openRegistry(t, path, false))
 }
 
 func TestNewerFormat_IsRefusedAndUnchanged(t *testing.T) {

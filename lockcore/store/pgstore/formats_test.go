@@ -7,19 +7,25 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/released"
 )
 
-// openRelease returns a store with the tables of a release, at the time of its last acquire.
-func openRelease(t *testing.T, release string) gateway {
+// restoreRelease returns the URL of a database with the tables of a release.
+func restoreRelease(t *testing.T, release string) string {
 	t.Helper()
 	db := pgtest.Start(t)
 	db.Exec(t, "SET ROLE gateway;"+string(released.Read(t, release+".sql")))
-	g := start(t, db.URL())
+	return db.URL()
+}
+
+// openRelease returns a store with the tables of a release, at the time of its last acquire.
+func openRelease(t *testing.T, release string) gateway {
+	t.Helper()
+	g := start(t, restoreRelease(t, release))
 	g.setNow(released.Responses(t, release).End)
 	return g
 }
 
 func TestReleasedTables_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"cb5295e", "215a077", "c53052f"} {
+	for _, release := range []string{"cb5295e", "215a077", "c53052f", "73aae419"} {
 		t.Run(release, func(t *testing.T) {
 			g := openRelease(t, release)
 			released.Responses(t, release).WantLeases(t, g)
@@ -30,7 +36,7 @@ func TestReleasedTables_OpenWhole(t *testing.T) {
 
 func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"215a077", "c53052f"} {
+	for _, release := range []string{"215a077", "c53052f", "73aae419"} {
 		t.Run(release, func(t *testing.T) {
 			g := openRelease(t, release)
 			released.WantLine(t, release, g)
@@ -41,5 +47,12 @@ func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
 
 func TestReleasedDays_OpenWhole(t *testing.T) {
 	t.Parallel()
-	released.WantDays(t, "c53052f", openRelease(t, "c53052f"))
+	for _, release := range []string{"c53052f", "73aae419"} {
+		t.Run(release, func(t *testing.T) { released.WantDays(t, release, openRelease(t, release)) })
+	}
+}
+
+func TestReleasedRegistry_OpensWhole(t *testing.T) {
+	t.Parallel()
+	released.WantRegistry(t, "73aae419", openRegistry(t, Config{URL: restoreRelease(t, "73aae419")}, false))
 }
