@@ -137,6 +137,13 @@ func TestExamples_Signup(t *testing.T) {
 		return regexp.MustCompile(`registry +DELETE /registry/projects/\S+/keys/key_\w+ +signup-1 at \S+ +200 +OK`).MatchString(printed)
 	})
 
+	// A removed customer stays out.
+	manager.do(request{method: http.MethodDelete, path: "/registry/projects/" + id}).want(http.StatusOK, "")
+	acme.see("/signup", signUp, "This account was closed")
+	acme.see("/", nil, "This account was closed")
+	acme.see("/key", nil, "try again")
+	manager.do(get("/registry/projects/"+id)).want(http.StatusNotFound, "not_found")
+
 	// Without a registry, the gateway forwards the calls.
 	forwarding := start(t, settings{"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "{}")})
 	newShopper(t, startShop(t, program, forwarding.client(t, uuid.New()))).see("/", nil, "try again")

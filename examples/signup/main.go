@@ -1,9 +1,13 @@
 // Command signup is a web app on top of the gateway's registry. It signs a customer up, shows the key once, shows this
 // month's usage, and changes the plan. It needs LOCKS_URL, and a manager's key in LOCKS_KEY.
+//
+// A real form also needs a limit on sign-ups, such as a confirmed email address and a few attempts per client. Each
+// sign-up gets a free quota, and stays in the registry for ever.
 package main
 
 import (
 	"cmp"
+	"context"
 	"crypto/rand"
 	"crypto/sha256"
 	_ "embed"
@@ -70,7 +74,10 @@ func forCustomer(handle func(http.ResponseWriter, *http.Request, uuid.UUID) erro
 		}
 
 		project := uuid.NewHash(sha256.New(), uuid.Nil, []byte(session.Value), 8)
-		if err := handle(w, r, project); err != nil {
+		switch err := handle(w, r, project); {
+		case errors.Is(err, errClosed):
+			show(w, http.StatusForbidden, "problem", "This account was closed.")
+		case err != nil:
 			// The gateway's messages are for you, not for your customers.
 			log.Printf("project %s: %q", project, err) //nolint:gosec // %q keeps it on one line
 			show(w, http.StatusServiceUnavailable, "problem", "That didn't work. Please try again.")
@@ -80,9 +87,26 @@ func forCustomer(handle func(http.ResponseWriter, *http.Request, uuid.UUID) erro
 
 type shop struct{ registry registry }
 
+var errClosed = errors.New("the project was removed")
+
+// account returns a customer's project. The registry responds alike for a new and a removed project, and a PUT would admit
+// the removed one again. So this returns errNotFound only for a new one.
+func (s shop) account(ctx context.Context, id uuid.UUID) (project, error) {
+	isKnown, err := s.registry.knows(ctx, id)
+	if err != nil {
+		return project{}, err
+	}
+
+	found, err := s.registry.project(ctx, id)
+	if isKnown && errors.Is(err, errNotFound) {
+		return project{}, errClosed
+	}
+	return found, err
+}
+
 // home shows the customer's account, or the sign-up form.
 func (s shop) home(w http.ResponseWriter, r *http.Request, id uuid.UUID) error {
-	account, err := s.registry.project(r.Context(), id)
+	account, err := s.account(r.Context(), id)
 	if errors.Is(err, errNotFound) {
 		show(w, http.StatusOK, "signup", form{})
 		return nil
@@ -110,7 +134,7 @@ func (s shop) signUp(w http.ResponseWriter, r *http.Request, id uuid.UUID) error
 		return nil
 	}
 
-	_, err := s.registry.project(r.Context(), id)
+	_, err := s.account(r.Context(), id)
 	if errors.Is(err, errNotFound) {
 		err = s.registry.create(r.Context(), id, name, plans[0])
 	}

@@ -58,6 +58,15 @@ func (r registry) project(ctx context.Context, id uuid.UUID) (found project, err
 	return found, err
 }
 
+// knows reports whether the project was ever registered, even if it has been removed since.
+func (r registry) knows(ctx context.Context, id uuid.UUID) (bool, error) {
+	var page struct {
+		Changes []json.RawMessage `json:"changes"`
+	}
+	err := r.callAt(ctx, http.MethodGet, id, "/registry/changes?limit=1&project="+id.String(), nil, &page)
+	return len(page.Changes) > 0, err
+}
+
 func (r registry) setPlan(ctx context.Context, id uuid.UUID, plan string) error {
 	return r.call(ctx, http.MethodPatch, id, "", map[string]string{"plan": plan}, nil)
 }
@@ -84,9 +93,14 @@ func (r registry) revoke(ctx context.Context, id uuid.UUID, keyID string) error 
 	return r.call(ctx, http.MethodDelete, id, "/keys/"+url.PathEscape(keyID), nil, nil)
 }
 
-// call sends a request about a project, and decodes the response into result. body and result may be nil.
+// call is callAt for a path below that of the project.
 func (r registry) call(ctx context.Context, method string, id uuid.UUID, path string, body, result any) error {
-	status, response, err := r.send(ctx, method, "/registry/projects/"+id.String()+path, body)
+	return r.callAt(ctx, method, id, "/registry/projects/"+id.String()+path, body, result)
+}
+
+// callAt sends a request about a project, and decodes the response into result. body and result may be nil.
+func (r registry) callAt(ctx context.Context, method string, id uuid.UUID, path string, body, result any) error {
+	status, response, err := r.send(ctx, method, path, body)
 	if err != nil {
 		return err
 	}
