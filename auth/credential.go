@@ -140,6 +140,9 @@ func (v *Verifier) verify(credential string) (verified, error) {
 	}
 
 	t, err := v.readToken(credential)
+	if isRefusal(err, malformed) {
+		return result, refuse(whyMalformed(credential))
+	}
 	if err != nil {
 		return result, err
 	}

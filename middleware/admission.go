@@ -1,12 +1,10 @@
 package middleware
 
 import (
-	"bytes"
 	"errors"
 	"sync/atomic"
 	"time"
 
-	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/auth"
@@ -127,24 +125,6 @@ func (a *Admission) noteExpired(r *Record, p auth.Principal) {
 	if a.OnExpired != nil {
 		a.OnExpired(p, a.Policy().Project(p.Project).Revoked(p.KeyID), r.Time)
 	}
-}
-
-// bearer returns the credential in the Authorization header.
-func bearer(c *fasthttp.RequestCtx) ([]byte, error) {
-	values := c.Request.Header.PeekAll(fiber.HeaderAuthorization)
-	switch len(values) {
-	case 0:
-		return nil, Unauthorized("The Authorization header is missing; send Bearer and a service-role key.")
-	case 1:
-	default:
-		return nil, Unauthorized("There is more than one Authorization header; send one.")
-	}
-
-	scheme, credential, found := bytes.Cut(values[0], []byte(" "))
-	if !found || !bytes.EqualFold(scheme, []byte("Bearer")) || len(credential) == 0 {
-		return nil, Unauthorized("The Authorization header must be Bearer, one space and a service-role key.")
-	}
-	return credential, nil
 }
 
 // Count counts the request against one of the caller's quotas and, if it is admitted, applies the

@@ -33,7 +33,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	case err != nil:
 		return err
 	case len(credential) == 0 && required:
-		return Unauthorized("A credential is missing: send an Authorization header with Bearer and a credential of your project.")
+		return noCredential(c)
 	case len(credential) == 0:
 		return nil
 	}
@@ -65,8 +65,12 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 func findCredential(c *fasthttp.RequestCtx, r *Record, keyHeader string) (credential []byte, inQuery bool, err error) {
 	header := &c.Request.Header
 	if r.Has.Authorization {
-		if credential, err = bearer(c); err == nil || !isForUpstream(header.PeekAll(fiber.HeaderAuthorization)) {
-			return credential, false, err
+		values := header.PeekAll(fiber.HeaderAuthorization)
+		if credential = cutBearer(values); len(credential) > 0 {
+			return credential, false, nil
+		}
+		if !isForUpstream(values) {
+			return nil, false, noBearer(values)
 		}
 	}
 

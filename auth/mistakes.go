@@ -1,0 +1,30 @@
+package auth
+
+import (
+	"regexp"
+
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// usualMistakes are what a script or a copy leaves around a credential.
+var usualMistakes = []struct {
+	looks  *regexp.Regexp
+	reason string
+}{
+	{regexp.MustCompile("^(\\\\?[\"'`]|[“‘])"), "the credential is in quotes; send it without them"},
+	{regexp.MustCompile(`^<.*>$`), "the credential is in angle brackets; send it without them"},
+	{regexp.MustCompile(`^(?i:bearer|token) `), "the credential has another Bearer or Token before it; remove that word"},
+}
+
+// whyMalformed returns the reason for refusing a credential that has none of the known forms.
+func whyMalformed(credential string) string {
+	if input.IsUnexpanded(credential) {
+		return "the credential is a variable that wasn't replaced; send its value"
+	}
+	for _, mistake := range usualMistakes {
+		if mistake.looks.MatchString(credential) {
+			return mistake.reason
+		}
+	}
+	return malformed
+}

@@ -1,0 +1,85 @@
+package middleware
+
+import (
+	"bytes"
+	"encoding/base64"
+	"regexp"
+	"strings"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/mask"
+)
+
+// bearer returns the credential in the Authorization header.
+func bearer(c *fasthttp.RequestCtx) ([]byte, error) {
+	values := c.Request.Header.PeekAll(fiber.HeaderAuthorization)
+	if credential := cutBearer(values); len(credential) > 0 {
+		return credential, nil
+	}
+	return nil, noBearer(values)
+}
+
+// cutBearer returns the credential in the values of Authorization. It's empty unless there is one, with the scheme Bearer.
+func cutBearer(values [][]byte) []byte {
+	if len(values) != 1 {
+		return nil
+	}
+
+	scheme, credential, _ := bytes.Cut(values[0], []byte(" "))
+	if !bytes.EqualFold(scheme, []byte("Bearer")) {
+		return nil
+	}
+	return bytes.TrimLeft(credential, " ") // HTTP allows several spaces after a scheme
+}
+
+// noBearer returns the refusal of values of Authorization in which cutBearer finds nothing.
+func noBearer(values [][]byte) error {
+	switch {
+	case len(values) == 0:
+		return Unauthorized("The Authorization header is missing; send Bearer and a service-role key.")
+	case len(values) > 1:
+		return Unauthorized("There is more than one Authorization header; send one.")
+	}
+
+	if err := misplacedKey(string(values[0])); err != nil {
+		return err
+	}
+	return Unauthorized("The Authorization header must be Bearer, one space and a service-role key.")
+}
+
+// noCredential returns the refusal of a request to the API that needs a credential, and has none where the gateway looks.
+func noCredential(c *fasthttp.RequestCtx) error {
+	if err := misplacedKey(string(c.Request.Header.Peek(fiber.HeaderAuthorization))); err != nil {
+		return err
+	}
+	return Unauthorized("A credential is missing: send an Authorization header with Bearer and a credential of your project.")
+}
+
+// shortWord matches a scheme that an error may repeat. It's too short to be a secret.
+var shortWord = regexp.MustCompile(`^[A-Za-z][A-Za-z-]{0,11}:?$`)
+
+// misplacedKey names the mistake in a value of Authorization that has a key, but not after Bearer. If it sees no key, it
+// returns nil.
+func misplacedKey(value string) error {
+	const advice = "; send Bearer, a space and the key."
+	scheme, rest, hasScheme := strings.Cut(value, " ")
+
+	if strings.EqualFold(scheme, "Basic") {
+		login, _ := base64.StdEncoding.DecodeString(strings.TrimSpace(rest)) // after an error, it has the valid start
+		if mask.HasKey(string(login)) {
+			return Unauthorized("The Authorization header has the key as the user or password of Basic" + advice)
+		}
+	}
+
+	switch {
+	case !mask.HasKey(value):
+		return nil
+	case strings.IndexAny(value, `"'“‘`) == 0:
+		return Unauthorized("The Authorization header's value is in quotes; remove them, and send Bearer, a space and the key.")
+	case hasScheme && shortWord.MatchString(scheme):
+		return Unauthorized(`The Authorization header has the key after "` + scheme + `"` + advice)
+	}
+	return Unauthorized("The Authorization header has the key without Bearer and a space before it" + advice)
+}

@@ -1,0 +1,89 @@
+package middleware
+
+import (
+	"encoding/base64"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/issuedkey"
+)
+
+func TestAuthorization_NamesTheMistakeAroundAGoodKey(t *testing.T) {
+	verifier, err := auth.NewVerifier(auth.Config{Secrets: [][]byte{secret}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	credentials, err := auth.NewCache(verifier, time.Now)
+	if err != nil {
+		t.Fatal(err)
+	}
+	signed, err := auth.Mint(secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
+	if err != nil {
+		t.Fatal(err)
+	}
+	a := &Admission{Credentials: credentials, Policy: func() *policy.Policy { return nil }}
+
+	// outcomes returns what a lock request, a route that needs a credential, and an open route make of a header.
+	outcomes := func(value string) (lock, required, open string) {
+		c := &fasthttp.RequestCtx{}
+		c.Request.Header.Set(fiber.HeaderAuthorization, value)
+		identify := func(route policy.Route) string {
+			c.SetUserValue(recordKey{}, &Record{})
+			RecordOf(c).Has.Authorization = true
+			return fmt.Sprint(a.Identify(c, RecordOf(c), route))
+		}
+
+		required = identify(policy.Route{Auth: configs.ProxyAuthRequired})
+		open = identify(policy.Route{Auth: configs.ProxyAuthOptional})
+		_, err := a.Authenticate(c)
+		return fmt.Sprint(err), required, open
+	}
+
+	const passes = "<nil>"
+	if lock, required, open := outcomes("Bearer  " + signed); lock != passes || required != passes || open != passes {
+		t.Errorf("a key after two spaces got %s, %s and %s; want it accepted", lock, required, open)
+	}
+
+	basic := func(login string) string { return "Basic " + base64.StdEncoding.EncodeToString([]byte(login)) }
+	for _, key := range []string{signed, issuedkey.New(issuedkey.ServicePrefix)} {
+		for _, c := range []struct {
+			value, want  string
+			passesIfOpen bool // the API may have a use for another scheme
+		}{
+			{`Bearer "` + key + `"`, "in quotes", false},
+			{`Bearer '` + key + `'`, "in quotes", false},
+			{`"Bearer ` + key + `"`, "in quotes", false},
+			{"Bearer <" + key + ">", "angle brackets", false},
+			{"Bearer Bearer " + key, "another Bearer", false},
+			{"Bearer $LOCKS_KEY", "a variable", false},
+			{"Bearer: " + key, `after "Bearer:"`, false},
+			{key, "without Bearer", false},
+			{"Token " + key, `after "Token"`, true},
+			{"Api-Key " + key, `after "Api-Key"`, true},
+			{key + " x", "without Bearer", true},
+			{basic(key + ":"), "password of Basic", true},
+			{basic("api:" + key), "password of Basic", true},
+		} {
+			lock, required, open := outcomes(c.value)
+			if !strings.Contains(lock, c.want) || required != lock || strings.Contains(lock, key[12:24]) {
+				t.Errorf("%s: got %q for a lock and %q for a route; want %q, without the key", c.value, lock, required, c.want)
+			}
+			if (open == passes) != c.passesIfOpen {
+				t.Errorf("%s: an open route gave %s, want it to pass: %t", c.value, open, c.passesIfOpen)
+			}
+		}
+	}
+
+	if _, required, open := outcomes(basic("user:password")); !strings.Contains(required, "is missing") || open != passes {
+		t.Errorf("the API's own login got %q, and %q on an open route; want a missing credential, and to pass", required, open)
+	}
+}
