@@ -185,6 +185,16 @@ func TestKeyRevoke_NowLaterOrSigned(t *testing.T) {
 	worker.fails("locks", "401")
 }
 
+func TestKeyRevoke_LaterShowsAtOnceInTheKeyList(t *testing.T) {
+	g, s := startRegistry(t, nil)
+	s.word("project add acme")
+	key := s.word("key issue acme --permissions locks.manage")
+	s.with("LOCKS_KEY", key).succeeds("locks")
+
+	s.succeeds("key revoke acme " + idOf(key) + " --in 24h")
+	s.succeeds("key list --expiring 30d --admin http://"+g.admin.Addr().String(), idOf(key))
+}
+
 func TestProjectShow_PrintsJSONWithTheKeys(t *testing.T) {
 	_, s := startRegistry(t, nil)
 	id := s.word("project add acme plan=pro")

@@ -27,6 +27,8 @@ func (g *Gateway) openRecords(keeper audit.Keeper) (err error) {
 		Policy:    g.currentPolicy,
 		Metrics:   g.metrics,
 		Logger:    g.log,
+
+		IssuedExpiry: g.registry.Expiry,
 	})
 	if err != nil {
 		return err

@@ -42,6 +42,8 @@ type Config struct {
 	Policy    func() *policy.Policy // returns the current policy
 	Metrics   prometheus.Registerer
 	Logger    *slog.Logger
+
+	IssuedExpiry func(project uuid.UUID, keyID string) time.Time // see keys.Config
 }
 
 // Records are the open records of one gateway.
@@ -84,7 +86,7 @@ func Open(config Config) (*Records, error) {
 	config.Metrics.MustRegister(r.Jobs)
 
 	r.Keys = keys.Start(keys.Config{
-		Lists: r.lists, Private: !r.Shared, Policy: config.Policy, Logger: config.Logger,
+		Lists: r.lists, Private: !r.Shared, Policy: config.Policy, Logger: config.Logger, IssuedExpiry: config.IssuedExpiry,
 		Short:    func() bool { return rows.UsageRoom().Short },
 		HasOlder: func(ctx context.Context) (bool, error) { return r.Fleet.HasOlder(ctx) },
 	})

@@ -43,10 +43,25 @@ func (r *Recorder) List(ctx context.Context) (List, error) {
 
 	all := combine(stored, unwritten)
 	keepListed(all)
+	r.updateExpiries(all)
 
 	list := newList(all, r.config.Policy())
 	list.lacks = r.lacks(len(all), hasOlder)
 	return list, nil
+}
+
+// updateExpiries gives issued keys the expiry that they have now. It may have changed since their last use.
+func (r *Recorder) updateExpiries(all map[id]record) {
+	if r.config.IssuedExpiry == nil {
+		return
+	}
+
+	for key, used := range all {
+		if expiry := r.config.IssuedExpiry(key.project, key.name); !expiry.IsZero() {
+			used.ExpiresAt = expiry
+			all[key] = used
+		}
+	}
 }
 
 // lacks returns a sentence for each reason why keys of any project may be missing. keys is the length of the list.

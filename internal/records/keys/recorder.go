@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/google/uuid"
+
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/lists"
@@ -26,6 +28,9 @@ type Config struct {
 	Short   func() bool           // reports whether the store is short of memory; then no row is added
 	Policy  func() *policy.Policy // returns the current policy
 	Logger  *slog.Logger          // nil: the default logger
+
+	// IssuedExpiry returns the registry's expiry of an issued key, or the zero time. It may be nil.
+	IssuedExpiry func(project uuid.UUID, keyID string) time.Time
 
 	// HasOlder reports whether gateways of a release that doesn't record keys share the store.
 	HasOlder func(context.Context) (bool, error)
