@@ -34,7 +34,8 @@ type registryTable struct {
 	schema         postgres.Schema
 	requireStandby bool
 	readOnly       bool
-	migrated       atomic.Bool // the tables have been brought up to date
+	migrated       atomic.Bool            // the tables have been brought up to date
+	encoding       atomic.Pointer[string] // that of the database; nil before the first load
 
 	// Each kind of call has its own connections, so that neither a hanging commit nor a slow search stops a gateway from
 	// following the table.
@@ -131,6 +132,10 @@ func (r *registryTable) readBatch(q changes.Query, visit func(changes.Change) er
 		b.Queue(configureAppend, milliseconds(appendIdle))
 		b.Queue(lockRegistry)
 		r.checkStandby(&b)
+	}
+
+	if q.Latest {
+		r.noteEncoding(&b)
 	}
 
 	r.checkVersion(&b)
