@@ -5,8 +5,8 @@ import "github.com/project-locks/gateway/lockcore"
 // Forward is the operation of a request that isn't for a lock endpoint.
 const Forward = "forward"
 
-// registryCall is the operation of a call below /registry.
-const registryCall = "registry"
+// Registry is the operation of a call below /registry.
+const Registry = "registry"
 
 // Class is a class of events. A History keeps each class apart, so that a flood of other events can't evict those
 // of Ownership and Gap.
@@ -26,7 +26,7 @@ func (e *Event) Class() Class {
 	switch {
 	case e.Dropped > 0:
 		return Gap
-	case e.Operation == Forward, e.Operation == registryCall:
+	case e.Operation == Forward, e.Operation == Registry:
 		return Forwarded
 	case e.Ends(), e.begins():
 		return Ownership

@@ -79,7 +79,7 @@ func (a *Audit) event(c *fasthttp.RequestCtx, r *Record) audit.Event {
 	r.Gateway = a.Gateway
 
 	e := r.event()
-	if r.Operation == registryOperation {
+	if r.Operation == audit.Registry {
 		e.Method = shorten(r.Method, maxAuditedName)
 		e.Path = pathOf(c.Request.Header.RequestURI())
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -64,7 +65,7 @@ func (r *Record) NoteClientLeft() {
 // noteForStatus counts a finished request in the gateway's status.
 func (r *Record) noteForStatus(c *fasthttp.RequestCtx) {
 	// Managers aren't customers, and anyone can cause the 503 for an unverified credential.
-	if r.Operation != registryOperation && r.unverified == nil {
+	if r.Operation != audit.Registry && r.unverified == nil {
 		r.vote(&c.Request.Header, traffic.Cause{Status: r.Status, Text: r.ballot.errorText}, r.Code)
 	}
 }

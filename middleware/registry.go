@@ -8,6 +8,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/issuedkey"
 	"github.com/project-locks/gateway/internal/records/usage"
@@ -17,9 +18,8 @@ import (
 )
 
 const (
-	registryPath      = calls.Path
-	registryOperation = "registry"
-	manageRegistry    = "registry.manage"
+	registryPath   = calls.Path
+	manageRegistry = "registry.manage"
 )
 
 // serveRegistry serves a call below /registry. It checks the request id, the credential and the permission before it
@@ -32,7 +32,7 @@ func (l Locks) serveRegistry(c *fiber.Ctx) error {
 
 	setHeader(c.Context(), fiber.HeaderCacheControl, "no-store")
 	r.audit = l.Audit
-	r.Operation = registryOperation
+	r.Operation = audit.Registry
 	r.Route = registryPath
 
 	if err := l.Enter(c.Context()); err != nil {

@@ -86,7 +86,7 @@ func (s *copySide) usageFile() string {
 	if s.settings.Store.Path == "" || s.rowsAreElsewhere {
 		return ""
 	}
-	return s.settings.Store.Path + ".usage"
+	return s.settings.Store.Path + history.RowsSuffix
 }
 
 // copyUsage copies the daily and monthly usage. A source that has none only gets a message, but one that can't be read

@@ -37,7 +37,7 @@ func Result(e *audit.Entry) string {
 		return e.Summary
 	case e.Outcome == "unknown":
 		return "failed, but may have been applied"
-	case e.Operation == "registry" && registryResults[e.Code] != "":
+	case e.Operation == audit.Registry && registryResults[e.Code] != "":
 		return registryResults[e.Code]
 	case text != "":
 		return text

@@ -9,6 +9,9 @@ import (
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
+// RowsSuffix follows the path of a local store in the name of the file that has its usage and lists.
+const RowsSuffix = ".usage"
+
 // Host is a Storage that also keeps usage and lists beside the segments. They use its connections, and are closed with it.
 type Host interface {
 	Usage() usage.Storage

@@ -39,7 +39,7 @@ var _ audit.Keeper = (*Store)(nil)
 // OpenHistory implements audit.Keeper. The history is a file beside the store's, with ".audit" added to its name. Usage
 // and lists are in another file, with ".usage" added.
 func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
-	return history.New(&historyFile{path: s.db.Path() + ".audit", rows: &historyFile{path: s.db.Path() + ".usage"}}, r), nil
+	return history.New(&historyFile{path: s.db.Path() + ".audit", rows: &historyFile{path: s.db.Path() + history.RowsSuffix}}, r), nil
 }
 
 // historyFile implements history.Storage.
