@@ -77,7 +77,7 @@ func open(path string, o store.Options, now func() time.Time, elapsed func() tim
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("creating the folder of store file %s: %w", path, err)
 	}
-	db, err := openFile(path, fileKind{name: "store file", checkFormat: checkFormat})
+	db, err := openFile(path, fileKind{name: "store file", checkFormat: checkFormat, damaged: errDamaged})
 	if err != nil {
 		return nil, err
 	}

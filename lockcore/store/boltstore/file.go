@@ -15,15 +15,25 @@ import (
 	"github.com/project-locks/gateway/internal/storeerr"
 )
 
-var errDamaged = errors.New("the store file is damaged: stop the gateway, move the file away, and restore a backup or start without it")
+var (
+	errDamaged = errors.New("the store file is damaged: stop the gateway, move the file away, and restore a backup or start without it")
+
+	errRegistryDamaged = errors.New("the registry file is damaged: stop the gateway, and replace the file with its backup (see docs/registry.md); " +
+		"with an empty registry, issued keys would fail, and revoked signed keys would work")
+)
 
 // guard turns panics into errDamaged, because bbolt panics when it reads a damaged page. Reading past the end of a
 // truncated file is a memory fault, so guard makes faults panic too.
-func guard(do func() error) (err error) {
+func guard(do func() error) error { return guardAs(errDamaged, do) }
+
+// guardRegistry is guard for the file of a registry.
+func guardRegistry(do func() error) error { return guardAs(errRegistryDamaged, do) }
+
+func guardAs(damaged error, do func() error) (err error) {
 	defer debug.SetPanicOnFault(debug.SetPanicOnFault(true))
 	defer func() {
 		if r := recover(); r != nil {
-			err = fmt.Errorf("%w (%v)", errDamaged, r)
+			err = fmt.Errorf("%w (%v)", damaged, r)
 		}
 	}()
 	return do()
@@ -33,6 +43,7 @@ func guard(do func() error) (err error) {
 type fileKind struct {
 	name        string                // what errors call the file
 	checkFormat func(*bbolt.Tx) error // refuses the files of other kinds, and of newer gateways
+	damaged     error                 // says what to do if the file is damaged
 	readOnly    bool
 }
 
@@ -46,8 +57,8 @@ func openFile(path string, kind fileKind) (db *bbolt.DB, err error) {
 		ReadOnly:       kind.readOnly,
 	}
 
-	err = guard(func() error {
-		if err := checkFile(path, options, kind.checkFormat); err != nil {
+	err = guardAs(kind.damaged, func() error {
+		if err := checkFile(path, options, kind); err != nil {
 			return err
 		}
 		db, err = bbolt.Open(path, 0o600, &options)
@@ -57,7 +68,7 @@ func openFile(path string, kind fileKind) (db *bbolt.DB, err error) {
 	case errors.Is(err, bolterrors.ErrTimeout):
 		return nil, fmt.Errorf("%s %s is %w: stop that process, choose another file, or use a shared store", kind.name, path, storeerr.ErrInUse)
 	case errors.Is(err, bolterrors.ErrInvalid), errors.Is(err, bolterrors.ErrChecksum), errors.Is(err, bolterrors.ErrVersionMismatch):
-		err = fmt.Errorf("%w (%w)", errDamaged, err)
+		err = fmt.Errorf("%w (%w)", kind.damaged, err)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("opening %s %s: %w", kind.name, path, err)
@@ -66,7 +77,7 @@ func openFile(path string, kind fileKind) (db *bbolt.DB, err error) {
 }
 
 // checkFile reads all records of a store file, and returns an error if it's damaged or has a newer format.
-func checkFile(path string, options bbolt.Options, checkFormat func(*bbolt.Tx) error) error {
+func checkFile(path string, options bbolt.Options, kind fileKind) error {
 	info, err := os.Stat(path)
 	switch {
 	case err == nil && info.IsDir():
@@ -86,9 +97,9 @@ func checkFile(path string, options bbolt.Options, checkFormat func(*bbolt.Tx) e
 	}
 
 	if tx.Size() > info.Size() {
-		return fmt.Errorf("%w (it has %d bytes instead of %d)", errDamaged, info.Size(), tx.Size())
+		return fmt.Errorf("%w (it has %d bytes instead of %d)", kind.damaged, info.Size(), tx.Size())
 	}
-	if err := checkFormat(tx); err != nil {
+	if err := kind.checkFormat(tx); err != nil {
 		return errors.Join(err, tx.Rollback(), db.Close())
 	}
 
@@ -96,12 +107,12 @@ func checkFile(path string, options bbolt.Options, checkFormat func(*bbolt.Tx) e
 	// caller's guard recovers.
 	err = tx.ForEach(func(name []byte, bucket *bbolt.Bucket) error {
 		if bucket == nil {
-			return fmt.Errorf("%w (unknown entry %q)", errDamaged, name)
+			return fmt.Errorf("%w (unknown entry %q)", kind.damaged, name)
 		}
 		var last, value []byte
 		return bucket.ForEach(func(k, v []byte) error {
 			if last != nil && bytes.Compare(last, k) >= 0 {
-				return fmt.Errorf("%w (entries of %q are out of order)", errDamaged, name)
+				return fmt.Errorf("%w (entries of %q are out of order)", kind.damaged, name)
 			}
 			last = append(last[:0], k...)
 			value = append(value[:0], v...) // copying reads every byte, so a damaged page shows

@@ -26,13 +26,13 @@ func checkFormat(tx *bbolt.Tx) error {
 	if meta == nil {
 		return nil
 	}
-	return checkNumber(meta.Get(formatKey), format)
+	return checkNumber(meta.Get(formatKey), format, errDamaged)
 }
 
 // checkNumber returns an error unless a record has a format number up to newest.
-func checkNumber(record []byte, newest int64) error {
+func checkNumber(record []byte, newest int64, damaged error) error {
 	if len(record) != 8 || decodeInt(record) < 1 {
-		return fmt.Errorf("%w (its format number is invalid)", errDamaged)
+		return fmt.Errorf("%w (its format number is invalid)", damaged)
 	}
 	if found := decodeInt(record); found > newest {
 		return fmt.Errorf("it has format %d, but this gateway only reads formats up to %d: run the newer gateway that wrote it", found, newest)

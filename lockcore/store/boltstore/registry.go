@@ -36,13 +36,13 @@ func OpenRegistry(path string, readOnly bool) (io.Closer, error) {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return nil, fmt.Errorf("creating the folder of registry file %s: %w", path, err)
 	}
-	db, err := openFile(path, fileKind{name: "registry file", checkFormat: checkRegistryFormat, readOnly: readOnly})
+	db, err := openFile(path, fileKind{name: "registry file", checkFormat: checkRegistryFormat, damaged: errRegistryDamaged, readOnly: readOnly})
 	if err != nil {
 		return nil, err
 	}
 
 	if !readOnly {
-		if err := guard(func() error { return db.Update(prepareRegistry) }); err != nil {
+		if err := guardRegistry(func() error { return db.Update(prepareRegistry) }); err != nil {
 			return nil, errors.Join(fmt.Errorf("preparing registry file %s: %w", path, err), db.Close())
 		}
 	}
@@ -63,20 +63,27 @@ func isMissing(path string) bool {
 	return !info.IsDir() && info.Size() == 0
 }
 
-// Read implements changes.Storage. It calls visit after the transaction, because an open transaction delays a commit that
-// grows the file, and that commit delays all other reads.
+// Read implements changes.Storage.
 func (f *registryFile) Read(ctx context.Context, q changes.Query, visit func(changes.Change) error) error {
-	if f.db == nil {
+	switch {
+	case f.db == nil:
 		return ctx.Err()
+	case q.Latest:
+		return f.readLatest(ctx, q, visit)
 	}
+	return f.visitSelected(ctx, func(tx *bbolt.Tx) ([]changes.Change, error) { return selectChanges(tx, q) }, visit)
+}
 
+// visitSelected visits the changes that one transaction selects. It calls visit afterwards, because an open transaction
+// delays a commit that grows the file, and that commit delays all other reads.
+func (f *registryFile) visitSelected(ctx context.Context, selection func(*bbolt.Tx) ([]changes.Change, error), visit func(changes.Change) error) error {
 	var selected []changes.Change
-	err := guard(func() error {
+	err := guardRegistry(func() error {
 		if err := f.identity.check(f.db); err != nil {
 			return err
 		}
 		return f.db.View(func(tx *bbolt.Tx) (err error) {
-			selected, err = selectChanges(tx, q)
+			selected, err = selection(tx)
 			return err
 		})
 	})
@@ -95,7 +102,7 @@ func (f *registryFile) Read(ctx context.Context, q changes.Query, visit func(cha
 	return nil
 }
 
-// selectChanges returns the changes that a query selects. The file has no index of projects: a scan that skips the
+// selectChanges returns the changes that a query without Latest selects. The file has no index of projects: a scan that skips the
 // others' records is fast enough for one gateway.
 func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, err error) {
 	bucket := tx.Bucket(changesBucket)
@@ -107,12 +114,6 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 		return changesWithNumbers(bucket, q.Numbers)
 	}
 
-	type subject struct {
-		project uuid.UUID
-		keyID   string
-	}
-	latest := map[subject]int{} // index into selected
-
 	cursor := bucket.Cursor()
 	for k, v := cursor.Seek(appendInts(nil, max(q.From, 0))); k != nil; k, v = cursor.Next() {
 		if q.Project != uuid.Nil && isOfOtherProject(v, q.Project) {
@@ -122,24 +123,22 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 		if err != nil {
 			return nil, err
 		}
-		tooLate := !q.Before.IsZero() && !c.Time.Before(q.Before)
-		unwantedKey := q.NoKeys && c.KeyID != ""
-		if tooLate || unwantedKey {
+		if !isSelected(c, q) {
 			continue
-		}
-
-		if q.Latest {
-			if i, ok := latest[subject{c.Project, c.KeyID}]; ok {
-				selected[i] = c
-				continue
-			}
-			latest[subject{c.Project, c.KeyID}] = len(selected)
 		}
 		if selected = append(selected, c); len(selected) == q.Limit {
 			break
 		}
 	}
 	return selected, nil
+}
+
+// isSelected reports whether a change meets the conditions of a query.
+func isSelected(c changes.Change, q changes.Query) bool {
+	ofOtherProject := q.Project != uuid.Nil && c.Project != q.Project
+	tooLate := !q.Before.IsZero() && !c.Time.Before(q.Before)
+	unwantedKey := q.NoKeys && c.KeyID != ""
+	return c.Number >= q.From && !ofOtherProject && !tooLate && !unwantedKey
 }
 
 func changesWithNumbers(bucket *bbolt.Bucket, numbers []int64) (selected []changes.Change, err error) {
@@ -166,7 +165,7 @@ func (f *registryFile) Append(ctx context.Context, last changes.Position, added 
 	}
 
 	mayBeStored := false
-	err := guard(func() error {
+	err := guardRegistry(func() error {
 		if err := f.identity.check(f.db); err != nil {
 			return err
 		}

@@ -30,7 +30,7 @@ var (
 
 const changeHeader = 16 + 16 + 8
 
-var errDamagedChange = fmt.Errorf("%w (a change is cut short)", errDamaged)
+var errDamagedChange = fmt.Errorf("%w (a change is cut short)", errRegistryDamaged)
 
 // checkRegistryFormat returns an error unless the file is new, or a registry in a format that this gateway knows.
 func checkRegistryFormat(tx *bbolt.Tx) error {
@@ -42,7 +42,7 @@ func checkRegistryFormat(tx *bbolt.Tx) error {
 	if registry == nil {
 		return errors.New("it isn't a registry: give the registry a file of its own")
 	}
-	return checkNumber(registry.Get(formatKey), registryFormat)
+	return checkNumber(registry.Get(formatKey), registryFormat, errRegistryDamaged)
 }
 
 // prepareRegistry creates the buckets that are missing, and records the format.

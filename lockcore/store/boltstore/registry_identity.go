@@ -55,7 +55,7 @@ func (id *fileIdentity) check(db *bbolt.DB) error {
 	}
 	raise(&id.size, now.Size())
 
-	return guard(func() error {
+	return guardRegistry(func() error {
 		return db.View(func(tx *bbolt.Tx) error {
 			if int64(tx.ID()) < lastTx {
 				return errReplaced

@@ -1,9 +1,12 @@
 package boltstore
 
 import (
+	"bytes"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -98,8 +101,67 @@ func TestRegistry_ReportsDamagedChange(t *testing.T) {
 
 	for _, length := range []int{0, changeHeader - 1, changeHeader, changeHeader + 5} {
 		must(t, f.db.Update(func(tx *bbolt.Tx) error { return tx.Bucket(changesBucket).Put(appendInts(nil, 1), record[:length]) }))
-		if err := f.Read(t.Context(), changes.Query{Project: change.Project}, nil); !errors.Is(err, errDamaged) {
-			t.Errorf("reading a record of %d bytes: got %v, want errDamaged", length, err)
+		if err := f.Read(t.Context(), changes.Query{Project: change.Project}, nil); !errors.Is(err, errRegistryDamaged) {
+			t.Errorf("reading a record of %d bytes: got %v, want errRegistryDamaged", length, err)
 		}
 	}
+}
+
+// Without the file, every issued key would fail, and every revoked signed key would work.
+func TestRegistry_DamagedFileNeedsItsBackup(t *testing.T) {
+	f := openRegistry(t, filepath.Join(t.TempDir(), "registry.db"), false)
+	changestest.Fill(t, f, 500)
+	must(t, f.Close())
+	whole := readFile(t, f.path)
+	headers := 2 * os.Getpagesize()
+
+	for name, content := range map[string][]byte{
+		"overwritten":        bytes.Repeat([]byte("x"), len(whole)),
+		"cut short":          whole[:headers+os.Getpagesize()],
+		"with damaged pages": append(whole[:headers:headers], bytes.Repeat([]byte{0xff}, len(whole)-headers)...),
+	} {
+		path := filepath.Join(t.TempDir(), "registry.db")
+		must(t, os.WriteFile(path, content, 0o600))
+		if _, err := OpenRegistry(path, false); !errors.Is(err, errRegistryDamaged) || strings.Contains(err.Error(), "start without it") {
+			t.Errorf("opening a file that is %s: got %v, want only the advice to use the backup", name, err)
+		}
+	}
+}
+
+func TestRegistry_LoadsOnePageAtATime(t *testing.T) {
+	const keys, stateSize = 8 * recordsPerPage, 1000
+	f := openRegistry(t, filepath.Join(t.TempDir(), "registry.db"), false)
+	all := changestest.After(changes.Position{}, keys+keys/2) // half of the keys change twice
+	state := fmt.Appendf(nil, `{"label":"%*s"}`, stateSize, "")
+	for i := range all {
+		all[i].Project = all[0].Project
+		all[i].KeyID = fmt.Sprint("key-", i%keys)
+		all[i].State = state
+	}
+	must(t, f.Append(t.Context(), changes.Position{}, all))
+
+	before := liveHeap()
+	var grown int64
+	visited := map[int64]bool{}
+	must(t, f.Read(t.Context(), changes.Query{Latest: true}, func(c changes.Change) error {
+		if len(visited) == 0 {
+			grown = liveHeap() - before
+		}
+		if c.Number <= keys/2 || visited[c.Number] {
+			t.Errorf("change %d was visited, although it's outdated or repeated", c.Number)
+		}
+		visited[c.Number] = true
+		return nil
+	}))
+
+	if len(visited) != keys || grown > keys*stateSize/2 {
+		t.Errorf("%d keys were visited, and the heap grew by %d bytes; want %d, and less than half of their size", len(visited), grown, keys)
+	}
+}
+
+func liveHeap() int64 {
+	runtime.GC()
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return int64(stats.HeapAlloc) //nolint:gosec // far below the limit
 }
