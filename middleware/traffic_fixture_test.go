@@ -1,8 +1,11 @@
 package middleware
 
 import (
+	"bufio"
 	"log/slog"
 	"net/http"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -77,11 +80,14 @@ func (w *watched) watch() *traffic.Watch { return w.observer.Load().Admission.wa
 
 // send returns the status of a request. headers has names and values in turn.
 func (w *watched) send(respond api, method, path string, headers ...string) int {
+	head := method + " " + path + " HTTP/1.1\r\nHost: api.example\r\n"
+	for pair := range slices.Chunk(headers, 2) {
+		head += pair[0] + ": " + pair[1] + "\r\n"
+	}
+
 	c := &fasthttp.RequestCtx{}
-	c.Request.Header.SetMethod(method)
-	c.Request.SetRequestURI(path)
-	for i := 0; i < len(headers); i += 2 {
-		c.Request.Header.Set(headers[i], headers[i+1])
+	if err := c.Request.Header.Read(bufio.NewReaderSize(strings.NewReader(head+"\r\n"), len(head)+2)); err != nil {
+		w.t.Error(err)
 	}
 
 	o := w.observer.Load()

@@ -30,21 +30,25 @@ var statusScenes = flag.Uint64("status-scenes", 22, "number of scenes that TestS
 // gateway's problems with the responses that the customers got: see tally.
 func TestStatus_AgreesWithTheClients(t *testing.T) {
 	demands := map[verdict]int{}
+	plays := 0
 	for seed := range *statusScenes {
 		for _, hasStrangers := range []bool{false, true} {
-			synctest.Test(t, func(t *testing.T) {
-				s := drawScene(t, seed)
-				for demand := range s.play(hasStrangers) {
-					demands[demand]++
-				}
+			t.Run(fmt.Sprintf("seed=%d,strangers=%v", seed, hasStrangers), func(t *testing.T) {
+				plays++
+				synctest.Test(t, func(t *testing.T) {
+					for demand := range drawScene(t, seed).play(hasStrangers) {
+						demands[demand]++
+					}
+				})
 			})
 		}
 	}
 
-	if least := int(*statusScenes / 4); demands[mustAlarm] < least || demands[mustBeCalm] < least {
+	if least := plays / 4; demands[mustAlarm] < least || demands[mustBeCalm] < least {
 		t.Errorf("the judge demanded an alarm in %d plays and calm in %d; want %d of each at least, or it shows nothing",
 			demands[mustAlarm], demands[mustBeCalm], least)
 	}
+	t.Logf("%d plays, of which %d demanded an alarm", plays, demands[mustAlarm])
 }
 
 // scene is the story of one gateway.
@@ -117,7 +121,7 @@ func drawScene(t *testing.T, seed uint64) *scene {
 
 	s := &scene{
 		seed: seed, perMinute: between(3, 600), slowdown: 1, fault: sceneFaults[seed%uint64(len(sceneFaults))],
-		lasts: time.Duration(between(0.2, 15) * float64(time.Minute)),
+		lasts: time.Duration((0.2 + 9*random.Float64()) * float64(time.Minute)),
 	}
 	if random.IntN(2) == 0 {
 		s.slowdown = between(1, s.perMinute/3)
@@ -181,7 +185,7 @@ func (s *scene) play(hasStrangers bool) map[verdict]bool {
 			demands[demand] = true
 			problems := s.watch().Problems()
 			if (demand == mustAlarm && len(problems) == 0) || (demand == mustBeCalm && len(problems) > 0) {
-				s.t.Errorf("%s; strangers: %v\nat %s, %s, but the problems are %v", s, hasStrangers, time.Now().Format(time.TimeOnly), why, problems)
+				s.t.Errorf("%s\nat %s, %s, but the problems are %v", s, time.Now().Format(time.TimeOnly), why, problems)
 			}
 		}
 	}

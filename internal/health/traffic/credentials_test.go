@@ -1,0 +1,132 @@
+package traffic
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+// The rule itself is tested through the real admission, in package middleware.
+
+// countedLists counts the writes, and can be unavailable.
+type countedLists struct {
+	lists.Storage
+	writes atomic.Int64
+	isDown atomic.Bool
+}
+
+func (l *countedLists) Get(ctx context.Context, list string, keys []lists.Key) ([][]byte, error) {
+	if l.isDown.Load() {
+		return nil, errors.New("connection refused")
+	}
+	return l.Storage.Get(ctx, list, keys)
+}
+
+func (l *countedLists) Swap(ctx context.Context, list string, perGroup int, changes []lists.Change) ([]lists.Outcome, error) {
+	l.writes.Add(1)
+	return l.Storage.Swap(ctx, list, perGroup, changes)
+}
+
+func startOn(t *testing.T, storage lists.Storage) *Watch {
+	w := Start(Config{Lists: storage, IsBlocked: func(uuid.UUID) bool { return false }, Logger: slog.New(slog.DiscardHandler)})
+	t.Cleanup(func() { w.Close(context.Background()) })
+	synctest.Wait()
+	return w
+}
+
+func admit(w *Watch, project uuid.UUID, credential string) {
+	w.Note(&Request{Project: project, Credential: []byte(credential), ForAdmission: Good})
+}
+
+func wantOwner(t *testing.T, w *Watch, when, credential string, want uuid.UUID) {
+	t.Helper()
+	if got := w.Owner([]byte(credential)); got != want {
+		t.Errorf("%s: the owner of %q is %v, want %v", when, credential, got, want)
+	}
+}
+
+func TestCredentials_AreForgottenTwoDaysAfterTheirLastUse(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage, project := lists.InMemory(), uuid.New()
+		w := startOn(t, storage)
+		admit(w, project, "once")
+		admit(w, project, "daily")
+		for range 2 {
+			time.Sleep(24*time.Hour + time.Minute)
+			admit(w, project, "daily")
+		}
+
+		// The second gateway starts as it would after a kill of the first.
+		time.Sleep(time.Minute)
+		for name, w := range map[string]*Watch{"in memory": w, "saved": startOn(t, storage)} {
+			wantOwner(t, w, name, "once", uuid.Nil)
+			wantOwner(t, w, name, "daily", project)
+		}
+	})
+}
+
+func TestCredentials_OfManyUsersAreBoundedAndKeepABusyKey(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage, project := &countedLists{Storage: lists.InMemory()}, uuid.New()
+		w := startOn(t, storage)
+		for second := range 600 {
+			admit(w, project, "service key")
+			admit(w, project, fmt.Sprint("user ", second))
+			time.Sleep(time.Second)
+		}
+
+		wantOwner(t, w, "after 600 users", "service key", project)
+		if remembered, writes := len(w.customers.snapshot()), storage.writes.Load(); remembered != credentialsPerProject || writes > 10 {
+			t.Errorf("after 600 users in ten minutes: %d credentials and %d writes, want 8, and 10 at most", remembered, writes)
+		}
+	})
+}
+
+func TestCredentials_OfAllGatewaysAreMergedUpToTheLimit(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage, early, late := lists.InMemory(), uuid.New(), uuid.New()
+		a, b := startOn(t, storage), startOn(t, storage)
+		admit(a, early, "oldest")
+		time.Sleep(2 * interval)
+		for i := range maxSaved - 1 {
+			admit(a, uuid.New(), fmt.Sprint(i))
+		}
+		admit(b, late, "newest")
+		a.Close(t.Context())
+		b.Close(t.Context())
+
+		next := startOn(t, storage)
+		wantOwner(t, next, "after a restart", "newest", late)
+		wantOwner(t, next, "after a restart", "oldest", uuid.Nil)
+		if got := len(next.customers.snapshot()); got != maxSaved {
+			t.Errorf("after a restart: got %d credentials, want %d", got, maxSaved)
+		}
+	})
+}
+
+func TestCredentials_AreReadOnceTheStoreIsBack(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		storage, project := &countedLists{Storage: lists.InMemory()}, uuid.New()
+		if err := storage.Put(t.Context(), list, lists.Row{Key: savedRow, Value: []byte(`{"damaged`)}); err != nil {
+			t.Fatal(err)
+		}
+		first := startOn(t, storage)
+		admit(first, project, "key")
+		first.Close(t.Context())
+
+		storage.isDown.Store(true)
+		next := startOn(t, storage)
+		storage.isDown.Store(false)
+		time.Sleep(2 * interval)
+		wantOwner(t, next, "after the outage", "key", project)
+	})
+}

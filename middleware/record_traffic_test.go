@@ -1,0 +1,142 @@
+package middleware
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/telemetry"
+)
+
+const oneRoute = `routes: {/orders: {upstream: "http://127.0.0.1:1"}}` + "\n"
+
+// The only customer is served for a minute, and then sends one request a second for another.
+func TestStatus_CountsOnlyWhatCustomersSuffer(t *testing.T) {
+	ok := respondWith(http.StatusOK)
+	ownError := func(status int, code string) api {
+		return func(r *Record) int {
+			r.setProblem(&Problem{Status: status, Code: code, Text: "An error."})
+			return status
+		}
+	}
+
+	typed := 0
+	searchBox := func(*Record) int {
+		if typed++; typed%8 == 0 {
+			return http.StatusOK
+		}
+		return traffic.StatusClientLeft
+	}
+
+	for name, c := range map[string]struct {
+		kind    auth.Kind     // the default is a service key
+		expires time.Duration // 0 means never
+		policy  string        // of the second minute
+		secret  string        // if set, the gateway restarts with this letter as its secret
+		api     api           // in the second minute
+		path    string        // likewise
+		want    string        // part of the problem; empty if there is none
+	}{
+		"wrong secret":     {secret: "w", want: `the only active project are refused, mostly with 401 "Not accepted: the credential's signature is invalid."`},
+		"no route":         {path: "/gone", want: "the gateway's own 404"},
+		"the API refuses":  {api: respondWith(http.StatusForbidden), want: "a 403 from the API"},
+		"the API fails":    {api: respondWith(http.StatusInternalServerError), want: "requests to /orders fail"},
+		"the API hangs":    {api: respondWith(traffic.StatusClientLeft), want: "the clients left"},
+		"no quota":         {api: ownError(http.StatusServiceUnavailable, CodeQuotaUnavailable), want: `the gateway responded with 503 "An error."`},
+		"unlisted anon":    {kind: auth.Anon, policy: "unlisted_projects: deny\nprojects: {" + uuid.NewString() + ": {}}", want: "isn't listed"},
+		"the API's 404":    {api: respondWith(http.StatusNotFound)},
+		"search box":       {api: searchBox},
+		"over quota":       {api: ownError(http.StatusTooManyRequests, CodeForwardLimited)},
+		"not in plan":      {api: ownError(http.StatusForbidden, "not_in_plan")},
+		"suspended":        {policy: "projects: {PROJECT: {suspended: fully}}"},
+		"suspended, lost":  {policy: "projects: {PROJECT: {suspended: fully}}", path: "/gone"},
+		"revoked":          {policy: "projects: {PROJECT: {revoked_keys: [key]}}"},
+		"expired":          {expires: time.Minute},
+		"anon, lost":       {kind: auth.Anon, path: "/gone"},
+		"anon, API's 401":  {kind: auth.Anon, api: respondWith(http.StatusUnauthorized)},
+		"anon, bad secret": {kind: auth.Anon, secret: "w"},
+		"left, but the handler waits": {
+			api: func(r *Record) int {
+				r.NoteClientLeft()
+				return http.StatusOK
+			},
+			want: "the clients left",
+		},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			grant := auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), KeyID: "key"}
+			if c.kind != "" {
+				grant.Kind = c.kind
+			}
+			if c.expires > 0 {
+				grant.ExpiresAt = time.Now().Add(c.expires)
+			}
+			key := mint(t, secret, grant)
+
+			w := newWatched(t, oneRoute)
+			sendForAMinute := func(respond api, path string) (last int) {
+				for range 60 {
+					last = w.send(respond, http.MethodGet, path, "Authorization", "Bearer "+key)
+					time.Sleep(time.Second)
+				}
+				return last
+			}
+			if status := sendForAMinute(ok, "/orders"); status != http.StatusOK {
+				t.Fatalf("%s: got %d in the first minute, want 200", name, status)
+			}
+
+			w.setPolicy(oneRoute + strings.ReplaceAll(c.policy, "PROJECT", grant.Project.String()))
+			if c.secret != "" {
+				w.restart(bytes.Repeat([]byte(c.secret), 32))
+			}
+			if c.api == nil {
+				c.api = ok
+			}
+			if c.path == "" {
+				c.path = "/orders"
+			}
+			sendForAMinute(c.api, c.path)
+
+			problems := w.watch().Problems()
+			if (len(problems) > 0) != (c.want != "") || !strings.Contains(fmt.Sprint(problems), c.want) {
+				t.Errorf("%s: got the problems %v, want %q", name, problems, c.want)
+			}
+		})
+	}
+}
+
+func TestStatus_NotesARequestWithoutAllocating(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		w := newWatched(t, oneRoute)
+		project := uuid.New()
+		key := []byte(mint(t, secret, auth.Grant{Kind: auth.ServiceRole, Project: project}))
+		c := &fasthttp.RequestCtx{}
+		c.Request.Header.SetBytesV("X-Api-Key", key)
+
+		for _, finished := range []Record{
+			{Status: http.StatusOK, ballot: ballot{project: project, credential: key}},
+			{Status: http.StatusBadGateway, Code: CodeUpstream},
+			{Status: http.StatusForbidden, Code: CodeForbidden}, // its headers are searched
+		} {
+			r := new(Record)
+			allocations := testing.AllocsPerRun(100, func() {
+				*r = finished
+				r.Operation = telemetry.Forward
+				r.ballot.begin(w.watch(), &c.Request.Header)
+				r.noteForStatus(c)
+			})
+			if allocations > 0 {
+				t.Errorf("noting a %d: got %v allocations, want none", finished.Status, allocations)
+			}
+		}
+	})
+}
