@@ -29,7 +29,7 @@ func (p *Policy) ExplainPlan(name string) []Explanation {
 	standard := builtIn
 	standard.BillingDay = 1 // what 0 stands for; Project keeps the 0, so that programs for 0.6.0 can still compare Limits
 
-	defaults := override(standard.explain("built in"), p.defaults.explain("default"))
+	defaults := override(standard.explain(explained.BuiltIn), p.defaults.explain("default"))
 	return override(defaults, p.plans[name].explain(explained.ByPlan(name)))
 }
 

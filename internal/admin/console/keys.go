@@ -5,8 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/project-locks/gateway/internal/records/keys"
 )
 
@@ -59,16 +57,27 @@ func (c *Console) expiredKeys(ctx context.Context) (found []Trouble, err error) 
 	return few(found, "/projects"), err
 }
 
-// readKeys returns the keys of a project, the most recently used first.
-func (c *Console) readKeys(ctx context.Context, project uuid.UUID) KeyTable {
-	all, err := c.allKeys(ctx)
-	if err != nil {
-		return KeyTable{Problem: err}
-	}
+// usedKeys returns the table of one project's keys, the most recently used first. A page lists each key once, so the uses
+// of issued keys are added to those instead.
+func (c *Console) usedKeys(list keys.List, issued []IssuedKey) KeyTable {
+	list.Rows = slices.DeleteFunc(list.Rows, func(row keys.Row) bool {
+		i := slices.IndexFunc(issued, func(key IssuedKey) bool { return key.ID == row.KeyID })
+		if i >= 0 {
+			issued[i].addUse(row)
+		}
+		return i >= 0
+	})
 
-	list := all.Of(project)
 	slices.SortStableFunc(list.Rows, func(a, b keys.Row) int { return lastUse(b).Compare(lastUse(a)) })
 	return c.keyTable(list, maxKeys)
+}
+
+func (k *IssuedKey) addUse(row keys.Row) {
+	k.LastUsed = row.LastUsed
+	wasRefused := row.StillTried || (row.LastUsed != nil && !k.Revoked && !k.IsLive(*row.LastUsed))
+	if wasRefused && k.Status != "ok" {
+		k.Status += ", still tried"
+	}
 }
 
 // keyTable returns the first keys of a list, up to a limit.

@@ -89,6 +89,6 @@ func (data *overviewData) readTraffic(ctx context.Context) {
 	now := time.Now()
 	hours := latest(chartHours, hourOf, now)
 	rows := data.Usage.read(ctx, usage.Query{Since: hours[0].Start, By: usage.ByHour, Total: true})
-	data.LastDay = sumOf(rows, last24Hours(now))
+	data.LastDay = data.Usage.shownSum(rows, last24Hours(now))
 	data.Traffic = newChart("Requests of all projects by hour", trafficSeries, trafficColumns(rows, hours), 0, "")
 }

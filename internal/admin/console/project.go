@@ -5,6 +5,7 @@ import (
 	"context"
 	"maps"
 	"net/http"
+	"net/url"
 	"slices"
 	"sync"
 	"time"
@@ -13,6 +14,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/keys"
+	"github.com/project-locks/gateway/internal/setup/explained"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/ratelimit"
 )
@@ -74,6 +77,8 @@ type projectData struct {
 	PolicyFile  string // path of the policy file; empty without one
 	Limits      []LimitRow
 	RouteLimits []policy.Explanation // the limits per minute that its routes have
+	LimitsLink  Link
+	HasLocks    bool // false leaves out the panels for locks
 	Usage       ProjectUsage
 	Keys        KeyTable
 	Registry    Registration
@@ -119,17 +124,51 @@ func (c *Console) project(w http.ResponseWriter, r *http.Request) {
 	}
 	data.RouteLimits = c.Policy().ExplainRoutes(data.Policy.Plan)
 
+	var used keys.List
+	var keysErr error
 	var reads sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
 	reads.Go(func() { c.readStore(ctx, project, &data) })
 	reads.Go(func() { data.Usage = c.readUsage(ctx, project, period) })
-	reads.Go(func() { data.Keys = c.readKeys(ctx, project) })
+	reads.Go(func() { used, keysErr = c.allKeys(ctx) })
 	reads.Go(func() { data.Registry = c.readRegistration(ctx, project) })
 	reads.Wait()
+
+	data.Keys = KeyTable{Problem: keysErr}
+	if keysErr == nil {
+		data.Keys = c.usedKeys(used.Of(project), data.Registry.Keys)
+	}
 
 	data.Advice = c.advise(&data)
 	data.Errors = c.eventRows(c.latestErrors(ctx, h, project))
 	c.readLockRequests(ctx, &data)
+	data.HasLocks = data.usesLocks()
+	data.chooseLimits(r.Form)
 	c.render(w, r, http.StatusOK, "project", data)
+}
+
+// usesLocks reports whether the project has locks, has asked for some this month or the last, or may have.
+func (data *projectData) usesLocks() bool {
+	hasAsked := slices.ContainsFunc(data.Usage.Tiles, func(t Tile) bool { return t.LockRequests+t.LockLimited > 0 })
+	hasSome := len(data.Rows)+len(data.Done) > 0 || data.After != "" || data.Next != ""
+	return hasAsked || hasSome || data.Used > 0 || data.Requests > 0 || data.Problem != nil
+}
+
+// Link leads to another view of a page.
+type Link struct{ Path, Text string }
+
+// chooseLimits leaves out the limits that are only built in, unless the page's query has limits=all. The choice is in the
+// URL, so that it outlasts a refresh.
+func (data *projectData) chooseLimits(query url.Values) {
+	other := maps.Clone(query)
+	text := "Hide the built-in ones"
+	if query.Get("limits") == "all" {
+		other.Del("limits")
+	} else {
+		data.Limits = slices.DeleteFunc(data.Limits, func(row LimitRow) bool { return row.Source == explained.BuiltIn })
+		other.Set("limits", "all")
+		text = "Show the built-in ones"
+	}
+	data.LimitsLink = Link{projectPath(data.ID) + "?" + other.Encode() + "#limits", text}
 }
 
 // readLockRequests adds what the history knows about the project's latest lock requests.

@@ -72,7 +72,7 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	since := slices.MinFunc([]time.Time{billing[len(billing)-1].Start, days[0].Start}, time.Time.Compare)
 	byDay := u.read(ctx, usage.Query{Project: project, Since: since, By: usage.ByDay})
 	for _, period := range billing {
-		u.Tiles = append(u.Tiles, newTile(period, sumOf(byDay, period), limits))
+		u.Tiles = append(u.Tiles, newTile(period, u.shownSum(byDay, period), limits))
 	}
 	u.HasCredits = c.Policy().Sets("cost") || slices.ContainsFunc(u.Tiles, func(t Tile) bool { return t.Credits > 0 })
 

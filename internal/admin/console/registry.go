@@ -33,7 +33,8 @@ type Registration struct {
 // IssuedKey is a key that the registry has issued, with its state.
 type IssuedKey struct {
 	registry.Key
-	Status string // ok, expired or revoked
+	Status   string     // ok, expired or revoked, and whether it's still tried
+	LastUsed *time.Time // nil if no use is known
 }
 
 // ChangeList has the latest changes of a project and its keys.
@@ -72,11 +73,11 @@ func issuedKeys(all []registry.Key) (keys []IssuedKey) {
 		switch {
 		case key.Signed:
 		case key.Revoked:
-			keys = append(keys, IssuedKey{key, "revoked"})
+			keys = append(keys, IssuedKey{Key: key, Status: "revoked"})
 		case !key.IsLive(time.Now()):
-			keys = append(keys, IssuedKey{key, "expired"})
+			keys = append(keys, IssuedKey{Key: key, Status: "expired"})
 		default:
-			keys = append(keys, IssuedKey{key, "ok"})
+			keys = append(keys, IssuedKey{Key: key, Status: "ok"})
 		}
 	}
 

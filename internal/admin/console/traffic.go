@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -22,6 +23,7 @@ var trafficSeries = []Series{{"used", "forwarded"}, {"failed", "failed"}, {"lock
 type Usage struct {
 	Problem error
 	Lacks   []string
+	Began   time.Time // when counting began, if a read has reached further back; only the sums that this changes say so
 
 	console  *Console
 	deadline time.Time
@@ -41,7 +43,8 @@ func (u *Usage) read(ctx context.Context, q usage.Query) []usage.Row {
 	answer, err := u.console.sums.get(q, func() (usage.Answer, error) { return u.console.Usage.Read(ctx, q) })
 	u.Problem = err
 
-	for _, lack := range answer.Lacks {
+	u.Began = cmp.Or(answer.Began, u.Began)
+	for _, lack := range answer.LacksSinceBegan() {
 		if !slices.Contains(u.Lacks, lack) {
 			u.Lacks = append(u.Lacks, lack)
 		}
@@ -54,6 +57,20 @@ type Sum struct {
 	usage.Counts
 	Credits int64
 	Name    string // name of the period
+	Note    string // says so if counting began after the period's start
+}
+
+// shownSum is sumOf, for a figure that a page shows.
+func (u *Usage) shownSum(rows []usage.Row, p Period) Sum {
+	sum := sumOf(rows, p)
+	switch {
+	case !u.Began.After(p.Start):
+	case p.contains(u.Began):
+		sum.Note = "Counting began " + u.Began.UTC().Format("2 Jan 15:04")
+	default:
+		sum.Note = "Not counted yet"
+	}
+	return sum
 }
 
 // sumOf adds up the rows of hours or days in a period.

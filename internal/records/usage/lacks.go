@@ -17,7 +17,7 @@ func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods
 	case m.config.Private:
 		lacks = append(lacks, "Usage is kept in memory, so this is only what this gateway has served since "+timeText(m.started)+".")
 	case p.since.Before(began):
-		lacks = append(lacks, "Counting began at "+timeText(began)+"; if there were earlier requests, they aren't included.")
+		lacks = append(lacks, beganText(began))
 	}
 	if s.Unfinished {
 		lacks = append(lacks, "A copy into this store hasn't finished; if it was interrupted, run gateway store copy again.")
@@ -37,6 +37,10 @@ func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods
 		lacks = append(lacks, fmt.Sprintf("There are %d later gaps.", len(all)-maxGapsShown))
 	}
 	return lacks, nil
+}
+
+func beganText(began time.Time) string {
+	return "Counting began at " + timeText(began) + "; if there were earlier requests, they aren't included."
 }
 
 // allGaps returns the gaps of all gateways, for an answer that ends at until.

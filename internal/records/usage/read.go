@@ -58,7 +58,12 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 	if isShort {
 		lacks = append(lacks, "The rows don't add up to the stored totals: the store has evicted or deleted some sums.")
 	}
-	return Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(p.lacks, lacks)}, nil
+
+	answer := Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(p.lacks, lacks)}
+	if began := stored.began(s.origin, now); slices.Contains(lacks, beganText(began)) {
+		answer.Began = began
+	}
+	return answer, nil
 }
 
 // fallsShort reports whether the rows of all projects add up to less than the totals of the periods. The totals were

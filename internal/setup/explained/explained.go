@@ -7,5 +7,8 @@ const Unlimited = "unlimited"
 // ByProject is the Source of a limit that the project's own entry sets.
 const ByProject = "project"
 
+// BuiltIn is the source of a limit that the policy doesn't set.
+const BuiltIn = "built in"
+
 // ByPlan returns the Source of a limit that a plan sets.
 func ByPlan(name string) string { return "plan " + name }

@@ -1,0 +1,92 @@
+package console
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/records/keys"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+func TestProject_ListsEachKeyOnce(t *testing.T) {
+	f := newFixture(t)
+	f.register("{}", `{"name":"acme"}`)
+	issued, _, err := f.console.Registry.Issue(t.Context(), signup, f.project, []byte(`{}`))
+	f.succeeds(nil, err)
+	f.succeeds(f.console.Registry.Revoke(t.Context(), signup, f.project, issued.ID, false))
+
+	used := new(time.Now().Add(-3 * time.Hour))
+	for _, id := range []string{issued.ID, "signed"} {
+		f.keys.Rows = append(f.keys.Rows, keys.Row{
+			Project: keys.Project{ProjectID: f.project}, KeyID: id, FirstUsed: used, LastUsed: used, Revoked: true, StillTried: true,
+		})
+	}
+
+	path := projectPath(f.project)
+	f.wantOrder(path, "Issued keys", ">"+issued.ID+"<", "3 h", "revoked, still tried", "Other keys that were used", ">signed<")
+	if count := strings.Count(f.do(http.MethodGet, path, "").Body.String(), "key="+issued.ID); count != 1 {
+		t.Errorf("an issued key that was used is listed %d times, want once", count)
+	}
+}
+
+func TestProject_ShowsBuiltInLimitsOnlyOnRequest(t *testing.T) {
+	f := newFixture(t)
+	f.setPolicy("default: {requests_per_day: 77}")
+	path := projectPath(f.project)
+	f.wantOrder(path+"?period=2026-03-01", "<h2>Limits", "?limits=all&period=2026-03-01", "requests_per_day", "!max_leases")
+	f.wantOrder(path+"?limits=all", "<h2>Limits", "Hide the built-in", "max_leases", "built in", "requests_per_day")
+}
+
+func TestProject_HasPanelsForLocksOnlyIfItUsesThem(t *testing.T) {
+	f := newFixture(t)
+	f.wantOrder(projectPath(f.project), "This minute", "!lock requests used", "!Locks held now")
+
+	f = newFixture(t)
+	f.use(time.Now(), ada, usage.LockPermitted, 0, 1)
+	f.wantOrder(projectPath(f.project), "This minute", "lock requests used", "Locks held now")
+}
+
+// begunUsage is usage without requests, whose counting began at a given time.
+type begunUsage struct {
+	*usage.Meter
+	began time.Time
+}
+
+func (u begunUsage) Read(_ context.Context, q usage.Query) (answer usage.Answer, _ error) {
+	if q.Since.Before(u.began) {
+		answer.Began = u.began
+	}
+	return answer, nil
+}
+
+func TestPages_SayWhenCountingBeganOnlyWhereItChangesAFigure(t *testing.T) {
+	f := newFixture(t)
+	f.use(time.Now(), ada, usage.LockPermitted, 0, 1)
+	f.wantOrder("/", "Forwarded in 24 hours", "Counting began", "!0 failed")
+	f.wantOrder(projectPath(f.project), "Today", "Counting began", "Yesterday", "Not counted yet")
+
+	// The chart reaches further back than the tiles do.
+	f = newFixture(t)
+	f.console.Usage = begunUsage{f.usage, time.Now().Add(-30 * time.Hour)}
+	f.wantOrder("/", "!Counting began")
+	f.wantOrder("/projects?period=today", "!Counting began")
+}
+
+func TestNotices_LeaveAPayingCustomersExpiredKeyToIt(t *testing.T) {
+	for entry, warns := range map[string]bool{`{"name":"ours"}`: true, `{"name":"acme","plan":"pro"}`: false} {
+		f := newFixture(t)
+		f.register("plans: {pro: {}}", entry)
+		f.keys.Rows = []keys.Row{{
+			Project: keys.Project{ProjectID: f.project}, KeyID: "nightly", Role: auth.ServiceRole,
+			ExpiresAt: new(time.Now().Add(-day)), LastUsed: new(time.Now()),
+		}}
+
+		if got := f.do(http.MethodGet, "/notices", "").Body.String(); strings.Contains(got, "has expired") != warns {
+			t.Errorf("the project %s: got %s; want a warning: %v", entry, got, warns)
+		}
+	}
+}
