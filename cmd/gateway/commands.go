@@ -43,6 +43,7 @@ func (p process) commands() []cli.Command {
 		{Name: "store copy", Args: "FROM TO", Run: p.storeCopy, Does: "copy leases and usage to another store or a backup; stop the gateways first"},
 		{Name: "registry import", Args: "FILE", Run: p.registryImport, Does: "copy the projects and revocations of a policy file into the registry"},
 		{Name: "registry copy", Args: "FROM TO", Run: p.registryCopy, Does: "fill an empty registry from another"},
+		{Name: "registry accept", Run: p.managing(p.registryAccept), Does: "after a restore, accept that the registry has lost changes; repeat them first"},
 		p.onProject("key issue", "PROJECT", p.keyIssue, "issue a key for a registered project, and print it once"),
 		p.onProject("key revoke", "PROJECT KEY_ID", p.keyRevoke, "revoke a key of a registered project"),
 		{Name: "key create", Run: p.keyCreate, Does: "print a new credential, signed with the secret"},

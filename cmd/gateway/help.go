@@ -101,6 +101,7 @@ var commandHelp = map[string]cli.Help{
 	"project show":    {Example: "gateway project show acme", Reads: managerVariables},
 	"project list":    {Example: "gateway project list --json", Reads: managerVariables},
 	"project changes": {Example: "gateway project changes acme", Reads: managerVariables},
+	"registry accept": {Example: "gateway registry accept", Reads: managerVariables},
 	"key issue":       {Example: "KEY=$(gateway key issue acme --permissions orders --expires 1y --label ci)", Reads: managerVariables},
 	"key revoke":      {Example: "gateway key revoke acme key_0123456789abcdef --in 24h", Reads: managerVariables},
 

@@ -82,6 +82,7 @@ func TestWhoGetsIn_Registry(t *testing.T) {
 	calls := []struct{ name, method, path, body string }{
 		{"list", "GET", "/registry/projects", ""},
 		{"changes", "GET", "/registry/changes", ""},
+		{"accept", "POST", "/registry/accept", ""},
 		{"create", "PUT", projectPath(uuid.New()), "{}"},
 		{"show", "GET", project, ""},
 		{"change", "PATCH", project, `{"name": "acme"}`},

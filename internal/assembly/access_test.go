@@ -144,16 +144,16 @@ const (
 
 	// The calls of the registry. Every credential that has no row gets 403 for each of them.
 	registryCalls = `
-	               list changes create show change issue keys expire revoke remove
-	manager        200  200     201    200  200    201   200  200    200    200
-	none           401  401     401    401  401    401   401  401    401    401
-	forged         401  401     401    401  401    401   401  401    401    401
-	expired        401  401     401    401  401    401   401  401    401    401
-	revoked        401  401     401    401  401    401   401  401    401    401
-	issuedEnded    401  401     401    401  401    401   401  401    401    401
-	notIssued      401  401     401    401  401    401   401  401    401    401
-	managerExpired 401  401     401    401  401    401   401  401    401    401
-	managerRevoked 401  401     401    401  401    401   401  401    401    401`
+	               list changes create show change issue keys expire revoke remove accept
+	manager        200  200     201    200  200    201   200  200    200    200    200
+	none           401  401     401    401  401    401   401  401    401    401    401
+	forged         401  401     401    401  401    401   401  401    401    401    401
+	expired        401  401     401    401  401    401   401  401    401    401    401
+	revoked        401  401     401    401  401    401   401  401    401    401    401
+	issuedEnded    401  401     401    401  401    401   401  401    401    401    401
+	notIssued      401  401     401    401  401    401   401  401    401    401    401
+	managerExpired 401  401     401    401  401    401   401  401    401    401    401
+	managerRevoked 401  401     401    401  401    401   401  401    401    401    401`
 
 	// "cors" means that the client gets only the status and the CORS headers. These routes forward preflights whatever
 	// the credential is. To the others, and to every guard, a preflight is a plain request.

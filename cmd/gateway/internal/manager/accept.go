@@ -1,0 +1,22 @@
+package manager
+
+import (
+	"context"
+	"net/http"
+	"time"
+)
+
+// Receipt names a change that the registry has confirmed.
+type Receipt struct {
+	Number int64     `json:"number"`
+	Time   time.Time `json:"time"`
+}
+
+// Accept accepts the loss of the confirmed changes that the registry lacks, and returns their receipts.
+func (c *Client) Accept(ctx context.Context) ([]Receipt, error) {
+	var response struct {
+		Accepted []Receipt `json:"accepted"`
+	}
+	err := c.do(ctx, call{http.MethodPost, "/accept", nil, &response, func() bool { return response.Accepted != nil }})
+	return response.Accepted, err
+}
