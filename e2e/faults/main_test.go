@@ -5,6 +5,8 @@
 // round has one fault, locks of its own, and one history, which package history checks. What a round
 // may violate depends only on its fault and its setup: see fault.excuses.
 //
+// The registry has setups, clients and a judge of its own, in the files registry_* and package revocations.
+//
 // The seed decides the order of the faults, their lengths and their victims. It can't repeat how the
 // processes interleave.
 package faults
@@ -29,12 +31,12 @@ var (
 	only        = flag.String("faults", "", "run the faults whose SETUP/FAULT matches this regular expression, instead of a few")
 	duration    = flag.Duration("for", 0, "repeat the faults until this time is over")
 	seed        = flag.Uint64("seed", 0, "seed of the schedule; 0 picks one")
-	unprotected = flag.Bool("unprotected", false, "turn confirmation and recovery off, so that the suite fails")
+	unprotected = flag.Bool("unprotected", false, "turn confirmation, recovery and receipts off, so that the suite fails")
 	binary      = flag.String("gateway", "", "absolute path of the gateway to test, instead of building one")
 )
 
 func TestMain(m *testing.M) {
-	_ = flag.Set("test.parallel", strconv.Itoa(len(setups))) // a default: trials wait most of the time
+	_ = flag.Set("test.parallel", strconv.Itoa(len(setups)+len(registrySetups))) // a default: trials wait most of the time
 	flag.Parse()
 	logging.Disable() // go-redis would report every server that is down
 	if *seed == 0 {

@@ -141,10 +141,7 @@ func (s *summary) add(setup string, c counts) {
 	}
 }
 
-func (s *summary) print(t *testing.T) {
-	if len(s.setups) == 0 && !t.Failed() {
-		t.Errorf("no fault matches %q: e2e/faults/README.md has their names", *only)
-	}
+func (s *summary) print() {
 	for _, setup := range setups {
 		if c, ran := s.setups[setup.name]; ran {
 			fmt.Printf("%-18s %3d faults, %v\n", setup.name, c.faults, c)

@@ -35,7 +35,8 @@ var setups = []setup{
 }
 
 // quickFaults selects the faults of `make test`.
-const quickFaults = `^(local/gateway-killed|redis/(replies-cut|frozen|old-snapshot)|(sentinel-confirmed|postgres)/lagging-failover-gateways-killed)$`
+const quickFaults = `^(local/gateway-killed|redis/(replies-cut|frozen|old-snapshot)|(sentinel-confirmed|postgres)/lagging-failover-gateways-killed|` +
+	`registry-local/file-replaced|registry-redis/(name-moved|restored-without-gateways))$`
 
 func TestFaultSuite(t *testing.T) {
 	t.Parallel()
@@ -47,7 +48,14 @@ func TestFaultSuite(t *testing.T) {
 	must(t, err)
 	fmt.Printf("To repeat this schedule: make faults SEED=%d ONLY='%s'\n", *seed, pattern)
 	total := summary{setups: map[string]counts{}}
-	t.Cleanup(func() { total.print(t) })
+	ofRegistry := runRegistrySetups(t, selected)
+	t.Cleanup(func() {
+		if len(total.setups)+len(ofRegistry.setups) == 0 && !t.Failed() {
+			t.Errorf("no fault matches %q: e2e/faults/README.md has their names", *only)
+		}
+		total.print()
+		ofRegistry.print()
+	})
 	for i, s := range setups {
 		s.faults = slices.DeleteFunc(slices.Clone(s.faults), func(f fault) bool { return !selected.MatchString(s.name + "/" + f.name) })
 		if len(s.faults) > 0 {

@@ -1,0 +1,376 @@
+package faults
+
+import (
+	"encoding/json"
+	"io"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/revocations"
+	"github.com/project-locks/gateway/internal/health"
+)
+
+// waitingCustomers is how many customers wait for their end, so that those ended after a backup are in that backup.
+const waitingCustomers = 16
+
+// registryRound is one fault of the registry, with its clients. A manager signs customers up and ends their access.
+// Probes try the ended keys, and read each gateway's status. Holders renew locks with issued keys.
+type registryRound struct {
+	*round
+	servers  registryServers
+	injected time.Duration         // when the fault had done its work
+	older    map[int]time.Duration // the gateways that may lack changes, and from when on
+
+	atFirstGateway atomic.Bool // the manager calls only gateway 0, so that the others have to learn by themselves
+	managing       sync.Mutex  // held during each step of the manager
+	managerStopped bool
+	waiting        []customer
+
+	// The mutex of the round guards these.
+	ended      []customer
+	keyHolders []keyHolder
+	probes     int
+	seen       revocations.History
+}
+
+// customer is a registered project with a key, and the call that ends the key's access.
+type customer struct {
+	project uuid.UUID
+	key     string
+	end     call
+	ending  revocations.Ending
+}
+
+// keyHolder holds a lock with an issued key that is never ended.
+type keyHolder struct {
+	key    string
+	token  uuid.UUID
+	issued time.Duration
+}
+
+// call is a request. Only one about a lease needs a token.
+type call struct {
+	method, path, body string
+	token              uuid.UUID
+}
+
+func (r *registryRound) now() time.Duration { return time.Since(r.start) }
+
+// do sends a request, and decodes the response into result unless that is nil. Without a response, the status is 0.
+func (r *registryRound) do(address, key string, c call, result any) (status int) {
+	request, err := http.NewRequestWithContext(r.t.Context(), c.method, "http://"+address+c.path, strings.NewReader(c.body))
+	if err != nil {
+		r.t.Error(err)
+		return 0
+	}
+	if key != "" {
+		request.Header.Set("Authorization", "Bearer "+key)
+	}
+	if c.token != uuid.Nil {
+		request.Header.Set("X-Volcano-Lock-Token", c.token.String())
+	}
+
+	response, err := r.http.Do(request)
+	if err != nil {
+		return 0
+	}
+	defer response.Body.Close() //nolint:errcheck // only read
+
+	body, err := io.ReadAll(response.Body)
+	if err != nil || (result != nil && json.Unmarshal(body, result) != nil) {
+		return 0
+	}
+	return response.StatusCode
+}
+
+func isUndecided(status int) bool { return status == 0 || status >= http.StatusInternalServerError }
+
+func (r *registryRound) sign(project uuid.UUID, permission string) string {
+	grant := auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "signed", Permissions: []string{permission}, IssuedAt: r.start}
+	key, err := auth.Mint([]byte(r.settings["GATEWAY_JWT_SECRET"]), grant)
+	if err != nil {
+		r.t.Error(err)
+	}
+	return key
+}
+
+func (r *registryRound) manage(gateway int, c call, result any) (status int) {
+	return r.do(r.gateways[gateway].address, r.sign(managerProject, "registry.manage"), c, result)
+}
+
+// manageUntilDecided repeats a call until it gets neither a 503 nor an error.
+func (r *registryRound) manageUntilDecided(gateway int, c call) (status int) {
+	poll(r.t, c.method+" "+c.path+" is decided", func() bool {
+		status = r.manage(gateway, c, nil)
+		return !isUndecided(status)
+	})
+	return status
+}
+
+func projectPath(id uuid.UUID) string { return "/registry/projects/" + id.String() }
+
+func register(id uuid.UUID) call {
+	return call{method: http.MethodPut, path: projectPath(id), body: `{"locks_per_minute": 1000000}`}
+}
+
+// signUp registers a customer, and chooses how its access will end.
+func (r *registryRound) signUp(gateway int) (c customer, ok bool) {
+	c.project = uuid.New()
+	path := projectPath(c.project)
+	var issued struct {
+		Key string `json:"key"`
+		ID  string `json:"key_id"`
+	}
+	issue := call{method: http.MethodPost, path: path + "/keys", body: `{"permissions": ["locks.manage"]}`}
+	if r.manage(gateway, register(c.project), nil) != http.StatusCreated || r.manage(gateway, issue, &issued) != http.StatusCreated {
+		return c, false
+	}
+
+	c.key = issued.Key
+	c.end = []call{
+		{method: http.MethodDelete, path: path + "/keys/" + issued.ID},
+		{method: http.MethodDelete, path: path + "/keys/signed?signed=true"},
+		{method: http.MethodPatch, path: path, body: `{"suspended": "fully"}`},
+		{method: http.MethodDelete, path: path},
+	}[rand.IntN(4)]
+	return c, true
+}
+
+func (r *registryRound) addFirstCustomers() {
+	poll(r.t, "there are customers and holders", func() bool {
+		for len(r.waiting) < waitingCustomers {
+			if !r.addCustomer(0) {
+				return false
+			}
+		}
+		return r.addKeyHolder(0)
+	})
+}
+
+// addCustomer signs up a customer that waits for its end. Unless that revokes its issued key, it may use a signed one.
+func (r *registryRound) addCustomer(gateway int) bool {
+	c, ok := r.signUp(gateway)
+	if !ok {
+		return false
+	}
+
+	endsProject := c.end.path == projectPath(c.project)
+	if strings.Contains(c.end.path, "signed") || (endsProject && oneIn(2)) {
+		c.key = r.sign(c.project, "locks.manage")
+	}
+	r.waiting = append(r.waiting, c)
+	return true
+}
+
+func (r *registryRound) addKeyHolder(gateway int) bool {
+	c, ok := r.signUp(gateway)
+	h := keyHolder{key: c.key, token: uuid.New(), issued: r.now()}
+	if !ok || r.do(r.gateways[gateway].address, h.key, h.lease(http.MethodPost), nil) != http.StatusCreated {
+		return false
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.keyHolders = append(r.keyHolders, h)
+	return true
+}
+
+func (h keyHolder) lease(method string) call {
+	return call{method: method, path: "/locks/held/lease", body: `{"ttl_seconds": 600}`, token: h.token}
+}
+
+// withClients runs the clients until during returns.
+func (r *registryRound) withClients(during func()) {
+	defer r.clients.Wait()
+	defer r.stopping.Store(true)
+
+	r.repeat(r.manageNext)
+	r.repeat(func() {
+		holders := r.holdersSoFar()
+		r.renew(holders[rand.IntN(len(holders))], r.anyGateway())
+	})
+	for i := range r.gateways {
+		r.repeat(func() {
+			ended := r.endedSoFar()
+			rand.Shuffle(len(ended), func(a, b int) { ended[a], ended[b] = ended[b], ended[a] })
+			r.probe(i, ended[:min(len(ended), 3)])
+		})
+		r.repeat(func() {
+			r.look(i)
+			pause()
+		})
+	}
+	during()
+}
+
+// manageNext ends the access of the customer that has waited longest, and signs up new ones.
+func (r *registryRound) manageNext() {
+	r.managing.Lock()
+	defer r.managing.Unlock()
+	if r.managerStopped {
+		return
+	}
+
+	gateway := r.anyGateway()
+	if r.atFirstGateway.Load() {
+		gateway = 0
+	}
+
+	if len(r.waiting) > 0 {
+		c := r.waiting[0]
+		status := r.manage(gateway, c.end, nil)
+		if isUndecided(status) {
+			return
+		}
+
+		r.waiting = r.waiting[1:]
+		if status == http.StatusOK { // otherwise the registry has lost the customer
+			c.ending = revocations.Ending{What: c.end.method + " " + c.end.path, Gateway: gateway, Confirmed: r.now()}
+			r.mu.Lock()
+			r.ended = append(r.ended, c)
+			r.mu.Unlock()
+		}
+	}
+
+	if r.addCustomer(gateway) && oneIn(3) {
+		r.addKeyHolder(gateway)
+	}
+}
+
+// betweenCalls runs a step while the manager has no call under way.
+func (r *registryRound) betweenCalls(step func()) {
+	r.managing.Lock()
+	defer r.managing.Unlock()
+	step()
+}
+
+func (r *registryRound) stopManager() { r.betweenCalls(func() { r.managerStopped = true }) }
+
+// untilEnded waits until the manager has ended the access of further customers.
+func (r *registryRound) untilEnded(more int) {
+	want := len(r.endedSoFar()) + more
+	poll(r.t, "the manager ends further keys", func() bool { return len(r.endedSoFar()) >= want })
+}
+
+func (r *registryRound) endedSoFar() []customer {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.ended)
+}
+
+func (r *registryRound) holdersSoFar() []keyHolder {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return slices.Clone(r.keyHolders)
+}
+
+// repeatAndAccept takes the steps of "After a restore" in docs/registry.md.
+func (r *registryRound) repeatAndAccept() {
+	for _, c := range r.endedSoFar() {
+		if r.manageUntilDecided(0, c.end) == http.StatusNotFound {
+			r.manageUntilDecided(0, register(c.project))
+			r.manageUntilDecided(0, c.end)
+		}
+	}
+
+	if status := r.manageUntilDecided(0, call{method: http.MethodPost, path: "/registry/accept"}); status != http.StatusOK {
+		r.t.Errorf("accepting the loss: got %d, want 200", status)
+	}
+}
+
+func (r *registryRound) processOf(gateway int) revocations.Process {
+	p := r.gateways[gateway].process.Load()
+	return revocations.Process{Gateway: gateway, Name: p.name, Started: p.started.Sub(r.start)}
+}
+
+// probe tries ended keys at a gateway, and reports whether any has passed.
+func (r *registryRound) probe(gateway int, ended []customer) (hasPassed bool) {
+	for _, c := range ended {
+		sent := r.now()
+		status := r.do(r.gateways[gateway].address, c.key, call{method: http.MethodGet, path: "/locks/probe"}, nil)
+
+		r.mu.Lock()
+		r.probes++
+		if status == http.StatusOK {
+			hasPassed = true
+			r.seen.Passes = append(r.seen.Passes, revocations.Pass{Ending: c.ending, At: r.processOf(gateway), Sent: sent, Received: r.now()})
+		}
+		r.mu.Unlock()
+	}
+	return hasPassed
+}
+
+// look reads a gateway's status.
+func (r *registryRound) look(gateway int) revocations.Look {
+	look := revocations.Look{Gateway: gateway, Sent: r.now()}
+	var notices []health.Notice
+	look.Unanswered = r.do(r.gateways[gateway].admin, "", call{method: http.MethodGet, path: "/notices"}, &notices) != http.StatusOK
+	look.Received = r.now()
+
+	for _, n := range notices {
+		if n.Severity == health.Critical && !r.isAboutKilled(n) {
+			look.Critical = append(look.Critical, n.Title+": "+n.Text)
+		}
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.seen.Looks = append(r.seen.Looks, look)
+	return look
+}
+
+// isAboutKilled reports whether a notice only says that a process has fallen silent which no longer runs. That lasts for
+// minutes, and would excuse everything.
+func (r *registryRound) isAboutKilled(n health.Notice) bool {
+	isNamed := func(g *gateway) bool { return strings.Contains(n.Title+n.Text, g.process.Load().name) }
+	return strings.Contains(n.Title, "silent") && !slices.ContainsFunc(r.gateways, isNamed)
+}
+
+// untilAllRefused waits until every gateway has all endings so far.
+func (r *registryRound) untilAllRefused() {
+	for i := range r.gateways {
+		poll(r.t, "all ended keys are refused", func() bool { return !r.probe(i, r.endedSoFar()) })
+	}
+}
+
+// isWell tries all ended keys, and reports whether all gateways refuse them, and have no critical notice.
+func (r *registryRound) isWell() bool {
+	for i := range r.gateways {
+		if r.look(i).Warns(r.processOf(i)) || r.probe(i, r.endedSoFar()) {
+			return false
+		}
+	}
+	return true
+}
+
+// renew renews a holder's lease, and reports whether that was decided. A worker would abort after a refusal.
+func (r *registryRound) renew(h keyHolder, gateway int) bool {
+	sent := r.now()
+	status := r.do(r.gateways[gateway].address, h.key, h.lease(http.MethodPatch), nil)
+	if isUndecided(status) {
+		return false
+	}
+
+	if status != http.StatusOK {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.seen.Refusals = append(r.seen.Refusals, revocations.Refusal{Gateway: gateway, Status: status, Issued: h.issued, Sent: sent})
+	}
+	return true
+}
+
+func (r *registryRound) renewAll() {
+	for _, h := range r.holdersSoFar() {
+		for i := range r.gateways {
+			poll(r.t, "a renewal is decided", func() bool { return r.renew(h, i) })
+		}
+	}
+}

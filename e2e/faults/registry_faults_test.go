@@ -1,0 +1,306 @@
+package faults
+
+import (
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"syscall"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/revocations"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/testkit/relay"
+)
+
+// The titles of further notices.
+const (
+	unreadable  = "The registry can't be read"
+	unwritable  = "The registry can't be written"
+	notFollowed = "Another gateway doesn't follow the registry"
+)
+
+// oddGateway is the one that a fault gives other settings. The manager uses gateway 0, and -beside replaces gateway 1.
+const oddGateway = 2
+
+var registrySetups = []registrySetup{
+	{"registry-local", startLocalRegistry, slices.Concat(harmless(localFaults), fileFaults)},
+	{"registry-redis", startRegistryBesideRedis, slices.Concat(harmless(gatewayFaults), harmless(redisFaults), databaseFaults, settingFaults)},
+	{"registry-history", startRegistryWithHistory, slices.Concat(databaseFaults, []registryFault{everythingRestored})},
+	{"registry-postgres", startRegistryInStore, slices.Concat(harmless(gatewayFaults), inStore(databaseFaults), settingFaults)},
+}
+
+// registryServers says where the registry is: in a file, or on the deployment's PostgreSQL, behind a name.
+type registryServers struct {
+	file string
+	name *relay.Name
+}
+
+func startLocalRegistry(t *testing.T, d *deployment, s *registryServers) {
+	startLocal(t, d)
+	s.file = filepath.Join(t.TempDir(), "registry.db")
+	d.settings["GATEWAY_REGISTRY"] = "bolt://" + s.file
+}
+
+func startRegistryDatabase(t *testing.T, d *deployment, s *registryServers) {
+	primary := pgtest.Start(t)
+	d.postgres = postgres{primary, primary.StartStandby(t)}
+	s.name = relay.NewName(t, primary.Addr)
+	d.settings["GATEWAY_REGISTRY"] = primary.URLAt(s.name.Addr) + "&connect_timeout=10" // for a busy machine
+}
+
+func startRegistryBesideRedis(t *testing.T, d *deployment, s *registryServers) {
+	startRedis(t, d)
+	startRegistryDatabase(t, d, s)
+}
+
+func startRegistryWithHistory(t *testing.T, d *deployment, s *registryServers) {
+	startRegistryBesideRedis(t, d, s)
+	d.settings["GATEWAY_AUDIT_HISTORY"] = d.settings["GATEWAY_REGISTRY"]
+}
+
+func startRegistryInStore(t *testing.T, d *deployment, s *registryServers) {
+	startRegistryDatabase(t, d, s)
+	d.settings["GATEWAY_STORE"] = d.settings["GATEWAY_REGISTRY"]
+}
+
+// harmless turns faults of the locks into faults that take nothing from the registry.
+func harmless(faults []fault) (all []registryFault) {
+	for _, f := range faults {
+		all = append(all, registryFault{name: f.name, inject: func(r *registryRound) func() {
+			f.inject(r.round)
+			return nil
+		}})
+	}
+	return all
+}
+
+// inStore returns the faults for a database that has the leases too.
+func inStore(faults []registryFault) []registryFault {
+	faults = slices.Clone(faults)
+	for i, f := range faults {
+		faults[i].losesLocks = f.name == "asynchronous-failover"
+	}
+	return faults
+}
+
+var lacks = []string{revocations.Lacks}
+
+var databaseFaults = []registryFault{
+	{name: "failover", inject: func(r *registryRound) func() {
+		r.failOver()
+		return nil
+	}},
+	{name: "standby-missing", inject: func(r *registryRound) func() {
+		withoutStandby(r.round, r.linger)
+		return nil
+	}},
+	{name: "name-moved", inject: moveName},
+	{name: "pgbouncer-stays", inject: stayBehindPgBouncer, says: lacks},
+	{name: "former-primary-boots", inject: bootFormerPrimary, says: []string{unreadable}},
+	{name: "asynchronous-failover", inject: failOverWithLoss, says: lacks},
+	{name: "restored", says: lacks, inject: func(r *registryRound) func() {
+		r.backUp()()
+		return nil
+	}},
+	{name: "restored-without-gateways", says: lacks, inject: func(r *registryRound) func() {
+		r.withoutGateways(r.backUp())
+		return nil
+	}},
+	{name: "table-swapped", inject: swapTable, says: []string{unreadable}},
+	{name: "write-fails", says: []string{unwritable}, inject: func(r *registryRound) func() {
+		r.atFirstGateway.Store(true)
+		r.postgres.primary.Exec(r.t, "REVOKE INSERT ON gateway_registry.changes FROM gateway")
+		r.untilSaid(unwritable)
+		return func() { r.postgres.primary.Exec(r.t, "GRANT INSERT ON gateway_registry.changes TO gateway") }
+	}},
+}
+
+var everythingRestored = registryFault{
+	name: "everything-restored", admitted: "the receipts are lost too, and no gateway remembers them",
+	inject: func(r *registryRound) func() {
+		restore := r.backUp()
+		r.withoutGateways(func() {
+			restore()
+			r.postgres.primary.Exec(r.t, "DROP SCHEMA IF EXISTS gateway_audit CASCADE")
+		})
+		return nil
+	},
+}
+
+var settingFaults = []registryFault{
+	{name: "empty-registry", says: lacks, inject: func(r *registryRound) func() {
+		return r.misconfigure(r.postgres.primary.NewDatabase(r.t).URL())
+	}},
+	{name: "other-registry", says: lacks, inject: func(r *registryRound) func() {
+		repair := r.misconfigure(r.postgres.primary.NewDatabase(r.t).URL())
+		r.manageUntilDecided(oddGateway, register(uuid.New()))
+		return repair
+	}},
+	// To the others, this gateway looks like one of 0.5.0.
+	{name: "no-registry", says: []string{notFollowed}, inject: func(r *registryRound) func() { return r.misconfigure("") }},
+}
+
+var fileFaults = []registryFault{
+	{name: "file-replaced", says: []string{unreadable, revocations.Lacks}, inject: func(r *registryRound) func() {
+		must(r.t, os.Rename(r.backUpFile(), r.servers.file))
+		r.untilSaid(unreadable)
+		return func() { r.restart(0, func() {}) }
+	}},
+	{name: "file-restored", says: lacks, inject: func(r *registryRound) func() {
+		backup := r.backUpFile()
+		r.restart(0, func() { must(r.t, os.Rename(backup, r.servers.file)) })
+		return nil
+	}},
+	{name: "file-missing", says: lacks, inject: func(r *registryRound) func() {
+		r.older[0] = 0
+		r.restart(0, func() { must(r.t, os.Remove(r.servers.file)) })
+		return nil
+	}},
+}
+
+// mayBeOlder notes that all gateways may lack the changes from now on.
+func (r *registryRound) mayBeOlder() {
+	for i := range r.gateways {
+		r.older[i] = r.now()
+	}
+}
+
+func (r *registryRound) restart(gateway int, whileStopped func()) {
+	r.gateways[gateway].stop(syscall.SIGTERM)
+	whileStopped()
+	r.gateways[gateway].start()
+}
+
+// useRegistry restarts one gateway with another registry, or with none. The result undoes that.
+func (r *registryRound) useRegistry(url string) (undo func()) {
+	g := r.gateways[oddGateway]
+	r.atFirstGateway.Store(true)
+	r.betweenCalls(func() {
+		r.restart(oddGateway, func() {
+			g.settings = maps.Clone(r.settings)
+			g.settings["GATEWAY_REGISTRY"] = url
+			if url == "" {
+				delete(g.settings, "GATEWAY_REGISTRY_MANAGERS")
+			}
+		})
+	})
+	return func() { r.restart(oddGateway, func() { g.settings = r.settings }) }
+}
+
+// misconfigure is useRegistry for a registry that has none of the keys.
+func (r *registryRound) misconfigure(url string) (repair func()) {
+	r.older[oddGateway] = 0
+	return r.useRegistry(url)
+}
+
+func (r *registryRound) failOver() {
+	r.postgres.primary.Kill()
+	promote(r.round)
+	r.servers.name.MoveTo(r.postgres.standby.Addr)
+	r.untilEnded(4)
+}
+
+// moveName promotes the standby while the old primary stays up, and keeps its connections. Only gateway 0 is restarted,
+// so the others have nothing but its changes to go by.
+func moveName(r *registryRound) (repair func()) {
+	r.atFirstGateway.Store(true)
+	r.betweenCalls(func() {
+		r.mayBeOlder()
+		r.restart(0, func() {
+			promote(r.round)
+			r.servers.name.MoveTo(r.postgres.standby.Addr)
+		})
+	})
+	r.untilEnded(4)
+	return r.postgres.primary.Kill
+}
+
+func stayBehindPgBouncer(r *registryRound) (repair func()) {
+	leavePgBouncer := r.useRegistry(r.postgres.primary.StartPgBouncer(r.t))
+	stopOldPrimary := moveName(r)
+
+	return func() {
+		defer leavePgBouncer()
+		defer stopOldPrimary()
+
+		// Where the receipts are on the old primary too, the gateway sees the others' only after that has stopped.
+		if r.settings["GATEWAY_AUDIT_HISTORY"] == "" && r.redis != nil {
+			r.untilSaid(revocations.Lacks, r.processOf(oddGateway).Name)
+		}
+	}
+}
+
+// bootFormerPrimary lets the name lead to the former primary again, which has no standby, and makes gateways connect to it.
+func bootFormerPrimary(r *registryRound) (repair func()) {
+	r.failOver()
+	r.betweenCalls(func() {
+		r.untilAllRefused()
+		r.postgres.primary.Restart(r.t)
+		r.servers.name.MoveTo(r.postgres.primary.Addr)
+		r.postgres.standby.Exec(r.t, "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'gateway'")
+	})
+
+	return func() {
+		r.servers.name.MoveTo(r.postgres.standby.Addr)
+		r.postgres.primary.Kill()
+	}
+}
+
+func failOverWithLoss(r *registryRound) (repair func()) {
+	r.betweenCalls(func() {
+		r.mayBeOlder()
+		r.postgres.primary.WaitForStandby(r.t, false)
+		r.postgres.standby.Kill()
+	})
+	r.untilEnded(6)
+
+	r.postgres.primary.Kill()
+	r.postgres.standby.Restart(r.t)
+	r.failOver()
+	return nil
+}
+
+// backUp lets the manager go on after a backup, and returns the function that restores it.
+func (r *registryRound) backUp() (restore func()) {
+	r.mayBeOlder()
+	var last int64
+	must(r.t, r.postgres.primary.Connect(r.t).QueryRow(r.t.Context(), "SELECT max(number) FROM gateway_registry.changes").Scan(&last))
+
+	r.untilEnded(6)
+	return func() { r.changeTable(fmt.Sprint("DELETE FROM gateway_registry.changes WHERE number > ", last)) }
+}
+
+// changeTable runs a statement between two appends.
+func (r *registryRound) changeTable(sql string) {
+	r.postgres.primary.Exec(r.t, "SELECT FROM gateway_registry.migrations FOR UPDATE; "+sql)
+}
+
+// swapTable gives all changes other stamps, as another registry would have. Doing that again undoes it.
+func swapTable(r *registryRound) (repair func()) {
+	swap := func() {
+		r.changeTable("UPDATE gateway_registry.changes SET stamp = reverse(replace(stamp::text, '-', ''))::uuid")
+	}
+	r.betweenCalls(func() {
+		r.untilAllRefused()
+		swap()
+	})
+	return swap
+}
+
+// backUpFile copies the file as the manual says, and lets the manager go on. It returns the path of the copy.
+func (r *registryRound) backUpFile() string {
+	backup := r.servers.file + ".backup"
+	r.restart(0, func() {
+		r.mayBeOlder()
+		data, err := os.ReadFile(r.servers.file)
+		must(r.t, err)
+		must(r.t, os.WriteFile(backup, data, 0o600))
+	})
+
+	r.untilEnded(6)
+	return backup
+}
