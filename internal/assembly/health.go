@@ -30,7 +30,7 @@ func (g *Gateway) problems() []health.Problem {
 func (g *Gateway) storeProblems() []health.Problem {
 	err := g.breaker.Err()
 	if errors.Is(err, store.ErrFull) {
-		return []health.Problem{{Title: "the store was too full to write a lock", Details: "free some space on it, or give it more"}}
+		return []health.Problem{{Title: health.StoreFull, Details: "free some space on it, or give it more"}}
 	}
 	return health.Of(health.StoreUnavailable, err)
 }
@@ -47,9 +47,9 @@ func (g *Gateway) recoveryProblems() []health.Problem {
 	case report.Failure == "":
 		return nil
 	case report.OnlyReleasesFail:
-		return []health.Problem{{Title: "releases can't be put back into Redis, so lock requests fail", Details: report.Failure}}
+		return []health.Problem{{Title: health.ReleasesNotPutBack, Details: report.Failure}}
 	}
-	return []health.Problem{{Title: "leases can't be put back into Redis, so their locks can get a second owner", Details: report.Failure}}
+	return []health.Problem{{Title: health.LeasesNotPutBack, Details: report.Failure}}
 }
 
 // policyProblems returns a problem if the policy file has changed, but its new version was refused.

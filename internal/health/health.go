@@ -4,18 +4,6 @@ package health
 
 import "strings"
 
-// StoreUnavailable is the title of the problem of a gateway that can't use its store.
-const StoreUnavailable = "the store is unavailable, so lock requests get 503"
-
-// RegistryLacksChanges is the title of the problem of a gateway whose registry has lost changes, or is the wrong one.
-const RegistryLacksChanges = "the registry lacks confirmed changes, so revoked keys may work"
-
-// The titles of the problems that package traffic finds.
-const (
-	RouteFailing     = "most requests of a route fail"
-	CustomersRefused = "most customers are refused"
-)
-
 // separator stands between the title and the details, so a title must not contain it.
 const separator = ": "
 

@@ -145,8 +145,8 @@ func (r *Records) Lists() lists.Storage { return r.lists }
 // Problems returns what is wrong with the records at the moment. It does no I/O.
 func (r *Records) Problems() []health.Problem {
 	return slices.Concat(
-		health.Of("the audit history can't be written", r.History.Err()),
-		health.Of("usage can't be written", r.Usage.Err()),
+		health.Of(health.HistoryUnwritten, r.History.Err()),
+		health.Of(health.UsageUnwritten, r.Usage.Err()),
 	)
 }
 

@@ -40,14 +40,14 @@ func (r *Registry) Problems() []health.Problem {
 		return health.Of(errNotLoaded.Error(), cmp.Or(r.failure, errSlowRead))
 	}
 
-	outage := health.Of("the registry can't be read, so its changes don't take effect", r.readFailure())
+	outage := health.Of(health.RegistryUnread, r.readFailure())
 	if outage == nil {
-		outage = health.Of("the registry can't be written, so sign-ups and revocations get 503", r.writeFailure())
+		outage = health.Of(health.RegistryUnwritten, r.writeFailure())
 	}
 	return slices.Concat(r.lacks(), outage, r.findings.problems)
 }
 
-var errNotLoaded = errors.New("the registry hasn't been read since the start, so its customers get 503")
+var errNotLoaded = errors.New(health.RegistryNeverRead)
 
 // Ready returns an error until the registry has been read once. r may be nil.
 func (r *Registry) Ready() error {

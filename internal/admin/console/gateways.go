@@ -64,12 +64,14 @@ func (f Fleet) trouble(unread []Trouble) []Trouble {
 	return slices.Concat(few(failures, "/status"), few(f.differences(), "/status"), few(f.collect(warningsAt), "/status"))
 }
 
-var isRegistryLoss = startsWith(sentence(health.RegistryLacksChanges))
+var isRegistryLoss = startsWith(health.RegistryLacksChanges)
 
 // Failing returns the routes, instances and issuers that fail at any gateway.
 func (f Fleet) Failing() []Trouble {
-	routes := slices.DeleteFunc(f.collect(problemsAt), func(t Trouble) bool { return t.Title != sentence(health.RouteFailing) })
-	return append(routes, f.collect(failingAt)...)
+	routesAt := func(g fleet.Gateway) []Trouble {
+		return troubleOf(slices.DeleteFunc(g.ParseProblems(), func(p health.Problem) bool { return p.Title != health.RouteFailing }))
+	}
+	return append(f.collect(routesAt), f.collect(failingAt)...)
 }
 
 func failingAt(g fleet.Gateway) (found []Trouble) {
@@ -87,14 +89,11 @@ func failingAt(g fleet.Gateway) (found []Trouble) {
 	return found
 }
 
-// problemsAt returns a gateway's problems, which are the first g.Problems elements of g.Warnings.
-func problemsAt(g fleet.Gateway) (found []Trouble) {
-	for i, text := range g.Warnings {
-		if i < g.Problems {
-			problem := health.Parse(text)
-			link := cmp.Or(g.Links[problem.Title], "/status")
-			found = append(found, Trouble{Bad: true, Kind: "Problem", Title: sentence(problem.Title), Text: problem.Details, Link: link})
-		}
+func problemsAt(g fleet.Gateway) []Trouble { return troubleOf(g.ParseProblems()) }
+
+func troubleOf(problems []health.Problem) (found []Trouble) {
+	for _, p := range problems {
+		found = append(found, Trouble{Bad: true, Kind: "Problem", Title: sentence(p.Title), Text: p.Details, Link: cmp.Or(p.Link, "/status")})
 	}
 	return found
 }

@@ -33,41 +33,41 @@ type outage struct {
 // lacks confirmed changes.
 var outages = []outage{
 	{
-		"Leases can't be put back",
+		health.LeasesNotPutBack,
 		"Lock requests at that gateway get 503 meanwhile. See docs/outages.md#messages-about-redis",
 		followsFromRecovery,
 	},
 	{
-		"Releases can't be put back",
+		health.ReleasesNotPutBack,
 		"See docs/outages.md#messages-about-redis",
 		followsFromRecovery,
 	},
-	{sentence(health.StoreUnavailable), storeAdvice, followsFromStore},
+	{health.StoreUnavailable, storeAdvice, followsFromStore},
 	{storeUnread, storeAdvice, followsFromStore},
 	{
-		"The store was too full",
+		health.StoreFull,
 		"Meanwhile, requests for new locks get 503. See docs/outages.md#a-server-is-full",
 		followsFromRecords,
 	},
 	{
-		"The registry hasn't been read",
+		health.RegistryNeverRead,
 		"See docs/outages.md#the-registry-is-down",
 		followsFromRecords,
 	},
 	{
-		"The registry can't be read",
+		health.RegistryUnread,
 		"Meanwhile, known customers and keys work, but sign-ups and revocations don't. See docs/outages.md#the-registry-is-down",
 		followsFromRecords,
 	},
-	{"The registry can't be written", "See docs/outages.md#the-registry-is-down", followsFromRecords},
-	{"Usage can't be written", recordsAdvice, followsFromRecords},
-	{"The audit history can't be written", recordsAdvice, followsFromRecords},
+	{health.RegistryUnwritten, "See docs/outages.md#the-registry-is-down", followsFromRecords},
+	{health.UsageUnwritten, recordsAdvice, followsFromRecords},
+	{health.HistoryUnwritten, recordsAdvice, followsFromRecords},
 	{historyUnread, "", followsFromRecords},
 	{fleetUnread, "", followsFromRecords},
 	{usageUnread, "", followsFromRecords},
-	{sentence(health.RouteFailing), "See docs/outages.md#a-route-fails", func(t Trouble) bool { return t.Kind == upstreamKind }},
-	{sentence(health.CustomersRefused), "See docs/outages.md#most-customers-are-refused", nil},
-	{"The keys of", "Meanwhile, tokens whose key the gateway hasn't fetched get 503. " + otherAdvice, nil},
+	{health.RouteFailing, "See docs/outages.md#a-route-fails", func(t Trouble) bool { return t.Kind == upstreamKind }},
+	{health.CustomersRefused, "See docs/outages.md#most-customers-are-refused", nil},
+	{health.KeysOf, "Meanwhile, tokens whose key the gateway hasn't fetched get 503. " + otherAdvice, nil},
 }
 
 const (
@@ -78,21 +78,22 @@ const (
 	otherAdvice = "See docs/outages.md#other-notices"
 )
 
+// startsWith reports whether the entry has one of the titles above or of package health, or the start of one.
+func (t Trouble) startsWith(title string) bool { return strings.HasPrefix(t.Title, sentence(title)) }
+
 func startsWith(titles ...string) func(Trouble) bool {
-	return func(t Trouble) bool {
-		return slices.ContainsFunc(titles, func(title string) bool { return strings.HasPrefix(t.Title, title) })
-	}
+	return func(t Trouble) bool { return slices.ContainsFunc(titles, t.startsWith) }
 }
 
 var (
-	followsFromRecovery = startsWith(sentence(health.StoreUnavailable), storeUnread)
-	followsFromRecords  = startsWith("Usage can't be written", "The audit history can't be written", historyUnread, fleetUnread, usageUnread, keysUnread)
-	isRegistryDown      = startsWith("The registry can't be read", "The registry can't be written", "The registry hasn't been read")
+	followsFromRecovery = startsWith(health.StoreUnavailable, storeUnread)
+	followsFromRecords  = startsWith(health.UsageUnwritten, health.HistoryUnwritten, historyUnread, fleetUnread, usageUnread, keysUnread)
+	isRegistryDown      = startsWith(health.RegistryUnread, health.RegistryUnwritten, health.RegistryNeverRead)
 )
 
 // followsFromStore reports whether an entry may be due to the store's server, which often has the records and the registry too.
 func followsFromStore(t Trouble) bool {
-	needsStore := t.Title == sentence(health.RouteFailing) && strings.Contains(t.Text, "the gateway responded with 503")
+	needsStore := t.startsWith(health.RouteFailing) && strings.Contains(t.Text, health.GatewayResponded+"503")
 	return needsStore || t.Title == storeUnread || isRegistryDown(t) || followsFromRecords(t)
 }
 
@@ -153,7 +154,7 @@ func (t Trouble) explained() string {
 
 	if t.severity() == health.Critical {
 		advice := ""
-		if i := slices.IndexFunc(outages, func(o outage) bool { return strings.HasPrefix(t.Title, o.title) }); i >= 0 {
+		if i := slices.IndexFunc(outages, func(o outage) bool { return t.startsWith(o.title) }); i >= 0 {
 			advice = outages[i].advice
 		}
 		if advice != "" || !strings.Contains(t.Text, "docs/") {

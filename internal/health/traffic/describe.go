@@ -80,7 +80,7 @@ func (c Cause) ofFailure() string {
 	case c.Status == http.StatusGatewayTimeout:
 		return "the API didn't respond in time (504)"
 	}
-	return "the gateway responded with " + c.quoted()
+	return health.GatewayResponded + c.quoted()
 }
 
 // describeRefused quotes the refusal that most of the refused customers got.

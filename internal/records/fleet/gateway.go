@@ -33,6 +33,18 @@ type Gateway struct {
 	withoutHeartbeat bool // the gateway is of an older release, which writes no usage heartbeat
 }
 
+// ParseProblems returns the gateway's problems, which are the first g.Problems elements of g.Warnings.
+func (g Gateway) ParseProblems() (problems []health.Problem) {
+	for i, text := range g.Warnings {
+		if i < g.Problems {
+			problem := health.Parse(text)
+			problem.Link = g.Links[problem.Title]
+			problems = append(problems, problem)
+		}
+	}
+	return problems
+}
+
 // Instance is an instance of an upstream that fails, or can't be reached.
 type Instance struct {
 	Service string `json:"service"`
@@ -56,7 +68,7 @@ func (i Issuer) Problem() health.Problem {
 	if i.Name == OwnKeys {
 		source = OwnKeys
 	}
-	return health.Problem{Title: "the keys of " + source + " can't be read", Details: i.Error}
+	return health.Problem{Title: health.KeysOf + source + " can't be read", Details: i.Error}
 }
 
 // Limits of a report.
