@@ -12,5 +12,6 @@ ignore = {
 -- Two parameters hide the function index of write.lua, in functions that write nothing.
 files['**/decide.lua'].ignore = { '431/index' }
 
--- Only read_lease needs MAX_LIFETIME, and this script reads no lease. admitted is declared together with two counts.
+-- Only read_lease needs MAX_LIFETIME, and these scripts read no lease. admitted is declared together with two counts.
 files['**/count.lua'].ignore = { '113/MAX_LIFETIME', '311/admitted' }
+files['**/count_plain.lua'].ignore = { '113/MAX_LIFETIME' }

@@ -19,7 +19,7 @@ const (
 	busyEvents       = 500      // with this many queued events, writes become less frequent
 
 	writeInterval = 250 * time.Millisecond
-	gatherTime    = 5 * writeInterval / 2 // from the start of a write; so routine events are written at every third tick
+	gatherTime    = 5 * writeInterval / 2 // time that routine events wait after the start of a write: until the third tick
 	retryInterval = 2 * time.Second       // pause after an error if no events are queued
 	writeTimeout  = 10 * time.Second      // time limit for one batch
 	closeTimeout  = 2 * time.Second       // time limit for the last events
