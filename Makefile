@@ -130,7 +130,7 @@ sizing: servers modules ## Measure the memory of the gateway and of Redis
 	cd e2e && go test -run='^TestSizing$$' -v -timeout=$(TIMEOUT) . -compare
 
 # For make faults: a regular expression for SETUP/FAULT, how long to repeat them, the seed of an earlier run,
-# and whether to turn confirmation and recovery off.
+# and whether to turn confirmation, recovery and receipts off.
 ONLY := .
 FOR := 0
 SEED := 0

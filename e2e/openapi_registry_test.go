@@ -25,6 +25,7 @@ func registryCalls(id, keyID string) map[string]request {
 		"expireKey":     {method: http.MethodPatch, path: project + "/keys/" + keyID, body: `{"expires_at":"2099-01-01T00:00:00Z"}`},
 		"revokeKey":     {method: http.MethodDelete, path: project + "/keys/" + keyID},
 		"listChanges":   get("/registry/changes"),
+		"acceptLosses":  {method: http.MethodPost, path: "/registry/accept"},
 	}
 }
 
@@ -43,6 +44,7 @@ func (a *apiCheck) registry(t *testing.T) {
 	calls = registryCalls(id, regexp.MustCompile(`key_[0-9a-f]{16}`).FindString(issued.body))
 	for _, name := range []string{
 		"createProject", "changeProject", "getProject", "listProjects", "expireKey", "revokeKey", "listKeys", "removeProject", "listChanges",
+		"acceptLosses",
 	} {
 		a.send(manager, name, calls[name], 200)
 	}
@@ -68,7 +70,7 @@ func (a *apiCheck) registryErrors(t *testing.T) {
 		a.send(g.clientWith(t, ""), name, r, 401)
 		a.send(g.client(t, uuid.New()), name, r, 403)
 		a.send(manager, name, request{method: http.MethodOptions, path: r.path}, 405)
-		if name != "listProjects" && name != "listChanges" { // the others name the manager's own project
+		if strings.HasPrefix(r.path, "/registry/projects/") { // these name the manager's own project
 			a.send(manager, name, r, 409)
 		}
 		if r.body != "" {

@@ -184,5 +184,10 @@ func testRestore(t *testing.T, restore func(f *registryFleet, shell func(command
 	f.change(http.MethodDelete, revoked.keyPath(), "")
 	f.untilKeyGets(revoked.Key, http.StatusUnauthorized)
 	f.untilKeyGets(f.signUp("newer").Key, http.StatusOK)
+
+	for _, g := range f.gateways {
+		g.untilAdmin(t, "/readyz", "lacks confirmed changes")
+	}
+	f.change(http.MethodPost, "/registry/accept", "")
 	f.untilNoProblem()
 }

@@ -33,7 +33,7 @@ Run a gateway, with its settings (see docs/configuration.md):
   policy check|explain         check a policy file; show what it allows
   key create|inspect           sign a key; show what a key allows
   store copy                   move or back up leases and usage
-  registry import|copy         fill the registry from a policy or a registry
+  registry import|copy|accept  fill the registry; accept lost changes
   locks free-all               free a project's locks, directly in the store
 
 Add -h to any command to learn more. Other commands: version, completion

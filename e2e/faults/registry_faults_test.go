@@ -16,10 +16,10 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/relay"
 )
 
-// The titles of further notices.
+// Parts of further notices. One about the store may quote them, in place of their own.
 const (
-	unreadable  = "The registry can't be read"
-	unwritable  = "The registry can't be written"
+	unreadable  = "registry can't be read"
+	unwritable  = "registry can't be written"
 	notFollowed = "Another gateway doesn't follow the registry"
 )
 

@@ -611,6 +611,27 @@ paths:
         "431": {$ref: "#/components/responses/HeadersTooLarge"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/RegistryUnavailable"}
+  /registry/accept:
+    parameters:
+      - $ref: "#/components/parameters/RequestId"
+    post:
+      operationId: acceptLosses
+      tags: [registry]
+      security: [manager: []]
+      summary: Accept that the registry has lost confirmed changes.
+      description: |
+        Ends the problem "the registry lacks confirmed changes" at all gateways that read this registry. It puts nothing
+        back, so repeat the lost changes first. If nothing is missing, it changes nothing, so it's safe to repeat.
+      responses:
+        "200": {$ref: "#/components/responses/AcceptedLosses"}
+        "400": {$ref: "#/components/responses/InvalidRequest"}
+        "401": {$ref: "#/components/responses/Unauthorized"}
+        "403": {$ref: "#/components/responses/NotAManager"}
+        "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
+        "408": {$ref: "#/components/responses/RequestTimeout"}
+        "431": {$ref: "#/components/responses/HeadersTooLarge"}
+        "500": {$ref: "#/components/responses/Internal"}
+        "503": {$ref: "#/components/responses/RegistryUnavailable"}
 
 components:
   securitySchemes:
@@ -1580,6 +1601,28 @@ components:
             properties:
               changes: {type: array, items: {$ref: "#/components/schemas/Change"}}
               next_cursor: {$ref: "#/components/schemas/NextCursor"}
+    AcceptedLosses:
+      description: The receipts that were missing. Each stands for one change, and for the lost ones before it.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+        Cache-Control: {$ref: "#/components/headers/CacheControl"}
+      content:
+        application/json:
+          schema:
+            type: object
+            required: [accepted]
+            additionalProperties: false
+            properties:
+              accepted:
+                type: array
+                items:
+                  type: object
+                  required: [number, stamp, time]
+                  additionalProperties: false
+                  properties:
+                    number: {type: integer, minimum: 1}
+                    stamp: {$ref: "#/components/schemas/UUID"}
+                    time: {type: string, format: date-time}
     NotAManager:
       description: The credential isn't a manager's key, or its project is suspended or denied as unlisted.
       headers:
