@@ -14,12 +14,11 @@ import (
 	"time"
 )
 
-const apiWorkers = 50
-
 // overloadScene is an API that gets twice as many requests as it can serve. It waits instead of computing, so its
 // capacity doesn't depend on the machine.
 type overloadScene struct {
 	name      string
+	workers   int           // number of requests that the API works on at once
 	work      time.Duration // the API's time for one request
 	patience  time.Duration // time after which a client leaves
 	addresses int
@@ -39,12 +38,12 @@ func TestCompareOverload(t *testing.T) {
 
 	const fast = 100 * time.Millisecond
 	for _, scene := range []overloadScene{
-		{name: "client addresses: 1", work: fast, patience: 3 * time.Second, addresses: 1},
-		{name: "client addresses: 50", work: fast, patience: 3 * time.Second, addresses: 50},
-		{name: "client addresses: 10000", work: fast, patience: 3 * time.Second, addresses: 10_000},
-		{name: "bodies of 9 KB", work: fast, patience: 3 * time.Second, addresses: 10_000, body: 9000},
-		{name: "streamed answers", work: time.Second, patience: 5 * time.Second, addresses: 10_000, body: 100, streams: true},
-		{name: "a slow API", work: 4 * time.Second, patience: 15 * time.Second, addresses: 10_000},
+		{name: "client addresses: 1", workers: 50, work: fast, patience: 3 * time.Second, addresses: 1},
+		{name: "client addresses: 50", workers: 50, work: fast, patience: 3 * time.Second, addresses: 50},
+		{name: "client addresses: 10000", workers: 50, work: fast, patience: 3 * time.Second, addresses: 10_000},
+		{name: "bodies of 9 KB", workers: 50, work: fast, patience: 3 * time.Second, addresses: 10_000, body: 9000},
+		{name: "streamed answers", workers: 50, work: time.Second, patience: 5 * time.Second, addresses: 10_000, body: 100, streams: true},
+		{name: "a slow API", workers: 8, work: 4 * time.Second, patience: 15 * time.Second, addresses: 10_000},
 	} {
 		var cells []any
 		eachBinary(func(name, path string) {
@@ -60,10 +59,10 @@ func TestCompareOverload(t *testing.T) {
 func (s overloadScene) deliveredShare(t *testing.T, path string) float64 {
 	c := newLoadClient(t, startMeasured(t, path, settings{
 		"GATEWAY_UPSTREAM": s.startAPI(t), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
-		overloadSetting(t, path): fmt.Sprint(apiWorkers * 3 / 2), // as the manual advises
+		overloadSetting(t, path): fmt.Sprint(s.workers * 3 / 2), // as the manual advises
 	}))
 
-	capacity := apiWorkers / s.work.Seconds()
+	capacity := float64(s.workers) / s.work.Seconds()
 	buildUp := 3 * s.patience
 	measured := max(5*time.Second, 10*s.work)
 
@@ -105,10 +104,10 @@ func (s overloadScene) request(i int) request {
 	return r
 }
 
-// startAPI returns the URL of an API that works on apiWorkers requests at once, and queues the others. Like most, it
-// doesn't notice that a client has left.
+// startAPI returns the URL of an API that queues the requests for which no worker is free. Like most, it doesn't
+// notice that a client has left.
 func (s overloadScene) startAPI(t *testing.T) string {
-	workers := make(chan struct{}, apiWorkers)
+	workers := make(chan struct{}, s.workers)
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
 		event := func() {

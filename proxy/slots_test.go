@@ -199,6 +199,24 @@ func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 	}
 }
 
+func TestAfterAWait_UpstreamGetsTheNewIdentity(t *testing.T) {
+	t.Parallel()
+	keys, token := startIssuer(t)
+	g := startBusyGateway(t, func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.WriteString(w, r.Header.Get(proxy.HeaderPermissions))
+	}, withCapacity(1))
+
+	const issuer = "issuers: {login: {jwks_url: '%s/keys', audience: api, project: %s, role: authenticated, permissions: [%s]}}"
+	project := uuid.New()
+	g.setPolicy(issuer, keys, project, "read, write")
+	testkit.Eventually(t, "the keys are fetched", func() bool { return g.issuers.Status()["login"].Keys > 0 })
+	waiter := g.queue(requestText("GET /", "Authorization: Bearer "+token))
+
+	g.setPolicy(issuer, keys, project, "read")
+	g.free()
+	waiter.read(http.MethodGet).want(t, "the permissions that the upstream got", "read")
+}
+
 func TestAfterAWait_ClientIsCheckedAgain(t *testing.T) {
 	t.Parallel()
 	nothing := func(*net.TCPConn) {}

@@ -82,18 +82,26 @@ func TestEventStream_EndsWithCredentialAndAtShutdown(t *testing.T) {
 	}
 }
 
-func TestStreams_EndWhenNoLongerAdmitted(t *testing.T) {
-	t.Parallel()
+// startIssuer returns the URL of the issuer "login", which has its key set at /keys, and a token for the user "u".
+func startIssuer(t *testing.T) (keys, token string) {
+	t.Helper()
 	public, private, _ := ed25519.GenerateKey(nil) // never fails
-	keys := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
+	keys = startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.URL.Path == "/keys" {
 			fmt.Fprintf(w, `{"keys":[{"kty":"OKP","crv":"Ed25519","x":%q}]}`, base64.RawURLEncoding.EncodeToString(public))
 		}
 	})
+
 	token, err := jwt.NewWithClaims(jwt.SigningMethodEdDSA, jwt.MapClaims{"iss": "login", "aud": "api", "sub": "u", "exp": time.Now().Unix() + 3600}).SignedString(private)
 	if err != nil {
 		t.Fatal(err)
 	}
+	return keys, token
+}
+
+func TestStreams_EndWhenNoLongerAdmitted(t *testing.T) {
+	t.Parallel()
+	keys, token := startIssuer(t)
 	user, anon := "Authorization: Bearer "+token, "Authorization: Bearer "+newCredential(t, auth.Grant{Kind: auth.Anon})
 	cases := []struct{ header, old, with, reason string }{
 		{user, "issuers:", "x-removed:", "credential no longer accepted"},
