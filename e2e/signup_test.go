@@ -105,12 +105,14 @@ func TestExamples_Signup(t *testing.T) {
 	key := issuedKey.FindString(acme.see("/signup", signUp, "Copy it now"))
 	wantOrders(key, http.StatusOK)
 	testkit.Eventually(t, "the account shows the request", func() bool {
-		return strings.Contains(acme.open("/", nil), "Requests this month: 1 of 1000.")
+		return strings.Contains(acme.open("/", nil), "Credits this month: 2 of 1000.")
 	})
+	g.clientWith(t, key).do(get("/export")).want(http.StatusForbidden, "not_in_plan")
 
 	// A retry neither shows a key, nor takes the first one away, nor undoes a change of plan.
 	acme.see("/plan", url.Values{"plan": {"staff"}}, "offer this plan")
-	acme.see("/plan", url.Values{"plan": {"pro"}}, "1 of 1000000.")
+	acme.see("/plan", url.Values{"plan": {"pro"}}, "2 of 1000000.")
+	g.clientWith(t, key).do(get("/export")).want(http.StatusOK, "")
 	if page := acme.see("/signup", signUp, "Your plan is pro"); issuedKey.MatchString(page) || !strings.Contains(page, html.EscapeString(name)) {
 		t.Errorf("a repeated sign-up shows a key, or lacks the escaped name:\n%s", page)
 	}
@@ -125,7 +127,7 @@ func TestExamples_Signup(t *testing.T) {
 	other.see("/signup", url.Values{"name": {"two\nlines"}}, "choose another name")
 	other.see("/key", url.Values{"project_id": {id}}, "try again")
 	other.see("/signup", url.Values{"name": {"Other"}, "project_id": {id}}, "Copy it now")
-	other.see("/plan", url.Values{"plan": {"free"}, "project_id": {id}}, "Requests this month: 0 of 1000.")
+	other.see("/plan", url.Values{"plan": {"free"}, "project_id": {id}}, "Credits this month: 0 of 1000.")
 	acme.see("/", nil, "Your plan is pro")
 	wantOrders(key, http.StatusOK)
 

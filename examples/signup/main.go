@@ -1,5 +1,5 @@
 // Command signup is a web app on top of the gateway's registry. It signs a customer up, shows the key once, shows this
-// month's usage, and changes the plan. It needs LOCKS_URL, and a manager's key in LOCKS_KEY.
+// month's credits, and changes the plan. It needs LOCKS_URL, and a manager's key in LOCKS_KEY.
 //
 // A real form also needs a limit on sign-ups, such as a confirmed email address and a few attempts per client. Each
 // sign-up gets a free quota, and stays in the registry for ever.
@@ -192,7 +192,8 @@ func (s shop) changePlan(w http.ResponseWriter, r *http.Request, id uuid.UUID) e
 		return nil
 	}
 
-	// A real shop would take the payment here.
+	// A real shop would take the payment here, and set billing_day from the subscription. It would put a downgrade off
+	// until the next month; see docs/customers.md.
 	if err := s.registry.setPlan(r.Context(), id, plan); err != nil {
 		return err
 	}

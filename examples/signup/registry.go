@@ -36,11 +36,12 @@ type project struct {
 	Name   string `json:"name"`
 	Plan   string `json:"plan"`
 	Limits struct {
-		PerMonth *int64 `json:"requests_per_month"` // nil if there is no limit
+		PerMonth *int64 `json:"credits_per_month"` // nil if there is no limit
 	} `json:"limits"`
-	Usage struct {
-		ThisMonth *int64 `json:"this_month"` // nil while usage is unavailable
-	} `json:"usage"`
+	Usage *struct {
+		Credits     int64     `json:"credits_this_month"`
+		MonthEndsAt time.Time `json:"month_ends_at"`
+	} `json:"usage"` // nil while usage is unavailable
 }
 
 type key struct {
