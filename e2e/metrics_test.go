@@ -292,6 +292,7 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 		{[]string{"GatewayPostgresTimelineWentBack"}, causeTimelineSetback},
 		{[]string{"GatewayRegistryDown"}, causeRegistryOutage},
 		{[]string{"GatewayCustomersRefused"}, causeShutOut},
+		{[]string{"GatewayRoutesFailing"}, causeFailingRoute},
 		{[]string{"GatewayStoreSlow"}, causeSlowStore},
 		{[]string{"GatewayQuotaNearlyUsed"}, causeHighUsage},
 		{[]string{"GatewayJobFailed"}, causeFailedJob},

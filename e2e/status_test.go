@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"context"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -39,6 +41,39 @@ func causeShutOut(t *testing.T, p *prometheus) {
 		_, text := g.adminGet("/metrics")
 		return strings.Contains(text, "\ngateway_projects_shut_out 1")
 	})
+	p.scrape(g)
+}
+
+// causeFailingRoute has an API that hangs, and clients that leave as soon as it has their request.
+func causeFailingRoute(t *testing.T, p *prometheus) {
+	var leave atomic.Pointer[context.CancelFunc]
+	api := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		(*leave.Load())()
+		<-r.Context().Done()
+	}))
+	t.Cleanup(api.Close)
+
+	g := start(t, settings{"GATEWAY_UPSTREAM": api.URL})
+	key := g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New()})
+	for range 12 {
+		ctx, cancel := context.WithCancel(t.Context())
+		leave.Store(&cancel)
+		request, _ := http.NewRequestWithContext(ctx, http.MethodGet, g.public+"/orders", nil)
+		request.Header.Set("Authorization", "Bearer "+key)
+		if response, err := http.DefaultClient.Do(request); err == nil {
+			_ = response.Body.Close()
+			t.Fatalf("got the status %d from an API that hangs", response.StatusCode)
+		}
+	}
+
+	testkit.Eventually(t, "the route counts as failing", func() bool {
+		time.Sleep(time.Second / 2)
+		_, text := g.adminGet("/metrics")
+		return hasAll(text, []string{"\ngateway_routes_failing 1", `{code="client_left",operation="forward",status="499"} 12`})
+	})
+	if audited := g.stdout.String(); !strings.Contains(audited, `"status":499,"code":"client_left"`) {
+		t.Errorf("after the clients have left: got no line with 499 client_left in the audit log:\n%s", audited)
+	}
 	p.scrape(g)
 }
 

@@ -45,8 +45,18 @@ groups:
         annotations:
           summary: "Most customers are refused: {{ $value }} projects are shut out"
           description: >-
-            The policy no longer lists them, or their credentials are wrongly signed; gateway status says which.
-            Undo the last change of the policy file, the registry or the secret.
+            gateway status quotes the refusal. Undo the last change of the policy file, the registry, the secret
+            or the API, and see "Most customers are refused" in docs/outages.md.
+
+      - alert: GatewayRoutesFailing
+        expr: max by (job) (gateway_routes_failing) > 0
+        labels:
+          severity: critical
+        annotations:
+          summary: "Routes that fail for most of their customers: {{ $value }}"
+          description: >-
+            The API responds with 5xx, can't be reached, or hangs. gateway status names the routes and what
+            their customers get: see "A route fails" in docs/outages.md.
 
       - alert: GatewayNoNewLocks
         expr: |
