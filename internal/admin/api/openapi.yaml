@@ -391,7 +391,7 @@ paths:
       parameters:
         - name: name
           in: query
-          description: Only the project with this name, in any letter case.
+          description: Only the project with this name, in any spelling. If two fit equally well, the response is `409`.
           schema: {type: string}
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/Cursor"
@@ -402,6 +402,7 @@ paths:
         "403": {$ref: "#/components/responses/NotAManager"}
         "405": {$ref: "#/components/responses/RegistryMethodNotAllowed"}
         "408": {$ref: "#/components/responses/RequestTimeout"}
+        "409": {$ref: "#/components/responses/Conflict"}
         "431": {$ref: "#/components/responses/HeadersTooLarge"}
         "500": {$ref: "#/components/responses/Internal"}
         "503": {$ref: "#/components/responses/RegistryUnavailable"}
@@ -547,7 +548,7 @@ paths:
       security: [manager: []]
       summary: Let an issued key expire sooner.
       description: |
-        A later time changes nothing, and the response has the key as it is. Safe to retry.
+        A later time changes nothing, and the response has the key as it is, with `warnings`. Safe to retry.
       requestBody: {$ref: "#/components/requestBodies/Expiry"}
       responses:
         "200": {$ref: "#/components/responses/Key"}
@@ -572,7 +573,9 @@ paths:
       parameters:
         - name: signed
           in: query
-          description: Says that the id is that of a signed key. Without it, an unknown id gets `404`.
+          description: |
+            Says that the id is that of a signed key. Without it, an unknown id gets `404`. With it, the id of another
+            project's issued key gets `409`.
           schema: {type: boolean, default: false}
       responses:
         "200": {$ref: "#/components/responses/Key"}
@@ -1079,7 +1082,7 @@ components:
         - $ref: "#/components/schemas/Limits"
         - type: object
           properties:
-            name: {type: [string, "null"], maxLength: 100, description: "Unique in any letter case, and never a UUID."}
+            name: {type: [string, "null"], maxLength: 100, description: "Never a UUID. Unique, whatever its letter case, spaces and invisible characters."}
             plan: {type: [string, "null"], description: A plan of the policy file.}
             suspended: {enum: [fully, partly, false, null]}
     Project:
@@ -1090,6 +1093,7 @@ components:
           properties:
             project_id: {$ref: "#/components/schemas/UUID"}
             removed: {const: true}
+            warnings: {type: array, items: {$ref: "#/components/schemas/Sentence"}}
     Used: {type: integer, format: int64, minimum: 0}
     ProjectDetails:
       allOf:
@@ -1111,7 +1115,6 @@ components:
                 credits_today: {$ref: "#/components/schemas/Used"}
                 credits_this_month: {$ref: "#/components/schemas/Used"}
                 month_ends_at: {type: string, format: date-time, description: When the project's next month begins.}
-            warnings: {type: array, items: {$ref: "#/components/schemas/Sentence"}}
     IssuedKey:
       type: object
       required: [project_id, key_id, last_four, role, permissions, expires_at, revoked]
@@ -1124,12 +1127,14 @@ components:
         permissions: {type: array, items: {type: string}}
         expires_at: {type: [string, "null"], format: date-time}
         revoked: {type: boolean}
+        warnings: {type: array, items: {$ref: "#/components/schemas/Sentence"}}
     SignedKey:
       type: object
       description: The registry knows a signed key only if it was revoked.
       required: [project_id, key_id, signed, revoked]
       additionalProperties: false
       properties:
+        warnings: {type: array, items: {$ref: "#/components/schemas/Sentence"}}
         project_id: {$ref: "#/components/schemas/UUID"}
         key_id: {type: string}
         signed: {const: true}
@@ -1660,7 +1665,7 @@ components:
     Conflict:
       description: |
         The name is taken, the project exists with other values, or it has 100 live keys. Or the project is a manager,
-        or only the policy file names it.
+        or only the policy file names it. Or a key's id belongs to another project, or a name fits several.
       headers:
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
         Cache-Control: {$ref: "#/components/headers/CacheControl"}
