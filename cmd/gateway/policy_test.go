@@ -4,7 +4,9 @@ import (
 	"fmt"
 	"io"
 	"net/http/httptest"
+	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -130,6 +132,18 @@ projects: {`+devProject.String()+`: {name: Shop, plan: pro}}`)
 	wantTexts(t, printed(t, nil, "", "policy", "check", "--strict", file), "projects: Shop plans: pro issuers: https://login.example.test",
 		"/account line 3 role authenticated", "no credential needed for: all other paths, /hooks")
 	wantTexts(t, printed(t, map[string]string{"GATEWAY_PROXY_AUTH": "required"}, "", "policy", "check", file), "no credential needed for: /hooks")
+}
+
+func TestPolicyCheck_AcceptsThePoliciesOfTheManual(t *testing.T) {
+	page, err := os.ReadFile("../../docs/policy.md")
+	blocks := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllStringSubmatch(string(page), -1)
+	if len(blocks) == 0 {
+		t.Fatalf("docs/policy.md has no policy: %v", err)
+	}
+
+	for _, block := range blocks {
+		wantTexts(t, printed(t, map[string]string{"GATEWAY_UPSTREAM": "http://api"}, "", "policy", "check", "--strict", writePolicy(t, block[1])), "valid policy")
+	}
 }
 
 func TestCheck_PrintsWarnings(t *testing.T) {

@@ -24,7 +24,7 @@ type routesData struct {
 	Routes    []RouteRow
 	Issuers   []IssuerRow
 	Fleet     Fleet
-	HasTerms  bool // true if a route has a cost or a limit
+	HasTerms  bool // true if a route has a cost or a limit, or isn't billable
 	SendsPlan bool
 }
 
@@ -95,6 +95,8 @@ func describeTerms(route *routing.Route, plans []string) (terms []string) {
 		terms = append(terms, "cost "+number(route.Cost)+", or as in "+route.CostHeader)
 	case route.HasCost:
 		terms = append(terms, "cost "+number(route.Cost))
+	case route.Unbilled:
+		terms = append(terms, "not billable")
 	}
 	if !route.IsLimited() {
 		return terms
