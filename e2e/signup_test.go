@@ -112,7 +112,9 @@ func TestExamples_Signup(t *testing.T) {
 	// A retry neither shows a key, nor takes the first one away, nor undoes a change of plan.
 	acme.see("/plan", url.Values{"plan": {"staff"}}, "offer this plan")
 	acme.see("/plan", url.Values{"plan": {"pro"}}, "2 of 1000000.")
-	g.clientWith(t, key).do(get("/export")).want(http.StatusOK, "")
+	if got := g.clientWith(t, key).do(get("/export")); got.status != http.StatusOK {
+		t.Errorf("after the upgrade, /export got %v, want 200", got)
+	}
 	if page := acme.see("/signup", signUp, "Your plan is pro"); issuedKey.MatchString(page) || !strings.Contains(page, html.EscapeString(name)) {
 		t.Errorf("a repeated sign-up shows a key, or lacks the escaped name:\n%s", page)
 	}
