@@ -39,24 +39,32 @@ var (
 // allowances are a request's quotas per day and month, in the order in which they reset.
 type allowances [4]quota
 
+// The positions in allowances.
+const (
+	requestsToday = iota
+	creditsToday
+	requestsThisMonth
+	creditsThisMonth
+)
+
 // allowancesOf returns the allowances that apply to a request. They have no usage yet; see update.
 func allowancesOf(r *Record, limits *policy.Limits) (all allowances) {
 	if r.unbilled {
 		return all
 	}
 
-	all[0] = quota{limit: projectDay, allowed: limits.RequestsPerDay}
-	all[2] = quota{limit: projectMonth, allowed: limits.RequestsPerMonth}
+	all[requestsToday] = quota{limit: projectDay, allowed: limits.RequestsPerDay}
+	all[requestsThisMonth] = quota{limit: projectMonth, allowed: limits.RequestsPerMonth}
 	if price := r.account.price; price.isSet {
-		all[1] = quota{limit: creditsDay, allowed: limits.CreditsPerDay, cost: price.cost}
-		all[3] = quota{limit: creditsMonth, allowed: limits.CreditsPerMonth, cost: price.cost}
+		all[creditsToday] = quota{limit: creditsDay, allowed: limits.CreditsPerDay, cost: price.cost}
+		all[creditsThisMonth] = quota{limit: creditsMonth, allowed: limits.CreditsPerMonth, cost: price.cost}
 	}
 	return all
 }
 
 // exist reports whether there is any allowance.
 func (all *allowances) exist() bool {
-	return all[0].exists() || all[1].exists() || all[2].exists() || all[3].exists()
+	return slices.ContainsFunc(all[:], quota.exists)
 }
 
 // canRefuse reports whether there is an allowance that the request takes something from.
@@ -73,10 +81,10 @@ func (all *allowances) update(b usage.Balance) (fits bool) {
 		q.reset = period.End
 	}
 
-	set(&all[0], b.Today.Requests, day)
-	set(&all[1], b.Today.Credits, day)
-	set(&all[2], b.ThisMonth.Requests, b.Month)
-	set(&all[3], b.ThisMonth.Credits, b.Month)
+	set(&all[requestsToday], b.Today.Requests, day)
+	set(&all[creditsToday], b.Today.Credits, day)
+	set(&all[requestsThisMonth], b.ThisMonth.Requests, b.Month)
+	set(&all[creditsThisMonth], b.ThisMonth.Credits, b.Month)
 	return tightest(all[:]...).requestsLeft() > 0
 }
 

@@ -55,7 +55,5 @@ func setQuotaHeaders(c *fasthttp.RequestCtx, counter ratelimit.Counter, d store.
 // has several decisions, and the last one counts.
 func (q quota) replaceHeaders(c *fasthttp.RequestCtx, now time.Time) {
 	q.setSingleHeaders(c)
-	setHeader(c, "Ratelimit-Policy", "")
-	setHeader(c, "Ratelimit", "")
-	q.addToLists(c, now)
+	q.setLists(c, now, nil, nil)
 }

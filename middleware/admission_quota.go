@@ -87,11 +87,16 @@ func (q quota) setSingleHeaders(c *fasthttp.RequestCtx) {
 	setHeader(c, "X-Ratelimit-Reset", strconv.FormatInt(q.reset.Unix(), 10))
 }
 
-// addToLists adds the quota to the two headers of the IETF's draft-ietf-httpapi-ratelimit-headers. There, q is the
-// quota, w the window in seconds, r what remains, and t the seconds until the reset.
+// addToLists adds the quota to those that the two headers of the IETF's draft-ietf-httpapi-ratelimit-headers have.
 func (q quota) addToLists(c *fasthttp.RequestCtx, now time.Time) {
-	addMember(c, "Ratelimit-Policy", q.name, parameter{'q', q.allowed}, parameter{'w', int64(q.window / time.Second)})
-	addMember(c, "Ratelimit", q.name, parameter{'r', q.remaining()}, parameter{'t', q.secondsLeft(now)})
+	q.setLists(c, now, c.Response.Header.Peek("Ratelimit-Policy"), c.Response.Header.Peek("Ratelimit"))
+}
+
+// setLists sets those two headers to the given lists, followed by this quota. There, q is the quota, w the window in
+// seconds, r what remains, and t the seconds until the reset.
+func (q quota) setLists(c *fasthttp.RequestCtx, now time.Time, policies, states []byte) {
+	setHeader(c, "Ratelimit-Policy", withMember(policies, q.name, parameter{'q', q.allowed}, parameter{'w', int64(q.window / time.Second)}))
+	setHeader(c, "Ratelimit", withMember(states, q.name, parameter{'r', q.remaining()}, parameter{'t', q.secondsLeft(now)}))
 }
 
 type parameter struct {
@@ -99,15 +104,16 @@ type parameter struct {
 	value int64
 }
 
-// addMember adds a member like "day";r=5;t=60 to a header that is a list.
-func addMember(c *fasthttp.RequestCtx, header, name string, parameters ...parameter) {
-	list := append(make([]byte, 0, 256), c.Response.Header.Peek(header)...)
+// withMember returns a list with a further member like "day";r=5;t=60.
+func withMember(before []byte, name string, parameters ...parameter) string {
+	list := append(make([]byte, 0, 256), before...)
 	if len(list) > 0 {
 		list = append(list, ", "...)
 	}
+
 	list = append(append(append(list, '"'), name...), '"')
 	for _, p := range parameters {
 		list = strconv.AppendInt(append(list, ';', p.name, '='), p.value, 10)
 	}
-	setHeader(c, header, string(list))
+	return string(list)
 }

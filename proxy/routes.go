@@ -16,7 +16,7 @@ type route struct {
 	*routing.Route
 
 	service    *service    // nil if the route forwards nothing
-	costHeader *costHeader // nil if it has none
+	costHeader *costHeader // nil if the route has no cost_header
 	sendsPlan  bool        // true if its policy has send_plan: true
 }
 

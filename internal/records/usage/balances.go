@@ -39,10 +39,10 @@ type Balance struct {
 // balance is the Balance of a project that has a limit per day or month, without its reservations.
 type balance struct {
 	Balance
-	billingDay int       // from 1
+	billingDay int       // day on which its month begins, from 1 to 31
 	read       time.Time // time of the last read from the Storage
 	wanted     bool      // a request has asked for the balance since then
-	daysDue    time.Time // when the month's earlier days have to be read again; unused if it's a calendar month
+	daysDue    time.Time // time of the next read of the month's earlier days; a calendar month needs none
 }
 
 // advance moves a balance to the day and the month that contain now.

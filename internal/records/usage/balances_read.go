@@ -37,7 +37,7 @@ type storedAmounts struct{ today, month Amount }
 // loading is what a Meter remembers about reading all balances.
 type loading struct {
 	next          time.Time // time of the next read
-	nextLastMonth time.Time // from when on a read also looks for the projects of last month
+	nextLastMonth time.Time // time after which a read also looks for the projects of last month
 	total         Amount    // total of all projects in this calendar month
 	changed       time.Time // time of the last change of that total
 }

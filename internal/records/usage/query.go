@@ -48,6 +48,6 @@ type Row struct {
 	Caller   Caller
 	Estimate bool // the caller may have sent more; the rest is then in the row of kind Others
 	Counts
-	Credits int64 // 0 with ByCaller
+	Credits int64 // the charged credits; 0 with ByCaller
 	Hits    Hits  // empty with ByCaller
 }

@@ -56,6 +56,7 @@ func (r Request) sums() (s Sums) {
 		if other, found := countedAlsoAs[r.Limit]; found {
 			s.Hits[other] = 1
 		}
+
 		if r.Limit == LocksPerMinute || r.Limit == MaxLeases {
 			s.LockLimited = 1
 		} else {
