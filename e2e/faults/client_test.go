@@ -54,6 +54,10 @@ func (c client) send(op history.Op, gateway int) history.Request {
 	}
 	response, body, err := c.exchange(op, c.round.gateways[gateway].address)
 	r.Received = time.Since(c.round.start)
+	if err == nil {
+		c.round.witness.note(gateway, "", c.credential, response.StatusCode)
+	}
+
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED) && routes[op].method != http.MethodGet: // net/http may have sent a GET before
 		r.Outcome = history.NotApplied

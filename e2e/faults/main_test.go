@@ -7,6 +7,8 @@
 //
 // The registry has setups, clients and a judge of its own, in the files registry_* and package revocations.
 //
+// A witness judges the gateways' status in every round with lock clients, and in the setup with an API: see status_*.
+//
 // The seed decides the order of the faults, their lengths and their victims. It can't repeat how the
 // processes interleave.
 package faults
@@ -36,7 +38,7 @@ var (
 )
 
 func TestMain(m *testing.M) {
-	_ = flag.Set("test.parallel", strconv.Itoa(len(setups)+len(registrySetups))) // a default: trials wait most of the time
+	_ = flag.Set("test.parallel", strconv.Itoa(len(setups)+len(registrySetups)+len(apiFaults))) // a default: trials wait most of the time
 	flag.Parse()
 	logging.Disable() // go-redis would report every server that is down
 	if *seed == 0 {

@@ -74,7 +74,7 @@ func (r *round) judge(s setup, f fault) counts {
 		c.violations++
 		r.report(f, history.Violation{Kind: history.PauseTooLong, Detail: c.slowest.String()})
 	}
-	r.t.Logf("%s/%s: %v", s.name, f.name, c)
+	r.t.Logf("%s/%s: %v; %v", s.name, f.name, c, r.witness.looks)
 	r.saveIfFailed(f)
 	return c
 }

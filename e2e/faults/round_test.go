@@ -18,10 +18,11 @@ import (
 // round is one fault, with the clients that run before, during and after it.
 type round struct {
 	*deployment
-	t      *testing.T
-	random *rand.Rand // only for the fault: clients would draw from it in another order each time
-	start  time.Time
-	http   *http.Client
+	t       *testing.T
+	random  *rand.Rand // only for the fault: clients would draw from it in another order each time
+	start   time.Time
+	http    *http.Client
+	witness *witness
 
 	credentials [2]string // of the main project and the other one
 	counter     client    // of a new project, which has a small quota
@@ -41,7 +42,7 @@ type round struct {
 
 // play runs a round.
 func play(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
-	r := &round{deployment: d, t: t, random: random, start: time.Now()}
+	r := &round{deployment: d, t: t, random: random, start: time.Now(), witness: newWitness(t, d)}
 	r.http = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 100}, Timeout: 20 * time.Second}
 	defer r.http.CloseIdleConnections()
 	r.credentials = [2]string{r.mint(mainProject), r.mint(otherProject)}
@@ -57,10 +58,12 @@ func play(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
 	testkit.Eventually(t, "there are holders", func() bool { return r.addHolders() > 0 })
 	granting := false
 	r.underLoad(func() {
+		defer r.witness.watch(r.resting.Load)()
 		r.sleep(time.Second/2, time.Second)
 		r.began = time.Since(r.start)
 		f.inject(r)
 		r.ended = time.Since(r.start)
+		r.witness.setHealthy(true)
 		granting = r.grantsWithin(r.longestPause())
 		r.resumed = time.Since(r.start)
 		r.sleep(time.Second/2, time.Second)
