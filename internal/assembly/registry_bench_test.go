@@ -22,6 +22,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/internal/registry/changes/changestest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/stores"
 )
 
@@ -30,16 +31,25 @@ import (
 func BenchmarkRegistry(b *testing.B) {
 	server := pgtest.Start(b, "fsync=on", "shared_buffers=128MB")
 	for _, projects := range []int{10_000, 100_000} {
-		b.Run(fmt.Sprint("PostgreSQL/", projects), func(b *testing.B) { benchRegistry(b, server.NewDatabase(b).URL(), projects) })
-		b.Run(fmt.Sprint("file/", projects), func(b *testing.B) { benchRegistry(b, "bolt://"+b.TempDir()+"/registry.db", projects) })
+		b.Run(fmt.Sprint("PostgreSQL/", projects), func(b *testing.B) { benchRegistry(b, server.NewDatabase(b).URL(), "store", projects) })
+		b.Run(fmt.Sprint("file/", projects), func(b *testing.B) { benchRegistry(b, "bolt://"+b.TempDir()+"/registry.db", "store", projects) })
 	}
+
+	// A change waits for its receipt, which is stored beside the history. Above, that is a local file.
+	b.Run("receipts-in-PostgreSQL/10000", func(b *testing.B) {
+		url := server.NewDatabase(b).URL()
+		benchRegistry(b, url, url, 10_000)
+	})
+	b.Run("receipts-in-Redis/10000", func(b *testing.B) {
+		benchRegistry(b, server.NewDatabase(b).URL(), redistest.Start(b).URL(), 10_000)
+	})
 }
 
-func benchRegistry(b *testing.B, url string, projects int) {
+func benchRegistry(b *testing.B, url, history string, projects int) {
 	manager := uuid.New()
 	settings, err := configs.Load(map[string]string{
 		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE": "bolt://" + b.TempDir() + "/locks.db", "GATEWAY_STORE_TIMEOUT": "30s",
-		"GATEWAY_REGISTRY": url, "GATEWAY_REGISTRY_MANAGERS": manager.String(),
+		"GATEWAY_REGISTRY": url, "GATEWAY_REGISTRY_MANAGERS": manager.String(), "GATEWAY_AUDIT_HISTORY": history,
 	})
 	must(b, err)
 	customer, issuedKey := fillRegistry(b, settings, projects)

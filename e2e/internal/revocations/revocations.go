@@ -20,20 +20,20 @@ type History struct {
 
 	Limit    time.Duration // time that an ending may take to reach a gateway
 	HasLoss  bool          // true if the fault hides confirmed changes from a gateway for longer than a moment
-	Repaired time.Duration // from then on, no ended key may pass and no notice may be left
+	Repaired time.Duration // time from which no ended key may pass, and no notice may be left
 }
 
 // Ending is a confirmed revocation, suspension or removal.
 type Ending struct {
 	What      string
-	Gateway   int // the one that has confirmed it
+	Gateway   int // the gateway that has confirmed it
 	Confirmed time.Duration
 }
 
 // Process is one run of a gateway.
 type Process struct {
 	Gateway int
-	Name    string // as in notices
+	Name    string // the name that notices use
 	Started time.Duration
 }
 
@@ -48,7 +48,7 @@ type Pass struct {
 type Look struct {
 	Gateway        int
 	Sent, Received time.Duration
-	Unanswered     bool     // gateway status fails then too
+	Unanswered     bool     // true if no response came, which fails gateway status too
 	Critical       []string // title and text of each critical notice
 }
 
@@ -56,7 +56,7 @@ type Look struct {
 type Refusal struct {
 	Gateway int
 	Status  int
-	Issued  time.Duration // when the holder's key was issued
+	Issued  time.Duration // time at which the holder's key was issued
 	Sent    time.Duration
 }
 
@@ -75,8 +75,8 @@ const (
 type Violation struct {
 	Kind    Kind
 	Detail  string
-	Pass    *Pass    // for Unnoticed
-	Refusal *Refusal // for LockLost
+	Pass    *Pass    // set if the kind is Unnoticed
+	Refusal *Refusal // set if the kind is LockLost
 }
 
 func (v Violation) String() string { return string(v.Kind) + ": " + v.Detail }
