@@ -291,6 +291,7 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 		{[]string{"GatewayPostgresRowBlocked", "GatewayPostgresStandbyLost"}, causePostgresProblems},
 		{[]string{"GatewayPostgresTimelineWentBack"}, causeTimelineSetback},
 		{[]string{"GatewayRegistryDown"}, causeRegistryOutage},
+		{[]string{"GatewayRegistryLacksChanges"}, causeRegistryLoss},
 		{[]string{"GatewayCustomersRefused"}, causeShutOut},
 		{[]string{"GatewayRoutesFailing"}, causeFailingRoute},
 		{[]string{"GatewayStoreSlow"}, causeSlowStore},
@@ -376,6 +377,17 @@ func causeRegistryOutage(t *testing.T, p *prometheus) {
 	if query := "gateway_registry_projects == 1 and gateway_registry_keys == 2 and gateway_registry_change == 3"; len(p.query(query)) != 1 {
 		t.Errorf("after one project and two keys, this doesn't hold: %s", query)
 	}
+}
+
+// causeRegistryLoss starts a second gateway with an empty registry.
+func causeRegistryLoss(t *testing.T, p *prometheus) {
+	store := startRedis(t).URL()
+	_, manager := startShopGateway(t, settings{"GATEWAY_STORE": store})
+	manager.do(registryCalls(uuid.NewString(), "")["createProject"]).want(http.StatusCreated, "")
+
+	g, _ := startShopGateway(t, settings{"GATEWAY_STORE": store})
+	g.untilAdmin(t, "/readyz", "lacks confirmed changes")
+	p.scrape(g)
 }
 
 func causeSlowStore(t *testing.T, p *prometheus) {

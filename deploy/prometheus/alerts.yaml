@@ -24,6 +24,17 @@ groups:
             Known customers and keys still work, but sign-ups and revocations don't. Don't restart a gateway
             meanwhile, or its customers get 503: see "When the database is down" in docs/registry.md.
 
+      - alert: GatewayRegistryLacksChanges
+        expr: gateway_registry_lacks_changes == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: The registry of gateway {{ $labels.instance }} lacks confirmed changes
+          description: >-
+            Revoked keys may work. If the gateway reads the wrong database, correct that. Otherwise repeat what was
+            lost, and run "gateway registry accept": see "After a restore" in docs/registry.md.
+
       # Anyone can cause a 503 with the code key_unknown, so this alert and the next leave it out.
       - alert: GatewayErrors
         expr: |
