@@ -161,6 +161,7 @@ func TestRegistry_LoadsOnePageAtATime(t *testing.T) {
 
 func liveHeap() int64 {
 	runtime.GC()
+	runtime.GC() // only the second one frees bbolt's pool of pages
 	var stats runtime.MemStats
 	runtime.ReadMemStats(&stats)
 	return int64(stats.HeapAlloc) //nolint:gosec // far below the limit
