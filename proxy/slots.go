@@ -23,12 +23,14 @@ var errCallerChanged = middleware.Unauthorized("Not accepted: the credential or 
 
 // acquireSlots waits until the exchange may use the upstream. It returns an error if the request must not be sent.
 func (x *exchange) acquireSlots() error {
-	// The slots of subscriptions can stay taken for hours, so a request must not wait for one while it holds capacity.
-	first, second := x.acquireCapacity, x.acquireSlotOfKind
+	var hasSlots bool
 	if x.asksToSubscribe() {
-		first, second = second, first
+		// These slots can stay taken for hours, so a request must not wait for one while it holds capacity.
+		hasSlots = x.acquireSlotOfKind() && x.acquireCapacity()
+	} else {
+		hasSlots = x.acquireCapacity() && x.acquireSlotOfKind()
 	}
-	if !first() || !second() {
+	if !hasSlots {
 		return errNoSlot
 	}
 
@@ -68,7 +70,7 @@ func (x *exchange) acquireSlotOfKind() (ok bool) {
 
 // asksToSubscribe reports whether the request asks for a WebSocket, or is a GET that asks for an event stream.
 func (x *exchange) asksToSubscribe() bool {
-	return x.kind == kindWebSocket || x.kind == kindEventStream && x.client.IsGet()
+	return x.kind == kindWebSocket || (x.kind == kindEventStream && x.client.IsGet())
 }
 
 func (x *exchange) hasWaited() bool { return x.capacity.WasWaitedFor() || x.slot.WasWaitedFor() }
@@ -76,7 +78,7 @@ func (x *exchange) hasWaited() bool { return x.capacity.WasWaitedFor() || x.slot
 // leftWhileWaiting reports whether the client has left since the supervisor's last check.
 func (x *exchange) leftWhileWaiting() bool {
 	closingMeansLeaving := x.seenOpen.Load() && time.Since(x.started) > longWait
-	return socket.Broken(x.clientConn) || closingMeansLeaving && x.hasJustClosed()
+	return socket.Broken(x.clientConn) || (closingMeansLeaving && x.hasJustClosed())
 }
 
 // hasJustClosed reports whether the client has closed its connection, and the supervisor hasn't seen that yet.

@@ -28,7 +28,7 @@ func New(limit int) *Slots {
 type Slot struct {
 	of      *Slots
 	client  netip.Addr
-	arrived time.Time     // when the request arrived; zero if it didn't have to wait
+	arrived time.Time     // the request's time of arrival; zero if it didn't have to wait
 	wait    time.Duration // the request's age when it got the slot
 }
 
