@@ -105,7 +105,7 @@ type gateway struct {
 
 // process is one run of a gateway.
 type process struct {
-	name    string // as in notices
+	name    string // the name that notices use
 	started time.Time
 }
 
