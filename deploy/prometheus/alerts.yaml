@@ -170,10 +170,11 @@ groups:
         labels:
           severity: info
         annotations:
-          summary: Project {{ $labels.project }} has used {{ $value | humanizePercentage }} of its requests for this {{ $labels.period }}
+          summary: Project {{ $labels.project }} has used {{ $value | humanizePercentage }} of its requests or credits for this {{ $labels.period }}
           description: >-
-            At 100%, its requests get 429 until the {{ $labels.period }} ends in UTC. Tell the customer, or raise
-            requests_per_{{ $labels.period }} in the policy file or the registry. "gateway usage --by caller" shows who sends them.
+            At 100%, its requests are refused until its {{ $labels.period }} ends. Tell the customer, or raise
+            requests_per_{{ $labels.period }} or credits_per_{{ $labels.period }} in the policy file or the registry.
+            The console says which, and "gateway usage --by caller" shows who sends the requests.
 
       - alert: GatewayLeaseLimitReached
         expr: sum(increase(gateway_lease_decisions_total{verdict="lease_limit_reached"}[5m])) > 0
