@@ -89,10 +89,8 @@ func (s registrySetup) deploy(t *testing.T, random *rand.Rand) *registryRound {
 	}}, true)
 
 	// The faults that the registry shares with the locks need a round.
-	r.round = &round{deployment: d, t: t, random: random, start: time.Now()}
-	r.http = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 100}, Timeout: 20 * time.Second}
+	r.round = newRound(t, d, random)
 	t.Cleanup(r.http.CloseIdleConnections)
-	r.credentials = [2]string{r.mint(mainProject), r.mint(otherProject)}
 
 	r.seen.Limit = revocationTime
 	if quick() {

@@ -40,12 +40,17 @@ type round struct {
 	released []client // leases that would outlast the round
 }
 
-// play runs a round.
-func play(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
+func newRound(t *testing.T, d *deployment, random *rand.Rand) *round {
 	r := &round{deployment: d, t: t, random: random, start: time.Now(), witness: newWitness(t, d)}
 	r.http = &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 100}, Timeout: 20 * time.Second}
-	defer r.http.CloseIdleConnections()
 	r.credentials = [2]string{r.mint(mainProject), r.mint(otherProject)}
+	return r
+}
+
+// play runs a round.
+func play(t *testing.T, d *deployment, f fault, random *rand.Rand) *round {
+	r := newRound(t, d, random)
+	defer r.http.CloseIdleConnections()
 	r.counter = r.newClient(r.mint(uuid.New()), "quota", 0)
 	defer r.saveIfFailed(f)
 
