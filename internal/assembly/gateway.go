@@ -18,7 +18,6 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/console"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
-	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/records"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/registry"
@@ -41,7 +40,6 @@ type Gateway struct {
 	issuers  *auth.Issuers
 
 	secretFingerprints func() []string
-	traffic            *traffic.Watch
 
 	registry        *registry.Registry       // nil without GATEWAY_REGISTRY
 	withoutRegistry atomic.Pointer[[]string] // names of the other gateways that don't follow the registry
@@ -125,12 +123,12 @@ func (g *Gateway) open(config Config) error {
 		return err
 	}
 
-	g.watchTraffic()
+	g.registerTrafficMetrics()
 	g.assemble(&middleware.Admission{
 		Credentials: credentials, Policy: g.currentPolicy, Store: g.store, StoreTimeout: g.settings.StoreTimeout,
 		Patience: middleware.NewPatience(g.breaker.Wait, clientconn.PublicLimit()/2), // half of the connections may wait for the store
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
-		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, Registry: g.registry, Traffic: g.traffic,
+		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, Registry: g.registry, Traffic: g.records.Traffic,
 		OnCredential: g.records.Keys.Note, OnExpired: g.records.Keys.Note,
 	})
 

@@ -16,7 +16,7 @@ func (g *Gateway) problems() []health.Problem {
 	return slices.Concat(
 		g.storeProblems(),
 		g.recoveryProblems(),
-		g.traffic.Problems(),
+		g.records.Traffic.Problems(),
 		health.Of("the audit log can't be written", g.audit.Err()),
 		health.Of("the audit log can't be opened again", g.auditFile.Err()),
 		g.policyProblems(),

@@ -1,5 +1,6 @@
 // Package records opens and closes what a gateway remembers about its work: the audit history, usage, the watched
-// jobs, and the lists of keys and gateways. Each has a package below this one.
+// jobs, and the lists of keys and gateways. Each has a package below this one. It also starts package traffic,
+// which keeps one row beside them.
 //
 // No request waits for a record. They are written in the background, to the server that has the audit history. Without
 // such a server, they stay in the gateway's memory.
@@ -20,6 +21,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/history"
@@ -52,6 +54,7 @@ type Records struct {
 	Usage   *usage.Meter
 	Jobs    *jobs.Watcher
 	Keys    *keys.Recorder
+	Traffic *traffic.Watch
 	Fleet   *fleet.Fleet // nil until JoinFleet
 	Shared  bool         // false if usage and the lists are only in this gateway's memory
 
@@ -89,6 +92,14 @@ func Open(config Config) (*Records, error) {
 		Lists: r.lists, Private: !r.Shared, Policy: config.Policy, Logger: config.Logger, IssuedExpiry: config.IssuedExpiry,
 		Short:    func() bool { return rows.UsageRoom().Short },
 		HasOlder: func(ctx context.Context) (bool, error) { return r.Fleet.HasOlder(ctx) },
+	})
+
+	r.Traffic = traffic.Start(traffic.Config{
+		Lists: r.lists, Logger: config.Logger,
+		IsBlocked: func(id uuid.UUID) bool {
+			project := config.Policy().Project(id)
+			return project.Suspended || project.Removed
+		},
 	})
 
 	return r, nil
@@ -160,6 +171,7 @@ func (r *Records) Close(shutdownEnd time.Time) {
 	var writes sync.WaitGroup
 	writes.Go(func() { r.Jobs.Close(ctx) })
 	writes.Go(func() { r.Keys.Close(ctx) })
+	writes.Go(func() { r.Traffic.Close(ctx) })
 	writes.Go(func() { r.Usage.Close(ctx) })
 	writes.Wait()
 
