@@ -1,0 +1,180 @@
+package e2e
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+)
+
+// notices returns the gateway's notices of one severity.
+func (g *gateway) notices(severity health.Severity) (found []health.Notice) {
+	g.t.Helper()
+	_, body := g.adminGet("/notices")
+	var all []health.Notice
+	if err := json.Unmarshal([]byte(body), &all); err != nil {
+		g.t.Fatalf("/notices: %v in %s", err, body)
+	}
+
+	for _, n := range all {
+		if n.Severity == severity {
+			found = append(found, n)
+		}
+	}
+	return found
+}
+
+// says reports whether a notice of this severity has a text.
+func (g *gateway) says(severity health.Severity, text string) bool {
+	return strings.Contains(fmt.Sprint(g.notices(severity)), text)
+}
+
+func TestStatus_SeesWhatBrowsersOnAnotherOriginGet(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	cases := together(t)
+	defer cases.wait()
+
+	for name, c := range map[string]struct {
+		preflight int // status of a preflight during the outage
+		want      string
+	}{
+		"only preflights work": {http.StatusNoContent, "for the only active project, mostly because the API responded with 500"},
+		"preflights fail too":  {http.StatusServiceUnavailable, "anonymous requests to GATEWAY_UPSTREAM fail"},
+	} {
+		cases.run(name, func(t *testing.T) {
+			var isBroken atomic.Bool
+			var served atomic.Int64
+			api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				w.Header().Set("Access-Control-Allow-Origin", "*")
+				w.Header().Set("Access-Control-Allow-Headers", "Authorization")
+				w.Header().Set("Access-Control-Max-Age", "0") // so each request has a preflight
+				switch isPreflight := r.Method == http.MethodOptions; {
+				case isBroken.Load() && isPreflight:
+					w.WriteHeader(c.preflight)
+				case isBroken.Load():
+					w.WriteHeader(http.StatusInternalServerError)
+				case !isPreflight:
+					served.Add(1)
+				}
+			}))
+			t.Cleanup(api.Close)
+
+			g := start(t, settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required"})
+			key := g.mint(t, auth.Grant{Kind: auth.Anon, Project: uuid.New()})
+			site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+				fmt.Fprintf(w, `<!doctype html><script>setInterval(() => fetch(%q, {headers: {Authorization: "Bearer %s"}}).catch(() => {}), 500)</script>`,
+					g.public+"/orders", key)
+			}))
+			t.Cleanup(site.Close)
+
+			openTab(t).do(chromedp.Navigate(site.URL))
+			testkit.Eventually(t, "the page is served", func() bool { return served.Load() >= 40 })
+			if critical := g.notices(health.Critical); len(critical) > 0 {
+				t.Fatalf("while the page is served: got %+v, want nothing critical", critical)
+			}
+
+			isBroken.Store(true)
+			began := time.Now()
+			testkit.Eventually(t, "status is critical", func() bool {
+				time.Sleep(time.Second)
+				return g.says(health.Critical, c.want)
+			})
+			t.Logf("critical after %.0f s", time.Since(began).Seconds())
+		})
+	}
+}
+
+func TestStatus_DaysRoutineRaisesNothingThatLasts(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	redis := startRedis(t)
+	first := start(t, settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page")})
+	second := start(t, first.settings)
+	projects := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
+
+	// serve sends each customer's requests for a while, and expects calm.
+	serve := func(during string, d time.Duration, gateways ...*gateway) {
+		t.Helper()
+		for began := time.Now(); time.Since(began) < d; time.Sleep(time.Second) {
+			for _, g := range gateways {
+				for _, project := range projects {
+					g.client(t, project).do(get("/page"))
+				}
+			}
+			if critical := first.notices(health.Critical); len(critical) > 0 {
+				t.Fatalf("%s: got %+v, want nothing critical", during, critical)
+			}
+		}
+	}
+
+	serve("at the start", 5*time.Second, first, second)
+	for _, g := range []*gateway{first, second} {
+		g.stop()
+		g.run()
+		serve("during a rolling restart", 10*time.Second, first, second)
+	}
+
+	// The killed gateway's last report is made older, instead of waiting for minutes.
+	second.kill()
+	ageReports := func(by time.Duration) {
+		const list = "{audit}{lists}:gateways"
+		client := redis.Client(t)
+		for field, value := range client.HGetAll(t.Context(), list).Val() {
+			var row map[string]any
+			if json.Unmarshal([]byte(value), &row) == nil && strings.HasSuffix(fmt.Sprint(row["name"]), fmt.Sprint("-", second.process.Pid)) {
+				row["reported_at"] = time.Now().Add(-by)
+				aged, _ := json.Marshal(row)
+				client.HSet(t.Context(), list, field, aged)
+			}
+		}
+	}
+
+	ageReports(2 * time.Minute)
+	if !first.says(health.Critical, "has fallen silent") {
+		t.Errorf("two minutes after a gateway was killed: got %+v, want it to be critical", first.notices(health.Critical))
+	}
+	ageReports(6 * time.Minute)
+	if !first.says(health.Warning, "has fallen silent") {
+		t.Errorf("six minutes after a gateway was killed: got the warnings %+v, want one about it", first.notices(health.Warning))
+	}
+
+	serve("after a gateway was killed", 10*time.Second, first)
+	serve("without traffic", 80*time.Second)
+}
+
+func TestStatus_PrintsOneNoticeForOneOutage(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	database := pgtest.Start(t)
+	g, _ := startShopGateway(t, settings{"GATEWAY_STORE": database.URL(), "GATEWAY_REGISTRY": database.URL(), "GATEWAY_STORE_TIMEOUT": "2s"})
+	customer := g.client(t, uuid.MustParse(g.settings["GATEWAY_REGISTRY_MANAGERS"]))
+
+	database.Kill()
+	testkit.Eventually(t, "all parts have noticed", func() bool {
+		customer.read("key")
+		time.Sleep(time.Second)
+		_, body := g.adminGet("/readyz")
+		return hasAll(body, []string{"the registry can't be read", "usage can't be written", "the audit history can't be written"})
+	})
+
+	r := call(t, nil, "", "status", "--admin", g.admin)
+	parts := []string{"critical  The store is unavailable", "the registry can't be read", "usage can't be written", "docs/outages.md#when-the-store-is-down"}
+	if r.code != 1 || strings.Count(r.stdout, "\n") != 2 || strings.Contains(r.stdout, "?") || !hasAll(r.stdout, parts) {
+		t.Errorf("gateway status without its database: got %+v; want the exit code 1, and one title and one line with %q", r, parts)
+	}
+	t.Log(r.stdout)
+	g.kill() // it would wait for the store
+}
