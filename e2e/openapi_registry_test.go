@@ -42,6 +42,15 @@ func (a *apiCheck) registry(t *testing.T) {
 	a.send(manager, "revokeKey", signed, 200)
 
 	calls = registryCalls(id, regexp.MustCompile(`key_[0-9a-f]{16}`).FindString(issued.body))
+	manager.do(calls["expireKey"]).want(http.StatusOK, "")
+	later := calls["expireKey"]
+	later.body = `{"expires_at":"2100-01-01T00:00:00Z"}`
+	unchanged := manager.do(later)
+	a.checkResponse("expireKey", unchanged, 200)
+	if !strings.Contains(unchanged.body, `"warnings"`) {
+		t.Errorf("a later expiry got %s, want warnings", unchanged.body)
+	}
+
 	for _, name := range []string{
 		"createProject", "changeProject", "getProject", "listProjects", "expireKey", "revokeKey", "listKeys", "removeProject", "listChanges",
 		"acceptLosses",
@@ -78,6 +87,12 @@ func (a *apiCheck) registryErrors(t *testing.T) {
 			a.send(manager, name, r, 413)
 		}
 	}
+
+	// Only 0.6.0 registers two names that look alike.
+	database.Exec(t, `INSERT INTO gateway_registry.changes
+		SELECT n, gen_random_uuid(), now(), '', '', gen_random_uuid(), '', json_build_object('name', 'a' || repeat(' ', n) || 'b')
+		FROM generate_series(1, 2) AS n`)
+	a.send(manager, "listProjects", get("/registry/projects?name=a+++b"), 409)
 
 	database.Kill()
 	for name, r := range registryCalls(uuid.NewString(), "key_0123456789abcdef") {
