@@ -7,9 +7,11 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/wait"
 )
 
 // holder starts and stops the command. Outside of tests, it's a job.Holder.
@@ -34,6 +36,21 @@ type command struct {
 	stopped int       // exitLost or exitTimeout once the command has been told to stop; otherwise 0
 	freed   bool      // an operator has freed the lock
 	killAt  time.Time // end of the grace period
+
+	messages sync.WaitGroup // those that are still being written
+}
+
+// messageTime is how long the supervision of a command waits for a message to be written.
+const messageTime = 100 * time.Millisecond
+
+// withoutBlocking prints a message while the command may be running. Stderr can block, as a full pipe does, and the
+// command has to be stopped in time even so.
+func (c *command) withoutBlocking(write func()) {
+	c.messages.Add(1)
+	wait.For(messageTime, func() {
+		defer c.messages.Done()
+		write()
+	})
 }
 
 // execute starts the command, and waits for it and for everything it has started.
@@ -45,6 +62,7 @@ func (c *command) execute(ctx context.Context) error {
 	}
 
 	c.started = time.Now()
+	defer c.messages.Wait()
 
 	ticker := time.NewTicker(100 * time.Millisecond)
 	defer ticker.Stop()
@@ -56,7 +74,7 @@ func (c *command) execute(ctx context.Context) error {
 			c.sayDeath(ctx)
 			late = time.After(time.Second)
 		case <-late:
-			c.note("the command has ended, but processes that it started are still running: waiting for them")
+			c.withoutBlocking(func() { c.note("the command has ended, but processes that it started are still running: waiting for them") })
 		case <-ticker.C:
 			c.protect(ctx)
 		}
@@ -68,7 +86,7 @@ func (c *command) execute(ctx context.Context) error {
 func (c *command) sayDeath(ctx context.Context) {
 	stoppedByUs := c.stopped != 0 || ctx.Err() != nil
 	if death := c.holder.Death(); death != "" && !stoppedByUs {
-		c.say("the command died of %s", death)
+		c.withoutBlocking(func() { c.say("the command died of %s", death) })
 	}
 }
 
@@ -140,9 +158,9 @@ func (c *command) whyTimedOut() string {
 
 // stop prints why, asks the command to end, and starts the grace period. code becomes the exit code of gateway run.
 func (c *command) stop(code int, why string) {
+	c.withoutBlocking(func() { c.say("%s", why) })
 	c.stopped = code
 	c.killAt = time.Now().Add(c.Grace)
-	c.say("%s", why)
 	c.holder.Terminate()
 }
 

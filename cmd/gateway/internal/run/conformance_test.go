@@ -45,6 +45,8 @@ type scenario struct {
 	Requests              []step
 	Told, Returns         *window
 	Warned                []window
+
+	stderrTakes float64 // seconds for which each write blocks
 }
 
 type work struct {
@@ -88,6 +90,13 @@ var lateSignal = scenario{
 	Requests: []step{{Send: "acquire", Get: "granted"}, {Send: "read mark", Get: "free"}, {Send: "release", At: window{1, 2}, Get: "released"}},
 }
 
+// blockedStderr is what a pipe to a pager does, or a terminal after Ctrl-S.
+var blockedStderr = scenario{
+	Name: "stops the command in time although stderr blocks", stderrTakes: 10,
+	TTL: 300, WorkTimeout: 2, Work: work{Takes: 60}, Told: &window{2, 2.3}, Result: "timed out",
+	Requests: []step{{Send: "acquire", Get: "granted"}, {Send: "release", At: window{2, 13}, Get: "released"}},
+}
+
 func TestConformance(t *testing.T) {
 	var suite struct {
 		Responses map[string]response
@@ -97,7 +106,7 @@ func TestConformance(t *testing.T) {
 	if err := cmp.Or(err, json.Unmarshal(text, &suite)); err != nil {
 		t.Fatal(err)
 	}
-	for _, s := range append(suite.Scenarios, lateSignal) {
+	for _, s := range append(suite.Scenarios, lateSignal, blockedStderr) {
 		if s.WallClock != nil || s.Work.IgnoresLoss {
 			continue // only the client's own tests can move its clock, and a command can't ignore SIGKILL
 		}
@@ -165,6 +174,7 @@ func (p *player) play() {
 
 // Write is the stderr of gateway run.
 func (p *player) Write(line []byte) (int, error) {
+	time.Sleep(seconds(p.stderrTakes))
 	if len(p.Warned) == 0 || !bytes.Contains(line, []byte("a renewal was refused")) {
 		return p.stderr.Write(line)
 	}
