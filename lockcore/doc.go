@@ -59,4 +59,18 @@
 // exactly, until the year 2255.
 //
 // E and D are whole milliseconds, so clients see their exact values.
+//
+// # Adding a field to a lease
+//
+// Don't append it to the stored lease. In Redis, a released gateway reads everything after the
+// fourth space as the holder, and in the local file it takes a longer record for a corrupt one.
+//
+//  1. Add a scalar field to [Lease], which has to stay comparable. Add cases to step.json, then
+//     change step.go and lease.lua.
+//  2. Store it in a new key, bucket and table, together with the lease's fencing token. An older
+//     gateway replaces a lease without touching that record, so it counts only while the tokens
+//     are equal. The permissions that the manual gives the Redis and PostgreSQL users have to
+//     stay sufficient.
+//  3. Carry it through a recovery (package ledger and restore.lua) and through gateway store copy.
+//  4. Test it beside the last release, with startPrevious in e2e.
 package lockcore

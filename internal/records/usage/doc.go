@@ -25,4 +25,23 @@
 // Totals are exact. Callers are counted with the Space-Saving algorithm: a full list drops its least busy caller, and a
 // new caller is ranked as if it had already sent as much as the dropped one, because it may have. So a busy caller is
 // found among any number of others, and a caller's count is never too high. An [Answer] says when it may be too low.
+//
+// # Adding a column
+//
+// Released gateways run beside ours, and must neither lose the column nor trip over it. Follow the credits:
+//
+//  1. Add it to [Sums] and its add, and to Fields as a new last part. Leave RequestFields, CreditFields and [Counts] as
+//     they are: their stored texts have a fixed length for released gateways. store copy takes whatever Fields has.
+//  2. In Redis and the local file, give it a field NAME:UUID in each period's hash. Released gateways skip that field, and
+//     delete it with its period, which they wouldn't do with a key of its own. Write it in the same step as the other sums
+//     (usage_add.lua and local.go), so that a repeated write counts once.
+//  3. In PostgreSQL, add a column with a default, and a function that calls the last one, as 002_credits.sql does. The
+//     source of a copy isn't migrated, so it may lack the column.
+//  4. Store the refusals of a new limit under an old one too (countedAlsoAs), or released gateways take them for those of
+//     caller_requests_per_day.
+//  5. Log it in close.go, draw it in the judge (usagetest.RunFaults), and put the column last in /usage and its CSV. Say
+//     what it lacks while an older gateway runs.
+//
+// The lists aren't the place for it. They aren't durable enough for a bill, and a released gateway drops the members that
+// it doesn't know when it rewrites a row.
 package usage

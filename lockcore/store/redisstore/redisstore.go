@@ -9,6 +9,27 @@
 //
 // Redis can lose what it has acknowledged. Two things in [Config] protect leases from that: replicas confirm each lock
 // operation (confirm.go), and the gateways put back what was lost (recovery.go).
+//
+// # What else starts a recovery
+//
+// Besides a restart, a failover, a flush and an eviction, these events start a recovery, with its pause:
+//
+//   - A primary gets its first replica, or has had no replica for repl-backlog-ttl.
+//   - The clock of Redis is set back.
+//   - A gateway reaches Redis more than a minute after a loss, and has leases to put back.
+//   - Rarely, the gateways mistake the move of a cluster's hash slot for a failover. That recovery is on one node only.
+//
+// # Releases that aren't put back
+//
+// Gateways remember only releases that have ended a lease. Otherwise, a release with an outdated lock token could free
+// the lease of another client. For example, gateway A grants a lease and then freezes, and Redis is emptied. The client
+// sends its release to gateway B, which finds no lease and responds with 204. When A resumes, it puts the lease back.
+// B doesn't repeat the release, so the lock is taken until the lease expires.
+//
+// If Redis is short of memory, gateways put back leases first, and then releases until Redis uses 85 % of maxmemory. If
+// they can't read that setting, each gateway puts back 4 MB of releases, which is about 15,000. They start with the
+// releases of other gateways' leases, and log how many they left out. Until the pause ends, each gateway checks up to
+// 40,000 of the omitted releases a second, and frees the locks whose leases have come back (restore_leftout.go).
 package redisstore
 
 import (
