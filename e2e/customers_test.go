@@ -117,14 +117,10 @@ func TestCustomers_PathOfTheManual(t *testing.T) {
 
 	script := strings.Join(codeBlocks(t, "../docs/customers.md", "sh"), "")
 	script = strings.NewReplacer(
-		"http://127.0.0.1:3000", api.URL, "127.0.0.1:8080", public, "127.0.0.1:9090", admin, " && sleep 3", " && untilLoaded",
+		"http://127.0.0.1:3000", api.URL, "127.0.0.1:8080", public, "127.0.0.1:9090", admin,
 	).Replace(script)
 
-	untilLoaded := `untilLoaded() {
-		until curl -s http://` + admin + `/policy | grep -q "$(openssl dgst -sha256 -r policy.yaml | cut -c1-12)"; do sleep 0.3; done
-	}
-	`
-	runShell(t, untilLoaded+withChecks(t, script, 15), "GATEWAY_ADDR="+public, "GATEWAY_ADMIN_ADDR="+admin, "GATEWAY_STORE_TIMEOUT=20s")
+	runShell(t, withChecks(t, script, 15), "GATEWAY_ADDR="+public, "GATEWAY_ADMIN_ADDR="+admin, "GATEWAY_STORE_TIMEOUT=20s")
 }
 
 // withChecks turns each comment beside a command into a check that the command prints it. Usage and the list of keys
