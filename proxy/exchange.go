@@ -38,6 +38,7 @@ type exchange struct {
 	slot          slots.Slot  // the slot of its kind
 	capacity      slots.Slot  // its slot of the upstream's capacity, if that is limited
 	holdsCapacity atomic.Bool // true until that slot is released
+	hasWaited     bool        // true if it had to wait for any slot
 	usesSlots     atomic.Bool // true once the request may be sent
 	lost          atomic.Bool // true if the client seems to have left, although the exchange wasn't cancelled
 	subscribed    bool        // true once a WebSocket, or an event stream that answers a GET, has begun

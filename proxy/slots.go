@@ -23,18 +23,21 @@ var errCallerChanged = middleware.Unauthorized("Not accepted: the credential or 
 
 // acquireSlots waits until the exchange may use the upstream. It returns an error if the request must not be sent.
 func (x *exchange) acquireSlots() error {
+	// The slots of streams can stay taken for hours, so a request must not wait for one while it holds capacity.
 	var hasSlots bool
-	if x.asksToSubscribe() {
-		// These slots can stay taken for hours, so a request must not wait for one while it holds capacity.
+	switch {
+	case x.asksToSubscribe():
 		hasSlots = x.acquireSlotOfKind() && x.acquireCapacity()
-	} else {
+	case x.kind == kindEventStream:
+		hasSlots = x.acquireSlotsOfAnswer()
+	default:
 		hasSlots = x.acquireCapacity() && x.acquireSlotOfKind()
 	}
 	if !hasSlots {
 		return errNoSlot
 	}
 
-	if x.hasWaited() {
+	if x.hasWaited {
 		if x.leftWhileWaiting() {
 			x.cancel(errClientLeft)
 			return errClientLeft
@@ -48,6 +51,20 @@ func (x *exchange) acquireSlots() error {
 	return nil
 }
 
+// acquireSlotsOfAnswer takes the slots of a streamed answer. Like all work for the upstream, it waits for capacity
+// first. But it gives that back if it then has to wait for a stream's slot.
+func (x *exchange) acquireSlotsOfAnswer() (ok bool) {
+	if !x.acquireCapacity() {
+		return false
+	}
+	if x.slot, ok = x.route.service.slots[kindEventStream].TryAcquire(clientconn.Client(x.hops[0])); ok {
+		return true
+	}
+
+	x.releaseCapacity()
+	return x.acquireSlotOfKind() && x.acquireCapacity()
+}
+
 func (x *exchange) acquireCapacity() (ok bool) {
 	capacity := x.route.service.capacity
 	if capacity == nil {
@@ -58,6 +75,7 @@ func (x *exchange) acquireCapacity() (ok bool) {
 		x.proxy.withoutCapacity.Add(1)
 	}
 	x.holdsCapacity.Store(ok)
+	x.hasWaited = x.hasWaited || x.capacity.WasWaitedFor()
 	return ok
 }
 
@@ -65,6 +83,7 @@ func (x *exchange) acquireSlotOfKind() (ok bool) {
 	if x.slot, ok = x.route.service.slots[x.kind].Acquire(clientconn.Client(x.hops[0]), x.started, x.onCancel); !ok {
 		x.proxy.withoutSlot[x.kind].Add(1)
 	}
+	x.hasWaited = x.hasWaited || x.slot.WasWaitedFor()
 	return ok
 }
 
@@ -72,8 +91,6 @@ func (x *exchange) acquireSlotOfKind() (ok bool) {
 func (x *exchange) asksToSubscribe() bool {
 	return x.kind == kindWebSocket || (x.kind == kindEventStream && x.client.IsGet())
 }
-
-func (x *exchange) hasWaited() bool { return x.capacity.WasWaitedFor() || x.slot.WasWaitedFor() }
 
 // leftWhileWaiting reports whether the client has left since the supervisor's last check.
 func (x *exchange) leftWhileWaiting() bool {
@@ -123,7 +140,7 @@ func (x *exchange) recheckCaller() error {
 // noteIfClientLeft is called when the response begins, because a fast upstream responds before the supervisor notices
 // that a client has left. The response is still passed on, in case the client has closed only its sending side.
 func (x *exchange) noteIfClientLeft() {
-	if x.hasWaited() && (socket.Broken(x.clientConn) || x.hasJustClosed()) {
+	if x.hasWaited && (socket.Broken(x.clientConn) || x.hasJustClosed()) {
 		x.lost.Store(true)
 	}
 }

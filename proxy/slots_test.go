@@ -89,6 +89,30 @@ func TestCapacity_IsNotHeldBySubscriptions(t *testing.T) {
 	}
 }
 
+// Otherwise a few answers that wait for the slots of long subscriptions would stop all requests to an idle upstream.
+func TestCapacity_IsNotHeldWhileAnAnswerWaitsForItsStreamSlot(t *testing.T) {
+	t.Parallel()
+	const accept = "Accept: text/event-stream"
+	g := startGateway(t, startUpstream(t, serveEvents), withCapacity(1), func(s *configs.Settings) { s.UpstreamMaxWebSockets = 1 })
+	capacity := g.proxy.Slots()["capacity"]
+
+	subscriber, answer := g.connect(), g.connect()
+	subscriber.write(requestText("GET /events", accept))
+	readHead(subscriber.r)
+	answer.write(requestText("POST /events", accept))
+	g.untilWaiting(1)
+
+	if used := capacity().Used; used != 0 {
+		t.Fatalf("an answer waits for a subscription's slot, and %d slots of the capacity are in use, want none", used)
+	}
+
+	_ = subscriber.Close()
+	readHead(answer.r)
+	if used := capacity().Used; used != 1 {
+		t.Errorf("the answer has begun, and %d slots of the capacity are in use, want 1", used)
+	}
+}
+
 func TestCapacity_IsMeasuredOnlyIfSet(t *testing.T) {
 	t.Parallel()
 	upstream := startUpstream(t, serveEvents)
