@@ -52,6 +52,8 @@ func (x *exchange) problem(err error) error {
 	}
 
 	switch {
+	case errors.Is(err, fiber.ErrNotFound): // the policy has changed during a wait
+		return err
 	case errors.Is(err, errUnsent) && !x.begun:
 		return upstreamUnavailable("The upstream can't be reached; the request was not sent. Try again.", err)
 	case errors.Is(err, os.ErrDeadlineExceeded): // the client was too slow; a slow upstream causes errResponseTimeout

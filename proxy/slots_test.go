@@ -201,6 +201,7 @@ func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 		"credential now needed":  {requestText("GET /a"), "{}", required, 0, 401, "missing"},
 		"credential now checked": {key, "routes: {/a: {auth: off}}", required, 0, 401, "while the request waited"},
 		"now anonymous":          {inQuery, "{}", revoked, 0, 401, "while the request waited"},
+		"no longer forwarded":    {requestText("GET /a/locks"), "{}", "routes: {/a: {strip_prefix: true}}", 0, 404, "not_found"},
 		"preflight":              {preflight, required, required, 0, 200, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
