@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"net/url"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -29,8 +30,7 @@ var auditAll = map[string]string{"GATEWAY_AUDIT_FORWARDED": "all"}
 
 // respondAsAsked responds with the query's status and cost headers, and echoes the request's own cost header.
 func respondAsAsked(w http.ResponseWriter, r *http.Request) {
-	w.Header()["X-Credits-Used"] = append(r.URL.Query()["cost"], r.Header.Values("X-Credits-Used")...)
-	w.Header()["X-Credits-Used"] = append(w.Header()["X-Credits-Used"], r.Header.Values("X_credits_used")...)
+	w.Header()["X-Credits-Used"] = slices.Concat(r.URL.Query()["cost"], r.Header.Values("X-Credits-Used"), r.Header.Values("X_credits_used"))
 	if status, err := strconv.Atoi(r.URL.Query().Get("status")); err == nil {
 		w.WriteHeader(status)
 	}
@@ -200,7 +200,7 @@ func (s shop) leave(request string, arrived <-chan struct{}) {
 	must(s.t, err)
 
 	<-arrived
-	must(s.t, conn.(*net.TCPConn).SetLinger(0))
+	must(s.t, conn.(*net.TCPConn).SetLinger(0)) //nolint:errcheck // it was dialed with TCP
 	must(s.t, conn.Close())
 }
 

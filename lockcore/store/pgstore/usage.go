@@ -107,6 +107,7 @@ const selectUsage = `SELECT u.period, u.start, u.project_id, CASE WHEN $3 THEN c
 	requests, failed, limited, lock_requests, lock_limited, over_requests_per_minute, over_caller_requests_per_minute,
 	over_requests_per_day, over_requests_per_month, over_locks_per_minute, over_max_leases, unlisted, `
 
+//nolint:gosec // credits are no credentials
 const (
 	creditColumns = `credits, over_credits_per_day, over_credits_per_month`
 

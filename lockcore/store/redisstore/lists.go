@@ -30,7 +30,7 @@ func (h historyKeys) Lists() lists.Storage { return listKeys{h.client} }
 type listKeys struct{ client redis.UniversalClient }
 
 func (l listKeys) Rows(ctx context.Context, list, group string) (rows []lists.Row, err error) {
-	err = scanHash(ctx, l.client, listsPrefix+list, func(field, value string) {
+	err = scanHash(ctx, l.client, listsPrefix+list, "*", func(field, value string) {
 		if key := lists.ParseKey(field); group == "" || key.Group == group {
 			rows = append(rows, lists.Row{Key: key, Value: []byte(value)})
 		}
@@ -38,11 +38,11 @@ func (l listKeys) Rows(ctx context.Context, list, group string) (rows []lists.Ro
 	return rows, err
 }
 
-// scanHash visits each field of a hash once, without blocking Redis for long.
-func scanHash(ctx context.Context, client redis.UniversalClient, key string, visit func(field, value string)) error {
+// scanHash visits each field of a hash that matches a pattern, once, without blocking Redis for long.
+func scanHash(ctx context.Context, client redis.UniversalClient, key, pattern string, visit func(field, value string)) error {
 	seen := map[string]bool{} // a scan may repeat fields
 	for cursor := uint64(0); ; {
-		page, next, err := client.HScan(ctx, key, cursor, "", fieldsPerScan).Result()
+		page, next, err := client.HScan(ctx, key, cursor, pattern, fieldsPerScan).Result()
 		if err != nil {
 			return err
 		}

@@ -78,7 +78,7 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 		}
 
 		var projects []uuid.UUID
-		err = scanHash(ctx, u.client, sumsKey(p), func(project, numbers string) {
+		err = scanHash(ctx, u.client, sumsKey(p), "*", func(project, numbers string) {
 			e, ok := usage.ParseEntry(project, numbers, credits[project])
 			switch {
 			case ok && s.Callers:
@@ -104,14 +104,10 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 // fields may be far apart in a scan of all.
 func (u usageKeys) creditsIn(ctx context.Context, p usage.Period) (map[string]string, error) {
 	credits := map[string]string{}
-	scan := u.client.HScan(ctx, sumsKey(p), 0, usage.CreditsPrefix+"*", fieldsPerScan).Iterator()
-	for scan.Next(ctx) {
-		project := strings.TrimPrefix(scan.Val(), usage.CreditsPrefix)
-		if scan.Next(ctx) { // a value follows each name
-			credits[project] = scan.Val()
-		}
-	}
-	return credits, scan.Err()
+	err := scanHash(ctx, u.client, sumsKey(p), usage.CreditsPrefix+"*", func(field, numbers string) {
+		credits[strings.TrimPrefix(field, usage.CreditsPrefix)] = numbers
+	})
+	return credits, err
 }
 
 // readProjects reads the selected projects, in one round trip for all periods. It reads the callers before the sums, so

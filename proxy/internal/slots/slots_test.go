@@ -10,7 +10,7 @@ import (
 )
 
 func address(i int) netip.Addr {
-	return netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)})
+	return netip.AddrFrom4([4]byte{10, byte(i >> 16), byte(i >> 8), byte(i)}) //nolint:gosec // each byte is meant to be cut out
 }
 
 // attempt is a request that has asked for a slot.

@@ -74,7 +74,9 @@ func (c *command) execute(ctx context.Context) error {
 			c.sayDeath(ctx)
 			late = time.After(time.Second)
 		case <-late:
-			c.withoutBlocking(func() { c.note("the command has ended, but processes that it started are still running: waiting for them") })
+			c.withoutBlocking(func() {
+				c.note("the command has ended, but processes that it started are still running: waiting for them")
+			})
 		case <-ticker.C:
 			c.protect(ctx)
 		}
