@@ -19,9 +19,7 @@ import (
 	"github.com/project-locks/gateway/proxy/internal/slots"
 )
 
-func withCapacity(n int) func(*configs.Settings) {
-	return func(s *configs.Settings) { s.UpstreamCapacity = n }
-}
+func withCapacityOfOne(s *configs.Settings) { s.UpstreamCapacity = 1 }
 
 // requestText returns a request without a body. line is its method and path.
 func requestText(line string, headers ...string) string {
@@ -54,7 +52,7 @@ func TestCapacity_IsHeldUntilTheResponseEnds(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			g := startGateway(t, upstream, withCapacity(1))
+			g := startGateway(t, upstream, withCapacityOfOne)
 			holder, next := g.connect(), g.connect()
 			holder.write(request)
 			readHead(holder.r)
@@ -71,7 +69,7 @@ func TestCapacity_IsHeldUntilTheResponseEnds(t *testing.T) {
 func TestCapacity_IsNotHeldBySubscriptions(t *testing.T) {
 	t.Parallel()
 	sockets, _ := startWebSocketUpstream(t)
-	g := startGateway(t, startUpstream(t, serveEvents), withCapacity(1), func(s *configs.Settings) { s.UpstreamMaxWebSockets = 2 })
+	g := startGateway(t, startUpstream(t, serveEvents), withCapacityOfOne, func(s *configs.Settings) { s.UpstreamMaxWebSockets = 2 })
 	g.setPolicy("routes: {/: {auth: optional}, /chat: {upstream: %q}}", sockets)
 
 	g.openEvents("GET", "Accept: text/event-stream")
@@ -93,7 +91,7 @@ func TestCapacity_IsNotHeldBySubscriptions(t *testing.T) {
 func TestCapacity_IsNotHeldWhileAnAnswerWaitsForItsStreamSlot(t *testing.T) {
 	t.Parallel()
 	const accept = "Accept: text/event-stream"
-	g := startGateway(t, startUpstream(t, serveEvents), withCapacity(1), func(s *configs.Settings) { s.UpstreamMaxWebSockets = 1 })
+	g := startGateway(t, startUpstream(t, serveEvents), withCapacityOfOne, func(s *configs.Settings) { s.UpstreamMaxWebSockets = 1 })
 	capacity := g.proxy.Slots()["capacity"]
 
 	subscriber, answer := g.connect(), g.connect()
@@ -120,7 +118,7 @@ func TestCapacity_IsMeasuredOnlyIfSet(t *testing.T) {
 		t.Error("the capacity isn't limited, but is measured")
 	}
 
-	g := startGateway(t, upstream, withCapacity(1))
+	g := startGateway(t, upstream, withCapacityOfOne)
 	g.openEvents("POST", "Accept: */*")
 	waiter := g.connect()
 	waiter.write(requestText("GET /"))
@@ -206,7 +204,7 @@ func TestAfterAWait_CallerIsCheckedAgain(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			g := startBusyGateway(t, serveEvents, withCapacity(1))
+			g := startBusyGateway(t, serveEvents, withCapacityOfOne)
 			g.setPolicy("%s", c.before)
 			waiter := g.queue(c.request)
 
@@ -228,8 +226,8 @@ func TestAfterAWait_UpstreamGetsTheNewIdentity(t *testing.T) {
 	t.Parallel()
 	keys, token := startIssuer(t)
 	g := startBusyGateway(t, func(w http.ResponseWriter, r *http.Request) {
-		_, _ = io.WriteString(w, r.Header.Get(proxy.HeaderPermissions))
-	}, withCapacity(1))
+		_, _ = io.WriteString(w, r.Header.Get(proxy.HeaderPermissions)) //nolint:gosec // only the test reads it
+	}, withCapacityOfOne)
 
 	const issuer = "issuers: {login: {jwks_url: '%s/keys', audience: api, project: %s, role: authenticated, permissions: [%s]}}"
 	project := uuid.New()
@@ -304,7 +302,7 @@ func TestOverload_ReportsWhatBecameOfASlot(t *testing.T) {
 			g := startBusyGateway(t, func(w http.ResponseWriter, r *http.Request) {
 				<-proceed
 				c.handle(w, r)
-			}, withCapacity(1))
+			}, withCapacityOfOne)
 			waiter := g.queue(requestText("POST /"))
 			outcome := g.proxy.NewestOutcome()
 			if got := outcome(); got != slots.Unused {
