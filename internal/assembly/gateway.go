@@ -54,7 +54,7 @@ type Gateway struct {
 	auditFile *auditlog.File // nil if the app has passed its own Config.AuditLog
 	proxy     *proxy.Proxy   // nil without an upstream or a policy file
 
-	warnAboutLimits sync.Once // makes only the first guard log the limitWarnings
+	warnAboutLimits sync.Once // makes only the first guard log the guardWarnings
 
 	certificate *configs.Certificate
 	app         *fiber.App // app of the public listener

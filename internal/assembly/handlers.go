@@ -52,7 +52,7 @@ func (g *Gateway) guard(needs *policy.Requirement, admitted Admitted) fiber.Hand
 	if len(g.policy.Current().Routes()) > 0 {
 		g.warn([]string{"routes: have no effect on Guard and GuardFor; say who may call in the Requirement of GuardFor"})
 	}
-	g.warnAboutLimits.Do(func() { g.warn(g.limitWarnings(g.currentPolicy())) })
+	g.warnAboutLimits.Do(func() { g.warn(g.guardWarnings(g.currentPolicy())) })
 
 	return g.embedded.GuardFor(needs, admitted)
 }

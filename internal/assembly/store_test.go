@@ -121,6 +121,19 @@ func TestGuard_WarnsIfTheStoreMayIgnoreACallersDay(t *testing.T) {
 	}
 }
 
+func TestGuard_WarnsAboutALimitOnCredits(t *testing.T) {
+	log := &testkit.Log{}
+	g := open(t, gateway.Config{
+		Store: newStore(t), Secret: secret, PolicyFile: writePolicy(t, "default: {credits_per_month: 5}"),
+		Logger: slog.New(slog.NewTextHandler(log, nil)),
+	})
+
+	g.Guard()
+	if got := log.Count("credits_per_month: has no effect on Guard"); got != 1 {
+		t.Errorf("guarded a route under a limit on credits, and got %d warnings, want 1:\n%s", got, log)
+	}
+}
+
 func adminPage(g *gateway.Gateway, path string) string {
 	response := httptest.NewRecorder()
 	g.Admin().ServeHTTP(response, httptest.NewRequestWithContext(context.Background(), http.MethodGet, "http://localhost"+path, nil))

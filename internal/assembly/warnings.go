@@ -35,6 +35,18 @@ func (g *Gateway) mismatches(p *policy.Policy) []string {
 	return warnings
 }
 
+// guardWarnings returns the warnings about a policy for an app that guards its own routes.
+func (g *Gateway) guardWarnings(p *policy.Policy) []string {
+	warnings := g.limitWarnings(p)
+	for _, field := range []string{"credits_per_day", "credits_per_month"} {
+		if p.Sets(field) {
+			warnings = append(warnings, p.Warning(p.Line(field), field,
+				"has no effect on Guard and GuardFor, which charge no credits; limit requests instead"))
+		}
+	}
+	return warnings
+}
+
 // limitWarnings returns the warnings about limits that depend on what the store keeps.
 func (g *Gateway) limitWarnings(p *policy.Policy) []string {
 	return slices.Concat(g.dayWarnings(p), g.usageWarnings(p))
