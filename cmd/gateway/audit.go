@@ -118,7 +118,7 @@ func (p process) parseAudit(args []string) (auditFlags, error) {
 		"user":             "only events of the user with this `id`",
 		"key":              "only events of the key with this `id`",
 		"status":           "only events with this `status`, for example 429 or 5xx",
-		"path":             "only forwarded requests whose path has this `start`",
+		"path":             "only forwarded requests and calls of the registry whose path has this `start`",
 		"proxy-request-id": "only the request with this `id` in the load balancer's X-Request-Id",
 		"since":            "only events since this `time`, for example 2h, yesterday or '2026-12-17 02:00' (UTC)",
 		"until":            "only events before this `time`",
