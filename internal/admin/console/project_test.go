@@ -67,7 +67,7 @@ func TestPages_SayWhenCountingBeganOnlyWhereItChangesAFigure(t *testing.T) {
 	f := newFixture(t)
 	f.use(time.Now(), ada, usage.LockPermitted, 0, 1)
 	f.wantOrder("/", "Forwarded in 24 hours", "Counting began", "!0 failed")
-	f.wantOrder(projectPath(f.project), "Today", "Counting began", "Yesterday", "Not counted yet")
+	f.wantOrder(projectPath(f.project), "Today", "Counting began", "Yesterday", "Before counting began")
 
 	// The chart reaches further back than the tiles do.
 	f = newFixture(t)

@@ -68,7 +68,7 @@ func (u *Usage) shownSum(rows []usage.Row, p Period) Sum {
 	case p.contains(u.Began):
 		sum.Note = "Counting began " + u.Began.UTC().Format("2 Jan 15:04")
 	default:
-		sum.Note = "Not counted yet"
+		sum.Note = "Before counting began"
 	}
 	return sum
 }
