@@ -98,7 +98,7 @@ func steadyCosts(t *testing.T, servers []server, keys []string) []float64 {
 		c := newLoadClient(t, s)
 		before := s.cpuTime(t) + s.storeTime(t)
 		loads.Go(func() {
-			c.slowestHundredth(t, perSecond, usageInterval, func() request { return anyCustomer(keys) })
+			c.slowestHundredth(t, perSecond, func() request { return anyCustomer(keys) })
 			used := s.cpuTime(t) + s.storeTime(t) - before
 			costs[i] = float64(used.Microseconds()) / usageInterval.Seconds() / perSecond
 		})
@@ -164,9 +164,9 @@ func (b countingBench) newCustomersLoad(path string, projects int) customersLoad
 func (l customersLoad) measure(t *testing.T) (forwarded, renewed float64) {
 	var renewing sync.WaitGroup
 	renewing.Go(func() {
-		renewed = l.client.slowestHundredth(t, 100, usageInterval, func() request { return l.renewal })
+		renewed = l.client.slowestHundredth(t, 100, func() request { return l.renewal })
 	})
-	forwarded = l.client.slowestHundredth(t, 1000, usageInterval, func() request { return anyCustomer(l.keys) })
+	forwarded = l.client.slowestHundredth(t, 1000, func() request { return anyCustomer(l.keys) })
 	renewing.Wait()
 	return forwarded, renewed
 }

@@ -54,10 +54,11 @@ func (c loadClient) send(r request, timeout time.Duration) error {
 	return nil
 }
 
-// slowestHundredth sends requests steadily, and returns the 99th percentile of their latency in milliseconds.
-func (c loadClient) slowestHundredth(t *testing.T, perSecond int, length time.Duration, next func() request) float64 {
-	latencies := make([]time.Duration, length*time.Duration(perSecond)/time.Second)
-	steadily(perSecond, length, func(i int) {
+// slowestHundredth sends requests steadily for as long as it takes to write usage once. It returns the 99th percentile
+// of their latency in milliseconds.
+func (c loadClient) slowestHundredth(t *testing.T, perSecond int, next func() request) float64 {
+	latencies := make([]time.Duration, usageInterval*time.Duration(perSecond)/time.Second)
+	steadily(perSecond, usageInterval, func(i int) {
 		r := next()
 		sent := time.Now()
 		if err := c.send(r, maxWait); err != nil {

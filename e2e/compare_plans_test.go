@@ -56,7 +56,7 @@ func comparePlansBillingDays(t *testing.T) {
 	printRow("99th percentile at 1,000 requests a second", "10,000 projects", "one project")
 	printRow("credits, and months on billing days", inRounds("%.1f ms", func() (slowest []float64) {
 		for _, l := range loads {
-			slowest = append(slowest, l.client.slowestHundredth(t, 1000, usageInterval, func() request { return anyCustomer(l.keys) }))
+			slowest = append(slowest, l.client.slowestHundredth(t, 1000, func() request { return anyCustomer(l.keys) }))
 		}
 		return slowest
 	})...)

@@ -110,7 +110,7 @@ type pricedRoute struct {
 }
 
 func openBusiness(t *testing.T, store string, gateways int) *business {
-	b := &business{t: t, random: rand.New(rand.NewPCG(*billsSeed, 0)), tally: map[uuid.UUID]int64{}} //nolint:gosec // repeatable
+	b := &business{t: t, random: rand.New(rand.NewPCG(*billsSeed, 0)), tally: map[uuid.UUID]int64{}}
 	b.routes = []pricedRoute{{}, {cost: 1}, {cost: 1 + b.random.Int64N(50), hasHeader: true}}
 	for range 3 {
 		b.routes = append(b.routes, pricedRoute{cost: 1 + b.random.Int64N(1000), hasHeader: b.random.IntN(2) == 0})
@@ -200,7 +200,7 @@ func (b *business) serve(event func()) {
 	var all sync.WaitGroup
 	for i := range clients {
 		base := b.gateways[i%len(b.gateways)].public
-		random := rand.New(rand.NewPCG(b.random.Uint64(), 0)) //nolint:gosec // repeatable
+		random := rand.New(rand.NewPCG(b.random.Uint64(), 0))
 		all.Go(func() {
 			for range requests {
 				b.send(random, base)
