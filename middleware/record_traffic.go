@@ -2,6 +2,7 @@ package middleware
 
 import (
 	"bytes"
+	"errors"
 
 	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
@@ -14,7 +15,8 @@ import (
 
 // ballot has what package traffic needs to know about a request, beyond the rest of its Record.
 type ballot struct {
-	watch *traffic.Watch // nil outside a gateway, and once the request was noted
+	watch     *traffic.Watch // nil outside a gateway, and once the request was noted
+	admission *Admission
 
 	credential  []byte    // the credential that was checked, in the request's buffer
 	project     uuid.UUID // the credential's project, if it was verified
@@ -34,8 +36,9 @@ func (a *Admission) watch() *traffic.Watch {
 }
 
 // begin reads what is needed of the headers. Later, an upload may be adding trailers to them.
-func (b *ballot) begin(watch *traffic.Watch, header *fasthttp.RequestHeader) {
-	b.watch = watch
+func (b *ballot) begin(a *Admission, header *fasthttp.RequestHeader) {
+	b.watch = a.watch()
+	b.admission = a
 	b.isPreflight = header.IsOptions() && len(header.Peek(fasthttp.HeaderAccessControlRequestMethod)) > 0
 }
 
@@ -153,9 +156,25 @@ func (b *ballot) findOwner(watch *traffic.Watch, header *fasthttp.RequestHeader)
 		if len(value) < minCredential || len(value) > auth.MaxLength || bytes.Equal(value, b.credential) {
 			continue
 		}
-		if owner := watch.Owner(value); owner != uuid.Nil {
-			return owner
+		owner := watch.Owner(value)
+		if owner == uuid.Nil {
+			continue
 		}
+
+		// A key stays remembered after its revocation, and whoever has stolen it is no customer.
+		if b.admission.hasEnded(value) {
+			return uuid.Nil
+		}
+		return owner
 	}
 	return uuid.Nil
+}
+
+// hasEnded reports whether a credential is known to be revoked or expired.
+func (a *Admission) hasEnded(credential []byte) bool {
+	p, revoked, err := a.ownerOf(credential)
+	if refusal, ok := errors.AsType[*auth.Refusal](err); ok {
+		return refusal.Expired != nil
+	}
+	return err == nil && (revoked || a.Policy().Project(p.Project).Revoked(p.KeyID))
 }

@@ -61,6 +61,8 @@ func TestStatus_CountsOnlyWhatCustomersSuffer(t *testing.T) {
 		"suspended, lost":  {policy: "projects: {PROJECT: {suspended: fully}}", path: "/gone"},
 		"revoked":          {policy: "projects: {PROJECT: {revoked_keys: [key]}}"},
 		"expired":          {expires: time.Minute},
+		"revoked, lost":    {policy: "projects: {PROJECT: {revoked_keys: [key]}}", path: "/gone"},
+		"expired, lost":    {expires: time.Minute, path: "/gone"},
 		"anon, lost":       {kind: auth.Anon, path: "/gone"},
 		"anon, API's 401":  {kind: auth.Anon, api: respondWith(http.StatusUnauthorized)},
 		"anon, bad secret": {kind: auth.Anon, secret: "w"},
@@ -131,7 +133,7 @@ func TestStatus_NotesARequestWithoutAllocating(t *testing.T) {
 			allocations := testing.AllocsPerRun(100, func() {
 				*r = finished
 				r.Operation = telemetry.Forward
-				r.ballot.begin(w.watch(), &c.Request.Header)
+				r.ballot.begin(w.observer.Load().Admission, &c.Request.Header)
 				r.noteForStatus(c)
 			})
 			if allocations > 0 {
