@@ -47,15 +47,20 @@ func (g *Gateway) keepReceipts() {
 		return
 	}
 
-	// One server can have several names, so the URLs don't tell whether it's the same.
-	place := cmp.Or(g.settings.AuditHistory.URL.Scheme, g.settings.Store.Scheme)
-	mayShareServer := g.records.Shared && place == configs.SchemePostgres && g.settings.Registry.Scheme == configs.SchemePostgres
-
-	stop := g.registry.KeepReceipts(registry.ReceiptsConfig{Lists: g.records.Lists(), MayShareServer: mayShareServer})
+	stop := g.registry.KeepReceipts(registry.ReceiptsConfig{Lists: g.records.Lists(), Scouts: needsScout(g.settings, g.records.Shared)})
 	g.onClose(func() error {
 		stop()
 		return nil
 	})
+}
+
+// needsScout reports whether the receipts may fail to show that the registry's database has moved. Only those in Redis
+// always do. A local file and the gateway's memory have no other gateway's receipts. And PostgreSQL may be the registry's
+// own server, whatever the URLs say, because one server can have several names.
+func needsScout(settings configs.Settings, recordsAreShared bool) bool {
+	place := cmp.Or(settings.AuditHistory.URL.Scheme, settings.Store.Scheme)
+	areInRedis := recordsAreShared && slices.Contains([]string{configs.SchemeRedis, configs.SchemeRediss, configs.SchemeUnix}, place)
+	return settings.Registry.Scheme == configs.SchemePostgres && !areInRedis
 }
 
 // currentPolicy returns the file's policy, with the registered projects in it.

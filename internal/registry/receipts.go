@@ -19,9 +19,9 @@ const receiptWait = time.Second
 type ReceiptsConfig struct {
 	Lists lists.Storage
 
-	// MayShareServer is true if Lists may be on the registry's server. A gateway that stays with a former primary then
-	// sees no newer receipts either, so it has to look for a newer server by itself.
-	MayShareServer bool
+	// Scouts makes the gateway look for a newer server by itself. It has to if it would see no newer receipts while it
+	// stays with a former primary: because Lists may be on that server too, or because no other gateway writes to them.
+	Scouts bool
 }
 
 // keeper stores a gateway's receipts, and looks those of the others up in its registry. It has a goroutine of its own,
@@ -48,7 +48,7 @@ func (r *Registry) KeepReceipts(config ReceiptsConfig) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
 	running.Go(func() { r.keeper.run(ctx) })
-	if config.MayShareServer {
+	if config.Scouts {
 		running.Go(func() { r.scout(ctx) })
 	}
 

@@ -75,9 +75,9 @@ func inScene(t *testing.T, test func(*scene)) {
 	})
 }
 
-func (s *scene) start(db *table, mayShareServer bool) *gateway {
+func (s *scene) start(db *table, scouts bool) *gateway {
 	g := start(s.t, db, plans)
-	stop := g.KeepReceipts(ReceiptsConfig{Lists: s.store, MayShareServer: mayShareServer})
+	stop := g.KeepReceipts(ReceiptsConfig{Lists: s.store, Scouts: scouts})
 	s.t.Cleanup(stop)
 	s.stops = append(s.stops, stop)
 	return g

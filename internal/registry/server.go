@@ -67,7 +67,7 @@ func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err err
 	return true, nil
 }
 
-// scout looks for a newer server until ctx ends: see [ReceiptsConfig.MayShareServer]. Only the searches get a new
+// scout looks for a newer server until ctx ends: see [ReceiptsConfig.Scouts]. Only the searches get a new
 // connection for that. If the follower got one without evidence, it could end up at a former primary.
 func (r *Registry) scout(ctx context.Context) {
 	for wait.Sleep(ctx, scoutInterval) {
