@@ -174,7 +174,7 @@ func (s *scene) play(hasStrangers bool) map[verdict]bool {
 
 	for i, c := range s.customers {
 		for j, route := range []string{"/orders", "/search"} {
-			s.request(i, route) // so that all are known when the fault begins
+			s.request(i, route)                                                                                          // so that all are known when the fault begins
 			clients.Go(func() { s.keepSending(ctx, i, route, c.share, rand.New(rand.NewPCG(s.seed, uint64(1+2*i+j)))) }) //nolint:gosec // i and j are indexes
 		}
 	}
