@@ -60,7 +60,10 @@ func Open(c Config) (redis.UniversalClient, error) {
 
 	client := redis.NewUniversalClient(o)
 	if cluster, ok := client.(*redis.ClusterClient); ok {
-		cluster.OnNewNode(func(node *redis.Client) { addHooks(node) })
+		cluster.OnNewNode(func(node *redis.Client) {
+			node.AddHook(slotsOnly{})
+			addHooks(node)
+		})
 	} else {
 		addHooks(client)
 	}
