@@ -126,13 +126,13 @@ func allowAnyMethod(app *fiber.App) fasthttp.RequestHandler {
 
 // parseError maps a request that fasthttp could not parse to a fixed text: fasthttp's own error
 // quotes the request.
-func parseError(err error, maxHeader int) error {
+func parseError(c *fasthttp.RequestCtx, err error, maxHeader int) error {
 	network, failed := errors.AsType[*net.OpError](err)
 	_, plainHTTP := errors.AsType[tls.RecordHeaderError](err)
 	switch _, tooLarge := errors.AsType[*fasthttp.ErrSmallBuffer](err); {
 	case plainHTTP:
 		return Invalid("This port needs TLS: use https instead of http in the URL.")
-	case errors.Is(err, clientconn.ErrBareLF):
+	case clientconn.HasBareLF(c.Conn()):
 		return errLine
 	case tooLarge:
 		return headersTooLarge(maxHeader)

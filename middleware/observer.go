@@ -71,7 +71,7 @@ func (o Observer) wrap(next fasthttp.RequestHandler) fasthttp.RequestHandler {
 // refuseMalformed responds to a request that could not be parsed.
 func (o Observer) refuseMalformed(c *fasthttp.RequestCtx, err error) {
 	r := o.newRecord(c, Headers{RequestID: true}) // the request may have an id, so look for it
-	writeProblem(c, problem(parseError(err, o.MaxHeader)))
+	writeProblem(c, problem(parseError(c, err, o.MaxHeader)))
 
 	// Unless it has timed out, the client may still be sending the rest of the request.
 	clientconn.SetUnread(c.Conn(), c.Response.StatusCode() != fiber.StatusRequestTimeout)

@@ -35,6 +35,7 @@ const (
 	disabledVar    = "OTEL_SDK_DISABLED"
 	exporterVar    = "OTEL_TRACES_EXPORTER"
 	propagatorsVar = "OTEL_PROPAGATORS"
+	samplerVar     = "OTEL_TRACES_SAMPLER"
 )
 
 // In each list, the first variable that is set takes precedence.
@@ -128,6 +129,9 @@ func checkEnvironment() error {
 	for _, name := range protocolVars {
 		choices(name, "http/protobuf", "http/json", "grpc") // called only to warn about unsupported values
 	}
+
+	// The SDK's own warning names neither the variable nor its value.
+	choices(samplerVar, "always_on", "always_off", "traceidratio", "parentbased_always_on", "parentbased_always_off", "parentbased_traceidratio")
 
 	var errs []error
 	for _, name := range endpointVars {
