@@ -52,7 +52,8 @@ func (f usageFlags) checkExact(header http.Header) error {
 	case !f.hasEnded():
 		return fmt.Errorf("--strict: the span hasn't ended; run this again at %s UTC or later", f.asked.Until.UTC().Format(time.DateTime))
 	case coversMore(header, f.asked.Query):
-		return fmt.Errorf("--strict: this is the usage %s, which is more than was asked for; give --since and --until as dates in UTC", usageTime(header))
+		return errors.New("--strict: the span was widened to whole hours or days, so this is more than was asked for; " +
+			"give --since and --until as dates in UTC")
 	case len(f.lacks(header)) > 0:
 		return errors.New("--strict: usage may be missing, as the warnings above say")
 	}

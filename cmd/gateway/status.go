@@ -70,7 +70,7 @@ func (p process) fetchNotices(ctx context.Context, addresses []string, passwordF
 		}
 		unanswered = append(unanswered, err)
 	}
-	return nil, nil, fmt.Errorf("no gateway has responded with its status (this needs version 0.6.0 or later):\n%w", errors.Join(unanswered...))
+	return nil, nil, fmt.Errorf("no gateway has responded with its status; check that one of 0.6.0 or later is running there:\n%w", errors.Join(unanswered...))
 }
 
 func printNotices(out io.Writer, notices []health.Notice) error {
