@@ -161,7 +161,7 @@ func (b *ballot) findOwner(watch *traffic.Watch, header *fasthttp.RequestHeader)
 			continue
 		}
 
-		// A key stays remembered after its revocation, and whoever has stolen it is no customer.
+		// A key stays remembered after its revocation, but its sender may be a thief, and not the customer.
 		if b.admission.hasEnded(value) {
 			return uuid.Nil
 		}

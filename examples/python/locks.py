@@ -209,7 +209,7 @@ class Lease:
                 connection.request(method, path, body, headers)
                 response = connection.getresponse()
                 content = json.load(response) if response.headers.get_content_type() == "application/json" else {}
-        except (OSError, HTTPException, json.JSONDecodeError) as error:
+        except (OSError, HTTPException, json.JSONDecodeError, UnicodeDecodeError) as error:
             return Response(0, str(error))
 
         content = content if isinstance(content, dict) else {}  # a proxy may send anything
@@ -297,7 +297,8 @@ class Turn:
         self.started = job["now"]
         try:
             result = work(self.lease)
-            if inspect.isawaitable(result) or inspect.isgenerator(result):  # it must not count as a success
+            is_deferred = inspect.isawaitable(result) or inspect.isgenerator(result) or inspect.isasyncgen(result)
+            if is_deferred:  # it must not count as a success
                 raise TypeError("the work has returned before it has run: pass a plain function, which may call asyncio.run")
             if self.lease.is_inherited():
                 return False

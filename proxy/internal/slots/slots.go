@@ -24,7 +24,7 @@ func New(limit int) *Slots {
 	return &Slots{shares: shares.New[netip.Addr](limit), queues: map[netip.Addr]*queue{}}
 }
 
-// Slot is one request's slot. The zero Slot is none, and releasing it does nothing.
+// Slot is one request's slot. Releasing the zero Slot does nothing.
 type Slot struct {
 	of      *Slots
 	client  netip.Addr
