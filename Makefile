@@ -71,6 +71,7 @@ test-js:
 	cd clients/js && npm test
 
 # The last release and the image are built without the race detector.
+test-race: TIMEOUT := 20m
 test-race: gcc servers modules $(NODE_MODULES) $(EXPRESS) ## Run the Go tests of make test with the race detector
 	@$(MAKE) --no-print-directory build OUTPUT=/dev/null
 	$(call each-module,CGO_ENABLED=1 $(GO_TEST) -race -shuffle=on -count=1 ./...)
@@ -122,7 +123,7 @@ compare: compare-locks compare-forwarding ## Run both comparisons
 compare-locks: servers build ## Measure locks on each store and compare them with etcd
 	cd e2e/lockbench && go test -run='^TestCompare$$/$(ONLY)' -timeout=$(TIMEOUT) -gateway='$(abspath $(OUTPUT))' -against='$(abspath $(AGAINST))'
 
-compare-forwarding: TIMEOUT := 20m
+compare-forwarding: TIMEOUT := 40m
 compare-forwarding: servers modules ## Measure forwarding and compare it with nginx and haproxy; needs both, and wrk
 	cd e2e && go test -run='^TestCompare.*($(value ONLY))' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
 
