@@ -81,7 +81,7 @@ LONG_FILES = $(shell grep -rlF --include='*_test.go' --exclude-dir=node_modules 
 LONG_TESTS = $(shell awk -F '[ ()]' '/^func / { name = $$2 } /testkit\.Long\(t\)/ { print name }' $(LONG_FILES) | grep -E '$(value ONLY)' | paste -sd '|' -)
 
 # All packages start at once, because most of their tests wait.
-test-long: TIMEOUT := 25m
+test-long: TIMEOUT := 40m
 test-long: servers long-servers modules $(NODE_MODULES) $(EXPRESS) ## Run the scenarios that take minutes; ONLY=REGEXP selects some
 	@test -n '$(LONG_TESTS)' || { echo 'No long test matches ONLY=$(value ONLY).' >&2; exit 1; }
 	@printf '%s\n' $(sort $(dir $(LONG_FILES))) | TEST_LONG=1 PATH="$$PATH:/usr/sbin:$(CURDIR)/.tools/bin" \

@@ -130,14 +130,16 @@ func TestPython_FourProcessesRunAJobOnceInEachTurn(t *testing.T) {
 	project := uuid.New()
 
 	// This is the manual's program, with the shortest interval in which a standby outlasts a dead worker's lease. The
-	// first process to find the file "die" is killed in the middle of its work.
+	// first process to find the file "die" is killed in the middle of its work. The work takes some seconds, because a death
+	// isn't recorded if the next run has a result at once.
 	die := filepath.Join(t.TempDir(), "die")
 	_, program := manualsPython(t)
 	program = strings.NewReplacer("3600", "45", `print("sending the digests", flush=True)`, fmt.Sprintf(`import os
     if os.path.exists(%[1]q):
         os.remove(%[1]q)
         os.kill(os.getpid(), 9)
-    print("turn", int(time.time() + 1) // 45, flush=True)`, die)).Replace(program) + "import sys; sys.stdin.read()"
+    print("turn", int(time.time() + 1) // 45, flush=True)
+    time.sleep(3)`, die)).Replace(program) + "import sys; sys.stdin.read()"
 
 	var workers []*pythonWorker
 	for i := range 4 {
