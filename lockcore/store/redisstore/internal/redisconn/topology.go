@@ -18,10 +18,15 @@ type slotsOnly struct{}
 
 func (slotsOnly) ProcessHook(next redis.ProcessHook) redis.ProcessHook {
 	return func(ctx context.Context, command redis.Cmder) error {
-		if _, isShards := command.(*redis.ClusterShardsCmd); isShards {
-			return errShardsUnused
+		if _, isShards := command.(*redis.ClusterShardsCmd); !isShards {
+			return next(ctx, command)
 		}
-		return next(ctx, command)
+
+		// If both commands fail, go-redis reports only this one's error. So it has to be the real one.
+		if err := next(ctx, redis.NewClusterSlotsCmd(ctx, "cluster", "slots")); err != nil {
+			return err
+		}
+		return errShardsUnused
 	}
 }
 
