@@ -14,9 +14,9 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// ErrBareLF is the error for a request whose lines end with LF instead of CR LF. Without this error, the server
+// errBareLF is the error for a request whose lines end with LF instead of CR LF. Without this error, the server
 // would wait for the end of the headers until a timeout.
-var ErrBareLF = errors.New("a line of the request ends with a bare LF")
+var errBareLF = errors.New("a line of the request ends with a bare LF")
 
 const (
 	// RequestTimeout is the time limit for receiving a request's headers and a small body, and for sending a response.
@@ -47,10 +47,10 @@ type requestLine struct {
 }
 
 // read reads from a connection. At the beginning of a request, it notes whether the first line ends with a bare LF. If
-// so, all further reads fail with ErrBareLF.
+// so, all further reads fail with errBareLF.
 func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 	if l.bareLF {
-		return 0, ErrBareLF
+		return 0, errBareLF
 	}
 
 	read := net.Conn.Read
