@@ -153,6 +153,9 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 	if route.KeyQuery != "" {
 		row("key_query", route.KeyQuery, true, "")
 	}
+	if route.KeyOnly {
+		row("key_only", "true", true, "")
+	}
 
 	row("upstream", cmp.Or(strings.Join(route.Upstream, ","), standardUpstream, "not set here"), route.Upstream != nil, "GATEWAY_UPSTREAM")
 	if route.StripPrefix {

@@ -42,6 +42,7 @@ type Route struct {
 
 	KeyScheme  string // scheme of Authorization that counts beside Bearer, or KeySchemeNone; may be empty
 	KeyQuery   string // query parameter that has the credential if no header has one; may be empty
+	KeyOnly    bool   // true if only KeyHeader and KeyQuery are read, and Authorization is left to the API
 	SendSecret bool   // true if the upstream gets GATEWAY_UPSTREAM_SECRET
 
 	Cost       int64  // credits that a request uses, up to MaxCost
@@ -89,6 +90,7 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"key_header":   func(n *yaml.Node) { route.KeyHeader = p.keyHeader(n) },
 		"key_scheme":   func(n *yaml.Node) { route.KeyScheme = p.keyScheme(n) },
 		"key_query":    func(n *yaml.Node) { route.KeyQuery = p.keyQuery(n) },
+		"key_only":     func(n *yaml.Node) { route.KeyOnly = p.flag(n) },
 		"send_secret":  func(n *yaml.Node) { route.SendSecret = p.flag(n) },
 		"upstream":     func(n *yaml.Node) { route.Upstream = p.upstream(n) },
 		"strip_prefix": func(n *yaml.Node) { route.StripPrefix = p.flag(n) },
@@ -98,8 +100,9 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"cost_header":  func(n *yaml.Node) { route.CostHeader = p.costHeader(n) },
 	})
 
-	if p.errs.count == before { // after an error, a route may only seem to have no cost
+	if p.errs.count == before { // after an error, a route may only seem to lack a field
 		p.checkCost(&route)
+		p.checkKeyOnly(&route)
 	}
 	if route.Auth == AuthDeny && route.Preflight == PreflightForward {
 		p.errorf(key.Line, "auth: deny refuses preflights too; remove preflight")

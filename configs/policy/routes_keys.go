@@ -56,3 +56,14 @@ func (p *parser) keyQuery(n *yaml.Node) string {
 	}
 	return name
 }
+
+// checkKeyOnly refuses fields of a route that contradict key_only.
+func (p *parser) checkKeyOnly(route *Route) {
+	switch {
+	case !route.KeyOnly:
+	case route.KeyScheme != "":
+		p.errorf(route.Line, "key_only leaves Authorization to the API, but key_scheme reads a key from it; keep one of the two")
+	case route.KeyHeader == "" && route.KeyQuery == "":
+		p.errorf(route.Line, "key_only needs another place for the key than Authorization; add key_header or key_query")
+	}
+}

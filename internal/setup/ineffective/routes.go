@@ -68,6 +68,7 @@ func (f *finder) route(r *routing.Route) {
 		pointless("key_scheme", r.KeyScheme != "")
 		pointless("key_header", r.KeyHeader != "")
 		pointless("key_query", r.KeyQuery != "")
+		pointless("key_only", r.KeyOnly)
 	}
 	if denies {
 		pointless("send_secret", r.SendSecret)
