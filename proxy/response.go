@@ -42,6 +42,10 @@ type header struct{ name, value []byte }
 
 var errInvalidResponse = errors.New("invalid HTTP response")
 
+// invalidResponse returns errInvalidResponse with a reason for the log. The reason must not quote a header's value,
+// which may be a secret.
+func invalidResponse(reason string) error { return fmt.Errorf("%w: %s", errInvalidResponse, reason) }
+
 // readResponse reads the head of the final response. It also waits briefly for a small body. Most small bodies
 // arrive with the head or right after it, and the client can then get both in one write.
 func (x *exchange) readResponse() (err error) {
@@ -88,7 +92,7 @@ func (x *exchange) readResponse() (err error) {
 func (x *exchange) readMore(received []byte) error {
 	switch {
 	case len(received) >= maxResponseHead:
-		return fmt.Errorf("%w: the headers are too large", errInvalidResponse)
+		return invalidResponse("the headers are too large")
 	case len(received) == x.reader.Size():
 		larger := io.MultiReader(bytes.NewReader(bytes.Clone(received)), x.conn)
 		x.reader = bufio.NewReaderSize(larger, 4*len(received))
@@ -113,10 +117,13 @@ func parseResponse(received []byte, headers []header) (response, error) {
 	code, reason, _ := bytes.Cut(rest, []byte(" "))
 	status, err := strconv.Atoi(string(code)) // Atoi accepts a sign, but three characters like +99 are then below 100
 	isHTTP11 := string(version) == "HTTP/1.1"
-	isKnownVersion := isHTTP11 || string(version) == "HTTP/1.0"
-	isValidStatus := err == nil && len(code) == 3 && status >= 100
-	if !isKnownVersion || !isValidStatus || !httpguts.ValidHeaderFieldValue(utils.UnsafeString(reason)) {
-		return response{}, errInvalidResponse
+	switch {
+	case !isHTTP11 && string(version) != "HTTP/1.0":
+		return response{}, invalidResponse("it doesn't begin with HTTP/1.1 or HTTP/1.0")
+	case err != nil || len(code) != 3 || status < 100:
+		return response{}, invalidResponse("the status code isn't a number from 100 to 999")
+	case !httpguts.ValidHeaderFieldValue(utils.UnsafeString(reason)):
+		return response{}, invalidResponse("the reason phrase has a control character")
 	}
 
 	r := response{status: status, reason: reason, headers: headers, length: -1, keepAlive: isHTTP11}
@@ -127,13 +134,21 @@ func parseResponse(received []byte, headers []header) (response, error) {
 		if len(line) == 0 {
 			break
 		}
-		if name, value := parseHeader(line); !isValidHeader(name, value) || !r.add(name, value) {
-			return response{}, errInvalidResponse
+
+		name, value := parseHeader(line)
+		if !isValidHeader(name, value) {
+			return response{}, invalidHeader(line, name)
+		}
+		if err := r.add(name, value); err != nil {
+			return response{}, err
 		}
 	}
 
-	if r.chunked && (r.length >= 0 || !isHTTP11) {
-		return response{}, errInvalidResponse // the body has both chunks and a length, or has chunks in HTTP/1.0
+	switch {
+	case r.chunked && r.length >= 0:
+		return response{}, invalidResponse("it has both Content-Length and Transfer-Encoding")
+	case r.chunked && !isHTTP11:
+		return response{}, invalidResponse("HTTP/1.0 doesn't allow Transfer-Encoding")
 	}
 
 	// The headers that Connection names are hop-by-hop, so the client doesn't get them.
@@ -148,19 +163,38 @@ func parseResponse(received []byte, headers []header) (response, error) {
 	return r, nil
 }
 
+// invalidHeader returns the error for a line that isValidHeader has refused.
+func invalidHeader(line, name []byte) error {
+	switch {
+	case isBlank(line[0]):
+		return invalidResponse("a header is folded over several lines")
+	case len(name) == 0:
+		return invalidResponse("a header lacks a name or a colon")
+	case !httpguts.ValidHeaderFieldName(string(name)):
+		return invalidResponse("a header's name has a space or another invalid character")
+	}
+	return invalidResponse(fmt.Sprintf("the value of %.64s has a control character", name))
+}
+
 // add processes one header. It notes what the header says about the connection and the body, and keeps it if the
-// client should get it. It reports whether the header is valid.
-func (r *response) add(name, value []byte) bool {
+// client should get it. It returns an error if the header leaves the length of the body unclear.
+func (r *response) add(name, value []byte) error {
 	switch is := func(header string) bool { return middleware.IsHeader(name, header) }; {
 	case is("Content-Length"):
 		length, err := strconv.ParseUint(string(value), 10, 63)
-		if err != nil || (r.length >= 0 && r.length != int64(length)) { // a repeated header must have the same value
-			return false
+		if err != nil {
+			return invalidResponse("Content-Length isn't a valid number")
+		}
+		if r.length >= 0 && r.length != int64(length) {
+			return invalidResponse("Content-Length is repeated with another value")
 		}
 		r.length = int64(length)
 	case is("Transfer-Encoding"):
-		if r.chunked || !bytes.EqualFold(value, []byte("chunked")) {
-			return false
+		if r.chunked {
+			return invalidResponse("Transfer-Encoding is repeated")
+		}
+		if !bytes.EqualFold(value, []byte("chunked")) {
+			return invalidResponse("Transfer-Encoding has a value other than chunked")
 		}
 		r.chunked = true
 	case is("Connection"):
@@ -179,7 +213,7 @@ func (r *response) add(name, value []byte) bool {
 	default:
 		r.headers = append(r.headers, header{name, value})
 	}
-	return true
+	return nil
 }
 
 // readTrailers reads the trailers that follow the last chunk. The server sends them to the client after the body.
@@ -198,12 +232,12 @@ func (x *exchange) readTrailers() error {
 
 		name, value := parseHeader(line)
 		if size > readerSize || !isValidHeader(name, value) {
-			return errInvalidResponse
+			return invalidResponse("the trailers are too large or malformed")
 		}
 
 		// Filter a trailer like a header, by adding it to an empty response and checking whether that keeps it.
 		trailer := response{}
-		isValid := trailer.add(name, value)
+		isValid := trailer.add(name, value) == nil
 		x.proxy.dropSecret(&trailer)
 
 		isForClient := isValid && len(trailer.headers) > 0
