@@ -134,7 +134,7 @@ func (r *Record) outcomeForRoute(status int, code string) traffic.Outcome {
 
 	switch {
 	case r.ballot.isExempt:
-		return traffic.Exempt
+		return traffic.Ignored
 	case r.ballot.isPreflight && status < fasthttp.StatusBadGateway: // a framework answers preflights even if all else fails
 		return traffic.Ignored
 	case status >= fasthttp.StatusInternalServerError, isFromAPI && status == fasthttp.StatusMisdirectedRequest:

@@ -71,6 +71,7 @@ func (w *watched) restart(secret []byte) {
 	log := slog.New(slog.DiscardHandler)
 	watch := traffic.Start(traffic.Config{
 		Lists: w.lists, Logger: log,
+		Routes:    func() []policy.Route { return w.policy.Load().Routes() },
 		IsBlocked: func(id uuid.UUID) bool { return w.policy.Load().Project(id).Suspended },
 	})
 	w.observer.Store(&Observer{Logger: log, Admission: &Admission{Credentials: credentials, Policy: w.policy.Load, Traffic: watch}})

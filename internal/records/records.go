@@ -97,6 +97,7 @@ func Open(config Config) (*Records, error) {
 
 	r.Traffic = traffic.Start(traffic.Config{
 		Lists: r.lists, Logger: config.Logger,
+		Routes: func() []policy.Route { return config.Policy().Routes() },
 		IsBlocked: func(id uuid.UUID) bool {
 			project := config.Policy().Project(id)
 			return project.Suspended || project.Removed

@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/fleet"
@@ -50,7 +51,7 @@ func startWithPendingWrites(rows lists.Storage, sums usage.Storage) *Records {
 		Keys:    keys.Start(keys.Config{Lists: rows, Logger: log, Short: func() bool { return false }}),
 		config:  Config{Logger: log},
 		lists:   rows,
-		Traffic: traffic.Start(traffic.Config{Lists: rows}),
+		Traffic: traffic.Start(traffic.Config{Lists: rows, Routes: func() []policy.Route { return nil }}),
 	}
 	r.JoinFleet(func() fleet.Gateway { return fleet.Gateway{Name: "a"} }, nil)
 	synctest.Wait()

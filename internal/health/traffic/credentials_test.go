@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
@@ -35,7 +36,11 @@ func (l *countedLists) Swap(ctx context.Context, list string, perGroup int, chan
 }
 
 func startOn(t *testing.T, storage lists.Storage) *Watch {
-	w := Start(Config{Lists: storage, IsBlocked: func(uuid.UUID) bool { return false }, Logger: slog.New(slog.DiscardHandler)})
+	return startWithRoutes(t, storage, func() []policy.Route { return nil })
+}
+
+func startWithRoutes(t *testing.T, storage lists.Storage, routes func() []policy.Route) *Watch {
+	w := Start(Config{Lists: storage, Routes: routes, IsBlocked: func(uuid.UUID) bool { return false }, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(func() { w.Close(context.Background()) })
 	synctest.Wait()
 	return w

@@ -21,7 +21,6 @@ const (
 	Good                    // the customer was served
 	Failed                  // it's weighed against the good ones
 	Doubtful                // it may be the client's own doing, so it matters only in a check without a good one
-	Exempt                  // its route never counts as failing, so that route's earlier votes are dropped
 )
 
 // Cause is what a bad request got.
@@ -33,7 +32,10 @@ type Cause struct {
 // Guarded is the route of the requests to an embedding app's own handlers.
 const Guarded = "guard"
 
-// wholeGateway stands for the poll on refusals where a route is expected. The prefixes of routes begin with a slash.
+// defaultRoute is the route of the paths that no route of the policy covers.
+const defaultRoute = ""
+
+// wholeGateway stands for the poll on refusals where a route is expected. The names of the policy's routes contain a slash.
 const wholeGateway = "gateway"
 
 // anonymous is the project of requests without a customer.
@@ -46,7 +48,7 @@ type Request struct {
 	Credential []byte // the project's credential if it was admitted, and otherwise nil; Note doesn't keep it
 	IsPublic   bool   // true if the credential is an anon key
 
-	Route       string // prefix of the route in the policy, "" for all other paths, or Guarded
+	Route       string // name of the route in the policy, "" for all other paths, or Guarded
 	IsPreflight bool
 
 	ForRoute     Outcome
@@ -80,7 +82,6 @@ func (w *Watch) Note(r *Request) {
 type counts struct {
 	good, failed, doubtful int32
 
-	isExempt     bool  // true if the route was exempt
 	hasPreflight bool  // true if one of the bad requests was a preflight
 	cause        Cause // cause of the last bad request
 }
@@ -88,8 +89,6 @@ type counts struct {
 func (c *counts) add(outcome Outcome, r *Request) {
 	switch outcome {
 	case Ignored:
-	case Exempt:
-		c.isExempt = true
 	case Good:
 		c.good++
 	case Failed:

@@ -41,7 +41,7 @@ func (r failingRoute) problem() health.Problem {
 	problem.Advice = r.advice()
 
 	search := url.Values{"status": {strconv.Itoa(r.cause.Status)}, "path": {"/"}}
-	if strings.HasPrefix(r.name, "/") {
+	if isPlainPath := strings.HasPrefix(r.name, "/") && !strings.ContainsAny(r.name, "{*"); isPlainPath {
 		search.Set("path", r.name)
 	}
 	problem.Link = auditLink(search)
@@ -55,7 +55,7 @@ func (r failingRoute) problem() health.Problem {
 // target returns what problems call the route.
 func (r failingRoute) target() string {
 	switch r.name {
-	case "":
+	case defaultRoute:
 		return "GATEWAY_UPSTREAM"
 	case Guarded:
 		return "the app's guarded handlers"

@@ -3,7 +3,7 @@
 // Each customer has one vote, and there is a problem while most customers suffer. There is one poll for each route, on
 // whether its requests fail, and one for the whole gateway, on whether requests are refused.
 //
-// docs/guarantees-status.md states the rule and what it misses, and poll.go implements it. An operator has to be able to predict
+// docs/status.md states the rule and what it misses, and poll.go implements it. An operator has to be able to predict
 // it, so don't add cases: a case that it gets wrong gets a sentence on that page.
 //
 // A stranger must neither raise a problem nor hide one. So a refused request counts only if its project was admitted

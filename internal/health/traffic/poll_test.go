@@ -3,12 +3,14 @@ package traffic
 import (
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/lists"
 )
 
@@ -27,7 +29,6 @@ var letters = map[byte]struct {
 	'H': {20, 20, Request{ForRoute: Failed}},  // half of them fail
 	'L': {0, 20, Request{ForRoute: Doubtful}}, // all clients leave at once
 	'l': {1, 20, Request{ForRoute: Doubtful}}, // all but one do
-	'x': {0, 1, Request{ForRoute: Exempt}},
 	'P': {0, 20, Request{ForRoute: Failed, IsPreflight: true}},
 	'R': {0, 20, Request{ForAdmission: Doubtful}},
 	'r': {1, 20, Request{ForAdmission: Doubtful}},
@@ -69,7 +70,6 @@ func TestRule_RaisesAndEndsAProblem(t *testing.T) {
 		"an API that keeps crashing": {customers: []string{"FFgFFgFFgFFgFFgFFgFgg"}, want: "...............!!!!!."},
 		"one that crashes less":      {customers: []string{"FgFgFgFgFgFgFgFgFgFgFgF"}, want: "......................."},
 		"silence during a problem":   {customers: []string{"FFFF" + silence + "."}, want: "..." + strings.Repeat("!", reach+1) + "."},
-		"the route becomes exempt":   {customers: []string{"FFFFx", "FFFF.", "FFFF."}, want: "...!."},
 
 		"half of the customers":     {customers: []string{"FFFF", "gggg"}, want: "...."},
 		"one on a quiet route":      {customers: []string{"g..........", "g..........", ".......FFFF"}, want: "..........."},
@@ -102,6 +102,48 @@ func TestRule_RaisesAndEndsAProblem(t *testing.T) {
 
 			if got.String() != c.want {
 				t.Errorf("%s: after %q and the anonymous %q:\ngot  %s\nwant %s", name, c.customers, c.anonymous, &got, c.want)
+			}
+		})
+	}
+}
+
+func TestRule_ProblemEndsWithItsRoute(t *testing.T) {
+	for name, c := range map[string]struct {
+		failing   string
+		newRoutes []policy.Route
+		want      int
+	}{
+		"the route stays":               {"/a", []policy.Route{{Prefix: "/a"}}, 1},
+		"the route is gone":             {"/a", []policy.Route{{Prefix: "/b"}}, 0},
+		"the route loses its alarm":     {"/a", []policy.Route{{Prefix: "/a", NoAlarm: true}}, 0},
+		"the route denies everyone":     {"/a", []policy.Route{{Prefix: "/a", Auth: policy.AuthDeny}}, 0},
+		"the default route stays":       {defaultRoute, []policy.Route{{Prefix: "/b"}}, 1},
+		"the default route is replaced": {defaultRoute, []policy.Route{{Prefix: "/"}}, 0},
+		"a guard needs no route":        {Guarded, []policy.Route{{Prefix: "/", NoAlarm: true}}, 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var routes atomic.Pointer[[]policy.Route]
+			routes.Store(&[]policy.Route{{Prefix: "/a"}})
+			w := startWithRoutes(t, lists.InMemory(), func() []policy.Route { return *routes.Load() })
+
+			failUntilNextCheck := func() {
+				for range 20 {
+					w.Note(&Request{Route: c.failing, ForRoute: Failed})
+				}
+				time.Sleep(interval)
+				synctest.Wait()
+			}
+			for range 4 {
+				failUntilNextCheck()
+			}
+			if got := w.FailingRoutes(); got != 1 {
+				t.Errorf("%s: %d routes fail before the reload, want 1", name, got)
+			}
+
+			routes.Store(&c.newRoutes)
+			failUntilNextCheck() // these requests began under the old policy
+			if got := w.FailingRoutes(); got != c.want {
+				t.Errorf("%s: %d routes fail at the first check after the reload, want %d", name, got, c.want)
 			}
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
+	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -11,6 +12,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/lists"
 )
@@ -28,6 +30,9 @@ type Config struct {
 
 	// IsBlocked reports whether a project was suspended or removed, so that its refusals are intended.
 	IsBlocked func(uuid.UUID) bool
+
+	// Routes returns the routes of the current policy.
+	Routes func() []policy.Route
 
 	Logger *slog.Logger // nil means the default logger
 }
@@ -87,6 +92,7 @@ func (w *Watch) keepChecking(ctx context.Context) {
 func (w *Watch) check() {
 	w.now++
 	w.collectVotes()
+	w.dropUnwatchedRoutes()
 
 	next := &findings{}
 	if failing := w.failingRoutes(); len(failing) > 0 {
@@ -114,12 +120,7 @@ func (w *Watch) collectVotes() {
 		spareVotes -= len(route.customers.votes)
 	}
 
-	var exempt []string
 	for project, c := range w.customers.drain() {
-		if c.isExempt {
-			exempt = append(exempt, c.route)
-			continue
-		}
 		if c.route == wholeGateway {
 			w.admissions.add(w.now, project, c.counts)
 			continue
@@ -139,10 +140,20 @@ func (w *Watch) collectVotes() {
 		}
 		route.add(w.now, project, c.counts)
 	}
+}
 
-	for _, route := range exempt {
-		delete(w.routes, route)
+// dropUnwatchedRoutes forgets the routes that are gone, deny everyone, or have alarm: false. No request could end
+// their problems.
+func (w *Watch) dropUnwatchedRoutes() {
+	isWatched := map[string]bool{Guarded: true, defaultRoute: true}
+	for _, route := range w.config.Routes() {
+		isWatched[route.Prefix] = !route.NoAlarm && route.Auth != policy.AuthDeny
+		if route.Prefix == "/" {
+			isWatched[defaultRoute] = false
+		}
 	}
+
+	maps.DeleteFunc(w.routes, func(name string, _ *routePoll) bool { return !isWatched[name] })
 }
 
 // failingRoutes returns the results of the routes that fail.
