@@ -9,6 +9,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
@@ -51,7 +52,7 @@ func (p *parser) unknownField(key, value *yaml.Node, known fields) string {
 	}
 
 	if limits := limitsOn(name, names); len(limits) > 0 {
-		return "there is no limit for this period; " + conversion(name, limits, known["burst"] != nil)
+		return "there is no limit for this period; " + conversion(name, limits, known[limitname.Burst] != nil)
 	}
 	return "unknown field; check its spelling and indentation: here you can use " + joinChoices(names)
 }

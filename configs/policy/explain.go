@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
@@ -54,20 +55,20 @@ func (l Limits) explain(source string) []Explanation {
 		return strconv.FormatInt(max(0, limit), 10)
 	}
 	return []Explanation{
-		{"locks_per_minute", number(l.LocksPerMinute), source},
+		{limitname.LocksPerMinute, number(l.LocksPerMinute), source},
 		{"holder_reserve", number(l.HolderReserve), source},
-		{"max_leases", number(l.MaxLeases), source},
-		{"requests_per_minute", number(l.RequestsPerMinute), source},
-		{"caller_requests_per_minute", number(l.CallerRequestsPerMinute), source},
+		{limitname.MaxLeases, number(l.MaxLeases), source},
+		{limitname.RequestsPerMinute, number(l.RequestsPerMinute), source},
+		{limitname.CallerPerMinute, number(l.CallerRequestsPerMinute), source},
 		{"when_store_unavailable", string(l.WhenUnavailable), source},
-		{"requests_per_day", number(l.RequestsPerDay), source},
-		{"requests_per_month", number(l.RequestsPerMonth), source},
-		{"caller_requests_per_day", number(l.CallerRequestsPerDay), source},
+		{limitname.RequestsPerDay, number(l.RequestsPerDay), source},
+		{limitname.RequestsPerMonth, number(l.RequestsPerMonth), source},
+		{limitname.CallerPerDay, number(l.CallerRequestsPerDay), source},
 		{"when_usage_unavailable", string(l.WhenUsageUnavailable), source},
 		{"used_up_status", number(int64(l.UsedUpStatus)), source},
-		{"credits_per_day", number(l.CreditsPerDay), source},
-		{"credits_per_month", number(l.CreditsPerMonth), source},
+		{limitname.CreditsPerDay, number(l.CreditsPerDay), source},
+		{limitname.CreditsPerMonth, number(l.CreditsPerMonth), source},
 		{"billing_day", number(int64(l.BillingDay)), source},
-		{"burst", number(l.Burst), source},
+		{limitname.Burst, number(l.Burst), source},
 	}
 }

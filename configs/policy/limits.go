@@ -7,6 +7,7 @@ import (
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/setup/convert"
 )
 
@@ -57,15 +58,15 @@ type quota struct {
 // quotas returns the limits of a project and those of one caller, each beginning with that per minute.
 func (at level) quotas(all Limits) (project, caller []quota) {
 	project = []quota{
-		{"requests_per_minute", all.RequestsPerMinute, at.own.RequestsPerMinute > 0},
-		{"requests_per_day", all.RequestsPerDay, at.own.RequestsPerDay > 0},
-		{"requests_per_month", all.RequestsPerMonth, at.own.RequestsPerMonth > 0},
-		{"credits_per_day", all.CreditsPerDay, at.own.CreditsPerDay > 0},
-		{"credits_per_month", all.CreditsPerMonth, at.own.CreditsPerMonth > 0},
+		{limitname.RequestsPerMinute, all.RequestsPerMinute, at.own.RequestsPerMinute > 0},
+		{limitname.RequestsPerDay, all.RequestsPerDay, at.own.RequestsPerDay > 0},
+		{limitname.RequestsPerMonth, all.RequestsPerMonth, at.own.RequestsPerMonth > 0},
+		{limitname.CreditsPerDay, all.CreditsPerDay, at.own.CreditsPerDay > 0},
+		{limitname.CreditsPerMonth, all.CreditsPerMonth, at.own.CreditsPerMonth > 0},
 	}
 	caller = []quota{
-		{"caller_requests_per_minute", all.CallerRequestsPerMinute, at.own.CallerRequestsPerMinute > 0},
-		{"caller_requests_per_day", all.CallerRequestsPerDay, at.own.CallerRequestsPerDay > 0},
+		{limitname.CallerPerMinute, all.CallerRequestsPerMinute, at.own.CallerRequestsPerMinute > 0},
+		{limitname.CallerPerDay, all.CallerRequestsPerDay, at.own.CallerRequestsPerDay > 0},
 	}
 	return project, caller
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v4"
+
+	"github.com/project-locks/gateway/internal/limitname"
 )
 
 // RequestsPerMinute returns how many requests a project on this plan may send to the route in a minute, or 0 if the
@@ -48,7 +50,7 @@ func (p *parser) limitedRoutes(n *yaml.Node, plan string) {
 	p.mapping(n, func(key, value *yaml.Node) {
 		before := p.errs.count
 		limit := routeLimit{where: p.at(key.Line), plan: plan, prefix: p.prefix(key)}
-		p.fields(value, fields{"requests_per_minute": func(n *yaml.Node) { limit.perMinute = p.limit(n) }})
+		p.fields(value, fields{limitname.RequestsPerMinute: func(n *yaml.Node) { limit.perMinute = p.limit(n) }})
 
 		switch line, given := lines[limit.prefix]; {
 		case p.errs.count > before:

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/lockcore/store"
 )
@@ -38,7 +39,7 @@ func (g *Gateway) mismatches(p *policy.Policy) []string {
 // guardWarnings returns the warnings about a policy for an app that guards its own routes.
 func (g *Gateway) guardWarnings(p *policy.Policy) []string {
 	warnings := g.limitWarnings(p)
-	for _, field := range []string{"credits_per_day", "credits_per_month"} {
+	for _, field := range []string{limitname.CreditsPerDay, limitname.CreditsPerMonth} {
 		if p.Sets(field) {
 			warnings = append(warnings, p.Warning(p.Line(field), field,
 				"has no effect on Guard and GuardFor, which charge no credits; limit requests instead"))
@@ -55,7 +56,7 @@ func (g *Gateway) limitWarnings(p *policy.Policy) []string {
 // dayWarnings returns a warning if the policy sets caller_requests_per_day, but the store hasn't confirmed that it
 // counts each caller's requests per day.
 func (g *Gateway) dayWarnings(p *policy.Policy) []string {
-	const field = "caller_requests_per_day"
+	const field = limitname.CallerPerDay
 	days, saysSo := store.As[store.DayKeeper](g.opened)
 	keepsDays := saysSo && days.KeepsDays()
 	if keepsDays || !p.Sets(field) {

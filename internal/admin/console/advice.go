@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/convert"
 	"github.com/project-locks/gateway/internal/setup/explained"
@@ -124,10 +125,10 @@ func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 func missingCallerLimit(hit string, limits policy.Limits) (field string) {
 	isDailyOrMonthly := !isPerCaller(hit) && (strings.HasSuffix(hit, "_per_day") || strings.HasSuffix(hit, "_per_month"))
 	switch {
-	case hit == "requests_per_minute" && limits.CallerRequestsPerMinute == 0:
-		return "caller_requests_per_minute"
+	case hit == limitname.RequestsPerMinute && limits.CallerRequestsPerMinute == 0:
+		return limitname.CallerPerMinute
 	case isDailyOrMonthly && limits.CallerRequestsPerDay == 0:
-		return "caller_requests_per_day"
+		return limitname.CallerPerDay
 	}
 	return ""
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -82,5 +83,5 @@ func minuteChart(minutes []Minute, quota Quota) Chart {
 	}
 
 	series := []Series{{"locks", "used"}, {"refused", "over the quota"}}
-	return newChart("Lock requests per minute in the last hour", series, columns, quota.Limit, "locks_per_minute")
+	return newChart("Lock requests per minute in the last hour", series, columns, quota.Limit, limitname.LocksPerMinute)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -80,10 +81,11 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	today := u.Tiles[0]
 	month := u.Tiles[2]
 	u.spent = map[string]int64{
-		"requests_per_day": today.Requests, "requests_per_month": month.Requests,
-		"credits_per_day": today.Credits, "credits_per_month": month.Credits,
+		limitname.RequestsPerDay: today.Requests, limitname.RequestsPerMonth: month.Requests,
+		limitname.CreditsPerDay: today.Credits, limitname.CreditsPerMonth: month.Credits,
 	}
-	u.Days = newChart("Requests by day", trafficSeries, u.linkedColumns(project, byDay, days), limits.RequestsPerDay, "requests_per_day")
+	dayColumns := u.linkedColumns(project, byDay, days)
+	u.Days = newChart("Requests by day", trafficSeries, dayColumns, limits.RequestsPerDay, limitname.RequestsPerDay)
 
 	// The hourly rows give the chart of hours, and the limits that were hit.
 	byHour := u.read(ctx, usage.Query{Project: project, Since: hourOf(now).End.Add(-keptHours * time.Hour), By: usage.ByHour})

@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/records/usage"
 )
 
@@ -28,10 +29,10 @@ var (
 	billColumns = Columns{
 		{Name: "month", Cell: func(r Row) string { return r.Month }},
 		{Name: "plan", Cell: func(r Row) string { return r.Plan }},
-		{Name: "requests_per_month", Cell: func(r Row) string { return unlessZero(r.RequestsPerMonth) }},
+		{Name: limitname.RequestsPerMonth, Cell: func(r Row) string { return unlessZero(r.RequestsPerMonth) }},
 	}
 	lateBillColumns = Columns{ // they come last, so that the columns of 0.6.0 keep their positions
-		{Name: "credits_per_month", Cell: func(r Row) string { return unlessZero(r.CreditsPerMonth) }},
+		{Name: limitname.CreditsPerMonth, Cell: func(r Row) string { return unlessZero(r.CreditsPerMonth) }},
 		{Name: "billing_day", Cell: func(r Row) string { return unlessZero(int64(r.BillingDay)) }},
 	}
 	callerColumns = Columns{

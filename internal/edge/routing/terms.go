@@ -5,6 +5,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/limitname"
 )
 
 // terms says what a route's requests cost their project, which limits count them, and what else is checked. A route must
@@ -44,7 +45,7 @@ var (
 	billTerm       = &term{"billable", "has billable: false", "is billable"}
 	costTerm       = &term{"cost", "costs less", "costs more"}
 	costHeaderTerm = &term{"cost_header", "lacks that cost_header", "has a cost_header"}
-	limitTerm      = &term{"requests_per_minute", "doesn't count towards that limit", "has a limit per minute"}
+	limitTerm      = &term{limitname.RequestsPerMinute, "doesn't count towards that limit", "has a limit per minute"}
 	keyOnlyTerm    = &term{"key_only", "forwards Authorization unread", "checks Authorization"}
 )
 

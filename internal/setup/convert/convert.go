@@ -4,6 +4,8 @@ package convert
 
 import (
 	"math"
+
+	"github.com/project-locks/gateway/internal/limitname"
 )
 
 // Unlimited is the amount that nothing limits.
@@ -22,13 +24,13 @@ type measure struct {
 
 // measures has the limits on forwarded requests.
 var measures = map[string]measure{
-	"requests_per_minute":        {minutes: 1},
-	"requests_per_day":           {minutes: minutesPerDay},
-	"requests_per_month":         {minutes: minutesPerMonth},
-	"credits_per_day":            {minutes: minutesPerDay, inCredits: true},
-	"credits_per_month":          {minutes: minutesPerMonth, inCredits: true},
-	"caller_requests_per_minute": {minutes: 1},
-	"caller_requests_per_day":    {minutes: minutesPerDay},
+	limitname.RequestsPerMinute: {minutes: 1},
+	limitname.RequestsPerDay:    {minutes: minutesPerDay},
+	limitname.RequestsPerMonth:  {minutes: minutesPerMonth},
+	limitname.CreditsPerDay:     {minutes: minutesPerDay, inCredits: true},
+	limitname.CreditsPerMonth:   {minutes: minutesPerMonth, inCredits: true},
+	limitname.CallerPerMinute:   {minutes: 1},
+	limitname.CallerPerDay:      {minutes: minutesPerDay},
 }
 
 // InCredits reports whether a limit counts credits instead of requests.

@@ -65,9 +65,10 @@ func (f *finder) fields(why string, names ...string) {
 }
 
 var requestLimits = []string{
-	"requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day", "requests_per_day", "requests_per_month",
-	"when_store_unavailable", "when_usage_unavailable", "used_up_status", "credits_per_day", "credits_per_month", "billing_day",
-	"burst",
+	limitname.RequestsPerMinute, limitname.CallerPerMinute, limitname.CallerPerDay,
+	limitname.RequestsPerDay, limitname.RequestsPerMonth,
+	"when_store_unavailable", "when_usage_unavailable", "used_up_status",
+	limitname.CreditsPerDay, limitname.CreditsPerMonth, "billing_day", limitname.Burst,
 }
 
 // forwarding warns about the settings and limits for forwarded requests that can't take effect with these routes.
@@ -107,7 +108,7 @@ func (f *finder) forwarding() {
 // refusals warns about the fields that say how a limit refuses requests, if there is no limit that they apply to.
 func (f *finder) refusals() {
 	setsAny := func(names ...string) bool { return slices.ContainsFunc(names, f.policy.Sets) }
-	if !setsAny("requests_per_minute", "caller_requests_per_minute", "caller_requests_per_day") {
+	if !setsAny(limitname.RequestsPerMinute, limitname.CallerPerMinute, limitname.CallerPerDay) {
 		f.fields("forwarded requests aren't counted; set requests_per_minute", "when_store_unavailable")
 	}
 	if !setsAny(limitname.OnUsage...) {

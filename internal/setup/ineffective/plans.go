@@ -5,6 +5,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/limitname"
 )
 
 // routeTerms warns about a cost or a limit that some or all of a route's requests don't have to observe.
@@ -32,7 +33,7 @@ func (f *finder) routeTerms(r *routing.Route) {
 func (f *finder) costs(routes []*routing.Route) {
 	first := slices.IndexFunc(routes, func(r *routing.Route) bool { return r.Cost > 0 })
 	if first < 0 {
-		f.fields("no route has a cost above 0; add one, as in cost: 1", "credits_per_day", "credits_per_month")
+		f.fields("no route has a cost above 0; add one, as in cost: 1", limitname.CreditsPerDay, limitname.CreditsPerMonth)
 		return
 	}
 

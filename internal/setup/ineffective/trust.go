@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/limitname"
 )
 
 // forwardedHeaders lists the headers that the gateway believes from a trusted proxy even if
@@ -42,7 +43,7 @@ func (f *finder) forwardedHeaders() {
 		}
 	}
 
-	limitsCallers := f.policy.Sets("caller_requests_per_minute") || f.policy.Sets("caller_requests_per_day")
+	limitsCallers := f.policy.Sets(limitname.CallerPerMinute) || f.policy.Sets(limitname.CallerPerDay)
 	if limitsCallers && !clientconn.Believes(f.TrustedHeaders, "X-Forwarded-For") {
 		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller; " +
 			"let the proxy set X-Forwarded-For, and remove the minus")
