@@ -7,6 +7,7 @@ import (
 	"github.com/valyala/fasthttp"
 	"go.opentelemetry.io/otel/attribute"
 
+	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/mask"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
@@ -19,7 +20,7 @@ func (r *Record) describeSpan(c *fasthttp.RequestCtx) {
 	}
 
 	target := c.Request.Header.RequestURI()
-	route := r.Route
+	route := routekey.WithoutMethod(r.Route) // the method is an attribute of its own
 	path, _, _ := strings.Cut(string(target), "?")
 	if isForLocks(target) {
 		route = lockRoute(path)

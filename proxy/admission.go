@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"cmp"
+	"errors"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -24,12 +25,12 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 		return nil, err
 	}
 
-	path, err := checkTarget(&c.Request.Header)
-	if err != nil {
+	if err := checkTarget(&c.Request.Header); err != nil {
 		return nil, err
 	}
 
-	route, err := routes.find(path)
+	request := routes.describe(&c.Request.Header, r)
+	route, err := routes.find(request)
 	if err != nil {
 		return nil, err
 	}
@@ -38,22 +39,48 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 		r.Upstream = route.service.hosts
 	}
 
-	return route, p.admission.Admit(c, r, route.Route.Route)
+	err = p.admission.Admit(c, r, route.Route.Route)
+	if err != nil && request.IsWebSocket {
+		err = p.explainWebSocket(c, routes, err)
+	}
+	return route, err
 }
 
-// checkTarget checks the request's target and host, and returns the path. The path shares the request's memory, so
-// it's valid only as long as the request is.
-func checkTarget(header *fasthttp.RequestHeader) (path string, err error) {
-	target := utils.UnsafeString(header.RequestURI())
-	if target[0] != '/' || header.IsConnect() {
-		return "", middleware.Invalid("The request target must be a path: this is not a forward proxy.")
-	}
-	if !isHost(utils.UnsafeString(header.Host())) {
-		return "", middleware.Invalid("The Host header is not a host name with an optional port.")
+// explainWebSocket adds the reason to the refusal of a WebSocket whose caller a pattern for GET would have admitted.
+func (p *Proxy) explainWebSocket(c *fasthttp.RequestCtx, routes *routes, refusal error) error {
+	r := middleware.RecordOf(c)
+	problem, _ := errors.AsType[*middleware.Problem](refusal)
+	isByAuth := problem != nil && (problem.Status == fiber.StatusUnauthorized || problem.Status == fiber.StatusForbidden)
+	if !isByAuth || r.Caller.Kind != "" {
+		return refusal
 	}
 
-	path, _, _ = strings.Cut(target, "?")
-	return path, nil
+	get, err := routes.table.Find(pathOf(&c.Request.Header))
+	if err != nil || !get.HasMethod() || p.admission.Identify(c, r, get.Route) != nil {
+		return refusal
+	}
+	r.Caller = middleware.Caller{} // Identify has set it, but the request stays refused
+
+	explained := *problem
+	explained.Text += " A WebSocket can write, so it needs a route without a method; the route for GET doesn't admit it."
+	return &explained
+}
+
+// checkTarget checks the request's target and host.
+func checkTarget(header *fasthttp.RequestHeader) error {
+	if header.RequestURI()[0] != '/' || header.IsConnect() {
+		return middleware.Invalid("The request target must be a path: this is not a forward proxy.")
+	}
+	if !isHost(utils.UnsafeString(header.Host())) {
+		return middleware.Invalid("The Host header is not a host name with an optional port.")
+	}
+	return nil
+}
+
+// pathOf returns the request's path. That shares the request's memory, so it's valid only as long as the request is.
+func pathOf(header *fasthttp.RequestHeader) string {
+	path, _, _ := strings.Cut(utils.UnsafeString(header.RequestURI()), "?")
+	return path
 }
 
 // isHost reports whether host is a host name or an address, with an optional port. It also accepts "", which HTTP/1.0

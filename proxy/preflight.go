@@ -4,14 +4,23 @@ import (
 	"slices"
 
 	"github.com/gofiber/fiber/v2"
+	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/middleware"
 )
 
-// isUnverified reports whether the request was admitted without the credential that its route requires. Only a CORS
-// preflight can be. Its response must be filtered: anyone can send one, and many servers treat OPTIONS like GET.
+// isPreflight reports whether a request is a CORS preflight. No browser sends a fence with one.
+func isPreflight(header *fasthttp.RequestHeader, r *middleware.Record) bool {
+	return !r.Has.Fence && browser.IsPreflight(header)
+}
+
+// isUnverified reports whether the request was admitted without the credential or the method that its route requires. Only
+// a CORS preflight can be. Its response must be filtered: anyone can send one, and many servers treat OPTIONS like GET.
 func (x *exchange) isUnverified() bool {
-	return x.route.NeedsCredential() && x.record.Caller.Kind == ""
+	lacksCredential := x.route.NeedsCredential() && x.record.Caller.Kind == ""
+	lacksMethod := x.route.HasMethod() && x.record.Method == fiber.MethodOptions
+	return lacksCredential || lacksMethod
 }
 
 // respondToPreflight passes on the status and the headers that a browser needs, but no other header and no body.

@@ -7,8 +7,8 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// Resolve returns what a proxy with these settings, including settings.Policy, would do with a path. route is the
-// matching route as written in the policy, or zero if none matches. atUpstream is the path that the upstream would
+// Resolve returns what a proxy with these settings, including settings.Policy, would do with a GET for a path. route
+// is the matching route as written in the policy, or zero if none matches. atUpstream is the path that the upstream would
 // get, and err is the error that the client would get. Resolve opens no connection.
 func Resolve(settings configs.Settings, path string) (route policy.Route, atUpstream string, err error) {
 	found, err := routing.New(settings, settings.Policy).Find(path)

@@ -5,8 +5,10 @@ import (
 	"errors"
 
 	"github.com/gofiber/fiber/v2"
+	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -20,18 +22,21 @@ type route struct {
 	sendsPlan  bool        // true if its policy has send_plan: true
 }
 
-// movedTo returns a route that sends requests where and how the current one does. Its cost stays, because a request
-// was admitted for that.
+// movedTo returns the current route for a request that was admitted on r. It keeps only what the request was admitted
+// for: its price, and the header that its response depends on.
 func (r *route) movedTo(current *route) *route {
 	if r == current {
 		return r
 	}
 
-	moved := *r.Route
-	moved.Target = current.Target
-	moved.Stripped = current.Stripped
-	moved.SendSecret = current.SendSecret
-	return &route{Route: &moved, service: current.service, costHeader: r.costHeader, sendsPlan: current.sendsPlan}
+	fields := *current.Route
+	fields.Cost = r.Cost
+	fields.KeyHeader = cmp.Or(r.KeyHeader, current.KeyHeader)
+
+	moved := *current
+	moved.Route = &fields
+	moved.costHeader = r.costHeader
+	return &moved
 }
 
 // routes holds the routes of one version of the policy. It never changes: a reload replaces it.
@@ -46,11 +51,31 @@ var (
 	errAmbiguousPath = middleware.Invalid("Servers may read this path in different ways, which lead to different routes. " +
 		"Spell the route's prefix exactly, without escapes, dot segments or double slashes.")
 	errOtherRoute = middleware.Invalid("At the upstream, this path belongs to a route with a stricter check. Use that route's prefix.")
+
+	errStricterPath = middleware.Invalid("The API might take this path for one of a route with a stricter check. " +
+		"Spell it exactly, without escapes, parameters, dot segments or a suffix like .json.")
+	errStricterMethod = middleware.Invalid("The API might run this request with another method, whose route has a stricter check. " +
+		"Send the real method in upper case, without an override, and spell the path exactly.")
 )
 
-// find returns the route of a path, or the error for the client.
-func (rs *routes) find(path string) (*route, error) {
-	r, err := rs.table.Find(path)
+// describe returns what decides the route of a request. Its path shares the request's memory.
+func (rs *routes) describe(header *fasthttp.RequestHeader, r *middleware.Record) routing.Request {
+	q := routing.Request{Method: r.Method, Path: pathOf(header)}
+	if !rs.table.HasPatterns() {
+		return q
+	}
+
+	q.Overrides = browser.OverridesMethod(header)
+	q.IsWebSocket = r.Has.Upgrade && browser.WantsWebSocket(header)
+	if isPreflight(header, r) {
+		q.PreflightFor = string(header.Peek(fiber.HeaderAccessControlRequestMethod))
+	}
+	return q
+}
+
+// find returns the route of a request, or the error for the client.
+func (rs *routes) find(q routing.Request) (*route, error) {
+	r, err := rs.table.Match(&q)
 	if err != nil {
 		return nil, pathProblem(err)
 	}
@@ -59,7 +84,11 @@ func (rs *routes) find(path string) (*route, error) {
 
 // pathProblem returns the response to a path that the table refuses.
 func pathProblem(err error) error {
-	switch {
+	switch stricter, isStricter := errors.AsType[*routing.StricterError](err); {
+	case isStricter && stricter.ByMethod:
+		return errStricterMethod
+	case isStricter:
+		return errStricterPath
 	case errors.Is(err, routing.ErrAmbiguous):
 		return errAmbiguousPath
 	case errors.Is(err, routing.ErrOtherRoute):

@@ -23,11 +23,8 @@ func (x *exchange) catchUp() error {
 		return errClientLeft
 	}
 
-	path, err := checkTarget(&x.client.Request.Header)
-	if err != nil {
-		return err
-	}
-	current, err := x.proxy.routes().find(path)
+	routes := x.proxy.routes()
+	current, err := routes.find(routes.describe(&x.client.Request.Header, x.record))
 	if err != nil {
 		return err
 	}
@@ -55,7 +52,7 @@ func (x *exchange) hasJustClosed() bool {
 // with an answer in progress, an expiry or a partial suspension doesn't count.
 func (x *exchange) recheckCaller(current *route) error {
 	takesPreflights := current.Preflight == policy.PreflightForward && current.Forwards()
-	if x.isUnverified() && takesPreflights { // a preflight has no credential
+	if takesPreflights && isPreflight(&x.client.Request.Header, x.record) { // a preflight has no credential
 		return nil
 	}
 

@@ -1,13 +1,15 @@
 package proxy
 
 import (
-	"bytes"
 	"errors"
 	"math"
 	"net/http"
+	"strings"
 	"time"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/browser"
+	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
 // recheckInterval is how often the open streams are checked against the current keys and policy.
@@ -23,7 +25,7 @@ const (
 // gateway ends it when its request would no longer be admitted. It shares no memory with the request, because a check
 // may still be running after the request has ended.
 type stream struct {
-	path      string
+	request   routing.Request
 	recheck   func(policy.Route) (reason string, mayFinish bool)
 	webSocket *webSocket // nil for a response
 	resumable bool       // true if the client can reconnect without repeating an action, so that a shutdown ends it
@@ -32,7 +34,7 @@ type stream struct {
 	graceFrom time.Time     // start of the grace; zero while the caller is fully admitted
 
 	routes *routes // the routes at the time of the last check
-	route  *route  // the path's route at that time; nil if it had none
+	route  *route  // the request's route at that time; nil if it had none
 }
 
 // newStream returns the stream of a subscription: a WebSocket, or an event stream that answers a GET if w is nil.
@@ -45,8 +47,13 @@ func (x *exchange) newStream(w *webSocket) *stream {
 
 // newAnswer returns the stream of a response that the client can't resume. If it's cut off, it doesn't look complete.
 func (x *exchange) newAnswer(grace time.Duration) *stream {
-	path, _, _ := bytes.Cut(x.client.Request.Header.RequestURI(), []byte("?"))
-	return &stream{path: string(path), recheck: x.proxy.admission.RecheckResponse(x.record), grace: grace}
+	// A later policy may have patterns, even if this one has none.
+	header := &x.client.Request.Header
+	request := routing.Request{
+		Method: x.record.Method, Path: strings.Clone(pathOf(header)),
+		Overrides: browser.OverridesMethod(header), IsWebSocket: x.kind == kindWebSocket,
+	}
+	return &stream{request: request, recheck: x.proxy.admission.RecheckResponse(x.record), grace: grace}
 }
 
 // beginEventStream is called when the response turns out to be an event stream. If the request didn't ask for one,
@@ -83,7 +90,7 @@ func (p *Proxy) recheckStreams(now time.Time) {
 func (s *stream) refusal(current *routes, now time.Time) string {
 	if s.routes != current { // the policy has changed, or this is the first check
 		s.routes = current
-		s.route, _ = current.find(s.path)
+		s.route, _ = current.find(s.request)
 	}
 
 	if s.route == nil {

@@ -108,7 +108,7 @@ func upstreams(settings configs.Settings) iter.Seq2[string, upstream.URL] {
 }
 
 func checkUpstream(ctx context.Context, settings configs.Settings) (all error) {
-	if err := open.CheckUpstreamSecret(settings, settings.Policy); err != nil {
+	if err := open.CheckRoutes(settings, settings.Policy); err != nil {
 		all = fmt.Errorf("GATEWAY_POLICY_FILE: %w", err)
 	}
 

@@ -8,7 +8,6 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"text/tabwriter"
 	"time"
@@ -16,13 +15,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/middleware"
-	"github.com/project-locks/gateway/proxy"
 )
 
 // policyExplain is gateway policy explain. It prints up to three parts: who a credential belongs to, what happens to a
@@ -30,7 +25,7 @@ import (
 func (p process) policyExplain(ctx context.Context, args []string) error {
 	flags := p.flags("policy explain")
 	project := flags.String("project", "", "show the limits of the project with this UUID or `name` (default: the credential's, or one that isn't listed)")
-	path := flags.String("path", "", "show the route of this `path`, for example /orders/7")
+	path := flags.String("path", "", "show the route of this `path`, for example /orders/7 or 'POST /orders' (default method: GET)")
 	credential := flags.String("credential", "", "say whether this `key` or token gets in; - reads it from stdin, which keeps it out of the list of processes")
 	data := flags.String("data", "", "use the secret and the registry that gateway dev created in this `folder`")
 	file, err := cli.ParseArgument(flags, args, "path of the policy file")
@@ -75,125 +70,6 @@ func (p process) policyExplain(ctx context.Context, args []string) error {
 
 	explainProject(table, read, id)
 	return table.Flush()
-}
-
-// explainPath prints what the gateway does with a request for target. from is nil if no credential was given.
-func (p process) explainPath(table io.Writer, read *policy.Policy, target string, from *sender) error {
-	path, _, _ := strings.Cut(target, "?")
-	if !strings.HasPrefix(path, "/") {
-		return errors.New("--path: must begin with /, as in /orders/7")
-	}
-
-	settings, err := p.forwardingSettings(read)
-	if err != nil {
-		return err
-	}
-	p.warn(p.mismatches(settings))
-
-	defer fmt.Fprintln(table) // an empty line before the project's limits
-
-	if settings.Registry.Scheme != "" && strings.HasPrefix(path+"/", "/registry/") {
-		fmt.Fprintf(table, "Path %q is not forwarded: the gateway serves /registry itself, and only to a manager's key.\n", path)
-		return nil
-	}
-
-	route, err := routing.New(settings, read).Find(path)
-	if err != nil {
-		_, _, response := proxy.Resolve(settings, path)
-		fmt.Fprintf(table, "Path %q is not forwarded: %s\n", path, notForwarded(path, response))
-		if from != nil && isForLocks(path) {
-			fmt.Fprintln(table, from.atLocks())
-		}
-		return nil
-	}
-
-	if route.Auth == policy.AuthDeny {
-		fmt.Fprintf(table, "Path %q is not forwarded: it gets 403, by route %s in line %d.\n", path, route.Prefix, route.Line)
-		return nil
-	}
-
-	fmt.Fprintf(table, "Path %q is forwarded as %q\n", path, route.AppendTarget(nil, []byte(path)))
-	explainRoute(table, route, input.Clean(p.environ["GATEWAY_UPSTREAM"]))
-	if from != nil {
-		fmt.Fprintln(table, from.atRoute(route))
-	}
-	return nil
-}
-
-// explainRoute prints a route's fields, each with its value and where that is set. standardUpstream is the value of
-// GATEWAY_UPSTREAM.
-func explainRoute(table io.Writer, route *routing.Route, standardUpstream string) {
-	// row prints one field. If isGiven is true, the route itself sets the field, and is named in place of source.
-	row := func(field, value string, isGiven bool, source string) {
-		if isGiven {
-			source = fmt.Sprintf("route %s, line %d", route.Prefix, route.Line)
-		}
-		fmt.Fprintf(table, "  %s\t%s\t%s\n", field, value, source)
-	}
-
-	row("route", cmp.Or(route.Prefix, "none"), false, "longest prefix")
-	if route.Requirement != nil {
-		row("auth", "see below", true, "")
-	} else {
-		row("auth", route.Auth, route.Given.Auth != "", "GATEWAY_PROXY_AUTH")
-	}
-
-	if route.NeedsCredential() {
-		source := "the default for its auth"
-		if route.AdmitsBrowsers() {
-			source = "GATEWAY_PROXY_PREFLIGHT"
-		}
-		row("preflight", route.Preflight, route.Given.Preflight != "", source)
-	}
-
-	if route.KeyScheme != "" {
-		row("key_scheme", route.KeyScheme, true, "")
-	}
-	row("key_header", cmp.Or(route.KeyHeader, "none"), route.KeyHeader != "", "built in")
-	if route.KeyQuery != "" {
-		row("key_query", route.KeyQuery, true, "")
-	}
-	if route.KeyOnly {
-		row("key_only", "true", true, "")
-	}
-
-	row("upstream", cmp.Or(strings.Join(route.Upstream, ","), standardUpstream, "not set here"), route.Upstream != nil, "GATEWAY_UPSTREAM")
-	if route.StripPrefix {
-		row("strip_prefix", "true", true, "")
-	}
-	if route.SendSecret {
-		row("send_secret", "true", true, "")
-	}
-	if route.Unbilled {
-		row("billable", "false", true, "")
-	}
-	if route.NoAlarm {
-		row("alarm", "false", true, "")
-	}
-	if route.HasCost {
-		row("cost", strconv.FormatInt(route.Cost, 10), true, "")
-	}
-	if route.CostHeader != "" {
-		row("cost_header", route.CostHeader, true, "")
-	}
-
-	fmt.Fprintf(table, "Admitted: %s.\n", route.Admits())
-	if route.Auth == configs.ProxyAuthOff {
-		fmt.Fprintln(table, "No limit applies to this path: without authentication, requests have no project.")
-	}
-}
-
-func isForLocks(path string) bool { return strings.HasPrefix(path+"/", "/locks/") }
-
-// notForwarded says what happens to a request whose path has no route. err is the result of proxy.Resolve for the path.
-func notForwarded(path string, err error) string {
-	if problem, ok := errors.AsType[*middleware.Problem](err); ok {
-		return fmt.Sprintf("it gets %d. %s", problem.Status, problem.Text)
-	}
-	if isForLocks(path) {
-		return "the gateway serves /locks itself."
-	}
-	return "it gets 404. The upstream might take it for /locks or /registry, or for a path outside its base path."
 }
 
 // explainProject prints a project's limits, and where each is set. uuid.Nil stands for any project that isn't listed.

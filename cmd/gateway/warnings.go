@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
@@ -42,8 +43,15 @@ func (p process) forwardingSettings(read *policy.Policy) (configs.Settings, erro
 		"GATEWAY_REGISTRY":        p.environ["GATEWAY_REGISTRY"],
 		"GATEWAY_UPSTREAM":        cmp.Or(input.Clean(p.environ["GATEWAY_UPSTREAM"]), "http://unknown.invalid"),
 	})
+	if err != nil {
+		return settings, err
+	}
+
 	settings.Policy = read
-	return settings, err
+	if err := routing.Check(settings, read); err != nil {
+		return settings, fmt.Errorf("invalid policy:\n%w", err)
+	}
+	return settings, nil
 }
 
 // mismatches returns the warnings about how a policy fits the settings from forwardingSettings. It leaves out

@@ -102,6 +102,8 @@ func hiddenCause(line []byte) string {
 		return "the line is the fence of a Markdown code block; remove it"
 	case bareStar.Match(line):
 		return `a value that begins with * needs quotes, as in ["*"]`
+	case bareWildcard.Match(line):
+		return `inside braces, a route with a wildcard needs quotes, as in {"GET /orders/{id}": …}`
 	case bareField.Match(line), gluedBracket.Match(line):
 		return "a field needs a colon and a space before its value"
 	}
@@ -110,6 +112,7 @@ func hiddenCause(line []byte) string {
 
 var (
 	bareStar     = regexp.MustCompile(`^[^#"']*(: |- |\[|, )\*($|[^\w-])`)
+	bareWildcard = regexp.MustCompile(`[{,] *([A-Z]+ )?/([^\s"']*/)?\{\w`)
 	gluedBracket = regexp.MustCompile(`^[^#"']*[{,] *[a-z_]+:[[{]`) // as in {roles:[anon]}
 	bareField    = regexp.MustCompile(`^\s*[a-z_]+(:[^\s/]|\s*=)[^ ]*( \S+)?$`)
 )

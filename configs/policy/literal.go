@@ -57,6 +57,8 @@ func (p *parser) checkName(n *yaml.Node) {
 	}
 }
 
+var withoutWildcards = strings.NewReplacer("{", "", "}", "", "*", "")
+
 // checkRoute warns about a route that guards less than it seems to. It takes the route's key and value.
 func (p *parser) checkRoute(key, value *yaml.Node) {
 	const effect = "so it guards only a path with exactly these characters"
@@ -67,8 +69,8 @@ func (p *parser) checkRoute(key, value *yaml.Node) {
 		p.warnf(key.Line, "the route has a variable, which is taken literally, %s; write out its value", effect)
 	case hasComma || severalPaths.MatchString(key.Value):
 		p.warnf(key.Line, "this is one route, not a list, %s; write a route for each prefix", effect)
-	case pattern.MatchString(key.Value) || pathPattern.MatchString(key.Value):
-		p.warnf(key.Line, "a route isn't a pattern, %s; write a plain prefix such as /admin, which covers everything below it", effect)
+	case pattern.MatchString(withoutWildcards.Replace(key.Value)) || pathPattern.MatchString(key.Value):
+		p.warnf(key.Line, "a route isn't a regular expression, %s; write a plain prefix such as /admin, which covers everything below it", effect)
 	}
 
 	if isEmpty(value) {

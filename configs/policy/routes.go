@@ -1,12 +1,11 @@
 package policy
 
 import (
-	"cmp"
-	"regexp"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
 
+	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/edge/upstream"
 )
 
@@ -24,10 +23,11 @@ const (
 	PreflightRefuse  = "refuse"  // it's checked like any other request
 )
 
-// Route says how requests are forwarded whose path begins with a prefix. It inherits nothing from a
-// shorter route.
+// Route says how some requests are forwarded. A plain route has all paths that begin with its prefix, and inherits nothing
+// from a shorter route. A pattern has a method or wildcards. It says who gets in and at what price, and leaves the rest
+// to its base route: the longest plain route that covers its path.
 type Route struct {
-	Prefix      string   // whole segments without a slash at the end, or "/"
+	Prefix      string   // whole segments without a slash at the end, or "/"; for a pattern, its whole key, like GET /a/{id}
 	Auth        string   // off, optional, required, service_role, AuthDeny or AuthRequirement; empty: GATEWAY_PROXY_AUTH
 	KeyHeader   string   // header that has the credential if there is no Authorization header; may be empty
 	Upstream    []string // URLs of the instances; nil: GATEWAY_UPSTREAM
@@ -49,6 +49,8 @@ type Route struct {
 	HasCost    bool   // true if the route has a cost, even one of 0
 	CostHeader string // header in which the API's response can name another cost; set only if Cost is above 0
 
+	APIIgnoresMethodField bool // true if the API never takes the method from a field _method in a body
+
 	perMinute map[string]int64 // its limit in each plan that has one; the empty name stands for default
 }
 
@@ -60,7 +62,7 @@ func (p *parser) routes(n *yaml.Node) {
 	lines := map[string]int{} // line of each prefix, since /a and /a/ are the same route
 	p.mapping(n, func(key, value *yaml.Node) {
 		route := p.route(key, value)
-		same := strings.ToLower(route.Prefix)
+		same := identityOf(route.Prefix)
 		if line, given := lines[same]; given {
 			p.errorf(key.Line, "duplicate of line %d; merge the two into one", line)
 		}
@@ -73,7 +75,7 @@ func (p *parser) routes(n *yaml.Node) {
 	})
 
 	if p.errs.count == before { // after an error, a route may only seem to have no auth
-		p.checkNesting()
+		p.relateRoutes()
 	}
 }
 
@@ -84,7 +86,7 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		p.checkRoute(key, value)
 	}
 
-	p.fields(value, fields{
+	known := fields{
 		"auth":         func(n *yaml.Node) { p.auth(n, &route) },
 		"preflight":    func(n *yaml.Node) { route.Preflight = oneOf(p, n, PreflightForward, PreflightRefuse) },
 		"key_header":   func(n *yaml.Node) { route.KeyHeader = p.keyHeader(n) },
@@ -98,11 +100,21 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"alarm":        func(n *yaml.Node) { route.NoAlarm = !p.flag(n) },
 		"cost":         func(n *yaml.Node) { p.cost(n, &route) },
 		"cost_header":  func(n *yaml.Node) { route.CostHeader = p.costHeader(n) },
-	})
+
+		"api_ignores_method_field": func(n *yaml.Node) { route.APIIgnoresMethodField = p.flag(n) },
+	}
+
+	if route.isPattern() {
+		p.refuseBaseFields(known)
+	}
+	p.fields(value, known)
 
 	if p.errs.count == before { // after an error, a route may only seem to lack a field
 		p.checkCost(&route)
 		p.checkKeyOnly(&route)
+		if route.isPattern() && route.Auth == "" {
+			p.errorf(key.Line, "has no auth; a route with a method or a wildcard needs its own")
+		}
 	}
 	if route.Auth == AuthDeny && route.Preflight == PreflightForward {
 		p.errorf(key.Line, "auth: deny refuses preflights too; remove preflight")
@@ -110,54 +122,25 @@ func (p *parser) route(key, value *yaml.Node) Route {
 	return route
 }
 
-// checkNesting refuses a route without auth below a route with deny or a requirement. It would get the default
-// auth, and so open a part of the closed path. Below other routes, that depends on the settings, so package
-// routing warns about it instead.
-func (p *parser) checkNesting() {
-	byPrefix := map[string]Route{}
-	for _, route := range p.policy.routes {
-		byPrefix[strings.ToLower(route.Prefix)] = route
-	}
-
-	for _, route := range p.policy.routes {
-		if route.Auth != "" || route.Plain {
-			continue
-		}
-		if above := routeAbove(byPrefix, route.Prefix); above.Auth == AuthDeny || above.Auth == AuthRequirement {
-			p.path = append(p.path, route.Prefix)
-			p.errorf(route.Line, "has no auth, and doesn't inherit the auth of %.100s (line %d); give it an auth of its own", above.Prefix, above.Line)
-			p.path = p.path[:len(p.path)-1]
-		}
-	}
-}
-
-// routeAbove returns the route with the next shorter prefix, or the zero Route.
-func routeAbove(byPrefix map[string]Route, prefix string) Route {
-	for prefix = strings.ToLower(prefix); prefix != "/"; {
-		prefix = cmp.Or(prefix[:strings.LastIndexByte(prefix, '/')], "/")
-		if route, found := byPrefix[prefix]; found {
-			return route
-		}
-	}
-	return Route{}
-}
-
-// plainSegments matches the paths that all servers read in the same way.
-var plainSegments = regexp.MustCompile(`^(/[\w.~:@$+=,!-]*[\w~:@$+=,!-])*$`)
-
+// prefix parses the key of a route, and returns its Prefix.
 func (p *parser) prefix(n *yaml.Node) string {
-	prefix := strings.TrimSuffix(n.Value, "/")
+	key, name, err := routekey.Parse(n.Value)
 	switch {
-	case !strings.HasPrefix(n.Value, "/"):
-		p.errorf(n.Line, "a route must begin with /; if this is a field, indent it below its route")
-	case strings.ContainsAny(prefix, "*{") || strings.Contains(prefix, "/:"):
-		p.errorf(n.Line, "routes have no wildcards or parameters; a prefix such as /admin covers everything below it")
-	case !plainSegments.MatchString(prefix):
-		p.errorf(n.Line, "a route may contain only A-Z a-z 0-9 and -._~:@$+=,! and no segment may be empty or end with a dot")
-	case strings.HasPrefix(strings.ToLower(prefix)+"/", "/locks/"):
+	case err != nil:
+		p.errorf(n.Line, "%w", err)
+	case len(key.Segments) > 0 && strings.EqualFold(key.Segments[0], "locks"):
 		p.errorf(n.Line, "/locks can't be a route: the gateway serves it")
 	}
-	return cmp.Or(prefix, "/")
+	return name
+}
+
+// identityOf returns a text that the prefixes of duplicate routes share.
+func identityOf(prefix string) string {
+	key, _, err := routekey.Parse(prefix)
+	if err != nil {
+		return prefix
+	}
+	return key.Identity()
 }
 
 func (p *parser) upstream(n *yaml.Node) []string {

@@ -2,7 +2,6 @@ package policy
 
 import (
 	"strconv"
-	"strings"
 
 	"go.yaml.in/yaml/v4"
 
@@ -70,11 +69,11 @@ func (p *parser) limitRoutes() {
 	byPrefix := map[string]*Route{}
 	for i := range p.policy.routes {
 		route := &p.policy.routes[i]
-		byPrefix[strings.ToLower(route.Prefix)] = route
+		byPrefix[identityOf(route.Prefix)] = route
 	}
 
 	for _, limit := range p.routeLimits {
-		switch route := byPrefix[strings.ToLower(limit.prefix)]; {
+		switch route := byPrefix[identityOf(limit.prefix)]; {
 		case route == nil:
 			p.errs.add(limit.where, "unknown route; check the spelling, or add it to routes at the top level")
 		case route.Prefix != limit.prefix:

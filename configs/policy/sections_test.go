@@ -65,8 +65,8 @@ func TestRoutes(t *testing.T) {
 	const routes = "routes:\n  "
 	wantErrors(t, map[string]string{
 		routes + "a:":                        "2: must begin with /",
-		routes + "/a/*:":                     "2: no wildcards",
-		routes + "/a/:id:":                   "2: no wildcards",
+		routes + "/a/*:":                     "2: write /a",
+		routes + "/a/:id:":                   "2: write /a/{id}",
 		routes + "/a/../b:":                  "2: end with a dot",
 		routes + "//a:":                      "2: may be empty",
 		routes + "/%61:":                     "2: may contain only",

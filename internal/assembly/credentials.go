@@ -54,7 +54,7 @@ func (g *Gateway) openIssuers() {
 func (g *Gateway) openPolicy() (err error) {
 	isFirst := true
 	g.policy, err = policy.OpenWith(g.settings.PolicyFile, g.log, func(next *policy.Policy) error {
-		if err := open.CheckUpstreamSecret(g.settings, next); err != nil {
+		if err := open.CheckRoutes(g.settings, next); err != nil {
 			return err
 		}
 		if isFirst {

@@ -39,6 +39,7 @@ type RouteRow struct {
 	Stripped               bool     // true if the upstream gets the path without the prefix
 	NoAlarm                bool     // true if the route never counts as failing
 	SendsSecret            bool     // true if the upstream gets GATEWAY_UPSTREAM_SECRET
+	KeyOnly                bool     // true if the route doesn't read Authorization
 	KeyPlaces              []string // where the route reads a key, apart from Authorization: Bearer
 	Instances              []upstream.Status
 	Terms                  []string // its cost and its limits, in words
@@ -83,7 +84,7 @@ func (e Edge) describe(route *routing.Route) RouteRow {
 	row := RouteRow{
 		Path: route.Prefix, Admits: route.Admits(), Line: route.Line,
 		Open: !route.NeedsCredential(), Stripped: route.Stripped != "", NoAlarm: route.NoAlarm,
-		SendsSecret: route.SendSecret && route.Forwards(), KeyPlaces: keyPlaces(route),
+		SendsSecret: route.SendSecret && route.Forwards(), KeyOnly: route.KeyOnly, KeyPlaces: keyPlaces(route),
 	}
 	if !route.HasUpstream() {
 		return row

@@ -61,17 +61,6 @@ func IsPreflight(h *fasthttp.RequestHeader) bool {
 		!hasBody(h) && !OverridesMethod(h) && !WantsWebSocket(h)
 }
 
-// OverridesMethod reports whether a framework might run the request with another method.
-func OverridesMethod(h *fasthttp.RequestHeader) bool {
-	for _, name := range h.PeekKeys() {
-		switch string(clientconn.NormalizeHeader(nil, name)) {
-		case "xhttpmethodoverride", "xhttpmethod", "xmethodoverride":
-			return true
-		}
-	}
-	return query(h).Has("_method")
-}
-
 // exposed lists the headers of the gateway's errors that a browser hides from a page unless they are exposed.
 const exposed = "Retry-After, X-Should-Retry, WWW-Authenticate, X-Volcano-Request-Id, " +
 	"X-RateLimit-Limit, X-RateLimit-Remaining, X-RateLimit-Reset, RateLimit, RateLimit-Policy"

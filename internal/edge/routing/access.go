@@ -27,7 +27,7 @@ type access struct {
 
 var allRoles = []auth.Kind{auth.ServiceRole, auth.AuthUser, auth.Guest, auth.Anon}
 
-// accessOf returns the callers that a route admits. newRoute fills in the preflights and the terms.
+// accessOf returns the callers that a route admits. Route.fillIn adds the preflights and the terms.
 func accessOf(r *policy.Route) access {
 	switch r.Auth {
 	case configs.ProxyAuthOff, configs.ProxyAuthOptional:
@@ -70,8 +70,11 @@ func (a *access) admitsBrowsers() bool {
 }
 
 // exceeds reports whether a is weaker than b: it admits a request that b refuses, or admits one on better terms.
-func (a *access) exceeds(b *access) bool {
-	return a != b && (a.evadedTerm(b) != nil || a.hasOtherPreflights(b) || a.hasOtherCallers(b))
+func (a *access) exceeds(b *access) bool { return a.admitsMore(b) || a.hasOtherPreflights(b) }
+
+// admitsMore is like exceeds, for requests that aren't preflights.
+func (a *access) admitsMore(b *access) bool {
+	return a != b && (a.evadedTerm(b) != nil || a.hasOtherCallers(b))
 }
 
 // evadedTerm returns a term of b that the callers of a would get around, or nil.

@@ -47,10 +47,20 @@ type placement struct {
 
 // place finds where the paths of each forwarding route begin at its hosts. It fills in Route.places and Route.closedBy.
 func (t *Table) place() {
+	forwarding := map[*Route][]*Route{} // by their base routes
+	for _, r := range t.routes {
+		if r.Forwards() {
+			forwarding[r.Base] = append(forwarding[r.Base], r)
+		}
+	}
+
 	for _, sharing := range t.areasByHost() {
 		host := treeOf(sharing)
 		for _, a := range sharing {
-			if r := a.route; r == a.via && r.Auth != policy.AuthDeny {
+			if a.route != a.via {
+				continue
+			}
+			for _, r := range forwarding[a.route] {
 				r.settle(placement{host, host.Below(a.path)})
 			}
 		}
@@ -65,13 +75,20 @@ func (r *Route) settle(p placement) {
 	if r.Stripped == "" || r.closedBy != nil {
 		return
 	}
-	if stricter := p.here.value.refusing(r); stricter != nil && !p.here.value.opens(r) {
+
+	// A pattern is an exception to its base route, whose area may stand for that of another route with strip_prefix. If
+	// that one forwards anything there, Check rejects the policy.
+	others := *p.here.value
+	if r.IsPattern() {
+		others = slices.DeleteFunc(slices.Clone(others), func(a area) bool { return a.route == r.Base || a.via.Stripped != "" })
+	}
+	if stricter := others.refusing(r); stricter != nil && !others.opens(r) {
 		r.closedBy = stricter
 	}
 }
 
 // mightReachStricter reports whether the upstream might read a path as belonging to a route that is stricter than r.
-// rest is the path after r's prefix.
+// rest is the path after the prefix of r's base.
 func (r *Route) mightReachStricter(rest string) bool {
 	if r.closedBy != nil {
 		return true
@@ -121,6 +138,10 @@ func (t *Table) areasByHost() (groups [][]area) {
 	}
 
 	for _, r := range t.routes {
+		if r.IsPattern() { // see entrances.go
+			continue
+		}
+
 		add(r, r)
 		if r.Auth != policy.AuthDeny {
 			continue

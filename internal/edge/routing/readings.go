@@ -42,7 +42,7 @@ func decodeFully(segment string) (_ string, ok bool) {
 func nextName(path string) (name, rest string) {
 	for name == "" && path != "" {
 		name, path, _ = strings.Cut(path, "/")
-		if end := strings.IndexAny(name, ";?#"); end >= 0 {
+		if end := strings.IndexAny(name, pathEnds); end >= 0 {
 			name = name[:end]
 		}
 		if name != ".." {

@@ -2,10 +2,26 @@ package routing
 
 import "strings"
 
-// step is a name that an upstream might find in a path, or "..".
+// step is a name that an upstream might find in a path, or "..". The name is empty for a segment like "." or "%20",
+// which only a wildcard can match.
 type step struct {
 	name     string
 	optional bool // true if some upstreams might not see the name, or might drop it
+	mayEnd   bool // true if some upstreams might see no further name
+}
+
+// pathEnds has the characters at which an upstream may end a name, or the whole path.
+const pathEnds = ";?#"
+
+// markEnds sets mayEnd for each step after which an upstream might skip all others. It reports whether the path might
+// have no name at all.
+func markEnds(steps []step) (mayBeEmpty bool) {
+	mayEnd := true
+	for i := len(steps) - 1; i >= 0; i-- {
+		steps[i].mayEnd = steps[i].mayEnd || mayEnd
+		mayEnd = steps[i].mayEnd && steps[i].optional
+	}
+	return mayEnd
 }
 
 // EscapesBase reports whether an upstream might resolve the path to something outside the base path
@@ -56,6 +72,9 @@ func appendSteps(steps []step, path string) (_ []step, ok bool) {
 // mayBeginWithTwoSlashes reports whether the path's first segment may turn out to be empty.
 func mayBeginWithTwoSlashes(path string) bool {
 	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
+		if isPlain(segment) {
+			return segment == ""
+		}
 		if segment != "." {
 			decoded, _ := decodeFully(segment) // empty if it can't be decoded
 			return !beginsWithName(decoded)
@@ -68,12 +87,10 @@ func mayBeginWithTwoSlashes(path string) bool {
 // characters and not others, so only the first name after a literal slash is certain. ok is false if the path
 // can't be decoded.
 func appendSegments(steps []step, path string) (_ []step, ok bool) {
-	for segment := range strings.SplitSeq(path, "/") {
-		if segment == "" {
-			continue
-		}
-		if isPlain(segment) {
-			steps = append(steps, step{name: segment})
+	for rest := strings.TrimPrefix(path, "/"); rest != ""; {
+		var segment string
+		if segment, rest, _ = strings.Cut(rest, "/"); isPlain(segment) {
+			steps = append(steps, step{name: segment, optional: segment == ""})
 			continue
 		}
 
@@ -81,10 +98,11 @@ func appendSegments(steps []step, path string) (_ []step, ok bool) {
 			return steps, false
 		}
 
-		optional := !beginsWithName(segment)
-		for name, rest := nextName(segment); name != ""; name, rest = nextName(rest) {
-			steps = append(steps, step{name, optional})
-			optional = true
+		isFirst := true
+		for part := range strings.SplitSeq(segment, "/") {
+			name, _ := nextName(part)
+			steps = append(steps, step{name: name, optional: !isFirst || name == "", mayEnd: strings.ContainsAny(part, pathEnds)})
+			isFirst = false
 		}
 	}
 	return steps, true

@@ -3,11 +3,13 @@ package routing
 import (
 	"cmp"
 	"errors"
+	"net/http"
 	"slices"
 	"strings"
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/edge/upstream"
 )
 
@@ -24,10 +26,13 @@ type Route struct {
 	policy.Route
 
 	Given    policy.Route // the route as written in the policy; zero for the default route
+	Base     *Route       // the plain route that says where its requests go: the route itself, unless it's a pattern
 	Index    int          // its position in Table.Routes
 	Target   upstream.URL // its upstream; zero if it has none
 	Stripped string       // the prefix that is removed from the path; empty without strip_prefix
 
+	key      routekey.Key
+	alone    *patternTree // a node with only this plain route, so that it can be compared with patterns
 	access   *access
 	places   []placement // one for each of its hosts; empty if it forwards nothing
 	closedBy *area       // if not nil, all its paths belong to this stricter route at the upstream, and are refused
@@ -35,8 +40,9 @@ type Route struct {
 
 // Table has the routes that result from the settings and one version of the policy. It never changes.
 type Table struct {
-	routes []*Route
-	tree   Tree[Route]
+	routes   []*Route
+	tree     Tree[Route]  // the plain routes
+	patterns *patternTree // nil if there are none
 
 	hasRegistry bool // true if the gateway serves /registry
 }
@@ -50,21 +56,49 @@ func New(settings configs.Settings, from *policy.Policy) *Table {
 	}
 
 	t := &Table{hasRegistry: settings.Registry.Scheme != ""}
-	known := accesses{}
 	for i, g := range given {
-		r := newRoute(&settings, g, known)
-		r.Index = i
+		r := &Route{Route: g, Given: g, Index: i, key: routekey.Of(g.Prefix)}
 		t.routes = append(t.routes, r)
-		t.tree.Add(r.Prefix, r)
+		if !r.IsPattern() {
+			r.Base = r
+			r.alone = &patternTree{patterns: []*Route{r}}
+			t.tree.Add(r.Prefix, r)
+		}
+	}
+
+	known := accesses{}
+	for _, r := range t.routes {
+		if r.IsPattern() {
+			r.takeFrom(t.Covering(r.key.Path()))
+			t.patterns = cmp.Or(t.patterns, &patternTree{})
+			t.patterns.add(r)
+		}
+		r.fillIn(&settings, known)
 	}
 
 	t.place()
 	return t
 }
 
-// newRoute returns a route of the policy, with the defaults from the settings filled in.
-func newRoute(settings *configs.Settings, given policy.Route, known accesses) *Route {
-	r := &Route{Route: given, Given: given, Target: upstream.URL(settings.Upstream)}
+// takeFrom gives a pattern the fields of its base route.
+func (r *Route) takeFrom(base *Route) {
+	r.Base = base
+	r.Upstream = base.Upstream
+	r.StripPrefix = base.StripPrefix
+	r.SendSecret = base.SendSecret
+	r.KeyScheme = base.KeyScheme
+	r.KeyHeader = base.KeyHeader
+	r.KeyQuery = base.KeyQuery
+	r.KeyOnly = base.KeyOnly
+	r.APIIgnoresMethodField = base.APIIgnoresMethodField
+	if r.Auth != policy.AuthDeny {
+		r.Preflight = cmp.Or(r.Preflight, base.Given.Preflight)
+	}
+}
+
+// fillIn adds the defaults from the settings, and what follows from the route's fields.
+func (r *Route) fillIn(settings *configs.Settings, known accesses) {
+	r.Target = upstream.URL(settings.Upstream)
 	r.Auth = cmp.Or(r.Auth, settings.ProxyAuth)
 	if len(r.Upstream) > 0 {
 		r.Target, _ = upstream.Parse(r.Upstream...) // the policy has checked it
@@ -84,24 +118,45 @@ func newRoute(settings *configs.Settings, given policy.Route, known accesses) *R
 	a.preflights = !a.everyone && r.Preflight == policy.PreflightForward
 	a.terms = termsOf(&r.Route)
 	r.access = known.share(a)
-	return r
 }
 
 // Routes returns the default route, and then the routes of the policy in their order. If the policy has a route for
 // "/", there is no default route. Don't modify the result.
 func (t *Table) Routes() []*Route { return t.routes }
 
-// Find returns the route of a path. That route either has an upstream, or denies all requests.
+// HasPatterns reports whether anything but a request's path can decide its route.
+func (t *Table) HasPatterns() bool { return t.patterns != nil }
+
+// Covering returns the longest plain route that a path spells, even if the path is refused.
+func (t *Table) Covering(path string) *Route {
+	r, _ := t.tree.Find(path)
+	return r
+}
+
+// Find is Match for an ordinary GET.
 func (t *Table) Find(path string) (*Route, error) {
+	return t.Match(&Request{Method: http.MethodGet, Path: path})
+}
+
+// Match returns the route of a request. That route either has an upstream, or denies all requests.
+func (t *Table) Match(q *Request) (*Route, error) {
+	path := q.Path
 	if MightReachLocks(path) || (t.hasRegistry && registry.MightReach(path)) {
 		return nil, ErrNotFound
 	}
 
 	r, ambiguous := t.tree.Find(path)
-	rest := path[len(r.matched()):]
-	switch {
-	case ambiguous:
+	if ambiguous {
 		return nil, ErrAmbiguous
+	}
+	if t.HasPatterns() {
+		var err error
+		if r, err = t.choose(r, q); err != nil {
+			return nil, err
+		}
+	}
+
+	switch rest := path[len(r.matched()):]; {
 	case r.Auth == policy.AuthDeny:
 		return r, nil
 	case !r.HasUpstream(), r.Stripped != "" && MightReachLocks(rest), r.Target.Path != "" && EscapesBase(rest):
@@ -120,8 +175,14 @@ func (r *Route) Forwards() bool { return r.HasUpstream() && r.Auth != policy.Aut
 // HasUpstream reports whether the route or GATEWAY_UPSTREAM names an upstream.
 func (r *Route) HasUpstream() bool { return r.Target.Host != "" }
 
-// matched returns the route's prefix without a trailing slash.
-func (r *Route) matched() string { return strings.TrimSuffix(r.Prefix, "/") }
+// IsPattern reports whether the route has a method or a wildcard.
+func (r *Route) IsPattern() bool { return r.key.IsPattern() }
+
+// HasMethod reports whether the route is for only one method.
+func (r *Route) HasMethod() bool { return r.key.Method != "" }
+
+// matched returns the prefix of the route's base, without a trailing slash.
+func (r *Route) matched() string { return strings.TrimSuffix(r.Base.Prefix, "/") }
 
 // AppendTarget appends the request target for the upstream. What follows the prefix stays as it was sent.
 func (r *Route) AppendTarget(b, target []byte) []byte {
@@ -138,6 +199,10 @@ func (r *Route) atUpstream() string { return r.Target.Path + r.matched()[len(r.S
 
 // NeedsCredential reports whether the route refuses a request without a credential, other than a preflight.
 func (r *Route) NeedsCredential() bool { return !r.access.everyone }
+
+// ChecksPreflights reports whether the field preflight makes a difference. A preflight has no credential, and never the
+// method of a pattern.
+func (r *Route) ChecksPreflights() bool { return r.NeedsCredential() || r.HasMethod() }
 
 // AdmitsBrowsers reports whether the route admits callers other than service-role keys. Only then does
 // GATEWAY_PROXY_PREFLIGHT apply to it.

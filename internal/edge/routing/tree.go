@@ -1,8 +1,11 @@
-// Package routing builds the routes from the settings and a policy, and finds the route of a path.
+// Package routing builds the routes from the settings and a policy, and finds the route of a request.
 //
 // Servers read paths differently: they may ignore case, decode once or more, resolve dots, or drop parameters.
 // The gateway forwards a path as it was sent, so it has to know where any of these readings can lead. When in doubt
 // whether a path can reach a prefix, the package assumes that it can.
+//
+// A request's plain route is found first, and has to be the same in every reading (tree.go). Then the route's patterns
+// are tried. Those may differ between readings, also of the method, as long as none is stricter (request.go).
 package routing
 
 import (
@@ -10,6 +13,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // Tree maps path prefixes to values. The zero Tree is empty. Reading it is safe for concurrent use.
@@ -59,7 +63,7 @@ func (t *Tree[T]) Find(path string) (value *T, ambiguous bool) {
 	// Find the longest prefix that the path spells exactly, in the same letter case.
 	found, node := t, t
 	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
-		if node = node.children[strings.ToLower(segment)]; node == nil {
+		if node = lookUp(node.children, segment); node == nil {
 			break
 		}
 		if node.value != nil && strings.HasPrefix(path, node.prefix) {
@@ -95,7 +99,7 @@ func (t *Tree[T]) mightReach(path string, counts func(*T) bool) bool {
 // hasPrefixOf reports whether the tree has a prefix of the path other than "/", ignoring case.
 func (t *Tree[T]) hasPrefixOf(path string, counts func(*T) bool) bool {
 	for segment := range strings.SplitSeq(strings.TrimPrefix(path, "/"), "/") {
-		if t = t.children[strings.ToLower(segment)]; t == nil {
+		if t = lookUp(t.children, segment); t == nil {
 			return false
 		}
 		if t.value != nil && counts(t.value) {
@@ -141,6 +145,22 @@ func (t *Tree[T]) follows(steps []step, counts func(*T) bool) bool {
 		}
 	}
 	return false
+}
+
+// lookUp returns the child with a name in any letter case. It doesn't allocate for names of the usual length.
+func lookUp[T any](children map[string]*T, name string) *T {
+	if child := children[name]; child != nil || children == nil {
+		return child
+	}
+
+	folded := make([]byte, 0, 128)
+	for _, r := range name {
+		if r < 'a' || r > 'z' {
+			r = foldCase(r)
+		}
+		folded = utf8.AppendRune(folded, r)
+	}
+	return children[string(folded)]
 }
 
 // foldCase returns a letter in lower case. It goes through upper case, as some servers do, so the dotless ı becomes i.

@@ -19,7 +19,12 @@ func (t *Table) Warnings() (all []Warning) {
 		if len(r.places) == 0 { // it forwards nothing
 			continue
 		}
-		if w := cmp.Or(closedWarning(r), t.aboveWarning(r), hostWarning(r)); w != nil {
+
+		w := closedWarning(r)
+		if !r.IsPattern() { // a pattern spells out its auth, and Check finds the other ways to its paths
+			w = cmp.Or(w, t.aboveWarning(r), hostWarning(r))
+		}
+		if w = cmp.Or(w, t.liftWarning(r)); w != nil {
 			all = append(all, *w)
 		}
 	}
@@ -145,9 +150,7 @@ func (r *Route) difference(other *Route) string {
 
 // contrast returns two phrases for a warning: how the weaker route differs from the stricter one, and the reverse.
 func contrast(weaker, stricter *Route) (ofWeaker, ofStricter string) {
-	admitsMore := weaker.access.hasOtherCallers(stricter.access) || weaker.access.hasOtherPreflights(stricter.access)
-	if !admitsMore {
-		evaded := weaker.access.evadedTerm(stricter.access)
+	if evaded := weaker.access.evadedTerm(stricter.access); evaded != nil && !weaker.access.hasOtherCallers(stricter.access) {
 		return evaded.ofWeaker, evaded.ofStricter
 	}
 	return weaker.difference(stricter), stricter.difference(weaker)

@@ -1,6 +1,10 @@
 package ineffective
 
-import "strings"
+import (
+	"strings"
+
+	"github.com/project-locks/gateway/internal/edge/routekey"
+)
 
 // registry warns about routes that the registry's calls hide.
 func (f *finder) registry() {
@@ -10,7 +14,7 @@ func (f *finder) registry() {
 
 	before := len(f.warnings)
 	for _, route := range f.policy.Routes() {
-		if strings.HasPrefix(route.Prefix+"/", "/registry/") {
+		if strings.HasPrefix(routekey.WithoutMethod(route.Prefix)+"/", "/registry/") {
 			f.warnAt(route.Line, "route "+route.Prefix, "the gateway serves /registry itself while GATEWAY_REGISTRY is set; choose another prefix")
 		}
 	}

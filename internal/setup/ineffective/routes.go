@@ -22,13 +22,21 @@ func (f *finder) routes() (forwarding []*routing.Route) {
 		f.warnings = append(f.warnings, f.policy.Warning(w.Route.Line, "routes."+w.Route.Prefix, w.Text))
 	}
 
+	byBase := map[*routing.Route][]*routing.Route{}
 	for _, route := range table.Routes() {
 		if route.Forwards() {
 			forwarding = append(forwarding, route)
+			byBase[route.Base] = append(byBase[route.Base], route)
 		}
+	}
+
+	for _, route := range table.Routes() {
 		if route.Prefix != "" {
-			f.route(route)
+			f.route(route, byBase[route])
 		}
+	}
+	if !slices.ContainsFunc(table.Routes(), (*routing.Route).HasMethod) {
+		f.fields("no route has a method; remove it", "api_ignores_method_field")
 	}
 
 	f.shorten(before, "routes")
@@ -50,12 +58,17 @@ func (f *finder) shorten(from int, section string) {
 	}
 }
 
-// route warns if a route of the policy has no upstream, or has fields that its auth makes pointless.
-func (f *finder) route(r *routing.Route) {
+// route warns if a route of the policy has no upstream, or has fields that its auth makes pointless. based has the
+// forwarding routes whose base it is: itself, and the patterns that use its fields.
+func (f *finder) route(r *routing.Route, based []*routing.Route) {
 	name := "route " + r.Prefix
 	denies := r.Auth == policy.AuthDeny
 	if !r.HasUpstream() && !denies {
-		f.warnAt(r.Line, name, "it has no upstream; add one, or set GATEWAY_UPSTREAM")
+		where := ""
+		if r.IsPattern() {
+			where = " to " + r.Base.Name()
+		}
+		f.warnAt(r.Line, name, "it has no upstream; add one"+where+", or set GATEWAY_UPSTREAM")
 		return
 	}
 
@@ -64,14 +77,15 @@ func (f *finder) route(r *routing.Route) {
 			f.warnAt(r.Line, field+" of "+name, "its auth is "+r.Auth+"; remove one of the two")
 		}
 	}
-	if denies || !authenticates(r) {
-		pointless("key_scheme", r.KeyScheme != "")
-		pointless("key_header", r.KeyHeader != "")
-		pointless("key_query", r.KeyQuery != "")
-		pointless("key_only", r.KeyOnly)
+	if !slices.ContainsFunc(based, authenticates) {
+		pointless("key_scheme", r.Given.KeyScheme != "")
+		pointless("key_header", r.Given.KeyHeader != "")
+		pointless("key_query", r.Given.KeyQuery != "")
+		pointless("key_only", r.Given.KeyOnly)
 	}
-	if denies {
-		pointless("send_secret", r.SendSecret)
+	if len(based) == 0 {
+		pointless("send_secret", r.Given.SendSecret)
+		pointless("api_ignores_method_field", r.Given.APIIgnoresMethodField)
 	}
 
 	if r.Unbilled && (denies || !authenticates(r)) {
@@ -81,7 +95,9 @@ func (f *finder) route(r *routing.Route) {
 		f.warnAt(r.Line, "alarm of "+name, "its auth is deny, and the gateway's own refusals always count; remove alarm")
 	}
 	f.routeTerms(r)
-	if r.Given.Preflight == policy.PreflightRefuse && !r.NeedsCredential() {
+
+	checksPreflights := r.ChecksPreflights() || slices.ContainsFunc(based, (*routing.Route).ChecksPreflights)
+	if r.Given.Preflight == policy.PreflightRefuse && !checksPreflights {
 		f.warnAt(r.Line, "preflight of "+name, "a request without a credential passes too; use auth: required, or remove it")
 	}
 }

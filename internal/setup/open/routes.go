@@ -1,15 +1,22 @@
 package open
 
 import (
+	"errors"
 	"fmt"
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// CheckUpstreamSecret returns an error if a route has send_secret, but the settings have no secret. Only a gateway
+// CheckRoutes returns an error if a gateway with these settings can't serve the routes of a policy.
+func CheckRoutes(settings configs.Settings, p *policy.Policy) error {
+	return errors.Join(checkUpstreamSecret(settings, p), routing.Check(settings, p))
+}
+
+// checkUpstreamSecret returns an error if a route has send_secret, but the settings have no secret. Only a gateway
 // needs the secret, so commands that merely read the policy don't call this.
-func CheckUpstreamSecret(settings configs.Settings, p *policy.Policy) error {
+func checkUpstreamSecret(settings configs.Settings, p *policy.Policy) error {
 	if settings.UpstreamSecret.IsSet() {
 		return nil
 	}

@@ -1,0 +1,63 @@
+package policy
+
+import "testing"
+
+func TestPatterns_MistakesGetTheRightSpelling(t *testing.T) {
+	wants := map[string]string{}
+	for key, want := range map[string]string{
+		"/a/<id>":             "write /a/{id}",
+		"GET /a/<int:pk>/b":   "write GET /a/{pk}/b",
+		"/a/[slug]":           "write /a/{slug}",
+		"/a/{id:[0-9]+}":      "write /a/{id}",
+		"/a/{}":               "write /a/{id}",
+		"/a/*/b":              "write /a/{id}/b",
+		"GET /a/**":           "write GET /a/*",
+		"GET /a/{rest...}":    "write GET /a/*",
+		"get /a":              "write GET /a",
+		"get /a/:id":          "write GET /a/{id}",
+		"GET/a":               "write GET /a",
+		"GET  /a":             "write GET /a",
+		"GET,POST /a":         "as in GET /a and POST /a",
+		"PUT|PATCH /a/:id":    "as in PUT /a/{id} and PATCH /a/{id}",
+		"HEAD /a":             "GET covers HEAD; write GET /a",
+		"OPTIONS /a/*":        "write /a without a method",
+		"GET a":               "must begin with /",
+		"api.example.com/a":   "must begin with /",
+		"GET api/orders":      "must begin with /",
+		"/a/{id}.json":        "one whole segment",
+		"GET /a*":             "one whole segment",
+		"GET /a?b=c":          "may contain only",
+		"GET /${PREFIX}":      "variable",
+		"DELETE /locks/{key}": "/locks can't be a route",
+	} {
+		wants["routes:\n  /: {auth: deny}\n  "+key+": {auth: off}"] = "3: " + want
+	}
+	wantErrors(t, wants)
+}
+
+func TestPatterns_HaveToFitTheOtherRoutes(t *testing.T) {
+	const routes = "routes:\n  /: {auth: deny, key_header: X-Key}\n  "
+	wantErrors(t, map[string]string{
+		routes + "GET /a: {cost: 1}":                                                                  "3: has no auth",
+		routes + "GET /a: {}":                                                                         "3: has no auth",
+		routes + "/a/{x}: {auth: off}\n  /a/{y}/: {auth: off}":                                        "4: duplicate of line 3",
+		routes + "/A: {auth: off}\n  GET /a/b: {auth: off}":                                           "3: same letter case",
+		routes + "GET /{x}/b: {auth: off}\n  PUT /{y}/B: {auth: off}":                                 "4: same letter case",
+		routes + "GET /a: {auth: required, cost: 1, cost_header: x-key}":                              "3: the same as the key_header of /",
+		"routes:\n  /a/b: {auth: off}\n  GET /a/{x}: {auth: off}":                                     "3: needs a plain route",
+		"routes: {/: {auth: deny}, GET /a/{id}: {auth: off}}":                                         "1: needs quotes",
+		routes + "GET /{x}: {auth: off}\ndefault:\n  routes:\n    GET /{y}: {requests_per_minute: 1}": "6: did you mean GET /{x}",
+	})
+
+	p := parse(t, routes+"GET /a/{id}/*: {auth: required}\ndefault:\n  routes:\n    GET /a/{id}/*: {requests_per_minute: 5}")
+	if got := p.Routes()[1].RequestsPerMinute(""); got != 5 || len(p.Warnings()) > 0 {
+		t.Errorf("a pattern with a limit of 5 has the limit %d, and the warnings %q; want none", got, p.Warnings())
+	}
+}
+
+func TestKeyOnly_NeedsAnotherPlaceForTheKey(t *testing.T) {
+	wantErrors(t, map[string]string{
+		"routes:\n  /: {key_only: true}":                                  "2: add key_header or key_query",
+		"routes:\n  /: {key_only: true, key_query: k, key_scheme: Token}": "2: keep one of the two",
+	})
+}

@@ -1,0 +1,47 @@
+package browser
+
+import (
+	"bytes"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+)
+
+// OverridesMethod reports whether a framework might run the request with another method. It reads the headers as they
+// were sent, so it's safe while an upload adds trailers to the parsed ones.
+func OverridesMethod(h *fasthttp.RequestHeader) bool {
+	var buffer [64]byte
+	for line := range bytes.Lines(h.RawHeaders()) {
+		name, _, _ := bytes.Cut(line, []byte(":"))
+		if len(name) < len("xhttpmethod") {
+			continue
+		}
+		switch string(clientconn.NormalizeHeader(buffer[:0], name)) {
+		case "xhttpmethodoverride", "xhttpmethod", "xmethodoverride":
+			return true
+		}
+	}
+
+	_, query, _ := bytes.Cut(h.RequestURI(), []byte("?"))
+	return HasMethodField(query)
+}
+
+// HasMethodField reports whether a framework might find the parameter _method in a query.
+func HasMethodField(query []byte) bool {
+	var buffer [64]byte
+	for parameter := range bytes.FieldsFuncSeq(query, func(r rune) bool { return r == '&' || r == ';' }) {
+		name, _, _ := bytes.Cut(parameter, []byte("="))
+		name = fasthttp.AppendUnquotedArg(buffer[:0], name)
+
+		// PHP skips spaces before a name, ends it at a NUL, and reads a dot as an underscore. Others drop brackets.
+		name = bytes.TrimLeft(name, " []")
+		if end := bytes.IndexAny(name, "[]\x00"); end >= 0 {
+			name = name[:end]
+		}
+		if bytes.EqualFold(name, []byte("_method")) || bytes.EqualFold(name, []byte(".method")) {
+			return true
+		}
+	}
+	return false
+}

@@ -1,0 +1,123 @@
+package routekey
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	// plainName matches the segments that all servers read in the same way.
+	plainName = regexp.MustCompile(`^[\w.~:@$+=,!-]*[\w~:@$+=,!-]$`)
+
+	wildcard = regexp.MustCompile(`^\{[\w-]+\}$`)
+
+	// otherWildcard matches how frameworks write a parameter: :id, <id>, <int:id>, [id], {id:int}, {} and *.
+	otherWildcard = regexp.MustCompile(`^(?::(\w+)(?:\(.*\)|\?)?|<(?:\w+:)?(\w+)>|\[(\w+)\]|\{ *(\w*) *(?:[:?].*)?\}|\*)$`)
+
+	// otherRest matches how they write the rest of a path: **, *rest, {rest...}, {*rest}, {rest+}, <path:rest> and .*.
+	otherRest = regexp.MustCompile(`^(\*\*|\*\w+|\{\w+(\.\.\.|\+|:path)\}|\{\*+\w+\}|<path:\w+>|\.\*|\(\.\*\))$`)
+
+	methodWord = regexp.MustCompile(`[A-Z]+|\*`)
+)
+
+// Parse reads a route's key. It also returns the route's name, which is the text without a final slash. An error has the
+// right spelling, if there is one.
+func Parse(text string) (key Key, name string, err error) {
+	before, path, hasSlash := strings.Cut(text, "/")
+	if !hasSlash {
+		return Key{}, text, errNoPath
+	}
+
+	path = strings.TrimSuffix("/"+path, "/")
+	name = before + cmp.Or(path, "/")
+	segments := respell(strings.Split(path, "/")[1:])
+	path = "/" + strings.Join(segments, "/")
+
+	if key.Method, err = parseMethod(before, path); err != nil {
+		return Key{}, name, err
+	}
+
+	coversBelow := strings.HasSuffix(path, "/*")
+	if coversBelow {
+		segments = segments[:len(segments)-1]
+	}
+	if key.Segments, err = parseSegments(segments); err != nil {
+		return Key{}, name, err
+	}
+	key.IsExact = key.IsPattern() && !coversBelow
+
+	switch right := strings.TrimSpace(key.Method + " " + path); {
+	case coversBelow && !key.IsPattern():
+		return Key{}, name, fmt.Errorf("a route without a method or a wildcard is a prefix, and covers everything below it; write %.100s", key.Path())
+	case path != WithoutMethod(name):
+		return Key{}, name, fmt.Errorf("a wildcard is a name in braces, and /* at the end covers everything below; write %.100s", right)
+	case right != name:
+		return Key{}, name, fmt.Errorf("a method is in upper case, with one space after it; write %.100s", right)
+	}
+	return key, name, nil
+}
+
+// Of returns the key of a route with this name. For the default route, which has no name, that is the zero Key.
+func Of(name string) Key {
+	key, _, _ := Parse(name)
+	return key
+}
+
+var errNoPath = errors.New("a route must begin with / or with a method, as in GET /orders; if this is a field, indent it below its route")
+
+// parseMethod returns the method that the text before a path stands for, however it's spelled.
+func parseMethod(text, path string) (string, error) {
+	if text == "" {
+		return "", nil
+	}
+
+	words := methodWord.FindAllString(strings.ToUpper(text), -1)
+	known := slices.DeleteFunc(slices.Clone(words), func(word string) bool { return !slices.Contains(Methods, word) })
+	switch {
+	case len(known) > 1:
+		return "", fmt.Errorf("a route has one method; write a route for each, as in %s %.100s and %s %.100[2]s", known[0], path, known[1])
+	case slices.Contains(words, http.MethodHead):
+		return "", fmt.Errorf("GET covers HEAD; write GET %.100s", path)
+	case len(words) == 1 && len(known) == 1:
+		return known[0], nil
+	case len(words) > 0 && strings.HasSuffix(text, " "):
+		return "", fmt.Errorf("the method must be GET, POST, PUT, PATCH or DELETE; for all others, write %.100s without a method",
+			cmp.Or(strings.TrimSuffix(path, "/*"), "/"))
+	}
+	return "", errNoPath
+}
+
+// respell replaces the wildcards of other frameworks with ours.
+func respell(segments []string) []string {
+	for i, segment := range segments {
+		isLast := i == len(segments)-1
+		if isLast && (segment == "*" || otherRest.MatchString(segment)) {
+			segments[i] = "*"
+		} else if names := otherWildcard.FindStringSubmatch(segment); names != nil {
+			segments[i] = "{" + cmp.Or(cmp.Or(names[1:]...), "id") + "}"
+		}
+	}
+	return segments
+}
+
+// parseSegments checks the segments of a path, and replaces each {name} with Wildcard.
+func parseSegments(segments []string) ([]string, error) {
+	for i, segment := range segments {
+		switch {
+		case wildcard.MatchString(segment):
+			segments[i] = Wildcard
+		case strings.Contains(segment, "${"), strings.Contains(segment, "{{"):
+			return nil, errors.New("has a variable that was not expanded; write out its value")
+		case strings.ContainsAny(segment, "*{<") || strings.HasPrefix(segment, ":"):
+			return nil, errors.New("a wildcard is one whole segment, as in /videos/{id}/render; a prefix such as /admin covers everything below it")
+		case !plainName.MatchString(segment):
+			return nil, errors.New("a route may contain only A-Z a-z 0-9 and -._~:@$+=,! and no segment may be empty or end with a dot")
+		}
+	}
+	return segments, nil
+}

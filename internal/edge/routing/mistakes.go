@@ -1,0 +1,149 @@
+package routing
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routekey"
+)
+
+// maxMistakes is how many mistakes Check reports together.
+const maxMistakes = 20
+
+// Check returns an error if a pattern of the policy can't do what it says. The policy's parser can't tell, because
+// that also depends on the settings.
+func Check(settings configs.Settings, from *policy.Policy) error {
+	t := New(settings, from)
+	if !t.HasPatterns() {
+		return nil
+	}
+
+	var all []error
+	entrances := t.entrances()
+	flagged := map[*Route]bool{}
+	for _, r := range t.routes {
+		for _, text := range []string{t.openBelow(r), t.refusedPost(r, flagged), t.otherEntrance(r, entrances)} {
+			if text != "" {
+				all = append(all, errors.New(from.Warning(r.Line, "routes."+r.Prefix, text)))
+			}
+		}
+		if len(all) > maxMistakes {
+			return errors.Join(append(all[:maxMistakes], errors.New("and more errors"))...)
+		}
+	}
+	return errors.Join(all...)
+}
+
+// examples returns the route's own path and, unless the route is exact, one below it.
+func (r *Route) examples() []string {
+	if r.key.IsExact {
+		return []string{r.key.Path()}
+	}
+	return []string{r.key.Path(), r.exampleBelow()}
+}
+
+func (r *Route) exampleBelow() string {
+	return strings.TrimSuffix(r.key.Path(), "/") + "/" + routekey.Wildcard
+}
+
+// candidatesAt returns the candidates of one of a route's examples.
+func (t *Table) candidatesAt(r *Route, example string) *candidates {
+	found, _ := t.candidatesOf(r.Base, example, nil) // if it fails, so does every request for that path
+	return &found
+}
+
+// shown returns an example of a path, for a message.
+func shown(example string) string {
+	return fmt.Sprintf("%.100s", strings.ReplaceAll(example, routekey.Wildcard, "{x}"))
+}
+
+// withAllBelow returns the route's path with /* at its end, for a message.
+func (r *Route) withAllBelow() string {
+	return fmt.Sprintf("%.100s/*", strings.TrimRight(routekey.WithoutMethod(r.Prefix), "/*"))
+}
+
+// openBelow describes the mistake if r is exact, but was probably meant to guard the paths below it too, as a plain
+// route does. Otherwise it returns "".
+func (t *Table) openBelow(r *Route) string {
+	if !r.key.IsExact {
+		return ""
+	}
+
+	own := t.candidatesAt(r, r.key.Path())
+	below := t.candidatesAt(r, r.exampleBelow())
+	for _, method := range allMethods {
+		namesThem := func(other *Route) bool {
+			hasItsMethod := other.key.Method == r.key.Method || other.key.Method == method
+			return hasItsMethod && r.key.Contains(&other.key)
+		}
+		if own.route(method) != r || below.best(namesThem) != nil {
+			continue
+		}
+
+		if other := below.route(method); other.access.hasOtherCallers(r.access) {
+			return fmt.Sprintf("guards only its own path, so %s belongs to %s, which admits %s; write %s to guard the paths below it too, "+
+				"or add that as a route with another auth",
+				shown(below.path), other.Name(), other.callers(), strings.TrimSpace(r.key.Method+" "+r.withAllBelow()))
+		}
+	}
+	return ""
+}
+
+// refusedPost describes the mistake if an ordinary POST to r's own path would get 400, and otherwise returns "". One field
+// mends that for a whole base route, so it skips those that are flagged already.
+func (t *Table) refusedPost(r *Route, flagged map[*Route]bool) string {
+	for _, path := range r.examples() {
+		_, err := t.choose(r.Base, &Request{Method: http.MethodPost, Path: path})
+		if refused, ok := errors.AsType[*StricterError](err); ok && refused.ByMethod && !flagged[r.Base] {
+			flagged[r.Base] = true
+			return fmt.Sprintf("every POST to %s would get 400, because a field _method in its body could change its method: %v. "+
+				"If the API never reads that field, add api_ignores_method_field: true to %s. Rails and Laravel do read it by default",
+				shown(path), refused, r.Base.Name())
+		}
+	}
+	return ""
+}
+
+// liftWarning warns if r has no method, and its longer path lifts the stricter auth that a pattern has for one method.
+func (t *Table) liftWarning(r *Route) *Warning {
+	if !t.HasPatterns() || r.key.Method != "" {
+		return nil
+	}
+
+	for _, path := range r.examples() {
+		found := t.candidatesAt(r, path)
+		for _, method := range routekey.Methods {
+			lifted := found.best(func(other *Route) bool { return other.key.Method == method })
+			if lifted == nil || found.route(method) != r || !t.isLiftedBy(lifted, r) {
+				continue
+			}
+
+			own := r.withAllBelow()
+			if r.key.IsExact {
+				own = r.Prefix
+			}
+			return &Warning{r, fmt.Sprintf("admits %s, also for %s, because its path beats that of %s, which admits %s; "+
+				"add the route %[2]s %.100[5]s with the auth that you mean", r.callers(), method, lifted.Name(), lifted.callers(), own)}
+		}
+	}
+	return nil
+}
+
+// isLiftedBy reports whether a pattern is meant to keep callers out whom r admits. A pattern for GET usually lets
+// further callers in. So it counts only if it's plainly stricter than r, and than another method at its own path.
+func (t *Table) isLiftedBy(pattern, r *Route) bool {
+	if pattern.key.Method != http.MethodGet {
+		return r.access.hasOtherCallers(pattern.access)
+	}
+
+	isStricterThan := func(other *Route) bool {
+		return other.access.hasOtherCallers(pattern.access) && !pattern.access.hasOtherCallers(other.access)
+	}
+	own := t.candidatesAt(pattern, pattern.key.Path())
+	return isStricterThan(r) && slices.ContainsFunc(allMethods, func(method string) bool { return isStricterThan(own.route(method)) })
+}

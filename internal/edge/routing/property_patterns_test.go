@@ -1,0 +1,210 @@
+package routing
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"path"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// The promise: however a request spells its method and path, the handler that runs is never one whose pattern the caller
+// fails. The model is an API with a handler for each route. It shares no code with the package.
+
+// handler is a route of the model.
+type handler struct {
+	name, method string
+	paths        *regexp.Regexp
+	shape        string // its path, with ? for a wildcard, and a final slash
+	rank         string // the greatest wins
+	isPattern    bool
+	passes       string // see forms
+	cost         int
+}
+
+func drawHandler(random *rand.Rand, depth int, method string) handler {
+	h := handler{method: method}
+	for range depth {
+		name := pick(random, "a", "b", "?")
+		h.shape += "/" + name
+		h.rank += map[bool]string{false: "z", true: "y"}[name == "?"]
+	}
+
+	h.isPattern = method != "" || strings.Contains(h.shape, "?")
+	isExact := h.isPattern && random.IntN(2) == 0
+	h.rank += fmt.Sprint(" ", method != "", isExact)
+
+	end, written := "(/.*)?$", h.shape
+	switch {
+	case isExact:
+		end = "/?$"
+	case h.isPattern:
+		written += "/*"
+	}
+	h.paths = regexp.MustCompile("^" + strings.ReplaceAll(h.shape, "?", "[^/]+") + end)
+	h.name = strings.TrimSpace(method + " " + strings.ReplaceAll(path.Clean("/"+written), "?", "{id}"))
+	h.shape += "/"
+	return h
+}
+
+// modelAPI is an API, with the policy for it.
+type modelAPI struct {
+	handlers   []handler // the winner first
+	readsField bool      // true if it takes the method of a POST from the body
+	policy     string
+}
+
+func drawAPI(random *rand.Rand) modelAPI {
+	api := modelAPI{readsField: random.IntN(3) == 0}
+	auths := slices.Sorted(maps.Keys(forms))
+	for i := range 3 + random.IntN(4) {
+		h := drawHandler(random, random.IntN(4), pick(random, "", "GET", "POST", "DELETE"))
+		if i == 0 {
+			h = drawHandler(random, 0, "")
+		}
+		if slices.ContainsFunc(api.handlers, func(other handler) bool { return other.name == h.name }) {
+			continue
+		}
+
+		auth := pick(random, auths...)
+		h.passes = strings.ReplaceAll(forms[auth], "p", "")
+		if auth != "off" {
+			h.cost = pick(random, 0, 0, 0, 5)
+		}
+		if !h.isPattern && !api.readsField {
+			auth += ", IGNORES"
+		}
+		api.policy += fmt.Sprintf("%s: {auth: %s, cost: %d}\n", h.name, auth, h.cost)
+		api.handlers = append(api.handlers, h)
+	}
+
+	slices.SortFunc(api.handlers, func(a, b handler) int { return strings.Compare(b.rank, a.rank) })
+	return api
+}
+
+// mayRun returns the handlers that some router would choose, the gateway's choice first. Routers agree that a handler
+// within another one comes before it, and on nothing else.
+func (api modelAPI) mayRun(method, read string) (all []handler) {
+	method = strings.Replace(method, "HEAD", "GET", 1)
+	for _, h := range api.handlers {
+		isWithin := func(winner handler) bool {
+			within, _ := path.Match(h.shape, winner.shape[:min(len(h.shape), len(winner.shape))])
+			return within
+		}
+		if (h.method == "" || h.method == method) && h.paths.MatchString(read) && !slices.ContainsFunc(all, isWithin) {
+			all = append(all, h)
+		}
+	}
+	return all
+}
+
+// routerHabits adds those habits that matter only for an exact path, or for a wildcard.
+var routerHabits = append(slices.Clone(habits), strings.ToLower, replace(`[;?#].*`, ""), replace(` `, ""))
+
+var dropFormat = replace(`\.json/?$`, "")
+
+// drawRequest returns a request, and whether it's an ordinary one.
+func drawRequest(random *rand.Rand) (q Request, isOrdinary bool) {
+	q.Method = pick(random, "GET", "GET", "HEAD", "POST", "POST", "DELETE", "PUT", "OPTIONS")
+	isOrdinary = random.IntN(4) == 0
+	for range 1 + random.IntN(4) {
+		name := pick(random, "a", "a", "b", "b", "c")
+		slash := "/"
+		if !isOrdinary && random.IntN(3) == 0 {
+			name = pick(random, strings.ToUpper(name), fmt.Sprintf("%%%x", name), name+".json", name+".json", name+".", name+";x", name+"%3F",
+				name+"%23", name+"%20", ".", "..", "%2e%2e", "%20", "", ";")
+		}
+		if !isOrdinary && q.Path != "" && random.IntN(6) == 0 {
+			slash = pick(random, "%2f", "%5c", `\`, "%252f")
+		}
+		q.Path += slash + name
+	}
+	q.Path += pick(random, "", "", "/")
+
+	switch twist := random.IntN(12); {
+	case isOrdinary:
+	case twist == 0:
+		q.Overrides = true
+	case twist == 1:
+		q.Method = strings.ToLower(q.Method)
+	case twist == 2:
+		q.Method = "GET"
+		q.IsWebSocket = true
+	}
+	return q, isOrdinary
+}
+
+func (api modelAPI) methodsOf(q Request) []string {
+	switch method := strings.ToUpper(q.Method); {
+	case q.Overrides, method == "POST" && api.readsField:
+		return []string{"GET", "POST", "DELETE", "PUT"}
+	case q.IsWebSocket:
+		return []string{"GET", "writes"}
+	default:
+		return []string{q.Method, method}
+	}
+}
+
+// leak returns how a request that the gateway has checked for one handler can reach a stricter one, or "".
+func (api modelAPI) leak(random *rand.Rand, q Request, checked handler) string {
+	isStricter := func(h handler) bool {
+		return strings.ContainsFunc(checked.passes, func(caller rune) bool { return !strings.ContainsRune(h.passes, caller) || h.cost > checked.cost })
+	}
+
+	readings := []string{q.Path}
+	for range 40 {
+		if read := pick(random, routerHabits...)(pick(random, readings...)); !slices.Contains(readings, read) {
+			readings = append(readings, read)
+		}
+	}
+
+	for _, method := range api.methodsOf(q) {
+		for _, read := range readings {
+			withFormat := slices.DeleteFunc(api.mayRun(method, dropFormat(read)), func(h handler) bool { return !h.isPattern })
+			all := append(api.mayRun(method, read), withFormat...)
+			if i := slices.IndexFunc(all, isStricter); i >= 0 {
+				return fmt.Sprintf("it's checked for %s, but as %s %s, it runs %s", checked.name, method, read, all[i].name)
+			}
+		}
+	}
+	return ""
+}
+
+func TestPatterns_NoSpellingReachesAStricterHandler(t *testing.T) {
+	t.Parallel()
+	random := rand.New(rand.NewPCG(81, 1))
+	var unusual, literalLeaks int
+	for range 400 {
+		api := drawAPI(random)
+		table := New(withAPI, policyOf(t, api.policy))
+		for range 80 {
+			q, isOrdinary := drawRequest(random)
+			checked := api.mayRun(q.Method, q.Path)[0]
+			if q.IsWebSocket {
+				checked = api.mayRun("writes", q.Path)[0]
+			}
+
+			leak := api.leak(random, q, checked)
+			switch found, err := table.Match(&q); {
+			case err != nil && leak != "":
+				literalLeaks++
+			case err != nil && isOrdinary:
+				t.Fatalf("%s%+v can reach no stricter handler, but is refused: %v", api.policy, q, err)
+			case err != nil:
+			case found.Prefix != checked.name:
+				t.Fatalf("%s%+v takes %s, want %s", api.policy, q, found.Prefix, checked.name)
+			case leak != "":
+				t.Fatalf("%s%+v is forwarded: %s", api.policy, q, leak)
+			case !isOrdinary:
+				unusual++
+			}
+		}
+	}
+
+	if unusual < 10_000 || literalLeaks < 1000 {
+		t.Errorf("too few cases of a kind: %d unusual requests pass, and a literal matcher would fail for %d", unusual, literalLeaks)
+	}
+}
