@@ -27,9 +27,14 @@
 //
 // A write can still arrive after the lock is lost: it was on its way, or the machine fell asleep
 // just before it. Only your database can refuse it. Each lease has a higher [Lease.FencingToken]
-// than the one before, so store the token with the data, and refuse lower ones:
+// than the one before, so store the token with the data before you read it, and write only if that
+// token is still there:
 //
-//	UPDATE report SET body = $1, last_token = $2 WHERE id = $3 AND last_token <= $2
+//	UPDATE account SET last_token = $token WHERE id = $id AND last_token <= $token RETURNING balance;
+//	UPDATE account SET balance = $balance WHERE id = $id AND last_token = $token;
+//
+// If a statement matches no row, a later lease has taken over. Commit before the work returns, while
+// the lock is still held.
 //
 // # One at a time isn't once
 //

@@ -1,5 +1,5 @@
-// Command fenced-write writes a report while it holds a lock. schema.sql refuses the write if the lock
-// was lost.
+// Command fenced-write adds an entry to a report while it holds a lock. schema.sql refuses the write if
+// another worker has taken over.
 package main
 
 import (
@@ -14,9 +14,12 @@ import (
 	locks "github.com/project-locks/gateway/clients/go"
 )
 
-const write = `
-	INSERT INTO reports VALUES ('sales', $1, $2)
-	ON CONFLICT (name) DO UPDATE SET body = excluded.body, fencing_token = excluded.fencing_token`
+// read also stores the token, so that an earlier holder can't write between this read and the write.
+const read = `
+	INSERT INTO reports VALUES ('sales', '', $1)
+	ON CONFLICT (name) DO UPDATE SET fencing_token = excluded.fencing_token RETURNING body`
+
+const write = `UPDATE reports SET body = $1, fencing_token = $2 WHERE name = 'sales'`
 
 func main() {
 	db, err := sql.Open("pgx", os.Getenv("DATABASE_URL"))
@@ -25,7 +28,12 @@ func main() {
 	}
 	client := locks.New(os.Getenv("LOCKS_URL"), os.Getenv("LOCKS_KEY"))
 	err = client.WithLock(context.Background(), "report:sales", func(ctx context.Context, lease *locks.Lease) error {
-		_, err := db.ExecContext(ctx, write, "written at "+time.Now().String(), lease.FencingToken)
+		var body string
+		if err := db.QueryRowContext(ctx, read, lease.FencingToken).Scan(&body); err != nil {
+			return err
+		}
+
+		_, err := db.ExecContext(ctx, write, body+"written at "+time.Now().String()+"; ", lease.FencingToken)
 		return err
 	})
 	if err != nil {
