@@ -11,6 +11,7 @@ import (
 	"net/url"
 	"strings"
 
+	"github.com/project-locks/gateway/clients/go/dialer"
 	"github.com/project-locks/gateway/internal/httperr"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
@@ -53,6 +54,7 @@ func newKeyClient() *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
 			Proxy:                  http.ProxyFromEnvironment,
+			DialContext:            dialer.DialContext,
 			DisableKeepAlives:      true, // the next fetch is usually minutes away, so an open connection wouldn't be reused
 			MaxResponseHeaderBytes: maxHeaderBytes,
 		},

@@ -19,6 +19,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -240,6 +241,32 @@ func TestPython_FailsAtOnceIfWaitingCannotHelp(t *testing.T) {
 			t.Errorf("with %s, the worker said %q; want %q, and no password", address, said, want)
 		}
 	}
+}
+
+// The file has no certificate during the second call, which shows that the client doesn't read it for each request.
+func TestPython_LoadsCAsOnceAndAgainAfterACertificateError(t *testing.T) {
+	t.Parallel()
+	project := uuid.New()
+	first, second := certtest.Valid(t), certtest.Valid(t)
+	c := startTLS(t, project, first).client(t, project)
+	other := startTLS(t, project, second).client(t, project)
+
+	runPython(t, `
+import os, pathlib
+from locks import hold
+
+def call(cas):
+    pathlib.Path("cas.pem").write_text(cas)
+    with hold("import", wait=60):
+        print("held")
+
+call(os.environ["FIRST_CA"])
+call("")
+os.environ.update(LOCKS_URL=os.environ["SECOND_URL"], LOCKS_KEY=os.environ["SECOND_KEY"])
+call(os.environ["SECOND_CA"])
+`, "SSL_CERT_FILE=cas.pem", "LOCKS_URL="+c.gateway.public, "LOCKS_KEY="+c.credential, "FIRST_CA="+string(first.Cert),
+		"SECOND_URL="+other.gateway.public, "SECOND_KEY="+other.credential, "SECOND_CA="+string(second.Cert),
+	).wantOutput("held\nheld\nheld\n")
 }
 
 func TestPython_DecoratorRefusesWorkThatReturnsBeforeItHasRun(t *testing.T) {

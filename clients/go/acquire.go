@@ -29,6 +29,10 @@ const (
 	// longestLookup is how long a wait without a limit accepts an unknown host name. It may be a
 	// typo, but Docker also removes the name of a container while it restarts.
 	longestLookup = 10 * time.Second
+
+	// maxFailedStarts is how often the renewal before the work may fail or be too slow. Without a limit, a slow
+	// client would keep the lock from all others, and never start its work.
+	maxFailedStarts = 3
 )
 
 // acquisition is a lease that is being acquired.
@@ -44,6 +48,8 @@ type acquisition struct {
 	failures  int       // number of failed requests in a row; a held lock isn't a failure
 	hostKnown bool      // true once an attempt has failed for a reason other than an unknown host name
 	job       *jobState // job state in the last acquire's response; nil if the gateway doesn't keep marks
+
+	failedStarts int // number of renewals before the work that have failed or were too slow
 
 	// These two times are on the gateway's clock.
 	grantedAt   time.Time // time of the last response
@@ -136,7 +142,8 @@ func (a *acquisition) run(ctx context.Context) error {
 // isFinal reports whether to give up after this error.
 func (a *acquisition) isFinal(err error) bool {
 	misspelled := !a.hostKnown && a.wait == noLimit && time.Since(a.started) >= longestLookup
-	return a.contact.isHopeless(err) || a.isDoneAtLimit(err) || misspelled || a.left() <= 0
+	tooSlow := a.failedStarts >= maxFailedStarts
+	return a.contact.isHopeless(err) || a.isDoneAtLimit(err) || misspelled || tooSlow || a.left() <= 0
 }
 
 // left returns how much longer to wait for the lock.
@@ -170,10 +177,32 @@ func (a *acquisition) attempt(ctx context.Context) error {
 	err := a.send(lingering, r)
 
 	// After a long wait, much of the lease may be over, so renew it before the work starts.
-	for err == nil && a.client.since(a.renewed) > a.ttl/3 {
-		err = a.send(ctx, a.request(http.MethodPatch, newUUID()))
+	for err == nil && a.isRenewalDue() {
+		err = a.renewBeforeWork(ctx)
 	}
 	return err
+}
+
+func (a *acquisition) isRenewalDue() bool { return a.client.since(a.renewed) > a.ttl/3 }
+
+// renewBeforeWork renews the lease once, and counts a failed start. A rate limit doesn't count, since it ends by itself.
+func (a *acquisition) renewBeforeWork(ctx context.Context) error {
+	err := a.send(ctx, a.request(http.MethodPatch, newUUID()))
+	canStart := err == nil && !a.isRenewalDue()
+	if canStart || hasCode(err, codeRateLimit) {
+		return err
+	}
+
+	a.failedStarts++
+	if a.failedStarts < maxFailedStarts {
+		return err
+	}
+
+	reason := "it took over a third of the TTL"
+	if err != nil {
+		reason = err.Error()
+	}
+	return fmt.Errorf("the work can't start, because the lease couldn't be renewed in time (%s): check the network, or use a longer TTL", reason)
 }
 
 // withinWait shortens the timeout of a request, so that it ends soon after the wait.

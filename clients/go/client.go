@@ -12,7 +12,8 @@ import (
 // use.
 type Client struct {
 	// HTTPClient sends the requests. Replace it before the first one, for example to use your own
-	// TLS settings. Its Timeout is ignored, and redirects aren't followed.
+	// TLS settings. Its Timeout is ignored, and redirects aren't followed. Give your own transport the
+	// DialContext of package dialer, so that it gets past an IP address that drops packets.
 	HTTPClient *http.Client
 
 	url        string // the gateway's URL, without a slash at the end

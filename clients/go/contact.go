@@ -59,7 +59,7 @@ func isFromGateway(err error) bool {
 	}
 
 	switch e.Code {
-	case codeInvalid, codeHeld, codeLost, codeChanged, codeLeaseLimit, "unauthorized", "forbidden", "lock_rate_limited", "lock_service_unavailable":
+	case codeInvalid, codeHeld, codeLost, codeChanged, codeLeaseLimit, codeRateLimit, "unauthorized", "forbidden", "lock_service_unavailable":
 		return true
 	}
 	return e.Code != "" && e.RequestID != ""

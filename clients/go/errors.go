@@ -146,6 +146,7 @@ const (
 	codeInvalid    = "invalid_request"
 	codeLeaseLimit = "lease_limit_reached"
 	codeLost       = "lock_ownership_lost"
+	codeRateLimit  = "lock_rate_limited"
 )
 
 func retryAfter(header http.Header) time.Duration {

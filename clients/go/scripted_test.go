@@ -165,6 +165,7 @@ func (g *scriptedGateway) next(r *http.Request) step {
 	if r.Header.Get("Authorization") != "Bearer "+g.key() || operation == "free mark" && r.Header.Get("If-Match") != `"7"` {
 		g.t.Errorf("%s has the headers %v", operation, r.Header)
 	}
+	g.checkStandardHeaders(r, operation)
 	if strings.HasSuffix(r.URL.Path, "/lease") {
 		g.checkHeaders(r, s)
 	}
@@ -188,6 +189,19 @@ func (g *scriptedGateway) checkRepeat(s step) {
 	}
 	if pause := time.Since(g.responded); pause < seconds(every[0]) || pause > seconds(every[1]) {
 		g.t.Errorf("%s was repeated after %v, want %v s", s.Send, pause, every)
+	}
+}
+
+func (g *scriptedGateway) checkStandardHeaders(r *http.Request, operation string) {
+	wanted := map[string]string{"User-Agent": "project-locks-go", "Content-Type": ""}
+	if r.ContentLength > 0 {
+		wanted["Content-Type"] = "application/json"
+	}
+
+	for name, want := range wanted {
+		if got := r.Header.Get(name); got != want {
+			g.t.Errorf("%s has %s: %q, want %q", operation, name, got, want)
+		}
 	}
 }
 

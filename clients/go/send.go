@@ -11,6 +11,8 @@ import (
 	"net/http"
 	"net/url"
 	"time"
+
+	"github.com/project-locks/gateway/clients/go/dialer"
 )
 
 const (
@@ -25,6 +27,7 @@ const (
 // HTTP/2, all attempts to renew a lease could use the same dead connection.
 var defaultTransport = &http.Transport{
 	Proxy:               http.ProxyFromEnvironment,
+	DialContext:         dialer.DialContext,
 	Protocols:           http1(),
 	MaxIdleConnsPerHost: 100, // enough for 100 leases that renew at the same time
 	IdleConnTimeout:     90 * time.Second,
@@ -106,6 +109,13 @@ func (c *Client) do(ctx context.Context, r request, key string) (*http.Response,
 	if err != nil {
 		return nil, err
 	}
+
+	// A web application firewall may refuse a request that lacks one of these two headers.
+	req.Header.Set("User-Agent", "project-locks-go")
+	if len(r.body) > 0 {
+		req.Header.Set("Content-Type", "application/json")
+	}
+
 	req.Header.Set("Authorization", "Bearer "+key)
 	for name, value := range r.header {
 		req.Header.Set(name, value)

@@ -20,17 +20,19 @@ import math
 import os
 import random
 import re
+import selectors
 import socket
 import ssl
 import threading
 import time
 import uuid
 from collections.abc import Callable, Iterator
-from contextlib import closing, contextmanager, suppress
+from contextlib import ExitStack, closing, contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass, field
 from datetime import datetime
 from http.client import BadStatusLine, HTTPConnection, HTTPException, HTTPResponse, HTTPSConnection, InvalidURL
+from itertools import zip_longest
 from pathlib import Path
 from typing import Any, TypeVar, cast
 from urllib.parse import quote, urlsplit
@@ -48,7 +50,12 @@ LONGEST_LOOKUP = 10  # how long a wait without a limit accepts an unknown host n
 LONGEST_REPEAT = 60  # how long a release or the report of a run is repeated
 LONGEST_EXIT = 3  # the same, after Ctrl-C or sys.exit
 TICK = 0.25  # how often a lease's threads read the clock; a long sleep wouldn't count the time of a suspend
+ATTEMPT_DELAY = 0.25  # between the attempts to connect to two IP addresses of a host
 DAY = 24 * 3600
+
+# How often the renewal before the work may fail or be too slow. Without a limit, a slow client would keep the lock from all
+# others, and never start its work.
+MAX_FAILED_STARTS = 3
 
 # A proxy's errors may have codes too. These show that a response is from a gateway.
 GATEWAY_CODES = (
@@ -65,6 +72,7 @@ Function = TypeVar("Function", bound=Callable[..., Any])
 
 held_leases: set[Lease] = set()  # all that this process holds
 enclosing_leases: ContextVar[tuple[Lease, ...]] = ContextVar("enclosing_leases", default=())  # some may have ended
+tls_contexts: dict[int, ssl.SSLContext] = {}  # by process id, because a fork may copy a context that a thread has locked
 
 
 class LockLost(Exception):
@@ -95,11 +103,24 @@ class NotRecorded(Exception):
     """A job has succeeded, but the gateway doesn't know that, so another process may run it again."""
 
 
-def hold(key: str, ttl: int = 30, wait: float = math.inf) -> Hold:
+def hold(key: str, ttl: float = 30, wait: float = math.inf) -> Hold:
     """Waits for the lock, renews it from a thread, and releases it at the end of the block or the decorated function.
 
     Raises NotAcquired if it has no lock after wait seconds, or would wait for itself. Raises LockLost if the lease ends
     before the block does.
+
+    A call would wait for itself while the lock is held by:
+
+    - a block in the same context (see contextvars). Tasks, asyncio.to_thread and forked children inherit the context.
+    - another task of the event loop that the call would block.
+    - the gateway run that has started the program.
+
+    To let a call wait for a block of its context, give it a new one: contextvars.Context().run(work). Some frameworks enter
+    a block in a thread of a pool, and let that thread serve other requests before they leave the block. They have to give
+    each request its own context, as asyncio.to_thread does.
+
+    A plain thread doesn't inherit the context, so its call waits. If the block that holds the lock waits for that thread,
+    both hang. The threads of a pool can share one lease instead.
     """
     return Hold(key, ttl, wait)
 
@@ -139,13 +160,17 @@ def every(
 class Hold:
     """What hold returns: a context manager for one block, or a decorator."""
 
-    def __init__(self, key: str, ttl: int, wait: float) -> None:
+    def __init__(self, key: str, ttl: float, wait: float) -> None:
         self.key = key
         self.ttl = ttl
         self.wait = wait
         self.block = self.new_block()
+        self.was_entered = False
 
     def __enter__(self) -> Lease:
+        if self.was_entered:
+            raise RuntimeError(f"{self.key}: what hold returns works for only one block: call hold again for each block")
+        self.was_entered = True
         return self.block.__enter__()
 
     def __exit__(self, *exception: Any) -> None:
@@ -177,9 +202,9 @@ class Hold:
 class Lease:
     """A lock that this process holds. Call check before each step of the work, and pass fencing_token along with writes."""
 
-    def __init__(self, key: str, ttl: int) -> None:
+    def __init__(self, key: str, ttl: float) -> None:
         self.key = key
-        self.ttl = ttl
+        self.ttl = int(ttl) if ttl % 1 == 0 else ttl  # the gateway refuses 30.0
         self.fencing_token = 0
 
         self.gateway = Gateway(key)
@@ -236,6 +261,22 @@ class Lease:
             raise
         self.release(LONGEST_REPEAT)
 
+    def acquire(self, wait: float, headers: dict[str, str]) -> Response:
+        """Waits for the lock, but starts no thread to renew it. This serves programs for 0.7.0; prefer hold."""
+        if self.fencing_token and self.left() <= 0:
+            self.token = str(uuid.uuid4())  # rule 1
+            self.asked_at = now()
+            self.renew_at = 0.0
+            self.may_have_released = False
+
+        try:
+            granted = Acquisition(self, wait, headers=headers).run()
+        except BaseException:
+            self.ended.set()  # giving up has released the lock, even if it was held before
+            raise
+        self.ended.clear()
+        return granted
+
     def start(self) -> None:
         # The variable is never reset, because a web framework may leave the block in another context.
         still_held = [lease for lease in enclosing_leases.get() if not lease.ended.is_set()]
@@ -284,15 +325,24 @@ class Lease:
             self.ends_at = max(self.ends_at, min(sent + self.ttl, self.asked_at + 90 * DAY) - 1)  # rule 3
         return response
 
-    def release(self, limit: float) -> None:  # rule 7
-        """Releases the lock, and tries that for up to limit seconds. Raises LockLost if another owner had it already."""
+    def release(self, limit: float | None = None) -> None:  # rule 7
+        """Releases the lock, and tries that for up to limit seconds. Raises LockLost if another owner had it already.
+
+        Without a limit, it tries once and raises nothing, as in 0.7.0.
+        """
         if self.is_inherited():
             return
 
-        until = now() + min(self.left(), limit)
+        left = self.left()
         self.ended.set()
         held_leases.discard(self)
-        if self.may_hold or self.report:
+        if not self.may_hold and not self.report:
+            return
+
+        if limit is None:
+            self.gateway.log_once(self.send_release(math.inf))
+        else:
+            until = now() + min(left, limit)
             self.raise_if_taken(self.repeat(until, lambda: self.send_release(until)))
 
     def send_release(self, until: float) -> Response:
@@ -328,12 +378,14 @@ class Lease:
 class Acquisition:
     """The wait for a lock."""
 
-    def __init__(self, lease: Lease, wait: float, turn: Turn | None = None) -> None:
+    def __init__(self, lease: Lease, wait: float, turn: Turn | None = None, headers: dict[str, str] | None = None) -> None:
         self.lease = lease
         self.wait = wait
         self.turn = turn
+        self.headers = turn.header("start") if turn else headers or {}
         self.started = now()
         self.failures = 0  # failed requests in a row; a held lock isn't a failure
+        self.failed_starts = 0  # renewals before the work that have failed or were too slow
         self.is_host_known = False
 
         # Usually the first request doesn't wait, so that its response shows at once whether the URL is right and the call
@@ -363,7 +415,7 @@ class Acquisition:
     def attempt(self) -> Response:
         """Asks for the lock once. A success is a lease with most of its time left."""
         lease = self.lease
-        headers = self.turn.header("start") if self.turn else {}
+        headers = dict(self.headers)
         wait = math.ceil(max(0, min(self.left(), LONGEST_WAIT))) if self.is_waiting else 0
         if wait:
             headers["Prefer"] = f"wait={wait}"  # rule 2
@@ -378,10 +430,26 @@ class Acquisition:
         lease.may_hold = lease.may_hold or not granted.had_no_effect()
 
         while granted.ok and now() >= lease.renew_at:  # the wait has used up much of the lease
-            renewed = lease.extend("PATCH", {}, self.within_wait(lease.timeout))
+            renewed = self.renew_before_work()
             if not renewed.ok:
                 return renewed
         return granted
+
+    def renew_before_work(self) -> Response:
+        """Renews the lease once, and counts a failed start. A rate limit doesn't count, since it ends by itself."""
+        lease = self.lease
+        renewed = lease.extend("PATCH", {}, self.within_wait(lease.timeout))
+        can_start = renewed.ok and now() < lease.renew_at
+        if can_start or renewed.has_code("lock_rate_limited"):
+            return renewed
+
+        self.failed_starts += 1
+        if self.failed_starts < MAX_FAILED_STARTS:
+            return renewed
+
+        reason = "it took over a third of the TTL" if renewed.ok else renewed
+        raise RuntimeError(f"{lease.key}: the work can't start, because the lease couldn't be renewed in time ({reason}): "
+                           "check the network, or use a longer TTL")
 
     def within_wait(self, timeout: float) -> float:
         """Shortens the timeout of a request, so that it ends soon after the wait."""
@@ -592,13 +660,26 @@ class Gateway:
 
     def send(self, method: str, headers: dict[str, str], body: str | None, timeout: float) -> Response:
         """Reads the lock with GET, or sends a request about its lease."""
-        connect = HTTPSConnection if self.url.scheme == "https" else HTTPConnection
+        # A web application firewall may refuse a request that lacks one of these headers.
+        headers = {"User-Agent": "project-locks-python", **headers}
+        if body:
+            headers["Content-Type"] = "application/json"
+
+        had_context = os.getpid() in tls_contexts
+        response = self.exchange(method, headers, body, timeout)
+        if response.bad_tls:  # the CAs may have changed since they were loaded
+            tls_contexts.clear()
+            if had_context:
+                return self.exchange(method, headers, body, timeout)
+        return response
+
+    def exchange(self, method: str, headers: dict[str, str], body: str | None, timeout: float) -> Response:
         path = f"{self.url.path.rstrip('/')}/locks/{quote(self.key, safe='')}" + ("" if method == "GET" else "/lease")
         credential = self.read_credential()
 
         connected = False
         try:
-            with closing(connect(self.url.netloc, timeout=timeout)) as connection:
+            with closing(self.new_connection(timeout)) as connection:
                 connection.connect()
                 connected = True
                 connection.request(method, path, body, {"Authorization": "Bearer " + credential, **headers})
@@ -609,6 +690,17 @@ class Gateway:
         response.old_key = response.status == 401 and self.read_credential() != credential
         self.reached = self.reached or response.from_gateway
         return response
+
+    def new_connection(self, timeout: float) -> HTTPConnection:
+        connection: HTTPConnection
+        if self.url.scheme == "https":
+            connection = HTTPSConnection(self.url.netloc, timeout=timeout, context=tls_context())
+        else:
+            connection = HTTPConnection(self.url.netloc, timeout=timeout)
+
+        # http.client has no public way to replace only this step.
+        setattr(connection, "_create_connection", lambda address, *_: connect(address, timeout))
+        return connection
 
     def is_hopeless(self, response: Response) -> bool:
         """Reports whether repeating the request is pointless. Once the URL is right, a proxy's 404 is only an outage."""
@@ -644,6 +736,7 @@ class Response:
     connected: bool = True
     unknown_host: bool = False
     mismatch: bool = False  # the URL is invalid, or client and server don't trust or understand each other
+    bad_tls: bool = False  # the mismatch is in the TLS handshake
 
     @staticmethod
     def read(method: str, http: HTTPResponse) -> Response:
@@ -680,6 +773,7 @@ class Response:
             connected=connected,
             unknown_host=isinstance(error, socket.gaierror) and error.errno in UNKNOWN_HOST,
             mismatch=bad_url or bad_tls or not_http,
+            bad_tls=bad_tls,
         )
 
     def __str__(self) -> str:
@@ -692,6 +786,10 @@ class Response:
 
     def has_code(self, code: str) -> bool:
         return self.body.get("code") == code
+
+    def is_outage(self) -> bool:
+        """Reports whether there was no response, or one that asks to try again later."""
+        return self.status in (0, 408, 429) or self.status >= 500
 
     def is_mistake(self) -> bool:
         """Reports whether the failure looks like a mistake in the settings or the request, not like an outage."""
@@ -711,6 +809,65 @@ class Response:
         """Returns the time until the next attempt. It includes Retry-After, unless that would leave no time for one."""
         pause = between(0.1, 1)
         return pause + self.retry_after if pause + self.retry_after < left else pause
+
+
+def tls_context() -> ssl.SSLContext:
+    """Returns a context like the one that http.client makes. Requests share it, because loading the CAs is slow."""
+    context = tls_contexts.get(os.getpid())
+    if context is None:
+        context = ssl._create_default_https_context()  # a program may have replaced this function, as PEP 476 allows
+        context.set_alpn_protocols(["http/1.1"])
+        if context.post_handshake_auth is not None:
+            context.post_handshake_auth = True
+        tls_contexts[os.getpid()] = context
+    return context
+
+
+def connect(host_and_port: tuple[str, int], timeout: float) -> socket.socket:
+    """Connects to the IP address that responds first (Happy Eyeballs, RFC 8305).
+
+    socket.create_connection would spend the whole timeout on an address that drops packets. Here, a further attempt starts
+    after ATTEMPT_DELAY or a failure, and the earlier ones go on.
+    """
+    untried = look_up(*host_and_port)
+    until = now() + timeout
+    failure = OSError("the host has no IP address")
+
+    with selectors.DefaultSelector() as attempts, ExitStack() as sockets:
+        while untried or attempts.get_map():
+            if untried:
+                family, address = untried.pop(0)
+                try:
+                    attempt = sockets.enter_context(socket.socket(family, socket.SOCK_STREAM))
+                    attempt.setblocking(False)
+                    with suppress(BlockingIOError):
+                        attempt.connect(address)
+                except OSError as error:
+                    failure = error
+                    continue
+                attempts.register(attempt, selectors.EVENT_WRITE)
+
+            left = max(0, until - now())
+            finished = attempts.select(min(left, ATTEMPT_DELAY) if untried else left)
+            if not finished and now() >= until:
+                raise socket.timeout("timed out")
+
+            for entry, _ in finished:
+                attempt = cast(socket.socket, attempts.unregister(entry.fileobj).fileobj)
+                code = attempt.getsockopt(socket.SOL_SOCKET, socket.SO_ERROR)
+                if code == 0:
+                    attempt.settimeout(timeout)
+                    return attempt.dup()  # the end of the block closes all originals
+                failure = OSError(code, os.strerror(code))
+    raise failure
+
+
+def look_up(host: str, port: int) -> list[tuple[int, Any]]:
+    """Returns a host's addresses with their families. These alternate, since a network often drops all packets of one."""
+    by_family: dict[int, list[tuple[int, Any]]] = {}
+    for family, _, _, _, address in socket.getaddrinfo(host, port, 0, socket.SOCK_STREAM):
+        by_family.setdefault(family, []).append((family, address))
+    return [entry for entries in zip_longest(*by_family.values()) for entry in entries if entry]
 
 
 def is_deferred(result: object) -> bool:

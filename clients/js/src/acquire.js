@@ -30,6 +30,10 @@ export const acquireLinger = 1000
 // Docker also removes the name of a container while it restarts.
 const longestLookup = 10_000
 
+// maxFailedStarts is how often the renewal before the work may fail or be too slow. Without a limit, a slow client
+// would keep the lock from all others, and never start its work.
+const maxFailedStarts = 3
+
 // Acquisition waits for a lock.
 export class Acquisition {
   grantedAt // time of the last response, on the gateway's clock
@@ -50,6 +54,7 @@ export class Acquisition {
   #inDoubt = false // the lock may be ours: a request had no response
   #reason // why the last attempt failed
   #failures = 0 // attempts in a row that failed, not counting those while the lock is held
+  #failedStarts = 0 // renewals before the work that have failed or were too slow
   #hostKnown = false // an attempt has failed for another reason than an unknown host name
 
   constructor(gateway, claim, { wait = Infinity, signal, onWait }) {
@@ -133,9 +138,36 @@ export class Acquisition {
     await linger(this.#signal, afterCancel, (signal) => this.#send({ ...this.#request, headers, timeout }, signal))
     this.#signal?.throwIfAborted()
     // Much of the lease may be over already.
-    while (since(this.#claim.renewed) > this.#claim.ttl / 3) {
+    while (this.#isRenewalDue()) await this.#renewBeforeWork()
+  }
+
+  /** @returns {boolean} */
+  #isRenewalDue() {
+    return since(this.#claim.renewed) > this.#claim.ttl / 3
+  }
+
+  /**
+   * Renews the lease once, and counts a failed start. A rate limit doesn't count, since it ends by itself.
+   * @returns {Promise<void>}
+   */
+  async #renewBeforeWork() {
+    try {
       await this.#send(this.#claim.request('PATCH'), this.#signal)
+    } catch (error) {
+      if (error?.code !== 'lock_rate_limited') this.#countFailedStart(error?.message)
+      throw error
     }
+    if (this.#isRenewalDue()) this.#countFailedStart('it took over a third of the TTL')
+  }
+
+  /**
+   * Throws an error if this was the last start that may fail.
+   * @param {string} reason
+   */
+  #countFailedStart(reason) {
+    this.#failedStarts++
+    if (this.#failedStarts < maxFailedStarts) return
+    throw new Error(`the work can't start, because the lease couldn't be renewed in time (${reason}): check the network, or use a longer TTL`)
   }
 
   // withinWait shortens the timeout of a request, so that it ends soon after the wait.
@@ -180,7 +212,8 @@ export class Acquisition {
   #isFinal(error) {
     const misspelled = !this.#hostKnown && this.#end === Infinity && performance.now() - this.#started >= longestLookup
     const isDone = error.code === 'lease_limit_reached' && this.#claim.job?.otherRun(error, this)
-    return this.#claim.contact.isHopeless(error) || isDone || misspelled || this.left() <= 0
+    const tooSlow = this.#failedStarts >= maxFailedStarts
+    return this.#claim.contact.isHopeless(error) || isDone || misspelled || tooSlow || this.left() <= 0
   }
 
   // isNested reports whether the caller would wait for itself: it runs under the lock, or under all of its

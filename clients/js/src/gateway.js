@@ -74,7 +74,9 @@ export class Gateway {
   }
 
   #init({ method, headers, body }, key = this.#key()) {
-    return { method, headers: { ...headers, Authorization: `Bearer ${key}` }, body, redirect: 'manual' }
+    // A web application firewall may refuse a request that lacks one of these headers.
+    const standard = { 'User-Agent': 'project-locks-js', ...(body && { 'Content-Type': 'application/json' }) }
+    return { method, headers: { ...standard, ...headers, Authorization: `Bearer ${key}` }, body, redirect: 'manual' }
   }
 
   async #exchange(request, signal, onStale) {

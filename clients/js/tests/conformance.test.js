@@ -149,6 +149,9 @@ function scriptedGateway(steps, { ttl, job, slots }, clock, check) {
     const isOnTime = repeating ? isWithin(clock.time - last.end, step.every ?? [0.1, 1]) : isWithin(clock.time, step.at)
     check(isOnTime, `${operation}, want it at ${step.at}`)
     check(headers.Authorization === `Bearer ${readFileSync(keyFile)}` && redirect === 'manual', `${operation} has the wrong credential, or follows redirects`)
+    for (const [name, want] of [['User-Agent', 'project-locks-js'], ['Content-Type', body && 'application/json']]) {
+      check(headers[name] === want, `${operation} has ${name}: ${headers[name]}, want ${want}`)
+    }
     check(operation !== 'free mark' || headers['If-Match'] === '"7"', 'it frees any mark')
     if (url.endsWith('/lease')) checkLeaseRequest(step, url.replace(/\.slot-\d/, ''), headers, body)
 

@@ -84,6 +84,7 @@ class ScriptedGateway:
         return step
 
     def respond(self, step: dict[str, Any], timeout: float) -> SimpleNamespace:
+        self.clock.sleep(step.get("lookup", 0))
         takes = math.inf if step["get"] == "no response" else step.get("after", 0)
         self.clock.sleep(min(takes, timeout))
         self.responded = self.clock.now
@@ -107,6 +108,8 @@ class ScriptedGateway:
         operation = step["send"]
         self.check(headers["Authorization"] == f"Bearer {self.key_file.read_text()}", f"{operation} has the wrong key")
         self.check(headers.get("Prefer") == step.get("prefer"), f"{operation} has Prefer: {headers.get('Prefer')}")
+        for name, want in {"User-Agent": "project-locks-python", "Content-Type": body and "application/json"}.items():
+            self.check(headers.get(name) == want, f"{operation} has {name}: {headers.get(name)}, want {want}")
         if operation == "read":
             return
 
@@ -137,7 +140,7 @@ class ScriptedGateway:
 
 
 class Connection:
-    def __init__(self, gateway: ScriptedGateway, host: str, timeout: float) -> None:
+    def __init__(self, gateway: ScriptedGateway, host: str, timeout: float, context: object = None) -> None:
         self.gateway = gateway
         self.timeout = timeout
 

@@ -36,7 +36,7 @@ OWN_REQUESTS = {
     ],
 }
 
-# These scenarios are about lease.check(). From the time work.blocks_from on, each step of the work keeps other threads from
+# Most of these are about lease.check(). From the time work.blocks_from on, each step of the work keeps other threads from
 # running for a second, as a blocking call does under gevent. With work.yields, they get to run once after each step.
 OWN_SCENARIOS = [
     {
@@ -96,6 +96,19 @@ OWN_SCENARIOS = [
         "told": [10, 10.5],
         "result": "lost",
     },
+    # No timeout applies to a DNS look-up, so a renewal can succeed although the next one is already due.
+    {
+        "name": "releases the lock and fails if three renewals before the work succeed too late",
+        "ttl": 6,
+        "requests": [
+            {"send": "acquire", "at": [0, 0], "lookup": 3, "get": "granted"},
+            {"send": "renew", "at": [3, 3], "lookup": 3, "get": "renewed"},
+            {"send": "renew", "at": [6, 6], "lookup": 3, "get": "renewed"},
+            {"send": "renew", "at": [9, 9], "lookup": 3, "get": "renewed"},
+            {"send": "release", "at": [12, 12], "lookup": 3, "get": "released"},
+        ],
+        "result": "error",
+    },
 ]
 
 RESULTS = {
@@ -145,7 +158,7 @@ class Player(logging.Handler):
         }
         stand_ins: dict[str, Any] = {
             "time": self.clock.time, "threading": self.clock.threading,
-            "HTTPSConnection": functools.partial(Connection, self.gateway),
+            "HTTPSConnection": functools.partial(Connection, self.gateway), "tls_context": lambda: None,
         }
 
         with mock.patch.dict(os.environ, environment), mock.patch.multiple(locks, **stand_ins):

@@ -1,0 +1,116 @@
+"""Calls the client over real connections on loopback."""
+
+from __future__ import annotations
+
+import os
+import socket
+import sys
+import threading
+import unittest
+from http.server import BaseHTTPRequestHandler, HTTPServer
+from typing import Any
+from unittest import mock
+
+import locks
+
+
+class GrantsEverything(BaseHTTPRequestHandler):
+    bodies: list[bytes] = []
+    status = 201
+
+    def do_POST(self) -> None:
+        self.bodies.append(self.rfile.read(int(self.headers["Content-Length"])))
+        self.send_response_only(self.status)
+        self.send_header("Content-Type", "application/json")
+        self.end_headers()
+        self.wfile.write(b'{"fencing_token": 7}')
+
+    do_PATCH = do_POST
+
+    def do_DELETE(self) -> None:
+        self.send_response_only(204)
+        self.end_headers()
+
+
+class WithServer(unittest.TestCase):
+    def setUp(self) -> None:
+        server = HTTPServer(("127.0.0.1", 0), GrantsEverything)
+        threading.Thread(target=server.serve_forever, args=[0.01]).start()
+        self.addCleanup(server.server_close)
+        self.addCleanup(server.shutdown)
+        self.live = server.socket
+
+        self.patch(mock.patch.dict(os.environ, LOCKS_URL="http://gateway.test", LOCKS_KEY="sk-key"))
+        self.resolve_to(self.live)
+
+    def patch(self, patcher: Any) -> None:
+        patcher.start()
+        self.addCleanup(patcher.stop)
+
+    def resolve_to(self, *listeners: socket.socket) -> None:
+        addresses = [(socket.AF_INET, socket.SOCK_STREAM, 0, "", listener.getsockname()) for listener in listeners]
+        self.patch(mock.patch("socket.getaddrinfo", return_value=addresses))
+
+
+class Calls(WithServer):
+    def test_second_block_is_told_to_call_hold_again(self) -> None:
+        lock = locks.hold("import")
+        with lock as lease:
+            self.assertRaisesRegex(RuntimeError, "call hold again", lock.__enter__)
+            lease.check()
+        self.assertRaisesRegex(RuntimeError, "call hold again", lock.__enter__)
+
+    def test_ttl_may_be_a_whole_float(self) -> None:
+        with locks.hold("import", ttl=30.0):
+            self.assertEqual(GrantsEverything.bodies[-1], b'{"ttl_seconds": 30}')
+
+    def test_failed_acquire_ends_the_lease_that_it_releases(self) -> None:
+        lease = locks.Lease("import", 30)
+        lease.acquire(60, {})
+
+        self.patch(mock.patch.object(GrantsEverything, "status", 503))
+        with self.assertLogs("locks"), self.assertRaises(locks.NotAcquired) as raised:
+            lease.acquire(0, {})
+        self.assertTrue(raised.exception.response.is_outage())
+        self.assertRaises(locks.LockLost, lease.check)
+
+
+@unittest.skipUnless(sys.platform == "linux", "only Linux drops packets for a listener with a backlog of 0")
+class Addresses(WithServer):
+    def refusing(self) -> socket.socket:
+        unused = socket.socket()
+        self.addCleanup(unused.close)
+        unused.bind(("127.0.0.1", 0))
+        return unused
+
+    def dropping(self) -> socket.socket:
+        """Returns a listener whose backlog is full."""
+        listener = self.refusing()
+        listener.listen(0)
+        self.refusing().connect(listener.getsockname())
+        return listener
+
+    def test_short_lease_starts_behind_dead_addresses(self) -> None:
+        self.resolve_to(self.dropping(), self.refusing(), self.live)
+        with locks.hold("import", ttl=5, wait=20) as lease:
+            self.assertEqual(lease.fencing_token, 7)
+
+    def test_earlier_attempt_goes_on(self) -> None:
+        slow = self.dropping()
+        self.resolve_to(slow, self.dropping())
+        threading.Timer(0.6, lambda: slow.accept()[0].close()).start()  # the repeated SYN then gets through
+
+        with locks.connect(("gateway.test", 80), 60) as connection:
+            self.assertEqual((connection.getpeername(), connection.gettimeout()), (slow.getsockname(), 60))
+
+    def test_fails_if_no_address_works(self) -> None:
+        self.resolve_to(self.refusing(), self.refusing())
+        self.assertRaises(ConnectionRefusedError, locks.connect, ("gateway.test", 80), 60)
+
+        self.resolve_to(self.dropping(), self.dropping())
+        self.assertRaises(socket.timeout, locks.connect, ("gateway.test", 80), 0.05)
+
+    def test_families_alternate(self) -> None:
+        found = [(family, 0, 0, "", (name, 80)) for family, name in [(6, "a"), (6, "b"), (6, "c"), (4, "d")]]
+        self.patch(mock.patch("socket.getaddrinfo", return_value=found))
+        self.assertEqual([address[0] for _, address in locks.look_up("gateway.test", 80)], ["a", "d", "b", "c"])
