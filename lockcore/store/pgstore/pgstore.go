@@ -6,7 +6,18 @@
 // and commits. If the first had to wait for another gateway, an extra round trip reads the records of the requests that
 // arrived meanwhile.
 //
-// The tables are in the schema gateway_locks; the folder migrations describes them.
+// The tables are in the schema gateway_locks; the folder migrations describes them. Gateways delete expired rows. Each
+// project that has ever had a lease keeps one row, with its last fencing token. With caller_requests_per_day, the table
+// days has a row for each counted caller until shortly after midnight in UTC.
+//
+// # The registry
+//
+// A gateway creates the schema gateway_registry when it first reaches the server, and never again while it runs.
+//
+// It follows the registry to a new primary. If it learns that another gateway has seen a change that its own server
+// lacks, it connects again, in case the host name now points to another server. Unless the audit history is in Redis,
+// it also opens a new connection every five seconds, to look for a newer primary. It reads the list of changes, and the
+// plans for a bill, only from a server that has the last change that the gateway knows.
 package pgstore
 
 import (
@@ -32,8 +43,8 @@ type Config struct {
 	URL string
 	// RequireStandby makes all requests fail while commits don't wait for a synchronous standby.
 	RequireStandby bool
-	// RegistryTimeout is the gateway's GATEWAY_STORE_TIMEOUT, for OpenRegistry. A host gets half of it to respond, so that
-	// a call has time left for the next host. Zero suits the setting's default.
+	// RegistryTimeout is the gateway's GATEWAY_STORE_TIMEOUT, for OpenRegistry. If the URL has several hosts, each gets
+	// half of it to respond, so that a call has time left for the next host. Zero suits the setting's default.
 	RegistryTimeout time.Duration
 }
 

@@ -20,7 +20,7 @@ import (
 const (
 	searchConnections = 2
 
-	// The time limits for connecting follow from these, unless Config.RegistryTimeout is set.
+	// These stand in for a Config.RegistryTimeout of zero.
 	registryTimeout = 2 * time.Second // the default of GATEWAY_STORE_TIMEOUT
 	readerTimeout   = 4 * time.Second // commands that only read allow each call much longer
 )
@@ -58,9 +58,9 @@ func OpenRegistry(config Config, readOnly bool) (io.Closer, error) {
 		switch {
 		case err != nil:
 		case readOnly:
-			db, err = postgres.OpenReader(config.URL, cmp.Or(config.RegistryTimeout, readerTimeout), false)
+			db, err = postgres.OpenReader(config.URL, timeoutForHosts(config, readerTimeout), false)
 		default:
-			db, err = postgres.Open(config.URL, size, cmp.Or(config.RegistryTimeout, registryTimeout))
+			db, err = postgres.Open(config.URL, size, timeoutForHosts(config, registryTimeout))
 		}
 		return db
 	}
@@ -73,6 +73,15 @@ func OpenRegistry(config Config, readOnly bool) (io.Closer, error) {
 		return nil, errors.Join(err, r.Close())
 	}
 	return r, nil
+}
+
+// timeoutForHosts returns the timeout of which a host gets half to respond while connecting. The other half is for the
+// next host. So an only host gets a call's whole time, and at least that of the default.
+func timeoutForHosts(config Config, ifUnset time.Duration) time.Duration {
+	if postgres.HasSeveralHosts(config.URL) {
+		return cmp.Or(config.RegistryTimeout, ifUnset)
+	}
+	return 2 * max(config.RegistryTimeout, registryTimeout)
 }
 
 // migrate brings the tables up to date. After its first success it does nothing: if they disappear later, a restore is

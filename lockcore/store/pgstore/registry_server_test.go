@@ -75,6 +75,41 @@ func TestRegistry_WaitsForAHostAsTheTimeoutSays(t *testing.T) {
 	}
 }
 
+func TestRegistry_ShortensTheWaitOnlyForAnotherHost(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct {
+		url           string
+		timeout, want time.Duration
+	}{
+		{"postgres://db/locks", 0, 2 * time.Second},
+		{"postgres://db/locks", time.Second, 2 * time.Second},
+		{"postgres://db/locks?sslmode=prefer", 6 * time.Second, 6 * time.Second},
+		{"postgres://db1,db2/locks", 0, time.Second},
+		{"postgres://db:5432,db:5433/locks", 6 * time.Second, 3 * time.Second},
+		{"postgres:///locks?host=db1,db2", 6 * time.Second, 3 * time.Second},
+	} {
+		if got := timeoutForHosts(Config{URL: c.url, RegistryTimeout: c.timeout}, registryTimeout) / 2; got != c.want {
+			t.Errorf("with %s and a timeout of %v, a host gets %v, want %v", c.url, c.timeout, got, c.want)
+		}
+	}
+}
+
+func TestRegistry_WaitsTheWholeTimeoutForItsOnlyHost(t *testing.T) {
+	t.Parallel()
+	silent, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	defer silent.Close() //nolint:errcheck // it has accepted nothing
+
+	config := Config{URL: "postgres://gateway@" + silent.Addr().String() + "/locks", RegistryTimeout: registryTimeout}
+	for _, readOnly := range []bool{false, true} {
+		began := time.Now()
+		err := openRegistry(t, config, readOnly).Read(t.Context(), changes.Query{}, nil)
+		if waited := time.Since(began); err == nil || waited < registryTimeout {
+			t.Errorf("with readOnly %t, a read ended after %v with %v; want an error after at least %v", readOnly, waited, err, registryTimeout)
+		}
+	}
+}
+
 func TestRegistry_CommittingReadNeedsTheStandby(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t, "synchronous_commit=off")

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -102,6 +103,20 @@ func parse(url string) (*pgxpool.Config, error) {
 		return nil, fmt.Errorf("invalid URL: %s", pgurl.ExplainValue(cause))
 	}
 	return config, err
+}
+
+// HasSeveralHosts reports whether a URL is valid, and has another host to try if the first one fails.
+func HasSeveralHosts(url string) bool {
+	config, err := parse(url)
+	if err != nil {
+		return false
+	}
+
+	// A fallback can also be the same host without TLS.
+	first := config.ConnConfig
+	return slices.ContainsFunc(first.Fallbacks, func(next *pgconn.FallbackConfig) bool {
+		return next.Host != first.Host || next.Port != first.Port
+	})
 }
 
 // mayBeClosed reports whether the server has sent something on an idle connection, as it does when it
