@@ -18,6 +18,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // read reads a file of the repository.
@@ -191,10 +192,7 @@ func TestUnit_PassesSystemdAnalyze(t *testing.T) {
 	if runtime.GOOS != "linux" {
 		t.Skip("systemd only exists for Linux")
 	}
-	analyze, err := exec.LookPath("systemd-analyze")
-	if err != nil {
-		t.Fatal("systemd-analyze is missing: run make setup, or install systemd")
-	}
+	analyze := testkit.Program(t, "systemd-analyze")
 
 	unit := strings.Replace(read(t, "deploy/systemd/gateway.service"), "/usr/local/bin/gateway", "/bin/true", 1) // must exist
 	if out := run(t, analyze, "verify", writeFile(t, "gateway.service", unit)); out != "" {
@@ -229,9 +227,6 @@ func TestUnit_LetsTheJournalKeepEveryAuditLine(t *testing.T) {
 }
 
 func TestAlerts_PassPromtool(t *testing.T) {
-	promtool, err := exec.LookPath("promtool")
-	if err != nil {
-		promtool = "../.tools/bin/promtool" // from make setup
-	}
+	promtool := testkit.Program(t, "promtool", "../.tools/bin")
 	run(t, promtool, "test", "rules", "prometheus/alerts_test.yaml")
 }

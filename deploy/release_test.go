@@ -6,6 +6,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 func TestNextNumber_IsTheSameEverywhere(t *testing.T) {
@@ -23,6 +25,7 @@ func TestNextNumber_IsTheSameEverywhere(t *testing.T) {
 // enterRepository goes to a new git repository that has only the scripts for versions.
 func enterRepository(t *testing.T) {
 	t.Helper()
+	testkit.Program(t, "git")
 	root := t.TempDir()
 	run(t, "mkdir", "-p", root+"/deploy", root+"/internal/build")
 	run(t, "cp", "-R", "version", "debian", root+"/deploy")

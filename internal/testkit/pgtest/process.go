@@ -22,23 +22,17 @@ const nobody = 65534
 // command looks for a program in PATH, and then where Debian installs it.
 func command(t testing.TB, name string, args ...string) *exec.Cmd {
 	t.Helper()
-	versions, _ := filepath.Glob("/usr/lib/postgresql/*/bin/" + name)
+	versions, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
 	slices.Reverse(versions)
+	path := testkit.Program(t, name, append([]string{"/usr/sbin"}, versions...)...)
 
-	for _, path := range append([]string{name, "/usr/sbin/" + name}, versions...) {
-		if _, err := exec.LookPath(path); err != nil {
-			continue
-		}
-		cmd := exec.CommandContext(context.Background(), path, args...) //nolint:gosec // our own arguments
-		cmd.Dir = "/"
-		cmd.Env = []string{"LC_ALL=C", "PATH=" + os.Getenv("PATH")}
-		if os.Geteuid() == 0 {
-			cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
-		}
-		return cmd
+	cmd := exec.CommandContext(context.Background(), path, args...) //nolint:gosec // our own arguments
+	cmd.Dir = "/"
+	cmd.Env = []string{"LC_ALL=C", "PATH=" + os.Getenv("PATH")}
+	if os.Geteuid() == 0 {
+		cmd.SysProcAttr = &syscall.SysProcAttr{Credential: &syscall.Credential{Uid: nobody, Gid: nobody}}
 	}
-	t.Fatalf("cannot find %s, run `make setup`", name)
-	return nil
+	return cmd
 }
 
 func run(t testing.TB, name string, args ...string) {

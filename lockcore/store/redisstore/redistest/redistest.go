@@ -1,7 +1,7 @@
 // Package redistest starts Redis servers for tests: single servers, clusters, and a
 // primary with a replica and three sentinels. It also has proxies that cut connections.
-// Each server has its own port and data, and ends with its test. `make setup` installs
-// redis-server.
+// Each server has its own port and data, and ends with its test. Without redis-server,
+// the test fails, or is skipped under -short.
 package redistest
 
 import (
@@ -168,11 +168,12 @@ func (s *Server) Launch(t testing.TB, args ...string) {
 	s.Kill()
 
 	args = slices.Concat(s.args, args)
-	s.cmd = exec.CommandContext(context.Background(), "redis-server", args...) //nolint:gosec // our own arguments
-	if err := s.cmd.Start(); err != nil {
-		t.Fatalf("cannot start redis-server, run `make setup`: %v", err)
+	cmd := exec.CommandContext(context.Background(), testkit.Program(t, "redis-server"), args...) //nolint:gosec // our own arguments
+	if err := cmd.Start(); err != nil {
+		t.Fatalf("cannot start redis-server: %v", err)
 	}
 
+	s.cmd = cmd
 	s.exited = make(chan struct{})
 	go func(cmd *exec.Cmd, exited chan<- struct{}) {
 		_ = cmd.Wait()
