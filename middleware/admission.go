@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/buckets"
+	"github.com/project-locks/gateway/internal/edge/ipcounts"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore/store"
 )
@@ -54,6 +55,9 @@ type Admission struct {
 	usedUp       usedUpQuotas
 	buckets      buckets.Set
 	awaitingKeys atomic.Int64 // number of renewals that are waiting in verifyPatiently
+
+	addresses        ipcounts.Set
+	nextProxyWarning atomic.Int64 // when warnIfProxy may warn again, in Unix time
 }
 
 // Caller is the sender of a request, with the policy of their project. The zero Caller is anonymous.

@@ -18,16 +18,22 @@ import (
 var errSuspendedStream = Forbidden("This project is suspended, so it can't open WebSockets or event streams; " +
 	"only the gateway's operator can change that.")
 
-// Admit decides whether a request may reach the API: it checks the caller and the fence, and counts the request.
-// The proxy and the embedded guard both call it, after Enter. route.Auth must be set.
+// Admit decides whether a request may reach the API: it checks the caller, the body's declared size and the fence, and
+// counts the request. The proxy and the embedded guard both call it, after Enter. route.Auth must be set.
 //
-// If the route forwards CORS preflights, a preflight passes without a credential, and isn't counted.
+// If the route forwards CORS preflights, a preflight passes without a credential, and counts for no project. On a route
+// with cors, only its origin is checked, and it has to be answered instead of forwarded.
 func (a *Admission) Admit(c *fasthttp.RequestCtx, r *Record, route policy.Route) error {
 	r.ballot.isExempt = route.NoAlarm
 
+	if route.CORS.Value != nil && !r.Has.Fence && browser.AsksPermission(&c.Request.Header) {
+		return checkOrigin(c, r, route.CORS.Value)
+	}
+
+	perAddress := addressLimit{route: route.IPRequestsPerMinute.From, perMinute: route.IPRequestsPerMinute.Value}
 	takesPreflights := route.Preflight == policy.PreflightForward && route.Auth != policy.AuthDeny
 	if takesPreflights && !r.Has.Fence && browser.IsPreflight(&c.Request.Header) { // browsers send preflights without a credential
-		return nil
+		return a.countPreflight(c, r, perAddress)
 	}
 
 	if err := a.Identify(c, r, route); err != nil {
@@ -36,7 +42,25 @@ func (a *Admission) Admit(c *fasthttp.RequestCtx, r *Record, route policy.Route)
 	if r.Caller.Policy.Suspended && opensStream(c, r) { // Recheck would end a suspended project's stream at once
 		return errSuspendedStream
 	}
+	if err := PermitBody(int64(c.Request.Header.ContentLength()), &route); err != nil {
+		return err
+	}
+
+	if isStranger := r.Caller.Kind == "" || r.Caller.Kind == auth.Anon; isStranger {
+		r.addressLimit = perAddress
+	}
 	return a.Permit(c, r)
+}
+
+var errOrigin = Forbidden("This page's origin isn't among the origins in the route's cors; only the gateway's operator can change that.")
+
+// checkOrigin returns an error unless a preflight comes from an allowed origin.
+func checkOrigin(c *fasthttp.RequestCtx, r *Record, cors *policy.CORS) error {
+	r.ballot.isExcused = true // a refusal says nothing about the key in its query
+	if !cors.Allows(string(c.Request.Header.Peek(fasthttp.HeaderOrigin))) {
+		return errOrigin
+	}
+	return nil
 }
 
 // opensStream reports whether the request asks for a WebSocket or an event stream.

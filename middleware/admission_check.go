@@ -5,6 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/edge/ipcounts"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -18,12 +19,13 @@ type quotaCheck struct {
 	record    *Record
 	caller    *Caller
 
-	counted quota // the tightest of the quotas that the store counts
+	counted quota // the tightest of the quotas that the store counts, and that of the address
 
 	// These fields are only for requests to the API.
-	account    account
-	allowances allowances
-	hasToken   bool // true if the request has taken a token from its project's bucket
+	account      account
+	allowances   allowances
+	hasToken     bool           // true if the request has taken a token from its project's bucket
+	addressCount ipcounts.Count // the count of the address, if it includes this request
 }
 
 // Count counts the request against one of the caller's quotas and, if it is admitted, applies the
@@ -48,14 +50,28 @@ func (a *Admission) reportUncounted(c *fasthttp.RequestCtx, caller *Caller, char
 func (k *quotaCheck) forward(count func() error) error {
 	k.account = k.admission.accountOf(k.request, k.caller)
 
-	err := k.checkBalance()
+	// If both refuse the request, the client has to wait for the day or month, and not only for its address's minute.
+	err := k.countAddress()
+	if byBalance := k.checkBalance(); err == nil || k.isUsedUp(byBalance) {
+		err = byBalance
+	}
+
 	if err == nil {
 		err = count()
 	}
 	if err == nil {
 		err = k.reserve()
 	}
+	if err != nil {
+		k.returnAddress()
+	}
 	return k.finish(err)
+}
+
+// isUsedUp reports whether err is a refusal by one of the project's quotas per day or month.
+func (k *quotaCheck) isUsedUp(err error) bool {
+	refused, isRefused := errors.AsType[*refusal](err)
+	return isRefused && k.allowances.has(refused.by.limit)
 }
 
 // finish reports the result of the steps, and returns the error for the client.
@@ -97,7 +113,7 @@ func (k *quotaCheck) show(refusedBy *quota) {
 // added when it ends; see Record.addUsage.
 func (k *quotaCheck) countRefusal(by *limit) {
 	switch {
-	case by == reservations:
+	case by == reservations, by == addressMinute:
 		return
 	case by.isPerCaller:
 		k.admission.CallerRefusals.Add(1)

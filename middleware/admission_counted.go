@@ -114,7 +114,7 @@ func (k *quotaCheck) count(charge ratelimit.Charge, command lockcore.Command, pe
 // noteDecision keeps the tightest quota for finish. It notes the lease in the request's record, and the project's
 // number of leases in the metrics.
 func (k *quotaCheck) noteDecision(d *store.Decision, quotas *storeQuotas) {
-	// An earlier call was for the user's own limits, which win a tie.
+	// An earlier step was for the limits of the user or the address, which win a tie.
 	if latest := quotas.tightest(); !k.counted.exists() || latest.requestsLeft() < k.counted.requestsLeft() {
 		k.counted = *latest
 	}

@@ -69,6 +69,10 @@ var (
 // burst is the limit of a project's bucket at one gateway.
 var burst = &limit{name: limitname.Burst, header: "burst", hit: usage.PerMinute, unit: "request"}
 
+// addressMinute is the limit of an IP address at one gateway. It isn't a project's, so neither usage nor the metrics of
+// quotas count its refusals.
+var addressMinute = &limit{name: limitname.IPPerMinute, header: "ip", unit: "request", period: "this minute"}
+
 // reservations refuses a request that would fit into its day and month, but for what requests in progress have reserved.
 // No quota is used up then, so neither usage nor the metrics of quotas count the refusal.
 var reservations = &limit{name: limitname.Reservations, header: "reservations"}

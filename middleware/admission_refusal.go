@@ -90,6 +90,9 @@ func (k *quotaCheck) explain(refused *refusal) string {
 	if q.isPerCaller {
 		who = "This user or address"
 	}
+	if q.limit == addressMinute {
+		who = "This IP address"
+	}
 	if q.allowed == 1 {
 		all = "its"
 	}

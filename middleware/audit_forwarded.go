@@ -9,6 +9,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/mask"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
@@ -71,7 +72,7 @@ func (a *Audit) wants(c *fasthttp.RequestCtx, r *Record) bool {
 		return false
 	}
 
-	isOverQuota := r.refusedBy != ""
+	isOverQuota := r.refusedBy != "" && !limitname.IsOfRoute(r.refusedBy)
 	isPublic := r.Kind == auth.Anon // every visitor has the anon key
 	flood := auditlog.Flood{Operation: r.Operation, ProjectID: r.ProjectID, Status: r.Status, OverQuota: isOverQuota && !isPublic}
 	return a.log.Admit(flood, a.sender(c, r))

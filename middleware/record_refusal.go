@@ -6,6 +6,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/limitname"
 )
 
 // codeKeyUnknown appears only in metrics and traces, so that alerts can leave it out: anyone can cause this 503 with a
@@ -27,15 +28,17 @@ func (r *Record) notAccepted(refusal *auth.Refusal) *Problem {
 	}
 }
 
-// setProblem records the error that the gateway sends. If it's about the credential, its text becomes the reason
-// in the audit log.
+// setProblem records the error that the gateway sends. If it's about the credential or the body's size, its text becomes
+// the reason in the audit log.
 func (r *Record) setProblem(p *Problem) {
 	r.Code = p.Code
 	r.Outcome = p.Outcome
 	r.refusedBy = p.limit
 	r.unverified = p.unverified
 	r.ballot.errorText = p.Text
-	if p.Status == fiber.StatusUnauthorized || p.Status == fiber.StatusForbidden || p.unverified != nil {
+
+	isAboutCredential := p.Status == fiber.StatusUnauthorized || p.Status == fiber.StatusForbidden || p.unverified != nil
+	if isAboutCredential || p.limit == limitname.MaxBody {
 		r.reason = p.Text
 	}
 }

@@ -29,6 +29,11 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 		return nil, err
 	}
 
+	if answering := routes.answeringRoute(&c.Request.Header, r); answering != nil {
+		r.Route = answering.Prefix
+		return answering, p.admission.Admit(c, r, answering.Route.Route)
+	}
+
 	request := routes.describe(&c.Request.Header, r)
 	route, err := routes.find(request)
 	if err != nil {

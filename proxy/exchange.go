@@ -49,6 +49,7 @@ type exchange struct {
 	isHTTP11         bool // false for an HTTP/1.0 client, which understands neither chunks nor interim responses
 	route            *route
 	kind             kind
+	origin           string                 // the response's Access-Control-Allow-Origin; empty if the gateway sets none
 	trace            propagation.MapCarrier // tracing headers for the upstream; nil without tracing
 
 	// Its slots; see slots.go.
@@ -122,6 +123,7 @@ func (x *exchange) run() error {
 
 	err := x.acquireSlots()
 	if err == nil {
+		x.origin = allowedOrigin(&x.client.Request.Header, x.route.CORS.Value) // before an upload can add trailers to the headers
 		err = x.send()
 	}
 	isOrphaned := x.endAttempts()

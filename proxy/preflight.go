@@ -42,7 +42,5 @@ func (x *exchange) respondToPreflight() {
 }
 
 func isForPreflight(name []byte) bool {
-	const cors = "Access-Control-"
-	isCORS := len(name) > len(cors) && middleware.IsHeader(name[:len(cors)], cors)
-	return isCORS || middleware.IsHeader(name, fiber.HeaderVary) || middleware.IsHeader(name, fiber.HeaderAllow)
+	return isCORS(name) || middleware.IsHeader(name, fiber.HeaderVary) || middleware.IsHeader(name, fiber.HeaderAllow)
 }

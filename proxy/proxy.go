@@ -69,8 +69,13 @@ type routeKey struct{}
 // Handle forwards one request.
 func (p *Proxy) Handle(c *fasthttp.RequestCtx) error {
 	route, err := p.forward(c)
-	if err != nil && route != nil {
+	switch {
+	case err == nil:
+	case route == nil:
+		p.routes().covering(&c.Request.Header).hideError(c)
+	default:
 		route.challenge(c, err)
+		route.hideError(c)
 	}
 	return err
 }
@@ -90,6 +95,11 @@ func (p *Proxy) forward(c *fasthttp.RequestCtx) (*route, error) {
 	route, err := p.admit(c, r)
 	if err != nil {
 		return route, err
+	}
+
+	if cors := route.CORS.Value; cors != nil && asksPermission(&c.Request.Header, r) {
+		answerPreflight(c, cors)
+		return route, nil
 	}
 
 	if c.Request.MayContinue() { // the client waits for 100 Continue before it sends the body

@@ -94,6 +94,8 @@ func (x *exchange) setHeaders() {
 		addVary(to, x.route.KeyHeader)
 	}
 
+	x.setCORSHeaders()
+
 	// Upgrade is a hop-by-hop header, but these two statuses mean nothing without it.
 	if len(r.upgrade) > 0 && (r.status == http.StatusUpgradeRequired || r.status == http.StatusSwitchingProtocols) {
 		to.Set(fiber.HeaderConnection, "Upgrade")

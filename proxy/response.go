@@ -57,6 +57,7 @@ func (x *exchange) readResponse() (err error) {
 			return err
 		}
 		x.proxy.dropSecret(r)
+		x.dropCORSHeaders(r)
 
 		isFinal := r.status >= http.StatusOK || r.status == http.StatusSwitchingProtocols
 		if isFinal {
@@ -239,6 +240,7 @@ func (x *exchange) readTrailers() error {
 		trailer := response{}
 		isValid := trailer.add(name, value) == nil
 		x.proxy.dropSecret(&trailer)
+		x.dropCORSHeaders(&trailer)
 
 		isForClient := isValid && len(trailer.headers) > 0
 		if isForClient && to.AddTrailerBytes(name) == nil { // fails for names that must not be trailers

@@ -82,6 +82,11 @@ func (rs *routes) find(q routing.Request) (*route, error) {
 	return &rs.all[r.Index], nil
 }
 
+// covering returns the plain route that a request's path spells, even if the request is refused.
+func (rs *routes) covering(header *fasthttp.RequestHeader) *route {
+	return &rs.all[rs.table.Covering(pathOf(header)).Index]
+}
+
 // pathProblem returns the response to a path that the table refuses.
 func pathProblem(err error) error {
 	switch stricter, isStricter := errors.AsType[*routing.StricterError](err); {

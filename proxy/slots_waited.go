@@ -32,6 +32,10 @@ func (x *exchange) catchUp() error {
 		return err
 	}
 
+	if err := middleware.PermitBody(int64(x.client.Request.Header.ContentLength()), &current.Route.Route); err != nil {
+		return err
+	}
+
 	x.route = x.route.movedTo(current)
 	x.record.Upstream = x.route.service.hosts
 	return nil

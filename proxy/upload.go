@@ -12,6 +12,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/edge/socket"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -27,6 +28,7 @@ func hasStreamedBody(c *fasthttp.RequestCtx) bool {
 type upload struct {
 	x        *exchange
 	left     int64 // bytes still to come; negative for a chunked body
+	size     int64 // bytes that were read so far
 	pace     pace
 	stopping atomic.Bool   // true once no further read may start
 	ending   atomic.Bool   // true once the last part is being sent
@@ -54,7 +56,7 @@ func (x *exchange) startUpload() {
 		case errors.Is(err, errIncompleteBody), errors.Is(err, os.ErrDeadlineExceeded):
 			x.cancel(err)
 		}
-		// Any other error means that the upstream stopped reading. Its response will say why.
+		// After any other error, checkSize has cancelled the exchange, or the upstream stopped reading and will say why.
 	}()
 }
 
@@ -102,6 +104,10 @@ func (u *upload) copy() error {
 			return err
 		}
 
+		if err := u.checkSize(n); err != nil {
+			return err
+		}
+
 		part := buffer[chunkPrefix : chunkPrefix+n]
 		if u.left < 0 {
 			part = frame(buffer, n, last)
@@ -115,6 +121,18 @@ func (u *upload) copy() error {
 			return nil
 		}
 	}
+}
+
+// checkSize counts n further bytes, and cancels the exchange if they are over the route's max_body. The upstream's
+// connection is reset, because some servers take an orderly close for the end of the body.
+func (u *upload) checkSize(n int) error {
+	u.size += int64(n)
+	err := middleware.PermitBody(u.size, &u.x.route.Route.Route)
+	if err != nil {
+		socket.ResetOnClose(u.x.conn.Conn)
+		u.x.cancel(err)
+	}
+	return err
 }
 
 // frame turns the n bytes at buffer[chunkPrefix:] into a chunk, in place. If last is true, it appends the last chunk.

@@ -47,7 +47,7 @@ projects: {`+devProject.String()+`: {plan: pro}}`)
 		"/files/a?b":  {`as "/base/files/a"`, "auth required GATEWAY_PROXY_AUTH", "upstream http://files/base route /files", "requests_per_minute 300 plan pro"},
 		"/v1/a":       {`as "/a"`, "preflight forward GATEWAY_PROXY_PREFLIGHT", "alarm false route /v1"},
 		"/admin":      {"preflight refuse the default for its auth"},
-		"/hooks":      {"auth off route /hooks, line 5", "No limit applies"},
+		"/hooks":      {"auth off route /hooks, line 5", "No project's limit applies"},
 		"/internal/a": {"gets 403, by route /internal in line 6"},
 		"/filesystem": {"route none", "not set here GATEWAY_UPSTREAM"},
 		"/Admin":      {"gets 400"},

@@ -133,9 +133,17 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 	rowIf(route.HasCost, "cost", strconv.FormatInt(route.Cost, 10), own)
 	rowIf(route.CostHeader != "", "cost_header", route.CostHeader, own)
 
+	for _, field := range route.Inheritable() {
+		rowIf(field.Source == route.Prefix, field.Field, field.Value, own)
+		rowIf(field.Source != route.Prefix, field.Field, field.Value, "inherited from route "+field.Source)
+	}
+
 	fmt.Fprintf(table, "Admitted: %s.\n", route.Admits())
-	if route.Auth == configs.ProxyAuthOff {
-		fmt.Fprintln(table, "No limit applies to this path: without authentication, requests have no project.")
+	switch {
+	case route.Auth == configs.ProxyAuthOff:
+		fmt.Fprintln(table, "No project's limit applies to this path: without authentication, requests have no project.")
+	case route.IPRequestsPerMinute.Value > 0:
+		fmt.Fprintln(table, "The limit per IP address counts only requests without a credential, or with an anon key.")
 	}
 }
 

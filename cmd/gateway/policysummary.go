@@ -64,6 +64,9 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 		if r.IsLimited() {
 			source += ", limited"
 		}
+		if limit := r.IPRequestsPerMinute.Value; limit > 0 && r.AdmitsStrangers() {
+			source += fmt.Sprintf(", %d a minute per IP address", limit)
+		}
 		if r.SendSecret {
 			source += ", sends the secret"
 		}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/limitname"
 )
 
 const maxRoutes = 10_000
@@ -23,9 +24,9 @@ const (
 	PreflightRefuse  = "refuse"  // it's checked like any other request
 )
 
-// Route says how some requests are forwarded. A plain route has all paths that begin with its prefix, and inherits nothing
-// from a shorter route. A pattern has a method or wildcards. It says who gets in and at what price, and leaves the rest
-// to its base route: the longest plain route that covers its path.
+// Route says how some requests are forwarded. A plain route has all paths that begin with its prefix, and takes only the
+// [Inherited] fields from a shorter route. A pattern has a method or wildcards. It says who gets in and at what price, and
+// leaves the rest to its base route: the longest plain route that covers its path.
 type Route struct {
 	Prefix      string   // whole segments without a slash at the end, or "/"; for a pattern, its whole key, like GET /a/{id}
 	Auth        string   // off, optional, required, service_role, AuthDeny or AuthRequirement; empty: GATEWAY_PROXY_AUTH
@@ -50,6 +51,10 @@ type Route struct {
 	CostHeader string // header in which the API's response can name another cost; set only if Cost is above 0
 
 	APIIgnoresMethodField bool // true if the API never takes the method from a field _method in a body
+
+	IPRequestsPerMinute Inherited[int64] // limit for one address's requests without an identity or with an anon key, at each gateway
+	MaxBody             Inherited[int64] // limit for a request's body, in bytes
+	CORS                Inherited[*CORS] // if it has no value, the API decides about CORS
 
 	perMinute map[string]int64 // its limit in each plan that has one; the empty name stands for default
 }
@@ -102,6 +107,10 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"cost_header":  func(n *yaml.Node) { route.CostHeader = p.costHeader(n) },
 
 		"api_ignores_method_field": func(n *yaml.Node) { route.APIIgnoresMethodField = p.flag(n) },
+
+		limitname.IPPerMinute: func(n *yaml.Node) { route.IPRequestsPerMinute = inheritable(n, &route, p.ipLimit) },
+		limitname.MaxBody:     func(n *yaml.Node) { route.MaxBody = inheritable(n, &route, p.maxBody) },
+		"cors":                func(n *yaml.Node) { route.CORS = inheritable(n, &route, p.cors) },
 	}
 
 	if route.isPattern() {

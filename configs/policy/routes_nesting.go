@@ -33,6 +33,7 @@ func (p *parser) relateRoutes() {
 		}
 	}
 
+	p.inherit(plain)
 	p.checkNesting(plain)
 	if len(plain) < len(p.policy.routes) {
 		p.checkPatterns(plain)

@@ -15,7 +15,7 @@ func (r *Route) isPattern() bool {
 
 // baseFields are the fields that a pattern takes from its base route, and can't set.
 var baseFields = []string{
-	"upstream", "strip_prefix", "send_secret", "key_header", "key_scheme", "key_query", "key_only", "api_ignores_method_field",
+	"upstream", "strip_prefix", "send_secret", "key_header", "key_scheme", "key_query", "key_only", "api_ignores_method_field", "cors",
 }
 
 // refuseBaseFields makes baseFields errors among the fields of a pattern.

@@ -16,6 +16,15 @@ const (
 	MaxLeases         = "max_leases"
 )
 
+// The limits that are fields of a route. They belong to no project, so usage doesn't count their refusals.
+const (
+	IPPerMinute = "ip_requests_per_minute"
+	MaxBody     = "max_body"
+)
+
+// IsOfRoute reports whether a limit is a field of a route.
+func IsOfRoute(name string) bool { return name == IPPerMinute || name == MaxBody }
+
 // RoutePerMinute is the requests_per_minute that a plan or the default sets for one route. Usage counts it as
 // RequestsPerMinute.
 const RoutePerMinute = "route_requests_per_minute"

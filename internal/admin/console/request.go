@@ -58,9 +58,10 @@ func (c *Console) request(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, status, "request", data)
 }
 
-// adviseOn returns an event's project with the advice for the limit that has refused it, or nil if no limit needs a change.
+// adviseOn returns an event's project with the advice for the limit that has refused it, or nil if no limit of a project
+// needs a change.
 func (c *Console) adviseOn(ctx context.Context, e EventRow) *projectData {
-	if e.Limit == "" || e.Limit == limitname.Reservations {
+	if e.Limit == "" || e.Limit == limitname.Reservations || limitname.IsOfRoute(e.Limit) {
 		return nil
 	}
 

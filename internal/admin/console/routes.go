@@ -27,7 +27,7 @@ type routesData struct {
 	Routes    []RouteRow
 	Issuers   []IssuerRow
 	Fleet     Fleet
-	HasTerms  bool // true if a route has a cost or a limit, or isn't billable
+	HasTerms  bool // true if a route has a cost, a limit or cors, or isn't billable
 	SendsPlan bool
 }
 
@@ -60,7 +60,7 @@ func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 	for _, route := range edge.Routes {
 		if route.HasUpstream() || route.Prefix != "" {
 			row := edge.describe(route)
-			row.Terms = describeTerms(route, plans)
+			row.Terms = append(describeTerms(route, plans), describeInheritable(route)...)
 			data.HasTerms = data.HasTerms || len(row.Terms) > 0
 			data.Routes = append(data.Routes, row)
 		}
@@ -147,6 +147,18 @@ func describeTerms(route *routing.Route, plans []string) (terms []string) {
 		}
 	}
 	return terms
+}
+
+// describeInheritable shows the fields that routes inherit, and where this route has them from.
+func describeInheritable(route *routing.Route) (fields []string) {
+	for _, field := range route.Inheritable() {
+		text := field.Field + ": " + field.Value
+		if field.Source != route.Prefix {
+			text += " (from " + field.Source + ")"
+		}
+		fields = append(fields, text)
+	}
+	return fields
 }
 
 // describeRule says which tokens a rule matches, and which role and project they get.

@@ -55,10 +55,14 @@ func QueryCredential(h *fasthttp.RequestHeader) []byte {
 	return []byte(values[0])
 }
 
+// AsksPermission reports whether a request is a CORS preflight.
+func AsksPermission(h *fasthttp.RequestHeader) bool {
+	return h.IsOptions() && len(h.Peek(fasthttp.HeaderOrigin)) > 0 && len(h.Peek(fasthttp.HeaderAccessControlRequestMethod)) > 0 && !hasBody(h)
+}
+
 // IsPreflight reports whether a request is a CORS preflight that the API can't mistake for another kind of request.
 func IsPreflight(h *fasthttp.RequestHeader) bool {
-	return h.IsOptions() && len(h.Peek(fasthttp.HeaderOrigin)) > 0 && len(h.Peek(fasthttp.HeaderAccessControlRequestMethod)) > 0 &&
-		!hasBody(h) && !OverridesMethod(h) && !WantsWebSocket(h)
+	return AsksPermission(h) && !OverridesMethod(h) && !WantsWebSocket(h)
 }
 
 // exposed lists the headers of the gateway's errors that a browser hides from a page unless they are exposed.
@@ -68,8 +72,17 @@ const exposed = "Retry-After, X-Should-Retry, WWW-Authenticate, X-Volcano-Reques
 // AllowOrigin sets the CORS headers that let the calling page read the response. Use it only for the gateway's own
 // errors. Those reveal nothing about the page's visitor, because the gateway doesn't authenticate by cookies.
 func AllowOrigin(c *fasthttp.RequestCtx) {
-	allow(&c.Response.Header, string(c.Request.Header.Peek(fasthttp.HeaderOrigin)))
+	origin := ""
+	if c.UserValue(refusedKey{}) == nil {
+		origin = string(c.Request.Header.Peek(fasthttp.HeaderOrigin))
+	}
+	allow(&c.Response.Header, origin)
 }
+
+type refusedKey struct{}
+
+// RefuseOrigin makes AllowOrigin treat the request like one without an origin.
+func RefuseOrigin(c *fasthttp.RequestCtx) { c.SetUserValue(refusedKey{}, true) }
 
 // AllowOriginOfMalformed is like AllowOrigin, for a request that couldn't be parsed. If the origin is unknown, it
 // allows every origin. Browsers accept that only for requests without cookies.

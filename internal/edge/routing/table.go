@@ -107,16 +107,17 @@ func (r *Route) fillIn(settings *configs.Settings, known accesses) {
 		r.Stripped = r.matched()
 	}
 
-	// Only browsers send preflights, so a route that admits no browser refuses them by default.
+	// Only browsers send preflights, so a route that admits no browser refuses them by default. With cors, the
+	// gateway answers them itself.
 	a := accessOf(&r.Route)
-	if a.admitsBrowsers() {
+	if a.admitsBrowsers() && r.CORS.Value == nil {
 		r.Preflight = cmp.Or(r.Preflight, settings.ProxyPreflight, policy.PreflightForward)
 	} else {
 		r.Preflight = cmp.Or(r.Preflight, policy.PreflightRefuse)
 	}
 
 	a.preflights = !a.everyone && r.Preflight == policy.PreflightForward
-	a.terms = termsOf(&r.Route)
+	a.terms = termsOf(r, a.admitsStrangers())
 	r.access = known.share(a)
 }
 
@@ -202,11 +203,16 @@ func (r *Route) NeedsCredential() bool { return !r.access.everyone }
 
 // ChecksPreflights reports whether the field preflight makes a difference. A preflight has no credential, and never the
 // method of a pattern.
-func (r *Route) ChecksPreflights() bool { return r.NeedsCredential() || r.HasMethod() }
+func (r *Route) ChecksPreflights() bool {
+	return r.CORS.Value == nil && (r.NeedsCredential() || r.HasMethod())
+}
 
 // AdmitsBrowsers reports whether the route admits callers other than service-role keys. Only then does
 // GATEWAY_PROXY_PREFLIGHT apply to it.
 func (r *Route) AdmitsBrowsers() bool { return r.access.admitsBrowsers() }
+
+// AdmitsStrangers reports whether the route admits any request that ip_requests_per_minute counts, other than a preflight.
+func (r *Route) AdmitsStrangers() bool { return r.access.admitsStrangers() }
 
 // AdmitsSuspended reports whether the route forwards requests of a partly suspended project with their verified identity.
 func (r *Route) AdmitsSuspended() bool {

@@ -52,8 +52,8 @@ func TestTable_ClosesOrNamesEachWayAroundACheck(t *testing.T) {
 		{"optional", "/admin: {auth: required}, /x: {auth: off, upstream: API/admin}", "", "/x", "/x: the upstream's /admin/x can also be reached"},
 
 		// Nesting.
-		{"optional", "/admin: {auth: service_role}, /admin/reports: {upstream: http://b}", "", "/admin/reports", "/admin/reports: inherits nothing"},
-		{"required", "/admin: {auth: service_role}, /admin/a/b: {key_header: k}", "", "", "/admin/a/b: inherits nothing"},
+		{"optional", "/admin: {auth: service_role}, /admin/reports: {upstream: http://b}", "", "/admin/reports", "/admin/reports: isn't inherited"},
+		{"required", "/admin: {auth: service_role}, /admin/a/b: {key_header: k}", "", "", "/admin/a/b: isn't inherited"},
 		{"optional", "/admin: {auth: service_role}, /admin/a: {}, /admin/b: {auth: required}, /admin/a/c: {key_header: k}", "", "/admin/a/c", ""},
 		{"required", "/a: {auth: off}, /a/b: {upstream: http://b}", "", "", ""},
 		{"required", "/a: {preflight: refuse}, /a/b: {key_header: k}", "", "", "/a/b: forwards preflights"},

@@ -1,10 +1,12 @@
 package routing
 
 import (
+	"cmp"
+	"math"
+	"net/http"
 	"strings"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/limitname"
 )
 
@@ -19,11 +21,20 @@ type terms struct {
 
 	keyOnly      bool // true if the route reads a key, but forwards Authorization unread
 	checksBearer bool // true if the API can rely on the gateway to have checked a Bearer token
+
+	perAddress int64 // its ip_requests_per_minute: the highest number for none, and 0 if it admits no request that would count
+	isLogin    bool  // true for a POST pattern with auth: off and its own limit per address, which counts all callers
 }
 
-func termsOf(r *policy.Route) terms {
+func termsOf(r *Route, admitsStrangers bool) terms {
 	t := terms{unbilled: r.Unbilled}
+	limit := r.IPRequestsPerMinute
+	if admitsStrangers {
+		t.perAddress = cmp.Or(limit.Value, math.MaxInt64)
+	}
+
 	if r.Auth == configs.ProxyAuthOff { // its requests belong to no project
+		t.isLogin = r.key.Method == http.MethodPost && limit.Value > 0 && limit.From == r.Prefix
 		return t
 	}
 
@@ -47,6 +58,8 @@ var (
 	costHeaderTerm = &term{"cost_header", "lacks that cost_header", "has a cost_header"}
 	limitTerm      = &term{limitname.RequestsPerMinute, "doesn't count towards that limit", "has a limit per minute"}
 	keyOnlyTerm    = &term{"key_only", "forwards Authorization unread", "checks Authorization"}
+	addressTerm    = &term{limitname.IPPerMinute, "allows an IP address more requests", "has a lower limit per IP address"}
+	loginTerm      = &term{limitname.IPPerMinute, "doesn't count callers with a credential by IP address", "counts all callers by IP address"}
 )
 
 // evaded returns the first of the other terms that a request on these terms would get around, or nil.
@@ -62,6 +75,10 @@ func (t *terms) evaded(other *terms) *term {
 		return limitTerm
 	case t.keyOnly && other.checksBearer:
 		return keyOnlyTerm
+	case other.perAddress > 0 && t.perAddress > other.perAddress:
+		return addressTerm
+	case other.isLogin && (t.keyOnly || t.checksBearer):
+		return loginTerm
 	}
 	return nil
 }

@@ -54,13 +54,13 @@ func closedWarning(r *Route) *Warning {
 		stricter.Name(), ofStricter, advice)}
 }
 
-// aboveWarning warns if a route is weaker than the one above it only because routes inherit nothing.
+// aboveWarning warns if a route is weaker than the one above it only because auth isn't inherited.
 func (t *Table) aboveWarning(r *Route) *Warning {
 	above := t.tree.above(r.Prefix)
 	if above == nil || !r.access.exceeds(above.access) || r.saysItExceeds(above) {
 		return nil
 	}
-	return &Warning{r, fmt.Sprintf("%s, although %s above it %s; a route inherits nothing, so give it an auth of its own",
+	return &Warning{r, fmt.Sprintf("%s, although %s above it %s; auth isn't inherited, so give it an auth of its own",
 		r.difference(above), above.Name(), above.difference(r))}
 }
 
@@ -123,7 +123,7 @@ func (r *Route) saysItExceeds(other *Route) bool {
 		return true
 	}
 
-	explainsPreflights := r.Given.Preflight != "" || !r.access.hasOtherPreflights(other.access)
+	explainsPreflights := r.Given.Preflight != "" || r.CORS.From == r.Prefix || !r.access.hasOtherPreflights(other.access)
 	return explainsPreflights && !r.access.hasOtherCallers(other.access) // a missing cost has a warning of its own, and a limit is meant for one route
 }
 

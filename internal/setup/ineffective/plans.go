@@ -47,7 +47,7 @@ func (f *finder) costs(routes []*routing.Route) {
 				"has a cost, but paths without a route use no credits; add the route / with a cost, or with cost: 0 if that is meant"))
 		default:
 			f.warnings = append(f.warnings, f.policy.Warning(r.Line, "routes."+r.Prefix,
-				"uses no credits, although "+costly.Name()+" has a cost; a route inherits nothing, so give it a cost, or cost: 0 if that is meant"))
+				"uses no credits, although "+costly.Name()+" has a cost; a cost isn't inherited, so give it a cost, or cost: 0 if that is meant"))
 		}
 	}
 	f.shorten(before, "routes")

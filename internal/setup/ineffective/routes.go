@@ -35,6 +35,7 @@ func (f *finder) routes() (forwarding []*routing.Route) {
 			f.route(route, byBase[route])
 		}
 	}
+	f.inherited(table.Routes(), forwarding)
 	if !slices.ContainsFunc(table.Routes(), (*routing.Route).HasMethod) {
 		f.fields("no route has a method; remove it", "api_ignores_method_field")
 	}

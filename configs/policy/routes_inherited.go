@@ -1,0 +1,65 @@
+package policy
+
+import (
+	"cmp"
+	"slices"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/project-locks/gateway/internal/bytesize"
+)
+
+// Inherited is a field that a route takes from the nearest plain route above it, unless it sets the field itself.
+type Inherited[T any] struct {
+	Value T      // zero if no route sets the field, or if the value is none
+	From  string // Prefix of the route that sets it; empty if there is none
+}
+
+// inheritable parses the value of an inherited field, which may be none.
+func inheritable[T any](n *yaml.Node, route *Route, parse func(*yaml.Node) T) Inherited[T] {
+	field := Inherited[T]{From: route.Prefix}
+	if !isScalar(n, "!!str") || n.Value != "none" {
+		field.Value = parse(n)
+	}
+	return field
+}
+
+func (p *parser) ipLimit(n *yaml.Node) int64 {
+	limit, isNumber := wholeNumber(n)
+	if !isNumber || limit < 1 || limit > MaxPerMinute {
+		p.errorf(n.Line, "must be none, or a whole number from 1 to %d without quotes or separators, not %s", MaxPerMinute, describe(n))
+	}
+	return limit
+}
+
+// maxBody refuses 10 and 10m, because other proxies don't agree on what those mean.
+func (p *parser) maxBody(n *yaml.Node) int64 {
+	size, ok := bytesize.Parse(n.Value)
+	if !ok || !isScalar(n, "!!str") {
+		p.errorf(n.Line, "must be none, or a whole number above 0 with the unit B, KB, KiB, MB, MiB, GB or GiB, as in 10MiB, not %s", describe(n))
+	}
+	return size
+}
+
+// inherit gives each route the inherited fields that it doesn't set.
+func (p *parser) inherit(plain plainRoutes) {
+	// A route has a longer name than those above it, so in this order, they are complete before its turn.
+	var routes []*Route
+	for i := range p.policy.routes {
+		routes = append(routes, &p.policy.routes[i])
+	}
+	slices.SortStableFunc(routes, func(a, b *Route) int { return cmp.Compare(len(a.Prefix), len(b.Prefix)) })
+
+	for _, route := range routes {
+		if above := plain.above(route); above != nil {
+			route.IPRequestsPerMinute = cmp.Or(route.IPRequestsPerMinute, above.IPRequestsPerMinute)
+			route.MaxBody = cmp.Or(route.MaxBody, above.MaxBody)
+			route.CORS = cmp.Or(route.CORS, above.CORS)
+		}
+
+		if route.CORS.Value != nil && route.Preflight != "" {
+			p.routeErrorf(route, "has preflight, but with the cors of %.100s, the gateway answers preflights itself; "+
+				"remove preflight, or leave CORS to the API with cors: none on a plain route", route.CORS.From)
+		}
+	}
+}

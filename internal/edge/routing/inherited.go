@@ -1,0 +1,30 @@
+package routing
+
+import (
+	"strconv"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/bytesize"
+	"github.com/project-locks/gateway/internal/limitname"
+)
+
+// Inheritable returns the fields that routes inherit, as far as r or a route above it sets them. The Source of each is
+// the name of that route.
+func (r *Route) Inheritable() (fields []policy.Explanation) {
+	fields = explain(fields, limitname.IPPerMinute, r.IPRequestsPerMinute, func(n int64) string { return strconv.FormatInt(n, 10) })
+	fields = explain(fields, limitname.MaxBody, r.MaxBody, bytesize.Format)
+	return explain(fields, "cors", r.CORS, (*policy.CORS).String)
+}
+
+func explain[T comparable](fields []policy.Explanation, name string, field policy.Inherited[T], format func(T) string) []policy.Explanation {
+	if field.From == "" {
+		return fields
+	}
+
+	var none T
+	value := "none"
+	if field.Value != none {
+		value = format(field.Value)
+	}
+	return append(fields, policy.Explanation{Field: name, Value: value, Source: field.From})
+}

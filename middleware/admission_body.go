@@ -1,0 +1,22 @@
+package middleware
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/bytesize"
+	"github.com/project-locks/gateway/internal/limitname"
+)
+
+// PermitBody returns an error if a body of this many bytes is over the route's max_body.
+func PermitBody(size int64, route *policy.Route) error {
+	limit := route.MaxBody.Value
+	if limit == 0 || size <= limit {
+		return nil
+	}
+	return &Problem{
+		Status: http.StatusRequestEntityTooLarge, Code: CodePayloadTooLarge, limit: limitname.MaxBody,
+		Text: fmt.Sprintf("The request body is larger than %s, the limit for this path.", bytesize.Format(limit)),
+	}
+}
