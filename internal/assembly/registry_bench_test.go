@@ -7,6 +7,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"syscall"
 	"testing"
 	"time"
@@ -78,6 +79,20 @@ func benchRegistry(b *testing.B, url, history string, projects int) {
 		key, err := auth.Mint([]byte(secret), grant)
 		must(b, err)
 		return "Bearer " + key
+	}
+
+	// A view of the console's list should allocate at most 20 MB with 100,000 projects.
+	admin := g.Admin()
+	for name, query := range map[string]string{"list": "", "list-sorted": "?sort=limited", "list-filtered": "?name=customer-1"} {
+		b.Run(name, func(b *testing.B) {
+			measure(b, func() {
+				page := httptest.NewRecorder()
+				admin.ServeHTTP(page, httptest.NewRequestWithContext(b.Context(), "GET", "http://localhost/projects"+query, nil))
+				if page.Code != http.StatusOK {
+					b.Fatalf("/projects%s: got status %d, want 200", query, page.Code)
+				}
+			})
+		})
 	}
 
 	managerKey := mint(manager, manage)

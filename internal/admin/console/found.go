@@ -10,6 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
+	"github.com/project-locks/gateway/internal/spelling"
 )
 
 // maxFound is how many projects, keys and jobs a search shows. Each kind has this limit.
@@ -39,8 +40,9 @@ func (c *Console) findByName(ctx context.Context, text string) (found Found) {
 // findProjects searches the policy, which is the only source of names.
 func (c *Console) findProjects(text string) []Project {
 	var found []Project
+	folded := spelling.Fold(text)
 	for _, id := range c.Policy().IDs() {
-		if project := c.named(id); project.matches(text) {
+		if project := c.named(id); project.matches(folded) {
 			found = append(found, project)
 		}
 	}

@@ -58,45 +58,63 @@ func (c *Console) projects(w http.ResponseWriter, r *http.Request) {
 		data.Month = data.Period.Start.Format("2006-01")
 	}
 
-	rows := c.projectRows(r.Context(), &data)
+	listed := c.matchingProjects(r.Context(), &data)
 	if data.Sort != "" {
-		slices.SortStableFunc(rows, func(a, b ProjectRow) int { return cmp.Compare(b.Limited+b.LockLimited, a.Limited+a.LockLimited) })
+		slices.SortStableFunc(listed, func(a, b listedProject) int { return cmp.Compare(b.used.Refusals(), a.used.Refusals()) })
 	}
 
 	from, _ := strconv.Atoi(query.Get("from")) // 0 if it's invalid
-	from = min(max(from, 0), len(rows))
-	end := min(from+pageProjects, len(rows))
-	if end < len(rows) {
+	from = min(max(from, 0), len(listed))
+	end := min(from+pageProjects, len(listed))
+	if end < len(listed) {
 		data.Next = "/projects?" + url.Values{"period": {data.Period.ID}, "name": {data.Name}, "sort": {data.Sort}, "from": {strconv.Itoa(end)}}.Encode()
 	}
 
-	data.Total = int64(len(rows))
-	data.HasCredits = c.Policy().Sets("cost") || slices.ContainsFunc(rows, func(row ProjectRow) bool { return row.Credits > 0 })
+	data.Total = int64(len(listed))
+	data.HasCredits = c.Policy().Sets("cost") || slices.ContainsFunc(listed, func(p listedProject) bool { return p.used.Credits > 0 })
 	data.First = from == 0
-	data.Rows = rows[from:end]
+	for _, p := range listed[from:end] {
+		sum := Sum{Counts: p.used.Counts, Credits: p.used.Credits}
+		data.Rows = append(data.Rows, ProjectRow{Project: c.named(p.id), Tile: Tile{Sum: sum}})
+	}
 	c.addPolicies(r.Context(), &data)
 
 	c.render(w, r, http.StatusOK, "projects", data)
 }
 
-// projectRows returns the projects that match the name filter, the busiest first. It ends with the projects that are
+// listedProject has what the list needs to order a project. It's small, because a view has one for every project, and a
+// ProjectRow only for those on its page.
+type listedProject struct {
+	id   uuid.UUID
+	used *usage.Row // shared with other views
+}
+
+// matchingProjects returns the projects that match the name filter, the busiest first. It ends with the projects that are
 // in the policy or the store, but had no requests in the period.
-func (c *Console) projectRows(ctx context.Context, data *projectsData) (rows []ProjectRow) {
-	seen := map[uuid.UUID]bool{}
-	add := func(id uuid.UUID, sum Sum) {
-		if project := c.named(id); !seen[id] && project.matches(data.Name) {
-			rows = append(rows, ProjectRow{Project: project, Tile: Tile{Sum: sum}})
+func (c *Console) matchingProjects(ctx context.Context, data *projectsData) []listedProject {
+	active := data.Usage.read(ctx, usage.Query{Since: data.Period.Start, Until: data.Period.End, By: usage.ByProject})
+	inPolicy := c.Policy().IDs()
+	inStore := c.listProjects(ctx).ids
+
+	expected := max(len(active), len(inPolicy), len(inStore))
+	listed := make([]listedProject, 0, expected)
+	seen := make(map[uuid.UUID]bool, expected)
+	filter := spelling.Fold(data.Name)
+	add := func(id uuid.UUID, used *usage.Row) {
+		if !seen[id] && (filter == "" || c.named(id).matches(filter)) {
+			listed = append(listed, listedProject{id, used})
 		}
 		seen[id] = true
 	}
 
-	for _, row := range data.Usage.read(ctx, usage.Query{Since: data.Period.Start, Until: data.Period.End, By: usage.ByProject}) {
-		add(row.Project, Sum{Counts: row.Counts, Credits: row.Credits})
+	for i := range active {
+		add(active[i].Project, &active[i])
 	}
-	for _, id := range slices.Concat(c.Policy().IDs(), c.listProjects(ctx).ids) {
-		add(id, Sum{})
+	nothing := &usage.Row{}
+	for _, id := range slices.Concat(inPolicy, inStore) {
+		add(id, nothing)
 	}
-	return rows
+	return listed
 }
 
 // addPolicies adds the plan, the state and the quotas to each row.
@@ -132,8 +150,7 @@ func (row *ProjectRow) readOwnMonth(ctx context.Context, u *Usage, month Period,
 	row.Unread = u.Problem != nil
 }
 
-// matches reports whether the name contains a text, or the id starts with it, in any spelling.
-func (p Project) matches(text string) bool {
-	text = spelling.Fold(text)
-	return strings.Contains(spelling.Fold(p.Name), text) || strings.HasPrefix(p.ID.String(), text)
+// matches reports whether the name contains a text, or the id starts with it. The text comes from [spelling.Fold].
+func (p Project) matches(folded string) bool {
+	return strings.Contains(spelling.Fold(p.Name), folded) || strings.HasPrefix(p.ID.String(), folded)
 }
