@@ -59,7 +59,7 @@ func newChart(label string, series []Series, columns []Column, limit int64, limi
 	switch text := limitName + ": " + display.Number(limit); {
 	case limit == 0:
 	case highest > 0 && limit > 10*highest: // drawing the limit would flatten all bars
-		chart.Note = text + ", far above"
+		chart.Note = text + " (off the chart)"
 	default:
 		highest = max(highest, limit)
 		chart.Limit = &GridLine{Text: text}

@@ -138,7 +138,7 @@ func TestChart_KeepsBarsAndLimitInView(t *testing.T) {
 	if small := chart.Bars[0].Parts[1]; chart.Grid[0].Text != "1.2k" || small.Height != thinnestPart || small.Y < chart.Limit.Y || chart.Limit.Y <= 0 {
 		t.Errorf("got %+v, limit %+v", chart, chart.Limit)
 	}
-	if far := newChart("", trafficSeries, columns, 1e6, "limit"); far.Limit != nil || far.Note != "limit: 1,000,000, far above" {
+	if far := newChart("", trafficSeries, columns, 1e6, "limit"); far.Limit != nil || far.Note != "limit: 1,000,000 (off the chart)" {
 		t.Errorf("got %+v", far)
 	}
 }
