@@ -7,6 +7,7 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"maps"
 	"math"
 	"net/url"
 	"strings"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/mask"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
@@ -40,14 +42,7 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 
 	pages := &eventPages{}
 	defer pages.close()
-	lastProgress := time.Now()
-	answer, err := f.question.Ask(ctx, func(page []*audit.Entry, soFar auditlog.Answer) error {
-		if soFar.More && time.Since(lastProgress) >= progressInterval {
-			fmt.Fprintf(p.stderr, "%d events so far, back to %s UTC\n", soFar.Events, soFar.ReadBackTo.UTC().Format(time.DateTime))
-			lastProgress = time.Now()
-		}
-		return pages.add(page)
-	})
+	answer, isProxyID, err := p.findEvents(ctx, f, pages)
 
 	// Print the pages that have arrived, even if the search failed later on.
 	printer, notes := f.output(ctx, p)
@@ -56,15 +51,72 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 	}
 
 	if answer.Events == 0 {
-		explainNoEvents(ctx, notes, f.question, answer)
+		if err := f.question.Check(); err != nil { // the id is neither a UUID nor a load balancer's
+			explainNoEvents(ctx, p.stderr, f, answer)
+			fmt.Fprintln(p.stderr, "gateway audit:", err)
+			return cli.ErrUsage
+		}
+		explainNoEvents(ctx, notes, f, answer)
 		return nil
 	}
 
+	if isProxyID {
+		fmt.Fprintln(notes, "Found by the load balancer's X-Request-Id, not by the gateway's own request id.")
+	}
 	if answer.More {
 		fmt.Fprintf(notes, "These are the latest %d events. For older ones, raise --limit, or use --all.\n", answer.Events)
 	}
 	p.warnAboutMissingEvents(answer)
 	return nil
+}
+
+// findEvents adds the matching events to pages. If the gateway's own request id finds none, it tries the id as a load
+// balancer's, and sets isProxyID if that finds some.
+func (p process) findEvents(ctx context.Context, f auditFlags, pages *eventPages) (answer auditlog.Answer, isProxyID bool, err error) {
+	byProxyID, mayTry := f.byProxyID()
+	if isOwnForm := f.question.Check() == nil; !isOwnForm { // like the ids of nginx, which have no dashes
+		answer, err = p.searchHistory(ctx, byProxyID, pages)
+		return answer, answer.Events > 0, err
+	}
+
+	answer, err = p.searchHistory(ctx, f.question, pages)
+	if err != nil || answer.Events > 0 || !mayTry {
+		return answer, false, err
+	}
+
+	second, err := p.searchHistory(ctx, byProxyID, pages)
+	if second.Events == 0 {
+		return answer, false, err // the first answer also covers lock requests
+	}
+	return second, true, err
+}
+
+// byProxyID returns the question with its request id taken as a load balancer's, and whether to try that. A program that
+// reads JSON or CSV gets only what it has asked for. A key that was pasted by mistake must not get into a URL.
+func (f auditFlags) byProxyID() (q auditlog.Question, mayTry bool) {
+	q = f.question
+	id := q.Filters.Get("request_id")
+	isForProgram := f.asJSON || f.asCSV
+	if id == "" || isForProgram || mask.HasKey(id) || q.Filters.Has("proxy_request_id") {
+		return q, false
+	}
+
+	q.Filters = maps.Clone(q.Filters)
+	q.Filters.Del("request_id")
+	q.Filters.Set("proxy_request_id", id)
+	return q, true
+}
+
+// searchHistory runs one search, and prints its progress if it takes long.
+func (p process) searchHistory(ctx context.Context, q auditlog.Question, pages *eventPages) (auditlog.Answer, error) {
+	lastProgress := time.Now()
+	return q.Ask(ctx, func(page []*audit.Entry, soFar auditlog.Answer) error {
+		if soFar.More && time.Since(lastProgress) >= progressInterval {
+			fmt.Fprintf(p.stderr, "%d events so far, back to %s UTC\n", soFar.Events, soFar.ReadBackTo.UTC().Format(time.DateTime))
+			lastProgress = time.Now()
+		}
+		return pages.add(page)
+	})
 }
 
 // output returns the printer of events, and where notes for people go.
@@ -79,13 +131,17 @@ func (f auditFlags) output(ctx context.Context, p process) (eventPrinter, io.Wri
 }
 
 // explainNoEvents says why a search may have found nothing. A common mistake is a project's id in place of a request id.
-func explainNoEvents(ctx context.Context, out io.Writer, q auditlog.Question, answer auditlog.Answer) {
-	id := q.Filters.Get("request_id")
-	if id != "" && isProject(ctx, q.Admin, id) {
-		fmt.Fprintf(out, "No request has this id, but a project does. Use: gateway audit --project %s\n", id)
+func explainNoEvents(ctx context.Context, out io.Writer, f auditFlags, answer auditlog.Answer) {
+	id := f.question.Filters.Get("request_id")
+	if id != "" && isProject(ctx, f.question.Admin, id) {
+		fmt.Fprintf(out, "No request has this id, but a project does. Use: gateway audit --project %s\n", plain(id))
 		return
 	}
+
 	fmt.Fprintln(out, plain(strings.TrimSpace("No events found. "+answer.Coverage+" "+answer.Omitted)))
+	if id != "" && (f.asJSON || f.asCSV) {
+		fmt.Fprintln(out, "For a load balancer's X-Request-Id, use --proxy-request-id.")
+	}
 }
 
 // isProject reports whether the history has an event of a project with this id.
@@ -168,6 +224,10 @@ func (f auditFlags) check(flags *flag.FlagSet) error {
 		return errors.New("use either --all or --limit")
 	case f.asJSON && f.asCSV:
 		return errors.New("use either --json or --csv")
+	}
+
+	if q, mayTry := f.byProxyID(); mayTry { // a load balancer's id can have any form
+		return q.Check()
 	}
 	return f.question.Check()
 }

@@ -105,3 +105,25 @@ func TestEventPages_PrintOldestFirstThroughTheirFile(t *testing.T) {
 		t.Errorf("left behind: %v", left)
 	}
 }
+
+func TestAuditCommand_FindsTheIDOfALoadBalancer(t *testing.T) {
+	archive := auditlog.InMemory()
+	admin := httptest.NewServer(auditlog.Search{Archive: archive, Forwarded: configs.AuditAll})
+	defer admin.Close()
+	s := terminal{t: t}
+
+	for _, id := range []string{uuid.NewString(), "7f3c0e52b7a94d38c5e2a0917b3d4f86"} {
+		archive.Add(audit.NewEntry(audit.Event{
+			RequestID: uuid.NewString(), ProxyRequestID: id, Time: time.Now(), Operation: audit.Forward, Method: "GET", Path: "/orders", Status: 500,
+		}))
+		command := "audit --admin " + admin.URL + " " + id
+		s.succeeds(command, "/orders", "Found by the load balancer's X-Request-Id")
+
+		for _, format := range []string{" --json", " --csv"} {
+			got := s.run(strings.Fields(command + format)...)
+			if strings.Contains(got.stdout, "/orders") || !strings.Contains(got.stderr, "use --proxy-request-id") {
+				t.Errorf("gateway %s: want no event, and a hint on stderr, but got\n%s", command+format, got)
+			}
+		}
+	}
+}

@@ -95,7 +95,8 @@ func readProject(values url.Values, field *string, names *policy.Policy) error {
 func parseID(text string) (string, error) {
 	id, err := uuid.Parse(text)
 	if err != nil || !strings.EqualFold(id.String(), text) {
-		return "", errors.New("one UUID in its 36-character form; a project or a load balancer's id has a filter of its own")
+		return "", errors.New("one UUID in its 36-character form; a project has a filter of its own, " +
+			"and for a load balancer's id, use --proxy-request-id (proxy_request_id in a URL)")
 	}
 	return id.String(), nil
 }
