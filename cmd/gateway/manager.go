@@ -50,7 +50,8 @@ func (p process) managing(run func(context.Context, []string) error) func(contex
 
 		text := plain(mask.Tokens(err.Error()))
 		if hasStatus(err, http.StatusForbidden) {
-			text += "\nPut a manager's key into LOCKS_KEY. With gateway dev, run again: source gateway-data/env"
+			text += "\nPut a manager's key into LOCKS_KEY. With gateway dev, run again: source gateway-data/env" +
+				"\nIf it's there, check that every gateway has GATEWAY_REGISTRY. Without that, a route may refuse the call."
 		}
 		return errors.New(text)
 	}

@@ -289,3 +289,9 @@ func TestProjectFlag_PrefersTheNameAsItIsWritten(t *testing.T) {
 		}
 	}
 }
+
+func TestProject_NamesTheRegistryIfARouteRefusesTheCall(t *testing.T) {
+	g := startGateway(t, map[string]string{"GATEWAY_POLICY_FILE": writePolicy(t, "routes: {/: {auth: deny}}")})
+	s := terminal{t: t, environ: map[string]string{"LOCKS_URL": "http://" + g.public.Addr().String(), "LOCKS_KEY": g.key}}
+	s.fails("project add acme", "403", "GATEWAY_REGISTRY")
+}
