@@ -25,6 +25,7 @@ import (
 	"github.com/prometheus/prometheus/storage"
 	"github.com/prometheus/prometheus/util/annotations"
 
+	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
@@ -314,6 +315,8 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 		{[]string{"GatewayKeySetNotFetched"}, causeFailingIssuer},
 		{[]string{"GatewayClockDifference", "GatewayPoliciesDiffer", "GatewaySecretsDiffer"}, causeDifferences},
 		{[]string{"GatewayForwardingNearlyFull"}, causeFullUpstream},
+		{[]string{"GatewayCertificateExpiring"}, causeExpiryIn(24 * time.Hour)},
+		{[]string{"GatewayCertificateExpired"}, causeExpiryIn(-time.Hour)},
 	}
 
 	for name := range readAlerts(t) {
@@ -338,6 +341,14 @@ func causeAlerts(t *testing.T, all []alertCase) {
 				t.Errorf("firing: %v", firing)
 			}
 		})
+	}
+}
+
+func causeExpiryIn(left time.Duration) func(*testing.T, *prometheus) {
+	return func(t *testing.T, p *prometheus) {
+		end := time.Now().AddDate(0, 1, 0)
+		p.now = end.Add(-left)
+		p.scrape(startTLS(t, uuid.New(), certtest.New(t, end)))
 	}
 }
 
@@ -517,15 +528,19 @@ func TestMetrics_AreDocumented(t *testing.T) {
 	nearlyReachQuota(t, g)
 	useUpMonth(t, g)
 	_, metrics := g.adminGet("/metrics")
+	_, withTLS := startTLS(t, uuid.New(), certtest.Valid(t)).adminGet("/metrics")
+	metrics += withTLS
+
 	names := func(pattern, text string) (all []string) {
 		for _, match := range regexp.MustCompile(pattern).FindAllStringSubmatch(text, -1) {
 			all = append(all, match[1])
 		}
 		slices.Sort(all)
-		return all
+		return slices.Compact(all)
 	}
 	firstCells := strings.Join(names(`(?m)^\| ([^|]+)`, contents(t, "../docs/metrics.md")), " ")
 	shown, listed := names(`(?m)^# TYPE (gateway_\w+)`, metrics), names("`(gateway_\\w+)", firstCells)
+	listed = slices.DeleteFunc(listed, func(name string) bool { return strings.HasPrefix(name, "gateway_postgres_") }) // see postgres_test.go
 	if !slices.Equal(shown, listed) {
 		t.Errorf("/metrics has %v\ndocs/metrics.md has %v", shown, listed)
 	}

@@ -1,13 +1,17 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"crypto/x509"
 	"errors"
 	"fmt"
+	"io"
 	"iter"
+	"log/slog"
 	"slices"
+	"strings"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/otlp"
@@ -21,8 +25,8 @@ import (
 	"github.com/project-locks/gateway/internal/storeerr"
 )
 
-// check is gateway check. It loads the settings, and tries what they name: keys, tracing, audit log, store,
-// registry and upstreams.
+// check is gateway check. It loads the settings, and tries what they name: keys, certificate, tracing, audit log,
+// store, registry and upstreams.
 func (p process) check(ctx context.Context, args []string) error {
 	flags := p.flags("check")
 	strict := strictFlag(flags)
@@ -41,7 +45,10 @@ func (p process) check(ctx context.Context, args []string) error {
 	report, storeErr := checkStores(ctx, settings)
 	warnings := slices.Concat(ineffective.All(settings), projects.findings(), report.warnings)
 	p.warn(warnings)
-	err = errors.Join(open.CheckKeys(ctx, settings), checkTracing(ctx), checkAudit(settings), storeErr, registryErr, checkUpstream(ctx, settings))
+	err = errors.Join(
+		open.CheckKeys(ctx, settings), checkCertificate(settings), checkTracing(ctx), checkAudit(settings),
+		storeErr, registryErr, checkUpstream(ctx, settings),
+	)
 	if err != nil {
 		return err
 	}
@@ -55,6 +62,11 @@ func (p process) check(ctx context.Context, args []string) error {
 	}
 	for _, u := range upstreams(settings) {
 		fmt.Fprintf(p.stdout, "upstream %s accepts connections\n", u)
+	}
+
+	routes := slices.Clone(routing.New(settings, settings.Policy).Routes())
+	if forwarded := slices.DeleteFunc(routes, func(r *routing.Route) bool { return !r.HasUpstream() }); len(forwarded) > 0 {
+		printOpenPaths(p.stdout, forwarded)
 	}
 
 	return checkStrict(*strict, warnings)
@@ -71,6 +83,23 @@ func checkRegistry(ctx context.Context, settings configs.Settings) (projects kno
 		return projects, "", fmt.Errorf("GATEWAY_REGISTRY: %w", projects.unseen)
 	}
 	return projects, fmt.Sprintf("can be read; projects in it: %d", projects.registry.Status().Projects), nil
+}
+
+func checkCertificate(settings configs.Settings) error {
+	if settings.TLSCert == "" {
+		return nil
+	}
+
+	certificate, err := configs.OpenCertificateWith(settings.TLSCert, settings.TLSKey, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return fmt.Errorf("GATEWAY_TLS_CERT: %w", err)
+	}
+	defer certificate.Close() //nolint:errcheck // only read
+
+	if err := open.CheckCertificate(certificate); err != nil {
+		return fmt.Errorf("%w, so clients refuse to connect; replace it, or correct this machine's clock", err)
+	}
+	return nil
 }
 
 func checkTracing(ctx context.Context) error {
@@ -130,4 +159,15 @@ func certificateAdvice(err error) string {
 		return "; see " + page
 	}
 	return ""
+}
+
+// printOpenPaths lists the routes that need no credential. No project's limits apply to a request without one.
+func printOpenPaths(out io.Writer, routes []*routing.Route) {
+	var names []string
+	for _, r := range routes {
+		if !r.NeedsCredential() {
+			names = append(names, cmp.Or(r.Prefix, "all other paths"))
+		}
+	}
+	fmt.Fprintln(out, "no credential needed for:", cmp.Or(strings.Join(names, ", "), "no path"))
 }

@@ -253,6 +253,27 @@ groups:
           description: >-
             The last good ones stay active, so a secret that was removed still works. The gateway's log shows the error.
 
+      # Certificates are usually renewed with a third of their lifetime left, so a short-lived one gets until its last quarter.
+      - alert: GatewayCertificateExpiring
+        expr: |
+          (gateway_certificate_not_after_timestamp_seconds - time() > 0) < clamp_max(
+            (gateway_certificate_not_after_timestamp_seconds - gateway_certificate_not_before_timestamp_seconds) / 4,
+            14 * 86400
+          )
+        labels:
+          severity: warning
+        annotations:
+          summary: The TLS certificate of gateway {{ $labels.instance }} expires in {{ $value | humanizeDuration }}
+          description: Renew the files in GATEWAY_TLS_CERT and GATEWAY_TLS_KEY. The gateway needs no restart.
+
+      - alert: GatewayCertificateExpired
+        expr: gateway_certificate_not_after_timestamp_seconds <= time()
+        labels:
+          severity: critical
+        annotations:
+          summary: The TLS certificate of gateway {{ $labels.instance }} has expired
+          description: Clients refuse to connect. Renew the files in GATEWAY_TLS_CERT and GATEWAY_TLS_KEY.
+
       - alert: GatewayPoliciesDiffer
         expr: count by (job) (count by (job, version) (gateway_policy_info)) > 1
         for: 5m

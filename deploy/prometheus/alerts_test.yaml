@@ -54,3 +54,14 @@ tests:
       - {expr: &failed 'count by (project) (ALERTS{alertstate="firing"})', eval_time: 9m, exp_samples: []}
       - {expr: *failed, eval_time: 10m, exp_samples: [{labels: '{project="a"}', value: 1}]}
       - {expr: *failed, eval_time: 21m, exp_samples: []}
+
+  - name: a certificate for 90 days warns 14 days ahead, and one for 6 days 36 hours ahead
+    interval: 1m
+    input_series: # both reach that point after ten minutes
+      - {series: 'gateway_certificate_not_before_timestamp_seconds{instance="90 days"}', values: -6565800x20}
+      - {series: 'gateway_certificate_not_after_timestamp_seconds{instance="90 days"}', values: 1210200x20}
+      - {series: 'gateway_certificate_not_before_timestamp_seconds{instance="6 days"}', values: -388200x20}
+      - {series: 'gateway_certificate_not_after_timestamp_seconds{instance="6 days"}', values: 130200x20}
+    promql_expr_test:
+      - {expr: *firing, eval_time: 9m, exp_samples: []}
+      - {expr: *firing, eval_time: 11m, exp_samples: [{labels: '{alertname="GatewayCertificateExpiring"}', value: 2}]}

@@ -53,6 +53,6 @@ func (g *Gateway) openPasswords() error {
 		return fmt.Errorf("GATEWAY_ADMIN_PASSWORD_FILE: %w", err)
 	}
 
-	g.follow(file)
+	g.followAndReport("GATEWAY_ADMIN_PASSWORD_FILE", file)
 	return nil
 }

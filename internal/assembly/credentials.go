@@ -33,7 +33,7 @@ func (g *Gateway) openCredentials() (*auth.Cache, error) {
 	if err != nil {
 		return nil, err
 	}
-	g.follow(keyFiles)
+	g.followAndReport(g.keyFileSettings(), keyFiles)
 	g.secretFingerprints = verifier.SecretFingerprints
 	g.metrics.MustRegister(telemetry.NewSecrets(verifier.SecretFingerprints))
 	g.metrics.MustRegister(telemetry.NewFiles("keys", keyFiles.Status))
@@ -42,6 +42,17 @@ func (g *Gateway) openCredentials() (*auth.Cache, error) {
 		return nil, err
 	}
 	return auth.NewCache(verifier, time.Now)
+}
+
+// keyFileSettings names the settings that have files with signing keys.
+func (g *Gateway) keyFileSettings() string {
+	switch {
+	case g.settings.JWKSFile == "":
+		return "GATEWAY_JWT_SECRET_FILE"
+	case g.settings.JWTSecretFile == "":
+		return "GATEWAY_JWKS_FILE"
+	}
+	return "GATEWAY_JWT_SECRET_FILE or GATEWAY_JWKS_FILE"
 }
 
 func (g *Gateway) openIssuers() {

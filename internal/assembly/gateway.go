@@ -22,6 +22,7 @@ import (
 	"github.com/project-locks/gateway/internal/records"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/setup/password"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -67,8 +68,9 @@ type Gateway struct {
 	opening sync.Mutex // held by New, so that a reload of the policy waits for all parts
 	openErr error      // why New has failed
 
-	reload       []func()       // functions that Reload calls
-	closers      []func() error // functions that close the parts, in the order in which those were opened
+	files        []followedFiles // reloaded files other than the policy
+	reload       []func()        // functions that Reload calls
+	closers      []func() error  // functions that close the parts, in the order in which those were opened
 	closed       sync.Once
 	servedAdmin  atomic.Pointer[string] // address of the admin listener; nil until Serve
 	shuttingDown atomic.Bool
@@ -170,4 +172,17 @@ func (g *Gateway) follow(file interface {
 }) {
 	g.closeLater(file)
 	g.reload = append(g.reload, file.Reload)
+}
+
+// followedFiles are files that are reloaded together.
+type followedFiles struct {
+	*reload.Files
+
+	settings string // names of the settings that have their paths
+}
+
+// followAndReport is like follow, and also makes a refused version a problem.
+func (g *Gateway) followAndReport(settings string, files *reload.Files) {
+	g.follow(files)
+	g.files = append(g.files, followedFiles{files, settings})
 }

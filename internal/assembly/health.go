@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -15,10 +16,12 @@ func (g *Gateway) problems() []health.Problem {
 	return slices.Concat(
 		g.storeProblems(),
 		g.recoveryProblems(),
+		g.certificateProblems(),
 		g.records.Traffic.Problems(),
 		health.AuditLogUnwritten.Of(g.audit.Err()),
 		health.AuditLogNotReopened.Of(g.auditFile.Err()),
 		g.policyProblems(),
+		g.fileProblems(),
 		g.keyProblems(),
 		g.registryProblems(),
 		g.records.Problems(),
@@ -58,6 +61,24 @@ func (g *Gateway) policyProblems() []health.Problem {
 		return nil
 	}
 	return []health.Problem{health.PolicyRefused.About(status.Version, status.LastError)}
+}
+
+// fileProblems is policyProblems for the other files that the gateway follows.
+func (g *Gateway) fileProblems() (all []health.Problem) {
+	for _, file := range g.files {
+		if refusal := file.Status().LastError; refusal != "" {
+			all = append(all, health.FileRefused.About(file.settings, refusal))
+		}
+	}
+	return all
+}
+
+// certificateProblems returns a problem while clients would refuse the certificate because of its dates.
+func (g *Gateway) certificateProblems() []health.Problem {
+	if !g.isServing() { // an embedding app terminates TLS itself
+		return nil
+	}
+	return health.CertificateInvalid.Of(open.CheckCertificate(g.certificate))
 }
 
 // keyProblems returns a problem for each key set that can't be fetched. An issuer's keys don't affect readiness: a

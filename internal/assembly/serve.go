@@ -3,6 +3,7 @@ package assembly
 import (
 	"context"
 	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
@@ -53,9 +55,10 @@ func (g *Gateway) openCertificate() (err error) {
 		if g.certificate, err = configs.OpenCertificateWith(g.settings.TLSCert, g.settings.TLSKey, g.log); err != nil {
 			return err
 		}
+		g.metrics.MustRegister(telemetry.NewCertificate(func() *x509.Certificate { return open.Leaf(g.certificate) }))
 	}
 
-	g.follow(g.certificate)
+	g.followAndReport("GATEWAY_TLS_CERT or GATEWAY_TLS_KEY", g.certificate.Files)
 	g.metrics.MustRegister(telemetry.NewFiles("certificate", g.certificate.Status))
 	return nil
 }

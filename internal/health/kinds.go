@@ -47,6 +47,13 @@ var (
 		Help:      "docs/outages.md#a-server-is-full",
 	})
 
+	CertificateInvalid = define(Kind{
+		Code:      "certificate_invalid",
+		Title:     "the TLS certificate isn't valid, so clients refuse to connect",
+		Meanwhile: "Connections that are already open still work.",
+		Advice:    "Replace the files in GATEWAY_TLS_CERT and GATEWAY_TLS_KEY. The gateway needs no restart.",
+		Help:      otherNotices,
+	})
 	RouteFailing = define(Kind{
 		Code:      "route_failing",
 		Title:     "most requests of a route fail",
@@ -145,6 +152,13 @@ var (
 		Title:     "the changed GATEWAY_POLICY_FILE was refused, so version %s still applies",
 		Meanwhile: "Customers are served under the last good version.",
 		Advice:    "Correct the file.",
+		Help:      otherNotices,
+	})
+	FileRefused = define(Kind{
+		Code:      "file_refused",
+		Title:     "the changed %s was refused",
+		Meanwhile: "The last good version still applies.",
+		Advice:    "Correct the file. Until then, the gateway can't start again.",
 		Help:      otherNotices,
 	})
 	KeysUnread = define(Kind{

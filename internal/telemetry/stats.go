@@ -2,6 +2,7 @@ package telemetry
 
 import (
 	"cmp"
+	"crypto/x509"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -58,6 +59,15 @@ func NewFiles(name string, read func() reload.Status) prometheus.Collector {
 		to <- metric.Counter("gateway_"+name+"_reload_failures_total", "Failed reloads of the "+name+" files.", s.Failures)
 		to <- metric.Gauge("gateway_"+name+"_last_reload_successful",
 			"0 while a "+name+" file is invalid and the last good version stays active, otherwise 1.", boolToFloat(s.LastError == ""))
+	})
+}
+
+// NewCertificate shows when the TLS certificate is valid. With both ends, an alert can adapt to its lifetime.
+func NewCertificate(current func() *x509.Certificate) prometheus.Collector {
+	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
+		c := current()
+		to <- metric.Gauge("gateway_certificate_not_before_timestamp_seconds", "Unix time when the TLS certificate becomes valid.", c.NotBefore.Unix())
+		to <- metric.Gauge("gateway_certificate_not_after_timestamp_seconds", "Unix time when the TLS certificate expires.", c.NotAfter.Unix())
 	})
 }
 

@@ -6,9 +6,15 @@
 //
 //  1. A problem is hidden if the same gateway has another one that it may follow from. That one's notice names it.
 //  2. Problems with the same code and subject become one notice, which names their gateways unless all have it.
+//     It shows the cause that the first of those gateways reports.
 //  3. The most urgent notices come first, and each kind has only a few.
 //
-// Package health has the kinds, with their texts and what they follow from.
+// Package health has the kinds, with their texts and what they follow from. In short:
+//
+//   - Leases or releases that can't be restored hide an unavailable store.
+//   - An unavailable store hides a registry that is down, and routes that get the gateway's own 503.
+//   - An unavailable or full store, or a registry that is down, hides failing records. Those also hide each other.
+//   - A failing route hides failing instances.
 package status
 
 import (

@@ -1,0 +1,35 @@
+package open
+
+import (
+	"crypto/x509"
+	"fmt"
+	"time"
+
+	"github.com/project-locks/gateway/configs"
+)
+
+// Leaf returns the current certificate without its chain, or nil without TLS.
+func Leaf(c *configs.Certificate) *x509.Certificate {
+	current, _ := c.Get(nil) // never fails
+	if current == nil {
+		return nil
+	}
+	return current.Leaf
+}
+
+// CheckCertificate returns an error if the public listener's certificate has expired, or isn't valid yet. It ignores the
+// chain, because clients may know another path to a CA.
+func CheckCertificate(c *configs.Certificate) error {
+	leaf := Leaf(c)
+	if leaf == nil {
+		return nil
+	}
+
+	switch now := time.Now(); {
+	case now.After(leaf.NotAfter):
+		return fmt.Errorf("GATEWAY_TLS_CERT expired at %s UTC", leaf.NotAfter.UTC().Format(time.DateTime))
+	case now.Before(leaf.NotBefore):
+		return fmt.Errorf("GATEWAY_TLS_CERT isn't valid before %s UTC", leaf.NotBefore.UTC().Format(time.DateTime))
+	}
+	return nil
+}
