@@ -3,6 +3,7 @@ package deploy
 import (
 	"io/fs"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -13,46 +14,69 @@ import (
 // reference matches the path of a page, with an anchor after it or its heading in quotes in front.
 var reference = regexp.MustCompile(`(?:\\?"([A-Z][^"\\]+)\\?"\s+in\s+)?\b(docs/[\w-]+\.md)(?:#([\w-]+))?`)
 
+// releases has the commits of the releases whose links to the manual have to keep working.
+var releases = map[string]string{"0.7.0": "3996f59d", "0.8.0": "9e0145a1"}
+
 func TestDocs_HaveThePagesThatMessagesAndAlertsName(t *testing.T) {
 	found := 0
 	for _, path := range sources(t) {
-		for _, m := range reference.FindAllStringSubmatch(read(t, path), -1) {
-			found++
-			title, page, anchor := strings.Join(strings.Fields(m[1]), " "), m[2], m[3]
-			if title != "" {
-				anchor = anchors("# " + title)[0]
-			}
-			text, err := os.ReadFile(filepath.Join("..", page))
-			if err != nil {
-				t.Errorf("%s: %v", path, err)
-			} else if anchor != "" && !slices.Contains(anchors(string(text)), anchor) {
-				t.Errorf("%s: %s has no heading #%s", path, page, anchor)
-			}
-		}
+		found += checkReferences(t, path, read(t, path))
 	}
 	if found == 0 {
 		t.Error("no file names a page")
 	}
 }
 
-// The messages of a released gateway, and alert rules that users have loaded, still cite these.
+// The messages of a released gateway, and the alerts and other files that users have copied, still cite the manual.
+// If a topic moves, keep its heading, with a link to the new place.
 func TestDocs_KeepTheHeadingsThatReleasesName(t *testing.T) {
-	for page, named := range map[string][]string{
-		"docs/forwarding.md": {"limits-for-forwarded-requests"},
-		"docs/postgres.md":   {"failover"},
-		"docs/registry.md":   {"after-a-restore", "when-the-database-is-down"},
-		"docs/outages.md": {
-			"a-gateway-has-fallen-silent", "a-job-has-failed-or-is-overdue", "a-route-fails", "a-server-is-full", "after-a-loss-of-data",
-			"messages-about-redis", "most-customers-are-refused", "other-notices", "records-cant-be-written", "the-registry-is-down",
-			"when-the-store-is-down",
-		},
-	} {
-		for _, anchor := range named {
-			if !slices.Contains(anchors(read(t, page)), anchor) {
-				t.Errorf("%s has lost the heading #%s, which 0.7.0 cites: keep it, with a link to the new place", page, anchor)
-			}
+	codeComment := regexp.MustCompile(`(?m)^\s*//.*`) // users don't see these
+
+	for version, commit := range releases {
+		found := 0
+		files := git(t, "grep", "--files-with-matches", "docs/", commit, "--", ":!*.md", ":!*_test.go", ":!*/tests/*")
+		for file := range strings.FieldsSeq(files) {
+			text := codeComment.ReplaceAllString(git(t, "show", file), "")
+			found += checkReferences(t, version+" at "+file, text)
+		}
+		if found == 0 {
+			t.Errorf("no file of %s names a page", version)
 		}
 	}
+}
+
+// checkReferences fails the test for each page or heading that a text cites and the manual lacks. It returns the number
+// of references.
+func checkReferences(t *testing.T, source, text string) int {
+	t.Helper()
+	references := reference.FindAllStringSubmatch(text, -1)
+	for _, m := range references {
+		title, page, anchor := strings.Join(strings.Fields(m[1]), " "), m[2], m[3]
+		if title != "" {
+			anchor = anchors("# " + title)[0]
+		}
+
+		content, err := os.ReadFile(filepath.Join("..", page))
+		if err != nil {
+			t.Errorf("%s cites %s: %v", source, page, err)
+		} else if anchor != "" && !slices.Contains(anchors(string(content)), anchor) {
+			t.Errorf("%s cites %s#%s, but the page has no such heading", source, page, anchor)
+		}
+	}
+	return len(references)
+}
+
+// git returns the output of a git command in the repository's root.
+func git(t *testing.T, args ...string) string {
+	t.Helper()
+	command := exec.CommandContext(t.Context(), "git", args...) //nolint:gosec // our own arguments
+	command.Dir = ".."
+
+	out, err := command.CombinedOutput()
+	if err != nil {
+		t.Fatalf("%v: %v: %s\nthe test needs a full clone: run `git fetch --unshallow`", command, err, out)
+	}
+	return string(out)
 }
 
 // sources returns the paths of all files that may name a page, other than pages.
