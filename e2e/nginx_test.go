@@ -20,15 +20,15 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// edgeManual returns the code of docs/edge.md in a language.
-func edgeManual(t *testing.T, language string) string {
-	return strings.Join(codeBlocks(t, "../docs/edge.md", language), "")
+// nginxRecipe returns the code of the manual's recipe in a language.
+func nginxRecipe(t *testing.T, language string) string {
+	return strings.Join(codeBlocks(t, pageSection(t, "../docs/deploying.md", "Behind nginx"), language), "")
 }
 
-// exportedByEdgeManual returns the settings that the manual exports.
-func exportedByEdgeManual(t *testing.T) settings {
+// settingsBehindNginx returns the settings that the recipe exports.
+func settingsBehindNginx(t *testing.T) settings {
 	exported := settings{}
-	for _, match := range regexp.MustCompile(`(?m)^export (\w+)=(\S+)$`).FindAllStringSubmatch(edgeManual(t, "sh"), -1) {
+	for _, match := range regexp.MustCompile(`(?m)^export (\w+)=(\S+)$`).FindAllStringSubmatch(nginxRecipe(t, "sh"), -1) {
 		exported[match[1]] = match[2]
 	}
 	return exported
@@ -40,16 +40,8 @@ func startManualNginx(t *testing.T, g *gateway, replacements ...string) string {
 	t.Helper()
 	front := redistest.FreeAddr(t)
 	replacements = append(replacements, "listen 80", "listen "+front, "127.0.0.1:8080", strings.TrimPrefix(g.public, "http://"))
-	startNginx(t, "", strings.NewReplacer(replacements...).Replace(edgeManual(t, "nginx")))
+	startNginx(t, "", strings.NewReplacer(replacements...).Replace(nginxRecipe(t, "nginx")))
 	return front
-}
-
-func TestEdge_PolicyOfTheManualIsSound(t *testing.T) {
-	t.Parallel()
-	r := call(t, exportedByEdgeManual(t), "", "policy", "check", "--strict", writeFile(t, "policy.yaml", edgeManual(t, "yaml")))
-	if r.code != 0 || !strings.HasSuffix(r.stdout, "no credential needed for: /webhooks\n") {
-		t.Errorf("%+v", r)
-	}
 }
 
 func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
@@ -63,7 +55,7 @@ func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
 		_ = r.Header.Write(w) // the client sees whether it worked
 	}))
 	t.Cleanup(api.Close)
-	given := exportedByEdgeManual(t)
+	given := settingsBehindNginx(t)
 	given["GATEWAY_UPSTREAM"], given["GATEWAY_PROXY_AUTH"], given["GATEWAY_AUDIT_FORWARDED"] = api.URL, "required", "all"
 	g := start(t, given)
 	front := startManualNginx(t, g, "rate=100r/s", "rate=1r/m", "burst=100", "burst=1") // two requests pass
@@ -112,7 +104,7 @@ func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
 func TestEdge_NginxKeepsTheRegistryFromStrangers(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	g, manager := startShopGateway(t, exportedByEdgeManual(t))
+	g, manager := startShopGateway(t, settingsBehindNginx(t))
 	front := startManualNginx(t, g)
 
 	for _, c := range []struct{ from, path, want string }{
@@ -144,7 +136,7 @@ func TestEdge_BehindNginxALargeUploadArrivesAsItIsSent(t *testing.T) {
 	}))
 	t.Cleanup(api.Close)
 
-	given := exportedByEdgeManual(t)
+	given := settingsBehindNginx(t)
 	given["GATEWAY_UPSTREAM"] = api.URL
 	front := &gateway{public: "http://" + startManualNginx(t, start(t, given))}
 

@@ -30,6 +30,27 @@ func codeBlocks(t *testing.T, page, language string) (blocks []string) {
 	return blocks
 }
 
+// pageSection returns the path of a file with one section of a page.
+func pageSection(t *testing.T, page, title string) string {
+	t.Helper()
+	_, section, found := strings.Cut(contents(t, page), "## "+title+"\n")
+	if !found {
+		t.Fatalf("%s has no section %q", page, title)
+	}
+
+	section, _, _ = strings.Cut(section, "\n## ")
+	return writeFile(t, "section.md", section)
+}
+
+// withFreePorts replaces each of these ports in a script with a free one.
+func withFreePorts(t *testing.T, script string, ports ...string) string {
+	for _, port := range ports {
+		_, free, _ := net.SplitHostPort(redistest.FreeAddr(t))
+		script = regexp.MustCompile(`\b`+port+`\b`).ReplaceAllString(script, free)
+	}
+	return script
+}
+
 // asAPerson has what a person does without being told, by the command after which they do it.
 var asAPerson = []string{
 	"gateway dev\n", "gateway dev & until [ -s gateway-data/env ]; do kill -0 $!; sleep 0.1; done; kill $!; wait $!\n",
@@ -53,6 +74,14 @@ wait $FIRST
 for i in 1 2; do test "$(status /locks/demo "$LOCKS_KEY")" = '200 '; done
 export GATEWAY_ADMIN_ADDR=127.0.0.1:9091
 until gateway usage --csv | grep shop; do sleep 0.3; done
+gateway audit --project shop --path /orders --status 200 --json
+`
+
+// afterTheRegistry registers a customer through the load balancer. It needs a manager's key in MANAGER_KEY.
+const afterTheRegistry = `
+manage() { SSL_CERT_FILE=cert.pem LOCKS_KEY=$MANAGER_KEY gateway "$@"; }
+manage project add acme plan=free
+test "$(status /orders/1 "$(manage key issue acme --permissions orders)")" = '200 '
 until gateway usage --month this --csv | grep ',acme,.*,free,1000,'; do sleep 0.3; done
 
 # A stranger has the manager's key. No spelling of the path may get it into the registry.
@@ -63,7 +92,6 @@ for path in /registry/projects $LOCKS_URL/registry/projects /Registry/projects /
   response=$(ask 127.0.0.2 $path)
   test -n "$response" -a "${response/acme/}" = "$response"
 done
-gateway audit --project shop --path /orders --status 200 --json
 `
 
 // TestProduction_PathOfTheManual runs all commands of docs/production.md in one shell, with other ports.
@@ -71,47 +99,57 @@ func TestProduction_PathOfTheManual(t *testing.T) {
 	t.Parallel()
 	cases := together(t)
 	defer cases.wait()
-	cases.run("redis", func(t *testing.T) {
-		_, port, _ := net.SplitHostPort(redistest.FreeAddr(t))
-		followProductionPath(t, true, "6380", port)
+
+	path := strings.Join(codeBlocks(t, productionPage, "sh"), "")
+	if !strings.HasSuffix(path, "\ngateway check --strict\n") {
+		t.Fatal("the path doesn't end with gateway check --strict")
+	}
+	path += afterThePath
+
+	cases.run("Redis alone", func(t *testing.T) { followProductionPath(t, path) })
+	cases.run("usage and registry in PostgreSQL", func(t *testing.T) {
+		followProductionPath(t, withPostgres(t, path, "GATEWAY_AUDIT_HISTORY"))
 	})
-	cases.run("postgres", func(t *testing.T) { followProductionPath(t, false) })
+	cases.run("everything in PostgreSQL", func(t *testing.T) {
+		followProductionPath(t, withPostgres(t, path, "GATEWAY_STORE"))
+	})
 }
 
-// followProductionPath runs the page, with or without its block for Redis. replacements are pairs of old and new text.
-func followProductionPath(t *testing.T, withRedis bool, replacements ...string) {
+// withPostgres adds the steps of docs/postgres.md and docs/registry.md to the path. The registry and the given variable
+// both name the new database.
+func withPostgres(t *testing.T, path, variable string) string {
 	server := pgtest.Start(t)
 	server.Exec(t, "ALTER DATABASE postgres OWNER TO postgres; DROP USER gateway") // the page creates it
-	replacements = append(replacements, "127.0.0.1:5432", server.Addr,
-		"sudo -u postgres psql", "psql -v ON_ERROR_STOP=1 postgres://postgres@"+server.Addr)
 
+	postgresURL := regexp.MustCompile(`postgres://\S+`)
+	setUp := pageSection(t, "../docs/postgres.md", "Setting it up")
+	database := strings.Replace(postgresURL.FindString(codeBlocks(t, setUp, "sh")[0]), "localhost:5432", server.Addr, 1)
+	create := fmt.Sprintf("psql -v ON_ERROR_STOP=1 postgres://postgres@%s <<'END'\n%sEND\n", server.Addr, codeBlocks(t, setUp, "sql")[0])
+
+	turnOn := codeBlocks(t, pageSection(t, "../docs/registry.md", "Turning it on"), "sh")
+	variables := variable + "=" + database + "\n" + postgresURL.ReplaceAllString(turnOn[0], database)
+	managerKey := "MANAGER_KEY=$(" + turnOn[1] + ")"
+
+	// The project that asAPerson adds to the policy is the manager.
+	path = strings.NewReplacer(
+		"source gateway.env; ", "source gateway.env\n"+variables,
+		"\nroutes:\n", "\nplans: {free: {requests_per_month: 1000}}\nroutes:\n",
+	).Replace(path)
+	return create + path + managerKey + afterTheRegistry
+}
+
+func followProductionPath(t *testing.T, script string) {
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		fmt.Fprintf(w, "the API got %s over %s\n", r.URL.Path, r.Header.Get("X-Forwarded-Proto")) //nolint:gosec // only curl reads it
 	}))
 	defer api.Close()
-	public, admin := redistest.FreeAddr(t), redistest.FreeAddr(t)
-	replacements = append(replacements, "http://127.0.0.1:3000", api.URL)
-	for port, address := range map[string]string{
-		"8080": public, "9090": admin, "8081": redistest.FreeAddr(t), "9091": redistest.FreeAddr(t), "8443": redistest.FreeAddr(t),
-	} {
-		_, free, _ := net.SplitHostPort(address)
-		replacements = append(replacements, port, free)
-	}
 
-	var script strings.Builder
-	for _, block := range codeBlocks(t, productionPage, "sh") {
-		if withRedis || !strings.Contains(block, "redis-server") {
-			script.WriteString(block)
-		}
-	}
-	if !strings.HasSuffix(script.String(), "\ngateway check --strict\n") {
-		t.Fatal("the path doesn't end with gateway check --strict")
-	}
-	text := strings.NewReplacer(append(replacements, asAPerson...)...).Replace(script.String() + afterThePath)
-	out := runShell(t, text, "GATEWAY_ADDR="+public, "GATEWAY_ADMIN_ADDR="+admin, "GATEWAY_STORE_TIMEOUT=20s")
+	const defaults = "export GATEWAY_ADDR=127.0.0.1:8080 GATEWAY_ADMIN_ADDR=127.0.0.1:9090\n"
+	script = withFreePorts(t, defaults+strings.NewReplacer(asAPerson...).Replace(script), "6380", "8080", "9090", "8081", "9091", "8443")
+	out := runShell(t, strings.ReplaceAll(script, "http://127.0.0.1:3000", api.URL), "GATEWAY_STORE_TIMEOUT=20s")
 
 	for _, want := range []string{
-		"I hold the lock\n", "the API got /orders over https\n", "the API got /orders/1 ", `"code":"forbidden"`, "worker's key: 403",
+		"I hold the lock\n", "the API got /orders over https\n", `"code":"forbidden"`, "worker's key: 403",
 		"policy and keys are valid", "30 days", `"key_id":"shop-1"`, `"proxy_request_id":"`,
 	} {
 		if !strings.Contains(out, want) {

@@ -11,14 +11,17 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// afterMakeRun starts what make run does, in a data folder from before the registry. The log may not exist yet,
-// so grep needs -s. Otherwise its error message would end up in the output that the tests check.
+// makeRun starts what make run does. The log may not exist yet, so grep needs -s. Otherwise its error message would end
+// up in the output that the tests check.
+const makeRun = `gateway dev > dev.log 2>&1 &
+until grep -qs 'gateway run demo' dev.log; do kill -0 $!; sleep 0.1; done
+`
+
+// afterMakeRun starts it in a data folder from before the registry.
 const afterMakeRun = `
 mkdir -m 700 gateway-data
 (umask 077; openssl rand -hex 26 > gateway-data/secret; echo 'export LOCKS_KEY=sk-of-an-earlier-start' > gateway-data/env)
-gateway dev > dev.log 2>&1 &
-until grep -qs 'gateway run demo' dev.log; do kill -0 $!; sleep 0.1; done
-`
+` + makeRun
 
 func TestReadme_LockAPI(t *testing.T) {
 	t.Parallel()
@@ -73,26 +76,23 @@ func TestReadme_OneCommand(t *testing.T) {
 	}
 }
 
-func TestReadme_OneCustomer(t *testing.T) {
+func TestReadme_ARateLimit(t *testing.T) {
 	t.Parallel()
+	const stop = "kill $!; wait $!; rm dev.log\n"
+	script := stop + strings.Replace(withStatusChecks(t, readmeSection(t, "A rate limit"), 2), "make run\n", makeRun, 1)
 
-	// The quota is for one clock minute, so both requests have to be in the same one.
+	// The limit is for one clock minute, so both requests have to be in the same one.
 	const earlyInAMinute = "until [ $(date +%-S) -lt 45 ]; do sleep 1; done\n"
-	script := strings.Replace(withStatusChecks(t, readmeSection(t, "One customer"), 2), "curl ", earlyInAMinute+"curl ", 1)
+	got := runReadme(t, strings.Replace(script, "curl ", earlyInAMinute+"curl ", 1))
 
-	runReadme(t, script+"gateway audit --project acme > /dev/null\n")
+	if want := "refused by locks_per_minute (1 of 1)"; !strings.Contains(got, want) {
+		t.Errorf("the commands printed\n%swant an audit event with %q", got, want)
+	}
 }
 
-// readmeSection returns the path of a file with one section of the README.
 func readmeSection(t *testing.T, title string) string {
 	t.Helper()
-	_, section, found := strings.Cut(contents(t, "../README.md"), "\n## "+title+"\n")
-	if !found {
-		t.Fatalf("the README has no section %q", title)
-	}
-
-	section, _, _ = strings.Cut(section, "\n## ")
-	return writeFile(t, "section.md", section)
+	return pageSection(t, "../README.md", title)
 }
 
 // withStatusChecks returns a section's commands. Each one with a status as its comment has to print that status.

@@ -1,0 +1,31 @@
+package e2e
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// TestQuickStart_LeadsToARefusalAndItsAuditEvent runs all commands of the page in one shell, with other ports.
+func TestQuickStart_LeadsToARefusalAndItsAuditEvent(t *testing.T) {
+	t.Parallel()
+	const page = "../docs/quickstart.md"
+	const alreadyBuilt = `make() { test "$*" = build; }` + "\n"
+	const afterwards = `
+test -n "$ID"
+echo "without a key: $(curl -s -o /dev/null -w '%{http_code}' http://$GATEWAY_ADDR)"
+`
+	script := withFreePorts(t, strings.Join(codeBlocks(t, page, "sh"), ""), "3000", "6380", "8080", "9090")
+
+	out := runShell(t, alreadyBuilt+script+afterwards, "TMPDIR="+t.TempDir(), "GATEWAY_STORE_TIMEOUT=20s")
+
+	event := regexp.MustCompile("refused by [^`]+").FindString(contents(t, page))
+	if event == "" {
+		t.Fatal("the page doesn't quote the audit event")
+	}
+	for _, want := range []string{`{"status":"ok"`, "Hello from the API\nHello from the API\n", "error: 429", event, "without a key: 401"} {
+		if !strings.Contains(out, want) {
+			t.Errorf("the page's commands printed\n%swant %q in that", out, want)
+		}
+	}
+}
