@@ -23,11 +23,11 @@ type Settings struct {
 	StoreTimeout    time.Duration `env:"GATEWAY_STORE_TIMEOUT" envDefault:"2s" doc:"Timeout of one store operation, 10ms to 30s. After that, a lock request gets 503."`
 	JWTSecret       Secret        `env:"GATEWAY_JWT_SECRET" doc:"HS256 secret that signs and verifies credentials, at least 32 bytes."`
 	JWTSecretFile   string        `env:"GATEWAY_JWT_SECRET_FILE" path:"read" doc:"File with the secret, instead of GATEWAY_JWT_SECRET. With one on each line, the first signs and all verify."`
-	JWKSFile        string        `env:"GATEWAY_JWKS_FILE" path:"read" doc:"File with more keys for verifying credentials: a JSON Web Key Set with HS256, RS256, ES256 or EdDSA keys."`
-	JWKSURL         KeySetURL     `env:"GATEWAY_JWKS_URL" doc:"URL of a JSON Web Key Set with public keys. It has to be https, except on this machine."`
+	JWKSFile        string        `env:"GATEWAY_JWKS_FILE" path:"read" doc:"File with more keys for verifying credentials: a JWKS with HS256, RS256, ES256 or EdDSA keys."`
+	JWKSURL         KeySetURL     `env:"GATEWAY_JWKS_URL" doc:"URL of a JWKS with public keys. It has to be https, except on this machine."`
 	JWTIssuer       string        `env:"GATEWAY_JWT_ISSUER" doc:"Required issuer (iss) of credentials. Unset: any."`
 	JWTAudience     string        `env:"GATEWAY_JWT_AUDIENCE" doc:"Required audience (aud) of credentials. Unset: any."`
-	PolicyFile      string        `env:"GATEWAY_POLICY_FILE" path:"read" doc:"YAML file with quotas, routes, issuers and revoked keys. Unset: 600 lock requests per minute for each project."`
+	PolicyFile      string        `env:"GATEWAY_POLICY_FILE" path:"read" doc:"YAML file with rate limits, quotas, routes, issuers and revoked keys. Unset: 600 lock requests per minute for each project."`
 	AuditLog        string        `env:"GATEWAY_AUDIT_LOG" path:"write" envDefault:"stdout" doc:"Where audit lines go: stdout, stderr or the path of a file."`
 	AuditRequired   bool          `env:"GATEWAY_AUDIT_REQUIRED" envDefault:"false" doc:"true: lock requests get 503 while the audit log can't be written. false: they succeed, and their lines may be lost."`
 	LogLevel        string        `env:"GATEWAY_LOG_LEVEL" envDefault:"info" doc:"Level of the service log on stderr: debug, info, warn or error."`
@@ -38,8 +38,8 @@ type Settings struct {
 	// Redis.
 
 	RedisMinReplicas int           `env:"GATEWAY_REDIS_MIN_REPLICAS" envDefault:"0" doc:"Number of Redis replicas that have to confirm each lock operation, up to 100. Recommended: 1, with two replicas."`
-	RedisRecovery    time.Duration `env:"GATEWAY_REDIS_RECOVERY" envDefault:"3s" doc:"Time without new locks after Redis may have lost data, while the gateways put leases back: 500ms to 1m. 0 turns recovery off."`
-	RedisTLSCA       string        `env:"GATEWAY_REDIS_TLS_CA" path:"read" doc:"PEM file with the authorities that sign the certificates of Redis. Unset: the system's authorities."`
+	RedisRecovery    time.Duration `env:"GATEWAY_REDIS_RECOVERY" envDefault:"3s" doc:"Time without new locks after Redis may have lost data, while the gateways restore leases: 500ms to 1m. 0 turns recovery off."`
+	RedisTLSCA       string        `env:"GATEWAY_REDIS_TLS_CA" path:"read" doc:"PEM file with the CA certificates for Redis. Unset: the system's CAs."`
 	RedisTLSCert     string        `env:"GATEWAY_REDIS_TLS_CERT" path:"read" doc:"PEM file with the client certificate for Redis, and its chain."`
 	RedisTLSKey      string        `env:"GATEWAY_REDIS_TLS_KEY" path:"read" doc:"PEM file with the client certificate's private key."`
 
@@ -51,25 +51,25 @@ type Settings struct {
 
 	Upstream              UpstreamURL   `env:"GATEWAY_UPSTREAM" doc:"Base URL of the API behind the gateway, or the URLs of several instances, separated by commas. Unset: only routes with their own upstream are forwarded."`
 	UpstreamTimeout       time.Duration `env:"GATEWAY_UPSTREAM_TIMEOUT" envDefault:"30s" doc:"Time until the upstream starts to respond, 10ms to 1h, including the wait for a free connection. After that, the client gets 504."`
-	UpstreamCapacity      int           `env:"GATEWAY_UPSTREAM_CAPACITY" envDefault:"0" doc:"Requests in progress at each upstream, including uploads and streamed answers, up to 100000. Further ones wait. Set it to survive an overload. 0: only the next three limits apply."`
-	UpstreamMaxConns      int           `env:"GATEWAY_UPSTREAM_MAX_CONNS" envDefault:"512" doc:"Requests in progress at each upstream, 1 to 100000, without uploads, WebSockets and event streams. Further ones wait."`
-	UpstreamMaxUploads    int           `env:"GATEWAY_UPSTREAM_MAX_UPLOADS" envDefault:"512" doc:"Uploads in progress at each upstream, 1 to 100000: requests whose body has over 8 KiB or an unknown length."`
+	UpstreamCapacity      int           `env:"GATEWAY_UPSTREAM_CAPACITY" envDefault:"0" doc:"Concurrent requests at each upstream, including uploads and streamed answers, up to 100000. Further ones wait. Set it to survive an overload. 0: only the next three limits apply."`
+	UpstreamMaxConns      int           `env:"GATEWAY_UPSTREAM_MAX_CONNS" envDefault:"512" doc:"Concurrent requests at each upstream, 1 to 100000, without uploads, WebSockets and event streams. Further ones wait."`
+	UpstreamMaxUploads    int           `env:"GATEWAY_UPSTREAM_MAX_UPLOADS" envDefault:"512" doc:"Concurrent uploads at each upstream, 1 to 100000: requests whose body has over 8 KiB or an unknown length."`
 	UpstreamMaxWebSockets int           `env:"GATEWAY_UPSTREAM_MAX_WEBSOCKETS" envDefault:"512" doc:"Limit for open WebSockets at each upstream, 1 to 100000. Event streams have a separate limit of the same size."`
-	UpstreamIdleTimeout   time.Duration `env:"GATEWAY_UPSTREAM_IDLE_TIMEOUT" envDefault:"4s" doc:"Time after which idle connections to the upstream are closed, 10ms to 1h. Keep it shorter than the upstream's own, or requests may fail."`
+	UpstreamIdleTimeout   time.Duration `env:"GATEWAY_UPSTREAM_IDLE_TIMEOUT" envDefault:"4s" doc:"Idle timeout of upstream connections, 10ms to 1h. Keep it shorter than the upstream's own, or requests may fail."`
 	UpstreamSecret        Secret        `env:"GATEWAY_UPSTREAM_SECRET" doc:"Secret that routes with send_secret give their upstream, 32 to 1024 visible ASCII characters. It must not be a signing secret."`
 	ProxyAuth             string        `env:"GATEWAY_PROXY_AUTH" envDefault:"optional" doc:"Credentials of forwarded requests, where no route says otherwise: required, optional (invalid ones get 401) or off (not checked)."`
-	ProxyPreflight        string        `env:"GATEWAY_PROXY_PREFLIGHT" envDefault:"forward" doc:"Browsers' preflights to paths that need a credential, where no route says otherwise: forward or refuse."`
+	ProxyPreflight        string        `env:"GATEWAY_PROXY_PREFLIGHT" envDefault:"forward" doc:"CORS preflights to paths that need a credential, where no route says otherwise: forward or refuse."`
 	ProxyHost             string        `env:"GATEWAY_PROXY_HOST" envDefault:"pass" doc:"Host header sent to the upstream: pass (the client's) or rewrite (the host in the upstream's URL)."`
 	MaxHeaderBytes        int           `env:"GATEWAY_MAX_HEADER_BYTES" envDefault:"16384" doc:"Maximum size of the request line and all headers, 1024 to 1048576 bytes. Larger requests get 431. Each open connection has a buffer of this size."`
 	TrustedProxies        Networks      `env:"GATEWAY_TRUSTED_PROXIES" doc:"Networks of proxies whose X-Forwarded-For, -Proto and -Host headers are trusted, in CIDR notation, separated by commas; unix stands for the peers of a Unix socket. Unset: none."`
-	TrustedHeaders        []string      `env:"GATEWAY_TRUSTED_HEADERS" doc:"Headers that the trusted proxies set, like X-Forwarded-For,X-Real-IP. Others that could forge an address, a path or a user are removed. A minus before X-Forwarded-For, -Proto or -Host says that the proxies don't set it. Unset: all pass from these proxies."`
+	TrustedHeaders        []string      `env:"GATEWAY_TRUSTED_HEADERS" doc:"Headers that the trusted proxies set, like X-Forwarded-For,X-Real-IP. Others that could forge an address, a path or a user are removed. A minus before X-Forwarded-For, -Proto or -Host says that the proxies don't set it. Any other header with a minus, like -X-User-Id, is always removed. Unset: all pass from these proxies."`
 
 	// The audit history, and access to it.
 
 	AuditForwarded    string        `env:"GATEWAY_AUDIT_FORWARDED" envDefault:"errors" doc:"Forwarded requests that get an audit line: errors (refused, failed and fenced ones), all or off."`
 	AuditHistory      HistoryPlace  `env:"GATEWAY_AUDIT_HISTORY" envDefault:"store" doc:"Where the searchable history and usage are kept: store (with the locks), a postgres:// or redis:// URL of their own, or memory (lost on a restart)."`
-	AuditHistoryAge   time.Duration `env:"GATEWAY_AUDIT_HISTORY_AGE" envDefault:"7d" doc:"Age at which events leave the history, up to 3650d. They leave earlier if it reaches its size."`
-	AuditHistorySize  Size          `env:"GATEWAY_AUDIT_HISTORY_SIZE" doc:"Size beyond which the oldest events are removed from the history, like 256MiB. Unset: 1GiB in a local file, 256MiB in PostgreSQL, 64MiB in Redis, and 4MiB in a Redis that hides its limit."`
+	AuditHistoryAge   time.Duration `env:"GATEWAY_AUDIT_HISTORY_AGE" envDefault:"7d" doc:"Retention of the history, up to 3650d. Events are removed earlier if it reaches its size."`
+	AuditHistorySize  Size          `env:"GATEWAY_AUDIT_HISTORY_SIZE" doc:"Maximum size of the history, like 256MiB. Unset: 1GiB in a local file, 256MiB in PostgreSQL, 64MiB in Redis, and 4MiB in a Redis that hides its limit."`
 	AdminPasswordFile string        `env:"GATEWAY_ADMIN_PASSWORD_FILE" path:"read" doc:"File with the password of the admin listener. Health checks and metrics need none. Unset: no password."`
 
 	// The registry of customers.

@@ -34,7 +34,7 @@ var (
 	}
 	routeVariables = []cli.Variable{
 		{Name: "GATEWAY_UPSTREAM", Meaning: "URL of the API behind the gateway"},
-		{Name: "GATEWAY_PROXY_AUTH", Meaning: "who gets in where no route says so"},
+		{Name: "GATEWAY_PROXY_AUTH", Meaning: "authentication for paths without a rule"},
 		{Name: "GATEWAY_PROXY_PREFLIGHT", Meaning: "whether browsers' preflights are forwarded"},
 	}
 	storeVariables = []cli.Variable{

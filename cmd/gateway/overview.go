@@ -1,7 +1,7 @@
 package main
 
-const introduction = `gateway serves locks over HTTP, so that only one worker at a time does a job.
-It can also stand in front of your API, to check credentials and count usage.
+const introduction = `gateway serves distributed locks over HTTP. As a reverse proxy, it checks API
+keys and JWTs, enforces rate limits and quotas, and keeps an audit log.
 `
 
 // overview is what gateway --help prints after the introduction. It groups the commands by what they need. Tests check
@@ -17,22 +17,22 @@ Work under a lock, with LOCKS_URL and LOCKS_KEY:
 
 Manage customers, with LOCKS_URL and a manager's key in LOCKS_KEY:
   project add|set|remove       register a customer; change or remove it
-  project suspend|resume       refuse its requests; admit them again
+  project suspend|resume       block or unblock its requests
   project show|list|changes    show one customer, all, or who changed what
-  key issue|revoke|import      give or take away a key; adopt existing ones
+  key issue|revoke|import      issue or revoke an API key; migrate existing ones
 
-See what happens, through any gateway's admin listener:
+Monitor, through any gateway's admin listener:
   status                       what needs attention; fails if it's urgent
-  audit                        what happened to a request, a lock or a project
+  audit                        find events by request id, lock or project
   usage                        what each project has used
   jobs                         scheduled jobs, overdue ones first
-  key list                     the keys that gateways have seen
+  key list                     the API keys that gateways have seen
 
 Run a gateway, with its settings (see docs/configuration.md):
   serve, check                 start it; check its settings and connections
   policy check|explain|schema  check or explain a policy; print its schema
-  key create|inspect           sign a key; show what a key allows
-  store copy                   move or back up leases and usage
+  key create|inspect           sign an API key; show what a key allows
+  store copy                   migrate or back up leases and usage
   registry import|copy|accept  fill the registry; accept lost changes
   locks free-all               free a project's locks, directly in the store
 

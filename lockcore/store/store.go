@@ -5,6 +5,10 @@
 // locks in a local file, redisstore in Redis, and pgstore in PostgreSQL. To add another, implement
 // [Store] with [Apply] and test it with storetest.Run.
 //
+// A store of your own applies caller_requests_per_day only if it saves ratelimit.Windows.Day. Implement [DayKeeper] to
+// say that it does, or the gateway warns about that limit. A type that wraps a store has to implement [Wrapper], so that
+// the gateway finds the store's history and metrics.
+//
 // This package also has the parts that stores share: a [Batcher] that groups concurrent calls,
 // a [CircuitBreaker] for outages, and a [DenyCache] for projects over their quota.
 package store

@@ -11,7 +11,7 @@ type Variable struct{ Name, Meaning, Default string }
 // Man returns the man page.
 func (p Program) Man(version string, variables []Variable) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, ".TH GATEWAY 1 \"\" \"gateway %s\"\n.SH NAME\ngateway \\- locks over HTTP\n", roff(version))
+	fmt.Fprintf(&b, ".TH GATEWAY 1 \"\" \"gateway %s\"\n.SH NAME\ngateway \\- reverse proxy with distributed locks and rate limits\n", roff(version))
 	fmt.Fprintf(&b, ".SH SYNOPSIS\n.B gateway\n.I COMMAND\n.SH DESCRIPTION\n%s.SH COMMANDS\n", roff(p.Introduction))
 
 	for _, c := range p.Commands {
