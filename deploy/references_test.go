@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // reference matches the path of a page, with an anchor after it or its heading in quotes in front.
@@ -69,10 +71,13 @@ func checkReferences(t *testing.T, source, text string) int {
 // git returns the output of a git command in the repository's root.
 func git(t *testing.T, args ...string) string {
 	t.Helper()
-	command := exec.CommandContext(t.Context(), "git", args...) //nolint:gosec // our own arguments
+	command := exec.CommandContext(t.Context(), testkit.Program(t, "git"), args...) //nolint:gosec // our own arguments
 	command.Dir = ".."
 
 	out, err := command.CombinedOutput()
+	if err != nil && testing.Short() {
+		t.Skipf("this test needs a full clone: %v: %s", err, out)
+	}
 	if err != nil {
 		t.Fatalf("%v: %v: %s\nthe test needs a full clone: run `git fetch --unshallow`", command, err, out)
 	}

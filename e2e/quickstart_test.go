@@ -4,11 +4,17 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // TestQuickStart_LeadsToARefusalAndItsAuditEvent runs all commands of the page in one shell, with other ports.
 func TestQuickStart_LeadsToARefusalAndItsAuditEvent(t *testing.T) {
 	t.Parallel()
+	for _, name := range []string{"redis-server", "python3", "openssl", "curl"} {
+		testkit.Program(t, name)
+	}
+
 	const page = "../docs/quickstart.md"
 	const alreadyBuilt = `make() { test "$*" = build; }` + "\n"
 	const afterwards = `
