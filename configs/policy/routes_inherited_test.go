@@ -1,0 +1,79 @@
+package policy
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestInherited_ComesFromTheNearestPlainRoute(t *testing.T) {
+	wants := map[string]string{
+		"/a/b/c":      "{0 /a/b} {2000000 /a} true",
+		"PUT /a/{id}": "{60 /} {2000000 /a} true",
+		"POST /*":     "{5 POST /*} {1024 /} true",
+		"/files":      "{60 /} {1024 /} false",
+	}
+	for _, r := range parse(t, `routes:
+  /a/b/c: {auth: off}
+  PUT /a/{id}: {auth: off}
+  /a/b: {auth: off, ip_requests_per_minute: none}
+  /a: {auth: off, max_body: 2 MB}
+  POST /*: {auth: off, ip_requests_per_minute: 5}
+  /files: {auth: required, cors: none, preflight: refuse}
+  /: {auth: deny, ip_requests_per_minute: 60, max_body: 1KiB, cors: {origins: "*"}}`).Routes() {
+		if got, want := fmt.Sprint(r.IPRequestsPerMinute, r.MaxBody, r.CORS.Value != nil), wants[r.Prefix]; want != "" && got != want {
+			t.Errorf("%s has the limit, the size and cors %s, want %s", r.Prefix, got, want)
+		}
+	}
+}
+
+func TestInherited_Mistakes(t *testing.T) {
+	wants := map[string]string{"routes:\n  /: {cors: {origins: '*'}}\n  /a: {preflight: forward}": "3: with the cors of /"}
+	for fields, want := range map[string]string{
+		"ip_requests_per_minute: 0":   "must be none, or",
+		"ip_requests_per_minute: off": "must be none, or",
+		"ip_requests_per_second: 1":   "use ip_requests_per_minute",
+
+		"max_body: 10": "with the unit", "max_body: 10m": "with the unit", "max_body: 1.5MB": "with the unit", "max_body: 10Mb": "with the unit",
+		"max_body: 0B": "above 0", "max_body: 99999999999GiB": "with the unit",
+
+		"cors: true":                                "must be none, or a mapping",
+		"cors: {credentials: true}":                 "has no origins",
+		"cors: {origins: '*', credentials: true}":   "list your origins",
+		"cors: {origins: ['*', https://a.example]}": "the others mean nothing",
+		"cors: {origins: '*', methods: [GET]}":      "unknown field",
+	} {
+		wants["routes:\n  /: {"+fields+"}"] = "2: " + want
+	}
+
+	for origin, want := range map[string]string{
+		"https://a.example/": "no slash", "https://a.example:8/x": "no path", "null": "sandboxed", "a.example": "a scheme and a host",
+		"*.example.com": "a scheme and a host", "https://*.com": "other people's", "https://*": "the host must", "https://a-*.example.com": "the host must",
+		"https://App.example": "lower case", "https://a.example:443": "write https://a.example", "https://a.example:0": "the port must",
+		"https://a.example:": "the port must", "https://bücher.example": "Punycode", "https://a.example, https://b.example": "several values",
+		"https://${HOST}": "variable",
+	} {
+		wants["routes:\n  /: {cors: {origins: ['"+origin+"']}}"] = "2: " + want
+	}
+	wantErrors(t, wants)
+}
+
+func TestCORS_AllowsOnlyItsOrigins(t *testing.T) {
+	p := parse(t, `routes: {/: {cors: {origins: [https://a.example, "https://*.b.example", "http://localhost:*", "http://[::1]:3000",
+  capacitor://localhost, "http://*.localhost", "https://*.github.io"]}}}`)
+	if got := p.Warnings(); len(got) != 1 || !strings.Contains(got[0], "*.github.io") {
+		t.Errorf("got the warnings %q, want one about the public suffix", got)
+	}
+
+	for want, origins := range map[bool]string{
+		true: "https://a.example https://x.b.example https://x.y.b.example http://localhost http://localhost:5173 http://[::1]:3000 capacitor://localhost",
+		false: " null http://a.example https://a.example:8 https://x.a.example https://a.example.evil.test https://b.example https://xb.example " +
+			"https://evil.test/.b.example https://*.b.example https://.b.example http://localhost:* http://localhost:1@evil.test http://[::1]",
+	} {
+		for origin := range strings.SplitSeq(origins, " ") {
+			if got := p.Routes()[0].CORS.Value.Allows(origin); got != want {
+				t.Errorf("Allows(%q) is %v, want %v", origin, got, want)
+			}
+		}
+	}
+}
