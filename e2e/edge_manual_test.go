@@ -5,13 +5,18 @@ import (
 	"testing"
 )
 
-func TestEdge_PolicyOfTheManualIsSound(t *testing.T) {
+func TestEdge_PoliciesOfTheManualAreSound(t *testing.T) {
 	t.Parallel()
-	policy := writeFile(t, "policy.yaml", strings.Join(codeBlocks(t, "../docs/edge.md", "yaml"), ""))
+	policies := codeBlocks(t, "../docs/edge.md", "yaml")
+	open := []string{"no path", "/webhooks", "GET /posts/*"}
+	if len(policies) != len(open) {
+		t.Fatalf("the page has %d policies, want %d", len(policies), len(open))
+	}
 
-	r := call(t, settings{"GATEWAY_UPSTREAM": "http://127.0.0.1:3000"}, "", "policy", "check", "--strict", policy)
-
-	if r.code != 0 || !strings.HasSuffix(r.stdout, "no credential needed for: /webhooks\n") {
-		t.Errorf("checked the page's policy, and got %+v, want a valid one that opens only /webhooks", r)
+	for i, text := range policies {
+		r := call(t, settings{"GATEWAY_UPSTREAM": "http://127.0.0.1:3000"}, "", "policy", "check", "--strict", writeFile(t, "policy.yaml", text))
+		if r.code != 0 || !strings.HasSuffix(r.stdout, "no credential needed for: "+open[i]+"\n") {
+			t.Errorf("checked the page's policy %d, and got %+v, want a valid one that opens %s", i+1, r, open[i])
+		}
 	}
 }

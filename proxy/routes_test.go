@@ -160,16 +160,14 @@ func TestRoutes_EachInstanceGetsItsOwnHost(t *testing.T) {
 	}
 }
 
-func TestRoutes_PoliciesOfTheManualLoad(t *testing.T) {
+func TestRoutes_AllowlistOfTheManualWorks(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../docs/edge.md")
 	if err != nil {
 		t.Fatal(err)
 	}
 	g := startGateway(t, startNamed(t, "api"))
-	for _, block := range regexp.MustCompile("(?s)```yaml\n(.*?)```").FindAllSubmatch(page, -1) {
-		g.setPolicy("%s", block[1])
-	}
+	g.setPolicy("%s", regexp.MustCompile("(?s)\n## Routes\n.*?```yaml\n(.*?)```").FindSubmatch(page)[1])
 	anon := newCredential(t, auth.Grant{Kind: auth.Anon})
 	g.get("/webhooks/payments", "Authorization: Bearer theirs").want(t, "a webhook", "api /webhooks/payments")
 	g.get("/admin", "Authorization: Bearer "+anon).want(t, "the anon key", "403")
