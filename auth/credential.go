@@ -147,7 +147,13 @@ func (v *Verifier) verify(credential string) (verified, error) {
 		return result, err
 	}
 
-	if issuer := v.issuerOf(t, result.sets.issuers); issuer != nil {
+	issuer := v.issuerOf(t, result.sets.issuers)
+	hasEmptyID := t.key.id == anyID
+	if hasEmptyID && (issuer == nil || !issuer.keys.current().has(t.key)) { // no fetch could bring its key
+		return result, refuse(unknownKey)
+	}
+
+	if issuer != nil {
 		result.issuer = issuer.keys
 		result.Principal, result.issuerKeys, err = v.verifyIssued(t, issuer)
 		if refusal, ok := errors.AsType[*Refusal](err); ok {
@@ -176,10 +182,10 @@ func (v *Verifier) verifyIssued(t token, issuer *listedIssuer) (Principal, *keyr
 	var c issuerClaims
 	// A bad signature may mean that the issuer has given a new key the old key's id. If there is a newer key set,
 	// verify the token once more with that set.
-	err = v.readClaims(t, (*keys)[t.key], &c)
+	err = v.readClaims(t, keys.get(t.key), &c)
 	if v.keyWasReplaced(t, err, issuer.keys, keys) {
 		keys = issuer.keys.current()
-		err = v.readClaims(t, (*keys)[t.key], &c)
+		err = v.readClaims(t, keys.get(t.key), &c)
 	}
 	if err != nil && !isRefusal(err, expired) {
 		return Principal{}, nil, err

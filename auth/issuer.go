@@ -29,7 +29,7 @@ type Issuer struct {
 	Scopes       []string
 	AnyAudience  bool
 
-	JWKSFile string       // path of a file with its key set; changes are reloaded
+	JWKSFile string       // path of a file with its key set, or its public keys as PEM; changes are reloaded
 	Rules    []IssuerRule // the first rule that matches a token applies; if none matches, the token is refused
 	Disabled bool         // true to refuse all its tokens; it then needs no rule
 	Line     int          // its line in the policy file; 0 if unknown

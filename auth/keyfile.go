@@ -51,13 +51,17 @@ func checkKeyFile(path string, log *slog.Logger) error {
 	return f.Close()
 }
 
-// parseKeyFile parses a key file by the same rules as a set from a URL, because the file is usually a copy of one.
+// parseKeyFile parses PEM, or else JSON by the same rules as a set from a URL, because the file is usually a copy of one.
 func parseKeyFile(data []byte) (publishedSet, error) {
 	if len(data) > maxSetBytes {
 		return publishedSet{}, fmt.Errorf("key set is larger than %d bytes", maxSetBytes)
 	}
 
 	text := input.Text(data)
+	if startOfPEM.Match(text) {
+		return parsePEM(text)
+	}
+
 	// Report only the line of a syntax error, because the parser's message could quote a private key.
 	if syntax, ok := errors.AsType[*json.SyntaxError](json.Unmarshal(text, new(any))); ok {
 		return publishedSet{}, fmt.Errorf("line %d: invalid JSON; look for a missing or extra comma or bracket, or a comment",

@@ -45,12 +45,23 @@ func usualName(algorithm string) string {
 // keyName is how a token refers to its key. The id is empty if the token has no kid.
 type keyName struct{ id, algorithm string }
 
-// keyring holds verification keys by name. Only keys without an id can share a
+// anyID is the id of the keys that fit every kid. It isn't valid UTF-8, so no key in JSON can have it.
+const anyID = "\xff"
+
+// keyring holds verification keys by name. Only keys without an id, or with anyID, can share a
 // name. It is never changed once it is in use.
 type keyring map[keyName][]jwt.VerificationKey
 
 // has reports whether there is a key with this name. A nil *keyring has none.
-func (r *keyring) has(name keyName) bool { return r != nil && len((*r)[name]) > 0 }
+func (r *keyring) has(name keyName) bool { return r != nil && len(r.get(name)) > 0 }
+
+// get returns the keys with a name, or else those that fit every kid.
+func (r keyring) get(name keyName) []jwt.VerificationKey {
+	if keys := r[name]; len(keys) > 0 {
+		return keys
+	}
+	return r[keyName{anyID, name.algorithm}]
+}
 
 // newKeyring returns the keys from the secrets and a key set. Its error lists every invalid key.
 func newKeyring(secrets [][]byte, jwks []byte) (keyring, error) {
@@ -76,7 +87,7 @@ func (r keyring) addSecret(name keyName, secret []byte) error {
 }
 
 func (r keyring) add(name keyName, key any) error {
-	if name.id != "" && len(r[name]) > 0 {
+	if name.id != "" && name.id != anyID && len(r[name]) > 0 {
 		return errors.New("another key has the same kid and algorithm")
 	}
 	r[name] = append(r[name], key)

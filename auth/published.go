@@ -30,17 +30,25 @@ func parsePublished(data []byte, allowed []string) (publishedSet, error) {
 		return publishedSet{}, errors.New(`key set is not a JSON object with a list of "keys"`)
 	}
 
-	set := publishedSet{keys: keyring{}, version: fmt.Sprintf("%.6x", sha256.Sum256(data))}
+	set := newPublishedSet(data)
 	for i, entry := range entries.Keys {
 		if id, err := set.add(entry, allowed); err != nil {
 			set.skipped = append(set.skipped, fmt.Errorf("keys[%d] (kid %.64q): %w", i, id, err))
 		}
 	}
+	return set, set.checkUsable()
+}
 
-	if set.size == 0 {
-		return set, errors.Join(errNoUsableKey, joinFirst(set.skipped))
+// newPublishedSet returns an empty set, with the version of a file's or response's content.
+func newPublishedSet(data []byte) publishedSet {
+	return publishedSet{keys: keyring{}, version: fmt.Sprintf("%.6x", sha256.Sum256(data))}
+}
+
+func (s *publishedSet) checkUsable() error {
+	if s.size == 0 {
+		return errors.Join(errNoUsableKey, joinFirst(s.skipped))
 	}
-	return set, nil
+	return nil
 }
 
 // parseIssuerKeys is parsePublished for the key set of one of the Issuers.

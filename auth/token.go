@@ -1,6 +1,7 @@
 package auth
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"strings"
@@ -28,12 +29,10 @@ func (v *Verifier) readToken(credential string) (t token, err error) {
 		return t, err
 	}
 
-	// An empty kid is refused, because an empty id stands for a token that has no kid.
+	// An empty kid fits only the keys with anyID, because an empty id stands for a token that has no kid.
 	t.key.algorithm = usualName(h.Algorithm)
 	if h.KeyID != nil {
-		if t.key.id = *h.KeyID; t.key.id == "" {
-			return t, refuse(unknownKey)
-		}
+		t.key.id = cmp.Or(*h.KeyID, anyID)
 	}
 	return t, nil
 }

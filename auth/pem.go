@@ -1,0 +1,87 @@
+package auth
+
+import (
+	"bytes"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"regexp"
+
+	"github.com/MicahParks/jwkset"
+)
+
+// maxPEMKeys limits the cost of a token, because keys without ids are tried one after the other.
+const maxPEMKeys = 16
+
+const pemBegin = "-----BEGIN "
+
+var (
+	startOfPEM  = regexp.MustCompile(`(?m)^[ \t]*` + pemBegin) // no line of valid JSON can begin so
+	indentation = regexp.MustCompile(`(?m)^[ \t]+`)            // a key that was copied from YAML keeps it
+)
+
+// parsePEM parses an issuer's public keys. PEM has no key ids, so the keys verify tokens with any kid. Like
+// parsePublished, it skips the keys that it can't use.
+func parsePEM(text []byte) (publishedSet, error) {
+	blocks, err := splitPEM(text)
+	if err != nil {
+		return publishedSet{}, err
+	}
+
+	set := newPublishedSet(text)
+	for i, block := range blocks {
+		if err := set.keys.addPEM(block); err != nil {
+			set.skipped = append(set.skipped, fmt.Errorf("block %d: %w", i+1, err))
+		} else {
+			set.size++
+		}
+	}
+	return set, set.checkUsable()
+}
+
+func splitPEM(text []byte) (blocks []*pem.Block, err error) {
+	for block, rest := pem.Decode(indentation.ReplaceAll(text, nil)); block != nil; block, rest = pem.Decode(rest) {
+		blocks = append(blocks, block)
+	}
+
+	switch {
+	case bytes.Contains(text, []byte("PRIVATE KEY-----")):
+		return nil, errors.New("the file has a private key; use only its public part, from openssl pkey -pubout")
+	case len(blocks) != bytes.Count(text, []byte(pemBegin)): // pem.Decode skips a damaged block
+		return nil, errors.New("a PEM block is damaged; copy it again, with its line breaks and its END line")
+	case bytes.Count(text, []byte(pemBegin+"CERTIFICATE-")) > 1: // in a chain, the CA's key would verify tokens too
+		return nil, errors.New("the file has several certificates; use only the signers' public keys, from openssl x509 -pubkey -noout")
+	case len(blocks) > maxPEMKeys:
+		return nil, fmt.Errorf("the file has more than %d keys; remove the old ones, or use a JSON Web Key Set", maxPEMKeys)
+	}
+	return blocks, nil
+}
+
+// addPEM adds a key by way of a JSON Web Key, so that it passes the same checks.
+func (r keyring) addPEM(block *pem.Block) error {
+	key, err := publicKeyOf(block)
+	if err != nil {
+		return errors.New("not a valid public key or certificate") // the parser's message is about ASN.1
+	}
+
+	jwk, err := jwkset.NewJWKFromKey(key, jwkset.JWKOptions{Metadata: jwkset.JWKMetadataOptions{KID: anyID}})
+	if err != nil {
+		return err
+	}
+	return r.addJWK(jwk.Marshal(), issuerAlgorithms)
+}
+
+func publicKeyOf(block *pem.Block) (any, error) {
+	switch block.Type {
+	case "RSA PUBLIC KEY":
+		return x509.ParsePKCS1PublicKey(block.Bytes)
+	case "CERTIFICATE":
+		certificate, err := x509.ParseCertificate(block.Bytes)
+		if err != nil {
+			return nil, err
+		}
+		return certificate.PublicKey, nil
+	}
+	return x509.ParsePKIXPublicKey(block.Bytes)
+}
