@@ -50,7 +50,8 @@ func TestSettings(t *testing.T) {
 		{api, "routes: {/: {auth: off, cost: 1}, /a: {auth: required, cost: 1}}", "1: cost of route /"},
 		{api + "PROXY_AUTH=off", "send_plan: true\ndefault: {billing_day: 2, burst: 2}", "2: billing_day, 2: burst, 1: send_plan"},
 		{api + "TRUSTED_PROXIES=10.0.0.1", "{}", "GATEWAY_TRUSTED_HEADERS: not set"},
-		{api + "TRUSTED_HEADERS=X-Real-IP", "{}", "GATEWAY_TRUSTED_HEADERS: no proxy is trusted"},
+		{api + "TRUSTED_HEADERS=-X-User-Id", "{}", ""},
+		{api + "TRUSTED_HEADERS=-X-User-Id,X-Real-IP", "{}", "GATEWAY_TRUSTED_HEADERS: no proxy is trusted"},
 		{api + "JWT_SECRET= JWT_AUDIENCE=api", issuer, "GATEWAY_JWT_AUDIENCE"},
 		{api + "JWT_ISSUER=https://a", issuer, "GATEWAY_JWT_SECRET"},
 	} {

@@ -21,14 +21,17 @@ var forwardedHeaders = []struct{ name, gain string }{
 func (f *finder) trust() {
 	hasProxies := len(f.TrustedProxies) > 0
 	hasHeaders := len(f.TrustedHeaders) > 0
+	trustsAHeader := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return !strings.HasPrefix(name, "-") })
+
 	switch {
 	case hasProxies && hasHeaders:
 		f.forwardedHeaders()
 	case hasProxies:
 		f.warnAboutHeaders("not set, so clients can send the API headers like X-Real-IP and X-Forwarded-User through a trusted proxy; " +
 			"list the headers that it sets, like X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host")
-	case hasHeaders:
-		f.warnAboutHeaders("no proxy is trusted, so these headers never reach the API; set GATEWAY_TRUSTED_PROXIES, or remove it")
+	case trustsAHeader: // a minus removes its header, which needs no proxy
+		f.warnAboutHeaders("no proxy is trusted, so these headers never reach the API; set GATEWAY_TRUSTED_PROXIES, " +
+			"or put a minus before each header that should only be removed")
 	}
 }
 
