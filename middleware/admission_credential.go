@@ -3,6 +3,7 @@ package middleware
 import (
 	"bytes"
 	"encoding/base64"
+	"slices"
 	"strings"
 
 	"github.com/gofiber/fiber/v2"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/browser"
+	"github.com/project-locks/gateway/internal/issuedkey"
 )
 
 // findCredential returns the credential of a request to the API, which is empty if there is none. The first of these
@@ -69,19 +71,25 @@ func inAuthorization(header *fasthttp.RequestHeader, keyScheme string) ([]byte, 
 	return nil, noBearer(values)
 }
 
-// afterScheme returns the key in what follows a scheme. With Basic, the key is the user, whatever the password.
+// afterScheme returns the key in what follows a scheme. With Basic, that is the user, or else the password if only that is
+// long enough to be a key.
 func afterScheme(scheme string, value []byte) ([]byte, error) {
 	if !strings.EqualFold(scheme, "Basic") {
 		return value, nil
 	}
 
 	login, err := base64.RawStdEncoding.AppendDecode(nil, bytes.TrimRight(value, "="))
-	user, _, _ := bytes.Cut(login, []byte(":"))
+	user, password, _ := bytes.Cut(login, []byte(":"))
+	isPlatformToken := bytes.HasPrefix(user, []byte("pk-")) || bytes.HasPrefix(user, []byte("pt-")) // those have no minimum length
+	userMayBeKey := len(user) >= issuedkey.MinAdopted || isPlatformToken
+
 	switch {
 	case err != nil:
 		return nil, Unauthorized("The Authorization header isn't valid base64 after Basic; encode the key and a colon.")
+	case !userMayBeKey && len(password) >= issuedkey.MinAdopted:
+		return password, nil
 	case len(user) == 0:
-		return nil, Unauthorized("The Authorization header has no user after Basic; send the key as the user, not as the password.")
+		return nil, Unauthorized("The Authorization header has no key after Basic; send the key as the user or as the password.")
 	}
 	return user, nil
 }
@@ -96,21 +104,21 @@ func inHeader(header *fasthttp.RequestHeader, name string) ([]byte, error) {
 	return nil, Unauthorized("There is more than one " + name + " header; send one.")
 }
 
-// inQuery returns the decoded value of a parameter. It refuses a repeated one, because the API might read the other
-// value.
+// inQuery returns the decoded value of a parameter. It refuses different values, because the API might read the other
+// one.
 func inQuery(header *fasthttp.RequestHeader, name string) ([]byte, error) {
 	_, query, _ := bytes.Cut(header.RequestURI(), []byte("?"))
 	parameters := fasthttp.AcquireArgs()
 	defer fasthttp.ReleaseArgs(parameters)
 	parameters.ParseBytes(query)
 
-	switch sent := parameters.PeekMulti(name); len(sent) {
+	switch sent := slices.CompactFunc(parameters.PeekMulti(name), bytes.Equal); len(sent) {
 	case 0:
 		return nil, nil
 	case 1:
 		return bytes.Clone(sent[0]), nil
 	}
-	return nil, Unauthorized("The query has more than one parameter " + name + "; send one.")
+	return nil, Unauthorized("The query has more than one parameter " + name + ", with different values; send one.")
 }
 
 // noCredential returns the refusal of a request to the API that needs a credential, and has none where the gateway looks.
@@ -118,7 +126,7 @@ func noCredential(c *fasthttp.RequestCtx, route *policy.Route) error {
 	if err := misplacedKey(string(c.Request.Header.Peek(fiber.HeaderAuthorization))); err != nil {
 		return err
 	}
-	if route.KeyScheme == "" && route.KeyQuery == "" {
+	if route.KeyScheme == "" && route.KeyHeader == "" && route.KeyQuery == "" {
 		return Unauthorized("A credential is missing: send an Authorization header with Bearer and a credential of your project.")
 	}
 

@@ -30,6 +30,7 @@ func TestKeys_TravelWhereTheRouteSays(t *testing.T) {
   /bare: {key_scheme: none}
   /stream: {key_query: access_token}
   /required: {auth: required, key_scheme: Token, key_header: X-Key, key_query: api_key}
+  /header: {auth: required, key_header: X-Key}
   /off: {auth: off, key_scheme: Token, key_query: api_key}`)
 	a := newCredential(t, auth.Grant{Kind: auth.Anon, KeyID: "a"})
 	b := newCredential(t, auth.Grant{Kind: auth.Anon, KeyID: "b"})
@@ -49,12 +50,15 @@ func TestKeys_TravelWhereTheRouteSays(t *testing.T) {
 		"scheme alone":           {"/token", "Authorization: Token", 401, "send Token and your key"},
 		"two headers":            {"/token", "Authorization: Token " + a + "\r\nAuthorization: Token " + a, 401, "more than one"},
 
-		"Basic":                  {"/basic", basic(a + ":"), 200, "as a."},
-		"Basic with a password":  {"/basic", basic(a + ":x:" + b), 200, "as a."},
-		"Basic without a colon":  {"/basic", basic(a), 200, "as a."},
-		"Basic without a user":   {"/basic", basic(":" + a), 401, "send the key as the user"},
-		"Basic with a wrong key": {"/basic", basic("user:" + a), 401, "Not accepted"},
-		"Basic isn't base64":     {"/basic", basic(a+":") + "!", 401, "base64"},
+		"Basic":                   {"/basic", basic(a + ":"), 200, "as a."},
+		"Basic with a password":   {"/basic", basic(a + ":x:" + b), 200, "as a."},
+		"Basic without a colon":   {"/basic", basic(a), 200, "as a."},
+		"Basic without a user":    {"/basic", basic(":" + a), 200, "as a."},
+		"Basic without a key":     {"/basic", basic(":short"), 401, "send the key as the user"},
+		"Basic with a short user": {"/basic", basic("fifteen-letters:" + a), 200, "as a."},
+		"Basic, platform token":   {"/basic", basic("pk-1:" + a), 200, "as ."},
+		"Basic with a wrong key":  {"/basic", basic("sixteen--letters:" + a), 401, "Not accepted"},
+		"Basic isn't base64":      {"/basic", basic(a+":") + "!", 401, "base64"},
 
 		"bare":                {"/bare", "Authorization: " + a, 200, "as a."},
 		"bare, after Bearer":  {"/bare", "Authorization: Bearer " + a, 200, "as a."},
@@ -67,7 +71,8 @@ func TestKeys_TravelWhereTheRouteSays(t *testing.T) {
 		"query with another name": {"/token?API_KEY=" + a + "&my_api_key=" + a, "", 200, "as ."},
 		"empty parameter":         {"/token?api_key=", "", 200, "as ."},
 		"wrong key in the query":  {"/token?api_key=wrong", "", 401, "Not accepted"},
-		"repeated parameter":      {"/token?api_key=" + a + "&api%5fkey=" + a, "", 401, "more than one parameter api_key"},
+		"repeated parameter":      {"/token?api_key=" + a + "&api%5fkey=" + a, "", 200, "as a."},
+		"different parameters":    {"/token?api_key=" + a + "&api_key=" + a + "&api%5fkey=" + b, "", 401, "more than one parameter api_key"},
 		"a stream's wrong key":    {"/stream?access_token=wrong", events, 401, "Not accepted"},
 		"a browser's parameter":   {"/token?access_token=" + a, events, 200, "as a."},
 
@@ -75,6 +80,7 @@ func TestKeys_TravelWhereTheRouteSays(t *testing.T) {
 		"header before query":    {"/token?api_key=" + b, "X-Key: " + a, 200, "as a."},
 		"empty header":           {"/token?api_key=" + b, "X-Key: \r\n" + basic("for:the API"), 200, "as b."},
 		"missing":                {"/required", "", 401, "Token and your key, or the header X-Key, or the query parameter api_key"},
+		"missing header":         {"/header", "", 401, "Bearer and your key, or the header X-Key."},
 		"not read with auth off": {"/off?api_key=wrong", "Authorization: Token wrong", 200, "as ."},
 	} {
 		got := g.get(c.target, strings.TrimSuffix("X-Test: 1\r\n"+c.headers, "\r\n"))

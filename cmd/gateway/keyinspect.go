@@ -2,6 +2,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -132,7 +133,7 @@ func inspectKey(projects known, key []byte) (inspection, error) {
 
 	// An expired key still shows its project, and an unknown one its id.
 	principal, _ := projects.registry.Principal(key)
-	principal.KeyID = id
+	principal.KeyID = cmp.Or(principal.KeyID, id)
 	_, _, err := projects.registry.Verify(key)
 	if refusal, isRefused := errors.AsType[*auth.Refusal](err); isRefused {
 		return inspection{Reason: refusal.Reason, Principal: principal}, nil
@@ -146,7 +147,7 @@ func adoptionDoubts(projects known, credential []byte) []string {
 		return nil
 	}
 
-	id := issuedkey.HashOf(credential).ID()
+	id := strings.Join(possibleIDs(credential), " or ")
 	switch {
 	case bytes.ContainsRune(credential, ' '): // probably a header, whose hash says nothing about its key
 		return []string{"the result is wrong if this text has an adopted key; give only the key, without a header's name or a scheme like Token"}
@@ -157,6 +158,14 @@ func adoptionDoubts(projects known, credential []byte) []string {
 	}
 	return []string{"the result is wrong if this is an adopted key; its id is then " + id + ", and only the registry knows more: " +
 		"set GATEWAY_REGISTRY as for the gateway"}
+}
+
+// possibleIDs returns the ids that a credential can have as an adopted key, in the order in which a gateway tries them.
+func possibleIDs(credential []byte) (ids []string) {
+	for hash := range issuedkey.Readings(credential) {
+		ids = append(ids, hash.ID())
+	}
+	return ids
 }
 
 // longestInspection limits the wait for a signing key that the key set doesn't have. It allows for two fetches of the

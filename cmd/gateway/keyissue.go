@@ -132,13 +132,23 @@ func checkNotAdopted(ctx context.Context, client *manager.Client, project uuid.U
 		return nil
 	}
 
-	id := issuedkey.HashOf([]byte(text)).ID()
-	return client.Keys(ctx, project, func(page []manager.Key) error {
-		if slices.ContainsFunc(page, func(key manager.Key) bool { return key.ID == id }) {
-			return keyAsArgument(id)
+	isKnown := map[string]bool{}
+	err := client.Keys(ctx, project, func(page []manager.Key) error {
+		for _, key := range page {
+			isKnown[key.ID] = true
 		}
 		return nil
 	})
+	if err != nil {
+		return err
+	}
+
+	for _, id := range possibleIDs([]byte(text)) {
+		if isKnown[id] {
+			return keyAsArgument(id)
+		}
+	}
+	return nil
 }
 
 // describeRevocation says what has become of a key. end is the expiry that --in has asked for.

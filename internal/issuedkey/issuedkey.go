@@ -6,7 +6,8 @@
 // letters and digits, which are 190 bits. C is the CRC-32 of everything before it, in base 62, so that a mistyped key is
 // refused without asking the database.
 //
-// The registry also adopts keys in other formats, by their hash. [FormOf] says which credentials can be such a key.
+// The registry also adopts keys in other formats, by their hash. [FormOf] says which credentials can be such a key,
+// and [Readings] finds one inside the wrappings that clients put around it.
 package issuedkey
 
 import (

@@ -125,14 +125,13 @@ func (r *Registry) lookUp(credential []byte) (*Key, error) {
 	case r == nil || (form != issuedkey.Issued && form != issuedkey.Adoptable):
 		return nil, ErrNotAKey
 	}
-	hash := issuedkey.HashOf(credential)
 
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	if form == issuedkey.Issued {
-		return r.state.keys[hash], nil
+		return r.state.keys[issuedkey.HashOf(credential)], nil
 	}
-	if found := r.state.adopted[hash]; found != nil {
+	if found := r.state.findAdopted(credential); found != nil {
 		return found, nil
 	}
 	if !r.loaded {

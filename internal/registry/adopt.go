@@ -91,8 +91,7 @@ func parseAdoptedKey(project uuid.UUID, sent members) (Key, error) {
 	}
 
 	key, err := Key{Project: project, ID: hash.ID(), LastFour: issuedkey.AdoptedMark, Role: auth.ServiceRole, hash: hash}.with(sent)
-	isTheKey := func(text string) bool { return issuedkey.HashOf([]byte(text)) == hash }
-	if isTheKey(key.Label) || slices.ContainsFunc(key.Permissions, isTheKey) {
+	if hash.Matches(key.Label) || slices.ContainsFunc(key.Permissions, hash.Matches) {
 		return Key{}, refuse(Invalid, "The label or a permission is the key itself, which is a secret; remove it.")
 	}
 	return key, err
@@ -148,17 +147,30 @@ func (d *draft) adoptAgain(known Key, sent members) (Adopted, error) {
 	return Adopted{Key: key, Warnings: warnings}, nil
 }
 
-// isAdoptedKey reports whether a text that should be an id is an adopted key of any project. It's false for a text that
-// can't be a key, and for the registry's own ids. Otherwise adopting the hash of an id would block that id's revocation.
-func (s *state) isAdoptedKey(id string) bool {
-	mayBeKey := issuedkey.FormOf([]byte(id)) == issuedkey.Adoptable && !issuedkey.IsID(id)
-	return mayBeKey && s.adopted[issuedkey.HashOf([]byte(id))] != nil
+// findAdopted returns the adopted key that an adoptable credential is or wraps, or nil.
+func (s *state) findAdopted(credential []byte) *Key {
+	for hash := range issuedkey.Readings(credential) {
+		if key := s.adopted[hash]; key != nil {
+			return key
+		}
+	}
+	return nil
+}
+
+// keyInPlaceOfID returns the adopted key of any project that was given as an id. It returns nil for a text that can't be a
+// key, and for the registry's own ids. Otherwise adopting the hash of an id would block that id's revocation.
+func (s *state) keyInPlaceOfID(id string) *Key {
+	if issuedkey.FormOf([]byte(id)) != issuedkey.Adoptable || issuedkey.IsID(id) {
+		return nil
+	}
+	return s.findAdopted([]byte(id))
 }
 
 // checkRevokedItem returns an error for an item of revoked_keys in the policy file that is an adopted key.
 func (s *state) checkRevokedItem(item string) error {
-	if !s.isAdoptedKey(item) {
+	key := s.keyInPlaceOfID(item)
+	if key == nil {
 		return nil
 	}
-	return fmt.Errorf("revoked_keys has an adopted key in place of its id, which doesn't revoke it; write %s", issuedkey.HashOf([]byte(item)).ID())
+	return fmt.Errorf("revoked_keys has an adopted key in place of its id, which doesn't revoke it; write %s", key.ID)
 }

@@ -257,3 +257,57 @@ func TestRestore_LogsLostAdoptedKeys(t *testing.T) {
 		}
 	})
 }
+
+func TestAdopt_FindsAKeyInItsWrappings(t *testing.T) {
+	withCustomers(t, func(t *testing.T, _ *table, g *gateway) {
+		const token = "eyJhbGciOiJIUzI1NiJ9.e30.signature"
+		_, issued := g.issue(acme, "")
+		for _, key := range []string{oldKey, "+" + oldKey, "a+" + oldKey, "a " + oldKey, "short", token} {
+			g.mustAdopt(acme, key, "")
+		}
+		g.must(g.revoke(globex, g.mustAdopt(globex, "9|"+oldKey, "").Key.ID, false))
+
+		expand := strings.NewReplacer("KEY", oldKey).Replace
+		for _, c := range []struct{ sent, key string }{
+			{`1|KEY`, "KEY"},
+			{acme.String() + `|KEY`, "KEY"},
+			{`token=KEY`, "KEY"},
+			{`token="KEY"; nonce=1`, "KEY"},
+			{`a="\", token=b",, Token = "\KEY" , email="a.b@c.test"`, "KEY"},
+			{`token="1|KEY"`, "KEY"},
+			{` KEY`, "+KEY"},
+
+			// A known key gets no second reading, even if it's revoked.
+			{`a KEY`, "a KEY"},
+			{`9|KEY`, "9|KEY"},
+			{`token="9|KEY"`, "9|KEY"},
+
+			{`1|2|KEY`, ""},
+			{`|KEY`, ""},
+			{token + `.x|KEY`, ""},
+			{`token="KEY`, ""},
+			{`token="KEY\`, ""},
+			{`token="KEY"x=1`, ""},
+			{`token=other, token=KEY`, ""},
+			{`other=KEY`, ""},
+			{`token="short", nonce=1`, ""},
+			{`1|` + token, ""},
+			{`1|` + issued, ""},
+		} {
+			var want string
+			if c.key != "" {
+				want = issuedkey.HashOf([]byte(expand(c.key))).ID()
+			}
+			if got, _, err := g.Verify([]byte(expand(c.sent))); got.KeyID != want {
+				t.Errorf("%s is the key %q (%v), want %q, which is %q", c.sent, got.KeyID, err, want, c.key)
+			}
+		}
+
+		if err := g.revoke(acme, "1|"+oldKey, true); err == nil || !strings.Contains(err.Error(), oldID) {
+			t.Errorf("revoking a wrapped key in place of its id gave %v, want a refusal with the id", err)
+		}
+		if _, err := g.adopt(acme, oldKey, `, "label": "1|`+oldKey+`"`); err == nil {
+			t.Error("the wrapped key was stored as its label, want a refusal")
+		}
+	})
+}

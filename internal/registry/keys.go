@@ -87,9 +87,9 @@ func (r *Registry) Revoke(ctx context.Context, author Author, project uuid.UUID,
 
 // findKey returns the project that a call names, and its key with an id, or nil.
 func (r *Registry) findKey(d *draft, id uuid.UUID, keyID string) (*project, *Key, error) {
-	if d.isAdoptedKey(keyID) {
+	if key := d.keyInPlaceOfID(keyID); key != nil {
 		return nil, nil, refuse(Invalid, "The path has an adopted key in place of its id, so nothing was changed. "+
-			"Revoke it by its id, %s, because logs may show it now.", issuedkey.HashOf([]byte(keyID)).ID())
+			"Revoke it by its id, %s, because logs may show it now.", key.ID)
 	}
 
 	p, err := r.find(d.state, d.file, id)

@@ -74,7 +74,7 @@ func (r *Registry) Patch(ctx context.Context, author Author, id uuid.UUID, body 
 	return p, err
 }
 
-// Remove shuts a project out, and revokes its issued keys. Repeating the call succeeds.
+// Remove shuts a project out, and revokes its issued and adopted keys. Repeating the call succeeds.
 func (r *Registry) Remove(ctx context.Context, author Author, id uuid.UUID) (p Project, err error) {
 	p.ID = id
 	err = r.write(ctx, author, func(d *draft) error {

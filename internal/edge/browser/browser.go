@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"cmp"
 	"net/url"
+	"slices"
 	"strings"
 
 	"github.com/valyala/fasthttp"
@@ -37,7 +38,7 @@ func IsEventStream(mediaType []byte) bool {
 }
 
 // QueryCredential returns the credential in the query of a WebSocket or EventSource request. It returns nil for all
-// other requests. It also returns nil if the parameter is repeated, because the API might read the other value.
+// other requests. It also returns nil if the parameter has different values, because the API might read the other one.
 func QueryCredential(h *fasthttp.RequestHeader) []byte {
 	mayHaveOne := bytes.IndexByte(h.RequestURI(), '?') >= 0 && h.IsGet() && !hasBody(h) && (WantsEventStream(h) || WantsWebSocket(h))
 	if !mayHaveOne || OverridesMethod(h) {
@@ -49,7 +50,7 @@ func QueryCredential(h *fasthttp.RequestHeader) []byte {
 	if values == nil {
 		values = parameters["apikey"]
 	}
-	if len(values) != 1 {
+	if len(slices.Compact(values)) != 1 {
 		return nil
 	}
 	return []byte(values[0])
