@@ -36,6 +36,10 @@ func (p process) keyImport(ctx context.Context, args []string) error {
 	for _, note := range plan.Notes() {
 		fmt.Fprintln(p.stderr, "note:", note)
 	}
+	for _, line := range plan.Lacking() {
+		fmt.Fprintln(p.stderr, " ", plain(line))
+	}
+
 	if *dryRun {
 		_, err = fmt.Fprintln(p.stdout, "This was a dry run, so nothing was changed.")
 		return err

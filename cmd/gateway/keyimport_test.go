@@ -40,7 +40,8 @@ func TestKeyImport_MakesOnlyTheNeededChanges(t *testing.T) {
 	s.succeeds("project set acme name=renamed")
 	before := s.countChanges()
 	first.succeeds("key import -", "projects: 0 to create keys: 0 to adopt, 0 to change, 0 to end, 6 to leave")
-	s.withFile("project,key", "acme,$1").succeeds("key import -", "0 to change", "go on working (keys: 4)")
+	s.withFile("project,key", "acme,$1").succeeds("key import -", "0 to change", "go on working (keys: 4)",
+		exampleProject+" "+idOf(oldKey+"5"), idOf(oldKey+"4")+" initech")
 
 	s.withFile(header, "acme,$1,,,,t", "acme,$2,,,2001-01-01,f", "acme,$3,,orders,,f").
 		succeeds("key import -", "0 to adopt, 1 to change, 2 to end", "keep their expiry")
@@ -48,7 +49,7 @@ func TestKeyImport_MakesOnlyTheNeededChanges(t *testing.T) {
 		t.Errorf("the later imports have made %d changes, want 3", added)
 	}
 
-	s.succeeds("project remove initech")
+	s.succeeds("project remove initech", "issued and adopted keys")
 	first.succeeds("key import -", "projects: 0 to create keys: 0 to adopt, 1 to change", "stay so (lines 2, 3)", "removed projects are skipped (line 5)")
 	s.with("LOCKS_KEY", oldKey+"1").fails("locks", "401")
 	s.with("LOCKS_KEY", oldKey+"2").fails("locks", "401")
@@ -88,16 +89,35 @@ func TestKeyImport_EndsKeysBeforeARefusalStopsIt(t *testing.T) {
 	file("pro").succeeds("key import -", "projects: 1 to create keys: 1 to adopt, 0 to change, 0 to end")
 }
 
+func TestKeyImport_RefusesAWordForNullAsANewProject(t *testing.T) {
+	_, s := startRegistry(t, nil)
+	s.withFile("project,key", "null,$1", "None,$2", "<nil>,$3", "nullable,$4").fails("key import -", "bad lines: 3", "line 2: the project is a word for null")
+
+	s.succeeds("project add None")
+	s.withFile("project,key,label", "None,$2,null").succeeds("key import -", "0 to create keys: 1 to adopt")
+}
+
+func TestKeyImport_FindsAWrappedKeyAsTheGatewayDoes(t *testing.T) {
+	_, s := startRegistry(t, nil)
+	s.withFile("project,key", "acme,$1").succeeds("key import -")
+	s.withFile("project,key,label", "acme,7|$1,new").succeeds("key import -", "0 to adopt, 1 to change")
+	s.withFile("project,key,revoked", "acme,7|$1,t").succeeds("key import -", "1 to end")
+	s.withFile("project,key", "acme,7|$1").succeeds("key import -", "0 to adopt", "stay so")
+}
+
 func TestAdoptedKey_InOtherCommands(t *testing.T) {
 	g, s := startRegistry(t, nil)
 	s.withFile("project,key", "acme,$1").succeeds("key import -")
 	id := idOf(oldKey + "1")
 	s.fails("key revoke acme "+oldKey+"1 --signed", "nothing was sent or changed", id)
+	s.fails("key revoke acme 7|"+oldKey+"1 --signed", "nothing was sent or changed", id)
+	s.withFile("7|$1").fails("key inspect", "wrong if this is an adopted key", id)
 
 	key := s.withFile("$1")
 	key.fails("key inspect", "wrong if this is an adopted key", id) // the gateway has the registry's file open
 	g.shutDown()
 	key.succeeds("key inspect", `"valid": true`, id)
+	s.withFile("Bearer 7|$1").succeeds("key inspect", `"valid": true`, id)
 	key.succeeds("policy explain "+s.environ["GATEWAY_POLICY_FILE"]+" --path /orders --credential -", "service-role key", "It gets in")
 	s.withFile("$2").fails("key inspect", "isn't a known key", "hasn't adopted this")
 	for _, copied := range []string{"Token $1", "Authorization: Api-Key $1"} {

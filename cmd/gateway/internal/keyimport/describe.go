@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
 )
 
 // note says why some rows don't have the effect that their author may expect.
@@ -29,15 +31,27 @@ func (p *Plan) Summary() string {
 		len(p.projects), len(p.adoptions), len(p.changes), len(p.ends), p.unchanged)
 }
 
-// Notes says what the plan leaves undone, or has assumed.
+// Notes says what the plan leaves undone, or has assumed. The last note introduces [Plan.Lacking], unless that is empty.
 func (p *Plan) Notes() (notes []string) {
 	for _, n := range slices.Sorted(maps.Keys(p.notes)) {
 		notes = append(notes, fmt.Sprintf("%s (%s)", n, describeLines(p.notes[n])))
 	}
-	if p.lacking > 0 {
-		notes = append(notes, fmt.Sprintf("adopted keys that the file lacks go on working (keys: %d); to end one, give it a revoked row", p.lacking))
+	if len(p.lacking) > 0 {
+		notes = append(notes, fmt.Sprintf("adopted keys that the file lacks go on working (keys: %d); end one with gateway key revoke PROJECT ID:", len(p.lacking)))
 	}
 	return notes
+}
+
+// Lacking returns a line for each live adopted key that the file doesn't have.
+func (p *Plan) Lacking() []string { return slices.Sorted(slices.Values(p.lacking)) }
+
+// describe returns the arguments with which gateway key revoke ends a key, and then its project's name.
+func (r *registered) describe(key *manager.Key) string {
+	line := key.Project.String() + " " + key.ID
+	if project := r.projects[key.Project]; project != nil && project.Name != "" {
+		line += " " + project.Name
+	}
+	return line
 }
 
 func describeLines(lines []int) string {

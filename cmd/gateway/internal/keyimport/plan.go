@@ -23,7 +23,7 @@ type Plan struct {
 	unchanged                          int // number of keys that need no call
 
 	notes   map[note][]int // the lines that each note is about
-	lacking int            // number of live adopted keys that the file doesn't have
+	lacking []string       // a line about each live adopted key that the file doesn't have
 }
 
 // step is one call, for a row of the file.
@@ -62,7 +62,7 @@ func NewPlan(ctx context.Context, client *manager.Client, rows []Row) (*Plan, er
 
 	for id, key := range registered.owners {
 		if _, isInFile := p.byKey[id]; !isInFile && key.IsAdopted() && key.IsLive(p.now) {
-			p.lacking++
+			p.lacking = append(p.lacking, registered.describe(key))
 		}
 	}
 	return &p.Plan, mistakes.orNil()
@@ -73,6 +73,7 @@ func (p *planner) add(row *Row) error {
 	if err != nil {
 		return err
 	}
+	p.registered.unwrap(row)
 	s := step{row, id}
 
 	if first, isRepeated := p.byKey[row.id]; isRepeated {

@@ -1,12 +1,9 @@
 package keyimport
 
 import (
-	"bytes"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -47,7 +44,7 @@ func Read(file io.Reader) ([]Row, error) {
 		return nil, Mistakes{{line, err}}
 	}
 
-	records, err := readRecords(text)
+	records, err := readRecords(string(text))
 	if err != nil {
 		return nil, err
 	}
@@ -60,51 +57,6 @@ func Read(file io.Reader) ([]Row, error) {
 		return nil, Mistakes{{records[0].line, err}}
 	}
 	return parseRows(header, records[1:])
-}
-
-// record is a line that isn't empty. Its cells are trimmed.
-type record struct {
-	line  int
-	cells []string
-}
-
-var (
-	// separatorHint matches the first line with which a file tells Excel its separator.
-	separatorHint = regexp.MustCompile(`^"?(?i:sep)=."?[,;\t]*\n`)
-
-	// firstSeparator matches up to the end of the header's first name.
-	firstSeparator = regexp.MustCompile(`\w[^,;\t|\n]*([,;\t|])`)
-)
-
-func readRecords(text []byte) (records []record, err error) {
-	text = separatorHint.ReplaceAll(text, []byte("\n"))
-	reader := csv.NewReader(bytes.NewReader(text))
-	reader.FieldsPerRecord = -1
-	if match := firstSeparator.FindSubmatch(text); match != nil {
-		reader.Comma = rune(match[1][0])
-	}
-	reader.TrimLeadingSpace = reader.Comma != '\t' // it would skip empty cells
-
-	for {
-		cells, err := reader.Read()
-		if bad, ok := errors.AsType[*csv.ParseError](err); ok {
-			return nil, Mistakes{{bad.StartLine, errors.New("a quote is misplaced or isn't closed; put the whole cell in quotes, and double those inside it")}}
-		}
-		if errors.Is(err, io.EOF) {
-			return records, nil
-		}
-		if err != nil {
-			return nil, err
-		}
-
-		for i := range cells {
-			cells[i] = input.Trim(cells[i])
-		}
-		if strings.Join(cells, "") != "" {
-			line, _ := reader.FieldPos(0)
-			records = append(records, record{line, cells})
-		}
-	}
 }
 
 // parseHeader returns the name of each column. That is empty for the unused columns that spreadsheets save.

@@ -33,12 +33,15 @@ func TestRead_GivesOneResultForAllSpellings(t *testing.T) {
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(strings.ReplaceAll(clean, "KEY", key))
 	hash := fmt.Sprintf(`\x%x`, issuedkey.HashOf([]byte(key)))
 	for name, file := range map[string]string{
-		"UTF-16":         wide,
-		"a spreadsheet":  "\ufeffsep=;\r\n;;;;;\r\n;Project;Key;Permissions;Expires At;REVOKED;\r\n\r\n;Mu\u0308ller;KEY;a,b;2100/01/31 11:00 UTC;FALSE;\r\n;;;;;",
-		"tabs":           "revoked\tproject\tkey\tpermissions\texpires_at\n\tMüller\tKEY\ta b\t2100-01-31 11:00:00Z",
-		"padding":        " project , key , permissions, expires_at, revoked\n Müller , KEY , \"a, b\", 2100-01-31T11:00:00Z , no \n",
-		"PostgreSQL":     "project|sha256|permissions|expires_at|revoked\nMüller|" + hash + "|{a,b}|2100-01-31 12:00:00.000123+01|f\n",
-		"JSON and nulls": "project,key,permissions,expires_at,revoked\nMüller,KEY,\"[\"\"a\"\", \"\"b\"\"]\",2100-01-31T11:00:00Z,\\N\n",
+		"UTF-16":           wide,
+		"a spreadsheet":    "\ufeffsep=;\r\n;;;;;\r\n;Project;Key;Permissions;Expires At;REVOKED;\r\n\r\n;Mu\u0308ller;KEY;a,b;2100/01/31 11:00 UTC;FALSE;\r\n;;;;;",
+		"tabs":             "revoked\tproject\tkey\tpermissions\texpires_at\n\tMüller\tKEY\ta b\t2100-01-31 11:00:00Z",
+		"padding":          " project , key , permissions, expires_at, revoked\n Müller , KEY , \"a, b\", 2100-01-31T11:00:00Z , no \n",
+		"PostgreSQL":       "project|sha256|permissions|expires_at|revoked\nMüller|" + hash + "|{a,b}|2100-01-31 12:00:00.000123+01|f\n",
+		"MariaDB":          "project\tkey\tpermissions\texpires_at\nMüller\tKEY\t[\"a\", \"b\"]\t2100-01-31 11:00Z\n",
+		"bars and escapes": "project|key|permissions|expires_at\r\n\r\nMüller|KEY|[\"\\u0061\",\"b\"]|2100-01-31 11:00Z\r\n",
+		"tabs and quotes":  "project\tkey\tpermissions\texpires_at\n\"Müller\"\tKEY\t\"a,\nb\"\t2100-01-31 11:00Z\n",
+		"JSON and nulls":   "project,key,permissions,expires_at,revoked\nMüller,KEY,\"[\"\"a\"\", \"\"b\"\"]\",2100-01-31T11:00:00Z,\\N\n",
 	} {
 		if got, err := read(file); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%s: got %+v, %v; want %+v", name, got, err, want)
@@ -78,11 +81,26 @@ func TestRead_NamesTheLineButNotTheKey(t *testing.T) {
 		"project,key,expires_at\nacme,KEY,30d\n":        "line 2: expires_at must begin with the year",
 		"project,key,expires_at\nacme,KEY,1970-01-01\n": "line 2: expires_at is so early",
 		"project,key,revoked\nacme,KEY,2026-01-01\n":    "line 2: revoked must be",
+
+		"project,key,permissions\nacme,KEY,\"[\"\"view admin\"\"]\"\n": "line 2: a permission has a space",
+		"project|key|permissions\n\nacme|KEY|{a,\"view admin\"}\n":     "line 3: a permission has a space",
+		"project|key|permissions\nacme|KEY|a, view admin\n":            "line 2: a permission has a space",
+		"project|key|permissions\nacme|KEY|{\"view,admin\"}\n":         "line 2: a permission has a space or a comma",
+		"project,key,label\nacme,1|KEY,KEY\n":                          "line 2: the column label has the key",
 	} {
 		_, err := read(file)
 		mistakes, _ := err.(Mistakes) //nolint:errorlint // Read doesn't wrap it
 		if len(mistakes) != 1 || !strings.HasPrefix(mistakes[0].String(), want) || strings.Contains(mistakes[0].String(), key) {
 			t.Errorf("reading %q gave %v %q; want %q, without the key", file, err, []Mistake(mistakes), want)
+		}
+	}
+}
+
+func TestRead_LosesNoRowBetweenTwoQuotes(t *testing.T) {
+	for _, last := range []string{`27"`, `the "last" one`} {
+		rows, err := read("project\tkey\tlabel\trevoked\na\tKEY1\t\"old\t1\nb\tKEY2\t\t1\nc\tKEY3\t" + last + "\t1\n")
+		if err != nil || len(rows) != 3 || *rows[2].adoption.Label != last {
+			t.Errorf("with the label %s: got %d rows and %v, want 3 rows with their labels", last, len(rows), err)
 		}
 	}
 }

@@ -2,8 +2,10 @@ package keyimport
 
 import (
 	"context"
+	"encoding/hex"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 
 	"github.com/google/uuid"
@@ -71,8 +73,29 @@ func (r *registered) find(text string) (uuid.UUID, error) {
 		return alike[removed].ID, nil
 	case slices.ContainsFunc(alike, func(p *manager.Project) bool { return !p.Removed }):
 		return uuid.Nil, errors.New("a registered project's name " + differsSlightly)
+	case wordForNull.MatchString(text): // all keys without an owner would share one project, for good
+		return uuid.Nil, errors.New("the project is a word for null; add the customer's name or UUID, or if this is its name, run gateway project add first")
 	}
 	return derived, nil
+}
+
+// wordForNull matches what jq, programming languages and spreadsheets print for a missing value.
+var wordForNull = regexp.MustCompile(`^[(<\[#]?(?i:null|nil|none|undefined|nan|n/?a)[)>\]]?$`)
+
+// unwrap makes a row stand for the adopted key that a gateway would find in its key. Adopting the wrapped form as a new key
+// would undo that key's revocation.
+func (r *registered) unwrap(row *Row) {
+	if r.owners[row.id] != nil {
+		return
+	}
+
+	for _, hash := range row.inner {
+		if r.owners[hash.ID()] != nil {
+			row.id = hash.ID()
+			row.adoption.SHA256 = hex.EncodeToString(hash[:])
+			return
+		}
+	}
 }
 
 // differsSlightly is about names that the registry takes for one, although an app may have two users with them.

@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode"
 
 	"github.com/google/uuid"
 	"golang.org/x/text/unicode/norm"
@@ -28,6 +27,7 @@ type Row struct {
 	project   string // a UUID or a name
 	plan      string
 	id        string
+	inner     []issuedkey.Hash // hashes of the keys that this one may wrap
 	adoption  manager.Adoption
 	revoked   bool
 	lacksZone bool // true if the expiry was written without a time zone
@@ -62,6 +62,8 @@ func parseRow(c cells) (r Row, err error) {
 
 	// A name decides its project's UUID, which must not depend on how a program has encoded the accents.
 	r = Row{project: norm.NFC.String(c.get(projectColumn)), plan: c.get(planColumn), id: hash.ID()}
+	r.inner = slices.Collect(issuedkey.Readings([]byte(c.get(keyColumn))))[1:]
+
 	if r.revoked, err = parseRevoked(c.get(revokedColumn)); err != nil {
 		return r, err
 	}
@@ -70,7 +72,7 @@ func parseRow(c cells) (r Row, err error) {
 	}
 	r.lacksZone = !r.adoption.ExpiresAt.IsZero() && withoutZone.MatchString(c.get(expiryColumn))
 
-	if err := cmp.Or(c.checkSecret(hash), checkProject(r.project)); err != nil {
+	if err := cmp.Or(c.checkSecret(hash, r.inner), checkProject(r.project)); err != nil {
 		return r, err
 	}
 	if r.hasEnded(time.Now()) { // it won't be adopted, so the rest doesn't matter
@@ -133,10 +135,11 @@ func checkKey(key string) error {
 }
 
 // checkSecret refuses a row that has its key in a column that the registry would store.
-func (c cells) checkSecret(hash issuedkey.Hash) error {
+func (c cells) checkSecret(hash issuedkey.Hash, inner []issuedkey.Hash) error {
 	key := c.get(keyColumn)
 	for _, column := range []string{projectColumn, planColumn, labelColumn, permissionsColumn} {
-		if issuedkey.HashOf([]byte(c[column])) == hash || (len(key) >= issuedkey.MinAdopted && strings.Contains(c[column], key)) {
+		isKey := hash.Matches(c[column]) || slices.Contains(inner, issuedkey.HashOf([]byte(c[column])))
+		if isKey || (len(key) >= issuedkey.MinAdopted && strings.Contains(c[column], key)) {
 			return fmt.Errorf("the column %s has the key, which is a secret; remove it there", column)
 		}
 	}
@@ -178,17 +181,6 @@ func (c cells) adoption(hash issuedkey.Hash) (a manager.Adoption, err error) {
 
 	a.ExpiresAt, err = parseExpiry(c.get(expiryColumn))
 	return a, err
-}
-
-// parsePermissions reads a list with commas or spaces, which may be an array of PostgreSQL or JSON. It never returns nil.
-func parsePermissions(text string) ([]string, error) {
-	if len(text) >= 2 && slices.Contains([]string{"{}", "[]"}, text[:1]+text[len(text)-1:]) {
-		text = strings.ReplaceAll(text[1:len(text)-1], `"`, "")
-	}
-	if strings.ContainsAny(text, `;|'"{}[]`) {
-		return nil, errors.New("permissions must be a list with commas or spaces, like orders,invoices")
-	}
-	return append([]string{}, strings.FieldsFunc(text, func(c rune) bool { return c == ',' || unicode.IsSpace(c) })...), nil
 }
 
 var (

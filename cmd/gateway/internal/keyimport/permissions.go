@@ -1,0 +1,47 @@
+package keyimport
+
+import (
+	"encoding/json"
+	"errors"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// parsePermissions reads a list with commas or spaces, which may be an array of PostgreSQL or JSON. It never returns nil.
+func parsePermissions(text string) ([]string, error) {
+	permissions := []string{}
+	for _, item := range splitList(text) {
+		switch item = strings.TrimSpace(item); {
+		case strings.ContainsAny(item, `;|'"{}[]`):
+			return nil, errors.New("permissions must be a list with commas or spaces, like orders,invoices")
+		case strings.Contains(item, ",") || strings.ContainsFunc(item, unicode.IsSpace): // splitting "view admin" would grant admin
+			return nil, errors.New("a permission has a space or a comma; rename it, as in view_orders, or make it two items of the list")
+		case item != "":
+			permissions = append(permissions, item)
+		}
+	}
+	return permissions, nil
+}
+
+// arrayItem matches up to the next comma outside quotes.
+var arrayItem = regexp.MustCompile(`("[^"]*"|[^,])+`)
+
+func splitList(text string) (items []string) {
+	isArray := len(text) >= 2 && slices.Contains([]string{"{}", "[]"}, text[:1]+text[len(text)-1:])
+	switch {
+	case !isArray && strings.Contains(text, ","):
+		return strings.Split(text, ",")
+	case !isArray:
+		return strings.Fields(text)
+	case json.Unmarshal([]byte(text), &items) == nil:
+		return items
+	}
+
+	items = arrayItem.FindAllString(text[1:len(text)-1], -1)
+	for i := range items {
+		items[i] = strings.ReplaceAll(items[i], `"`, "")
+	}
+	return items
+}

@@ -1,0 +1,98 @@
+package keyimport
+
+import (
+	"encoding/csv"
+	"errors"
+	"io"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// record is a line that isn't empty. Its cells are trimmed.
+type record struct {
+	line  int
+	cells []string
+}
+
+var (
+	// separatorHint matches the first line with which a file tells Excel its separator.
+	separatorHint = regexp.MustCompile(`^"?(?i:sep)=."?[,;\t]*\n`)
+
+	// firstSeparator matches up to the end of the header's first name.
+	firstSeparator = regexp.MustCompile(`\w[^,;\t|\n]*([,;\t|])`)
+)
+
+// readRecords splits a file into cells. With tabs or bars, it may come from a database's shell, which treats a quote like any
+// other character. LazyQuotes of package csv isn't a way to read that, because it can swallow rows.
+func readRecords(text string) ([]record, error) {
+	text = separatorHint.ReplaceAllString(text, "\n")
+	separator := ","
+	if match := firstSeparator.FindStringSubmatch(text); match != nil {
+		separator = match[1]
+	}
+
+	records, err := splitCSV(text, separator)
+	mayBePlain := separator == "\t" || separator == "|"
+	if !mayBePlain || !strings.Contains(text, `"`) {
+		return records, err
+	}
+
+	// Two stray quotes can be valid CSV by chance, with all rows between them in one cell.
+	plain := splitPlainly(text, separator)
+	isRagged := slices.ContainsFunc(plain, func(r record) bool { return len(r.cells) != len(plain[0].cells) })
+	swallowsRows := !isRagged && slices.ContainsFunc(records, record.spansLines)
+	if err != nil || swallowsRows {
+		return plain, nil
+	}
+	return records, nil
+}
+
+func (r record) spansLines() bool {
+	return slices.ContainsFunc(r.cells, func(cell string) bool { return strings.Contains(cell, "\n") })
+}
+
+func splitCSV(text, separator string) (records []record, err error) {
+	reader := csv.NewReader(strings.NewReader(text))
+	reader.FieldsPerRecord = -1
+	reader.Comma = rune(separator[0])
+	reader.TrimLeadingSpace = reader.Comma != '\t' // it would skip empty cells
+
+	for {
+		cells, err := reader.Read()
+		if bad, ok := errors.AsType[*csv.ParseError](err); ok {
+			return nil, Mistakes{{bad.StartLine, errors.New("a quote is misplaced or isn't closed; put the whole cell in quotes, and double those inside it")}}
+		}
+		if errors.Is(err, io.EOF) {
+			return records, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+
+		line, _ := reader.FieldPos(0)
+		records = appendRecord(records, line, cells)
+	}
+}
+
+func splitPlainly(text, separator string) (records []record) {
+	number := 0
+	for line := range strings.SplitSeq(text, "\n") {
+		number++
+		records = appendRecord(records, number, strings.Split(line, separator))
+	}
+	return records
+}
+
+// appendRecord skips a line whose cells are all empty.
+func appendRecord(records []record, line int, cells []string) []record {
+	for i := range cells {
+		cells[i] = input.Trim(cells[i])
+	}
+	if strings.Join(cells, "") == "" {
+		return records
+	}
+	return append(records, record{line, cells})
+}
