@@ -16,30 +16,45 @@ import (
 	"github.com/project-locks/gateway/internal/issuedkey"
 )
 
+// credentialSource is the part of a request that has its credential.
+type credentialSource int
+
+const (
+	fromNowhere credentialSource = iota
+	fromAuthorization
+	fromRoute   // the route's key_header or key_query
+	fromBrowser // a stream's parameter, which no route has asked for
+)
+
 // findCredential returns the credential of a request to the API, which is empty if there is none. The first of these
 // that has one decides: Authorization, the route's key_header, its key_query, and the parameters that browsers use for
-// streams. fromBrowser is true for the last, which no route has asked for.
-func findCredential(c *fasthttp.RequestCtx, r *Record, route *policy.Route) (credential []byte, fromBrowser bool, err error) {
+// streams. key_only leaves the first and the last to the API.
+func findCredential(c *fasthttp.RequestCtx, r *Record, route *policy.Route) (credential []byte, source credentialSource, err error) {
 	header := &c.Request.Header
-	if r.Has.Authorization {
+	if r.Has.Authorization && !route.KeyOnly {
 		if credential, err = inAuthorization(header, route.KeyScheme); len(credential) > 0 || err != nil {
-			return credential, false, err
+			return credential, fromAuthorization, err
 		}
 	}
 
 	if route.KeyHeader != "" {
 		if credential, err = inHeader(header, route.KeyHeader); len(credential) > 0 || err != nil {
-			return credential, false, err
+			return credential, fromRoute, err
 		}
 	}
 
 	if route.KeyQuery != "" {
 		if credential, err = inQuery(header, route.KeyQuery); len(credential) > 0 || err != nil {
-			return credential, false, err
+			return credential, fromRoute, err
 		}
 	}
 
-	return browser.QueryCredential(header), true, nil
+	if !route.KeyOnly {
+		if credential = browser.QueryCredential(header); len(credential) > 0 {
+			return credential, fromBrowser, nil
+		}
+	}
+	return nil, fromNowhere, nil
 }
 
 // inAuthorization returns the credential after Bearer, or after the route's key_scheme. A header with any other scheme
@@ -123,21 +138,24 @@ func inQuery(header *fasthttp.RequestHeader, name string) ([]byte, error) {
 
 // noCredential returns the refusal of a request to the API that needs a credential, and has none where the gateway looks.
 func noCredential(c *fasthttp.RequestCtx, route *policy.Route) error {
-	if err := misplacedKey(string(c.Request.Header.Peek(fiber.HeaderAuthorization))); err != nil {
-		return err
-	}
-	if route.KeyScheme == "" && route.KeyHeader == "" && route.KeyQuery == "" {
-		return Unauthorized("A credential is missing: send an Authorization header with Bearer and a credential of your project.")
+	var ways []string
+	if !route.KeyOnly {
+		if err := misplacedKey(string(c.Request.Header.Peek(fiber.HeaderAuthorization))); err != nil {
+			return err
+		}
+		if route.KeyScheme == "" && route.KeyHeader == "" && route.KeyQuery == "" {
+			return Unauthorized("A credential is missing: send an Authorization header with Bearer and a credential of your project.")
+		}
+		ways = append(ways, "an Authorization header with "+authorizationWith(route.KeyScheme))
 	}
 
-	ways := "an Authorization header with " + authorizationWith(route.KeyScheme)
 	if route.KeyHeader != "" {
-		ways += ", or the header " + route.KeyHeader
+		ways = append(ways, "the header "+route.KeyHeader)
 	}
 	if route.KeyQuery != "" {
-		ways += ", or the query parameter " + route.KeyQuery
+		ways = append(ways, "the query parameter "+route.KeyQuery)
 	}
-	return Unauthorized("A credential is missing: send " + ways + ".")
+	return Unauthorized("A credential is missing: send " + strings.Join(ways, ", or ") + ".")
 }
 
 // authorizationWith says what Authorization has to contain on a route with this key_scheme.

@@ -21,8 +21,14 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 		return errDenied
 	}
 
+	// A fence needs a caller. For an anonymous request, CheckFence would take one from Authorization.
+	if route.KeyOnly && r.Has.Fence && route.Auth == configs.ProxyAuthOptional {
+		route.Auth = configs.ProxyAuthRequired
+	}
 	required := route.Auth != configs.ProxyAuthOptional
-	credential, fromBrowser, err := findCredential(c, r, &route)
+
+	credential, source, err := findCredential(c, r, &route)
+	r.keyOnly = newKeyOnlyUse(r, &route, source)
 	switch {
 	case err != nil:
 		return err
@@ -41,7 +47,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	// credential is optional, a bad one in the query makes the request anonymous, unless it was clearly meant for the
 	// gateway.
 	isForGateway := isIssuersNewKey(err) || isRegistryUnread(err) || caller.Policy.Denied
-	mayBeForTheAPI := fromBrowser && !required && !isForGateway
+	mayBeForTheAPI := source == fromBrowser && !required && !isForGateway
 	switch {
 	case err != nil && mayBeForTheAPI:
 		return nil

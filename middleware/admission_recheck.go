@@ -29,6 +29,18 @@ func (a *Admission) Recheck(r *Record) func(policy.Route) (reason string) {
 // may finish despite the reason. That is so if the credential has only expired, the project is only partly suspended,
 // or it has changed to another plan that the route admits too.
 func (a *Admission) RecheckResponse(r *Record) func(policy.Route) (reason string, mayFinish bool) {
+	keyOnly := r.keyOnly
+	recheck := a.recheckCaller(r)
+	return func(route policy.Route) (string, bool) {
+		if keyOnly.isOutdated(&route) {
+			return "route reads another credential", false
+		}
+		return recheck(route)
+	}
+}
+
+// recheckCaller is RecheckResponse for a route that still reads the same credential.
+func (a *Admission) recheckCaller(r *Record) func(policy.Route) (reason string, mayFinish bool) {
 	if r.Caller.Kind == "" {
 		return func(route policy.Route) (string, bool) { return recheckAnonymous(route), false }
 	}

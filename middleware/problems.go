@@ -157,7 +157,7 @@ func writeProblem(c *fasthttp.RequestCtx, p *Problem) {
 
 	header := &c.Response.Header
 	if p.Status == fiber.StatusUnauthorized {
-		header.Add(fiber.HeaderWWWAuthenticate, "Bearer") // the proxy may have named a route's own scheme
+		header.Add(fiber.HeaderWWWAuthenticate, r.keyOnly.challenge()) // the proxy may have named a route's own scheme
 	}
 	if p.RetryAfter > 0 {
 		header.Set(fiber.HeaderRetryAfter, strconv.FormatInt(p.RetryAfter, 10))

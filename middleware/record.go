@@ -77,6 +77,7 @@ type Record struct {
 	refusedBy      string        // name of the limit that refused the request; see package limitname
 	unverified     *auth.Refusal // why the gateway can't tell yet whether the credential is valid
 	credential     []byte        // the Caller's credential, in the request's buffer; only for Recheck
+	keyOnly        keyOnlyUse    // how the route's key_only has applied
 	proxyRequestID string        // X-Request-Id from a trusted proxy
 	permitted      bool          // true if the caller may use the locks or the registry that the request is for
 	unbilled       bool          // true if the route has billable: false, so that no limit per day or month counts the request
