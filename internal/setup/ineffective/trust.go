@@ -46,9 +46,9 @@ func (f *finder) forwardedHeaders() {
 		}
 	}
 
-	limitsCallers := f.policy.Sets(limitname.CallerPerMinute) || f.policy.Sets(limitname.CallerPerDay)
+	limitsCallers := f.policy.Sets(limitname.CallerPerMinute) || f.policy.Sets(limitname.CallerPerDay) || f.policy.Sets(limitname.IPPerMinute)
 	if limitsCallers && !clientconn.Believes(f.TrustedHeaders, "X-Forwarded-For") {
-		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller; " +
+		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller or IP address; " +
 			"let the proxy set X-Forwarded-For, and remove the minus")
 	}
 }
