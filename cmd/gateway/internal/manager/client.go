@@ -19,6 +19,7 @@ import (
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/clients/go/dialer"
 	"github.com/project-locks/gateway/internal/httperr"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -60,6 +61,7 @@ func New(gatewayURL, key string) (*Client, error) {
 	c := &Client{base: u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/") + "/registry", key: key}
 	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:errcheck,forcetypeassert // the type is known
 	transport.MaxIdleConnsPerHost = CallsAtOnce
+	transport.DialContext = dialer.DialContext
 	c.http.Transport = transport
 	c.http.Timeout = responseTimeout
 	c.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
