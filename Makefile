@@ -1,7 +1,7 @@
 .DEFAULT_GOAL := help
 .PHONY: help setup run build dist test test-e2e test-cached test-uncached test-js other-systems lint lint-go lint-js lint-lua lint-python
 .PHONY: test-race race-root race-e2e race-others test-long long-waiting long-busy installs
-.PHONY: bench compare compare-locks compare-forwarding sizing faults fuzz tidy modules gcc servers long-servers apt-install
+.PHONY: bench compare compare-locks compare-forwarding sizing faults fuzz tidy modules gcc servers long-servers
 
 GOLANGCI_LINT_VERSION := v2.15.0
 GOLANGCI_LINT := .tools/bin/golangci-lint-$(GOLANGCI_LINT_VERSION)
@@ -9,7 +9,6 @@ NFPM_VERSION := v2.47.0
 NFPM := .tools/bin/nfpm-$(NFPM_VERSION)
 
 VERSION := $(shell deploy/version)
-SUDO := $(if $(filter-out 0,$(shell id -u)),sudo)
 
 # The flags of a release. Each other set of flags compiles all dependencies again, which takes minutes, so these are in
 # the environment: the linter and the programs that tests build get them too.
@@ -36,7 +35,8 @@ SIDE_BY_SIDE = --no-print-directory --keep-going --jobs=3 $(if $(filter output-s
 TIMEOUT := 10m
 
 # The linter includes go vet, which would otherwise analyze all dependencies once more for each set of flags.
-GO_TEST = go test -vet=off -timeout=$(TIMEOUT)
+# With -short in your GOFLAGS, a missing program would skip its tests.
+GO_TEST = go test -vet=off -short=false -timeout=$(TIMEOUT)
 
 # Without a usable git repository, for example one owned by another user, go build would fail.
 ifeq ($(shell git log -1 --format=%H 2>/dev/null),)
@@ -131,17 +131,18 @@ lint-js: $(NODE_MODULES)
 
 # A Lua file uses the names of the files before it, so only the joined scripts can be checked. Messages name their lines.
 lint-lua:
-	@command -v luacheck >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=lua-check
+	@.ci/install luacheck
 	rm -rf .tools/lua
 	$(GO_TEST) ./lockcore/store/redisstore -run='^TestScripts_' -write-scripts='$(CURDIR)/.tools/lua'
 	luacheck --quiet --no-color --codes .tools/lua/*.lua
 
 PYTHON_FILES = $(shell find * -name '*.py' -not -path '*/node_modules/*')
+PYTHON_SOURCE = $(shell find $(PYTHON_FILES) -not -path '*/tests/*' -not -path '*/testdata/*')
 
 lint-python:
-	@command -v flake8 >/dev/null && command -v mypy >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES='flake8 mypy'
+	@.ci/install flake8 mypy
 	flake8 --max-line-length=130 $(PYTHON_FILES)
-	mypy --strict --cache-dir=.tools/mypy $(PYTHON_FILES)
+	mypy --strict --cache-dir=.tools/mypy $(PYTHON_SOURCE)
 
 bench: servers modules ## Run all benchmarks
 	$(call each-module,$(GO_TEST) -run='^$$' -bench=. ./...)
@@ -159,7 +160,7 @@ compare-forwarding: servers modules ## Measure forwarding and compare it with ng
 	cd e2e && go test -run='^TestCompare.*($(value ONLY))' -v -timeout=$(TIMEOUT) . -compare -against='$(abspath $(AGAINST))'
 
 sizing: TIMEOUT := 30m
-sizing: servers long-servers modules ## Measure the memory of the gateway and of Redis, and run the tests of scale at full size
+sizing: long-servers modules ## Measure the memory of the gateway and of Redis, and run the tests of scale at full size
 	cd e2e && TEST_LONG=1 PATH="$$PATH:/usr/sbin" go test -run='^Test(Sizing$$|Scale_)' -v -timeout=$(TIMEOUT) . -compare
 
 # For make faults: a regular expression for SETUP/FAULT, how long to repeat them, the seed of an earlier run,
@@ -191,7 +192,7 @@ build: ## Build the static binary ./gateway
 PLATFORMS := linux-amd64 linux-arm64 darwin-amd64 darwin-arm64 windows-amd64 windows-arm64
 
 dist: $(NFPM) ## Build the archives and Debian packages of a release in dist/
-	@$(if $(filter windows-%,$(PLATFORMS)),command -v zip >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=zip)
+	@$(if $(filter windows-%,$(PLATFORMS)),.ci/install zip)
 	rm -rf dist
 	for platform in $(PLATFORMS); do \
 		GOOS=$${platform%-*} GOARCH=$${platform#*-} $(MAKE) --no-print-directory build OUTPUT=dist/build/$$platform/ || exit 1; done
@@ -199,7 +200,7 @@ dist: $(NFPM) ## Build the archives and Debian packages of a release in dist/
 
 setup: installs $(GOLANGCI_LINT) ## Install everything the other targets need
 
-installs: servers long-servers modules $(NODE_MODULES) $(EXPRESS)
+installs: long-servers modules $(NODE_MODULES) $(EXPRESS)
 
 tidy: ## Tidy go.mod, and make it require the last commit of the Go client
 	clients/pin
@@ -213,35 +214,19 @@ gcc:
 
 # Tests start their own servers and never use a running one. The console needs a browser, docs/production.md a load balancer,
 # and examples/python Python.
+TEST_PROGRAMS := redis-server postgres pgbouncer haproxy curl openssl python3 npm chromium promtool
+TEST_PROGRAMS += $(if $(filter Linux,$(shell uname)),systemd-analyze)
+
 servers:
-	@command -v redis-server >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=redis-server
-	@PATH="$$PATH:$$(echo /usr/lib/postgresql/*/bin)" && command -v postgres >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=postgresql
-	@PATH="$$PATH:/usr/sbin" && command -v pgbouncer >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=pgbouncer
-	@PATH="$$PATH:/usr/sbin" && command -v haproxy >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=haproxy
-	@command -v curl >/dev/null && command -v openssl >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES='curl openssl'
-	@command -v python3 >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=python3
-	@command -v chromium >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=chromium
-	@command -v promtool >/dev/null || $(MAKE) --no-print-directory --silent .tools/bin/promtool
-	@test "$$(uname)" != Linux || command -v systemd-analyze >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=systemd
+	@.ci/install $(TEST_PROGRAMS)
 
-# The long tests run the manual's recipes for these.
-long-servers: servers
-	@PATH="$$PATH:/usr/sbin" && command -v nginx >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=nginx
-	@PATH="$$PATH:/usr/sbin" && command -v logrotate >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES=logrotate
-	@command -v prometheus >/dev/null || $(MAKE) --no-print-directory --silent .tools/bin/prometheus
-
-# Only unpacked: the package prometheus would start a server on the admin port. Before Debian 13, it also has promtool.
-.tools/bin/promtool .tools/bin/prometheus:
-	@command -v apt-get >/dev/null || { echo 'The tests need $(@F): install Prometheus.' >&2; exit 1; }
-	$(SUDO) apt-get update
-	mkdir -p .tools/bin .tools/unpacked
-	cd .tools/unpacked && { apt-get download $(@F) 2>/dev/null || apt-get download prometheus; } && dpkg-deb --extract *.deb .
-	mv .tools/unpacked/usr/bin/$(@F) $@
-	rm -r .tools/unpacked
+# The long tests also run the manual's recipes for these three.
+long-servers:
+	@.ci/install $(TEST_PROGRAMS) nginx logrotate prometheus
 
 # Debian 12 and Ubuntu 24.04 have Node 18. That's too old, so npm adds a newer one, only for the tests.
 $(NODE_MODULES): clients/js/package-lock.json
-	@command -v npm >/dev/null || $(MAKE) --no-print-directory apt-install PACKAGES='nodejs npm'
+	@.ci/install npm
 	cd clients/js && npm ci --no-audit --no-fund
 	cd clients/js && if [ "$$(node -p 'parseInt(process.versions.node)')" -lt 20 ]; then npm install --no-save --no-audit --no-fund node@20; fi
 	touch $@
@@ -249,12 +234,6 @@ $(NODE_MODULES): clients/js/package-lock.json
 $(EXPRESS): e2e/testdata/express/package-lock.json | $(NODE_MODULES)
 	cd e2e/testdata/express && npm ci --no-audit --no-fund
 	touch $@
-
-apt-install:
-	@for tool in apt-get $(SUDO); do command -v $$tool >/dev/null || { \
-		echo "The tests need these packages: $(PACKAGES). Without $$tool, you have to install them yourself." >&2; exit 1; }; done
-	$(SUDO) apt-get update
-	$(SUDO) env DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends $(PACKAGES)
 
 # Renaming it last guarantees that the file is complete.
 $(GOLANGCI_LINT):
