@@ -23,6 +23,7 @@ var limitKinds = map[string]struct{ text, header, inUsage string }{
 	"burst":                      {`^The project sends too fast`, "burst", "requests_per_minute"},
 	"caller_requests_per_minute": {`^This user or address has used [^.]* for this minute`, "caller", "caller_requests_per_minute"},
 	"caller_requests_per_day":    {`^This user or address has used [^.]* for this day`, "caller-day", "caller_requests_per_day"},
+	"ip_requests_per_minute":     {`^This IP address has used [^.]* for this minute`, "ip", ""},
 	"requests_per_day":           {`^The project has used [^.]* for this day`, "day", "requests_per_day"},
 	"requests_per_month":         {`^The project has used [^.]* for this month`, "month", "requests_per_month"},
 	"credits_per_day":            {`^The project has \d+ of its \d+ credits? for this day`, "credits-day", "credits_per_day"},
@@ -58,6 +59,7 @@ func drawQuotaScene(seed uint64) quotaScene {
 	return quotaScene{
 		random: random,
 		policy: "default: {" + strings.Join(limits, ", ") + "}\nroutes:\n" +
+			"  /: {auth: deny, ip_requests_per_minute: " + draw(random, "none", "none", "none", "1", "3") + "}\n" +
 			"  /a: {auth: required, cost: 1}\n  /scrape: {auth: required, cost: 5}\n  /billing: {auth: required, billable: false}",
 		start: draw(random, 3*day, 16*day, 31*day) - time.Duration(random.Int64N(int64(draw(random, 3*time.Second, time.Minute, day)))),
 	}

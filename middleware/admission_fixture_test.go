@@ -59,7 +59,8 @@ type limited struct {
 	storage   usage.Storage
 	meter     *usage.Meter
 	keys      map[string]string // by the sender's name
-	running   []func()          // ends the requests that the API hasn't responded to yet
+	log       strings.Builder
+	running   []func() // ends the requests that the API hasn't responded to yet
 }
 
 func newLimited(t *testing.T, policyText string) *limited {
@@ -75,8 +76,10 @@ func newLimited(t *testing.T, policyText string) *limited {
 	credentials, _ := auth.NewCache(verifier, time.Now)
 
 	g := &limited{t: t, policy: p, storage: usage.InMemory(), keys: map[string]string{
-		"service": mint(t, secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.Max}),
-		"visitor": mint(t, secret, auth.Grant{Kind: auth.Anon, Project: uuid.Max}),
+		"service":  mint(t, secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.Max}),
+		"visitor":  mint(t, secret, auth.Grant{Kind: auth.Anon, Project: uuid.Max}),
+		"platform": strings.Repeat("a", 64),
+		"wrong":    "sk-wrong",
 	}}
 	g.counts = &clockStore{callers: map[uuid.UUID]ratelimit.Window{}, days: map[uuid.UUID]ratelimit.Day{}}
 	g.admission = &Admission{Credentials: credentials, Policy: func() *policy.Policy { return p }, Store: g.counts, StoreTimeout: time.Second}
@@ -113,10 +116,11 @@ func (g *limited) sleep(d time.Duration) {
 
 // call is a request.
 type call struct {
-	sender   string // service, or visitor and its address
-	path     string // a route's prefix, or /locks
-	isFenced bool
-	isSlow   bool // true if the API responds only at the next sleep, and then names a cost of 0
+	sender      string // the name of a key, or nobody; an address and an X-Forwarded-For may follow
+	path        string // a route's prefix, or /locks
+	isFenced    bool
+	isPreflight bool
+	isSlow      bool // true if the API responds only at the next sleep, and then names a cost of 0
 }
 
 // reply is what the client and the audit log have got.
@@ -129,7 +133,16 @@ type reply struct {
 
 func (g *limited) send(sent call) reply {
 	kind, address, _ := strings.Cut(sent.sender, " ")
-	head := "GET " + sent.path + " HTTP/1.1\r\nHost: api.example\r\nAuthorization: Bearer " + g.keys[kind] + "\r\n"
+	head := "GET " + sent.path + " HTTP/1.1\r\nHost: api.example\r\n"
+	if key := g.keys[kind]; key != "" {
+		head += "Authorization: Bearer " + key + "\r\n"
+	}
+	if _, forwardedFor, found := strings.Cut(address, " "); found {
+		head += "X-Forwarded-For: " + forwardedFor + "\r\n"
+	}
+	if sent.isPreflight {
+		head = strings.Replace(head, "GET", "OPTIONS", 1) + "Origin: https://a.example\r\nAccess-Control-Request-Method: GET\r\n"
+	}
 	if sent.isFenced {
 		head += HeaderFence + ": job=1\r\n"
 	}
@@ -138,7 +151,7 @@ func (g *limited) send(sent call) reply {
 		g.t.Fatal(err)
 	}
 
-	o := Observer{Logger: slog.New(slog.DiscardHandler)}
+	o := Observer{Logger: slog.New(slog.NewTextHandler(&g.log, nil))}
 	r := o.begin(c)
 	cost, err := g.admit(c, r, sent.path)
 	if err == nil {

@@ -20,16 +20,18 @@ func TestAudit_ChoosesForwardedRequests(t *testing.T) {
 		record      Record
 		errors, all int // lines with each setting
 	}{
-		"success":                  {Record{Status: 200}, 0, sent},
-		"fenced":                   {Record{Status: 200, Has: Headers{Fence: true}}, sent, sent},
-		"over a quota":             {Record{Status: 429, Code: CodeForwardLimited, refusedBy: limitname.Burst, Kind: auth.ServiceRole}, sent, sent},
-		"a user without credits":   {Record{Status: 402, Code: CodeQuotaUsedUp, refusedBy: limitname.CreditsPerDay, Kind: auth.AuthUser}, sent, sent},
-		"an anon key over a quota": {Record{Status: 429, Code: CodeForwardLimited, refusedBy: limitname.Burst, Kind: auth.Anon}, strangerLines, strangerLines},
-		"forbidden":                {Record{Status: 403, Code: CodeForbidden, Kind: auth.ServiceRole}, strangerLines, strangerLines},
-		"the upstream's own 429":   {Record{Status: 429, Kind: auth.ServiceRole}, strangerLines, sent},
-		"refused by the upstream":  {Record{Status: 404}, strangerLines, sent},
-		"an unknown key":           {Record{Status: 503, Code: CodeUnavailable, unverified: &auth.Refusal{}}, strangerLines, strangerLines},
-		"failed":                   {Record{Status: 502, Code: CodeUpstream}, sent, sent},
+		"success":                   {Record{Status: 200}, 0, sent},
+		"fenced":                    {Record{Status: 200, Has: Headers{Fence: true}}, sent, sent},
+		"over a quota":              {Record{Status: 429, Code: CodeForwardLimited, refusedBy: limitname.Burst, Kind: auth.ServiceRole}, sent, sent},
+		"a user without credits":    {Record{Status: 402, Code: CodeQuotaUsedUp, refusedBy: limitname.CreditsPerDay, Kind: auth.AuthUser}, sent, sent},
+		"an anon key over a quota":  {Record{Status: 429, Code: CodeForwardLimited, refusedBy: limitname.Burst, Kind: auth.Anon}, strangerLines, strangerLines},
+		"an address over its limit": {Record{Status: 429, Code: CodeForwardLimited, refusedBy: limitname.IPPerMinute}, strangerLines, strangerLines},
+		"a large body":              {Record{Status: 413, Code: CodePayloadTooLarge, refusedBy: limitname.MaxBody}, strangerLines, strangerLines},
+		"forbidden":                 {Record{Status: 403, Code: CodeForbidden, Kind: auth.ServiceRole}, strangerLines, strangerLines},
+		"the upstream's own 429":    {Record{Status: 429, Kind: auth.ServiceRole}, strangerLines, sent},
+		"refused by the upstream":   {Record{Status: 404}, strangerLines, sent},
+		"an unknown key":            {Record{Status: 503, Code: CodeUnavailable, unverified: &auth.Refusal{}}, strangerLines, strangerLines},
+		"failed":                    {Record{Status: 502, Code: CodeUpstream}, sent, sent},
 	} {
 		for setting, want := range map[string]int{configs.AuditErrors: c.errors, configs.AuditAll: c.all, configs.AuditOff: 0} {
 			a := NewAudit(io.Discard, AuditConfig{Forwarded: setting})

@@ -167,6 +167,23 @@ func TestStatus_FindsARefusedCustomerWhereverItsKeyTravels(t *testing.T) {
 	}
 }
 
+func TestStatus_IgnoresAKeyInARefusedPreflight(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const key = "a-key-of-a-customer"
+		w := newWatched(t, routeWith("cors: {origins: https://other.example}"))
+		w.watch().Note(&traffic.Request{Project: uuid.New(), Credential: []byte(key)})
+
+		var status int
+		for range 60 {
+			status = w.sendPreflight(nil, "/orders/?api_key="+key)
+			time.Sleep(time.Second)
+		}
+		if problems := w.watch().Problems(); status != http.StatusForbidden || len(problems) > 0 {
+			t.Errorf("after a minute of preflights with status %d, got the problems %v; want 403, and none", status, problems)
+		}
+	})
+}
+
 func TestStatus_NotesARequestWithoutAllocating(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		w := newWatched(t, oneRoute)

@@ -167,9 +167,10 @@ func startBusyGateway(t *testing.T, handle http.HandlerFunc, options ...func(*co
 // queue sends a request, and returns when it waits for the slot.
 func (g *busyGateway) queue(request string) *client {
 	g.t.Helper()
+	before := g.proxy.Waiting()
 	c := g.connect()
 	c.write(request)
-	g.untilWaiting(1)
+	g.untilWaiting(before + 1)
 	return c
 }
 

@@ -57,6 +57,13 @@ issuers:
 		"https://login.test", "audience api, token_use access → authenticated of", "status 500", "!All other paths")
 }
 
+func TestRoutes_ShowWhatAPatternInherits(t *testing.T) {
+	f := newFixture(t)
+	f.setPolicy("routes: {/: {auth: deny, key_header: K, key_only: true, max_body: 1MiB}, GET /a: {auth: required, ip_requests_per_minute: 5}}")
+	f.edge = Edge{Routes: routing.New(configs.Settings{}, f.console.Policy()).Routes()}
+	f.wantOrder("/routes", "GET /a", "<li>reads <code>K: KEY", "to the API", "ip_requests_per_minute: 5<", "max_body: 1MiB (from /)")
+}
+
 func TestJobs_ShowTheirStatesAndRuns(t *testing.T) {
 	f := newFixture(t)
 	ended := time.Now().Add(-40 * time.Hour)

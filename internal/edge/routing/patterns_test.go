@@ -77,6 +77,12 @@ func TestPatterns_FindTheRouteOfARequest(t *testing.T) {
 		"/: {auth: required}; DELETE /a/*: {auth: deny}":          {"POST /a": "400 DELETE /a/*", "POST /b": "/", "PUT /a": "/"},
 		"/: {auth: deny, preflight: refuse}; GET /a: {auth: off}": {"OPTIONS /a GET": "/"},
 
+		// Limits per address.
+		"/: {auth: optional, ip_requests_per_minute: 10}; POST /login: {auth: off, ip_requests_per_minute: 10}; POST /b: {auth: off}": {
+			"POST /login": "POST /login", "POST /Login": "400 POST /login", "POST /B": "/",
+		},
+		"/: {auth: service_role}; GET /a: {auth: off, ip_requests_per_minute: 10}": {"GET /A": "/", "POST /a": "/"},
+
 		// Other routes at the upstream.
 		`/v1: {auth: deny, strip_prefix: true, upstream: "http://b"}; /v2: {auth: deny, strip_prefix: true, upstream: "http://b"}
 		GET /v2/*: {auth: off}; /admin: {auth: deny, upstream: "http://b"}`: {"GET /v2/a": "GET /v2/*", "GET /v2/admin": "400"},
