@@ -45,7 +45,7 @@ func readRecords(text string) ([]record, error) {
 	isRagged := slices.ContainsFunc(plain, func(r record) bool { return len(r.cells) != len(plain[0].cells) })
 	swallowsRows := !isRagged && slices.ContainsFunc(records, record.spansLines)
 	if err != nil || swallowsRows {
-		return plain, nil
+		return plain, nil //nolint:nilerr // the error only shows that the file isn't CSV
 	}
 	return records, nil
 }
