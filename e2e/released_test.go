@@ -75,7 +75,11 @@ func TestReleased_Routes(t *testing.T) {
 	fill := strings.NewReplacer("{project}", project.String(), "{request}", c.read("key").header.Get(requestIDHeader),
 		"{customer}", customer.Project.String(), "{key}", customer.KeyID)
 	callers := map[string]*client{"public": c, "manager": f.managerAt(g), "admin": (&gateway{public: g.admin, traffic: g.traffic}).clientWith(t, "")}
-	for _, line := range released(t, "routes") {
+
+	// The removal comes last, because the routes of other releases need the customer.
+	const removal = "manager DELETE /registry/projects/{customer} 200"
+	others := slices.DeleteFunc(released(t, "routes"), func(line string) bool { return line == removal })
+	for _, line := range append(others, removal) {
 		parts := strings.Fields(line) // caller, method, path, status, and perhaps a body
 		r := request{method: parts[1], path: fill.Replace(parts[2]), header: tokenHeader(owner)}
 		switch {

@@ -24,7 +24,6 @@ func (f *registryFleet) adopt(project uuid.UUID, key string) (s signedUp) {
 	return s
 }
 
-// The previous release doesn't know adopted keys, but rewrites their rows, and copies them.
 func TestPreviousRelease_LosesNoAdoptedKey(t *testing.T) {
 	t.Parallel()
 	database := pgtest.Start(t).URL()
@@ -40,19 +39,24 @@ func TestPreviousRelease_LosesNoAdoptedKey(t *testing.T) {
 	f.change(http.MethodDelete, revoked.keyPath(), "")
 	f.change(http.MethodPatch, expired.keyPath(), `{"expires_at": "2020-01-01T00:00:00Z"}`)
 	f.change(http.MethodDelete, registryPath(removed.Project), "")
-	previous.clientWith(t, untouched.Key).read("report").want(http.StatusUnauthorized, "unauthorized")
+	older, olderRevoked := adoptOne(), adoptOne()
+
+	f.gateways = [2]*gateway{current, previous}
+	f.change(http.MethodDelete, olderRevoked.keyPath(), "")
 	f.untilNoProblem()
 
 	wantKeysAt := func(g *gateway) {
 		f.gateways = [2]*gateway{g, g}
-		for _, ended := range []signedUp{revoked, expired, removed} {
+		for _, ended := range []signedUp{revoked, expired, removed, olderRevoked} {
 			f.adopt(ended.Project, ended.Key)
 			f.untilKeyGets(ended.Key, http.StatusUnauthorized)
 		}
 		f.untilKeyGets(untouched.Key, http.StatusOK)
+		f.untilKeyGets(older.Key, http.StatusOK)
 		f.untilKeyGets(shortened.Key, http.StatusOK)
 	}
 	wantKeysAt(current)
+	wantKeysAt(previous)
 
 	copied := maps.Clone(shared)
 	copied["GATEWAY_STORE"] = boltURL(t)
@@ -63,4 +67,31 @@ func TestPreviousRelease_LosesNoAdoptedKey(t *testing.T) {
 		t.Fatalf("copying the registry with the previous release: %v\n%s", err, out)
 	}
 	wantKeysAt(start(t, copied))
+}
+
+// After a rename, only the UUID that an import derives from the name leads to the project.
+func TestPreviousRelease_ImportsIntoTheSameProject(t *testing.T) {
+	t.Parallel()
+	f, given := newEmptyFleet(t, boltURL(t), boltURL(t))
+	previous := startPrevious(t, given)
+	f.gateways = [2]*gateway{previous, previous}
+	manager := f.managerAt(previous)
+
+	const name, derived = "Globex Café", "f1c8373a-c291-5b10-a243-46efb5b94abc"
+	project := registryPath(uuid.MustParse(derived))
+	for _, program := range []string{previous.program, binary} {
+		file := writeFile(t, "keys.csv", "project,key\n"+name+","+rand.Text()+"\n")
+		importing := process(t, settings{"LOCKS_URL": previous.public, "LOCKS_KEY": manager.credential}, "key", "import", file)
+		importing.Path = program
+		if out, err := importing.CombinedOutput(); err != nil {
+			t.Fatalf("importing with %s: %v\n%s", program, err, out)
+		}
+		f.change(http.MethodPatch, project, `{"name": "renamed"}`)
+	}
+
+	var listed struct{ Keys []signedUp }
+	manager.do(get(project+"/keys")).want(http.StatusOK, "").parse(&listed)
+	if len(listed.Keys) != 2 {
+		t.Errorf("after an import with each release, the project has %d keys, want 2", len(listed.Keys))
+	}
 }

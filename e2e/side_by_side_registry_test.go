@@ -124,7 +124,7 @@ func (f *registryFleet) endKeys(name string) {
 }
 
 // paidPlan is a change of a project that wantPaying looks for.
-const paidPlan = `{"billing_day":17,"credits_per_month":50000}`
+const paidPlan = `{"billing_day":17,"credits_per_month":50000,"requests_per_minute":600,"burst":20}`
 
 // wantPaying checks that both gateways find a project by its name, with the members of paidPlan.
 func (f *registryFleet) wantPaying(name string, customer signedUp) {
@@ -133,8 +133,9 @@ func (f *registryFleet) wantPaying(name string, customer signedUp) {
 		ID         uuid.UUID `json:"project_id"`
 		BillingDay int       `json:"billing_day"`
 		Credits    int       `json:"credits_per_month"`
+		Burst      int       `json:"burst"`
 	}
-	want := []project{{customer.Project, 17, 50000}}
+	want := []project{{customer.Project, 17, 50000, 20}}
 
 	for i, g := range f.gateways {
 		var found struct{ Projects []project }

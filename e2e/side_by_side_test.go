@@ -25,9 +25,10 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 	} {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
+			limited := uuid.New()
 			shared := settings{
 				"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": store(t), "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"),
-				"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {caller_requests_per_day: 100}"),
+				"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {caller_requests_per_day: 100}\nprojects: {"+limited.String()+": {max_leases: 1}}"),
 			}
 			project, owner := uuid.New(), uuid.New()
 			previous := startPrevious(t, shared)
@@ -45,6 +46,7 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 					shareTheHistory(t, pair[0], pair[1])
 				})
 			}
+			shareRefusals(t, limited, previous, current)
 			raceForLocks(t, previous, current)
 			shareUsage(t, previous, current)
 			shareTheJobs(t, previous, current)
@@ -140,6 +142,15 @@ func shareTheHistory(t *testing.T, first, second *gateway) {
 		_, events := second.adminGet("/audit?request_id=" + id)
 		return strings.Contains(events, `"lock_key":"recorded"`)
 	})
+}
+
+// shareRefusals checks that each gateway shows which limit has refused a request at the other. The project may hold one lock.
+func shareRefusals(t *testing.T, project uuid.UUID, first, second *gateway) {
+	first.client(t, project).acquire("only", uuid.New(), 600).granted(http.StatusCreated)
+	for refusing, asked := range map[*gateway]*gateway{first: second, second: first} {
+		id := refusing.client(t, project).acquire("another", uuid.New(), 600).header.Get(requestIDHeader)
+		asked.untilAdmin(t, "/audit?request_id="+id, `"limit":"max_leases"`)
+	}
 }
 
 // raceForLocks asks all gateways for the same locks at the same time.

@@ -58,7 +58,6 @@ func TestStatus_PreviousReleaseAndThisOneShowEachOthersProblemsOnce(t *testing.T
 	texts := []string{"The keys of issuer login can't be read", "GATEWAY_POLICY_FILE was refused", "requests to /search", "requests to /billing"}
 	until(old, texts...)
 
-	// The old one reports its two routes in one text.
 	failing[old] = []string{"/search", "/orders"}
 	until(current, append(texts, "requests to /orders")...)
 

@@ -82,7 +82,7 @@ func (s registrySetup) run(t *testing.T, random *rand.Rand, total *registrySumma
 
 func (s registrySetup) deploy(t *testing.T, random *rand.Rand) *registryRound {
 	r := &registryRound{older: map[int]time.Duration{}, secrets: &secrets{shown: map[string][]byte{}}}
-	r.adopts = s.adopts && *beside == "" // 0.7.0 refuses adopted keys
+	r.adopts = s.adopts
 	d := deploy(t, setup{start: func(t *testing.T, d *deployment) {
 		d.settings["GATEWAY_REGISTRY_MANAGERS"] = managerProject.String()
 		if quick() {
@@ -243,8 +243,6 @@ func (r *registryRound) excuse(f registryFault, v revocations.Violation) string 
 	switch {
 	case v.Pass != nil:
 		return f.admitted
-	case v.Reading != nil && isBeside(v.Reading.At.Gateway):
-		return "0.7.0 searches on any server"
 	case v.Reading != nil && f.dropsRegistry():
 		return "its gateway has no registry"
 	case v.Reading != nil:
@@ -265,8 +263,6 @@ func (r *registryRound) excuse(f registryFault, v revocations.Violation) string 
 	}
 	return ""
 }
-
-func isBeside(gateway int) bool { return gateway == 1 && *beside != "" }
 
 // registryCounts describes one or more faults of the registry.
 type registryCounts struct {
