@@ -1,8 +1,10 @@
 package socket
 
 import (
+	"errors"
 	"io"
 	"net"
+	"os"
 	"testing"
 	"time"
 
@@ -33,7 +35,11 @@ func TestLimitUnread_LostProbeDoesNoHarm(t *testing.T) {
 	// Until the first probe has passed, the client's system ignores what it receives.
 	setOption := func(option func(fd int) error) {
 		t.Helper()
-		if failed := control(client, func(fd uintptr) { err = option(int(fd)) }); failed != nil || err != nil {
+		failed := control(client, func(fd uintptr) { err = option(int(fd)) })
+		if errors.Is(err, unix.EPERM) && os.Geteuid() != 0 {
+			t.Skip("this kernel lets only root filter a TCP socket")
+		}
+		if failed != nil || err != nil {
 			t.Fatal(failed, err)
 		}
 	}
