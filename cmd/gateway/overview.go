@@ -19,7 +19,7 @@ Manage customers, with LOCKS_URL and a manager's key in LOCKS_KEY:
   project add|set|remove       register a customer; change or remove it
   project suspend|resume       block or unblock its requests
   project show|list|changes    show one customer, all, or who changed what
-  key issue|revoke|import      issue or revoke an API key; migrate existing ones
+  key issue|revoke|import      issue or revoke API keys; migrate existing ones
 
 Monitor, through any gateway's admin listener:
   status                       what needs attention; fails if it's urgent
