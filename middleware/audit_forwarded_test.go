@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/testkit"
 )
@@ -86,6 +87,16 @@ func TestAudit_SumsUpAnonymousFloodsOnlyInTheHistory(t *testing.T) {
 		}
 		if out.Count("") != test.logged || len(a.Recent()) != test.stored || requests != sent {
 			t.Errorf("%s: %d lines, and %d events for %d requests", name, out.Count(""), len(a.Recent()), requests)
+		}
+	}
+}
+
+func TestAudit_ExplainsARefusedForm(t *testing.T) {
+	for _, err := range []error{Invalid("The path is ambiguous."), PermitBody(2, &policy.Route{MaxBody: policy.Inherited[int64]{Value: 1}})} {
+		r := Record{Operation: audit.Forward, QuotaUsed: 103, QuotaLimit: 1000}
+		r.setProblem(problem(err))
+		if e := r.event(); e.Reason != err.Error() || (e.Limit != "" && e.QuotaLimit != 0) {
+			t.Errorf("%q has the event %+v; want it as the reason, and no limit with the numbers of another", err, e)
 		}
 	}
 }

@@ -73,7 +73,7 @@ type Record struct {
 	ballot         ballot          // what the gateway's status needs to know
 	userID         string
 	issuer         string
-	reason         string        // why the credential was refused
+	reason         string        // why the credential, or the form of a request to the API, was refused
 	refusedBy      string        // name of the limit that refused the request; see package limitname
 	unverified     *auth.Refusal // why the gateway can't tell yet whether the credential is valid
 	credential     []byte        // the Caller's credential, in the request's buffer; only for Recheck

@@ -7,6 +7,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/limitname"
+	"github.com/project-locks/gateway/internal/telemetry"
 )
 
 // codeKeyUnknown appears only in metrics and traces, so that alerts can leave it out: anyone can cause this 503 with a
@@ -28,8 +29,8 @@ func (r *Record) notAccepted(refusal *auth.Refusal) *Problem {
 	}
 }
 
-// setProblem records the error that the gateway sends. If it's about the credential or the body's size, its text becomes
-// the reason in the audit log.
+// setProblem records the error that the gateway sends. If it's about the credential, or about the form of a request
+// to the API, its text becomes the reason in the audit log.
 func (r *Record) setProblem(p *Problem) {
 	r.Code = p.Code
 	r.Outcome = p.Outcome
@@ -38,7 +39,14 @@ func (r *Record) setProblem(p *Problem) {
 	r.ballot.errorText = p.Text
 
 	isAboutCredential := p.Status == fiber.StatusUnauthorized || p.Status == fiber.StatusForbidden || p.unverified != nil
-	if isAboutCredential || p.limit == limitname.MaxBody {
+	isAboutForm := p.limit == limitname.MaxBody || (p.Code == CodeInvalidRequest && r.Operation == telemetry.Forward)
+	if isAboutCredential || isAboutForm {
 		r.reason = p.Text
+	}
+
+	// A chunked body is refused after its request was counted. That quota's numbers would seem to be those of max_body.
+	if p.limit == limitname.MaxBody {
+		r.QuotaUsed = 0
+		r.QuotaLimit = 0
 	}
 }

@@ -42,7 +42,6 @@ func summarize(out io.Writer, settings configs.Settings) error {
 
 // summarizeRoutes prints who each route admits, and then all paths that need no credential.
 func summarizeRoutes(table io.Writer, routes []*routing.Route) {
-	var public []string
 	fmt.Fprintln(table, "routes:")
 
 	for i, r := range routes {
@@ -77,15 +76,12 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 		if i < maxSummarized {
 			fmt.Fprintf(table, "  %s\t%s\t%s\n", name, source, r.Admits())
 		}
-		if !r.NeedsCredential() {
-			public = append(public, name)
-		}
 	}
 
 	if more := len(routes) - maxSummarized; more > 0 {
 		fmt.Fprintf(table, "  and %d more\n", more)
 	}
-	fmt.Fprintln(table, "no credential needed for:", cmp.Or(strings.Join(public, ", "), "no path"))
+	printOpenPaths(table, routes)
 }
 
 // listed joins names with commas, and shortens a long list.

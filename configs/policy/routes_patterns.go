@@ -52,7 +52,7 @@ func (p *parser) checkLetterCase() {
 	type spelling struct {
 		name  string
 		route *Route
-		below map[string]*spelling // by the next segment, in lower case
+		below map[string]*spelling // keyed by the next segment, in lower case
 	}
 
 	root := &spelling{below: map[string]*spelling{}}

@@ -21,6 +21,7 @@ func TestPatterns_MistakesGetTheRightSpelling(t *testing.T) {
 		"PUT|PATCH /a/:id":    "as in PUT /a/{id} and PATCH /a/{id}",
 		"HEAD /a":             "GET covers HEAD; write GET /a",
 		"OPTIONS /a/*":        "write /a without a method",
+		"OPTIONS /{a}/*":      "write /{a}/* without a method",
 		"GET a":               "must begin with /",
 		"api.example.com/a":   "must begin with /",
 		"GET api/orders":      "must begin with /",

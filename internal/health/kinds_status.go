@@ -14,7 +14,7 @@ var (
 		Code:      "recovery_conflicts",
 		Topic:     "Store",
 		Title:     "recovery of the store at %s",
-		Meanwhile: "The recovery is over, and resources that check fencing tokens were safe.",
+		Meanwhile: "The recovery is over. Work that stores its fencing token before it reads was safe.",
 		Advice:    "A lock in conflict may have had two owners: find it in the service log, and check its work.",
 		Help:      "docs/outages.md#after-a-loss-of-data",
 	})

@@ -15,7 +15,7 @@ import (
 // Pattern is an origin whose host may begin with "*.", and whose port may be "*".
 type Pattern struct {
 	scheme, host string
-	port         string // with its colon; empty for the scheme's default
+	port         string // the colon and the port; empty for the scheme's default
 }
 
 const anyPort = ":*"
@@ -23,7 +23,8 @@ const anyPort = ":*"
 func split(origin string) (p Pattern) {
 	p.scheme, p.host, _ = strings.Cut(origin, "://")
 	if colon := strings.LastIndexByte(p.host, ':'); colon > strings.LastIndexByte(p.host, ']') {
-		p.host, p.port = p.host[:colon], p.host[colon:]
+		p.port = p.host[colon:]
+		p.host = p.host[:colon]
 	}
 	return p
 }

@@ -68,7 +68,7 @@ func Of(name string) Key {
 	return key
 }
 
-var errNoPath = errors.New("a route must begin with / or with a method, as in GET /orders; if this is a field, indent it below its route")
+var errNoPath = errors.New("a route's path must begin with /, as in /orders or GET /*; if this is a field, indent it below its route")
 
 // parseMethod returns the method that the text before a path stands for, however it's spelled.
 func parseMethod(text, path string) (string, error) {
@@ -86,8 +86,10 @@ func parseMethod(text, path string) (string, error) {
 	case len(words) == 1 && len(known) == 1:
 		return known[0], nil
 	case len(words) > 0 && strings.HasSuffix(text, " "):
-		return "", fmt.Errorf("the method must be GET, POST, PUT, PATCH or DELETE; for all others, write %.100s without a method",
-			cmp.Or(strings.TrimSuffix(path, "/*"), "/"))
+		if isPrefix := !strings.Contains(path, "{"); isPrefix {
+			path = cmp.Or(strings.TrimSuffix(path, "/*"), "/")
+		}
+		return "", fmt.Errorf("the method must be GET, POST, PUT, PATCH or DELETE; for all others, write %.100s without a method", path)
 	}
 	return "", errNoPath
 }

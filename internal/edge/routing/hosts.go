@@ -47,7 +47,7 @@ type placement struct {
 
 // place finds where the paths of each forwarding route begin at its hosts. It fills in Route.places and Route.closedBy.
 func (t *Table) place() {
-	forwarding := map[*Route][]*Route{} // by their base routes
+	forwarding := map[*Route][]*Route{} // keyed by their base routes
 	for _, r := range t.routes {
 		if r.Forwards() {
 			forwarding[r.Base] = append(forwarding[r.Base], r)

@@ -10,7 +10,7 @@ import (
 
 // Request has what decides a request's route. Without patterns, only the path does.
 type Request struct {
-	Method string // as the client sent it
+	Method string // the method as the client sent it
 	Path   string
 
 	Overrides    bool   // true if a header or the query may name another method

@@ -48,6 +48,7 @@ func TestSettings(t *testing.T) {
 		{proxied + "X-Real-IP", "{}", fmt.Sprintf(unmentioned+", "+unmentioned+", "+unmentioned, "For", "Proto", "Host")},
 		{proxied + "-X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host", "{}", ""},
 		{proxied + "-X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host", limits, "GATEWAY_TRUSTED_HEADERS: has -X-Forwarded-For"},
+		{proxied + "-X-Forwarded-For,X-Forwarded-Proto,X-Forwarded-Host", "routes: {/: {ip_requests_per_minute: 1}}", "GATEWAY_TRUSTED_HEADERS: has -X-Forwarded-For"},
 		{api, "default: {when_usage_unavailable: refuse, requests_per_minute: 1}", "1: when_usage_unavailable"},
 		{api, "default: {used_up_status: 402, caller_requests_per_day: 1}", "1: used_up_status"},
 		{api, "default: {when_store_unavailable: refuse, caller_requests_per_day: 1}", ""},

@@ -10,7 +10,9 @@ import (
 // inherited warns about a limit that applies neither on the route that sets it, nor on one that inherits it. It takes all
 // routes, and those that forward requests.
 func (f *finder) inherited(all, forwarding []*routing.Route) {
-	limitsAddresses, limitsBodies := map[string]bool{}, map[string]bool{} // by the route that sets the limit
+	// Both are keyed by the route that sets the limit.
+	limitsAddresses := map[string]bool{}
+	limitsBodies := map[string]bool{}
 	for _, r := range forwarding {
 		limitsBodies[r.MaxBody.From] = true
 		if r.AdmitsStrangers() {
