@@ -46,7 +46,7 @@ type Event struct {
 
 	Status       int       `json:"status,omitempty"`
 	Code         string    `json:"code,omitempty"`    // error code
-	Reason       string    `json:"reason,omitempty"`  // the error's text, if the gateway refused the credential or its absence
+	Reason       string    `json:"reason,omitempty"`  // the error's text, if it's about the credential, or about a forwarded request's form
 	Outcome      string    `json:"outcome,omitempty"` // after a failure of the store: not_applied or unknown
 	FencingToken int64     `json:"fencing_token,omitempty"`
 	ExpiresAt    Timestamp `json:"expires_at,omitempty"`
