@@ -23,7 +23,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// expressServer is a process that runs testdata/express/server.js.
+// expressServer is a process that runs a script of testdata/express.
 type expressServer struct {
 	cmd    *exec.Cmd
 	stderr output
@@ -31,9 +31,14 @@ type expressServer struct {
 
 func startExpress(t *testing.T, address string, orders *output) *expressServer {
 	t.Helper()
-	s := &expressServer{cmd: exec.CommandContext(t.Context(), "node", "testdata/express/server.js")}
-	s.cmd.Env = append(os.Environ(), "ADDR="+address)
-	s.cmd.Stdout = orders
+	return startExpressScript(t, "server.js", orders, "ADDR="+address)
+}
+
+func startExpressScript(t *testing.T, script string, stdout *output, env ...string) *expressServer {
+	t.Helper()
+	s := &expressServer{cmd: exec.CommandContext(t.Context(), testkit.Program(t, "node"), "testdata/express/"+script)} //nolint:gosec // our own arguments
+	s.cmd.Env = append(os.Environ(), env...)
+	s.cmd.Stdout = stdout
 	s.cmd.Stderr = &s.stderr
 	if err := s.cmd.Start(); err != nil {
 		t.Fatal(err)

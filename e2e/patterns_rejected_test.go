@@ -1,0 +1,49 @@
+package e2e
+
+import (
+	"net/http"
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// These policies are well-formed. Only the table of routes, which also needs the settings, shows their mistakes.
+func TestPatterns_UnsoundPolicyIsRejectedEverywhere(t *testing.T) {
+	t.Parallel()
+	cases := together(t)
+	defer cases.wait()
+
+	for name, c := range map[string]struct {
+		policy string
+		words  []string
+	}{
+		"POST is weaker than DELETE": {
+			"routes:\n  /orders: {auth: required}\n  DELETE /orders/*: {auth: service_role}",
+			[]string{"route /orders (line 2)", "route DELETE /orders/* (line 3)", "api_ignores_method_field: true", "Rails and Laravel"},
+		},
+		"another prefix leads to a pattern's paths": {
+			"routes:\n  /: {auth: required}\n  /v1: {auth: required, strip_prefix: true}\n  POST /orders/*: {auth: service_role}",
+			[]string{"POST /orders/*", "route /v1 (line 3)", "/v1/orders"},
+		},
+	} {
+		cases.run(name, func(t *testing.T) {
+			path := writeFile(t, "policy.yaml", "routes: {/: {auth: deny}}")
+			given := settings{"GATEWAY_UPSTREAM": startFailingAPI(t).URL, "GATEWAY_POLICY_FILE": path}
+			g := start(t, given)
+
+			rewrite(t, path, c.policy)
+			g.signal(syscall.SIGHUP)
+			testkit.Eventually(t, "the reload's error names both routes", func() bool { return g.hasLogged("ERROR", c.words...) })
+			g.clientWith(t, "").do(get("/orders")).want(http.StatusForbidden, "forbidden") // the last good policy still applies
+
+			for _, args := range [][]string{{"policy", "check", path}, {"check"}, {"serve"}} {
+				r := call(t, command(t, given).settings, "", args...)
+				if r.code != 1 || !hasAll(r.stderr, c.words) {
+					t.Errorf("gateway %s: got %+v, want exit code 1 and an error with %q", strings.Join(args, " "), r, c.words)
+				}
+			}
+		})
+	}
+}
