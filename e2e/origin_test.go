@@ -35,15 +35,21 @@ func TestBrowser_CallsAPIFromAnotherOrigin(t *testing.T) {
 	}
 	b := openTab(t)
 	b.do(chromedp.Navigate(site.URL + "/app.html?" + url.Values{"api": {g.public}, "key": key(uuid.New()), "limited": key(limited)}.Encode()))
-	testkit.Eventually(t, "the page is done", func() bool { // waitFor can still get the previous page, and fails then
-		done, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](`document.body.innerText.includes('done')`))
-		return err == nil && done
-	})
+	b.untilDone()
 	b.wantText("call: anon", "without the API's consent: TypeError", "wrong token: 401 unauthorized, id of 36", "with cookies: 401",
 		"broken API: 502", "over the limit: 429, retry true, 0 left", "WebSocket: anon, refused", "events: anon, refused", "large cookies: 431")
 	if vary := g.clientWith(t, "not-a-credential").do(get("/")).header.Get("Vary"); vary != "Origin" {
 		t.Errorf("Vary: %q", vary)
 	}
+}
+
+// untilDone waits until a page of testdata has run its script.
+func (b browser) untilDone() {
+	b.t.Helper()
+	testkit.Eventually(b.t, "the page is done", func() bool { // waitFor can still get the previous page, and fails then
+		done, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](`document.body.innerText.includes('done')`))
+		return err == nil && done
+	})
 }
 
 func TestBrowser_FullCookiesFitWithLargerHeaderLimit(t *testing.T) {

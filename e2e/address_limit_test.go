@@ -1,0 +1,142 @@
+package e2e
+
+import (
+	"fmt"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// loginsPerMinute is a loginSite's limit for one address at one gateway.
+const loginsPerMinute = 2
+
+// loginSite is an API with a login, behind haproxy and two gateways that share a Redis.
+type loginSite struct {
+	t        *testing.T
+	redis    *redistest.Server
+	project  uuid.UUID
+	balancer *gateway // only for making clients
+	arrived  atomic.Int64
+}
+
+func startLoginSite(t *testing.T) *loginSite {
+	testkit.Program(t, "haproxy")
+	s := &loginSite{t: t, redis: startRedis(t), project: uuid.New()}
+	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { s.arrived.Add(1) }))
+	t.Cleanup(api.Close)
+
+	routes := fmt.Sprintf("routes: {/: {auth: optional}, POST /login: {auth: off, ip_requests_per_minute: %d}}", loginsPerMinute)
+	shared := settings{
+		"GATEWAY_STORE": s.redis.URL(), "GATEWAY_UPSTREAM": api.URL, "GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
+		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", lockQuota(s.project, 1_000_000)+routes),
+	}
+	lines := []string{"option forwardfor", "balance roundrobin"}
+	for _, name := range []string{"one", "two"} {
+		lines = append(lines, "server "+name+" "+strings.TrimPrefix(start(t, shared).public, "http://"))
+	}
+
+	s.balancer = command(t, shared)
+	s.balancer.public = "http://" + startHAProxyWith(t, lines...)
+	return s
+}
+
+// from makes a client connect from a loopback address.
+func (c *client) from(address net.IP) *client {
+	c.http.Transport = &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: address}}).DialContext}
+	c.t.Cleanup(c.http.CloseIdleConnections)
+	return c
+}
+
+// flood lets the first addresses of 127.0.NETWORK.0/24 exceed their limits. Each of 8 workers calls between after
+// each address.
+func (s *loginSite) flood(network, addresses byte, between func()) {
+	const workers = 8
+	var admitted atomic.Int64
+	var running sync.WaitGroup
+	for first := range byte(workers) {
+		running.Go(func() {
+			for host := first + 1; host <= addresses; host += workers {
+				admitted.Add(s.guessPasswords(net.IPv4(127, 0, network, host)))
+				between()
+			}
+		})
+	}
+	running.Wait()
+
+	if arrived := s.arrived.Swap(0); arrived != admitted.Load() {
+		s.t.Errorf("the API got %d logins, want the %d that weren't refused", arrived, admitted.Load())
+	}
+}
+
+// guessPasswords sends more logins than two gateways allow in two minutes. Each claims to come from another address.
+func (s *loginSite) guessPasswords(address net.IP) (admitted int64) {
+	c := s.balancer.clientWith(s.t, "").from(address)
+	defer c.http.CloseIdleConnections()
+
+	firstMinute := time.Now().Unix() / 60
+	for i := range 4*loginsPerMinute + 1 {
+		r, err := c.send(request{method: http.MethodPost, path: "/login"}.with("X-Forwarded-For", fmt.Sprint("192.0.2.", i)))
+		switch {
+		case err == nil && r.status == http.StatusOK:
+			admitted++
+		case err != nil || i < loginsPerMinute || r.check(http.StatusTooManyRequests, "rate_limited") != nil:
+			s.t.Errorf("login %d from %v: got %v, %v, want 200, or 429 after the first %d", i+1, address, r, err, loginsPerMinute)
+		}
+	}
+
+	minutes := time.Now().Unix()/60 - firstMinute + 1
+	if most := 2 * loginsPerMinute * minutes; admitted > most {
+		s.t.Errorf("two gateways admitted %d logins from %v in %d minutes, want at most %d", admitted, address, minutes, most)
+	}
+	return admitted
+}
+
+// routineKeys matches the keys of the audit history, which has the refusals, and those of the gateways' health checks.
+var routineKeys = regexp.MustCompile(`^\{audit\}|^\{[0-]+\}:(lease:ping-.*|leases|names|fence|quota|primary|lineage)$`)
+
+// storedKeys returns the keys in Redis, except routineKeys.
+func (s *loginSite) storedKeys() []string {
+	keys, err := s.redis.Client(s.t).Keys(s.t.Context(), "*").Result()
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return slices.DeleteFunc(keys, routineKeys.MatchString)
+}
+
+func TestAddressLimit_FloodCostsNoLockAndNeedsNoStore(t *testing.T) {
+	t.Parallel()
+	s := startLoginSite(t)
+
+	// The holder shares its address with a part of the flood.
+	holder, owner := s.balancer.client(t, s.project).from(net.IPv4(127, 0, 1, 1)), uuid.New()
+	held := holder.acquire("report", owner, 600).granted(http.StatusCreated)
+	known := append(s.storedKeys(), "{"+s.project.String()+"}:quota") // the holder's own count may just have expired
+
+	s.flood(1, 120, func() {
+		r, err := holder.send(renew("report", owner, 600))
+		if renewed, _ := r.parseLease(); err != nil || renewed.Token != held.Token {
+			t.Errorf("a renewal during the flood got %v, %v, want the lease with the token %d", r, err, held.Token)
+		}
+	})
+	holder.acquire("report", uuid.New(), 600).want(http.StatusConflict, "lock_held")
+	if added := slices.DeleteFunc(s.storedKeys(), func(key string) bool { return slices.Contains(known, key) }); len(added) > 0 {
+		t.Errorf("the flood added these keys to Redis, want none: %q", added)
+	}
+
+	s.redis.Kill()
+	holder.read("report").want(http.StatusServiceUnavailable, "lock_service_unavailable")
+	s.flood(2, 16, func() {})
+	s.redis.Restart(t) // or the gateways would wait for it when they stop
+}

@@ -1,0 +1,147 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/chromedp/chromedp"
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// browserAppPolicy returns the path of the manual's policy for a browser app, with another origin for that app.
+func browserAppPolicy(t *testing.T, origin string) string {
+	policy := codeBlocks(t, "../docs/browser-apps.md", "yaml")[0]
+	return writeFile(t, "policy.yaml", strings.Replace(policy, "https://app.example.com", origin, 1))
+}
+
+// loginAPI is the API of testdata/login.html.
+type loginAPI struct {
+	token                     string
+	preflights, revalidations atomic.Int32
+}
+
+func (a *loginAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	// It would allow every page, if the gateway didn't decide.
+	w.Header().Set("Access-Control-Allow-Origin", r.Header.Get("Origin"))
+	w.Header().Set("Access-Control-Allow-Credentials", "true")
+
+	switch {
+	case r.Method == http.MethodOptions:
+		a.preflights.Add(1)
+	case r.URL.Path == "/login":
+		w.Header().Set("Set-Cookie", "session=1")
+		fmt.Fprintf(w, `{"code": "welcome", "token": %q}`, a.token)
+	case r.Method == http.MethodDelete:
+		fmt.Fprintf(w, `{"code": "%s %s"}`, r.Header.Get("X-Volcano-Role"), r.Header.Get("Cookie")) //nolint:gosec // only our page calls it
+	case r.Header.Get("If-None-Match") != "":
+		a.revalidations.Add(1)
+		w.WriteHeader(http.StatusNotModified)
+	default:
+		w.Header().Set("Cache-Control", "no-cache")
+		w.Header().Set("ETag", `"1"`)
+		w.Header().Set("X-Total-Count", "7")
+		fmt.Fprint(w, `{"code": "posts"}`)
+	}
+}
+
+// runLoginPage runs testdata/login.html against a new gateway. The page's origin is allowed if its host is 127.0.0.1.
+func runLoginPage(t *testing.T, host string) (browser, *gateway, *loginAPI) {
+	site := httptest.NewServer(http.FileServer(http.Dir("testdata")))
+	t.Cleanup(site.Close)
+	g := command(t, settings{"GATEWAY_POLICY_FILE": browserAppPolicy(t, site.URL)}, "serve")
+
+	user := auth.Grant{Kind: auth.AuthUser, Project: uuid.New(), UserID: uuid.NewString(), ExpiresAt: time.Now().Add(time.Hour)}
+	api := &loginAPI{token: g.mint(t, user)}
+	upstream := httptest.NewServer(api)
+	t.Cleanup(upstream.Close)
+	g.settings["GATEWAY_UPSTREAM"] = upstream.URL
+	g.run()
+
+	b := openTab(t)
+	b.do(chromedp.Navigate(strings.Replace(site.URL, "127.0.0.1", host, 1) + "/login.html?api=" + g.public))
+	b.untilDone()
+	if n := api.preflights.Load(); n > 0 {
+		t.Errorf("the API got %d preflights, want the gateway to answer all", n)
+	}
+	return b, g, api
+}
+
+func TestBrowserApps_AllowedPageReadsResponsesAndErrors(t *testing.T) {
+	t.Parallel()
+	b, _, api := runLoginPage(t, "127.0.0.1")
+
+	const id, quota = ", with X-Volcano-Request-Id", " RateLimit X-RateLimit-Remaining"
+	b.wantText(
+		"login: 200 welcome"+id+quota,
+		"logged in: 200 authenticated session=1"+id,
+		"list: 200 posts"+id+quota+" X-Total-Count",
+		"list again: 200 posts"+id+quota+" X-Total-Count",
+		"no token: 401 unauthorized"+id,
+		"large: 413 payload_too_large"+id,
+		"guess: 429 rate_limited"+id+quota+" Retry-After",
+	)
+	if n := api.revalidations.Load(); n != 1 {
+		t.Errorf("the page got the list twice, and the API sent %d responses with 304, want 1", n)
+	}
+}
+
+func TestBrowserApps_OtherPageReadsNothing(t *testing.T) {
+	t.Parallel()
+	b, g, _ := runLoginPage(t, "localhost")
+
+	for _, name := range []string{"login", "logged in", "list", "list again", "no token", "large"} {
+		b.wantText(name + ": TypeError")
+	}
+	b.wantText(strings.Repeat("guess: TypeError\n", 21))
+
+	// The page would see the same if the gateway were down.
+	testkit.Eventually(t, "the audit log has the errors that the page couldn't read", func() bool {
+		return hasAll(g.stdout.String(), []string{`"status":401`, `"status":403`, `"status":413`, `"status":429`})
+	})
+}
+
+func TestBrowserApps_RequestIDExplainsEachRefusal(t *testing.T) {
+	t.Parallel()
+	api := httptest.NewServer(&loginAPI{})
+	t.Cleanup(api.Close)
+	shared := settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_UPSTREAM": api.URL, "GATEWAY_JWT_SECRET": newSecret()}
+	previous := startPrevious(t, shared)
+	shared["GATEWAY_POLICY_FILE"] = browserAppPolicy(t, "https://app.example.com")
+	g := start(t, shared)
+
+	c := g.clientWith(t, "")
+	upload := request{method: http.MethodPut, path: "/avatar", body: strings.Repeat("x", 1<<20+1)}
+	preflight := request{method: http.MethodOptions, path: "/files/7"}.
+		with("Origin", "https://other.example.com").with("Access-Control-Request-Method", "PUT")
+	refusals := []struct {
+		response
+		field string
+	}{
+		{c.overQuota(request{method: http.MethodPost, path: "/login"}), "ip_requests_per_minute"},
+		{c.do(upload).want(http.StatusRequestEntityTooLarge, "payload_too_large"), "max_body"},
+		{c.do(preflight).want(http.StatusForbidden, "forbidden"), "cors"},
+	}
+
+	for _, r := range refusals {
+		id := r.header.Get(requestIDHeader)
+		words := []string{fmt.Sprint(r.status), r.request.path, r.field}
+
+		for name, reader := range map[string]*gateway{"this release": g, "the previous release": previous} {
+			reader.untilAdmin(t, "/requests/"+id, r.request.path)
+			if status, page := reader.adminGet("/requests/" + id); status != http.StatusOK || !hasAll(page, words) {
+				t.Errorf("the console of %s has status %d for %v, want 200 and %q:\n%s", name, status, r, words, page)
+			}
+			if got := call(t, nil, "", "audit", id, "--admin", reader.admin); got.code != 0 || !hasAll(got.stdout, words) {
+				t.Errorf("gateway audit asked %s about %v, and got %+v, want %q", name, r, got, words)
+			}
+		}
+	}
+}
