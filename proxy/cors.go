@@ -64,9 +64,9 @@ func allowedOrigin(header *fasthttp.RequestHeader, cors *policy.CORS) string {
 }
 
 func allowOrigin(to *fasthttp.ResponseHeader, cors *policy.CORS, origin string) {
-	to.Set(fiber.HeaderAccessControlAllowOrigin, origin)
+	to.SetCanonical([]byte(fiber.HeaderAccessControlAllowOrigin), []byte(origin))
 	if cors.Credentials {
-		to.Set(fiber.HeaderAccessControlAllowCredentials, "true")
+		to.SetCanonical([]byte(fiber.HeaderAccessControlAllowCredentials), []byte("true"))
 	}
 }
 
@@ -113,7 +113,7 @@ func (x *exchange) setCORSHeaders() {
 		for name := range to.All() {
 			names = append(append(names, ", "...), name...)
 		}
-		to.SetBytesV(fiber.HeaderAccessControlExposeHeaders, names)
+		to.SetCanonical([]byte(fiber.HeaderAccessControlExposeHeaders), names)
 	}
 	allowOrigin(to, cors, x.origin)
 }

@@ -13,8 +13,14 @@ import (
 // addVary adds the name of a request header to a response's Vary. It leaves a single Vary header, because nginx before
 // 1.23 reads only the last one.
 func addVary(to *fasthttp.ResponseHeader, name string) {
+	lists := to.PeekAll(fiber.HeaderVary)
+	if len(lists) == 0 {
+		to.Set(fiber.HeaderVary, name)
+		return
+	}
+
 	var names [][]byte
-	for _, list := range to.PeekAll(fiber.HeaderVary) {
+	for _, list := range lists {
 		for other := range bytes.SplitSeq(list, []byte(",")) {
 			if other = bytes.TrimSpace(other); len(other) > 0 && !middleware.IsHeader(other, name) {
 				names = append(names, other)

@@ -13,10 +13,11 @@ import (
 func OverridesMethod(h *fasthttp.RequestHeader) bool {
 	var buffer [64]byte
 	for line := range bytes.Lines(h.RawHeaders()) {
-		name, _, _ := bytes.Cut(line, []byte(":"))
-		if len(name) < len("xhttpmethod") {
+		if first := line[0] | 0x20; 'a' <= first && first < 'x' { // most names begin with another letter
 			continue
 		}
+
+		name, _, _ := bytes.Cut(line, []byte(":"))
 		switch string(clientconn.NormalizeHeader(buffer[:0], name)) {
 		case "xhttpmethodoverride", "xhttpmethod", "xmethodoverride":
 			return true

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"unique"
 
 	"github.com/google/uuid"
 
@@ -23,6 +24,8 @@ type access struct {
 	plans       []string           // the admitted plans; nil admits all projects, also those without a plan
 	permissions []string           // a caller needs all of these
 	suspended   bool               // true if suspended projects are admitted too
+
+	projectList unique.Handle[string] // equal for equal lists of projects, so that a request needn't compare those
 }
 
 var allRoles = []auth.Kind{auth.ServiceRole, auth.AuthUser, auth.Guest, auth.Anon}
@@ -57,6 +60,7 @@ func accessBy(r *policy.Requirement) access {
 		return access{}
 	}
 
+	a.projectList = unique.Make(fmt.Sprint(r.Projects))
 	a.projects = map[uuid.UUID]bool{}
 	for _, id := range r.Projects {
 		a.projects[id] = true
@@ -114,7 +118,7 @@ func (a *access) hasOtherCallers(b *access) bool {
 
 // hasOtherProjects reports whether a admits a project that b refuses.
 func (a *access) hasOtherProjects(b *access) bool {
-	if b.projects == nil {
+	if b.projects == nil || a.projectList == b.projectList {
 		return false
 	}
 	for id := range a.projects {

@@ -28,13 +28,13 @@ func (t *Table) candidatesOf(base *Route, path string, buffer []arrival) (c cand
 	}
 
 	// If the prefix is stripped, the rest is a path of its own, so read it as one.
-	rest, ok := appendSteps(make([]step, 0, 16), path[len(base.matched()):])
-	if !ok {
+	c = candidates{path: path, prefix: len(steps)}
+	if steps, ok = appendSteps(steps, path[len(base.matched()):]); !ok {
 		return c, false
 	}
 
-	c = candidates{path: path, prefix: len(steps), climbs: slices.ContainsFunc(rest, func(s step) bool { return s.name == ".." })}
-	c.arrivals, ok = t.patterns.appendArrivals(append(buffer, arrival{node: base.alone}), append(steps, rest...))
+	c.climbs = slices.ContainsFunc(steps, func(s step) bool { return s.name == ".." })
+	c.arrivals, ok = t.patterns.appendArrivals(append(buffer, arrival{node: base.alone}), steps)
 	return c, ok
 }
 
@@ -60,7 +60,7 @@ func (c *candidates) best(counts func(*Route) bool) (best *Route) {
 // there is none.
 func (c *candidates) stricter(r *Route, method string, isWeaker func(a, b *access) bool) *Route {
 	counts := func(other *Route) bool {
-		return other != nil && other.access != r.access && !c.isOverruled(other, method) && isWeaker(r.access, other.access)
+		return other != nil && other.access != r.access && isWeaker(r.access, other.access) && !c.isOverruled(other, method)
 	}
 
 	for _, a := range c.arrivals {

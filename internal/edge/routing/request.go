@@ -79,13 +79,23 @@ func (t *Table) choose(base *Route, q *Request) (*Route, error) {
 		r = found.route(otherMethods)
 	}
 
-	for _, other := range allMethods {
-		isAsSent := other == method || (q.IsWebSocket && other == otherMethods)
-		if !isAsSent && !q.mayBeAnyMethod(r) {
+	if stricter := found.stricter(r, method, isWeaker); stricter != nil {
+		return nil, &StricterError{Taken: r, Stricter: stricter}
+	}
+
+	var others []string
+	switch {
+	case q.mayBeAnyMethod(r):
+		others = t.methods
+	case q.IsWebSocket:
+		others = []string{otherMethods}
+	}
+	for _, other := range others {
+		if other == method {
 			continue
 		}
 		if stricter := found.stricter(r, other, isWeaker); stricter != nil {
-			return nil, &StricterError{Taken: r, Stricter: stricter, ByMethod: found.stricter(r, method, isWeaker) == nil}
+			return nil, &StricterError{Taken: r, Stricter: stricter, ByMethod: true}
 		}
 	}
 	return r, nil

@@ -50,11 +50,12 @@ func EscapesBase(path string) bool {
 // appendSteps is like appendSegments, but also makes the names optional that other parts of the path can remove.
 // A ".." can remove the names before it. And if the path begins with two slashes, the first name may be read as a host.
 func appendSteps(steps []step, path string) (_ []step, ok bool) {
+	first := len(steps)
 	steps, ok = appendSegments(steps, path)
 
 	// Go backwards, and make the last ".." and every step before it optional.
 	climbs := false
-	for i := len(steps) - 1; i >= 0; i-- {
+	for i := len(steps) - 1; i >= first; i-- {
 		climbs = climbs || steps[i].name == ".."
 		steps[i].optional = steps[i].optional || climbs
 	}
@@ -62,7 +63,7 @@ func appendSteps(steps []step, path string) (_ []step, ok bool) {
 	// If the path may begin with two slashes, an upstream may take its first name for a host, and drop it. Optional
 	// names may vanish, so that can be any name up to and including the first one that isn't optional.
 	mayBeHost := climbs || mayBeginWithTwoSlashes(path)
-	for i := 0; mayBeHost && i < len(steps); i++ {
+	for i := first; mayBeHost && i < len(steps); i++ {
 		mayBeHost = steps[i].optional
 		steps[i].optional = true
 	}

@@ -43,6 +43,7 @@ type Table struct {
 	routes   []*Route
 	tree     Tree[Route]  // the plain routes
 	patterns *patternTree // nil if there are none
+	methods  []string     // those of allMethods that routes name; the rest go where otherMethods do
 
 	hasRegistry bool // true if the gateway serves /registry
 }
@@ -72,6 +73,9 @@ func New(settings configs.Settings, from *policy.Policy) *Table {
 			r.takeFrom(t.Covering(r.key.Path()))
 			t.patterns = cmp.Or(t.patterns, &patternTree{})
 			t.patterns.add(r)
+		}
+		if !slices.Contains(t.methods, r.key.Method) {
+			t.methods = append(t.methods, r.key.Method)
 		}
 		r.fillIn(&settings, known)
 	}

@@ -149,18 +149,25 @@ func (t *Tree[T]) follows(steps []step, counts func(*T) bool) bool {
 
 // lookUp returns the child with a name in any letter case. It doesn't allocate for names of the usual length.
 func lookUp[T any](children map[string]*T, name string) *T {
-	if child := children[name]; child != nil || children == nil {
-		return child
+	if children == nil || isFolded(name) {
+		return children[name]
 	}
 
 	folded := make([]byte, 0, 128)
 	for _, r := range name {
-		if r < 'a' || r > 'z' {
-			r = foldCase(r)
-		}
-		folded = utf8.AppendRune(folded, r)
+		folded = utf8.AppendRune(folded, foldCase(r))
 	}
 	return children[string(folded)]
+}
+
+// isFolded reports whether a name is ASCII without capitals, as most are.
+func isFolded(name string) bool {
+	for _, c := range []byte(name) {
+		if c >= utf8.RuneSelf || ('A' <= c && c <= 'Z') {
+			return false
+		}
+	}
+	return true
 }
 
 // foldCase returns a letter in lower case. It goes through upper case, as some servers do, so the dotless ı becomes i.
