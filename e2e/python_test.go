@@ -264,8 +264,8 @@ call(os.environ["FIRST_CA"])
 call("")
 os.environ.update(LOCKS_URL=os.environ["SECOND_URL"], LOCKS_KEY=os.environ["SECOND_KEY"])
 call(os.environ["SECOND_CA"])
-`, "SSL_CERT_FILE=cas.pem", "LOCKS_URL="+c.gateway.public, "LOCKS_KEY="+c.credential, "FIRST_CA="+string(first.Cert),
-		"SECOND_URL="+other.gateway.public, "SECOND_KEY="+other.credential, "SECOND_CA="+string(second.Cert),
+`, "SSL_CERT_FILE=cas.pem", "LOCKS_URL="+c.gateway.public, "LOCKS_KEY="+c.credential, "FIRST_CA="+first.Cert,
+		"SECOND_URL="+other.gateway.public, "SECOND_KEY="+other.credential, "SECOND_CA="+second.Cert,
 	).wantOutput("held\nheld\nheld\n")
 }
 

@@ -8,6 +8,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/bytesize"
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
@@ -65,6 +66,12 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 		}
 		if limit := r.IPRequestsPerMinute.Value; limit > 0 && r.AdmitsStrangers() {
 			source += fmt.Sprintf(", %d a minute per IP address", limit)
+		}
+		if size := r.MaxBody.Value; size > 0 {
+			source += ", bodies up to " + bytesize.Format(size)
+		}
+		if r.CORS.Value != nil {
+			source += ", CORS"
 		}
 		if r.SendSecret {
 			source += ", sends the secret"

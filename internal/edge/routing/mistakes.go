@@ -102,8 +102,7 @@ func (t *Table) refusedPost(r *Route, flagged map[*Route]bool) string {
 		if refused, ok := errors.AsType[*StricterError](err); ok && refused.ByMethod && !flagged[r.Base] {
 			flagged[r.Base] = true
 			return fmt.Sprintf("every POST to %s would get 400, because a field _method in its body could change its method: %v. "+
-				"If the API never reads that field, add api_ignores_method_field: true to %s. Rails and Laravel do read it by default; "+
-				"for such an API, make the route for POST as strict as the others, or give this path one route without a method",
+				"If the API never reads that field, add api_ignores_method_field: true to %s. Rails and Laravel do by default, so turn that off first",
 				shown(path), refused, r.Base.Name())
 		}
 	}
