@@ -38,7 +38,7 @@ func TestConsoleScreenshots(t *testing.T) {
 	store := startRedis(t).URL()
 	busyHour := inventUsage(t, store, 63*24, billing, search)
 	g := start(t, settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", `plans:
-  pro: {requests_per_minute: 60, requests_per_month: 600000}
+  pro: {requests_per_minute: 60, requests_per_month: 750000}
 projects:
   `+billing.String()+`:
     name: billing
