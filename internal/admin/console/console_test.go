@@ -32,6 +32,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
@@ -446,7 +447,12 @@ func TestProject_ShowsPlanAndBothQuotas(t *testing.T) {
 	f.setPolicy("plans: {pro: {requests_per_minute: 900, caller_requests_per_minute: 30}}\nprojects: {" + f.project.String() + ": {plan: pro}}")
 	f.log(audit.Event{Time: time.Now().Add(-30 * time.Minute), QuotaUsed: 777})
 	historytest.Append(t, f.history, historytest.Entries(audit.Renewal, maxProjectEvents)...)
-	f.want("/projects/"+f.project.String(), http.StatusOK, "<b>pro</b>", "of 900 forwarded requests", "may send 30", "777 used")
+	f.want("/projects/"+f.project.String(), http.StatusOK, "<b>pro</b>", "of 900 forwarded requests", "may send 30")
+
+	// A page that is short of time leaves the earlier minutes to its next refresh.
+	testkit.Eventually(t, `the chart has "777 used" for a minute before the latest events`, func() bool {
+		return strings.Contains(f.do(http.MethodGet, projectPath(f.project), "").Body.String(), "777 used")
+	})
 }
 
 func TestPages_ShowAFailingRouteWithItsLinkAndThreeParts(t *testing.T) {
