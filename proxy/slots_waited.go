@@ -56,7 +56,8 @@ func (x *exchange) hasJustClosed() bool {
 // with an answer in progress, an expiry or a partial suspension doesn't count.
 func (x *exchange) recheckCaller(current *route) error {
 	takesPreflights := current.Preflight == policy.PreflightForward && current.Forwards()
-	if takesPreflights && isPreflight(&x.client.Request.Header, x.record) { // a preflight has no credential
+	isAnonymous := x.record.Caller.Kind == ""
+	if takesPreflights && isAnonymous && isPreflight(&x.client.Request.Header, x.record) { // a preflight needs no credential
 		return nil
 	}
 

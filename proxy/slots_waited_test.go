@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -31,4 +32,18 @@ func TestAfterAWait_RequestIsNotSentForAnotherProject(t *testing.T) {
 	if got := g.forwarded.Load(); got != 0 {
 		t.Errorf("the upstream got %d requests, want none", got)
 	}
+}
+
+func TestAfterAWait_PreflightWithAKeyIsCheckedAgain(t *testing.T) {
+	t.Parallel()
+	g := startBusyGateway(t, serveEvents, withCapacityOfOne)
+	project := uuid.New()
+	key := "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "k"})
+
+	g.setPolicy("routes: {/a: {auth: required, preflight: refuse}}")
+	waiter := g.queue(requestText("OPTIONS /a", key, "Origin: https://a.example", "Access-Control-Request-Method: GET"))
+
+	g.setPolicy("routes: {/a: {auth: required, preflight: forward}}\nprojects: {%s: {revoked_keys: [k]}}", project)
+	g.free()
+	waiter.read(http.MethodOptions).want(t, "a preflight whose key was revoked while it waited", "401")
 }

@@ -98,7 +98,7 @@ func (c *candidates) staysIn(k *routekey.Key) bool {
 	}
 
 	// The key's names are plain, so only what fills its wildcards can be read differently.
-	rest := c.path[1:]
+	rest := strings.TrimPrefix(c.path, "/")
 	for i, want := range k.Segments {
 		var segment string
 		segment, rest, _ = strings.Cut(rest, "/")
