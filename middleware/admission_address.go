@@ -75,8 +75,8 @@ func (k *quotaCheck) warnIfProxy(address netip.Addr) {
 
 	next := a.nextProxyWarning.Load()
 	if r.Time.Unix() >= next && a.nextProxyWarning.CompareAndSwap(next, r.Time.Add(time.Hour).Unix()) {
-		r.log.Warn("ip_requests_per_minute has refused an address that may be a proxy's, whose visitors would all share one limit; "+
-			"if it is, list it in GATEWAY_TRUSTED_PROXIES, and let it set X-Forwarded-For",
+		r.log.Warn("ip_requests_per_minute has refused an address that may belong to a proxy; if so, all its visitors share one limit: "+
+			"list the proxy in GATEWAY_TRUSTED_PROXIES, and let it set X-Forwarded-For",
 			"address", address.String(), "route", r.addressLimit.route, "request_id", r.RequestID)
 	}
 }

@@ -52,7 +52,7 @@ var (
 		"Spell the route's prefix exactly, in its letter case, and without escapes, dot segments or double slashes.")
 	errOtherRoute = middleware.Invalid("At the upstream, this path belongs to a route with a stricter check. Use that route's prefix.")
 
-	errStricterPath = middleware.Invalid("The API might take this path for one of a route with a stricter check. " +
+	errStricterPath = middleware.Invalid("The API might read this path as belonging to a route with a stricter check. " +
 		"Spell it exactly, in its letter case, and without escapes, parameters, dot segments or a suffix like .json.")
 	errStricterMethod = middleware.Invalid("The API might run this request with another method, whose route has a stricter check. " +
 		"Send the real method in upper case, without an override, and spell the path exactly.")

@@ -56,8 +56,7 @@ func (c *candidates) best(counts func(*Route) bool) (best *Route) {
 	return best
 }
 
-// stricter returns a route that the path might belong to with this method, and than which r is weaker. It returns nil if
-// there is none.
+// stricter returns a route that is stricter than r, and that the path might belong to with this method, or nil.
 func (c *candidates) stricter(r *Route, method string, isWeaker func(a, b *access) bool) *Route {
 	counts := func(other *Route) bool {
 		return other != nil && other.access != r.access && isWeaker(r.access, other.access) && !c.isOverruled(other, method)
@@ -85,9 +84,10 @@ func (c *candidates) spellsLastName(k *routekey.Key) bool {
 	return length > 0 && len(k.Segments) == length && k.Segments[length-1] != routekey.Wildcard
 }
 
-// hasCertain reports whether the path matches a route for this method in every reading, for whose key is returns true.
-func (c *candidates) hasCertain(method string, is func(*routekey.Key) bool) bool {
-	counts := func(r *Route) bool { return r.key.Takes(method) && is(&r.key) && c.staysIn(&r.key) }
+// hasCertain reports whether the path matches some route for this method in every reading. It considers only the keys
+// that isWanted accepts.
+func (c *candidates) hasCertain(method string, isWanted func(*routekey.Key) bool) bool {
+	counts := func(r *Route) bool { return r.key.Takes(method) && isWanted(&r.key) && c.staysIn(&r.key) }
 	return c.best(counts) != nil
 }
 
