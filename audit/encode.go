@@ -20,7 +20,8 @@ func (e *Event) encode() []byte {
 
 	// Leave the rare cases to the slower encoder: a time that RFC 3339 can't express, or a number with an exponent.
 	o, err := e.Time.AppendText(append(o, `"time":"`...))
-	if err != nil || !isDecimal(e.JobSeconds) || !isDecimal(e.DurationMS) {
+	areDecimal := isDecimal(e.JobSeconds) && isDecimal(e.DurationMS) && isDecimal(e.UpstreamMS) && isDecimal(e.QueueMS)
+	if err != nil || !areDecimal {
 		return jsonline.Encode(e)
 	}
 	o = append(o, `",`...)
@@ -64,6 +65,11 @@ func (e *Event) encode() []byte {
 	o = o.text("client", e.Client)
 	o = o.text("gateway", e.Gateway)
 	o = o.text("limit", e.Limit)
+
+	o = o.decimal("upstream_ms", e.UpstreamMS)
+	o = o.decimal("queue_ms", e.QueueMS)
+	o = o.text("plan", e.Plan)
+	o = o.text("user_agent", e.UserAgent)
 
 	withoutLastComma := o[:len(o)-1]
 	return bytes.Clone(append(withoutLastComma, "}\n"...))

@@ -40,7 +40,7 @@ type Event struct {
 	Method         string `json:"method,omitempty"`
 	Path           string `json:"path,omitempty"` // path as it was sent, without the query
 	Route          string `json:"route,omitempty"`
-	Upstream       string `json:"upstream,omitempty"`         // the instance that got the request
+	Upstream       string `json:"upstream,omitempty"`         // the last instance that was tried
 	ProxyRequestID string `json:"proxy_request_id,omitempty"` // X-Request-Id from a trusted proxy
 	Credits        int64  `json:"credits,omitempty"`          // what the request has cost
 
@@ -61,6 +61,12 @@ type Event struct {
 	// Limit names the limit that refused the request: its field in the policy, like requests_per_day, or else
 	// route_requests_per_minute or reservations. Events of 0.7.0 and before lack it.
 	Limit string `json:"limit,omitempty"`
+
+	// Only for the operation Forward. Events of 0.9.0 and before lack them.
+	UpstreamMS float64 `json:"upstream_ms,omitempty"` // from having a slot until the response's headers; 0 if nothing was tried
+	QueueMS    float64 `json:"queue_ms,omitempty"`    // the wait for a slot
+	Plan       string  `json:"plan,omitempty"`        // the project's plan at that moment
+	UserAgent  string  `json:"user_agent,omitempty"`  // shortened, and with credentials masked
 }
 
 // OK reports whether the request succeeded.

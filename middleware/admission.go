@@ -116,6 +116,7 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required b
 
 	caller := Caller{principal, a.Policy().Project(principal.Project)}
 	revoked = revoked || caller.Policy.Revoked(principal.KeyID)
+	r.plan = caller.Policy.Plan
 	r.ballot.setCaller(&caller, revoked)
 	if a.OnCredential != nil {
 		a.OnCredential(principal, revoked, r.Time)
@@ -130,6 +131,7 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required b
 // requests fail.
 func (a *Admission) noteExpired(r *Record, p auth.Principal) {
 	r.setPrincipal(p)
+	r.plan = a.Policy().Project(p.Project).Plan
 	r.ballot.isExcused = true
 	if a.OnExpired != nil {
 		a.OnExpired(p, a.Policy().Project(p.Project).Revoked(p.KeyID), r.Time)

@@ -3,12 +3,14 @@ package middleware
 import (
 	"bytes"
 	"time"
+	"unicode/utf8"
 
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/mask"
 	"github.com/project-locks/gateway/internal/records/auditlog"
@@ -18,11 +20,8 @@ import (
 const (
 	maxAuditedPath = 512
 	maxAuditedName = 128
+	maxMaskedAgent = 1 << 10 // the part of a user agent that is searched for credentials
 )
-
-// codeIncomplete is the code of a response that broke off. It appears only in audit events, because by then the client
-// has already received a status.
-const codeIncomplete = "response_incomplete"
 
 // writeForwarded records a forwarded request, if the settings ask for it.
 func (a *Audit) writeForwarded(c *fasthttp.RequestCtx, r *Record) {
@@ -37,6 +36,10 @@ func (a *Audit) writeForwarded(c *fasthttp.RequestCtx, r *Record) {
 	e.Method = shorten(r.Method, maxAuditedName)
 	e.Path = pathOf(c.Request.Header.RequestURI())
 	e.Credits = r.account.charged
+	e.UpstreamMS = milliseconds(r.upstreamTime)
+	e.QueueMS = milliseconds(r.queueTime)
+	e.Plan = r.plan
+	e.UserAgent = agentOf(c.Request.Header.UserAgent())
 	a.addForwarded(c, r, e)
 
 	r.account.charged = 0 // a response that breaks off gets a second line, which must not show a second charge
@@ -75,6 +78,7 @@ func (a *Audit) wants(c *fasthttp.RequestCtx, r *Record) bool {
 	isOverQuota := r.refusedBy != "" && !limitname.IsOfRoute(r.refusedBy)
 	isPublic := r.Kind == auth.Anon // every visitor has the anon key
 	flood := auditlog.Flood{Operation: r.Operation, ProjectID: r.ProjectID, Status: r.Status, OverQuota: isOverQuota && !isPublic}
+	flood.BrokeOff = r.Code == eventcode.Incomplete
 	return a.log.Admit(flood, a.sender(c, r))
 }
 
@@ -83,16 +87,17 @@ func (a *Audit) wantsEach(r *Record) bool {
 	// A 503 for an unverified credential doesn't count as a failure: anyone can cause one with a made-up key id.
 	hasFailed := r.Status >= fasthttp.StatusInternalServerError && r.unverified == nil
 
-	// Only the gateway's own errors have a code. A request whose client has left has one too, even if the API's response
-	// was charged.
-	isFromTheAPI := r.Code == "" || r.account.charged > 0
-	return hasFailed || (isFromTheAPI && (r.Has.Fence || a.Forwarded == configs.AuditAll))
+	// Only the gateway's own errors have a code. A request that was sent can have one too, for example if its client
+	// has left. A response that breaks off is no further request.
+	wasSent := r.upstreamTime > 0 && r.Code != eventcode.Incomplete
+	wasAdmitted := r.Code == "" || wasSent
+	return hasFailed || (wasAdmitted && (r.Has.Fence || a.Forwarded == configs.AuditAll))
 }
 
 // AuditIncomplete records that the response to a forwarded request broke off after its headers were sent.
 func AuditIncomplete(c *fasthttp.RequestCtx) {
 	if r := RecordOf(c); r != nil && r.audit != nil {
-		r.Code = codeIncomplete
+		r.Code = eventcode.Incomplete
 		r.Duration = time.Since(r.Time)
 		r.audit.writeForwarded(c, r)
 	}
@@ -110,10 +115,23 @@ func pathOf(target []byte) string {
 	return shorten(mask.Tokens(string(target)), maxAuditedPath)
 }
 
-// shorten cuts a text off after limit bytes. It copies a text that it cuts, so that the long one can be freed.
+// agentOf returns a User-Agent header for the audit log, without the credentials that some clients put there.
+func agentOf(header []byte) string {
+	start := header[:min(len(header), maxMaskedAgent)]
+	return shorten(mask.Tokens(string(start)), maxAuditedName)
+}
+
+// shorten returns a text in at most limit bytes. It cuts a longer one between two characters, and marks the cut. That
+// makes a copy, so the long text can be freed.
 func shorten[T string | []byte](text T, limit int) string {
-	if len(text) > limit {
-		return string(text[:limit]) + "…"
+	if len(text) <= limit {
+		return string(text)
 	}
-	return string(text)
+
+	const mark = "…"
+	end := limit - len(mark)
+	for earliest := end - (utf8.UTFMax - 1); end > earliest && !utf8.RuneStart(text[end]); {
+		end--
+	}
+	return string(text[:end]) + mark
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/testkit"
 )
@@ -32,6 +33,9 @@ func TestAudit_ChoosesForwardedRequests(t *testing.T) {
 		"the upstream's own 429":    {Record{Status: 429, Kind: auth.ServiceRole}, strangerLines, sent},
 		"refused by the upstream":   {Record{Status: 404}, strangerLines, sent},
 		"an unknown key":            {Record{Status: 503, Code: CodeUnavailable, unverified: &auth.Refusal{}}, strangerLines, strangerLines},
+		"left after it was sent":    {Record{Status: 499, Code: "client_left", upstreamTime: 1}, strangerLines, sent},
+		"left while it waited":      {Record{Status: 499, Code: "client_left", queueTime: 1}, strangerLines, strangerLines},
+		"broke off":                 {Record{Status: 200, Code: eventcode.Incomplete, upstreamTime: 1}, strangerLines, strangerLines},
 		"failed":                    {Record{Status: 502, Code: CodeUpstream}, sent, sent},
 	} {
 		for setting, want := range map[string]int{configs.AuditErrors: c.errors, configs.AuditAll: c.all, configs.AuditOff: 0} {
@@ -109,9 +113,24 @@ func TestPathOf_MasksATokenBeforeItIsCutOff(t *testing.T) {
 
 func TestPathOf(t *testing.T) {
 	long := "/" + strings.Repeat("a", maxAuditedPath-1)
-	for target, want := range map[string]string{"/a%20b?key=secret": "/a%20b", "/a#secret": "/a", "http://user:secret@host/": "", long + "b": long + "…"} {
+	for target, want := range map[string]string{"/a%20b?key=secret": "/a%20b", "/a#secret": "/a", "http://user:secret@host/": "", long + "b": long[:len(long)-3] + "…"} {
 		if got := pathOf([]byte(target)); got != want {
 			t.Errorf("%s: got %q, want %q", target, got, want)
+		}
+	}
+}
+
+func TestAgentOf_MasksAndShortens(t *testing.T) {
+	long := strings.Repeat("a", maxAuditedName-4)
+	for header, want := range map[string]string{
+		"sdk/1 key=sk-eyJhbGciOiJIUzI1NiJ9.eyJ" + strings.Repeat("a", 500) + ".c2ln (linux)": "sdk/1 key=sk-[token] (linux)",
+
+		long + "bbbb":  long + "bbbb",
+		long + "bbbbb": long + "b…",
+		long + "ééé":   long + "…",
+	} {
+		if got := agentOf([]byte(header)); got != want {
+			t.Errorf("agentOf(%q) = %q, want %q", header, got, want)
 		}
 	}
 }

@@ -76,6 +76,7 @@ type guarded struct {
 	host     *fasthttp.RequestCtx // the original request
 
 	isRunning bool      // true until the handlers after the guard have returned
+	called    time.Time // when those handlers were called; zero if the guard has refused the request
 	returned  time.Time // when those handlers returned
 }
 
@@ -83,6 +84,7 @@ type guarded struct {
 func (g *guarded) run(host *fiber.Ctx) error {
 	g.isRunning = true
 	g.request.SetStatusCode(fiber.StatusInternalServerError) // this status stays if a handler panics
+	g.called = time.Now()
 	err := host.Next()
 
 	status := statusOf(host, err)
@@ -118,6 +120,10 @@ func (g *guarded) refuse(host *fiber.Ctx, err error) error {
 func (g *guarded) end() {
 	g.isRunning = false
 	g.returned = time.Now()
+	if !g.called.IsZero() && g.record.Code == "" { // a later guard may have refused the request
+		g.record.SetTimes(0, max(1, g.returned.Sub(g.called)))
+	}
+
 	hasServer := g.host.ConnRequestNum() > 0
 	if !hasServer || g.host.Hijacked() || g.host.Response.IsBodyStream() {
 		g.report()

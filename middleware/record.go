@@ -53,7 +53,7 @@ type Record struct {
 	Client     string // the client's address
 	Gateway    string // name of this instance
 	Route      string // name of the route of a forwarded request
-	Upstream   string // host that a forwarded request was sent to
+	Upstream   string // host of the last instance that a forwarded request was tried at
 
 	Method      string // HTTP method, as the client sent it
 	Has         Headers
@@ -73,6 +73,9 @@ type Record struct {
 	ballot         ballot          // what the gateway's status needs to know
 	userID         string
 	issuer         string
+	plan           string        // the plan of the credential's project
+	queueTime      time.Duration // a forwarded request's wait for a slot
+	upstreamTime   time.Duration // its time at the API, or in a guarded handler; 0 if nothing was tried
 	reason         string        // why the credential, or the form of a request to the API, was refused
 	refusedBy      string        // name of the limit that refused the request; see package limitname
 	unverified     *auth.Refusal // why the gateway can't tell yet whether the credential is valid
@@ -104,8 +107,7 @@ func (r *Record) event() audit.Event {
 		FencingToken: r.Fence, ExpiresAt: audit.Timestamp(r.ExpiresAt), TakenOver: r.TakenOver,
 		JobResult: r.jobResult, JobSeconds: float64(r.jobTime.Milliseconds()) / 1000,
 		QuotaUsed: r.QuotaUsed, QuotaLimit: r.QuotaLimit, Limit: r.refusedBy,
-		DurationMS: float64(max(1, r.Duration.Microseconds())) / 1000, // at least a microsecond, because JSON would leave out a 0
-		Client:     r.Client, Gateway: r.Gateway,
+		DurationMS: milliseconds(max(1, r.Duration)), Client: r.Client, Gateway: r.Gateway,
 	}
 	if r.Requester != r.Holder {
 		e.Requester = r.Requester

@@ -40,9 +40,6 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 		return nil, err
 	}
 	r.Route = route.Prefix
-	if route.service != nil {
-		r.Upstream = route.service.hosts
-	}
 
 	err = p.admission.Admit(c, r, route.Route.Route)
 	if err != nil && request.IsWebSocket {

@@ -51,6 +51,7 @@ type exchange struct {
 	kind             kind
 	origin           string                 // the response's Access-Control-Allow-Origin; empty if the gateway sets none
 	trace            propagation.MapCarrier // tracing headers for the upstream; nil without tracing
+	times            times
 
 	// Its slots; see slots.go.
 	slot          slots.Slot  // the slot of its kind
@@ -124,9 +125,10 @@ func (x *exchange) run() error {
 	err := x.acquireSlots()
 	if err == nil {
 		x.origin = allowedOrigin(&x.client.Request.Header, x.route.CORS.Value) // before an upload can add trailers to the headers
-		err = x.send()
+		err = x.timeUpstream()
 	}
 	isOrphaned := x.endAttempts()
+	x.record.SetTimes(x.times.queue, x.times.upstream)
 
 	x.writing.Lock() // never unlocked: from here on, the supervisor must not write to the client
 	if x.kind == kindUpload && (x.upload == nil || !x.upload.isComplete()) {

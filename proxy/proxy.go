@@ -64,7 +64,13 @@ func Check(ctx context.Context, url configs.UpstreamURL) error {
 	return upstream.Check(ctx, upstream.URL(url))
 }
 
-type routeKey struct{}
+// continued is an admitted request whose client was asked for the body, with 100 Continue.
+type continued struct {
+	route *route // kept, because the policy may change before the body arrives
+	asked time.Time
+}
+
+type continuedKey struct{}
 
 // Handle forwards one request.
 func (p *Proxy) Handle(c *fasthttp.RequestCtx) error {
@@ -88,8 +94,10 @@ func (p *Proxy) forward(c *fasthttp.RequestCtx) (*route, error) {
 	clientconn.SetUnread(c.Conn(), c.Request.Header.ContentLength() != 0 && c.RequestBodyStream() != nil)
 
 	// A request with "Expect: 100-continue" is handled twice. This is the second time, and it's already admitted.
-	if admitted, ok := c.UserValue(routeKey{}).(*route); ok {
-		return admitted, p.newExchange(c, r, admitted).run()
+	if admitted, ok := c.UserValue(continuedKey{}).(continued); ok {
+		x := p.newExchange(c, r, admitted.route)
+		x.times.body = time.Since(admitted.asked)
+		return admitted.route, x.run()
 	}
 
 	route, err := p.admit(c, r)
@@ -104,7 +112,7 @@ func (p *Proxy) forward(c *fasthttp.RequestCtx) (*route, error) {
 
 	if c.Request.MayContinue() { // the client waits for 100 Continue before it sends the body
 		r.Continued = true
-		c.SetUserValue(routeKey{}, route)     // keep the route, because the policy may change before the body arrives
+		c.SetUserValue(continuedKey{}, continued{route, time.Now()})
 		c.SetStatusCode(fiber.StatusContinue) // the server calls Handle again when the client sends the body
 		return route, nil
 	}

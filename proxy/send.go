@@ -1,6 +1,7 @@
 package proxy
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -30,7 +31,7 @@ func (x *exchange) send() (err error) {
 		if err := x.connect(lastAttempt); err != nil {
 			return err
 		}
-		if err := x.proxy.admission.CheckFence(x.client, x.record); err != nil { // connecting may have taken seconds
+		if err := x.recheckFence(); err != nil { // connecting may have taken seconds
 			return err
 		}
 		if err := x.buildRequest(); err != nil {
@@ -100,6 +101,9 @@ func (x *exchange) connect(fresh bool) (err error) {
 			return err
 		}
 		if x.conn, err = pool.Connect(ctx); err != nil {
+			if failed, ok := errors.AsType[*upstream.ConnectError](err); ok {
+				x.record.Upstream = failed.Host
+			}
 			return fmt.Errorf("%w: %w", errUnsent, httperr.Redact(err))
 		}
 	}
@@ -145,6 +149,6 @@ func (x *exchange) MarkSent() {
 func (x *exchange) tracedURL() *url.URL {
 	path, _, _ := strings.Cut(string(x.client.Request.Header.RequestURI()), "?")
 	path = mask.Tokens(path)
-	host, _, _ := strings.Cut(x.record.Upstream, ",") // if no instance could be reached, the record lists all hosts
+	host, _, _ := strings.Cut(cmp.Or(x.record.Upstream, x.route.service.hosts), ",") // no instance is tried if DNS fails
 	return &url.URL{Scheme: x.route.service.scheme, Host: host, Opaque: "//" + host + x.route.Target.Path + strings.TrimPrefix(path, x.route.Stripped)}
 }

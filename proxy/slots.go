@@ -16,7 +16,7 @@ import (
 func (x *exchange) acquireSlots() error {
 	for {
 		held := x.route.service.serviceSlots
-		if !x.acquireAllSlots() {
+		if !x.timeQueue() {
 			return errNoSlot
 		}
 		if x.hasWaited {

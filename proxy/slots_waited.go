@@ -37,7 +37,6 @@ func (x *exchange) catchUp() error {
 	}
 
 	x.route = x.route.movedTo(current)
-	x.record.Upstream = x.route.service.hosts
 	return nil
 }
 

@@ -1,4 +1,4 @@
-// Package mask hides the credentials that clients put into paths.
+// Package mask hides the credentials that clients put into paths and user agents.
 package mask
 
 import (
@@ -30,9 +30,30 @@ func HasKey(text string) bool {
 
 // Tokens replaces each JSON Web Token and each issued key in a path with "[token]". A prefix like sk- stays.
 func Tokens(path string) string {
-	mayHaveOne := strings.Contains(path, "ey") || strings.Contains(path, "ew") || strings.Contains(path, issuedkey.MarkerWord)
-	if !mayHaveOne { // a shortcut for most paths
+	if !mayHaveToken(path) {
 		return path
 	}
 	return token.ReplaceAllLiteralString(path, "[token]")
+}
+
+// mayHaveToken spares most texts the regular expression, which takes microseconds. A word like "preview" or "survey"
+// must not get past it.
+func mayHaveToken(text string) bool {
+	if strings.Contains(text, issuedkey.MarkerWord) {
+		return true
+	}
+
+	objects := 0
+	for i := range len(text) - 2 {
+		if text[i] != 'e' {
+			continue
+		}
+		switch text[i : i+3] {
+		case "eyJ":
+			return true
+		case "eyA", "ewk", "ew0", "ewo": // only a signed token begins like this, and that has two objects
+			objects++
+		}
+	}
+	return objects >= 2
 }

@@ -13,6 +13,7 @@ func TestTokens(t *testing.T) {
 		"/a;t=" + jwt + "/" + jwt:                        "/a;t=[token]/[token]",
 		"/" + strings.ReplaceAll(jwt, ".", "%2e"):        "/[token]",
 		"/ewogImFsZyI6Im5vbmUiCn0.eyAic3ViIjoidSJ9.":     "/[token]",
+		"/ewogImFsZyI6Im5vbmUiCn0.ew0KInN1YiI6InUifQ.":   "/[token]",
 		"/eyJhbGciOiJkaXIiLCJlbmMiOiJ4In0..aXY.Y3Q.dGFn": "/[token]",
 
 		"/keys/sk-lockgw_Example0Example0Example0Example01BkCAN/a": "/keys/sk-[token]/a",

@@ -26,6 +26,15 @@ const (
 	outageMemory = 30 * time.Second      // after this long without an attempt, a failure is a new outage
 )
 
+// ConnectError means that instances were tried, and none accepted a connection.
+type ConnectError struct {
+	Host string // the last instance that was tried, as in the URL
+	Err  error  // the errors of all attempts
+}
+
+func (e *ConnectError) Error() string { return e.Err.Error() }
+func (e *ConnectError) Unwrap() error { return e.Err }
+
 // Connect opens a new connection to the best instance that accepts one. If none does, it goes on trying until the
 // service has been down for two seconds.
 func (p *Pool) Connect(ctx context.Context) (*Conn, error) {
@@ -83,20 +92,24 @@ func (p *Pool) tryEach(ctx context.Context) (*Conn, error) {
 	}
 
 	var tried []*instance
-	var failures error
+	var failed ConnectError
 	for {
 		i, timeout := p.beginAttempt(tried)
 		if i == nil {
-			return nil, failures
+			return nil, &failed
 		}
 
 		c, err := p.open(ctx, i, timeout)
 		p.endAttempt(i, err)
-		if err == nil || ctx.Err() != nil {
-			return c, err
+		switch {
+		case err == nil:
+			return c, nil
+		case ctx.Err() != nil:
+			return nil, &ConnectError{i.host, err}
 		}
+
 		tried = append(tried, i)
-		failures = errors.Join(failures, err)
+		failed = ConnectError{i.host, errors.Join(failed.Err, err)}
 	}
 }
 

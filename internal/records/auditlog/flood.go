@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/eventcode"
 )
 
 const (
@@ -32,6 +33,7 @@ type Flood struct {
 	ProjectID string
 	Status    int
 	OverQuota bool // a quota has refused the requests, and their credential isn't one that every visitor has
+	BrokeOff  bool // these aren't further requests, but responses that broke off
 
 	logged    bool // the audit log gets every request; only the history is limited
 	anonymous bool // the requests have no credential
@@ -125,8 +127,12 @@ func (l *Log) summarize() {
 			ProjectID: flood.ProjectID, Operation: flood.Operation, Status: flood.Status,
 		}
 
+		if flood.BrokeOff {
+			summary.Code = eventcode.Incomplete
+		}
+
 		if flood.logged {
-			summary.Summary += "; the audit log has each of them"
+			summary.Summary += eventcode.OnlyInTheLog
 			l.config.Keep(audit.NewEntry(summary))
 		} else {
 			l.Add(summary)
@@ -138,6 +144,8 @@ func (f Flood) describe() string {
 	switch {
 	case f == Flood{}:
 		return "requests without permission to use locks"
+	case f.BrokeOff:
+		return fmt.Sprintf("responses with status %d broke off", f.Status)
 	case f.anonymous:
 		return fmt.Sprintf("requests without a credential and with status %d", f.Status)
 	case f.logged:

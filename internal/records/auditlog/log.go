@@ -9,6 +9,7 @@ import (
 	"log/slog"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/logqueue"
 )
 
@@ -46,7 +47,8 @@ func (l *Log) AddOverQuota(e audit.Event, caller Caller) {
 
 // AddAnonymous is like AddOverQuota, but for a request without a credential. No quota limits such requests.
 func (l *Log) AddAnonymous(e audit.Event, caller Caller) {
-	l.addToFlood(e, Flood{Operation: e.Operation, Status: e.Status, logged: true, anonymous: true}, caller)
+	flood := Flood{Operation: e.Operation, Status: e.Status, BrokeOff: e.Code == eventcode.Incomplete, logged: true, anonymous: true}
+	l.addToFlood(e, flood, caller)
 }
 
 func (l *Log) addToFlood(e audit.Event, flood Flood, caller Caller) {

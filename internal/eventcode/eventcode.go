@@ -1,0 +1,10 @@
+// Package eventcode has the marks that gateways put into audit events, and that searches and reports look for. They
+// are stored, and older gateways write them too, so they must never change.
+package eventcode
+
+// Incomplete is the code of a response that broke off. It appears only in audit events, because by then the client has
+// already received a status.
+const Incomplete = "response_incomplete"
+
+// OnlyInTheLog ends the text of a summary whose requests have a line in the audit log, but no event in the history.
+const OnlyInTheLog = "; the audit log has each of them"

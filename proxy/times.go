@@ -1,0 +1,52 @@
+package proxy
+
+import "time"
+
+// times divides the time of an exchange between the queue and the upstream. The rest is the gateway's overhead.
+type times struct {
+	queue    time.Duration // the wait for its slots
+	body     time.Duration // the wait for the body after 100 Continue, which counts as a part of the upload
+	upstream time.Duration // the time from having its slots until the response's head; 0 if nothing was tried
+	fence    time.Duration // the time that the store has taken meanwhile, to confirm a fence again
+
+	fenceFailed bool // true if that has ended the attempts
+}
+
+// elapsed returns the time since the request's arrival. That is cheaper than time.Now, which reads two clocks.
+func (x *exchange) elapsed() time.Duration { return time.Since(x.started) }
+
+// timeQueue calls acquireAllSlots, and adds its time to the queue's if the exchange had to wait.
+func (x *exchange) timeQueue() (ok bool) {
+	began := x.elapsed()
+	ok = x.acquireAllSlots()
+	if x.hasWaited || !ok {
+		x.times.queue += max(1, x.elapsed()-began)
+	}
+	return ok
+}
+
+// timeUpstream calls send, and notes how long the upstream has taken.
+func (x *exchange) timeUpstream() error {
+	began := x.elapsed()
+	err := x.send()
+	if x.times.fenceFailed && !x.begun { // the instance has seen nothing but a connection, so it's not to blame
+		x.record.Upstream = ""
+		return err
+	}
+
+	x.times.upstream = max(1, x.elapsed()-began-x.times.fence) + x.times.body
+	return err
+}
+
+// recheckFence confirms the request's fence, if it has one, just before an attempt.
+func (x *exchange) recheckFence() error {
+	if !x.record.Has.Fence {
+		return nil
+	}
+
+	began := x.elapsed()
+	err := x.proxy.admission.CheckFence(x.client, x.record)
+	x.times.fence += x.elapsed() - began
+	x.times.fenceFailed = err != nil
+	return err
+}
