@@ -1,10 +1,10 @@
 // Package telemetry measures and traces a running gateway: metrics for
 // Prometheus, and traces if OpenTelemetry's environment variables ask for them.
 //
-// Requests, Refusals, Leases and Store record what they see. The other collectors read
+// Requests, Routes, Refusals, Leases and Store record what they see. The other collectors read
 // counters that other packages keep. All metrics are in docs/metrics.md.
 //
 // Labels never contain text from clients, only fixed words, status codes,
-// versions, and the names and ids of projects. Span attributes also hold request
-// ids, project ids and key ids. Neither holds secrets, lock keys or lock tokens.
+// versions, the names and ids of projects, and the configured routes and hosts. Span attributes
+// also hold request ids, project ids and key ids. Neither holds secrets, lock keys or lock tokens.
 package telemetry

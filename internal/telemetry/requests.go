@@ -29,6 +29,7 @@ type Requests struct {
 
 	total    *prometheus.CounterVec
 	duration *prometheus.HistogramVec
+	routes   *Routes // may be nil
 
 	mu     sync.RWMutex
 	series map[RequestLabels]requestSeries // a cache, because looking up labels in the vectors is slower
@@ -63,6 +64,14 @@ func NewRequests(expected ...RequestLabels) *Requests {
 	}
 	return r
 }
+
+// AttachRoutes hands routes to the code that has r. Call it before the first request.
+//
+// It and RoutesOf aren't methods, because the public package telemetry exports Requests.
+func AttachRoutes(r *Requests, routes *Routes) { r.routes = routes }
+
+// RoutesOf returns the metrics by route that were attached to r, or nil.
+func RoutesOf(r *Requests) *Routes { return r.routes }
 
 // Count counts a request and records how long it took.
 func (r *Requests) Count(labels RequestLabels, took time.Duration) {

@@ -1,0 +1,240 @@
+package telemetry
+
+import (
+	"fmt"
+	"maps"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/project-locks/gateway/configs/policy"
+)
+
+// reloadable is a Routes whose policy a test can replace.
+type reloadable struct {
+	*Routes
+	t       testing.TB
+	current atomic.Pointer[policy.Policy]
+}
+
+func newReloadable(t testing.TB, routes string) *reloadable {
+	r := &reloadable{t: t}
+	r.Routes = NewRoutes(r.current.Load, func() (hosts []string) {
+		for _, route := range r.current.Load().Routes() {
+			for _, url := range route.Upstream {
+				hosts = append(hosts, strings.TrimPrefix(url, "http://"))
+			}
+		}
+		return hosts
+	})
+	r.reload(routes)
+	return r
+}
+
+func (r *reloadable) reload(routes string) {
+	r.t.Helper()
+	next, err := policy.Parse("policy.yaml", []byte("routes: {"+routes+"}"))
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	r.current.Store(next)
+}
+
+// succeed counts a request that an instance has answered with 200.
+func (r *reloadable) succeed(route, instance string) {
+	r.Count(&Forwarded{
+		Route: route, Status: 200, Code: None, Duration: 3 * time.Second,
+		Instance: instance, UpstreamTime: 2 * time.Second, Overhead: time.Second, HasOverhead: true,
+	})
+}
+
+// scrape returns the series of one metric by their label values. A histogram's value is the sum of its times.
+func (r *reloadable) scrape(name string) map[string]float64 {
+	r.t.Helper()
+	registry := prometheus.NewPedanticRegistry()
+	registry.MustRegister(r)
+	families, err := registry.Gather()
+	if err != nil {
+		r.t.Fatal(err)
+	}
+
+	values := map[string]float64{}
+	for _, family := range families {
+		if family.GetName() != name {
+			continue
+		}
+		for _, series := range family.GetMetric() {
+			var labels []string
+			for _, pair := range series.GetLabel() {
+				labels = append(labels, pair.GetValue())
+			}
+			values[strings.Join(labels, " ")] = series.GetCounter().GetValue() + series.GetGauge().GetValue() + series.GetHistogram().GetSampleSum()
+		}
+	}
+	return values
+}
+
+type series = map[string]float64
+
+func (r *reloadable) want(name string, want series) {
+	r.t.Helper()
+	if got := r.scrape(name); !maps.Equal(got, want) {
+		r.t.Errorf("%s has %v, want %v", name, got, want)
+	}
+}
+
+func TestRoutes_CountsByRouteAndInstance(t *testing.T) {
+	r := newReloadable(t, `/a: {upstream: ["http://one:81", "http://two"]}, "GET /a/{id}": {auth: required}, /unused: {}`)
+	r.succeed("/a", "one:81")
+	r.succeed("/a", "two")
+	r.succeed("GET /a/{id}", "two")
+	r.Count(&Forwarded{Status: 502, Code: "upstream_unavailable", Duration: 5 * time.Second, UpstreamTime: 4 * time.Second})
+	r.Count(&Forwarded{Route: "/a", Status: 504, Code: "upstream_timeout", Duration: 30 * time.Second}) // it got no slot
+
+	r.want("gateway_route_requests_total", series{
+		"none /a 200": 2, "none GET /a/{id} 200": 1, "upstream_unavailable none 502": 1, "upstream_timeout /a 504": 1,
+	})
+	r.want("gateway_route_request_duration_seconds", series{"/a": 36, "GET /a/{id}": 3, None: 5})
+	r.want("gateway_upstream_requests_total", series{"200 one:81": 1, "200 two": 2, "502 none": 1})
+	r.want("gateway_upstream_request_duration_seconds", series{"one:81": 2, "two": 4, None: 4})
+	r.want("gateway_overhead_duration_seconds", series{"": 3})
+}
+
+func TestRoutes_CountsRefusalsWithoutTheirTimes(t *testing.T) {
+	r := newReloadable(t, `/a: {upstream: "http://one"}`)
+	r.Count(&Forwarded{
+		Route: "/a", Status: 408, Code: "request_timeout", IsRefusal: true, Duration: 31 * time.Second,
+		Instance: "one", UpstreamTime: 30 * time.Second, Overhead: time.Second, HasOverhead: true,
+	})
+
+	r.want("gateway_route_requests_total", series{"request_timeout /a 408": 1})
+	r.want("gateway_upstream_requests_total", series{"408 one": 1})
+	r.want("gateway_route_request_duration_seconds", nil)
+	r.want("gateway_upstream_request_duration_seconds", nil)
+	r.want("gateway_overhead_duration_seconds", series{"": 0})
+}
+
+func TestRoutes_ReloadEndsOnlyTheSeriesThatItRemoves(t *testing.T) {
+	r := newReloadable(t, `/kept: {upstream: "http://kept"}, /old: {upstream: "http://old"}`)
+	r.succeed("/kept", "kept")
+	r.succeed("/old", "old")
+
+	r.reload(`/new: {upstream: "http://new"}, /kept: {upstream: "http://kept"}`)
+	r.succeed("/new", "new")
+	r.succeed("/kept", "kept")
+	r.succeed("/old", "old") // it was in progress during the reload
+	r.want("gateway_route_requests_total", series{"none /kept 200": 2, "none /new 200": 1, "none other 200": 1})
+	r.want("gateway_route_request_duration_seconds", series{"/kept": 6, "/new": 3, other: 3})
+	r.want("gateway_upstream_requests_total", series{"200 kept": 2, "200 new": 1, "200 other": 1})
+	r.want("gateway_upstream_request_duration_seconds", series{"kept": 4, "new": 2, other: 2})
+
+	r.reload("") // no request follows, so the scrape has to notice it
+	r.want("gateway_route_requests_total", series{"none other 200": 1})
+	r.want("gateway_upstream_requests_total", series{"200 other": 1})
+}
+
+func TestRoutes_OnlyTheFirstRoutesHaveTheirOwnLabel(t *testing.T) {
+	var routes strings.Builder
+	for i := range 502 {
+		fmt.Fprintf(&routes, "/r%d: {auth: required, alarm: %t}, ", i+1, i < 499)
+	}
+
+	r := newReloadable(t, routes.String())
+	for _, route := range []string{"/r1", "/r500", "/r501", "/r502"} {
+		r.succeed(route, "")
+	}
+	r.want("gateway_route_requests_total", series{"none /r1 200": 1, "none /r500 200": 1, "none other 200": 2})
+	r.want("gateway_route_alarm_off", series{"/r500": 1})
+
+	r.reload("/first: {}, " + routes.String())
+	r.succeed("/r500", "")
+	r.want("gateway_route_requests_total", series{"none /r1 200": 1, "none other 200": 3})
+	r.want("gateway_route_alarm_off", nil)
+
+	r.reload("/r502: {}")
+	r.succeed("/r502", "")
+	r.want("gateway_route_requests_total", series{"none /r502 200": 1, "none other 200": 3})
+}
+
+func TestRoutes_AlarmOffFollowsThePolicy(t *testing.T) {
+	r := newReloadable(t, "/poll: {auth: required, alarm: false}, /orders: {}")
+	r.want("gateway_route_alarm_off", series{"/poll": 1})
+
+	r.reload("/poll: {}, /orders: {auth: required, alarm: false}")
+	r.want("gateway_route_alarm_off", series{"/orders": 1})
+}
+
+func TestRoutes_NamesLikeNoneAndOtherKeepTheirOwnSeries(t *testing.T) {
+	r := newReloadable(t, `/none: {upstream: "http://none"}, /other: {upstream: "http://other"}`)
+	r.succeed("/none", "none")
+	r.succeed("/other", "other")
+	r.succeed("", "")
+	r.succeed("/removed", "removed")
+	r.want("gateway_route_requests_total", series{"none /none 200": 1, "none /other 200": 1, "none none 200": 1, "none other 200": 1})
+	r.want("gateway_upstream_requests_total", series{"200 none (host)": 1, "200 other (host)": 1, "200 none": 1, "200 other": 1})
+
+	r.reload("")
+	r.want("gateway_upstream_requests_total", series{"200 none": 1, "200 other": 1})
+
+	for _, name := range []string{None, other} {
+		if _, err := policy.Parse("policy.yaml", []byte("routes: {"+name+": {}}")); err == nil {
+			t.Errorf("the policy accepts a route named %s, which would share that label", name)
+		}
+	}
+}
+
+func TestRoutes_ReloadsDuringRequestsLoseNoCountAndLeaveNoSeries(t *testing.T) {
+	const kept = `/kept: {upstream: "http://kept"}`
+	r := newReloadable(t, kept)
+
+	var sent atomic.Int64
+	var isOver atomic.Bool
+	var clients sync.WaitGroup
+	for range 4 {
+		clients.Go(func() {
+			for !isOver.Load() {
+				for _, route := range r.current.Load().Routes() {
+					r.succeed(route.Prefix, route.Prefix[1:])
+				}
+				sent.Add(1)
+			}
+		})
+	}
+
+	for i := range 200 {
+		r.reload(fmt.Sprintf(`%s, /r%d: {upstream: "http://r%[2]d"}`, kept, i))
+		r.succeed("/removed", "removed") // makes sure that each version is followed
+	}
+	r.reload(kept)
+	isOver.Store(true)
+	clients.Wait()
+
+	for name, labels := range map[string]string{"gateway_route_requests_total": "none /kept 200", "gateway_upstream_requests_total": "200 kept"} {
+		got := r.scrape(name)
+		maps.DeleteFunc(got, func(labels string, _ float64) bool { return strings.Contains(labels, other) })
+		if got[labels] != float64(sent.Load()) || len(got) > 1 {
+			t.Errorf("apart from other, %s has %v, want only %q, with %d", name, got, labels, sent.Load())
+		}
+	}
+}
+
+func TestRoutes_DoesNotAllocate(t *testing.T) {
+	r := newReloadable(t, `/a: {upstream: "http://one"}`)
+	if n := testing.AllocsPerRun(1000, func() { r.succeed("/a", "one") }); n != 0 {
+		t.Errorf("counting a request takes %v allocations, want 0", n)
+	}
+}
+
+func BenchmarkRoutes(b *testing.B) {
+	r := newReloadable(b, `/v2/orders: {upstream: "http://orders.internal:8080"}`)
+	b.ReportAllocs()
+	b.RunParallel(func(pb *testing.PB) {
+		for pb.Next() {
+			r.succeed("/v2/orders", "orders.internal:8080")
+		}
+	})
+}
