@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"regexp"
 	"sync/atomic"
 
 	"github.com/project-locks/gateway/internal/reload"
@@ -51,6 +52,10 @@ func checkKeyFile(path string, log *slog.Logger) error {
 	return f.Close()
 }
 
+// resemblesKeySet matches JSON that was meant to be a key set, even if it's broken. A brace further on isn't enough, because DER
+// can contain any byte.
+var resemblesKeySet = regexp.MustCompile(`^\s*\{|"keys"|"kty"`)
+
 // parseKeyFile parses PEM, or else JSON by the same rules as a set from a URL, because the file is usually a copy of one.
 func parseKeyFile(data []byte) (publishedSet, error) {
 	if len(data) > maxSetBytes {
@@ -60,6 +65,10 @@ func parseKeyFile(data []byte) (publishedSet, error) {
 	text := input.Text(data)
 	if startOfPEM.Match(text) {
 		return parsePEM(text)
+	}
+	if !resemblesKeySet.Match(text) {
+		return publishedSet{}, errors.New("the file is neither a JSON Web Key Set nor PEM; a public key begins with the line " +
+			"-----BEGIN PUBLIC KEY-----, without quotes or a variable's name. For DER, use openssl pkey -pubin -inform DER")
 	}
 
 	// Report only the line of a syntax error, because the parser's message could quote a private key.

@@ -4,11 +4,13 @@ import (
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/x509"
+	"encoding/base64"
 	"encoding/json"
 	"encoding/pem"
 	"math/big"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -81,6 +83,30 @@ func TestPEM_RefusesUnsafeAndDamagedFiles(t *testing.T) {
 	} {
 		if err := issuerWithFile(t, c.file).CheckKeys(t.Context()); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("checking the file gave %v, want %q", err, c.want)
+		}
+	}
+}
+
+func TestKeyFile_TellsOtherFormatsFromBrokenJSON(t *testing.T) {
+	const neither = "neither a JSON Web Key Set nor PEM; a public key begins with the line -----BEGIN PUBLIC KEY-----"
+	der := must(x509.MarshalPKIXPublicKey(publicKey("RS256")))
+	key := pemOf("PUBLIC KEY", der)
+
+	for name, c := range map[string]struct{ file, want string }{
+		"base64":           {base64.StdEncoding.EncodeToString(der), neither},
+		"DER with a brace": {string(der) + "\n{", neither},
+		"in quotes":        {`"` + key + `"`, neither},
+		"a JSON string":    {strconv.Quote(key), neither},
+		"a .env file":      {"URL=${HOST}\nKEY=" + strconv.Quote(key), neither},
+		"empty":            {"", neither},
+
+		"an extra comma":  {"{\"keys\": [\n{},\n]}", "line 3: invalid JSON"},
+		"single quotes":   {"\n{'keys': []}", "line 2: invalid JSON"},
+		"a comment first": {"// login\n{\"keys\": []}", "line 1: invalid JSON"},
+		"only the list":   {`[{"kty": "RSA"}]`, `not a JSON object with a list of "keys"`},
+	} {
+		if err := issuerWithFile(t, c.file).CheckKeys(t.Context()); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: checking the file gave %v, want %q", name, err, c.want)
 		}
 	}
 }
