@@ -9,11 +9,18 @@ import (
 	"unicode"
 )
 
+// leftoverEscape matches a permission that is still escaped after decoding, which no route would ask for. A database's shell
+// causes that by doubling the backslashes of stored JSON, and by writing its line breaks as \n. A name like App\Order is fine.
+var leftoverEscape = regexp.MustCompile(`\\[/\\]|\\u[[:xdigit:]]{4}|^\\n(\\t|\s)`)
+
 // parsePermissions reads a list with commas or spaces, which may be an array of PostgreSQL or JSON. It never returns nil.
 func parsePermissions(text string) ([]string, error) {
 	permissions := []string{}
 	for _, item := range splitList(text) {
 		switch item = strings.TrimSpace(item); {
+		case leftoverEscape.MatchString(item):
+			return nil, errors.New(`a permission has a backslash that is left over from escaping, as in \/ or \\; ` +
+				"export the keys without escapes, as with mariadb --batch --raw")
 		case strings.ContainsAny(item, `;|'"{}[]`):
 			return nil, errors.New("permissions must be a list with commas or spaces, like orders,invoices")
 		case strings.Contains(item, ",") || strings.ContainsFunc(item, unicode.IsSpace): // splitting "view admin" would grant admin
@@ -40,8 +47,11 @@ func splitList(text string) (items []string) {
 	}
 
 	items = arrayItem.FindAllString(text[1:len(text)-1], -1)
-	for i := range items {
-		items[i] = strings.ReplaceAll(items[i], `"`, "")
+	for i, item := range items {
+		if text[0] == '{' && strings.HasPrefix(item, `"`) { // PostgreSQL quotes an item with a backslash, and doubles that
+			item = strings.ReplaceAll(item, `\\`, `\`)
+		}
+		items[i] = strings.ReplaceAll(item, `"`, "")
 	}
 	return items
 }

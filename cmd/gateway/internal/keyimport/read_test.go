@@ -1,6 +1,7 @@
 package keyimport
 
 import (
+	"errors"
 	"fmt"
 	"reflect"
 	"strings"
@@ -101,6 +102,34 @@ func TestRead_LosesNoRowBetweenTwoQuotes(t *testing.T) {
 		rows, err := read("project\tkey\tlabel\trevoked\na\tKEY1\t\"old\t1\nb\tKEY2\t\t1\nc\tKEY3\t" + last + "\t1\n")
 		if err != nil || len(rows) != 3 || *rows[2].adoption.Label != last {
 			t.Errorf("with the label %s: got %d rows and %v, want 3 rows with their labels", last, len(rows), err)
+		}
+	}
+}
+
+func TestRead_KeepsABackslashInAPermission(t *testing.T) {
+	for cell, want := range map[string]string{
+		`App\Order`:        `App\Order`,
+		`App\user`:         `App\user`,
+		`["App\\Order"]`:   `App\Order`,
+		`{"App\\Order"}`:   `App\Order`, // as PostgreSQL writes it
+		`["orders\/read"]`: "orders/read",
+		`["caf\u00e9"]`:    "café",
+	} {
+		rows, err := read("project\tkey\tpermissions\nacme\tKEY\t" + cell + "\n")
+		if err != nil || len(rows) != 1 || !reflect.DeepEqual(rows[0].adoption.Permissions, []string{want}) {
+			t.Errorf("reading %s gave %+v and %v, want the permission %s", cell, rows, err, want)
+		}
+	}
+}
+
+func TestRead_RefusesAPermissionThatTheExportHasEscaped(t *testing.T) {
+	for _, cell := range []string{
+		`["orders\\/read"]`, `["caf\\u00E9"]`, `["App\\\\Order"]`, `{"App\\\\Order"}`, `a,App\\Order`, `orders\/read`, `[\n\t"orders"\n]`,
+	} {
+		_, err := read("project\tkey\tpermissions\nacme\tKEY\t" + cell + "\n")
+		mistakes, _ := errors.AsType[Mistakes](err)
+		if said := fmt.Sprint([]Mistake(mistakes)); !strings.Contains(said, "backslash") || !strings.Contains(said, "--raw") {
+			t.Errorf("reading %s gave %v %s, want an error that names the backslash and --raw", cell, err, said)
 		}
 	}
 }
