@@ -164,7 +164,7 @@ class Hold:
         self.key = key
         self.ttl = ttl
         self.wait = wait
-        self.block = self.new_block()
+        self.block = new_block(key, ttl, wait)
         self.was_entered = False
 
     def __enter__(self) -> Lease:
@@ -182,7 +182,7 @@ class Hold:
 
         @functools.wraps(work)
         def locked(*args: Any, **kwargs: Any) -> Any:
-            with self.new_block():
+            with new_block(self.key, self.ttl, self.wait):
                 result = work(*args, **kwargs)
                 if is_deferred(result):  # another decorator can hide what kind of function it is
                     raise deferred_work(self.key)
@@ -190,13 +190,18 @@ class Hold:
 
         return cast(Function, locked)
 
-    @contextmanager
-    def new_block(self) -> Iterator[Lease]:
-        lease = Lease(self.key, self.ttl)
-        with lease.held(Acquisition(lease, self.wait)):
-            yield lease
-            if not lease.is_inherited():
-                lease.raise_if_lost()
+
+@contextmanager
+def new_block(key: str, ttl: float, wait: float) -> Iterator[Lease]:
+    """Holds a lock for one block. If the program drops the block without leaving it, Python closes it, which releases the lock.
+
+    As a method of Hold, this would make a reference cycle, and the lock would be renewed until a garbage collection.
+    """
+    lease = Lease(key, ttl)
+    with lease.held(Acquisition(lease, wait)):
+        yield lease
+        if not lease.is_inherited():
+            lease.raise_if_lost()
 
 
 class Lease:

@@ -2,6 +2,8 @@
 
 from __future__ import annotations
 
+import asyncio
+import gc
 import os
 import socket
 import sys
@@ -59,6 +61,33 @@ class Calls(WithServer):
             self.assertRaisesRegex(RuntimeError, "call hold again", lock.__enter__)
             lease.check()
         self.assertRaisesRegex(RuntimeError, "call hold again", lock.__enter__)
+
+    def test_block_of_a_canceled_task_is_released_without_a_garbage_collection(self) -> None:
+        gc.disable()
+        self.addCleanup(gc.enable)
+        asked, may_grant = threading.Event(), threading.Event()
+        methods = []
+
+        def send(lease: locks.Lease, method: str, *_: object) -> locks.Response:
+            methods.append(method)
+            asked.set()
+            may_grant.wait()
+            return locks.Response(201, "", {"fencing_token": 7}, ok=True)
+
+        async def enter() -> None:
+            block = locks.hold("import", ttl=300)
+            await asyncio.to_thread(block.__enter__)
+
+        async def cancel_while_waiting() -> None:
+            task = asyncio.create_task(enter())
+            await asyncio.to_thread(asked.wait)
+            task.cancel()
+            await asyncio.wait([task])
+            may_grant.set()
+
+        self.patch(mock.patch.object(locks.Lease, "send", send))
+        asyncio.run(cancel_while_waiting())  # it also waits for the thread
+        self.assertEqual(methods, ["POST", "DELETE"])
 
     def test_ttl_may_be_a_whole_float(self) -> None:
         with locks.hold("import", ttl=30.0):
