@@ -34,7 +34,7 @@ export class Gateway {
       controller.abort(new Error(`no response${this.#through()} within ${Math.round(timeout / 100) / 10} s`))
     })
     try {
-      return await sendOrRepeat(request, async (onStale) => this.#content(request, await this.#exchange(request, controller.signal, onStale)))
+      return await sendOrRepeat(request, async (onStale) => this.#content(request, await this.#exchange({ ...request, timeout }, controller.signal, onStale)))
     } finally {
       stopTimer()
       ignore()
@@ -80,7 +80,7 @@ export class Gateway {
   }
 
   async #exchange(request, signal, onStale) {
-    const fetch = this.#fetch === fetchHTTP1 ? (url, init) => fetchHTTP1(url, init, onStale) : this.#fetch
+    const fetch = this.#fetch === fetchHTTP1 ? (url, init) => fetchHTTP1(url, init, request.timeout, onStale) : this.#fetch
     const key = this.#key()
     try {
       const response = await fetch(this.#url + request.path, { ...this.#init(request, key), signal })

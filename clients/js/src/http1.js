@@ -2,6 +2,7 @@ import { once } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
 
+import { attemptTimeout } from './addresses.js'
 import { throughProxy } from './proxy.js'
 
 // agents has an agent of our own for each global one.
@@ -11,11 +12,12 @@ const agents = new WeakMap()
 // next attempt uses a new connection. Since Node 26, fetch uses HTTP/2, and then all attempts could
 // use the same dead connection until the lease has ended.
 //
+// The timeout only decides how long each IP address is tried; the signal ends the request.
 // It calls onStale if the other side had closed a connection that was reused.
-export async function fetchHTTP1(url, { method, headers, body, signal }, onStale) {
+export async function fetchHTTP1(url, { method, headers, body, signal }, timeout, onStale) {
   const protocol = protocolOf(url)
   const agent = agentFor(protocol)
-  const sent = protocol.request(url, { method, headers, signal, agent })
+  const sent = protocol.request(url, { method, headers, signal, agent, autoSelectFamilyAttemptTimeout: attemptTimeout(timeout) })
   sent.on('error', () => {}) // A connection that breaks during the response would end the process.
 
   const noteClosed = () => {

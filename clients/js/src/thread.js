@@ -6,10 +6,13 @@
 
 import { Worker } from 'node:worker_threads'
 
+import { attemptTimeout } from './addresses.js'
+
 // The program is text because bundlers would leave a file behind. The main thread reports failures
 // of its own attempts, so this one doesn't.
 const program = `
-  require('node:worker_threads').parentPort.on('message', ({ url, init, timeout, result }) => {
+  require('node:worker_threads').parentPort.on('message', ({ url, init, timeout, perAddress, result }) => {
+    require('node:net').setDefaultAutoSelectFamilyAttemptTimeout(perAddress) // for this thread only
     fetch(url, { ...init, signal: AbortSignal.timeout(Math.ceil(timeout)) })
       .then((response) => response.json().then((lease) => response.ok && Atomics.store(result, 0, BigInt(lease.fencing_token))))
       .catch(() => {})
@@ -30,7 +33,7 @@ export function renewInThread(url, init, timeout) {
   try {
     thread ??= new Worker(program, { eval: true, execArgv: [] }).on('error', () => { thread = undefined })
     thread.unref()
-    thread.postMessage({ url, init, timeout, result })
+    thread.postMessage({ url, init, timeout, perAddress: attemptTimeout(timeout), result })
   } catch {
     // Node's permission model can forbid threads.
   }
