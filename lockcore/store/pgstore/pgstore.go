@@ -43,8 +43,8 @@ type Config struct {
 	URL string
 	// RequireStandby makes all requests fail while commits don't wait for a synchronous standby.
 	RequireStandby bool
-	// RegistryTimeout is the gateway's GATEWAY_STORE_TIMEOUT, for OpenRegistry. If the URL has several hosts, each gets
-	// half of it to respond, so that a call has time left for the next host. Zero suits the setting's default.
+	// RegistryTimeout is the gateway's GATEWAY_STORE_TIMEOUT, for OpenRegistry. While another address is left to try, one
+	// gets half of it to respond, so that a call has time for the next. Zero suits the setting's default.
 	RegistryTimeout time.Duration
 }
 

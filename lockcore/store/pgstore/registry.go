@@ -55,12 +55,8 @@ func OpenRegistry(config Config, readOnly bool) (io.Closer, error) {
 
 	var err error
 	open := func(size int32) (db *postgres.DB) {
-		switch {
-		case err != nil:
-		case readOnly:
-			db, err = postgres.OpenReader(config.URL, timeoutForHosts(config, readerTimeout), false)
-		default:
-			db, err = postgres.Open(config.URL, size, timeoutForHosts(config, registryTimeout))
+		if err == nil {
+			db, err = connectRegistry(config, size, readOnly)
 		}
 		return db
 	}
@@ -75,13 +71,20 @@ func OpenRegistry(config Config, readOnly bool) (io.Closer, error) {
 	return r, nil
 }
 
-// timeoutForHosts returns the timeout of which a host gets half to respond while connecting. The other half is for the
-// next host. So an only host gets a call's whole time, and at least that of the default.
-func timeoutForHosts(config Config, ifUnset time.Duration) time.Duration {
-	if postgres.HasSeveralHosts(config.URL) {
-		return cmp.Or(config.RegistryTimeout, ifUnset)
+// connectRegistry returns a pool for a registry. While connecting, an address gets half of a call's time to respond, and the
+// other half is for the next one. So the last address gets the whole time, and at least that of the default.
+func connectRegistry(config Config, size int32, readOnly bool) (db *postgres.DB, err error) {
+	if readOnly {
+		db, err = postgres.OpenReader(config.URL, cmp.Or(config.RegistryTimeout, readerTimeout), false)
+	} else {
+		db, err = postgres.Open(config.URL, size, cmp.Or(config.RegistryTimeout, registryTimeout))
 	}
-	return 2 * max(config.RegistryTimeout, registryTimeout)
+	if err != nil {
+		return nil, err
+	}
+
+	db.LastAddressTimeout = max(config.RegistryTimeout, registryTimeout)
+	return db, nil
 }
 
 // migrate brings the tables up to date. After its first success it does nothing: if they disappear later, a restore is

@@ -68,29 +68,14 @@ func TestRegistry_WaitsForAHostAsTheTimeoutSays(t *testing.T) {
 
 	const timeout = 12 * time.Second // generous, because the healthy host has to respond in half this time
 	s := openRegistry(t, Config{URL: server.URLAt(silent.Addr().String(), server.Addr), RegistryTimeout: timeout}, false)
-	began := time.Now()
-	changestest.Fill(t, s, 1)
-	if waited := time.Since(began); waited < timeout/2 {
-		t.Errorf("an append has left a silent host after %v, want half of the timeout of %v", waited, timeout)
-	}
-}
+	changestest.Fill(t, registryAt(t, server.URL()), 1) // creates the tables
 
-func TestRegistry_ShortensTheWaitOnlyForAnotherHost(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		url           string
-		timeout, want time.Duration
-	}{
-		{"postgres://db/locks", 0, 2 * time.Second},
-		{"postgres://db/locks", time.Second, 2 * time.Second},
-		{"postgres://db/locks?sslmode=prefer", 6 * time.Second, 6 * time.Second},
-		{"postgres://db1,db2/locks", 0, time.Second},
-		{"postgres://db:5432,db:5433/locks", 6 * time.Second, 3 * time.Second},
-		{"postgres:///locks?host=db1,db2", 6 * time.Second, 3 * time.Second},
-	} {
-		if got := timeoutForHosts(Config{URL: c.url, RegistryTimeout: c.timeout}, registryTimeout) / 2; got != c.want {
-			t.Errorf("with %s and a timeout of %v, a host gets %v, want %v", c.url, c.timeout, got, c.want)
-		}
+	began := time.Now()
+	ctx, cancel := context.WithTimeout(t.Context(), timeout)
+	defer cancel()
+	err = s.Read(ctx, changes.Query{}, func(changes.Change) error { return nil })
+	if waited := time.Since(began); err != nil || waited < timeout/2 {
+		t.Errorf("a read behind a silent host ended after %v with %v, want a success after half of the timeout of %v", waited, err, timeout)
 	}
 }
 

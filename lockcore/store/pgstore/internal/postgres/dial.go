@@ -16,33 +16,37 @@ import (
 // connectSteps is about the most round trips that connecting takes, with TLS and a password.
 const connectSteps = 10
 
-// limitEachStep makes the ConnectTimeout of one attempt apply to each response, instead of to all of them together.
-// That way a dead host is skipped just as quickly, and a distant one gets the time that it needs.
-func limitEachStep(c *pgconn.Config) {
-	patience := c.ConnectTimeout
-	c.ConnectTimeout *= connectSteps
+// limitEachStep gives one attempt a time limit for each response, instead of for all of them together. That way a dead
+// address is skipped just as quickly, and a distant one gets the time that it needs. forLast applies if no other is left.
+func limitEachStep(c *pgconn.Config, usual, forLast time.Duration) {
+	c.ConnectTimeout = connectSteps * forLast
+	addresses := watchLookups(c)
 
-	var last *connecting // the previous connection; an attempt dials one address after the other
 	c.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
 		// After a timeout with TLS, pgx tries the same address again without TLS. Fail that at once, instead of waiting
 		// twice.
-		if last != nil && last.address == address && last.hasTimedOut() {
+		if addresses.hasTimedOut(address) {
 			return nil, os.ErrDeadlineExceeded
 		}
 
+		patience := forLast
+		if addresses.hasAnotherLeft(address) {
+			patience = usual
+		}
+
 		conn, err := (&net.Dialer{Timeout: patience}).DialContext(ctx, network, address)
-		last = &connecting{Conn: conn, address: address, patience: patience}
+		dialed := &connecting{Conn: conn, address: address, patience: patience, timedOut: os.IsTimeout(err)}
+		addresses.noteDial(dialed)
 		if err != nil {
-			last.timedOut = os.IsTimeout(err)
 			return nil, err
 		}
-		return last, nil
+		return dialed, nil
 	}
 }
 
 // connecting is a connection whose reads have a timeout until it's established.
 type connecting struct {
-	net.Conn
+	net.Conn // nil if dialing has failed
 	address  string
 	patience time.Duration // time limit for each read until the connection is established
 

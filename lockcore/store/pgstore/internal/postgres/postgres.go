@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
@@ -25,13 +24,18 @@ const fewestRoundTrips = 4
 
 // DB is a pool of connections that follows the primary.
 type DB struct {
+	// LastAddressTimeout is how long an address gets for each response while connecting, if no other is left to try. It applies
+	// if it's longer than the usual time, and the URL has no connect_timeout. Set it before the first call.
+	LastAddressTimeout time.Duration
+
 	pool      *pgxpool.Pool
+	timeout   time.Duration // the usual time for each response while connecting
 	attempts  atomic.Uint32 // connection attempts since the last success
 	roundTrip atomic.Int64  // round trip time of the newest connection, in nanoseconds
 }
 
 // Open returns a pool of up to size connections, without connecting. timeout is the time limit of a typical call. While
-// connecting, a host gets half of it for each response, and at least a second, unless the URL has a connect_timeout.
+// connecting, an address gets half of it for each response, and at least a second, unless the URL has a connect_timeout.
 func Open(url string, size int32, timeout time.Duration) (*DB, error) {
 	return open(url, size, timeout, requirePrimary)
 }
@@ -54,13 +58,12 @@ func open(url string, size int32, timeout time.Duration, validate pgconn.Validat
 	config.MaxConns = size
 	config.MinConns = 0
 	config.MinIdleConns = 0
-	db := &DB{}
+	db := &DB{timeout: max(timeout/2, time.Second)}
 	config.BeforeConnect = db.beforeConnect
 	config.AfterConnect = db.afterConnect
 	config.ShouldPing = mayBeClosed
 
 	c := config.ConnConfig
-	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, max(timeout/2, time.Second))
 	c.RuntimeParams["application_name"] = cmp.Or(c.RuntimeParams["application_name"], "locks-gateway")
 	c.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe // works behind a pooler; see Send
 	c.ValidateConnect = validate
@@ -75,10 +78,14 @@ func open(url string, size int32, timeout time.Duration, validate pgconn.Validat
 // beforeConnect gives every third attempt in a row more time. A short timeout gets past a dead host quickly, but an
 // overloaded server would never meet it. The pool finishes an attempt even if its caller has stopped waiting.
 func (db *DB) beforeConnect(_ context.Context, c *pgx.ConnConfig) error {
+	usual := cmp.Or(c.ConnectTimeout, db.timeout)
+	forLast := cmp.Or(c.ConnectTimeout, max(db.timeout, db.LastAddressTimeout))
 	if db.attempts.Add(1)%3 == 0 {
-		c.ConnectTimeout *= 5
+		usual *= 5
+		forLast *= 5
 	}
-	limitEachStep(&c.Config)
+
+	limitEachStep(&c.Config, usual, forLast)
 	return nil
 }
 
@@ -103,20 +110,6 @@ func parse(url string) (*pgxpool.Config, error) {
 		return nil, fmt.Errorf("invalid URL: %s", pgurl.ExplainValue(cause))
 	}
 	return config, err
-}
-
-// HasSeveralHosts reports whether a URL is valid, and has another host to try if the first one fails.
-func HasSeveralHosts(url string) bool {
-	config, err := parse(url)
-	if err != nil {
-		return false
-	}
-
-	// A fallback can also be the same host without TLS.
-	first := config.ConnConfig
-	return slices.ContainsFunc(first.Fallbacks, func(next *pgconn.FallbackConfig) bool {
-		return next.Host != first.Host || next.Port != first.Port
-	})
 }
 
 // mayBeClosed reports whether the server has sent something on an idle connection, as it does when it

@@ -1,0 +1,80 @@
+package postgres
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// addressList knows which addresses one attempt to connect has left. pgx first looks up all hosts, and then dials each of their
+// addresses. With sslmode=prefer, it lists a host twice, so it dials all its addresses with TLS, and then all without.
+type addressList struct {
+	hosts []*pgconn.FallbackConfig
+
+	mu     sync.Mutex          // pgx dials in the background to cancel a query
+	found  map[string][]string // IP addresses, by host
+	dialed map[string][]*connecting
+}
+
+// watchLookups returns a list that the attempt's look-ups will fill.
+func watchLookups(c *pgconn.Config) *addressList {
+	l := &addressList{
+		hosts:  append([]*pgconn.FallbackConfig{{Host: c.Host, Port: c.Port}}, c.Fallbacks...),
+		found:  map[string][]string{},
+		dialed: map[string][]*connecting{},
+	}
+
+	lookUp := c.LookupFunc
+	c.LookupFunc = func(ctx context.Context, host string) ([]string, error) {
+		ips, err := lookUp(ctx, host)
+
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		l.found[host] = ips
+		return ips, err
+	}
+	return l
+}
+
+func (l *addressList) noteDial(c *connecting) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.dialed[c.address] = append(l.dialed[c.address], c)
+}
+
+func (l *addressList) hasTimedOut(address string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.ContainsFunc(l.dialed[address], (*connecting).hasTimedOut)
+}
+
+// hasAnotherLeft reports whether pgx is yet to dial another address, which hasn't turned out to be dead.
+func (l *addressList) hasAnotherLeft(current string) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+
+	for address, planned := range l.plannedDials() {
+		isDead := slices.ContainsFunc(l.dialed[address], func(c *connecting) bool { return c.Conn == nil || c.hasTimedOut() })
+		if address != current && !isDead && len(l.dialed[address]) < planned {
+			return true
+		}
+	}
+	return false
+}
+
+// plannedDials returns how often pgx dials each address if none works.
+func (l *addressList) plannedDials() map[string]int {
+	planned := map[string]int{}
+	for _, host := range l.hosts {
+		if network, path := pgconn.NetworkAddress(host.Host, host.Port); network == "unix" {
+			planned[path]++
+		}
+		for _, ip := range l.found[host.Host] {
+			_, address := pgconn.NetworkAddress(ip, host.Port)
+			planned[address]++
+		}
+	}
+	return planned
+}

@@ -1,0 +1,102 @@
+package postgres
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/jackc/pgx/v5/pgconn"
+)
+
+// hostsOnLoopback has the IP address of each kind of host. Only Linux has all of them by default.
+var hostsOnLoopback = map[string]string{"live": "127.0.0.1", "silent": "127.0.0.2", "refusing": "127.0.0.3"}
+
+// listenOnLoopback starts the live and the silent host, and returns their port. The live one closes each connection, so that
+// pgx goes through all addresses.
+func listenOnLoopback(t *testing.T) string {
+	t.Helper()
+	live, err := net.Listen("tcp", hostsOnLoopback["live"]+":0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = live.Close() })
+	go func() {
+		for conn, err := live.Accept(); err == nil; conn, err = live.Accept() {
+			_ = conn.Close()
+		}
+	}()
+
+	_, port, _ := net.SplitHostPort(live.Addr().String())
+	silent, err := net.Listen("tcp", hostsOnLoopback["silent"]+":"+port)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = silent.Close() })
+	return port
+}
+
+// lookUpKinds gives a name like live.silent the addresses of those hosts.
+func lookUpKinds(_ context.Context, name string) (ips []string, _ error) {
+	for kind := range strings.SplitSeq(name, ".") {
+		ips = append(ips, hostsOnLoopback[kind])
+	}
+	return ips, nil
+}
+
+// timeLimits makes one attempt to connect, and returns the host and the time limit of each connection that was accepted.
+func timeLimits(t *testing.T, db *DB) string {
+	t.Helper()
+	config := db.pool.Config().ConnConfig
+	config.LookupFunc = lookUpKinds
+	_ = db.beforeConnect(t.Context(), config) // it can't fail
+
+	var limits []string
+	dial := config.DialFunc
+	config.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := dial(ctx, network, address)
+		c, isAccepted := conn.(*connecting)
+		switch {
+		case !isAccepted:
+		case strings.HasPrefix(address, hostsOnLoopback["silent"]):
+			limits = append(limits, fmt.Sprint("silent ", c.patience))
+			c.patience = 0 // so that the test doesn't wait
+		default:
+			limits = append(limits, fmt.Sprint("live ", c.patience))
+		}
+		return conn, err
+	}
+
+	_, _ = pgconn.ConnectConfig(t.Context(), &config.Config) // no host is a database
+	return strings.Join(limits, ", ")
+}
+
+func TestConnect_ShortensTheWaitOnlyWhileAnotherAddressIsLeft(t *testing.T) {
+	t.Parallel()
+	port := listenOnLoopback(t)
+
+	for options, want := range map[string]string{
+		"host=live&sslmode=disable":                           "live 40s",
+		"host=live&sslmode=prefer":                            "live 40s, live 40s",
+		"host=silent.live&sslmode=disable":                    "silent 20s, live 40s",
+		"host=silent,live&sslmode=disable":                    "silent 20s, live 40s",
+		"host=silent.live&sslmode=prefer":                     "silent 20s, live 40s, live 40s",
+		"host=live.silent&sslmode=prefer":                     "live 20s, silent 20s, live 40s",
+		"host=refusing.live&sslmode=prefer":                   "live 40s, live 40s",
+		"host=silent," + t.TempDir() + "&sslmode=disable":     "silent 20s",
+		"host=silent.live&sslmode=disable&connect_timeout=30": "silent 30s, live 30s",
+	} {
+		db, err := Open("postgres:///locks?port="+port+"&"+options, 1, 40*time.Second)
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(db.Close)
+		db.LastAddressTimeout = 40 * time.Second
+
+		if got := timeLimits(t, db); got != want {
+			t.Errorf("with %s, the hosts got %q, want %q", options, got, want)
+		}
+	}
+}
