@@ -21,6 +21,11 @@ func NewEntry(e Event) *Entry {
 // ParseEntry decodes a line of the audit log. The entry keeps the line.
 func ParseEntry(line []byte) (*Entry, error) {
 	entry := &Entry{Line: line}
+	if entry.decode(string(line)) {
+		return entry, nil
+	}
+
+	entry.Event = Event{}
 	if err := json.Unmarshal(line, &entry.Event); err != nil {
 		return nil, fmt.Errorf("invalid audit line: %w", err)
 	}
