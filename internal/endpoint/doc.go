@@ -1,0 +1,13 @@
+// Package endpoint guesses the endpoints of an API from the paths of its requests. Most policies have a few routes, and
+// one of them has nearly all requests, so routes alone can't tell which endpoint is slow.
+//
+// The rule has four steps. The first two look at one request, and the others at all requests of a report:
+//
+//  1. What the request's route spells out stays, and its wildcards become {id}.
+//  2. Another segment becomes {id} if it looks like one. /orders/4711.json becomes /orders/{id}.json.
+//  3. Where many different names stand at one place, they become {name}, and so do the ids among them. So /users/ada
+//     and /users/grace become /users/{name}, once there are enough users.
+//  4. A request that a scanner may have sent makes no endpoint. It joins one that other requests have made, if there is one.
+//
+// The result doesn't depend on the order of the requests, unless a [Finder] reaches one of its limits.
+package endpoint

@@ -1,0 +1,192 @@
+package endpoint
+
+import (
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// sent is a request like "GET /a", with its route.
+type sent struct {
+	request, route string
+	isDoubtful     bool
+}
+
+func (s sent) parsed() Request {
+	method, path, _ := strings.Cut(s.request, " ")
+	return Request{method, path, s.route}
+}
+
+const unknown = "unknown"
+
+// count returns the number of requests in each row.
+func count(maxRows int, requests []sent) map[string]int {
+	counts := map[string]int{}
+	f := NewFinder(maxRows, func(into, from *int) { *into += *from })
+	for _, s := range requests {
+		if row := f.Row(s.parsed(), s.isDoubtful); row != nil {
+			*row++
+		} else {
+			counts["no space"]++
+		}
+	}
+
+	found := f.Finish()
+	for name, row := range found.Rows {
+		counts[name] = *row
+	}
+	if found.Unknown != nil {
+		counts[unknown] = *found.Unknown
+	}
+	if found.UnknownIsVague {
+		counts["vague"] = 1
+	}
+	return counts
+}
+
+// word returns a different name for each number.
+func word(n int) string { return fmt.Sprintf("x%c%c%c", 'a'+n%26, 'a'+n/26%26, 'a'+n/676) }
+
+// names returns n requests, each with another name in place of the NAME.
+func names(n int, request string) (requests []sent) {
+	for i := range n {
+		requests = append(requests, sent{request: strings.ReplaceAll(request, "NAME", word(i))})
+	}
+	return requests
+}
+
+func TestFinder_OneRequest(t *testing.T) {
+	for _, c := range []struct{ path, route, want string }{
+		{"/", "/", "/"},
+		{"/v2/orders/", "/v2", "/v2/orders"},
+		{"//v2//orders", "", "/v2/orders"},
+		{"/orders/7", "/", "/orders/{id}"},
+		{"/orders/ord_a1b2c3/items/1.5", "/", "/orders/{id}/items/{id}"},
+		{"/oauth2/s3/x1y2", "/", "/oauth2/s3/x1y2"},
+		{"/files/aB7", "/", "/files/{id}"},
+		{"/getUser/ada@example.com/a%20b/{name}", "/", "/getUser/{id}/{id}/{id}"},
+		{"/a/" + strings.Repeat("b", 101), "/", "/a/{id}"},
+		{"/orders/7.json", "/", "/orders/{id}.json"},
+		{"/jobs/7:cancel", "/", "/jobs/{id}:cancel"},
+		{"/photos/100.png", "/", "/photos/{id}"},
+		{"/2010-04-01/calls", "/", "/{id}/calls"},
+		{"/2010-04-01/calls", "/2010-04-01", "/2010-04-01/calls"},
+		{"/users/ada/keys/7", "GET /users/{user}/*", "/users/{id}/keys/{id}"},
+		{"/users/ada.json", "GET /users/{user}", "/users/{id}.json"},
+		{"/users/{user}", "GET /users/{user}", "/users/{id}"},
+		{"/a/b/c/d/e/f/g/h/i/j/k/l/m", "/", "/a/b/c/d/e/f/g/h/i/j/k/l"},
+	} {
+		s := sent{request: "GET " + c.path, route: c.route}
+		want := "GET " + c.want
+		if got := count(10, []sent{s}); got[want] != 1 {
+			t.Errorf("%s on the route %q is in %v, want %s", c.path, c.route, got, want)
+		}
+		if name, err := ParseName(want); err != nil || !Matches(name, s.parsed()) {
+			t.Errorf("the filter %q doesn't select %s (error: %v)", want, c.path, err)
+		}
+	}
+}
+
+func TestFinder_MergesNames(t *testing.T) {
+	others := []sent{{request: "GET /users/7"}, {request: "GET /users/me"}, {request: "GET /users/drafts", route: "/users/drafts"}}
+	for name, c := range map[string]struct {
+		requests []sent
+		rows     int
+		merged   string
+		inMerged int
+	}{
+		"20 after a plural":       {append(names(20, "GET /users/NAME"), others...), 23, "GET /users/{id}", 1},
+		"21 after a plural":       {append(names(21, "GET /users/NAME"), others...), 3, "GET /users/{name}", 22},
+		"200 elsewhere":           {names(200, "GET /blog/NAME"), 200, "GET /blog/{name}", 0},
+		"201 elsewhere":           {names(201, "GET /blog/NAME.json"), 1, "GET /blog/{name}.json", 201},
+		"the first segment":       {names(300, "GET /NAME"), 300, "GET /{name}", 0},
+		"below names that merged": {names(21, "GET /users/NAME/repos/NAME"), 1, "GET /users/{name}/repos/{name}", 21},
+	} {
+		if got := count(1000, c.requests); len(got) != c.rows || got[c.merged] != c.inMerged {
+			t.Errorf("%s: %d rows, and %d requests in %s; want %d and %d", name, len(got), got[c.merged], c.merged, c.rows, c.inMerged)
+		}
+	}
+}
+
+func TestFinder_DoubtfulRequestsMakeNoRows(t *testing.T) {
+	requests := append([]sent{
+		{"GET /orders/8", "/", true}, // before its endpoint exists
+		{"GET /users/nobody", "/", true},
+		{"GET /wp-login.php", "/", true},
+		{"DELETE /orders/7", "/", true},
+		{"GET /files/7", "GET /files/{id}", true},
+		{"POST /login", "POST /login", true},
+		{"GET /orders/7", "/", false},
+		{"OPTIONS ", "", false},
+	}, names(21, "GET /users/NAME")...)
+
+	want := map[string]int{"GET /orders/{id}": 2, "GET /users/{name}": 22, "POST /login": 1, unknown: 4}
+	if got := count(1000, requests); !maps.Equal(got, want) {
+		t.Errorf("got the rows %v, want %v", got, want)
+	}
+}
+
+func TestFinder_IsBounded(t *testing.T) {
+	if got := count(10, names(15, "GET /NAME")); got["no space"] != 5 {
+		t.Errorf("15 endpoints in 10 rows gave %v, want 5 without space", got)
+	}
+	if got := count(10, names(10, "GET /NAME/a/b/c/d")); got["no space"] != 6 {
+		t.Errorf("10 deep endpoints in 20 nodes gave %v, want 6 without space", got)
+	}
+
+	scan := names(maxDoubtful+1, "GET /NAME")
+	for i := range scan {
+		scan[i].isDoubtful = true
+	}
+	if got, want := count(10, scan), (map[string]int{unknown: len(scan), "vague": 1}); !maps.Equal(got, want) {
+		t.Errorf("a scan gave %v, want %v", got, want)
+	}
+}
+
+func TestFinder_IgnoresTheOrderAndAgreesWithTheFilter(t *testing.T) {
+	random := rand.New(rand.NewPCG(1, 2))
+	for scene := range 20 {
+		spread := []int{3, 25, 260}
+		first, second := spread[random.IntN(3)], spread[random.IntN(3)]
+
+		requests := make([]sent, 1500)
+		for i := range requests {
+			parts := []string{"GET ", []string{"users", "blog"}[random.IntN(2)], word(random.IntN(first)), "tags", word(random.IntN(second))}
+			if random.IntN(10) == 0 {
+				parts[2] = []string{"7", "me"}[random.IntN(2)]
+			}
+			requests[i].request = strings.Join(parts[:2+random.IntN(4)], "/")
+		}
+
+		rows := count(10_000, requests)
+		random.Shuffle(len(requests), func(i, j int) { requests[i], requests[j] = requests[j], requests[i] })
+		if shuffled := count(10_000, requests); !maps.Equal(rows, shuffled) {
+			t.Fatalf("scene %d: one order gave %v, and another %v", scene, rows, shuffled)
+		}
+
+		all := slices.Sorted(maps.Keys(rows))
+		for range 10 {
+			name := all[random.IntN(len(all))]
+			got, want := 0, rows[name]
+			for _, s := range requests {
+				if Matches(name, s.parsed()) {
+					got++
+				}
+			}
+			if got != want {
+				t.Fatalf("scene %d: the filter %q selects %d requests, but its row has %d", scene, name, got, want)
+			}
+		}
+	}
+}
+
+func TestParseName_RefusesWhatIsNoRow(t *testing.T) {
+	for _, text := range []string{"", "/orders", "GET", "(unknown paths)", "GET /orders/{order}", "GET /a?b=1"} {
+		if name, err := ParseName(text); err == nil {
+			t.Errorf("ParseName(%q) = %q, want an error", text, name)
+		}
+	}
+}

@@ -1,0 +1,47 @@
+package endpoint
+
+import (
+	"errors"
+	"strings"
+)
+
+// ParseName checks the name of an endpoint, and returns it as a [Finder] spells it. The error is worded to follow
+// "must be".
+func ParseName(text string) (string, error) {
+	method, rest, _ := strings.Cut(strings.TrimSpace(text), " ")
+	rest = strings.TrimSpace(rest)
+	if method == "" || strings.ContainsAny(method, "/(") || !strings.HasPrefix(rest, "/") || strings.Contains(rest, "?") {
+		return "", errors.New("a row of gateway traffic, like 'GET /orders/{id}'; for the start of a path, use the filter path")
+	}
+
+	var segments []string
+	for text, rest := nextSegment(rest); text != ""; text, rest = nextSegment(rest) {
+		if stem, _ := cutEnding(text); strings.ContainsAny(text, "{}") && stem != anyID && stem != anyName {
+			return "", errors.New("a row of gateway traffic, whose only wildcards are {id} and {name}")
+		}
+		segments = append(segments, text)
+	}
+	return method + " /" + strings.Join(segments, "/"), nil
+}
+
+// Matches reports whether a request belongs to the endpoint with this name. {name} matches every segment that the third
+// step would merge.
+func Matches(name string, r Request) bool {
+	method, rest, _ := strings.Cut(name, " ")
+	if method != r.Method || r.Path == "" {
+		return false
+	}
+
+	var p path
+	p.read(r)
+	for _, s := range p.segments() {
+		var want string
+		want, rest = nextSegment(rest)
+
+		stem, hasEnding := strings.CutSuffix(want, s.ending)
+		if !hasEnding || (stem != s.stem && stem != s.merged().stem) {
+			return false
+		}
+	}
+	return rest == "" || rest == "/"
+}
