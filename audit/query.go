@@ -7,6 +7,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/project-locks/gateway/internal/endpoint"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/lockcore"
 )
 
@@ -30,6 +32,15 @@ type Query struct {
 	// MaxScan lets a History end the page once it has read about this many events. The page may then be short, even
 	// empty, and still have a Next.
 	MaxScan int
+
+	// A History that was written for 0.9.0 may ignore these. The gateway applies them to its results again.
+	Operation  string
+	Route      string        // the route's name in the policy
+	Endpoint   string        // a row of gateway traffic, like GET /orders/{id}
+	Plan       string        // the project's plan at the time of the request
+	Client     string        // IP address
+	Upstream   string        // an instance's host, as configured
+	SlowerThan time.Duration // selects requests whose response's headers took longer than this
 }
 
 // Page is the result of a Query.
@@ -47,12 +58,22 @@ type Position struct {
 // IsZero reports whether p is the zero Position.
 func (p Position) IsZero() bool { return p == Position{} }
 
-func (p Position) compare(other Position) int {
-	return cmp.Or(cmp.Compare(p.UnixNano, other.UnixNano), cmp.Compare(p.Checksum, other.Checksum))
-}
-
 // Position returns the entry's place among all entries.
 func (e *Entry) Position() Position { return Position{e.End().UnixNano(), crc32.ChecksumIEEE(e.Line)} }
+
+// compare orders entries by their Position. It computes checksums only for entries of the same moment, which are rare.
+func (e *Entry) compare(other *Entry) int {
+	if byTime := cmp.Compare(e.End().UnixNano(), other.End().UnixNano()); byTime != 0 {
+		return byTime
+	}
+	return cmp.Compare(e.Position().Checksum, other.Position().Checksum)
+}
+
+// isBefore reports whether the entry's Position is before p.
+func (e *Entry) isBefore(p Position) bool {
+	end := e.End().UnixNano()
+	return end < p.UnixNano || (end == p.UnixNano && e.Position().Checksum < p.Checksum)
+}
 
 // Select applies the query to entries, which may be in any order and have duplicates.
 func (q Query) Select(entries []*Entry) Page {
@@ -63,8 +84,8 @@ func (q Query) Select(entries []*Entry) Page {
 		}
 	}
 
-	slices.SortFunc(found, func(a, b *Entry) int { return a.Position().compare(b.Position()) })
-	found = slices.CompactFunc(found, func(a, b *Entry) bool { return a.Position() == b.Position() })
+	slices.SortFunc(found, (*Entry).compare)
+	found = slices.CompactFunc(found, func(a, b *Entry) bool { return a.compare(b) == 0 })
 
 	// If there are too many, keep the latest. The next page continues with those before them.
 	if extra := len(found) - q.Limit; q.Limit > 0 && extra > 0 {
@@ -75,13 +96,15 @@ func (q Query) Select(entries []*Entry) Page {
 
 // Matches reports whether the query selects an entry, apart from its Limit.
 func (q Query) Matches(e *Entry) bool {
-	return q.matchesSender(e) && q.matchesRequest(e) && q.matchesTime(e)
+	return q.matchesSender(e) && q.matchesRequest(e) && q.matchesTime(e) && q.matchesTarget(e)
 }
 
 func (q Query) matchesSender(e *Entry) bool {
 	return (q.ProjectID == "" || e.ProjectID == q.ProjectID) &&
 		(q.UserID == "" || e.UserID == q.UserID) &&
-		(q.KeyID == "" || e.KeyID == q.KeyID)
+		(q.KeyID == "" || e.KeyID == q.KeyID) &&
+		(q.Plan == "" || e.Plan == q.Plan) &&
+		(q.Client == "" || e.Client == q.Client)
 }
 
 func (q Query) matchesRequest(e *Entry) bool {
@@ -89,16 +112,26 @@ func (q Query) matchesRequest(e *Entry) bool {
 		(q.ProxyRequestID == "" || e.ProxyRequestID == q.ProxyRequestID) &&
 		(q.LockKey == "" || e.lock() == q.LockKey) &&
 		strings.HasPrefix(e.lock(), q.LockPrefix) &&
-		strings.HasPrefix(e.Path, q.PathPrefix) &&
+		(q.Operation == "" || e.Operation == q.Operation) &&
 		(q.Status == 0 || e.Status == q.Status || e.Status/100 == q.Status) &&
 		(len(q.Classes) == 0 || slices.Contains(q.Classes, e.Class()))
 }
 
+func (q Query) matchesTarget(e *Entry) bool {
+	request := endpoint.Request{Method: e.Method, Path: e.Path, Route: e.Route}
+	return strings.HasPrefix(e.Path, q.PathPrefix) &&
+		(q.Route == "" || e.Route == q.Route) &&
+		(q.Upstream == "" || e.Upstream == q.Upstream) &&
+		(q.Endpoint == "" || (e.Operation == Forward && endpoint.Matches(q.Endpoint, request)))
+}
+
 func (q Query) matchesTime(e *Entry) bool {
 	end := e.End()
+	includesBody := e.Code == eventcode.Incomplete
 	return !end.Before(q.Since) &&
+		(q.SlowerThan == 0 || (end.Sub(e.Time) > q.SlowerThan && !includesBody)) &&
 		(q.Until.IsZero() || end.Before(q.Until)) &&
-		(q.Before.IsZero() || e.Position().compare(q.Before) < 0)
+		(q.Before.IsZero() || e.isBefore(q.Before))
 }
 
 // lock returns the key of the event's lock. It returns "" for a request that lists locks, whose LockKey is only a

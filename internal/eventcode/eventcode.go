@@ -2,6 +2,14 @@
 // are stored, and older gateways write them too, so they must never change.
 package eventcode
 
+import "time"
+
+// StatusClientLeft is the status of a request whose client has closed the connection before the response.
+const StatusClientLeft = 499
+
+// LongWait is the time after which a client that leaves has waited for the API, and hasn't just changed its mind.
+const LongWait = 2 * time.Second
+
 // Incomplete is the code of a response that broke off. It appears only in audit events, because by then the client has
 // already received a status.
 const Incomplete = "response_incomplete"

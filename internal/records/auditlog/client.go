@@ -34,18 +34,19 @@ type Answer struct {
 	ReadBackTo time.Time // how far back the search has read; only set with More
 	Coverage   string    // description of how far back the history reaches; empty with More
 	Short      bool      // events were dropped, or the history doesn't reach as far back as the question
+	Expired    time.Time // if the question reaches further back, the time before which events were removed for their age
 	Omitted    string    // kinds of requests that get no event
 	Incomplete string    // why events may be missing
 }
 
 // Check returns an error if a gateway would refuse the filters. Only the gateway knows the names of projects.
 func (q Question) Check() error {
-	_, err := q.query()
+	_, err := q.Query()
 	return err
 }
 
-// query parses the filters, except the project: only a gateway can resolve a project's name.
-func (q Question) query() (audit.Query, error) {
+// Query parses the filters, except the project: only a gateway can resolve a project's name.
+func (q Question) Query() (audit.Query, error) {
 	filters := maps.Clone(q.Filters)
 	if filters.Has("project") {
 		filters.Set("project", uuid.Nil.String()) // a placeholder, since the filter lock needs a project
@@ -58,7 +59,7 @@ func (q Question) query() (audit.Query, error) {
 // Ask runs the search. It calls found with each page of events, and with the answer so far. The latest page comes
 // first. Within a page, the oldest event comes first.
 func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) error) (a Answer, err error) {
-	query, err := q.query()
+	query, err := q.Query()
 	if err != nil {
 		return a, err
 	}
@@ -79,7 +80,7 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 			return a, err
 		}
 
-		// Apply the filters here too, because older gateways ignore those that they don't know.
+		// Apply the filters here too, because the oldest gateways ignore those that they don't know. Later ones refuse them.
 		entries = slices.DeleteFunc(entries, func(e *audit.Entry) bool { return !query.Matches(e) })
 		a = readAnswer(header, a.Events+len(entries))
 		if err := found(entries, a); err != nil {
@@ -98,9 +99,11 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 }
 
 func readAnswer(header http.Header, events int) Answer {
-	next, _ := parseCursor(header.Get(headerCursor))      // an invalid cursor is refused by the gateway when it's sent back
-	dropped, _ := strconv.Atoi(header.Get(headerDropped)) // 0 if it's missing
+	next, _ := parseCursor(header.Get(headerCursor))                  // an invalid cursor is refused by the gateway when it's sent back
+	dropped, _ := strconv.Atoi(header.Get(headerDropped))             // 0 if it's missing
+	expired, _ := time.Parse(time.RFC3339, header.Get(headerExpired)) // zero if it's missing
 	return Answer{
+		Expired:    expired,
 		Events:     events,
 		More:       header.Get(headerCursor) != "",
 		ReadBackTo: time.Unix(0, next.UnixNano),

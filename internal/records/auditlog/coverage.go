@@ -29,6 +29,8 @@ type Coverage struct {
 
 	lastGap time.Time                 // time of the latest drop that Dropped counts
 	removed map[audit.Class]time.Time // for each class, the time up to which events were removed early
+	cutoff  time.Time                 // the time before which events are too old; zero if that is unknown
+	expired []audit.Class             // the classes that have had older events
 	silent  []history.Silence         // gateways that have stopped writing without closing
 }
 
@@ -60,6 +62,15 @@ func (a *Archive) Coverage(ctx context.Context) (Coverage, error) {
 
 	c := Coverage{Shared: true, Reach: reachOf(state.waiting), removed: losses.Removed, silent: losses.Silent}
 	maps.Copy(c.Reach, stored)
+
+	// A class whose oldest events are too old, but not removed yet, reaches back to the cutoff.
+	c.cutoff = losses.Cutoff
+	c.expired = losses.Expired
+	for class, since := range stored {
+		if since.Sub(losses.Cutoff) < time.Minute {
+			c.expired = append(c.expired, class)
+		}
+	}
 
 	// Count the dropped events: those that a summary reports, and those that have no summary yet.
 	gaps, err := a.Find(ctx, audit.Query{Classes: []audit.Class{audit.Gap}, Limit: maxGaps})
@@ -107,6 +118,19 @@ var classNames = []struct {
 	{audit.Unchanged, "other lock requests"}, {audit.Forwarded, "forwarded requests"},
 }
 
+// onlyMemory tells a report that the history isn't shared, also in the response of 0.9.0. So don't reword it.
+const onlyMemory = "It's only this gateway's memory, so other gateways may know more."
+
+// ExpiredFor returns the time before which a query's events were removed for their age. It returns the zero time if the
+// query starts later, or if the history never had such old events.
+func (c Coverage) ExpiredFor(q audit.Query) time.Time {
+	isWanted := func(class audit.Class) bool { return len(q.Classes) == 0 || slices.Contains(q.Classes, class) }
+	if q.Since.Before(c.cutoff) && slices.ContainsFunc(c.expired, isWanted) {
+		return c.cutoff
+	}
+	return time.Time{}
+}
+
 // String describes the coverage in a few sentences.
 func (c Coverage) String() string {
 	var parts []string
@@ -122,7 +146,7 @@ func (c Coverage) String() string {
 	}
 
 	if !c.Shared {
-		return reach + " It's only this gateway's memory, so other gateways may know more."
+		return reach + " " + onlyMemory
 	}
 	return reach + " " + cmp.Or(c.losses(time.Time{}, nil), "No gateway has reported dropped events.")
 }

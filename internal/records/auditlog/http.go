@@ -20,6 +20,7 @@ const (
 	headerCoverage   = "X-Audit-Coverage"    // Coverage.String; only on the last page
 	headerDropped    = "X-Audit-Dropped"     // Coverage.Dropped; only on the last page
 	headerReach      = "X-Audit-Reach"       // Coverage.ReachFor; only on the last page, if the query starts earlier
+	headerExpired    = "X-Audit-Expired"     // Coverage.ExpiredFor; only on the last page
 	headerOmitted    = "X-Audit-Omitted"     // see Omitted
 	headerIncomplete = "X-Audit-Incomplete"  // why events may be missing
 )
@@ -101,6 +102,9 @@ func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, he
 	header.Set(headerDropped, strconv.FormatInt(coverage.Dropped, 10))
 	if reach := coverage.ReachFor(q); q.Since.Before(reach) && q.RequestID == "" {
 		header.Set(headerReach, reach.UTC().Format(time.RFC3339))
+	}
+	if expired := coverage.ExpiredFor(q); !expired.IsZero() {
+		header.Set(headerExpired, timeText(expired))
 	}
 	return nil
 }

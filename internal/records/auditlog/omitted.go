@@ -1,11 +1,19 @@
 package auditlog
 
 import (
+	"cmp"
 	"net/http"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+// A report recognizes a gateway's setting by these sentences, also in the response of 0.9.0. So don't reword them.
+const (
+	omitsForwarded = "Forwarded requests aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED to errors or all."
+	omitsSuccesses = "Forwarded requests that succeed aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED=all."
 )
 
 // Omitted returns a sentence for each kind of request that a query may be looking for, but that gets no event. The
@@ -18,19 +26,20 @@ func Omitted(forwarded string, q audit.Query, found audit.Page) (sentences []str
 
 	switch {
 	case q.LockKey != "" || q.LockPrefix != "": // the query is for lock requests, which the setting doesn't affect
+	case q.Operation != "" && q.Operation != audit.Forward:
 	case forwarded == configs.AuditOff:
-		sentences = append(sentences, "Forwarded requests aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED to errors or all.")
+		sentences = append(sentences, omitsForwarded)
 	case forwarded == configs.AuditErrors && !onlyErrors(q):
-		sentences = append(sentences, "Forwarded requests that succeed aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED=all.")
+		sentences = append(sentences, omitsSuccesses)
 	}
 
 	if oneRequest || hidesSummaries(q) {
 		sentences = append(sentences, "In a flood of refusals, only each caller's first requests have an event.")
 	}
 
-	searchesAllCallersByPath := q.PathPrefix != "" && q.ProjectID == "" && q.UserID == "" && q.KeyID == ""
+	searchesAllCallers := report.NeedsDetails(q) && cmp.Or(q.ProjectID, q.UserID, q.KeyID, q.Plan) == ""
 	recordsForwarded := forwarded == configs.AuditAll || forwarded == configs.AuditErrors
-	if recordsForwarded && (oneRequest || searchesAllCallersByPath) {
+	if recordsForwarded && (oneRequest || searchesAllCallers) {
 		sentences = append(sentences, "In a flood of requests without a credential, most are only in the audit log.")
 	}
 	return sentences
@@ -43,8 +52,7 @@ func hidesSummaries(q audit.Query) bool {
 	if q.LockKey != "" || q.LockPrefix != "" {
 		return onlyRefusals // without a status, a search for a lock is usually about its holders
 	}
-	byCallerOrPath := q.UserID != "" || q.KeyID != "" || q.PathPrefix != ""
-	return byCallerOrPath && (q.Status == 0 || onlyRefusals)
+	return report.NeedsDetails(q) && (q.Status == 0 || onlyRefusals)
 }
 
 // onlyErrors reports whether a query can only match errors. The statuses 4 and 5 stand for 4xx and 5xx.
@@ -55,7 +63,7 @@ func onlyErrors(q audit.Query) bool {
 // ReachFor returns how far back a query's answer is complete. Each class of events is kept for a different time, so this
 // is the latest start among the classes that the query can match. It's the zero time if they have no events.
 func (c Coverage) ReachFor(q audit.Query) (reach time.Time) {
-	onlyForwarded := q.PathPrefix != "" || q.ProxyRequestID != ""
+	onlyForwarded := isOnlyForwarded(q)
 	for class, since := range c.Reach {
 		otherClass := class == audit.Gap || (onlyForwarded && class != audit.Forwarded)
 		if !otherClass && since.After(reach) {

@@ -5,19 +5,15 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/adminapi"
-	"github.com/project-locks/gateway/internal/issuedkey"
-	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/endpoint"
 )
 
 const (
@@ -27,7 +23,12 @@ const (
 )
 
 // Filters are the parameters of /audit that choose events.
-var Filters = []string{"request_id", "proxy_request_id", "project", "lock", "user", "key", "status", "path", "since", "until"}
+var Filters = slices.Concat([]string{"request_id", "proxy_request_id", "lock", "operation"}, TrafficFilters)
+
+// TrafficFilters are the filters that a report on forwarded requests takes.
+var TrafficFilters = []string{
+	"project", "plan", "user", "key", "client", "status", "path", "route", "endpoint", "upstream", "slower_than", "since", "until",
+}
 
 // Parameters are all parameters of /audit.
 var Parameters = append([]string{"limit", "cursor"}, Filters...)
@@ -39,8 +40,6 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 		q.Limit = maxPage
 	}
 
-	now := time.Now()
-	parseTime := func(text string) (time.Time, error) { return input.ParseTime(text, now) }
 	var lock lockFilter
 	err := cmp.Or(
 		read(values, "request_id", &q.RequestID, parseID),
@@ -51,13 +50,22 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 		read(values, "key", &q.KeyID, parseKeyID),
 		read(values, "status", &q.Status, parseStatus),
 		read(values, "path", &q.PathPrefix, parsePath),
-		read(values, "since", &q.Since, parseTime),
-		read(values, "until", &q.Until, parseTime),
+		read(values, "operation", &q.Operation, parseOperation),
+		read(values, "route", &q.Route, parseRoute),
+		read(values, "endpoint", &q.Endpoint, endpoint.ParseName),
+		read(values, "plan", &q.Plan, parseText),
+		read(values, "client", &q.Client, parseClient),
+		read(values, "upstream", &q.Upstream, parseUpstream),
+		read(values, "slower_than", &q.SlowerThan, parseSlowerThan),
+		readTimes(values, time.Now(), &q.Since, &q.Until),
 		read(values, "limit", &q.Limit, parseLimit),
 		read(values, "cursor", &q.Before, parseCursor),
 	)
 	q.LockKey = lock.key
 	q.LockPrefix = lock.prefix
+	if isOnlyForwarded(q) { // the history then reads no lock's events
+		q.Classes = []audit.Class{audit.Forwarded}
+	}
 
 	switch {
 	case err != nil:
@@ -72,6 +80,12 @@ func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	return q, nil
 }
 
+// isOnlyForwarded reports whether a query can only match events of the class Forwarded.
+func isOnlyForwarded(q audit.Query) bool {
+	hasTarget := cmp.Or(q.PathPrefix, q.Route, q.Endpoint, q.Upstream) != ""
+	return hasTarget || q.ProxyRequestID != "" || q.Plan != "" || q.Operation == audit.Forward || q.Operation == audit.Registry
+}
+
 // read parses a parameter into a field, if it's given. The error of parse must complete the sentence "NAME must be ...".
 func read[T any](values url.Values, name string, field *T, parse func(string) (T, error)) (err error) {
 	if !values.Has(name) {
@@ -83,6 +97,14 @@ func read[T any](values url.Values, name string, field *T, parse func(string) (T
 	return nil
 }
 
+func readTimes(values url.Values, now time.Time, since, until *time.Time) error {
+	err := read(values, "since", since, func(text string) (time.Time, error) { return parseTime(text, now, time.Time{}) })
+	if err != nil {
+		return err
+	}
+	return read(values, "until", until, func(text string) (time.Time, error) { return parseTime(text, now, *since) })
+}
+
 func readProject(values url.Values, field *string, names *policy.Policy) error {
 	if !values.Has("project") {
 		return nil
@@ -90,67 +112,6 @@ func readProject(values url.Values, field *string, names *policy.Policy) error {
 	id, err := adminapi.Project(names, values.Get("project"))
 	*field = id.String()
 	return err
-}
-
-func parseID(text string) (string, error) {
-	id, err := uuid.Parse(text)
-	if err != nil || !strings.EqualFold(id.String(), text) {
-		return "", errors.New("one UUID in its 36-character form; a project has a filter of its own, " +
-			"and for a load balancer's id, use --proxy-request-id (proxy_request_id in a URL)")
-	}
-	return id.String(), nil
-}
-
-func parseText(text string) (string, error) {
-	if text == "" || strings.HasSuffix(text, "*") {
-		return "", errors.New("a whole value, without *")
-	}
-	return text, nil
-}
-
-// parseKeyID refuses a whole key in place of its id. The key is a secret, and searching for it would find
-// nothing.
-func parseKeyID(text string) (string, error) {
-	isSigned := strings.Contains(text, "eyJ") && strings.Count(text, ".") == 2
-	if isSigned || issuedkey.Pattern.MatchString(text) {
-		return "", errors.New("the id of a key, not the key itself; gateway key inspect shows the id")
-	}
-	return parseText(text)
-}
-
-// lockFilter is the name of a lock, or the start of one.
-type lockFilter struct{ key, prefix string }
-
-func parseLock(text string) (lockFilter, error) {
-	start, isPrefix := strings.CutSuffix(text, "*")
-	switch {
-	case start == "" || strings.ContainsAny(start, "*?[,"):
-		return lockFilter{}, errors.New("the name of one lock, or the start of a name and *, like report:*")
-	case isPrefix:
-		return lockFilter{prefix: start}, nil
-	}
-	return lockFilter{key: text}, nil
-}
-
-var statusForm = regexp.MustCompile(`^[1-5](\d\d|xx)$`)
-
-func parseStatus(text string) (int, error) {
-	text = strings.ToLower(text)
-	if !statusForm.MatchString(text) {
-		return 0, errors.New("one status like 429, or a class like 5xx")
-	}
-	return strconv.Atoi(strings.TrimSuffix(text, "xx"))
-}
-
-func parsePath(text string) (string, error) {
-	start := strings.TrimSuffix(text, "*")
-	switch {
-	case !strings.HasPrefix(start, "/") || strings.ContainsAny(start, "*?#"):
-		return "", errors.New("the start of a path, like /orders, without a host, a query or a pattern")
-	case strings.HasPrefix(start+"/", "/locks/"):
-		return "", errors.New("the path of a forwarded request; for lock requests, give the project and the lock")
-	}
-	return start, nil
 }
 
 func parseLimit(text string) (int, error) {

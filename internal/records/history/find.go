@@ -170,11 +170,14 @@ func (s *search) readBlocks(ctx context.Context) error {
 		}
 	}
 
-	s.found = s.query.Select(s.found).Entries
+	// Sorting only pays once the page is full, because then it tells prune what is too old.
+	if s.query.Limit > 0 && len(s.found) >= s.query.Limit {
+		s.found = s.query.Select(s.found).Entries
+	}
 	return nil
 }
 
-// decode collects the events of compressed blocks that may match the query.
+// decode collects the events of compressed blocks that match the query.
 func (s *search) decode(blocks []byte) error {
 	lines, err := decompressor().DecodeAll(blocks, nil)
 	if err != nil {
@@ -193,7 +196,9 @@ func (s *search) decode(blocks []byte) error {
 		if err != nil {
 			return err
 		}
-		s.found = append(s.found, entry)
+		if s.query.Matches(entry) {
+			s.found = append(s.found, entry)
+		}
 	}
 	return nil
 }

@@ -11,8 +11,8 @@ import (
 
 const removedPrefix = "removed:"
 
-// Losses describes events that are missing from a history although they aren't too old. It leaves out the losses
-// that a summary event of class Gap already reports.
+// Losses describes events that are missing from a history. It leaves out the losses that a summary event of class Gap
+// already reports.
 type Losses struct {
 	// Removed has for each class the end of the latest event that was removed early: because of the size limit,
 	// because the server was short of space, or by a gateway with a lower age limit.
@@ -21,6 +21,10 @@ type Losses struct {
 	Unreported int64
 	// Silent has the gateways that have crashed or are cut off, the latest first.
 	Silent []Silence
+
+	// Cutoff is the time before which events are too old. Expired has the classes of which such events were removed.
+	Cutoff  time.Time
+	Expired []audit.Class
 }
 
 // Silence describes a gateway whose heartbeat is overdue. It may have had events that it never wrote.
@@ -41,10 +45,17 @@ func (h *History) Losses(ctx context.Context) (Losses, error) {
 
 	losses := Losses{Removed: map[audit.Class]time.Time{}, Unreported: h.heartbeat.missing(acknowledged, notes)}
 	cutoff := h.cutoff()
+	losses.Cutoff = cutoff
 	for name, text := range notes {
 		class, isRemoval := strings.CutPrefix(name, removedPrefix)
-		if last := time.UnixMicro(parseRemoval(text)); isRemoval && last.After(cutoff) {
+		if !isRemoval {
+			continue
+		}
+
+		if last := time.UnixMicro(parseRemoval(text)); last.After(cutoff) {
 			losses.Removed[audit.Class(class)] = last
+		} else {
+			losses.Expired = append(losses.Expired, audit.Class(class))
 		}
 	}
 

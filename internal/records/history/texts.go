@@ -11,7 +11,11 @@ import (
 // wantedTexts returns texts that the line of each matching event contains. Most filters have no index, and looking
 // for their text is much faster than parsing each line.
 func wantedTexts(q audit.Query) (texts [][]byte) {
-	for _, start := range []string{q.ProxyRequestID, q.UserID, q.LockKey, q.LockPrefix, q.PathPrefix, q.KeyID, q.ProjectID} {
+	starts := []string{
+		q.ProxyRequestID, q.UserID, q.LockKey, q.LockPrefix, q.PathPrefix, q.KeyID, q.ProjectID,
+		q.Client, q.Upstream, q.Plan, q.Route, q.Operation,
+	}
+	for _, start := range starts {
 		if start != "" {
 			texts = append(texts, bytes.TrimSuffix(jsonline.Encode(start), []byte("\"\n")))
 		}

@@ -4,10 +4,11 @@ package display
 import (
 	"fmt"
 	"net/url"
-	"strconv"
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/numbertext"
 )
 
 const day = 24 * time.Hour
@@ -36,13 +37,7 @@ func Clock(now, t time.Time) string {
 }
 
 // Number formats a count with commas, like "12,345".
-func Number(n int64) string {
-	digits := strconv.FormatInt(n, 10)
-	for i := len(digits) - 3; i > 0; i -= 3 {
-		digits = digits[:i] + "," + digits[i:]
-	}
-	return digits
-}
+func Number(n int64) string { return numbertext.Count(n) }
 
 // Project returns a project's name or, without one, the start of its id.
 func Project(id uuid.UUID, name string) string {

@@ -1,0 +1,160 @@
+package auditlog
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/issuedkey"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+// These functions parse the value of one filter each. Their errors complete the sentence "NAME must be ...".
+
+func parseID(text string) (string, error) {
+	id, err := uuid.Parse(text)
+	if err != nil || !strings.EqualFold(id.String(), text) {
+		return "", errors.New("one UUID in its 36-character form; a project has a filter of its own, " +
+			"and for a load balancer's id, use --proxy-request-id (proxy_request_id in a URL)")
+	}
+	return id.String(), nil
+}
+
+func parseText(text string) (string, error) {
+	if text == "" || strings.HasSuffix(text, "*") {
+		return "", errors.New("a whole value, without *")
+	}
+	return text, nil
+}
+
+// parseKeyID refuses a whole key in place of its id. The key is a secret, and searching for it would find
+// nothing.
+func parseKeyID(text string) (string, error) {
+	isSigned := strings.Contains(text, "eyJ") && strings.Count(text, ".") == 2
+	if isSigned || issuedkey.Pattern.MatchString(text) {
+		return "", errors.New("the id of a key, not the key itself; gateway key inspect shows the id")
+	}
+	return parseText(text)
+}
+
+// lockFilter is the name of a lock, or the start of one.
+type lockFilter struct{ key, prefix string }
+
+func parseLock(text string) (lockFilter, error) {
+	start, isPrefix := strings.CutSuffix(text, "*")
+	switch {
+	case start == "" || strings.ContainsAny(start, "*?[,"):
+		return lockFilter{}, errors.New("the name of one lock, or the start of a name and *, like report:*")
+	case isPrefix:
+		return lockFilter{prefix: start}, nil
+	}
+	return lockFilter{key: text}, nil
+}
+
+var statusForm = regexp.MustCompile(`^[1-5](\d\d|xx)$`)
+
+func parseStatus(text string) (int, error) {
+	text = strings.ToLower(text)
+	if !statusForm.MatchString(text) {
+		return 0, errors.New("one status like 429, or a class like 5xx")
+	}
+	return strconv.Atoi(strings.TrimSuffix(text, "xx"))
+}
+
+func parsePath(text string) (string, error) {
+	start := strings.TrimSuffix(text, "*")
+	switch {
+	case !strings.HasPrefix(start, "/") || strings.ContainsAny(start, "*?#"):
+		return "", errors.New("the start of a path, like /orders, without a host, a query or a pattern")
+	case strings.HasPrefix(start+"/", "/locks/"):
+		return "", errors.New("the path of a forwarded request; for lock requests, give the project and the lock")
+	}
+	return start, nil
+}
+
+func parseOperation(text string) (string, error) {
+	known := []string{audit.Forward, audit.Registry}
+	for _, op := range lockcore.Ops[lockcore.Acquire:] { // all operations but NoOp
+		known = append(known, op.String())
+	}
+
+	if !slices.Contains(known, text) {
+		return "", errors.New("one of " + strings.Join(known, ", "))
+	}
+	return text, nil
+}
+
+func parseRoute(text string) (string, error) {
+	_, name, err := routekey.Parse(text)
+	if err != nil {
+		return "", errors.New("the name of a route in the policy, like /orders or 'GET /orders/{id}'")
+	}
+	return name, nil
+}
+
+func parseClient(text string) (string, error) {
+	address, err := netip.ParseAddr(text)
+	if err != nil {
+		return "", errors.New("one IP address, like 203.0.113.7, without a port")
+	}
+	return address.Unmap().String(), nil
+}
+
+func parseUpstream(text string) (string, error) {
+	if text == "" || strings.ContainsAny(text, "/,*( ") {
+		return "", errors.New("one instance's host as it's configured, like 10.0.0.9:3000, without http://")
+	}
+	return text, nil
+}
+
+func parseSlowerThan(text string) (time.Duration, error) {
+	d, err := input.ParseDuration(text)
+	if err != nil || d <= 0 {
+		return 0, errors.New("a duration above zero, like 500ms or 2s")
+	}
+	return d, nil
+}
+
+// parseTime also takes a time of day in UTC, like 04:58. That is the first such time after start or, if start is zero,
+// the latest one up to now.
+func parseTime(text string, now, start time.Time) (time.Time, error) {
+	clock, isClock := parseClock(text)
+	if !isClock {
+		t, err := input.ParseTime(text, now)
+		if err != nil {
+			return t, fmt.Errorf("%w, or a time of day in UTC like 04:58", err)
+		}
+		return t, nil
+	}
+
+	const day = 24 * time.Hour
+	if start.IsZero() {
+		start = now.Add(-day)
+	}
+	t := start.UTC().Truncate(day).Add(clock)
+	if !t.After(start) {
+		t = t.Add(day)
+	}
+	return t, nil
+}
+
+// parseClock returns a time of day as the time since midnight.
+func parseClock(text string) (time.Duration, bool) {
+	text = strings.TrimSuffix(input.Clean(text), " UTC")
+	for _, layout := range []string{"15:04", time.TimeOnly} {
+		if t, err := time.Parse(layout, text); err == nil {
+			return t.Sub(t.Truncate(24 * time.Hour)), true
+		}
+	}
+	return 0, false
+}

@@ -1,0 +1,157 @@
+package auditlog
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"math"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+// This file reads the history for a report: through an admin listener for the command, and directly for the console.
+
+// TrafficSpan is how far back a report reads by default. An hour would hide an incident of ten minutes.
+const TrafficSpan = 15 * time.Minute
+
+// WithTrafficSpan returns the filters of a report with a fixed start and end. The error is that of an invalid time.
+func WithTrafficSpan(filters url.Values, now time.Time) (url.Values, error) {
+	var since, until time.Time
+	if err := readTimes(filters, now, &since, &until); err != nil {
+		return nil, err
+	}
+
+	if until.IsZero() || (until.After(now) && since.Before(now)) {
+		until = now
+	}
+	if since.IsZero() {
+		since = until.Add(-TrafficSpan)
+	}
+
+	fixed := url.Values{}
+	maps.Copy(fixed, filters)
+	fixed.Set("since", since.UTC().Format(time.RFC3339Nano))
+	fixed.Set("until", until.UTC().Format(time.RFC3339Nano))
+	return fixed, nil
+}
+
+// AskTraffic calls found with each page of the events that a report on these filters needs, the latest page first. That
+// includes events which the filters don't select, so the report has to apply them. The filters need since and until.
+func AskTraffic(ctx context.Context, admin *url.URL, filters url.Values, found func([]*audit.Entry, Answer)) (report.Source, error) {
+	q := Question{Admin: admin, Filters: url.Values{"operation": {audit.Forward}}, Limit: math.MaxInt}
+	for _, name := range []string{"project", "status", "since", "until"} { // see report.WithoutDetails
+		if filters.Has(name) {
+			q.Filters.Set(name, filters.Get(name))
+		}
+	}
+	query, err := q.Query()
+	if err != nil {
+		return report.Source{}, err
+	}
+
+	// Ask for the setting first, because a search for errors wouldn't mention it.
+	source := report.Source{End: query.Until}
+	if source.Omits, err = askSetting(ctx, &q); err != nil {
+		return source, err
+	}
+
+	var incomplete string
+	answer, err := q.Ask(ctx, func(page []*audit.Entry, soFar Answer) error {
+		incomplete = cmp.Or(soFar.Incomplete, incomplete) // each page knows the losses since its own start
+		found(page, soFar)
+		return nil
+	})
+	source.Losses = trafficLosses(incomplete, answer.Expired, !strings.Contains(answer.Coverage, onlyMemory))
+	if isOf090 := !q.Filters.Has("operation"); isOf090 && answer.Short && len(source.Losses) == 0 { // it doesn't say what has expired
+		source.Losses = []string{"If there were earlier events, they're only in the log files. " + answer.Coverage}
+	}
+	return source, err
+}
+
+// askSetting returns what a gateway says about the forwarded requests that it doesn't record. If the gateway is too old
+// for the filter operation, it removes that from the question.
+func askSetting(ctx context.Context, q *Question) (omits string, err error) {
+	probe := Question{Admin: q.Admin, Filters: url.Values{"operation": {audit.Forward}, "since": {"1s"}}, Limit: 1}
+	ignore := func([]*audit.Entry, Answer) error { return nil }
+
+	answer, err := probe.Ask(ctx, ignore)
+	if isOf090 := err != nil && strings.Contains(err.Error(), `"operation" is not a parameter`); isOf090 {
+		probe.Filters.Del("operation")
+		q.Filters.Del("operation")
+		answer, err = probe.Ask(ctx, ignore)
+	}
+	return settingIn(answer.Omitted), err
+}
+
+// settingIn returns the sentence about GATEWAY_AUDIT_FORWARDED among those of Omitted, or "".
+func settingIn(omitted string) string {
+	for _, sentence := range []string{omitsForwarded, omitsSuccesses} {
+		if strings.Contains(omitted, sentence) {
+			return sentence
+		}
+	}
+	return ""
+}
+
+// trafficPage is the number of events that ReadTraffic has in memory at a time.
+const trafficPage = 5000
+
+// ReadTraffic is like AskTraffic, but reads the archive directly, and calls add with each event. After the time limit, it
+// begins no further page, and the source's losses say how far back it has read.
+func (s Search) ReadTraffic(ctx context.Context, filter audit.Query, limit time.Duration, add func(*audit.Entry)) (report.Source, error) {
+	q := report.WithoutDetails(filter)
+	q.Classes = []audit.Class{audit.Forwarded}
+	q.Limit = trafficPage
+	q.MaxScan = 4 * trafficPage
+
+	omitted := Omitted(s.Forwarded, audit.Query{Operation: audit.Forward}, audit.Page{})
+	source := report.Source{End: q.Until, Omits: settingIn(strings.Join(omitted, " "))}
+
+	var page audit.Page
+	for began := time.Now(); q.Before.IsZero() || time.Since(began) < limit; q.Before = page.Next {
+		var err error
+		if page, err = s.Archive.Find(ctx, q); err != nil {
+			return source, err
+		}
+		for _, e := range page.Entries {
+			add(e)
+		}
+		if page.Next.IsZero() {
+			break
+		}
+	}
+
+	coverage, err := s.Archive.Coverage(ctx)
+	if err != nil {
+		return source, err
+	}
+
+	if page.Next.IsZero() {
+		source.Losses = trafficLosses(coverage.Incomplete(q, page), coverage.ExpiredFor(q), coverage.Shared)
+		return source, nil
+	}
+	unread := fmt.Sprintf("There was only time to read back to %s. For more, choose a project or a shorter span, or use gateway traffic.",
+		timeText(time.Unix(0, page.Next.UnixNano)))
+	source.Losses = slices.Insert(trafficLosses(coverage.Incomplete(q, page), time.Time{}, coverage.Shared), 0, unread)
+	return source, nil
+}
+
+// trafficLosses says which events a history lacks. A history that is just new lacks none.
+func trafficLosses(incomplete string, expired time.Time, isShared bool) (sentences []string) {
+	if incomplete != "" {
+		sentences = append(sentences, "The history lacks events of this span. "+incomplete+" "+report.UseTheLog)
+	}
+	if !expired.IsZero() {
+		sentences = append(sentences, "The history has removed the events before "+timeText(expired)+", because of their age. "+report.UseTheLog)
+	}
+	if !isShared {
+		sentences = append(sentences, "The history is only this gateway's memory, so it lacks the events of other gateways, and those before its start. "+report.UseTheLog)
+	}
+	return sentences
+}

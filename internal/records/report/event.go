@@ -1,0 +1,53 @@
+package report
+
+import (
+	"net/http"
+	"strings"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/eventcode"
+)
+
+// Overhead returns the time that the gateway and its store have added to a request. Only a request that was tried at an
+// upstream has one.
+func Overhead(e *audit.Event) MS {
+	if e.UpstreamMS == 0 || brokeOff(e) {
+		return Unknown
+	}
+	return MS(max(0, e.DurationMS-e.UpstreamMS-e.QueueMS))
+}
+
+func isSummary(e *audit.Event) bool { return e.Summary != "" }
+
+// isSampled reports whether a summary stands for requests without a credential, which only the audit log has one by one.
+func isSampled(e *audit.Event) bool { return strings.HasSuffix(e.Summary, eventcode.OnlyInTheLog) }
+
+// brokeOff reports whether an event is about responses that broke off, and not about further requests.
+func brokeOff(e *audit.Event) bool {
+	lacksItsCode := isSummary(e) && e.Status < http.StatusBadRequest && !isSampled(e) // 0.9.0 writes such summaries
+	return e.Code == eventcode.Incomplete || lacksItsCode
+}
+
+func is4xx(e *audit.Event) bool { return e.Status/100 == 4 }
+func is5xx(e *audit.Event) bool { return e.Status >= http.StatusInternalServerError }
+
+func hasLeft(e *audit.Event) bool   { return e.Status == eventcode.StatusClientLeft }
+func isRefusal(e *audit.Event) bool { return e.Code != "" && is4xx(e) && !hasLeft(e) }
+
+func hasFailed(e *audit.Event) bool {
+	return is5xx(e) || (hasLeft(e) && e.End().Sub(e.Time) >= eventcode.LongWait)
+}
+
+// isDoubtful reports whether a request's path may not exist. A client that gives up on a slow API is no scanner.
+func isDoubtful(e *audit.Event) bool {
+	isStranger := is4xx(e) && e.ProjectID == "" && !hasFailed(e)
+	return e.Status == http.StatusUnauthorized || e.Status == http.StatusNotFound || isStranger
+}
+
+// isOf090 reports whether a gateway of 0.9.0 or before has written the event, so that it has no plan.
+func isOf090(e *audit.Event) bool { return e.Upstream != "" && e.UpstreamMS == 0 }
+
+// minuteOf returns the clock minute in which a request arrived, or in which a summary was written.
+func minuteOf(e *audit.Event) int32 {
+	return int32(e.Time.Unix() / 60) //nolint:gosec // it fits until the year 6053
+}

@@ -1,0 +1,104 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+)
+
+// Source is what the reader of the events knows about them.
+type Source struct {
+	IsFiles bool      // true for log files, whose events themselves have to show whether successes were recorded
+	End     time.Time // the time up to which it has looked for events; zero for files
+
+	// Omits is the gateway's sentence about the forwarded requests that it doesn't record. It's empty if it records all.
+	Omits string
+	// Losses has a sentence for each other reason why events may be missing.
+	Losses []string
+}
+
+// NeedsDetails reports whether a query has a filter that a flood's summary can't answer.
+func NeedsDetails(q audit.Query) bool {
+	return cmp.Or(q.UserID, q.KeyID, q.Plan, q.Client, q.PathPrefix, q.Route, q.Endpoint, q.Upstream) != "" || q.SlowerThan > 0
+}
+
+// WithoutDetails returns a query with only the filters that a summary can answer. A history has to be asked that one, or
+// it would leave the summaries out.
+func WithoutDetails(q audit.Query) audit.Query {
+	return audit.Query{Operation: audit.Forward, ProjectID: q.ProjectID, Status: q.Status, Since: q.Since, Until: q.Until}
+}
+
+// reading applies the filters to events, and notes what the events lack.
+type reading struct {
+	filter, forSummaries audit.Query
+	needsPlan            bool
+
+	hasSuccess  bool  // true if any event shows that successes were recorded
+	withoutPlan int64 // number of events of 0.9.0 that may have the plan that is needed
+}
+
+func newReading(filter audit.Query, byPlan bool) reading {
+	return reading{filter: filter, forSummaries: WithoutDetails(filter), needsPlan: byPlan || filter.Plan != ""}
+}
+
+// verdict says whether the filters select an event.
+type verdict int
+
+const (
+	excluded verdict = iota
+	selected
+	undecided // a summary that lacks what a filter needs
+)
+
+func (r *reading) check(e *audit.Entry) verdict {
+	if e.Operation != audit.Forward {
+		return excluded
+	}
+	if isSummary(&e.Event) {
+		return r.checkSummary(e)
+	}
+
+	isFenced := e.LockKey != "" // those are recorded with the setting errors too
+	r.hasSuccess = r.hasSuccess || (e.OK() && !isFenced)
+
+	if r.needsPlan && isOf090(&e.Event) && e.ProjectID != "" {
+		anyPlan := r.filter
+		anyPlan.Plan = ""
+		if anyPlan.Matches(e) {
+			r.withoutPlan++
+		}
+	}
+
+	if r.filter.Matches(e) {
+		return selected
+	}
+	return excluded
+}
+
+func (r *reading) checkSummary(e *audit.Entry) verdict {
+	needsCredential := cmp.Or(r.filter.UserID, r.filter.KeyID, r.filter.Plan) != ""
+	switch {
+	case !r.forSummaries.Matches(e), needsCredential && isSampled(&e.Event):
+		return excluded
+	case NeedsDetails(r.filter):
+		return undecided
+	}
+	return selected
+}
+
+// omits returns a sentence if successes weren't recorded, and otherwise "".
+func (r *reading) omits(source Source) string {
+	if source.IsFiles && !r.hasSuccess {
+		return "The files have no forwarded request that succeeded; to record those, set GATEWAY_AUDIT_FORWARDED=all."
+	}
+	return source.Omits
+}
+
+func (r *reading) withoutPlanText() string {
+	return fmt.Sprintf("The plan is unknown for %s that a gateway of 0.9.0 or before has recorded.", quantity(r.withoutPlan, "request"))
+}
+
+// UseTheLog is the advice for events that the history lacks.
+const UseTheLog = "The log files have them: pass those to gateway traffic."

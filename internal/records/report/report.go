@@ -1,0 +1,230 @@
+package report
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+)
+
+// Report has the sums of a Builder. It never changes, so it's safe for concurrent use.
+type Report struct {
+	By    By
+	Lacks []string // a sentence for each way in which the report is incomplete, the gravest first
+
+	rows    map[Label]*tally
+	minutes map[int32]*tally
+	total   tally
+	end     time.Time // see Source
+
+	hasSuccesses  bool // false if only errors were recorded
+	hasSampled    bool // true if summaries stand for requests without a credential
+	countsSampled bool // true if the total has those requests
+}
+
+// Row is a row of a report. A figure that the events don't give is Unknown.
+type Row struct {
+	Label
+
+	Requests, Status4xx, Status5xx int64
+	Failed                         int64
+	FailedShare                    Share // of the row's requests
+	BrokeOff                       int64 // number of responses that broke off after their headers
+
+	P50, P95, P99 MS // durations by the nearest rank, within 2 %
+	OverheadP95   MS
+	QueueP95      MS    // a request that didn't wait counts as 0
+	TotalTime     MS    // sum of the durations
+	TimeShare     Share // of the durations of all rows
+	Peak          int64 // number of requests that arrived in the busiest clock minute
+
+	First, Last time.Time // arrivals; zero in an empty minute
+	SlowestID   string    // id of the slowest request; may be empty
+}
+
+// Order says by which figure rows are sorted, the highest first.
+type Order string
+
+// The orders.
+const (
+	OrderRequests Order = "requests"
+	OrderTime     Order = "time"
+	OrderP95      Order = "p95"
+	OrderFailed   Order = "failed"
+	OrderPeak     Order = "peak"
+)
+
+// Orders lists the orders, the default first.
+var Orders = []Order{OrderRequests, OrderTime, OrderP95, OrderFailed, OrderPeak}
+
+func (o Order) figure(r *Row) float64 {
+	switch o {
+	case OrderTime:
+		return float64(r.TotalTime)
+	case OrderP95:
+		return float64(r.P95)
+	case OrderFailed:
+		return float64(r.Failed)
+	case OrderPeak:
+		return float64(r.Peak)
+	case OrderRequests:
+	}
+	return float64(r.Requests)
+}
+
+// Table is the first rows of a report.
+type Table struct {
+	Rows  []Row
+	Rest  *Row // the sum of the other rows; nil if there are none
+	Total Row
+	Shows Columns
+}
+
+// Columns says which columns a table for people has. The others would be empty, or repeat another column.
+type Columns struct {
+	Project  bool // the project of a key or a user
+	Results  bool // Status4xx and Failed
+	BrokeOff bool
+	Times    bool // P50, P95, OverheadP95 and TimeShare
+	Queue    bool
+	Peak     bool
+	Last     bool
+}
+
+// Table returns up to limit rows. Minutes ignore both arguments: they're in order, and all are there.
+func (r *Report) Table(order Order, limit int) Table {
+	t := Table{Total: r.row(Label{Name: "(total)", IsRemark: true}, &r.total), Shows: r.columns()}
+	if r.hasSampled && !r.countsSampled {
+		t.Total.FailedShare = Unknown
+	}
+
+	rows := make([]Row, 0, len(r.rows))
+	for label, tally := range r.rows {
+		rows = append(rows, r.rowAmongOthers(label, tally))
+	}
+	if r.By == ByMinute {
+		t.Rows = append(r.Minutes(), rows...)
+		return t
+	}
+
+	slices.SortFunc(rows, func(a, b Row) int {
+		if byFigure := cmp.Compare(order.figure(&b), order.figure(&a)); byFigure != 0 {
+			return byFigure
+		}
+		return cmp.Or(cmp.Compare(b.Requests, a.Requests), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ProjectID, b.ProjectID))
+	})
+	t.Rows = rows[:min(len(rows), limit)]
+
+	if others := rows[len(t.Rows):]; len(others) > 0 {
+		var sum tally
+		for _, row := range others {
+			sum.merge(r.rows[row.Label])
+		}
+		t.Rest = new(r.rowAmongOthers(Label{Name: "(" + quantity(int64(len(others)), "more row") + ")", IsRemark: true}, &sum))
+	}
+	return t
+}
+
+// longestFilled is the longest span whose empty minutes are shown.
+const longestFilled = 24 * 60
+
+// Minutes returns a row for each minute, the oldest first. It needs ByMinute or HasChart. A row's name has MinuteLayout.
+func (r *Report) Minutes() (rows []Row) {
+	minutes := slices.Sorted(maps.Keys(r.minutes))
+	if len(minutes) == 0 {
+		return nil
+	}
+
+	// Go on to the end of the search, because a silence until now is worth seeing.
+	first, last := minutes[0], minutes[len(minutes)-1]
+	if searched := int32(r.end.Add(-1).Unix() / 60); !r.end.IsZero() && searched-first <= longestFilled { //nolint:gosec // see minuteOf
+		last = max(last, searched)
+	}
+	if int64(last)-int64(first) <= longestFilled {
+		minutes = minutes[:0]
+		for i := range last - first + 1 {
+			minutes = append(minutes, first+i)
+		}
+	}
+
+	for _, minute := range minutes {
+		row := r.row(minuteLabel(minute), cmp.Or(r.minutes[minute], &tally{}))
+		if r.hasSampled && !r.countsSampled {
+			row.FailedShare = Unknown
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// rowAmongOthers is like row, but leaves out the share of failures if some of the row's requests may be in summaries.
+func (r *Report) rowAmongOthers(label Label, t *tally) Row {
+	row := r.row(label, t)
+
+	hasCredential := r.By.needsCredential() && !label.IsRemark
+	hasItsSummaries := r.countsSampled && r.By.takesSummaries()
+	if r.hasSampled && !hasCredential && !hasItsSummaries {
+		row.FailedShare = Unknown
+	}
+	return row
+}
+
+func (r *Report) row(label Label, t *tally) Row {
+	row := Row{
+		Label: label, Requests: t.requests, Status4xx: t.status4xx, Status5xx: t.status5xx, Failed: t.failed, BrokeOff: t.brokeOff,
+		First: t.first, Last: t.last,
+
+		FailedShare: Unknown, TimeShare: Unknown, Peak: Unknown,
+		P50: Unknown, P95: Unknown, P99: Unknown, OverheadP95: Unknown, QueueP95: Unknown, TotalTime: Unknown,
+	}
+	if !r.hasSuccesses { // figures of errors alone would mislead
+		return row
+	}
+
+	row.FailedShare = shareOf(t.failed, t.requests)
+	row.Peak = t.minutes.highest()
+
+	timed := t.durations.sum()
+	if timed == 0 {
+		return row
+	}
+
+	row.P50 = min(t.durations.percentile(50, timed), t.slowest)
+	row.P95 = min(t.durations.percentile(95, timed), t.slowest)
+	row.P99 = min(t.durations.percentile(99, timed), t.slowest)
+	row.OverheadP95 = t.overheads.percentile(95, t.overheads.sum())
+	row.QueueP95 = t.waits.percentile(95, timed)
+	row.TotalTime = MS(t.totalMicros) / 1000
+	row.TimeShare = shareOf(t.totalMicros, r.total.totalMicros)
+	row.SlowestID = t.slowestID
+	return row
+}
+
+func (r *Report) columns() Columns {
+	return Columns{
+		Project:  r.By == ByKey || r.By == ByUser,
+		Results:  r.By != ByStatus,
+		BrokeOff: r.total.brokeOff > 0,
+		Times:    r.hasSuccesses,
+		Queue:    r.hasSuccesses && len(r.total.waits.counts) > 0,
+		Peak:     r.hasSuccesses && r.By != ByMinute,
+		Last:     r.By != ByMinute,
+	}
+}
+
+// IsEmpty reports whether no event was counted.
+func (r *Report) IsEmpty() bool { return r.total.first.IsZero() }
+
+// Heading says in one or two sentences how many requests the report has, and of which span.
+func (r *Report) Heading(now time.Time) string {
+	t := &r.total
+	switch {
+	case r.IsEmpty():
+		return "No forwarded requests found."
+	case !r.hasSuccesses:
+		return quantity(t.requests, "recorded request") + " " + spanText(t.first, t.last, now) + "."
+	}
+
+	return quantity(t.requests, "request") + " " + spanText(t.first, t.last, now) + rateText(t.requests, t.last.Sub(t.first)) +
+		". Times end at the response's headers."
+}

@@ -1,0 +1,212 @@
+package report
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/limitname"
+	"github.com/project-locks/gateway/internal/numbertext"
+)
+
+// Trial finds out whom a limit would have refused. It ignores other limits, and that real clients retry. It isn't safe
+// for concurrent use.
+type Trial struct {
+	limit       Limit
+	reading     reading
+	maxCounters int
+
+	counters    map[counter]*counts // requests by the minute of their arrival
+	first, last time.Time
+
+	// Numbers of requests that aren't counted, or not exactly.
+	sampled  int64 // in summaries of the history, although the log files have them
+	hidden   int64 // in summaries of the log too
+	refused  int64 // in summaries of 429s
+	late     int64 // counted in the minute of their summary
+	overflow int64 // of senders beyond maxCounters
+}
+
+// NewTrial returns a Trial without events. It uses only Filter and MaxRows of the question.
+func NewTrial(q Question, limit Limit) *Trial {
+	return &Trial{
+		limit: limit, reading: newReading(q.Filter, false), maxCounters: cmp.Or(q.MaxRows, DefaultMaxRows), counters: map[counter]*counts{},
+	}
+}
+
+// Add counts an event if the filters select it, and the limit applies to it. It doesn't keep the event.
+func (t *Trial) Add(entry *audit.Entry) {
+	e := &entry.Event
+	verdict := t.reading.check(entry)
+	switch {
+	case verdict == excluded, brokeOff(e):
+	case isSummary(e):
+		t.addSummary(e, verdict)
+	case reachesLimits(e):
+		if c, applies := t.limit.counterOf(e); applies {
+			t.count(c, e)
+		}
+	}
+}
+
+// reachesLimits reports whether a request has passed the checks that come before the limits.
+func reachesLimits(e *audit.Event) bool {
+	isUnverified := is5xx(e) && e.Reason != "" // the 503 for a credential that can't be checked yet
+	return !isUnverified && (!isRefusal(e) || e.Status == http.StatusTooManyRequests)
+}
+
+// addSummary ignores most summaries. With successes recorded, they stand for refusals, which no limit counts.
+func (t *Trial) addSummary(e *audit.Event, v verdict) {
+	switch {
+	case !t.limit.mayApplyTo(e):
+	case isSampled(e):
+		t.sampled += e.Requests
+	case e.Status == http.StatusTooManyRequests:
+		t.refused += e.Requests
+	case !hasLeft(e):
+	case v == selected && t.limit.Field == limitname.RequestsPerMinute: // the summary names the project, which is enough
+		t.late += e.Requests
+		t.count(counter{Label: ByProject.label(e)}, e)
+	default:
+		t.hidden += e.Requests
+	}
+}
+
+func (t *Trial) count(c counter, e *audit.Event) {
+	n := max(1, e.Requests)
+	minutes := t.counters[c]
+	if minutes == nil {
+		if len(t.counters) >= t.maxCounters {
+			t.overflow += n
+			return
+		}
+		minutes = &counts{}
+		t.counters[counter{c.clone(), strings.Clone(c.scope), c.realm}] = minutes
+	}
+
+	minutes.add(minuteOf(e), n)
+	if t.first.IsZero() || e.Time.Before(t.first) {
+		t.first = e.Time
+	}
+	if e.Time.After(t.last) {
+		t.last = e.Time
+	}
+}
+
+// Outcome is the result of a Trial.
+type Outcome struct {
+	Limit Limit
+	Rows  []Refused // those who would have been refused, with the most refusals first
+	Lacks []string  // a sentence for each way in which the result is incomplete
+
+	total       Refused // of all senders, also those who wouldn't have been refused
+	senders     int64
+	first, last time.Time
+}
+
+// Refused is a project, user or visitor that a limit would have refused.
+type Refused struct {
+	Label
+	Requests    int64 // number of its requests that the limit counts
+	Peak        int64 // the highest count of one minute
+	WouldRefuse int64
+	MinutesOver int64 // number of minutes with a refusal
+}
+
+// Outcome returns whom the limit would have refused. It returns an error, in whole sentences, if the events can't tell.
+func (t *Trial) Outcome(source Source) (*Outcome, error) {
+	if why := t.obstacle(source); why != "" {
+		return nil, errors.New(why)
+	}
+
+	o := &Outcome{Limit: t.limit, Lacks: t.lacks(source), first: t.first, last: t.last}
+	for _, row := range t.rows() {
+		o.senders++
+		o.total.Requests += row.Requests
+		o.total.WouldRefuse += row.WouldRefuse
+		o.total.Peak = max(o.total.Peak, row.Peak)
+		if row.WouldRefuse > 0 {
+			o.Rows = append(o.Rows, row.Refused)
+		}
+	}
+
+	slices.SortFunc(o.Rows, func(a, b Refused) int {
+		return cmp.Or(cmp.Compare(b.WouldRefuse, a.WouldRefuse), cmp.Compare(a.Name, b.Name), cmp.Compare(a.ProjectID, b.ProjectID))
+	})
+	return o, nil
+}
+
+// sender is a row that may have several counters.
+type sender struct {
+	Refused
+	over counts // the minutes with a refusal
+}
+
+func (t *Trial) rows() map[counter]*sender {
+	rows := map[counter]*sender{}
+	for c, minutes := range t.counters {
+		c.scope = ""
+		if rows[c] == nil {
+			rows[c] = &sender{Refused: Refused{Label: c.Label}}
+		}
+
+		row := rows[c]
+		row.Requests += minutes.sum()
+		row.Peak = max(row.Peak, minutes.highest())
+		for _, minute := range *minutes {
+			if over := int64(minute.n) - t.limit.PerMinute; over > 0 {
+				row.WouldRefuse += over
+				row.over.add(minute.key, over)
+			}
+		}
+		row.MinutesOver = int64(len(row.over))
+	}
+	return rows
+}
+
+// obstacle says why the events can't tell, or returns "". Any answer could then say 0 where the truth is hundreds.
+func (t *Trial) obstacle(source Source) string {
+	switch omits := t.reading.omits(source); {
+	case omits != "":
+		return "A limit can only be tried on all requests. " + omits
+	case t.sampled > 0:
+		return fmt.Sprintf("The history lacks the senders of %s without a credential. %s", quantity(t.sampled, "request"), UseTheLog)
+	case t.hidden > 0:
+		return fmt.Sprintf("In a flood, the client left during %s. Neither the history nor the log files have their senders, so choose another span.",
+			quantity(t.hidden, "request"))
+	case t.reading.withoutPlan > 0:
+		return t.reading.withoutPlanText() + " Choose a later span, or filter by project."
+	}
+	return ""
+}
+
+func (t *Trial) lacks(source Source) []string {
+	all := slices.Clone(source.Losses)
+	addFor := func(requests int64, format string) {
+		if requests > 0 {
+			all = append(all, fmt.Sprintf(format, quantity(requests, "request")))
+		}
+	}
+
+	addFor(t.refused, "Not counted, because only the summaries of floods have them: %s that got 429. The limit may refuse that many more.")
+	addFor(t.late, "Counted up to 10 s late, because only the summaries of floods have them: %s whose client left.")
+	addFor(t.overflow, "Not counted, because there are too many senders: %s. Add a filter, or choose a shorter span.")
+	return all
+}
+
+// Totals says in two sentences how many requests the limit would have refused, and how high it would have to be.
+func (o *Outcome) Totals(now time.Time) string {
+	sender := o.Limit.Sender()
+	if o.total.Requests == 0 {
+		return fmt.Sprintf("No requests found that %s counts.", o.Limit.Field)
+	}
+
+	return fmt.Sprintf("%s would have refused %s of %s %s, and hit %s of %s. The highest peak was %s a minute.",
+		o.Limit, numbertext.Count(o.total.WouldRefuse), quantity(o.total.Requests, "request"), spanText(o.first, o.last, now),
+		numbertext.Count(int64(len(o.Rows))), quantity(o.senders, sender), numbertext.Count(o.total.Peak))
+}
