@@ -13,7 +13,7 @@ import (
 )
 
 // previousRelease is the commit whose gateways may share a store with this one.
-const previousRelease = "9e0145a1"
+const previousRelease = "a5b2e2d1"
 
 // startPrevious is start for a gateway of the previous release.
 func startPrevious(t testing.TB, given settings) *gateway {
