@@ -17,6 +17,8 @@ import (
 	"github.com/project-locks/gateway/internal/setup/password"
 )
 
+const defaultAdminAddress = "127.0.0.1:9090"
+
 // adminRoute is a JSON route of the admin listener, with the time that a command waits for it.
 type adminRoute struct {
 	path    string
@@ -46,7 +48,7 @@ func addAdminFlags(flags *flag.FlagSet) *adminFlags {
 
 // url returns the listener's URL, with the password.
 func (f *adminFlags) url(environ map[string]string) (*url.URL, error) {
-	return adminURL(cmp.Or(f.address, input.Clean(environ["GATEWAY_ADMIN_ADDR"]), "127.0.0.1:9090"),
+	return adminURL(cmp.Or(f.address, input.Clean(environ["GATEWAY_ADMIN_ADDR"]), defaultAdminAddress),
 		cmp.Or(f.passwordFile, input.Clean(environ["GATEWAY_ADMIN_PASSWORD_FILE"])))
 }
 

@@ -38,6 +38,7 @@ func (p process) commands() []cli.Command {
 
 		{Name: "serve", Run: p.serve, Does: "serve with the settings from the environment"},
 		{Name: "check", Run: p.check, Does: "check the settings, and the connections to the store, the registry and the upstream"},
+		{Name: "health", Run: p.health, Does: "fail unless this gateway is ready to forward; for a container's health check"},
 		{Name: "policy check", Args: "FILE", Run: p.policyCheck, Does: "check a policy file before you roll it out"},
 		{Name: "policy explain", Args: "FILE", Run: p.policyExplain, Does: "show a path's route and authorization, and a project's limits"},
 		{Name: "policy schema", Run: p.policySchema, Does: "print the JSON Schema of a policy file, for your editor"},

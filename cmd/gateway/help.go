@@ -92,6 +92,10 @@ var commandHelp = map[string]cli.Help{
 	"usage":       {Example: "gateway usage --month last --csv", Reads: adminVariables},
 	"serve":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway serve", Reads: serveVariables},
 	"check":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret gateway check --strict", Reads: serverVariables},
+	"health": {
+		Example: "GATEWAY_ADMIN_ADDR=:9090 gateway health",
+		Reads:   []cli.Variable{{Name: "GATEWAY_ADMIN_ADDR", Meaning: "admin listener of this gateway, as HOST:PORT"}},
+	},
 
 	"project add":     {Example: "ACME=$(gateway project add acme plan=free)", Reads: managerVariables},
 	"project set":     {Example: "gateway project set acme plan=pro requests_per_minute=5000 requests_per_day=", Reads: managerVariables},

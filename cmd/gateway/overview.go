@@ -29,7 +29,7 @@ Monitor, through any gateway's admin listener:
   key list                     the API keys that gateways have seen
 
 Run a gateway, with its settings (see docs/configuration.md):
-  serve, check                 start it; check its settings and connections
+  serve, check, health         start it; check its setup; ask if it's ready
   policy check|explain|schema  check or explain a policy; print its schema
   key create|inspect           sign an API key; show what a key allows
   store copy                   migrate or back up leases and usage

@@ -20,12 +20,34 @@ var ErrPassword = errors.New("the admin password is missing or wrong")
 // Get requests a URL of an admin listener, and decodes the JSON response into result. The URL may contain a password,
 // which errors never show.
 func Get(ctx context.Context, target *url.URL, result any) (http.Header, error) {
+	return get(ctx, http.DefaultClient, target, result)
+}
+
+// CheckHealth returns an error unless a health check of an admin listener passes. It uses no HTTP proxy and follows no
+// redirect, because the response has to come from that very listener.
+func CheckHealth(ctx context.Context, target *url.URL) error {
+	direct := &http.Client{
+		Transport:     &http.Transport{DisableKeepAlives: true},
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}
+
+	var health struct{ Status string }
+	if _, err := get(ctx, direct, target, &health); err != nil {
+		return err
+	}
+	if health.Status != "ok" {
+		return errUnexpected(http.StatusOK)
+	}
+	return nil
+}
+
+func get(ctx context.Context, client *http.Client, target *url.URL, result any) (http.Header, error) {
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, target.String(), nil)
 	if err != nil {
 		return nil, httperr.Redact(err)
 	}
 
-	response, err := http.DefaultClient.Do(request)
+	response, err := client.Do(request)
 	if err != nil {
 		return nil, fmt.Errorf("can't reach the admin listener: %w", httperr.Redact(err))
 	}
@@ -44,7 +66,11 @@ func decode(response *http.Response, result any) error {
 	case response.StatusCode != http.StatusOK && body.Decode(&refusal) == nil && refusal.Error != "":
 		return errors.New(refusal.Error)
 	case response.StatusCode != http.StatusOK || body.Decode(result) != nil:
-		return fmt.Errorf("the response (status %d) isn't the expected JSON; check that this is the admin listener", response.StatusCode)
+		return errUnexpected(response.StatusCode)
 	}
 	return nil
+}
+
+func errUnexpected(status int) error {
+	return fmt.Errorf("the response (status %d) isn't the expected JSON; check that this is the admin listener", status)
 }
