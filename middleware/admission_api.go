@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -25,15 +26,14 @@ var errSuspendedStream = Forbidden("This project is suspended, so it can't open 
 // with cors, only its origin is checked, and it has to be answered instead of forwarded.
 func (a *Admission) Admit(c *fasthttp.RequestCtx, r *Record, route policy.Route) error {
 	r.ballot.isExempt = route.NoAlarm
-
-	if route.CORS.Value != nil && !r.Has.Fence && browser.AsksPermission(&c.Request.Header) {
-		return checkOrigin(c, r, route.CORS.Value)
-	}
-
 	perAddress := addressLimit{route: route.IPRequestsPerMinute.From, perMinute: route.IPRequestsPerMinute.Value}
-	takesPreflights := route.Preflight == policy.PreflightForward && route.Auth != policy.AuthDeny
-	if takesPreflights && !r.Has.Fence && browser.IsPreflight(&c.Request.Header) { // browsers send preflights without a credential
+
+	switch preflight.KindOf(&c.Request.Header, r.Has.Fence).At(&route) {
+	case preflight.Answer:
+		return checkOrigin(c, r, route.CORS.Value)
+	case preflight.Forward:
 		return a.countPreflight(c, r, perAddress)
+	case preflight.Check:
 	}
 
 	if err := a.Identify(c, r, route); err != nil {

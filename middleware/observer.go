@@ -115,7 +115,7 @@ func (o Observer) begin(c *fasthttp.RequestCtx) *Record {
 	has, ambiguity := inspect(&c.Request.Header)
 	r := o.newRecord(c, has)
 	r.ambiguity = ambiguity
-	r.ballot.begin(o.Admission, &c.Request.Header)
+	r.ballot.begin(o.Admission, &c.Request.Header, has)
 
 	if o.Tracing != nil {
 		r.Context, r.span = o.Tracing.Request(traceHeaders{&c.Request.Header}, r.Method)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
@@ -36,10 +37,10 @@ func (a *Admission) watch() *traffic.Watch {
 }
 
 // begin reads what is needed of the headers. Later, an upload may be adding trailers to them.
-func (b *ballot) begin(a *Admission, header *fasthttp.RequestHeader) {
+func (b *ballot) begin(a *Admission, header *fasthttp.RequestHeader, has Headers) {
 	b.watch = a.watch()
 	b.admission = a
-	b.isPreflight = header.IsOptions() && len(header.Peek(fasthttp.HeaderAccessControlRequestMethod)) > 0
+	b.isPreflight = preflight.KindOf(header, has.Fence) != preflight.None
 }
 
 // setCaller notes the owner of a valid credential.

@@ -201,7 +201,7 @@ func TestStatus_NotesARequestWithoutAllocating(t *testing.T) {
 			allocations := testing.AllocsPerRun(100, func() {
 				*r = finished
 				r.Operation = telemetry.Forward
-				r.ballot.begin(w.observer.Load().Admission, &c.Request.Header)
+				r.ballot.begin(w.observer.Load().Admission, &c.Request.Header, Headers{})
 				r.noteForStatus(c)
 			})
 			if allocations > 0 {

@@ -111,7 +111,7 @@ func (w *watched) forward(c *fasthttp.RequestCtx, a *Admission, respond api) err
 	}
 
 	r.Route = route.Prefix
-	if err := a.Admit(c, r, route.Route); err != nil {
+	if err := a.Admit(c, r, route.Effective); err != nil {
 		return err
 	}
 

@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -30,8 +31,7 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 	}
 
 	if answering := routes.answeringRoute(&c.Request.Header, r); answering != nil {
-		r.Route = answering.Prefix
-		return answering, p.admission.Admit(c, r, answering.Route.Route)
+		return answering, p.admitAt(c, r, answering)
 	}
 
 	request := routes.describe(&c.Request.Header, r)
@@ -39,13 +39,18 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 	if err != nil {
 		return nil, err
 	}
-	r.Route = route.Prefix
 
-	err = p.admission.Admit(c, r, route.Route.Route)
+	err = p.admitAt(c, r, route)
 	if err != nil && request.IsWebSocket {
 		err = p.explainWebSocket(c, routes, err)
 	}
 	return route, err
+}
+
+// admitAt decides whether a route admits the request.
+func (p *Proxy) admitAt(c *fasthttp.RequestCtx, r *middleware.Record, route *route) error {
+	r.Route = route.Prefix
+	return p.admission.Admit(c, r, route.Effective)
 }
 
 // explainWebSocket adds the reason to the refusal of a WebSocket whose caller a pattern for GET would have admitted.
@@ -57,8 +62,8 @@ func (p *Proxy) explainWebSocket(c *fasthttp.RequestCtx, routes *routes, refusal
 		return refusal
 	}
 
-	get, err := routes.table.Find(pathOf(&c.Request.Header))
-	if err != nil || !get.HasMethod() || p.admission.Identify(c, r, get.Route) != nil {
+	get, err := routes.table.Find(routing.PathOf(&c.Request.Header))
+	if err != nil || !get.HasMethod() || p.admission.Identify(c, r, get.Effective) != nil {
 		return refusal
 	}
 	r.Caller = middleware.Caller{} // Identify has set it, but the request stays refused
@@ -77,12 +82,6 @@ func checkTarget(header *fasthttp.RequestHeader) error {
 		return middleware.Invalid("The Host header is not a host name with an optional port.")
 	}
 	return nil
-}
-
-// pathOf returns the request's path. That shares the request's memory, so it's valid only as long as the request is.
-func pathOf(header *fasthttp.RequestHeader) string {
-	path, _, _ := strings.Cut(utils.UnsafeString(header.RequestURI()), "?")
-	return path
 }
 
 // isHost reports whether host is a host name or an address, with an optional port. It also accepts "", which HTTP/1.0

@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -21,17 +22,14 @@ const preflightSeconds = "600"
 // answeringRoute returns the route with cors that answers a preflight, or nil for any other request. It needn't be able to
 // forward the path, so that a page gets to see why its request is refused.
 func (rs *routes) answeringRoute(header *fasthttp.RequestHeader, r *middleware.Record) *route {
-	if !asksPermission(header, r) {
+	kind := preflight.KindOf(header, r.Has.Fence)
+	if kind == preflight.None { // saves most requests the search for a route
 		return nil
 	}
-	if plain := rs.covering(header); plain.CORS.Value != nil {
+	if plain := rs.covering(header); kind.At(&plain.Effective) == preflight.Answer {
 		return plain
 	}
 	return nil
-}
-
-func asksPermission(header *fasthttp.RequestHeader, r *middleware.Record) bool {
-	return !r.Has.Fence && browser.AsksPermission(header)
 }
 
 // answerPreflight allows the method and the headers that an admitted preflight asks for.

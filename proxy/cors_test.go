@@ -68,3 +68,14 @@ func TestCORS_GatewayDecides(t *testing.T) {
 		}
 	}
 }
+
+func TestCORS_RequestWithAFenceIsNoPreflight(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startNamed(t, "api"))
+	g.setPolicy(`routes: {/: {auth: service_role, cors: {origins: "*"}}, /closed: {auth: deny}}`)
+
+	for request, want := range map[string]string{"OPTIONS /a": "401", "OPTIONS /closed": "403"} {
+		text := requestText(request, "Origin: https://a.example", "Access-Control-Request-Method: PUT", "X-Volcano-Fence: job=1")
+		g.do(text).want(t, request+" with a fence", want)
+	}
+}

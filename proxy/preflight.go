@@ -6,13 +6,13 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/browser"
+	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/middleware"
 )
 
-// isPreflight reports whether a request is a CORS preflight. No browser sends a fence with one.
-func isPreflight(header *fasthttp.RequestHeader, r *middleware.Record) bool {
-	return !r.Has.Fence && browser.IsPreflight(header)
+// actionOn returns whether the route answers a request as a preflight, forwards it as one, or checks it as usual.
+func (r *route) actionOn(c *fasthttp.RequestCtx, record *middleware.Record) preflight.Action {
+	return preflight.KindOf(&c.Request.Header, record.Has.Fence).At(&r.Effective)
 }
 
 // isUnverified reports whether the request was admitted without the credential or the method that its route requires. Only

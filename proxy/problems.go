@@ -51,8 +51,8 @@ func (x *exchange) problem(err error) error {
 		return problem
 	}
 
-	switch {
-	case errors.Is(err, fiber.ErrNotFound): // the policy has changed during a wait
+	switch _, isLateCORS := errors.AsType[*lateCORSError](err); {
+	case errors.Is(err, fiber.ErrNotFound), isLateCORS: // the policy has changed during a wait
 		return err
 	case errors.Is(err, errUnsent) && !x.begun:
 		return upstreamUnavailable("The upstream can't be reached; the request was not sent. Try again.", err)

@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -12,6 +13,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/internal/wait"
@@ -75,6 +77,11 @@ type continuedKey struct{}
 // Handle forwards one request.
 func (p *Proxy) Handle(c *fasthttp.RequestCtx) error {
 	route, err := p.forward(c)
+	if late, ok := errors.AsType[*lateCORSError](err); ok {
+		route = late.route
+		err = p.answerLate(c, route)
+	}
+
 	switch {
 	case err == nil:
 	case route == nil:
@@ -105,8 +112,8 @@ func (p *Proxy) forward(c *fasthttp.RequestCtx) (*route, error) {
 		return route, err
 	}
 
-	if cors := route.CORS.Value; cors != nil && asksPermission(&c.Request.Header, r) {
-		answerPreflight(c, cors)
+	if route.actionOn(c, r) == preflight.Answer {
+		answerPreflight(c, route.CORS.Value)
 		return route, nil
 	}
 

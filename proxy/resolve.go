@@ -16,7 +16,7 @@ func Resolve(settings configs.Settings, path string) (route policy.Route, atUpst
 		return route, "", pathProblem(err)
 	}
 	if found.Auth == policy.AuthDeny {
-		return found.Given, "", middleware.PermitRoute(&middleware.Caller{}, &found.Route)
+		return found.Given, "", middleware.PermitRoute(&middleware.Caller{}, &found.Effective)
 	}
 	return found.Given, string(found.AppendTarget(nil, []byte(path))), nil
 }

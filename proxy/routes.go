@@ -8,7 +8,6 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -58,19 +57,12 @@ var (
 		"Send the real method in upper case, without an override, and spell the path exactly.")
 )
 
-// describe returns what decides the route of a request. Its path shares the request's memory.
+// describe returns what decides the route of a request. It shares the request's memory.
 func (rs *routes) describe(header *fasthttp.RequestHeader, r *middleware.Record) routing.Request {
-	q := routing.Request{Method: r.Method, Path: pathOf(header)}
-	if !rs.table.HasPatterns() {
-		return q
+	if !rs.table.HasPatterns() { // only the path matters, so don't search the headers
+		return routing.Request{Method: r.Method, Path: routing.PathOf(header)}
 	}
-
-	q.Overrides = browser.OverridesMethod(header)
-	q.IsWebSocket = r.Has.Upgrade && browser.WantsWebSocket(header)
-	if isPreflight(header, r) {
-		q.PreflightFor = string(header.Peek(fiber.HeaderAccessControlRequestMethod))
-	}
-	return q
+	return routing.Describe(header, routing.Has{Fence: r.Has.Fence, Upgrade: r.Has.Upgrade})
 }
 
 // find returns the route of a request, or the error for the client.
@@ -84,7 +76,7 @@ func (rs *routes) find(q routing.Request) (*route, error) {
 
 // covering returns the plain route that a request's path spells, even if the request is refused.
 func (rs *routes) covering(header *fasthttp.RequestHeader) *route {
-	return &rs.all[rs.table.Covering(pathOf(header)).Index]
+	return &rs.all[rs.table.Covering(routing.PathOf(header)).Index]
 }
 
 // pathProblem returns the response to a path that the table refuses.

@@ -3,7 +3,9 @@ package proxy
 import (
 	"time"
 
-	"github.com/project-locks/gateway/configs/policy"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/internal/edge/socket"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -15,8 +17,23 @@ const longWait = 2 * minPoll
 var errCallerChanged = middleware.Unauthorized("Not accepted: the credential or its route changed while the request waited; " +
 	"the request was not sent. Try again.")
 
+// lateCORSError ends the exchange of a preflight whose route got cors while it waited. The client never sees it.
+type lateCORSError struct{ route *route }
+
+func (*lateCORSError) Error() string { return "the gateway now answers this preflight itself" }
+
+// answerLate treats a preflight that has waited like a new one, on a route with cors.
+func (p *Proxy) answerLate(c *fasthttp.RequestCtx, answering *route) error {
+	if err := p.admitAt(c, middleware.RecordOf(c), answering); err != nil {
+		return err
+	}
+
+	answerPreflight(c, answering.CORS.Value)
+	return nil
+}
+
 // catchUp applies what has changed while the exchange waited for its slots: the client may have left, the caller may
-// have lost its access, and the route may have other instances.
+// have lost its access, and the route may have cors or other instances.
 func (x *exchange) catchUp() error {
 	if x.leftWhileWaiting() {
 		x.cancel(errClientLeft)
@@ -24,6 +41,10 @@ func (x *exchange) catchUp() error {
 	}
 
 	routes := x.proxy.routes()
+	if answering := routes.answeringRoute(&x.client.Request.Header, x.record); answering != nil {
+		return &lateCORSError{answering}
+	}
+
 	current, err := routes.find(routes.describe(&x.client.Request.Header, x.record))
 	if err != nil {
 		return err
@@ -32,7 +53,7 @@ func (x *exchange) catchUp() error {
 		return err
 	}
 
-	if err := middleware.PermitBody(int64(x.client.Request.Header.ContentLength()), &current.Route.Route); err != nil {
+	if err := middleware.PermitBody(int64(x.client.Request.Header.ContentLength()), &current.Effective); err != nil {
 		return err
 	}
 
@@ -54,14 +75,13 @@ func (x *exchange) hasJustClosed() bool {
 // recheckCaller returns the error that a new request would get, if the caller has lost its access during the wait. As
 // with an answer in progress, an expiry or a partial suspension doesn't count.
 func (x *exchange) recheckCaller(current *route) error {
-	takesPreflights := current.Preflight == policy.PreflightForward && current.Forwards()
 	isAnonymous := x.record.Caller.Kind == ""
-	if takesPreflights && isAnonymous && isPreflight(&x.client.Request.Header, x.record) { // a preflight needs no credential
+	if isAnonymous && current.actionOn(x.client, x.record) == preflight.Forward {
 		return nil
 	}
 
 	admission, r := x.proxy.admission, x.record
-	if reason, mayFinish := admission.RecheckResponse(r)(current.Route.Route); reason == "" || mayFinish {
+	if reason, mayFinish := admission.RecheckResponse(r)(current.Effective); reason == "" || mayFinish {
 		return nil
 	}
 
@@ -69,7 +89,7 @@ func (x *exchange) recheckCaller(current *route) error {
 	// identity, unless that isn't the one that the request was counted for.
 	counted := r.Caller.Principal
 	r.Caller = middleware.Caller{}
-	if err := admission.Identify(x.client, r, current.Route.Route); err != nil {
+	if err := admission.Identify(x.client, r, current.Effective); err != nil {
 		return err
 	}
 	if r.Caller.Kind != counted.Kind || r.Caller.Project != counted.Project {

@@ -47,3 +47,35 @@ func TestAfterAWait_PreflightWithAKeyIsCheckedAgain(t *testing.T) {
 	g.free()
 	waiter.read(http.MethodOptions).want(t, "a preflight whose key was revoked while it waited", "401")
 }
+
+func TestAfterAWait_PreflightIsAnsweredIfItsRouteGotCORS(t *testing.T) {
+	t.Parallel()
+	g := startBusyGateway(t, serveEvents, withCapacityOfOne)
+	const listed = "https://a.example"
+	cases := []struct{ path, origin, status, allowed string }{
+		{"/a", listed, "204", listed},
+		{"/a", "https://b.example", "403", ""},
+		{"/open", listed, "204", listed},
+		{"/closed", listed, "204", listed},
+		{"/Closed", listed, "204", listed},
+	}
+
+	var waiters []*client
+	for _, c := range cases {
+		waiters = append(waiters, g.queue(requestText("OPTIONS "+c.path, "Origin: "+c.origin, "Access-Control-Request-Method: PUT")))
+	}
+	g.setPolicy("routes: {/: {auth: required, cors: {origins: %q}}, /open: {auth: off}, /closed: {auth: deny}}", listed)
+	g.free()
+
+	for i, c := range cases {
+		what := "a preflight for " + c.path + " from " + c.origin
+		r := waiters[i].read(http.MethodOptions)
+		r.want(t, what, c.status)
+		if got := r.Header.Get("Access-Control-Allow-Origin"); got != c.allowed {
+			t.Errorf("%s allows the origin %q, want %q", what, got, c.allowed)
+		}
+	}
+	if got := g.forwarded.Load(); got != 0 {
+		t.Errorf("the upstream got %d requests, want none", got)
+	}
+}

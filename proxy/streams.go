@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
@@ -47,12 +46,13 @@ func (x *exchange) newStream(w *webSocket) *stream {
 
 // newAnswer returns the stream of a response that the client can't resume. If it's cut off, it doesn't look complete.
 func (x *exchange) newAnswer(grace time.Duration) *stream {
-	// A later policy may have patterns, even if this one has none.
-	header := &x.client.Request.Header
-	request := routing.Request{
-		Method: x.record.Method, Path: strings.Clone(pathOf(header)),
-		Overrides: browser.OverridesMethod(header), IsWebSocket: x.kind == kindWebSocket,
-	}
+	// Describe the request in full, because a later policy may have patterns, even if this one has none.
+	has := x.record.Has
+	request := routing.Describe(&x.client.Request.Header, routing.Has{Fence: has.Fence, Upgrade: has.Upgrade})
+	request.Method = x.record.Method // has memory of its own
+	request.Path = strings.Clone(request.Path)
+	request.PreflightFor = "" // a pattern for that method would admit the request, but not let it read a body
+
 	return &stream{request: request, recheck: x.proxy.admission.RecheckResponse(x.record), grace: grace}
 }
 
@@ -97,7 +97,7 @@ func (s *stream) refusal(current *routes, now time.Time) string {
 		return "path no longer forwarded"
 	}
 
-	reason, mayFinish := s.recheck(s.route.Route.Route)
+	reason, mayFinish := s.recheck(s.route.Effective)
 	if !mayFinish {
 		s.graceFrom = time.Time{}
 		return reason

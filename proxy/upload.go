@@ -127,7 +127,7 @@ func (u *upload) copy() error {
 // connection is reset, because some servers take an orderly close for the end of the body.
 func (u *upload) checkSize(n int) error {
 	u.size += int64(n)
-	err := middleware.PermitBody(u.size, &u.x.route.Route.Route)
+	err := middleware.PermitBody(u.size, &u.x.route.Effective)
 	if err != nil {
 		socket.ResetOnClose(u.x.conn.Conn)
 		u.x.cancel(err)

@@ -60,6 +60,24 @@ projects: {`+devProject.String()+`: {plan: pro}}`)
 	}
 }
 
+func TestPolicyExplain_SaysWhatAPreflightGets(t *testing.T) {
+	const feed = "GET /feed/*: {auth: off}, "
+	for _, c := range [][3]string{ // routes, target, what it says after "A browser's preflight for"
+		{feed + "/: {auth: deny}", "/feed", "GET is forwarded without a credential, by route GET /feed/* (line 1). " +
+			"A browser's preflight for any other method gets 403, by route / (line 1). The rest is for an OPTIONS that isn't a preflight. " +
+			`Path "/feed" is not forwarded: it gets 403`},
+		{feed + "/: {auth: deny, cors: {origins: 'https://a.example'}}", "/feed", "any method gets 204 from the gateway, by the cors of route /, or 403 if"},
+		{"/: {auth: off, cors: {origins: '*'}}, /a: {auth: deny}", "/A", "any method gets 204 from the gateway, by the cors of route /."},
+		{"/: {auth: required}", "/a", "any method is forwarded without a credential, by route /"},
+		{"/: {auth: required}", "/a?_method=PUT", "any method gets 401, by route /"},
+		{"/: {auth: service_role}", "/a", "any method gets 401, by route /"},
+		{"/a: {auth: deny}", "/A", "any method is not forwarded: it gets 400"},
+	} {
+		got := printed(t, nil, "", "policy", "explain", writePolicy(t, "routes: {"+c[0]+"}"), "--path", "OPTIONS "+c[1])
+		wantTexts(t, got, "A browser's preflight for "+c[2])
+	}
+}
+
 func TestPolicy_ShowsWhatAPlanSells(t *testing.T) {
 	file := writePolicy(t, `send_plan: true
 routes:
@@ -91,7 +109,7 @@ func TestPolicyExplain_SaysWhetherACredentialGetsIn(t *testing.T) {
 	}
 	for _, c := range [][3]string{ // credential, path, what it says
 		{key("admin"), "/admin/a", "It gets in, by route /admin in line 2."},
-		{key("locks.manage"), "/admin/a", "It gets 403, by route /admin in line 2. This path needs the permission admin"},
+		{key("locks.manage"), "/admin/a", "The route admits role service_role, with permission admin. It gets 403, by route /admin in line 2. This path needs the permission admin"},
 		{key("locks.manage"), "/orders", "It gets in, by GATEWAY_PROXY_AUTH. Project " + devProject.String()},
 		{key("locks.manage"), "/locks/a", "It gets in."},
 		{key("admin"), "/locks/a", "It gets 403."},

@@ -84,7 +84,7 @@ func (s *sender) atRoute(r *routing.Route) string {
 	if s.Denied && s.Kind != auth.Platform && r.Auth != policy.AuthDeny {
 		decider = s.deniedBy()
 	}
-	return verdict(middleware.PermitRoute(&middleware.Caller{Principal: s.Principal, Policy: s.policy}, &r.Route), ", by "+decider)
+	return verdict(middleware.PermitRoute(&middleware.Caller{Principal: s.Principal, Policy: s.policy}, &r.Effective), ", by "+decider)
 }
 
 // deniedBy names the entry that denies the sender's project.

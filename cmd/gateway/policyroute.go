@@ -9,21 +9,22 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/valyala/fasthttp"
 	"golang.org/x/net/http/httpguts"
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // explainPath prints what the gateway does with a request for target. from is nil if no credential was given.
 func (p process) explainPath(table io.Writer, read *policy.Policy, target string, from *sender) error {
-	request, err := parseRequest(target)
+	header, err := parseRequest(target)
 	if err != nil {
 		return err
 	}
+	request := routing.Describe(header, routing.Has{})
 	path := request.Path
 
 	settings, err := p.forwardingSettings(read)
@@ -42,6 +43,11 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 	routes := routing.New(settings, read)
 	if routes.HasPatterns() && strings.HasPrefix(target, "/") {
 		fmt.Fprintln(table, "This is for GET. For another method, write it before the path, as in --path 'POST /orders'.")
+	}
+
+	if header.IsOptions() && !isForLocks(path) {
+		explainPreflights(table, routes, header)
+		fmt.Fprintln(table, "The rest is for an OPTIONS that isn't a preflight.")
 	}
 
 	route, err := routes.Match(&request)
@@ -67,18 +73,22 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 }
 
 // parseRequest reads the value of --path: an optional method, a path, and an optional query.
-func parseRequest(text string) (routing.Request, error) {
+func parseRequest(text string) (*fasthttp.RequestHeader, error) {
 	method, target := http.MethodGet, text
 	if !strings.HasPrefix(text, "/") {
 		method, target, _ = strings.Cut(text, " ")
 	}
 
-	path, query, _ := strings.Cut(strings.TrimSpace(target), "?")
+	target = strings.TrimSpace(target)
 	isMethod := httpguts.ValidHeaderFieldName(method) && method == strings.ToUpper(method)
-	if !strings.HasPrefix(path, "/") || !isMethod {
-		return routing.Request{}, errors.New("--path: must begin with / or with a method in upper case, as in /orders/7 or 'POST /orders'")
+	if !strings.HasPrefix(target, "/") || !isMethod {
+		return nil, errors.New("--path: must begin with / or with a method in upper case, as in /orders/7 or 'POST /orders'")
 	}
-	return routing.Request{Method: method, Path: path, Overrides: browser.HasMethodField([]byte(query))}, nil
+
+	header := &fasthttp.RequestHeader{}
+	header.SetMethod(method)
+	header.SetRequestURI(target)
+	return header, nil
 }
 
 // explainRoute prints a route's fields, each with its value and where that is set. standardUpstream is the value of
@@ -138,7 +148,7 @@ func explainRoute(table io.Writer, route *routing.Route, standardUpstream string
 		rowIf(field.Source != route.Prefix, field.Field, field.Value, "inherited from route "+field.Source)
 	}
 
-	fmt.Fprintf(table, "Admitted: %s.\n", route.Admits())
+	fmt.Fprintf(table, "The route admits %s.\n", route.Admits())
 	switch {
 	case route.Auth == configs.ProxyAuthOff:
 		fmt.Fprintln(table, "No project's limit applies to this path: without authentication, requests have no project.")

@@ -17,7 +17,7 @@ import (
 
 // WantsWebSocket reports whether the request asks for an upgrade to WebSocket, and to no other protocol.
 func WantsWebSocket(h *fasthttp.RequestHeader) bool {
-	return h.IsHTTP11() && !hasBody(h) && strings.EqualFold(clientconn.JoinHeader(h, fasthttp.HeaderUpgrade), "websocket") &&
+	return h.IsHTTP11() && !HasBody(h) && strings.EqualFold(clientconn.JoinHeader(h, fasthttp.HeaderUpgrade), "websocket") &&
 		httpguts.HeaderValuesContainsToken([]string{clientconn.JoinHeader(h, fasthttp.HeaderConnection)}, fasthttp.HeaderUpgrade)
 }
 
@@ -40,7 +40,7 @@ func IsEventStream(mediaType []byte) bool {
 // QueryCredential returns the credential in the query of a WebSocket or EventSource request. It returns nil for all
 // other requests. It also returns nil if the parameter has different values, because the API might read the other one.
 func QueryCredential(h *fasthttp.RequestHeader) []byte {
-	mayHaveOne := bytes.IndexByte(h.RequestURI(), '?') >= 0 && h.IsGet() && !hasBody(h) && (WantsEventStream(h) || WantsWebSocket(h))
+	mayHaveOne := bytes.IndexByte(h.RequestURI(), '?') >= 0 && h.IsGet() && !HasBody(h) && (WantsEventStream(h) || WantsWebSocket(h))
 	if !mayHaveOne || OverridesMethod(h) {
 		return nil
 	}
@@ -54,16 +54,6 @@ func QueryCredential(h *fasthttp.RequestHeader) []byte {
 		return nil
 	}
 	return []byte(values[0])
-}
-
-// AsksPermission reports whether a request is a CORS preflight.
-func AsksPermission(h *fasthttp.RequestHeader) bool {
-	return h.IsOptions() && len(h.Peek(fasthttp.HeaderOrigin)) > 0 && len(h.Peek(fasthttp.HeaderAccessControlRequestMethod)) > 0 && !hasBody(h)
-}
-
-// IsPreflight reports whether a request is a CORS preflight that the API can't mistake for another kind of request.
-func IsPreflight(h *fasthttp.RequestHeader) bool {
-	return AsksPermission(h) && !OverridesMethod(h) && !WantsWebSocket(h)
 }
 
 // exposed lists the headers of the gateway's errors that a browser hides from a page unless they are exposed.
@@ -105,7 +95,8 @@ func allow(to *fasthttp.ResponseHeader, origin string) {
 	}
 }
 
-func hasBody(h *fasthttp.RequestHeader) bool {
+// HasBody reports whether a request announces a body.
+func HasBody(h *fasthttp.RequestHeader) bool {
 	return h.ContentLength() > 0 || h.ContentLength() == -1 // -1 means a chunked body
 }
 

@@ -25,11 +25,11 @@ func OverridesMethod(h *fasthttp.RequestHeader) bool {
 	}
 
 	_, query, _ := bytes.Cut(h.RequestURI(), []byte("?"))
-	return HasMethodField(query)
+	return hasMethodField(query)
 }
 
-// HasMethodField reports whether a framework might find the parameter _method in a query.
-func HasMethodField(query []byte) bool {
+// hasMethodField reports whether a framework might find the parameter _method in a query.
+func hasMethodField(query []byte) bool {
 	var buffer [64]byte
 	for parameter := range bytes.FieldsFuncSeq(query, func(r rune) bool { return r == '&' || r == ';' }) {
 		name, _, _ := bytes.Cut(parameter, []byte("="))

@@ -39,14 +39,14 @@ func (all *areas) opens(r *Route) bool {
 	return slices.ContainsFunc(*all, func(a area) bool { return a.via.Stripped == "" && !r.access.exceeds(a.route.access) })
 }
 
-// placement is where a route's paths begin at one of its hosts.
-type placement struct {
-	host *Tree[areas] // the root of the host's tree
-	here *Tree[areas] // the node at which the route's paths begin
+// hostNode is where a route's area begins in the tree of one of its hosts.
+type hostNode struct {
+	root *Tree[areas]
+	here *Tree[areas]
 }
 
-// place finds where the paths of each forwarding route begin at its hosts. It fills in Route.places and Route.closedBy.
-func (t *Table) place() {
+// findAreas finds the area of each forwarding route at its hosts. It fills in Route.nodes and Route.closedBy.
+func (t *Table) findAreas() {
 	forwarding := map[*Route][]*Route{} // keyed by their base routes
 	for _, r := range t.routes {
 		if r.Forwards() {
@@ -61,24 +61,24 @@ func (t *Table) place() {
 				continue
 			}
 			for _, r := range forwarding[a.route] {
-				r.settle(placement{host, host.Below(a.path)})
+				r.addNode(hostNode{host, host.Below(a.path)})
 			}
 		}
 	}
 }
 
-// settle adds a placement to the route. If stripping the prefix turns all the route's paths into those of a stricter
+// addNode adds a node to the route. If stripping the prefix turns all the route's paths into those of a stricter
 // route, it closes the route. The route stays open if another one, which strips nothing, admits the same callers to
 // those paths anyway.
-func (r *Route) settle(p placement) {
-	r.places = append(r.places, p)
+func (r *Route) addNode(n hostNode) {
+	r.nodes = append(r.nodes, n)
 	if r.Stripped == "" || r.closedBy != nil {
 		return
 	}
 
 	// A pattern is an exception to its base route, whose area may stand for that of another route with strip_prefix. If
 	// that one forwards anything there, Check rejects the policy.
-	others := *p.here.value
+	others := *n.here.value
 	if r.IsPattern() {
 		others = slices.DeleteFunc(slices.Clone(others), func(a area) bool { return a.route == r.Base || a.via.Stripped != "" })
 	}
@@ -94,7 +94,7 @@ func (r *Route) mightReachStricter(rest string) bool {
 		return true
 	}
 	isStricter := func(all *areas) bool { return all.refusing(r) != nil }
-	return slices.ContainsFunc(r.places, func(p placement) bool { return p.here.mightReach(rest, isStricter) })
+	return slices.ContainsFunc(r.nodes, func(n hostNode) bool { return n.here.mightReach(rest, isStricter) })
 }
 
 // treeOf arranges the areas of one host by their paths, and leaves out equivalent ones.

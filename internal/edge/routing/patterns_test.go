@@ -66,6 +66,12 @@ func TestPatterns_FindTheRouteOfARequest(t *testing.T) {
 			"GET /files/a%2Fb;c//.d": "GET /files/*", "GET /files/../x": "400 /", "GET /c/7%2F8": "GET /c/{x}/*", "GET /Files": "/",
 			"GET /files/" + strings.Repeat("a%2F", 3000): "GET /files/*", "GET /c/" + strings.Repeat("a%2F", 3000): "400",
 		},
+		"/: {auth: off}; /{x}/admin/*: {auth: deny}": {"GET /a/adm%C4%B1n": "400 /{x}/admin/*"}, // ı has two bytes, and folds to i
+
+		// The example in doc.go.
+		"/: {auth: service_role}; /health: {auth: off}; GET /posts/*: {auth: off}; GET /posts/drafts/*: {auth: service_role}": {
+			"GET /posts/drafts.json": "400 GET /posts/drafts/*", "GET /health/../posts": "400",
+		},
 
 		// Readings of a method.
 		"/: {auth: required, IGNORES}; GET /a/*: {auth: off}; POST /users: {auth: off}; GET /staff/*: {auth: service_role}": {
@@ -76,6 +82,10 @@ func TestPatterns_FindTheRouteOfARequest(t *testing.T) {
 		},
 		"/: {auth: required}; DELETE /a/*: {auth: deny}":          {"POST /a": "400 DELETE /a/*", "POST /b": "/", "PUT /a": "/"},
 		"/: {auth: deny, preflight: refuse}; GET /a: {auth: off}": {"OPTIONS /a GET": "/"},
+
+		// Preflights.
+		"/: {auth: required}; /a/{x}/*: {auth: required, preflight: refuse}": {"OPTIONS /A/7 GET": "400 /a/{x}/*", "GET /A/7": "/"},
+		"/: {auth: required, preflight: forward}; DELETE /a/*: {auth: deny}": {"OPTIONS /a DELETE": "/"},
 
 		// Limits per address.
 		"/: {auth: optional, ip_requests_per_minute: 10}; POST /login: {auth: off, ip_requests_per_minute: 10}; POST /b: {auth: off}": {

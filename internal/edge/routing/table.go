@@ -9,6 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/edge/upstream"
 )
@@ -20,10 +21,12 @@ var (
 	ErrOtherRoute = errors.New("at the upstream, the path belongs to a route with a stricter check")
 )
 
-// Route is a route of the policy, with defaults from the settings filled in. The default route has no prefix, and gets
-// the requests that match no other.
+// Effective has the fields that apply to a route: its own, those of its base route, and the defaults from the settings.
+type Effective = policy.Route
+
+// Route is a route of the table. The default route has no prefix, and gets the requests that match no other.
 type Route struct {
-	policy.Route
+	Effective
 
 	Given    policy.Route // the route as written in the policy; zero for the default route
 	Base     *Route       // the plain route that says where its requests go: the route itself, unless it's a pattern
@@ -34,8 +37,8 @@ type Route struct {
 	key      routekey.Key
 	alone    *patternTree // a node with only this plain route, so that it can be compared with patterns
 	access   *access
-	places   []placement // one for each of its hosts; empty if it forwards nothing
-	closedBy *area       // if not nil, all its paths belong to this stricter route at the upstream, and are refused
+	nodes    []hostNode // one for each of its hosts; empty if it forwards nothing
+	closedBy *area      // if not nil, all its paths belong to this stricter route at the upstream, and are refused
 }
 
 // Table has the routes that result from the settings and one version of the policy. It never changes.
@@ -58,7 +61,7 @@ func New(settings configs.Settings, from *policy.Policy) *Table {
 
 	t := &Table{hasRegistry: settings.Registry.Scheme != ""}
 	for i, g := range given {
-		r := &Route{Route: g, Given: g, Index: i, key: routekey.Of(g.Prefix)}
+		r := &Route{Effective: g, Given: g, Index: i, key: routekey.Of(g.Prefix)}
 		t.routes = append(t.routes, r)
 		if !r.IsPattern() {
 			r.Base = r
@@ -80,7 +83,7 @@ func New(settings configs.Settings, from *policy.Policy) *Table {
 		r.fillIn(&settings, known)
 	}
 
-	t.place()
+	t.findAreas()
 	return t
 }
 
@@ -113,14 +116,14 @@ func (r *Route) fillIn(settings *configs.Settings, known accesses) {
 
 	// Only browsers send preflights, so a route that admits no browser refuses them by default. With cors, the
 	// gateway answers them itself.
-	a := accessOf(&r.Route)
+	a := accessOf(&r.Effective)
 	if a.admitsBrowsers() && r.CORS.Value == nil {
 		r.Preflight = cmp.Or(r.Preflight, settings.ProxyPreflight, policy.PreflightForward)
 	} else {
 		r.Preflight = cmp.Or(r.Preflight, policy.PreflightRefuse)
 	}
 
-	a.preflights = !a.everyone && r.Preflight == policy.PreflightForward
+	a.preflights = !a.everyone && r.ForwardsPreflights()
 	a.terms = termsOf(r, a.admitsStrangers())
 	r.access = known.share(a)
 }
@@ -204,6 +207,11 @@ func (r *Route) atUpstream() string { return r.Target.Path + r.matched()[len(r.S
 
 // NeedsCredential reports whether the route refuses a request without a credential, other than a preflight.
 func (r *Route) NeedsCredential() bool { return !r.access.everyone }
+
+// ForwardsPreflights reports whether the route forwards a browser's preflight without checking a credential.
+func (r *Route) ForwardsPreflights() bool {
+	return preflight.Forwardable.At(&r.Effective) == preflight.Forward
+}
 
 // ChecksPreflights reports whether the field preflight makes a difference. A preflight has no credential, and never the
 // method of a pattern.

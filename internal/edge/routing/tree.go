@@ -1,11 +1,3 @@
-// Package routing builds the routes from the settings and a policy, and finds the route of a request.
-//
-// Servers read paths differently: they may ignore case, decode once or more, resolve dots, or drop parameters.
-// The gateway forwards a path as it was sent, so it has to know where any of these readings can lead. When in doubt
-// whether a path can reach a prefix, the package assumes that it can.
-//
-// A request's plain route is found first, and has to be the same in every reading (tree.go). Then the route's patterns
-// are tried. Those may differ between readings, also of the method, as long as none is stricter (request.go).
 package routing
 
 import (

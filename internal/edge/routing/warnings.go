@@ -16,7 +16,7 @@ type Warning struct {
 // warning for each route that offers such a way.
 func (t *Table) Warnings() (all []Warning) {
 	for _, r := range t.routes {
-		if len(r.places) == 0 { // it forwards nothing
+		if len(r.nodes) == 0 { // it forwards nothing
 			continue
 		}
 
@@ -67,13 +67,13 @@ func (t *Table) aboveWarning(r *Route) *Warning {
 // hostWarning warns if a route reaches the paths of a stricter route at one of its hosts. Stricter paths that lie
 // deeper than the route's own prefix need no warning, because Find refuses them.
 func hostWarning(r *Route) *Warning {
-	for _, p := range r.places {
-		if a := p.here.value.refusing(r); a != nil {
+	for _, n := range r.nodes {
+		if a := n.here.value.refusing(r); a != nil {
 			return detour(r, a)
 		}
 
 		// No stricter route begins at the same path of this host, but one may begin at a shorter path.
-		above := p.host.above(r.atUpstream())
+		above := n.root.above(r.atUpstream())
 		if above == nil {
 			continue
 		}

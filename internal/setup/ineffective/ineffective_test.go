@@ -20,6 +20,8 @@ func TestSettings(t *testing.T) {
 		withSecret  = "UPSTREAM_SECRET=only-for-the-api-only-for-the-api"
 		proxied     = api + "TRUSTED_PROXIES=10.0.0.1 TRUSTED_HEADERS="
 		unmentioned = "GATEWAY_TRUSTED_HEADERS: X-Forwarded-%s is missing, but the gateway believes it"
+
+		onlyPreflights = "1: ip_requests_per_minute of route /: counts only CORS preflights"
 	)
 	for _, test := range []struct{ settings, policy, want string }{
 		{"", "{}", ""},
@@ -39,6 +41,9 @@ func TestSettings(t *testing.T) {
 		{api, "routes: {/: {auth: deny, key_header: k}, GET /a: {auth: off, preflight: refuse}}", "1: key_header of route /"},
 		{api, "routes: {/: {auth: off, api_ignores_method_field: true}}", "1: api_ignores_method_field"},
 		{api, "routes: {/: {auth: service_role, ip_requests_per_minute: 1}}", "1: ip_requests_per_minute of route /"},
+		{api, "routes: {/: {auth: {roles: [authenticated]}, ip_requests_per_minute: 1}}", onlyPreflights},
+		{api, "routes: {/: {auth: deny, ip_requests_per_minute: 1}, GET /a: {auth: service_role, preflight: forward}}", onlyPreflights},
+		{api, "routes: {/: {auth: {roles: [authenticated]}, ip_requests_per_minute: 1, cors: {origins: '*'}}}", "1: ip_requests_per_minute of route /"},
 		{api, "routes: {/: {auth: deny, ip_requests_per_minute: 1, max_body: 1B}, /a: {auth: required}}", ""},
 		{api + "PROXY_PREFLIGHT=refuse", "routes: {/: {cors: {origins: '*'}}}", "GATEWAY_PROXY_PREFLIGHT"},
 		{api + "PROXY_AUTH=required", "routes: {/: {cors: {origins: '*'}}, /a: {cors: none}}", ""},
@@ -80,6 +85,7 @@ func TestSettings(t *testing.T) {
 		for i, warning := range names {
 			names[i], _, _ = strings.Cut(warning, ": has no effect")
 			names[i], _, _ = strings.Cut(names[i], ", so ")
+			names[i], _, _ = strings.Cut(names[i], ", because no route")
 			names[i] = strings.TrimPrefix(names[i], path+":")
 		}
 		if got := strings.Join(names, ", "); got != test.want {

@@ -10,21 +10,23 @@ import (
 // inherited warns about a limit that applies neither on the route that sets it, nor on one that inherits it. It takes all
 // routes, and those that forward requests.
 func (f *finder) inherited(all, forwarding []*routing.Route) {
-	// Both are keyed by the route that sets the limit.
+	// All three are keyed by the route that sets the limit.
 	limitsAddresses := map[string]bool{}
+	limitsPreflights := map[string]bool{}
 	limitsBodies := map[string]bool{}
 	for _, r := range forwarding {
 		limitsBodies[r.MaxBody.From] = true
 		if r.AdmitsStrangers() {
 			limitsAddresses[r.IPRequestsPerMinute.From] = true
 		}
+		if r.ForwardsPreflights() {
+			limitsPreflights[r.IPRequestsPerMinute.From] = true
+		}
 	}
 
 	for _, r := range all {
 		if limit := r.IPRequestsPerMinute; limit.Value > 0 && limit.From == r.Prefix && !limitsAddresses[r.Prefix] {
-			f.warnAt(r.Line, limitname.IPPerMinute+" of route "+r.Prefix,
-				"it counts only requests without a credential or with an anon key, and no route with this limit admits those; "+
-					"use requests_per_minute or caller_requests_per_minute")
+			f.addressLimit(r, limitsPreflights[r.Prefix])
 		}
 		if limit := r.MaxBody; limit.Value > 0 && limit.From == r.Prefix && !limitsBodies[r.Prefix] {
 			f.warnAt(r.Line, limitname.MaxBody+" of route "+r.Prefix, "no route with this limit forwards requests; remove it")
@@ -34,4 +36,16 @@ func (f *finder) inherited(all, forwarding []*routing.Route) {
 	if len(forwarding) > 0 && !slices.ContainsFunc(forwarding, func(r *routing.Route) bool { return r.CORS.Value == nil }) {
 		f.variable("every forwarded path has cors, so the gateway answers all preflights", "GATEWAY_PROXY_PREFLIGHT")
 	}
+}
+
+// addressLimit warns about a route's ip_requests_per_minute that counts no requests, or only preflights.
+func (f *finder) addressLimit(r *routing.Route, countsPreflights bool) {
+	const advice = "use requests_per_minute or caller_requests_per_minute"
+	what := limitname.IPPerMinute + " of route " + r.Prefix
+	if countsPreflights {
+		f.warnings = append(f.warnings, f.policy.Warning(r.Line, what, "counts only CORS preflights, because no route with this limit admits "+
+			"other requests without a credential or with an anon key; to limit its callers, "+advice))
+		return
+	}
+	f.warnAt(r.Line, what, "it counts only requests without a credential or with an anon key, and no route with this limit admits those; "+advice)
 }
