@@ -98,6 +98,6 @@ func (by By) value(e *audit.Event) string {
 	return ""
 }
 
-func minuteLabel(minute int32) Label {
-	return Label{Name: time.Unix(int64(minute)*60, 0).UTC().Format(MinuteLayout)}
-}
+func minuteLabel(minute int32) Label { return Label{Name: startOf(minute).Format(MinuteLayout)} }
+
+func startOf(minute int32) time.Time { return time.Unix(int64(minute)*60, 0).UTC() }

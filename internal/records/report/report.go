@@ -135,11 +135,8 @@ func (r *Report) Minutes() (rows []Row) {
 		return nil
 	}
 
-	// Go on to the end of the search, because a silence until now is worth seeing.
-	first, last := minutes[0], minutes[len(minutes)-1]
-	if searched := int32(r.end.Add(-1).Unix() / 60); !r.end.IsZero() && searched-first <= longestFilled { //nolint:gosec // see minuteOf
-		last = max(last, searched)
-	}
+	first := minutes[0]
+	last := r.lastMinute(first, minutes[len(minutes)-1])
 	if int64(last)-int64(first) <= longestFilled {
 		minutes = minutes[:0]
 		for i := range last - first + 1 {
@@ -148,13 +145,26 @@ func (r *Report) Minutes() (rows []Row) {
 	}
 
 	for _, minute := range minutes {
-		row := r.row(minuteLabel(minute), cmp.Or(r.minutes[minute], &tally{}))
-		if r.hasSampled && !r.countsSampled {
-			row.FailedShare = Unknown
-		}
-		rows = append(rows, row)
+		rows = append(rows, r.minuteRow(minute, cmp.Or(r.minutes[minute], &tally{})))
 	}
 	return rows
+}
+
+// lastMinute returns the last minute to show, given the first and the last one with events. It goes on to the end of the
+// search, because a silence until now is worth seeing.
+func (r *Report) lastMinute(first, last int32) int32 {
+	if searched := int32(r.end.Add(-1).Unix() / 60); !r.end.IsZero() && searched-first <= longestFilled { //nolint:gosec // see minuteOf
+		return max(last, searched)
+	}
+	return last
+}
+
+func (r *Report) minuteRow(minute int32, t *tally) Row {
+	row := r.row(minuteLabel(minute), t)
+	if r.hasSampled && !r.countsSampled {
+		row.FailedShare = Unknown
+	}
+	return row
 }
 
 // rowAmongOthers is like row, but leaves out the share of failures if some of the row's requests may be in summaries.
