@@ -57,7 +57,7 @@ func TestConsole_AnswersTheDailyQuestions(t *testing.T) {
 	b.wantText("Yesterday", "This month", "Hours at a limit")
 	b.do(chromedp.Click(`table a[href$="#callers"]`), chromedp.WaitVisible(`#callers a`))
 	b.wantText(greedy, "requests_per_minute was hit", "replace line 4", "requests_per_minute: 40")
-	b.do(chromedp.Click(`h1 .more`), chromedp.WaitVisible(`.filters`))
+	b.do(chromedp.Click(`h1 a[href^="/requests"]`), chromedp.WaitVisible(`.filters`))
 	b.wantText(greedy, "/orders/'&lt;7", "gateway audit --project "+shop.String()+" --all --csv")
 	b.find(victim, `.card`)
 	b.wantText("429", "ada", "refused by requests_per_minute")

@@ -15,6 +15,8 @@ type Chart struct {
 	Bars   []Stack
 	Limit  *GridLine // nil without a limit
 	Note   string    // text about a limit that is too high to draw
+
+	top int64 // value at the top of the axis
 }
 
 // Series is one kind of value in a Chart.
@@ -66,6 +68,7 @@ func newChart(label string, series []Series, columns []Column, limit int64, limi
 	}
 
 	top := roundUp(highest + highest/20) // the axis ends at least 5% above the highest value
+	chart.top = top
 	height := func(n int64) float64 { return 100 * float64(n) / float64(top) }
 	if chart.Limit != nil {
 		chart.Limit.Y = 100 - height(limit)

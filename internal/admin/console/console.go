@@ -1,6 +1,6 @@
 // Package console is the web console on the admin listener. It answers an operator's daily questions: what a
-// customer has used and which limit it has hit, what happened to a request, who holds a lock, whether a job has run,
-// and whether every gateway, upstream and issuer is well.
+// customer has used and which limit it has hit, which endpoint is slow, what happened to a request, who holds a lock,
+// whether a job has run, and whether every gateway, upstream and issuer is well.
 //
 // Every gateway shows the same data. Locks and the current minute's quotas come from the store, past requests from the
 // audit history, and sums from usage. A page says when it shows something that only this gateway knows, and when
@@ -82,6 +82,7 @@ type Console struct {
 	pages map[string]*template.Template
 
 	searching chan struct{} // semaphore that lets one search at a time read all projects
+	reports   *pacer[*answer]
 
 	// These caches keep the refreshes of open pages cheap.
 	list       projectList
@@ -105,7 +106,8 @@ const (
 var sections = map[string]string{
 	"overview": "Overview",
 	"projects": "Projects", "project": "Projects",
-	"locks": "Locks", "lock": "Locks",
+	"traffic": "Traffic",
+	"locks":   "Locks", "lock": "Locks",
 	"jobs": "Jobs", "job": "Jobs",
 	"routes":   "Routes",
 	"gateways": "Gateways",
@@ -118,6 +120,7 @@ var sections = map[string]string{
 func New(config Config) *Console {
 	config.Logger = cmp.Or(config.Logger, slog.Default())
 	c := &Console{Config: config, pages: map[string]*template.Template{}, searching: make(chan struct{}, 1)}
+	c.reports = newPacer[*answer]()
 
 	c.extensions, _ = lru.New[store.LockID, *audit.Entry](cacheSize) // fails only for the size 0
 	c.quotaUse, _ = lru.New[projectMinute, int64](cacheSize)
@@ -150,6 +153,7 @@ func (c *Console) AddRoutes(mux *http.ServeMux) {
 		"GET /projects":                             c.projects,
 		"GET /projects/{project}/jobs/{name}":       c.job,
 		"GET /routes":                               c.routes,
+		"GET /traffic":                              c.traffic,
 		"GET /start":                                c.start,
 
 		// The obvious paths for these pages are taken: /locks belongs to the lock API, and /jobs, /gateways and /audit return JSON.

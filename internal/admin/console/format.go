@@ -13,6 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/mark"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/report"
 )
 
 // functions are the functions that templates can call.
@@ -40,6 +41,9 @@ var functions = template.FuncMap{
 	},
 	"percent": func(x float64) string { return fmt.Sprintf("%.2f%%", x) },
 	"ms":      func(d time.Duration) string { return fmt.Sprintf("%.1f ms", float64(d)/float64(time.Millisecond)) },
+	// duration formats an event's milliseconds as a report does.
+	"duration": func(ms float64) string { return report.MS(ms).String() },
+	"timing":   timingOf,
 
 	// Our template package can't call methods, so they are listed as functions. html/template can, but it makes the linker
 	// keep every exported method of every type, which adds 11 MB to the program.

@@ -3,6 +3,7 @@ package console
 import (
 	"context"
 	"net/http"
+	"slices"
 	"sync"
 	"time"
 
@@ -21,6 +22,8 @@ type overviewData struct {
 	LastDay  Sum
 	Traffic  Chart
 	Fleet    Fleet
+	Forwards bool // false if the gateway serves only locks
+	HasLocks bool // false leaves out the figures for locks
 	MoreRows bool // true if there are more locks than the overview shows
 }
 
@@ -37,12 +40,20 @@ func (c *Console) overview(w http.ResponseWriter, r *http.Request) {
 
 func (c *Console) readOverview(ctx context.Context) overviewData {
 	data := overviewData{Usage: c.usage()}
+	hours := latest(chartHours, hourOf, time.Now())
+
+	var byHour []usage.Row
 	var report status.Report
 	var all sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
 	all.Go(func() { report = c.Status.Read(ctx) })
 	all.Go(func() { data.locksData = c.readLockList(ctx, "", 0) })
-	all.Go(func() { data.readTraffic(ctx) })
+	all.Go(func() {
+		byHour = data.Usage.read(ctx, usage.Query{Since: hours[0].Start, By: usage.ByHour, Total: true})
+	})
 	all.Wait()
+
+	data.Forwards = c.forwards()
+	data.addTraffic(byHour, hours, c.Start != nil)
 
 	data.Notices = report.Notices
 	data.Fleet = Fleet{report.Fleet, c.Alone}
@@ -53,10 +64,21 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 	return data
 }
 
-func (data *overviewData) readTraffic(ctx context.Context) {
-	now := time.Now()
-	hours := latest(chartHours, hourOf, now)
-	rows := data.Usage.read(ctx, usage.Query{Since: hours[0].Start, By: usage.ByHour, Total: true})
-	data.LastDay = data.Usage.shownSum(rows, last24Hours(now))
+// forwards reports whether the gateway may forward requests.
+func (c *Console) forwards() bool { return c.AuditForwarded() != "" }
+
+// addTraffic adds the sums of the hours, and decides whether the page is about locks too. The locks have to be read first.
+func (data *overviewData) addTraffic(rows []usage.Row, hours []Period, isDev bool) {
+	all := sumOf(rows, Period{Start: hours[0].Start, End: hours[len(hours)-1].End})
+	hasAsked := all.LockRequests+all.LockLimited > 0
+	hasSome := data.Held > 0 || len(data.Rows)+len(data.Done) > 0
+	isUnknown := data.Problem != nil || data.ListProblem != nil || data.Unread
+	isNewcomer := isDev && all.Requests == 0 // the empty list of locks leads to the start page
+	data.HasLocks = !data.Forwards || hasAsked || hasSome || isUnknown || isNewcomer
+
+	data.LastDay = data.Usage.shownSum(rows, last24Hours(hours[len(hours)-1].Start))
 	data.Traffic = newChart("Requests of all projects by hour", trafficSeries, trafficColumns(rows, hours), 0, "")
+	if !data.HasLocks {
+		data.Traffic.Series = slices.DeleteFunc(slices.Clone(trafficSeries), func(s Series) bool { return s.Class == "locks" })
+	}
 }

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"net/http"
+	"net/netip"
+	"net/url"
 	"strconv"
 	"strings"
 	"sync"
@@ -12,6 +14,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/endpoint"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
@@ -29,8 +32,8 @@ type searchData struct {
 	Found Found
 }
 
-// search serves the search field and the list of locks. The id of a project or a request opens its page. Any other text
-// finds projects, keys, jobs and locks.
+// search serves the search field and the list of locks. The id of a project or a request opens its page, and a path or an
+// address opens its traffic. Any other text finds projects, keys, jobs and locks.
 func (c *Console) search(w http.ResponseWriter, r *http.Request) {
 	ctx := r.Context()
 	text := strings.TrimSpace(r.FormValue("q"))
@@ -52,6 +55,12 @@ func (c *Console) search(w http.ResponseWriter, r *http.Request) {
 		}
 	}
 
+	// An address can be the name of a lock too.
+	if filter := trafficFilterOf(text); filter != nil && c.forwards() && !r.Form.Has("from") {
+		http.Redirect(w, r, root(r)+view(filter).path(), http.StatusSeeOther) //nolint:gosec // a path of ours with an encoded query
+		return
+	}
+
 	from, _ := strconv.Atoi(r.FormValue("from")) // 0 if it's invalid
 	var data searchData
 	var reads sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
@@ -60,6 +69,29 @@ func (c *Console) search(w http.ResponseWriter, r *http.Request) {
 	reads.Wait()
 
 	c.render(w, r, http.StatusOK, "locks", data)
+}
+
+// trafficFilterOf returns the filter for a path, an endpoint or a client's address, and nil for any other text.
+func trafficFilterOf(text string) url.Values {
+	if _, err := netip.ParseAddr(text); err == nil {
+		return url.Values{"client": {text}}
+	}
+
+	text, _, _ = strings.Cut(text, "?") // events have no query
+	if strings.HasPrefix(text, "/") {
+		start, _, _ := strings.Cut(text, "{")
+		return url.Values{"path": {start}}
+	}
+
+	name, err := endpoint.ParseName(text)
+	method, path, _ := strings.Cut(name, " ")
+	switch {
+	case err != nil || method != strings.ToUpper(method):
+		return nil
+	case strings.Contains(path, "{"):
+		return url.Values{"endpoint": {name}}
+	}
+	return url.Values{"path": {path}} // as an endpoint, a path with an id would match nothing
 }
 
 // pageOf returns the path of the project with this id, or else that of the request. It returns "" for the id of a key,

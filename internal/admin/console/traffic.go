@@ -17,7 +17,7 @@ const (
 	chartDays    = 35
 )
 
-var trafficSeries = []Series{{"used", "forwarded"}, {"failed", "failed"}, {"locks", "lock requests"}, {"refused", "over a limit"}}
+var trafficSeries = []Series{{"used", "forwarded"}, {"failed", "failed at the API"}, {"locks", "lock requests"}, {"refused", "over a limit"}}
 
 // Usage is what one page knows about usage: what it couldn't read, and what the sums lack.
 type Usage struct {

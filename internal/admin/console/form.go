@@ -1,0 +1,99 @@
+package console
+
+import (
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/internal/shell"
+	"github.com/project-locks/gateway/internal/spelling"
+)
+
+// Field is the input for a filter of the audit history.
+type Field struct {
+	Name, Label, Example, Value string
+
+	isRare bool
+}
+
+// filterFields has a field for each of auditlog.Filters, in the order of the forms.
+var filterFields = []Field{
+	{Name: "project", Label: "Project", Example: "name or id"},
+	{Name: "since", Label: "Since", Example: "2h, 04:58, 2026-12-17 14:00"},
+	{Name: "until", Label: "Until", Example: "now"},
+	{Name: "status", Label: "Status", Example: "429 or 5xx"},
+	{Name: "user", Label: "User"},
+	{Name: "key", Label: "Key id"},
+	{Name: "path", Label: "Path starts with", Example: "/orders"},
+	{Name: "lock", Label: "Lock", Example: "report:*"},
+
+	{Name: "endpoint", Label: "Endpoint", Example: "GET /orders/{id}", isRare: true},
+	{Name: "route", Label: "Route", Example: "its name in the policy", isRare: true},
+	{Name: "upstream", Label: "Instance", Example: "10.0.0.9:3000", isRare: true},
+	{Name: "slower_than", Label: "Slower than", Example: "500ms", isRare: true},
+	{Name: "plan", Label: "Plan", isRare: true},
+	{Name: "client", Label: "Client's address", Example: "203.0.113.7", isRare: true},
+	{Name: "operation", Label: "Operation", Example: "forward or acquire", isRare: true},
+	{Name: "request_id", Label: "Request id", isRare: true},
+	{Name: "proxy_request_id", Label: "Load balancer's request id", isRare: true},
+}
+
+// Form is the fields of some filters, with their values.
+type Form struct {
+	Common, Rare []Field
+	HasRare      bool // true if a rare field has a value
+}
+
+// newForm returns the fields of the filters with these names.
+func newForm(names []string, values url.Values) (form Form) {
+	for _, field := range filterFields {
+		field.Value = values.Get(field.Name)
+		switch {
+		case !slices.Contains(names, field.Name):
+		case field.isRare:
+			form.Rare = append(form.Rare, field)
+			form.HasRare = form.HasRare || field.Value != ""
+		default:
+			form.Common = append(form.Common, field)
+		}
+	}
+	return form
+}
+
+// filledIn returns the values with these names that aren't empty, because a browser also sends the empty fields.
+func filledIn(values url.Values, names []string) url.Values {
+	filled := url.Values{}
+	for _, name := range names {
+		if value := strings.TrimSpace(values.Get(name)); value != "" {
+			filled.Set(name, value)
+		}
+	}
+	return filled
+}
+
+// flagsOf returns the filters as a command's arguments, each after a space.
+func flagsOf(filters url.Values) string {
+	var flags strings.Builder
+	for _, field := range filterFields {
+		if !filters.Has(field.Name) {
+			continue
+		}
+		if field.Name != "request_id" {
+			flags.WriteString(" --" + strings.ReplaceAll(field.Name, "_", "-"))
+		}
+
+		// A link can put any text into a filter, and none of it may run when the command is pasted.
+		flags.WriteString(" " + shell.Quote(printable(filters.Get(field.Name))))
+	}
+	return flags.String()
+}
+
+// printable replaces control characters. A terminal would act on them even within quotes, and some reverse the text of a page.
+func printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if spelling.IsPrint(r) {
+			return r
+		}
+		return '?'
+	}, text)
+}

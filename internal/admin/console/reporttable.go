@@ -1,0 +1,210 @@
+package console
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+// ReportTable is the rows of a report or of a trial, as the page shows them.
+type ReportTable struct {
+	Name    string // heading of the first column
+	Headers []Header
+	Rows    []ReportRow
+	Sums    []ReportRow // the rest, and the total
+	More    *Link       // shows more rows, or fewer; nil if the first ones are all
+}
+
+// Header is the heading of a column of figures.
+type Header struct {
+	Name, Hint string
+	Sort       string // path of the page that is sorted by the column; may be empty
+	IsSorted   bool
+}
+
+// ReportRow is a row of a ReportTable. Its paths may be empty.
+type ReportRow struct {
+	Name     string
+	IsCode   bool // true if the name is an endpoint or a route
+	IsRemark bool
+	Project  string // label of the project of a key or a user
+	Cells    []Cell
+
+	Closer, Events, Slowest string // paths
+}
+
+// Cell is a figure of a ReportRow.
+type Cell struct {
+	Label string // name of the column, for a phone
+	Text  string
+	Note  string // follows the text in parentheses
+	Class string
+	Path  string // where the figure leads; may be empty
+	Meter string // width of a bar before the text; may be empty
+}
+
+// reportColumn is a column of figures.
+type reportColumn struct {
+	name, hint string
+	isShown    bool
+	order      report.Order // empty if the rows can't be sorted by it
+	cell       func(r *report.Row) Cell
+}
+
+const failedColumn = "Failed"
+
+func reportColumns(shows report.Columns, now time.Time) []reportColumn {
+	all := []reportColumn{
+		{"Requests", "", true, report.OrderRequests, func(r *report.Row) Cell { return countCell(r.Requests, "") }},
+		{"4xx", "", shows.Results, "", func(r *report.Row) Cell { return countCell(r.Status4xx, "") }},
+		{failedColumn, "Got a 5xx, or the client left after two seconds or more", shows.Results, report.OrderFailed, failedCell},
+		{"Broke off", "Responses that broke off after their headers", shows.BrokeOff, "", func(r *report.Row) Cell { return countCell(r.BrokeOff, "failed") }},
+		{"p50", "Half of the requests took at most this long", shows.Times, "", func(r *report.Row) Cell { return Cell{Text: r.P50.String()} }},
+		{"p95", "95 % of the requests took at most this long", shows.Times, report.OrderP95, func(r *report.Row) Cell { return Cell{Text: r.P95.String()} }},
+		{"Overhead p95", "The time in the gateway and its store", shows.Times, "", func(r *report.Row) Cell { return Cell{Text: r.OverheadP95.String()} }},
+		{"Queue p95", "The wait for a slot at the upstream", shows.Queue, "", func(r *report.Row) Cell { return Cell{Text: r.QueueP95.String()} }},
+		{"Time share", "The row's share of all durations", shows.Times, report.OrderTime, timeShareCell},
+		{"Peak/min", "Requests in the busiest minute", shows.Peak, report.OrderPeak, func(r *report.Row) Cell { return countCell(r.Peak, "") }},
+		{"Last seen", "", shows.Last, "", func(r *report.Row) Cell { return Cell{Text: display.Clock(now, r.Last), Class: "last"} }},
+	}
+	return slices.DeleteFunc(all, func(column reportColumn) bool { return !column.isShown })
+}
+
+// countCell returns a number, which has the class unless it's 0.
+func countCell(n int64, class string) Cell {
+	if n == 0 {
+		class = "zero"
+	}
+	return Cell{Text: display.Number(n), Class: class}
+}
+
+func failedCell(r *report.Row) Cell {
+	cell := countCell(r.Failed, "failed")
+	if r.Failed > 0 {
+		cell.Note = r.FailedShare.String()
+	}
+	return cell
+}
+
+func timeShareCell(r *report.Row) Cell {
+	if r.TimeShare == report.Unknown {
+		return Cell{}
+	}
+	return Cell{Text: r.TimeShare.String(), Meter: fmt.Sprintf("%.0f%%", 100*float64(r.TimeShare))}
+}
+
+func (c *Console) reportTable(v view, a *answer, table report.Table) *ReportTable {
+	t := &ReportTable{Name: rowName(v.by()), More: v.moreLink(len(table.Rows), table.Rest != nil)}
+	isSortable := v.by() != report.ByMinute
+	if !isSortable {
+		t.More = nil // all minutes are shown
+	}
+
+	columns := reportColumns(table.Shows, time.Now())
+	for _, column := range columns {
+		header := Header{Name: column.name, Hint: column.hint}
+		if isSortable && column.order != "" {
+			header.Sort = v.with("sort", string(column.order)).path()
+			header.IsSorted = column.order == v.order()
+		}
+		t.Headers = append(t.Headers, header)
+	}
+
+	for _, row := range table.Rows {
+		shown, only := c.namedRow(v, a, v.by(), row.Label)
+		shown.addFigures(&row, columns, only)
+		t.Rows = append(t.Rows, shown)
+	}
+	addSum := func(row *report.Row, only view) {
+		shown := ReportRow{Name: row.Name, IsRemark: true}
+		shown.addFigures(row, columns, only)
+		t.Sums = append(t.Sums, shown)
+	}
+	if table.Rest != nil {
+		addSum(table.Rest, nil)
+	}
+	addSum(&table.Total, v)
+	return t
+}
+
+// moreLink returns the link below a table that shows more of its rows, or fewer.
+func (v view) moreLink(shown int, hasMore bool) *Link {
+	switch {
+	case shown > firstRows:
+		return &Link{v.without("rows").path(), fmt.Sprintf("Show only %d rows", firstRows)}
+	case hasMore:
+		return &Link{v.with("rows", moreRows).path(), fmt.Sprintf("Show up to %d rows", mostRows)}
+	}
+	return nil
+}
+
+// addFigures adds the cells. The view only selects the row's requests, and is nil if no filter does.
+func (shown *ReportRow) addFigures(row *report.Row, columns []reportColumn, only view) {
+	for _, column := range columns {
+		cell := column.cell(row)
+		cell.Label = column.name
+		if column.name == failedColumn && row.Status5xx > 0 && only != nil && !only.has("status") {
+			cell.Path = only.with("status", "5xx").closer().path()
+		}
+		shown.Cells = append(shown.Cells, cell)
+	}
+
+	if id, err := uuid.Parse(row.SlowestID); err == nil {
+		shown.Slowest = "/requests/" + id.String()
+	}
+	if row.Requests+row.BrokeOff == 0 { // an empty minute
+		shown.Closer = ""
+		shown.Events = ""
+	}
+}
+
+// namedRow returns a row with its name and its links, and the view that selects only its requests. That is nil if no
+// filter does.
+func (c *Console) namedRow(v view, a *answer, by report.By, label report.Label) (ReportRow, view) {
+	row := ReportRow{Name: printable(label.Name), IsRemark: label.IsRemark, IsCode: by == report.ByEndpoint || by == report.ByRoute}
+	if by == report.ByProject {
+		row.Name = c.projectLabel(label.Name)
+	} else if label.ProjectID != "" {
+		row.Project = c.projectLabel(label.ProjectID)
+	}
+
+	only := v.only(by, label)
+	if only == nil || !only.selects(label.Name) {
+		return row, nil
+	}
+
+	row.Closer = only.closer().path()
+	row.Events = a.inSpan(v).only(by, label).eventsPath()
+	return row, only
+}
+
+// only returns the view with the filters for a row, or nil if there are none.
+func (v view) only(by report.By, label report.Label) view {
+	if label.ProjectID != "" {
+		v = v.with("project", label.ProjectID)
+	}
+
+	switch minute, err := time.Parse(report.MinuteLayout, label.Name); {
+	case label.IsRemark:
+		return nil
+	case by == report.ByMinute && err == nil:
+		return v.during(minute, minute.Add(time.Minute))
+	case slices.Contains(auditlog.TrafficFilters, string(by)):
+		return v.with(string(by), label.Name)
+	}
+	return nil
+}
+
+// selects reports whether a view's filters take a value that a client has chosen. They refuse a few, like a user's id that
+// ends with *, and a link would then lead to an error.
+func (v view) selects(value string) bool {
+	_, err := auditlog.ParseQuery(v.without("project", "until").with("since", "1h").filters(), nil)
+	return err == nil && value == strings.TrimSpace(value)
+}

@@ -1,0 +1,72 @@
+package console
+
+import (
+	"net/netip"
+	"time"
+
+	"github.com/project-locks/gateway/internal/limitname"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+// TrialForm is the form that tries a limit.
+type TrialForm struct {
+	Fields           []string // the limits that can be tried
+	Field, PerMinute string
+	Kept             []Field // the other parameters, which the form has to send too
+	Obstacle         error   // why the events can't tell
+}
+
+// trialForm returns nil unless the view tries a limit.
+func (v view) trialForm() *TrialForm {
+	if !v.has("try") {
+		return nil
+	}
+	return &TrialForm{
+		Fields: report.LimitFields, Field: v.get("try"), PerMinute: v.get("per_minute"), Kept: v.without("try", "per_minute", "rows").hiddenFields(),
+	}
+}
+
+var trialHeaders = []Header{
+	{Name: "Requests", Hint: "Those that the limit counts"},
+	{Name: "Peak/min", Hint: "Requests in the busiest minute"},
+	{Name: "Would refuse", IsSorted: true},
+	{Name: "Minutes over"},
+}
+
+func (c *Console) showTrial(data *trafficData, v view, a *answer) {
+	if data.Trial.Obstacle = a.obstacle; a.obstacle != nil {
+		return
+	}
+
+	data.Lacks = a.outcome.Lacks
+	data.Heading = a.outcome.Totals(time.Now())
+	all := a.outcome.Rows
+	if len(all) == 0 {
+		return
+	}
+
+	shown := all[:min(len(all), v.rows())]
+	data.Table = &ReportTable{Name: capitalized(a.outcome.Limit.Sender()), Headers: trialHeaders, More: v.moreLink(len(shown), len(all) > len(shown))}
+	for _, sender := range shown {
+		row, _ := c.namedRow(v, a, kindOf(a.outcome.Limit, sender.Name), sender.Label)
+		row.Cells = []Cell{countCell(sender.Requests, ""), countCell(sender.Peak, ""), countCell(sender.WouldRefuse, "over"), countCell(sender.MinutesOver, "")}
+		for i, header := range trialHeaders {
+			row.Cells[i].Label = header.Name
+		}
+		data.Table.Rows = append(data.Table.Rows, row)
+	}
+}
+
+// kindOf returns what the name of a trial's row is. A caller is a user or a visitor, and a visitor's name is its address
+// or its network.
+func kindOf(limit report.Limit, name string) report.By {
+	_, notAnAddress := netip.ParseAddr(name)
+	_, notANetwork := netip.ParsePrefix(name)
+	switch {
+	case limit.Field == limitname.RequestsPerMinute:
+		return report.ByProject
+	case notAnAddress == nil || notANetwork == nil:
+		return report.ByClient
+	}
+	return report.ByUser
+}

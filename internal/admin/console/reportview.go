@@ -1,0 +1,126 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+// view is the parameters of the page Traffic, without empty ones. Each link changes a few, and keeps the others.
+type view url.Values
+
+var viewParameters = append([]string{"by", "sort", "rows", "try", "per_minute"}, auditlog.TrafficFilters...)
+
+// moreRows is the only value of the parameter rows.
+const moreRows = "more"
+
+func (v view) get(name string) string { return url.Values(v).Get(name) }
+func (v view) has(name string) bool   { return url.Values(v).Has(name) }
+
+func (v view) filters() url.Values { return filledIn(url.Values(v), auditlog.TrafficFilters) }
+func (v view) by() report.By       { return cmp.Or(report.By(v.get("by")), report.ByEndpoint) }
+func (v view) order() report.Order { return cmp.Or(report.Order(v.get("sort")), report.OrderRequests) }
+
+func (v view) rows() int {
+	if v.has("rows") {
+		return mostRows
+	}
+	return firstRows
+}
+
+// checkChoices checks the parameters that have a list of values.
+func (v view) checkChoices() error {
+	return cmp.Or(
+		checkChoice(v, "by", report.Bys), checkChoice(v, "sort", report.Orders),
+		checkChoice(v, "rows", []string{moreRows}), checkChoice(v, "try", report.LimitFields),
+	)
+}
+
+func checkChoice[T ~string](v view, name string, choices []T) error {
+	if !v.has(name) || slices.Contains(choices, T(v.get(name))) {
+		return nil
+	}
+
+	texts := make([]string, len(choices))
+	for i, choice := range choices {
+		texts[i] = string(choice)
+	}
+	return fmt.Errorf("%s must be one of %s", name, strings.Join(texts, ", "))
+}
+
+// with returns a copy in which a parameter has another value. An empty value removes it.
+func (v view) with(name, value string) view {
+	other := v.without(name)
+	if value != "" {
+		other[name] = []string{value}
+	}
+	return other
+}
+
+func (v view) without(names ...string) view {
+	other := view{}
+	maps.Copy(other, v)
+	for _, name := range names {
+		delete(other, name)
+	}
+	return other
+}
+
+// showing returns a view with the same filters and the same order, but other rows.
+func (v view) showing(by report.By) view {
+	return v.without("rows", "try", "per_minute").with("by", string(by))
+}
+
+// during returns a view of whole minutes.
+func (v view) during(start, end time.Time) view {
+	return v.with("since", start.UTC().Format(minuteLayout)).with("until", end.UTC().Format(minuteLayout))
+}
+
+// closer returns the view that breaks down what the filters select: by project or, for one project, by what is left.
+func (v view) closer() view {
+	switch {
+	case !v.has("project"):
+		return v.showing(report.ByProject)
+	case !v.has("endpoint"):
+		return v.showing(report.ByEndpoint)
+	case !v.has("key") && !v.has("user"):
+		return v.showing(report.ByKey)
+	}
+	return v.showing(report.ByStatus)
+}
+
+// key is the same for all views that need the same report.
+func (v view) key() string {
+	return url.Values(v.without("sort", "rows").with("by", string(v.by()))).Encode()
+}
+
+func (v view) path() string {
+	return strings.TrimSuffix("/traffic?"+url.Values(v).Encode(), "?")
+}
+
+// eventsPath returns the path of the page with the events that the filters select.
+func (v view) eventsPath() string {
+	filters := v.filters()
+	filters.Set("operation", audit.Forward)
+	return "/requests?" + filters.Encode()
+}
+
+// command returns the command line that exports all rows of the view.
+func (v view) command(q question) string {
+	rows := " --by " + string(q.By)
+	switch {
+	case q.limit != nil:
+		rows = " --try-limit " + q.limit.String()
+	case v.has("sort"):
+		rows += " --sort " + string(v.order())
+	}
+	return "gateway traffic" + flagsOf(v.filters()) + rows + " --csv >traffic.csv"
+}

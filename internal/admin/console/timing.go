@@ -1,0 +1,48 @@
+package console
+
+import (
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/eventcode"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+// Timing says where a request has spent its time.
+type Timing struct {
+	Text  string // empty if the event doesn't divide its duration
+	Parts []TimingPart
+	Note  string
+}
+
+// TimingPart is a part of the bar of a Timing. Its position and its width are percentages.
+type TimingPart struct {
+	Series
+	X, Width float64
+}
+
+func timingOf(e *audit.Entry) Timing {
+	switch {
+	case e.Operation != audit.Forward:
+		return Timing{}
+	case e.Code == eventcode.Incomplete:
+		return Timing{Note: "This includes the body, until it broke off."}
+	}
+
+	t := Timing{Text: report.Times(&e.Event), Note: "Times end at the response's headers."}
+	overhead := report.Overhead(&e.Event)
+	if overhead == report.Unknown {
+		return t
+	}
+
+	t.Note += " The overhead includes the store."
+	total := float64(overhead) + e.QueueMS + e.UpstreamMS
+	var x float64
+	add := func(part Series, ms float64) {
+		width := 100 * ms / total
+		t.Parts = append(t.Parts, TimingPart{part, x, width})
+		x += width
+	}
+	add(Series{"overhead", "overhead"}, float64(overhead))
+	add(Series{"queue", "queue"}, e.QueueMS)
+	add(Series{"api", "API"}, e.UpstreamMS)
+	return t
+}
