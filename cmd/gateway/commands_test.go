@@ -80,7 +80,7 @@ func TestComplete(t *testing.T) {
 		words []string
 		want  string // candidates
 	}{
-		{[]string{""}, "dev run locks jobs status audit usage project serve check health policy store registry key completion version"},
+		{[]string{""}, "dev run locks jobs status traffic audit usage project serve check health policy store registry key completion version"},
 		{[]string{"ke"}, "key"},
 		{[]string{"key", ""}, "issue revoke import create inspect list"},
 		{[]string{"key", "create", ""}, ""},

@@ -14,8 +14,10 @@ import (
 	"unicode/utf16"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/report"
 	"github.com/project-locks/gateway/internal/spelling"
 )
 
@@ -31,6 +33,9 @@ type eventTable struct {
 	table    *tabwriter.Writer
 	started  bool // the heading has been printed
 	names    func() projectNames
+
+	dividesTimes bool     // true if lines below the table say where each request has spent its time
+	times        []string // those lines, until they're printed
 }
 
 // newEventTable returns a table that calls names once, when it prints its first event.
@@ -41,19 +46,51 @@ func newEventTable(out io.Writer, names func() projectNames) *eventTable {
 
 func (t *eventTable) print(e *audit.Entry) {
 	if !t.started {
-		fmt.Fprintln(t.table, "TIME (UTC)\tREQUEST ID\tGATEWAY\tPROJECT\tOPERATION\tLOCK OR PATH\tCALLER\tSTATUS\tRESULT")
+		fmt.Fprintln(t.table, "ARRIVED (UTC)\tREQUEST ID\tGATEWAY\tPROJECT\tOPERATION\tLOCK OR PATH\tCALLER\tTIME TO HEADERS\tSTATUS\tRESULT")
 		t.started = true
 	}
 
 	cells := []string{
-		e.End().UTC().Format("2006-01-02 15:04:05.000"), e.RequestID, e.Gateway, t.names().label(e.ProjectID),
-		e.Operation, eventTarget(e), eventCaller(e),
+		e.Time.UTC().Format(arrivalLayout), e.RequestID, e.Gateway, t.names().label(e.ProjectID),
+		e.Operation, eventTarget(e), eventCaller(e), eventDuration(e),
 		strings.TrimPrefix(strconv.Itoa(e.Status), "0"), auditlog.Result(e) + eventLease(e) + eventReason(e) + eventQuota(e) + eventCharge(e),
 	}
 	printCells(t.table, cells)
+
+	if t.dividesTimes {
+		t.times = append(t.times, eventTimes(e))
+	}
 }
 
-func (t *eventTable) flush() error { return errors.Join(t.table.Flush(), t.buffered.Flush()) }
+func (t *eventTable) flush() error {
+	err := t.table.Flush()
+	for _, line := range t.times {
+		fmt.Fprint(t.buffered, line)
+	}
+	t.times = nil
+	return errors.Join(err, t.buffered.Flush())
+}
+
+const arrivalLayout = "2006-01-02 15:04:05.000"
+
+func eventDuration(e *audit.Entry) string {
+	if e.DurationMS == 0 || e.Code == eventcode.Incomplete { // that line's duration includes the body
+		return ""
+	}
+	return report.MS(e.DurationMS).String()
+}
+
+// eventTimes returns a line that says where a request has spent its time, or "" if its event doesn't say.
+func eventTimes(e *audit.Entry) string {
+	times := report.Times(&e.Event)
+	if times == "" {
+		return ""
+	}
+	if e.Upstream != "" {
+		times += " at the instance " + plain(e.Upstream)
+	}
+	return fmt.Sprintf("The request of %s took %s: %s.\n", e.Time.UTC().Format("15:04:05.000"), eventDuration(e), times)
+}
 
 func eventTarget(e *audit.Entry) string {
 	if e.Method != "" {
@@ -110,22 +147,24 @@ func plain(text string) string {
 	}, text)
 }
 
-// eventLines prints events as the JSON lines of the audit log. It escapes the unprintable characters that JSON allows
-// in strings, since a terminal may act on them.
+// eventLines prints events as the JSON lines of the audit log.
 type eventLines struct{ out *bufio.Writer }
 
 func newEventLines(out io.Writer) eventLines { return eventLines{bufio.NewWriter(out)} }
 
-func (l eventLines) print(e *audit.Entry) {
-	for _, r := range string(e.Line) {
+func (l eventLines) print(e *audit.Entry) { writePrintableJSON(l.out, string(e.Line)) }
+
+func (l eventLines) flush() error { return l.out.Flush() }
+
+// writePrintableJSON escapes the unprintable characters that JSON allows in strings, since a terminal may act on them.
+func writePrintableJSON(out *bufio.Writer, text string) {
+	for _, r := range text {
 		if r <= '~' || unicode.IsPrint(r) {
-			_, _ = l.out.WriteRune(r) // Flush returns the error
+			_, _ = out.WriteRune(r) // Flush returns the error
 			continue
 		}
 		for _, unit := range utf16.AppendRune(nil, r) {
-			fmt.Fprintf(l.out, `\u%04x`, unit)
+			fmt.Fprintf(out, `\u%04x`, unit)
 		}
 	}
 }
-
-func (l eventLines) flush() error { return l.out.Flush() }

@@ -88,6 +88,7 @@ var commandHelp = map[string]cli.Help{
 	"jobs":        {Example: "gateway jobs --overdue", Reads: adminVariables},
 	"jobs forget": {Example: "gateway jobs forget nightly-report", Reads: clientVariables},
 	"status":      {Example: "gateway status --quiet --admin 10.0.0.1:9090 --admin 10.0.0.2:9090", Reads: adminVariables},
+	"traffic":     {Example: "gateway traffic --since 1h --sort p95", Details: trafficDetails, Reads: adminVariables},
 	"audit":       {Example: "gateway audit --project billing --status 429 --since 2h", Reads: adminVariables},
 	"usage":       {Example: "gateway usage --month last --csv", Reads: adminVariables},
 	"serve":       {Example: "GATEWAY_JWT_SECRET_FILE=jwt-secret GATEWAY_STORE=redis://127.0.0.1:6379 gateway serve", Reads: serveVariables},
@@ -151,3 +152,27 @@ var commandHelp = map[string]cli.Help{
 	"completion": {Example: "source <(gateway completion bash)"},
 	"version":    {Example: "gateway version"},
 }
+
+const trafficDetails = `
+It adds up the forwarded requests of the last 15 minutes, at all gateways. With
+files of the audit log, it reads all of those instead; - is stdin. Times need
+GATEWAY_AUDIT_FORWARDED=all at the gateways.
+
+Questions:
+  Which endpoint is slow?    gateway traffic --sort p95
+  Is one instance worse?     gateway traffic --by upstream
+  Who causes the load?       gateway traffic --by project --sort time
+  Who calls this endpoint?   gateway traffic --by project --endpoint 'GET /a'
+  Who still calls /v1?       gateway traffic --by key --path /v1/ audit.log*
+  When did it begin?         gateway traffic --by minute --since 2h
+  Whom did the outage hit?   gateway traffic --by project --sort failed
+  Whom would a limit hit?    gateway traffic --try-limit requests_per_minute=60
+
+Columns:
+  FAILED      got a 5xx, or the client left after two seconds or more
+  P50, P95    time until the response's headers, without the gateway's own 4xx
+  OVERHEAD    the part of that time in the gateway and its store
+  QUEUE       the part spent waiting for a free connection to the API
+  TIME SHARE  the row's share of the time of all requests
+  PEAK/MIN    the requests of its busiest minute
+`

@@ -23,10 +23,10 @@ Manage customers, with LOCKS_URL and a manager's key in LOCKS_KEY:
 
 Monitor, through any gateway's admin listener:
   status                       what needs attention; fails if it's urgent
+  traffic                      what is slow or failing, and for whom
   audit                        find events by request id, lock or project
   usage                        what each project has used
-  jobs                         scheduled jobs, overdue ones first
-  key list                     the API keys that gateways have seen
+  jobs, key list               scheduled jobs; the API keys that were used
 
 Run a gateway, with its settings (see docs/configuration.md):
   serve, check, health         start it; check its setup; ask if it's ready

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/health"
 )
 
@@ -32,17 +33,18 @@ func (p process) status(ctx context.Context, args []string) error {
 		return err
 	}
 
-	notices, unanswered, err := p.fetchNotices(ctx, addresses, *passwordFile)
+	answer, err := p.fetchNotices(ctx, addresses, *passwordFile)
 	if err != nil {
 		return err
 	}
+	notices := answer.notices
 
 	fails := slices.ContainsFunc(notices, func(n health.Notice) bool { return n.Severity == health.Critical })
 	if *quiet && !fails {
 		return nil
 	}
 
-	for _, failure := range unanswered {
+	for _, failure := range answer.failures {
 		fmt.Fprintln(p.stderr, "warning:", failure)
 	}
 	if *asJSON {
@@ -51,26 +53,37 @@ func (p process) status(ctx context.Context, args []string) error {
 		err = printNotices(p.stdout, notices)
 	}
 
+	if err == nil && answer.forwards && !*quiet && !*asJSON {
+		_, err = fmt.Fprintln(p.stdout, "To see which endpoints are slow or failing, and for whom: gateway traffic")
+	}
+
 	if err == nil && fails {
 		return cli.ExitCode(1)
 	}
 	return err
 }
 
-// fetchNotices returns the notices of the first gateway that responds, and the errors of those before it.
-func (p process) fetchNotices(ctx context.Context, addresses []string, passwordFile string) (notices []health.Notice, unanswered []error, err error) {
+// statusAnswer is the status of the first gateway that responds.
+type statusAnswer struct {
+	notices  []health.Notice
+	forwards bool    // true if that gateway forwards requests
+	failures []error // the errors of the gateways before it
+}
+
+func (p process) fetchNotices(ctx context.Context, addresses []string, passwordFile string) (a statusAnswer, err error) {
 	if len(addresses) == 0 {
 		addresses = []string{""} // stands for the default
 	}
 
 	for _, address := range addresses {
-		_, err := p.fetch(ctx, &adminFlags{address, passwordFile}, noticesRoute, nil, &notices)
+		header, err := p.fetch(ctx, &adminFlags{address, passwordFile}, noticesRoute, nil, &a.notices)
 		if err == nil {
-			return notices, unanswered, nil
+			a.forwards = header.Get(adminapi.HeaderForwards) != ""
+			return a, nil
 		}
-		unanswered = append(unanswered, err)
+		a.failures = append(a.failures, err)
 	}
-	return nil, nil, fmt.Errorf("no gateway has responded with its status; check that one of 0.6.0 or later is running there:\n%w", errors.Join(unanswered...))
+	return a, fmt.Errorf("no gateway has responded with its status; check that one of 0.6.0 or later is running there:\n%w", errors.Join(a.failures...))
 }
 
 func printNotices(out io.Writer, notices []health.Notice) error {

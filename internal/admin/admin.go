@@ -27,6 +27,7 @@ type Config struct {
 	Running  func() error                // returns an error while the gateway shuts down, or hasn't read its registry
 	Ready    func(context.Context) error // returns an error while lock requests would fail
 	Problems func() []health.Problem
+	Forwards func() bool // reports whether the gateway has an upstream
 
 	Records      *records.Records
 	Policy       func() *policy.Policy  // returns the current policy
@@ -63,7 +64,7 @@ func (c Config) privateRoutes() http.Handler {
 
 	mux.HandleFunc("GET /audit", func(w http.ResponseWriter, r *http.Request) { c.AuditSearch().ServeHTTP(w, r) })
 	mux.Handle("GET /usage", usageapi.New(c.Records.Usage, c.Policy, c.PolicyAt))
-	mux.Handle("GET /notices", c.Notices)
+	mux.HandleFunc("GET /notices", c.serveNotices)
 	mux.Handle("GET /gateways", c.Records.Fleet)
 	mux.HandleFunc("GET /jobs", c.serveJobs)
 	mux.Handle("GET /keys", c.Records.Keys)
@@ -73,6 +74,13 @@ func (c Config) privateRoutes() http.Handler {
 		adminapi.Refuse(w, http.StatusNotFound, "", "Not found. This is the admin address; for locks, use the one in GATEWAY_ADDR.")
 	})
 	return mux
+}
+
+func (c Config) serveNotices(w http.ResponseWriter, r *http.Request) {
+	if c.Forwards() {
+		w.Header().Set(adminapi.HeaderForwards, "true")
+	}
+	c.Notices.ServeHTTP(w, r)
 }
 
 func serveOpenAPI(w http.ResponseWriter, _ *http.Request) {

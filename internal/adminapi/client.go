@@ -14,6 +14,9 @@ import (
 
 const maxResponse = 256 << 20 // bytes
 
+// HeaderForwards is in the response of /notices if the gateway forwards requests.
+const HeaderForwards = "X-Gateway-Forwards"
+
 // ErrPassword means that the admin listener has refused the password.
 var ErrPassword = errors.New("the admin password is missing or wrong")
 

@@ -23,6 +23,7 @@ func (g *Gateway) Admin() http.Handler {
 		Addr: g.settings.AdminAddr, Hosts: g.settings.AdminHosts, Passwords: g.passwords,
 		Running: g.readyToForward, Ready: g.ready, Problems: g.problems,
 		Records: g.records, Policy: g.currentPolicy, PolicyAt: policyAt, AuditSearch: g.auditSearch,
+		Forwards:     func() bool { return g.proxy != nil && len(g.proxy.Instances()) > 0 },
 		PolicyStatus: func() any { return g.policyStatus() },
 		KeySets:      func() any { return g.keySets() },
 		Metrics:      telemetry.Handler(g.log, telemetry.NewRegistry(), g.metrics),

@@ -63,8 +63,7 @@ func (h *histogram) percentile(percent, n int64) MS {
 		return Unknown
 	}
 
-	rank := (percent*n + 99) / 100
-	longer := n - rank // number of durations after the wanted one
+	longer := n - nearestRank(percent, n) // number of durations after the wanted one
 	for _, bucket := range slices.Backward(h.counts) {
 		if longer -= int64(bucket.n); longer < 0 {
 			return MS(math.Pow(bucketGrowth, float64(bucket.key)+0.5)).rounded()
@@ -72,3 +71,6 @@ func (h *histogram) percentile(percent, n int64) MS {
 	}
 	return 0
 }
+
+// nearestRank returns the place of a percentile among n sorted values, counted from 1.
+func nearestRank(percent, n int64) int64 { return (percent*n + 99) / 100 }

@@ -46,15 +46,22 @@ func ParseLimit(text string) (Limit, error) {
 
 func (l Limit) String() string { return fmt.Sprintf("%s=%d", l.Field, l.PerMinute) }
 
-// Sender returns the word for those whose requests the limit counts: project, caller or visitor.
+// The words for those whose requests a limit counts.
+const (
+	SenderProject = "project"
+	SenderCaller  = "caller" // a user, or a visitor with an anon key
+	SenderVisitor = "visitor"
+)
+
+// Sender returns the word for those whose requests the limit counts.
 func (l Limit) Sender() string {
 	switch l.Field {
 	case limitname.CallerPerMinute:
-		return "caller"
+		return SenderCaller
 	case limitname.IPPerMinute:
-		return "visitor"
+		return SenderVisitor
 	}
-	return "project"
+	return SenderProject
 }
 
 // counter is what a limit has one count for.

@@ -199,9 +199,9 @@ func (r *Report) row(label Label, t *tally) Row {
 		return row
 	}
 
-	row.P50 = min(t.durations.percentile(50, timed), t.slowest)
-	row.P95 = min(t.durations.percentile(95, timed), t.slowest)
-	row.P99 = min(t.durations.percentile(99, timed), t.slowest)
+	row.P50 = t.percentile(50, timed)
+	row.P95 = t.percentile(95, timed)
+	row.P99 = t.percentile(99, timed)
 	row.OverheadP95 = t.overheads.percentile(95, t.overheads.sum())
 	row.QueueP95 = t.waits.percentile(95, timed)
 	row.TotalTime = MS(t.totalMicros) / 1000

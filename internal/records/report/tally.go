@@ -95,3 +95,12 @@ func (t *tally) merge(from *tally) {
 	t.totalMicros += from.totalMicros
 	t.noteSlow(from.slowest, from.slowestID)
 }
+
+// percentile returns a percentile of the n durations. The slowest one is known exactly, so a rare endpoint shows the same
+// time as its event.
+func (t *tally) percentile(percent, n int64) MS {
+	if nearestRank(percent, n) == n {
+		return t.slowest
+	}
+	return min(t.durations.percentile(percent, n), t.slowest)
+}

@@ -1,8 +1,10 @@
 package input
 
 import (
+	"bufio"
 	"bytes"
 	"fmt"
+	"io"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding"
@@ -39,6 +41,15 @@ func Text(data []byte) []byte {
 		return data // in a binary secret, \r is just a byte
 	}
 	return bytes.TrimSuffix(replace(data, "\r", "\n"), []byte(endOfFile))
+}
+
+// Decoded returns a long text in UTF-8, if it's in UTF-16 or UTF-32. Unlike [Text], it changes nothing else.
+func Decoded(text *bufio.Reader) io.Reader {
+	start, _ := text.Peek(256) // the next read returns the error again
+	if wide := wideEncoding(start); wide != nil {
+		return wide.NewDecoder().Reader(text)
+	}
+	return text
 }
 
 // replace copies data only if there is something to replace.

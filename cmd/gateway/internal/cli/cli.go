@@ -31,6 +31,7 @@ type Command struct {
 	Does       string // one-line description; empty for an internal command, which the help hides
 	Run        func(ctx context.Context, args []string) error
 	Suggest    func(ctx context.Context, prefix string, suggest func(word, text string)) // completes the argument; may be nil
+	Values     map[string][]string                                                       // the values that completion offers, by the name of their flag
 }
 
 // ExitCode is an error that ends the program with this code. The reason has already been printed.

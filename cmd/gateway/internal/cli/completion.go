@@ -30,7 +30,7 @@ _gateway() {
 if [[ $funcstack[1] = _gateway ]]; then _gateway "$@"; else compdef _gateway gateway; fi
 `,
 	"fish": `complete -c gateway -f -a '(gateway complete (commandline -opc)[2..-1] (commandline -ct) 2>/dev/null)'
-complete -c gateway -n "string match -qr '^(--|policy)\$' -- (commandline -opc)" -F
+complete -c gateway -n "string match -qr '^(--|policy|traffic|--file)\$' -- (commandline -opc)" -F
 `,
 }
 
@@ -59,6 +59,12 @@ func (p Program) Complete(ctx context.Context, words []string) {
 	if c.Does != "" && strings.HasPrefix(last, "-") {
 		p.FlagsOf(c.Name).VisitAll(func(f *flag.Flag) { suggest("--"+f.Name, f.Usage) })
 		return
+	}
+
+	if len(rest) > 0 {
+		for _, value := range c.Values[strings.TrimLeft(rest[len(rest)-1], "-")] {
+			suggest(value, "")
+		}
 	}
 
 	p.suggestCommands(before, suggest)

@@ -11,6 +11,7 @@ import (
 // Help is what the help of a command shows after its flags.
 type Help struct {
 	Example string     // one command line for a shell
+	Details string     // further text, laid out already; may be empty
 	Reads   []Variable // environment variables that the command reads
 }
 
@@ -25,7 +26,7 @@ func (h Help) text() string {
 		variables = append(variables, row{v.Name, v.Meaning})
 	}
 
-	text := "\nExample:\n" + shellCommand(h.Example) + "\nVariables:\n" + table(variables)
+	text := "\nExample:\n" + shellCommand(h.Example) + h.Details + "\nVariables:\n" + table(variables)
 	if len(variables) == 0 {
 		text += paragraph("none")
 	}

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+)
+
+// auditFiles is gateway audit with --file. It reads the files once, because stdin can't be read again.
+func (p process) auditFiles(ctx context.Context, f auditFlags) error {
+	names := p.namesForFiles(ctx, f.admin)
+	printer, notes := f.output(p, func() projectNames { return names })
+
+	questions := f.questions()
+	searches := make([]fileSearch, len(questions))
+	for i, q := range questions {
+		var err error
+		if searches[i].query, err = fileQuery(q, names); err != nil {
+			return err
+		}
+		searches[i].query.Limit = q.Limit
+	}
+
+	if f.all && !f.isForOneRequest() {
+		return p.printAllFromFiles(f, searches[0].query, printer)
+	}
+
+	err := p.readEventFiles(f.files, func(e *audit.Entry) error {
+		for i := range searches {
+			searches[i].add(e)
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	best := max(0, slices.IndexFunc(searches, func(s fileSearch) bool { return len(s.found) > 0 }))
+	search := &searches[best]
+	search.trim()
+	for _, e := range search.found {
+		printer.print(e)
+	}
+	if err := printer.flush(); err != nil {
+		return err
+	}
+
+	if len(search.found) == 0 {
+		fmt.Fprintln(notes, noEventsInFiles)
+		return f.checkID()
+	}
+	explainEvents(notes, auditlog.Answer{Events: len(search.found), More: search.hasMore}, f.isByProxyID(questions[best]))
+	return nil
+}
+
+const noEventsInFiles = "No events found in these files. They have successful forwarded requests only with GATEWAY_AUDIT_FORWARDED=all."
+
+// fileSearch keeps the latest events that match a query.
+type fileSearch struct {
+	query   audit.Query
+	found   []*audit.Entry
+	hasMore bool // true if it has dropped older ones
+}
+
+func (s *fileSearch) add(e *audit.Entry) {
+	if !s.query.Matches(e) {
+		return
+	}
+
+	s.found = append(s.found, withOwnLine(e))
+	if len(s.found)/2 > s.query.Limit {
+		s.trim()
+	}
+}
+
+// trim sorts the events, and drops those beyond the limit.
+func (s *fileSearch) trim() {
+	page := s.query.Select(s.found)
+	s.found = slices.Clone(page.Entries)
+	s.hasMore = s.hasMore || !page.Next.IsZero()
+}
+
+// withOwnLine returns an event of a file with a copy of its line, and a line feed.
+func withOwnLine(e *audit.Entry) *audit.Entry {
+	return &audit.Entry{Event: e.Event, Line: slices.Concat(e.Line, []byte("\n"))}
+}
+
+// printAllFromFiles prints events in the order of the files. Sorting them could take more memory than there is.
+func (p process) printAllFromFiles(f auditFlags, query audit.Query, printer eventPrinter) error {
+	printed := 0
+	err := p.readEventFiles(f.files, func(e *audit.Entry) error {
+		if !query.Matches(e) {
+			return nil
+		}
+
+		printer.print(withOwnLine(e))
+		if printed++; printed%eventsInMemory == 0 { // the table would otherwise keep all rows in memory
+			return printer.flush()
+		}
+		return nil
+	})
+
+	if err = cmp.Or(err, printer.flush()); err == nil && printed == 0 {
+		fmt.Fprintln(p.stderr, noEventsInFiles)
+	}
+	return err
+}

@@ -1,0 +1,97 @@
+package report
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+)
+
+func TestTrial(t *testing.T) {
+	const project, caller, address = "requests_per_minute=2", "caller_requests_per_minute=2", "ip_requests_per_minute=2"
+	times := func(n int, e audit.Event) []audit.Event { return slices.Repeat([]audit.Event{e}, n) }
+	service := audit.Event{ProjectID: "p", CredentialKind: "service_role", Client: "192.0.2.1"}
+	anon := audit.Event{ProjectID: "p", CredentialKind: "anon", UserID: "anon", Client: "192.0.2.2"}
+	user := audit.Event{ProjectID: "p", CredentialKind: "authenticated", UserID: "ada", Client: "192.0.2.3"}
+	stranger := audit.Event{Client: "192.0.2.4"}
+	everyone := slices.Concat(times(3, service), times(4, anon), times(5, user), times(6, stranger))
+
+	with := func(e audit.Event, change func(*audit.Event)) audit.Event {
+		change(&e)
+		return e
+	}
+	refused := func(status int) audit.Event {
+		return with(service, func(e *audit.Event) { e.Status, e.Code = status, "refused" })
+	}
+
+	for name, c := range map[string]struct {
+		limit  string
+		filter audit.Query
+		source Source
+		events []audit.Event
+		want   string // the rows like "name requests/peak/refused/minutes", and a part of a warning or error
+	}{
+		"projects": {limit: project, events: everyone, want: "p 12/12/10/1"},
+		"callers":  {limit: caller, events: everyone, want: "ada 5/5/3/1, 192.0.2.2 4/4/2/1"},
+		"visitors": {limit: address, events: everyone, want: "192.0.2.4 6/6/4/1, 192.0.2.2 4/4/2/1"},
+		"minutes by arrival": {
+			limit: project, want: "p 7/4/3/2",
+			events: append(times(3, with(service, func(e *audit.Event) { e.DurationMS = 60_000 })),
+				times(4, with(service, func(e *audit.Event) { e.Time = start.Add(time.Minute) }))...),
+		},
+		"only a 429 counts": {limit: project, events: append(times(3, refused(429)), refused(403), refused(402)), want: "p 3/3/1/1"},
+		"two issuers":       {limit: caller, events: append(times(2, user), times(2, with(user, func(e *audit.Event) { e.Issuer = "b" }))...)},
+		"two gateways": {
+			limit: address, want: "192.0.2.4 7/4/3/1",
+			events: append(times(3, stranger), times(4, with(stranger, func(e *audit.Event) { e.Gateway = "b" }))...),
+		},
+		"a /64": {
+			limit: address, want: "2001:db8::/64 3/3/1/1",
+			events: []audit.Event{{Client: "2001:db8::1"}, {Client: "2001:db8::2"}, {Client: "2001:db8::3"}, {Client: "2001:db8:1::1"}},
+		},
+		"preflights":      {limit: address, events: times(3, audit.Event{Method: "OPTIONS", Path: "/a"})},
+		"unverified keys": {limit: address, events: times(3, audit.Event{Status: 503, Code: "lock_service_unavailable", Reason: "Not verified"})},
+
+		"no successes":             {limit: project, source: Source{Omits: "Set all."}, want: "error: Set all."},
+		"sampled visitors":         {limit: address, events: []audit.Event{sampled(700, 200)}, want: "error: The log files have them"},
+		"visitors of no project":   {limit: project, events: []audit.Event{sampled(700, 200)}},
+		"a flood of 401s":          {limit: address, events: []audit.Event{summary(700, 401, "")}},
+		"a flood of 429s":          {limit: caller, events: []audit.Event{summary(700, 429, "p")}, want: "warning: 700 requests that got 429"},
+		"users that left":          {limit: caller, events: []audit.Event{summary(700, 499, "p")}, want: "error: the client left during 700"},
+		"a project's clients left": {limit: project, events: []audit.Event{summary(7, 499, "p")}, want: "p 7/7/5/1 warning: up to 10 s late"},
+		"0.9.0 and a plan": {
+			limit: project, filter: audit.Query{Plan: "free"}, events: []audit.Event{{ProjectID: "p", Upstream: "a"}}, want: "error: plan is unknown",
+		},
+	} {
+		limit, err := ParseLimit(c.limit)
+		if err != nil {
+			t.Fatal(err)
+		}
+		trial := NewTrial(Question{Filter: c.filter}, limit)
+		for _, e := range c.events {
+			trial.Add(entry(e))
+		}
+
+		var rows []string
+		var said string
+		if o, err := trial.Outcome(c.source); err != nil {
+			said = "error: " + err.Error()
+		} else {
+			for _, r := range o.Rows {
+				rows = append(rows, fmt.Sprintf("%s %d/%d/%d/%d", r.Name, r.Requests, r.Peak, r.WouldRefuse, r.MinutesOver))
+			}
+			for _, lack := range o.Lacks {
+				said += "warning: " + lack
+			}
+		}
+
+		got := strings.TrimSpace(strings.Join(rows, ", ") + " " + said)
+		before, part, hasText := strings.Cut(c.want, ": ")
+		if (!hasText && got != c.want) || !strings.HasPrefix(got, before) || !strings.Contains(got, part) {
+			t.Errorf("%s: got %q, want %q", name, got, c.want)
+		}
+	}
+}
