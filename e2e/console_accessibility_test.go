@@ -121,6 +121,8 @@ func TestConsole_IsAccessible(t *testing.T) {
 		{name: "overview", url: admin, text: "billing has hit"},
 		{name: "empty", url: devAdmin, text: "Take your first one"},
 		{name: "start", url: devAdmin + "/start", text: "Hold your first lock"},
+		{name: "traffic", url: admin + "/traffic?since=1h&plan=pro", text: "/v2/search", script: "document.querySelector('details').open = true"},
+		{name: "limit", url: admin + "/traffic?since=1h&try=requests_per_minute&per_minute=5", text: "would have refused"},
 		{name: "projects", url: admin + "/projects", text: "suspended"},
 		{name: "project", url: project, text: "was hit"},
 		{name: "locks", url: admin + "/held", text: "nightly-report"},
@@ -175,9 +177,10 @@ func startTroubledGateway(t *testing.T) (adminURL, projectURL, requestID string)
 	t.Cleanup(api.Close)
 	store, billing, former := startRedis(t).URL(), uuid.New(), uuid.New()
 	inventUsage(t, store, 60, billing, former)
+	inventTraffic(t, store, 300, madeUpEndpoints, billing, former)
 	g := start(t, settings{
 		"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s", "GATEWAY_REDIS_RECOVERY": "0", "GATEWAY_UPSTREAM": api.URL,
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", `plans:
+		"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", `plans:
   free: {requests_per_minute: 60, requests_per_month: 2000}
   pro: {requests_per_minute: 600, requests_per_month: 600000}
 projects:
