@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"os"
 	"testing"
 	"time"
 
@@ -54,5 +55,8 @@ func dropPackets(t *testing.T, conn net.Conn) {
 	must(t, raw.Control(func(fd uintptr) {
 		err = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &acceptNothing)
 	}))
+	if errors.Is(err, unix.EPERM) && os.Geteuid() != 0 {
+		t.Skip("this kernel lets only root filter a TCP socket")
+	}
 	must(t, err)
 }
