@@ -27,9 +27,6 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// firstWithRecords is the first release that stored usage and lists. It stored no keys and no gaps.
-const firstWithRecords = "215a077"
-
 // records is the content of NAME.records.json: who was waiting, and the last answers of the admin listener.
 type records struct {
 	Line struct {
@@ -42,7 +39,7 @@ type records struct {
 	Jobs     []jobs.Row
 	Gateways []fleet.Gateway
 
-	// Releases after firstWithRecords also have the following.
+	// Releases after FirstWithRecords also have the following.
 	Policy string // the gateway's policy file
 	Keys   []keys.Row
 	Days   []struct {
@@ -109,7 +106,7 @@ func WantRecords(t *testing.T, name string, s Keeper) {
 	want.checkUsage(t, rows.Usage)
 	want.checkJobs(t, name, rows.Lists, s)
 	want.checkGateways(t, rows.Lists)
-	if name != firstWithRecords {
+	if name != FirstWithRecords {
 		want.checkKeys(t, rows.Lists)
 		want.checkGaps(t, rows.Lists)
 	}
@@ -200,7 +197,7 @@ func (r records) checkJobs(t *testing.T, name string, rows lists.Storage, s stor
 	// mark lasts, it counts from the start.
 	for i, job := range listed {
 		countsFromStart := job.LastSuccess != nil && job.OverdueAt.Sub(job.LastSuccess.StartedAt)%time.Hour == 0
-		if name == firstWithRecords && countsFromStart {
+		if name == FirstWithRecords && countsFromStart {
 			listed[i].OverdueAt = job.OverdueAt.Add(job.LastSuccess.EndedAt.Sub(job.LastSuccess.StartedAt))
 		}
 	}

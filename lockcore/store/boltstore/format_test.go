@@ -43,7 +43,7 @@ func openFixture(t *testing.T, fixture string, now time.Time) *Store {
 }
 
 func TestReleasedFormats_OpenWhole(t *testing.T) {
-	for _, fixture := range []string{"format1", "format2", "cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, fixture := range append([]string{"format1", "format2"}, released.Since(released.FirstWithHistory)...) {
 		t.Run(fixture, func(t *testing.T) {
 			want := released.Responses(t, fixture)
 			want.WantLeases(t, openFixture(t, fixture, want.End))
@@ -52,7 +52,7 @@ func TestReleasedFormats_OpenWhole(t *testing.T) {
 }
 
 func TestReleasedLine_OpensWhole(t *testing.T) {
-	for _, release := range []string{"215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {
 			released.WantLine(t, release, openFixture(t, release, released.Responses(t, release).End))
 		})
@@ -60,7 +60,7 @@ func TestReleasedLine_OpensWhole(t *testing.T) {
 }
 
 func TestReleasedHistory_OpensWhole(t *testing.T) {
-	for _, release := range []string{"cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithHistory) {
 		s := newKeeper(t)
 		must(t, os.WriteFile(s.db.Path()+".audit", released.Unpack(t, release+".db.audit.gz"), 0o600))
 		released.WantHistory(t, release, s)
@@ -68,7 +68,7 @@ func TestReleasedHistory_OpensWhole(t *testing.T) {
 }
 
 func TestReleasedRecords_OpenWhole(t *testing.T) {
-	for _, release := range []string{"215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {
 			s := openFixture(t, release, released.Responses(t, release).End) // a job's deadline depends on its lease
 			must(t, os.WriteFile(s.db.Path()+".usage", released.Unpack(t, release+".db.usage.gz"), 0o600))
@@ -84,13 +84,13 @@ func openReleasedRegistry(t *testing.T, release string) changes.Storage {
 }
 
 func TestReleasedRegistry_OpensWhole(t *testing.T) {
-	for _, release := range []string{"73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithRegistry) {
 		t.Run(release, func(t *testing.T) { released.WantRegistry(t, release, openReleasedRegistry(t, release)) })
 	}
 }
 
 func TestReleasedReceipts_FitTheirRegistry(t *testing.T) {
-	for _, release := range []string{"3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithReceipts) {
 		t.Run(release, func(t *testing.T) {
 			s := newKeeper(t)
 			must(t, os.WriteFile(s.db.Path()+".usage", released.Unpack(t, release+".db.usage.gz"), 0o600))

@@ -25,7 +25,7 @@ func openRelease(t *testing.T, release string) gateway {
 
 func TestReleasedTables_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithHistory) {
 		t.Run(release, func(t *testing.T) {
 			g := openRelease(t, release)
 			released.Responses(t, release).WantLeases(t, g)
@@ -36,7 +36,7 @@ func TestReleasedTables_OpenWhole(t *testing.T) {
 
 func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {
 			g := openRelease(t, release)
 			released.WantLine(t, release, g)
@@ -54,14 +54,14 @@ func TestReleasedUsage_IsCopiedWithoutAMigration(t *testing.T) {
 
 func TestReleasedDays_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithDays) {
 		t.Run(release, func(t *testing.T) { released.WantDays(t, release, openRelease(t, release)) })
 	}
 }
 
 func TestReleasedRegistry_OpensWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithRegistry) {
 		t.Run(release, func(t *testing.T) {
 			released.WantRegistry(t, release, openRegistry(t, Config{URL: restoreRelease(t, release)}, false))
 		})
@@ -70,7 +70,7 @@ func TestReleasedRegistry_OpensWhole(t *testing.T) {
 
 func TestReleasedReceipts_FitTheirRegistry(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithReceipts) {
 		t.Run(release, func(t *testing.T) {
 			database := Config{URL: restoreRelease(t, release)}
 			released.WantNoLoss(t, release, database, openRegistry(t, database, false))

@@ -113,7 +113,7 @@ func openRelease(t *testing.T, release string) *Store {
 
 func TestReleasedKeys_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithHistory) {
 		t.Run(release, func(t *testing.T) {
 			s := openRelease(t, release)
 			released.Responses(t, release).WantLeases(t, s)
@@ -124,7 +124,7 @@ func TestReleasedKeys_OpenWhole(t *testing.T) {
 
 func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithRecords) {
 		t.Run(release, func(t *testing.T) {
 			s := openRelease(t, release)
 			released.WantLine(t, release, s)
@@ -135,7 +135,7 @@ func TestReleasedLineAndRecords_OpenWhole(t *testing.T) {
 
 func TestReleasedDays_OpenWhole(t *testing.T) {
 	t.Parallel()
-	for _, release := range []string{"c53052f", "73aae419", "3996f59d", "9e0145a1"} {
+	for _, release := range released.Since(released.FirstWithDays) {
 		t.Run(release, func(t *testing.T) { released.WantDays(t, release, openRelease(t, release)) })
 	}
 }
