@@ -11,6 +11,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/configs/certtest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
@@ -106,7 +107,9 @@ func TestReleased_Metrics(t *testing.T) {
 	onPostgres := start(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()})
 	sendUsualRequests(t, onPostgres)
 	_, postgresMetrics := onPostgres.adminGet("/metrics")
-	metrics += postgresMetrics
+	_, tlsMetrics := startTLS(t, uuid.New(), certtest.Valid(t)).adminGet("/metrics")
+	metrics += postgresMetrics + tlsMetrics
+
 	for _, line := range released(t, "metrics") {
 		parts := strings.Fields(line)
 		name, kind, labels := parts[0], parts[1], parts[2:]
