@@ -52,6 +52,8 @@ func TestPreviousRelease_LosesNoAdoptedKey(t *testing.T) {
 			f.untilKeyGets(ended.Key, http.StatusUnauthorized)
 		}
 		f.untilKeyGets(untouched.Key, http.StatusOK)
+		f.untilKeyGets("1|"+untouched.Key, http.StatusOK) // wrapped, as in Laravel Sanctum
+		f.untilKeyGets("1|"+revoked.Key, http.StatusUnauthorized)
 		f.untilKeyGets(older.Key, http.StatusOK)
 		f.untilKeyGets(shortened.Key, http.StatusOK)
 	}

@@ -26,9 +26,11 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			t.Parallel()
 			limited := uuid.New()
+			issuer, userToken := issuerWithPEM(t)
+			limits := "default: {caller_requests_per_day: 100}\nprojects: {" + limited.String() + ": {max_leases: 1}}"
 			shared := settings{
 				"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": store(t), "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"),
-				"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {caller_requests_per_day: 100}\nprojects: {"+limited.String()+": {max_leases: 1}}"),
+				"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", limits+sharedRoutes+issuer),
 			}
 			project, owner := uuid.New(), uuid.New()
 			previous := startPrevious(t, shared)
@@ -44,6 +46,7 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 					shareAQuota(t, pair[0], pair[1])
 					shareACallersDay(t, pair[0], pair[1])
 					shareTheHistory(t, pair[0], pair[1])
+					shareRoutes(t, userToken, pair[0], pair[1])
 				})
 			}
 			shareRefusals(t, limited, previous, current)
