@@ -45,6 +45,7 @@ type gateway struct {
 	app   *fiber.App
 	proxy *proxy.Proxy
 	store *stubStore
+	audit *middleware.Audit // nil unless the settings have AuditForwarded
 
 	verifier *auth.Verifier
 	issuers  *auth.Issuers
@@ -86,7 +87,11 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 		Credentials: credentials, Policy: g.policy.Load,
 		Store: g.store, StoreTimeout: testTimeout, Refusals: telemetry.NewRefusals(time.Now),
 	}, nil)
-	g.app = middleware.NewApp(middleware.Observer{Requests: telemetry.NewRequests()}, g.proxy.Handle)
+	if settings.AuditForwarded != "" {
+		g.audit = middleware.NewAudit(io.Discard, middleware.AuditConfig{Forwarded: settings.AuditForwarded})
+		t.Cleanup(func() { _ = g.audit.Close(context.Background()) })
+	}
+	g.app = middleware.NewApp(middleware.Observer{Requests: telemetry.NewRequests(), Audit: g.audit}, g.proxy.Handle)
 	served := make(chan error, 1)
 	go func() { served <- g.app.Listener(listener) }()
 	t.Cleanup(func() {
