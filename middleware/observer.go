@@ -171,7 +171,11 @@ func (r *Record) report() {
 
 	labels := r.labels()
 	r.requests.Count(labels, r.Duration-r.waited)
+	if r.Operation == telemetry.Forward {
+		r.countByRoute(labels.Code)
+	}
 	r.requests = nil
+
 	if r.span != nil {
 		telemetry.EndRequest(r.span, r.RequestID, labels, r.Time.Add(r.Duration))
 	}

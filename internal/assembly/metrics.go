@@ -18,8 +18,12 @@ import (
 // that no part of the gateway registers when it's opened.
 func (g *Gateway) observer(admission *middleware.Admission) middleware.Observer {
 	requests := telemetry.NewRequests(g.expectedErrors()...)
+	routes := telemetry.NewRoutes(admission.Policy, g.upstreamHosts)
+	telemetry.AttachRoutes(requests, routes)
+
 	g.metrics.MustRegister(
 		requests,
+		routes,
 		admission.Refusals,
 		telemetry.NewCallerRefusals(admission.CallerRefusals.Load),
 		admission.Leases,
@@ -49,6 +53,19 @@ func (g *Gateway) observer(admission *middleware.Admission) middleware.Observer 
 		HasRegistry:        g.registry != nil,
 		Admission:          admission,
 	}
+}
+
+// upstreamHosts returns the hosts of all upstreams, as requests name them. That may differ from the policy: if a reload
+// only changes the spelling of a host, the proxy keeps the old one.
+func (g *Gateway) upstreamHosts() (hosts []string) {
+	if g.proxy == nil {
+		return nil
+	}
+
+	for _, instance := range g.proxy.Instances() {
+		hosts = append(hosts, instance.Host)
+	}
+	return hosts
 }
 
 // expectedErrors returns the errors that operators have alerts for. Their counters start at 0, so that

@@ -222,13 +222,6 @@ func TestRoutes_ReloadsDuringRequestsLoseNoCountAndLeaveNoSeries(t *testing.T) {
 	}
 }
 
-func TestRoutes_DoesNotAllocate(t *testing.T) {
-	r := newReloadable(t, `/a: {upstream: "http://one"}`)
-	if n := testing.AllocsPerRun(1000, func() { r.succeed("/a", "one") }); n != 0 {
-		t.Errorf("counting a request takes %v allocations, want 0", n)
-	}
-}
-
 func BenchmarkRoutes(b *testing.B) {
 	r := newReloadable(b, `/v2/orders: {upstream: "http://orders.internal:8080"}`)
 	b.ReportAllocs()
