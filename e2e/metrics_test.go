@@ -138,13 +138,14 @@ func publish(t testing.TB, status int, text string) (address string) {
 func allFeatures(t *testing.T) settings {
 	_, keySet := newKey(t)
 	issuer := "issuers: {login: {audience: api, project_claim: tid, jwks_url: '" + publish(t, http.StatusOK, keySet) + "'}}\n"
+	routes := "routes: {/poll: {auth: required, alarm: false, upstream: '" + publish(t, http.StatusServiceUnavailable, "not yet") + "'}}\n"
 	return settings{
 		"GATEWAY_STORE":    redistest.Start(t).URL(),
 		"GATEWAY_REGISTRY": boltURL(t),
 		"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"),
 		"GATEWAY_JWKS_URL": publish(t, http.StatusOK, keySet),
 		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {locks_per_minute: 10}\n"+ // little, so that it's nearly reached soon
-			issuer+lockQuota(smallPlan, 100)+"    requests_per_day: 1\n    requests_per_month: 1\n"),
+			issuer+routes+lockQuota(smallPlan, 100)+"    requests_per_day: 1\n    requests_per_month: 1\n"),
 	}
 }
 
@@ -180,6 +181,49 @@ func nearlyReachQuota(t *testing.T, g *gateway) {
 	}
 }
 
+// sendFailing sends requests that get a 5xx from the API, and waits until the gateway has counted them.
+func sendFailing(t *testing.T, g *gateway, route string, requests int) {
+	t.Helper()
+	counted := func() (count float64) {
+		p := newPrometheus(t)
+		p.scrape(g)
+		for _, series := range p.query(`gateway_route_requests_total{status=~"5..",route="` + route + `"}`) {
+			count += series.F
+		}
+		return count
+	}
+
+	want := counted() + float64(requests)
+	c := g.client(t, uuid.New())
+	for range requests {
+		c.do(get(route))
+	}
+	if got := testkit.Await(want, counted); got != want {
+		t.Fatalf("the gateway has counted %v errors of %s, want %v", got, route, want)
+	}
+}
+
+// dashboard is the Grafana dashboard.
+type dashboard struct {
+	Panels []struct {
+		Title   string
+		Targets []struct{ Expr, LegendFormat string }
+	}
+	Templating struct {
+		List []struct{ Type, Query string }
+	}
+}
+
+// readDashboard fills in the dashboard's variables, for all gateways of the job that prometheus scrapes.
+func readDashboard(t *testing.T) (d dashboard) {
+	t.Helper()
+	variables := strings.NewReplacer("$__rate_interval", "5m", "$instance", ".*", "$job", "gateway")
+	if err := json.Unmarshal([]byte(variables.Replace(contents(t, "../deploy/grafana/dashboard.json"))), &d); err != nil {
+		t.Fatal(err)
+	}
+	return d
+}
+
 // TestDashboard_HasDataInEveryPanel runs every query of the Grafana dashboard.
 func TestDashboard_HasDataInEveryPanel(t *testing.T) {
 	t.Parallel()
@@ -199,30 +243,23 @@ func TestDashboard_HasDataInEveryPanel(t *testing.T) {
 	}
 
 	// Some panels are empty on a normal day.
+	for range 2 {
+		sendFailing(t, g, "/poll", 1)
+		p.scrape(g, onPostgres)
+	}
 	makeJobOverdue(t, g)
 	makeJobFail(t, g)
 	nearlyReachQuota(t, g)
 	useUpMonth(t, g)
 	p.scrape(g, onPostgres)
 
-	var dashboard struct {
-		Panels []struct {
-			Title   string
-			Targets []struct{ Expr, LegendFormat string }
-		}
-		Templating struct {
-			List []struct{ Type, Query string }
-		}
-	}
-	if err := json.Unmarshal([]byte(contents(t, "../deploy/grafana/dashboard.json")), &dashboard); err != nil {
-		t.Fatal(err)
-	}
+	dashboard := readDashboard(t)
 	legendLabel := regexp.MustCompile(`{{(\w+)}}`)
 	queries := 0
 	for _, panel := range dashboard.Panels {
 		for _, target := range panel.Targets {
 			queries++
-			results := p.query(strings.NewReplacer("$__rate_interval", "5m", "$instance", ".*", "$job", "gateway").Replace(target.Expr))
+			results := p.query(target.Expr)
 			if len(results) == 0 {
 				t.Errorf("%s: no data for %s", panel.Title, target.Expr)
 			}
@@ -240,10 +277,44 @@ func TestDashboard_HasDataInEveryPanel(t *testing.T) {
 	}
 	for _, v := range dashboard.Templating.List {
 		query := regexp.MustCompile(`^label_values\((\w+)(?:{(.*)})?, (\w+)\)$`).ReplaceAllString(v.Query, `$1{$3!="",$2}`)
-		query = strings.ReplaceAll(query, "$job", "gateway")
 		if v.Type == "query" && len(p.query(query)) == 0 {
 			t.Errorf("the variable %s has no values", v.Query)
 		}
+	}
+}
+
+func TestDashboard_LockRequestsAreOnlyThoseOfClients(t *testing.T) {
+	t.Parallel()
+	g := start(t, settings{
+		"GATEWAY_UPSTREAM":    publish(t, http.StatusOK, "a page"),
+		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {requests_per_minute: 100}\n"),
+	})
+	p, project := newPrometheus(t), uuid.New()
+	p.scrape(g)
+
+	g.client(t, project).do(get("/page"))
+	g.adminGet("/projects/" + project.String()) // the console lists the project's locks
+	g.client(t, project).acquire("key", uuid.New(), 60).granted(http.StatusCreated)
+	p.scrape(g)
+
+	const decided = `sum by (operation) (gateway_lease_decisions_total) > 0`
+	if got := p.query(decided); len(got) != 3 {
+		t.Fatalf("the store has decided %v, want the operations none, list and acquire", got)
+	}
+
+	var shown []string
+	for _, panel := range readDashboard(t).Panels {
+		if panel.Title != "Lock requests by result" {
+			continue
+		}
+		for _, target := range panel.Targets {
+			for _, series := range p.query(target.Expr + " > 0") {
+				shown = append(shown, series.Metric.Get("operation"))
+			}
+		}
+	}
+	if !slices.Equal(shown, []string{"acquire"}) {
+		t.Errorf("the panel shows the operations %v, want only acquire", shown)
 	}
 }
 
@@ -300,6 +371,7 @@ func TestAlerts_FireWhenTheyShould(t *testing.T) {
 	cases := []alertCase{
 		{[]string{"GatewayAuditHistoryIncomplete", "GatewayErrors", "GatewayForwardsUncounted", "GatewayStoreDown", "GatewayUsageIncomplete"}, causeOutage},
 		{[]string{"GatewayErrors", "GatewayNoNewLocks"}, causeFullStore},
+		{[]string{"GatewayRouteErrors"}, causeRouteErrors},
 		{[]string{"GatewayRecoveryConflicts", "GatewayRedisRecovered"}, causeLateRecovery},
 		{[]string{"GatewayPostgresRowBlocked", "GatewayPostgresStandbyLost"}, causePostgresProblems},
 		{[]string{"GatewayPostgresTimelineWentBack"}, causeTimelineSetback},
@@ -373,6 +445,26 @@ func causeOutage(t *testing.T, p *prometheus) {
 	})
 	p.scrape(g)
 	g.kill() // it would wait for the store
+}
+
+// causeRouteErrors lets two routes fail before their first scrape. The cases over time are in alerts_test.yaml.
+func causeRouteErrors(t *testing.T, p *prometheus) {
+	g := start(t, settings{
+		"GATEWAY_UPSTREAM":    publish(t, http.StatusServiceUnavailable, "not now"),
+		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "routes: {/pay: {}, /poll: {auth: required, alarm: false}}\n"),
+	})
+	routeErrors := readAlerts(t)["GatewayRouteErrors"]
+
+	sendFailing(t, g, "/poll", 20)
+	sendFailing(t, g, "/pay", 19)
+	early := newPrometheus(t)
+	early.scrape(g)
+	if firing := early.query(routeErrors); len(firing) > 0 {
+		t.Errorf("19 errors, and 20 on a route without an alarm, fire %v, want nothing", firing)
+	}
+
+	sendFailing(t, g, "/pay", 1)
+	p.scrape(g)
 }
 
 // causeLateRecovery freezes a gateway while Redis loses its lease, and a new gateway grants the lock again.

@@ -47,7 +47,8 @@ groups:
           summary: "{{ $value | humanizePercentage }} of all requests fail with 5xx"
           description: >-
             503 points to the store, 502 and 504 to the upstream, 500 to the gateway itself. See the label
-            "code". The gateway's log has the cause of each failure, with its request id.
+            "code", which is "none" if the API itself sent the status. The gateway's log has the cause of each other
+            failure, with its request id.
 
       - alert: GatewayCustomersRefused
         expr: max by (job) (gateway_projects_shut_out) > 0
@@ -68,6 +69,43 @@ groups:
           description: >-
             The API responds with 5xx, can't be reached, or hangs. gateway status names the routes and what
             their customers get: see "A route fails" in docs/outages.md.
+
+      # The share leaves out the gateway's refusals, or a flood of 401s would hide a dead route. increase() misses the
+      # first requests of a new series, so that counts in full. A series isn't new if only its scrapes had failed.
+      # Errors count for ten minutes after their series has ended, so alarm: false has to last as long.
+      - alert: GatewayRouteErrors
+        expr: |
+          (
+            sum by (job, route) (
+              (
+                gateway_route_requests_total{status=~"5..",code!="key_unknown"}
+                  unless last_over_time(gateway_route_requests_total{status=~"5.."}[10m] offset 10m)
+                  unless on (job, instance) up offset 10m == 0
+              )
+                or increase(gateway_route_requests_total{status=~"5..",code!="key_unknown"}[10m])
+            ) >= 20
+          )
+            /
+          sum by (job, route) (
+            (
+              (
+                gateway_route_requests_total{code!="key_unknown"}
+                  unless last_over_time(gateway_route_requests_total[10m] offset 10m)
+                  unless on (job, instance) up offset 10m == 0
+              )
+                or increase(gateway_route_requests_total{code!="key_unknown"}[10m])
+            )
+              unless last_over_time(gateway_route_requests_total{status=~"4..",status!="499",code!="none"}[10m])
+          ) > 0.05
+            unless on (job, route) last_over_time(gateway_route_alarm_off[10m]) == 1
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the requests on the route {{ $labels.route }} got a 5xx in ten minutes"
+          description: >-
+            The dashboard shows whether one instance of the API causes them, and "gateway audit --status 5xx" lists
+            them: see "A route fails" in docs/outages.md. The route "none" has the requests without a route of the
+            policy, and "other" the routes after the first 500.
 
       - alert: GatewayNoNewLocks
         expr: |

@@ -65,3 +65,63 @@ tests:
     promql_expr_test:
       - {expr: *firing, eval_time: 9m, exp_samples: []}
       - {expr: *firing, eval_time: 11m, exp_samples: [{labels: '{alertname="GatewayCertificateExpiring"}', value: 2}]}
+
+  - name: a route warns if over 5 % of its requests, and at least 20, got a 5xx at all gateways together
+    interval: 1m
+    input_series:
+      - {series: 'gateway_route_requests_total{instance="one",route="/6 %",status="200",code="none"}', values: 0+94x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/6 %",status="500",code="none"}', values: 0+6x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/4 %",status="200",code="none"}', values: 0+32x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/4 %",status="404",code="none"}', values: 0+32x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/4 %",status="499",code="client_left"}', values: 0+32x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/4 %",status="500",code="none"}', values: 0+4x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/19",status="500",code="none"}', values: _x25 19x5}
+      - {series: 'gateway_route_requests_total{instance="one",route="/20",status="500",code="none"}', values: _x25 10x5}
+      - {series: 'gateway_route_requests_total{instance="two",route="/20",status="502",code="upstream_unavailable"}', values: _x25 10x5}
+    promql_expr_test:
+      - expr: &routes 'count by (route) (ALERTS{alertname="GatewayRouteErrors"})'
+        eval_time: 30m
+        exp_samples: [{labels: '{route="/6 %"}', value: 1}, {labels: '{route="/20"}', value: 1}]
+
+  - name: a route's first errors count in full, and warn for ten minutes
+    interval: 1m
+    input_series:
+      - {series: 'gateway_route_requests_total{instance="one",route="/a",status="500",code="none"}', values: _x20 25x30}
+    promql_expr_test:
+      - {expr: *routes, eval_time: 19m, exp_samples: []}
+      - {expr: *routes, eval_time: 20m, exp_samples: &route [{labels: '{route="/a"}', value: 1}]}
+      - {expr: *routes, eval_time: 29m, exp_samples: *route}
+      - {expr: *routes, eval_time: 30m, exp_samples: []}
+
+  - name: refusals and made-up key ids neither hide a dead route nor make one
+    interval: 1m
+    input_series:
+      - {series: 'gateway_route_requests_total{instance="one",route="/a",status="504",code="upstream_timeout"}', values: 0+5x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/a",status="401",code="unauthorized"}', values: 0+1000x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/a",status="503",code="key_unknown"}', values: 0+1000x30}
+      - {series: 'gateway_route_requests_total{instance="stopped",route="/a",status="429",code="rate_limited"}', values: 0+1000x26 stale}
+      - {series: 'gateway_route_requests_total{instance="one",route="/b",status="200",code="none"}', values: 0+5x30}
+      - {series: 'gateway_route_requests_total{instance="one",route="/b",status="503",code="key_unknown"}', values: 0+1000x30}
+    promql_expr_test:
+      - {expr: *routes, eval_time: 5m, exp_samples: *route}
+      - {expr: *routes, eval_time: 30m, exp_samples: *route}
+
+  - name: a route without an alarm stays quiet, also once it's removed, but only in its own job
+    interval: 1m
+    input_series:
+      - {series: 'gateway_route_requests_total{job="a",route="/poll",status="503",code="none"}', values: 0+100x20 stale}
+      - {series: 'gateway_route_alarm_off{job="a",route="/poll"}', values: 1x20 stale}
+      - {series: 'gateway_route_requests_total{job="b",route="/poll",status="503",code="none"}', values: 0+100x20}
+    promql_expr_test:
+      - {expr: 'group by (job) (count_over_time(ALERTS[40m]))', eval_time: 40m, exp_samples: [{labels: '{job="b"}', value: 1}]}
+
+  - name: a route's old errors stay quiet when scrapes fail or Prometheus restarts
+    interval: 1m
+    input_series:
+      - {series: 'gateway_route_requests_total{instance="one failed scrape",route="/a",status="500",code="none"}', values: 70x20 stale 70x40}
+      - {series: 'up{instance="one failed scrape"}', values: 1x20 0 1x40}
+      - {series: 'gateway_route_requests_total{instance="long unreachable",route="/b",status="500",code="none"}', values: 70x20 stale _x20 70x20}
+      - {series: 'up{instance="long unreachable"}', values: 1x20 0x20 1x20}
+      - {series: 'gateway_route_requests_total{instance="not scraped",route="/c",status="500",code="none"}', values: 70x20 _x8 70x32}
+    promql_expr_test:
+      - {expr: 'count_over_time(ALERTS[45m])', eval_time: 60m, exp_samples: []}
