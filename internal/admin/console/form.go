@@ -19,7 +19,7 @@ type Field struct {
 // filterFields has a field for each of auditlog.Filters, in the order of the forms.
 var filterFields = []Field{
 	{Name: "project", Label: "Project", Example: "name or id"},
-	{Name: "since", Label: "Since", Example: "2h, 04:58, 2026-12-17 14:00"},
+	{Name: "since", Label: "Since", Example: "2h, 04:58 or 2026-12-17"},
 	{Name: "until", Label: "Until", Example: "now"},
 	{Name: "status", Label: "Status", Example: "429 or 5xx"},
 	{Name: "user", Label: "User"},
@@ -40,8 +40,8 @@ var filterFields = []Field{
 
 // Form is the fields of some filters, with their values.
 type Form struct {
-	Common, Rare []Field
-	HasRare      bool // true if a rare field has a value
+	Common []Field
+	Rare   []Field // these are empty, so a page may hide them
 }
 
 // newForm returns the fields of the filters with these names.
@@ -50,9 +50,8 @@ func newForm(names []string, values url.Values) (form Form) {
 		field.Value = values.Get(field.Name)
 		switch {
 		case !slices.Contains(names, field.Name):
-		case field.isRare:
+		case field.isRare && field.Value == "":
 			form.Rare = append(form.Rare, field)
-			form.HasRare = form.HasRare || field.Value != ""
 		default:
 			form.Common = append(form.Common, field)
 		}

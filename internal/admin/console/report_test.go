@@ -318,7 +318,7 @@ func TestRequest_DividesItsDuration(t *testing.T) {
 
 	f.wantOrder("/requests/"+e.RequestID, "1.7 s: overhead 1.0 ms, queue 80 ms, API 1.6 s", "Times end at the response's headers",
 		"Plan</dt><dd>free", "User agent</dt><dd>curl/8", "Instance</dt><dd>api-1:80")
-	f.wantOrder("/requests?slower_than=1s&upstream=api-1:80", "<details open>", ">"+e.Time.UTC().Format(time.TimeOnly)+"<", "1.7 s",
+	f.wantOrder("/requests?slower_than=1s&upstream=api-1:80", `value="1s"`, "<details>", ">"+e.Time.UTC().Format(time.TimeOnly)+"<", "1.7 s",
 		"gateway audit --upstream api-1:80 --slower-than 1s")
 
 	f.console.AuditForwarded = func() string { return configs.AuditErrors }

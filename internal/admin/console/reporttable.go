@@ -32,7 +32,6 @@ type Header struct {
 // ReportRow is a row of a ReportTable. Its paths may be empty.
 type ReportRow struct {
 	Name     string
-	IsCode   bool // true if the name is an endpoint or a route
 	IsRemark bool
 	Project  string // label of the project of a key or a user
 	Cells    []Cell
@@ -168,7 +167,7 @@ func (shown *ReportRow) addFigures(row *report.Row, columns []reportColumn, only
 // namedRow returns a row with its name and its links, and the view that selects only its requests. That is nil if no
 // filter does.
 func (c *Console) namedRow(v view, a *answer, by report.By, label report.Label) (ReportRow, view) {
-	row := ReportRow{Name: printable(label.Name), IsRemark: label.IsRemark, IsCode: by == report.ByEndpoint || by == report.ByRoute}
+	row := ReportRow{Name: printable(label.Name), IsRemark: label.IsRemark}
 	if by == report.ByProject {
 		row.Name = c.projectLabel(label.Name)
 	} else if label.ProjectID != "" {
