@@ -33,6 +33,24 @@ func TestStatus_AgreesWithTheClientsInManyScenes(t *testing.T) {
 	playScenes(t, *statusScenes, false, true)
 }
 
+// No single route has enough of these requests to show the outage.
+func TestStatus_SeesAnOutageThatIsSpreadOverManyRoutes(t *testing.T) {
+	for _, arePatterns := range []bool{true, false} {
+		kind := sceneKind{vary: func(s *script, _ dice) {
+			*s = script{
+				customerCount: 4, victims: 1, skew: 1, perMinute: 20, burst: 1, slowdown: 1, endpoints: 40, arePatterns: arePatterns,
+				fault: apiErrs, lasts: 3 * time.Minute, share: 1,
+			}
+		}}
+
+		synctest.Test(t, func(t *testing.T) {
+			if demands := drawScene(t, kind, 1).play(false); !demands[mustAlarm] {
+				t.Errorf("with patterns=%v: the judge demanded no alarm, so the scene shows nothing", arePatterns)
+			}
+		})
+	}
+}
+
 func playScenes(t *testing.T, ofEachKind uint64, withStrangers ...bool) {
 	demands := map[verdict]int{}
 	plays := 0
@@ -81,7 +99,9 @@ type sender struct {
 
 func (s *scene) senders() (all []sender) {
 	for i, c := range s.customers {
-		all = append(all, sender{i, "/search", c.share})
+		if s.endpoints == 0 {
+			all = append(all, sender{i, "/search", c.share})
+		}
 		if !s.hasOneUser {
 			all = append(all, sender{i, "/orders", c.share})
 		}
@@ -184,6 +204,7 @@ func (s *scene) keepSending(ctx context.Context, from sender, d dice) {
 func (s *scene) request(from sender, luck float64) bool {
 	c := s.customers[from.customer]
 	respond := s.apiFor(from, luck)
+	path := s.nextPath(from)
 
 	// An API that is reached at all responds to preflights. The manual admits that status misses one that keeps crashing, if
 	// browsers get no further than their preflights.
@@ -191,9 +212,9 @@ func (s *scene) request(from sender, luck float64) bool {
 	status := http.StatusOK
 	switch {
 	case s.browsers && isDownForAll && s.up == 0:
-		status = s.sendPreflight(respond, from.route)
+		status = s.sendPreflight(respond, path)
 	case s.browsers:
-		status = s.sendPreflight(respondWith(http.StatusOK), from.route)
+		status = s.sendPreflight(respondWith(http.StatusOK), path)
 	}
 
 	headers := []string{"X-Api-Key", c.keys[int(luck*float64(len(c.keys)-1))]}
@@ -207,14 +228,14 @@ func (s *scene) request(from sender, luck float64) bool {
 		status = s.send(func(r *Record) int {
 			reachedAPI = true
 			return respond(r)
-		}, http.MethodGet, from.route, headers...)
+		}, http.MethodGet, path, headers...)
 	}
 
 	// The operator has said that whatever the API does on this route is normal.
 	if reachedAPI && s.isExempt && from.route == "/orders" {
 		status = http.StatusOK
 	}
-	s.tally.add(from, status, time.Since(sent), reachedAPI)
+	s.tally.add(from.customer, path, status, time.Since(sent), reachedAPI)
 	return status == http.StatusOK
 }
 
@@ -247,8 +268,8 @@ func (s *scene) intrude(ctx context.Context) {
 		status = http.StatusUnauthorized // nobody gets a good response from an API that is down
 	}
 
-	// Strangers do decide on an optional route that no customer has used since a restart.
-	customersVote := !s.isOneStranger && s.fault.secret == nil
+	// Strangers do decide on an optional route that no customer has used since a restart, or since the route came back.
+	customersVote := !s.isOneStranger && s.fault.secret == nil && !s.fault.dropsRoutes
 
 	for wait.Sleep(ctx, time.Duration(random.Int64N(int64(2*time.Second)))) {
 		path := []string{"/orders", "/search", "/wp-login.php"}[random.IntN(3)]

@@ -8,6 +8,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -31,6 +32,8 @@ type script struct {
 	browsers      bool    // true if each request needs a preflight
 	hasOneUser    bool    // true if only the first customer uses /orders
 	isOneStranger bool    // true if that user sends no credential
+	endpoints     int     // number of routes below /orders that share its requests evenly; if it's above 0, /search has none
+	arePatterns   bool    // true if those routes are patterns
 
 	fault         sceneFault
 	lasts         time.Duration
@@ -49,6 +52,8 @@ type sceneFault struct {
 	api    api                 // what a victim's request to /orders gets
 	policy func(*scene) string // the policy
 	secret []byte
+
+	dropsRoutes bool // true if status stops watching the routes, and so forgets their votes
 }
 
 const (
@@ -94,9 +99,12 @@ var (
 	sceneFaults = append([]sceneFault{
 		secretChanges, onlyRestart,
 		{name: "unlisted", policy: func(s *scene) string { return s.listing(false) }},
-		{name: "deny", policy: editRoutes("optional", "deny", "required", "deny", `upstream: "http://127.0.0.1:1", `, "", ", key_header: X-Api-Key", "")},
+		{
+			name: "deny", dropsRoutes: true,
+			policy: editRoutes("optional", "deny", "required", "deny", `upstream: "http://127.0.0.1:1", `, "", ", key_header: X-Api-Key", ""),
+		},
 		{name: "permission", policy: editRoutes("optional", needsPermission, "required", needsPermission)},
-		{name: "renamed routes", policy: editRoutes("/orders", "/v2/orders", "/search", "/v2/search")},
+		{name: "renamed routes", dropsRoutes: true, policy: editRoutes("/orders", "/v2/orders", "/search", "/v2/search")},
 		{name: "no key_header", policy: editRoutes("optional", "required", ", key_header: X-Api-Key", "")},
 	}, apiFaults...)
 )
@@ -166,6 +174,14 @@ var sceneKinds = append(steadyKinds(),
 	sceneKind{"looks bad, but is exempt", func(s *script, d dice) {
 		lookBad(s, d)
 		s.isExempt = true
+	}},
+	sceneKind{"many routes", func(s *script, d dice) {
+		s.endpoints = int(d.between(2, 100))
+		s.arePatterns = d.isHeads()
+		s.fault = oneOf(d, apiFaults...)
+		if d.IntN(3) == 0 {
+			makeBrief(s, d)
+		}
 	}},
 )
 
@@ -241,6 +257,7 @@ type sceneCustomer struct {
 	anonKey  string
 	share    float64 // its part of the requests
 	isVictim bool    // true if a fault that hits only some customers hits this one
+	sent     atomic.Int64
 }
 
 // derivedID replaces a random id. Status breaks ties by id, so the seed has to determine the ids too.
@@ -265,13 +282,40 @@ func newSceneCustomer(t *testing.T, id uuid.UUID, users int) *sceneCustomer {
 
 // listing returns a policy that lists the customers.
 func (s *scene) listing(withVictims bool) string {
-	text := fmt.Sprintf(sceneRoutes, !s.isExempt) + "unlisted_projects: deny\nprojects:\n  " + uuid.Max.String() + ": {}\n"
+	text := s.routeSection() + "unlisted_projects: deny\nprojects:\n  " + uuid.Max.String() + ": {}\n"
 	for _, c := range s.customers {
 		if withVictims || !c.isVictim {
 			text += fmt.Sprintf("  %s: {}\n", c.id)
 		}
 	}
 	return text
+}
+
+func (s *scene) routeSection() string {
+	text := fmt.Sprintf(sceneRoutes, !s.isExempt)
+	if s.endpoints > 0 { // strangers would decide on an open route that no customer uses
+		text = strings.Replace(text, "optional", "required", 1)
+	}
+
+	endpoint := `  /orders/%d: {upstream: "http://127.0.0.1:1", auth: required, key_header: X-Api-Key}`
+	if s.arePatterns {
+		endpoint = "  GET /orders/%d/{id}: {auth: required}"
+	}
+	for i := range s.endpoints {
+		text += fmt.Sprintf(endpoint+"\n", i)
+	}
+	return text
+}
+
+// nextPath returns the path of a sender's next request.
+func (s *scene) nextPath(from sender) string {
+	if s.endpoints == 0 {
+		return from.route
+	}
+
+	// Each customer takes the routes in turn, and begins at another one.
+	turn := 7*from.customer + int(s.customers[from.customer].sent.Add(1))
+	return fmt.Sprintf("%s/%d/item", from.route, turn%s.endpoints)
 }
 
 func (s *scene) hitsAll() bool {

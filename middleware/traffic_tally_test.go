@@ -25,7 +25,7 @@ const (
 	checkDelay = 10 * time.Second // time after which status knows of a response
 )
 
-// tally has the responses that the customers got, for each route and for the gateway as a whole.
+// tally has the responses that the customers got, for each route, for all routes together, and for the gateway as a whole.
 type tally struct {
 	mu       sync.Mutex
 	subjects map[string]*subject
@@ -34,9 +34,12 @@ type tally struct {
 	lastProblem time.Time // when a look last found one
 }
 
-const wholeGateway = "the gateway"
+const (
+	wholeGateway = "the gateway"
+	allRoutes    = "all routes together"
+)
 
-// subject is a route, or the whole gateway.
+// subject is a route, all routes, or the whole gateway.
 type subject struct {
 	byCustomer map[int]*experience
 	all        []tallied // the oldest comes first
@@ -62,17 +65,20 @@ type experience struct {
 	hadBad    bool
 }
 
-// add notes a response. A refusal is bad for the gateway as a whole, and a failure for its route.
-func (t *tally) add(from sender, status int, waited time.Duration, reachedAPI bool) {
+// add notes a response. A refusal is bad for the gateway as a whole, and a failure for its route and for all routes.
+// Each route has one path.
+func (t *tally) add(customer int, path string, status int, waited time.Duration, reachedAPI bool) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
 	isRefusal := status == http.StatusUnauthorized || status == http.StatusForbidden || status == http.StatusNotFound
-	t.subject(wholeGateway).add(tallied{time.Now(), from.customer, isRefusal, false})
+	t.subject(wholeGateway).add(tallied{time.Now(), customer, isRefusal, false})
 	if reachedAPI || !isRefusal {
 		isBad := status != http.StatusOK && !isRefusal
 		isImpatient := status == traffic.StatusClientLeft && waited < 2*time.Second
-		t.subject(from.route).add(tallied{time.Now(), from.customer, isBad, isBad && !isImpatient})
+		response := tallied{time.Now(), customer, isBad, isBad && !isImpatient}
+		t.subject(path).add(response)
+		t.subject(allRoutes).add(response)
 	}
 }
 
@@ -145,6 +151,7 @@ func (t *tally) judge(now time.Time, hasProblem bool) (demand verdict, why strin
 		case isPartlyDown && !hasShown:
 			demand = mustAlarm
 			why = "most requests to " + name + " have failed for " + lasted.String()
+		case name == allRoutes && t.routesWithBad() < 2: // it's no excuse for an alarm that the one bad route doesn't explain
 		case demand == mustBeCalm && !s.isCalm(now, t.hadProblem):
 			demand = eitherWay
 		}
@@ -155,6 +162,16 @@ func (t *tally) judge(now time.Time, hasProblem bool) (demand verdict, why strin
 		t.lastProblem = now
 	}
 	return demand, why
+}
+
+// routesWithBad returns the number of routes that have had a bad response.
+func (t *tally) routesWithBad() (n int) {
+	for name, s := range t.subjects {
+		if name != wholeGateway && name != allRoutes && len(s.bad) > 0 {
+			n++
+		}
+	}
+	return n
 }
 
 // update notes since when most customers have been served, or unserved.

@@ -11,7 +11,7 @@ func (g *Gateway) registerTrafficMetrics() {
 		}, func() float64 { return float64(g.records.Traffic.ShutOut()) }),
 		prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 			Name: "gateway_routes_failing",
-			Help: "Routes whose requests fail for most of their customers.",
+			Help: "Routes whose requests fail for most of their customers. The problem of all routes together counts as one.",
 		}, func() float64 { return float64(g.records.Traffic.FailingRoutes()) }),
 	)
 }

@@ -38,6 +38,9 @@ const defaultRoute = ""
 // wholeGateway stands for the poll on refusals where a route is expected. The names of the policy's routes contain a slash.
 const wholeGateway = "gateway"
 
+// allRoutes stands for all watched routes together. It's also the subject of their problem.
+const allRoutes = "all routes"
+
 // anonymous is the project of requests without a customer.
 var anonymous = uuid.Nil
 
@@ -103,6 +106,18 @@ func (c *counts) add(outcome Outcome, r *Request) {
 func (c *counts) noteCause(r *Request) {
 	c.hasPreflight = c.hasPreflight || r.IsPreflight
 	c.cause = r.Cause
+}
+
+// merge adds the counts of another route.
+func (c *counts) merge(other counts) {
+	c.good += other.good
+	c.failed += other.failed
+	c.doubtful += other.doubtful
+
+	c.hasPreflight = c.hasPreflight || other.hasPreflight
+	if other.failed+other.doubtful > 0 {
+		c.cause = other.cause
+	}
 }
 
 // suffered returns the number of bad requests if the customer suffers, and otherwise 0.

@@ -20,9 +20,16 @@ type failingRoute struct {
 	result
 }
 
-// describeFailing returns a problem for each route. Those on which most customers suffer come first.
+// describeFailing returns a problem for each route. That of all routes comes first, so that no list cuts it off. Next
+// come the routes on which most customers suffer.
 func describeFailing(failing []failingRoute) (problems []health.Problem) {
 	slices.SortFunc(failing, func(a, b failingRoute) int {
+		switch allRoutes {
+		case a.name:
+			return -1
+		case b.name:
+			return 1
+		}
 		return cmp.Or(cmp.Compare(b.suffering, a.suffering), cmp.Compare(a.name, b.name))
 	})
 
@@ -72,6 +79,8 @@ func (r failingRoute) advice() string {
 		return "Look at the app's log, and at its last deployment."
 	case isFromAPI && r.cause.Status == http.StatusMisdirectedRequest:
 		return "The API doesn't accept the Host that clients send, so set GATEWAY_PROXY_HOST=rewrite."
+	case r.name == allRoutes: // the rest is about one route
+		return "Check that the API runs. Look at its log, and at its last deployment."
 	case isFromAPI, r.cause.Status == StatusClientLeft:
 		return "If that is normal there, give the route alarm: false. Otherwise look at the API's log, and at its last deployment."
 	case r.cause.Status == http.StatusBadGateway:

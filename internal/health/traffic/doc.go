@@ -1,7 +1,8 @@
 // Package traffic finds the problems that a gateway's customers notice. It judges what they get, and knows no causes.
 //
 // Each customer has one vote, and there is a problem while most customers suffer. There is one poll for each route, on
-// whether its requests fail, and one for the whole gateway, on whether requests are refused.
+// whether its requests fail, and one for the whole gateway, on whether requests are refused. A further poll takes all
+// routes as one, because requests that are spread over many routes may be too few on each to show an outage.
 //
 // docs/status.md states the rule and what it misses, and poll.go implements it. An operator has to be able to predict
 // it, so don't add cases: a case that it gets wrong gets a sentence on that page.

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"fmt"
 	"net/http"
 	"strings"
 	"sync/atomic"
@@ -34,14 +35,17 @@ var letters = map[byte]struct {
 	'r': {1, 20, Request{ForAdmission: Doubtful}},
 }
 
-func send(w *Watch, project uuid.UUID, letter byte) {
+func send(w *Watch, project uuid.UUID, letter byte) { sendTo(w, defaultRoute, project, letter) }
+
+func sendTo(w *Watch, route string, project uuid.UUID, letter byte) {
 	sent := letters[letter]
 	for range sent.good {
-		w.Note(&Request{Project: project, Credential: project[:], ForRoute: Good, ForAdmission: Good})
+		w.Note(&Request{Project: project, Credential: project[:], Route: route, ForRoute: Good, ForAdmission: Good})
 	}
 
 	bad := sent.request
 	bad.Project = project
+	bad.Route = route
 	bad.Credential = project[:]
 	bad.Cause.Status = http.StatusBadGateway
 	for range sent.bad {
@@ -147,4 +151,64 @@ func TestRule_ProblemEndsWithItsRoute(t *testing.T) {
 			}
 		})
 	}
+}
+
+// Each column is one check. In want, A is the problem of all routes, r that of a single route, and B both.
+func TestRule_TakesAllRoutesAsOne(t *testing.T) {
+	for name, c := range map[string]struct {
+		routes   []string // what the customer gets on each route, in letters
+		exemptAt int      // the check before which the first route gets alarm: false; 0 for never, -1 for always
+		want     string
+	}{
+		"too few failures on each route":  {routes: []string{"fffffgg", "fffff..", "fffff.."}, want: "...AAA."},
+		"a short outage":                  {routes: []string{"FFgggg", "FF....", "FF...."}, want: "......"},
+		"most requests succeed":           {routes: []string{"fffff", "fffff", "fffff", "ggggg"}, want: "....."},
+		"a single route says more":        {routes: []string{"FFFFF", "fffff"}, want: "...rr"},
+		"it stays beside a single route":  {routes: []string{"ffffFFggg", "fffff....", "fffff...."}, want: "...ABBB.."},
+		"a route loses its alarm":         {routes: []string{"ffffff", "ffff..", "ffff.."}, exemptAt: 4, want: "...A.."},
+		"the other routes go on failing":  {routes: []string{"fffffffff", "fffffffff", "fffffffff", "fffffffff"}, exemptAt: 4, want: "...A...AA"},
+		"a route that was never watched":  {routes: []string{"FFFFF", "fffff", "fffff", "fffff"}, exemptAt: -1, want: "...AA"},
+		"an unused route loses its alarm": {routes: []string{".....", "fffff", "fffff", "fffff"}, exemptAt: 4, want: "...AA"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var isExempt atomic.Bool
+			w := startWithRoutes(t, lists.InMemory(), func() []policy.Route {
+				return []policy.Route{{Prefix: "/0", NoAlarm: isExempt.Load()}, {Prefix: "/1"}, {Prefix: "/2"}, {Prefix: "/3"}}
+			})
+
+			var got strings.Builder
+			for check := range len(c.want) {
+				isExempt.Store(c.exemptAt != 0 && check >= c.exemptAt)
+				for i, sent := range c.routes {
+					sendTo(w, fmt.Sprint("/", i), uuid.UUID{1}, sent[check])
+				}
+
+				time.Sleep(interval)
+				synctest.Wait()
+				got.WriteByte(letterFor(t, w))
+			}
+
+			if got.String() != c.want {
+				t.Errorf("%s: after %q:\ngot  %s\nwant %s", name, c.routes, &got, c.want)
+			}
+		})
+	}
+}
+
+func letterFor(t *testing.T, w *Watch) byte {
+	t.Helper()
+	problems := w.Problems()
+	if w.FailingRoutes() != len(problems) {
+		t.Errorf("%d routes count as failing, want one for each of %v", w.FailingRoutes(), problems)
+	}
+
+	switch {
+	case len(problems) == 0:
+		return '.'
+	case problems[0].Subject != "all routes":
+		return 'r'
+	case len(problems) == 1:
+		return 'A'
+	}
+	return 'B'
 }

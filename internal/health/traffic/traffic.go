@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"log/slog"
-	"maps"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -21,7 +20,7 @@ const (
 	interval = 10 * time.Second // time between two checks
 
 	minRefused    = 3       // least number of refused customers that is a problem, unless fewer are known
-	maxRouteVotes = 100_000 // maximum number of votes in the polls of all routes
+	maxRouteVotes = 100_000 // maximum number of votes in the polls of the single routes
 )
 
 // Config says what a Watch needs of its gateway.
@@ -48,6 +47,7 @@ type Watch struct {
 	admissions poll
 	refusing   alarm
 	routes     map[string]*routePoll
+	together   routePoll // all watched routes as one
 
 	stop    context.CancelFunc
 	running sync.WaitGroup
@@ -57,7 +57,7 @@ type Watch struct {
 type findings struct {
 	problems []health.Problem
 	shutOut  int // number of projects that are refused; 0 unless that is a problem
-	failing  int // number of routes that fail
+	failing  int // number of routes that fail; all routes together count as one more
 }
 
 // Start watches until Close.
@@ -91,8 +91,9 @@ func (w *Watch) keepChecking(ctx context.Context) {
 // check ends an interval, and judges all polls.
 func (w *Watch) check() {
 	w.now++
-	w.collectVotes()
-	w.dropUnwatchedRoutes()
+	isWatched := w.watchedRoutes()
+	w.dropUnwatchedRoutes(isWatched)
+	w.collectVotes(isWatched)
 
 	next := &findings{}
 	if failing := w.failingRoutes(); len(failing) > 0 {
@@ -113,38 +114,9 @@ func (w *Watch) check() {
 	}
 }
 
-// collectVotes moves the counts of the last interval to the polls.
-func (w *Watch) collectVotes() {
-	spareVotes := maxRouteVotes
-	for _, route := range w.routes {
-		spareVotes -= len(route.customers.votes)
-	}
-
-	for project, c := range w.customers.drain() {
-		if c.route == wholeGateway {
-			w.admissions.add(w.now, project, c.counts)
-			continue
-		}
-
-		route := w.routes[c.route]
-		if route == nil {
-			route = &routePoll{}
-			w.routes[c.route] = route
-		}
-
-		if _, hasVoted := route.customers.votes[project]; !hasVoted && project != anonymous {
-			if spareVotes <= 0 {
-				continue
-			}
-			spareVotes--
-		}
-		route.add(w.now, project, c.counts)
-	}
-}
-
-// dropUnwatchedRoutes forgets the routes that are gone, deny everyone, or have alarm: false. No request could end
-// their problems.
-func (w *Watch) dropUnwatchedRoutes() {
+// watchedRoutes reports for each route whether its requests count. They don't if it's gone, denies everyone, or has
+// alarm: false.
+func (w *Watch) watchedRoutes() map[string]bool {
 	isWatched := map[string]bool{Guarded: true, defaultRoute: true}
 	for _, route := range w.config.Routes() {
 		isWatched[route.Prefix] = !route.NoAlarm && route.Auth != policy.AuthDeny
@@ -152,11 +124,63 @@ func (w *Watch) dropUnwatchedRoutes() {
 			isWatched[defaultRoute] = false
 		}
 	}
-
-	maps.DeleteFunc(w.routes, func(name string, _ *routePoll) bool { return !isWatched[name] })
+	return isWatched
 }
 
-// failingRoutes returns the results of the routes that fail.
+// dropUnwatchedRoutes forgets the routes that are no longer watched, because no request could end their problems.
+func (w *Watch) dropUnwatchedRoutes(isWatched map[string]bool) {
+	for name := range w.routes {
+		if !isWatched[name] {
+			delete(w.routes, name)
+			w.together = routePoll{} // its votes don't say which route they came from
+		}
+	}
+}
+
+// collectVotes moves the counts of the last interval to the polls.
+func (w *Watch) collectVotes(isWatched map[string]bool) {
+	spareVotes := maxRouteVotes
+	for _, route := range w.routes {
+		spareVotes -= len(route.customers.votes)
+	}
+
+	sums := map[uuid.UUID]counts{}
+	for project, c := range w.customers.drain() {
+		switch {
+		case c.route == wholeGateway:
+			w.admissions.add(w.now, project, c.counts)
+		case isWatched[c.route]:
+			w.voteOnRoute(project, c, &spareVotes)
+
+			sum := sums[project]
+			sum.merge(c.counts)
+			sums[project] = sum
+		}
+	}
+
+	for project, sum := range sums {
+		w.together.add(w.now, project, sum)
+	}
+}
+
+// voteOnRoute adds a project's vote to the poll of a route. A project's first vote there needs a spare one.
+func (w *Watch) voteOnRoute(project uuid.UUID, c routeCounts, spareVotes *int) {
+	route := w.routes[c.route]
+	if route == nil {
+		route = &routePoll{}
+		w.routes[c.route] = route
+	}
+
+	if _, hasVoted := route.customers.votes[project]; !hasVoted && project != anonymous {
+		if *spareVotes <= 0 {
+			return
+		}
+		*spareVotes--
+	}
+	route.add(w.now, project, c.counts)
+}
+
+// failingRoutes returns the results of the routes that fail, and that of all routes together if it's a problem.
 func (w *Watch) failingRoutes() (failing []failingRoute) {
 	for name, route := range w.routes {
 		if r, isProblem := route.alarm.update(route.judge(w.now)); isProblem {
@@ -165,6 +189,14 @@ func (w *Watch) failingRoutes() (failing []failingRoute) {
 		if route.isIdle() {
 			delete(w.routes, name)
 		}
+	}
+
+	// A single route's problem says more, so this one doesn't begin beside it. But once it has begun, it stays. Otherwise
+	// the log would say in the middle of an outage that a problem has ended.
+	ofAll := w.together.judge(w.now)
+	ofAll.isDue = ofAll.isDue && len(failing) == 0
+	if r, isProblem := w.together.alarm.update(ofAll); isProblem {
+		failing = append(failing, failingRoute{allRoutes, r})
 	}
 	return failing
 }
@@ -207,7 +239,7 @@ func (w *Watch) Problems() []health.Problem { return w.found.Load().problems }
 // ShutOut returns the number of projects that are refused, or 0 if they are too few to be a problem.
 func (w *Watch) ShutOut() int { return w.found.Load().shutOut }
 
-// FailingRoutes returns the number of routes that fail for most of their customers.
+// FailingRoutes returns the number of routes that fail for most of their customers. All routes together count as one.
 func (w *Watch) FailingRoutes() int { return w.found.Load().failing }
 
 // Close stops the checks, and saves the remembered credentials unless ctx ends first.
