@@ -1,6 +1,7 @@
 package main
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -55,4 +57,45 @@ func TestStatus_ReportsFilesUntilTheyAreRight(t *testing.T) {
 	writeFiles(t, folder, good)
 	writeFiles(t, folder, tlsFiles(certtest.Valid(t)))
 	testkit.Eventually(t, "status passes with the right files", func() bool { return operator.run(strings.Fields(status)...).err == nil })
+}
+
+func TestStatus_ReportsAnIssuersKeyFileAsRefused(t *testing.T) {
+	t.Parallel()
+	const keys = `{"keys":[{"kty":"OKP","crv":"Ed25519","kid":"a","x":"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwIaaPcHURo"}]}`
+	folder := t.TempDir()
+	path := writeFiles(t, folder, map[string]string{"keys.json": keys})["keys.json"]
+	policy := "issuers: {login: {audience: api, project_claim: tid, jwks_file: '" + path + "'}}"
+	g := startGateway(t, map[string]string{"GATEWAY_POLICY_FILE": writePolicy(t, policy)})
+
+	wantCritical := func(when, want string) {
+		t.Helper()
+		g.Reload()
+		testkit.Eventually(t, when+", the critical notices are "+want, func() bool {
+			var notices []health.Notice
+			g.getAdmin("/notices", &notices)
+
+			var got []string
+			for _, n := range notices {
+				if n.Severity == health.Critical {
+					got = append(got, n.Code+": "+n.Subject)
+				}
+			}
+			return fmt.Sprint(got) == want
+		})
+	}
+
+	writeFiles(t, folder, map[string]string{"keys.json": keys[:40]})
+	wantCritical("with a truncated file", "[file_refused: jwks_file of issuer login]")
+
+	writeFiles(t, folder, map[string]string{"keys.json": keys})
+	wantCritical("with the whole file", "[]")
+
+	if err := os.Remove(path); err != nil {
+		t.Fatal(err)
+	}
+	wantCritical("without the file", "[file_refused: jwks_file of issuer login]")
+
+	// This version is accepted, so the last good one doesn't apply.
+	writeFiles(t, folder, map[string]string{"keys.json": `{"keys":[]}`})
+	wantCritical("with all keys withdrawn", "[keys_unreadable: issuer login]")
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/build"
 	"github.com/project-locks/gateway/internal/edge/upstream"
@@ -67,6 +68,7 @@ func (g *Gateway) failingInstances() (failing []fleet.Instance) {
 }
 
 // failingIssuers returns the key sets whose last fetch has failed: the one at GATEWAY_JWKS_URL, and those of issuers.
+// It leaves out the files that were refused, which fileProblems reports.
 func (g *Gateway) failingIssuers() (failing []fleet.Issuer) {
 	sets := g.keySets()
 	if sets.LastError != "" {
@@ -74,9 +76,15 @@ func (g *Gateway) failingIssuers() (failing []fleet.Issuer) {
 	}
 
 	for _, name := range slices.Sorted(maps.Keys(sets.Issuers)) {
-		if problem := sets.Issuers[name].LastError; problem != "" {
-			failing = append(failing, fleet.Issuer{Name: name, Error: problem})
+		if set := sets.Issuers[name]; set.LastError != "" && !isRefusedFile(set) {
+			failing = append(failing, fleet.Issuer{Name: name, Error: set.LastError})
 		}
 	}
 	return failing
+}
+
+// isRefusedFile reports whether an issuer's jwks_file has a version that was refused, so that its earlier keys still
+// apply. A file that withdraws all keys also has an error, but it was accepted.
+func isRefusedFile(set auth.KeyURLStatus) bool {
+	return set.File != "" && set.LastError != "" && set.Keys > 0
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/project-locks/gateway/internal/health"
@@ -68,6 +69,13 @@ func (g *Gateway) fileProblems() (all []health.Problem) {
 	for _, file := range g.files {
 		if refusal := file.Status().LastError; refusal != "" {
 			all = append(all, health.FileRefused.About(file.settings, refusal))
+		}
+	}
+
+	sets := g.issuers.Status()
+	for _, name := range slices.Sorted(maps.Keys(sets)) {
+		if set := sets[name]; isRefusedFile(set) {
+			all = append(all, health.FileRefused.About("jwks_file of issuer "+name, set.LastError))
 		}
 	}
 	return all
