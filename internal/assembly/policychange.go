@@ -1,6 +1,7 @@
 package assembly
 
 import (
+	"bytes"
 	"log/slog"
 	"reflect"
 	"slices"
@@ -13,16 +14,15 @@ import (
 // severalShutOut is how many projects a reload has to shut out to get a warning.
 const severalShutOut = 3
 
-// logPolicyChange logs what a new version of the policy file does to the projects. Both versions have to include the
-// registered projects, so that moving a project into the registry doesn't look like shutting it out.
+// logPolicyChange logs what a new version of the policy file does to the projects, limits and routes. Both versions have
+// to include the registered projects, so that moving a project into the registry doesn't look like shutting it out.
 func logPolicyChange(log *slog.Logger, before, after *policy.Policy) {
-	ids := map[uuid.UUID]bool{}
-	for _, id := range slices.Concat(before.IDs(), after.IDs()) {
-		ids[id] = true
-	}
+	ids := slices.Concat(before.IDs(), after.IDs())
+	slices.SortFunc(ids, func(a, b uuid.UUID) int { return bytes.Compare(a[:], b[:]) })
+	ids = slices.Compact(ids)
 
 	var added, changed, shutOut int
-	for id := range ids {
+	for _, id := range ids {
 		switch was, is := before.Project(id), after.Project(id); {
 		case is.Denied && !was.Denied:
 			shutOut++
@@ -33,14 +33,21 @@ func logPolicyChange(log *slog.Logger, before, after *policy.Policy) {
 		}
 	}
 
-	counts := []any{"added", added, "changed", changed, "shut_out", shutOut}
+	details := []any{"added", added, "changed", changed, "shut_out", shutOut}
+	if limits := firstChanges(limitChanges(before, after, ids)); len(limits) > 0 {
+		details = append(details, "limits", limits)
+	}
+	if routes := firstChanges(routeChanges(before, after)); len(routes) > 0 {
+		details = append(details, "routes", routes)
+	}
+
 	switch {
 	case shutOut >= severalShutOut:
-		log.Warn("the new policy shuts out several projects; if that is a mistake, restore the file", counts...)
+		log.Warn("the new policy shuts out several projects; if that is a mistake, restore the file", details...)
 	case after.DeniesUnlisted() && !before.DeniesUnlisted():
-		log.Warn("the new policy shuts out all projects that it doesn't list; they aren't in these counts", counts...)
+		log.Warn("the new policy shuts out all projects that it doesn't list; they aren't in these counts", details...)
 	default:
-		log.Info("projects in the new policy", counts...)
+		log.Info("projects in the new policy", details...)
 	}
 }
 

@@ -1,7 +1,10 @@
 package assembly
 
 import (
+	"encoding/json"
+	"fmt"
 	"log/slog"
+	"slices"
 	"strings"
 	"testing"
 
@@ -9,16 +12,21 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
+const idPrefix = "00000000-0000-4000-8000-00000000000"
+
+// parseShort parses a policy in which #1 stands for a project's UUID.
+func parseShort(t *testing.T, text string) *policy.Policy {
+	t.Helper()
+	p, err := policy.Parse("policy.yaml", []byte(strings.ReplaceAll(text, "#", idPrefix)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return p
+}
+
 func TestPolicyChange_IsLogged(t *testing.T) {
 	const deny = "unlisted_projects: deny\n"
 	const four = "projects: {#1: {}, #2: {}, #3: {}, #4: {}}"
-	parse := func(text string) *policy.Policy {
-		p, err := policy.Parse("policy.yaml", []byte(strings.ReplaceAll(text, "#", "00000000-0000-4000-8000-00000000000")))
-		if err != nil {
-			t.Fatal(err)
-		}
-		return p
-	}
 
 	for _, c := range []struct{ before, after, level, counts string }{
 		{deny + four, "\n\n" + deny + four, "INFO", "added=0 changed=0 shut_out=0"},
@@ -29,9 +37,66 @@ func TestPolicyChange_IsLogged(t *testing.T) {
 		{four, deny + four, "WARN", "shut_out=0"},
 	} {
 		var log testkit.Log
-		logPolicyChange(slog.New(slog.NewTextHandler(&log, nil)), parse(c.before), parse(c.after))
+		logPolicyChange(slog.New(slog.NewTextHandler(&log, nil)), parseShort(t, c.before), parseShort(t, c.after))
 		if log.Count("level="+c.level, c.counts) != 1 {
 			t.Errorf("from %q to %q: logged %q, want %s with %s", c.before, c.after, log.String(), c.level, c.counts)
 		}
+	}
+}
+
+// loggedChanges returns the changes of limits and routes that a reload logs.
+func loggedChanges(t *testing.T, before, after string) []string {
+	t.Helper()
+	var log strings.Builder
+	logPolicyChange(slog.New(slog.NewJSONHandler(&log, nil)), parseShort(t, before), parseShort(t, after))
+
+	var line struct{ Limits, Routes []string }
+	if err := json.Unmarshal([]byte(strings.ReplaceAll(log.String(), idPrefix, "#")), &line); err != nil {
+		t.Fatal(err)
+	}
+	return slices.Concat(line.Limits, line.Routes)
+}
+
+func TestPolicyChange_NamesLimitsAndRoutes(t *testing.T) {
+	const before = `
+default: {requests_per_minute: 100}
+plans: {free: {requests_per_day: 50, routes: {/a: {requests_per_minute: 9}}}, pro: {burst: 7}}
+projects: {#1: {name: acme, plan: free, max_leases: 5}, #2: {plan: free}}
+routes:
+  /a: {auth: required, cors: {origins: ["https://*.shop.example"]}}
+  /b: {auth: {roles: [service_role]}}`
+
+	for _, c := range []struct {
+		old, edited string
+		want        []string
+	}{
+		{"\ndefault", "\n\n\ndefault", nil},
+		{"minute: 100", "minute: 10", []string{"default: requests_per_minute from 100 to 10"}},
+		{"requests_per_minute: 100", "", []string{"default: requests_per_minute from 100 to unlimited"}},
+		{"day: 50", "day: 5", []string{"plan free: requests_per_day from 50 to 5"}},
+		{"burst: 7", "burst: 7, requests_per_minute: 20", []string{"plan pro: requests_per_minute from 100 to 20"}},
+		{"minute: 9", "minute: 1", []string{"plan free: requests_per_minute at /a from 9 to 1", "changed /a"}},
+		{", routes: {/a: {requests_per_minute: 9}}", "", []string{"plan free: requests_per_minute at /a from 9 to unlimited", "changed /a"}},
+		{", max_leases: 5", "", []string{"project #1 (acme): max_leases from 5 to 10000"}},
+		{"#2: {plan: free}", "#2: {plan: pro}", []string{"project #2: plan from free to pro"}},
+		{"[service_role]", "[authenticated]", []string{"changed /b"}},
+		{"/b:", "/c:", []string{"added /c", "removed /b"}},
+	} {
+		if got := loggedChanges(t, before, strings.Replace(before, c.old, c.edited, 1)); !slices.Equal(got, c.want) {
+			t.Errorf("after replacing %q with %q: logged %q, want %q", c.old, c.edited, got, c.want)
+		}
+	}
+}
+
+func TestPolicyChange_ListsTwentyOfEachKind(t *testing.T) {
+	projects, routes := "projects:\n", "routes:\n"
+	for i := range 30 {
+		projects += fmt.Sprintf("  00000000-0000-4000-8000-1000000000%02d: {max_leases: 1}\n", i)
+		routes += fmt.Sprintf("  /r%d: {auth: required}\n", i)
+	}
+
+	got := loggedChanges(t, "{}", projects+routes)
+	if len(got) != 42 || got[20] != "and more" || got[41] != "and more" {
+		t.Errorf("after 30 changes of limits and 30 of routes: logged %q, want 20 of each, and a note after each list", got)
 	}
 }

@@ -1,0 +1,135 @@
+package assembly
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/setup/explained"
+)
+
+// listedChanges is how many changes of limits, and how many of routes, the log lists for a reload.
+const listedChanges = 20
+
+// firstChanges returns as many changes as the log lists, and a note if there are more.
+func firstChanges(all []string) []string {
+	if len(all) <= listedChanges {
+		return all
+	}
+	return append(all[:listedChanges], "and more")
+}
+
+// limitChanges describes the changes of the default, then those of plans, then those of projects. It names each change
+// where the file has it, and not again for each plan and project that inherits it. It may stop once the log has enough.
+func limitChanges(before, after *policy.Policy, projects []uuid.UUID) (all []string) {
+	note := func(owner string, changes []string) {
+		for _, change := range changes {
+			all = append(all, owner+": "+change)
+		}
+	}
+
+	note("default", changedLimits(planLimits(before, ""), planLimits(after, ""), "default"))
+
+	plans := slices.Concat(before.Plans(), after.Plans())
+	slices.Sort(plans)
+	for _, plan := range slices.Compact(plans) {
+		source := explained.ByPlan(plan)
+		note(source, changedLimits(planLimits(before, plan), planLimits(after, plan), source))
+	}
+
+	for _, id := range projects {
+		if len(all) > listedChanges {
+			break
+		}
+		if changes := projectChanges(before, after, id); len(changes) > 0 {
+			note(projectLabel(before, after, id), changes)
+		}
+	}
+	return all
+}
+
+// planLimits returns the limits of a plan, or of the default if the name is empty, with those that it has on routes.
+func planLimits(p *policy.Policy, name string) []policy.Explanation {
+	limits := p.ExplainPlan(name)
+	for _, limit := range p.ExplainRoutes(name) {
+		limit.Field = "requests_per_minute at " + limit.Field
+		limits = append(limits, limit)
+	}
+	return limits
+}
+
+// projectChanges describes the changes of a project's plan and of its own limits.
+func projectChanges(before, after *policy.Policy, id uuid.UUID) (changes []string) {
+	was, is := before.Project(id), after.Project(id)
+	if was.Line == 0 && is.Line == 0 { // the file has nothing about it
+		return nil
+	}
+
+	if was.Plan != is.Plan {
+		changes = append(changes, describeChange("plan", cmp.Or(was.Plan, "none"), cmp.Or(is.Plan, "none")))
+	}
+	if was.Limits != is.Limits {
+		changes = append(changes, changedLimits(before.Explain(id), after.Explain(id), explained.ByProject)...)
+	}
+	return changes
+}
+
+// changedLimits describes the limits whose values differ, and which a source sets in at least one of the two versions.
+func changedLimits(before, after []policy.Explanation, source string) (changes []string) {
+	type versions struct{ was, is policy.Explanation }
+	byField := map[string]versions{}
+	for _, limit := range before {
+		byField[limit.Field] = versions{was: limit}
+	}
+	for _, limit := range after {
+		byField[limit.Field] = versions{byField[limit.Field].was, limit}
+	}
+
+	for _, field := range slices.Sorted(maps.Keys(byField)) {
+		was, is := byField[field].was, byField[field].is
+		if was.Value != is.Value && (was.Source == source || is.Source == source) {
+			changes = append(changes, describeChange(field, cmp.Or(was.Value, explained.Unlimited), cmp.Or(is.Value, explained.Unlimited)))
+		}
+	}
+	return changes
+}
+
+func describeChange(field, was, is string) string { return field + " from " + was + " to " + is }
+
+func projectLabel(before, after *policy.Policy, id uuid.UUID) string {
+	if name := cmp.Or(after.Project(id).Name, before.Project(id).Name); name != "" {
+		return fmt.Sprintf("project %s (%s)", id, name)
+	}
+	return "project " + id.String()
+}
+
+// routeChanges names the routes that were added or changed, in the order of the file, and then the removed ones.
+func routeChanges(before, after *policy.Policy) (changes []string) {
+	remaining := map[string]policy.Route{}
+	for _, route := range before.Routes() {
+		remaining[route.Prefix] = route
+	}
+
+	for _, route := range after.Routes() {
+		was, existed := remaining[route.Prefix]
+		delete(remaining, route.Prefix)
+		was.Line = route.Line // a route that has only moved is the same
+
+		switch {
+		case !existed:
+			changes = append(changes, "added "+route.Prefix)
+		case !reflect.DeepEqual(was, route):
+			changes = append(changes, "changed "+route.Prefix)
+		}
+	}
+
+	for _, prefix := range slices.Sorted(maps.Keys(remaining)) {
+		changes = append(changes, "removed "+prefix)
+	}
+	return changes
+}
