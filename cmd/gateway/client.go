@@ -14,6 +14,9 @@ import (
 // keyVariable is the environment variable with the credential for commands that use locks.
 const keyVariable = "LOCKS_KEY"
 
+var errClientUnset = errors.New("LOCKS_URL or LOCKS_KEY is not set: with gateway dev, run: source gateway-data/env; " +
+	"otherwise, set them to the gateway's address and to a key from gateway key create, or put the key in LOCKS_KEY_FILE")
+
 // lockClient returns a client for the gateway that the environment names.
 func (p process) lockClient() (*locks.Client, error) {
 	url, key, keyFile, err := p.clientSettings()
@@ -50,6 +53,5 @@ func (p process) clientSettings() (url, key, keyFile string, err error) {
 	case url != "" && p.environ["LOCK_FENCING_TOKEN"] != "":
 		return "", "", "", errors.New("LOCKS_KEY is not set: gateway run doesn't pass it on to its command, so set it there")
 	}
-	return "", "", "", errors.New("LOCKS_URL or LOCKS_KEY is not set: with gateway dev, run: source gateway-data/env; " +
-		"otherwise, set them to the gateway's address and to a key from gateway key create, or put the key in LOCKS_KEY_FILE")
+	return "", "", "", errClientUnset
 }

@@ -100,6 +100,9 @@ func (p process) keyRevoke(ctx context.Context, args []string) error {
 	}
 
 	client, project, err := p.findProject(ctx, words[0])
+	if errors.Is(err, errClientUnset) || errors.Is(err, manager.ErrNoRegistry) {
+		return fmt.Errorf("%w. Without a registry, add the key's id to its project's revoked_keys in the policy file: see docs/keys.md#revoke-a-key", err)
+	}
 	if err != nil {
 		return err
 	}

@@ -111,6 +111,15 @@ func TestManager_SendsNoChangeToTheAPIBehindAGatewayWithoutRegistry(t *testing.T
 	}
 }
 
+func TestKeyRevoke_NamesRevokedKeysWithoutARegistry(t *testing.T) {
+	for cause, s := range map[string]terminal{"LOCKS_KEY is not set": {t: t}, "isn't from a registry": terminalAt(t, http.NotFound)} {
+		s.fails("key revoke acme key_1", cause, "revoked_keys")
+		if got := s.run("key", "issue", "acme"); strings.Contains(got.String(), "revoked_keys") {
+			t.Errorf("gateway key issue names revoked_keys, want that only from key revoke:\n%s", got)
+		}
+	}
+}
+
 // Behind a balancer, the gateway that gets the change may lack the setting, although the one before had it.
 func TestManager_RefusesASuccessThatIsNotTheProjectOrKey(t *testing.T) {
 	other := uuid.NewString()
