@@ -128,7 +128,7 @@ func (p *problems) readBytes(name, path string) (data []byte, ok bool) {
 		err = withPath.Err
 	}
 	if err != nil {
-		p.add(name, "can't read the file: %w; use the path of a readable file", err)
+		p.add(name, "can't read the file: %w; use the path of a readable file", reload.NameUser(err))
 	}
 	return data, err == nil
 }

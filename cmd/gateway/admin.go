@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/setup/password"
 )
@@ -122,7 +123,7 @@ func adminURL(address, passwordFile string) (*url.URL, error) {
 	}
 	passwords, invalid := password.Parse(text)
 	if err = cmp.Or(err, invalid); err != nil {
-		return nil, fmt.Errorf("can't read the password file: %w", err)
+		return nil, fmt.Errorf("can't read the password file: %w", reload.NameUser(err))
 	}
 
 	u.User = url.UserPassword("admin", passwords[0])

@@ -8,6 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/internal/setup/open"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
@@ -75,7 +76,7 @@ func (g *Gateway) openPolicy() (err error) {
 		return g.prepareReload(next)
 	})
 	if err != nil {
-		return fmt.Errorf("GATEWAY_POLICY_FILE: %w", err)
+		return fmt.Errorf("GATEWAY_POLICY_FILE: %w", reload.NameUser(err))
 	}
 
 	g.follow(g.policy)

@@ -70,3 +70,13 @@ func copyFile(to io.Writer, path string) error {
 	_, err = io.Copy(to, io.LimitReader(file, maxSize)) // the file may have grown since Stat
 	return err
 }
+
+// NameUser adds the process's user id to an error about permissions, because in a container it's rarely the file's owner.
+// It returns other errors as they are.
+func NameUser(err error) error {
+	user := os.Geteuid() // -1 on Windows
+	if user < 0 || !errors.Is(err, fs.ErrPermission) {
+		return err
+	}
+	return fmt.Errorf("%w (this process runs as user %d)", err, user)
+}
