@@ -55,11 +55,11 @@ func TestStatus_PreviousReleaseAndThisOneShowEachOthersProblemsOnce(t *testing.T
 	// Both have the issuer's problem. Only the old one refuses its policy, and routes fail only at the current one.
 	rewrite(t, old.settings["GATEWAY_POLICY_FILE"], "a mistake")
 	old.signal(syscall.SIGHUP)
-	texts := []string{"The keys of issuer login can't be read", "GATEWAY_POLICY_FILE was refused", "requests to /search", "requests to /billing"}
+	texts := []string{"The keys of issuer login can't be read", "GATEWAY_POLICY_FILE was refused", "/search fail for", "/billing fail for"}
 	until(old, texts...)
 
 	failing[old] = []string{"/search", "/orders"}
-	until(current, append(texts, "requests to /orders")...)
+	until(current, append(texts, "/orders fail for")...)
 
 	var got []string
 	for _, n := range current.notices(health.Critical) {

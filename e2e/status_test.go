@@ -134,10 +134,10 @@ func TestStatus_ShowsFailingRoutesAndRefusedCustomersAtBothGateways(t *testing.T
 
 	// The API fails before customers are shut out, because the errors of the last one alone would be no problem.
 	apiStatus.Store(http.StatusInternalServerError)
-	until(1, "Most requests of a route fail", "responded with 500")
+	until(1, "Most requests to GATEWAY_UPSTREAM fail", "responded with 500")
 
 	rewrite(t, path, listing(projects[0]))
-	until(1, "Most requests of a route fail", "Most customers are refused", "3 of 4 projects")
+	until(1, "Most requests to GATEWAY_UPSTREAM fail", "Most customers are refused", "3 of 4 projects")
 	busy.wantAdmin("/readyz", http.StatusOK, "most customers are refused")
 	if !strings.Contains(busy.stderr.String(), `"shut_out":3`) {
 		t.Errorf("the log doesn't say that the reload has shut out 3 projects:\n%s", busy.stderr)

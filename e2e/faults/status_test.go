@@ -197,8 +197,7 @@ func (w *witness) judgeBeginning(gateway int, asked time.Time, critical []health
 }
 
 func isAboutCustomers(n health.Notice) bool {
-	// The previous release gives no code.
-	return strings.EqualFold(n.Title, health.RouteFailing.Title) || strings.EqualFold(n.Title, health.CustomersRefused.Title)
+	return n.Code == health.RouteFailing.Code || n.Code == health.CustomersRefused.Code
 }
 
 func (w *witness) fail(format string, args ...any) {

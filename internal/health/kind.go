@@ -16,6 +16,9 @@ type Kind struct {
 	// paths. Gateways of 0.7.0 know a problem only by its title, so don't reword one that v070.go has.
 	Title string
 
+	// NoticeTitle replaces Title in a notice, which needs the admin password and so may name a path. It's optional.
+	NoticeTitle string
+
 	Meanwhile string // what still works, in a sentence or two
 	Advice    string // what to do, in a sentence or two
 	Help      string // the part of the manual that says more

@@ -55,13 +55,14 @@ var (
 		Help:      otherNotices,
 	})
 	RouteFailing = define(Kind{
-		Code:      "route_failing",
-		Title:     "most requests of a route fail",
-		Meanwhile: "Lock requests don't depend on the route.",
-		Advice:    "Look at the API's log, and at its last deployment.",
-		Help:      "docs/outages.md#a-route-fails",
-		Link:      "/routes",
-		Part:      "requests to %s",
+		Code:        "route_failing",
+		Title:       "most requests of a route fail",
+		NoticeTitle: "most requests to %s fail",
+		Meanwhile:   "Lock requests don't depend on the route.",
+		Advice:      "Look at the API's log, and at its last deployment.",
+		Help:        "docs/outages.md#a-route-fails",
+		Link:        "/routes",
+		Part:        "requests to %s",
 	})
 	CustomersRefused = define(Kind{
 		Code:      "customers_refused",

@@ -207,7 +207,7 @@ func TestPages(t *testing.T) {
 	project := "/projects/" + f.project.String()
 	f.want("/", http.StatusOK, "report", "cron-1", "1 refused", "The store is ready", "gateway-1")
 	f.want("/?q=rep", http.StatusOK, "cron-1")
-	f.want("/?q=other", http.StatusOK, "No lock that's held now")
+	f.want("/?q=other", http.StatusOK, "No lock that's held now", "of 600 lock requests")
 	f.want(project+"/locks/report", http.StatusOK, "cron-1", "key_1", "key_2", fmt.Sprint(lease.FencingToken), "Free this lease")
 	f.want(project+"/locks/other", http.StatusOK, "This lock is <b>free</b>")
 	f.want(project, http.StatusOK, "key_2", "of 600")
@@ -461,7 +461,7 @@ func TestPages_ShowAFailingRouteWithItsLinkAndThreeParts(t *testing.T) {
 	route.Link = "/requests?status=5xx"
 	f.gateways = []fleet.Gateway{{Name: "a"}, {Name: "b", Problems: []health.Problem{route, health.AuditLogUnwritten.New("disk full")}}}
 
-	parts := []string{"/requests?status=5xx", "Most requests of a route fail", "20 of <20> (at b)", "Meanwhile:", "To do:", "#a-route-fails"}
+	parts := []string{"/requests?status=5xx", "Most requests to /orders fail", "20 of <20> (at b)", "Meanwhile:", "To do:", "#a-route-fails"}
 	f.wantOrder("/", append(parts, "disk full")...)
 	f.wantOrder("/routes", append(parts, "!disk full")...)
 }

@@ -25,6 +25,7 @@ type Edge struct {
 
 type routesData struct {
 	Routes    []RouteRow
+	Upstreams []UpstreamRow
 	Issuers   []IssuerRow
 	Fleet     Fleet
 	HasTerms  bool // true if a route has a cost, a limit or cors, or isn't billable
@@ -41,8 +42,13 @@ type RouteRow struct {
 	SendsSecret            bool     // true if the upstream gets GATEWAY_UPSTREAM_SECRET
 	KeyOnly                bool     // true if the route doesn't read Authorization
 	KeyPlaces              []string // where the route reads a key, apart from Authorization: Bearer
-	Instances              []upstream.Status
 	Terms                  []string // its cost and its limits, in words
+}
+
+// UpstreamRow is an upstream with its instances, which all of its routes share.
+type UpstreamRow struct {
+	Service   string
+	Instances []upstream.Status
 }
 
 // IssuerRow is an issuer as the page shows it.
@@ -55,11 +61,11 @@ type IssuerRow struct {
 // routes serves the page of the routes and the issuers, with the state of their upstreams and keys.
 func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 	edge := c.Edge()
-	data := routesData{Fleet: c.readFleet(r.Context()), SendsPlan: c.Policy().SendsPlan()}
+	data := routesData{Upstreams: upstreamRows(edge.Instances), Fleet: c.readFleet(r.Context()), SendsPlan: c.Policy().SendsPlan()}
 	plans := c.Policy().Plans()
 	for _, route := range edge.Routes {
 		if route.HasUpstream() || route.Prefix != "" {
-			row := edge.describe(route)
+			row := routeRow(route)
 			row.Terms = append(describeTerms(route, plans), describeInheritable(route)...)
 			data.HasTerms = data.HasTerms || len(row.Terms) > 0
 			data.Routes = append(data.Routes, row)
@@ -80,23 +86,29 @@ func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, http.StatusOK, "routes", data)
 }
 
-func (e Edge) describe(route *routing.Route) RouteRow {
+func routeRow(route *routing.Route) RouteRow {
 	row := RouteRow{
 		Path: route.Prefix, Admits: route.Admits(), Line: route.Line,
 		Open: !route.NeedsCredential(), Stripped: route.Stripped != "", NoAlarm: route.NoAlarm,
 		SendsSecret: route.SendSecret && route.Forwards(), KeyOnly: route.KeyOnly, KeyPlaces: keyPlaces(route),
 	}
-	if !route.HasUpstream() {
-		return row
-	}
-
-	row.Upstream = route.Target.String()
-	for _, instance := range e.Instances {
-		if instance.Service == route.Target.Service() {
-			row.Instances = append(row.Instances, instance)
-		}
+	if route.HasUpstream() {
+		row.Upstream = route.Target.String()
 	}
 	return row
+}
+
+// upstreamRows groups the instances by their upstreams.
+func upstreamRows(instances []upstream.Status) (rows []UpstreamRow) {
+	byService := map[string][]upstream.Status{}
+	for _, instance := range instances {
+		byService[instance.Service] = append(byService[instance.Service], instance)
+	}
+
+	for _, service := range slices.Sorted(maps.Keys(byService)) {
+		rows = append(rows, UpstreamRow{service, byService[service]})
+	}
+	return rows
 }
 
 // keyPlaces shows by examples where a route reads a key, apart from Authorization: Bearer.

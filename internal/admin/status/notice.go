@@ -17,7 +17,7 @@ func (f finding) notice(reporting int) health.Notice {
 	kind := f.Kind()
 	n := health.Notice{
 		Severity: f.severity(), Kind: kind.Topic, Code: f.Code, Subject: f.Subject,
-		Title: health.OneLine(f.Title), Link: cmp.Or(f.Link, kind.Link),
+		Title: health.OneLine(f.title()), Link: cmp.Or(f.Link, kind.Link),
 		Cause: health.OneLine(f.Details), Meanwhile: kind.Meanwhile, Advice: f.WhatToDo(),
 		Replaces: f.replaced, Also: f.alsoFailing(),
 	}
@@ -37,6 +37,14 @@ func (f finding) notice(reporting int) health.Notice {
 	}
 	n.Text = health.Sentences(n.Cause, n.Also, n.Meanwhile, n.Advice)
 	return n
+}
+
+// title returns the notice's title, which may say more than the problem's.
+func (f finding) title() string {
+	if pattern := f.Kind().NoticeTitle; pattern != "" && f.Subject != "" {
+		return strings.Replace(pattern, "%s", f.Subject, 1)
+	}
+	return f.Title
 }
 
 // where names the gateways that have the problem, unless all have it.

@@ -69,7 +69,8 @@ func TestRule_GivesEachCauseOneNotice(t *testing.T) {
 		},
 		"each gateway sees another route fail": {
 			[]fleet.Gateway{with("a", failing("/search")), with("b", failing("/billing"), failing("/search")), with("c")}, false,
-			[]string{"critical route_failing|/search get 500 (at a, b)", "critical route_failing|/billing get 500 (at b)"},
+			[]string{"critical route_failing|Most requests to /search fail|/search get 500 (at a, b)",
+				"critical route_failing|Most requests to /billing fail|/billing get 500 (at b)"},
 		},
 		"one route needs the store, and the API fails on another": {
 			[]fleet.Gateway{with("a", storeDown, needsStore("/orders"), failing("/search"))}, false,
