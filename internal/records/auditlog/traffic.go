@@ -99,8 +99,12 @@ func settingIn(omitted string) string {
 	return ""
 }
 
-// trafficPage is the number of events that ReadTraffic has in memory at a time.
-const trafficPage = 5000
+// A page of ReadTraffic ends once the history has read trafficScan events. It reads in large steps, so if trafficPage ended
+// the page, half of what it has read would be dropped, and read again for the next one.
+const (
+	trafficScan = 5000
+	trafficPage = 15_000 // maximum number of events in memory at a time
+)
 
 // ReadTraffic is like AskTraffic, but reads the archive directly, and calls add with each event. After the time limit, it
 // begins no further page, and the source's losses say how far back it has read.
@@ -108,7 +112,7 @@ func (s Search) ReadTraffic(ctx context.Context, filter audit.Query, limit time.
 	q := report.WithoutDetails(filter)
 	q.Classes = []audit.Class{audit.Forwarded}
 	q.Limit = trafficPage
-	q.MaxScan = 4 * trafficPage
+	q.MaxScan = trafficScan
 
 	omitted := Omitted(s.Forwarded, audit.Query{Operation: audit.Forward}, audit.Page{})
 	source := report.Source{End: q.Until, Omits: settingIn(strings.Join(omitted, " "))}
