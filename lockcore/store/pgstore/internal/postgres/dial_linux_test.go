@@ -8,7 +8,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgxpool"
 )
 
 // hostsOnLoopback has the IP address of each kind of host. Only Linux has all of them by default.
@@ -46,31 +48,41 @@ func lookUpKinds(_ context.Context, name string) (ips []string, _ error) {
 	return ips, nil
 }
 
-// timeLimits makes one attempt to connect, and returns the host and the time limit of each connection that was accepted.
+// timeLimits lets a pool make one attempt to connect, and returns the host and the time limit of each accepted connection.
 func timeLimits(t *testing.T, db *DB) string {
 	t.Helper()
-	config := db.pool.Config().ConnConfig
-	config.LookupFunc = lookUpKinds
-	_ = db.beforeConnect(t.Context(), config) // it can't fail
-
 	var limits []string
-	dial := config.DialFunc
-	config.DialFunc = func(ctx context.Context, network, address string) (net.Conn, error) {
+	config := db.pool.Config()
+	config.ConnConfig.LookupFunc = lookUpKinds
+	config.BeforeConnect = func(ctx context.Context, c *pgx.ConnConfig) error {
+		err := db.beforeConnect(ctx, c)
+		c.DialFunc = noteLimits(c.DialFunc, &limits)
+		return err
+	}
+
+	pool, err := pgxpool.NewWithConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer pool.Close()
+	_ = pool.Ping(t.Context()) // no host is a database
+	return strings.Join(limits, ", ")
+}
+
+func noteLimits(dial pgconn.DialFunc, limits *[]string) pgconn.DialFunc {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
 		c, isAccepted := conn.(*connecting)
 		switch {
 		case !isAccepted:
 		case strings.HasPrefix(address, hostsOnLoopback["silent"]):
-			limits = append(limits, fmt.Sprint("silent ", c.patience))
+			*limits = append(*limits, fmt.Sprint("silent ", c.patience))
 			c.patience = 0 // so that the test doesn't wait
 		default:
-			limits = append(limits, fmt.Sprint("live ", c.patience))
+			*limits = append(*limits, fmt.Sprint("live ", c.patience))
 		}
 		return conn, err
 	}
-
-	_, _ = pgconn.ConnectConfig(t.Context(), &config.Config) // no host is a database
-	return strings.Join(limits, ", ")
 }
 
 func TestConnect_ShortensTheWaitOnlyWhileAnotherAddressIsLeft(t *testing.T) {

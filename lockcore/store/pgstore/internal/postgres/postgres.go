@@ -28,10 +28,10 @@ type DB struct {
 	// if it's longer than the usual time, and the URL has no connect_timeout. Set it before the first call.
 	LastAddressTimeout time.Duration
 
-	pool      *pgxpool.Pool
-	timeout   time.Duration // the usual time for each response while connecting
-	attempts  atomic.Uint32 // connection attempts since the last success
-	roundTrip atomic.Int64  // round trip time of the newest connection, in nanoseconds
+	pool          *pgxpool.Pool
+	hasURLTimeout bool          // true if the URL has a connect_timeout
+	attempts      atomic.Uint32 // connection attempts since the last success
+	roundTrip     atomic.Int64  // round trip time of the newest connection, in nanoseconds
 }
 
 // Open returns a pool of up to size connections, without connecting. timeout is the time limit of a typical call. While
@@ -58,12 +58,13 @@ func open(url string, size int32, timeout time.Duration, validate pgconn.Validat
 	config.MaxConns = size
 	config.MinConns = 0
 	config.MinIdleConns = 0
-	db := &DB{timeout: max(timeout/2, time.Second)}
+	db := &DB{hasURLTimeout: config.ConnConfig.ConnectTimeout != 0}
 	config.BeforeConnect = db.beforeConnect
 	config.AfterConnect = db.afterConnect
 	config.ShouldPing = mayBeClosed
 
 	c := config.ConnConfig
+	c.ConnectTimeout = cmp.Or(c.ConnectTimeout, max(timeout/2, time.Second))
 	c.RuntimeParams["application_name"] = cmp.Or(c.RuntimeParams["application_name"], "locks-gateway")
 	c.DefaultQueryExecMode = pgx.QueryExecModeCacheDescribe // works behind a pooler; see Send
 	c.ValidateConnect = validate
@@ -78,8 +79,12 @@ func open(url string, size int32, timeout time.Duration, validate pgconn.Validat
 // beforeConnect gives every third attempt in a row more time. A short timeout gets past a dead host quickly, but an
 // overloaded server would never meet it. The pool finishes an attempt even if its caller has stopped waiting.
 func (db *DB) beforeConnect(_ context.Context, c *pgx.ConnConfig) error {
-	usual := cmp.Or(c.ConnectTimeout, db.timeout)
-	forLast := cmp.Or(c.ConnectTimeout, max(db.timeout, db.LastAddressTimeout))
+	usual := c.ConnectTimeout
+	forLast := usual
+	if !db.hasURLTimeout {
+		forLast = max(usual, db.LastAddressTimeout)
+	}
+
 	if db.attempts.Add(1)%3 == 0 {
 		usual *= 5
 		forLast *= 5
