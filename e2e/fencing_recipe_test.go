@@ -12,15 +12,15 @@ import (
 )
 
 // fencingRecipe is the SQL in the manual's section on fencing tokens.
-type fencingRecipe struct{ alter, read, write string }
+type fencingRecipe struct{ alter, read, write, timeout string }
 
 func manualsFencingRecipe(t *testing.T) fencingRecipe {
 	t.Helper()
 	blocks := codeBlocks(t, "../docs/holding-a-lock.md", "sql")
-	if len(blocks) != 3 {
-		t.Fatalf("docs/holding-a-lock.md has the SQL %q, want a new column, a read and a write", blocks)
+	if len(blocks) != 4 {
+		t.Fatalf("docs/holding-a-lock.md has the SQL %q, want a new column, a read, a write and a timeout", blocks)
 	}
-	return fencingRecipe{blocks[0], blocks[1], blocks[2]}
+	return fencingRecipe{blocks[0], blocks[1], blocks[2], blocks[3]}
 }
 
 // depositor is a worker that adds 10 to an account with the manual's SQL.
@@ -30,9 +30,14 @@ type depositor struct {
 	token, balance int
 }
 
+// fill replaces the placeholders of the manual's SQL.
+func (d *depositor) fill(sql string) string {
+	return strings.NewReplacer("$id", "1", "$token", fmt.Sprint(d.token), "$balance", fmt.Sprint(d.balance+10)).Replace(sql)
+}
+
 // run runs a statement, remembers the balance that it returns, and reports whether it has matched the row.
 func (d *depositor) run(sql string) bool {
-	sql = strings.NewReplacer("$id", "1", "$token", fmt.Sprint(d.token), "$balance", fmt.Sprint(d.balance+10)).Replace(sql)
+	sql = d.fill(sql)
 	rows, _ := d.conn.Query(d.t.Context(), sql) // the rows report the error
 	result, err := pgx.ForEachRow(rows, []any{&d.balance}, func() error { return nil })
 	if err != nil {
@@ -78,6 +83,23 @@ func TestFencingRecipe_LosesNoUpdate(t *testing.T) {
 		first.run("COMMIT")
 		<-hasRead
 		second.wantWrite(recipe, 120)
+	})
+
+	t.Run("a worker freezes inside its transaction", func(t *testing.T) {
+		first, second := setUp(t)
+
+		// All in one message, so that a busy machine can't make the short timeout end the transaction early.
+		timeout := strings.Replace(recipe.timeout, "30s", "200ms", 1)
+		if _, err := first.conn.Exec(t.Context(), first.fill("BEGIN;"+timeout+recipe.read+recipe.write)); err != nil {
+			t.Fatal(err)
+		}
+
+		second.run("SET lock_timeout = '60s'") // so that the test fails instead of hanging
+		second.run(recipe.read)
+		second.wantWrite(recipe, 110)
+		if _, err := first.conn.Exec(t.Context(), "COMMIT"); err == nil {
+			t.Error("the frozen worker has committed when it woke, want its session ended")
+		}
 	})
 }
 
