@@ -9,17 +9,22 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/adminapi"
 )
 
 func TestStatus_FailsOnlyForCriticalNoticesOrWithoutAGateway(t *testing.T) {
 	admin := func(status int, body string) string {
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			if strings.Contains(body, "route") {
+				w.Header().Set(adminapi.HeaderForwards, "true")
+			}
 			w.WriteHeader(status)
 			_, _ = io.WriteString(w, body)
 		}))
 		t.Cleanup(server.Close)
 		return " --admin " + server.URL
 	}
+	edge := admin(http.StatusOK, `[{"severity":"warning","title":"A route"}]`)
 	well := admin(http.StatusOK, `[]`)
 	calm := admin(http.StatusOK, `[{"severity":"warning","title":"Versions differ"},{"severity":"info","title":"At a limit"}]`)
 	broken := admin(http.StatusOK, `[{"severity":"critical","title":"A job has failed","text":"\u001b[2J"}]`)
@@ -32,6 +37,7 @@ func TestStatus_FailsOnlyForCriticalNoticesOrWithoutAGateway(t *testing.T) {
 		want  string // a part of the output; empty if there must be none
 	}{
 		{well, false, "All is well."},
+		{edge, false, "A route\nTo see which endpoints are slow or failing, and for whom: gateway traffic\n"},
 		{"--json" + well, false, "[]"},
 		{calm, false, "warning   Versions differ\ninfo      At a limit\n"},
 		{"--quiet" + calm, false, ""},

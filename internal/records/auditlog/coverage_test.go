@@ -60,6 +60,30 @@ func TestCoverage_NamesEachLossInItsTime(t *testing.T) {
 	})
 }
 
+func TestReadTraffic_WarnsOfLossesButNotOfANewHistory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		now := time.Now()
+		hourAgo := now.Add(-time.Hour)
+		for name, c := range map[string]struct {
+			losses history.Losses
+			want   string // empty for no warning
+		}{
+			"a new history":           {history.Losses{Cutoff: hourAgo}, ""},
+			"removed for their age":   {history.Losses{Cutoff: hourAgo, Expired: []audit.Class{audit.Forwarded}}, "because of their age"},
+			"removed before the span": {history.Losses{Cutoff: now.AddDate(0, 0, -7), Expired: []audit.Class{audit.Forwarded}}, ""},
+			"removed for space":       {history.Losses{Removed: map[audit.Class]time.Time{audit.Forwarded: hourAgo}}, "removed early"},
+			"only locks were removed": {history.Losses{Removed: map[audit.Class]time.Time{audit.Renewal: hourAgo}}, ""},
+			"dropped":                 {history.Losses{Unreported: 3}, "3 events were dropped"},
+		} {
+			search := Search{Archive: share(t, &lossy{losses: c.losses}, io.Discard)}
+			source, err := search.ReadTraffic(t.Context(), audit.Query{Since: now.Add(-2 * time.Hour)}, time.Second, func(*audit.Entry) {})
+			if got := strings.Join(source.Losses, " "); err != nil || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+				t.Errorf("%s: got %q and the error %v, want %q", name, got, err, c.want)
+			}
+		}
+	})
+}
+
 func TestCoverage_NamesWhatMemoryHasDropped(t *testing.T) {
 	a := &Archive{recent: newRecent(1, recentBytes)}
 	for _, want := range []bool{false, true} {
