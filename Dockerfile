@@ -1,5 +1,4 @@
-# The image contains only a static binary, its manual and the public CA certificates. It has no shell
-# and no HEALTHCHECK: check /healthz and /readyz on port 9090 from outside.
+# The image contains only a static binary, its manual and the public CA certificates. It has no shell.
 #
 #   docker build --build-arg VERSION="$(deploy/version)" -t gateway .
 
@@ -13,11 +12,13 @@ ARG TARGETOS
 ARG TARGETARCH
 ARG VERSION
 RUN CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH go build -tags grpcnotrace -buildvcs=false -trimpath -ldflags "-s -w -X main.version=$VERSION" -o /out/gateway ./cmd/gateway
-RUN mkdir /out/data
+RUN mkdir /out/data /out/bin && ln -s /gateway /out/bin/gateway
 
 FROM scratch
 COPY --from=build /etc/ssl/certs/ca-certificates.crt /etc/ssl/certs/
 COPY --from=build /out/gateway /gateway
+# The link puts the program on the PATH. Its whole folder is copied, because COPY follows a link that it's given by name.
+COPY --from=build /out/bin/ /usr/local/bin/
 COPY README.md CHANGELOG.md /usr/share/doc/gateway/
 COPY docs /usr/share/doc/gateway/docs
 # The local store writes to /data/gateway-data: mount a volume on /data to keep it.
@@ -26,5 +27,6 @@ WORKDIR /data
 USER 65532:65532
 ENV GATEWAY_ADDR=:8080 GATEWAY_ADMIN_ADDR=:9090
 EXPOSE 8080 9090
+HEALTHCHECK --interval=10s --timeout=5s --start-period=30s CMD ["/gateway", "health"]
 ENTRYPOINT ["/gateway"]
 CMD ["serve"]

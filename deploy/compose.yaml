@@ -1,12 +1,16 @@
 # A gateway in front of an example API, with a durable Redis. In this folder, run:
 #
 #   (umask 077 && echo "GATEWAY_JWT_SECRET=$(openssl rand -base64 48)" > .env)
-#   docker compose up --build --detach
-#   docker compose exec gateway /gateway key create --project 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11
-#   docker compose exec gateway /gateway check
+#   docker compose up --build --wait
+#   docker compose exec gateway gateway key create --project 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11
+#   docker compose exec gateway gateway check
 #
-# The gateway listens on http://127.0.0.1:8080. It serves /locks/... itself and forwards everything else
-# to the API, which echoes its requests. The console is at http://127.0.0.1:9090.
+# The gateway listens on port 8080 of every interface. It serves /locks/... itself, and forwards other requests
+# that have a key to the API, which echoes them:
+#
+#   curl -H "Authorization: Bearer $KEY" http://127.0.0.1:8080/
+#
+# The console is at http://127.0.0.1:9090.
 # It has no password, so the API's container can reach it too: see docs/production.md.
 name: gateway
 
@@ -19,10 +23,13 @@ services:
       GATEWAY_JWT_SECRET: ${GATEWAY_JWT_SECRET:?create .env as described in compose.yaml}
       GATEWAY_POLICY_FILE: /etc/gateway/policy.yaml
       GATEWAY_UPSTREAM: http://api:8080
+      GATEWAY_AUDIT_FORWARDED: all # so that the console also shows the requests that succeed
       GATEWAY_ADMIN_HOSTS: gateway # so that a Prometheus in this network can reach http://gateway:9090
       # To keep customers and their keys in a registry: see docs/registry.md.
       # GATEWAY_REGISTRY: bolt:///data/registry.db
       # GATEWAY_REGISTRY_MANAGERS: 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11
+    # For an API on the host, which has to listen on more than 127.0.0.1. Then set GATEWAY_UPSTREAM to http://host.docker.internal:3000.
+    # extra_hosts: ["host.docker.internal:host-gateway"]
     volumes:
       - gateway-data:/data # for the registry
       - ./policy:/etc/gateway:ro # mount the folder: changes to a single mounted file may go unnoticed

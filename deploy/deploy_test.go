@@ -17,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v4"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 	"github.com/project-locks/gateway/internal/testkit"
 )
@@ -140,7 +141,12 @@ func docker(t *testing.T) deployment {
 	if flag := regexp.MustCompile(`--stop-timeout (\d+) gateway\n`).FindStringSubmatch(read(t, "docs/deploying.md")); flag != nil {
 		grace, _ = time.ParseDuration(flag[1] + "s")
 	}
-	return deployment{variables(read(t, "Dockerfile"), "ENV "), "{}", grace}
+
+	environment := variables(read(t, "Dockerfile"), "ENV ")
+	for _, flag := range regexp.MustCompile(`(?m)(?:^ENV \S+|--env) (GATEWAY_\w+)=(\S+)`).FindAllStringSubmatch(read(t, "Dockerfile")+read(t, "docs/deploying.md"), -1) {
+		environment[flag[1]] = flag[2]
+	}
+	return deployment{environment, "{}", grace}
 }
 
 func TestDeployments_HaveValidSettings(t *testing.T) {
@@ -167,7 +173,7 @@ func TestDeployments_HaveValidSettings(t *testing.T) {
 				t.Fatal(err)
 			}
 			warnings := ineffective.All(settings)
-			if !strings.HasPrefix(name, "systemd") { // probes must reach a container's admin listener, and the operator chooses the password
+			if name == "Kubernetes" || name == "Compose" { // probes must reach a container's admin listener, and the operator chooses the password
 				warnings = slices.DeleteFunc(warnings, func(warning string) bool { return warning == ineffective.OpenAdmin })
 			}
 			if len(warnings) > 0 {
@@ -177,6 +183,20 @@ func TestDeployments_HaveValidSettings(t *testing.T) {
 				t.Errorf("killed after %v, but a shutdown may take %v", d.grace, longest)
 			}
 		})
+	}
+}
+
+func TestCompose_NeedsAKeyAndLimitsItsExample(t *testing.T) {
+	p, err := policy.Parse("policy.yaml", []byte(compose(t).policy))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	if routes := p.Routes(); len(routes) != 1 || routes[0].Prefix != "/" || routes[0].Auth != configs.ProxyAuthRequired {
+		t.Errorf("the routes are %+v, want only / with auth: required, because the port is open on every interface", routes)
+	}
+	if limit := p.Project(p.IDs()[0]).RequestsPerMinute; limit == 0 || limit > 100 {
+		t.Errorf("the example project has requests_per_minute: %d, want a limit of at most 100, which is easy to try", limit)
 	}
 }
 

@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"encoding/json"
 	"net/http"
 	"os"
 	"os/exec"
@@ -39,6 +40,24 @@ func TestImage_NeedsOnlyTheBinary(t *testing.T) {
 	g.launch(cmd)
 	g.untilServing()
 	g.client(t, uuid.New()).acquire("key", uuid.New(), 60).granted(http.StatusCreated)
+
+	check := process(t, settings{"GATEWAY_ADMIN_ADDR": strings.TrimPrefix(g.admin, "http://127.0.0.1")})
+	check.Args = healthcheck(t)
+	check.Path = check.Args[0]
+	check.SysProcAttr = cmd.SysProcAttr
+	if out, err := check.CombinedOutput(); err != nil {
+		t.Errorf("the image's HEALTHCHECK %q: got %v, %s; want it to pass", check.Args, err, out)
+	}
+}
+
+// healthcheck returns the Dockerfile's command, which has to be in exec form because the image has no shell.
+func healthcheck(t *testing.T) (command []string) {
+	t.Helper()
+	line := regexp.MustCompile(`(?m)^HEALTHCHECK .*CMD (\[.*)$`).FindStringSubmatch(contents(t, "../Dockerfile"))
+	if line == nil || json.Unmarshal([]byte(line[1]), &command) != nil {
+		t.Fatal("the Dockerfile has no HEALTHCHECK in exec form")
+	}
+	return command
 }
 
 func buildLikeDockerfile(t *testing.T, output string) {

@@ -6,3 +6,6 @@ projects:
   6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11:
     name: example
     locks_per_minute: 1200
+    requests_per_minute: 60
+routes:
+  /: {auth: required} # every forwarded request needs a key
