@@ -51,10 +51,33 @@ func TestPatterns_TellAWebSocketWhatItNeeds(t *testing.T) {
 	}
 }
 
+func TestPatterns_TellAWebSocketThatThePatternIsStricter(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startNamed(t, "api"))
+	g.setPolicy(`routes:
+  /: {auth: optional, api_ignores_method_field: true}
+  GET /live/*: {auth: required}
+  GET /priced/*: {auth: optional, cost: 5}
+  /{room}/closed/*: {auth: deny}`)
+	key := "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole})
+
+	const needsRoute, spelling = "needs a route without a method", "Spell it exactly"
+	for path, want := range map[string]string{"/live/a": needsRoute, "/priced/a": needsRoute, "/Live/a": spelling, "/a/Closed": spelling} {
+		r := g.get(path, "Connection: Upgrade", "Upgrade: websocket", key)
+		if r.StatusCode != http.StatusBadRequest || !strings.Contains(r.body, want) {
+			t.Errorf("a WebSocket to %s got %d %s; want 400 with %q", path, r.StatusCode, r.body, want)
+		}
+	}
+}
+
 func TestPatterns_EndAStreamByItsMethod(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, serveEvents))
-	streams := map[string]io.Reader{"PUT": g.openEvents("PUT", "Accept: */*"), "override": g.openEvents("GET", "X-Method-Override: PUT")}
+	streams := map[string]io.Reader{
+		"PUT":       g.openEvents("PUT", "Accept: */*"),
+		"override":  g.openEvents("GET", "X-Method-Override: PUT"),
+		"preflight": g.openEvents("OPTIONS", "Origin: https://a.example\r\nAccess-Control-Request-Method: GET"),
+	}
 
 	g.setPolicy("routes: {/: {auth: deny}, GET /events: {auth: off}}")
 	for name, stream := range streams {

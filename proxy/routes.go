@@ -55,6 +55,8 @@ var (
 		"Spell it exactly, in its letter case, and without escapes, parameters, dot segments or a suffix like .json.")
 	errStricterMethod = middleware.Invalid("The API might run this request with another method, whose route has a stricter check. " +
 		"Send the real method in upper case, without an override, and spell the path exactly.")
+	errStricterUpgrade = middleware.Invalid("A WebSocket can write, so it needs a route without a method, and one that is as strict as " +
+		"this path's route for GET; only the gateway's operator can change that.")
 )
 
 // describe returns what decides the route of a request. It shares the request's memory.
@@ -84,6 +86,8 @@ func pathProblem(err error) error {
 	switch stricter, isStricter := errors.AsType[*routing.StricterError](err); {
 	case isStricter && stricter.ByMethod:
 		return errStricterMethod
+	case isStricter && stricter.ByUpgrade:
+		return errStricterUpgrade
 	case isStricter:
 		return errStricterPath
 	case errors.Is(err, routing.ErrAmbiguous):

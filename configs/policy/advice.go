@@ -51,10 +51,27 @@ func (p *parser) unknownField(key, value *yaml.Node, known fields) string {
 		return "inside braces, a comma ends the value before it; write several values as a list, as in [a, b], and put a single one in quotes"
 	}
 
-	if limits := limitsOn(name, names); len(limits) > 0 {
+	switch limits := limitsOn(name, names); {
+	case len(limits) == 0:
+		return "unknown field; check its spelling and indentation: here you can use " + joinChoices(names)
+	case isConvertible(name, limits):
 		return "there is no limit for this period; " + conversion(name, limits, known[limitname.Burst] != nil)
+	default:
+		return "this limit doesn't exist; here you can use " + joinChoices(limits)
 	}
-	return "unknown field; check its spelling and indentation: here you can use " + joinChoices(names)
+}
+
+// periods are those that a name may end with, the shortest first.
+var periods = []string{"second", "minute", "hour", "day", "week", "month"}
+
+// isConvertible reports whether one of the limits has a longer period than name. A shorter one can't stand in for it:
+// 10,000 a day are 7 a minute, which would refuse clients that keep to the day's limit.
+func isConvertible(name string, limits []string) bool {
+	rank := func(field string) int {
+		_, period, _ := strings.Cut(field, "_per_")
+		return slices.Index(periods, period)
+	}
+	return rank(name) >= 0 && slices.ContainsFunc(limits, func(limit string) bool { return rank(limit) > rank(name) })
 }
 
 // limitsOn returns the fields that limit the same thing as name does, such as requests_per_minute for

@@ -35,10 +35,16 @@ func (p *parser) costHeader(n *yaml.Node) string {
 	name := p.exact(n)
 
 	lower := strings.ToLower(name)
-	isTaken := slices.Contains(reservedHeaders, lower) || slices.Contains(takenHeaders, lower) ||
-		slices.ContainsFunc(takenPrefixes, func(prefix string) bool { return strings.HasPrefix(lower, prefix) })
-	if p.errs.count == before && (isTaken || !httpguts.ValidHeaderFieldName(name)) {
+	isTaken := slices.Contains(reservedHeaders, lower) || slices.Contains(takenHeaders, lower)
+	prefix := slices.IndexFunc(takenPrefixes, func(prefix string) bool { return strings.HasPrefix(lower, prefix) })
+
+	switch {
+	case p.errs.count > before:
+	case isTaken || !httpguts.ValidHeaderFieldName(name):
 		p.errorf(n.Line, "must be the name of a header that has only the cost, such as X-Credits-Used, not %s", describe(n))
+	case prefix >= 0:
+		p.errorf(n.Line, "the prefix %s is reserved; let the API send the cost in another header, such as X-Credits-Used",
+			name[:len(takenPrefixes[prefix])])
 	}
 	return name
 }

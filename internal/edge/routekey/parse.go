@@ -22,6 +22,9 @@ var (
 	// otherRest matches how they write the rest of a path: **, *rest, {rest...}, {*rest}, {rest+}, <path:rest> and .*.
 	otherRest = regexp.MustCompile(`^(\*\*|\*\w+|\{\w+(\.\.\.|\+|:path)\}|\{\*+\w+\}|<path:\w+>|\.\*|\(\.\*\))$`)
 
+	// partialWildcard finds a parameter that has other text beside it, as in {id}.json, v{n}, :id.json, <id>.json and *.json.
+	partialWildcard = regexp.MustCompile(`(?:^|[^${])\{([\w-]+)\}|^:(\w+)\.|<(?:\w+:)?(\w+)>|^\*\.`)
+
 	methodWord = regexp.MustCompile(`[A-Z]+|\*`)
 )
 
@@ -40,6 +43,11 @@ func Parse(text string) (key Key, name string, err error) {
 
 	if key.Method, err = parseMethod(before, path); err != nil {
 		return Key{}, name, err
+	}
+
+	if whole := widen(segments); !slices.Equal(whole, segments) {
+		return Key{}, name, fmt.Errorf("a wildcard is one whole segment; write %.100s, which matches every suffix, and any other text in that segment",
+			strings.TrimSpace(key.Method+" /"+strings.Join(whole, "/")))
 	}
 
 	coversBelow := strings.HasSuffix(path, "/*")
@@ -101,11 +109,25 @@ func respell(segments []string) []string {
 		if isLast && (segment == "*" || otherRest.MatchString(segment)) {
 			segments[i] = "*"
 		} else if names := otherWildcard.FindStringSubmatch(segment); names != nil {
-			segments[i] = "{" + cmp.Or(cmp.Or(names[1:]...), "id") + "}"
+			segments[i] = wildcardFor(names)
 		}
 	}
 	return segments
 }
+
+// widen returns the segments, with a whole wildcard in place of each that has a parameter beside other text.
+func widen(segments []string) []string {
+	whole := slices.Clone(segments)
+	for i, segment := range segments {
+		if names := partialWildcard.FindStringSubmatch(segment); names != nil {
+			whole[i] = wildcardFor(names)
+		}
+	}
+	return whole
+}
+
+// wildcardFor returns our wildcard for a parameter that a regular expression has matched. At most one group has its name.
+func wildcardFor(match []string) string { return "{" + cmp.Or(cmp.Or(match[1:]...), "id") + "}" }
 
 // parseSegments checks the segments of a path, and replaces each {name} with Wildcard.
 func parseSegments(segments []string) ([]string, error) {

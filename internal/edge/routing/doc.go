@@ -38,7 +38,8 @@
 //
 // Rails runs /posts/drafts.json as /posts/drafts, in another format. So for a pattern, a path may also end before any dot
 // of its last name. That reading is left out if a route spells the whole name, as GET /posts/drafts.json would. A plain
-// route guards no suffixes: with /posts/drafts in place of the last pattern, the request above would pass.
+// route guards no suffixes: with /posts/drafts in place of the last pattern, the request above would pass, and the policy
+// would get a warning (suffixes.go).
 //
 // # Stricter routes
 //

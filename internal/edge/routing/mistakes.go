@@ -85,11 +85,18 @@ func (t *Table) openBelow(r *Route) string {
 			continue
 		}
 
-		if other := below.route(method); other.access.hasOtherCallers(r.access) {
-			return fmt.Sprintf("guards only its own path, so %s belongs to %s, which admits %s; write %s to guard the paths below it too, "+
-				"or add that as a route with another auth",
-				shown(below.path), other.Name(), other.callers(), strings.TrimSpace(r.key.Method+" "+r.withAllBelow()))
+		other := below.route(method)
+		if !other.access.hasOtherCallers(r.access) {
+			continue
 		}
+
+		text := fmt.Sprintf("guards only its own path, so %s belongs to %s, which admits %s; write %s to guard the paths below it too, "+
+			"or add that as a route with another auth",
+			shown(below.path), other.Name(), other.callers(), strings.TrimSpace(r.key.Method+" "+r.withAllBelow()))
+		if other == r.Base {
+			text += ". Or give " + other.Name() + " auth: deny, which ends all such errors about it, and closes the paths that have no other route"
+		}
+		return text
 	}
 	return ""
 }

@@ -128,6 +128,9 @@ func TestCheck_RejectsPatternsThatCannotWork(t *testing.T) {
 		root + "DELETE /a: {auth: deny}; DELETE /a/*: {auth: required}":   "",
 		root + "POST /a: {auth: required, cost: 5}":                       "",
 
+		root + "GET /a: {auth: service_role}":                               "with another auth. Or give route / (line 2) auth: deny, which ends",
+		root + "GET /a/b: {auth: service_role}; GET /a/*: {auth: required}": "with another auth$",
+
 		"/: {auth: required}; DELETE /a/*: {auth: deny}":         "add api_ignores_method_field: true to route / (line 2). Rails and Laravel",
 		"/: {auth: required}; GET /a: {auth: required, cost: 5}": "route GET /a (line 3), which costs more",
 		"/: {auth: deny}; POST /a: {auth: off}":                  "every POST to /a would get 400",
@@ -141,7 +144,7 @@ func TestCheck_RejectsPatternsThatCannotWork(t *testing.T) {
 		v1 + `/v2: {auth: deny, strip_prefix: true, upstream: "http://b"}; GET /v2/b/*: {auth: off}`:     "",
 	} {
 		err := Check(withAPI, policyOf(t, routes))
-		if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err), want) {
+		if (err == nil) != (want == "") || !strings.Contains(fmt.Sprint(err)+"$", want) {
 			t.Errorf("%s\ngot:  %v\nwant: %q", routes, err, want)
 		}
 	}
@@ -158,17 +161,45 @@ func TestPatterns_WarnIfALongerRouteLiftsOne(t *testing.T) {
 		root + "DELETE /*: {auth: deny}; /files/{id}: {auth: required}":                               "add the route DELETE /files/{id} with",
 		root + "DELETE /*: {auth: deny}; /files: {auth: required}; DELETE /files/*: {auth: required}": "",
 		root + "DELETE /*: " + admin + "; /files: " + read:                                            "DELETE /files/*",
-		root + "GET /*: " + read + "; /files: " + admin:                                               "",
+		root + "GET /*: " + read + "; /files: " + admin + "; GET /files/*: " + admin:                  "",
 		root + "GET /*: " + read + "; /files: {auth: required}":                                       "GET /files/*",
 		"/: {auth: deny}; GET /*: " + read + "; /health: {auth: off}":                                 "",
 	} {
-		got := ""
-		for _, w := range New(withAPI, policyOf(t, routes)).Warnings() {
-			got += w.Text
-		}
-		if (got == "") != (want == "") || !strings.Contains(got, want) {
-			t.Errorf("%s\ngot:  %q\nwant: %q", routes, got, want)
-		}
+		wantWarning(t, routes, want)
+	}
+}
+
+// wantWarning checks that the warnings about some routes have a text, or that there are none if it's empty.
+func wantWarning(t *testing.T, routes, want string) {
+	t.Helper()
+	got := ""
+	for _, w := range New(withAPI, policyOf(t, routes)).Warnings() {
+		got += w.Text
+	}
+	if (got == "") != (want == "") || !strings.Contains(got, want) {
+		t.Errorf("%s\ngot:  %q\nwant: %q", routes, got, want)
+	}
+}
+
+func TestPatterns_WarnIfASuffixGetsAroundAPlainRoute(t *testing.T) {
+	const (
+		posts  = "/: {auth: service_role, IGNORES}; GET /posts/*: {auth: off}; "
+		drafts = "/posts/drafts: {auth: service_role}"
+	)
+	for routes, want := range map[string]string{
+		posts + drafts: "doesn't guard /posts/drafts.json, which some APIs take for /posts/drafts: that belongs to route GET /posts/* (line 3), " +
+			"which admits everyone; add the route GET /posts/drafts/* with the same auth",
+		"/: {auth: deny}; GET /*: {auth: off}; /admin: {auth: deny}":              "add the route GET /admin/* with",
+		"/: {auth: deny}; /posts/{id}: {auth: off}; " + drafts:                    "add such routes for POST, PUT, PATCH and DELETE too",
+		posts + drafts + "; DELETE /posts/*: {auth: required}":                    "add such a route for DELETE too",
+		posts + drafts + "; GET /posts/drafts/*: {auth: service_role}":            "",
+		posts + drafts + "; GET /posts/drafts/*: {auth: off}":                     "",
+		posts + drafts + "; GET /posts/drafts.json: {auth: off}":                  "",
+		posts + "/posts/drafts: {auth: optional, cost: 5}":                        "",
+		posts + `/posts/drafts: {auth: service_role, upstream: "http://drafts"}`:  "",
+		"/: {auth: off}; GET /posts/*: {auth: off}; /admin: {auth: service_role}": "",
+	} {
+		wantWarning(t, routes, want)
 	}
 }
 

@@ -75,6 +75,8 @@ type StricterError struct {
 	Taken    *Route // the route of the request as it was sent
 	Stricter *Route
 	ByMethod bool // true if the API would have to run it with another method
+
+	ByUpgrade bool // true if Stricter has the very method and path, but can't take the request because it's a WebSocket
 }
 
 func (e *StricterError) Error() string {
@@ -109,7 +111,8 @@ func (t *Table) choose(base *Route, q *Request) (*Route, error) {
 	}
 
 	if stricter := found.stricter(r, method, isWeaker); stricter != nil {
-		return nil, &StricterError{Taken: r, Stricter: stricter}
+		byUpgrade := q.IsWebSocket && stricter.HasMethod() && stricter.key.Matches(q.Path)
+		return nil, &StricterError{Taken: r, Stricter: stricter, ByUpgrade: byUpgrade}
 	}
 
 	var others []string

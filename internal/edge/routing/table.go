@@ -98,9 +98,7 @@ func (r *Route) takeFrom(base *Route) {
 	r.KeyQuery = base.KeyQuery
 	r.KeyOnly = base.KeyOnly
 	r.APIIgnoresMethodField = base.APIIgnoresMethodField
-	if r.Auth != policy.AuthDeny {
-		r.Preflight = cmp.Or(r.Preflight, base.Given.Preflight)
-	}
+	r.Preflight = cmp.Or(r.Preflight, base.Given.Preflight) // with auth: deny, it forwards none all the same
 }
 
 // fillIn adds the defaults from the settings, and what follows from the route's fields.

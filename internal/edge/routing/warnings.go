@@ -13,23 +13,28 @@ type Warning struct {
 }
 
 // Warnings finds the ways to bypass a route's check that the policy doesn't seem to intend. It returns at most one
-// warning for each route that offers such a way.
+// warning for each route.
 func (t *Table) Warnings() (all []Warning) {
 	for _, r := range t.routes {
-		if len(r.nodes) == 0 { // it forwards nothing
-			continue
-		}
-
-		w := closedWarning(r)
-		if !r.IsPattern() { // a pattern spells out its auth, and Check finds the other ways to its paths
-			w = cmp.Or(w, t.aboveWarning(r), hostWarning(r))
-		}
-		if w = cmp.Or(w, t.liftWarning(r)); w != nil {
+		if w := cmp.Or(t.forwardingWarning(r), t.suffixWarning(r)); w != nil {
 			all = append(all, *w)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b Warning) int { return cmp.Compare(a.Route.Line, b.Route.Line) })
 	return all
+}
+
+// forwardingWarning returns the first warning about the requests that r forwards, or nil.
+func (t *Table) forwardingWarning(r *Route) *Warning {
+	if len(r.nodes) == 0 { // it forwards nothing
+		return nil
+	}
+
+	w := closedWarning(r)
+	if !r.IsPattern() { // a pattern spells out its auth, and Check finds the other ways to its paths
+		w = cmp.Or(w, t.aboveWarning(r), hostWarning(r))
+	}
+	return cmp.Or(w, t.liftWarning(r))
 }
 
 // closedWarning warns if a route refuses all its requests, because strip_prefix turns them into those of a stricter

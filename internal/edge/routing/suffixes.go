@@ -1,0 +1,60 @@
+package routing
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routekey"
+)
+
+const exampleSuffix = ".json"
+
+// suffixWarning warns if r is a plain route, and a suffix leads from its path into a pattern that admits more callers.
+// Such a request isn't refused, because /admin.js may well be another resource than /admin.
+func (t *Table) suffixWarning(r *Route) *Warning {
+	if !t.HasPatterns() || r.IsPattern() || r.matched() == "" {
+		return nil
+	}
+
+	isSafe := func(method string) bool { return t.openedBySuffix(r, method) == nil }
+	methods := slices.DeleteFunc(slices.Clone(routekey.Methods), isSafe)
+	if len(methods) == 0 {
+		return nil
+	}
+
+	pattern := t.openedBySuffix(r, methods[0])
+	text := fmt.Sprintf("doesn't guard %.100s%s, which some APIs take for %.100[1]s: that belongs to %[3]s, which admits %s; "+
+		"add the route %s %s with the same auth, because a pattern guards suffixes",
+		r.Prefix, exampleSuffix, pattern.Name(), pattern.callers(), methods[0], r.withAllBelow())
+
+	switch others, last := methods[1:], len(methods)-1; {
+	case len(others) == 1:
+		text += ", and add such a route for " + methods[last] + " too"
+	case len(others) > 1:
+		text += ", and add such routes for " + strings.Join(methods[1:last], ", ") + " and " + methods[last] + " too"
+	}
+	return &Warning{r, text}
+}
+
+// openedBySuffix returns the pattern that admits more callers than the plain route r to its path with a suffix, or nil.
+func (t *Table) openedBySuffix(r *Route, method string) *Route {
+	other, err := t.Match(&Request{Method: method, Path: r.Prefix + exampleSuffix})
+	if err != nil || !other.IsPattern() || !other.access.hasOtherCallers(r.access) {
+		return nil
+	}
+
+	// It's deliberate if the pattern spells the suffix, or if another pattern has taken the path itself from r.
+	if !other.key.Matches(r.Prefix) || t.candidatesAt(r, r.Prefix).route(method) != r {
+		return nil
+	}
+
+	// A route that denies protects the upstream of the route above. Any other may have an API of its own.
+	sharesHost := slices.ContainsFunc(r.hosts(), func(host string) bool { return slices.Contains(other.hosts(), host) })
+	sharesPath := r.atUpstream() == other.Target.Path+r.Prefix[len(other.Stripped):]
+	if r.Auth == policy.AuthDeny || (sharesHost && sharesPath) {
+		return other
+	}
+	return nil
+}
