@@ -3,6 +3,7 @@ package middleware
 import (
 	"crypto/sha256"
 	"errors"
+	"fmt"
 	"net/http"
 
 	"github.com/google/uuid"
@@ -13,6 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/preflight"
+	"github.com/project-locks/gateway/internal/mask"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -52,15 +54,17 @@ func (a *Admission) Admit(c *fasthttp.RequestCtx, r *Record, route policy.Route)
 	return a.Permit(c, r)
 }
 
-var errOrigin = Forbidden("This page's origin isn't among the origins in the route's cors; only the gateway's operator can change that.")
-
 // checkOrigin returns an error unless a preflight comes from an allowed origin.
 func checkOrigin(c *fasthttp.RequestCtx, r *Record, cors *policy.CORS) error {
 	r.ballot.isExcused = true // a refusal says nothing about the key in its query
-	if !cors.Allows(string(c.Request.Header.Peek(fasthttp.HeaderOrigin))) {
-		return errOrigin
+	origin := string(c.Request.Header.Peek(fasthttp.HeaderOrigin))
+	if cors.Allows(origin) {
+		return nil
 	}
-	return nil
+
+	// The text becomes the reason in the audit log, where the operator can find what to list.
+	return Forbidden(fmt.Sprintf("This page's origin isn't among the origins in the route's cors; only the gateway's operator can change that. "+
+		"The origin is %q.", shorten(mask.Tokens(origin), maxAuditedName)))
 }
 
 // opensStream reports whether the request asks for a WebSocket or an event stream.

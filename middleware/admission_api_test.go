@@ -12,6 +12,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
@@ -134,6 +135,32 @@ func TestPermit_LimitsACallersDay(t *testing.T) {
 		header := c.Response.Header.Peek
 		if got := fmt.Sprintf("%s %s %s", header("RateLimit-Policy"), header("RateLimit"), header("X-RateLimit-Reset")); got != row.headers {
 			t.Errorf("%s: the headers are %s, want %s", row.name, got, row.headers)
+		}
+	}
+}
+
+func TestAdmit_NamesARefusedOrigin(t *testing.T) {
+	p, err := policy.Parse("p", []byte("routes: {/: {auth: off, cors: {origins: 'https://a.example'}}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	const token = "eyJhbGciOiJIUzI1NiJ9.eyJzdWIiOiIxIn0.c2lnbmF0dXJl"
+	for origin, want := range map[string]string{
+		"https://b.example":       `"https://b.example".`,
+		"https://\xff\"":          `"https://\xff\"".`,
+		"https://" + token:        `"https://[token]".`,
+		strings.Repeat("a", 5000): `aaa…".`,
+	} {
+		r := &Record{Context: t.Context()}
+		c := requestFrom("192.0.2.1", r)
+		c.Request.Header.SetMethod("OPTIONS")
+		c.Request.Header.Set("Origin", origin)
+		c.Request.Header.Set("Access-Control-Request-Method", "PUT")
+
+		writeProblem(c, problem(new(Admission).Admit(c, r, p.Routes()[0])))
+		if got := r.event().Reason; !strings.HasSuffix(got, want) {
+			t.Errorf("a preflight from %.50q has the reason %.400q, want it to end with %s", origin, got, want)
 		}
 	}
 }

@@ -102,7 +102,7 @@ func (k *quotaCheck) show(refusedBy *quota) {
 		return
 	}
 
-	setQuotaHeaders(&k.request.Response.Header, shown, first, k.allowances.list())
+	setQuotaHeaders(&k.request.Response.Header, shown, k.resetOf(shown), first, k.allowances.list())
 	if !k.record.freePoll {
 		k.record.QuotaUsed = shown.used
 		k.record.QuotaLimit = shown.allowed

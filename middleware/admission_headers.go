@@ -5,6 +5,8 @@ import (
 
 	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/telemetry"
 )
 
 // quotaHeaders collects the two lists of the IETF's draft-ietf-httpapi-ratelimit-headers. There, q is the quota, w the
@@ -33,9 +35,18 @@ func appendParameter(list []byte, name byte, value int64) []byte {
 	return strconv.AppendInt(append(list, ';', name, '='), value, 10)
 }
 
+// resetOf returns the X-RateLimit-Reset for a quota. The lock protocol says that it's a Unix time, whatever the policy does.
+func (k *quotaCheck) resetOf(q *quota) int64 {
+	current := k.admission.Policy
+	if k.record.Operation == telemetry.Forward && current != nil && current().ResetsInSeconds() {
+		return q.wait
+	}
+	return q.reset
+}
+
 // setQuotaHeaders lists the quotas in RateLimit and RateLimit-Policy. The usual X-Ratelimit headers have space
-// for only one, and get shown. It replaces the headers of an earlier decision about the same request.
-func setQuotaHeaders(h *fasthttp.ResponseHeader, shown, first *quota, others []quota) {
+// for only one, and get shown and its reset. It replaces the headers of an earlier decision about the same request.
+func setQuotaHeaders(h *fasthttp.ResponseHeader, shown *quota, reset int64, first *quota, others []quota) {
 	set := func(name string, value []byte) { h.SetCanonical(utils.UnsafeBytes(name), value) } // copies both
 
 	// These buffers stay on the stack.
@@ -44,7 +55,7 @@ func setQuotaHeaders(h *fasthttp.ResponseHeader, shown, first *quota, others []q
 
 	set("X-Ratelimit-Limit", strconv.AppendInt(number, shown.allowed, 10))
 	set("X-Ratelimit-Remaining", strconv.AppendInt(number, shown.remaining(), 10))
-	set("X-Ratelimit-Reset", strconv.AppendInt(number, shown.reset, 10))
+	set("X-Ratelimit-Reset", strconv.AppendInt(number, reset, 10))
 
 	lists = lists.with(first)
 	for i := range others {

@@ -90,7 +90,7 @@ func (g *guarded) run(host *fiber.Ctx) error {
 	status := statusOf(host, err)
 	g.request.SetStatusCode(status)
 	if g.record.QuotaLimit > 0 { // otherwise the quota headers are the host's own
-		quotareset.DropDistant(&host.Response().Header, status)
+		quotareset.DropDistantCopy(&host.Response().Header, &g.request.Response.Header, status)
 	}
 	return err
 }

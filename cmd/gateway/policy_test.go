@@ -88,13 +88,15 @@ default: {routes: {/: {requests_per_minute: 60}}}
 plans:
   pro: {credits_per_month: 50000}
   free: {credits_per_day: 100, routes: {/scrape: {requests_per_minute: 5}}}
-projects: {`+devProject.String()+`: {plan: free, billing_day: 17}}`)
+projects: {`+devProject.String()+`: {plan: free, billing_day: 17}}
+rate_limit_reset: seconds`)
 
 	wantTexts(t, printed(t, nil, "", "policy", "explain", file, "--project", devProject.String(), "--path", "/scrape"),
 		"cost 5 route /scrape, line 4", "cost_header X-Credits-Used", "plan free project", "credits_per_day 100 plan free", "billing_day 17 project",
 		"requests_per_minute at / 60 default", "requests_per_minute at /scrape 5 plan free", "-17, and the next begins on")
 	wantTexts(t, printed(t, nil, "", "policy", "check", "--strict", file),
-		"the API gets each project's plan", "/scrape line 4, cost 5, limited", "/export line 5, cost 0 role service_role, on plan pro")
+		"the API gets each project's plan", "X-RateLimit-Reset is in seconds",
+		"/scrape line 4, cost 5, limited", "/export line 5, cost 0 role service_role, on plan pro")
 }
 
 func TestPolicyExplain_SaysWhetherACredentialGetsIn(t *testing.T) {

@@ -37,6 +37,9 @@ func summarize(out io.Writer, settings configs.Settings) error {
 	if read.SendsPlan() {
 		fmt.Fprintln(table, "the API gets each project's plan")
 	}
+	if read.ResetsInSeconds() {
+		fmt.Fprintln(table, "X-RateLimit-Reset is in seconds, except for locks")
+	}
 	summarizeRoutes(table, routing.New(settings, read).Routes())
 	return table.Flush()
 }

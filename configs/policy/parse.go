@@ -80,6 +80,7 @@ func (p *parser) sections(root *yaml.Node) {
 
 		"unlisted_projects": func(n *yaml.Node) { p.policy.deniesUnlisted = oneOf(p, n, "allow", "deny") == "deny" },
 		"send_plan":         func(n *yaml.Node) { p.policy.sendsPlan = p.flag(n) },
+		"rate_limit_reset":  func(n *yaml.Node) { p.policy.resetsInSeconds = oneOf(p, n, "unix", "seconds") == "seconds" },
 	}
 	p.mapping(root, func(key, value *yaml.Node) {
 		if !strings.HasPrefix(key.Value, "x-") { // keys that begin with x- only hold anchors, as in Compose files

@@ -47,6 +47,7 @@ type Policy struct {
 	registry Registry       // nil if only the file has projects
 
 	sendsPlan        bool
+	resetsInSeconds  bool
 	deniesUnlisted   bool
 	unlistedWarnings map[string]uuid.UUID // the project of each warning that ends when it's registered
 }
@@ -170,6 +171,10 @@ func (p *Policy) Project(id uuid.UUID) Project {
 
 // SendsPlan reports whether the policy has send_plan: true, so that the API is told each project's plan.
 func (p *Policy) SendsPlan() bool { return p.orDefault().sendsPlan }
+
+// ResetsInSeconds reports whether the policy has rate_limit_reset: seconds. For requests to the API, X-RateLimit-Reset
+// then has the seconds that are left, and not a Unix time.
+func (p *Policy) ResetsInSeconds() bool { return p.orDefault().resetsInSeconds }
 
 // Projects returns the number of projects that the policy names.
 func (p *Policy) Projects() int {

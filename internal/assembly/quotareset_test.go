@@ -6,6 +6,7 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -67,6 +68,69 @@ func TestReset_IsLeftOutBehindAGuard(t *testing.T) {
 			t.Errorf("%d has the X-RateLimit-Reset %q, want one: %t", status, got, isKept)
 		}
 	}
+}
+
+const inSeconds = "rate_limit_reset: seconds\n"
+
+// wantReset checks that the X-RateLimit-Reset of a response is a number in a range.
+func wantReset(t *testing.T, what string, response *http.Response, lowest, highest int64) {
+	t.Helper()
+	text := response.Header.Get("X-RateLimit-Reset")
+	if got, err := strconv.ParseInt(text, 10, 64); err != nil || got < lowest || got > highest {
+		t.Errorf("%s has the X-RateLimit-Reset %q, want %d to %d", what, text, lowest, highest)
+	}
+}
+
+func TestReset_InSeconds(t *testing.T) {
+	t.Parallel()
+	const day = 24 * 60 * 60
+	monthly := openShop(t, respondAsAsked, inSeconds+distantLimit(), nil)
+	byMinute := openShop(t, respondAsAsked, inSeconds+"default: {requests_per_minute: 2}", nil)
+
+	for _, status := range []int{200, 503, 429} { // the gateway refuses the third
+		response, _ := byMinute.get(fmt.Sprint("/?status=", status))
+		wantReset(t, fmt.Sprint("a ", status, " under a limit per minute"), response, 1, 60)
+	}
+
+	response, _ := monthly.get("/?status=200")
+	wantReset(t, "a 200 under a monthly limit", response, 10*day, 15*day)
+	for _, status := range []int{413, 503} {
+		if response, _ := monthly.get(fmt.Sprint("/?status=", status)); response.Header.Get("X-RateLimit-Reset") != "" {
+			t.Errorf("a %d under a monthly limit has %v, want no X-RateLimit-Reset", status, response.Header)
+		}
+	}
+}
+
+func TestReset_InSecondsIsForGuardsButNotForLocks(t *testing.T) {
+	t.Parallel()
+	h := newHostWith(t, fiber.Config{}, inSeconds+distantLimit())
+	h.app.Use(h.Handler())
+	h.app.Get("/:status", h.Guard(), func(c *fiber.Ctx) error {
+		status, _ := c.ParamsInt("status")
+		return c.SendStatus(status)
+	})
+
+	response, _ := h.send(200, "GET /200", "")
+	wantReset(t, "a guarded request", response, 1, 15*24*60*60)
+	if response, _ = h.send(503, "GET /503", ""); response.Header.Get("X-RateLimit-Reset") != "" {
+		t.Errorf("a guarded 503 has %v, want no X-RateLimit-Reset", response.Header)
+	}
+
+	before := time.Now().Unix()
+	response, _ = h.send(0, "GET /locks/a", "")
+	wantReset(t, "a lock request", response, before, time.Now().Unix()+60)
+}
+
+func TestReset_AppsOwnSecondsPassAGuard(t *testing.T) {
+	t.Parallel()
+	h := newHostWith(t, fiber.Config{}, distantLimit())
+	h.app.Get("/", h.Guard(), func(c *fiber.Ctx) error {
+		c.Set("X-RateLimit-Reset", "120")
+		return fiber.ErrServiceUnavailable
+	})
+
+	response, _ := h.send(503, "GET /", "")
+	wantReset(t, "the app's 503", response, 120, 120)
 }
 
 // downStore can't decide anything.

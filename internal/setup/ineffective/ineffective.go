@@ -81,6 +81,9 @@ func (f *finder) forwarding() {
 		f.fields(why, requestLimits...)
 		f.sendPlan(why)
 		f.userIssuers(why)
+		if f.policy.ResetsInSeconds() {
+			f.fields(why, "rate_limit_reset")
+		}
 		return
 	case !slices.ContainsFunc(routes, authenticates):
 		const why = "authentication is off for all forwarded requests; change GATEWAY_PROXY_AUTH, or the auth of a route"

@@ -47,6 +47,8 @@ func TestSettings(t *testing.T) {
 		{api, "routes: {/: {auth: deny, ip_requests_per_minute: 1, max_body: 1B}, /a: {auth: required}}", ""},
 		{api + "PROXY_PREFLIGHT=refuse", "routes: {/: {cors: {origins: '*'}}}", "GATEWAY_PROXY_PREFLIGHT"},
 		{api + "PROXY_AUTH=required", "routes: {/: {cors: {origins: '*'}}, /a: {cors: none}}", ""},
+		{"", "rate_limit_reset: seconds", "1: rate_limit_reset"},
+		{api + "PROXY_AUTH=off", "rate_limit_reset: seconds\nroutes: {/: {ip_requests_per_minute: 1}}", ""},
 		{withSecret, "{}", "GATEWAY_UPSTREAM_SECRET"},
 		{"TRUSTED_PROXIES=10.0.0.1", "{}", ""},
 		{proxied + "x-forwarded-for,X-Forwarded-Proto,-X-Forwarded-Host", limits, ""},
@@ -98,10 +100,14 @@ func TestRoutes_WarnAboutWaysToAvoidACostOrLimit(t *testing.T) {
 	const paid = "routes: {/a: {auth: required, cost: 5}, "
 	for text, want := range map[string]string{
 		"routes: {/: {cost: 1}}": "cost of route /: a client can avoid it by sending no credential",
-		"routes: {/: {}}\ndefault: {routes: {/: {requests_per_minute: 1}}}":              "limit of route /: a client can avoid it",
-		paid + "/: {auth: required}}":                                                    "routes./: uses no credits, although route /a (line 1) has a cost",
-		paid + "/b: {auth: off}}":                                                        "routes./a: has a cost, but paths without a route use no credits",
-		paid + "/: {cost: 0}, /b: {auth: off}, /c: {billable: false}, /d: {auth: deny}}": "",
+		"routes: {/: {}}\ndefault: {routes: {/: {requests_per_minute: 1}}}":                          "limit of route /: a client can avoid it",
+		"routes: {/: {cost: 1, ip_requests_per_minute: 5}}":                                          "",
+		"routes: {/: {ip_requests_per_minute: 5}}\ndefault: {routes: {/: {requests_per_minute: 1}}}": "",
+		"routes: {/: {cost: 1, ip_requests_per_minute: none}}":                                       "cost of route /: a client can avoid it",
+		"routes: {/: {cost: 0, ip_requests_per_minute: 5}, /a: {cost: 1}}":                           "cost of route /a: a client can avoid it",
+		paid + "/: {auth: required}}":                                                                "routes./: uses no credits, although route /a (line 1) has a cost",
+		paid + "/b: {auth: off}}":                                                                    "routes./a: has a cost, but paths without a route use no credits",
+		paid + "/: {cost: 0}, /b: {auth: off}, /c: {billable: false}, /d: {auth: deny}}":             "",
 	} {
 		p, err := policy.Parse("p", []byte(text))
 		if err != nil {

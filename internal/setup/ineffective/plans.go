@@ -10,13 +10,18 @@ import (
 
 // routeTerms warns about a cost or a limit that some or all of a route's requests don't have to observe.
 func (f *finder) routeTerms(r *routing.Route) {
+	// A limit by address of its own says that visitors are meant to get in for free.
+	limit := r.IPRequestsPerMinute
+	isFreeTier := limit.Value > 0 && limit.From == r.Prefix
+
 	warn := func(what string) {
 		switch {
 		case r.Auth == policy.AuthDeny || !authenticates(r):
 			f.warnAt(r.Line, what+" of route "+r.Prefix, "its auth is "+r.Auth+", so its requests belong to no project; use auth: required, or remove it")
-		case !r.NeedsCredential():
+		case !r.NeedsCredential() && !isFreeTier:
 			f.warnings = append(f.warnings, f.policy.Warning(r.Line, what+" of route "+r.Prefix,
-				"a client can avoid it by sending no credential, because its auth is "+r.Auth+"; use auth: required"))
+				"a client can avoid it by sending no credential, because its auth is "+r.Auth+"; use auth: required, "+
+					"or give the route its own "+limitname.IPPerMinute+" if it's meant to be free without a key"))
 		}
 	}
 
