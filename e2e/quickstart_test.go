@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// TestQuickStart_LeadsToARefusalAndItsAuditEvent runs all commands of the page in one shell, with other ports.
+// TestQuickStart_LeadsToARefusalAndItsAuditEvent runs the page's numbered steps in one shell, with other ports.
 func TestQuickStart_LeadsToARefusalAndItsAuditEvent(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"redis-server", "python3", "openssl", "curl"} {
@@ -21,15 +21,16 @@ func TestQuickStart_LeadsToARefusalAndItsAuditEvent(t *testing.T) {
 test -n "$ID"
 echo "without a key: $(curl -s -o /dev/null -w '%{http_code}' http://$GATEWAY_ADDR)"
 `
-	script := withFreePorts(t, strings.Join(codeBlocks(t, page, "sh"), ""), "3000", "6380", "8080", "9090")
+	steps, _, _ := strings.Cut(contents(t, page), "## With Docker\n")
+	script := withFreePorts(t, strings.Join(codeBlocks(t, writeFile(t, "steps.md", steps), "sh"), ""), "3000", "6380", "8080", "9090")
 
 	out := runShell(t, alreadyBuilt+script+afterwards, "TMPDIR="+t.TempDir(), "GATEWAY_STORE_TIMEOUT=20s")
 
-	event := regexp.MustCompile("refused by [^`]+").FindString(contents(t, page))
+	event := regexp.MustCompile("refused by [^`]+").FindString(steps)
 	if event == "" {
 		t.Fatal("the page doesn't quote the audit event")
 	}
-	for _, want := range []string{`{"status":"ok"`, "Hello from the API\nHello from the API\n", "error: 429", event, "without a key: 401"} {
+	for _, want := range []string{`{"status":"ok"`, "Hello from the API\nHello from the API\n", "error: 429", event, "\nGET / ", "without a key: 401"} {
 		if !strings.Contains(out, want) {
 			t.Errorf("the page's commands printed\n%swant %q in that", out, want)
 		}
