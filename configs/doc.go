@@ -11,4 +11,12 @@
 // docs/configuration.md contains a table made from the tags of [Settings]. To update it:
 //
 //	go test ./configs -run SettingsTable -update
+//
+// # Text around a secret
+//
+// A line of the secret file that looks like a comment is never a secret. But a random secret that happens to begin with //,
+// ; or -- still works. One that begins with # works only as the file's only line.
+//
+// If a secret, GATEWAY_JWT_ISSUER or GATEWAY_JWT_AUDIENCE has quotes, spaces or a comment around it, the gateway warns,
+// signs with the whole text, and accepts the bare value too.
 package configs

@@ -11,4 +11,7 @@
 //
 // Errors are values of type *Problem; problems.go has the table of codes and turns them into
 // responses. A Problem's text never quotes the request.
+//
+// For Retry-After, a gateway remembers up to 10,000 used-up quotas, each for a minute. Beyond that, a client may retry once
+// too early.
 package middleware

@@ -17,4 +17,15 @@
 // The gateway sets the headers that tell the upstream who sent a request and where it came from. If the client sends
 // such headers, they are dropped, except for what a trusted proxy says about the request's origin. Only GET, HEAD
 // and OPTIONS requests without a body are ever sent twice.
+//
+// # Rare cases
+//
+//   - An abandoned request on a route with a cost keeps its slot, but no longer counts against GATEWAY_UPSTREAM_CAPACITY.
+//     Status counts it as soon as the client has left. Such requests may take a quarter of the slots of each kind, or at
+//     least one.
+//   - An HTTP/1.1 client that half-closes its connection may get a 100 Continue before the response, which probes whether
+//     it's still there.
+//   - With cors and credentials: true, a 304 exposes no headers, because its list would replace the cached one. Any page
+//     can read the error for a request that the gateway can't parse.
+//   - A client that keeps sending for 10 seconds after its 413 gets a reset.
 package proxy

@@ -70,8 +70,8 @@ groups:
             The API responds with 5xx, can't be reached, or hangs. gateway status names the routes and what
             their customers get: see "A route fails" in docs/outages.md.
 
-      # The share leaves out the gateway's refusals, or a flood of 401s would hide a dead route. increase() misses the
-      # first requests of a new series, so that counts in full. A series isn't new if only its scrapes had failed.
+      # The share leaves out the gateway's refusals and key_unknown, or a flood of 401s would hide a dead route. increase()
+      # misses the first requests of a new series, so that counts in full. A series isn't new if only its scrapes had failed.
       # Errors count for ten minutes after their series has ended, so alarm: false has to last as long.
       - alert: GatewayRouteErrors
         expr: |

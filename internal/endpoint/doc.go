@@ -9,5 +9,9 @@
 //     and /users/grace become /users/{name}, once there are enough users.
 //  4. A request that a scanner may have sent makes no endpoint. It joins one that other requests have made, if there is one.
 //
+// Only the first 12 segments count. A segment looks like an id if it has no letter, three digits, a digit and a capital, or
+// an @ or %. Endings like .json and :cancel stay. Step 3 takes over 20 different names after a word that ends in "s", or over
+// 200 elsewhere. It never merges the first segment, "me" or "search".
+//
 // The result doesn't depend on the order of the requests, unless a [Finder] reaches one of its limits.
 package endpoint

@@ -43,4 +43,8 @@
 //
 // Replacing the connection every few seconds drew healthy gateways back to a former primary. Enforcing lost revocations
 // from memory makes gateways disagree, so a holder can lose its lock between two.
+//
+// A call waits for a second at most for its receipt to be stored. Then the gateway responds, and retries in the background.
+// Of the receipts of changes that the registry has lost, the latest 1,000 are kept. Status still reports the loss of older
+// ones.
 package registry

@@ -1,4 +1,7 @@
 // Package quotareset keeps clients from taking the end of a quota for the end of a failure.
+//
+// In a 503 or 413, the gateway leaves out its X-RateLimit-Reset if the reset is over a minute away, because some client
+// libraries would wait until then before they retry. A Retry-After from the API is still passed on.
 package quotareset
 
 import (

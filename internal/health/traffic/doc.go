@@ -13,4 +13,12 @@
 //
 // A request only adds to its customer's counts. It allocates nothing, unless the customer, its credential or its route
 // is new. A background loop turns the counts into votes every ten seconds, and judges the polls.
+//
+// # Bounds
+//
+// A credential is remembered as 64 bits of its SHA-256. A project has up to 100, or only eight once all projects together
+// have 10,000. The 1,000 that were used last are stored beside the audit history, and survive a restart. A Watch looks for
+// a credential in all headers, and in the query's first kilobyte.
+//
+// A project has a vote on each route that it uses, and all routes together keep 100,000 votes.
 package traffic

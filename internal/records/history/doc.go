@@ -23,4 +23,13 @@
 //	inherited       the size that the history had before its default became smaller (space.go)
 //	removed:CLASS   the end of the latest event that was removed before its time, in µs (losses.go)
 //	gateway:ID      a running gateway's heartbeat, with the number of events it has written (heartbeat.go)
+//
+// # When daily usage is deleted
+//
+// On Redis, gateways delete the daily usage of past calendar months only if it takes over 5 % of the memory. They log that,
+// and start with the oldest month. It happens in two cases:
+//
+//   - Redis refuses writes or evicts keys.
+//   - Redis hides its maxmemory, and runs short again although the history is down to 1 MiB. Daily usage takes up to about
+//     60 KB for each project, so it alone can fill such a Redis.
 package history

@@ -5,6 +5,18 @@
 // minute. Whether a job is running is read from its lock, not from its row, since a worker can die without notice.
 // A run whose lease expires without a result has failed; see [follower].
 // The rows are only information: whether a job runs is decided by its mark, the lock that records its last success.
+//
+// # When a dead worker goes unnoticed
+//
+// In these cases, no failure is recorded, although the job can still become overdue:
+//
+//   - The next run has a result within about a second. Then only that result counts.
+//   - The gateway at which the run began is killed within a second, before it has saved the start.
+//   - The run began while the last mark still existed.
+//   - An operator frees the lock before the lease expires, or the store loses the lease for good.
+//
+// A release without a result counts as a failure only if no gateway can read the free lock before the lease would have
+// expired. The release then looks like an expiry.
 package jobs
 
 import (

@@ -26,6 +26,9 @@
 // new caller is ranked as if it had already sent as much as the dropped one, because it may have. So a busy caller is
 // found among any number of others, and a caller's count is never too high. An [Answer] says when it may be too low.
 //
+// With over 250 active projects, a gateway saves their callers only once a minute, and not with each write. Until then,
+// those requests are in the row for all other callers. Redis rounds a project's credits in one period beyond about 9 × 10¹⁵.
+//
 // # Adding a column
 //
 // Released gateways run beside ours, and must neither lose the column nor trip over it. Follow the credits:

@@ -49,6 +49,16 @@
 // they can't read that setting, each gateway puts back 4 MB of releases, which is about 15,000. They start with the
 // releases of other gateways' leases, and log how many they left out. Until the pause ends, each gateway checks up to
 // 40,000 of the omitted releases a second, and frees the locks whose leases have come back (restore_leftout.go).
+//
+// # What weakens recovery
+//
+// gateway check warns about each of these:
+//
+//   - Scripts can't call INFO. Recovery can then miss a failover, a restart or an eviction. Several gateways can also fill
+//     a small Redis for two minutes with the releases that they put back.
+//   - Several shards are behind one address. Recovery watches only one of them.
+//   - The channel locks:released doesn't work. A recovery can then undo a force release, and waiting clients get their lock
+//     up to 0.25 seconds later.
 package redisstore
 
 import (

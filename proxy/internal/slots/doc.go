@@ -4,7 +4,7 @@
 // if more requests arrive than the upstream can serve. The queue grows until each request gets its slot just before
 // its client leaves, and then the upstream works only for clients that have left. Clients don't say how long they will
 // wait, so the package learns that from the slots that were wasted. It has no constant in seconds, and so works the
-// same for an upstream of any speed.
+// same for an upstream of any speed. Each gateway applies it separately to each upstream and kind of slot.
 //
 // # The rule
 //

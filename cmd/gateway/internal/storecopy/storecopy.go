@@ -1,5 +1,9 @@
 // Package storecopy copies leases and fencing counters from one store to another, for gateway store copy.
 // Both stores' contents have to fit into memory.
+//
+// Nothing is copied if the target has a different lease for one of the locks, if its clock is over half a second ahead, or
+// if a record is damaged. The command fails if the source's leases change meanwhile, or if its usage, jobs or keys can't be
+// read. In other doubtful cases, it warns.
 package storecopy
 
 import (
