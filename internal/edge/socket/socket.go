@@ -1,5 +1,21 @@
 // Package socket makes TCP connections cheaper, and checks their state without reading from them. Everything
 // about connections that depends on the operating system is here.
+//
+// # Other systems than Linux
+//
+// On macOS and other Unix systems:
+//
+//   - A client that leaves during a forwarded request isn't noticed if it has sent data that wasn't read, as TLS does when
+//     it closes.
+//   - If a client connects just as the gateway stops listening, the connection may be reset.
+//
+// On Windows, such a connection may be reset too, and:
+//
+//   - A client that leaves while it waits for a lock isn't noticed. It may get the lock, which stays taken for its TTL.
+//   - A client that leaves during a forwarded request is noticed only when the response is written.
+//   - If the upstream closes an idle connection, the next request on it gets a 502, unless it can be repeated.
+//   - If the upstream sends something on an idle connection, the data is mistaken for the response to the next request.
+//     Other systems drop the connection.
 package socket
 
 import (
