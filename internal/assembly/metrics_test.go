@@ -122,7 +122,7 @@ func TestMetrics_ScanAddsNoLabelValue(t *testing.T) {
 	api := startInstance(t, func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNotFound) })
 	s := openShop(t, serveContent, "routes: {/open: {auth: off}}", map[string]string{"GATEWAY_UPSTREAM": "http://" + api, "GATEWAY_PROXY_AUTH": "required"})
 
-	random := rand.New(rand.NewPCG(1, 2)) //nolint:gosec // not a secret
+	random := rand.New(rand.NewPCG(1, 2))
 	word := func() string { return fmt.Sprintf("X%X", random.Uint32()) }
 	for range 100 {
 		knock(t, word(), s.url+"/open/"+word(), nil)

@@ -19,7 +19,7 @@ type breakdown struct {
 
 // result is what selects the series of a request.
 type result struct {
-	name    string // of a route or an instance; empty without one
+	name    string // name of the route or instance; empty without one
 	status  int
 	code    string // empty for an instance
 	isTimed bool
