@@ -3,9 +3,9 @@ package main
 import (
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/http/httptest"
+	"net/netip"
 	"strings"
 	"testing"
 )
@@ -23,7 +23,7 @@ func askHealth(t *testing.T, address string) string {
 
 func TestHealth_PassesWhileTheGatewayForwards(t *testing.T) {
 	g := startGateway(t, map[string]string{"GATEWAY_ADMIN_PASSWORD_FILE": writePolicy(t, strings.Repeat("password", 4))})
-	port := g.admin.Addr().(*net.TCPAddr).Port
+	port := netip.MustParseAddrPort(g.admin.Addr().String()).Port()
 
 	for _, form := range []string{"127.0.0.1:%d", ":%d", "0.0.0.0:%d", "[::]:%d", "localhost:%d", `":%d" # from an env file`} {
 		if got := askHealth(t, fmt.Sprintf(form, port)); got != "ready\n" {
