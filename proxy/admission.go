@@ -9,7 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -62,7 +62,7 @@ func (p *Proxy) explainWebSocket(c *fasthttp.RequestCtx, routes *routes, refusal
 		return refusal
 	}
 
-	get, err := routes.table.Find(routing.PathOf(&c.Request.Header))
+	get, err := routes.table.Find(describe.Path(&c.Request.Header))
 	if err != nil || !get.HasMethod() || p.admission.Identify(c, r, get.Effective) != nil {
 		return refusal
 	}

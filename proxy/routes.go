@@ -8,6 +8,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -62,9 +63,9 @@ var (
 // describe returns what decides the route of a request. It shares the request's memory.
 func (rs *routes) describe(header *fasthttp.RequestHeader, r *middleware.Record) routing.Request {
 	if !rs.table.HasPatterns() { // only the path matters, so don't search the headers
-		return routing.Request{Method: r.Method, Path: routing.PathOf(header)}
+		return routing.Request{Method: r.Method, Path: describe.Path(header)}
 	}
-	return routing.Describe(header, routing.Has{Fence: r.Has.Fence, Upgrade: r.Has.Upgrade})
+	return describe.Request(header, describe.Has{Fence: r.Has.Fence, Upgrade: r.Has.Upgrade})
 }
 
 // find returns the route of a request, or the error for the client.
@@ -78,7 +79,7 @@ func (rs *routes) find(q routing.Request) (*route, error) {
 
 // covering returns the plain route that a request's path spells, even if the request is refused.
 func (rs *routes) covering(header *fasthttp.RequestHeader) *route {
-	return &rs.all[rs.table.Covering(routing.PathOf(header)).Index]
+	return &rs.all[rs.table.Covering(describe.Path(header)).Index]
 }
 
 // pathProblem returns the response to a path that the table refuses.

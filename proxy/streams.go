@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
@@ -48,7 +49,7 @@ func (x *exchange) newStream(w *webSocket) *stream {
 func (x *exchange) newAnswer(grace time.Duration) *stream {
 	// Describe the request in full, because a later policy may have patterns, even if this one has none.
 	has := x.record.Has
-	request := routing.Describe(&x.client.Request.Header, routing.Has{Fence: has.Fence, Upgrade: has.Upgrade})
+	request := describe.Request(&x.client.Request.Header, describe.Has{Fence: has.Fence, Upgrade: has.Upgrade})
 	request.Method = x.record.Method // has memory of its own
 	request.Path = strings.Clone(request.Path)
 	request.PreflightFor = "" // a pattern for that method would admit the request, but not let it read a body

@@ -8,6 +8,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/edge/routing"
@@ -38,7 +39,7 @@ func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.R
 // preflightOutcome returns the end of a sentence about a preflight, like "gets 401, …".
 func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader) string {
 	kind := preflight.KindOf(header, false)
-	request := routing.Describe(header, routing.Has{})
+	request := describe.Request(header, describe.Has{})
 	if plain := routes.Covering(request.Path); kind.At(&plain.Effective) == preflight.Answer {
 		return answerOutcome(plain.CORS)
 	}

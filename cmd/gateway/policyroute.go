@@ -14,6 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
@@ -24,7 +25,7 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 	if err != nil {
 		return err
 	}
-	request := routing.Describe(header, routing.Has{})
+	request := describe.Request(header, describe.Has{})
 	path := request.Path
 
 	settings, err := p.forwardingSettings(read)

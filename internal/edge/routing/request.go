@@ -3,17 +3,11 @@ package routing
 import (
 	"net/http"
 	"slices"
-	"strings"
 
-	"github.com/gofiber/fiber/v2/utils"
-	"github.com/valyala/fasthttp"
-
-	"github.com/project-locks/gateway/internal/edge/browser"
-	"github.com/project-locks/gateway/internal/edge/preflight"
 	"github.com/project-locks/gateway/internal/edge/routekey"
 )
 
-// Request has what decides a request's route. Without patterns, only the path does.
+// Request has what decides a request's route. Without patterns, only the path does. Package describe fills it in.
 type Request struct {
 	Method string // the method as the client sent it
 	Path   string
@@ -21,30 +15,6 @@ type Request struct {
 	Overrides    bool   // true if a header or the query may name another method
 	IsWebSocket  bool   // true if it asks for a WebSocket
 	PreflightFor string // the method that a forwardable CORS preflight asks about; empty for other requests
-}
-
-// Has says which of two rare headers a request has, which saves a search for them.
-type Has struct{ Fence, Upgrade bool }
-
-// Describe returns what decides the route of a request. The result shares the request's memory. It's safe to call during
-// an upload, because for a request with a body, it reads the headers only as they were sent.
-func Describe(h *fasthttp.RequestHeader, has Has) Request {
-	q := Request{Method: utils.UnsafeString(h.Method()), Path: PathOf(h), Overrides: browser.OverridesMethod(h)}
-	if browser.HasBody(h) {
-		return q
-	}
-
-	q.IsWebSocket = has.Upgrade && browser.WantsWebSocket(h)
-	if preflight.KindOf(h, has.Fence) == preflight.Forwardable {
-		q.PreflightFor = utils.UnsafeString(h.Peek(fasthttp.HeaderAccessControlRequestMethod))
-	}
-	return q
-}
-
-// PathOf returns the request's path. That shares the request's memory, so it's valid only as long as the request is.
-func PathOf(h *fasthttp.RequestHeader) string {
-	path, _, _ := strings.Cut(utils.UnsafeString(h.RequestURI()), "?")
-	return path
 }
 
 // otherMethods stands for all methods that no pattern can name. They take the routes without a method.
