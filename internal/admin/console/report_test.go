@@ -15,6 +15,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/internal/records/report"
@@ -270,6 +271,20 @@ func TestPathStarts_AreWhereThePathsPart(t *testing.T) {
 			t.Errorf("%s have the starts %q, want %q", paths, got, want)
 		}
 	}
+}
+
+func TestPages_LeadToTheirTraffic(t *testing.T) {
+	f := newTrafficFixture(t)
+	f.setPolicy("routes: {/: {auth: required}, 'GET /orders/{id}': {auth: required}}")
+	f.edge = Edge{Routes: routing.New(configs.Settings{}, f.console.Policy()).Routes()}
+	e := forwarded(shop, "GET /orders/7", 10)
+	e.Route = "GET /orders/{id}"
+	f.send(1, e)
+	f.send(2, forwarded(blog, "GET /a", 10))
+
+	f.wantRows(f.click("/routes", e.Route), "GET /orders/{id} 1", "(total)")
+	f.wantRows(f.click(projectPath(blog), "Traffic"), "GET /a 2", "(total)")
+	f.wantRows(f.click("/", "Forwarded"), "GET /a 2", "GET /orders/{id} 1", "(total)")
 }
 
 func TestSearch_LeadsToTraffic(t *testing.T) {
