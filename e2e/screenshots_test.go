@@ -99,14 +99,14 @@ routes:
 	take(cron, "backup.done", "cron-1 pid 4702 backup.sh", 72_000)
 	project := "/projects/" + billing.String()
 	b.take("../docs/console-lock.png", g.admin+project+"/locks/nightly-report", 1280, 870, "light")
-	b.take("../docs/console.png", g.admin, 1280, 934, "light")
-	b.take("../docs/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1208, "light")
+	b.take("../docs/console.png", g.admin, 1280, 980, "light")
+	b.take("../docs/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1228, "light")
 	b.take("../docs/console-phone.png", g.admin, 390, 844, "dark")
 
 	store = startRedis(t).URL()
 	inventTraffic(t, store, 16_000, madeUpEndpoints, billing, search)
 	g = start(t, settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all"})
-	b.take("../docs/console-traffic.png", g.admin+"/traffic", 1280, 1010, "light")
+	b.take("../docs/console-traffic.png", g.admin+"/traffic", 1280, 990, "light")
 }
 
 // inventUsage writes the usage of the last hours. It returns the hour in which one user has used up the first project's quota.
