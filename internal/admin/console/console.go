@@ -8,6 +8,13 @@
 //
 // The cost of a page doesn't depend on the number of locks. The only action that changes anything is freeing a lease,
 // and it needs a key that the operator enters each time.
+//
+// The overview of a gateway that forwards requests has the figures for locks only if a lock is held, or was asked for in
+// the last 48 hours. A project's page has the panels for locks only if the project holds a lock, or has asked for one in
+// this month or the previous one.
+//
+// Traffic keeps four reports for ten seconds, so a reload shows the same one. One report runs at a time, and the next waits
+// as long as that took. A request that has waited for 20 seconds gets 503.
 package console
 
 import (
