@@ -26,10 +26,7 @@ func (p process) parseAudit(args []string) (auditFlags, error) {
 	f := auditFlags{question: auditlog.Question{Filters: url.Values{}}}
 	flags := p.flags("audit")
 	addFilterFlags(flags, f.question.Filters, auditlog.Filters)
-	flags.Func("file", "read this `file` of the audit log instead of the history; may be repeated, and - is stdin", func(path string) error {
-		f.files = append(f.files, path)
-		return nil
-	})
+	addFileFlag(flags, &f.files)
 
 	f.admin = addAdminFlags(flags)
 	flags.IntVar(&f.question.Limit, "limit", 10_000, "print at most this `number` of events, the latest ones")

@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"maps"
 	"os"
@@ -20,16 +21,21 @@ import (
 	"github.com/project-locks/gateway/internal/spelling"
 )
 
+// addFileFlag adds the flag --file, which appends to files.
+func addFileFlag(flags *flag.FlagSet, files *[]string) {
+	flags.Func("file", "read this `file` of the audit log instead of the history; may be repeated, and - is stdin", func(path string) error {
+		*files = append(*files, path)
+		return nil
+	})
+}
+
 // readEventFiles calls found with each event of the log files, where "-" is stdin. It says on stderr what it has skipped.
 // An event's Line is valid only during the call.
 func (p process) readEventFiles(paths []string, found func(*audit.Entry) error) error {
 	endOnSignals() // nothing needs cleaning up, and a read from stdin can't be canceled
 
-	// Look for all files first, so that a typo doesn't waste minutes.
-	for _, path := range paths {
-		if _, err := os.Stat(path); err != nil && path != "-" {
-			return errors.New(plain(mask.Tokens(err.Error())) + "; name files of the audit log, or - for stdin")
-		}
+	if err := checkEventFiles(paths); err != nil {
+		return err
 	}
 
 	var events, skipped int64
@@ -37,7 +43,7 @@ func (p process) readEventFiles(paths []string, found func(*audit.Entry) error) 
 	for _, path := range paths {
 		counts, err := p.readEventFile(path, func(e *audit.Entry) error {
 			if events++; events%1024 == 0 && progress.isDue() {
-				fmt.Fprintf(p.stderr, "%s events so far, in %s\n", numbertext.Count(events), plain(path))
+				fmt.Fprintf(p.stderr, "Still reading: %s events so far, in %s\n", numbertext.Count(events), plain(path))
 			}
 			return found(e)
 		})
@@ -59,6 +65,26 @@ func (p process) readEventFiles(paths []string, found func(*audit.Entry) error) 
 	}
 	if skipped > 0 {
 		fmt.Fprintf(p.stderr, "Lines that aren't audit events, and were skipped: %s\n", numbertext.Count(skipped))
+	}
+	return nil
+}
+
+// checkEventFiles looks for all files before any is read, so that a typo doesn't waste minutes.
+func checkEventFiles(paths []string) error {
+	var found []os.FileInfo
+	for _, path := range paths {
+		if path == "-" {
+			continue
+		}
+
+		info, err := os.Stat(path)
+		if err != nil {
+			return errors.New(plain(mask.Tokens(err.Error())) + "; name files of the audit log, or - for stdin")
+		}
+		if slices.ContainsFunc(found, func(other os.FileInfo) bool { return os.SameFile(info, other) }) {
+			return fmt.Errorf("%s is named twice, so its events would count twice; name it once", plain(path))
+		}
+		found = append(found, info)
 	}
 	return nil
 }

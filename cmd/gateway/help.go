@@ -164,6 +164,7 @@ Questions:
   Who causes the load?       gateway traffic --by project --sort time
   Who calls this endpoint?   gateway traffic --by project --endpoint 'GET /a'
   Who still calls /v1?       gateway traffic --by key --path /v1/ audit.log*
+  Why was a request slow?    gateway audit --slower-than 1s; gateway audit ID
   When did it begin?         gateway traffic --by minute --since 2h
   Whom did the outage hit?   gateway traffic --by project --sort failed
   Whom would a limit hit?    gateway traffic --try-limit requests_per_minute=60
@@ -175,4 +176,6 @@ Columns:
   QUEUE       the part spent waiting for a free connection to the API
   TIME SHARE  the row's share of the time of all requests
   PEAK/MIN    the requests of its busiest minute
+
+The row (none) has the requests without a value, such as those without a key.
 `

@@ -38,6 +38,10 @@ func (p process) traffic(ctx context.Context, args []string) error {
 	r := builder.Report(source)
 	p.warnIncomplete(r.Lacks)
 
+	if r.IsEmpty() {
+		defer p.explainNoTraffic(f)
+	}
+
 	table := r.Table(f.order, f.limit)
 	if f.asJSON || f.asCSV {
 		return exportRows(p.stdout, f.asJSON, exportedTraffic(r.By, table.Rows, events.names))
@@ -45,7 +49,6 @@ func (p process) traffic(ctx context.Context, args []string) error {
 
 	fmt.Fprintln(p.stdout, r.Heading(time.Now()))
 	if r.IsEmpty() {
-		p.explainNoTraffic(f)
 		return nil
 	}
 	return printTraffic(p.stdout, r.By, table, events.names)
@@ -62,6 +65,10 @@ func (p process) tryLimit(f trafficFlags, events trafficEvents, trial *report.Tr
 	}
 	p.warnIncomplete(outcome.Lacks)
 
+	if outcome.IsEmpty() {
+		defer p.explainNoTraffic(f)
+	}
+
 	totals := outcome.Totals(time.Now())
 	if f.asJSON || f.asCSV {
 		fmt.Fprintln(p.stderr, totals)
@@ -75,12 +82,16 @@ func (p process) tryLimit(f trafficFlags, events trafficEvents, trial *report.Tr
 	return err
 }
 
+// explainNoTraffic says why a report may be empty. An empty trial could otherwise pass for a limit that hits nobody.
 func (p process) explainNoTraffic(f trafficFlags) {
-	switch filters := f.question.Filters; {
-	case len(f.files) == 0 && !filters.Has("since"):
-		fmt.Fprintf(p.stdout, "It has looked at %.0f minutes. To go further back, use --since, or name the log files.\n", auditlog.TrafficSpan.Minutes())
-	case filters.Has("endpoint") || filters.Has("route") || filters.Has("plan") || filters.Has("upstream"):
-		fmt.Fprintln(p.stdout, "A filter has to match exactly. To see the values that there are, use --by.")
+	filters := f.question.Filters
+	for _, by := range report.Bys {
+		if filters.Has(string(by)) && by != report.ByProject && by != report.ByStatus { // those two can't be misspelled
+			fmt.Fprintf(p.stderr, "--%[1]s has to match exactly. To see its values, use: gateway traffic --by %[1]s\n", by)
+		}
+	}
+	if len(f.files) == 0 && !filters.Has("since") {
+		fmt.Fprintf(p.stderr, "This covers %.0f minutes. To go further back, use --since, or name the log files.\n", auditlog.TrafficSpan.Minutes())
 	}
 }
 
@@ -137,6 +148,6 @@ func (p process) trafficInHistory(ctx context.Context, f trafficFlags) (events t
 
 func (p process) printSearchProgress(progress *progress, soFar auditlog.Answer) {
 	if soFar.More && progress.isDue() {
-		fmt.Fprintf(p.stderr, "%s events so far, back to %s UTC\n", numbertext.Count(int64(soFar.Events)), soFar.ReadBackTo.UTC().Format(time.DateTime))
+		fmt.Fprintf(p.stderr, "Still reading: %s events so far, back to %s UTC\n", numbertext.Count(int64(soFar.Events)), soFar.ReadBackTo.UTC().Format(time.DateTime))
 	}
 }

@@ -51,6 +51,7 @@ func (p process) parseTraffic(args []string) (f trafficFlags, err error) {
 	f.question.Filters = url.Values{"operation": {audit.Forward}}
 	flags := p.flags("traffic")
 	addFilterFlags(flags, f.question.Filters, auditlog.TrafficFilters)
+	addFileFlag(flags, &f.files)
 	f.admin = addAdminFlags(flags)
 
 	choices := url.Values{}
@@ -62,9 +63,11 @@ func (p process) parseTraffic(args []string) (f trafficFlags, err error) {
 	flags.BoolVar(&f.asJSON, "json", false, "print all rows as JSON, one per line")
 	flags.BoolVar(&f.asCSV, "csv", false, "print all rows as CSV")
 
-	if f.files, err = cli.ParseArguments(flags, args, cli.AnyMore); err != nil {
+	arguments, err := cli.ParseArguments(flags, args, cli.AnyMore)
+	if err != nil {
 		return f, err
 	}
+	f.files = append(f.files, arguments...)
 
 	// The error has the right values, so the whole help would only hide it.
 	if err := cmp.Or(f.readChoices(choices), f.check(flags)); err != nil {
@@ -111,6 +114,8 @@ func (f *trafficFlags) check(flags *flag.FlagSet) error {
 	hasOrder := isSet(flags, "sort")
 
 	switch {
+	case len(f.files) == 1 && slices.Contains(report.Bys, report.By(f.files[0])):
+		return fmt.Errorf("an argument is a log file; for these rows, use --by %[1]s, and for a file, ./%[1]s", f.files[0])
 	case f.limit < 1:
 		return errors.New("--limit must be at least 1")
 	case f.all && hasLimit:

@@ -199,10 +199,13 @@ func (t *Trial) lacks(source Source) []string {
 	return all
 }
 
+// IsEmpty reports whether the limit has counted no request.
+func (o *Outcome) IsEmpty() bool { return o.total.Requests == 0 }
+
 // Totals says in two sentences how many requests the limit would have refused, and how high it would have to be.
 func (o *Outcome) Totals(now time.Time) string {
 	sender := o.Limit.Sender()
-	if o.total.Requests == 0 {
+	if o.IsEmpty() {
 		return fmt.Sprintf("No requests found that %s counts.", o.Limit.Field)
 	}
 
