@@ -1,0 +1,336 @@
+package e2e
+
+import (
+	"cmp"
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+var trafficSeed = flag.Uint64("traffic-seed", 1, "the seed from which the judges of gateway traffic draw their scenes")
+
+// settling is the time after which a report has to have a request.
+const settling = 15 * time.Second
+
+// TestTraffic_EqualsTheTallyOfClientsAndAPI is the judge of the report and the metrics. It knows only what its clients and
+// its API saw. Each count has to equal that, or the report has to say what it lacks.
+func TestTraffic_EqualsTheTallyOfClientsAndAPI(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	random := rand.New(rand.NewPCG(*trafficSeed, 1))
+	s := openShop(t, newProjects(6), [3]string{})
+
+	all := s.play(s.drawBadDay(random))
+	time.Sleep(settling)
+	s.judgeMetrics(all)
+
+	for source, args := range s.sources() {
+		testkit.Await(int64(len(all)), func() int64 { // for a gateway that a busy machine has held up
+			rows, _ := s.report(args, "--by", "project")
+			return sumOf(rows).Requests
+		})
+		s.judgeReport(source, args, all)
+	}
+}
+
+func newProjects(n int) (ids []uuid.UUID) {
+	for range n {
+		ids = append(ids, uuid.New())
+	}
+	return ids
+}
+
+// drawBadDay returns ordinary requests, mixed with failures, clients that leave, and each kind of flood.
+func (s *shop) drawBadDay(random *rand.Rand) (visits []visit) {
+	add := func(least int, change func(v *visit)) {
+		for range least + random.IntN(least) {
+			v := s.draw(random)
+			change(&v)
+			visits = append(visits, v)
+		}
+	}
+
+	add(300, func(v *visit) {
+		v.do = []string{"200", "200", "201", "404", "409", "429", "500", "503"}[random.IntN(8)]
+	})
+	add(10, func(v *visit) { *v = v.to("GET /v2/search", random); v.do = doSlow })
+	add(3, func(v *visit) { v.do = doHang })
+	add(3, func(v *visit) { v.do, v.patience = doHang, 2100*time.Millisecond })
+
+	// Each flood is large enough to get a summary at both gateways.
+	visitor := func(v *visit) { *v = v.to("GET /public/posts/{id}", random); v.grant = auth.Grant{} }
+	add(200, visitor)
+	add(150, func(v *visit) { visitor(v); v.do = "500" })
+	add(200, func(v *visit) { v.grant, v.wrongKey = auth.Grant{}, true })
+	add(150, func(v *visit) {
+		v.grant, v.do = auth.Grant{Kind: auth.ServiceRole, Project: s.customers[0]}, doBreakOff
+	})
+	add(150, func(v *visit) {
+		*v = v.to("GET /admin/users", random)
+		v.grant = auth.Grant{Kind: auth.Anon, Project: s.customers[1]}
+	})
+
+	random.Shuffle(len(visits), func(i, j int) { visits[i], visits[j] = visits[j], visits[i] })
+	return visits
+}
+
+// sources returns the arguments with which a report reads the history, and those for the log files.
+func (s *shop) sources() map[string][]string {
+	return map[string][]string{
+		"the history": {"--admin", s.gateways[0].admin},
+		"the files":   {s.gateways[0].settings["GATEWAY_AUDIT_LOG"], s.gateways[1].settings["GATEWAY_AUDIT_LOG"]},
+	}
+}
+
+// trafficRow is a row of gateway traffic --json.
+type trafficRow struct {
+	Name      string
+	Requests  int64
+	Status4xx int64 `json:"status_4xx"`
+	Status5xx int64 `json:"status_5xx"`
+	Failed    int64
+	BrokeOff  int64   `json:"broke_off"`
+	P50       float64 `json:"p50_ms"`
+
+	mayHaveFailed int64 // in the tally: clients that left at once. On a busy machine, that can take two seconds
+}
+
+func (r *trafficRow) add(other trafficRow) {
+	r.Requests += other.Requests
+	r.Status4xx += other.Status4xx
+	r.Status5xx += other.Status5xx
+	r.Failed += other.Failed
+	r.BrokeOff += other.BrokeOff
+	r.mayHaveFailed += other.mayHaveFailed
+}
+
+func sumOf(rows map[string]trafficRow) (sum trafficRow) {
+	for _, row := range rows {
+		sum.add(row)
+	}
+	return sum
+}
+
+// equals reports whether a row of a report has the counts of this row of the tally.
+func (r *trafficRow) equals(got trafficRow) bool {
+	hasFailures := r.Failed <= got.Failed && got.Failed <= r.Failed+r.mayHaveFailed
+	return hasFailures && got.Requests == r.Requests && got.Status4xx == r.Status4xx && got.Status5xx == r.Status5xx && got.BrokeOff == r.BrokeOff
+}
+
+func (s *shop) report(source []string, flags ...string) (map[string]trafficRow, result) {
+	r := call(s.t, nil, "", slices.Concat([]string{"traffic", "--json"}, source, flags)...)
+	rows := map[string]trafficRow{}
+	for line := range strings.Lines(r.stdout) {
+		var row trafficRow
+		if err := json.Unmarshal([]byte(line), &row); err != nil {
+			s.t.Fatalf("gateway traffic %s printed %q: %v", flags, line, err)
+		}
+		rows[row.Name] = row
+	}
+	return rows, r
+}
+
+// tallyOf adds up what the clients saw, in the rows that rowOf names.
+func tallyOf(all []seen, rowOf func(seen) string) map[string]trafficRow {
+	count := map[bool]int64{true: 1}
+	rows := map[string]trafficRow{}
+	for _, v := range all {
+		row := rows[rowOf(v)]
+		row.add(trafficRow{
+			Requests: 1, Status4xx: count[v.status/100 == 4], Status5xx: count[v.status >= 500], BrokeOff: count[v.do == doBreakOff],
+			Failed: count[v.status >= 500 || v.patience > 0], mayHaveFailed: count[v.do == doHang && v.patience == 0],
+		})
+		rows[rowOf(v)] = row
+	}
+	return rows
+}
+
+func projectOf(v seen) string {
+	if v.grant.Kind == "" {
+		return "(none)"
+	}
+	return v.grant.Project.String()
+}
+
+func (s *shop) judgeReport(source string, args []string, all []seen) {
+	t := s.t
+	everything := tallyOf(all, func(seen) string { return "" })[""]
+
+	// Summaries have a project and a status, so these rows lack nothing.
+	for by, rowOf := range map[string]func(seen) string{"project": projectOf, "status": func(v seen) string { return strconv.Itoa(v.status) }} {
+		got, _ := s.report(args, "--by", by)
+		want := tallyOf(all, rowOf)
+		for name, row := range want {
+			if !row.equals(got[name]) || len(got) != len(want) {
+				t.Errorf("%s by %s has %d rows, and %s is %+v; the clients saw %d rows, and %+v", source, by, len(got), name, got[name], len(want), row)
+			}
+		}
+	}
+
+	// Whatever other rows lack is in (no details).
+	byEndpoint := tallyOf(all, func(v seen) string { return v.endpoint })
+	for by, want := range map[string]map[string]trafficRow{"endpoint": byEndpoint, "client": tallyOf(all, func(v seen) string { return v.address }), "minute": nil} {
+		got, _ := s.report(args, "--by", by)
+		if sum := sumOf(got); !everything.equals(sum) {
+			t.Errorf("%s by %s adds up to %+v, but the clients saw %+v", source, by, sum, everything)
+		}
+		for name, row := range got {
+			if want != nil && name != "(no details)" && row.Requests > want[name].Requests {
+				t.Errorf("%s has %d requests for %s, but the clients sent %d", source, row.Requests, name, want[name].Requests)
+			}
+		}
+	}
+
+	// A filter gives the whole row, or a warning.
+	for name, want := range byEndpoint {
+		got, r := s.report(args, "--endpoint", name)
+		if !want.equals(got[name]) && !strings.Contains(r.stderr, "warning: ") {
+			t.Errorf("%s has %+v for %s, without a warning; the clients saw %+v", source, got[name], name, want)
+		}
+		if name == "GET /v2/search" && (!want.equals(got[name]) || got[name].P50 < 0.98*float64(slowDelay.Milliseconds())) {
+			t.Errorf("%s has %+v for the slow endpoint, which had no flood; want %+v, and a median of at least %v", source, got[name], want, slowDelay)
+		}
+	}
+
+	// Only the history samples requests that were sent.
+	byInstance, r := s.report(args, "--by", "upstream")
+	isSampled := source == "the history" && strings.HasPrefix(r.stderr, "warning: The history has no details of")
+	for instance, want := range s.atAPI {
+		if got := byInstance[instance].Requests; got > want || (got < want && !isSampled) {
+			t.Errorf("%s has %d requests for the instance %s, which saw %d. It says: %s", source, got, instance, want, r.stderr)
+		}
+	}
+}
+
+func (s *shop) judgeMetrics(all []seen) {
+	want := map[string]int64{}
+	for _, v := range all {
+		route := cmp.Or(regexp.MustCompile(`^/(admin|public)`).FindString(v.path), "/")
+		want[fmt.Sprint(route, " ", v.status)]++
+	}
+	maps.Copy(want, s.atAPI)
+
+	series := regexp.MustCompile(`(?m)^gateway_(?:route_requests_total\{.*route="(.*)",status="(\d+)"|upstream_requests_total\{.*upstream="(.*)")\} (\d+)$`)
+	got := map[string]int64{}
+	for _, g := range s.gateways {
+		_, text := g.adminGet("/metrics")
+		for _, m := range series.FindAllStringSubmatch(text, -1) {
+			n, _ := strconv.ParseInt(m[4], 10, 64)
+			got[cmp.Or(m[3], m[1]+" "+m[2])] += n
+		}
+	}
+	if !maps.Equal(got, want) {
+		s.t.Errorf("the metrics count %v, but the clients and the API saw %v", got, want)
+	}
+}
+
+// TestTraffic_TriesALimitAsTheLimitRefuses is the judge of --try-limit. It sends the same requests to gateways without
+// limits, and to gateways that have them.
+func TestTraffic_TriesALimitAsTheLimitRefuses(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	random := rand.New(rand.NewPCG(*trafficSeed, 2))
+
+	limits := []struct {
+		field  string
+		n      int
+		filter []string
+	}{
+		{"requests_per_minute", 30 + random.IntN(30), []string{"--plan", "a"}},
+		{"caller_requests_per_minute", 1 + random.IntN(2), []string{"--plan", "b"}},
+		{"ip_requests_per_minute", 10 + random.IntN(10), []string{"--route", "/public"}},
+	}
+	var inPolicy [3]string
+	for i, l := range limits {
+		inPolicy[i] = fmt.Sprintf("%s: %d", l.field, l.n)
+	}
+
+	customers := newProjects(4)
+	open, limited := openShop(t, customers, [3]string{}), openShop(t, customers, inPolicy)
+	visits := open.drawOrdinaryDay(random)
+
+	var refused []seen
+	var since time.Time
+	inOneMinute(func() {
+		since = time.Now()
+		open.play(visits)
+		refused = slices.DeleteFunc(limited.play(visits), func(v seen) bool { return v.status != http.StatusTooManyRequests })
+	})
+	time.Sleep(settling)
+
+	for i, l := range limits {
+		want := int64(0)
+		for _, v := range refused {
+			if limitOf(v.visit, customers) == i {
+				want++
+			}
+		}
+		if want == 0 {
+			t.Fatalf("%s has refused nothing, so the scene shows nothing", inPolicy[i])
+		}
+
+		for source, args := range open.sources() {
+			flags := append([]string{"--try-limit", fmt.Sprint(l.field, "=", l.n), "--since", since.UTC().Format(time.RFC3339Nano)}, l.filter...)
+			_, r := open.report(args, flags...)
+
+			admitsIt := source == "the history" && r.code == 1 && strings.Contains(r.stderr, "The log files have them")
+			if says := fmt.Sprintf("would have refused %d of", want); !strings.Contains(r.stderr, says) && !(admitsIt && l.field == "ip_requests_per_minute") {
+				t.Errorf("%s has refused %d requests, but %s says: %s%s", inPolicy[i], want, source, r.stderr, r.stdout)
+			}
+		}
+	}
+}
+
+// drawOrdinaryDay returns requests of which each meets one limit, and some that are refused before any limit.
+func (s *shop) drawOrdinaryDay(random *rand.Rand) (visits []visit) {
+	for range 600 {
+		v := s.draw(random)
+		switch random.IntN(10) {
+		case 0, 1, 2, 3:
+			v = v.to("GET /public/posts/{id}", random)
+			v.grant = auth.Grant{}
+			v.address = []string{v.address, fmt.Sprintf("2001:db8::%x", random.IntN(1000))}[random.IntN(2)]
+		case 4:
+			v = v.to("GET /admin/users", random)
+		}
+		visits = append(visits, v)
+	}
+	return visits
+}
+
+// limitOf returns the number of the limit that applies to a request.
+func limitOf(v visit, customers []uuid.UUID) int {
+	if v.grant.Kind == "" {
+		return 2
+	}
+	return 2 * slices.Index(customers, v.grant.Project) / len(customers)
+}
+
+// inOneMinute calls play until a call begins and ends in the same clock minute, which no earlier call has touched.
+func inOneMinute(play func()) {
+	minute := func() time.Time { return time.Now().Truncate(time.Minute) }
+	for isFresh := time.Now().Second() < 45; ; isFresh = false {
+		if !isFresh {
+			time.Sleep(time.Until(minute().Add(time.Minute)))
+		}
+
+		began := minute()
+		if play(); minute().Equal(began) {
+			return
+		}
+	}
+}
