@@ -44,6 +44,7 @@ func TestImage_NeedsOnlyTheBinary(t *testing.T) {
 	check := process(t, settings{"GATEWAY_ADMIN_ADDR": strings.TrimPrefix(g.admin, "http://127.0.0.1")})
 	check.Args = healthcheck(t)
 	check.Path = check.Args[0]
+	check.Dir = cmd.Dir
 	check.SysProcAttr = cmd.SysProcAttr
 	if out, err := check.CombinedOutput(); err != nil {
 		t.Errorf("the image's HEALTHCHECK %q: got %v, %s; want it to pass", check.Args, err, out)
