@@ -5,7 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/eventcode"
 )
 
 // SetTimes records where a forwarded request has spent its time. queue is its wait for a slot, and upstream the time
@@ -22,7 +22,7 @@ func (r *Record) overhead() (overhead time.Duration, hasOne bool) {
 
 // isRefusal reports whether the response is the gateway's own 4xx.
 func (r *Record) isRefusal() bool {
-	return r.Code != "" && r.Status >= fasthttp.StatusBadRequest && r.Status < traffic.StatusClientLeft
+	return r.Code != "" && r.Status >= fasthttp.StatusBadRequest && r.Status < eventcode.StatusClientLeft
 }
 
 // milliseconds returns a duration for an audit event. Only 0 stays 0, because JSON leaves that out.

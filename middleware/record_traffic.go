@@ -9,6 +9,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/edge/preflight"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
@@ -63,7 +64,7 @@ func (b *ballot) setCaller(caller *Caller, revoked bool) {
 // Another goroutine may call it, once the request is admitted. The caller then needs a lock which ensures that the call
 // is over before the handler returns.
 func (r *Record) NoteClientLeft() {
-	r.vote(nil, traffic.Cause{Status: traffic.StatusClientLeft, Text: "The client has left."}, "client_left")
+	r.vote(nil, traffic.Cause{Status: eventcode.StatusClientLeft, Text: "The client has left."}, "client_left")
 }
 
 // noteForStatus counts a finished request in the gateway's status.
@@ -125,13 +126,10 @@ func isLimit(status int, code string) bool {
 	return false
 }
 
-// longWait is the time after which a client that leaves has waited for the API, and hasn't just changed its mind.
-const longWait = 2 * time.Second
-
 // outcomeForRoute returns what a response says about whether its route works.
 func (r *Record) outcomeForRoute(status int, code string) traffic.Outcome {
 	isFromAPI := code == ""
-	hasLeft := !isFromAPI && status == traffic.StatusClientLeft
+	hasLeft := !isFromAPI && status == eventcode.StatusClientLeft
 
 	switch {
 	case r.ballot.isExempt:
@@ -140,7 +138,7 @@ func (r *Record) outcomeForRoute(status int, code string) traffic.Outcome {
 		return traffic.Ignored
 	case status >= fasthttp.StatusInternalServerError, isFromAPI && status == fasthttp.StatusMisdirectedRequest:
 		return traffic.Failed
-	case hasLeft && time.Since(r.Time) >= longWait:
+	case hasLeft && time.Since(r.Time) >= eventcode.LongWait:
 		return traffic.Failed
 	case hasLeft:
 		return traffic.Doubtful

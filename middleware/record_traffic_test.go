@@ -16,6 +16,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
@@ -44,7 +45,7 @@ func TestStatus_CountsOnlyWhatCustomersSuffer(t *testing.T) {
 				return http.StatusOK
 			}
 			r.Time = r.Time.Add(-patience)
-			return traffic.StatusClientLeft
+			return eventcode.StatusClientLeft
 		}
 	}
 
@@ -63,16 +64,16 @@ func TestStatus_CountsOnlyWhatCustomersSuffer(t *testing.T) {
 		"the API refuses":  {api: respondWith(http.StatusForbidden), want: "a 403 from the API. If that is normal for a route, give it alarm: false"},
 		"the API fails":    {api: respondWith(http.StatusInternalServerError), want: "responded with 500. If that is normal there, give the route alarm: false"},
 		"misdirected":      {api: respondWith(http.StatusMisdirectedRequest), want: "set GATEWAY_PROXY_HOST=rewrite"},
-		"most hang":        {api: cached(longWait), want: "(499). If that is normal there, give the route alarm: false"},
+		"most hang":        {api: cached(eventcode.LongWait), want: "(499). If that is normal there, give the route alarm: false"},
 		"exempt, closed":   {route: "alarm: false, auth: {roles: anon}", want: "are refused"},
 		"exempt, fails":    {route: "alarm: false", api: respondWith(http.StatusServiceUnavailable)},
-		"exempt, hangs":    {route: "alarm: false", api: cached(longWait)},
+		"exempt, hangs":    {route: "alarm: false", api: cached(eventcode.LongWait)},
 		"exempt, refuses":  {route: "alarm: false", api: respondWith(http.StatusUnauthorized)},
-		"the API hangs":    {api: respondWith(traffic.StatusClientLeft), want: "the clients left"},
+		"the API hangs":    {api: respondWith(eventcode.StatusClientLeft), want: "the clients left"},
 		"no quota":         {api: ownError(http.StatusServiceUnavailable, CodeQuotaUnavailable), want: `the gateway responded with 503 "An error."`},
 		"unlisted anon":    {kind: auth.Anon, policy: "unlisted_projects: deny\nprojects: {" + uuid.NewString() + ": {}}", want: "isn't listed"},
 		"the API's 404":    {api: respondWith(http.StatusNotFound)},
-		"search box":       {api: cached(longWait - time.Millisecond)},
+		"search box":       {api: cached(eventcode.LongWait - time.Millisecond)},
 		"over quota":       {api: ownError(http.StatusTooManyRequests, CodeForwardLimited)},
 		"not in plan":      {api: ownError(http.StatusForbidden, "not_in_plan")},
 		"suspended":        {policy: "projects: {PROJECT: {suspended: fully}}"},

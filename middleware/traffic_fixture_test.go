@@ -18,6 +18,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/telemetry"
@@ -116,7 +117,7 @@ func (w *watched) forward(c *fasthttp.RequestCtx, a *Admission, respond api) err
 	}
 
 	status := respond(r)
-	codes := map[int]string{traffic.StatusClientLeft: "client_left", http.StatusBadGateway: CodeUpstream, http.StatusGatewayTimeout: CodeUpstreamTimeout}
+	codes := map[int]string{eventcode.StatusClientLeft: "client_left", http.StatusBadGateway: CodeUpstream, http.StatusGatewayTimeout: CodeUpstreamTimeout}
 	if code, isOwn := codes[status]; isOwn {
 		return &Problem{Status: status, Code: code, Text: "No response."}
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/wait"
 )
@@ -263,7 +263,7 @@ func (s *scene) intrude(ctx context.Context) {
 	}
 
 	// It sticks to one trick, so that its own requests don't cancel each other.
-	status := []int{http.StatusOK, http.StatusInternalServerError, traffic.StatusClientLeft}[random.IntN(3)]
+	status := []int{http.StatusOK, http.StatusInternalServerError, eventcode.StatusClientLeft}[random.IntN(3)]
 	if s.browsers && s.fault.name == apiIsGone.name {
 		status = http.StatusUnauthorized // nobody gets a good response from an API that is down
 	}

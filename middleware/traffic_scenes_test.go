@@ -15,7 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/eventcode"
 )
 
 // script is what a seed draws: who sends what, and what goes wrong.
@@ -78,7 +78,7 @@ func hang(patience time.Duration) sceneFault {
 	if patience > sceneTimeout {
 		return sceneFault{name: name, api: after(sceneTimeout, http.StatusGatewayTimeout)}
 	}
-	return sceneFault{name: name, api: after(patience, traffic.StatusClientLeft)}
+	return sceneFault{name: name, api: after(patience, eventcode.StatusClientLeft)}
 }
 
 func editRoutes(replacements ...string) func(*scene) string {
@@ -211,7 +211,7 @@ func leaveToOneUser(s *script, d dice) {
 
 // lookBad makes /orders a route for long polls, for "503 until ready", or for guessing passwords.
 func lookBad(s *script, d dice) {
-	s.usual = oneOf(d, after(25*time.Second, traffic.StatusClientLeft), respondWith(http.StatusServiceUnavailable), respondWith(http.StatusUnauthorized))
+	s.usual = oneOf(d, after(25*time.Second, eventcode.StatusClientLeft), respondWith(http.StatusServiceUnavailable), respondWith(http.StatusUnauthorized))
 }
 
 // keepBusy gives a script the traffic and the time that a partial failure needs in order to show.

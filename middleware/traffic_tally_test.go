@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/eventcode"
 )
 
 // verdict is what the customers' responses demand of the gateway's status.
@@ -75,7 +75,7 @@ func (t *tally) add(customer int, path string, status int, waited time.Duration,
 	t.subject(wholeGateway).add(tallied{time.Now(), customer, isRefusal, false})
 	if reachedAPI || !isRefusal {
 		isBad := status != http.StatusOK && !isRefusal
-		isImpatient := status == traffic.StatusClientLeft && waited < 2*time.Second
+		isImpatient := status == eventcode.StatusClientLeft && waited < 2*time.Second
 		response := tallied{time.Now(), customer, isBad, isBad && !isImpatient}
 		t.subject(path).add(response)
 		t.subject(allRoutes).add(response)

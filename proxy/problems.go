@@ -8,7 +8,7 @@ import (
 
 	"github.com/gofiber/fiber/v2"
 
-	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/httperr"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -16,7 +16,7 @@ import (
 // The reasons why an exchange can fail. All requests share these values, so never modify them.
 var (
 	errClientLeft = &middleware.Problem{
-		Status: traffic.StatusClientLeft, Code: "client_left", Text: "The client closed the connection before the response.",
+		Status: eventcode.StatusClientLeft, Code: "client_left", Text: "The client closed the connection before the response.",
 	}
 	errIncompleteBody = middleware.Invalid("The request body was incomplete.")
 	errNoSlot         = upstreamTimeout("No upstream connection became free in time; the request was not sent. Try again.",

@@ -9,11 +9,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/health"
 )
-
-// StatusClientLeft is the status of a request whose client left before the response.
-const StatusClientLeft = 499
 
 type failingRoute struct {
 	name string
@@ -81,7 +79,7 @@ func (r failingRoute) advice() string {
 		return "The API doesn't accept the Host that clients send, so set GATEWAY_PROXY_HOST=rewrite."
 	case r.name == allRoutes: // the rest is about one route
 		return "Check that the API runs. Look at its log, and at its last deployment."
-	case isFromAPI, r.cause.Status == StatusClientLeft:
+	case isFromAPI, r.cause.Status == eventcode.StatusClientLeft:
 		return "If that is normal there, give the route alarm: false. Otherwise look at the API's log, and at its last deployment."
 	case r.cause.Status == http.StatusBadGateway:
 		return "Check that the API runs, and the route's upstream. The service log has each error."
@@ -107,7 +105,7 @@ func (c Cause) ofFailure() string {
 	switch {
 	case c.Text == "":
 		return fmt.Sprintf("the API responded with %d", c.Status)
-	case c.Status == StatusClientLeft:
+	case c.Status == eventcode.StatusClientLeft:
 		return "the clients left before the API responded (499)"
 	case c.Status == http.StatusBadGateway:
 		return "the API couldn't be reached or sent no valid response (502)"

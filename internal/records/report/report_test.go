@@ -37,8 +37,8 @@ func summary(requests int64, status int, project string) audit.Event {
 	return audit.Event{Summary: "more", Requests: requests, Status: status, ProjectID: project}
 }
 
-func sampled(requests int64, status int) audit.Event {
-	return audit.Event{Summary: "more" + eventcode.OnlyInTheLog, Requests: requests, Status: status}
+func sampled(requests int64) audit.Event {
+	return audit.Event{Summary: "more" + eventcode.OnlyInTheLog, Requests: requests}
 }
 
 func build(q Question, source Source, events ...audit.Event) *Report {
@@ -98,9 +98,9 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 		},
 		"a flood of 499s": {Question{By: ByStatus}, Source{}, []audit.Event{summary(7, 499, "p")}, "499 7/0/0", "may have failed"},
 		"visitors in the history": {
-			Question{By: ByStatus}, Source{Losses: []string{"Lost."}}, []audit.Event{sampled(9, 200)}, "200 9/0/0", "9 requests without a credential",
+			Question{By: ByStatus}, Source{Losses: []string{"Lost."}}, []audit.Event{sampled(9)}, "200 9/0/0", "9 requests without a credential",
 		},
-		"visitors and a key": {Question{By: ByStatus, Filter: audit.Query{KeyID: "web"}}, Source{}, []audit.Event{sampled(9, 200)}, "", ""},
+		"visitors and a key": {Question{By: ByStatus, Filter: audit.Query{KeyID: "web"}}, Source{}, []audit.Event{sampled(9)}, "", ""},
 		"files with only fenced successes": {
 			Question{By: ByStatus}, Source{IsFiles: true}, []audit.Event{{LockKey: "import"}}, "200 1/0/0", "GATEWAY_AUDIT_FORWARDED=all",
 		},
@@ -161,7 +161,7 @@ func TestReport_HidesFiguresThatWouldMislead(t *testing.T) {
 	}
 
 	for by, want := range map[By]Share{ByEndpoint: Unknown, ByUpstream: Unknown, ByKey: 1, ByProject: 1} {
-		row := build(Question{By: by}, Source{}, failure, sampled(9, 200)).Table(OrderFailed, 1).Rows[0]
+		row := build(Question{By: by}, Source{}, failure, sampled(9)).Table(OrderFailed, 1).Rows[0]
 		if row.FailedShare != want {
 			t.Errorf("by %s, beside visitors that were only sampled: the share of failures is %v, want %v", by, float64(row.FailedShare), float64(want))
 		}

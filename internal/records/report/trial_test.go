@@ -56,8 +56,8 @@ func TestTrial(t *testing.T) {
 		"unverified keys": {limit: address, events: times(3, audit.Event{Status: 503, Code: "lock_service_unavailable", Reason: "Not verified"})},
 
 		"no successes":             {limit: project, source: Source{Omits: "Set all."}, want: "error: Set all."},
-		"sampled visitors":         {limit: address, events: []audit.Event{sampled(700, 200)}, want: "error: The log files have them"},
-		"visitors of no project":   {limit: project, events: []audit.Event{sampled(700, 200)}},
+		"sampled visitors":         {limit: address, events: []audit.Event{sampled(700)}, want: "error: The log files have them"},
+		"visitors of no project":   {limit: project, events: []audit.Event{sampled(700)}},
 		"a flood of 401s":          {limit: address, events: []audit.Event{summary(700, 401, "")}},
 		"a flood of 429s":          {limit: caller, events: []audit.Event{summary(700, 429, "p")}, want: "warning: 700 requests that got 429"},
 		"users that left":          {limit: caller, events: []audit.Event{summary(700, 499, "p")}, want: "error: the client left during 700"},
