@@ -90,7 +90,7 @@ func setField(field reflect.Value, value string) (ok bool) {
 		return err == nil && isPlainNumber(value)
 	}
 
-	at, isTime := field.Addr().Interface().(*time.Time)
+	at, isTime := reflect.TypeAssert[*time.Time](field.Addr())
 	return isTime && isString && at.UnmarshalJSON([]byte(value)) == nil
 }
 

@@ -287,8 +287,10 @@ func TestTraffic_TriesALimitAsTheLimitRefuses(t *testing.T) {
 			flags := append([]string{"--try-limit", fmt.Sprint(l.field, "=", l.n), "--since", since.UTC().Format(time.RFC3339Nano)}, l.filter...)
 			_, r := open.report(args, flags...)
 
-			admitsIt := source == "the history" && r.code == 1 && strings.Contains(r.stderr, "The log files have them")
-			if says := fmt.Sprintf("would have refused %d of", want); !strings.Contains(r.stderr, says) && !(admitsIt && l.field == "ip_requests_per_minute") {
+			// The history only samples visitors, so it may fail instead.
+			mayFail := source == "the history" && l.field == "ip_requests_per_minute"
+			admitsIt := mayFail && r.code == 1 && strings.Contains(r.stderr, "The log files have them")
+			if says := fmt.Sprintf("would have refused %d of", want); !strings.Contains(r.stderr, says) && !admitsIt {
 				t.Errorf("%s has refused %d requests, but %s says: %s%s", inPolicy[i], want, source, r.stderr, r.stdout)
 			}
 		}

@@ -176,7 +176,7 @@ func (f *Finder[R]) unknownRow() *R {
 
 // Found is the result of a Finder.
 type Found[R any] struct {
-	Rows    map[string]*R // by the endpoint's name, like GET /orders/{id}
+	Rows    map[string]*R // the rows by their endpoint's name, like GET /orders/{id}
 	Unknown *R            // the requests that belong to no endpoint; nil if there are none
 
 	// UnknownIsVague is true if there were too many doubtful paths to keep. Unknown may then have requests of an endpoint.

@@ -30,7 +30,7 @@ type Request struct {
 // segment is a part of a path, after the first two steps.
 type segment struct {
 	stem    string // a name, anyID or anyName
-	ending  string // like .json or :cancel; it stays when the stem is replaced
+	ending  string // a suffix like .json or :cancel, which stays when the stem is replaced
 	isFixed bool   // true if it never becomes anyName
 }
 

@@ -30,9 +30,9 @@ type Builder struct {
 	minutes   map[int32]*tally
 
 	// Numbers of requests that summaries stand for.
-	sampled    int64 // without a credential, so that the log files have them
-	unfiltered int64 // not counted, because a filter can't be applied to them
-	left       int64 // whose clients left, after an unknown time
+	sampled    int64 // requests without a credential, which the log files have
+	unfiltered int64 // requests that aren't counted, because a filter can't be applied to them
+	left       int64 // requests whose client left, after an unknown time
 }
 
 // NewBuilder returns a Builder without events.

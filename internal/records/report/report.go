@@ -28,14 +28,14 @@ type Row struct {
 
 	Requests, Status4xx, Status5xx int64
 	Failed                         int64
-	FailedShare                    Share // of the row's requests
+	FailedShare                    Share // the share of the row's requests that failed
 	BrokeOff                       int64 // number of responses that broke off after their headers
 
 	P50, P95, P99 MS // durations by the nearest rank, within 2 %
 	OverheadP95   MS
 	QueueP95      MS    // a request that didn't wait counts as 0
 	TotalTime     MS    // sum of the durations
-	TimeShare     Share // of the durations of all rows
+	TimeShare     Share // the row's share of all durations
 	Peak          int64 // number of requests that arrived in the busiest clock minute
 
 	First, Last time.Time // arrivals; zero in an empty minute

@@ -25,11 +25,11 @@ type Trial struct {
 	first, last time.Time
 
 	// Numbers of requests that aren't counted, or not exactly.
-	sampled  int64 // in summaries of the history, although the log files have them
-	hidden   int64 // in summaries of the log too
-	refused  int64 // in summaries of 429s
-	late     int64 // counted in the minute of their summary
-	overflow int64 // of senders beyond maxCounters
+	sampled  int64 // requests that the history has only in summaries, although the log files have each
+	hidden   int64 // requests that the log files also have only in summaries
+	refused  int64 // requests in summaries of 429s
+	late     int64 // requests that were counted in the minute of their summary
+	overflow int64 // requests of senders beyond maxCounters
 }
 
 // NewTrial returns a Trial without events. It uses only Filter and MaxRows of the question.
@@ -104,7 +104,7 @@ type Outcome struct {
 	Rows  []Refused // those who would have been refused, with the most refusals first
 	Lacks []string  // a sentence for each way in which the result is incomplete
 
-	total       Refused // of all senders, also those who wouldn't have been refused
+	total       Refused // the sums of all senders, also those who wouldn't have been refused
 	senders     int64
 	first, last time.Time
 }
