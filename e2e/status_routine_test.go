@@ -169,8 +169,9 @@ func TestStatus_PrintsOneNoticeForOneOutage(t *testing.T) {
 
 	r := call(t, nil, "", "status", "--admin", g.admin)
 	parts := []string{"critical  The store is unavailable", "the registry, usage, the audit history", "Meanwhile:", "docs/outages.md#when-the-store-is-down"}
-	if r.code != 1 || strings.Count(r.stdout, "\n") != 5 || strings.Contains(r.stdout, "?") || !hasAll(r.stdout, parts) {
-		t.Errorf("gateway status without its database: got %+v; want the exit code 1, and one title and four lines with %q", r, parts)
+	notices, _, hasHint := strings.Cut(r.stdout, "To see which endpoints")
+	if r.code != 1 || strings.Count(notices, "\n") != 5 || strings.Contains(notices, "?") || !hasAll(notices, parts) || !hasHint {
+		t.Errorf("gateway status without its database: got %+v; want the exit code 1, one title and four lines with %q, and the hint", r, parts)
 	}
 	t.Log(r.stdout)
 	g.kill() // it would wait for the store

@@ -138,7 +138,8 @@ func (b *Builder) Report(source Source) *Report {
 	r := &Report{
 		By: b.question.By, Lacks: b.lacks(omits, source.Losses, found.UnknownIsVague),
 		rows: b.rows, minutes: b.minutes, end: source.End,
-		hasSuccesses: omits == "", hasSampled: b.sampled > 0, countsSampled: !NeedsDetails(b.question.Filter),
+		hasSuccesses: omits == "", isOfOneStatus: b.question.Filter.Status != 0,
+		hasSampled: b.sampled > 0, countsSampled: !NeedsDetails(b.question.Filter),
 	}
 
 	for _, row := range b.rows {

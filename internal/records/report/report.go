@@ -18,6 +18,7 @@ type Report struct {
 	end     time.Time // see Source
 
 	hasSuccesses  bool // false if only errors were recorded
+	isOfOneStatus bool // true with a filter on the status
 	hasSampled    bool // true if summaries stand for requests without a credential
 	countsSampled bool // true if the total has those requests
 }
@@ -191,8 +192,10 @@ func (r *Report) row(label Label, t *tally) Row {
 		return row
 	}
 
-	row.FailedShare = shareOf(t.failed, t.requests)
 	row.Peak = t.minutes.highest()
+	if !r.isOfOneStatus { // otherwise "100 %" would read as if every request failed
+		row.FailedShare = shareOf(t.failed, t.requests)
+	}
 
 	timed := t.durations.sum()
 	if timed == 0 {

@@ -160,6 +160,11 @@ func TestReport_HidesFiguresThatWouldMislead(t *testing.T) {
 		t.Errorf("without successes, got %+v; want a count, and no times, shares or peak", row)
 	}
 
+	row = build(Question{By: ByEndpoint, Filter: audit.Query{Status: 5}}, Source{}, failure, audit.Event{}).Table(OrderRequests, 1).Rows[0]
+	if row.FailedShare != Unknown {
+		t.Errorf("with a filter for 5xx, the share of failures is %s, want none", row.FailedShare)
+	}
+
 	for by, want := range map[By]Share{ByEndpoint: Unknown, ByUpstream: Unknown, ByKey: 1, ByProject: 1} {
 		row := build(Question{By: by}, Source{}, failure, sampled(9)).Table(OrderFailed, 1).Rows[0]
 		if row.FailedShare != want {
