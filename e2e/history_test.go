@@ -84,7 +84,7 @@ func TestHistory_OutlivesAnOutageAndAllGateways(t *testing.T) {
 		}
 		b.open(g.admin+"/?q="+id, strconv.Itoa(status), "Gateway")
 	}
-	if r := call(t, nil, "", "audit", retried, "--admin", g.admin); !regexp.MustCompile(`^TIME.*\n(.* 503 .*\n){3,}.* 201 .*importer-7\)\n$`).MatchString(r.stdout) {
+	if r := call(t, nil, "", "audit", retried, "--admin", g.admin); !regexp.MustCompile(`^ARRIVED.*\n(.* 503 .*\n){3,}.* 201 .*importer-7\)\n$`).MatchString(r.stdout) {
 		t.Errorf("attempts: %+v", r)
 	}
 	b.open(g.admin, "importer-7")

@@ -138,7 +138,7 @@ func TestExamples_Signup(t *testing.T) {
 
 	testkit.Eventually(t, "gateway audit shows the revocation", func() bool {
 		printed := call(t, nil, "", "audit", "--admin", g.admin, "--path", "/registry/projects/"+id).stdout
-		return regexp.MustCompile(`registry +DELETE /registry/projects/\S+/keys/key_\w+ +signup-1 at \S+ +200 +OK`).MatchString(printed)
+		return regexp.MustCompile(`registry +DELETE /registry/projects/\S+/keys/key_\w+ +signup-1 at \S+ +\S+ m?s +200 +OK`).MatchString(printed)
 	})
 
 	// A removed customer stays out.
