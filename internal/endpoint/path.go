@@ -99,7 +99,7 @@ func readSegment(text, inRoute string) segment {
 
 // cutEnding splits a segment before a format like .json, or before a custom verb like :cancel.
 func cutEnding(text string) (stem, ending string) {
-	at := strings.LastIndexAny(text, ".:")
+	at := max(strings.LastIndexByte(text, '.'), strings.LastIndexByte(text, ':'))
 	if at <= 0 {
 		return text, ""
 	}

@@ -98,7 +98,8 @@ func parse(line []byte) *audit.Entry {
 
 // hasLevel reports whether an object is a line of the service log. Those can have an operation too.
 func hasLevel(object []byte) bool {
-	if !bytes.Contains(object, []byte(`"level"`)) { // a shortcut for nearly all events
+	// This is a shortcut for nearly all events. With the opening quote, the search would stop at every member.
+	if !bytes.Contains(object, []byte(`level"`)) {
 		return false
 	}
 	var members struct{ Level json.RawMessage }
