@@ -83,7 +83,7 @@ func failedCell(r report.Row) string {
 	return fmt.Sprintf("%s (%s)", numbertext.Count(r.Failed), r.FailedShare)
 }
 
-// printTrial prints up to limit of those whom a limit would have refused. If there are none, it prints nothing.
+// printTrial prints the first rows of a trial. It prints nothing if the limit would have refused no request.
 func printTrial(out io.Writer, o *report.Outcome, limit int, names func() projectNames) error {
 	if len(o.Rows) == 0 {
 		return nil

@@ -14,7 +14,7 @@ const (
 )
 
 const (
-	maxSegments = 12  // further segments of a path are ignored
+	maxSegments = 12  // number of segments that count; the rest of a path is ignored
 	maxName     = 100 // bytes; a longer segment is an id
 	maxVerb     = 40  // bytes; a longer text after a colon isn't a custom verb
 	idDigits    = 3   // number of digits that make a segment an id

@@ -114,7 +114,7 @@ func (v view) hiddenFields() (fields []Field) {
 // mostPaths is how many starts of paths the page offers as filters.
 const mostPaths = 8
 
-// pathStarts returns the starts at which the paths of the endpoints part, like /api/v1/ and /api/v2/. Those of the first
+// pathStarts returns the prefixes at which the endpoints' paths branch, like /api/v1/ and /api/v2/. Those of the first
 // rows come first.
 func pathStarts(rows []report.Row) []string {
 	var folders []string // each path up to its last slash before any wildcard

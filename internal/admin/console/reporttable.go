@@ -184,7 +184,7 @@ func (c *Console) namedRow(v view, a *answer, by report.By, label report.Label) 
 	return row, only
 }
 
-// only returns the view with the filters for a row, or nil if there are none.
+// only returns the view that selects a row's requests, or nil if no filter can do that.
 func (v view) only(by report.By, label report.Label) view {
 	if label.ProjectID != "" {
 		v = v.with("project", label.ProjectID)

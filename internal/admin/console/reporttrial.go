@@ -4,7 +4,6 @@ import (
 	"net/netip"
 	"time"
 
-	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/records/report"
 )
 
@@ -60,12 +59,12 @@ func (c *Console) showTrial(data *trafficData, v view, a *answer) {
 // kindOf returns what the name of a trial's row is. A caller is a user or a visitor, and a visitor's name is its address
 // or its network.
 func kindOf(limit report.Limit, name string) report.By {
-	_, notAnAddress := netip.ParseAddr(name)
-	_, notANetwork := netip.ParsePrefix(name)
+	_, addressErr := netip.ParseAddr(name)
+	_, networkErr := netip.ParsePrefix(name)
 	switch {
-	case limit.Field == limitname.RequestsPerMinute:
+	case limit.Sender() == report.SenderProject:
 		return report.ByProject
-	case notAnAddress == nil || notANetwork == nil:
+	case addressErr == nil || networkErr == nil:
 		return report.ByClient
 	}
 	return report.ByUser

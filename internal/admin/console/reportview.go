@@ -81,7 +81,7 @@ func (v view) showing(by report.By) view {
 
 // during returns a view of whole minutes.
 func (v view) during(start, end time.Time) view {
-	return v.with("since", start.UTC().Format(minuteLayout)).with("until", end.UTC().Format(minuteLayout))
+	return v.with("since", start.UTC().Format(report.MinuteLayout)).with("until", end.UTC().Format(report.MinuteLayout))
 }
 
 // closer returns the view that breaks down what the filters select: by project or, for one project, by what is left.

@@ -98,7 +98,7 @@ func (r *Route) takeFrom(base *Route) {
 	r.KeyQuery = base.KeyQuery
 	r.KeyOnly = base.KeyOnly
 	r.APIIgnoresMethodField = base.APIIgnoresMethodField
-	r.Preflight = cmp.Or(r.Preflight, base.Given.Preflight) // with auth: deny, it forwards none all the same
+	r.Preflight = cmp.Or(r.Preflight, base.Given.Preflight) // a route with auth: deny still forwards no preflight
 }
 
 // fillIn adds the defaults from the settings, and what follows from the route's fields.

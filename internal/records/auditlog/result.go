@@ -2,6 +2,7 @@ package auditlog
 
 import (
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/limitname"
 )
 
@@ -23,7 +24,7 @@ var results = map[string]string{
 	"quota_unavailable":        "failed: the store was unavailable",
 	"upstream_unavailable":     "failed: the upstream was unavailable",
 	"upstream_timeout":         "failed: the upstream timed out",
-	"response_incomplete":      "failed: the response broke off",
+	eventcode.Incomplete:       "failed: the response broke off",
 }
 
 // registryResults has the codes that mean something else for a call of the registry.
