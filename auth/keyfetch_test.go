@@ -16,6 +16,7 @@ import (
 	"github.com/MicahParks/jwkset"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 func serve(t *testing.T, handler http.HandlerFunc) *httptest.Server {
@@ -127,13 +128,12 @@ func TestCheckKeyURL_FollowsRedirects(t *testing.T) {
 }
 
 func TestCheckKeyURL_ReportsConnectionErrors(t *testing.T) {
-	gone := serve(t, http.NotFound)
-	gone.Close()
+	gone := "http://" + redistest.FreeAddr(t)
 	untrusted := httptest.NewUnstartedServer(text(setOf(t, "ES256")))
 	untrusted.Config.ErrorLog = log.New(io.Discard, "", 0) // of the failed handshake
 	untrusted.StartTLS()
 	t.Cleanup(untrusted.Close)
-	for address, want := range map[string]string{gone.URL: "connection refused", untrusted.URL: "certificate"} {
+	for address, want := range map[string]string{gone: "connection refused", untrusted.URL: "certificate"} {
 		err := auth.CheckKeyURL(t.Context(), address)
 		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), address) {
 			t.Errorf("got %v, want %q", err, want)

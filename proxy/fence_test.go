@@ -14,6 +14,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -160,9 +161,8 @@ func TestFence_CheckedAgainAfterWaiting(t *testing.T) {
 
 func TestFence_CheckedAgainAfterRestartOfUpstream(t *testing.T) {
 	t.Parallel()
-	stopped := listen(t)
-	_ = stopped.Close()
-	g, admitted := startGateway(t, "http://"+stopped.Addr().String()), make(chan struct{})
+	stopped := redistest.FreeAddr(t)
+	g, admitted := startGateway(t, "http://"+stopped), make(chan struct{})
 	g.store.decide = func() (store.Decision, error) {
 		g.store.decide = free
 		close(admitted)
@@ -172,7 +172,7 @@ func TestFence_CheckedAgainAfterRestartOfUpstream(t *testing.T) {
 	client.write("POST / HTTP/1.1\r\nHost: x\r\nX-Volcano-Fence: report=12\r\nAuthorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole}) + "\r\n\r\n")
 	receive(t, admitted, "the first check")
 	time.Sleep(200 * time.Millisecond)
-	restarted, err := net.Listen("tcp", stopped.Addr().String())
+	restarted, err := net.Listen("tcp", stopped)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/middleware"
 	"github.com/project-locks/gateway/ratelimit"
 )
@@ -64,7 +65,7 @@ func TestReuse_NotAfterConnectionAuthentication(t *testing.T) {
 // The request is billed, so the client must not be told that it was never sent.
 func TestReuse_FailedRepeatDoesNotHideTheFirstAttempt(t *testing.T) {
 	t.Parallel()
-	upstream, err := new(net.ListenConfig).Listen(t.Context(), "tcp", "127.0.0.1:0")
+	upstream, err := new(net.ListenConfig).Listen(t.Context(), "tcp", redistest.FreeAddr(t))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // These tests check only that a part has at least the time that was spent in it. The parts add up to the duration, so
@@ -75,9 +76,8 @@ func TestTimes_StoreIsOverheadAndTheBodyIsUpstream(t *testing.T) {
 
 func TestEvent_NamesOnlyAnInstanceThatWasTried(t *testing.T) {
 	t.Parallel()
-	dead := listen(t)
-	_ = dead.Close()
-	g := startGateway(t, "http://"+dead.Addr().String(), withAudit)
+	dead := redistest.FreeAddr(t)
+	g := startGateway(t, "http://"+dead, withAudit)
 
 	project := uuid.New()
 	g.setPolicy("plans: {free: {}, pro: {}}\nprojects: {%s: {plan: free}}\nroutes: {/pro: {auth: {roles: [service_role], plans: [pro]}}}", project)
@@ -89,7 +89,7 @@ func TestEvent_NamesOnlyAnInstanceThatWasTried(t *testing.T) {
 	}
 
 	g.get("/", key)
-	if e := g.lastEvent(); e.Status != http.StatusBadGateway || e.Upstream != dead.Addr().String() || e.UpstreamMS == 0 {
+	if e := g.lastEvent(); e.Status != http.StatusBadGateway || e.Upstream != dead || e.UpstreamMS == 0 {
 		t.Errorf("a request to a dead instance has the event %s; want that instance, and its time", e.Line)
 	}
 }

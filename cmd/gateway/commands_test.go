@@ -13,6 +13,7 @@ import (
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 func TestCommand_SuggestsTheClosestOne(t *testing.T) {
@@ -149,7 +150,7 @@ func TestCheck_SaysHowToTrustAnUpstream(t *testing.T) {
 }
 
 func TestCheck_ConnectsToTheUpstream(t *testing.T) {
-	upstream, err := net.Listen("tcp", "127.0.0.1:0")
+	upstream, err := net.Listen("tcp", redistest.FreeAddr(t))
 	if err != nil {
 		t.Fatal(err)
 	}

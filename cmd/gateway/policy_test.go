@@ -12,6 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // printed runs a command and returns its stdout and stderr, with single spaces between words.
@@ -182,12 +183,10 @@ func TestCheck_PrintsWarnings(t *testing.T) {
 func TestCheck_IgnoresAnUpstreamThatGetsNoRequests(t *testing.T) {
 	api := httptest.NewServer(nil)
 	defer api.Close()
-	down := httptest.NewServer(nil)
-	down.Close()
 	environ := map[string]string{
 		"GATEWAY_STORE":       "bolt://" + filepath.Join(t.TempDir(), "locks.db"),
 		"GATEWAY_JWT_SECRET":  strings.Repeat("k", 32),
-		"GATEWAY_UPSTREAM":    down.URL,
+		"GATEWAY_UPSTREAM":    "http://" + redistest.FreeAddr(t),
 		"GATEWAY_POLICY_FILE": writePolicy(t, "routes: {/: {upstream: '"+api.URL+"'}}"),
 	}
 	wantTexts(t, printed(t, environ, "", "check"), "GATEWAY_UPSTREAM: has no effect", "upstream "+api.URL+" accepts connections")

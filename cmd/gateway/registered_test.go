@@ -2,7 +2,6 @@ package main
 
 import (
 	"encoding/json"
-	"net"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/issuedkey"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 // reading returns a terminal whose commands get text on stdin.
@@ -118,15 +118,9 @@ func TestRegistered_RouteMayNameARegisteredProjectUnderDeny(t *testing.T) {
 }
 
 func TestRegistered_OnlyCheckNeedsADatabaseThatIsDown(t *testing.T) {
-	closed, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	_ = closed.Close()
-
 	s := terminal{t: t, environ: map[string]string{
 		"GATEWAY_JWT_SECRET": strings.Repeat("k", 32), "GATEWAY_STORE": "bolt://" + filepath.Join(t.TempDir(), "locks.db"),
-		"GATEWAY_REGISTRY": "postgres://gateway:hunter2@" + closed.Addr().String() + "/locks",
+		"GATEWAY_REGISTRY": "postgres://gateway:hunter2@" + redistest.FreeAddr(t) + "/locks",
 	}}
 	if got := s.run("check"); got.err == nil || !strings.Contains(got.err.Error(), "GATEWAY_REGISTRY: ") || strings.Contains(got.String(), "hunter2") {
 		t.Errorf("gateway check: want an error about GATEWAY_REGISTRY without the password, got\n%s", got)
