@@ -44,8 +44,12 @@ func TestTraces(t *testing.T) {
 	const traceID, parentID = "4bf92f3577b34da6a3ce929d0e0e4736", "00f067aa0ba902b7"
 	g := start(t, settings{"OTEL_EXPORTER_OTLP_ENDPOINT": server.URL, "OTEL_BSP_SCHEDULE_DELAY": "600000"})
 	id := uuid.NewString()
-	g.client(t, uuid.New()).do(acquire("private-key", uuid.New(), 60).with(requestIDHeader, id).
+	c := g.client(t, uuid.New())
+	c.do(acquire("private-key", uuid.New(), 60).with(requestIDHeader, id).
 		with("Traceparent", "00-"+traceID+"-"+parentID+"-01")).granted(http.StatusCreated)
+
+	// A span ends after its response. The next request on the connection has to wait for that, but the shutdown doesn't.
+	c.do(read("key").with("Authorization", "Bearer wrong")).want(http.StatusUnauthorized, "unauthorized")
 	g.stop()
 
 	mu.Lock()

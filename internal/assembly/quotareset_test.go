@@ -87,9 +87,10 @@ func TestReset_InSeconds(t *testing.T) {
 	monthly := openShop(t, respondAsAsked, inSeconds+distantLimit(), nil)
 	byMinute := openShop(t, respondAsAsked, inSeconds+"default: {requests_per_minute: 2}", nil)
 
-	for _, status := range []int{200, 503, 429} { // the gateway refuses the third
+	// The gateway refuses the last request, even if a new minute has begun after the first or the second.
+	for _, status := range []int{503, 200, 200, 200, 200} {
 		response, _ := byMinute.get(fmt.Sprint("/?status=", status))
-		wantReset(t, fmt.Sprint("a ", status, " under a limit per minute"), response, 1, 60)
+		wantReset(t, fmt.Sprint("a ", response.StatusCode, " under a limit per minute"), response, 1, 60)
 	}
 
 	response, _ := monthly.get("/?status=200")

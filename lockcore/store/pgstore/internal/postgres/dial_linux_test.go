@@ -13,8 +13,9 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// hostsOnLoopback has the IP address of each kind of host. Only Linux has all of them by default.
-var hostsOnLoopback = map[string]string{"live": "127.0.0.1", "silent": "127.0.0.2", "refusing": "127.0.0.3"}
+// hostsOnLoopback has the IP address of each kind of host. Only Linux has all of them by default. No other test uses
+// these, so the live host's port is free on the other two.
+var hostsOnLoopback = map[string]string{"live": "127.0.77.1", "silent": "127.0.77.2", "refusing": "127.0.77.3"}
 
 // listenOnLoopback starts the live and the silent host, and returns their port. The live one closes each connection, so that
 // pgx goes through all addresses.
