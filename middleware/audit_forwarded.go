@@ -117,8 +117,10 @@ func pathOf(target []byte) string {
 
 // agentOf returns a User-Agent header for the audit log, without the credentials that some clients put there.
 func agentOf(header []byte) string {
-	start := header[:min(len(header), maxMaskedAgent)]
-	return shorten(mask.Tokens(string(start)), maxAuditedName)
+	if len(header) > maxMaskedAgent {
+		return shorten(mask.TokensInStart(string(header[:maxMaskedAgent])), maxAuditedName)
+	}
+	return shorten(mask.Tokens(string(header)), maxAuditedName)
 }
 
 // shorten returns a text in at most limit bytes. It cuts a longer one between two characters, and marks the cut. That

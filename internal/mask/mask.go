@@ -21,6 +21,7 @@ const (
 var (
 	token       = regexp.MustCompile(signed + `|` + encrypted + `|` + issued)
 	signedStart = regexp.MustCompile(`\beyJ[\w-]{10,}`)
+	unfinished  = regexp.MustCompile(`eyJ` + part + `{8,}(?:` + dot + part + `*)*$`)
 )
 
 // HasKey reports whether a text contains a signed or issued key, or the start of one.
@@ -34,6 +35,14 @@ func Tokens(path string) string {
 		return path
 	}
 	return token.ReplaceAllLiteralString(path, "[token]")
+}
+
+// TokensInStart is like Tokens, for the start of a longer text. It also replaces a token that goes on after the end.
+func TokensInStart(start string) string {
+	if !mayHaveToken(start) {
+		return start
+	}
+	return unfinished.ReplaceAllLiteralString(Tokens(start), "[token]")
 }
 
 // mayHaveToken spares most texts the regular expression, which takes microseconds. A word like "preview" or "survey"
