@@ -37,6 +37,7 @@ func Read(file io.Reader, found func(*audit.Entry) error) (c Counts, err error) 
 		text = bufio.NewReader(unpacked)
 	}
 
+	skipHole(text)
 	for lines := bufio.NewReaderSize(input.Decoded(text), MaxLine); ; {
 		line, readErr := nextLine(lines)
 		if err := c.take(line, found); err != nil {
@@ -53,6 +54,18 @@ func Read(file io.Reader, found func(*audit.Entry) error) (c Counts, err error) 
 		default:
 			return c, readErr
 		}
+	}
+}
+
+// skipHole skips the zero bytes at the start of a file that was truncated while a shell redirected output into it. They
+// would make it look like UTF-32, which starts with three at most.
+func skipHole(text *bufio.Reader) {
+	if start, _ := text.Peek(4); string(start) != "\x00\x00\x00\x00" {
+		return
+	}
+
+	for next, err := text.Peek(1); err == nil && next[0] == 0; next, err = text.Peek(1) {
+		_, _ = text.Discard(1) // it's in the buffer
 	}
 }
 

@@ -40,6 +40,7 @@ func TestRead(t *testing.T) {
 		"the service log":    {`{"time":"2026-12-17T02:00:00Z","level":"ERROR","operation":"forward"}` + "\nstarting\n" + event, Counts{Events: 1, Skipped: 2}},
 		"other JSON":         {`{"time":"2026-12-17T02:00:00Z"}` + "\n" + `{"operation":"forward"}` + "\n" + event[:40], Counts{Skipped: 3}},
 		"a long line":        {strings.Repeat(" ", 2*MaxLine) + event + "\n" + event, Counts{Events: 1, Skipped: 1}},
+		"a hole":             {strings.Repeat("\x00", 2*MaxLine) + event + "\n" + event, Counts{Events: 2}},
 		"UTF-16":             {wide, Counts{Events: 2}},
 		"joined gzip files":  {packed + packed, Counts{Events: 2}},
 		"cut-off gzip":       {packed + packed[:15], Counts{Events: 1, IsCutOff: true}},
