@@ -10,7 +10,7 @@
 // response's body is streamed, all three get the record before the body is sent.
 //
 // Errors are values of type *Problem; problems.go has the table of codes and turns them into
-// responses. A Problem's text never quotes the request.
+// responses. A Problem's text quotes nothing of the request, except a preflight's refused origin.
 //
 // For Retry-After, a gateway remembers up to 10,000 used-up quotas, each for a minute. Beyond that, a client may retry once
 // too early.

@@ -50,7 +50,7 @@ const (
 // Problem is the error sent to the client. Its JSON is the response body.
 type Problem struct {
 	Status int    `json:"-"`
-	Text   string `json:"error"` // explanation for people; never quotes the request
+	Text   string `json:"error"` // explanation for people; quotes nothing of the request but a refused origin
 	Code   string `json:"code"`
 
 	AvailableAt string `json:"available_at,omitempty"` // lock_held: when the lock becomes free at the latest

@@ -14,7 +14,6 @@ import (
 	"unicode/utf16"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/limitname"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/report"
@@ -73,12 +72,7 @@ func (t *eventTable) flush() error {
 
 const arrivalLayout = "2006-01-02 15:04:05.000"
 
-func eventDuration(e *audit.Entry) string {
-	if e.DurationMS == 0 || e.Code == eventcode.Incomplete { // that line's duration includes the body
-		return ""
-	}
-	return report.MS(e.DurationMS).String()
-}
+func eventDuration(e *audit.Entry) string { return report.Duration(&e.Event).String() }
 
 // eventTimes returns a line that says where a request has spent its time, or "" if its event doesn't say.
 func eventTimes(e *audit.Entry) string {

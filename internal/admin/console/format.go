@@ -42,8 +42,10 @@ var functions = template.FuncMap{
 	"percent": func(x float64) string { return fmt.Sprintf("%.2f%%", x) },
 	"ms":      func(d time.Duration) string { return fmt.Sprintf("%.1f ms", float64(d)/float64(time.Millisecond)) },
 	// duration formats an event's milliseconds as a report does.
-	"duration": func(ms float64) string { return report.MS(ms).String() },
-	"timing":   timingOf,
+	"duration":     func(ms float64) string { return report.MS(ms).String() },
+	"timing":       timingOf,
+	"untilHeaders": func(e *audit.Entry) string { return report.Duration(&e.Event).String() },
+	"printable":    printable,
 
 	// Our template package can't call methods, so they are listed as functions. html/template can, but it makes the linker
 	// keep every exported method of every type, which adds 11 MB to the program.

@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/eventcode"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/internal/records/report"
@@ -24,11 +25,16 @@ import (
 
 var shop, blog = uuid.MustParse("11111111-0000-4000-8000-000000000000"), uuid.MustParse("22222222-0000-4000-8000-000000000000")
 
-// forwarded returns the event of a successful request like "GET /a", which arrived a minute ago.
+// minutesAgo returns a time early in a past minute, so that a request ends in the minute of its arrival.
+func minutesAgo(n time.Duration) time.Time {
+	return time.Now().Truncate(time.Minute).Add(time.Second - n*time.Minute)
+}
+
+// forwarded returns the event of a successful request like "GET /a", which arrived in the previous minute.
 func forwarded(project uuid.UUID, request string, ms float64) audit.Event {
 	method, path, _ := strings.Cut(request, " ")
 	return audit.Event{
-		RequestID: uuid.NewString(), Time: time.Now().Add(-time.Minute), Operation: audit.Forward, Method: method, Path: path, Route: "/",
+		RequestID: uuid.NewString(), Time: minutesAgo(1), Operation: audit.Forward, Method: method, Path: path, Route: "/",
 		ProjectID: project.String(), CredentialKind: "service_role", KeyID: "key_1", Plan: "free", Client: "203.0.113.7", UserAgent: "curl/8",
 		Upstream: "api-1:80", Status: http.StatusOK, DurationMS: ms + 1, UpstreamMS: ms,
 	}
@@ -98,7 +104,7 @@ func TestTraffic_AnswersEverydayQuestionsByLinks(t *testing.T) {
 	f.send(1, slow)
 	failed := forwarded(blog, "POST /v2/pay", 10)
 	failed.Status = http.StatusBadGateway
-	failed.Time = time.Now().Add(-5 * time.Minute)
+	failed.Time = minutesAgo(5)
 	f.send(3, failed)
 
 	const page = "/traffic"
@@ -112,6 +118,8 @@ func TestTraffic_AnswersEverydayQuestionsByLinks(t *testing.T) {
 	f.wantRows(f.click(page, "p95", "Instance"), "api-2:80 1", "api-1:80 14", "(total)")
 	f.wantRows(f.click(page, "Project"), "shop 10", "blog 5", "(total)")
 	f.wantRows(f.click(page, "Project", "shop", "GET /v2/search"), "key_1 shop 1", "(total)")
+
+	f.wantOrder(f.click(page, "p95", "Minute"), "gateway traffic --by minute --csv")
 
 	// Who still calls /v1? Whom did the outage hit?
 	f.wantRows(f.click(page, "/v1/", "Project"), "blog 2", "(total)")
@@ -127,7 +135,7 @@ func TestTraffic_EachRowLeadsToItsOwnEvents(t *testing.T) {
 	f := newTrafficFixture(t)
 	e := forwarded(shop, "GET /orders/17", 10)
 	e.UserID = "a&b=c #d"
-	e.Time = time.Now().Add(-3 * time.Minute)
+	e.Time = minutesAgo(3)
 	f.send(2, e)
 	f.send(1, audit.Event{
 		Time: time.Now(), Operation: audit.Forward, Method: "PUT", Path: "/b", Route: "/b", ProjectID: blog.String(), KeyID: e.KeyID, UserID: e.UserID,
@@ -171,7 +179,9 @@ func TestTraffic_StrangersTextStaysText(t *testing.T) {
 		_, rows, _ := strings.Cut(page, `id="rows"`)
 		for _, link := range linkMarkup.FindAllStringSubmatch(rows, -1) {
 			target := f.do(http.MethodGet, html.UnescapeString(link[1]), "")
-			if body := target.Body.String(); target.Code != http.StatusOK || strings.Contains(body, `class="empty"`) || strings.Contains(body, "<script>") {
+			body := target.Body.String()
+			isText := !strings.Contains(body, "<script>") && !strings.Contains(textOf(body), "\u202e")
+			if target.Code != http.StatusOK || strings.Contains(body, `class="empty"`) || !isText {
 				t.Errorf("%s links to %s, which has the status %d, and:\n%s", path, link[1], target.Code, body)
 			}
 		}
@@ -293,10 +303,12 @@ func TestSearch_LeadsToTraffic(t *testing.T) {
 		"/v1":               "/traffic?path=%2Fv1",
 		"//other.test?a=b":  "/traffic?path=%2F%2Fother.test",
 		"/orders/{id}":      "/traffic?path=%2Forders%2F",
-		"GET /orders/7":     "/traffic?path=%2Forders%2F7",
+		"HEAD /orders/7":    "/traffic?path=%2Forders%2F7",
 		"GET /orders/{id}":  "/traffic?endpoint=GET+%2Forders%2F%7Bid%7D",
 		"2001:db8::7":       "/traffic?client=2001%3Adb8%3A%3A7",
 		"sales / marketing": "",
+		"ACME / prod":       "",
+		"2026 /Q1":          "",
 	} {
 		if got := f.do(http.MethodGet, "/?q="+url.QueryEscape(search), "").Header().Get("Location"); got != want {
 			t.Errorf("a search for %q leads to %q, want %q", search, got, want)
@@ -333,11 +345,21 @@ func TestRequest_DividesItsDuration(t *testing.T) {
 
 	f.wantOrder("/requests/"+e.RequestID, "1.7 s: overhead 1.0 ms, queue 80 ms, API 1.6 s", "Times end at the response's headers",
 		"Plan</dt><dd>free", "User agent</dt><dd>curl/8", "Instance</dt><dd>api-1:80")
-	f.wantOrder("/requests?slower_than=1s&upstream=api-1:80", `value="1s"`, "<details>", ">"+e.Time.UTC().Format(time.TimeOnly)+"<", "1.7 s",
+	f.wantOrder("/requests?slower_than=1s&upstream=api-1:80", `value="1s"`, "<details>", e.Time.UTC().Format(time.TimeOnly)+"<", "1.7 s",
 		"gateway audit --upstream api-1:80 --slower-than 1s")
 
 	f.console.AuditForwarded = func() string { return configs.AuditErrors }
 	f.wantOrder("/requests/"+uuid.NewString(), "Request not found", "GATEWAY_AUDIT_FORWARDED=all", "older than the history")
+}
+
+func TestRequests_ShowNoDurationThatIncludesTheBody(t *testing.T) {
+	f := newTrafficFixture(t)
+	e := forwarded(shop, "GET /a", 10)
+	e.Code = eventcode.Incomplete
+	e.DurationMS = 7300
+	f.send(1, e)
+
+	f.wantOrder("/requests?path=/a", "<code>/a</code>", "!7.3 s")
 }
 
 func TestForm_HasEachFilter(t *testing.T) {

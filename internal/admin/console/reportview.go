@@ -119,7 +119,7 @@ func (v view) command(q question) string {
 	switch {
 	case q.limit != nil:
 		rows = " --try-limit " + q.limit.String()
-	case v.has("sort"):
+	case v.has("sort") && q.By != report.ByMinute: // minutes are always in order
 		rows += " --sort " + string(v.order())
 	}
 	return "gateway traffic" + flagsOf(v.filters()) + rows + " --csv >traffic.csv"

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"net/netip"
 	"net/url"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -14,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/endpoint"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -71,6 +73,9 @@ func (c *Console) search(w http.ResponseWriter, r *http.Request) {
 	c.render(w, r, http.StatusOK, "locks", data)
 }
 
+// searchedMethods are the words that begin an endpoint. Any other one may begin a name, like "ACME / prod".
+var searchedMethods = slices.Concat(routekey.Methods, []string{http.MethodHead, http.MethodOptions})
+
 // trafficFilterOf returns the filter for a path, an endpoint or a client's address, and nil for any other text.
 func trafficFilterOf(text string) url.Values {
 	if _, err := netip.ParseAddr(text); err == nil {
@@ -86,7 +91,7 @@ func trafficFilterOf(text string) url.Values {
 	name, err := endpoint.ParseName(text)
 	method, path, _ := strings.Cut(name, " ")
 	switch {
-	case err != nil || method != strings.ToUpper(method):
+	case err != nil || !slices.Contains(searchedMethods, method):
 		return nil
 	case strings.Contains(path, "{"):
 		return url.Values{"endpoint": {name}}

@@ -33,6 +33,8 @@ type Builder struct {
 	sampled    int64 // requests without a credential, which the log files have
 	unfiltered int64 // requests that aren't counted, because a filter can't be applied to them
 	left       int64 // requests whose client left, after an unknown time
+
+	isChartCut bool // true if a chart has had no space for a minute
 }
 
 // NewBuilder returns a Builder without events.
@@ -63,6 +65,8 @@ func (b *Builder) Add(entry *audit.Entry) {
 	if b.question.HasChart && b.question.By != ByMinute {
 		if minute := b.minuteOf(e); minute != nil {
 			minute.add(e)
+		} else {
+			b.isChartCut = true
 		}
 	}
 }
@@ -134,11 +138,10 @@ func (b *Builder) Report(source Source) *Report {
 		b.rows[unknownPaths] = found.Unknown
 	}
 
-	omits := b.reading.omits(source)
 	r := &Report{
-		By: b.question.By, Lacks: b.lacks(omits, source.Losses, found.UnknownIsVague),
+		By: b.question.By, Lacks: b.lacks(source, found.UnknownIsVague),
 		rows: b.rows, minutes: b.minutes, end: source.End,
-		hasSuccesses: omits == "", isOfOneStatus: b.question.Filter.Status != 0,
+		hasSuccesses: b.reading.omits(source) == "", isOfOneStatus: b.question.Filter.Status != 0,
 		hasSampled: b.sampled > 0, countsSampled: !NeedsDetails(b.question.Filter),
 	}
 
@@ -154,21 +157,24 @@ func (b *Builder) Report(source Source) *Report {
 }
 
 // lacks returns a sentence for each way in which the report is incomplete, the gravest first.
-func (b *Builder) lacks(omits string, losses []string, unknownIsVague bool) (all []string) {
+func (b *Builder) lacks(source Source, unknownIsVague bool) (all []string) {
 	addIf := func(applies bool, format string, args ...any) {
 		if applies {
 			all = append(all, fmt.Sprintf(format, args...))
 		}
 	}
 
+	omits := b.reading.omits(source)
 	addIf(omits != "", "%s Until then, there are only counts of errors, and no times, shares or peaks.", omits)
+	addIf(b.reading.mayOmit(source), "%s", successesElsewhere)
 	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", quantity(b.sampled, "request"), UseTheLog)
-	all = slices.Concat(all, losses)
+	all = slices.Concat(all, source.Losses)
 
 	addIf(b.unfiltered > 0, "Not counted, because the summaries of floods lack what a filter needs: %s.", quantity(b.unfiltered, "request"))
 	addIf(b.left > 0, "In a flood, the client left during %s. The summaries have no times, so these may have failed too.", quantity(b.left, "request"))
 	addIf(b.reading.withoutPlan > 0, "%s", b.reading.withoutPlanText())
 	addIf(b.rows[furtherRows] != nil, "There are too many rows, so the further ones share %s. Add a filter.", furtherRows.Name)
+	addIf(b.isChartCut, "There are too many minutes, so the charts leave some out. Choose a shorter span.")
 	addIf(unknownIsVague, "There are too many unknown paths, so %s may have errors of known endpoints. Add a filter.", unknownPaths.Name)
 	return all
 }

@@ -3,6 +3,7 @@ package report
 import (
 	"net/http"
 	"strings"
+	"time"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/eventcode"
@@ -15,6 +16,15 @@ func Overhead(e *audit.Event) MS {
 		return Unknown
 	}
 	return MS(max(0, e.DurationMS-e.UpstreamMS-e.QueueMS))
+}
+
+// Duration returns the time until a response's headers. The line of a response that broke off has none, because its
+// duration includes the body.
+func Duration(e *audit.Event) MS {
+	if e.DurationMS == 0 || brokeOff(e) {
+		return Unknown
+	}
+	return MS(e.DurationMS)
 }
 
 func isSummary(e *audit.Event) bool { return e.Summary != "" }
@@ -47,7 +57,16 @@ func isDoubtful(e *audit.Event) bool {
 // isOf090 reports whether a gateway of 0.9.0 or before has written the event, so that it has no plan.
 func isOf090(e *audit.Event) bool { return e.Upstream != "" && e.UpstreamMS == 0 }
 
-// minuteOf returns the clock minute in which a request arrived, or in which a summary was written.
+// timeOf returns when a request arrived, a summary was written, or a response broke off. The arrival of that response's
+// request may be hours before the report's span.
+func timeOf(e *audit.Event) time.Time {
+	if brokeOff(e) {
+		return e.End()
+	}
+	return e.Time
+}
+
+// minuteOf returns the clock minute of timeOf.
 func minuteOf(e *audit.Event) int32 {
-	return int32(e.Time.Unix() / 60) //nolint:gosec // it fits until the year 6053
+	return int32(timeOf(e).Unix() / 60) //nolint:gosec // it fits until the year 6053
 }

@@ -32,15 +32,21 @@ func WithoutDetails(q audit.Query) audit.Query {
 
 // reading applies the filters to events, and notes what the events lack.
 type reading struct {
-	filter, forSummaries audit.Query
-	needsPlan            bool
+	filter, forSummaries, span audit.Query
+	needsPlan                  bool
 
-	hasSuccess  bool  // true if any event shows that successes were recorded
+	// Whether any event, or one within the span, shows that successes were recorded.
+	hasSuccess, spanHasSuccess bool
+	spanHasEvent               bool
+
 	withoutPlan int64 // number of events of 0.9.0 that may have the plan that is needed
 }
 
 func newReading(filter audit.Query, byPlan bool) reading {
-	return reading{filter: filter, forSummaries: WithoutDetails(filter), needsPlan: byPlan || filter.Plan != ""}
+	return reading{
+		filter: filter, forSummaries: WithoutDetails(filter), span: audit.Query{Since: filter.Since, Until: filter.Until},
+		needsPlan: byPlan || filter.Plan != "",
+	}
 }
 
 // verdict says whether the filters select an event.
@@ -60,9 +66,7 @@ func (r *reading) check(e *audit.Entry) verdict {
 		return r.checkSummary(e)
 	}
 
-	isFenced := e.LockKey != "" // those are recorded with the setting errors too
-	r.hasSuccess = r.hasSuccess || (e.OK() && !isFenced)
-
+	r.noteSuccess(e)
 	if r.needsPlan && isOf090(&e.Event) && e.ProjectID != "" {
 		anyPlan := r.filter
 		anyPlan.Plan = ""
@@ -75,6 +79,17 @@ func (r *reading) check(e *audit.Entry) verdict {
 		return selected
 	}
 	return excluded
+}
+
+func (r *reading) noteSuccess(e *audit.Entry) {
+	isFenced := e.LockKey != "" // those are recorded with the setting errors too
+	isSuccess := e.OK() && !isFenced
+	r.hasSuccess = r.hasSuccess || isSuccess
+
+	if !r.spanHasSuccess && r.span.Matches(e) {
+		r.spanHasEvent = true
+		r.spanHasSuccess = isSuccess
+	}
 }
 
 func (r *reading) checkSummary(e *audit.Entry) verdict {
@@ -95,6 +110,13 @@ func (r *reading) omits(source Source) string {
 	}
 	return source.Omits
 }
+
+// mayOmit reports whether files leave it open if all requests of the span failed, or the audit setting was another then.
+func (r *reading) mayOmit(source Source) bool {
+	return source.IsFiles && r.hasSuccess && r.spanHasEvent && !r.spanHasSuccess
+}
+
+const successesElsewhere = "The files have successes only outside this span. The figures are right only if GATEWAY_AUDIT_FORWARDED was all during it."
 
 func (r *reading) withoutPlanText() string {
 	return fmt.Sprintf("The plan is unknown for %s that a gateway of 0.9.0 or before has recorded.", quantity(r.withoutPlan, "request"))

@@ -107,6 +107,10 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 		"files with a success that is filtered out": {
 			Question{By: ByStatus, Filter: audit.Query{Status: 5}}, Source{IsFiles: true}, []audit.Event{{}, {Status: 500}}, "500 1/1/0", "",
 		},
+		"files with a success only before the span": {
+			Question{By: ByStatus, Filter: audit.Query{Since: start}}, Source{IsFiles: true}, []audit.Event{{Time: start.Add(-time.Hour)}, {Status: 500}},
+			"500 1/1/0", "only outside this span",
+		},
 		"0.9.0 by upstream": {Question{By: ByUpstream}, Source{}, []audit.Event{{Upstream: "a,b"}}, "(none) 1/0/0", ""},
 		"0.9.0 with a plan": {
 			Question{By: ByStatus, Filter: audit.Query{Plan: "free"}}, Source{}, []audit.Event{{Upstream: "a", ProjectID: "p"}}, "", "unknown for 1 request",
@@ -118,6 +122,13 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 		"empty minutes": {
 			Question{By: ByMinute}, Source{End: start.Add(4 * time.Minute)}, []audit.Event{{Time: start.Add(2 * time.Minute)}, {DurationMS: 90_000}},
 			"2026-12-17 04:51 1/0/0, 2026-12-17 04:52 0/0/0, 2026-12-17 04:53 1/0/0, 2026-12-17 04:54 0/0/0", "",
+		},
+		"a long stream that broke off": {
+			Question{By: ByMinute}, Source{}, []audit.Event{{}, {Time: start.Add(-time.Hour), Code: eventcode.Incomplete, DurationMS: 3_601_000}},
+			"2026-12-17 04:51 1/0/1", "",
+		},
+		"too many minutes for a chart": {
+			Question{By: ByStatus, MaxRows: 1, HasChart: true}, Source{}, []audit.Event{{}, {Time: start.Add(time.Minute)}}, "200 2/0/0", "charts leave some out",
 		},
 		"minutes of several days": {
 			Question{By: ByMinute}, Source{}, []audit.Event{{Time: start.AddDate(0, 0, 2)}, {}}, "2026-12-17 04:51 1/0/0, 2026-12-19 04:51 1/0/0", "",

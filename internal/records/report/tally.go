@@ -23,7 +23,9 @@ type tally struct {
 }
 
 func (t *tally) add(e *audit.Event) {
-	t.noteArrivals(e.Time, e.Time)
+	at := timeOf(e)
+	t.noteArrivals(at, at)
+
 	n := max(1, e.Requests)
 	if brokeOff(e) {
 		t.brokeOff += n

@@ -187,6 +187,10 @@ func (t *Trial) obstacle(source Source) string {
 
 func (t *Trial) lacks(source Source) []string {
 	all := slices.Clone(source.Losses)
+	if t.reading.mayOmit(source) {
+		all = slices.Insert(all, 0, successesElsewhere)
+	}
+
 	addFor := func(requests int64, format string) {
 		if requests > 0 {
 			all = append(all, fmt.Sprintf(format, quantity(requests, "request")))
