@@ -148,10 +148,39 @@ var commandHelp = map[string]cli.Help{
 		Example: `echo "$LOCKS_KEY" | gateway key inspect --data gateway-data`,
 		Reads:   slices.Concat(secretVariables, keySetVariables, claimVariables, []cli.Variable{policyVariable, registryVariable}),
 	},
-	"key list":   {Example: "gateway key list --project billing --unused 30d", Reads: adminVariables},
+	"key list":   {Example: "gateway key list --project billing --unused 30d", Details: keyListDetails, Reads: adminVariables},
 	"completion": {Example: "source <(gateway completion bash)"},
 	"version":    {Example: "gateway version"},
 }
+
+const keyListDetails = `
+Fields of --json:
+  project_id, project_name, key_id
+      The key. An id of over 200 bytes is shortened.
+  role, permissions, expires_at
+      The key's values at its last use, but the registry's current expires_at
+      for an issued or adopted key. Permissions after 500 bytes are shown as …
+      If a signed key was renewed under the same id, these are the new values,
+      even if a client still sends the expired key.
+  first_used, last_used
+      Its first and last request, including refused ones. They're null for a
+      revoked id that the project hasn't used.
+  revoked, still_tried
+      Whether the policy or the registry revokes the key, and whether its last
+      request came after that.
+  project_denied
+      Present if the policy blocks its project, so that the key gets 403. The
+      table says "project shut out".
+  old_secret
+      Whether the key was signed with an old secret when it was last used.
+  used_by
+      For a revoked id that the project hasn't used: up to five other projects
+      that do use it. You may have revoked it under the wrong project.
+
+On stderr, it says since when keys are recorded, and if the list may be
+incomplete. /keys takes project, unused and expiring as parameters, and says
+the same in the headers X-Keys-Since and X-Keys-Incomplete.
+`
 
 const trafficDetails = `
 It adds up the forwarded requests of the last 15 minutes, at all gateways. With

@@ -70,6 +70,7 @@ groups:
             The API responds with 5xx, can't be reached, or hangs. gateway status names the routes and what
             their customers get: see "A route fails" in docs/outages.md.
 
+      # Over 5 % of a route's requests, and at least 20, got a 5xx in ten minutes.
       # The share leaves out the gateway's refusals and key_unknown, or a flood of 401s would hide a dead route. increase()
       # misses the first requests of a new series, so that counts in full. A series isn't new if only its scrapes had failed.
       # Errors count for ten minutes after their series has ended, so alarm: false has to last as long.
@@ -103,9 +104,9 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests on the route {{ $labels.route }} got a 5xx in ten minutes"
           description: >-
-            The dashboard shows whether one instance of the API causes them, and "gateway audit --status 5xx" lists
-            them: see "A route fails" in docs/outages.md. The route "none" has the requests without a route of the
-            policy, and "other" the routes after the first 500.
+            "gateway traffic --status 5xx" shows the endpoints, and "--by upstream" whether one instance causes the
+            errors: see docs/slow-api.md. The route "none" has the requests without a route of the policy, and "other"
+            the routes after the first 500.
 
       - alert: GatewayNoNewLocks
         expr: |
@@ -291,7 +292,8 @@ groups:
           description: >-
             The last good ones stay active, so a secret that was removed still works. The gateway's log shows the error.
 
-      # Certificates are usually renewed with a third of their lifetime left, so a short-lived one gets until its last quarter.
+      # It fires 14 days before the expiry. Certificates are usually renewed with a third of their lifetime left, so a
+      # short-lived one gets until its last quarter.
       - alert: GatewayCertificateExpiring
         expr: |
           (gateway_certificate_not_after_timestamp_seconds - time() > 0) < clamp_max(

@@ -13,7 +13,7 @@ type Gateway struct {
 	Name          string     `json:"name"` // the same name as in the audit log
 	Version       string     `json:"version"`
 	PolicyVersion string     `json:"policy_version"` // empty without a policy file
-	Warnings      []string   `json:"warnings"`       // current problems, then warnings about the settings
+	Warnings      []string   `json:"warnings"`       // one text for each title of a problem, then warnings about the settings
 	ProblemCount  int        `json:"problem_count"`  // number of warnings that are problems
 	Instances     []Instance `json:"failing_instances"`
 	Issuers       []Issuer   `json:"failing_issuers"`
