@@ -82,6 +82,9 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 			[]audit.Event{{Status: 401}, {}, {Path: "/.env", Status: 404, ProjectID: "p"}, {Path: "/b", Status: 400}, {Method: "PUT", Path: "/b", Status: 400, ProjectID: "p"}},
 			"(unknown paths) 2/0/0, GET /a 2/0/0, PUT /b 1/0/0", "",
 		},
+		"a stranger who gave up": {
+			Question{By: ByEndpoint}, Source{}, []audit.Event{{Status: 499, Code: "client_left", DurationMS: 2000}}, "GET /a 1/1/0", "",
+		},
 		"scanners with a status": {Question{By: ByEndpoint, Filter: audit.Query{Status: 4}}, Source{}, []audit.Event{{Status: 404}}, "GET /a 1/0/0", ""},
 		"a key in two projects": {
 			Question{By: ByKey}, Source{}, []audit.Event{{KeyID: "web", ProjectID: "p"}, {KeyID: "web", ProjectID: "q"}, {}},
@@ -110,6 +113,9 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 		"files with a success only before the span": {
 			Question{By: ByStatus, Filter: audit.Query{Since: start}}, Source{IsFiles: true}, []audit.Event{{Time: start.Add(-time.Hour)}, {Status: 500}},
 			"500 1/1/0", "only outside this span",
+		},
+		"files that end before the span": {
+			Question{By: ByStatus, Filter: audit.Query{Since: start.Add(time.Hour)}}, Source{IsFiles: true}, []audit.Event{{}}, "", "",
 		},
 		"0.9.0 by upstream": {Question{By: ByUpstream}, Source{}, []audit.Event{{Upstream: "a,b"}}, "(none) 1/0/0", ""},
 		"0.9.0 with a plan": {
@@ -160,6 +166,22 @@ func TestReport_TimesLeaveOutRefusalsAndBodies(t *testing.T) {
 	}
 	if want := "3 requests from 04:51:00 to 04:52:00 UTC, 3 a minute. Times end at the response's headers."; r.Heading(start) != want {
 		t.Errorf("got the heading %q, want %q", r.Heading(start), want)
+	}
+}
+
+func TestReport_TotalIsOfAllRequests(t *testing.T) {
+	quick := slices.Repeat([]audit.Event{{Route: "/a", DurationMS: 1}}, 38)
+	r := build(Question{By: ByRoute}, Source{}, append(quick,
+		audit.Event{Route: "/b", RequestID: "a", DurationMS: 90, QueueMS: 50},
+		audit.Event{Route: "/b", RequestID: "b", DurationMS: 90},
+		audit.Event{Route: "/b", Code: eventcode.Incomplete},
+	)...)
+
+	// Only one request in 40 has waited. The higher id decides between the two slowest, whichever came first.
+	total := r.Table(OrderRequests, 2).Total
+	got := fmt.Sprintf("peak %d, broke off %d, queue %s, slowest %s", total.Peak, total.BrokeOff, total.QueueP95, total.SlowestID)
+	if want := "peak 40, broke off 1, queue 0 ms, slowest b"; got != want {
+		t.Errorf("the total has %q, want %q", got, want)
 	}
 }
 

@@ -42,6 +42,10 @@ func TestTrial(t *testing.T) {
 			events: append(times(3, with(service, func(e *audit.Event) { e.DurationMS = 60_000 })),
 				times(4, with(service, func(e *audit.Event) { e.Time = start.Add(time.Minute) }))...),
 		},
+		"a minute exactly at the limit": {
+			limit: project, want: "p 5/3/1/1",
+			events: append(times(2, service), times(3, with(service, func(e *audit.Event) { e.Time = start.Add(time.Minute) }))...),
+		},
 		"only a 429 counts": {limit: project, events: append(times(3, refused(429)), refused(403), refused(402)), want: "p 3/3/1/1"},
 		"two issuers":       {limit: caller, events: append(times(2, user), times(2, with(user, func(e *audit.Event) { e.Issuer = "b" }))...)},
 		"two gateways": {
@@ -62,6 +66,10 @@ func TestTrial(t *testing.T) {
 		"a flood of 429s":          {limit: caller, events: []audit.Event{summary(700, 429, "p")}, want: "warning: 700 requests that got 429"},
 		"users that left":          {limit: caller, events: []audit.Event{summary(700, 499, "p")}, want: "error: the client left during 700"},
 		"a project's clients left": {limit: project, events: []audit.Event{summary(7, 499, "p")}, want: "p 7/7/5/1 warning: up to 10 s late"},
+		"successes only before the span": {
+			limit: project, filter: audit.Query{Since: start}, source: Source{IsFiles: true},
+			events: []audit.Event{{Time: start.Add(-time.Hour)}, refused(429)}, want: "warning: only outside this span",
+		},
 		"0.9.0 and a plan": {
 			limit: project, filter: audit.Query{Plan: "free"}, events: []audit.Event{{ProjectID: "p", Upstream: "a"}}, want: "error: plan is unknown",
 		},
