@@ -8,6 +8,9 @@ import { stoppedAtProxy } from './proxy.js'
 /** A response that doesn't come from a gateway. */
 export class InvalidResponse extends Error {}
 
+/** A request has had no response in time. */
+export class Timeout extends Error {}
+
 // mismatch matches Node's codes for a client and a server that don't trust each other, or speak
 // different protocols.
 const mismatch = /CERT|UNABLE_TO_VERIFY|INVALID_(CA|PURPOSE)|UNKNOWN_CA|HANDSHAKE_FAILURE|VERSION|^EPROTO$|^HPE_INVALID_CONSTANT$/

@@ -1,6 +1,6 @@
 import { afterIdle, onAbort } from './clock.js'
 import { LockHeldError, ResponseError } from './errors.js'
-import { InvalidResponse } from './failures.js'
+import { InvalidResponse, Timeout } from './failures.js'
 import { fetchHTTP1, throughHTTP1 } from './http1.js'
 import { tunnelError, withoutPassword } from './proxy.js'
 import { sendOrRepeat } from './repeat.js'
@@ -31,7 +31,7 @@ export class Gateway {
     const controller = new AbortController()
     const ignore = onAbort(signal, () => controller.abort(signal.reason))
     const stopTimer = afterIdle(timeout, () => {
-      controller.abort(new Error(`no response${this.#through()} within ${Math.round(timeout / 100) / 10} s`))
+      controller.abort(new Timeout(`no response${this.#through()} within ${Math.round(timeout / 100) / 10} s`))
     })
     try {
       return await sendOrRepeat(request, async (onStale) => this.#content(request, await this.#exchange({ ...request, timeout }, controller.signal, onStale)))

@@ -2,7 +2,7 @@ import { once } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
 
-import { attemptTimeout } from './addresses.js'
+import { attemptTimeout, lookup, noteSilentAddresses } from './addresses.js'
 import { throughProxy } from './proxy.js'
 
 // agents has an agent of our own for each global one.
@@ -19,6 +19,7 @@ export async function fetchHTTP1(url, { method, headers, body, signal }, timeout
   const agent = agentFor(protocol)
   const sent = protocol.request(url, { method, headers, signal, agent, autoSelectFamilyAttemptTimeout: attemptTimeout(timeout) })
   sent.on('error', () => {}) // A connection that breaks during the response would end the process.
+  noteSilentAddresses(sent, signal)
 
   const noteClosed = () => {
     if (!sent.reusedSocket || signal?.aborted) return
@@ -52,7 +53,7 @@ function protocolOf(url) {
 function agentFor({ Agent, globalAgent }) {
   if (globalAgent.constructor !== Agent) return globalAgent // it has its own way to connect, as through a proxy
   if (!agents.has(globalAgent)) {
-    agents.set(globalAgent, new Agent({ ...globalAgent.options, keepAlive: true, maxSockets: Infinity, maxTotalSockets: Infinity }))
+    agents.set(globalAgent, new Agent({ lookup, ...globalAgent.options, keepAlive: true, maxSockets: Infinity, maxTotalSockets: Infinity }))
   }
   const agent = agents.get(globalAgent)
   Object.assign(agent.options, globalAgent.options) // a program may set its certificates at any time

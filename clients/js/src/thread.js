@@ -6,13 +6,22 @@
 
 import { Worker } from 'node:worker_threads'
 
-import { attemptTimeout } from './addresses.js'
+import { attemptTimeout, silent } from './addresses.js'
 
 // The program is text because bundlers would leave a file behind. The main thread reports failures
-// of its own attempts, so this one doesn't.
+// of its own attempts, so this one doesn't. fetch has no options for addresses, so the program changes the
+// defaults, which apply only to its own thread.
 const program = `
-  require('node:worker_threads').parentPort.on('message', ({ url, init, timeout, perAddress, result }) => {
-    require('node:net').setDefaultAutoSelectFamilyAttemptTimeout(perAddress) // for this thread only
+  const dns = require('node:dns')
+  const { lookup } = dns
+
+  require('node:worker_threads').parentPort.on('message', ({ url, init, timeout, perAddress, silent, result }) => {
+    require('node:net').setDefaultAutoSelectFamilyAttemptTimeout(perAddress)
+    dns.lookup = (host, options, callback) => {
+      if (!options?.all) return lookup(host, options, callback)
+      lookup(host, options, (error, found) => callback(error, found?.toSorted((a, b) => silent.indexOf(a.address) - silent.indexOf(b.address))))
+    }
+
     fetch(url, { ...init, signal: AbortSignal.timeout(Math.ceil(timeout)) })
       .then((response) => response.json().then((lease) => response.ok && Atomics.store(result, 0, BigInt(lease.fencing_token))))
       .catch(() => {})
@@ -33,7 +42,7 @@ export function renewInThread(url, init, timeout) {
   try {
     thread ??= new Worker(program, { eval: true, execArgv: [] }).on('error', () => { thread = undefined })
     thread.unref()
-    thread.postMessage({ url, init, timeout, perAddress: attemptTimeout(timeout), result })
+    thread.postMessage({ url, init, timeout, perAddress: attemptTimeout(timeout), silent, result })
   } catch {
     // Node's permission model can forbid threads.
   }

@@ -2,44 +2,84 @@ import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
-import { test } from 'node:test'
+import { beforeEach, test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import { fileURLToPath } from 'node:url'
+import { promisify } from 'node:util'
 
+import { lookup, silent } from '../src/addresses.js'
+import { Timeout } from '../src/failures.js'
 import { Gateway } from '../src/gateway.js'
+import { fetchHTTP1 } from '../src/http1.js'
 import './distant-name.cjs'
 
 // The renewing thread needs the name too.
 process.env.NODE_OPTIONS = `--require ${JSON.stringify(fileURLToPath(new URL('distant-name.cjs', import.meta.url)))}`
 http.globalAgent = new http.Agent() // without a proxy from the environment
+net.setDefaultAutoSelectFamilyAttemptTimeout(250) // later versions of Node have a longer default
 
 const renewal = { method: 'PATCH', path: '/locks/job/lease', timeout: 10_000 }
 
-async function distantGateway(t) {
-  const server = http.createServer((request, response) => response.setHeader('Connection', 'close').end('{"fencing_token":7}'))
+// short is a timeout that leaves each address less than the 300 ms that the distant one needs.
+const short = 750
+
+beforeEach(() => { silent.length = 0 })
+
+// listen returns the URL of a distant gateway.
+async function listen(t, handler = (request, response) => response.setHeader('Connection', 'close').end('{"fencing_token":7}')) {
+  const server = http.createServer(handler)
   await once(server.listen(0, '127.0.0.1'), 'listening')
   t.after(() => server.close().closeAllConnections())
-  return new Gateway({ url: `http://gateway.localhost:${server.address().port}`, key: 'sk-key' })
+  return `http://gateway.localhost:${server.address().port}`
 }
 
-// On a busy machine, the 300 ms can become more than a second. So these tests repeat their request.
-
-test('addresses: a request waits for a distant one', async (t) => {
-  const gateway = await distantGateway(t)
-  let result
-  for (let i = 0; i < 20 && !result?.fencing_token; i++) result = await gateway.send(renewal).catch((error) => error)
-  assert.deepEqual(result, { fencing_token: 7 })
-})
-
-test('addresses: the renewing thread waits for a distant one', async (t) => {
-  const gateway = await distantGateway(t)
+// On a busy machine, the 300 ms can become more than a second. So this repeats the renewal.
+async function assertRenewedInThread(url, timeout) {
+  const gateway = new Gateway({ url, key: 'sk-key' })
   const tokens = []
   const isRenewed = () => tokens.some((token) => token() === 7)
   while (tokens.length < 120 && !isRenewed()) {
-    tokens.push(gateway.renewInThread(renewal))
+    tokens.push(gateway.renewInThread({ ...renewal, timeout }))
     await setTimeout(500)
   }
   assert(isRenewed(), `none of ${tokens.length} renewals has succeeded`)
+}
+
+async function order() {
+  const found = await promisify(lookup)('gateway.localhost', { all: true })
+  return found.map(({ address }) => address)
+}
+
+test('addresses: the renewing thread waits for a distant one', async (t) => {
+  await assertRenewedInThread(await listen(t), renewal.timeout)
+})
+
+// Node doesn't limit the time for the last address. So with a short timeout, the distant one works only in that place.
+test('addresses: one that was too slow goes last, also in the renewing thread', async (t) => {
+  const url = await listen(t)
+  await assert.rejects(fetchHTTP1(url, {}, short), { code: 'ETIMEDOUT' })
+
+  await assertRenewedInThread(url, short)
+  assert.equal((await fetchHTTP1(url, {}, short)).status, 200)
+})
+
+for (const [why, reason, want] of [['times out', new Timeout(), ['::1', '127.0.0.1']], ['is canceled', new Error(), ['127.0.0.1', '::1']]]) {
+  test(`addresses: after a request to 127.0.0.1 ${why}, ${want[0]} is first`, async (t) => {
+    const request = new AbortController()
+    const url = await listen(t, () => {
+      silent.splice(0, Infinity, '127.0.0.1', '::1') // as if ::1 had been silent more recently
+      request.abort(reason)
+    })
+    silent.push('127.0.0.1') // to reach it in spite of the short timeout
+
+    await assert.rejects(fetchHTTP1(url, { signal: request.signal }, short), { name: 'AbortError' })
+    assert.deepEqual(await order(), want)
+  })
+}
+
+test("addresses: a request's own timeout counts as one", async () => {
+  const fetch = (url, { signal }) => setTimeout(60_000, undefined, { signal })
+  await assert.rejects(new Gateway({ url: 'http://gateway.localhost', key: 'sk-key', fetch }).send({ ...renewal, timeout: 1 }), Timeout)
 })
 
 for (const [timeout, ofProgram, want] of [[450, 250, 250], [2000, 250, 666], [40_000, 250, 1000], [40_000, 3000, 3000]]) {
