@@ -165,8 +165,8 @@ var (
 	KeysUnread = define(Kind{
 		Code:      "keys_unreadable",
 		Title:     "the keys of %s can't be read",
-		Meanwhile: "Tokens work if the gateway has fetched their key before. Others get 503.",
-		Advice:    "Check the provider, and the URL of its key set.",
+		Meanwhile: "Tokens work if the gateway still has their key. Others get 503, or 401 if the key set has become empty.",
+		Advice:    "Check the provider, and its key set. The gateway can't start again while a jwks_file has no usable key.",
 		Help:      otherNotices,
 		Link:      "/routes",
 	})
