@@ -1,6 +1,6 @@
 // @ts-check
 
-// Node tries the IP addresses of a host one after another, and has forgotten a silent one by the next connection.
+// Node tries a host's IP addresses one after another, and doesn't remember which ones were silent.
 
 import dns from 'node:dns'
 import net from 'node:net'
@@ -11,7 +11,7 @@ import { Timeout } from './failures.js'
 const maxSilent = 64
 
 /**
- * The addresses that haven't responded in time, in the order in which that happened.
+ * The addresses that have timed out, with the most recent one last.
  * @type {string[]}
  */
 export const silent = []
@@ -27,7 +27,8 @@ export function attemptTimeout(timeout) {
 }
 
 /**
- * Looks a host up, and puts its silent addresses last. So only one connection waits for a dead address, and not each renewal.
+ * Looks up a host, and puts its silent addresses last, so that only the first connection waits for a dead address.
+ * The program in thread.js has to sort them the same way.
  * @type {net.LookupFunction}
  */
 export function lookup(host, options, callback) {
@@ -38,20 +39,22 @@ export function lookup(host, options, callback) {
 }
 
 /**
- * Notes the addresses that don't accept a request's connection in time. It also notes the last one if the request times
- * out, or a frozen gateway would stay ahead of an address that works again.
+ * Notes the addresses that don't accept a request's connection in time. If the request itself times out, it also notes the
+ * address in use. Otherwise a frozen gateway, which still accepts connections, would always be tried first.
  * @param {import('node:http').ClientRequest} request
  * @param {AbortSignal} [signal] ends the request
  */
 export function noteSilentAddresses(request, signal) {
   request.once('socket', (socket) => {
-    let last = socket.remoteAddress
+    let inUse = socket.remoteAddress
     if (socket.connecting) {
-      socket.on('connectionAttempt', (address) => { last = address })
+      socket.on('connectionAttempt', (address) => { inUse = address })
       socket.on('connectionAttemptTimeout', noteSilent)
     }
 
-    request.once('error', () => last && signal?.reason instanceof Timeout && noteSilent(last))
+    request.once('error', () => {
+      if (inUse && signal?.reason instanceof Timeout) noteSilent(inUse)
+    })
   })
 }
 

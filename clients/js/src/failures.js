@@ -8,7 +8,7 @@ import { stoppedAtProxy } from './proxy.js'
 /** A response that doesn't come from a gateway. */
 export class InvalidResponse extends Error {}
 
-/** A request has had no response in time. */
+/** A request got no response within its timeout. */
 export class Timeout extends Error {}
 
 // mismatch matches Node's codes for a client and a server that don't trust each other, or speak

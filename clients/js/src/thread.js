@@ -14,13 +14,16 @@ import { attemptTimeout, silent } from './addresses.js'
 const program = `
   const dns = require('node:dns')
   const { lookup } = dns
+  let silentNow = []
+
+  dns.lookup = (host, options, callback) => {
+    if (!options?.all) return lookup(host, options, callback)
+    lookup(host, options, (error, found) => callback(error, found?.toSorted((a, b) => silentNow.indexOf(a.address) - silentNow.indexOf(b.address))))
+  }
 
   require('node:worker_threads').parentPort.on('message', ({ url, init, timeout, perAddress, silent, result }) => {
     require('node:net').setDefaultAutoSelectFamilyAttemptTimeout(perAddress)
-    dns.lookup = (host, options, callback) => {
-      if (!options?.all) return lookup(host, options, callback)
-      lookup(host, options, (error, found) => callback(error, found?.toSorted((a, b) => silent.indexOf(a.address) - silent.indexOf(b.address))))
-    }
+    silentNow = silent
 
     fetch(url, { ...init, signal: AbortSignal.timeout(Math.ceil(timeout)) })
       .then((response) => response.json().then((lease) => response.ok && Atomics.store(result, 0, BigInt(lease.fencing_token))))

@@ -50,11 +50,21 @@ async function order() {
   return found.map(({ address }) => address)
 }
 
+test('addresses: a request waits for a distant one', async (t) => {
+  const gateway = new Gateway({ url: await listen(t), key: 'sk-key' })
+  let result
+  for (let i = 0; i < 20 && !result?.fencing_token; i++) {
+    silent.length = 0 // or a retry, which a busy machine may need, would try the address last and without a time limit
+    result = await gateway.send(renewal).catch((error) => error)
+  }
+  assert.deepEqual(result, { fencing_token: 7 })
+})
+
 test('addresses: the renewing thread waits for a distant one', async (t) => {
   await assertRenewedInThread(await listen(t), renewal.timeout)
 })
 
-// Node doesn't limit the time for the last address. So with a short timeout, the distant one works only in that place.
+// Node sets no time limit for the last address. So with a short timeout, the distant one works only if it's tried last.
 test('addresses: one that was too slow goes last, also in the renewing thread', async (t) => {
   const url = await listen(t)
   await assert.rejects(fetchHTTP1(url, {}, short), { code: 'ETIMEDOUT' })
@@ -77,7 +87,7 @@ for (const [why, reason, want] of [['times out', new Timeout(), ['::1', '127.0.0
   })
 }
 
-test("addresses: a request's own timeout counts as one", async () => {
+test('addresses: a request that times out fails with a Timeout', async () => {
   const fetch = (url, { signal }) => setTimeout(60_000, undefined, { signal })
   await assert.rejects(new Gateway({ url: 'http://gateway.localhost', key: 'sk-key', fetch }).send({ ...renewal, timeout: 1 }), Timeout)
 })
