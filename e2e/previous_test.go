@@ -13,7 +13,7 @@ import (
 )
 
 // previousRelease is the commit whose gateways may share a store with this one.
-const previousRelease = "2ec8a79e"
+const previousRelease = "789f0bcd"
 
 // startPrevious is start for a gateway of the previous release.
 func startPrevious(t testing.TB, given settings) *gateway {
