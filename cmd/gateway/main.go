@@ -2,74 +2,16 @@
 package main
 
 import (
-	"context"
-	"errors"
-	"flag"
-	"fmt"
-	"io"
-	"os"
-	"os/signal"
-	"syscall"
-	"time"
+	"cmp"
 
-	"github.com/caarlos0/env/v10"
-
-	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/internal/records/logqueue"
+	"github.com/project-locks/gateway/cmd/gateway/command"
+	"github.com/project-locks/gateway/internal/setup/build"
 )
 
-// process is a command's environment and standard streams.
-type process struct {
-	environ map[string]string
-	stdin   io.Reader
-	stdout  io.Writer
-	stderr  io.Writer
-	help    func(*flag.FlagSet) // if set, -h calls it with the command's flags instead of printing them
-}
+// version is set by the linker; see the Makefile.
+var version string
 
-func main() { os.Exit(execute()) }
-
-// execute runs the command and returns its exit code. It's separate from main because os.Exit skips deferred calls.
-func execute() int {
-	signals := []os.Signal{syscall.SIGTERM}
-	if !signal.Ignored(os.Interrupt) { // a shell script's background jobs start with SIGINT ignored; keep it so
-		signals = append(signals, os.Interrupt)
-	}
-	ctx, stop := signal.NotifyContext(context.Background(), signals...)
-	defer stop()
-
-	// Lines for stderr go through a queue, so that a stuck stderr can't block the gateway.
-	stderr := logqueue.New("service log", os.Stderr, nil)
-	defer closeLog(stderr)
-
-	p := process{environ: env.ToMap(os.Environ()), stdin: os.Stdin, stdout: os.Stdout, stderr: stderr}
-	err := p.command(ctx, os.Args[1:])
-
-	if code, ok := errors.AsType[cli.ExitCode](err); ok {
-		return int(code)
-	}
-	if err == nil || errors.Is(err, flag.ErrHelp) {
-		return 0
-	}
-	fmt.Fprintf(stderr, "gateway: %v\n", err)
-	return 1
-}
-
-// endOnSignals lets Ctrl-C end the program at once. Otherwise it would have no effect while the program reads
-// from a terminal.
-func endOnSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }
-
-// unqueueStderr makes writes to stderr synchronous, so that its lines stay in order with those of stdout. It's for
-// commands that can afford to block. Call it before the first line is written.
-func (p process) unqueueStderr() {
-	if queue, ok := p.stderr.(*logqueue.Queue); ok {
-		closeLog(queue) // a closed queue writes each line at once
-	}
-}
-
-// closeLog writes the queued lines to stderr. It gives up after a second if stderr is stuck.
-func closeLog(stderr *logqueue.Queue) {
-	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
-	defer cancel()
-	_ = stderr.Close(ctx) // an error about stderr can't be reported anywhere
+func main() {
+	build.Version = cmp.Or(version, build.Version)
+	command.Main(command.Program{})
 }

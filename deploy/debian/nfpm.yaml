@@ -29,7 +29,7 @@ contents:
   - {src: deploy/systemd/gateway.env, dst: /etc/gateway/gateway.env, type: config, file_info: {mode: 0600}}
   - {src: deploy/systemd/policy.yaml, dst: /etc/gateway/policy.yaml, type: config, file_info: {mode: 0644}}
   - {src: configs/policy.example.yaml, dst: /usr/share/doc/gateway/examples/policy.yaml, file_info: {mode: 0644}}
-  - {src: cmd/gateway/policy.schema.json, dst: /usr/share/doc/gateway/examples/policy.schema.json, file_info: {mode: 0644}}
+  - {src: cmd/gateway/command/policy.schema.json, dst: /usr/share/doc/gateway/examples/policy.schema.json, file_info: {mode: 0644}}
   - {src: deploy/debian/logrotate.conf, dst: /usr/share/doc/gateway/examples/logrotate.conf, file_info: {mode: 0644}}
   - {src: deploy/prometheus/alerts.yaml, dst: /usr/share/doc/gateway/examples/alerts.yaml, file_info: {mode: 0644}}
   - {src: deploy/grafana/dashboard.json, dst: /usr/share/doc/gateway/examples/dashboard.json, file_info: {mode: 0644}}

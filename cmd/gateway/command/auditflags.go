@@ -1,0 +1,98 @@
+package command
+
+import (
+	"errors"
+	"flag"
+	"fmt"
+	"math"
+	"net/url"
+	"os"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+)
+
+// auditFlags is the command line of gateway audit.
+type auditFlags struct {
+	question           auditlog.Question
+	admin              *adminFlags
+	files              []string // empty for the history
+	all, asJSON, asCSV bool
+}
+
+// parseAudit parses and checks the command line of gateway audit.
+func (p process) parseAudit(args []string) (auditFlags, error) {
+	f := auditFlags{question: auditlog.Question{Filters: url.Values{}}}
+	flags := p.flags("audit")
+	addFilterFlags(flags, f.question.Filters, auditlog.Filters)
+	addFileFlag(flags, &f.files)
+
+	f.admin = addAdminFlags(flags)
+	flags.IntVar(&f.question.Limit, "limit", 10_000, "print at most this `number` of events, the latest ones")
+	flags.BoolVar(&f.all, "all", false, "print all events that match")
+	flags.BoolVar(&f.asJSON, "json", false, "print JSON, one event per line")
+	flags.BoolVar(&f.asCSV, "csv", false, "print CSV")
+
+	arguments, err := cli.ParseArguments(flags, args, cli.AnyMore)
+	if err != nil {
+		return f, err
+	}
+	if err := f.readArguments(arguments); err != nil {
+		fmt.Fprintf(p.stderr, "%s: %s\n", flags.Name(), plain(err.Error()))
+		return f, cli.ErrUsage
+	}
+
+	if err := f.check(flags); err != nil {
+		fmt.Fprintf(flags.Output(), "%s: %v\n", flags.Name(), err)
+		flags.Usage()
+		return f, cli.ErrUsage
+	}
+
+	if f.all {
+		f.question.Limit = math.MaxInt
+	}
+	return f, nil
+}
+
+// readArguments takes the request id, and the files around it. A shell turns --file audit.jsonl* into one flag and several
+// arguments, so the id is the first argument that isn't a file.
+func (f *auditFlags) readArguments(arguments []string) error {
+	for i, argument := range arguments {
+		switch {
+		case !isFile(argument):
+			f.question.Filters.Set("request_id", argument)
+			f.files = append(f.files, arguments[i+1:]...)
+			return nil
+		case len(f.files) == 0:
+			return fmt.Errorf("%s is a file, not a request id; put the id or --file before it", argument)
+		}
+		f.files = append(f.files, argument)
+	}
+	return nil
+}
+
+// isFile reports whether an argument names stdin, or a file that exists.
+func isFile(argument string) bool {
+	info, err := os.Stat(argument)
+	return argument == "-" || (err == nil && !info.IsDir())
+}
+
+func (f auditFlags) check(flags *flag.FlagSet) error {
+	hasLimit := isSet(flags, "limit")
+
+	switch {
+	case len(f.question.Filters) == 0:
+		return errors.New("give a request id, or a filter such as --project or --since")
+	case f.question.Limit < 1:
+		return errors.New("--limit must be at least 1")
+	case f.all && hasLimit:
+		return errors.New("use either --all or --limit")
+	case f.asJSON && f.asCSV:
+		return errors.New("use either --json or --csv")
+	}
+	return f.questions()[0].Check()
+}
+
+func (f auditFlags) isForOneRequest() bool {
+	return f.question.Filters.Has("request_id") || f.question.Filters.Has("proxy_request_id")
+}

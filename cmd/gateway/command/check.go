@@ -1,0 +1,178 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"io"
+	"iter"
+	"log/slog"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/otlp"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/locks/storeerr"
+	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/setup/build"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
+	"github.com/project-locks/gateway/internal/setup/open"
+)
+
+// check is gateway check. It loads the settings, and tries what they name: keys, certificate, tracing, audit log,
+// stores, registry and upstreams.
+func (p process) check(ctx context.Context, args []string) error {
+	flags := p.flags("check")
+	strict := strictFlag(flags)
+	if err := cli.Parse(flags, args); err != nil {
+		return err
+	}
+
+	settings, err := p.load(p.environ)
+	if err != nil {
+		return err
+	}
+
+	projects, registryState, registryErr := checkRegistry(ctx, settings)
+	settings.Policy = projects.policy
+
+	report, storeErr := checkStores(ctx, settings)
+	rateLimitWarnings, rateLimitErr := checkRateLimitStore(ctx, settings)
+	warnings := slices.Concat(ineffective.All(settings), projects.findings(), report.warnings, rateLimitWarnings)
+	p.warn(warnings)
+	err = errors.Join(
+		open.CheckKeys(ctx, settings), checkCertificate(settings), checkTracing(ctx), checkAudit(settings),
+		storeErr, rateLimitErr, registryErr, checkUpstream(ctx, settings),
+	)
+	if err != nil {
+		return err
+	}
+
+	fmt.Fprintf(p.stdout, "configuration, policy and keys are valid; store %s %s\n", settings.Store, report.state())
+	for _, line := range report.lines {
+		fmt.Fprintln(p.stdout, "  -", line)
+	}
+	if settings.RateLimitStore.IsSet() {
+		fmt.Fprintf(p.stdout, "rate limit store %s counts requests\n", settings.RateLimitStore)
+	}
+	if settings.Registry.Scheme != "" {
+		fmt.Fprintf(p.stdout, "registry %s %s\n", settings.Registry, registryState)
+	}
+	for _, u := range upstreams(settings) {
+		fmt.Fprintf(p.stdout, "upstream %s accepts connections\n", u)
+	}
+
+	routes := slices.Clone(routing.New(settings, settings.Policy).Routes())
+	if forwarded := slices.DeleteFunc(routes, func(r *routing.Route) bool { return !r.HasUpstream() }); len(forwarded) > 0 {
+		printOpenPaths(p.stdout, forwarded)
+	}
+	printFilters(p.stdout, settings.Policy)
+
+	return checkStrict(*strict, warnings)
+}
+
+// checkRegistry opens the registry as a gateway would, and reads it. state is the verdict if there is no error.
+func checkRegistry(ctx context.Context, settings configs.Settings) (projects known, state string, err error) {
+	projects = readKnownWith(ctx, settings, func() (changes.Storage, error) { return openRegistryWriter(settings) })
+
+	switch {
+	case errors.Is(projects.unseen, storeerr.ErrInUse):
+		return projects, "was skipped, because another process is using it, so this check can't see its projects and their plans", nil
+	case projects.unseen != nil:
+		return projects, "", fmt.Errorf("GATEWAY_REGISTRY: %w", projects.unseen)
+	}
+	return projects, fmt.Sprintf("can be read; projects in it: %d", projects.registry.Status().Projects), nil
+}
+
+func checkCertificate(settings configs.Settings) error {
+	if settings.TLSCert == "" {
+		return nil
+	}
+
+	certificate, err := configs.OpenCertificateWith(settings.TLSCert, settings.TLSKey, slog.New(slog.DiscardHandler))
+	if err != nil {
+		return fmt.Errorf("GATEWAY_TLS_CERT: %w", err)
+	}
+	defer certificate.Close() //nolint:errcheck // only read
+
+	if err := open.CheckCertificate(certificate); err != nil {
+		return fmt.Errorf("%w, so clients refuse to connect; replace it, or correct this machine's clock", err)
+	}
+	return nil
+}
+
+func checkTracing(ctx context.Context) error {
+	tracing, err := otlp.Open(build.Version, build.Instance())
+	return errors.Join(err, tracing.Close(ctx))
+}
+
+func checkAudit(settings configs.Settings) error {
+	out, err := open.AuditLog(settings.AuditLog)
+	if err != nil {
+		return err
+	}
+	return out.Close()
+}
+
+// upstreams yields the upstreams that get requests, each once, together with the setting or route that names it.
+func upstreams(settings configs.Settings) iter.Seq2[string, upstream.URL] {
+	return func(yield func(string, upstream.URL) bool) {
+		seen := map[upstream.URL]bool{}
+		for _, route := range routing.New(settings, settings.Policy).Routes() {
+			if !route.Forwards() || seen[route.Target] {
+				continue
+			}
+			seen[route.Target] = true
+
+			place := "GATEWAY_UPSTREAM"
+			if route.Upstream != nil {
+				place = "GATEWAY_POLICY_FILE: route " + route.Prefix
+			}
+			if !yield(place, route.Target) {
+				return
+			}
+		}
+	}
+}
+
+func checkUpstream(ctx context.Context, settings configs.Settings) (all error) {
+	if err := open.CheckRoutes(settings, settings.Policy); err != nil {
+		all = fmt.Errorf("GATEWAY_POLICY_FILE: %w", err)
+	}
+
+	for place, u := range upstreams(settings) {
+		if err := upstream.Check(ctx, u); err != nil {
+			all = errors.Join(all, fmt.Errorf("%s: %s: %w%s", place, u, err, certificateAdvice(err)))
+		}
+	}
+	return all
+}
+
+// certificateAdvice returns what to add to the error of an upstream whose certificate isn't trusted, or "".
+func certificateAdvice(err error) string {
+	const page = "docs/upstreams.md#upstreams-with-tls"
+	if _, isUnknown := errors.AsType[x509.UnknownAuthorityError](err); isUnknown {
+		return "; name its authority in SSL_CERT_FILE, and see " + page
+	}
+	if _, isUntrusted := errors.AsType[*tls.CertificateVerificationError](err); isUntrusted {
+		return "; see " + page
+	}
+	return ""
+}
+
+// printOpenPaths lists the routes that need no credential. No project's limits apply to a request without one.
+func printOpenPaths(out io.Writer, routes []*routing.Route) {
+	var names []string
+	for _, r := range routes {
+		if !r.NeedsCredential() {
+			names = append(names, cmp.Or(r.Prefix, "all other paths"))
+		}
+	}
+	fmt.Fprintln(out, "no credential needed for:", cmp.Or(strings.Join(names, ", "), "no path"))
+}

@@ -1,0 +1,59 @@
+package command
+
+import (
+	"net/http/httptest"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/configs/certtest"
+)
+
+// checking returns a terminal with these settings, and with those that gateway check needs.
+func checking(t *testing.T, environ map[string]string) terminal {
+	environ["GATEWAY_JWT_SECRET"] = "b1946ac92492d2347c6235b4d2611184"
+	environ["GATEWAY_STORE"] = "bolt://" + filepath.Join(t.TempDir(), "locks.db")
+	return terminal{t: t, environ: environ}
+}
+
+func TestCheck_NeedsACertificateThatIsValidNow(t *testing.T) {
+	validForAYearUntil := func(end time.Time) terminal {
+		return checking(t, writeFiles(t, t.TempDir(), tlsFiles(certtest.New(t, end))))
+	}
+
+	validForAYearUntil(time.Now().Add(-time.Hour)).fails("check", "GATEWAY_TLS_CERT expired at")
+	validForAYearUntil(time.Now().AddDate(2, 0, 0)).fails("check", "GATEWAY_TLS_CERT isn't valid before")
+	validForAYearUntil(time.Now().Add(time.Hour)).succeeds("check --strict")
+}
+
+func TestCheck_WarnsIfLimitsCanBeSkippedByAccident(t *testing.T) {
+	api := httptest.NewServer(nil)
+	defer api.Close()
+
+	file := writePolicy(t, "default: {requests_per_minute: 5}")
+	s := checking(t, map[string]string{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": file})
+	s.fails("check --strict", "paths without a route: a client can avoid all limits")
+	s.with("GATEWAY_PROXY_AUTH", "optional").succeeds("check --strict")
+
+	// Keys are revoked through this command, in a shell that may lack the service's variables.
+	s.succeeds("policy check --strict " + file)
+}
+
+func TestCheck_ListsOpenPathsWithoutAWarning(t *testing.T) {
+	api := httptest.NewServer(nil)
+	defer api.Close()
+
+	for policy, want := range map[string]string{
+		"default: {locks_per_minute: 5}":                     "all other paths",
+		"routes: {/: {auth: required}, /hooks: {auth: off}}": "/hooks",
+		"routes: {/: {auth: required}}":                      "no path",
+	} {
+		s := checking(t, map[string]string{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writePolicy(t, policy)})
+		s.succeeds("check --strict", "no credential needed for: "+want)
+	}
+
+	if got := checking(t, map[string]string{}).succeeds("check"); strings.Contains(got, "no credential") {
+		t.Errorf("a gateway without an upstream printed %q, want no list of open paths", got)
+	}
+}

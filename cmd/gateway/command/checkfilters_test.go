@@ -1,0 +1,20 @@
+package command
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+func TestChecks_OnlyListFilters(t *testing.T) {
+	file := writePolicy(t, "routes: {/: {auth: required, filters: [team, helmet]}, /admin: {auth: required, filters: office}}")
+	const list = "gateway serve lacks: helmet, office, team"
+
+	wantTexts(t, printed(t, map[string]string{"GATEWAY_UPSTREAM": "http://api"}, "", "policy", "check", "--strict", file), list, "filters [team, helmet, office]")
+
+	environ := map[string]string{
+		"GATEWAY_JWT_SECRET": strings.Repeat("0123456789abcdef", 3), "GATEWAY_POLICY_FILE": file,
+		"GATEWAY_STORE": "bolt://" + filepath.Join(t.TempDir(), "locks.db"),
+	}
+	wantTexts(t, printed(t, environ, "", "check"), list)
+}

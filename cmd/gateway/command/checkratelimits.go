@@ -1,0 +1,83 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"math"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/edge/ratestore"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/ratelimit"
+	"github.com/project-locks/gateway/stores"
+)
+
+// checkRateLimitStore counts a request in GATEWAY_RATE_LIMIT_STORE, if that is set.
+func checkRateLimitStore(ctx context.Context, settings configs.Settings) (warnings []string, err error) {
+	if !settings.RateLimitStore.IsSet() {
+		return nil, nil
+	}
+
+	logged := storeLog{setting: ratestore.Setting}
+	s, err := stores.RateLimits(settings)(store.Options{Timeout: settings.StoreTimeout, Logger: slog.New(&logged)})
+	if err != nil {
+		return nil, err
+	}
+
+	skipsCallers, err := tryCounting(ctx, s, settings)
+	if err != nil {
+		err = fmt.Errorf("%s: %s: %w", ratestore.Setting, settings.RateLimitStore, err)
+	}
+
+	warnings = logged.warnings()
+	if skipsCallers && settings.Policy.Sets(limitname.CallerPerDay) {
+		warnings = append(warnings, ratestore.Setting+": this Redis uses over 85 % of its maxmemory, so "+limitname.CallerPerDay+
+			" doesn't apply to new callers; raise maxmemory, or use a Redis that isn't kept full as a cache")
+	}
+	return warnings, errors.Join(err, s.Close())
+}
+
+// tryCounting counts a request of a new caller at each primary. skipsCallers is true if one of them has left the caller
+// out of its day, as it does when it's short of memory.
+func tryCounting(ctx context.Context, s store.Store, settings configs.Settings) (skipsCallers bool, err error) {
+	ctx, cancel := context.WithTimeout(ctx, max(settings.StoreTimeout, inspectTimeout))
+	defer cancel()
+	if err := s.Ping(ctx); err != nil {
+		return false, err
+	}
+
+	for _, project := range probeOfEachPart(s) {
+		charge := ratelimit.Charge{
+			Project: project, Counter: ratelimit.Requests, Limit: math.MaxInt32,
+			Caller: uuid.New(), CallerLimit: math.MaxInt32, CallerDayLimit: math.MaxInt32,
+		}
+		d, err := s.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp})
+		if err != nil {
+			return false, err
+		}
+		skipsCallers = skipsCallers || d.Quota.CallerDayUsed == 0
+	}
+	return skipsCallers, nil
+}
+
+// probeOfEachPart returns a project for each part of a store that a sample finds. All are reserved for probes.
+func probeOfEachPart(s store.Store) map[store.Store]uuid.UUID {
+	split, isSplit := s.(store.Split)
+	if !isSplit {
+		return map[store.Store]uuid.UUID{s: uuid.Nil}
+	}
+
+	found := map[store.Store]uuid.UUID{}
+	for last := range byte(math.MaxUint8) {
+		project := uuid.Max
+		project[len(project)-1] = last
+		found[split.Part(project)] = project
+	}
+	return found
+}

@@ -1,0 +1,75 @@
+package command
+
+import (
+	"fmt"
+	"net"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strconv"
+	"testing"
+
+	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// checkingRateLimits returns a terminal for a gateway that forwards requests, and counts them at url.
+func checkingRateLimits(t *testing.T, url, policy string) terminal {
+	api := httptest.NewServer(nil)
+	t.Cleanup(api.Close)
+	return checking(t, map[string]string{
+		"GATEWAY_RATE_LIMIT_STORE": url, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writePolicy(t, policy), "GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_PROXY_AUTH": "required",
+	})
+}
+
+func TestCheck_CountsInTheRateLimitStore(t *testing.T) {
+	redis := redistest.Start(t, "--appendonly", "no", "--maxmemory-policy", "allkeys-lru",
+		"--user", "counter", "on", ">right", "~*", "+@all", "--user", "reader", "on", ">right", "~*", "+@all", "-hset")
+	as := func(user string) terminal { return checkingRateLimits(t, "redis://"+user+"@"+redis.Addr, "{}") }
+	named := "GATEWAY_RATE_LIMIT_STORE: " + redis.URL() + ": "
+
+	as("counter:right").succeeds("check --strict", "rate limit store "+redis.URL()+" counts requests")
+	as("counter:wrong").fails("check", named, "WRONGPASS")
+	as("reader:right").fails("check", named, "can't run this command")
+	checkingRateLimits(t, redis.URL()+"?pool_size=1", "{}").fails("check --strict", "GATEWAY_RATE_LIMIT_STORE: some options")
+}
+
+func TestCheck_WarnsIfTheRateLimitStoreSkipsCallers(t *testing.T) {
+	redis := redistest.Start(t, "--appendonly", "no")
+	withDay := checkingRateLimits(t, redis.URL(), "default: {caller_requests_per_day: 5}")
+	withDay.succeeds("check --strict")
+
+	// Use about 90 % of the memory.
+	client := redis.Client(t)
+	client.SetRange(t.Context(), "ballast", 20<<20, "x")
+	used, _ := strconv.Atoi(client.InfoMap(t.Context(), "memory").Item("Memory", "used_memory"))
+	if err := client.ConfigSet(t.Context(), "maxmemory", fmt.Sprint(used*10/9)).Err(); err != nil {
+		t.Fatal(err)
+	}
+
+	withDay.fails("check --strict", "GATEWAY_RATE_LIMIT_STORE: this Redis uses over 85 %")
+	checkingRateLimits(t, redis.URL(), "default: {caller_requests_per_minute: 5}").succeeds("check --strict")
+}
+
+func TestCheck_UsesTheTLSSettingsForTheRateLimitStore(t *testing.T) {
+	pair := certtest.Valid(t)
+	file := filepath.Join(t.TempDir(), "pair.pem")
+	if err := os.WriteFile(file, []byte(pair.Cert+pair.Key), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	addr := redistest.FreeAddr(t)
+	_, port, _ := net.SplitHostPort(addr)
+	plain := redistest.Start(t, "--tls-port", port, "--tls-cert-file", file, "--tls-key-file", file, "--tls-ca-cert-file", file)
+
+	s := checkingRateLimits(t, "rediss://"+addr, "{}")
+	s.fails("check", "GATEWAY_RATE_LIMIT_STORE", "set GATEWAY_REDIS_TLS_CA")
+
+	s = s.with("GATEWAY_REDIS_TLS_CA", file).with("GATEWAY_REDIS_TLS_CERT", file).with("GATEWAY_REDIS_TLS_KEY", file)
+	s.succeeds("check --strict")
+	s.with("GATEWAY_STORE", plain.URL()).succeeds("check")
+	s.with("GATEWAY_REDIS_MIN_REPLICAS", "1").fails("check --strict", "GATEWAY_REDIS_MIN_REPLICAS: has no effect")
+	s.with("GATEWAY_RATE_LIMIT_STORE", plain.URL()).fails("check --strict", "GATEWAY_REDIS_TLS_CA: has no effect")
+	s.with("GATEWAY_UPSTREAM", "").fails("check --strict", "GATEWAY_RATE_LIMIT_STORE: has no effect")
+}

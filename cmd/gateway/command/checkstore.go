@@ -1,0 +1,158 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/locks/storeerr"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/stores"
+)
+
+// inspectTimeout limits each of the checks that go beyond a ping. It's generous, because they may open new connections.
+const inspectTimeout = 10 * time.Second
+
+// storeReport is what gateway check has found out about the store and the audit history.
+type storeReport struct {
+	lines    []string
+	warnings []string
+	skipped  bool // the store wasn't checked, because another process (usually the gateway) has its file open
+}
+
+// checkStores tests the store by taking a lock, and the audit history by writing to it. The report says which failures
+// leases survive, and what the history keeps.
+func checkStores(ctx context.Context, settings configs.Settings) (storeReport, error) {
+	var r storeReport
+	_, keeper := stores.FromSettings(settings)
+	var logged storeLog
+	s, err := openStoreWith(settings, slog.New(&logged))
+	switch {
+	case errors.Is(err, storeerr.ErrInUse):
+		r.skipped = true
+		err = nil
+	case err == nil:
+		err = r.checkLocks(ctx, settings, s)
+	}
+
+	switch {
+	case keeper != nil: // the history has a server of its own
+		err = errors.Join(err, r.checkHistory(ctx, settings, keeper))
+	case settings.AuditHistory.Memory:
+		r.lines = append(r.lines, "the audit history has only each gateway's latest events, until it stops")
+	case err == nil && !r.skipped: // the history is in the store of the locks
+		keeper, _ = store.As[audit.Keeper](s) // all our stores are Keepers
+		if failed := r.checkHistory(ctx, settings, keeper); failed != nil {
+			r.warnings = append(r.warnings, failed.Error()+"; locks work without the history")
+		}
+	}
+
+	isShared := settings.Store.Path == "" // no other gateway can have a local store open
+	if usageIsElsewhere := keeper != nil || settings.AuditHistory.Memory; err == nil && isShared && usageIsElsewhere {
+		r.checkSplitUsage(ctx, s, keeper)
+	}
+
+	if s != nil {
+		err = errors.Join(err, s.Close())
+	}
+	r.warnings = append(logged.warnings(), r.warnings...)
+	return r, err
+}
+
+// state returns the verdict about a store whose check had no error.
+func (r *storeReport) state() string {
+	if r.skipped {
+		return "was skipped, because another process is using it"
+	}
+	return "is ready"
+}
+
+// checkLocks pings the store, and adds what it says about its durability to the report.
+func (r *storeReport) checkLocks(ctx context.Context, settings configs.Settings, s store.Store) error {
+	lines, err := pingAndDescribe(ctx, s, settings.StoreTimeout)
+	if err != nil {
+		return fmt.Errorf("GATEWAY_STORE: %s: %w", settings.Store, err)
+	}
+
+	for _, line := range lines {
+		if warning, ok := strings.CutPrefix(line, "warning: "); ok {
+			r.warnings = append(r.warnings, "GATEWAY_STORE: "+warning)
+		} else {
+			r.lines = append(r.lines, line)
+		}
+	}
+	return nil
+}
+
+func pingAndDescribe(ctx context.Context, s store.Store, pingTimeout time.Duration) ([]string, error) {
+	pinging, cancel := context.WithTimeout(ctx, pingTimeout)
+	defer cancel()
+	err := s.Ping(pinging)
+
+	describer, ok := store.As[store.Describer](s)
+	if err != nil || !ok {
+		return nil, err
+	}
+
+	describing, cancel := context.WithTimeout(ctx, max(pingTimeout, inspectTimeout))
+	defer cancel()
+	return describer.Durability(describing)
+}
+
+// checkHistory returns an error if the history can't be read. It only adds a warning if the history can't be
+// written, or if the usage that is stored beside it has a problem.
+func (r *storeReport) checkHistory(ctx context.Context, settings configs.Settings, keeper audit.Keeper) error {
+	ctx, cancel := context.WithTimeout(ctx, 2*inspectTimeout)
+	defer cancel()
+	place := "GATEWAY_AUDIT_HISTORY: " + settings.AuditHistory.String()
+
+	opened, err := keeper.OpenHistory(audit.Retention{Age: settings.AuditHistoryAge, Size: int64(settings.AuditHistorySize)})
+	if err != nil {
+		return fmt.Errorf("%s: %w", place, err)
+	}
+	defer opened.Close() //nolint:errcheck // nothing is left to write
+	if _, err := opened.Reach(ctx); err != nil {
+		return fmt.Errorf("%s: %w", place, err)
+	}
+
+	kept := opened.(*history.History) //nolint:errcheck,forcetypeassert // all our keepers return one
+	if retention, err := kept.Check(ctx); err != nil {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s: the history can't be written: %v", place, err))
+	} else {
+		r.lines = append(r.lines, "the audit history "+retention)
+	}
+
+	risks, err := kept.CheckUsage(ctx)
+	for _, risk := range risks {
+		r.warnings = append(r.warnings, place+": "+risk)
+	}
+	if err != nil {
+		r.warnings = append(r.warnings, fmt.Sprintf("%s: usage can't be read and written: %v", place, err))
+	} else {
+		r.lines = append(r.lines, "usage can be read and written")
+	}
+
+	if settings.Registry.Scheme == "" && !settings.RegistryOff {
+		r.checkUnsetRegistry(ctx, history.RowsBeside(kept).Lists)
+	}
+	return nil
+}
+
+// checkUnsetRegistry adds a warning if the gateways have had a registry, which these settings lack.
+func (r *storeReport) checkUnsetRegistry(ctx context.Context, rows lists.Storage) {
+	switch trace, err := registry.FindTrace(ctx, rows); {
+	case err != nil:
+		r.warnings = append(r.warnings, fmt.Sprintf("GATEWAY_REGISTRY: not set, and this check can't see whether it was before: %v", err))
+	case trace != "":
+		r.warnings = append(r.warnings, "GATEWAY_REGISTRY: not set, although "+trace+"; so its revocations and suspensions have no effect. "+
+			"Set it again, or to off if you have given up the registry")
+	}
+}

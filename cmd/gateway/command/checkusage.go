@@ -1,0 +1,49 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/locks/storeerr"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/lockcore/store"
+)
+
+// checkSplitUsage warns about running gateways that write their usage to the lock store, although these settings keep
+// it elsewhere. A bill then lacks their requests. keeper is nil if usage is kept in memory.
+func (r *storeReport) checkSplitUsage(ctx context.Context, locks store.Store, keeper audit.Keeper) {
+	names, err := gatewaysThatBillApart(ctx, locks, keeper)
+	switch {
+	case errors.Is(err, storeerr.ErrNoTables): // no gateway has ever written usage there
+	case err != nil:
+		r.lines = append(r.lines, fmt.Sprintf("it's unknown whether other gateways write their usage to the lock store: %v", err))
+	case len(names) > 0:
+		r.warnings = append(r.warnings, "GATEWAY_AUDIT_HISTORY: some gateways write their usage to GATEWAY_STORE instead, "+
+			"so a bill lacks their requests: "+plain(strings.Join(names, ", "))+"; give all gateways the same setting")
+	}
+}
+
+func gatewaysThatBillApart(ctx context.Context, locks store.Store, keeper audit.Keeper) (names []string, err error) {
+	ctx, cancel := context.WithTimeout(ctx, inspectTimeout)
+	defer cancel()
+
+	lockKeeper, _ := store.As[audit.Keeper](locks) // all our stores are Keepers
+	other, err := history.OpenToRead(lockKeeper)
+	if err != nil {
+		return nil, err
+	}
+	defer other.Close() //nolint:errcheck // it was only read
+
+	var own audit.History
+	if keeper != nil {
+		if own, err = history.OpenToRead(keeper); err != nil {
+			return nil, err
+		}
+		defer own.Close() //nolint:errcheck // likewise
+	}
+	return usage.RunningOnlyIn(ctx, history.RowsBeside(other).Lists, history.RowsBeside(own).Lists)
+}

@@ -1,0 +1,57 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"log"
+	"os"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// keyVariable is the environment variable with the credential for commands that use locks.
+const keyVariable = "LOCKS_KEY"
+
+var errClientUnset = errors.New("LOCKS_URL or LOCKS_KEY is not set: with gateway dev, run: source gateway-data/env; " +
+	"otherwise, set them to the gateway's address and to a key from gateway key create, or put the key in LOCKS_KEY_FILE")
+
+// lockClient returns a client for the gateway that the environment names.
+func (p process) lockClient() (*locks.Client, error) {
+	url, key, keyFile, err := p.clientSettings()
+	switch {
+	case err != nil:
+		return nil, err
+	case key != "":
+		return locks.New(url, key), nil
+	}
+	return locks.NewWithKeyFile(url, keyFile), nil
+}
+
+// clientSettings returns the gateway's URL, and either a key or the path of a file with one.
+func (p process) clientSettings() (url, key, keyFile string, err error) {
+	for _, name := range []string{"LOCKS_URL", keyVariable, "LOCKS_KEY_FILE"} {
+		if err := input.CheckLiteral(input.Clean(p.environ[name])); err != nil {
+			return "", "", "", fmt.Errorf("%s: %w", name, err)
+		}
+	}
+
+	log.SetOutput(io.Discard) // keeps net/http's own log lines out of the command's output
+	url = input.Clean(p.environ["LOCKS_URL"])
+	key = input.Clean(p.environ[keyVariable])
+	keyFile = input.Clean(p.environ["LOCKS_KEY_FILE"])
+
+	switch {
+	case url != "" && key != "":
+		return url, key, "", nil
+	case url != "" && keyFile != "":
+		if _, err := os.Stat(keyFile); err != nil {
+			return "", "", "", fmt.Errorf("LOCKS_KEY_FILE: %w", errors.Unwrap(err)) // leave out the path: it may be a key in the wrong variable
+		}
+		return url, "", keyFile, nil
+	case url != "" && p.environ["LOCK_FENCING_TOKEN"] != "":
+		return "", "", "", errors.New("LOCKS_KEY is not set: gateway run doesn't pass it on to its command, so set it there")
+	}
+	return "", "", "", errClientUnset
+}

@@ -1,0 +1,70 @@
+package command
+
+import (
+	"context"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+)
+
+// commands lists all commands. Each one that users see also has a place in overview.
+func (p process) commands() []cli.Command {
+	return []cli.Command{
+		{Name: "dev", Run: p.dev, Does: "try it: start with a local store, and print commands to paste"},
+		{Name: "run", Args: "NAME -- COMMAND", Run: p.runSupervised, Does: "run a command while holding a lock, so that only one machine runs it"},
+
+		{Name: "locks", Run: p.locksList, Does: "list the locks that are held"},
+		{Name: "locks show", Args: "NAME", Run: p.locksShow, Suggest: p.suggestLocks, Does: "show who holds a lock"},
+		{Name: "locks free", Args: "NAME", Run: p.locksFree, Suggest: p.suggestLocks, Does: "take a lock away from its holder"},
+		{Name: "locks free-all", Run: p.locksFreeAll, Does: "free all locks of a project, directly in the store; stop its workers first"},
+		{Name: "locks acquire", Args: "NAME", Run: p.locksAcquire, Suggest: p.suggestLocks, Does: "take a lock and save its lease in a file, for the steps of a pipeline"},
+		{Name: "locks renew", Args: "FILE", Run: p.locksRenew, Does: "extend a lease that locks acquire has saved"},
+		{Name: "locks release", Args: "FILE", Run: p.locksRelease, Does: "release such a lease; fails if it had ended"},
+		{Name: "jobs", Run: p.jobsList, Does: "list scheduled jobs with their last runs, overdue ones first"},
+		{Name: "jobs forget", Args: "NAME", Run: p.jobsForget, Does: "stop watching a job that was retired"},
+		{Name: "status", Run: p.status, Does: "show what needs attention at any gateway; fails if it's urgent"},
+		{Name: "traffic", Args: "[FILE...]", Run: p.traffic, Values: trafficValues(), Does: "show which endpoint, instance or customer is busy, slow or failing, or whom a limit would refuse"},
+		{Name: "audit", Args: "[REQUEST_ID [FILE...]]", Run: p.audit, Does: "show what happened to a request, a lock or a project, at any gateway"},
+		{Name: "usage", Run: p.showUsage, Does: "show what each project has used, by day, hour or caller"},
+
+		{Name: "project add", Args: "NAME [FIELD=VALUE...]", Run: p.managing(p.projectAdd), Does: "register a customer, and print its UUID"},
+		p.onProject("project set", "NAME FIELD=VALUE...", p.projectSet, "change its name, plan or limits; an empty value removes one"),
+		p.onProject("project suspend", "NAME", p.projectSuspend, "refuse all its requests"),
+		p.onProject("project resume", "NAME", p.projectResume, "end its suspension"),
+		p.onProject("project remove", "NAME", p.projectRemove, "remove it, and revoke its issued and adopted keys for good"),
+		p.onProject("project show", "NAME", p.projectShow, "show its plan, usage, limits and keys"),
+		{Name: "project list", Run: p.managing(p.projectList), Does: "list the registered projects"},
+		p.onProject("project changes", "[NAME]", p.projectChanges, "show who changed what in the registry, and when"),
+
+		{Name: "serve", Run: p.serve, Does: "serve with the settings from the environment"},
+		{Name: "check", Run: p.check, Does: "check the settings, and the connections to the store, the registry and the upstream"},
+		{Name: "health", Run: p.health, Does: "fail unless this gateway is ready to forward; for a container's health check"},
+		{Name: "policy check", Args: "FILE", Run: p.policyCheck, Does: "check a policy file before you roll it out"},
+		{Name: "policy explain", Args: "FILE", Run: p.policyExplain, Does: "show a path's route and authorization, and a project's limits"},
+		{Name: "policy schema", Run: p.policySchema, Does: "print the JSON Schema of a policy file, for your editor"},
+		{Name: "store copy", Args: "FROM TO", Run: p.storeCopy, Does: "copy leases and usage to another store or a backup; stop the gateways first"},
+		{Name: "registry import", Args: "FILE", Run: p.registryImport, Does: "copy the projects and revocations of a policy file into the registry"},
+		{Name: "registry copy", Args: "FROM TO", Run: p.registryCopy, Does: "fill an empty registry from another"},
+		{Name: "registry accept", Run: p.managing(p.registryAccept), Does: "after a restore, accept that the registry has lost changes; repeat them first"},
+		p.onProject("key issue", "PROJECT", p.keyIssue, "issue a key for a registered project, and print it once"),
+		p.onProject("key revoke", "PROJECT KEY_ID", p.keyRevoke, "revoke a key of a registered project"),
+		{Name: "key import", Args: "FILE", Run: p.managing(p.keyImport), Does: "adopt the keys that your customers already have, from a CSV file"},
+		{Name: "key create", Run: p.keyCreate, Does: "print a new credential, signed with the secret"},
+		{Name: "key inspect", Run: p.keyInspect, Does: "read a credential from stdin and show what it allows"},
+		{Name: "key list", Run: p.keyList, Does: "list the keys that gateways have seen, with their last use"},
+
+		{Name: "completion", Args: "SHELL", Run: p.completion, Suggest: cli.SuggestShells, Does: "print a script that completes commands in bash, zsh or fish"},
+		{Name: "version", Run: p.version, Does: "print version, commit and Go version"},
+		{Name: "hold", Run: p.hold}, // gateway run starts this as its second process
+		{Name: "complete", Run: p.complete},
+		{Name: "man", Run: p.man},
+	}
+}
+
+func (p process) program() cli.Program {
+	return cli.Program{
+		Introduction: introduction, Overview: overview, Commands: p.commands(), Help: commandHelp, FlagsOf: p.flagsOf,
+		Stdout: p.stdout, Stderr: p.stderr,
+	}
+}
+
+func (p process) command(ctx context.Context, args []string) error { return p.program().Run(ctx, args) }

@@ -1,0 +1,53 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/locklist"
+)
+
+func (p process) completion(_ context.Context, args []string) error {
+	flags := p.flags("completion")
+	if err := flags.Parse(args); err != nil {
+		return cli.FlagError(err)
+	}
+
+	script, found := cli.Completions[flags.Arg(0)]
+	if !found || flags.NArg() != 1 {
+		fmt.Fprintln(p.stderr, "gateway completion needs one argument: bash, zsh or fish; to use it now: source <(gateway completion bash)")
+		return cli.ErrUsage
+	}
+
+	_, err := fmt.Fprint(p.stdout, script)
+	return err
+}
+
+// complete is the hidden command that the completion scripts call with the words typed so far.
+func (p process) complete(ctx context.Context, words []string) error {
+	p.program().Complete(ctx, words)
+	return nil
+}
+
+// suggestLocks suggests the locks that are held, if the gateway responds within a second.
+func (p process) suggestLocks(ctx context.Context, prefix string, suggest func(word, text string)) {
+	client, err := p.lockClient()
+	if err != nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+
+	const most = 300 // each page of 100 locks costs one request of the project's quota
+	count := 0
+	for lock, err := range client.List(ctx, prefix) {
+		count++
+		if err != nil || count > most {
+			return
+		}
+		suggest(lock.Key, locklist.Summary(lock))
+	}
+}

@@ -1,0 +1,241 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"maps"
+	"net"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/locks/storeerr"
+	"github.com/project-locks/gateway/internal/setup/build"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/text/shell"
+)
+
+// devProject is the project of the key that gateway dev prints. It manages the registry, so it can't be registered.
+var devProject = uuid.MustParse("00000000-0000-4000-8000-000000000001")
+
+// Names of files in the data folder.
+const (
+	secretName   = "secret"
+	registryName = "registry.db"
+)
+
+// dev is gateway dev. It serves with a store, a registry and a secret in the data folder, and prints commands to try.
+func (p process) dev(ctx context.Context, args []string) error {
+	flags := p.flags("dev")
+	data := flags.String("data", "gateway-data", "folder for the store, the registry and the secret; created if missing")
+	if err := cli.Parse(flags, args); err != nil {
+		return err
+	}
+
+	if err := ensureSecret(*data); err != nil {
+		return err
+	}
+
+	environ := withData(p.environ, *data)
+	setDefault(environ, "GATEWAY_LOG_LEVEL", "warn")
+	setDefault(environ, "GATEWAY_LOG_FORMAT", "text")
+	settings, err := p.load(environ)
+	if err != nil {
+		return err
+	}
+
+	if p.isSecondInFolder(settings) {
+		p.warn([]string{"another gateway is using " + settings.Registry.Path + ", so this one has no registry; " +
+			"to have one, choose another folder with --data, or set GATEWAY_REGISTRY"})
+		settings.Registry = configs.StoreURL{}
+		settings.RegistryManagers = nil
+	}
+
+	// By default, audit all forwarded requests. If nothing is forwarded, leave the setting alone: the log would warn
+	// that it has no effect, although the user didn't set it.
+	forwards := settings.Upstream.IsSet() || len(settings.Policy.Routes()) > 0
+	if input.Clean(environ["GATEWAY_AUDIT_FORWARDED"]) == "" && forwards {
+		settings.AuditForwarded = configs.AuditAll
+	}
+
+	// The audit log goes to stdout. On a terminal, it's shortened for people, while the quick start is printed as it
+	// is.
+	logging := p
+	logging.stdout = p.newRequestLog(p.stdout)
+	return logging.run(ctx, settings, func(g server) { p.printQuickStart(g, *data) })
+}
+
+// isSecondInFolder reports whether another gateway has the registry of the data folder open, while this one has a store
+// elsewhere. Two such gateways share the folder for its secret, and both have to start.
+func (p process) isSecondInFolder(settings configs.Settings) bool {
+	if input.Clean(p.environ["GATEWAY_STORE"]) == "" || input.Clean(p.environ["GATEWAY_REGISTRY"]) != "" {
+		return false
+	}
+
+	storage, err := openRegistryReader(settings.Registry)
+	if err == nil {
+		err = storage.Close()
+	}
+	return errors.Is(err, storeerr.ErrInUse)
+}
+
+// withData returns a copy of environ in which the store, the registry and the secret default to files in the data folder.
+func withData(environ map[string]string, data string) map[string]string {
+	environ = withDataRegistry(environ, data)
+	setDefault(environ, "GATEWAY_STORE", "bolt://"+filepath.Join(data, "locks.db"))
+	if input.Clean(environ["GATEWAY_JWT_SECRET"]) == "" {
+		setDefault(environ, "GATEWAY_JWT_SECRET_FILE", filepath.Join(data, secretName))
+	}
+	return environ
+}
+
+// withDataRegistry is like withData, for the registry alone. It adds devProject to the managers.
+func withDataRegistry(environ map[string]string, data string) map[string]string {
+	environ = maps.Clone(environ)
+	setDefault(environ, "GATEWAY_REGISTRY", "bolt://"+filepath.Join(data, registryName))
+
+	const managers = "GATEWAY_REGISTRY_MANAGERS"
+	if given := input.Clean(environ[managers]); !strings.Contains(given, devProject.String()) {
+		environ[managers] = strings.TrimPrefix(given+","+devProject.String(), ",")
+	}
+	return environ
+}
+
+func setDefault(environ map[string]string, name, value string) {
+	if input.Clean(environ[name]) == "" {
+		environ[name] = value
+	}
+}
+
+// ensureSecret generates the secret in the data folder on the first start. It refuses a folder or a secret that another
+// user can change, since a user who knows the secret can create keys.
+func ensureSecret(data string) error {
+	if err := os.MkdirAll(data, 0o700); err != nil {
+		return err
+	}
+	if err := checkPrivate(data); err != nil {
+		return err
+	}
+
+	path := filepath.Join(data, secretName)
+	file, err := os.OpenFile(path, os.O_CREATE|os.O_EXCL|os.O_WRONLY, 0o600)
+	if errors.Is(err, fs.ErrExist) {
+		return checkPrivate(path)
+	}
+	if err != nil {
+		return err
+	}
+
+	_, err = fmt.Fprintln(file, rand.Text()+rand.Text())
+	return errors.Join(err, file.Sync(), file.Close())
+}
+
+// checkPrivate returns an error if another user can change a file or folder.
+func checkPrivate(path string) error {
+	info, err := os.Stat(path)
+	switch {
+	case err != nil:
+		return err
+	case !isOwn(info):
+		return fmt.Errorf("%s belongs to another user: choose another folder with --data", path)
+	case isShared(info):
+		return fmt.Errorf("%s can be changed by other users: if you trust what's in it, run chmod go-w %[1]s; otherwise choose another folder with --data", path)
+	}
+	return nil
+}
+
+// printQuickStart prints commands to paste, and writes a file with the new key that they need.
+func (p process) printQuickStart(g server, data string) {
+	public := "http://" + localAddress(g.public)
+	if g.settings.TLSCert != "" {
+		public = "https://" + localAddress(g.public)
+	}
+
+	fmt.Fprintf(p.stdout, "Gateway %s\n\nConsole  http://%s\nAPI      %s\n\n", build.Version, localAddress(g.admin), public)
+	if g.settings.Upstream.IsSet() {
+		own := "/locks"
+		if g.settings.Registry.Scheme != "" {
+			own += " and /registry"
+		}
+		fmt.Fprintf(p.stdout, "Everything but %s goes to %s.\n\n", own, g.settings.Upstream)
+	}
+
+	overrides := slices.DeleteFunc([]string{"GATEWAY_STORE", "GATEWAY_REGISTRY", "GATEWAY_JWT_SECRET", "GATEWAY_JWT_SECRET_FILE"},
+		func(name string) bool { return input.Clean(p.environ[name]) == "" })
+	if len(overrides) > 0 {
+		fmt.Fprintf(p.stdout, "Using your environment instead of %s for: %s.\n\n", data, strings.Join(overrides, ", "))
+	}
+
+	if len(g.settings.Secrets) == 0 {
+		return // without a secret, no key can be created: a key set only verifies
+	}
+	if g.settings.Policy.Project(devProject).Blocked() {
+		fmt.Fprintf(p.stdout, "The policy refuses the key below. To use it, list its project %s, without a suspension.\n\n", devProject)
+	}
+
+	// The console shows its key to every visitor, so only the key in the private file can manage the registry.
+	shownKey, shownErr := devKey(g.settings, "*")
+	key, err := devKey(g.settings, "*", managePermission)
+
+	path := filepath.Join(data, "env")
+	if err = cmp.Or(shownErr, err); err == nil {
+		err = writeEnv(path, public, localAddress(g.admin), key)
+	}
+	if err != nil {
+		fmt.Fprintf(p.stderr, "gateway: cannot create a key: %v\n", err)
+		return
+	}
+
+	program, _ := os.Executable()
+	g.ShowQuickStart(public, shownKey, shell.Quote(program))
+	fmt.Fprintf(p.stdout, `To hold a lock while a command runs, paste this into another terminal, in the same folder:
+
+  source %s
+  gateway run demo -- sleep 30
+
+`, shell.Quote(path))
+}
+
+func devKey(settings configs.Settings, permissions ...string) (string, error) {
+	return auth.Mint(settings.Secrets[0].Bytes(), auth.Grant{
+		Kind: auth.ServiceRole, Project: devProject, KeyID: "dev", Permissions: permissions,
+		Issuer: settings.JWTIssuer, Audience: settings.JWTAudience, IssuedAt: time.Now(),
+	})
+}
+
+// localAddress returns the address of a listener for clients on this machine.
+func localAddress(l net.Listener) string {
+	address := l.Addr().String()
+	if host, port, _ := net.SplitHostPort(address); host == "::" || host == "0.0.0.0" {
+		return "localhost:" + port
+	}
+	return address
+}
+
+// writeEnv writes a file to source in a shell. It sets LOCKS_URL, LOCKS_KEY and GATEWAY_ADMIN_ADDR, and adds this
+// program to the PATH.
+func writeEnv(path, url, admin, key string) error {
+	file, err := os.CreateTemp(filepath.Dir(path), "env-*") // only this user can read it
+	if err != nil {
+		return err
+	}
+
+	program, _ := os.Executable()
+	_, err = fmt.Fprintf(file, "export LOCKS_URL=%s\nexport %s=%s\nexport GATEWAY_ADMIN_ADDR=%s\nexport PATH=\"$PATH\":%s\n",
+		shell.Quote(url), keyVariable, shell.Quote(key), shell.Quote(admin), shell.Quote(filepath.Dir(program)))
+	if err = errors.Join(err, file.Close()); err == nil {
+		err = os.Rename(file.Name(), path)
+	}
+	return err
+}

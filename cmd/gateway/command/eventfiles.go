@@ -1,0 +1,167 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/cmd/gateway/internal/logfile"
+	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/spelling"
+)
+
+// addFileFlag adds the flag --file, which appends to files.
+func addFileFlag(flags *flag.FlagSet, files *[]string) {
+	flags.Func("file", "read this `file` of the audit log instead of the history; may be repeated, and - is stdin", func(path string) error {
+		*files = append(*files, path)
+		return nil
+	})
+}
+
+// readEventFiles calls found with each event of the log files, where "-" is stdin, and returns the time that they cover.
+// It says on stderr what it has skipped. An event's Line is valid only during the call.
+func (p process) readEventFiles(paths []string, found func(*audit.Entry) error) (covered fileSpan, err error) {
+	endOnSignals() // nothing needs cleaning up, and a read from stdin can't be canceled
+
+	if err := checkEventFiles(paths); err != nil {
+		return covered, err
+	}
+
+	var events int64
+	var skipped skippedLines
+	progress := newProgress()
+	for _, path := range paths {
+		counts, err := p.readEventFile(path, func(e *audit.Entry) error {
+			if events++; events%1024 == 0 && progress.isDue() {
+				fmt.Fprintf(p.stderr, "Still reading: %s events so far, in %s\n", numbertext.Count(events), fileLabel(path))
+			}
+			covered.Add(e.End())
+			return found(e)
+		})
+		if err != nil {
+			return covered, err
+		}
+
+		skipped.add(path, counts)
+		hasOnlyOtherLines := counts.Events == 0 && counts.Skipped > 0 && len(counts.Losses) == 0
+		switch {
+		case counts.IsCutOff:
+			fmt.Fprintf(p.stderr, "warning: %s is cut off or damaged, so events may be missing.\n", fileLabel(path))
+		case hasOnlyOtherLines && len(paths) > 1:
+			fmt.Fprintf(p.stderr, "warning: %s has no audit events. Only text and gzip can be read.\n", fileLabel(path))
+		}
+	}
+
+	p.warnIncomplete(skipped.warnings())
+	switch {
+	case events == 0 && len(skipped.losses) > 0:
+		return covered, errors.New("the input has no audit events that can be read")
+	case events == 0:
+		return covered, errors.New("the input has no audit events; it needs the JSON lines that GATEWAY_AUDIT_LOG gets, as text or gzip")
+	case skipped.count > 0:
+		fmt.Fprintf(p.stderr, "Lines that aren't audit events, and were skipped: %s\n", numbertext.Count(skipped.count))
+	}
+	return covered, nil
+}
+
+// checkEventFiles looks for all files before any is read, so that a typo doesn't waste minutes.
+func checkEventFiles(paths []string) error {
+	var found []os.FileInfo
+	for _, path := range paths {
+		if path == "-" {
+			continue
+		}
+
+		info, err := os.Stat(path)
+		if err != nil {
+			return errors.New(plain(mask.Tokens(err.Error())) + "; name files of the audit log, or - for stdin")
+		}
+		if slices.ContainsFunc(found, func(other os.FileInfo) bool { return os.SameFile(info, other) }) {
+			return fmt.Errorf("%s is named twice, so its events would count twice; name it once", plain(path))
+		}
+		found = append(found, info)
+	}
+	return nil
+}
+
+func (p process) readEventFile(path string, found func(*audit.Entry) error) (logfile.Counts, error) {
+	if path == "-" {
+		return logfile.Read(p.stdin, found)
+	}
+
+	file, err := os.Open(path)
+	if err != nil {
+		return logfile.Counts{}, err
+	}
+	defer file.Close() //nolint:errcheck // only read
+	return logfile.Read(file, found)
+}
+
+// progressInterval is the time between two lines about the progress of a long search.
+const progressInterval = 2 * time.Second
+
+// progress says when a long search should print its next line.
+type progress struct{ last time.Time }
+
+func newProgress() *progress { return &progress{time.Now()} }
+
+func (p *progress) isDue() bool {
+	if time.Since(p.last) < progressInterval {
+		return false
+	}
+	p.last = time.Now()
+	return true
+}
+
+// namesForFiles returns the names of projects if an admin listener is named, and responds. The default address isn't
+// tried, because a gateway on this machine may have nothing to do with the files.
+func (p process) namesForFiles(ctx context.Context, admin *adminFlags) projectNames {
+	if admin.address == "" && input.Clean(p.environ["GATEWAY_ADMIN_ADDR"]) == "" {
+		return nil
+	}
+
+	var names projectNames
+	if _, err := p.fetch(ctx, admin, namesRoute, nil, &names); err != nil {
+		fmt.Fprintln(p.stderr, "warning: Projects are shown without their names:", err)
+	}
+	return names
+}
+
+// find returns the id of the project that the value of --project names.
+func (n projectNames) find(text string) (string, error) {
+	if id, err := uuid.Parse(text); err == nil {
+		return id.String(), nil
+	}
+	if n == nil {
+		return "", errors.New("--project needs a UUID, because log files have no names; or name a gateway that knows them, with --admin")
+	}
+
+	switch found := spelling.Find(slices.Sorted(maps.Keys(n)), text, func(id string) string { return n[id] }); len(found) {
+	case 0:
+		return "", fmt.Errorf("there is no project named %.100q; use its UUID", text)
+	case 1:
+		return found[0], nil
+	default:
+		return "", fmt.Errorf("%d projects are named %.100q; use a UUID, such as %s or %s", len(found), text, found[0], found[1])
+	}
+}
+
+// fileQuery returns the query of a search in files.
+func fileQuery(q auditlog.Question, names projectNames) (audit.Query, error) {
+	query, err := q.Query()
+	if err == nil && q.Filters.Has("project") {
+		query.ProjectID, err = names.find(q.Filters.Get("project"))
+	}
+	return query, err
+}

@@ -1,0 +1,86 @@
+package command
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/cmd/gateway/internal/logfile"
+	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/text/numbertext"
+)
+
+// fileLabel returns what messages call a log file.
+func fileLabel(path string) string {
+	if path == "-" {
+		return "stdin"
+	}
+	return plain(path)
+}
+
+// skippedLines adds up the lines of all files that gave no event, so that 90 rotated files don't give 90 warnings.
+type skippedLines struct {
+	count  int64
+	losses []fileLoss
+}
+
+// fileLoss is the lines of all files that have one flaw.
+type fileLoss struct {
+	logfile.Loss
+	path string // the file that has FirstLine
+}
+
+func (s *skippedLines) add(path string, counts logfile.Counts) {
+	s.count += counts.Skipped
+	for _, loss := range counts.Losses {
+		if i := slices.IndexFunc(s.losses, func(l fileLoss) bool { return l.Flaw == loss.Flaw }); i >= 0 {
+			s.losses[i].Lines += loss.Lines
+		} else {
+			s.losses = append(s.losses, fileLoss{loss, path})
+		}
+	}
+}
+
+func (s *skippedLines) warnings() (all []string) {
+	for _, l := range s.losses {
+		others := ""
+		if l.Lines > 1 {
+			others = fmt.Sprintf(", and %s more like it", numbertext.Count(l.Lines-1))
+		}
+		all = append(all, fmt.Sprintf("Events may be missing. Skipped line %d of %s%s: %s", l.FirstLine, fileLabel(l.path), others, l.Flaw))
+	}
+	return all
+}
+
+// overlapWarnings returns a warning if events have come more than once.
+func overlapWarnings(copies *logfile.Copies) []string {
+	n, isEstimate := copies.Count()
+	if n == 0 {
+		return nil
+	}
+
+	count := numbertext.Count(n)
+	if isEstimate {
+		count = "about " + count
+	}
+	return []string{"The input overlaps, so events count more than once. Copies: " + count +
+		". Leave out a file that repeats another, or pass the lines through sort -u."}
+}
+
+// fileSpan is the time that log files cover. Like --since and --until, it goes by the events' responses.
+type fileSpan struct{ report.Period }
+
+// misses reports whether the files end before a query's span, or begin after it.
+func (s *fileSpan) misses(q audit.Query) bool {
+	beginsLater := !q.Until.IsZero() && !s.First.Before(q.Until)
+	return s.Last.Before(q.Since) || beginsLater
+}
+
+func (s *fileSpan) text() string {
+	return s.First.UTC().Format(time.DateTime) + " to " + s.Last.UTC().Format(time.DateTime) + " UTC"
+}
+
+func (s *fileSpan) missText() string {
+	return "The files cover only " + s.text() + ". Change --since or --until, or name other files."
+}

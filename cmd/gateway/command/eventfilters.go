@@ -1,0 +1,35 @@
+package command
+
+import (
+	"flag"
+	"net/url"
+	"strings"
+)
+
+// filterUsage describes the filters of /audit that are flags, by their parameter's name.
+var filterUsage = map[string]string{
+	"project":          "only the project with this UUID or `name`",
+	"plan":             "only forwarded requests of projects that had the plan with this `name`",
+	"user":             "only the user with this `id`",
+	"key":              "only the key with this `id`",
+	"client":           "only the client with this IP `address`",
+	"status":           "only this `status`, for example 429 or 5xx",
+	"path":             "only requests whose path has this `start`",
+	"route":            "only the route with this `name` in the policy",
+	"endpoint":         "only this `row` of gateway traffic, like 'GET /orders/{id}'",
+	"upstream":         "only requests to the instance with this `host`, like 10.0.0.9:3000",
+	"slower_than":      "only requests that took longer than this `duration`, like 500ms",
+	"since":            "only responses since this `time`, for example 2h, 04:58, yesterday or '2026-12-17 02:00' (UTC)",
+	"until":            "only responses before this `time`",
+	"lock":             "only the lock with this `name`, or several, as in 'report:*'; needs --project",
+	"proxy_request_id": "only the request with this `id` in the load balancer's X-Request-Id",
+}
+
+// addFilterFlags adds a flag for each of these filters that has one.
+func addFilterFlags(flags *flag.FlagSet, filters url.Values, names []string) {
+	for _, name := range names {
+		if usage, isFlag := filterUsage[name]; isFlag {
+			queryFlag(flags, filters, strings.ReplaceAll(name, "_", "-"), usage)
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package command
+
+import (
+	"bytes"
+	"fmt"
+	"os"
+	"slices"
+
+	"github.com/project-locks/gateway/audit"
+)
+
+// eventsInMemory is the number of events after which further pages go to a file.
+const eventsInMemory = 20_000
+
+// eventPages collects the pages of a search. The latest page arrives first, but the oldest is printed first.
+type eventPages struct {
+	latest   [][]*audit.Entry
+	inMemory int // number of events in latest
+
+	file  *os.File // temporary file with the lines of the older pages
+	spans []span   // position of each page in the file
+	size  int64    // size of the file in bytes
+}
+
+type span struct{ start, length int64 }
+
+// add keeps the next page: in memory at first, and in the temporary file once eventsInMemory is reached.
+func (p *eventPages) add(page []*audit.Entry) (err error) {
+	if p.inMemory < eventsInMemory {
+		p.latest = append(p.latest, page)
+		p.inMemory += len(page)
+		return nil
+	}
+
+	if p.file == nil {
+		if p.file, err = os.CreateTemp("", "gateway-audit-"); err != nil {
+			return fmt.Errorf("so many events need a temporary file: %w; set TMPDIR to a folder with free space", err)
+		}
+		// Unlink the open file at once, since SIGPIPE would leave no chance to clean up. Windows can't remove an open
+		// file, so the close method tries again.
+		_ = os.Remove(p.file.Name())
+	}
+
+	var lines []byte
+	for _, e := range page {
+		lines = append(lines, e.Line...)
+	}
+	if _, err := p.file.Write(lines); err != nil {
+		return fmt.Errorf("%w; set TMPDIR to a folder with more free space", err)
+	}
+
+	p.spans = append(p.spans, span{p.size, int64(len(lines))})
+	p.size += int64(len(lines))
+	return nil
+}
+
+// print prints all events, the oldest first.
+func (p *eventPages) print(to eventPrinter) error {
+	for _, s := range slices.Backward(p.spans) {
+		if err := p.printSpan(to, s); err != nil {
+			return err
+		}
+	}
+
+	for _, page := range slices.Backward(p.latest) {
+		for _, e := range page {
+			to.print(e)
+		}
+	}
+	return to.flush()
+}
+
+func (p *eventPages) printSpan(to eventPrinter, s span) error {
+	lines := make([]byte, s.length)
+	if _, err := p.file.ReadAt(lines, s.start); err != nil {
+		return err
+	}
+
+	for line := range bytes.Lines(lines) {
+		e, err := audit.ParseEntry(line)
+		if err != nil {
+			return err
+		}
+		to.print(e)
+	}
+	return to.flush() // the table would otherwise keep all rows in memory
+}
+
+func (p *eventPages) close() {
+	if p.file != nil {
+		_ = p.file.Close() // everything has been read
+		_ = os.Remove(p.file.Name())
+	}
+}

@@ -1,0 +1,138 @@
+package command
+
+import (
+	"bufio"
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"sync"
+	"text/tabwriter"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+// eventPrinter prints events in one format. If print fails, flush returns the error.
+type eventPrinter interface {
+	print(*audit.Entry)
+	flush() error
+}
+
+// eventTable prints a table for people. Without events, it prints nothing.
+type eventTable struct {
+	buffered *bufio.Writer
+	table    *tabwriter.Writer
+	started  bool // the heading has been printed
+	names    func() projectNames
+
+	dividesTimes bool     // true if lines below the table say where each request has spent its time
+	times        []string // those lines, until they're printed
+}
+
+// newEventTable returns a table that calls names once, when it prints its first event.
+func newEventTable(out io.Writer, names func() projectNames) *eventTable {
+	buffered := bufio.NewWriter(out)
+	return &eventTable{buffered: buffered, table: tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0), names: sync.OnceValue(names)}
+}
+
+func (t *eventTable) print(e *audit.Entry) {
+	if !t.started {
+		fmt.Fprintln(t.table, "ARRIVED (UTC)\tREQUEST ID\tGATEWAY\tPROJECT\tOPERATION\tLOCK OR PATH\tCALLER\tTIME TO HEADERS\tSTATUS\tRESULT")
+		t.started = true
+	}
+
+	cells := []string{
+		e.Time.UTC().Format(arrivalLayout), e.RequestID, e.Gateway, t.names().label(e.ProjectID),
+		cmp.Or(e.Operation, e.Begins), eventTarget(e), eventCaller(e), eventDuration(e),
+		strings.TrimPrefix(strconv.Itoa(e.Status), "0"), auditlog.Result(e) + eventLease(e) + eventReason(e) + eventQuota(e) + eventCharge(e),
+	}
+	printCells(t.table, cells)
+
+	if t.dividesTimes {
+		t.times = append(t.times, eventTimes(e))
+	}
+}
+
+func (t *eventTable) flush() error {
+	err := t.table.Flush()
+	for _, line := range t.times {
+		fmt.Fprint(t.buffered, line)
+	}
+	t.times = nil
+	return errors.Join(err, t.buffered.Flush())
+}
+
+const arrivalLayout = "2006-01-02 15:04:05.000"
+
+func eventDuration(e *audit.Entry) string { return report.Duration(&e.Event).String() }
+
+// eventTimes returns a line that says where a request has spent its time, or "" if its event doesn't say.
+func eventTimes(e *audit.Entry) string {
+	times := report.Times(&e.Event)
+	if times == "" {
+		return ""
+	}
+	if e.Upstream != "" {
+		times += " at the instance " + plain(e.Upstream)
+	}
+	return fmt.Sprintf("The request of %s took %s: %s.\n", e.Time.UTC().Format("15:04:05.000"), eventDuration(e), times)
+}
+
+func eventTarget(e *audit.Entry) string {
+	if e.Method != "" {
+		return e.Method + " " + e.Path
+	}
+	return e.LockKey
+}
+
+// eventCaller returns the user or key of a request, and its address.
+func eventCaller(e *audit.Entry) string {
+	return strings.TrimPrefix(cmp.Or(e.UserID, e.KeyID)+" at "+e.Client, " at ")
+}
+
+func eventLease(e *audit.Entry) string {
+	if e.FencingToken == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (lease %d of %s)", e.FencingToken, cmp.Or(e.Holder, "an unnamed holder"))
+}
+
+func eventReason(e *audit.Entry) string {
+	if e.Reason == "" {
+		return ""
+	}
+	return " (" + e.Reason + ")"
+}
+
+// eventQuota returns the state of the limit that has refused a request.
+func eventQuota(e *audit.Entry) string {
+	hasNoCount := e.Limit == "" || e.Limit == limitname.MaxLeases // the counts are then those of another limit
+	if hasNoCount || e.QuotaLimit == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%d of %d)", e.QuotaUsed, e.QuotaLimit)
+}
+
+func eventCharge(e *audit.Entry) string {
+	switch e.Credits {
+	case 0:
+		return ""
+	case 1:
+		return " (charged 1 credit)"
+	}
+	return fmt.Sprintf(" (charged %d credits)", e.Credits)
+}
+
+// eventLines prints events as the JSON lines of the audit log.
+type eventLines struct{ out *bufio.Writer }
+
+func newEventLines(out io.Writer) eventLines { return eventLines{bufio.NewWriter(out)} }
+
+func (l eventLines) print(e *audit.Entry) { writePrintableJSON(l.out, string(e.Line)) }
+
+func (l eventLines) flush() error { return l.out.Flush() }

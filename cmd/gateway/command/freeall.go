@@ -1,0 +1,69 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/lockcore/store"
+)
+
+// locksFreeAll is gateway locks free-all. It frees a project's locks directly in the store, without a gateway.
+func (p process) locksFreeAll(ctx context.Context, args []string) error {
+	flags := p.flags("locks free-all")
+	id := flags.String("project", "", "`UUID` of the project, or its name; required")
+	if err := cli.Parse(flags, args); err != nil {
+		return err
+	}
+
+	project, err := p.projectToFree(ctx, *id)
+	if err != nil {
+		return err
+	}
+
+	settings, err := p.loadStore(p.environ)
+	if err != nil {
+		return err
+	}
+	opened, err := openExistingStore(settings)
+	if err != nil {
+		return err
+	}
+
+	freed, err := opened.(store.Freer).FreeAll(ctx, project) //nolint:errcheck,forcetypeassert // all our stores are Freers
+	if err = errors.Join(err, opened.Close()); err != nil {
+		return fmt.Errorf("%d locks were freed, then: %w", freed, err)
+	}
+	_, err = fmt.Fprintf(p.stdout, "freed %d locks of project %s in %s\n", freed, project, settings.Store)
+	return err
+}
+
+// projectToFree returns the project that --project names. It reads the policy and the registry only if it's given a
+// name, so that neither can keep an operator from freeing locks.
+func (p process) projectToFree(ctx context.Context, text string) (uuid.UUID, error) {
+	if input.Clean(text) == "" {
+		return uuid.Nil, errors.New("--project is missing: add the UUID or the name of the project")
+	}
+	if !isName(text) {
+		return projectFlag(nil, text)
+	}
+
+	var file *policy.Policy
+	if path := input.Clean(p.environ["GATEWAY_POLICY_FILE"]); path != "" {
+		var err error
+		if file, err = policy.Read(path); err != nil {
+			return uuid.Nil, fmt.Errorf("--project: a name needs a valid GATEWAY_POLICY_FILE; use the project's UUID, or correct this:\n%w", err)
+		}
+	}
+
+	names, err := p.knownWith(ctx, file)
+	if err != nil {
+		return uuid.Nil, err
+	}
+	return names.project(text)
+}

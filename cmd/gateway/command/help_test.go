@@ -1,0 +1,173 @@
+package command
+
+import (
+	"bytes"
+	"errors"
+	"flag"
+	"io"
+	"maps"
+	"os"
+	"path/filepath"
+	"reflect"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"unicode/utf8"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs"
+)
+
+// helpTexts returns what -h prints, for every command that users see.
+func helpTexts(t *testing.T) map[string]string {
+	t.Helper()
+	texts := map[string]string{}
+	for _, c := range (process{}).commands() {
+		if c.Does == "" {
+			continue
+		}
+		var out bytes.Buffer
+		p := process{stdout: &out, stderr: io.Discard}
+		args := append(strings.Fields(c.Name), "-h")
+		var err error
+		if c.Name == "run" { // it would start another process
+			_, err = p.parseRun("0", args[1:])
+		} else {
+			err = p.command(t.Context(), args)
+		}
+		if !errors.Is(err, flag.ErrHelp) {
+			t.Fatalf("gateway %s -h: %v", c.Name, err)
+		}
+		texts[c.Name] = out.String()
+	}
+	return texts
+}
+
+// overviewText returns what gateway --help prints.
+func overviewText(t *testing.T) string {
+	t.Helper()
+	var out bytes.Buffer
+	if err := (process{stdout: &out}).command(t.Context(), []string{"--help"}); err != nil {
+		t.Fatal(err)
+	}
+	return out.String()
+}
+
+func TestOverview_NamesEveryCommandOnce(t *testing.T) {
+	// A line such as "locks, locks show|free" names three commands. Arguments are in upper case.
+	var named []string
+	for _, line := range regexp.MustCompile(`(?m)(?:^  |Other commands: )([a-z|, -]+?)(?: [A-Z]|  |$)`).FindAllStringSubmatch(overviewText(t), -1) {
+		for names := range strings.SplitSeq(line[1], ", ") {
+			group := names[:strings.LastIndex(names, " ")+1]
+			for last := range strings.SplitSeq(names[len(group):], "|") {
+				named = append(named, group+last)
+			}
+		}
+	}
+
+	slices.Sort(named)
+	if want := slices.Sorted(maps.Keys(helpTexts(t))); !slices.Equal(named, want) {
+		t.Errorf("gateway --help names the commands\n%q, want\n%q: correct overview.go", named, want)
+	}
+}
+
+func TestHelp_FitsASmallTerminal(t *testing.T) {
+	texts := helpTexts(t)
+	texts[""] = overviewText(t)
+	for name, text := range texts {
+		for line := range strings.SplitSeq(text, "\n") {
+			if width := utf8.RuneCountInString(line); width >= 80 {
+				t.Errorf("gateway %s -h has a line of %d characters, want under 80: %s", name, width, line)
+			}
+		}
+	}
+
+	if lines := strings.Count(overviewText(t), "\n"); lines > 35 {
+		t.Errorf("gateway --help has %d lines, want at most 35: let related commands share a line", lines)
+	}
+}
+
+func TestHelp_ShowsEachFlagWithTwoDashesAndItsWholeText(t *testing.T) {
+	for name, text := range helpTexts(t) {
+		unwrapped := strings.Join(strings.Fields(text), " ")
+		process{}.flagsOf(name).VisitAll(func(f *flag.Flag) {
+			value, usage := flag.UnquoteUsage(f)
+			if want := strings.TrimSpace("--"+f.Name+" "+value) + " " + usage; !strings.Contains(unwrapped, want) {
+				t.Errorf("gateway %s -h lacks %q:\n%s", name, want, text)
+			}
+		})
+	}
+}
+
+// A script that captures stdout must not take the help for a result, such as a key.
+func TestHelp_GoesToStderrAfterAnError(t *testing.T) {
+	for _, args := range []string{
+		"key create --wrong", "key issue", "locks show", "serve now", "store copy one", "usage --json --csv", "audit --json --csv",
+	} {
+		var stdout, stderr bytes.Buffer
+		err := process{stdout: &stdout, stderr: &stderr}.command(t.Context(), strings.Fields(args))
+		if !errors.Is(err, cli.ErrUsage) || stdout.Len() > 0 || !strings.Contains(stderr.String(), "\nExample:\n") {
+			t.Errorf("gateway %s: error %v, stdout %q, stderr %q; want a usage error, and the help only on stderr", args, err, &stdout, &stderr)
+		}
+	}
+}
+
+func TestHelp_HasAnExampleWithTheCommandsOwnFlags(t *testing.T) {
+	for name, text := range helpTexts(t) {
+		text = strings.ReplaceAll(text, " \\\n   ", "") // joins the lines of a long example
+		example := regexp.MustCompile(`\nExample:\n  .*gateway ` + name + `\b(.*)\n`).FindStringSubmatch(text)
+		if example == nil {
+			t.Errorf("gateway %s -h has no example: add it to commandHelp\n%s", name, text)
+			continue
+		}
+		flags := process{stderr: io.Discard}.flagsOf(name)
+		for _, used := range regexp.MustCompile(` --([\w-]+)`).FindAllStringSubmatch(example[1], -1) {
+			if flags.Lookup(used[1]) == nil {
+				t.Errorf("the example of gateway %s has the unknown flag --%s", name, used[1])
+			}
+		}
+	}
+}
+
+func TestHelp_NamesVariablesThatExist(t *testing.T) {
+	var settings []string
+	for field := range reflect.TypeFor[configs.Settings]().Fields() {
+		settings = append(settings, field.Tag.Get("env"))
+	}
+	for name, text := range helpTexts(t) {
+		_, variables, found := strings.Cut(text, "\nVariables:\n")
+		readsNone := name == "version" || name == "completion" || name == "policy schema"
+		if !found || readsNone != (variables == "  none\n") {
+			t.Errorf("gateway %s -h doesn't name its variables: add them to commandHelp\n%s", name, text)
+		}
+		for _, pattern := range regexp.MustCompile(`GATEWAY_[\w*]+`).FindAllString(text, -1) {
+			if !slices.ContainsFunc(settings, func(s string) bool { matches, _ := filepath.Match(pattern, s); return matches }) {
+				t.Errorf("gateway %s -h names the unknown setting %s", name, pattern)
+			}
+		}
+	}
+}
+
+func TestHelp_NamesEveryVariableThatTheSourceReads(t *testing.T) {
+	var all strings.Builder
+	for _, text := range helpTexts(t) {
+		all.WriteString(text)
+	}
+	files, err := filepath.Glob("*.go")
+	if err != nil || len(files) == 0 {
+		t.Fatal(files, err)
+	}
+	for _, file := range slices.DeleteFunc(files, func(name string) bool { return strings.HasSuffix(name, "_test.go") }) {
+		source, err := os.ReadFile(file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		for _, read := range regexp.MustCompile(`p\.environ\["(\w+)"\]`).FindAllStringSubmatch(string(source), -1) {
+			onlyForAnError := read[1] == "LOCK_FENCING_TOKEN" || read[1] == "PATH"
+			if !onlyForAnError && !strings.Contains(all.String(), read[1]) {
+				t.Errorf("%s reads %s, but no command's help names it", file, read[1])
+			}
+		}
+	}
+}

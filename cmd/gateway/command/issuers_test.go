@@ -1,0 +1,91 @@
+package command
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// startWithIssuer returns a gateway whose issuer has this audience, and a token of it for the audience locks.
+func startWithIssuer(t *testing.T, server *keyServer, audience string) (g *testGateway, token string) {
+	t.Helper()
+	token = server.publish(t, "first")
+	g = startGateway(t, map[string]string{
+		"GATEWAY_UPSTREAM": server.URL,
+		"GATEWAY_POLICY_FILE": writePolicy(t, "issuers: {ci: {jwks_url: '"+server.URL+"', rules: [{audience: "+audience+
+			", subjects: job, role: service_role, project: "+uuid.NewString()+"}]}}"),
+	})
+	testkit.Eventually(t, "the keys are fetched", func() bool { return g.status(token) != http.StatusServiceUnavailable })
+	return g, token
+}
+
+func TestIssuer_NamesTheHolderAndTheAuditLine(t *testing.T) {
+	g, token := startWithIssuer(t, newKeyServer(t), "locks")
+	g.send("POST /locks/a/lease HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer %s\r\nX-Volcano-Lock-Token: %s\r\nContent-Length: 18\r\n\r\n"+
+		`{"ttl_seconds":60}`, token, uuid.New())
+	g.shutDown()
+	wantTexts(t, g.audit.String(), `"user_id":"job","issuer":"ci","operation":"acquire"`, `"holder":"job at 127.0.0.1"`)
+
+	g, _ = startWithIssuer(t, newKeyServer(t), "api")
+	g.shutDown()
+	wantTexts(t, g.audit.String(), `"issuer":"ci"`, `"code":"unauthorized","reason":"Not accepted: the credential is for another audience (aud)."`)
+}
+
+func TestIssuer_UnknownKeyIsARefusalToRetry(t *testing.T) {
+	server := newKeyServer(t)
+	g, _ := startWithIssuer(t, server, "locks")
+	token := server.publish(t, "second")
+	server.keys.Store(nil)
+	const requests = 200
+	for range requests {
+		response, body := g.send("GET /orders HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer %s\r\n\r\n", token)
+		if response.StatusCode != http.StatusServiceUnavailable || response.Header.Get("Retry-After") == "" {
+			t.Fatalf("%+v: %s", response, body)
+		}
+	}
+	metrics := httptest.NewRecorder()
+	g.Admin().ServeHTTP(metrics, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/metrics", nil))
+	wantTexts(t, metrics.Body.String(), `{code="key_unknown",operation="forward",status="503"}`,
+		`gateway_issuer_keys{issuer="ci"} 1`, `gateway_issuer_last_fetch_successful{issuer="ci"} 0`)
+	g.shutDown()
+	if lines := strings.Count(g.audit.String(), "may be newer"); lines == 0 || lines == requests {
+		t.Errorf("%d audit lines for %d requests", lines, requests)
+	}
+}
+
+// With optional, the stream would stay anonymous for as long as it's open.
+func TestIssuer_UnknownKeyInAQueryIsNotAnonymous(t *testing.T) {
+	server := newKeyServer(t)
+	g, _ := startWithIssuer(t, server, "locks")
+	token := server.publish(t, "second")
+	server.keys.Store(nil)
+	_, body := g.send("GET /events?access_token=%s HTTP/1.1\r\nHost: a\r\nAccept: text/event-stream\r\n\r\n", token)
+	wantTexts(t, body, "may be newer")
+}
+
+// The platform's SDKs give up their lock after one failed renewal.
+func TestIssuer_RenewalWaitsForANewKey(t *testing.T) {
+	server := newKeyServer(t)
+	g, token := startWithIssuer(t, server, "locks")
+	owner := uuid.New()
+	lease := func(method, token string) int {
+		response, _ := g.send("%s /locks/a/lease HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer %s\r\nX-Volcano-Lock-Token: %s\r\n"+
+			"Content-Length: 18\r\n\r\n"+`{"ttl_seconds":60}`, method, token, owner)
+		return response.StatusCode
+	}
+	lease(http.MethodPost, token)
+	token = server.publish(t, "second")
+	keys := server.keys.Swap(nil)
+	if status := lease(http.MethodPost, token); status != http.StatusServiceUnavailable {
+		t.Fatalf("acquire: status %d", status)
+	}
+	server.keys.Store(keys) // the failed fetch is repeated after a second
+	if status := lease(http.MethodPatch, token); status != http.StatusOK {
+		t.Errorf("renew: status %d", status)
+	}
+}

@@ -1,0 +1,131 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/url"
+	"slices"
+	"text/tabwriter"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
+	"github.com/project-locks/gateway/internal/records/jobs"
+)
+
+// jobsList is gateway jobs. With --overdue, it exits with 1 if a job is overdue, so that it can serve as a check.
+func (p process) jobsList(ctx context.Context, args []string) error {
+	flags := p.flags("jobs")
+	query := url.Values{}
+	admin := addAdminFlags(flags)
+	queryFlag(flags, query, "project", "only jobs of the project with this UUID or `name`")
+	onlyOverdue := flags.Bool("overdue", false, "list only jobs that are overdue, and exit with 1 if there are any")
+	asJSON := flags.Bool("json", false, "print a JSON array, as /jobs on the admin listener does")
+	if err := cli.Parse(flags, args); err != nil {
+		return err
+	}
+
+	rows, err := p.fetchJobs(ctx, admin, query)
+	if err != nil {
+		return err
+	}
+
+	none := "No jobs are watched. To watch one, start it with gateway run --every or --overdue."
+	if *onlyOverdue {
+		rows = slices.DeleteFunc(rows, func(r jobs.Row) bool { return !r.Overdue })
+		none = "No jobs are overdue."
+	}
+
+	switch {
+	case *asJSON:
+		err = json.NewEncoder(p.stdout).Encode(rows)
+	case len(rows) == 0:
+		_, err = fmt.Fprintln(p.stdout, none)
+	default:
+		err = printJobs(p.stdout, rows, p.fetchNames(ctx, admin))
+	}
+
+	if err == nil && *onlyOverdue && len(rows) > 0 {
+		return cli.ExitCode(1)
+	}
+	return err
+}
+
+// fetchJobs gets the watched jobs from an admin listener. It prints a warning if the list is incomplete.
+func (p process) fetchJobs(ctx context.Context, admin *adminFlags, query url.Values) (rows []jobs.Row, err error) {
+	header, err := p.fetch(ctx, admin, jobsRoute, query, &rows)
+	if err != nil {
+		return nil, err
+	}
+	p.warnIncomplete(header.Values(jobs.HeaderIncomplete))
+
+	for i := range rows {
+		if rows[i].State == "" { // older gateways don't send the state
+			rows[i].SetState()
+		}
+	}
+	return rows, nil
+}
+
+func printJobs(out io.Writer, rows []jobs.Row, names projectNames) error {
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "JOB\tSTATE\tLAST SUCCESS\tLAST FAILURE\tPROJECT")
+	for _, r := range rows {
+		project := names.label(r.Project.String())
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", plain(r.Name), describeState(r), describeRun(r.LastSuccess), describeRun(r.LastFailure), project)
+	}
+	return table.Flush()
+}
+
+// describeState returns the text of a job's STATE column.
+func describeState(r jobs.Row) string {
+	running := ""
+	if r.Running != nil {
+		running = fmt.Sprintf("running on %s since %s", plain(r.Running.Worker), timetext.Clock(r.Running.StartedAt))
+	}
+
+	switch {
+	case r.State == jobs.Overdue && running != "":
+		return "OVERDUE for " + timetext.Short(time.Since(r.OverdueAt)) + ", " + running
+	case r.State == jobs.Overdue:
+		return "OVERDUE for " + timetext.Short(time.Since(r.OverdueAt))
+	case running != "":
+		return running
+	case r.State == jobs.Failed:
+		return "FAILED"
+	case r.Suspended:
+		return "project suspended"
+	}
+	return "ok until " + timetext.Clock(r.OverdueAt)
+}
+
+func describeRun(r *jobs.Run) string {
+	if r == nil {
+		return "none"
+	}
+	text := fmt.Sprintf("%s by %s, took %s", timetext.Clock(r.EndedAt), plain(r.Worker), timetext.Short(r.Duration()))
+	if r.Reason != "" {
+		text += ": " + plain(r.Reason)
+	}
+	return text
+}
+
+func (p process) jobsForget(ctx context.Context, args []string) error {
+	name, err := cli.ParseArgument(p.flags("jobs forget"), args, "name of the job")
+	if err != nil {
+		return err
+	}
+
+	client, err := p.lockClient()
+	if err != nil {
+		return err
+	}
+
+	if err := client.Forget(ctx, name); err != nil {
+		return err
+	}
+	fmt.Fprintf(p.stdout, "Forgot %s. If a new run starts with --every or --overdue, it's watched again.\n", name)
+	return nil
+}

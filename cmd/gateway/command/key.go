@@ -1,0 +1,205 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"time"
+	"unicode"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/setup/permission"
+)
+
+// keyFlags is the command line of gateway key create.
+type keyFlags struct {
+	data, project, role, id string
+	permissions             []string  // the value of each --permissions
+	now, expires            time.Time // expires is zero if the default lifetime applies
+}
+
+// keyCreate is gateway key create. It prints the new key on stdout, and a description of it on stderr.
+func (p process) keyCreate(ctx context.Context, args []string) error {
+	p.unqueueStderr()
+	f, err := p.parseKeyCreate(args)
+	if err != nil {
+		return err
+	}
+
+	settings, err := p.keySettings(f.data)
+	if err != nil {
+		return err
+	}
+	if len(settings.Secrets) == 0 {
+		return errors.New("no secret to sign with: set GATEWAY_JWT_SECRET or GATEWAY_JWT_SECRET_FILE, or use --data")
+	}
+
+	// A UUID needs no registry, so that keys can be signed while its database is down.
+	names := known{policy: settings.Policy}
+	if isName(f.project) {
+		names = readKnown(ctx, settings)
+	}
+
+	grant, err := f.grant(settings, names)
+	if err != nil {
+		return err
+	}
+	p.warn(f.warnings(grant))
+
+	credential, err := auth.Mint(settings.Secrets[0].Bytes(), grant)
+	if err != nil {
+		return err
+	}
+	if _, err := fmt.Fprintln(p.stdout, credential); err != nil {
+		return err
+	}
+	fmt.Fprintln(p.stderr, describeGrant(grant, names.policy))
+	return nil
+}
+
+func (p process) parseKeyCreate(args []string) (keyFlags, error) {
+	f := keyFlags{now: time.Now().Truncate(time.Second)}
+	flags := p.flags("key create")
+	flags.StringVar(&f.data, "data", "", "sign with the secret that gateway dev created in this folder")
+	flags.StringVar(&f.project, "project", "", "`UUID` of the project, any that you choose, or its name; required, except for the role platform")
+	flags.StringVar(&f.role, "role", string(auth.ServiceRole), "service_role, anon, authenticated, anonymous or platform")
+	flags.StringVar(&f.id, "id", "", "key id, for the audit log and for revoking the key (default: generated)")
+
+	const permissionsUsage = "`list` of permissions, separated by commas (default for service_role: \"*\", which allows everything but registry.manage)"
+	flags.Func("permissions", permissionsUsage, func(text string) error {
+		f.permissions = append(f.permissions, text)
+		return nil
+	})
+
+	const expiresUsage = "`lifetime` like 24h, 90d, 2w, 6mo or 1y, or a date in UTC (default: unlimited; 1h for authenticated and anonymous)"
+	flags.Func("expires", expiresUsage, func(text string) (err error) {
+		f.expires, err = parseExpiry(text, f.now)
+		return err
+	})
+
+	err := cli.Parse(flags, args)
+	return f, err
+}
+
+// grant returns what the new key will say: its role, id, project, permissions and expiry.
+func (f keyFlags) grant(settings configs.Settings, names known) (grant auth.Grant, err error) {
+	grant = auth.Grant{
+		Kind: auth.Kind(input.Clean(f.role)), KeyID: cmp.Or(input.Trim(f.id), "key_"+uuid.NewString()),
+		Issuer: settings.JWTIssuer, Audience: settings.JWTAudience, IssuedAt: f.now,
+	}
+
+	if len(f.permissions) > 0 {
+		grant.Permissions = splitPermissions(f.permissions[len(f.permissions)-1])
+	}
+
+	if input.Clean(f.project) != "" {
+		if grant.Project, err = names.project(f.project); err != nil {
+			return grant, err
+		}
+	} else if grant.Kind != auth.Platform {
+		return grant, errors.New("--project is missing: add the UUID or the name of the project; for a new project, any UUID will do")
+	}
+
+	grant.ExpiresAt, err = f.expiry(grant.Kind)
+	return grant, err
+}
+
+func splitPermissions(list string) []string {
+	return strings.FieldsFunc(input.Clean(list), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+}
+
+// expiry returns when the new key expires, or the zero time for never. By default, only credentials of users expire.
+func (f keyFlags) expiry(kind auth.Kind) (time.Time, error) {
+	isUser := kind == auth.AuthUser || kind == auth.Guest
+	switch {
+	case f.expires.IsZero() && isUser:
+		return f.now.Add(time.Hour), nil
+	case f.expires.IsZero():
+		return time.Time{}, nil
+	case !f.expires.After(f.now):
+		return time.Time{}, errors.New("--expires: the key would have expired already; use a lifetime above zero, or a later date")
+	case f.expires.Nanosecond() != 0:
+		return time.Time{}, errors.New("--expires: use whole seconds, for example 24h")
+	}
+	return f.expires, nil
+}
+
+func (f keyFlags) warnings(grant auth.Grant) (warnings []string) {
+	if len(f.permissions) == 0 {
+		return nil
+	}
+
+	if len(f.permissions) > 1 {
+		warnings = append(warnings, "--permissions: it's given more than once, and only the last one counts; give one list, separated by commas")
+	}
+	for _, warning := range permission.Warnings(grant.Kind, grant.Permissions) {
+		warnings = append(warnings, "--permissions: "+warning)
+	}
+	return warnings
+}
+
+// describeGrant says what was created, so that a wrong flag is noticed before the key is handed out.
+func describeGrant(grant auth.Grant, names *policy.Policy) string {
+	project := ""
+	if grant.Project != uuid.Nil {
+		project = " for project " + describeProject(names, grant.Project)
+	}
+
+	permissions := grant.Permissions
+	if grant.Kind == auth.ServiceRole && permissions == nil {
+		permissions = []string{"*"}
+	}
+
+	return fmt.Sprintf("Created %s with the id %q%s. It has %s. %s",
+		grant.Kind.Describe(), grant.KeyID, project, describePermissions(permissions), describeExpiry(grant.ExpiresAt, grant.IssuedAt))
+}
+
+func describePermissions(permissions []string) string {
+	switch {
+	case slices.Contains(permissions, "*"):
+		return "all permissions"
+	case len(permissions) > 0:
+		return "the permissions " + plain(strings.Join(permissions, ", "))
+	}
+	return "no permissions"
+}
+
+// keySettings loads the settings for signing and verifying keys. If data names the folder of gateway dev, its secret and
+// its registry are used.
+func (p process) keySettings(data string) (configs.Settings, error) {
+	if data == "" {
+		return p.load(p.environ)
+	}
+	if _, err := os.Stat(filepath.Join(data, secretName)); err != nil {
+		return configs.Settings{}, fmt.Errorf("--data: gateway dev has not created a secret there: %w", err)
+	}
+
+	// --data takes precedence over a secret in the environment. Warn if that hides a different secret.
+	environ := maps.Clone(p.environ)
+	for _, name := range []string{"GATEWAY_JWT_SECRET", "GATEWAY_JWT_SECRET_FILE"} {
+		if value := input.Clean(environ[name]); value != "" && !isSameFile(value, filepath.Join(data, secretName)) {
+			p.warn([]string{name + " is not used, because --data takes the secret of gateway dev, whose keys a gateway with that setting refuses; " +
+				"leave out --data, or unset the variable"})
+		}
+		delete(environ, name)
+	}
+	return p.load(withData(environ, data))
+}
+
+func isSameFile(a, b string) bool {
+	first, _ := os.Stat(a)
+	second, _ := os.Stat(b)
+	return os.SameFile(first, second) // false after an error
+}

@@ -1,0 +1,125 @@
+package command
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestKeyCreate_SaysWhichSecretItIgnores(t *testing.T) {
+	data := t.TempDir() + "/data"
+	if err := ensureSecret(data); err != nil {
+		t.Fatal(err)
+	}
+	for _, test := range []struct{ name, value, want string }{
+		{"GATEWAY_JWT_SECRET", strings.Repeat("k", 32), "warning: GATEWAY_JWT_SECRET is not used"},
+		{"GATEWAY_JWT_SECRET_FILE", "/etc/gateway/secret", "warning: GATEWAY_JWT_SECRET_FILE is not used"},
+		{"GATEWAY_JWT_SECRET_FILE", data + "/./" + secretName, "sk-"},
+	} {
+		got := printed(t, map[string]string{test.name: test.value}, "", "key", "create", "--data", data, "--project", devProject.String())
+		if !strings.HasPrefix(got, test.want) {
+			t.Errorf("%s=%s: %s", test.name, test.value, got)
+		}
+	}
+}
+
+func TestKeyCommands_ReadInputAsItWasMeant(t *testing.T) {
+	data := t.TempDir() + "/data"
+	if err := ensureSecret(data); err != nil {
+		t.Fatal(err)
+	}
+	environ := withData(map[string]string{"GATEWAY_JWT_SECRET": `""`, "GATEWAY_STORE": " "}, data)
+	wantTexts(t, environ["GATEWAY_STORE"], data)
+	create := func(permissions string) string {
+		return printed(t, environ, "", "key", "create", "--project", devProject.String()+"\r", "--expires", "90d", "--permissions", permissions)
+	}
+	for _, typo := range []string{"lock.manage", "locks:manage", "locks.*", "[locks.manage]"} {
+		wantTexts(t, create(typo), "did you mean locks.manage?")
+	}
+	key, _, _ := strings.Cut(create("users.manage, locks.manage"), " ")
+	if !strings.HasPrefix(key, "sk-") {
+		t.Errorf("a warning about correct permissions: %s", key)
+	}
+	saved := testkit.SavedForms("Bearer " + key + "\n")["UTF-16LE"]
+	wantTexts(t, printed(t, environ, saved, "key", "inspect"), `"can_manage_locks": true`, "expires_at")
+}
+
+func TestKeyCreate_SaysWhatItMade(t *testing.T) {
+	environ := map[string]string{
+		"GATEWAY_JWT_SECRET":  strings.Repeat("k", 32),
+		"GATEWAY_POLICY_FILE": writePolicy(t, "projects: {"+exampleProject+": {name: shop}}"),
+	}
+	for args, want := range map[string]string{
+		"--project shop --id k1": `Created a service-role key with the id "k1" for project shop (` + exampleProject +
+			"). It has all permissions. It never expires.",
+		"--project shop --expires 12m":                           "It expires in 12 minutes, at 20",
+		"--project shop --expires 2w":                            "It expires in 14 days",
+		"--project shop --expires 2999-01-01":                    "at 2999-01-01 00:00:00 UTC.",
+		"--project shop --role anon":                             "It has no permissions.",
+		"--project shop --permissions=":                          "It has no permissions.",
+		"--project shop --role authenticated":                    "It expires in 60 minutes",
+		"--role platform --id p":                                 `Created a platform token with the id "p". It`,
+		"--project shop --permissions orders --permissions a,b":  "only the last one counts",
+		"--project shop --permissions files --permissions a,b":   "It has the permissions a, b.",
+		"--project shp":                                          `use "shop" or a UUID`,
+		"--project shop --expires 2020-01-01":                    "would have expired already",
+		"--project shop --expires 0y":                            "would have expired already",
+		"--project shop --expires 1500ms":                        "use whole seconds",
+		"--project shop --expires 1.5y":                          "use a lifetime like",
+		"--project shop --expires 0001-01-01 --id not-unlimited": "use a lifetime like",
+	} {
+		var stdout, stderr testkit.Log
+		err := process{environ: environ, stdout: &stdout, stderr: &stderr}.keyCreate(t.Context(), strings.Fields(args))
+		wantTexts(t, fmt.Sprint(args, ": ", err, &stderr), want)
+
+		if printedOnlyTheKey := len(strings.Fields(stdout.String())) == 1; printedOnlyTheKey != (err == nil) {
+			t.Errorf("%s: stdout %q, error %v", args, &stdout, err)
+		}
+	}
+}
+
+func TestParseExpiry(t *testing.T) {
+	now := time.Date(2026, time.August, 31, 12, 0, 0, 0, time.UTC)
+	for text, want := range map[string]string{
+		"12m":                    "2026-08-31 12:12:00",
+		"90d":                    "2026-11-29 12:00:00",
+		"2w":                     "2026-09-14 12:00:00",
+		"6mo":                    "2027-02-28 12:00:00",
+		"12mo":                   "2027-08-31 12:00:00",
+		"1y":                     "2027-08-31 12:00:00",
+		"2027-06-30":             "2027-06-30 00:00:00",
+		"2027-06-30T12:00+02:00": "2027-06-30 10:00:00",
+		"0":                      "0001-01-01 00:00:00",
+	} {
+		if got, err := parseExpiry(text, now); err != nil || got.UTC().Format(time.DateTime) != want {
+			t.Errorf("%s: got %v, %v; want %s", text, got, err, want)
+		}
+	}
+
+	for _, text := range []string{"", "90", "6 months", "2027-02-30", "today", "1y6mo"} {
+		if got, err := parseExpiry(text, now); err == nil {
+			t.Errorf("%q: got %v, want an error", text, got)
+		}
+	}
+}
+
+func TestProjectFlag_TakesANameWhereThePolicyCanBeRead(t *testing.T) {
+	file := writePolicy(t, "projects: {"+exampleProject+": {name: shop}}")
+	wantTexts(t, printed(t, nil, "", "policy", "explain", file, "--project", "shop"), "Project "+exampleProject)
+
+	for _, c := range []struct{ policy, project, want string }{
+		{file, "shop", exampleProject},
+		{file, "other", "no project named"},
+		{file, "", "--project is missing"},
+		{"", "shop", "set GATEWAY_POLICY_FILE"},
+		{file + ".missing", "shop", "a name needs a valid GATEWAY_POLICY_FILE"},
+		{file + ".missing", exampleProject, exampleProject + " <nil>"},
+	} {
+		p := process{environ: map[string]string{"GATEWAY_POLICY_FILE": c.policy}, stderr: io.Discard}
+		wantTexts(t, fmt.Sprint(p.projectToFree(t.Context(), c.project)), c.want)
+	}
+}

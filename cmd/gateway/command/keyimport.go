@@ -1,0 +1,127 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/keyimport"
+)
+
+// maxImportMessages limits the bad lines that are named, and the registry's warnings.
+const maxImportMessages = 100
+
+// keyImport is gateway key import. It prints the numbers on stdout, and notes and bad lines on stderr.
+func (p process) keyImport(ctx context.Context, args []string) error {
+	flags := p.flags("key import")
+	dryRun := flags.Bool("dry-run", false, "check the file and print what would change, but change nothing")
+	path, err := cli.ParseArgument(flags, args, "path of the CSV file, or - for stdin,")
+	if err != nil {
+		return err
+	}
+
+	plan, err := p.planImport(ctx, path)
+	if mistakes, ok := errors.AsType[keyimport.Mistakes](err); ok {
+		p.printMistakes(mistakes)
+	}
+	if err != nil {
+		return err
+	}
+
+	fmt.Fprint(p.stdout, plan.Summary())
+	for _, note := range plan.Notes() {
+		fmt.Fprintln(p.stderr, "note:", note)
+	}
+	for _, line := range plan.Lacking() {
+		fmt.Fprintln(p.stderr, " ", plain(line))
+	}
+
+	if *dryRun {
+		_, err = fmt.Fprintln(p.stdout, "This was a dry run, so nothing was changed.")
+		return err
+	}
+
+	if err := p.applyImport(ctx, plan); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(p.stdout, "The import is complete.")
+	return err
+}
+
+func (p process) planImport(ctx context.Context, path string) (*keyimport.Plan, error) {
+	client, err := p.managerClient()
+	if err != nil {
+		return nil, err
+	}
+
+	rows, err := p.readKeys(path)
+	inFile, _ := errors.AsType[keyimport.Mistakes](err)
+	if err != nil && len(rows) == 0 {
+		return nil, err
+	}
+
+	// The good rows may conflict with the registry. One run names both kinds of mistake.
+	plan, err := keyimport.NewPlan(ctx, client, rows)
+	conflicts, _ := errors.AsType[keyimport.Mistakes](err)
+	if all := slices.Concat(inFile, conflicts); len(all) > 0 {
+		return nil, all
+	}
+	return plan, err
+}
+
+func (p process) readKeys(path string) ([]keyimport.Row, error) {
+	if path == "-" {
+		endOnSignals()
+		return keyimport.Read(p.stdin)
+	}
+
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("the file can't be opened: %w", errors.Unwrap(err)) // without its name, which may be a key
+	}
+	defer file.Close() //nolint:errcheck // only read
+	return keyimport.Read(file)
+}
+
+func (p process) printMistakes(mistakes keyimport.Mistakes) {
+	slices.SortStableFunc(mistakes, func(a, b keyimport.Mistake) int { return a.Line - b.Line })
+	for _, mistake := range mistakes[:min(len(mistakes), maxImportMessages)] {
+		fmt.Fprintln(p.stderr, plain(mistake.String()))
+	}
+	if more := len(mistakes) - maxImportMessages; more > 0 {
+		fmt.Fprintf(p.stderr, "and %d more\n", more)
+	}
+}
+
+// applyImport shows its progress if stdout is a terminal. The warnings come afterwards, so that they don't break that line.
+func (p process) applyImport(ctx context.Context, plan *keyimport.Plan) error {
+	const pause = 200 * time.Millisecond
+	var (
+		warnings []string
+		shown    time.Time
+	)
+	showsProgress := isTerminal(p.stdout)
+
+	err := plan.Apply(ctx, func(progress keyimport.Progress) {
+		for _, warning := range progress.Warnings {
+			warnings = append(warnings, fmt.Sprintf("line %d: %s", progress.Line, plain(warning)))
+		}
+		if showsProgress && (time.Since(shown) >= pause || progress.Done == progress.Total) {
+			shown = time.Now()
+			fmt.Fprintf(p.stdout, "\r%d of %d changes", progress.Done, progress.Total)
+		}
+	})
+	if !shown.IsZero() {
+		fmt.Fprintln(p.stdout)
+	}
+
+	if more := len(warnings) - maxImportMessages; more > 0 {
+		warnings = append(warnings[:maxImportMessages], fmt.Sprintf("and %d more", more))
+	}
+	p.warn(warnings)
+	return err
+}

@@ -1,0 +1,171 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
+	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/internal/setup/permission"
+)
+
+// keyIssue is gateway key issue. It prints the new key on stdout, and a description of it on stderr.
+func (p process) keyIssue(ctx context.Context, args []string) error {
+	now := time.Now().Truncate(time.Second)
+	name, grant, err := p.parseKeyIssue(args, now)
+	if err != nil {
+		return err
+	}
+
+	client, project, err := p.findProject(ctx, name)
+	if err != nil {
+		return err
+	}
+
+	for _, warning := range permission.Warnings(grant.Role, grant.Permissions) {
+		p.warn([]string{"--permissions: " + warning})
+	}
+	if slices.Contains(grant.Permissions, managePermission) {
+		p.warn([]string{"--permissions: an issued key never manages the registry; sign a manager's key with gateway key create"})
+	}
+
+	key, err := client.Issue(ctx, project, grant)
+	if errors.Is(err, manager.ErrUnknownOutcome) {
+		return fmt.Errorf("%w: issue another key, and if gateway project show lists one that you didn't get, revoke that", err)
+	}
+	if err != nil {
+		return err
+	}
+
+	if _, err := fmt.Fprintln(p.stdout, key.Secret); err != nil {
+		return fmt.Errorf("the key %s was issued, but can't be printed, so revoke it: %w", key.ID, err)
+	}
+	fmt.Fprintf(p.stderr, "Issued %s with the id %s for project %s. It has %s. %s It can't be shown again.\n",
+		key.Role.Describe(), plain(key.ID), plain(name), describePermissions(key.Permissions), describeExpiry(key.ExpiresAt, now))
+	return nil
+}
+
+func (p process) parseKeyIssue(args []string, now time.Time) (project string, grant manager.Grant, err error) {
+	flags := p.flags("key issue")
+	role := flags.String("role", string(auth.ServiceRole), "service_role or anon")
+	flags.StringVar(&grant.Label, "label", "", "`text` that tells people what the key is for")
+	flags.Func("permissions", "`list` of permissions, separated by commas; locks need locks.manage (default: none)", func(text string) error {
+		grant.Permissions = append(grant.Permissions, splitPermissions(text)...)
+		return nil
+	})
+	flags.Func("expires", "`lifetime` like 24h, 90d, 2w, 6mo or 1y, or a date in UTC (default: unlimited)", func(text string) (err error) {
+		grant.ExpiresAt, err = parseExpiry(text, now)
+		return err
+	})
+
+	words, err := cli.ParseArguments(flags, args, 0, projectArgument)
+	if err != nil {
+		return "", grant, err
+	}
+
+	grant.Role = auth.Kind(input.Clean(*role))
+	lifetime := keyFlags{now: now, expires: grant.ExpiresAt.UTC()}
+	grant.ExpiresAt, err = lifetime.expiry(auth.ServiceRole)
+	return words[0], grant, err
+}
+
+// keyRevoke is gateway key revoke.
+func (p process) keyRevoke(ctx context.Context, args []string) error {
+	now := time.Now().Truncate(time.Second)
+	var end time.Time
+	flags := p.flags("key revoke")
+	signed := flags.Bool("signed", false, "the id belongs to a key from gateway key create, so the registry can't check it")
+	flags.Func("in", "let the key work for this `duration`, like 24h or 2w, or until a date in UTC (default: revoke it now)", func(text string) (err error) {
+		if end, err = parseExpiry(text, now); err == nil && !end.After(now) {
+			return errors.New("use a duration above zero or a later date, or leave it out to revoke the key now")
+		}
+		return err
+	})
+
+	words, err := cli.ParseArguments(flags, args, 0, projectArgument, "id of the key")
+	if err != nil {
+		return err
+	}
+	if *signed && !end.IsZero() {
+		return errors.New("--in: the expiry of a signed key can't change; revoke it when its time has come")
+	}
+
+	client, project, err := p.findProject(ctx, words[0])
+	if errors.Is(err, errClientUnset) || errors.Is(err, manager.ErrNoRegistry) {
+		return fmt.Errorf("%w. Without a registry, add the key's id to its project's revoked_keys in the policy file: see docs/keys.md#revoke-a-key", err)
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := checkNotAdopted(ctx, client, project, words[1]); err != nil {
+		return err
+	}
+
+	var key manager.Key
+	if end.IsZero() {
+		key, err = client.Revoke(ctx, project, words[1], *signed)
+	} else {
+		key, err = client.Expire(ctx, project, words[1], end)
+	}
+	if hasStatus(err, http.StatusNotFound) && !*signed {
+		return fmt.Errorf("%w; gateway project show lists the ids, and a key from gateway key create needs --signed", err)
+	}
+	if err != nil {
+		return err
+	}
+
+	fmt.Fprintln(p.stderr, describeRevocation(key, end, now))
+	return nil
+}
+
+// checkNotAdopted refuses a project's adopted key in place of its id. The registry does so too, but by then the key has
+// been in a path, which logs show.
+func checkNotAdopted(ctx context.Context, client *manager.Client, project uuid.UUID, text string) error {
+	if issuedkey.IsID(text) || issuedkey.FormOf([]byte(text)) != issuedkey.Adoptable {
+		return nil
+	}
+
+	isKnown := map[string]bool{}
+	err := client.Keys(ctx, project, func(page []manager.Key) error {
+		for _, key := range page {
+			isKnown[key.ID] = true
+		}
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+
+	for _, id := range possibleIDs([]byte(text)) {
+		if isKnown[id] {
+			return keyAsArgument(id)
+		}
+	}
+	return nil
+}
+
+// describeRevocation says what has become of a key. end is the expiry that --in has asked for.
+func describeRevocation(key manager.Key, end, now time.Time) string {
+	subject := "The key " + plain(key.ID)
+	switch {
+	case key.Signed:
+		return subject + " is revoked. To see whether a signed key with this id was ever used, run gateway key list."
+	case key.Revoked:
+		return subject + " is revoked."
+	case !key.ExpiresAt.After(now):
+		return subject + " has expired already."
+	case key.ExpiresAt.Before(end):
+		return subject + " keeps its expiry, which is sooner. " + describeExpiry(key.ExpiresAt, now)
+	}
+	return subject + " still works. " + describeExpiry(key.ExpiresAt, now)
+}

@@ -1,0 +1,79 @@
+package command
+
+import (
+	"bufio"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/url"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/records/keys"
+)
+
+// keyList is gateway key list. It prints the keys on stdout, and notes about what the list lacks on stderr.
+func (p process) keyList(ctx context.Context, args []string) error {
+	p.unqueueStderr()
+	flags := p.flags("key list")
+	query := url.Values{}
+	admin := addAdminFlags(flags)
+	queryFlag(flags, query, "project", "only keys of the project with this UUID or `name`")
+	queryFlag(flags, query, "unused", "only keys that haven't been used for this `duration`, for example 30d")
+	queryFlag(flags, query, "expiring", "only keys that expire within this `duration`, for example 30d, the next one first")
+	asJSON := flags.Bool("json", false, "print a JSON array, as /keys on the admin listener does")
+	if err := cli.Parse(flags, args); err != nil {
+		return err
+	}
+
+	var rows []keys.Row
+	header, err := p.fetch(ctx, admin, keysRoute, query, &rows)
+	if err != nil {
+		return err
+	}
+
+	switch {
+	case *asJSON:
+		err = json.NewEncoder(p.stdout).Encode(rows)
+	case len(rows) == 0:
+		_, err = fmt.Fprintln(p.stdout, "No keys found.")
+	default:
+		err = printKeys(p.stdout, rows)
+	}
+
+	since, _ := time.Parse(time.RFC3339, header.Get(keys.HeaderSince))
+	fmt.Fprintf(p.stderr, "note: The list has only keys that were used since %s UTC.\n", keyTime(&since))
+	p.warnIncomplete(header.Values(keys.HeaderIncomplete))
+	return err
+}
+
+func printKeys(out io.Writer, rows []keys.Row) error {
+	buffered := bufio.NewWriter(out)
+	table := tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "PROJECT\tKEY ID\tROLE\tPERMISSIONS\tEXPIRES (UTC)\tFIRST USED\tLAST USED\tSTATE")
+
+	for _, r := range rows {
+		expires := keyTime(r.ExpiresAt)
+		if r.ExpiresAt == nil && r.LastUsed != nil {
+			expires = "never"
+		}
+
+		cells := []string{
+			r.Label(), r.KeyID, string(r.Role), strings.Join(r.Permissions, ","),
+			expires, keyTime(r.FirstUsed), keyTime(r.LastUsed), r.State(time.Now()),
+		}
+		printCells(table, cells)
+	}
+	return errors.Join(table.Flush(), buffered.Flush())
+}
+
+func keyTime(t *time.Time) string {
+	if t == nil {
+		return ""
+	}
+	return t.UTC().Format("2006-01-02 15:04")
+}

@@ -1,0 +1,168 @@
+package command
+
+import (
+	"bytes"
+	"crypto/ed25519"
+	"encoding/base64"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/golang-jwt/jwt/v5"
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// keyServer serves a key set, or 503 while it has none.
+type keyServer struct {
+	*httptest.Server
+	keys atomic.Pointer[string]
+}
+
+func newKeyServer(t *testing.T) *keyServer {
+	t.Helper()
+	s := &keyServer{}
+	s.Server = httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		keys := s.keys.Load()
+		if keys == nil {
+			w.WriteHeader(http.StatusServiceUnavailable)
+			return
+		}
+		_, _ = io.WriteString(w, *keys)
+	}))
+	t.Cleanup(s.Close)
+	return s
+}
+
+// publish replaces the set by one new key, and returns a credential signed with it.
+func (s *keyServer) publish(t *testing.T, kid string) (credential string) {
+	t.Helper()
+	public, private, err := ed25519.GenerateKey(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	keys := fmt.Sprintf(`{"keys":[{"kty":"OKP","crv":"Ed25519","kid":%q,"x":%q}]}`, kid, base64.RawURLEncoding.EncodeToString(public))
+	s.keys.Store(&keys)
+	token := jwt.NewWithClaims(jwt.SigningMethodEdDSA, jwt.MapClaims{
+		"role": "service_role", "project_id": uuid.NewString(), "iss": "ci", "aud": "locks", "sub": "job", "exp": time.Now().Add(time.Hour).Unix(),
+	})
+	token.Header["kid"] = kid
+	credential, err = token.SignedString(private)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return credential
+}
+
+// status returns the status of reading a lock with a credential.
+func (g *testGateway) status(credential string) int {
+	g.t.Helper()
+	response, _ := g.send("GET /locks/a HTTP/1.1\r\nHost: a\r\nAuthorization: Bearer %s\r\n\r\n", credential)
+	return response.StatusCode
+}
+
+func TestKeyURL(t *testing.T) {
+	server := newKeyServer(t)
+	g := startGateway(t, map[string]string{"GATEWAY_JWT_SECRET": "", "GATEWAY_JWKS_URL": server.URL + "/keys?token=hidden"})
+	var health map[string]string
+	if status := g.getAdmin("/readyz", &health); status != http.StatusServiceUnavailable || !strings.Contains(health["error"], "has not been fetched") {
+		t.Errorf("/readyz without keys: status %d, %v", status, health)
+	}
+	if status := g.status(newKeyServer(t).publish(t, "first")); status != http.StatusServiceUnavailable {
+		t.Errorf("a request without keys: status %d", status)
+	}
+	var keys auth.KeyURLStatus
+	if g.getAdmin("/jwks", &keys); keys.Keys != 0 || keys.Failures == 0 || !strings.Contains(keys.LastError, "503") {
+		t.Errorf("/jwks without keys: %+v", keys)
+	}
+
+	credential := server.publish(t, "first")
+	testkit.Eventually(t, "the key is accepted", func() bool { return g.status(credential) == http.StatusOK })
+	if g.getAdmin("/jwks", &keys); keys.Keys != 1 || keys.LastError != "" || !strings.HasSuffix(server.URL, "//"+keys.Host) {
+		t.Errorf("/jwks with a key: %+v", keys)
+	}
+
+	if status := g.getAdmin("/readyz", &health); status != http.StatusOK {
+		t.Errorf("/readyz with a key: status %d, %v", status, health)
+	}
+
+	fetches := keys.Fetches
+	if err := syscall.Kill(os.Getpid(), syscall.SIGHUP); err != nil {
+		t.Fatal(err)
+	}
+	testkit.Eventually(t, "SIGHUP fetches the keys again", func() bool {
+		g.getAdmin("/jwks", &keys)
+		return keys.Fetches > fetches
+	})
+}
+
+func TestCheck_KeyURL(t *testing.T) {
+	server := newKeyServer(t)
+	check := func(url string) error {
+		environ := map[string]string{"GATEWAY_STORE": "bolt://" + filepath.Join(t.TempDir(), "locks.db"), "GATEWAY_JWKS_URL": url + "/?token=hidden"}
+		return process{environ: environ, stdout: io.Discard, stderr: io.Discard}.command(t.Context(), []string{"check"})
+	}
+	for url, want := range map[string]string{server.URL: "status 503", "http://issuer.example": "not safe"} {
+		if err := check(url); err == nil || !strings.Contains(err.Error(), "GATEWAY_JWKS_URL: ") || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hidden") {
+			t.Errorf("%s: got %v, want %q", url, err, want)
+		}
+	}
+	server.publish(t, "key")
+	if err := check(server.URL); err != nil {
+		t.Error(err)
+	}
+}
+
+func TestKeyInspect_KeyURL(t *testing.T) {
+	server := newKeyServer(t)
+	credential := server.publish(t, "key")
+	var out bytes.Buffer
+	err := process{
+		environ: map[string]string{"GATEWAY_JWKS_URL": server.URL}, stdin: strings.NewReader(credential), stdout: &out, stderr: io.Discard,
+	}.command(t.Context(), []string{"key", "inspect"})
+	if err != nil || !strings.Contains(out.String(), `"valid": true`) {
+		t.Errorf("%v, %s", err, &out)
+	}
+}
+
+func TestIssuers_FollowThePolicyFile(t *testing.T) {
+	server := newKeyServer(t)
+	text := "issuers: {ci: {jwks_url: " + server.URL + ", audience: locks, project_claim: project_id, role: service_role, subjects: [job]}}"
+	environ := map[string]string{"GATEWAY_JWT_SECRET": "", "GATEWAY_POLICY_FILE": writePolicy(t, text)}
+	g := startGateway(t, environ)
+	var health map[string]string
+	if status := g.getAdmin("/readyz", &health); status != http.StatusOK || !strings.Contains(health["warning"], "issuer ci") {
+		t.Errorf("/readyz without keys: status %d, %v", status, health)
+	}
+	token := server.publish(t, "key")
+	g.Reload()
+	testkit.Eventually(t, "the token is accepted", func() bool { return g.status(token) == http.StatusOK })
+	wantTexts(t, printed(t, environ, token, "key", "inspect"), `"issuer": "ci"`)
+
+	for _, change := range []struct {
+		old, with string
+		want      int
+	}{
+		{"audience: locks,", "", http.StatusOK}, // a mistake keeps the last good version
+		{"service_role", "authenticated", http.StatusForbidden},
+		{"[job]", "[other]", http.StatusUnauthorized},
+	} {
+		if err := os.Rename(writePolicy(t, strings.Replace(text, change.old, change.with, 1)), environ["GATEWAY_POLICY_FILE"]); err != nil {
+			t.Fatal(err)
+		}
+		g.Reload()
+		if status := g.status(token); status != change.want {
+			t.Errorf("%+v: status %d", change, status)
+		}
+	}
+}

@@ -1,0 +1,198 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"os"
+	"time"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/leasefile"
+	"github.com/project-locks/gateway/cmd/gateway/internal/run"
+	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// exitBusy is the exit code if another holder has the lock, as with gateway run.
+const exitBusy cli.ExitCode = 75
+
+// acquireFlags are the arguments of gateway locks acquire.
+type acquireFlags struct {
+	name, save, holder string
+	ttl, wait          time.Duration
+	slots              int
+}
+
+// parseAcquire parses and checks the command line of gateway locks acquire.
+func (p process) parseAcquire(args []string) (f acquireFlags, err error) {
+	flags := p.flags("locks acquire")
+	flags.Var((*input.Duration)(&f.ttl), "ttl", "`duration` after which the lock is free again; required, and longer than the work, since nothing renews the lease")
+	flags.Var((*input.Duration)(&f.wait), "wait", "longest `duration` to wait for the lock; 0 tries once (default: no limit)")
+	flags.IntVar(&f.slots, "slots", 0, slotsUsage)
+	flags.StringVar(&f.save, "save", "", "`file` to keep the lease in, for gateway locks renew and release; required")
+	flags.StringVar(&f.holder, "holder", "", "name that others see while the lock is held (default: this host)")
+	if f.name, err = cli.ParseArgument(flags, args, "name of the lock"); err != nil {
+		return f, err
+	}
+
+	if !isSet(flags, "wait") {
+		f.wait = run.NoWaitGiven
+	}
+	if f.holder == "" {
+		f.holder, _ = os.Hostname() // if this is empty, the gateway shows the key and the address instead
+	}
+
+	switch invalidTTL := run.CheckTTL(f.ttl); {
+	case !isSet(flags, "ttl"):
+		return f, usageError(flags, "--ttl is missing: nothing renews this lease, so say how long the work may take, like --ttl 30m")
+	case invalidTTL != nil:
+		return f, usageError(flags, invalidTTL.Error())
+	case f.wait < 0:
+		return f, usageError(flags, "--wait: use 0 or more")
+	case f.save == "":
+		return f, usageError(flags, "--save is missing: name a file for the lease, like --save deploy.lease")
+	}
+	if err := run.CheckSlots(f.name, f.slots); err != nil && isSet(flags, "slots") {
+		return f, usageError(flags, err.Error())
+	}
+	return f, nil
+}
+
+func usageError(flags *flag.FlagSet, text string) error {
+	fmt.Fprintf(flags.Output(), "%s: %s\n", flags.Name(), text)
+	return cli.ErrUsage
+}
+
+// locksAcquire is gateway locks acquire. It takes a lock and saves the lease in a file. If the lease can't be saved, it
+// releases the lock again.
+func (p process) locksAcquire(ctx context.Context, args []string) error {
+	f, err := p.parseAcquire(args)
+	if err != nil {
+		return err
+	}
+	client, err := p.lockClient()
+	if err != nil {
+		return err
+	}
+
+	if err := checkReplaceable(ctx, client, f.save); err != nil { // check before waiting for the lock, to fail early
+		return err
+	}
+
+	sayWhy := func(reason error) { fmt.Fprintf(p.stderr, "%s: %s\n", f.name, run.WhyWaiting(reason)) }
+	options := []locks.Option{locks.TTL(f.ttl), locks.Wait(f.wait), locks.Holder(f.holder), locks.OnWait(sayWhy)}
+	if f.slots > 0 {
+		options = append(options, locks.Slots(f.slots))
+	}
+
+	lease, err := client.AcquireDetached(ctx, f.name, options...)
+	if _, held := errors.AsType[*locks.HeldError](err); held && ctx.Err() == nil && !errors.Is(err, locks.ErrNested) {
+		fmt.Fprintf(p.stderr, "%v, not acquired\n", err)
+		return exitBusy
+	}
+	if err != nil {
+		return err
+	}
+
+	if err := leasefile.Write(f.save, lease); err != nil {
+		return errors.Join(err, client.ReleaseDetached(ctx, lease))
+	}
+	p.printLease("Acquired", lease)
+	return nil
+}
+
+// checkReplaceable returns an error if the file can't be written, or if it has a lease that is still held.
+func checkReplaceable(ctx context.Context, client *locks.Client, path string) error {
+	old, err := leasefile.Read(path)
+	if errors.Is(err, leasefile.ErrNone) {
+		return leasefile.CheckWritable(path)
+	}
+	if err != nil {
+		return err
+	}
+
+	lock, err := client.Get(ctx, old.Key)
+	if err != nil {
+		return fmt.Errorf("%s has an earlier lease, which may not have ended: %w", path, err)
+	}
+	if lock.FencingToken == old.FencingToken {
+		return fmt.Errorf("%s still holds the lock %s: release that first with gateway locks release, or use another file", path, old.Key)
+	}
+	return leasefile.CheckWritable(path)
+}
+
+func (p process) printLease(verb string, lease locks.Detached) {
+	fmt.Fprintf(p.stdout, "%s %s until %s, with the fencing token %d.\n", verb, lease.Key, timetext.Clock(lease.ExpiresAt), lease.FencingToken)
+}
+
+// savedLease parses the arguments of a command that takes a lease file, and reads that file.
+func (p process) savedLease(flags *flag.FlagSet, args []string) (path string, lease locks.Detached, err error) {
+	if path, err = cli.ParseArgument(flags, args, "file with the lease"); err != nil {
+		return path, lease, err
+	}
+	lease, err = leasefile.Read(path)
+	return path, lease, err
+}
+
+// locksRenew is gateway locks renew. It extends the lease in a file, and updates the file.
+func (p process) locksRenew(ctx context.Context, args []string) error {
+	flags := p.flags("locks renew")
+	var ttl time.Duration
+	flags.Var((*input.Duration)(&ttl), "ttl", "`duration` from now after which the lock is free again (default: the same as before)")
+	path, lease, err := p.savedLease(flags, args)
+	if err != nil {
+		return err
+	}
+
+	if isSet(flags, "ttl") {
+		lease.TTL = ttl
+	}
+	if err := run.CheckTTL(lease.TTL); err != nil {
+		return usageError(flags, err.Error())
+	}
+
+	client, err := p.lockClient()
+	if err != nil {
+		return err
+	}
+
+	if lease, err = client.RenewDetached(ctx, lease); err != nil {
+		return err
+	}
+
+	p.printLease("Renewed", lease)
+	if err := leasefile.Write(path, lease); err != nil { // the file still works, since the token is the same
+		fmt.Fprintf(p.stderr, "warning: the file keeps its old expiry and TTL: %v\n", err)
+	}
+	return nil
+}
+
+// locksRelease is gateway locks release. It releases the lease in a file, and removes the file.
+func (p process) locksRelease(ctx context.Context, args []string) error {
+	path, lease, err := p.savedLease(p.flags("locks release"), args)
+	if err != nil {
+		return err
+	}
+
+	client, err := p.lockClient()
+	if err != nil {
+		return err
+	}
+
+	err = client.ReleaseDetached(ctx, lease)
+	if errors.Is(err, locks.ErrLost) {
+		return fmt.Errorf("%w. Another holder may have worked at the same time: check that, and use a longer --ttl", err)
+	}
+	if err != nil {
+		return err
+	}
+
+	fmt.Fprintf(p.stdout, "Released %s.\n", lease.Key)
+	if err := os.Remove(path); err != nil {
+		fmt.Fprintf(p.stderr, "warning: the file is no longer needed, but stays: %v\n", err)
+	}
+	return nil
+}

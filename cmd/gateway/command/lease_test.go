@@ -1,0 +1,68 @@
+package command
+
+import (
+	"bytes"
+	"encoding/json"
+	"os"
+	"strings"
+	"testing"
+)
+
+func TestLocks_AcquireRenewAndReleaseInSteps(t *testing.T) {
+	g := startGateway(t, nil)
+	t.Chdir(t.TempDir())
+	if err := os.WriteFile("notes", []byte("a secret"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, step := range []struct{ args, want string }{
+		{"acquire deploy --save a", "--ttl is missing"},
+		{"acquire deploy --ttl 1s --save a", "--ttl: use 5s"},
+		{"acquire deploy --ttl 30m", "--save is missing"},
+		{"acquire deploy --ttl 30m --save missing/a", "can't be saved in missing/a"},
+		{"acquire deploy --ttl 30m --save notes", "notes has something other than a lease"},
+		{"acquire deploy --ttl 30m --save .", "isn't an ordinary file"},
+		{"show deploy", "deploy is free"},
+		{"acquire deploy --ttl 30m --save a --holder build-7", "Acquired deploy until "},
+		{"acquire other --ttl 30m --save a", "a still holds the lock deploy"},
+		{"acquire deploy --ttl 30m --save b --wait 0", "not acquired\nexit code 75"},
+		{"release b", "b: there is no lease in this file"},
+		{"renew a --ttl 2h", "Renewed deploy until "},
+		{"renew a", "Renewed deploy until "},
+		{"show deploy", "(1h59m"},
+		{"release a", "Released deploy."},
+		{"show deploy", "deploy is free"},
+		{"release a", "there is no lease in this file"},
+
+		{"acquire deploy --ttl 30m --save a", "Acquired"},
+		{"free deploy --yes", "Freed"},
+		{"renew a", "lock lost"},
+		{"release a", "Another holder may have worked at the same time"},
+		{"acquire deploy --ttl 30m --save a", "Acquired"},
+	} {
+		var out bytes.Buffer
+		p := process{environ: map[string]string{"LOCKS_URL": "http://" + g.public.Addr().String(), "LOCKS_KEY": g.key}, stdout: &out, stderr: &out}
+		if err := p.command(t.Context(), strings.Fields("locks "+step.args)); err != nil {
+			out.WriteString(err.Error())
+		}
+		if !strings.Contains(out.String(), step.want) || strings.Contains(out.String(), "a secret") {
+			t.Errorf("%s: got %q, want %q", step.args, &out, step.want)
+		}
+		wantPrivate(t, "a", out.String())
+	}
+}
+
+// wantPrivate checks a file with a lease, if there is one.
+func wantPrivate(t *testing.T, path, printed string) {
+	t.Helper()
+	info, err := os.Stat(path)
+	if err != nil {
+		return
+	}
+	var lease struct {
+		Token string `json:"lock_token"`
+	}
+	text, _ := os.ReadFile(path)
+	if err := json.Unmarshal(text, &lease); err != nil || info.Mode() != 0o600 || strings.Contains(printed, lease.Token) {
+		t.Errorf("the file has the mode %v, and the command has printed %q: %v", info.Mode(), printed, err)
+	}
+}

@@ -1,0 +1,136 @@
+package command
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"strings"
+	"time"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/locklist"
+	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
+	"github.com/project-locks/gateway/internal/locks/mark"
+	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/middleware"
+)
+
+// findLock parses the arguments of a command that takes a lock's name, and fetches the state of that lock.
+func (p process) findLock(ctx context.Context, flags *flag.FlagSet, args []string) (client *locks.Client, lock locks.Lock, err error) {
+	name, err := cli.ParseArgument(flags, args, "name of the lock")
+	if err != nil {
+		return nil, lock, err
+	}
+	if client, err = p.lockClient(); err != nil {
+		return nil, lock, err
+	}
+	lock, err = client.Get(ctx, name)
+	return client, lock, err
+}
+
+// heldSlots returns the held slots of a lock, or nil if the lock itself is held. Users ask for the NAME that they used
+// with --slots, but each slot is a separate lock: NAME.slot-1, NAME.slot-2 and so on.
+func (p process) heldSlots(ctx context.Context, client *locks.Client, lock locks.Lock) (held []locks.Lock) {
+	canHaveSlots := len(slots.Key(lock.Key, 1)) <= middleware.MaxKey
+	if lock.Held || !canHaveSlots {
+		return nil
+	}
+
+	for other, err := range client.List(ctx, slots.Prefix(lock.Key)) {
+		if err != nil {
+			fmt.Fprintf(p.stderr, "warning: slots of %s may be held, but can't be listed: %v\n", lock.Key, err)
+			break
+		}
+		if base, _ := slots.Split(other.Key); base == lock.Key {
+			held = append(held, other)
+		}
+	}
+	return held
+}
+
+// locksShow is gateway locks show. It prints the state of one lock, or of its slots.
+func (p process) locksShow(ctx context.Context, args []string) error {
+	flags := p.flags("locks show")
+	asJSON := flags.Bool("json", false, "print JSON")
+	client, lock, err := p.findLock(ctx, flags, args)
+	if err != nil {
+		return err
+	}
+
+	held := p.heldSlots(ctx, client, lock)
+	switch {
+	case *asJSON:
+		if len(held) > 0 {
+			fmt.Fprintf(p.stderr, "Slots of %s are held. To list them: gateway locks --json --prefix %s\n", lock.Key, slots.Prefix(lock.Key))
+		}
+		return locklist.PrintJSON(p.stdout, lock)
+	case len(held) > 0:
+		fmt.Fprintf(p.stdout, "These slots of %s are held:\n", lock.Key)
+		return locklist.PrintTable(p.stdout, held)
+	case !lock.Held:
+		fmt.Fprintln(p.stdout, lock.Key, "is free")
+		return nil
+	case mark.Is(lock.Key):
+		fmt.Fprintf(p.stdout, "%s: %s\n  kept until     %s\n  fencing token  %d\n",
+			lock.Key, locklist.Summary(lock), timetext.Clock(lock.ExpiresAt), lock.FencingToken)
+		return nil
+	}
+
+	fmt.Fprintf(p.stdout, "%s is held by %s\n  since          %s (%s)\n  until          %s (%s), unless it's renewed\n  fencing token  %d\n",
+		lock.Key, lock.Holder, timetext.Clock(lock.AcquiredAt), timetext.Short(time.Since(lock.AcquiredAt)),
+		timetext.Clock(lock.ExpiresAt), timetext.Short(time.Until(lock.ExpiresAt)), lock.FencingToken)
+	if lock.Waiting > 0 {
+		fmt.Fprintf(p.stdout, "  waiting        %d\n", lock.Waiting)
+	}
+	return nil
+}
+
+// locksFree is gateway locks free. It shows the holder, asks for confirmation, and frees the lock.
+func (p process) locksFree(ctx context.Context, args []string) error {
+	flags := p.flags("locks free")
+	yes := flags.Bool("yes", false, "don't ask")
+	token := flags.Int64("token", 0, "free the lock only if this is still its fencing token, as printed by gateway locks show")
+	client, lock, err := p.findLock(ctx, flags, args)
+	if err != nil {
+		return err
+	}
+
+	if held := p.heldSlots(ctx, client, lock); len(held) > 0 {
+		fmt.Fprintf(p.stdout, "Nothing was freed: each slot of %s is a lock of its own. Free one of these by its name:\n", lock.Key)
+		return locklist.PrintTable(p.stdout, held)
+	}
+	if !lock.Held {
+		fmt.Fprintln(p.stdout, lock.Key, "is free already.")
+		return nil
+	}
+
+	state := fmt.Sprintf("Held by %s for %s.", lock.Holder, timetext.Short(time.Since(lock.AcquiredAt)))
+	effect := "If its holder is still working, it notices within a minute."
+	if mark.Is(lock.Key) {
+		state = "This mark says that the job was " + locklist.Summary(lock) + "."
+		effect = "The job runs at its next start."
+	}
+
+	if !*yes {
+		fmt.Fprint(p.stdout, state, " Free it? [y/N] ")
+		endOnSignals()
+		answer, err := bufio.NewReader(p.stdin).ReadString('\n')
+		if err != nil {
+			return errors.New("not freed: there was no answer; use --yes in scripts")
+		}
+		if answer = strings.ToLower(strings.TrimSpace(answer)); answer != "y" && answer != "yes" {
+			return errors.New("not freed")
+		}
+	}
+
+	// Passing the fencing token protects a new holder that has taken the lock in the meantime.
+	if err := client.Free(ctx, lock.Key, cmp.Or(*token, lock.FencingToken)); err != nil {
+		return err
+	}
+	fmt.Fprintln(p.stdout, "Freed.", effect)
+	return nil
+}

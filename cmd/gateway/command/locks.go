@@ -1,0 +1,31 @@
+package command
+
+import (
+	"context"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/locklist"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+func (p process) locksList(ctx context.Context, args []string) error {
+	flags := p.flags("locks")
+	var view locklist.View
+	flags.StringVar(&view.Prefix, "prefix", "", "only locks whose names start with this")
+	flags.Var((*input.Duration)(&view.OlderThan), "older-than", "only locks that have been held for longer than this `duration`, for example 1h")
+	watch := flags.Bool("watch", false, "show the list again every 2 seconds, or as often as a tenth of the quota allows")
+	flags.BoolVar(&view.JSON, "json", false, "print JSON, one lock per line")
+	if err := cli.Parse(flags, args); err != nil {
+		return err
+	}
+
+	client, err := p.lockClient()
+	if err != nil {
+		return err
+	}
+
+	if *watch {
+		return view.Watch(ctx, client, p.stdout, p.stderr)
+	}
+	return view.Show(ctx, client, p.stdout)
+}

@@ -1,0 +1,83 @@
+package command
+
+import (
+	"bytes"
+	"strings"
+	"testing"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+)
+
+func TestLocks_ListShowAndFree(t *testing.T) {
+	g := startGateway(t, nil)
+	url := "http://" + g.public.Addr().String()
+	client := locks.New(url, g.key)
+	for _, name := range []string{"import", "report:7", "nightly.done", "build.slot-2", "build.slot-10", "build.slot-x"} {
+		lease, err := client.Acquire(t.Context(), name, locks.Holder("cron-3"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(func() { _ = lease.Release(t.Context()) })
+	}
+	for _, c := range []struct {
+		args, stdin string
+		want        []string // words of the output, or of the error
+		not         string
+	}{
+		{"locks", "", []string{"LOCK ", "import ", "report:7 ", " cron-3 "}, "No locks"},
+		{"locks --prefix rep", "", []string{"report:7"}, "import"},
+		{"locks --older-than 1d", "", []string{"No locks are held."}, "import"},
+		{"locks --json", "", []string{`{"key":"import","held":true,"holder":"cron-3",`, "}\n{"}, "LOCK"},
+		{"locks --prefix n", "", []string{"No locks are held.\n\nnightly.done  done by cron-3 at "}, ""},
+		{"locks --prefix n --older-than 1ns", "", []string{"No locks are held."}, "nightly"},
+		{"locks --prefix n --json", "", []string{`"done_by":"cron-3"`}, ""},
+		{"locks show nightly.done", "", []string{"done by cron-3 at "}, "held"},
+		{"locks free nightly.done", "y\n", []string{"done by cron-3 at ", "runs at its next start"}, "Held"},
+		{"locks import", "", []string{cli.ErrUsage.Error()}, ""},
+		{"locks show import", "", []string{"import is held by cron-3\n", "fencing token  "}, ""},
+		{"locks show import --json", "", []string{`"holder":"cron-3"`}, ""},
+		{"locks show build", "", []string{"slots of build are held", "\nbuild.slot-2 ", "\nbuild.slot-10 "}, "slot-x"},
+		{"locks show build --json", "", []string{`{"key":"build","held":false}`}, "slot"},
+		{"locks free build --yes", "", []string{"Nothing was freed", "\nbuild.slot-2 "}, "is free"},
+		{"locks show", "", []string{cli.ErrUsage.Error()}, ""},
+		{"locks free import", "\n", []string{"Held by cron-3 for ", "Free it? [y/N] ", "not freed"}, "Freed"},
+		{"locks free import", "", []string{"use --yes in scripts"}, "Freed"},
+		{"locks free import --yes --token 1", "", []string{"lock_changed"}, "Freed"},
+		{"locks free import", "y\n", []string{"Freed. "}, ""},
+		{"locks free --yes import", "", []string{"import is free already."}, "Freed"},
+		{"locks free --yes report:7", "", []string{"Freed. "}, "[y/N]"},
+		{"locks show report:7", "", []string{"report:7 is free\n"}, ""},
+	} {
+		var out, stderr bytes.Buffer
+		p := process{environ: map[string]string{"LOCKS_URL": url, "LOCKS_KEY": g.key}, stdin: strings.NewReader(c.stdin), stdout: &out, stderr: &stderr}
+		if err := p.command(t.Context(), strings.Fields(c.args)); err != nil {
+			out.WriteString(err.Error())
+		}
+		for _, word := range c.want {
+			if !strings.Contains(out.String(), word) {
+				t.Errorf("gateway %s: got %q, want %q", c.args, out.String(), word)
+			}
+		}
+		if c.not != "" && strings.Contains(out.String(), c.not) {
+			t.Errorf("gateway %s: got %q", c.args, out.String())
+		}
+	}
+}
+
+func TestLocks_ExplainMissingSettings(t *testing.T) {
+	for _, c := range []struct {
+		environ map[string]string
+		want    string
+	}{
+		{map[string]string{"LOCKS_URL": "http://localhost", "LOCKS_KEY": "${KEY}"}, "LOCKS_KEY: "},
+		{map[string]string{"LOCKS_URL": "http://localhost", "LOCKS_KEY_FILE": "missing"}, "LOCKS_KEY_FILE: no such file"},
+		{nil, "source gateway-data/env"},
+		{map[string]string{"LOCKS_KEY": "sk-key"}, "LOCKS_URL"},
+		{map[string]string{"LOCKS_URL": "http://localhost", "LOCK_FENCING_TOKEN": "1"}, "gateway run doesn't pass it on"},
+	} {
+		if err := (process{environ: c.environ}).locksList(t.Context(), nil); err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%v: got %v, want %q", c.environ, err, c.want)
+		}
+	}
+}

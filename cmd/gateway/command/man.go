@@ -1,0 +1,31 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/setup/build"
+)
+
+// man is the hidden command that prints the man page. The list of variables comes from the tags of configs.Settings.
+func (p process) man(_ context.Context, args []string) error {
+	if err := cli.Parse(p.flags("man"), args); err != nil {
+		return err
+	}
+
+	var variables []cli.Variable
+	for field := range reflect.TypeFor[configs.Settings]().Fields() {
+		if name := field.Tag.Get("env"); name != "" {
+			variables = append(variables, cli.Variable{Name: name, Meaning: field.Tag.Get("doc"), Default: field.Tag.Get("envDefault")})
+		}
+	}
+	variables = append(variables,
+		cli.Variable{Name: "LOCKS_URL, LOCKS_KEY", Meaning: "Address of the gateway and a key, for run, locks, jobs forget, project, key issue and key revoke."},
+		cli.Variable{Name: "LOCKS_KEY_FILE", Meaning: "File with the key, instead of LOCKS_KEY. Its content may change while a command runs."})
+
+	_, err := fmt.Fprint(p.stdout, p.program().Man(build.Version, variables))
+	return err
+}

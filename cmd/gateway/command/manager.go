@@ -1,0 +1,137 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"net/http"
+	"regexp"
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/google/uuid"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
+	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// managePermission is the permission that a manager's key has to list.
+const managePermission = "registry.manage"
+
+// projectArgument names a command's first argument in errors.
+const projectArgument = "name or UUID of the project"
+
+// onProject returns a command that calls the registry, and whose first argument is a project.
+func (p process) onProject(name, args string, run func(context.Context, []string) error, does string) cli.Command {
+	return cli.Command{Name: name, Args: args, Run: p.managing(run), Suggest: p.suggestProjects, Does: does}
+}
+
+// managing wraps a command that calls the registry. It keeps keys out of the calls and of all messages, and makes the
+// command's error safe to print, since that may quote a response.
+func (p process) managing(run func(context.Context, []string) error) func(context.Context, []string) error {
+	return func(ctx context.Context, args []string) error {
+		p.unqueueStderr()
+		for _, arg := range args {
+			if err := checkArgument(arg); err != nil {
+				return err
+			}
+		}
+
+		err := run(ctx, args)
+		if err == nil || errors.Is(err, flag.ErrHelp) || errors.Is(err, cli.ErrUsage) {
+			return err
+		}
+
+		text := plain(mask.Tokens(err.Error()))
+		if hasStatus(err, http.StatusForbidden) {
+			text += "\nPut a manager's key into LOCKS_KEY. With gateway dev, run again: source gateway-data/env" +
+				"\nIf it's there, check that every gateway has GATEWAY_REGISTRY. Without that, a route may refuse the call."
+		}
+		return errors.New(text)
+	}
+}
+
+// checkArgument refuses a key, wherever it stands in a command line. The error doesn't quote it.
+func checkArgument(arg string) error {
+	key := []byte(issuedkey.Pattern.FindString(arg))
+	switch {
+	case issuedkey.IsWhole(key):
+		return keyAsArgument(issuedkey.HashOf(key).ID())
+	case mask.HasKey(arg):
+		return errors.New("an argument looks like a key, so nothing was sent or changed; to revoke it, give its id, which gateway key inspect shows")
+	case !utf8.ValidString(arg):
+		return errors.New("an argument isn't valid UTF-8; check the encoding of your terminal or script")
+	}
+	return nil
+}
+
+func keyAsArgument(id string) error {
+	return fmt.Errorf("an argument is a key, so nothing was sent or changed; to revoke it, give its id, %s", id)
+}
+
+func hasStatus(err error, status int) bool {
+	response, ok := errors.AsType[*locks.Error](err)
+	return ok && response.Status == status
+}
+
+// managerClient returns a client for the registry of the gateway that the environment names.
+func (p process) managerClient() (*manager.Client, error) {
+	url, key, keyFile, err := p.clientSettings()
+	if err != nil {
+		return nil, err
+	}
+
+	if key == "" {
+		text, err := input.ReadText(keyFile)
+		if err != nil {
+			return nil, errors.New("LOCKS_KEY_FILE: can't be read; check that it's a file, and its permissions")
+		}
+		for line := range strings.Lines(string(text)) {
+			if !strings.HasPrefix(input.Trim(line), "#") {
+				key += " " + input.Clean(line) // a second key leaves a space, which manager.New refuses
+			}
+		}
+	}
+	return manager.New(url, strings.TrimPrefix(strings.TrimSpace(key), "Bearer "))
+}
+
+// findProject returns a client, and the project that an argument names.
+func (p process) findProject(ctx context.Context, text string) (*manager.Client, uuid.UUID, error) {
+	client, err := p.managerClient()
+	if err != nil {
+		return nil, uuid.Nil, err
+	}
+	id, err := client.Find(ctx, text)
+	return client, id, err
+}
+
+// suggestProjects suggests the registered projects, as far as the gateway lists them within a second.
+func (p process) suggestProjects(ctx context.Context, _ string, suggest func(word, text string)) {
+	client, err := p.managerClient()
+	if err != nil {
+		return
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	_ = client.Projects(ctx, func(page []manager.Project) error { // completion has no place for an error
+		for _, project := range page {
+			if isShellWord.MatchString(project.Name) {
+				suggest(project.Name, plain(project.Plan))
+			} else {
+				suggest(project.ID.String(), plain(project.Name))
+			}
+		}
+		return nil
+	})
+}
+
+// isShellWord matches the names that are safe to complete. Customers may choose their names, and bash inserts a
+// completion without quotes.
+var isShellWord = regexp.MustCompile(`^\w[\w.-]*$`)

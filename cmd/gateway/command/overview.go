@@ -1,0 +1,40 @@
+package command
+
+const introduction = `gateway serves distributed locks over HTTP. As a reverse proxy, it checks API
+keys and JWTs, enforces rate limits and quotas, and keeps an audit log.
+`
+
+// overview is what gateway --help prints after the introduction. It groups the commands by what they need. Tests check
+// that it names every command, and that it stays short and narrow.
+const overview = `Try it:
+  dev                          start with a local store, and show what to try
+
+Work under a lock, with LOCKS_URL and LOCKS_KEY:
+  run NAME -- COMMAND          run a command on only one machine at a time
+  locks, locks show|free       list the locks that are held; show or free one
+  locks acquire|renew|release  hold a lock across the steps of a pipeline
+  jobs forget                  stop watching a job that was retired
+
+Manage customers, with LOCKS_URL and a manager's key in LOCKS_KEY:
+  project add|set|remove       register a customer; change or remove it
+  project suspend|resume       block or unblock its requests
+  project show|list|changes    show one customer, all, or who changed what
+  key issue|revoke|import      issue or revoke API keys; migrate existing ones
+
+Monitor, through any gateway's admin listener:
+  status                       what needs attention; fails if it's urgent
+  traffic                      what is slow or failing, and for whom
+  audit                        find events by request id, lock or project
+  usage                        what each project has used
+  jobs, key list               scheduled jobs; the API keys that were used
+
+Run a gateway, with its settings (see docs/configuration.md):
+  serve, check, health         start it; check its setup; ask if it's ready
+  policy check|explain|schema  check or explain a policy; print its schema
+  key create|inspect           sign an API key; show what a key allows
+  store copy                   migrate or back up leases and usage
+  registry import|copy|accept  fill the registry; accept lost changes
+  locks free-all               free a project's locks, directly in the store
+
+Add -h to any command to learn more. Other commands: version, completion
+`

@@ -1,0 +1,18 @@
+//go:build unix
+
+package command
+
+import (
+	"io/fs"
+	"os"
+	"syscall"
+)
+
+// isOwn reports whether a file belongs to the user that runs this process.
+func isOwn(info fs.FileInfo) bool {
+	stat, ok := info.Sys().(*syscall.Stat_t)
+	return ok && int(stat.Uid) == os.Geteuid()
+}
+
+// isShared reports whether other users can write to a file.
+func isShared(info fs.FileInfo) bool { return info.Mode().Perm()&0o022 != 0 }

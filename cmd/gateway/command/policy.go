@@ -1,0 +1,58 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/locks/storeerr"
+)
+
+// policyCheck is gateway policy check. It prints a policy file's warnings and a summary of its content.
+func (p process) policyCheck(ctx context.Context, args []string) error {
+	flags := p.flags("policy check")
+	strict := strictFlag(flags)
+	path, err := cli.ParseArgument(flags, args, "path of the policy file")
+	if err != nil {
+		return err
+	}
+
+	projects, err := p.readPolicy(ctx, path)
+	if err != nil {
+		return err
+	}
+
+	settings, err := p.forwardingSettings(projects.policy)
+	if err != nil {
+		return err
+	}
+
+	mismatches := p.mismatches(settings)
+	p.warn(mismatches)
+	if err := summarize(p.stdout, settings); err != nil {
+		return err
+	}
+
+	// A local registry is in use whenever its gateway runs. If that failed --strict, no policy could be rolled out.
+	if errors.Is(projects.unseen, storeerr.ErrInUse) {
+		projects.unseen = nil
+	}
+	return checkStrict(*strict, append(projects.warnings(), mismatches...))
+}
+
+// readPolicy reads a policy file and the registry, and prints the warnings about them.
+func (p process) readPolicy(ctx context.Context, path string) (known, error) {
+	file, err := policy.Read(path)
+	if err != nil {
+		return known{}, fmt.Errorf("invalid policy:\n%w", err)
+	}
+
+	projects, err := p.knownWith(ctx, file)
+	if err != nil {
+		return known{}, err
+	}
+	p.warn(projects.warnings())
+	return projects, nil
+}

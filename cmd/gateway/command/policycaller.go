@@ -1,0 +1,118 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"strings"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/setup/input"
+	"github.com/project-locks/gateway/middleware"
+)
+
+// sender is a caller with the credential that was given to gateway policy explain.
+type sender struct {
+	inspection
+	policy policy.Project
+}
+
+// identify verifies a credential as a gateway would whose policy is in file. If credential is "-", the credential is
+// read from stdin instead. data is the value of --data: the folder with the secret of gateway dev, or "" to use the
+// secret that the environment names.
+func (p process) identify(projects known, credential, file, data string) (*sender, error) {
+	p.environ = maps.Clone(p.environ)
+	p.environ["GATEWAY_POLICY_FILE"] = file
+	settings, err := p.keySettings(data)
+	if err != nil {
+		return nil, fmt.Errorf("--credential needs the gateway's keys:\n%w", err)
+	}
+
+	if credential == "-" {
+		endOnSignals()
+		text, err := io.ReadAll(io.LimitReader(p.stdin, 64<<10))
+		if err != nil {
+			return nil, err
+		}
+		credential = string(input.Text(text))
+	}
+	if credential = strings.TrimPrefix(input.Clean(credential), "Bearer "); credential == "" {
+		return nil, errors.New("--credential: empty; give a key or a token, or - to read it from stdin")
+	}
+
+	p.warn(adoptionDoubts(projects, []byte(credential)))
+	result, err := inspect(settings, projects, credential)
+	return &sender{result, projects.policy.Project(result.Project)}, err
+}
+
+func (s *sender) describe(table io.Writer) {
+	if !s.Valid {
+		fmt.Fprintf(table, "The credential is not accepted: %s.\n\n", s.Reason)
+		return
+	}
+
+	fmt.Fprintf(table, "The credential is %s\n", s.Kind.Describe())
+	fmt.Fprintf(table, "  role\t%s\n", s.Kind)
+	if s.Kind != auth.Platform {
+		fmt.Fprintf(table, "  project\t%s\n  permissions\t%q\n", s.Project, s.Permissions)
+	}
+	if s.Issuer != "" {
+		fmt.Fprintf(table, "  issuer\t%s, by line %d\n", s.Issuer, s.Line)
+	}
+	fmt.Fprintln(table)
+}
+
+// atRoute says whether the sender is admitted at a route, and which line of the policy or which setting decides that.
+func (s *sender) atRoute(r *routing.Route) string {
+	decider := "GATEWAY_PROXY_AUTH"
+	if r.Given.Auth != "" {
+		decider = fmt.Sprintf("route %s in line %d", r.Prefix, r.Line)
+	}
+
+	switch {
+	case r.Auth == configs.ProxyAuthOff:
+		return "It gets in without being checked, by " + decider + "."
+	case !s.Valid && r.Auth != policy.AuthDeny:
+		return "It gets 401, by " + decider + ", because it's not accepted."
+	}
+
+	// If the policy denies the sender's whole project, name that entry as the cause, not the route.
+	if s.Denied && s.Kind != auth.Platform && r.Auth != policy.AuthDeny {
+		decider = s.deniedBy()
+	}
+	return verdict(middleware.PermitRoute(&middleware.Caller{Principal: s.Principal, Policy: s.policy}, &r.Effective), ", by "+decider)
+}
+
+// deniedBy names the entry that denies the sender's project.
+func (s *sender) deniedBy() string {
+	switch {
+	case s.policy.Registered && s.policy.Line > 0:
+		return fmt.Sprintf("its project in the registry or in line %d", s.policy.Line)
+	case s.policy.Registered || s.policy.Removed:
+		return "its project in the registry"
+	case s.policy.Listed():
+		return fmt.Sprintf("its project in line %d", s.policy.Line)
+	}
+	return "unlisted_projects"
+}
+
+// atLocks says whether the sender may use /locks.
+func (s *sender) atLocks() string {
+	if !s.Valid {
+		return "It gets 401."
+	}
+	return verdict(middleware.PermitLocks(middleware.Caller{Principal: s.Principal, Policy: s.policy}), "")
+}
+
+// verdict turns the result of a permission check into a sentence. by is "", or a phrase like ", by route /admin in line
+// 7".
+func verdict(err error, by string) string {
+	if problem, ok := errors.AsType[*middleware.Problem](err); ok {
+		return fmt.Sprintf("It gets %d%s. %s", problem.Status, by, problem.Text)
+	}
+	return "It gets in" + by + "."
+}

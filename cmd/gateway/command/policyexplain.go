@@ -1,0 +1,115 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// policyExplain is gateway policy explain. It prints up to three parts: who a credential belongs to, what happens to a
+// request for a path, and the limits of a project.
+func (p process) policyExplain(ctx context.Context, args []string) error {
+	flags := p.flags("policy explain")
+	project := flags.String("project", "", "show the limits of the project with this UUID or `name` (default: the credential's, or one that isn't listed)")
+	path := flags.String("path", "", "show the route of this `path`, for example /orders/7 or 'POST /orders' (default method: GET)")
+	credential := flags.String("credential", "", "say whether this `key` or token gets in; - reads it from stdin, which keeps it out of the list of processes")
+	data := flags.String("data", "", "use the secret and the registry that gateway dev created in this `folder`")
+	file, err := cli.ParseArgument(flags, args, "path of the policy file")
+	if err != nil {
+		return err
+	}
+	if *data != "" {
+		if _, err := os.Stat(filepath.Join(*data, registryName)); err != nil && !isSet(flags, "credential") {
+			return errors.New("--data: has no effect without --credential, because the folder has no registry; add that, or remove it")
+		}
+		p.environ = withDataRegistry(p.environ, *data)
+	}
+
+	projects, err := p.readPolicy(ctx, file)
+	if err != nil {
+		return err
+	}
+	read := projects.policy
+	if input.Clean(*project) == "" {
+		*project = uuid.Nil.String()
+	}
+	id, err := projects.project(*project)
+	if err != nil {
+		return err
+	}
+
+	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
+	var from *sender
+	if isSet(flags, "credential") {
+		if from, err = p.identify(projects, *credential, file, *data); err != nil {
+			return err
+		}
+		from.describe(table)
+		id = cmp.Or(id, from.Project)
+	}
+
+	if *path != "" {
+		if err := p.explainPath(table, read, input.Clean(*path), from); err != nil {
+			return err
+		}
+	}
+
+	explainProject(table, read, id)
+	return table.Flush()
+}
+
+// explainProject prints a project's limits, and where each is set. uuid.Nil stands for any project that isn't listed.
+func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
+	project := read.Project(id)
+	switch {
+	case project.Removed:
+		fmt.Fprintf(table, "Project %s\n  gets 403, because it was removed from the registry\n", describeProject(read, id))
+		return
+	case project.Registered:
+		fmt.Fprintln(table, strings.TrimSpace(fmt.Sprintf("Registered project %s %s", id, plain(project.Name))))
+	case project.Listed():
+		fmt.Fprintln(table, strings.TrimSpace(fmt.Sprintf("Project %s %s", id, project.Name)))
+	case id == uuid.Nil:
+		fmt.Fprintln(table, "Any project that isn't listed")
+	default:
+		fmt.Fprintf(table, "Project %s isn't listed\n", id)
+	}
+
+	if !project.Listed() && read.DeniesUnlisted() {
+		fmt.Fprintln(table, "  gets 403, because unlisted_projects is deny")
+		return
+	}
+	if project.Suspended {
+		fmt.Fprintf(table, "  suspended\t%s\tproject\n", project.Suspension)
+	}
+	if project.Plan != "" {
+		fmt.Fprintf(table, "  plan\t%s\tproject\n", plain(project.Plan))
+	}
+
+	for _, limit := range read.Explain(id) {
+		fmt.Fprintf(table, "  %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)
+	}
+	for _, limit := range read.ExplainRoutes(project.Plan) {
+		fmt.Fprintf(table, "  requests_per_minute at %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)
+	}
+
+	if project.BillingDay > 1 {
+		month := usage.BillingMonth(project.BillingDay, time.Now())
+		fmt.Fprintf(table, "Its month began on %s, and the next begins on %s, at midnight in UTC.\n",
+			month.Start.Format(time.DateOnly), month.End.Format(time.DateOnly))
+	}
+}

@@ -1,0 +1,128 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/configs/policy"
+)
+
+// routeField says how one field of a route behaves in the places that know about routes.
+type routeField struct {
+	value     string
+	beside    string // the other fields that it needs
+	explained string // its value in policy explain, if that isn't as written
+
+	// A route must not lead to the paths of a stricter one, through strip_prefix. See routing/terms.go.
+	isWeaker bool   // true if a route is weaker with the value than without it; false if it's stricter
+	noTerm   string // why it's neither
+
+	withDeny string // why there is no warning about it beside auth: deny
+	isOfBase bool   // true if a pattern takes it from its base route, and can't set it
+}
+
+const (
+	onlyFindsKeys = "it says where the key is, and the same callers get in"
+	placesTheDeny = "it says which paths of an upstream the route closes"
+)
+
+var routeFields = map[string]routeField{
+	"auth":      {value: "service_role", withDeny: "it's the same field"},
+	"preflight": {value: "refuse", withDeny: "refuse agrees with it, and forward is an error"},
+
+	"key_header": {value: "X-Key", isOfBase: true, noTerm: onlyFindsKeys},
+	"key_scheme": {value: "Token", isOfBase: true, noTerm: onlyFindsKeys},
+	"key_query":  {value: "key", isOfBase: true, noTerm: onlyFindsKeys},
+	"key_only":   {value: "true", beside: "key_header: X-Key", isOfBase: true, isWeaker: true},
+
+	"upstream":     {value: "http://other", isOfBase: true, noTerm: "it decides which routes are compared", withDeny: placesTheDeny},
+	"strip_prefix": {value: "true", isOfBase: true, noTerm: "it decides which paths are compared", withDeny: placesTheDeny},
+	"send_secret":  {value: "true", isOfBase: true, noTerm: "an API that needs the secret refuses a request without it"},
+
+	"api_ignores_method_field": {value: "true", isOfBase: true, noTerm: "only patterns need it, and no other prefix may lead to those"},
+
+	"billable":    {value: "false", isWeaker: true},
+	"alarm":       {value: "false", noTerm: "a client gains nothing from it"},
+	"cost":        {value: "5"},
+	"cost_header": {value: "X-Cost", beside: "cost: 5", withDeny: "it needs a cost, which gets the warning"},
+
+	"ip_requests_per_minute": {value: "10"},
+	"max_body":               {value: "1MiB", noTerm: "a route for uploads would be closed"},
+	"timeout":                {value: "5m", noTerm: "a route for slow requests would be closed"},
+	"filters":                {value: "[helmet, team]", explained: "helmet, team"},
+	"cors": { // it's stricter only in that it forwards no preflights
+		value: "{origins: [https://a.example]}", explained: "https://a.example", isOfBase: true,
+		withDeny: "it answers preflights, so that a page can read the 403",
+	},
+}
+
+func TestRouteFields_HaveARowEach(t *testing.T) {
+	if got, want := slices.Sorted(maps.Keys(routeFields)), parserFields(t, "routes: {/a: %s}"); !slices.Equal(got, want) {
+		t.Errorf("routeFields has %q,\nbut the parser has %q; follow the recipe in CONTRIBUTING.md", got, want)
+	}
+}
+
+func TestRouteFields_AreKnownEverywhere(t *testing.T) {
+	environ := map[string]string{"GATEWAY_PROXY_AUTH": "required"}
+	for name, field := range routeFields {
+		t.Run(name, func(t *testing.T) {
+			with := name + ": " + field.value + ", " + field.beside
+			explain := func(path, routes string, args ...any) string {
+				return printed(t, environ, "", "policy", "explain", writePolicy(t, "routes: {"+fmt.Sprintf(routes, args...)+"}"), "--path", path)
+			}
+
+			row := fmt.Sprintf(" %s %s ", name, cmp.Or(field.explained, field.value))
+			wantTexts(t, explain("/a", "/a: {%s}", with), row+"route /a, line 1")
+
+			weaker, stricter := field.beside, with
+			if field.isWeaker {
+				weaker, stricter = stricter, weaker
+			}
+			got := explain("/v1/a", "/: {%s}, /v1: {strip_prefix: true, %[1]s}, /a: {%s}", weaker, stricter)
+			if isClosed := strings.Contains(got, "it gets 400"); isClosed != (field.noTerm == "") {
+				t.Errorf("/v1 strips its prefix, and /a is stricter: want 400 for /v1/a, unless the row has noTerm, but got: %s", got)
+			}
+
+			if field.withDeny == "" {
+				wantTexts(t, explain("/a", "/a: {auth: deny, %s}", with), name+" of route /a: has no effect")
+			}
+
+			_, err := policy.Parse("p", fmt.Appendf(nil, "routes: {/: {}, GET /a: {<<: {auth: required}, %s}}", with))
+			if (err != nil) != field.isOfBase {
+				t.Errorf("in a pattern, it gets the error %v; want one if and only if the row has isOfBase", err)
+			}
+			if field.isOfBase {
+				wantTexts(t, explain("/a/b", "/: {auth: required, %s}, GET /a/b: {auth: required}", with), "route GET /a/b most specific", row)
+			}
+		})
+	}
+}
+
+func TestPolicy_ShowsPatterns(t *testing.T) {
+	file := writePolicy(t, `routes:
+  /: {auth: required, cost: 1, max_body: 1000KB, ip_requests_per_minute: 60}
+  /api: {auth: deny, key_header: X-Key, preflight: refuse}
+  GET /api/*: {auth: required, cost: 1}
+  GET /catalog/*: {auth: off, max_body: none}
+  POST /videos/{id}/render: {auth: required, cost: 50, timeout: 120s}
+default:
+  routes:
+    POST /videos/{id}/render: {requests_per_minute: 5}`)
+
+	wantTexts(t, printed(t, nil, "", "policy", "check", "--strict", file), "60 a minute per IP address, bodies up to 1MB", "timeout 2m",
+		"no credential needed for: GET /catalog/*")
+	for path, wants := range map[string][]string{
+		"/catalog/7":                 {"This is for GET", "route GET /catalog/*", "max_body none route GET /catalog/*, line 5"},
+		"/api/a":                     {"preflight refuse route /api, line 3", "max_body 1MB inherited from route /"},
+		"PUT /api/a":                 {"gets 403, by route /api"},
+		"POST /videos/7/render":      {"cost 50 route POST /videos/{id}/render, line 6", "requests_per_minute at POST /videos/{id}/render 5"},
+		"POST /videos/7/render.json": {"gets 400", "of route POST /videos/{id}/render (line 6), which costs more"},
+		"GET /catalog?_method=PUT":   {"gets 400", "of route / (line 2)"},
+	} {
+		wantTexts(t, printed(t, nil, "", "policy", "explain", file, "--path", path), wants...)
+	}
+}

@@ -1,0 +1,66 @@
+package command
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/describe"
+	"github.com/project-locks/gateway/internal/edge/preflight"
+	"github.com/project-locks/gateway/internal/edge/routekey"
+	"github.com/project-locks/gateway/internal/edge/routing"
+)
+
+// explainPreflights prints what a browser's preflight gets. plain is an OPTIONS without the headers of one.
+func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.RequestHeader) {
+	var header fasthttp.RequestHeader
+	plain.CopyTo(&header)
+	header.Set(fasthttp.HeaderOrigin, "https://app.example.com")
+	outcomeFor := func(method string) string {
+		header.Set(fasthttp.HeaderAccessControlRequestMethod, method)
+		return preflightOutcome(routes, &header)
+	}
+
+	// Name only the methods that fare differently from one that no pattern can have.
+	usual := outcomeFor(http.MethodOptions)
+	rest := "any method"
+	for _, method := range routekey.Methods {
+		if outcome := outcomeFor(method); outcome != usual {
+			fmt.Fprintf(table, "A browser's preflight for %s %s\n", method, outcome)
+			rest = "any other method"
+		}
+	}
+	fmt.Fprintf(table, "A browser's preflight for %s %s\n", rest, usual)
+}
+
+// preflightOutcome returns the end of a sentence about a preflight, like "gets 401, …".
+func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader) string {
+	kind := preflight.KindOf(header, false)
+	request := describe.Request(header, describe.Has{})
+	if plain := routes.Covering(request.Path); kind.At(&plain.Effective) == preflight.Answer {
+		return answerOutcome(plain.CORS)
+	}
+
+	switch route, err := routes.Match(&request); {
+	case err != nil:
+		return "is not forwarded: " + notForwarded(request.Path, err)
+	case route.Auth == policy.AuthDeny:
+		return "gets 403, by " + route.Name() + "."
+	case kind.At(&route.Effective) == preflight.Check && route.NeedsCredential():
+		return "gets 401, by " + route.Name() + ", because it has no credential."
+	default:
+		return "is forwarded without a credential, by " + route.Name() + "."
+	}
+}
+
+// answerOutcome is preflightOutcome for a route with cors.
+func answerOutcome(cors policy.Inherited[*policy.CORS]) string {
+	answer := "gets 204 from the gateway, by the cors of route " + cors.From
+	if cors.Value.AllowsAll() {
+		return answer + "."
+	}
+	return answer + ", or 403 if that doesn't list its origin."
+}

@@ -1,0 +1,111 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"text/tabwriter"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/text/bytesize"
+	"github.com/project-locks/gateway/internal/text/numbertext"
+)
+
+// maxSummarized is how many entries of one kind the summary names. Paths that need no credential are always named.
+const maxSummarized = 50
+
+// summarize says what a policy contains, so that its author can see whether it was read as it was meant.
+func summarize(out io.Writer, settings configs.Settings) error {
+	read := settings.Policy
+	var issuers, projects []string
+	for _, issuer := range read.Issuers() {
+		issuers = append(issuers, issuer.Name)
+	}
+	for _, id := range read.IDs() {
+		if project := read.Project(id); project.Listed() {
+			projects = append(projects, cmp.Or(plain(project.Name), id.String()))
+		}
+	}
+
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintf(table, "valid policy for %d projects\n", read.Projects())
+	fmt.Fprintf(table, "projects: %s\nplans: %s\nissuers: %s\n", listed(projects), listed(read.Plans()), listed(issuers))
+	if read.DeniesUnlisted() {
+		fmt.Fprintln(table, "unlisted projects: denied")
+	}
+	if read.SendsPlan() {
+		fmt.Fprintln(table, "the API gets each project's plan")
+	}
+	if read.ResetsInSeconds() {
+		fmt.Fprintln(table, "X-RateLimit-Reset is in seconds, except for locks")
+	}
+	summarizeRoutes(table, routing.New(settings, read).Routes())
+	printFilters(table, read)
+	return table.Flush()
+}
+
+// summarizeRoutes prints who each route admits, and then all paths that need no credential.
+func summarizeRoutes(table io.Writer, routes []*routing.Route) {
+	fmt.Fprintln(table, "routes:")
+
+	for i, r := range routes {
+		name := r.Prefix
+		source := fmt.Sprintf("line %d", r.Line)
+		if r.Prefix == "" {
+			name = "all other paths"
+			source = "GATEWAY_PROXY_AUTH is " + r.Auth
+		} else if r.Given.Auth == "" {
+			source += ", GATEWAY_PROXY_AUTH is " + r.Auth
+		}
+
+		if r.Unbilled {
+			source += ", not billable"
+		}
+		if r.HasCost {
+			source += fmt.Sprintf(", cost %d", r.Cost)
+		}
+		if r.IsLimited() {
+			source += ", limited"
+		}
+		if limit := r.IPRequestsPerMinute.Value; limit > 0 && r.AdmitsStrangers() {
+			source += fmt.Sprintf(", %d a minute per IP address", limit)
+		}
+		if size := r.MaxBody.Value; size > 0 {
+			source += ", bodies up to " + bytesize.Format(size)
+		}
+		if timeout := r.Timeout.Value; timeout > 0 {
+			source += ", timeout " + numbertext.Duration(timeout)
+		}
+		if r.CORS.Value != nil {
+			source += ", CORS"
+		}
+		if names := r.Filters.Value; len(names) > 0 {
+			source += ", filters [" + strings.Join(names, ", ") + "]"
+		}
+		if r.SendSecret {
+			source += ", sends the secret"
+		}
+		if r.NoAlarm {
+			source += ", no alarm"
+		}
+
+		if i < maxSummarized {
+			fmt.Fprintf(table, "  %s\t%s\t%s\n", name, source, r.Admits())
+		}
+	}
+
+	if more := len(routes) - maxSummarized; more > 0 {
+		fmt.Fprintf(table, "  and %d more\n", more)
+	}
+	printOpenPaths(table, routes)
+}
+
+// listed joins names with commas, and shortens a long list.
+func listed(names []string) string {
+	if more := len(names) - maxSummarized; more > 0 {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:maxSummarized], ", "), more)
+	}
+	return cmp.Or(strings.Join(names, ", "), "none")
+}

@@ -1,0 +1,73 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/records/adminapi"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// projectFlag returns the project that --project names: by its UUID, or by its name in the policy, which may be nil.
+func projectFlag(names *policy.Policy, text string) (uuid.UUID, error) {
+	// A customer may be named "acme #2", which cleaning would turn into the name of another.
+	project, err := adminapi.Project(names, text)
+	if err != nil {
+		project, err = adminapi.Project(names, input.Clean(text))
+	}
+
+	switch {
+	case err != nil && names == nil:
+		return uuid.Nil, fmt.Errorf("--project: not a UUID; use for example %s, or set GATEWAY_POLICY_FILE to use a project's name", exampleProject)
+	case err != nil:
+		return uuid.Nil, fmt.Errorf("--project: %w", err)
+	}
+	return project, nil
+}
+
+// project is like projectFlag. If a name isn't found, the error says whether the registry couldn't be searched.
+func (k known) project(text string) (uuid.UUID, error) {
+	project, err := projectFlag(k.policy, text)
+	if err != nil && mask.HasKey(text) {
+		return uuid.Nil, errors.New("--project: this is a key; use the UUID or the name of its project, which gateway key inspect shows")
+	}
+	if err != nil && k.unseen != nil {
+		return uuid.Nil, fmt.Errorf("--project: the policy file has no single project named %.100q, and this command %w; "+
+			"use the UUID, which gateway project list shows", text, k.unseen)
+	}
+	return project, err
+}
+
+// isName reports whether the value of --project is a name. Only a name has to be looked up.
+func isName(text string) bool {
+	text = input.Clean(text)
+	return text != "" && uuid.Validate(text) != nil
+}
+
+// describeProject returns "name (id)" for a project with a name, and otherwise its id.
+func describeProject(names *policy.Policy, project uuid.UUID) string {
+	if name := names.Project(project).Name; name != "" {
+		return fmt.Sprintf("%s (%s)", plain(name), project)
+	}
+	return project.String()
+}
+
+// projectNames has the names of projects, by their id.
+type projectNames map[string]string
+
+// fetchNames asks a gateway for the names in its policy. If it can't, as with an older gateway, tables show the ids.
+func (p process) fetchNames(ctx context.Context, admin *adminFlags) (names projectNames) {
+	if _, err := p.fetch(ctx, admin, namesRoute, nil, &names); err != nil {
+		return nil
+	}
+	return names
+}
+
+// label returns a project's name, or else its id.
+func (n projectNames) label(id string) string { return cmp.Or(plain(n[id]), id) }

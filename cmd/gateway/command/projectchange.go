@@ -1,0 +1,196 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
+)
+
+// projectAdd is gateway project add. It prints the project's UUID on stdout, and a description on stderr.
+func (p process) projectAdd(ctx context.Context, args []string) error {
+	flags := p.flags("project add")
+	id := uuid.New()
+	flags.Func("id", "`UUID` of the project; with it, the command can be repeated (default: generated)", func(text string) (err error) {
+		if id, err = uuid.Parse(strings.TrimSpace(text)); err != nil {
+			return errors.New("not a UUID; use for example " + exampleProject)
+		}
+		return nil
+	})
+	words, err := cli.ParseArguments(flags, args, cli.AnyMore, "name of the project")
+	if err != nil {
+		return err
+	}
+
+	name := words[0]
+	fields, err := parseNewProject(name, words[1:])
+	if err != nil {
+		return err
+	}
+
+	client, err := p.managerClient()
+	if err != nil {
+		return err
+	}
+	if err := checkNameIsFree(ctx, client, name, id); err != nil {
+		return err
+	}
+
+	project, err := client.Add(ctx, id, fields)
+	if errors.Is(err, manager.ErrUnknownOutcome) {
+		return fmt.Errorf("%w: repeat the command with --id %s", err, id)
+	}
+	if err != nil {
+		return err
+	}
+
+	p.reportProject("Registered", project)
+	_, err = fmt.Fprintln(p.stdout, project.ID)
+	return err
+}
+
+func parseNewProject(name string, pairs []string) (map[string]any, error) {
+	if uuid.Validate(name) == nil {
+		return nil, errors.New("a UUID can't be a name: give the project a name, and choose its UUID with --id")
+	}
+	if strings.Contains(name, "=") {
+		return nil, fmt.Errorf("%.100q looks like a field: give the project's name first, as in gateway project add acme plan=free", name)
+	}
+	return parseFields(append([]string{"name=" + name}, pairs...))
+}
+
+// checkNameIsFree returns an error if a project other than id has the name. That may be the result of an earlier
+// attempt, but also another customer. So the command must not succeed, or a script would hand out that customer's keys.
+func checkNameIsFree(ctx context.Context, client *manager.Client, name string, id uuid.UUID) error {
+	owner, err := client.Find(ctx, name)
+	switch {
+	case errors.Is(err, manager.ErrNoSuchName):
+		return nil
+	case err == nil && owner != id:
+		return fmt.Errorf("a project named %q exists already, so none was added: choose another name, "+
+			"or, if an earlier attempt of yours has added it, repeat the command with --id %s", name, owner)
+	}
+	return err
+}
+
+// projectSet is gateway project set.
+func (p process) projectSet(ctx context.Context, args []string) error {
+	words, err := cli.ParseArguments(p.flags("project set"), args, cli.AnyMore, projectArgument, "field to set, such as plan=pro,")
+	if err != nil {
+		return err
+	}
+
+	fields, err := parseFields(words[1:])
+	if err != nil {
+		return err
+	}
+	return p.changeProject(ctx, words[0], "Changed", fields)
+}
+
+// projectSuspend is gateway project suspend.
+func (p process) projectSuspend(ctx context.Context, args []string) error {
+	flags := p.flags("project suspend")
+	partly := flags.Bool("partly", false, "refuse only locks, streams and routes with roles, so that the customer can still pay")
+	words, err := cli.ParseArguments(flags, args, 0, projectArgument)
+	if err != nil {
+		return err
+	}
+
+	suspension := "fully"
+	if *partly {
+		suspension = "partly"
+	}
+	return p.changeProject(ctx, words[0], "Suspended", map[string]any{"suspended": suspension})
+}
+
+// projectResume is gateway project resume.
+func (p process) projectResume(ctx context.Context, args []string) error {
+	words, err := cli.ParseArguments(p.flags("project resume"), args, 0, projectArgument)
+	if err != nil {
+		return err
+	}
+	return p.changeProject(ctx, words[0], "Resumed", map[string]any{"suspended": false})
+}
+
+// projectRemove is gateway project remove.
+func (p process) projectRemove(ctx context.Context, args []string) error {
+	words, err := cli.ParseArguments(p.flags("project remove"), args, 0, projectArgument)
+	if err != nil {
+		return err
+	}
+
+	client, id, err := p.findProject(ctx, words[0])
+	if err != nil {
+		return err
+	}
+	if _, err := client.Remove(ctx, id); err != nil {
+		return err
+	}
+
+	fmt.Fprintf(p.stderr, "Removed project %s, and revoked its issued and adopted keys. No other project can adopt those. "+
+		"From now on, commands know it only by this UUID.\n", id)
+	return nil
+}
+
+// changeProject sets fields of the project that text names. done is the first word of the report.
+func (p process) changeProject(ctx context.Context, text, done string, fields map[string]any) error {
+	client, id, err := p.findProject(ctx, text)
+	if err != nil {
+		return err
+	}
+
+	project, err := client.Set(ctx, id, fields)
+	if err != nil {
+		return err
+	}
+
+	p.reportProject(done, project)
+	return nil
+}
+
+// reportProject prints a project's whole entry after a change, so that a mistake is noticed. It adds the gateway's
+// warnings, because the policy file may still suspend the project.
+func (p process) reportProject(done string, project manager.Project) {
+	fmt.Fprintf(p.stderr, "%s project %s: %s\n", done, project.ID, plain(project.Members.Without("project_id", "warnings").String()))
+	p.warnIncomplete(project.Warnings)
+}
+
+// parseFields turns arguments like plan=pro into the members of a call. The gateway checks their names and values.
+func parseFields(pairs []string) (map[string]any, error) {
+	fields := map[string]any{}
+	for _, pair := range pairs {
+		name, value, found := strings.Cut(pair, "=")
+		if !found || name == "" {
+			return nil, fmt.Errorf("%.100q isn't a field with a value; write for example plan=pro, and put a name with spaces in quotes", pair)
+		}
+		if _, isRepeated := fields[name]; isRepeated {
+			return nil, fmt.Errorf("%.100q is given more than once; keep one", name)
+		}
+		fields[name] = fieldValue(name, value)
+	}
+	return fields, nil
+}
+
+// fieldValue returns the JSON value for a field's text. An empty text gives null, which removes the field.
+func fieldValue(name, text string) any {
+	number, err := strconv.ParseInt(text, 10, 64)
+	isNumber := err == nil && strconv.FormatInt(number, 10) == text
+	isPaddedDay := err == nil && name == "billing_day" && fmt.Sprintf("%02d", number) == text // date +%d prints a day like 07
+	switch {
+	case text == "":
+		return nil
+	case name == "name" || name == "plan":
+		return text
+	case isNumber || isPaddedDay:
+		return number
+	case text == "true" || text == "false":
+		return text == "true"
+	}
+	return text
+}

@@ -1,0 +1,151 @@
+package command
+
+import (
+	"encoding/json"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// reading returns a terminal whose commands get text on stdin.
+func (s terminal) reading(text string) terminal {
+	s.stdin = text
+	return s
+}
+
+func TestRegistered_CommandsThatReadThePolicySeeTheRegistry(t *testing.T) {
+	g, s := startRegistry(t, nil)
+	file := s.environ["GATEWAY_POLICY_FILE"]
+	acme := s.word("project add acme plan=pro max_leases=7")
+	live := s.word("key issue acme --permissions locks.manage")
+	revoked := s.word("key issue acme")
+	signed := s.word("key create --id signed-1 --project " + acme)
+	s.succeeds("key revoke acme " + idOf(revoked))
+	s.succeeds("key revoke acme signed-1 --signed")
+
+	s.succeeds("project add globex")
+	suspended := s.word("key issue globex")
+	s.succeeds("project suspend globex")
+	removed := s.word("project add initech")
+	s.succeeds("project remove initech")
+
+	const unseen = "can't see the registry"
+	s.fails("key create --project acme", unseen, "use the UUID")
+	s.fails("locks free-all --project acme", unseen)
+	s.fails("policy explain "+file+" --project acme", unseen)
+	s.succeeds("policy explain "+file+" --project "+acme, unseen)
+	s.reading(signed).succeeds("key inspect", unseen, `"registry_unseen": true`)
+	if out := s.reading(live).fails("key inspect", unseen, idOf(live)); out != "" {
+		t.Errorf("without the registry, gateway key inspect prints %s about a live key, want no verdict", out)
+	}
+	s.succeeds("policy check --strict "+file, unseen)
+	s.succeeds("check --strict", "registry.db was skipped")
+
+	g.shutDown()
+	s.succeeds("key create --project acme", "acme ("+acme+")")
+	s.succeeds("locks free-all --project acme", acme)
+	s.succeeds("check --strict", "can be read; projects in it: 2")
+
+	s.reading(live).succeeds("key inspect", acme, idOf(live), `"can_manage_locks": true`)
+	s.reading(suspended).succeeds("key inspect", `"project_denied": true`)
+	s.reading(revoked).fails("key inspect", "was revoked")
+	s.reading(signed).fails("key inspect", "was revoked")
+	s.reading(live[:40]).fails("key inspect", "incomplete")
+	s.reading(issuedkey.New("sk-")).fails("key inspect", "doesn't know this key")
+	s.with("GATEWAY_REGISTRY", "").reading(live).fails("key inspect", "set GATEWAY_REGISTRY", idOf(live))
+
+	explain := "policy explain " + file
+	s.succeeds(explain+" --project acme", "Registered project "+acme+" acme", "max_leases 7 project", "requests_per_day 500 plan pro")
+	s.succeeds(explain+" --project "+removed, "gets 403, because it was removed")
+	s.reading(live).succeeds(explain+" --credential - --path /locks", "It gets in")
+	s.with("GATEWAY_PROXY_AUTH", "required").reading(suspended).succeeds(explain+" --credential - --path /orders", "403, by its project in the registry")
+	s.succeeds(explain+" --path /registry/projects", "serves /registry itself")
+
+	data := filepath.Dir(strings.TrimPrefix(s.environ["GATEWAY_REGISTRY"], "bolt://"))
+	s.with("GATEWAY_REGISTRY", "").succeeds(explain+" --project acme --data "+data, "Registered project")
+}
+
+func TestRegistered_PostgreSQLCanBeReadWhileItsGatewayRuns(t *testing.T) {
+	_, s := startRegistry(t, map[string]string{"GATEWAY_REGISTRY": pgtest.Start(t).URL(), "GATEWAY_POLICY_FILE": ""})
+	acme := s.word("project add acme")
+	key := s.word("key issue acme")
+
+	s.succeeds("check", "can be read; projects in it: 1")
+	s.succeeds("key create --project acme", acme)
+	s.reading(key).succeeds("key inspect", acme)
+	s.succeeds("key revoke acme " + idOf(key))
+	s.reading(key).fails("key inspect", "was revoked")
+}
+
+func TestRegistered_StrictChecksFailForADroppedPlan(t *testing.T) {
+	g, s := startRegistry(t, nil)
+	s.succeeds("project add acme plan=pro")
+	g.shutDown()
+
+	next := writePolicy(t, "plans: {free: {requests_per_day: 5}}")
+	s = s.with("GATEWAY_POLICY_FILE", next)
+	s.succeeds("check", `the plan is "pro"`)
+	s.fails("check --strict", `the plan is "pro"`)
+	s.fails("policy check --strict "+next, `the plan is "pro"`)
+}
+
+func TestRegistered_StrictCheckFailsForAnUnsetRegistry(t *testing.T) {
+	g, s := startRegistry(t, nil)
+	s.succeeds("project add acme")
+	g.shutDown()
+
+	s = s.with("GATEWAY_REGISTRY_MANAGERS", "")
+	s.with("GATEWAY_REGISTRY", "").fails("check --strict", "GATEWAY_REGISTRY: not set, although", "change 1 of", "to off")
+	s.with("GATEWAY_REGISTRY", "off").succeeds("check --strict")
+}
+
+func TestRegistered_RouteMayNameARegisteredProjectUnderDeny(t *testing.T) {
+	g, s := startRegistry(t, nil)
+	acme := s.word("project add acme")
+	g.shutDown()
+
+	next := writePolicy(t, "unlisted_projects: deny\nprojects: {"+devProject.String()+": {}}\nroutes: {/: {auth: {roles: [service_role], projects: ["+acme+"]}}}\n")
+	s.succeeds("policy check --strict " + next)
+	s.with("GATEWAY_REGISTRY", "").fails("policy check --strict "+next, "gets 403")
+}
+
+func TestRegistered_OnlyCheckNeedsADatabaseThatIsDown(t *testing.T) {
+	s := terminal{t: t, environ: map[string]string{
+		"GATEWAY_JWT_SECRET": strings.Repeat("k", 32), "GATEWAY_STORE": "bolt://" + filepath.Join(t.TempDir(), "locks.db"),
+		"GATEWAY_REGISTRY": "postgres://gateway:hunter2@" + redistest.FreeAddr(t) + "/locks",
+	}}
+	if got := s.run("check"); got.err == nil || !strings.Contains(got.err.Error(), "GATEWAY_REGISTRY: ") || strings.Contains(got.String(), "hunter2") {
+		t.Errorf("gateway check: want an error about GATEWAY_REGISTRY without the password, got\n%s", got)
+	}
+
+	s.succeeds("key create --project " + exampleProject)
+	s.succeeds("locks free-all --project " + exampleProject)
+}
+
+func TestKeyInspect_AcceptsTheClaimsOfTheManual(t *testing.T) {
+	page, err := os.ReadFile("../../../docs/keys.md")
+	block := regexp.MustCompile("(?s)```json\n(.*?)```").FindSubmatch(page)
+	if block == nil {
+		t.Fatalf("docs/keys.md has no block of JSON: %v", err)
+	}
+
+	var claims jwt.MapClaims
+	if err := json.Unmarshal(block[1], &claims); err != nil {
+		t.Fatal(err)
+	}
+	secret := strings.Repeat("k", 32)
+	key, err := jwt.NewWithClaims(jwt.SigningMethodHS256, claims).SignedString([]byte(secret))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	terminal{t: t, environ: map[string]string{"GATEWAY_JWT_SECRET": secret}, stdin: key}.succeeds("key inspect", "worker-1", "orders")
+}

@@ -1,0 +1,41 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
+)
+
+// registryAccept is gateway registry accept. It ends the problem that the registry lacks confirmed changes.
+func (p process) registryAccept(ctx context.Context, args []string) error {
+	if err := cli.Parse(p.flags("registry accept"), args); err != nil {
+		return err
+	}
+	client, err := p.managerClient()
+	if err != nil {
+		return err
+	}
+
+	accepted, err := client.Accept(ctx)
+	if errors.Is(err, manager.ErrUnknownOutcome) {
+		return fmt.Errorf("%w: repeat the command", err)
+	}
+	if err != nil {
+		return err
+	}
+
+	if len(accepted) == 0 {
+		fmt.Fprintln(p.stderr, "This gateway's registry lacks no confirmed change, so nothing was accepted. "+
+			"If gateway status says that another gateway's does, that gateway reads another database.")
+		return nil
+	}
+	for _, receipt := range accepted {
+		fmt.Fprintf(p.stderr, "Accepted the loss of the changes up to number %d, of %s.\n", receipt.Number, receipt.Time.UTC().Format(time.RFC3339))
+	}
+	fmt.Fprintln(p.stderr, "A lost revocation, suspension or removal has no effect unless you repeat it.")
+	return nil
+}

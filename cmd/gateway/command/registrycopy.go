@@ -1,0 +1,116 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/registry/changes"
+)
+
+// registryCopyTimeout is far more than a copy takes. It ends one whose database has frozen, or lacks its standby.
+const registryCopyTimeout = 10 * time.Minute
+
+// registryCopy is gateway registry copy. It fills an empty registry from another.
+func (p process) registryCopy(ctx context.Context, args []string) (err error) {
+	fromURL, toURL, err := parseTwoURLs(p.flags("registry copy"), args, "two registries, each by a URL as in GATEWAY_REGISTRY")
+	if err != nil {
+		return err
+	}
+
+	from, fromErr := p.registrySettings(fromURL)
+	to, toErr := p.registrySettings(toURL)
+	if err := errors.Join(blameArgument("FROM", fromErr), blameArgument("TO", toErr)); err != nil {
+		return err
+	}
+	if string(from.Registry.Bytes()) == string(to.Registry.Bytes()) && from.Registry.Path == to.Registry.Path {
+		return errors.New("FROM and TO are the same registry: choose another target")
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, registryCopyTimeout)
+	defer cancel()
+
+	source, err := openRegistryReader(from.Registry)
+	if err != nil {
+		return blameArgument("FROM", err)
+	}
+	defer func() { err = errors.Join(err, source.Close()) }()
+
+	// A mistyped source looks empty, and must not leave an empty target that a gateway would accept.
+	switch found, err := hasChangesFrom(ctx, source, 1); {
+	case err != nil:
+		return blameArgument("FROM", err)
+	case !found:
+		return fmt.Errorf("FROM: there is no registry with changes at %s; check the URL", from.Registry)
+	}
+
+	target, err := openRegistryWriter(to)
+	if err != nil {
+		return blameArgument("TO", err)
+	}
+	defer func() { err = errors.Join(err, target.Close()) }()
+
+	copied, err := copyUnchanged(ctx, source, target)
+	if err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(p.stdout, "copied %s to %s (changes: %d)\nLater changes aren't copied, so make none until every gateway has the new GATEWAY_REGISTRY.\n",
+		from.Registry, to.Registry, copied)
+	return err
+}
+
+// copyUnchanged copies all changes, and fails if the source got another one meanwhile, which may be a revocation.
+func copyUnchanged(ctx context.Context, source, target changes.Storage) (int, error) {
+	copied, err := registry.Copy(ctx, source, target)
+	if err != nil {
+		return 0, err
+	}
+
+	switch found, err := hasChangesFrom(ctx, source, int64(copied)+1); {
+	case err != nil:
+		return 0, fmt.Errorf("%d changes were copied, but FROM may have later ones: %w", copied, err)
+	case found:
+		return 0, fmt.Errorf("FROM has changed during the copy, so TO lacks the changes after number %d: "+
+			"stop what calls the registry, and copy to an empty target again", copied)
+	}
+	return copied, nil
+}
+
+func hasChangesFrom(ctx context.Context, storage changes.Storage, number int64) (found bool, err error) {
+	err = storage.Read(ctx, changes.Query{From: number, Limit: 1}, func(changes.Change) error {
+		found = true
+		return nil
+	})
+	return found, err
+}
+
+// registrySettings returns the settings of the registry that an argument names.
+func (p process) registrySettings(argument string) (configs.Settings, error) {
+	url, err := p.urlArgument(argument)
+	if err != nil {
+		return configs.Settings{}, err
+	}
+
+	environ := map[string]string{"GATEWAY_REGISTRY": url}
+	if strings.HasPrefix(url, configs.SchemePostgres) {
+		environ["GATEWAY_POSTGRES_REQUIRE_STANDBY"] = p.environ["GATEWAY_POSTGRES_REQUIRE_STANDBY"]
+	}
+
+	settings, err := configs.LoadStore(environ)
+	if err == nil && settings.Registry.Scheme == "" {
+		err = errors.New("empty; use postgres://HOST:PORT/DATABASE or bolt://PATH")
+	}
+	return settings, err
+}
+
+// blameArgument rewrites an error about GATEWAY_REGISTRY so that it names an argument instead. err may be nil.
+func blameArgument(name string, err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("%s: %s", name, strings.ReplaceAll(err.Error(), "GATEWAY_REGISTRY: ", ""))
+}

@@ -1,0 +1,115 @@
+package command
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/registry/changes/changestest"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+)
+
+// withStorage lends out the registry at a URL, and creates it if necessary.
+func withStorage(t testing.TB, url string, use func(changes.Storage)) {
+	t.Helper()
+	settings, err := configs.LoadStore(map[string]string{"GATEWAY_REGISTRY": url})
+	if err != nil {
+		t.Fatal(err)
+	}
+	storage, err := openRegistryWriter(settings)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	defer storage.Close() //nolint:errcheck // the next use would fail
+	use(storage)
+}
+
+// runRegistryCommand returns all that gateway registry prints, followed by its error.
+func runRegistryCommand(t *testing.T, environ map[string]string, args ...string) (output string, ok bool) {
+	t.Helper()
+	var out bytes.Buffer
+	err := process{stdout: &out, stderr: &out, environ: environ}.command(t.Context(), append([]string{"registry"}, args...))
+	if err != nil {
+		fmt.Fprint(&out, err)
+	}
+	return out.String(), err == nil
+}
+
+func TestRegistryCopy_ThroughPostgresAndBack(t *testing.T) {
+	first := "bolt://" + t.TempDir() + "/registry.db"
+	last := "bolt://" + t.TempDir() + "/registry.db"
+	environ := map[string]string{"DB": pgtest.Start(t).URL()}
+	var list []changes.Change
+	withStorage(t, first, func(s changes.Storage) { list = changestest.Fill(t, s, 3) })
+
+	for _, step := range []struct {
+		from, to, requireStandby string
+		want                     string
+	}{
+		{"env:DB", last, "", "no registry with changes"},
+		{first, "env:DB", "true", "no synchronous standby"},
+		{first, "env:DB", "", "(changes: 3)"},
+		{first, "env:DB", "", "the target already has changes"},
+		{"env:DB", last, "true", "(changes: 3)"},
+	} {
+		environ["GATEWAY_POSTGRES_REQUIRE_STANDBY"] = step.requireStandby
+		got, ok := runRegistryCommand(t, environ, "copy", step.from, step.to)
+		if ok != (step.want == "(changes: 3)") || !strings.Contains(got, step.want) || strings.Contains(got, pgtest.Password) {
+			t.Errorf("%+v: got %q and success=%t", step, got, ok)
+		}
+	}
+	withStorage(t, last, func(s changes.Storage) { changestest.Want(t, s, list) })
+}
+
+func TestRegistryCopy_NamesTheWrongArgument(t *testing.T) {
+	dir := t.TempDir()
+	environ := map[string]string{"SAME": "bolt://" + dir + "/a"}
+	for args, want := range map[string]string{
+		"bolt://DIR/a": "name two registries",
+		"bolt://DIR/a bolt://DIR/b postgres://u:hunter2@host/db": "name two registries",
+		"bolt://DIR/a bolt://DIR/b":                              "FROM: there is no registry",
+		"bolt://DIR/a env:SAME":                                  "the same registry",
+		"env:UNSET bolt://DIR/b":                                 "FROM: the variable after env: is empty",
+		"DIR/a bolt://DIR/b":                                     "FROM: not the URL of a registry",
+		"bolt://DIR/a redis://:hunter2@host":                     "TO: Redis can lose",
+	} {
+		got, ok := runRegistryCommand(t, environ, strings.Fields("copy "+strings.ReplaceAll(args, "DIR", dir))...)
+		if ok || !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
+			t.Errorf("%s: got %q, want a failure with %q and no password", args, got, want)
+		}
+	}
+	if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
+		t.Errorf("created %v, %v", files, err)
+	}
+}
+
+// afterAppend is a storage that calls a function after each append.
+type afterAppend struct {
+	changes.Storage
+	then func()
+}
+
+func (a afterAppend) Append(ctx context.Context, last changes.Position, added []changes.Change) error {
+	defer a.then()
+	return a.Storage.Append(ctx, last, added)
+}
+
+func TestRegistryCopy_FailsIfSourceChanges(t *testing.T) {
+	withStorage(t, "bolt://"+t.TempDir()+"/from", func(source changes.Storage) {
+		last := changestest.Fill(t, source, 2)[1].Position
+		changeSource := func() { _ = source.Append(t.Context(), last, changestest.After(last, 1)) } // the copy would succeed
+
+		withStorage(t, "bolt://"+t.TempDir()+"/to", func(target changes.Storage) {
+			_, err := copyUnchanged(t.Context(), source, afterAppend{target, changeSource})
+			if err == nil || !strings.Contains(err.Error(), "lacks the changes after number 2") {
+				t.Errorf("got %v, want an error that names the last copied change", err)
+			}
+		})
+	})
+}

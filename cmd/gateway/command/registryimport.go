@@ -1,0 +1,78 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/registry/changes"
+)
+
+// registryImport is gateway registry import. It copies a policy file's projects and revocations, directly into the database.
+func (p process) registryImport(ctx context.Context, args []string) (err error) {
+	path, err := cli.ParseArgument(p.flags("registry import"), args, "path of the policy file")
+	if err != nil {
+		return err
+	}
+
+	settings, err := p.loadStore(p.environ)
+	if err != nil {
+		return err
+	}
+	switch {
+	case settings.Registry.Scheme == "":
+		return errors.New("GATEWAY_REGISTRY: not set; use the value that the gateways have")
+	case len(settings.RegistryManagers) == 0:
+		// An import can't be undone, and no call could revoke the keys of an imported manager.
+		return errors.New("GATEWAY_REGISTRY_MANAGERS: not set; use the value that the gateways have, so that the managers stay in the file")
+	}
+
+	file, err := policy.Read(path)
+	if err != nil {
+		return fmt.Errorf("invalid policy:\n%w", err)
+	}
+	p.warn(file.Warnings())
+
+	storage, err := openRegistryWriter(settings)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, storage.Close()) }()
+
+	r, err := registry.Load(ctx, storage, registry.Config{Managers: settings.RegistryManagers, File: func() *policy.Policy { return file }})
+	if err != nil {
+		return fmt.Errorf("GATEWAY_REGISTRY: %w", err)
+	}
+	imported, err := r.Import(ctx)
+	if errors.Is(err, changes.ErrNotApplied) {
+		return fmt.Errorf("GATEWAY_REGISTRY: %w", err)
+	}
+	if err != nil {
+		return fmt.Errorf("%w\nthe import is all or nothing, and safe to repeat", err)
+	}
+
+	_, err = fmt.Fprint(p.stdout, describeImport(imported, path))
+	return err
+}
+
+func describeImport(imported registry.Imported, path string) string {
+	var text strings.Builder
+	fmt.Fprintf(&text, "imported %s (projects: %d, revocations: %d)\n", path, len(imported.Added), imported.Revocations)
+	if n := len(imported.Existing); n > 0 {
+		fmt.Fprintf(&text, "already registered: %d; they keep their names, plans and limits, but have the file's revocations and suspensions\n", n)
+	}
+
+	for _, skipped := range imported.Skipped {
+		fmt.Fprintf(&text, "keep %s in the file: %s\n", skipped.Project, skipped.Why)
+	}
+
+	if len(imported.Added)+len(imported.Existing) > 0 {
+		text.WriteString("Once every gateway has GATEWAY_REGISTRY, take the registered projects out of the file.\n" +
+			"A gateway that starts without the database would serve them without their later revocations.\n")
+	}
+	return text.String()
+}

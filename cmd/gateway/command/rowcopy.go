@@ -1,0 +1,140 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/locks/storeerr"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/keys"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/stores"
+)
+
+// copyRows copies the records that are stored beside the history from one store to another: the daily and monthly
+// usage, the watched jobs, and the list of keys.
+func (p process) copyRows(ctx context.Context, from, to *copySide) (err error) {
+	keepers, err := p.rowKeepers(from, to)
+	if err != nil {
+		return err
+	}
+
+	source, err := history.OpenToRead(keepers[0])
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, source.Close()) }()
+
+	target, err := keepers[1].OpenHistory(audit.Retention{})
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, target.Close()) }()
+
+	sides := []history.Rows{history.RowsBeside(source), history.RowsBeside(target)}
+	if err := copyUsage(ctx, sides[0], sides[1], from.usageFile(), p.stderr); err != nil {
+		return fmt.Errorf("the copy is incomplete: it has the leases, but not all usage; it's safe to run the command again: %w", err)
+	}
+	if err := copyJobs(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
+		return fmt.Errorf("the copy is incomplete: it has the leases, but not all watched jobs; it's safe to run the command again: %w", err)
+	}
+	if err := copyKeys(ctx, sides[0].Lists, sides[1].Lists, p.stderr); err != nil {
+		return fmt.Errorf("the copy is incomplete: it has the leases, but not the whole list of keys; it's safe to run the command again: %w", err)
+	}
+	return nil
+}
+
+// rowKeepers returns the places that hold the records of the source and of the target. That's the store itself, except
+// that the records of GATEWAY_STORE are in GATEWAY_AUDIT_HISTORY if that names a separate server.
+func (p process) rowKeepers(from, to *copySide) (keepers [2]audit.Keeper, err error) {
+	sides := []*copySide{from, to}
+	for i, side := range sides {
+		keepers[i], _ = store.As[audit.Keeper](side.store) // all our stores are Keepers
+	}
+
+	place := from.settings.AuditHistory
+	server := copySide{name: "GATEWAY_AUDIT_HISTORY", url: string(place.URL.Bytes()), redisMode: place.RedisMode}
+	if !place.URL.IsSet() || server.url == from.url || server.url == to.url {
+		return keepers, nil
+	}
+
+	// The separate server belongs to the side that is GATEWAY_STORE.
+	i := slices.IndexFunc(sides, func(side *copySide) bool { return side.url == p.environ["GATEWAY_STORE"] })
+	if i < 0 {
+		fmt.Fprintf(p.stderr, "warning: usage and the lists in GATEWAY_AUDIT_HISTORY (%s) are left out, because neither FROM nor TO is GATEWAY_STORE\n", place)
+		return keepers, nil
+	}
+
+	if err := server.load(p); err != nil {
+		return keepers, err
+	}
+	fmt.Fprintf(p.stderr, "usage and the lists of %s are in GATEWAY_AUDIT_HISTORY (%s)\n", sides[i].name, place)
+	sides[i].rowsAreElsewhere = true
+	_, keepers[i] = stores.FromSettings(server.settings)
+	return keepers, nil
+}
+
+// usageFile returns the file that has the usage and the lists of a local store, or "" if they are on a server.
+func (s *copySide) usageFile() string {
+	if s.settings.Store.Path == "" || s.rowsAreElsewhere {
+		return ""
+	}
+	return s.settings.Store.Path + history.RowsSuffix
+}
+
+// copyUsage copies the daily and monthly usage. A source that has none only gets a message, but one that can't be read
+// is an error. sourceFile is the source's usageFile.
+func copyUsage(ctx context.Context, from, to history.Rows, sourceFile string, progress io.Writer) error {
+	lacks, err := usage.Copy(ctx, from.UsagePlace(), to.UsagePlace())
+	switch {
+	case errors.Is(err, usage.ErrNoUsage) && sourceFile != "":
+		fmt.Fprintf(progress, "warning: no usage was copied, because %s is missing or empty; a backup needs that file too. "+
+			"If the gateways have GATEWAY_AUDIT_HISTORY, set it for this command\n", sourceFile)
+	case errors.Is(err, usage.ErrNoUsage), errors.Is(err, usage.ErrUnreadable) && errors.Is(err, storeerr.ErrNoTables):
+		fmt.Fprintln(progress, "warning: no usage was copied, because the source has none; if the gateways have GATEWAY_AUDIT_HISTORY, set it for this command too")
+	case err != nil:
+		return err
+	default:
+		fmt.Fprintln(progress, "copied the days and months of usage")
+	}
+
+	for _, lack := range lacks {
+		fmt.Fprintln(progress, "warning:", lack)
+	}
+	return nil
+}
+
+// copyJobs copies the watched jobs. Otherwise a job that never runs again after the move would raise no alarm.
+func copyJobs(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
+	rows, err := jobs.Read(ctx, from)
+	if err != nil && !errors.Is(err, storeerr.ErrNoTables) {
+		return err
+	}
+	if len(rows) == 0 {
+		return nil
+	}
+
+	fmt.Fprintln(progress, "copying the watched jobs")
+	return jobs.Add(ctx, to, rows)
+}
+
+// copyKeys copies the list of keys. Otherwise the target would never list the keys that are no longer used.
+func copyKeys(ctx context.Context, from, to lists.Storage, progress io.Writer) error {
+	rows, err := keys.Read(ctx, from)
+	if err != nil && !errors.Is(err, storeerr.ErrNoTables) {
+		return err
+	}
+	if len(rows) == 0 {
+		return nil
+	}
+
+	fmt.Fprintln(progress, "copying the list of keys")
+	return keys.Add(ctx, to, rows)
+}

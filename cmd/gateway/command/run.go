@@ -1,0 +1,125 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"slices"
+	"strconv"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/job"
+	"github.com/project-locks/gateway/cmd/gateway/internal/run"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// runSupervised is gateway run. It starts this program again with the command hold. Package job explains why.
+func (p process) runSupervised(ctx context.Context, args []string) error {
+	if p.help != nil { // the caller only wants the flags, so no second process is needed; "0" fills in for the process id
+		return p.hold(ctx, append([]string{"0"}, args...))
+	}
+
+	args = append([]string{strconv.Itoa(os.Getpid())}, args...)
+	code, err := job.Supervise(append([]string{"hold"}, args...))
+	if errors.Is(err, errors.ErrUnsupported) { // on Windows, this process holds the lock itself
+		return p.hold(ctx, args)
+	}
+	if err != nil {
+		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
+		return cli.ExitCode(run.ExitFailed)
+	}
+	return cli.ExitCode(code)
+}
+
+// hold is the part of gateway run that holds the lock. Its first argument is the supervisor's process id.
+func (p process) hold(ctx context.Context, args []string) error {
+	if len(args) == 0 {
+		return cli.ErrUsage
+	}
+
+	options, err := p.parseRun(args[0], args[1:])
+	if errors.Is(err, cli.ErrUsage) {
+		return cli.ExitCode(run.ExitFailed)
+	} else if err != nil {
+		return err
+	}
+
+	client, err := p.lockClient()
+	if err != nil {
+		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
+		return cli.ExitCode(run.ExitFailed)
+	}
+
+	options.Environ = maps.Clone(p.environ)
+	delete(options.Environ, keyVariable) // the key is a secret, and few commands need it
+	return cli.ExitCode(run.Hold(ctx, client, options, p.stderr))
+}
+
+const slotsUsage = "let this `number` of holders have the lock at once, from 1 to 100: each takes one of the locks NAME.slot-1, NAME.slot-2 and so on"
+
+// parseRun parses the arguments of gateway run. supervisor is the process id of gateway run, as text.
+func (p process) parseRun(supervisor string, args []string) (o run.Options, err error) {
+	flags := p.flags("run")
+
+	o.TTL = o.DefaultTTL() // the default that -h shows
+	flags.Var((*input.Duration)(&o.TTL), "ttl", "`duration` for which the lock stays taken if this machine dies; with a short --every, the default is lower")
+	flags.Var((*input.Duration)(&o.Wait), "wait", "longest `duration` to wait for the lock; 0 tries once (default: no limit, or a third of --every)")
+	flags.Var((*input.Duration)(&o.Every), "every", "shortest `duration` between two starts of the schedule, like 24h: each turn runs on one machine, and the gateway notices if none succeeds")
+	flags.Var((*input.Duration)(&o.Overdue), "overdue", "report the job as overdue this `duration` after the end of its last success (default: 1.5 times --every, from its start)")
+	flags.Var((*input.Duration)(&o.Once), "once", "do nothing if a successful run has started within this `duration`, on any machine; for a schedule use --every, since --once 24h would skip many nights")
+	flags.Var((*input.Duration)(&o.Timeout), "timeout", "stop the command after this `duration`, with exit code 124 (default: no limit)")
+	flags.IntVar(&o.Slots, "slots", 0, slotsUsage+"; the command finds its slot in LOCK_SLOT")
+	flags.BoolVar(&o.Quiet, "quiet", false, "say nothing about waiting or skipping; warnings, failures and a turn that was run off schedule are still reported")
+	flags.IntVar(&o.BusyExit, "busy-exit", 75, "exit code if another holder has the lock")
+	flags.Var((*input.Duration)(&o.Grace), "grace", "`duration` between SIGTERM and SIGKILL after a lost lock or a timeout (default: a sixth of the TTL, up to 10s)")
+	flags.StringVar(&o.Holder, "holder", "", "name that others see while the command runs (default: host, process id and command)")
+
+	if o.Supervisor, err = strconv.Atoi(supervisor); err != nil {
+		return o, err
+	}
+	if i := slices.Index(args, "--"); i >= 0 {
+		o.Command = args[i+1:]
+		args = args[:i]
+	}
+	o.Arguments = args
+	if o.Name, err = cli.ParseArgument(flags, args, "name of the lock"); err != nil {
+		return o, err
+	}
+
+	if !isSet(flags, "wait") {
+		o.Wait = run.NoWaitGiven
+	}
+	if !isSet(flags, "ttl") {
+		o.TTL = o.DefaultTTL() // the default depends on --every and --grace, which are known only now
+	}
+	if !isSet(flags, "grace") {
+		o.Grace = min(10*time.Second, o.TTL/6) // short enough that a failed renewal is retried before the command is stopped
+	}
+
+	if err := cmp.Or(checkNotZero(flags, o), o.Check()); err != nil {
+		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
+		return o, cli.ErrUsage
+	}
+	if warning := o.CorrectOverdue(); warning != "" {
+		fmt.Fprintf(p.stderr, "gateway run: warning: %s\n", warning)
+	}
+	return o, nil
+}
+
+// checkNotZero refuses an explicit 0 for flags where 0 would be taken as "not given".
+func checkNotZero(flags *flag.FlagSet, o run.Options) error {
+	switch {
+	case isSet(flags, "every") && o.Every == 0:
+		return errors.New("--every: use 10s to 180d")
+	case isSet(flags, "overdue") && o.Overdue == 0:
+		return errors.New("--overdue: use 1s to 400d")
+	case isSet(flags, "slots"):
+		return run.CheckSlots(o.Name, o.Slots)
+	}
+	return nil
+}

@@ -1,0 +1,90 @@
+package command
+
+import (
+	"bytes"
+	"errors"
+	"flag"
+	"math"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/run"
+)
+
+func TestRun_ParsesFlagsBeforeAndAfterTheName(t *testing.T) {
+	standard := run.Options{
+		Supervisor: 4711, Name: "report", Command: []string{"bin/report.sh", "--ttl", "x"},
+		TTL: 30 * time.Second, Wait: math.MaxInt64, Grace: 5 * time.Second, BusyExit: 75,
+	}
+	for args, change := range map[string]func(*run.Options){
+		"report":                                 func(*run.Options) {},
+		"report --ttl 10m --grace 1m --once 20h": func(o *run.Options) { o.TTL, o.Grace, o.Once = 10*time.Minute, time.Minute, 20*time.Hour },
+		"report --timeout 1d --quiet":            func(o *run.Options) { o.Timeout, o.Quiet = 24*time.Hour, true },
+		"--ttl 10m report":                       func(o *run.Options) { o.TTL, o.Grace = 10*time.Minute, 10*time.Second },
+		"report --every 1m":                      func(o *run.Options) { o.Every, o.TTL, o.Grace = time.Minute, 15*time.Second, 2500*time.Millisecond },
+		"report --every 12s --grace 1s":          func(o *run.Options) { o.Every, o.TTL, o.Grace = 12*time.Second, 10*time.Second, time.Second },
+		"report --every 1m --grace 10s":          func(o *run.Options) { o.Every, o.Grace = time.Minute, 10*time.Second },
+		"report --every 1h --overdue 1h":         func(o *run.Options) { o.Every, o.Overdue = time.Hour, time.Hour },
+		"--wait 0 report --busy-exit 0":          func(o *run.Options) { o.Wait, o.BusyExit = 0, 0 },
+		"-wait=5m report --holder cron-2 --ttl 6s": func(o *run.Options) {
+			o.Wait, o.Holder, o.TTL, o.Grace = 5*time.Minute, "cron-2", 6*time.Second, time.Second
+		},
+	} {
+		want := standard
+		want.Arguments = strings.Fields(args)
+		change(&want)
+		got, err := process{}.parseRun("4711", append(strings.Fields(args), "--", "bin/report.sh", "--ttl", "x"))
+		if err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%s: got %+v, %v, want %+v", args, got, err, want)
+		}
+	}
+}
+
+func TestRun_TakesAShortOverdueAsTheTimeAfterATurn(t *testing.T) {
+	for overdue, want := range map[string]string{"1h": "25h", "10m": "24h10m", "30s": "24h0m30s"} {
+		var stderr bytes.Buffer
+		got, err := process{stderr: &stderr}.parseRun("4711", []string{"report", "--every", "24h", "--overdue", overdue, "--", "true"})
+
+		meant, _ := time.ParseDuration(want)
+		if err != nil || got.Overdue != meant || !strings.Contains(stderr.String(), "write --overdue "+want+",") {
+			t.Errorf("%s: got %v, %v and %q", overdue, got.Overdue, err, &stderr)
+		}
+	}
+}
+
+func TestRun_ExplainsInvalidArguments(t *testing.T) {
+	for args, want := range map[string]string{
+		"":                                              "the name of the lock is missing",
+		"-- true":                                       "the name of the lock is missing",
+		"report":                                        "gateway run report -- ./report.sh",
+		"report --":                                     "the command is missing",
+		"report ./report.sh":                            `unexpected argument "./report.sh"`,
+		"report --tll 5s -- true":                       "-tll",
+		"report --ttl 4s -- true":                       "--ttl: use 5s to 2160h",
+		"report --once 1s -- true":                      "--once: use 5s to 2160h",
+		"report --once 100000h -- true":                 "--once: use 5s to 2160h",
+		"report --every 9s -- true":                     "--every: use 10s to 180d",
+		"report --every 0 -- true":                      "--every: use 10s to 180d",
+		"report --every 24h --once 1h -- true":          "use only one of them",
+		"report --every 24h --wait 12h -- true":         "--wait: use less than 12h",
+		"report --overdue 4d -- true":                   "--overdue: it needs --every or --once",
+		"report --once 1h --overdue 0 -- true":          "--overdue: use 1s to 400d",
+		"report --timeout -1s -- true":                  "--timeout: ",
+		"report --wait -1s -- true":                     "--wait: ",
+		"report --busy-exit 256 -- true":                "--busy-exit: use 0 to 255",
+		"report --grace 11s -- true":                    "--grace: use at most a third of the TTL",
+		strings.Repeat("n", 124) + " --once 1h -- true": "--once: use a name of up to 123 characters",
+	} {
+		var stderr bytes.Buffer
+		_, err := process{stderr: &stderr}.parseRun("4711", strings.Fields(args))
+		if !errors.Is(err, cli.ErrUsage) || !strings.Contains(stderr.String(), want) {
+			t.Errorf("%q: got %v and %q, want %q", args, err, stderr.String(), want)
+		}
+	}
+	if _, err := (process{stdout: new(bytes.Buffer)}).parseRun("4711", []string{"-h"}); !errors.Is(err, flag.ErrHelp) {
+		t.Errorf("got %v for -h", err)
+	}
+}

@@ -1,0 +1,113 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"os"
+	"os/signal"
+	"sync"
+	"syscall"
+
+	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/otlp"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/setup/build"
+	"github.com/project-locks/gateway/stores"
+)
+
+func (p process) serve(ctx context.Context, args []string) error {
+	if err := cli.Parse(p.flags("serve"), args); err != nil {
+		return err
+	}
+	settings, err := p.load(p.environ)
+	if err != nil {
+		return err
+	}
+	return p.run(ctx, settings, func(server) { p.notifyReady() })
+}
+
+// load reads the configuration and sets up the service log.
+func (p process) load(environ map[string]string) (configs.Settings, error) {
+	settings, err := configs.Load(environ)
+	if err != nil {
+		return settings, fmt.Errorf("invalid configuration:\n%w%s", err, p.serviceHint())
+	}
+	setLogger(settings, p.stderr)
+	return settings, nil
+}
+
+// server is a gateway with its listeners.
+type server struct {
+	*gateway.Gateway
+	settings      configs.Settings
+	public, admin net.Listener
+}
+
+// run serves until ctx ends, then finishes the requests in flight. It calls ready once both
+// listeners are open.
+func (p process) run(ctx context.Context, settings configs.Settings, ready func(server)) error {
+	hangup := make(chan os.Signal, 1)
+	defer close(hangup)                   // ends the goroutine that reloads
+	signal.Notify(hangup, syscall.SIGHUP) // without a handler, SIGHUP would end the process
+	defer signal.Stop(hangup)
+	signal.Ignore(syscall.SIGPIPE) // a closed stdout must not stop the service
+
+	traces, err := otlp.Open(build.Version, build.Instance())
+	if err != nil {
+		return err
+	}
+	flushTraces := sync.OnceFunc(func() { closeTraces(traces) })
+	defer flushTraces()
+
+	settings.Policy = nil // the gateway reads and reloads the policy file itself, so this copy would only waste memory
+	config := gateway.Config{
+		Settings: &settings, Stores: stores.FromSettings, Registry: stores.Registry, Traces: traces.Provider, Propagator: traces.Propagator,
+	}
+	if settings.AuditLog == "stdout" {
+		config.AuditLog = p.stdout
+	}
+
+	g, err := gateway.New(config)
+	if err != nil {
+		return err
+	}
+
+	go func() {
+		for range hangup {
+			g.Reload()
+		}
+	}()
+
+	err = server{Gateway: g, settings: settings}.listenAndServe(ctx, ready)
+	go flushTraces() // runs during Close, so that the delays of a slow collector and a slow store don't add up
+	return errors.Join(err, g.Close())
+}
+
+func (s server) listenAndServe(ctx context.Context, ready func(server)) (err error) {
+	if s.public, err = listen("GATEWAY_ADDR", s.settings.Addr); err != nil {
+		return err
+	}
+	if s.admin, err = listen("GATEWAY_ADMIN_ADDR", s.settings.AdminAddr); err != nil {
+		return errors.Join(err, s.public.Close())
+	}
+	ready(s)
+	return s.Serve(ctx, s.public, s.admin)
+}
+
+func listen(setting, address string) (net.Listener, error) {
+	l, err := net.Listen("tcp", address)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w: choose another address, or stop the process that uses it", setting, err)
+	}
+	return l, nil
+}
+
+func closeTraces(traces otlp.Exporter) {
+	if err := traces.Close(context.Background()); err != nil {
+		slog.Warn("some traces could not be sent in time", "error", err)
+	}
+}

@@ -1,0 +1,131 @@
+package command
+
+import (
+	"bufio"
+	"encoding/json"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestRoutes(t *testing.T) {
+	forwarded := make(chan string, 1)
+	upstream := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { forwarded <- r.Method + " " + r.RequestURI }))
+	t.Cleanup(upstream.Close)
+	with := startGateway(t, map[string]string{"GATEWAY_UPSTREAM": upstream.URL})
+	without := startGateway(t, nil)
+	const forward = 0
+	for request, want := range map[string]int{
+		"GET /":                   forward,
+		"GET /metrics":            forward,
+		"PROPFIND /a?b":           forward,
+		"TRACE /a":                forward,
+		"DELETE /lockset/a":       forward,
+		"GET /locks/a":            http.StatusOK,
+		"PROPFIND /locks/a":       http.StatusMethodNotAllowed,
+		"GET /locks/%2e%2e":       http.StatusBadRequest,
+		"GET /locks":              http.StatusOK,
+		"PUT /locks?limit=1":      http.StatusMethodNotAllowed,
+		"GET /locks/":             http.StatusNotFound,
+		"GET /LOCKS/a":            http.StatusNotFound,
+		"GET /locks/a/lease/":     http.StatusNotFound,
+		"GET http://example.com/": http.StatusBadRequest,
+	} {
+		for _, g := range []*testGateway{with, without} {
+			response, body := g.send("%s HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\n\r\n", request, g.key)
+			switch {
+			case want == forward && g == with:
+				if response.StatusCode != http.StatusOK || len(forwarded) == 0 || <-forwarded != request {
+					t.Errorf("%s: status %d, not forwarded: %s", request, response.StatusCode, body)
+				}
+			case want == forward:
+				if response.StatusCode != http.StatusNotFound || !strings.Contains(body, `"not_found"`) {
+					t.Errorf("%s without an upstream: status %d, %s", request, response.StatusCode, body)
+				}
+			case response.StatusCode != want || len(forwarded) > 0:
+				t.Errorf("%s: status %d, want %d, forwarded %d times", request, response.StatusCode, want, len(forwarded))
+			}
+		}
+	}
+}
+
+func TestAudit_ClientBehindTrustedProxy(t *testing.T) {
+	for trusted, want := range map[string]string{"": "127.0.0.1", "127.0.0.0/8": "198.51.100.1"} {
+		g := startGateway(t, map[string]string{"GATEWAY_TRUSTED_PROXIES": trusted})
+		g.send("GET /locks/a HTTP/1.1\r\nHost: x\r\nX-Forwarded-For: 203.0.113.1, 198.51.100.1\r\nAuthorization: Bearer %s\r\n\r\n", g.key)
+		g.shutDown()
+		var line struct{ Client string }
+		if err := json.Unmarshal(g.audit.Bytes(), &line); err != nil || line.Client != want {
+			t.Errorf("trusting %q: %s", trusted, g.audit)
+		}
+	}
+}
+
+func TestShutdown_ClosesWebSocketsAndFinishesRequests(t *testing.T) {
+	started, finish := make(chan struct{}), make(chan struct{})
+	upstream := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("Upgrade") == "" {
+			close(started)
+			<-finish
+			_, _ = io.WriteString(w, "finished")
+			return
+		}
+		testkit.ServeWebSocket(t, w)
+	}))
+	t.Cleanup(upstream.Close)
+	g := startGateway(t, map[string]string{"GATEWAY_UPSTREAM": upstream.URL})
+	conn := g.connect()
+	defer conn.Close() //nolint:errcheck // read to its end
+	_, _ = io.WriteString(conn, "GET / HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
+	webSocket := bufio.NewReader(conn)
+	if line, err := webSocket.ReadString('\n'); err != nil || !strings.Contains(line, "101") {
+		t.Fatalf("got %q, %v", line, err)
+	}
+	request := g.connect()
+	defer request.Close() //nolint:errcheck // has responded
+	_, _ = io.WriteString(request, "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+	<-started
+
+	g.stop()
+	if _, err := io.Copy(io.Discard, webSocket); err != nil {
+		t.Errorf("the WebSocket: %v", err)
+	}
+	close(finish)
+	response, err := http.ReadResponse(bufio.NewReader(request), nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if body, err := io.ReadAll(response.Body); err != nil || string(body) != "finished" {
+		t.Errorf("the request: %q, %v", body, err)
+	}
+}
+
+// The public listener must not reset the connection of a client that is still sending.
+func TestListener_ClientsGetEarlyResponses(t *testing.T) {
+	g := startGateway(t, nil)
+	body := strings.Repeat("x", 8<<20)
+	for range 5 {
+		if response, _ := g.send("PUT / HTTP/1.1\r\nHost: x\r\nContent-Length: %d\r\n\r\n%s", len(body), body); response.StatusCode != http.StatusNotFound {
+			t.Errorf("status %d", response.StatusCode)
+		}
+	}
+}
+
+func TestServe_WritesAuditLinesAfterListenerFails(t *testing.T) {
+	g := startGateway(t, nil)
+	g.send("GET /locks/a HTTP/1.1\r\nHost: x\r\nAuthorization: Bearer %s\r\n\r\n", g.key)
+	if err := g.public.Close(); err != nil { // the socket, which the gateway doesn't expect
+		t.Fatal(err)
+	}
+	if err := <-g.ended; err == nil || !strings.Contains(err.Error(), "a listener failed") {
+		t.Errorf("the gateway ended with %v", err)
+	}
+	close(g.ended)
+	if !strings.HasSuffix(g.audit.String(), "}\n") {
+		t.Errorf("the audit log has %q", g.audit)
+	}
+}

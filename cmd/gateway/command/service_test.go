@@ -1,0 +1,83 @@
+package command
+
+import (
+	"context"
+	"io"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestCheck_PointsToTheSettingsOfTheService(t *testing.T) {
+	installed := t.TempDir()
+	if err := os.WriteFile(filepath.Join(installed, serviceCommand), nil, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for _, c := range []struct {
+		environ map[string]string
+		want    bool
+	}{
+		{map[string]string{"PATH": installed}, true},
+		{map[string]string{"PATH": t.TempDir()}, false},
+		{map[string]string{"PATH": installed, "GATEWAY_JWT_SECRET": "short"}, false},
+	} {
+		err := process{environ: c.environ, stdout: io.Discard, stderr: io.Discard}.command(t.Context(), []string{"check"})
+		if err == nil || strings.Contains(err.Error(), "sudo gateway-service check") != c.want {
+			t.Errorf("%v: got %v", c.environ, err)
+		}
+	}
+}
+
+func TestCheck_SkipsALocalStoreThatIsInUse(t *testing.T) {
+	environ := map[string]string{"GATEWAY_STORE": "bolt://" + filepath.Join(t.TempDir(), "locks.db"), "GATEWAY_JWT_SECRET": strings.Repeat("secret", 8)}
+	startGateway(t, environ)
+	var out strings.Builder
+	p := process{environ: environ, stdout: &out, stderr: io.Discard}
+
+	err := p.command(t.Context(), []string{"check", "--strict"})
+	if err != nil || !strings.Contains(out.String(), "locks.db was skipped") {
+		t.Errorf("got %v, %q", err, out.String())
+	}
+
+	environ["GATEWAY_JWKS_FILE"] = writePolicy(t, "not a key set")
+	if err := p.command(t.Context(), []string{"check"}); err == nil || !strings.Contains(err.Error(), "GATEWAY_JWKS_FILE") {
+		t.Errorf("with a wrong setting: %v", err)
+	}
+}
+
+func TestServe_TellsSystemdOnlyWhenItListens(t *testing.T) {
+	t.Chdir(t.TempDir()) // the whole path would be too long for a socket
+	systemd, err := net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "notify"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer systemd.Close() //nolint:errcheck // nothing to lose
+	receive := func(wait time.Duration) string {
+		message := make([]byte, 100)
+		_ = systemd.SetReadDeadline(time.Now().Add(wait))
+		n, _ := systemd.Read(message)
+		return string(message[:max(n, 0)])
+	}
+	p := process{stdout: io.Discard, stderr: io.Discard, environ: map[string]string{
+		"NOTIFY_SOCKET": "notify", "GATEWAY_JWT_SECRET": strings.Repeat("secret", 8), "GATEWAY_ADDR": "127.0.0.1:0",
+	}}
+
+	p.environ["GATEWAY_ADMIN_ADDR"] = startGateway(t, nil).admin.Addr().String()
+	err = p.serve(t.Context(), nil)
+	if got := receive(10 * time.Millisecond); err == nil || got != "" {
+		t.Fatalf("with a port that is in use: %v, and the message %q", err, got)
+	}
+
+	p.environ["GATEWAY_ADMIN_ADDR"] = "127.0.0.1:0"
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error)
+	go func() { ended <- p.serve(ctx, nil) }()
+	got := receive(time.Minute)
+	stop()
+	if err := <-ended; err != nil || got != "READY=1" {
+		t.Errorf("got %v, and the message %q", err, got)
+	}
+}

@@ -1,0 +1,143 @@
+package command
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/adminapi"
+)
+
+var (
+	noticesRoute  = adminRoute{"notices", 20 * time.Second}
+	failuresRoute = adminRoute{"failures", 5 * time.Second}
+)
+
+// status is gateway status. It exits with 1 if no gateway responds, or if a notice is critical.
+func (p process) status(ctx context.Context, args []string) error {
+	flags := p.flags("status")
+	var addresses []string
+	flags.Func("admin", "`URL` of a gateway's admin listener; repeat it to name others to try (default: GATEWAY_ADMIN_ADDR, or http://127.0.0.1:9090)",
+		func(address string) error {
+			addresses = append(addresses, address)
+			return nil
+		})
+	passwordFile := flags.String("password-file", "", passwordFileUsage)
+	quiet := flags.Bool("quiet", false, "print nothing unless it fails, as cron needs it")
+	asJSON := flags.Bool("json", false, "print a JSON array, as /notices on the admin listener does")
+	if err := cli.Parse(flags, args); err != nil {
+		return err
+	}
+
+	answer, err := p.fetchNotices(ctx, addresses, *passwordFile)
+	if err != nil {
+		return err
+	}
+	notices := answer.notices
+
+	fails := slices.ContainsFunc(notices, func(n health.Notice) bool { return n.Severity == health.Critical })
+	if *quiet && !fails {
+		return nil
+	}
+
+	for _, failure := range answer.failures {
+		fmt.Fprintln(p.stderr, "warning:", failure)
+	}
+	if *asJSON {
+		err = json.NewEncoder(p.stdout).Encode(notices)
+	} else {
+		err = printNotices(p.stdout, notices)
+	}
+
+	if err == nil && !*quiet && !*asJSON {
+		err = p.printAboutTraffic(ctx, answer)
+	}
+
+	if err == nil && fails {
+		return cli.ExitCode(1)
+	}
+	return err
+}
+
+// printAboutTraffic prints the lines below the notices: which requests have failed lately, and where to look next.
+func (p process) printAboutTraffic(ctx context.Context, answer statusAnswer) error {
+	var lines strings.Builder
+
+	// The line is left out after an error. Gateways of 0.10.0 and before lack the route.
+	var recent struct{ Text string }
+	if _, err := p.fetch(ctx, answer.admin, failuresRoute, nil, &recent); err == nil && recent.Text != "" {
+		fmt.Fprintln(&lines, plain(recent.Text))
+	}
+	if answer.forwards {
+		fmt.Fprintln(&lines, "To see which endpoints are slow or failing, and for whom: gateway traffic")
+	}
+
+	_, err := io.WriteString(p.stdout, lines.String())
+	return err
+}
+
+// statusAnswer is the status of the first gateway that responds.
+type statusAnswer struct {
+	admin    *adminFlags
+	notices  []health.Notice
+	forwards bool    // true if that gateway forwards requests
+	failures []error // the errors of the gateways before it
+}
+
+func (p process) fetchNotices(ctx context.Context, addresses []string, passwordFile string) (a statusAnswer, err error) {
+	if len(addresses) == 0 {
+		addresses = []string{""} // stands for the default
+	}
+
+	for _, address := range addresses {
+		a.admin = &adminFlags{address, passwordFile}
+		header, err := p.fetch(ctx, a.admin, noticesRoute, nil, &a.notices)
+		if err == nil {
+			a.forwards = header.Get(adminapi.HeaderForwards) != ""
+			return a, nil
+		}
+		a.failures = append(a.failures, err)
+	}
+	return a, fmt.Errorf("no gateway has responded with its status; check that one of 0.6.0 or later is running there:\n%w", errors.Join(a.failures...))
+}
+
+func printNotices(out io.Writer, notices []health.Notice) error {
+	var lines strings.Builder
+	for _, n := range notices {
+		fmt.Fprintf(&lines, "%-8s  %s\n", plain(string(n.Severity)), plain(health.OneLine(n.Title))) // 0.6.0 sends line breaks
+		for _, part := range partsOf(n) {
+			if part.text != "" {
+				fmt.Fprintf(&lines, "%-8s  %s%s\n", "", part.label, plain(health.OneLine(part.text)))
+			}
+		}
+	}
+	if len(notices) == 0 {
+		lines.WriteString("All is well.\n")
+	}
+
+	_, err := io.WriteString(out, lines.String())
+	return err
+}
+
+// noticePart is a line below a notice's title.
+type noticePart struct{ label, text string }
+
+func partsOf(n health.Notice) []noticePart {
+	// Labels wouldn't help a notice that has only details, like one about limits, or any of a gateway of 0.7.0.
+	if n.Meanwhile == "" && n.Advice == "" {
+		return []noticePart{{"", n.Text}}
+	}
+	return []noticePart{
+		{"Cause:      ", n.Cause},
+		{"            ", n.Also},
+		{"Meanwhile:  ", n.Meanwhile},
+		{"To do:      ", n.Advice},
+	}
+}

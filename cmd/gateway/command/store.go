@@ -1,0 +1,45 @@
+package command
+
+import (
+	"fmt"
+	"log/slog"
+	"os"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/stores"
+)
+
+// openStore opens the store for a command that doesn't serve requests.
+func openStore(settings configs.Settings) (store.Store, error) {
+	return openStoreWith(settings, slog.Default())
+}
+
+func openStoreWith(settings configs.Settings, log *slog.Logger) (store.Store, error) {
+	if settings.Store.Scheme == configs.SchemePostgres {
+		log = slog.New(slog.DiscardHandler) // this store would only log whether it has a standby, which gateway check prints anyway
+	}
+	open, _ := stores.FromSettings(settings)
+	return open(store.Options{Timeout: settings.StoreTimeout, Released: func(uuid.UUID, string) {}, Logger: log})
+}
+
+// openExistingStore is like openStore, but returns an error instead of creating a missing local file.
+func openExistingStore(settings configs.Settings) (store.Store, error) {
+	if file := settings.Store.Path; file != "" {
+		if _, err := os.Stat(file); err != nil {
+			return nil, fmt.Errorf("GATEWAY_STORE: use the store of the gateway: %w", err)
+		}
+	}
+	return openStore(settings)
+}
+
+// loadStore is like load, but for commands that only need the settings of the store.
+func (p process) loadStore(environ map[string]string) (configs.Settings, error) {
+	settings, err := configs.LoadStore(environ)
+	if err == nil {
+		setLogger(settings, p.stderr)
+	}
+	return settings, err
+}

@@ -1,0 +1,166 @@
+package command
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"strings"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/storecopy"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/lockcore/store"
+)
+
+// copySide is the source or the target of a copy, as the command line names it.
+type copySide struct {
+	name, url, redisMode string
+	open                 func(configs.Settings) (store.Store, error)
+	settings             configs.Settings
+	store                store.Store // nil until it's opened
+	rowsAreElsewhere     bool        // its usage and lists are on the server of GATEWAY_AUDIT_HISTORY
+}
+
+// storeCopy is gateway store copy. It copies the leases and fencing counters first, and then usage, jobs and keys.
+func (p process) storeCopy(ctx context.Context, args []string) (err error) {
+	p.unqueueStderr()
+	from := &copySide{name: "FROM", open: openExistingStore}
+	to := &copySide{name: "TO", open: openStore}
+	if err := parseCopy(p.flags("store copy"), args, from, to); err != nil {
+		return err
+	}
+
+	if err := errors.Join(from.load(p), to.load(p)); err != nil {
+		return err
+	}
+	if from.url == to.url {
+		return errors.New("FROM and TO are the same store: choose another target")
+	}
+
+	var opened []storecopy.Store
+	for _, side := range []*copySide{from, to} {
+		s, failed := side.open(side.settings)
+		if failed != nil {
+			return side.blame(failed)
+		}
+		defer func() { err = errors.Join(err, s.Close()) }()
+		side.store = s
+		opened = append(opened, s.(storecopy.Store)) //nolint:errcheck,forcetypeassert // all our stores can be copied
+	}
+
+	totals, err := storecopy.Copy(ctx, opened[0], opened[1], p.stderr)
+	if err != nil {
+		return err
+	}
+	if err := p.copyRows(ctx, from, to); err != nil {
+		return err
+	}
+
+	p.noteWhatToKeep(from, to)
+	_, err = fmt.Fprintf(p.stdout, "copied and verified %s to %s (leases: %d, projects: %d)\n",
+		from.settings.Store, to.settings.Store, totals.Leases, totals.Projects)
+	return err
+}
+
+// noteWhatToKeep says what a whole backup consists of: a second file, and the registry, which isn't copied.
+func (p process) noteWhatToKeep(from, to *copySide) {
+	if _, err := os.Stat(to.usageFile()); err == nil {
+		fmt.Fprintf(p.stderr, "note: The copy is two files, so keep both: %s and %s\n", to.settings.Store.Path, to.usageFile())
+	}
+
+	// A database may hold the registry too, even if this command wasn't given the setting.
+	if from.settings.Registry.Scheme != "" || from.settings.Store.Scheme == configs.SchemePostgres {
+		fmt.Fprintln(p.stderr, "note: This doesn't copy a registry of customers (GATEWAY_REGISTRY). Back that up separately, or move it with gateway registry copy.")
+	}
+}
+
+// parseCopy parses the command line of gateway store copy into from and to.
+func parseCopy(flags *flag.FlagSet, args []string, from, to *copySide) (err error) {
+	const modes = ": single, sentinel or cluster (default GATEWAY_REDIS_MODE)"
+	flags.StringVar(&from.redisMode, "from-redis-mode", "", "`mode` of the source"+modes)
+	flags.StringVar(&to.redisMode, "to-redis-mode", "", "`mode` of the target"+modes)
+
+	from.url, to.url, err = parseTwoURLs(flags, args, "two stores, each by a URL as in GATEWAY_STORE")
+	return err
+}
+
+// parseTwoURLs parses a command line with FROM and TO. Flags may come before, between or after them. Unlike cli.Parse, it
+// never prints an argument, since a URL may contain a password.
+func parseTwoURLs(flags *flag.FlagSet, args []string, what string) (from, to string, err error) {
+	var urls []string
+	for {
+		if err := flags.Parse(args); err != nil {
+			return "", "", cli.FlagError(err)
+		}
+		if flags.NArg() == 0 {
+			break
+		}
+		urls = append(urls, flags.Arg(0))
+		args = flags.Args()[1:]
+	}
+
+	if len(urls) != 2 {
+		fmt.Fprintf(flags.Output(), "%s: name %s, or by env:VARIABLE\n", flags.Name(), what)
+		flags.Usage()
+		return "", "", cli.ErrUsage
+	}
+	return urls[0], urls[1], nil
+}
+
+// urlArgument returns the URL that an argument stands for: the argument itself, or the value of env:VARIABLE.
+func (p process) urlArgument(argument string) (string, error) {
+	variable, ok := strings.CutPrefix(argument, "env:")
+	if !ok {
+		return argument, nil
+	}
+	if url := p.environ[variable]; url != "" {
+		return url, nil
+	}
+	return "", errors.New("the variable after env: is empty; export it, and pass its name without $")
+}
+
+// load reads the settings of this side's store. It ignores the variables for other kinds of store, since those may be
+// meant for the other side.
+func (s *copySide) load(p process) (err error) {
+	if s.url, err = p.urlArgument(s.url); err != nil {
+		return fmt.Errorf("%s: %w", s.name, err)
+	}
+
+	var url configs.StoreURL
+	if err := url.UnmarshalText([]byte(s.url)); err != nil {
+		return fmt.Errorf("%s: %w", s.name, err)
+	}
+
+	environ := map[string]string{"GATEWAY_LOG_FORMAT": "text", "GATEWAY_STORE_TIMEOUT": "10s"}
+	maps.Copy(environ, p.environ)
+	environ["GATEWAY_STORE"] = s.url
+	maps.DeleteFunc(environ, func(name, _ string) bool { return !appliesTo(url.Scheme, name) })
+	environ["GATEWAY_REDIS_MODE"] = cmp.Or(s.redisMode, environ["GATEWAY_REDIS_MODE"], "single")
+
+	if s.settings, err = p.loadStore(environ); err != nil {
+		return s.blame(err)
+	}
+	return nil
+}
+
+// appliesTo reports whether a store with this scheme can have the setting.
+func appliesTo(scheme, setting string) bool {
+	switch {
+	case strings.HasPrefix(setting, "GATEWAY_REDIS_TLS_"):
+		return scheme == configs.SchemeRediss
+	case strings.HasPrefix(setting, "GATEWAY_REDIS_"):
+		return scheme == configs.SchemeRedis || scheme == configs.SchemeRediss || scheme == configs.SchemeUnix
+	case strings.HasPrefix(setting, "GATEWAY_POSTGRES_"):
+		return scheme == configs.SchemePostgres
+	}
+	return true
+}
+
+// blame rewrites an error about GATEWAY_STORE so that it names the argument, FROM or TO, instead.
+func (s *copySide) blame(err error) error {
+	return fmt.Errorf("%s: %s", s.name, strings.ReplaceAll(err.Error(), "GATEWAY_STORE: ", ""))
+}

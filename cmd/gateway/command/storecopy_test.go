@@ -1,0 +1,147 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/locks/storeerr"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/jobs"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/middleware"
+)
+
+func TestStoreCopy_NamesTheWrongArgument(t *testing.T) {
+	dir := t.TempDir()
+	for args, want := range map[string]string{
+		"bolt://DIR/a": "name two stores",
+		"bolt://DIR/a bolt://DIR/b redis://:hunter2@host":    "name two stores",
+		"bolt://DIR/a bolt://DIR/b":                          "FROM: use the store of the gateway",
+		"bolt://DIR/a env:SAME":                              "the same store",
+		"env:UNSET bolt://DIR/b":                             "FROM: the variable after env: is empty",
+		"bolt://DIR/a redis://:hunter2#@host":                "TO: invalid URL",
+		"bolt://DIR/a --to-redis-mode sentinel redis://host": "master_name",
+	} {
+		var stderr testkit.Log
+		environ := map[string]string{"SAME": "bolt://" + dir + "/a", "GATEWAY_REDIS_MODE": "cluster"}
+		err := process{stdout: io.Discard, stderr: &stderr, environ: environ}.storeCopy(t.Context(), strings.Fields(strings.ReplaceAll(args, "DIR", dir)))
+		if got := fmt.Sprint(err, &stderr); err == nil || !strings.Contains(got, want) || strings.Contains(got, "hunter2") {
+			t.Errorf("%s: %q, want %q and no password", args, got, want)
+		}
+	}
+	if files, err := os.ReadDir(dir); err != nil || len(files) > 0 {
+		t.Errorf("created %v, %v", files, err)
+	}
+}
+
+// watchJobsIn lends out a watcher of the jobs in a local store.
+func watchJobsIn(t *testing.T, path string, use func(*jobs.Watcher)) {
+	t.Helper()
+	s, err := boltstore.Open(path, func(uuid.UUID, string) {})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer s.Close() //nolint:errcheck // the copy would fail
+	opened, err := s.OpenHistory(audit.Retention{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer opened.Close() //nolint:errcheck // likewise
+	watcher := jobs.Watch(jobs.Config{
+		Storage: history.RowsBeside(opened).Lists, Store: s, Suspended: func(uuid.UUID) bool { return false }, Log: slog.New(slog.DiscardHandler),
+	})
+	defer watcher.Close(t.Context())
+	use(watcher)
+}
+
+func TestStoreCopy_KeepsJobsWatched(t *testing.T) {
+	from, to, project := t.TempDir()+"/a", t.TempDir()+"/b", uuid.New()
+	success := func(name, worker string, ago time.Duration) middleware.JobNews {
+		at := time.Now().Add(-ago)
+		return middleware.JobNews{Project: project, Name: name, At: at, Overdue: time.Hour, Worker: worker, StartedAt: at, EndedAt: at}
+	}
+	watchJobsIn(t, from, func(w *jobs.Watcher) {
+		w.Note(success("backup", "before the move", 2*time.Hour))
+		w.Note(success("report", "before the move", 2*time.Hour))
+	})
+	watchJobsIn(t, to, func(w *jobs.Watcher) { w.Note(success("report", "after the move", 0)) })
+
+	p := process{stdout: io.Discard, stderr: &testkit.Log{}}
+	if err := p.storeCopy(t.Context(), []string{"bolt://" + from, "bolt://" + to}); err != nil {
+		t.Fatal(err)
+	}
+	watchJobsIn(t, to, func(w *jobs.Watcher) {
+		rows, err := w.List(t.Context(), project)
+		if err != nil || len(rows) != 2 || !rows[0].Overdue || rows[0].Name != "backup" || rows[1].LastSuccess.Worker != "after the move" {
+			t.Errorf("got %+v, %v; want the backup overdue, and the report's later run", rows, err)
+		}
+	})
+}
+
+func TestStoreCopy_FailsIfTheServerWithUsageIsDown(t *testing.T) {
+	from := t.TempDir() + "/locks.db"
+	watchJobsIn(t, from, func(*jobs.Watcher) {})
+	environ := map[string]string{"GATEWAY_STORE": "bolt://" + from, "GATEWAY_AUDIT_HISTORY": "redis://" + redistest.FreeAddr(t)}
+
+	var said testkit.Log
+	err := process{stdout: &said, stderr: &said, environ: environ}.storeCopy(t.Context(), []string{"env:GATEWAY_STORE", "bolt://" + from + ".backup"})
+	if !strings.Contains(fmt.Sprint(err), "not all usage") || strings.Contains(fmt.Sprint(err, &said), "copied and verified") {
+		t.Errorf("the backup returned %v and said:\n%s\nwant an error about usage", err, &said)
+	}
+}
+
+// unreadableLists fails every read of a whole list.
+type unreadableLists struct {
+	lists.Storage
+	err error
+}
+
+func (l unreadableLists) Rows(context.Context, string, string) ([]lists.Row, error) {
+	return nil, l.err
+}
+
+func TestStoreCopy_ForgivesOnlyMissingTables(t *testing.T) {
+	for failure, wantsError := range map[error]bool{storeerr.ErrNoTables: false, io.ErrUnexpectedEOF: true} {
+		from, to := history.RowsBeside(nil), history.RowsBeside(nil)
+		from.Lists = unreadableLists{err: failure}
+
+		for what, err := range map[string]error{
+			"usage": copyUsage(t.Context(), from, to, "", io.Discard),
+			"jobs":  copyJobs(t.Context(), from.Lists, to.Lists, io.Discard),
+			"keys":  copyKeys(t.Context(), from.Lists, to.Lists, io.Discard),
+		} {
+			if (err != nil) != wantsError {
+				t.Errorf("copying %s after %q returned %v, want an error: %v", what, failure, err, wantsError)
+			}
+		}
+	}
+}
+
+func TestStoreCopy_SaysWhatItHasNotCopied(t *testing.T) {
+	from := t.TempDir() + "/backup.db"
+	watchJobsIn(t, from, func(*jobs.Watcher) {})
+	if err := os.RemoveAll(from + ".usage"); err != nil {
+		t.Fatal(err)
+	}
+
+	var said testkit.Log
+	p := process{stdout: io.Discard, stderr: &said, environ: map[string]string{"GATEWAY_REGISTRY": "bolt://" + from + ".registry"}}
+	err := p.storeCopy(t.Context(), []string{"bolt://" + from, "bolt://" + t.TempDir() + "/locks.db"})
+	for _, want := range []string{"warning: no usage was copied, because " + from + ".usage is missing", "doesn't copy a registry"} {
+		if err != nil || !strings.Contains(said.String(), want) {
+			t.Errorf("a restore from one file returned %v and said:\n%s\nwant %q", err, &said, want)
+		}
+	}
+}

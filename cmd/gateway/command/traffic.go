@@ -1,0 +1,144 @@
+package command
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/text/numbertext"
+)
+
+// traffic is gateway traffic. It adds up the events of forwarded requests, from the history or from log files.
+func (p process) traffic(ctx context.Context, args []string) error {
+	p.unqueueStderr()
+	f, err := p.parseTraffic(args)
+	if err != nil {
+		return err
+	}
+
+	events, err := p.openTraffic(ctx, f)
+	if err != nil {
+		return err
+	}
+
+	question := report.Question{Filter: events.filter, By: f.by, HasProject: f.question.Filters.Has("project")}
+	if f.try.Field != "" {
+		return p.tryLimit(f, events, report.NewTrial(question, f.try))
+	}
+
+	builder := report.NewBuilder(question)
+	source, err := events.read(builder.Add)
+	if err != nil {
+		return err
+	}
+	r := builder.Report(source)
+	p.warnIncomplete(r.Lacks)
+
+	if r.IsEmpty() && !source.OmitsAll {
+		defer p.explainNoTraffic(f)
+	}
+
+	table := r.Table(f.order, f.limit)
+	if f.asJSON || f.asCSV {
+		return exportRows(p.stdout, f.asJSON, exportedTraffic(r.By, table.Rows, events.names))
+	}
+
+	fmt.Fprintln(p.stdout, r.Heading(time.Now()))
+	if r.IsEmpty() {
+		return nil
+	}
+	return printTraffic(p.stdout, r.By, table, events.names)
+}
+
+func (p process) tryLimit(f trafficFlags, events trafficEvents, trial *report.Trial) error {
+	source, err := events.read(trial.Add)
+	if err != nil {
+		return err
+	}
+	outcome, err := trial.Outcome(source)
+	if err != nil {
+		return fmt.Errorf("--try-limit: %s", plain(err.Error()))
+	}
+	p.warnIncomplete(outcome.Lacks)
+
+	if outcome.IsEmpty() {
+		defer p.explainNoTraffic(f)
+	}
+
+	totals := outcome.Totals(time.Now())
+	if f.asJSON || f.asCSV {
+		fmt.Fprintln(p.stderr, totals)
+		return exportRows(p.stdout, f.asJSON, exportedTrial(outcome, events.names))
+	}
+
+	if err := printTrial(p.stdout, outcome, f.limit, events.names); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintln(p.stdout, totals)
+	return err
+}
+
+// explainNoTraffic says why a report may be empty. An empty trial could otherwise pass for a limit that hits nobody.
+func (p process) explainNoTraffic(f trafficFlags) {
+	filters := f.question.Filters
+	for _, by := range report.Bys {
+		if filters.Has(string(by)) && by != report.ByProject && by != report.ByStatus { // those two can't be misspelled
+			fmt.Fprintf(p.stderr, "--%[1]s has to match exactly. To see its values, use: gateway traffic --by %[1]s\n", by)
+		}
+	}
+	if len(f.files) == 0 && !filters.Has("since") {
+		fmt.Fprintf(p.stderr, "This covers %.0f minutes. To go further back, use --since, or name the log files.\n", auditlog.TrafficSpan.Minutes())
+	}
+}
+
+// trafficEvents are the events that a report adds up.
+type trafficEvents struct {
+	filter audit.Query
+	names  func() projectNames // asks a gateway at most once
+	read   func(add func(*audit.Entry)) (report.Source, error)
+}
+
+func (p process) openTraffic(ctx context.Context, f trafficFlags) (trafficEvents, error) {
+	if len(f.files) == 0 {
+		return p.trafficInHistory(ctx, f)
+	}
+	return p.trafficInFiles(ctx, f)
+}
+
+func (p process) trafficInHistory(ctx context.Context, f trafficFlags) (events trafficEvents, err error) {
+	q := f.question
+	if q.Admin, err = f.admin.url(p.environ); err != nil {
+		return events, err
+	}
+	if q.Filters, err = auditlog.WithTrafficSpan(q.Filters, time.Now()); err != nil {
+		return events, err
+	}
+
+	events.names = sync.OnceValue(func() projectNames { return p.fetchNames(ctx, f.admin) })
+	events.read = func(add func(*audit.Entry)) (report.Source, error) {
+		progress := newProgress()
+		source, err := auditlog.AskTraffic(ctx, q.Admin, q.Filters, func(page []*audit.Entry, soFar auditlog.Answer) {
+			for _, e := range page {
+				add(e)
+			}
+			p.printSearchProgress(progress, soFar)
+		})
+		if err != nil {
+			return source, adminError(q.Admin, err)
+		}
+		return source, nil
+	}
+
+	events.filter, err = q.Query() // it lacks the project, which the gateway applies
+	return events, err
+}
+
+func (p process) printSearchProgress(progress *progress, soFar auditlog.Answer) {
+	if soFar.More && progress.isDue() {
+		fmt.Fprintf(p.stderr, "Still reading: %s events so far, back to %s UTC\n", numbertext.Count(int64(soFar.Events)), soFar.ReadBackTo.UTC().Format(time.DateTime))
+	}
+}

@@ -1,0 +1,175 @@
+package command
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/adminapi"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/history/historytest"
+)
+
+const slowRequest = "bdd21d72-1277-4343-be32-284ad670928f"
+
+// trafficScene is an admin listener and a log file with the same few events.
+type trafficScene struct {
+	search auditlog.Search
+	isOld  bool // true if the listener has only the filters of 0.9.0
+	admin  string
+	file   string
+}
+
+func newTrafficScene(t *testing.T) *trafficScene {
+	t.Helper()
+	names, err := policy.Parse("policy.yaml", []byte("projects: {"+historytest.Project+": {name: billing}}"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := &trafficScene{
+		search: auditlog.Search{Archive: auditlog.InMemory(), Policy: names, Forwarded: configs.AuditAll},
+		file:   filepath.Join(t.TempDir(), "audit.jsonl"),
+	}
+
+	log := []byte("starting\n")
+	at := time.Now().Add(-time.Minute)
+	for _, e := range []audit.Event{
+		{RequestID: uuid.NewString(), Path: "/orders/7", Status: 200, DurationMS: 10, UpstreamMS: 9},
+		{RequestID: uuid.NewString(), Path: "/orders/8", Status: 500, DurationMS: 10, UpstreamMS: 9},
+		{RequestID: slowRequest, Path: "/search", Status: 200, DurationMS: 1700, UpstreamMS: 1600, QueueMS: 95, UserAgent: "=cmd\x1b[2J\u202e"},
+		{Summary: "5 more requests with status 429", Requests: 5, Status: 429},
+	} {
+		e.Time, e.Operation, e.ProjectID = at, audit.Forward, historytest.Project
+		if e.Summary == "" {
+			e.Method, e.CredentialKind, e.Upstream = "GET", "service_role", "api:3000"
+		}
+		entry := audit.NewEntry(e)
+		s.search.Archive.Add(entry)
+		log = append(log, entry.Line...)
+	}
+	if err := os.WriteFile(s.file, log, 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	server := httptest.NewServer(s)
+	t.Cleanup(server.Close)
+	s.admin = server.URL
+	return s
+}
+
+func (s *trafficScene) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	_, err := adminapi.ParseQuery(r.URL.RawQuery, "limit", "cursor", "project", "status", "since", "until")
+	switch {
+	case r.URL.Path == "/policy/names":
+		adminapi.Respond(w, http.StatusOK, projectNames{historytest.Project: "billing"})
+	case s.isOld && err != nil:
+		adminapi.RefuseQuery(w, err)
+	default:
+		s.search.ServeHTTP(w, r)
+	}
+}
+
+// check runs a command, in which FILE and ADMIN stand for the scene's. Its output, with single spaces, has to contain each text.
+func (s *trafficScene) check(t *testing.T, command string, succeeds bool, texts ...string) (stderr string) {
+	t.Helper()
+	var out, errOut bytes.Buffer
+	args := strings.Fields(strings.NewReplacer("FILE", s.file, "ADMIN", "--admin "+s.admin).Replace(command))
+	err := process{stdin: strings.NewReader("nothing\n"), stdout: &out, stderr: &errOut}.command(t.Context(), args)
+
+	got := strings.Join(strings.Fields(fmt.Sprint(&errOut, &out, err)), " ")
+	for _, text := range texts {
+		if (err == nil) != succeeds || !strings.Contains(got, text) {
+			t.Errorf("gateway %s: want success %v and %q, but got the error %v and\n%s%s", command, succeeds, text, err, &errOut, &out)
+		}
+	}
+	return errOut.String()
+}
+
+func TestTrafficCommand_PrintsTheSameFromHistoryAndFiles(t *testing.T) {
+	s := newTrafficScene(t)
+	for flags, texts := range map[string][]string{
+		"": {
+			"8 requests from", "ENDPOINT REQUESTS 4XX FAILED P50 P95 OVERHEAD P95 QUEUE P95 TIME SHARE PEAK/MIN LAST SEEN",
+			"(no details) 5 5 0 - - - - - 5", "GET /orders/{id} 2 0 1 (50 %)", "(total) 8 5 1 (12 %)",
+		},
+		"--sort p95 --limit 1":           {"LAST SEEN GET /search 1 0 0 1.7 s", "(2 more rows) 7"},
+		"--by project --project Billing": {"billing 8 5"},
+		"--by status":                    {"STATUS REQUESTS P50"},
+		"--by agent":                     {"=cmd?[2J? 1"},
+		"--by agent --csv":               {"name,project_id,requests,status_4xx,", "'=cmd?[2J?,,1,0,0,0,0,1700,", "(no details),,5,5,0,0,0,,,,,,,5,"},
+		"--by agent --json":              {`{"name":"=cmd\u001b[2J\u202e","project_id":null,"requests":1,`, `"slowest_request_id":"` + slowRequest},
+		"--slower-than 1s":               {"a filter needs: 5 requests", "1 request from"},
+		"--plan gold":                    {"No forwarded requests found.", "--plan has to match exactly"},
+		"--plan gold --try-limit requests_per_minute=1": {"No requests found", "--plan has to match exactly"},
+		"--try-limit requests_per_minute=1":             {"5 requests that got 429", "MINUTES OVER billing 3 3 2 1", "would have refused 2 of 3 requests"},
+		"--try-limit requests_per_minute=3":             {"would have refused 0 of 3 requests", "hit 0 of 1 project. The highest peak was 3 a minute."},
+	} {
+		s.check(t, "traffic ADMIN "+flags, true, texts...)
+		s.check(t, "traffic FILE ADMIN "+flags, true, append(texts, "skipped: 1")...)
+	}
+
+	s.isOld = true
+	s.check(t, "traffic ADMIN --upstream api:3000", true, "3 requests from")
+}
+
+func TestTrafficCommand_SaysWhatIsNotRecorded(t *testing.T) {
+	s := newTrafficScene(t)
+	s.check(t, "traffic ADMIN", true, "only this gateway's memory")
+
+	s.search.Forwarded = configs.AuditErrors
+	s.check(t, "traffic ADMIN --status 5xx", true, "set GATEWAY_AUDIT_FORWARDED=all", "ENDPOINT REQUESTS 4XX FAILED LAST SEEN")
+	s.check(t, "traffic ADMIN --try-limit requests_per_minute=1", false, "set GATEWAY_AUDIT_FORWARDED=all")
+}
+
+func TestTrafficCommand_RefusesInOneLine(t *testing.T) {
+	s := newTrafficScene(t)
+	for flags, text := range map[string]string{
+		"--by customer":                   "--by must be one of endpoint, route, project",
+		"--sort slow":                     "--sort must be one of requests, time",
+		"--status 6":                      "like 429",
+		"--try-limit requests_per_day=5":  "see gateway usage",
+		"--try-limit requests_per_minute": "like requests_per_minute=300",
+		"--try-limit burst=1 --by key":    "with one of the fields requests_per_minute,",
+		"--by minute --sort p95":          "leave out --limit and --sort",
+		"--csv --limit 5":                 "print all rows",
+		"FILE --project billing":          "needs a UUID",
+		"FILE --file FILE":                "is named twice",
+		"upstream":                        "use --by upstream",
+		"FILE FILE.1":                     "no such file",
+		"-":                               "has no audit events",
+		"ADMIN --project shop":            `no project named "shop"`,
+	} {
+		if stderr := s.check(t, "traffic "+flags, false, text); strings.Count(stderr, "\n") > 1 {
+			t.Errorf("gateway traffic %s: want one line, but got\n%s", flags, stderr)
+		}
+	}
+}
+
+func TestAuditCommand_ReadsFilesAndDividesARequestsTime(t *testing.T) {
+	s := newTrafficScene(t)
+	const times = "took 1.7 s: overhead 5.0 ms, queue 95 ms, API 1.6 s at the instance api:3000."
+	withoutDashes := strings.ReplaceAll(slowRequest, "-", "")
+
+	for _, source := range []string{"ADMIN", "--file FILE"} {
+		s.check(t, "audit "+source+" "+slowRequest, true, "ARRIVED (UTC)", "GET /search - 1.7 s 200 OK", times)
+		s.check(t, "audit "+source+" "+withoutDashes, true, times)
+		s.check(t, "audit "+source+" "+uuid.NewString(), true, "No events found")
+		s.check(t, "audit "+source+" --path /orders --limit 1", true, "the latest 1 events")
+		s.check(t, "audit "+source+" --slower-than 1s --all --json", true, slowRequest)
+	}
+}
+
+func TestComplete_OffersTheValuesOfAFlag(t *testing.T) {
+	newTrafficScene(t).check(t, "complete traffic --since 1h --by u", true, "user upstream")
+}

@@ -1,0 +1,98 @@
+package command
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/text/jsonline"
+	"github.com/project-locks/gateway/internal/text/safecsv"
+)
+
+// export is a table for programs. Scripts read CSV by position, so a new column goes last.
+type export struct {
+	columns []string
+	rows    int
+	row     func(i int) []any // each value is a string, an int64 or a float64, or nil if it's unknown
+}
+
+func exportedTraffic(by report.By, rows []report.Row, names func() projectNames) export {
+	columns := []string{
+		"name", "project_id", "requests", "status_4xx", "status_5xx", "failed", "broke_off",
+		"p50_ms", "p95_ms", "p99_ms", "overhead_p95_ms", "queue_p95_ms", "total_ms", "peak_per_minute", "first", "last", "slowest_request_id",
+	}
+	return export{columns, len(rows), func(i int) []any {
+		r := &rows[i]
+		return []any{
+			rowName(r.Label, by == report.ByProject, names), textOrNil(r.ProjectID), r.Requests, r.Status4xx, r.Status5xx, r.Failed, r.BrokeOff,
+			msOrNil(r.P50), msOrNil(r.P95), msOrNil(r.P99), msOrNil(r.OverheadP95), msOrNil(r.QueueP95), msOrNil(r.TotalTime),
+			countOrNil(r.Peak), timeOrNil(r.First), timeOrNil(r.Last), textOrNil(r.SlowestID),
+		}
+	}}
+}
+
+func exportedTrial(o *report.Outcome, names func() projectNames) export {
+	columns := []string{"name", "project_id", "requests", "peak_per_minute", "would_refuse", "minutes_over"}
+	isProject := o.Limit.Sender() == report.SenderProject
+	return export{columns, len(o.Rows), func(i int) []any {
+		r := &o.Rows[i]
+		return []any{rowName(r.Label, isProject, names), textOrNil(r.ProjectID), r.Requests, r.Peak, r.WouldRefuse, r.MinutesOver}
+	}}
+}
+
+func textOrNil(text string) any { return orNil(text, text != "") }
+func countOrNil(n int64) any    { return orNil(n, n != report.Unknown) }
+func msOrNil(ms report.MS) any  { return orNil(float64(ms), ms != report.Unknown) }
+func timeOrNil(t time.Time) any { return orNil(t.UTC().Format(time.RFC3339Nano), !t.IsZero()) }
+
+func orNil(value any, isKnown bool) any {
+	if !isKnown {
+		return nil
+	}
+	return value
+}
+
+// exportRows prints an object of JSON for each row, or else CSV.
+func exportRows(out io.Writer, asJSON bool, table export) error {
+	if asJSON {
+		return table.printJSON(out)
+	}
+	return table.printCSV(out)
+}
+
+func (e export) printJSON(out io.Writer) error {
+	buffered := bufio.NewWriter(out)
+	members := make([]string, len(e.columns))
+	for row := range e.rows {
+		for i, value := range e.row(row) {
+			members[i] = `"` + e.columns[i] + `":` + strings.TrimSuffix(string(jsonline.Encode(value)), "\n")
+		}
+		writePrintableJSON(buffered, "{"+strings.Join(members, ",")+"}\n")
+	}
+	return buffered.Flush()
+}
+
+func (e export) printCSV(out io.Writer) error {
+	w := safecsv.NewWriter(out)
+	w.Write(e.columns...)
+
+	cells := make([]string, len(e.columns))
+	for row := range e.rows {
+		for i, value := range e.row(row) {
+			switch v := value.(type) {
+			case nil:
+				cells[i] = ""
+			case float64:
+				cells[i] = strconv.FormatFloat(v, 'f', -1, 64)
+			default:
+				cells[i] = fmt.Sprint(v)
+			}
+		}
+		w.Write(cells...)
+	}
+	return w.Flush()
+}

@@ -1,0 +1,39 @@
+package command
+
+import (
+	"context"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/cmd/gateway/internal/logfile"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+func (p process) trafficInFiles(ctx context.Context, f trafficFlags) (trafficEvents, error) {
+	names := p.namesForFiles(ctx, f.admin)
+	filter, err := fileQuery(f.question, names)
+
+	return trafficEvents{
+		filter: filter,
+		names:  func() projectNames { return names },
+		read:   func(add func(*audit.Entry)) (report.Source, error) { return p.readTrafficFiles(f.files, filter, add) },
+	}, err
+}
+
+// readTrafficFiles passes on all events, also those that the filter excludes: they show whether successes were recorded.
+func (p process) readTrafficFiles(paths []string, filter audit.Query, add func(*audit.Entry)) (report.Source, error) {
+	var copies logfile.Copies
+	mayCount := report.WithoutDetails(filter)
+
+	covered, err := p.readEventFiles(paths, func(e *audit.Entry) error {
+		if mayCount.Matches(e) {
+			copies.Add(&e.Event)
+		}
+		add(e)
+		return nil
+	})
+
+	if covered.misses(filter) {
+		return report.Source{IsFiles: true, MissesSpan: true, Losses: []string{covered.missText()}}, err
+	}
+	return report.Source{IsFiles: true, Losses: overlapWarnings(&copies)}, err
+}

@@ -1,0 +1,133 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"flag"
+	"fmt"
+	"math"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/report"
+)
+
+// trafficFlags is the command line of gateway traffic.
+type trafficFlags struct {
+	question auditlog.Question
+	admin    *adminFlags
+	files    []string // empty for the history
+
+	by    report.By
+	order report.Order
+	try   report.Limit // zero without --try-limit
+
+	limit              int // number of rows
+	all, asJSON, asCSV bool
+}
+
+// trafficValues are the values that completion offers for the flags of gateway traffic.
+func trafficValues() map[string][]string {
+	var limits []string
+	for _, field := range report.LimitFields {
+		limits = append(limits, field+"=")
+	}
+	return map[string][]string{"by": asTexts(report.Bys), "sort": asTexts(report.Orders), "try-limit": limits}
+}
+
+func asTexts[T ~string](values []T) (texts []string) {
+	for _, value := range values {
+		texts = append(texts, string(value))
+	}
+	return texts
+}
+
+// parseTraffic parses and checks the command line of gateway traffic.
+func (p process) parseTraffic(args []string) (f trafficFlags, err error) {
+	f.question.Filters = url.Values{"operation": {audit.Forward}}
+	flags := p.flags("traffic")
+	addFilterFlags(flags, f.question.Filters, auditlog.TrafficFilters)
+	addFileFlag(flags, &f.files)
+	f.admin = addAdminFlags(flags)
+
+	choices := url.Values{}
+	queryFlag(flags, choices, "by", "the `kind` of rows: "+strings.Join(asTexts(report.Bys), ", ")+" (default endpoint)")
+	queryFlag(flags, choices, "sort", "the `figure` to sort by: "+strings.Join(asTexts(report.Orders), ", ")+" (default requests)")
+	queryFlag(flags, choices, "try-limit", "show whom the limit `FIELD=NUMBER` would have refused; the fields are "+strings.Join(report.LimitFields, ", "))
+	flags.IntVar(&f.limit, "limit", 20, "print at most this `number` of rows")
+	flags.BoolVar(&f.all, "all", false, "print all rows")
+	flags.BoolVar(&f.asJSON, "json", false, "print all rows as JSON, one per line")
+	flags.BoolVar(&f.asCSV, "csv", false, "print all rows as CSV")
+
+	arguments, err := cli.ParseArguments(flags, args, cli.AnyMore)
+	if err != nil {
+		return f, err
+	}
+	f.files = append(f.files, arguments...)
+
+	// The error has the right values, so the whole help would only hide it.
+	if err := cmp.Or(f.readChoices(choices), f.check(flags)); err != nil {
+		fmt.Fprintf(p.stderr, "%s: %s\n", flags.Name(), plain(err.Error()))
+		return f, cli.ErrUsage
+	}
+
+	if f.all || f.asJSON || f.asCSV {
+		f.limit = math.MaxInt
+	}
+	return f, nil
+}
+
+func (f *trafficFlags) readChoices(choices url.Values) (err error) {
+	if f.by, err = choose(choices, "by", report.Bys); err != nil {
+		return err
+	}
+	if f.order, err = choose(choices, "sort", report.Orders); err != nil {
+		return err
+	}
+
+	if choices.Has("try_limit") {
+		if f.try, err = report.ParseLimit(choices.Get("try_limit")); err != nil {
+			return fmt.Errorf("--try-limit must be %w", err)
+		}
+	}
+	return nil
+}
+
+// choose returns the value of a flag, which has to be one of the known ones. The first of those is the default.
+func choose[T ~string](choices url.Values, name string, known []T) (T, error) {
+	value := T(strings.ToLower(choices.Get(name)))
+	switch {
+	case !choices.Has(name):
+		return known[0], nil
+	case !slices.Contains(known, value):
+		return "", fmt.Errorf("--%s must be one of %s", name, strings.Join(asTexts(known), ", "))
+	}
+	return value, nil
+}
+
+func (f *trafficFlags) check(flags *flag.FlagSet) error {
+	hasLimit := isSet(flags, "limit")
+	hasOrder := isSet(flags, "sort")
+
+	switch {
+	case len(f.files) == 1 && slices.Contains(report.Bys, report.By(f.files[0])):
+		return fmt.Errorf("an argument is a log file; for these rows, use --by %[1]s, and for a file, ./%[1]s", f.files[0])
+	case f.limit < 1:
+		return errors.New("--limit must be at least 1")
+	case f.all && hasLimit:
+		return errors.New("use either --all or --limit")
+	case f.asJSON && f.asCSV:
+		return errors.New("use either --json or --csv")
+	case (f.asJSON || f.asCSV) && hasLimit:
+		return errors.New("--json and --csv print all rows; leave out --limit")
+	case f.by == report.ByMinute && (hasLimit || hasOrder):
+		return errors.New("--by minute prints all minutes, in their order; leave out --limit and --sort")
+	case f.try.Field != "" && (isSet(flags, "by") || hasOrder):
+		return errors.New("--try-limit has rows and an order of its own; leave out --by and --sort")
+	}
+	return f.question.Check()
+}

@@ -1,0 +1,78 @@
+package command
+
+import (
+	"cmp"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/text/numbertext"
+)
+
+// printTraffic prints the rows of a report, then the sum of the others, and the total.
+func printTraffic(out io.Writer, by report.By, t report.Table, names func() projectNames) error {
+	rows := t.Rows
+	if t.Rest != nil {
+		rows = append(rows, *t.Rest)
+	}
+	if len(rows) > 1 {
+		rows = append(rows, t.Total)
+	}
+
+	shows := t.Shows
+	today := time.Now().UTC().Format(time.DateOnly + " ")
+	return printColumns(out, []column[report.Row]{
+		{true, strings.ToUpper(string(by)), func(r report.Row) string { return rowName(r.Label, by == report.ByProject, names) }},
+		{shows.Project, "PROJECT", func(r report.Row) string { return names().label(r.ProjectID) }},
+		{true, "REQUESTS", func(r report.Row) string { return numbertext.Count(r.Requests) }},
+		{shows.Results, "4XX", func(r report.Row) string { return numbertext.Count(r.Other4xx()) }},
+		{shows.Results, "FAILED", failedCell},
+		{shows.BrokeOff, "BROKE OFF", func(r report.Row) string { return numbertext.Count(r.BrokeOff) }},
+		{shows.Times, "P50", func(r report.Row) string { return r.P50.String() }},
+		{shows.Times, "P95", func(r report.Row) string { return r.P95.String() }},
+		{shows.Times, "OVERHEAD P95", func(r report.Row) string { return r.OverheadP95.String() }},
+		{shows.Queue, "QUEUE P95", func(r report.Row) string { return r.QueueP95.String() }},
+		{shows.Times, "TIME SHARE", func(r report.Row) string { return r.TimeShare.String() }},
+		{shows.Peak, "PEAK/MIN", func(r report.Row) string { return numbertext.Count(r.Peak) }},
+		{shows.Last, "LAST SEEN", func(r report.Row) string { return strings.TrimPrefix(r.Last.UTC().Format(time.DateTime), today) }},
+	}, rows)
+}
+
+// rowName returns what a row is called. A project is called by its name, if it has one.
+func rowName(l report.Label, isProject bool, names func() projectNames) string {
+	if isProject && !l.IsRemark {
+		return cmp.Or(names()[l.ProjectID], l.Name)
+	}
+	return l.Name
+}
+
+func failedCell(r report.Row) string {
+	if r.Failed == 0 || r.FailedShare == report.Unknown {
+		return numbertext.Count(r.Failed)
+	}
+	return fmt.Sprintf("%s (%s)", numbertext.Count(r.Failed), r.FailedShare)
+}
+
+// printTrial prints the first rows of a trial. It prints nothing if the limit would have refused no request.
+func printTrial(out io.Writer, o *report.Outcome, limit int, names func() projectNames) error {
+	if len(o.Rows) == 0 {
+		return nil
+	}
+
+	sender := o.Limit.Sender()
+	err := printColumns(out, []column[report.Refused]{
+		{true, strings.ToUpper(sender), func(r report.Refused) string { return rowName(r.Label, sender == report.SenderProject, names) }},
+		{sender == report.SenderCaller, "PROJECT", func(r report.Refused) string { return names().label(r.ProjectID) }},
+		{true, "REQUESTS", func(r report.Refused) string { return numbertext.Count(r.Requests) }},
+		{true, "PEAK/MIN", func(r report.Refused) string { return numbertext.Count(r.Peak) }},
+		{true, "WOULD REFUSE", func(r report.Refused) string { return numbertext.Count(r.WouldRefuse) }},
+		{true, "MINUTES OVER", func(r report.Refused) string { return numbertext.Count(r.MinutesOver) }},
+	}, o.Rows[:min(limit, len(o.Rows))])
+
+	if more := len(o.Rows) - limit; more > 0 && err == nil {
+		_, err = fmt.Fprintf(out, "(%s more; --all prints them)\n", numbertext.Count(int64(more)))
+	}
+	return err
+}

@@ -1,0 +1,146 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+// usageFlags is the command line of gateway usage.
+type usageFlags struct {
+	query         url.Values
+	asked         usageapi.Query // the parsed query, without its project
+	began         time.Time      // start of the command
+	admin         *adminFlags
+	asJSON, asCSV bool
+
+	allowIncomplete, strict bool
+}
+
+// showUsage is gateway usage. With --month or --strict, it exits with 1 if usage is missing, so that a script
+// doesn't bill from it.
+func (p process) showUsage(ctx context.Context, args []string) error {
+	p.unqueueStderr()
+	f, err := p.parseUsage(args, time.Now())
+	if err != nil {
+		return err
+	}
+
+	rows, header, err := f.fetchSettled(ctx, func(rows *[]usageapi.Row) (http.Header, error) {
+		return p.fetch(ctx, f.admin, usageRoute, f.query, rows)
+	})
+	if err != nil {
+		return err
+	}
+
+	err = p.printUsage(f, header, rows)
+	p.explainUsage(f, header, rows)
+
+	if err == nil && f.strict {
+		return f.checkExact(header)
+	}
+
+	isIncompleteBill := f.asked.Month != "" && len(f.lacks(header)) > 0
+	if err == nil && isIncompleteBill && !f.allowIncomplete {
+		return cli.ExitCode(1)
+	}
+	return err
+}
+
+func (p process) printUsage(f usageFlags, header http.Header, rows []usageapi.Row) error {
+	switch {
+	case f.asJSON:
+		return usageapi.WriteJSON(p.stdout, slices.Values(rows))
+	case f.asCSV:
+		return usageapi.WriteCSV(p.stdout, f.asked, slices.Values(rows))
+	case len(rows) == 0:
+		_, err := fmt.Fprintf(p.stdout, "No usage %s.\n", usageTime(header))
+		return err
+	}
+
+	fmt.Fprintf(p.stdout, "Usage %s\n\n", usageTime(header))
+	return printUsageTable(p.stdout, f.asked, rows)
+}
+
+// explainUsage prints notes on stderr about how the response differs from what was asked for.
+func (p process) explainUsage(f usageFlags, header http.Header, rows []usageapi.Row) {
+	if hasHeading := !f.asJSON && !f.asCSV; !hasHeading && coversMore(header, f.asked.Query) {
+		fmt.Fprintf(p.stderr, "note: This is the usage %s, because it's kept by whole hours and days.\n", usageTime(header))
+	}
+	if _, until := covered(header); f.asked.Month != "" && until.Before(f.asked.Until) {
+		fmt.Fprintf(p.stderr, "note: The month %s hasn't ended, so this is its usage so far.\n", f.asked.Month)
+	}
+
+	p.warnIncomplete(f.lacks(header))
+	if slices.ContainsFunc(rows, func(r usageapi.Row) bool { return r.Estimate }) {
+		fmt.Fprintln(p.stderr, "note: Some callers are estimates, because there were many. Each sent at least this much; the total of a project is exact.")
+	}
+}
+
+// covered returns the period that a response covers.
+func covered(header http.Header) (since, until time.Time) {
+	since, _ = time.Parse(time.RFC3339, header.Get(usageapi.HeaderSince))
+	until, _ = time.Parse(time.RFC3339, header.Get(usageapi.HeaderUntil))
+	return since, until
+}
+
+// coversMore reports whether a response begins earlier or ends later than was asked for.
+func coversMore(header http.Header, asked usage.Query) bool {
+	since, until := covered(header)
+	endsLater := !asked.Until.IsZero() && until.After(asked.Until)
+	return since.Before(asked.Since) || endsLater
+}
+
+// usageTime describes the period that a response covers, as "from ... to ... UTC".
+func usageTime(header http.Header) string {
+	const layout = "2006-01-02 15:04"
+	since, until := covered(header)
+	return fmt.Sprintf("from %s to %s UTC", since.Format(layout), until.Format(layout))
+}
+
+func (p process) parseUsage(args []string, now time.Time) (usageFlags, error) {
+	f := usageFlags{query: url.Values{}, began: now}
+	flags := p.flags("usage")
+	queryFlag(flags, f.query, "project", "only the project with this UUID or `name`")
+	queryFlag(flags, f.query, "by", "a row for each `unit`: project, day, hour or caller (default project)")
+	queryFlag(flags, f.query, "month", "the bill for this `month`: last, this, or for example 2026-11; exits with 1 if something is missing")
+	queryFlag(flags, f.query, "since", "from this `time`, for example 2026-12-01, yesterday or 3h (default: this month; 24 hours for --by hour and caller)")
+	queryFlag(flags, f.query, "until", "up to this `time`, which isn't included (default: now)")
+	f.admin = addAdminFlags(flags)
+	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array")
+	flags.BoolVar(&f.asCSV, "csv", false, "print CSV")
+	flags.BoolVar(&f.allowIncomplete, "allow-incomplete", false, "exit with 0 even if the bill has a warning")
+	flags.BoolVar(&f.strict, "strict", false, "exit with 1 if the span may lack usage, hasn't ended, or was widened to whole hours or days")
+	if err := cli.Parse(flags, args); err != nil {
+		return f, err
+	}
+
+	q, err := usageapi.ParseWithoutProject(f.query, now)
+	if f.asJSON && f.asCSV {
+		err = errors.New("use either --json or --csv")
+	}
+	if f.strict && f.allowIncomplete {
+		err = errors.New("use either --strict or --allow-incomplete")
+	}
+	if err != nil {
+		fmt.Fprintf(flags.Output(), "%s: %v\n", flags.Name(), err)
+		flags.Usage()
+		return f, cli.ErrUsage
+	}
+
+	f.asked = q
+	if strings.EqualFold(f.query.Get("month"), "last") {
+		f.query.Set("month", q.Month) // a gateway whose clock is a second behind would choose the month before
+		return f, checkLastMonth(now)
+	}
+	return f, nil
+}

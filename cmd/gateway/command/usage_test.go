@@ -1,0 +1,62 @@
+package command
+
+import (
+	"bytes"
+	"errors"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+func TestUsageCommand_SaysWhenAFileCoversMoreThanWasAskedFor(t *testing.T) {
+	g := startGateway(t, nil)
+	for args, want := range map[string]string{
+		"--csv":                                                         "",
+		"--csv --since 2020-01 --until 2020-02":                         "",
+		"--csv --since 2020-01 --until 2999-01":                         "",
+		"--since 2020-01-01T00:30 --until 2020-02":                      "", // the table's heading says it
+		"--csv --by day --since 2020-01-01T00:00+01:00 --until 2020-02": "from 2019-12-31 00:00 to 2020-02-01 00:00 UTC",
+		"--json --since 2020-01 --until 2020-02-01T00:00+05:30":         "from 2020-01-01 00:00 to 2020-01-31 19:00 UTC",
+	} {
+		var stderr bytes.Buffer
+		err := process{stdout: io.Discard, stderr: &stderr}.command(t.Context(), strings.Fields("usage --admin "+g.admin.Addr().String()+" "+args))
+		said, _, _ := strings.Cut(stderr.String(), "warning: Counting began") // the store is new
+		if err != nil || !strings.Contains(said, want) || (said == "") != (want == "") {
+			t.Errorf("usage %s: %q, %v; want %q", args, said, err, want)
+		}
+	}
+}
+
+func TestUsageTable_EndsWithTheTotal(t *testing.T) {
+	rows := []usageapi.Row{
+		{Counts: usage.Counts{Requests: 10, Failed: 1, Limited: 2}, LimitsHit: map[string]int64{"requests_per_day": 2}, Credits: new(int64(7))},
+		{Counts: usage.Counts{Requests: 20, Limited: 3, LockRequests: 4, LockLimited: 5}, Credits: new(int64(8))},
+	}
+	for by, credits := range map[usage.Grouping]string{usage.ByProject: " 15", usage.ByDay: " 15", usage.ByCaller: ""} {
+		var out bytes.Buffer
+		err := printUsageTable(&out, usageapi.Query{Query: usage.Query{By: by}}, rows)
+		lines := strings.Split(strings.TrimSpace(out.String()), "\n")
+		if last := strings.Join(strings.Fields(lines[len(lines)-1]), " "); err != nil || last != "total 30 1 5 4 5"+credits {
+			t.Errorf("by %s: %v\n%s", by, err, &out)
+		}
+	}
+}
+
+func TestCopyUsage_TakesAlongWhatIsKnownToBeMissing(t *testing.T) {
+	from, to := history.RowsBeside(nil), history.RowsBeside(nil)
+	gap := lists.Row{
+		Key:   lists.Key{Group: "lost", Name: "2026-12-01"},
+		Value: []byte(`{"cause":"lost","from":"2026-12-01T10:00:00Z","until":"2026-12-01T11:00:00Z"}`),
+	}
+	if err := errors.Join(from.Lists.Put(t.Context(), "usage_gaps", gap), copyUsage(t.Context(), from, to, "", io.Discard)); err != nil {
+		t.Fatal(err)
+	}
+	if rows, err := to.Lists.Rows(t.Context(), "usage_gaps", ""); len(rows) != 1 || !bytes.Equal(rows[0].Value, gap.Value) {
+		t.Errorf("the target has the gaps %s, %v", rows, err)
+	}
+}

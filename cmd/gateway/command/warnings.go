@@ -1,0 +1,65 @@
+package command
+
+import (
+	"cmp"
+	"flag"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/setup/ineffective"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+func (p process) warn(warnings []string) {
+	for _, warning := range warnings {
+		fmt.Fprintln(p.stderr, "warning:", warning)
+	}
+}
+
+func strictFlag(flags *flag.FlagSet) *bool {
+	return flags.Bool("strict", false, "also fail if there is a warning")
+}
+
+// checkStrict returns an error if --strict is set and there are warnings. The caller has already printed them.
+func checkStrict(strict bool, warnings []string) error {
+	if !strict || len(warnings) == 0 {
+		return nil
+	}
+	return fmt.Errorf("--strict: correct what the warnings above name (%d in all)", len(warnings))
+}
+
+// forwardingSettings returns default settings with a policy, plus the variables that change what its routes mean. A
+// policy file is often checked outside the gateway's environment, so this assumes an upstream if none is set.
+func (p process) forwardingSettings(read *policy.Policy) (configs.Settings, error) {
+	settings, err := configs.Load(map[string]string{
+		"GATEWAY_JWT_SECRET":      strings.Repeat("x", auth.MinSecretBytes), // required, but not used
+		"GATEWAY_PROXY_AUTH":      p.environ["GATEWAY_PROXY_AUTH"],
+		"GATEWAY_PROXY_PREFLIGHT": p.environ["GATEWAY_PROXY_PREFLIGHT"],
+		"GATEWAY_REGISTRY":        p.environ["GATEWAY_REGISTRY"],
+		"GATEWAY_UPSTREAM":        cmp.Or(input.Clean(p.environ["GATEWAY_UPSTREAM"]), "http://unknown.invalid"),
+	})
+	if err != nil {
+		return settings, err
+	}
+
+	settings.ProxyAuthUnset = false // the gateway's environment may have the variable, although this one lacks it
+	settings.Policy = read
+	if err := routing.Check(settings, read); err != nil {
+		return settings, fmt.Errorf("invalid policy:\n%w", err)
+	}
+	return settings, nil
+}
+
+// mismatches returns the warnings about how a policy fits the settings from forwardingSettings. It leaves out
+// warnings about an upstream that was only assumed.
+func (p process) mismatches(settings configs.Settings) []string {
+	isAssumed := input.Clean(p.environ["GATEWAY_UPSTREAM"]) == ""
+	return slices.DeleteFunc(ineffective.Settings(settings, settings.Policy), func(warning string) bool {
+		return isAssumed && strings.HasPrefix(warning, "GATEWAY_UPSTREAM:")
+	})
+}
