@@ -21,6 +21,7 @@ COPY --from=build /out/gateway /gateway
 COPY --from=build /out/bin/ /usr/local/bin/
 COPY README.md CHANGELOG.md /usr/share/doc/gateway/
 COPY docs /usr/share/doc/gateway/docs
+COPY examples/whole-policy/policy.yaml /usr/share/doc/gateway/examples/whole-policy/
 # The local store writes to /data/gateway-data: mount a volume on /data to keep it.
 COPY --from=build --chown=65532:65532 /out/data /data
 WORKDIR /data

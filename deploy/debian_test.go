@@ -34,11 +34,11 @@ func TestInstalledPolicies_NameNoProject(t *testing.T) {
 
 // Messages cite pages like docs/outages.md.
 func TestManual_IsShipped(t *testing.T) {
-	const folder = "/usr/share/doc/gateway/docs"
+	const folder = "/usr/share/doc/gateway"
 	for path, line := range map[string]string{
-		"deploy/package":          "cp -r docs ",
-		"deploy/debian/nfpm.yaml": "dst: " + folder + ", type: tree",
-		"Dockerfile":              "COPY docs " + folder,
+		"deploy/package":          "cp -r dist/manual/. ",
+		"deploy/debian/nfpm.yaml": "src: dist/manual, dst: " + folder + ", type: tree",
+		"Dockerfile":              "COPY docs " + folder + "/docs",
 	} {
 		if !strings.Contains(read(t, path), line) {
 			t.Errorf("%s doesn't ship the manual: it lacks %q", path, line)

@@ -13,10 +13,10 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-// texts returns the paths of everything that people read or copy settings from.
-func texts(t *testing.T) (paths []string) {
+// texts returns the paths of everything in a folder that people read or copy settings from.
+func texts(t *testing.T, root string) (paths []string) {
 	t.Helper()
-	err := fs.WalkDir(os.DirFS(".."), ".", func(path string, entry fs.DirEntry, err error) error {
+	err := fs.WalkDir(os.DirFS(root), ".", func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.IsDir() && path != "." && (strings.HasPrefix(entry.Name(), ".") || entry.Name() == "node_modules") {
 			return fs.SkipDir
 		}
@@ -36,7 +36,7 @@ func TestDocs_NameOnlyExistingSettings(t *testing.T) {
 	for field := range reflect.TypeFor[configs.Settings]().Fields() {
 		known[field.Tag.Get("env")] = true
 	}
-	for _, path := range texts(t) {
+	for _, path := range texts(t, "..") {
 		for _, name := range regexp.MustCompile(`\bGATEWAY_[A-Z0-9_]*[A-Z0-9]\b`).FindAllString(read(t, path), -1) {
 			if !known[name] {
 				t.Errorf("%s: unknown setting %s", path, name)
@@ -60,12 +60,24 @@ func anchors(text string) (all []string) {
 	return all
 }
 
-func TestDocs_HaveNoBrokenLinks(t *testing.T) {
-	for _, page := range texts(t) {
+func TestDocs_HaveNoBrokenLinks(t *testing.T) { checkLinks(t, "..") }
+
+// checkLinks checks that the links of all pages in a folder lead to files and headings that exist.
+func checkLinks(t *testing.T, root string) {
+	t.Helper()
+	content := func(path string) string {
+		text, err := os.ReadFile(filepath.Join(root, path))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return string(text)
+	}
+
+	for _, page := range texts(t, root) {
 		if filepath.Ext(page) != ".md" {
 			continue
 		}
-		for _, m := range link.FindAllStringSubmatch(fenced.ReplaceAllString(read(t, page), ""), -1) {
+		for _, m := range link.FindAllStringSubmatch(fenced.ReplaceAllString(content(page), ""), -1) {
 			path, anchor, _ := strings.Cut(m[1], "#")
 			if strings.Contains(path, "://") {
 				continue
@@ -74,9 +86,9 @@ func TestDocs_HaveNoBrokenLinks(t *testing.T) {
 			if path != "" {
 				target = filepath.Join(filepath.Dir(page), path)
 			}
-			if _, err := os.Stat(filepath.Join("..", target)); err != nil {
+			if _, err := os.Stat(filepath.Join(root, target)); err != nil {
 				t.Errorf("%s: %v", page, err)
-			} else if anchor != "" && !slices.Contains(anchors(read(t, target)), anchor) {
+			} else if anchor != "" && !slices.Contains(anchors(content(target)), anchor) {
 				t.Errorf("%s: %s has no heading #%s", page, target, anchor)
 			}
 		}

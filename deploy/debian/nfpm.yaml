@@ -13,13 +13,11 @@ depends: [passwd]
 recommends: [ca-certificates]
 
 contents:
+  - {src: dist/manual, dst: /usr/share/doc/gateway, type: tree}
   - {src: "dist/gateway-${VERSION}-linux-${ARCH}/gateway", dst: /usr/bin/gateway, expand: true}
   - src: dist/gateway-${VERSION}-linux-${ARCH}/THIRD-PARTY-NOTICES.txt
     dst: /usr/share/doc/gateway/THIRD-PARTY-NOTICES.txt
     expand: true
-  - {src: "dist/gateway-${VERSION}-linux-${ARCH}/docs", dst: /usr/share/doc/gateway/docs, type: tree, expand: true}
-  - {src: README.md, dst: /usr/share/doc/gateway/README.md, file_info: {mode: 0644}}
-  - {src: CHANGELOG.md, dst: /usr/share/doc/gateway/CHANGELOG.md, file_info: {mode: 0644}}
   - {src: deploy/systemd/gateway-service, dst: /usr/bin/gateway-service, file_info: {mode: 0755}}
   - {src: dist/shared/gateway.1.gz, dst: /usr/share/man/man1/gateway.1.gz, file_info: {mode: 0644}}
   - {src: dist/shared/completions/gateway.bash, dst: /usr/share/bash-completion/completions/gateway, file_info: {mode: 0644}}
