@@ -18,7 +18,7 @@ type Settings struct {
 	AdminHosts      Hosts         `env:"GATEWAY_ADMIN_HOSTS" doc:"Host names of the admin listener, separated by commas. IP addresses, localhost and the host in GATEWAY_ADMIN_ADDR always work."`
 	TLSCert         string        `env:"GATEWAY_TLS_CERT" path:"read" doc:"PEM file with the public listener's certificate and its chain. Unset: plain HTTP."`
 	TLSKey          string        `env:"GATEWAY_TLS_KEY" path:"read" doc:"PEM file with the certificate's private key."`
-	Store           StoreURL      `env:"GATEWAY_STORE" envDefault:"bolt://gateway-data/locks.db" doc:"Where locks are stored: bolt://PATH for a local file, or the URL of Redis, Valkey or PostgreSQL."`
+	Store           StoreURL      `env:"GATEWAY_STORE" envDefault:"bolt://gateway-data/locks.db" doc:"Where locks are stored, and by default also the counts of rate limits, usage and the audit history: bolt://PATH for a local file, or the URL of Redis, Valkey or PostgreSQL."`
 	RedisMode       string        `env:"GATEWAY_REDIS_MODE" envDefault:"single" doc:"Kind of Redis deployment: single, sentinel or cluster."`
 	StoreTimeout    time.Duration `env:"GATEWAY_STORE_TIMEOUT" envDefault:"2s" doc:"Timeout of one store operation, 10ms to 30s. After that, a lock request gets 503."`
 	JWTSecret       Secret        `env:"GATEWAY_JWT_SECRET" doc:"HS256 secret that signs and verifies credentials, at least 32 bytes."`
@@ -45,7 +45,7 @@ type Settings struct {
 
 	// Rate limits.
 
-	RateLimitStore StoreURL `env:"GATEWAY_RATE_LIMIT_STORE" doc:"URL of a Redis that counts forwarded requests for the limits per minute and a caller's day, such as one in each region. A cache will do. Unset: GATEWAY_STORE counts them."`
+	RateLimitStore StoreURL `env:"GATEWAY_RATE_LIMIT_STORE" doc:"URL of a Redis that counts forwarded requests for rate limits and small quotas, such as one in each region. A cache will do. Unset: GATEWAY_STORE counts them."`
 
 	// PostgreSQL.
 

@@ -1,9 +1,7 @@
 // Package postgres connects to the primary of a PostgreSQL database, directly or through a pooler such as
 // PgBouncer, and migrates schemas. Its errors never contain a password.
 //
-// Unless the URL has connect_timeout, each IP address of each host gets half of GATEWAY_STORE_TIMEOUT for each response
-// while connecting, and at least a second. A registry's last or only address gets the whole timeout, and at least two
-// seconds. The audit history and commands that only read the registry wait two seconds.
+// docs/postgres.md has the timeouts for connecting.
 package postgres
 
 import (
