@@ -67,11 +67,13 @@ func (e Embedded) admit(c *fasthttp.RequestCtx, r *Record, route policy.Route) e
 	}
 
 	waitedLong, err := r.WriteFirstLine(c)
-	if waitedLong {
-		err = e.Locks.Readmit(c, r, route)
-	}
 	if err != nil || !r.hasBegun() {
 		return err
+	}
+	if waitedLong {
+		if err := e.Locks.Readmit(c, r, route); err != nil {
+			return err
+		}
 	}
 	return e.Locks.CheckFence(c, r) // the lease may have ended during even a short wait
 }

@@ -48,11 +48,13 @@ func (l Locks) serveRegistry(c *fiber.Ctx) error {
 	r.permitted = true
 
 	waitedLong, err := l.Audit.writeFirstLine(c.Context(), r)
-	if waitedLong {
-		caller, err = l.manager(c)
-	}
 	if err != nil {
 		return err
+	}
+	if waitedLong {
+		if caller, err = l.manager(c); err != nil {
+			return err
+		}
 	}
 
 	meter, _ := l.Usage.(*usage.Meter)

@@ -124,11 +124,13 @@ func (p *Proxy) forward(c *fasthttp.RequestCtx) (*route, error) {
 	}
 
 	waitedLong, err := r.WriteFirstLine(c)
-	if waitedLong {
-		route, err = p.catchUp(c, r, route)
-	}
 	if err != nil {
 		return route, err
+	}
+	if waitedLong {
+		if route, err = p.catchUp(c, r, route); err != nil {
+			return route, err
+		}
 	}
 
 	if c.Request.MayContinue() { // the client waits for 100 Continue before it sends the body

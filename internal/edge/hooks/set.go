@@ -135,8 +135,10 @@ func (s *Set) Attach(forward func(*fasthttp.RequestCtx) error) func(*fasthttp.Re
 func (s *Set) newHandler(methods []string) fasthttp.RequestHandler {
 	app := fiber.New(fiber.Config{
 		RequestMethods: methods, CaseSensitive: true, StrictRouting: true, ErrorHandler: noteError,
-		Immutable:               true, // middleware keeps strings
-		EnableTrustedProxyCheck: true, // with no proxy listed, Fiber believes no header about the client, the host or the protocol
+		Immutable: true, // middleware keeps strings
+
+		// Clients can forge X-Forwarded-Host and similar headers. With this check on and no proxy listed, Fiber ignores them.
+		EnableTrustedProxyCheck: true,
 	})
 
 	// A chain has each filter at most once. One further step ends it, and another notices a second call of c.Next.

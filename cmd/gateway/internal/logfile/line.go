@@ -10,7 +10,8 @@ import (
 	"github.com/project-locks/gateway/audit"
 )
 
-// parse returns the event in a line. If there is none, the flaw says why a line that seems to have one can't be read.
+// parse returns the event in a line, or nil. If the line looks like an event but can't be read, the Flaw says why.
+// Other lines, such as those of the service log, have no flaw.
 func parse(line []byte) (*audit.Entry, Flaw) {
 	prefix, object := cutObject(line)
 	if hasGzip(prefix) {
