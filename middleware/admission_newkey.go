@@ -6,13 +6,15 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/lockcore"
 )
 
 // maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the limit of [Patience],
-// because anyone can fill these places by sending tokens with made-up key ids.
-const maxAwaitingKeys = 256
+// because anyone can fill these places by sending tokens with made-up key ids. For the same reason, they are only a
+// small part of the listener's connections.
+func maxAwaitingKeys() int64 { return int64(min(256, 1+clientconn.PublicLimit()/8)) }
 
 // keyPause is the time between two attempts to verify a token. They are cheap: no signature is checked while the key is
 // unknown.
@@ -29,7 +31,7 @@ func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (
 	}
 
 	defer a.awaitingKeys.Add(-1)
-	if a.awaitingKeys.Add(1) > maxAwaitingKeys {
+	if a.awaitingKeys.Add(1) > maxAwaitingKeys() {
 		return caller, err
 	}
 

@@ -50,7 +50,7 @@ func NewApp(o Observer, forward func(*fasthttp.RequestCtx) error) *fiber.App {
 	return app
 }
 
-// trackConnection tells the connection that a request is being handled. When the gateway is shutting
+// trackConnection tells the connection for how long a request is being handled. When the gateway is shutting
 // down, it asks the client to use another connection for the next one.
 func trackConnection(handle fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
@@ -60,8 +60,15 @@ func trackConnection(handle fasthttp.RequestHandler) fasthttp.RequestHandler {
 		}
 
 		handle(c)
-		if clientconn.IsRetired(c.Conn()) && !c.Hijacked() {
+		if c.Hijacked() {
+			return
+		}
+
+		if clientconn.IsRetired(c.Conn()) {
 			c.SetConnectionClose()
+		}
+		if !c.Response.IsBodyStream() {
+			clientconn.EndRequest(c.Conn())
 		}
 	}
 }

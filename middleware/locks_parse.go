@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/url"
 	"os"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/locks/slots"
 	"github.com/project-locks/gateway/lockcore"
 )
@@ -227,7 +229,7 @@ func readBody(c *fiber.Ctx) ([]byte, error) {
 	if stream == nil {
 		return nil, nil
 	}
-	body, err := readAll(stream, header.ContentLength())
+	body, err := readAll(c.Context().Conn(), stream, header.ContentLength())
 	if err == nil && len(body) <= MaxBody {
 		return body, nil
 	}
@@ -244,12 +246,19 @@ func readBody(c *fiber.Ctx) ([]byte, error) {
 
 // readAll reads a body of this length. If the length is unknown (negative), it reads up to one byte more than
 // MaxBody, so that the caller can tell that the body is too large.
-func readAll(body io.Reader, length int) ([]byte, error) {
-	if length < 0 {
-		return io.ReadAll(io.LimitReader(body, MaxBody+1))
+func readAll(conn net.Conn, body io.Reader, length int) ([]byte, error) {
+	if length >= 0 { // the server has received it already
+		data := make([]byte, length)
+		_, err := io.ReadFull(body, data)
+		return data, err
 	}
-	data := make([]byte, length)
-	_, err := io.ReadFull(body, data)
+
+	// No quota has counted the request yet, so nothing else limits how many such bodies may stall.
+	clientconn.AwaitBody(conn)
+	data, err := io.ReadAll(io.LimitReader(body, MaxBody+1))
+	if !clientconn.BeginRequest(conn) {
+		return nil, net.ErrClosed
+	}
 	return data, err
 }
 

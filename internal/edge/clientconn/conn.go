@@ -16,6 +16,9 @@ import (
 const (
 	lingerTime   = 10 * time.Second // time for a client to notice an early response; a busy client may need seconds
 	requestGrace = 5 * time.Second  // time for a client to send its request, after connecting or after the first byte
+
+	// responseGrace is the time for writing a finished response, during which a full listener spares the connection.
+	responseGrace = 250 * time.Millisecond
 )
 
 // Conn is a client's connection. If the client is still sending a request when Close is called, Close first reads
@@ -30,6 +33,8 @@ type Conn struct {
 	client    netip.Addr   // the address under which the client is counted (see Client); zero if the limit per client doesn't apply
 	unread    atomic.Bool  // true if the client may still be sending a request
 	idleSince atomic.Int64 // the clock() from which the connection counts as idle, or isHandling or isClosing
+
+	responding atomic.Bool // true from EndRequest until the server has written the response
 }
 
 // The special values of Conn.idleSince.
@@ -56,6 +61,7 @@ func StateChanged(c net.Conn, state fasthttp.ConnState) {
 		client.expectRequest()
 	case state == fasthttp.StateIdle:
 		client.unread.Store(false) // the server has read the whole request
+		client.responding.Store(false)
 		client.setIdleSince(clock())
 	}
 }
@@ -72,7 +78,30 @@ func Touch(c net.Conn) {
 // false if the connection has just been closed.
 func BeginRequest(c net.Conn) bool {
 	client, ok := socket.Unwrap[*Conn](c)
-	return !ok || client.setIdleSince(isHandling)
+	if !ok {
+		return true
+	}
+
+	client.responding.Store(false)
+	return client.setIdleSince(isHandling)
+}
+
+// EndRequest records that the response is complete, and only has to be written. From here on, the client sets the pace:
+// it may never read the response, or never finish a body that the server has to discard. So the connection counts as
+// idle as soon as the server reads again, and at the latest after responseGrace.
+func EndRequest(c net.Conn) {
+	if client, ok := socket.Unwrap[*Conn](c); ok {
+		client.responding.Store(true)
+		client.setIdleSince(clock() + int64(responseGrace+requestGrace))
+	}
+}
+
+// AwaitBody lets the connection count as idle while a handler waits for the rest of the request. The handler has to
+// call BeginRequest again before it acts on the request.
+func AwaitBody(c net.Conn) {
+	if client, ok := socket.Unwrap[*Conn](c); ok {
+		client.expectRequest()
+	}
 }
 
 // SetUnread records whether the client may still be sending a request.
@@ -114,6 +143,15 @@ func (c *Conn) Close() error {
 	defer c.listener.mu.Unlock()
 	c.listener.remove(c)
 	return err
+}
+
+// Read implements net.Conn.
+func (c *Conn) Read(p []byte) (int, error) {
+	if c.responding.Load() { // the server reads only after it has written the response
+		c.responding.Store(false)
+		c.expectRequest()
+	}
+	return c.read(c.Conn, p)
 }
 
 // Write implements net.Conn. After a failed write, as when the client doesn't read, Close resets the connection.

@@ -158,7 +158,9 @@ func (l *Listener) evictIdle(client netip.Addr) bool {
 	var idle []candidate
 	now := clock()
 	for c := range l.open {
-		if since := c.idleSince.Load(); since > isClosing && (!client.IsValid() || c.client == client) {
+		since := c.idleSince.Load()
+		isResponding := c.responding.Load() && since > now+int64(requestGrace)
+		if since > isClosing && !isResponding && (!client.IsValid() || c.client == client) {
 			idle = append(idle, candidate{c, since, (now + int64(requestGrace) - since) * int64(1+l.clients[c.client])})
 		}
 	}

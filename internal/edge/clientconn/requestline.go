@@ -109,9 +109,6 @@ func (l *requestLine) stateChanged(state fasthttp.ConnState) {
 	}
 }
 
-// Read implements net.Conn.
-func (c *Conn) Read(p []byte) (int, error) { return c.read(c.Conn, p) }
-
 // tlsConn is a client's connection with TLS.
 type tlsConn struct {
 	*tls.Conn
