@@ -13,6 +13,7 @@ require (
 	github.com/hashicorp/golang-lru/v2 v2.0.7
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/klauspost/compress v1.21.0
+	github.com/pires/go-proxyproto v0.15.0
 	github.com/project-locks/gateway/clients/go v0.0.0-20261227204741-cdbd098e1755
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/client_model v0.6.3

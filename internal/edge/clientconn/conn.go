@@ -34,7 +34,8 @@ type Conn struct {
 	unread    atomic.Bool  // true if the client may still be sending a request
 	idleSince atomic.Int64 // the clock() from which the connection counts as idle, or isHandling or isClosing
 
-	responding atomic.Bool // true from EndRequest until the server has written the response
+	responding  atomic.Bool // true from EndRequest until the server has written the response
+	checksStart bool        // true until the first read, if the peer isn't expected to send a PROXY header
 }
 
 // The special values of Conn.idleSince.
@@ -151,7 +152,13 @@ func (c *Conn) Read(p []byte) (int, error) {
 		c.responding.Store(false)
 		c.expectRequest()
 	}
-	return c.read(c.Conn, p)
+
+	n, err := c.read(c.Conn, p)
+	if c.checksStart {
+		c.checksStart = false
+		c.listener.warnIfHeader(c, p[:n])
+	}
+	return n, err
 }
 
 // Write implements net.Conn. After a failed write, as when the client doesn't read, Close resets the connection.

@@ -33,9 +33,10 @@ type Listener struct {
 	net.Listener
 
 	// Set these before the first Accept.
-	Trusted configs.Networks // load balancers, to which the limit per client doesn't apply
-	TLS     *tls.Config      // nil without TLS
-	Logger  *slog.Logger
+	Trusted       configs.Networks // load balancers, to which the limit per client doesn't apply
+	TLS           *tls.Config      // nil without TLS
+	Logger        *slog.Logger
+	ProxyProtocol ProxyProtocol
 
 	limit   int
 	retired atomic.Bool // true once Retire was called
@@ -45,6 +46,8 @@ type Listener struct {
 	open    map[*Conn]struct{}
 	clients map[netip.Addr]int // open connections of each client that isn't trusted
 	warned  time.Time          // when a refused connection was last logged
+
+	warnedPeers warnedPeers
 }
 
 // Limit returns a listener that has at most limit connections open. Its Accept fails only when
@@ -66,8 +69,7 @@ func (l *Listener) Accept() (net.Conn, error) {
 		accepted, err := l.Listener.Accept()
 		switch {
 		case err == nil:
-			c := &Conn{Conn: socket.New(accepted), listener: l, client: l.clientOf(accepted)}
-			c.expectRequest()
+			c := l.newConn(accepted)
 			if l.admit(c) {
 				socket.LimitUnread(accepted, unreadTimeout)
 				if l.TLS != nil {
@@ -85,6 +87,20 @@ func (l *Listener) Accept() (net.Conn, error) {
 			return nil, err
 		}
 	}
+}
+
+// newConn wraps an accepted connection. If it will begin with a PROXY header, it belongs to no client until then.
+func (l *Listener) newConn(accepted net.Conn) *Conn {
+	c := &Conn{Conn: socket.New(accepted), listener: l}
+	c.expectRequest()
+
+	if l.ProxyProtocol.From.Contains(addressOf(accepted.RemoteAddr())) {
+		c.Conn = &proxiedConn{Conn: c.Conn, owner: c}
+	} else {
+		c.client = l.clientOf(accepted)
+		c.checksStart = true
+	}
+	return c
 }
 
 // clientOf returns the client of a connection, as in [Client], or the zero Addr if it has no limit.
@@ -111,9 +127,8 @@ func (l *Listener) share() int { return max(1, l.limit*3/4) }
 func (l *Listener) admit(c *Conn) bool {
 	for {
 		l.mu.Lock()
-		if l.clients[c.client] >= l.share() && !l.evictIdle(c.client) {
-			defer l.mu.Unlock()
-			l.warn(c.client)
+		if !l.fitsShare(c.client) {
+			l.mu.Unlock()
 			return false
 		}
 
@@ -134,11 +149,35 @@ func (l *Listener) admit(c *Conn) bool {
 	}
 }
 
+// assign counts an open connection for its client, once that is known. It reports whether the connection may be served.
+func (l *Listener) assign(c *Conn, client netip.Addr) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if _, isOpen := l.open[c]; !isOpen || !l.fitsShare(client) {
+		return false
+	}
+
+	if client.IsValid() {
+		c.client = client
+		l.clients[client]++
+	}
+	return true
+}
+
+// fitsShare reports whether a client may have another connection. It closes idle ones of that client if necessary.
+func (l *Listener) fitsShare(client netip.Addr) bool {
+	fits := l.clients[client] < l.share() || l.evictIdle(client)
+	if !fits {
+		l.warn(client)
+	}
+	return fits
+}
+
 // warn logs that a client's connections are refused, at most once per warnPause.
 func (l *Listener) warn(client netip.Addr) {
 	if now := time.Now(); now.Sub(l.warned) > warnPause {
 		l.warned = now
-		l.Logger.Warn("refusing connections: this client has too many in use; if it's a load balancer, add it to GATEWAY_TRUSTED_PROXIES",
+		l.Logger.Warn("refusing connections: this client has too many in use; if it's a load balancer, declare it: "+DeclareBalancer,
 			"client", client.String(), "connections", l.share())
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"os"
 	"runtime"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/valyala/fasthttp"
@@ -80,7 +81,7 @@ func readFirst(from net.Conn, p []byte) (int, error) {
 		return 0, err
 	}
 	n, err := from.Read(p)
-	if errors.Is(err, os.ErrDeadlineExceeded) {
+	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, syscall.ECONNRESET) { // health checks end with a reset
 		return 0, io.EOF // so the server closes the connection without a response
 	}
 	if err == nil {
