@@ -35,6 +35,11 @@ type Settings struct {
 	ShutdownDelay   time.Duration `env:"GATEWAY_SHUTDOWN_DELAY" envDefault:"0s" doc:"Time to go on serving after SIGTERM or SIGINT, so that a load balancer can notice, up to 10m."`
 	ShutdownTimeout time.Duration `env:"GATEWAY_SHUTDOWN_TIMEOUT" envDefault:"10s" doc:"Time to finish requests after GATEWAY_SHUTDOWN_DELAY, up to 10m."`
 
+	// TCP load balancers.
+
+	ProxyProtocolFrom     Networks `env:"GATEWAY_PROXY_PROTOCOL_FROM" doc:"Networks of TCP load balancers, separated by commas. Their connections must begin with a PROXY header, which names the client. Unset: none."`
+	ProxyProtocolOptional bool     `env:"GATEWAY_PROXY_PROTOCOL_OPTIONAL" envDefault:"false" doc:"true: they may also connect without the header. Only for switching over."`
+
 	// Redis.
 
 	RedisMinReplicas int           `env:"GATEWAY_REDIS_MIN_REPLICAS" envDefault:"0" doc:"Number of Redis replicas that have to confirm each lock operation, up to 100. Recommended: 1, with two replicas."`

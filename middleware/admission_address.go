@@ -67,7 +67,7 @@ func (k *quotaCheck) addressKey(address netip.Addr) ipcounts.Key {
 // warnIfProxy warns, once an hour, if a refused address seems to be that of a load balancer.
 func (k *quotaCheck) warnIfProxy(address netip.Addr) {
 	a, r := k.admission, k.record
-	isInternal := address.IsPrivate() || address.IsLoopback() || a.Trusted.Contains(address)
+	isInternal := clientconn.IsInternal(address) || a.Trusted.Contains(address)
 	namesClient := len(a.Trusted) == 0 && len(k.request.Request.Header.Peek(fasthttp.HeaderXForwardedFor)) > 0
 	if !isInternal && !namesClient {
 		return
@@ -76,7 +76,7 @@ func (k *quotaCheck) warnIfProxy(address netip.Addr) {
 	next := a.nextProxyWarning.Load()
 	if r.Time.Unix() >= next && a.nextProxyWarning.CompareAndSwap(next, r.Time.Add(time.Hour).Unix()) {
 		r.log.Warn("ip_requests_per_minute has refused an address that may belong to a proxy; if so, all its visitors share one limit: "+
-			"list the proxy in GATEWAY_TRUSTED_PROXIES, and let it set X-Forwarded-For",
+			clientconn.DeclareBalancer,
 			"address", address.String(), "route", r.addressLimit.route, "request_id", r.RequestID)
 	}
 }

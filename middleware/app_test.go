@@ -7,12 +7,14 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/netip"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
 
+	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -22,11 +24,17 @@ import (
 // listen serves the app on a TCP port, with TLS if config is set.
 func listen(t *testing.T, app *fiber.App, config *tls.Config) (address string) {
 	t.Helper()
+	return listenWithLimit(t, app, config, 100)
+}
+
+func listenWithLimit(t *testing.T, app *fiber.App, config *tls.Config, connections int) (address string) {
+	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	limited := clientconn.Limit(l, 100)
+	limited := clientconn.Limit(l, connections)
+	limited.Trusted = configs.Networks{netip.MustParsePrefix("127.0.0.1/32")} // it stands for many clients
 	limited.TLS = config
 	served := make(chan error)
 	go func() { served <- app.Listener(limited) }()
@@ -69,6 +77,29 @@ func dial(t *testing.T, address string) (net.Conn, func(text string) (*http.Resp
 			t.Fatal(err)
 		}
 		return response, string(body)
+	}
+}
+
+func TestApp_StalledBodyDoesNotKeepOthersOut(t *testing.T) {
+	const stalls = "POST /locks/a/lease HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n"
+	for name, hasKey := range map[string]bool{"refused": false, "not yet counted": true} {
+		t.Run(name, func(t *testing.T) {
+			f := newFixture(t, released)
+			address := listenWithLimit(t, f.app, nil, 1)
+			key := "Authorization: Bearer " + f.key + "\r\n"
+
+			head := stalls
+			if hasKey {
+				head += key + HeaderLockToken + ": " + lockTokenText + "\r\nExpect: 100-continue\r\n"
+			}
+			_, send := dial(t, address)
+			send(head + "\r\n")
+
+			_, send = dial(t, address)
+			if response, body := send("DELETE /locks/a HTTP/1.1\r\nHost: x\r\n" + key + "\r\n"); response.StatusCode != http.StatusNoContent {
+				t.Errorf("a request beside the stalled one got %d %s, want 204", response.StatusCode, body)
+			}
+		})
 	}
 }
 

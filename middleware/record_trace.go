@@ -8,17 +8,13 @@ import (
 	"go.opentelemetry.io/otel/attribute"
 
 	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
 // describeSpan adds the target and the caller of a finished request to its span.
 func (r *Record) describeSpan(c *fasthttp.RequestCtx) {
-	scheme := "http"
-	if c.IsTLS() {
-		scheme = "https"
-	}
-
 	target := c.Request.Header.RequestURI()
 	route := routekey.WithoutMethod(r.Route) // the method is an attribute of its own
 	path, _, _ := strings.Cut(string(target), "?")
@@ -27,7 +23,7 @@ func (r *Record) describeSpan(c *fasthttp.RequestCtx) {
 		path = route // spans contain no lock keys
 	}
 
-	telemetry.SetTarget(r.span, r.Method, scheme, mask.Tokens(path), route)
+	telemetry.SetTarget(r.span, r.Method, clientconn.Scheme(c), mask.Tokens(path), route)
 	if r.ProjectID != "" {
 		r.span.SetAttributes(attribute.String("gateway.project_id", r.ProjectID), attribute.String("gateway.key_id", r.KeyID))
 	}

@@ -169,10 +169,7 @@ func (p *Proxy) reported(c *fasthttp.RequestCtx, name string) string {
 
 // originalURL returns the protocol and the host that the client has used.
 func (p *Proxy) originalURL(c *fasthttp.RequestCtx, fromTrustedProxy bool) (proto string, host []byte) {
-	proto, host = "http", c.Request.Header.Host()
-	if c.IsTLS() {
-		proto = "https"
-	}
+	proto, host = clientconn.Scheme(c), c.Request.Header.Host()
 	if !fromTrustedProxy {
 		return proto, host
 	}

@@ -32,7 +32,7 @@ func (g *Gateway) Serve(ctx context.Context, public, admin net.Listener) error {
 	// Serve until a listener fails or ctx ends.
 	failed := make(chan error, 2)
 	go func() { failed <- g.app.Listener(clients) }()
-	go func() { failed <- adminServer.Serve(g.limit(admin, clientconn.AdminLimit())) }()
+	go func() { failed <- adminServer.Serve(g.limitAdmin(admin)) }()
 
 	var err error
 	select {
@@ -68,11 +68,22 @@ func (g *Gateway) openCertificate() (err error) {
 func (g *Gateway) limitPublic(l net.Listener) *clientconn.Listener {
 	clients := g.limit(l, clientconn.PublicLimit())
 	clients.Trusted = g.settings.TrustedProxies
+	if g.settings.ProxyProtocolOptional {
+		clients.ProxyProtocol.Use = clientconn.HeaderOptional
+	}
 	if g.settings.TLSCert != "" {
 		clients.TLS = &tls.Config{GetCertificate: g.certificate.Get, MinVersion: tls.VersionTLS12, NextProtos: []string{"http/1.1"}}
 	}
 	g.metrics.MustRegister(telemetry.NewConnections(clients.Stats))
 	return clients
+}
+
+// limitAdmin wraps the admin listener in one that limits connections. It skips a PROXY header, which some load balancers
+// also send with their health checks.
+func (g *Gateway) limitAdmin(l net.Listener) *clientconn.Listener {
+	limited := g.limit(l, clientconn.AdminLimit())
+	limited.ProxyProtocol.Use = clientconn.HeaderIgnored
+	return limited
 }
 
 func (g *Gateway) newAdminServer() *http.Server {
@@ -135,5 +146,6 @@ func (g *Gateway) cutOff(clients *clientconn.Listener) {
 func (g *Gateway) limit(l net.Listener, connections int) *clientconn.Listener {
 	limited := clientconn.Limit(l, connections)
 	limited.Logger = g.log
+	limited.ProxyProtocol.From = g.settings.ProxyProtocolFrom
 	return limited
 }

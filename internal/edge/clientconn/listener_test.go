@@ -160,6 +160,27 @@ func TestLimit_ConnectionsInUseAreNotClosed(t *testing.T) {
 	})
 }
 
+func TestLimit_FinishedResponseIsSparedBriefly(t *testing.T) {
+	for isWritten, want := range map[bool]time.Duration{false: responseGrace, true: 0} {
+		synctest.Test(t, func(t *testing.T) {
+			l := Limit(&fakeListener{peers: []string{"192.0.2.1", "192.0.2.2"}}, 1)
+			c := acceptAll(t, l, 1)[0]
+			BeginRequest(c)
+			EndRequest(c)
+			if isWritten {
+				go c.Read(make([]byte, 1)) //nolint:errcheck // waits for a body until the connection is closed
+				synctest.Wait()
+			}
+
+			start := time.Now()
+			<-accept(l)
+			if waited := time.Since(start); waited != want {
+				t.Errorf("response written: %t; the next client waited %v, want %v", isWritten, waited, want)
+			}
+		})
+	}
+}
+
 func TestLimit_OneClientCantTakeAllPlaces(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := testkit.CaptureLog(t)

@@ -23,6 +23,7 @@ func All(s configs.Settings) []string {
 func Settings(s configs.Settings, p *policy.Policy) []string {
 	f := finder{Settings: s, policy: p}
 	f.forwarding()
+	f.proxyProtocol()
 	f.store()
 	f.keys()
 	f.admin()
@@ -77,7 +78,8 @@ func (f *finder) forwarding() {
 	switch {
 	case len(routes) == 0:
 		const why = "nothing is forwarded; set GATEWAY_UPSTREAM, or the upstream of a route"
-		f.variables(why, "GATEWAY_UPSTREAM_", "GATEWAY_PROXY_", "GATEWAY_AUDIT_FORWARDED", "GATEWAY_TRUSTED_HEADERS", "GATEWAY_RATE_LIMIT_STORE")
+		f.variables(why, "GATEWAY_UPSTREAM_", "GATEWAY_PROXY_AUTH", "GATEWAY_PROXY_PREFLIGHT", "GATEWAY_PROXY_HOST",
+			"GATEWAY_AUDIT_FORWARDED", "GATEWAY_TRUSTED_HEADERS", "GATEWAY_RATE_LIMIT_STORE")
 		f.fields(why, requestLimits...)
 		f.sendPlan(why)
 		f.userIssuers(why)

@@ -2,6 +2,7 @@ package ineffective
 
 import (
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 
@@ -55,4 +56,24 @@ func (f *finder) forwardedHeaders() {
 
 func (f *finder) warnAboutHeaders(text string) {
 	f.warnings = append(f.warnings, "GATEWAY_TRUSTED_HEADERS: "+text)
+}
+
+// proxyProtocol warns about settings with which a client could send a PROXY header of its own.
+func (f *finder) proxyProtocol() {
+	switch {
+	case len(f.ProxyProtocolFrom) == 0:
+		f.variable("no peer may send a PROXY header; set GATEWAY_PROXY_PROTOCOL_FROM", "GATEWAY_PROXY_PROTOCOL_OPTIONAL")
+	case f.ProxyProtocolOptional:
+		f.warnings = append(f.warnings, "GATEWAY_PROXY_PROTOCOL_OPTIONAL: clients can forge their addresses "+
+			"until the load balancer sends a PROXY header, so remove this setting as soon as it does")
+	}
+
+	if hasEveryone(f.ProxyProtocolFrom) {
+		f.warnings = append(f.warnings, "GATEWAY_PROXY_PROTOCOL_FROM: has a /0 network, "+
+			"so any peer can forge its address; list only the load balancers")
+	}
+}
+
+func hasEveryone(networks []netip.Prefix) bool {
+	return slices.ContainsFunc(networks, func(network netip.Prefix) bool { return network.Bits() == 0 })
 }
