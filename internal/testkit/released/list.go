@@ -4,7 +4,7 @@ import "slices"
 
 // releases has the commits whose data is in each store's testdata, the oldest first. Add a new release here, and the
 // stores' tests open its data.
-var releases = []string{"cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1", "a5b2e2d1", "2ec8a79e"}
+var releases = []string{"cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1", "a5b2e2d1", "2ec8a79e", "789f0bcd"}
 
 // The first release that stored each kind of data.
 const (

@@ -142,6 +142,10 @@ func WantHistory(t *testing.T, name string, keeper audit.Keeper) {
 	for line := range bytes.Lines(Read(t, name+".audit.jsonl")) {
 		e, err := audit.ParseEntry(line)
 		must(t, err)
+		if e.Begins != "" { // first lines are only in the log
+			continue
+		}
+
 		all = append(all, e)
 		queries = append(queries, audit.Query{RequestID: e.RequestID}, audit.Query{ProjectID: e.ProjectID, LockKey: e.LockKey})
 	}
