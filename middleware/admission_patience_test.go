@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/http"
 	"net/http/httptest"
 	"sync"
 	"testing"
@@ -244,5 +245,19 @@ func TestPatience_NotForClientsThatHaveLeft(t *testing.T) {
 		if _, err := decideOn(conn, a, lockcore.Command{Op: c.op, TTL: time.Minute}); !errors.Is(err, c.want) {
 			t.Errorf("%v, client left: %v: error %v, want %v", c.op, c.left, err, c.want)
 		}
+	}
+}
+
+// Like a forwarded request, an invalid lock request has no command for the store. But the quota of locks has only one count.
+func TestRateLimitStore_CountsNoInvalidLockRequest(t *testing.T) {
+	admit := func() (store.Decision, error) { return store.Decision{At: time.Now()}, nil }
+	f := newFixture(t, admit)
+	rateLimits := &stub{decide: admit}
+	f.locks.RateLimitStore = rateLimits
+
+	response, _ := f.send(http.MethodPost, "/locks/a/lease", `{"ttl_seconds":0}`)
+	if response.StatusCode != http.StatusBadRequest || len(f.store.commands) != 1 || len(rateLimits.commands) != 0 {
+		t.Errorf("an invalid acquire got %d after %d calls of the store and %d of the rate limit store; want 400, 1 and 0",
+			response.StatusCode, len(f.store.commands), len(rateLimits.commands))
 	}
 }

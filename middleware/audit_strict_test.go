@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -21,9 +22,13 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 
 // strictFixture is an app with the lock endpoints and a guarded handler, whose audit log is strict and gated.
@@ -89,6 +94,9 @@ func (f *strictFixture) status(line string) string {
 
 func TestStrict_StuckLogStopsOnlyWhatCanChangeAnOwner(t *testing.T) {
 	f := newStrictFixture(t)
+	meter := usage.Start(usage.Config{Storage: usage.InMemory()})
+	defer meter.Close(t.Context())
+	f.locks.Usage = meter
 
 	for _, line := range []string{"POST /locks/a/lease", "DELETE /locks/a"} {
 		got := f.status(line)
@@ -114,6 +122,11 @@ func TestStrict_StuckLogStopsOnlyWhatCanChangeAnOwner(t *testing.T) {
 	f.flush()
 	if refusals, first := f.out.Count(`"status":503`), f.out.Count(`"begins"`); refusals != 3 || first != 1 {
 		t.Errorf("the log has %d refusals and %d first lines; want 3, and the one that timed out:\n%s", refusals, first, f.out)
+	}
+
+	used, err := meter.Read(t.Context(), usage.Query{Since: time.Now().Add(-time.Hour)})
+	if err != nil || len(used.Rows) != 1 || used.Rows[0].Counts != (usage.Counts{LockRequests: 4}) {
+		t.Errorf("the usage is %+v, %v; want only the four lock requests that have succeeded", used.Rows, err)
 	}
 }
 
@@ -150,6 +163,37 @@ func TestStrict_ChecksAgainAfterALongWait(t *testing.T) {
 		if !strings.HasPrefix(got, c.want) || f.out.Count(`"begins"`) != 1 || f.out.Count(`"status":`+c.want) != 1 {
 			t.Errorf("%s: got %s; want %s, a first line and a usual one:\n%s", name, got, c.want, f.out)
 		}
+	}
+}
+
+func TestStrict_ChecksAManagerAgainAfterALongWait(t *testing.T) {
+	f := newStrictFixture(t)
+	f.key = mint(t, secret, auth.Grant{Kind: auth.ServiceRole, Project: f.project, KeyID: "signup", Permissions: []string{manageRegistry}})
+	revoking, err := policy.Parse("test", fmt.Appendf(nil, "projects: {%s: {revoked_keys: [signup]}}", f.project))
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	file, err := boltstore.OpenRegistry(filepath.Join(t.TempDir(), "registry.db"), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer file.Close() //nolint:errcheck // only read
+	storage, _ := file.(changes.Storage)
+	if f.locks.Registry, err = registry.Load(t.Context(), storage, registry.Config{Managers: []uuid.UUID{f.project}}); err != nil {
+		t.Fatal(err)
+	}
+	f.app = NewApp(Observer{}, nil)
+	f.locks.AddRoutes(f.app)
+
+	go func() {
+		<-f.out.Blocked()
+		f.policy.Store(revoking)
+		time.Sleep(longLogWait)
+		f.out.Open()
+	}()
+	if got := f.status("GET /registry/projects"); !strings.HasPrefix(got, "401") || !strings.Contains(got, "revoked") {
+		t.Errorf("a manager whose key was revoked during the wait got %s, want 401 for that reason", got)
 	}
 }
 

@@ -63,28 +63,42 @@ func TestRouteTimeout_CountsAgainstAnInstanceUnlessItIsShort(t *testing.T) {
 		"the longest at its upstream": {"/a: {upstream: BOTH, timeout: 1s}, /b: {upstream: BOTH, auth: deny}", "failing"},
 	}
 
+	// try sends requests through a new gateway. Its result waits for them, and returns the state of the first instance.
+	try := func(routes string) func() string {
+		g := startGateway(t, "")
+		g.setPolicy("routes: {%s}", routes)
+		g.proxy.TrustUpstream(encrypted.Certificate())
+
+		var clients []*client
+		for range 6 { // no request ends, so each instance gets three
+			client := g.connect()
+			client.write(requestText("GET /a"))
+			clients = append(clients, client)
+		}
+
+		return func() string {
+			for _, client := range clients {
+				readHead(client.r)
+			}
+			return g.proxy.Instances()[0].State
+		}
+	}
+
 	// All cases wait for their timeouts together.
 	var checks []func()
 	for fault, both := range upstreams {
 		for name, c := range policies {
-			g := startGateway(t, "")
-			g.setPolicy("routes: {%s}", strings.ReplaceAll(c.routes, "BOTH", both))
-			g.proxy.TrustUpstream(encrypted.Certificate())
-
-			var clients []*client
-			for range 6 { // no request ends, so each instance gets three
-				client := g.connect()
-				client.write(requestText("GET /a"))
-				clients = append(clients, client)
-			}
+			routes := strings.ReplaceAll(c.routes, "BOTH", both)
+			state := try(routes)
 
 			checks = append(checks, func() {
-				for _, client := range clients {
-					readHead(client.r)
+				// On a busy machine, the time limit for connecting can pass first. Such an attempt shows nothing, so it's repeated.
+				got := state()
+				for attempts := 1; got == "unreachable" && attempts < 10; attempts++ {
+					got = try(routes)()
 				}
 
-				// On a busy machine, the time limit for connecting can pass first, which makes the instance unreachable.
-				if got := g.proxy.Instances()[0].State; got != c.want && got != "unreachable" {
+				if got != c.want {
 					t.Errorf("%s, and a timeout that is %s: the instance is %s, want %s", fault, name, got, c.want)
 				}
 			})

@@ -149,6 +149,17 @@ func TestFilters_RefusalsAreAuditedAndFree(t *testing.T) {
 	p.send("GET /pass", p.bearer).want(429, "rate_limited")
 }
 
+func TestFilters_RefusalKeepsTokensOutOfTheAuditLog(t *testing.T) {
+	t.Parallel()
+	refuse := func(c *fiber.Ctx) error { return fiber.NewError(403, "unknown session "+c.Get("X-Session")) }
+	p := start(t, setup{Config: gateway.Config{Filters: filters{"a": refuse}}, policy: oneFilter})
+
+	p.wantLine(p.audit, p.send("GET /", p.bearer, "X-Session: "+p.key).want(403, "refused").id())
+	if log := p.audit.String(); strings.Contains(log, "eyJ") || !strings.Contains(log, "[token]") {
+		t.Errorf("a filter's message with a token is logged as %s, want [token] in its place", log)
+	}
+}
+
 func TestFilters_RefusalCountsPerMinute(t *testing.T) {
 	t.Parallel()
 	p := start(t, setup{
@@ -284,6 +295,23 @@ func TestFilters_KeepWhatTheyHaveRead(t *testing.T) {
 		if got := <-kept; got != want {
 			t.Fatalf("a filter has kept the path %s, which has become %s", want, got)
 		}
+	}
+}
+
+// NTLM authenticates a connection, so the next request on it would run as the same user.
+func TestFilters_ConnectionWithTheirLoginIsNotReused(t *testing.T) {
+	t.Parallel()
+	login := doing(func(c *fiber.Ctx) { c.Request().Header.Set("Authorization", "NTLM TlRMTVNTUAAD") })
+	p := start(t, setup{Config: gateway.Config{Filters: filters{"login": login}}, policy: routeEach("login")})
+
+	// On one connection of the client, the first exchange has ended before the second begins.
+	s := p.begin("GET /login", p.bearer)
+	s.response().want(200, "")
+	fmt.Fprint(s, "GET /other HTTP/1.1\r\nHost: api.example\r\n\r\n")
+	s.response().want(200, "")
+
+	if got := p.forwarded(); got[0].RemoteAddr == got[1].RemoteAddr {
+		t.Error("a stranger's request reached the API on the connection of a filter's NTLM login, want a new connection")
 	}
 }
 

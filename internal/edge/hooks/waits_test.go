@@ -2,6 +2,7 @@ package hooks_test
 
 import (
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -17,9 +18,12 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/hooks"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/wait"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 
 const (
@@ -50,6 +54,45 @@ func TestWait_InAFilterCatchesUp(t *testing.T) {
 		s.response().want(want.status, want.code)
 		must(t, s.Close())
 	}
+}
+
+// Unlike a revocation in the file, this one leaves the policy and its routes as they are.
+func TestWait_InAFilterCatchesUpWithTheRegistry(t *testing.T) {
+	t.Parallel()
+	slow, managers := newGate(t), uuid.New()
+	p := start(t, setup{
+		Config: gateway.Config{
+			Filters:  filters{"a": slow.filter},
+			Registry: func(s configs.Settings) (io.Closer, error) { return boltstore.OpenRegistry(s.Registry.Path, false) },
+		},
+		policy:  oneFilter,
+		environ: map[string]string{"GATEWAY_REGISTRY": "bolt://" + t.TempDir() + "/registry.db", "GATEWAY_REGISTRY_MANAGERS": managers.String()},
+	})
+
+	grant := auth.Grant{Kind: auth.ServiceRole, Project: managers, Permissions: []string{"registry.manage"}, IssuedAt: time.Now()}
+	manager, err := auth.Mint([]byte(secret), grant)
+	must(t, err)
+	manage := func(method, path, body string) response {
+		s := p.begin(method+" /registry/projects/"+p.project.String()+path, "Authorization: Bearer "+manager, fmt.Sprint("Content-Length: ", len(body)))
+		fmt.Fprint(s, body)
+		return s.response()
+	}
+
+	var issued struct {
+		Key string
+		ID  string `json:"key_id"`
+	}
+	manage("PUT", "", "{}").want(201, "")
+	must(t, json.Unmarshal([]byte(manage("POST", "/keys", "{}").want(201, "").body), &issued))
+
+	s := p.begin("GET /", "Authorization: Bearer "+issued.Key)
+	slow.await()
+	manage("DELETE", "/keys/"+issued.ID, "").want(200, "")
+	time.Sleep(10 * time.Millisecond) // from here on, the filter counts as slow
+	slow.open()
+
+	s.response().want(401, "unauthorized")
+	p.wantNothingForwarded()
 }
 
 func TestWait_InFindCredentialIsFollowedByTheNewRoute(t *testing.T) {
@@ -166,6 +209,27 @@ func TestContext_EndsWithTheTimeoutOrTheClient(t *testing.T) {
 	p.wantLine(p.log, r.id(), "filter heed: didn't return")
 	if err := receive(t, ended); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("after the timeout, the context has the error %v, want DeadlineExceeded", err)
+	}
+}
+
+func TestTimeout_IsSharedByFindCredentialAndFilters(t *testing.T) {
+	t.Parallel()
+	const search = 300 * time.Millisecond
+	left := make(chan time.Duration, 1)
+	p := start(t, setup{
+		Config: gateway.Config{
+			FindCredential: func(*fiber.Ctx) (string, error) { time.Sleep(search); return "", nil },
+			Filters: filters{"a": doing(func(c *fiber.Ctx) {
+				deadline, _ := c.UserContext().Deadline()
+				left <- time.Until(deadline)
+			})},
+		},
+		policy: "routes: {/: {auth: required, filters: a, timeout: 1h}}",
+	})
+
+	p.send("GET /", p.bearer).want(200, "")
+	if got := receive(t, left); got <= 0 || got > time.Hour-search {
+		t.Errorf("after %v in FindCredential, the filter has %v, want the rest of the route's hour", search, got)
 	}
 }
 

@@ -76,3 +76,21 @@ func TestWriteAndWait_TimesOutAndThenFailsAtOnce(t *testing.T) {
 		}
 	})
 }
+
+func TestWriteAndWait_FailsIfTheQueueIsFull(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		out := newSink()
+		q := New("log", out, slog.New(slog.DiscardHandler))
+		defer q.Close(t.Context()) //nolint:errcheck // has lost a line on purpose
+
+		for filler := make([]byte, groupBytes); q.Lost() == 0; synctest.Wait() {
+			_, _ = q.Write(filler)
+		}
+
+		// The log recovers in time, but only the lines of others are in the queue.
+		time.AfterFunc(LongestWait/2, func() { close(out.reading) })
+		if err := q.WriteAndWait([]byte("awaited\n")); !errors.Is(err, errSlow) {
+			t.Errorf("a line that doesn't fit into the queue: got the error %v, want %q", err, errSlow)
+		}
+	})
+}
