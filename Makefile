@@ -1,5 +1,5 @@
 .DEFAULT_GOAL := help
-.PHONY: help setup run build dist test test-e2e test-cached test-uncached test-js other-systems lint lint-go lint-js lint-lua lint-python
+.PHONY: help setup run build dist test test-short test-e2e test-cached test-uncached test-js other-systems lint lint-go lint-js lint-lua lint-python
 .PHONY: test-race race-root race-e2e race-others test-long long-waiting long-busy installs prepare test-installs precompile
 .PHONY: bench compare compare-locks compare-forwarding sizing faults fuzz tidy modules gcc servers long-servers
 
@@ -52,6 +52,9 @@ run: ## Start a gateway for development, with its own store and key
 
 test: prepare ## Run all tests but the long ones
 	@$(MAKE) $(SIDE_BY_SIDE) test-e2e test-cached test-js test-uncached
+
+test-short: ## Run the tests that need only Go, and skip those whose programs are missing
+	go test -vet=off -short -timeout=$(TIMEOUT) ./...
 
 # Installs while it compiles. Output isn't held back, because the installation says what it needs before sudo asks.
 prepare:
