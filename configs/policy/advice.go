@@ -1,8 +1,8 @@
 package policy
 
 import (
+	"cmp"
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -20,7 +20,7 @@ var (
 	plainNumber   = regexp.MustCompile(`^(0|-?[1-9]\d*)$`)
 	groupedNumber = regexp.MustCompile(`^\d+([_,' \x{a0}\x{202f}]\d+)+$`)
 	otherPeriod   = regexp.MustCompile(`^(\w+)_per_\w+$`)
-	gluedValue    = regexp.MustCompile(`^([a-z_]{1,40})(:\S|\s*=)`)
+	gluedValue    = regexp.MustCompile(`^([a-z_]{1,40}|[a-z_]{1,30}_per_\d{1,5}[smh])(:\S|\s*=)`)
 )
 
 const (
@@ -28,9 +28,18 @@ const (
 	hasNoBreakSpace = "has a no-break space (U+00A0); use plain spaces"
 )
 
+// unknownLimit reports a key that isn't known in a mapping that has limits.
+func (p *parser) unknownLimit(key, value *yaml.Node, known []string, onRoute bool) {
+	// Offer the windows of the key's period too, in case the typo is before that.
+	if _, period, _ := strings.Cut(key.Value, "_per_"); projectWindows["requests_per_"+period] != nil {
+		known = slices.Concat(known, []string{"requests_per_" + period, "caller_requests_per_" + period})
+	}
+	p.errorf(key.Line, "%s", cmp.Or(limitname.Mistake(key.Value, onRoute), p.unknownField(key, value, known)))
+}
+
 // unknownField says what is wrong with a key that isn't one of the known fields.
-func (p *parser) unknownField(key, value *yaml.Node, known fields) string {
-	names := slices.Sorted(maps.Keys(known))
+func (p *parser) unknownField(key, value *yaml.Node, known []string) string {
+	names := slices.Compact(slices.Sorted(slices.Values(known)))
 	name := key.Value
 	glued := gluedValue.FindStringSubmatch(name)
 	meant := input.Closest(name, names...)
@@ -39,12 +48,14 @@ func (p *parser) unknownField(key, value *yaml.Node, known fields) string {
 	switch {
 	case strings.ContainsRune(name, noBreakSpace):
 		return hasNoBreakSpace
-	case glued != nil && known[glued[1]] != nil:
+	case glued != nil && (slices.Contains(names, glued[1]) || projectWindows[glued[1]] != nil):
 		return fmt.Sprintf(missingSpace, glued[1])
 	case afterComma && strings.Trim(name, "0123456789") == "":
 		return "inside braces, a comma ends the number before it; write numbers without separators, as in 30000"
-	case known[name+"s"] != nil:
+	case slices.Contains(names, name+"s"):
 		return "unknown field; did you mean " + name + "s?"
+	case slices.Contains(names, "limit_groups") && limitname.OnRoute(name).Name != "":
+		return "unknown field; a route's limit goes under the routes of a plan or of default, as in default: {routes: {/search: {" + name + ": 5}}}"
 	case meant != "":
 		return "unknown field; did you mean " + meant + "?"
 	case afterComma:
@@ -55,7 +66,7 @@ func (p *parser) unknownField(key, value *yaml.Node, known fields) string {
 	case len(limits) == 0:
 		return "unknown field; check its spelling and indentation: here you can use " + joinChoices(names)
 	case isConvertible(name, limits):
-		return "there is no limit for this period; " + conversion(name, limits, known[limitname.Burst] != nil)
+		return "there is no limit for this period; convert the number, and use " + joinChoices(limits)
 	default:
 		return "this limit doesn't exist; here you can use " + joinChoices(limits)
 	}
@@ -74,29 +85,13 @@ func isConvertible(name string, limits []string) bool {
 	return rank(name) >= 0 && slices.ContainsFunc(limits, func(limit string) bool { return rank(limit) > rank(name) })
 }
 
-// limitsOn returns the fields that limit the same thing as name does, such as requests_per_minute for
-// requests_per_second.
+// limitsOn returns the fields that limit the same thing as name does, such as locks_per_minute for
+// locks_per_second.
 func limitsOn(name string, names []string) []string {
 	match := otherPeriod.FindStringSubmatch(name)
 	return slices.DeleteFunc(slices.Clone(names), func(known string) bool {
 		return match == nil || !strings.HasPrefix(known, match[1]+"_per_")
 	})
-}
-
-// conversion says how to write a limit for another period with the given fields. The advice for an hour or a second
-// refuses no client that keeps to the original limit.
-func conversion(name string, limits []string, hasBurst bool) string {
-	what, period, _ := strings.Cut(name, "_per_")
-	perMinute := what + "_per_minute"
-	perDay := what + "_per_day"
-
-	switch {
-	case period == "hour" && slices.Contains(limits, perMinute) && slices.Contains(limits, perDay):
-		return fmt.Sprintf("for N an hour, set %s to N, and %s to 24 times N", perMinute, perDay)
-	case period == "second" && what == "requests" && hasBurst:
-		return "for N a second, set requests_per_minute to 60 times N, and burst to N or more"
-	}
-	return "convert the number, and use " + joinChoices(limits)
 }
 
 // notAMapping says what is wrong with a value that should have fields.

@@ -18,7 +18,7 @@ type Explanation struct {
 	Source string // where the value comes from: the project, its plan, default, or built in
 }
 
-// Explain returns all limits of a project, as [Policy.Project] finds them.
+// Explain returns all limits of a project, as [Policy.Project] finds them. The windows that are set come last.
 func (p *Policy) Explain(id uuid.UUID) []Explanation {
 	project := p.orDefault().entry(id)
 	return override(p.ExplainPlan(project.Plan), project.explain(explained.ByProject))
@@ -34,10 +34,13 @@ func (p *Policy) ExplainPlan(name string) []Explanation {
 	return override(defaults, p.plans[name].explain(explained.ByPlan(name)))
 }
 
-// override replaces the inherited limits with those that are set.
+// override replaces the inherited limits with those that are set, and adds the windows that aren't inherited.
 func override(inherited, own []Explanation) []Explanation {
-	for i, limit := range own {
-		if limit.Value != explained.Unlimited && limit.Value != "" {
+	for _, limit := range own {
+		switch i := slices.IndexFunc(inherited, func(other Explanation) bool { return other.Field == limit.Field }); {
+		case i < 0:
+			inherited = append(inherited, limit)
+		case limit.Value != explained.Unlimited && limit.Value != "":
 			inherited[i] = limit
 		}
 	}
@@ -54,7 +57,8 @@ func (l Limits) explain(source string) []Explanation {
 		}
 		return strconv.FormatInt(max(0, limit), 10)
 	}
-	return []Explanation{
+
+	all := []Explanation{
 		{limitname.LocksPerMinute, number(l.LocksPerMinute), source},
 		{"holder_reserve", number(l.HolderReserve), source},
 		{limitname.MaxLeases, number(l.MaxLeases), source},
@@ -71,4 +75,8 @@ func (l Limits) explain(source string) []Explanation {
 		{"billing_day", number(int64(l.BillingDay)), source},
 		{limitname.Burst, number(l.Burst), source},
 	}
+	for _, w := range l.windows.appendTo(nil) {
+		all = append(all, w.explain(source))
+	}
+	return all
 }

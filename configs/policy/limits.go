@@ -37,11 +37,11 @@ func (p *parser) checkLimits() {
 		all.inherit(p.policy.defaults)
 
 		p.path = at.path
-		project, caller := at.quotas(all)
+		project, caller := at.quotas(all, p.policy.windowsOfPlan(at.plan))
 		p.checkReachable(at, project, prices)
 		p.checkReachable(at, caller, prices)
-		p.checkCallerMinute(at, project[0], caller[0])
-		p.checkCallerDay(at, project[1:], caller[0], caller[1], prices)
+		p.checkCallerRates(at, project, caller)
+		p.checkCallerDay(at, project, caller, prices)
 		p.checkRefusal(at, all)
 		p.checkBurst(at, all)
 	}
@@ -55,18 +55,29 @@ type quota struct {
 	isOwn bool  // true if the level sets it, false if it's inherited
 }
 
-// quotas returns the limits of a project and those of one caller, each beginning with that per minute.
-func (at level) quotas(all Limits) (project, caller []quota) {
-	project = []quota{
-		{limitname.RequestsPerMinute, all.RequestsPerMinute, at.own.RequestsPerMinute > 0},
-		{limitname.RequestsPerDay, all.RequestsPerDay, at.own.RequestsPerDay > 0},
-		{limitname.RequestsPerMonth, all.RequestsPerMonth, at.own.RequestsPerMonth > 0},
-		{limitname.CreditsPerDay, all.CreditsPerDay, at.own.CreditsPerDay > 0},
-		{limitname.CreditsPerMonth, all.CreditsPerMonth, at.own.CreditsPerMonth > 0},
+// quotas returns the limits that a project has, and those that one caller has.
+func (at level) quotas(all Limits, inherited []Window) (project, caller []quota) {
+	add := func(field string, limit int64, isOwn bool) {
+		switch {
+		case limit == 0:
+		case limitname.Of(field).Owner == limitname.Caller:
+			caller = append(caller, quota{field, limit, isOwn})
+		default:
+			project = append(project, quota{field, limit, isOwn})
+		}
 	}
-	caller = []quota{
-		{limitname.CallerPerMinute, all.CallerRequestsPerMinute, at.own.CallerRequestsPerMinute > 0},
-		{limitname.CallerPerDay, all.CallerRequestsPerDay, at.own.CallerRequestsPerDay > 0},
+
+	add(limitname.RequestsPerMinute, all.RequestsPerMinute, at.own.RequestsPerMinute > 0)
+	add(limitname.RequestsPerDay, all.RequestsPerDay, at.own.RequestsPerDay > 0)
+	add(limitname.RequestsPerMonth, all.RequestsPerMonth, at.own.RequestsPerMonth > 0)
+	add(limitname.CreditsPerDay, all.CreditsPerDay, at.own.CreditsPerDay > 0)
+	add(limitname.CreditsPerMonth, all.CreditsPerMonth, at.own.CreditsPerMonth > 0)
+	add(limitname.CallerPerMinute, all.CallerRequestsPerMinute, at.own.CallerRequestsPerMinute > 0)
+	add(limitname.CallerPerDay, all.CallerRequestsPerDay, at.own.CallerRequestsPerDay > 0)
+
+	own := at.own.windows.appendTo(nil)
+	for _, w := range appendMerged(nil, own, inherited) {
+		add(w.Field(), w.Limit, slices.Contains(own, w))
 	}
 	return project, caller
 }
@@ -124,29 +135,52 @@ func (p prices) most(wanted, given quota) (most int64, atCost string) {
 	return most, fmt.Sprintf(" even at the lowest cost of a route (%d)", p.Lowest)
 }
 
-// checkCallerMinute warns if a caller's limit per minute isn't below the project's.
-func (p *parser) checkCallerMinute(at level, project, caller quota) {
-	setsEither := project.isOwn || caller.isOwn
-	if setsEither && project.restricts() && caller.restricts() && project.limit <= caller.limit {
-		p.warnf(at.line, "%s (%d) has no effect; make it lower than %s (%d)", caller.field, caller.limit, project.field, project.limit)
+// checkCallerRates warns if a caller's rate limit isn't below the project's for the same period.
+func (p *parser) checkCallerRates(at level, ofProject, ofCaller []quota) {
+	for _, project := range ofProject {
+		rate := limitname.Of(project.field)
+		for _, caller := range ofCaller {
+			isPair := rate.IsRate() && rate.Period == limitname.Of(caller.field).Period
+			setsEither := project.isOwn || caller.isOwn
+			if isPair && setsEither && caller.restricts() && project.limit <= caller.limit {
+				p.warnf(at.line, "%s (%d) has no effect; make it lower than %s (%d)", caller.field, caller.limit, project.field, project.limit)
+			}
+		}
 	}
 }
 
-// checkCallerDay warns if callers are limited, but one of them can still use up the project's day or month in a day.
-func (p *parser) checkCallerDay(at level, longer []quota, callerMinute, callerDay quota, prices prices) {
-	caller := callerDay
-	if callerDay.limit == 0 {
-		caller = callerMinute
+// tightestInADay returns the limit that allows a caller the fewest requests in a day, and their number. It returns the
+// zero quota if callers aren't limited, or if caller_requests_per_day is lifted, which says that a day needs no limit.
+func (p prices) tightestInADay(ofCaller []quota) (tightest quota, perDay int64) {
+	perDay = convert.Unlimited
+	for _, q := range ofCaller {
+		if q.field == limitname.CallerPerDay && !q.restricts() {
+			return quota{}, convert.Unlimited
+		}
+
+		if most := p.Most(limitname.CallerPerDay, q.field, q.limit); q.restricts() && most <= perDay {
+			tightest = q
+			perDay = most
+		}
 	}
+	return tightest, perDay
+}
+
+// checkCallerDay warns if callers are limited, but one of them can still use up the project's day or month in a day.
+func (p *parser) checkCallerDay(at level, ofProject, ofCaller []quota, prices prices) {
+	caller, perDay := prices.tightestInADay(ofCaller)
 	if !caller.restricts() {
 		return
 	}
 
-	perDay := prices.Most(callerDay.field, caller.field, caller.limit)
-	for _, project := range longer {
+	for _, project := range ofProject {
+		if limitname.Of(project.field).Kind != limitname.Quota {
+			continue
+		}
+
 		requests := project.limit // number of requests that use it up
 		if convert.InCredits(project.field) {
-			requests = prices.Most(callerDay.field, project.field, project.limit)
+			requests = prices.Most(limitname.CallerPerDay, project.field, project.limit)
 		}
 
 		setsEither := project.isOwn || caller.isOwn
@@ -165,7 +199,7 @@ func (p *parser) checkBurst(at level, all Limits) {
 
 	switch {
 	case at.own.Burst > 0 && all.RequestsPerMinute == 0 && !p.hasRateBelow(at):
-		p.warnf(at.line, "burst has no effect without requests_per_minute, which refills it; for N requests a second, set that to 60 times N")
+		p.warnf(at.line, "burst has no effect without requests_per_minute, which refills it; set that too, or use requests_per_second instead")
 	case setsOnlyRate && 0 < all.Burst && all.Burst < perSecond:
 		p.warnf(at.line, "the inherited burst (%d) is less than a second of requests_per_minute (%d), so clients that keep to that rate "+
 			"may be refused; set burst here too, to %d or more", all.Burst, all.RequestsPerMinute, perSecond)

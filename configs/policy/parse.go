@@ -37,6 +37,8 @@ func Parse(name string, data []byte) (*Policy, error) {
 		p.sections(root)
 		p.checkPlans()
 		p.limitRoutes()
+		p.inheritWindows()
+		p.checkWindowCounts()
 		p.revokeMisplaced()
 		p.checkLimits()
 		p.checkUnlisted()

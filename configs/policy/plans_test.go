@@ -70,7 +70,7 @@ func TestPlans_Mistakes(t *testing.T) {
 		limited + "{/A: {requests_per_minute: 5}}":             "4: did you mean /a (line 1)?",
 		limited + "{/a: {}}":                                   "4: has no limit",
 		limited + "{/a: 5}":                                    "4: must be a mapping",
-		limited + "{/a: {requests_per_day: 5}}":                "4: use requests_per_minute",
+		limited + "{/a: {requests_per_month: 5}}":              "4: use requests_per_day",
 		limited + "{/a: &l {requests_per_minute: 5}, /a/: *l}": "4: duplicate of line 4",
 		inProject("billing_day: 32"):                           "3: from 1 to 31",
 		inProject("billing_day: 0"):                            "3: from 1 to 31",

@@ -1,4 +1,4 @@
-// Package policy says what each project may do: how many requests a minute, and whether the project
+// Package policy says what each project may do: how many requests it may send, and whether the project
 // or one of its keys is blocked. It also has the routes of forwarded requests, and the issuers whose
 // tokens are accepted.
 //
@@ -46,6 +46,10 @@ type Policy struct {
 	fields   map[string]int // the first line of each field name
 	registry Registry       // nil if only the file has projects
 
+	defaultWindows []Window            // the default's windows, without the lifted ones
+	planWindows    map[string][]Window // the same for each plan that sets a window, with those that it inherits
+	scopes         []*scope            // the routes and groups that have limits, in the order of the routes
+
 	sendsPlan        bool
 	resetsInSeconds  bool
 	deniesUnlisted   bool
@@ -92,6 +96,8 @@ type Limits struct {
 	// Burst is how many forwarded requests a project may send to one gateway at once. After those, it has to keep to
 	// the pace of RequestsPerMinute, without which Burst has no effect. 0: it may use its whole minute at once.
 	Burst int64
+
+	windows windowSet // the rate limits for other periods; only [Project.AppendWindows] adds the inherited ones
 }
 
 var builtIn = Limits{
@@ -141,6 +147,7 @@ type Project struct {
 	Registered bool // true if it's in the registry, which then has its name, plan and limits
 	Removed    bool // true if it was removed from the registry
 
+	planWindows  []Window      // the windows of its plan and the default
 	revokedKeys  []string      // ids of the keys that the file revokes, sorted
 	registration *Registration // nil if it was never registered
 }
@@ -165,6 +172,7 @@ func (p *Policy) Project(id uuid.UUID) Project {
 	}
 	project.inherit(p.defaults)
 	project.inherit(builtIn)
+	project.planWindows = p.windowsOfPlan(project.Plan)
 	project.HolderReserve = max(0, project.HolderReserve)
 	return project
 }

@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/limitname"
 )
 
-// limits returns the fields that projects, plans and the default share.
+// limits returns the fields that projects, plans and the default share, apart from the windows.
 func (p *parser) limits(limits *Limits) fields {
 	return fields{
 		limitname.LocksPerMinute:    func(n *yaml.Node) { limits.LocksPerMinute = p.limit(n) },
@@ -37,7 +37,7 @@ func (p *parser) sharedLimits(n *yaml.Node, plan string) (limits Limits) {
 	known := p.limits(&limits)
 	known["routes"] = func(n *yaml.Node) { p.limitedRoutes(n, plan) }
 
-	p.fields(n, known)
+	p.limitFields(n, known, &limits)
 	p.noteLimits(n, limits, "")
 	return limits
 }
@@ -94,7 +94,7 @@ func (p *parser) projects(n *yaml.Node) {
 			p.warnf(key.Line, "the project has no fields, so it gets the default limits, not those of the project next to it; add its fields, or write {} if that is meant")
 		}
 
-		p.fields(value, known)
+		p.limitFields(value, known, &project.Limits)
 		p.noteLimits(value, project.Limits, project.Plan)
 		p.policy.projects[id] = project
 	})

@@ -101,12 +101,14 @@ func (l *Limits) Set(field string, value []byte) error {
 	}
 
 	var p parser
-	parse, known := p.limits(l)[field]
-	if !known {
+	if kind := projectWindows[field]; kind != nil {
+		p.projectWindow(n, kind, l)
+	} else if parse := p.limits(l)[field]; parse != nil {
+		parse(n)
+	} else {
 		return fmt.Errorf("%.40q is not a limit", field)
 	}
 
-	parse(n)
 	if p.errs.count > 0 {
 		return fmt.Errorf("%s: %w", field, errors.Unwrap(p.errs.first[0])) // without the place in a file
 	}

@@ -39,7 +39,7 @@ type Route struct {
 	Preflight   string       // PreflightForward or PreflightRefuse; empty: the default for its Auth
 	Plain       bool         // true if the route is written as {}, which explicitly asks for the defaults
 	Line        int          // line in the file
-	Unbilled    bool         // true with billable: false; its requests count only for the limits per minute
+	Unbilled    bool         // true with billable: false; its requests count only for rate limits
 	NoAlarm     bool         // true with alarm: false; status doesn't judge what its API responds, or whether clients leave
 
 	KeyScheme  string // scheme of Authorization that counts beside Bearer, or KeySchemeNone; may be empty
@@ -62,7 +62,11 @@ type Route struct {
 	// Filters names the program's filters that its requests pass, in order. Those of the plain routes above it come first.
 	Filters Inherited[[]string]
 
-	perMinute map[string]int64 // its limit in each plan that has one; the empty name stands for default
+	// LimitGroups names the groups whose limits count its requests. They aren't inherited.
+	LimitGroups []string
+
+	scopes     []*scope // the route itself and then its groups, as far as they have limits
+	hasWindows bool     // true if one of those has a window on any plan
 }
 
 // Routes returns the routes in the order of the file. Don't change them.
@@ -111,6 +115,7 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		"alarm":        func(n *yaml.Node) { route.NoAlarm = !p.flag(n) },
 		"cost":         func(n *yaml.Node) { p.cost(n, &route) },
 		"cost_header":  func(n *yaml.Node) { route.CostHeader = p.costHeader(n) },
+		"limit_groups": func(n *yaml.Node) { route.LimitGroups = p.limitGroups(n) },
 
 		"api_ignores_method_field": func(n *yaml.Node) { route.APIIgnoresMethodField = p.flag(n) },
 

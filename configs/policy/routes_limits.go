@@ -1,87 +1,114 @@
 package policy
 
 import (
+	"slices"
 	"strconv"
 
-	"go.yaml.in/yaml/v4"
-
 	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
-// RequestsPerMinute returns how many requests a project on this plan may send to the route in a minute, or 0 if the
-// route has no limit for it. The name is empty for a project without a plan.
-func (r *Route) RequestsPerMinute(plan string) int64 {
-	if limit, isOwn := r.perMinute[plan]; isOwn {
-		return limit
-	}
-	return r.perMinute[""]
+// scope is a route or a group that a plan or the default limits.
+type scope struct {
+	name   string                 // the route's prefix, or the group's name
+	byPlan map[string]scopeLimits // for each plan that limits it; the empty name stands for default
 }
 
-// IsLimited reports whether a plan or the default limits the route.
-func (r *Route) IsLimited() bool { return len(r.perMinute) > 0 }
+// scopeLimits are the limits of a scope on one plan.
+type scopeLimits struct {
+	own []Window // all that the plan sets itself, in order
 
-// ExplainRoutes returns the limits per minute that routes have for a project on this plan, in the order of the routes.
-// The Field of each is the route's prefix.
-func (p *Policy) ExplainRoutes(plan string) (limits []Explanation) {
-	for _, route := range p.Routes() {
-		source := "default"
-		if _, isOwn := route.perMinute[plan]; isOwn && plan != "" {
-			source = "plan " + plan
+	// What applies to a request, with the limits of the default.
+	perMinute int64    // a route's requests_per_minute
+	counted   []Window // the others, unless they are lifted
+}
+
+func (s *scope) on(plan string) scopeLimits {
+	if limits, isOwn := s.byPlan[plan]; isOwn {
+		return limits
+	}
+	return s.byPlan[""]
+}
+
+// all returns the limits of a plan, with those of the default.
+func (s *scope) all(plan string) []Window {
+	return appendMerged(nil, s.byPlan[plan].own, s.byPlan[""].own)
+}
+
+// inherit works out what applies to the requests of each plan. It reports whether any plan has a window to count.
+func (s *scope) inherit() (hasWindows bool) {
+	for plan, limits := range s.byPlan {
+		for _, w := range s.all(plan) {
+			switch {
+			case w.isRouteMinute():
+				limits.perMinute = w.Limit
+			case !w.isLifted():
+				limits.counted = append(limits.counted, w)
+				hasWindows = true
+			}
 		}
-		if limit := route.RequestsPerMinute(plan); limit > 0 {
-			limits = append(limits, Explanation{route.Prefix, strconv.FormatInt(limit, 10), source})
+		s.byPlan[plan] = limits
+	}
+	return hasWindows
+}
+
+// isRouteMinute reports whether w is a route's requests_per_minute. That is parsed and inherited like a window, but the
+// stores keep its count where older gateways expect it.
+func (w Window) isRouteMinute() bool {
+	return w.AuditName() == limitname.RoutePerMinute && !w.IsOfGroup()
+}
+
+// RequestsPerMinute returns how many requests a project on this plan may send to the route in a minute, or 0 if the
+// route has no such limit of its own for it. The name is empty for a project without a plan.
+func (r *Route) RequestsPerMinute(plan string) int64 {
+	if !r.IsLimited() {
+		return 0
+	}
+	return r.scopes[0].on(plan).perMinute // 0 if that is a group
+}
+
+// IsLimited reports whether a plan or the default limits the route, or one of its groups.
+func (r *Route) IsLimited() bool { return len(r.scopes) > 0 }
+
+// IsLimitedAs reports whether a plan or the default limits the route under this name: its prefix, or one of its groups.
+func (r *Route) IsLimitedAs(name string) bool {
+	return slices.ContainsFunc(r.scopes, func(s *scope) bool { return s.name == name })
+}
+
+// RouteExplanation is the [Explanation] of a limit on a route or a group.
+type RouteExplanation struct {
+	Explanation
+	Scope string // the route's prefix, or the group's name
+}
+
+// Label returns the field with its scope, like "requests_per_hour at /search".
+func (e RouteExplanation) Label() string { return explained.Label(e.Field, e.Scope) }
+
+// ExplainRouteLimits returns the limits that routes and groups have for a project on this plan, in the order of the routes.
+func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
+	for _, scope := range p.orDefault().scopes {
+		for _, w := range scope.all(plan) {
+			source := "default"
+			if plan != "" && slices.Contains(scope.byPlan[plan].own, w) {
+				source = explained.ByPlan(plan)
+			}
+			limits = append(limits, RouteExplanation{w.explain(source), scope.name})
 		}
 	}
 	return limits
 }
 
-// routeLimit is an entry under routes in a plan or the default.
-type routeLimit struct {
-	where     place
-	plan      string // empty for the default
-	prefix    string
-	perMinute int64
-}
-
-// limitedRoutes parses the routes of a plan, or of the default if plan is empty.
-func (p *parser) limitedRoutes(n *yaml.Node, plan string) {
-	lines := map[string]int{} // line of each prefix, since /a and /a/ are the same route
-	p.mapping(n, func(key, value *yaml.Node) {
-		before := p.errs.count
-		limit := routeLimit{where: p.at(key.Line), plan: plan, prefix: p.prefix(key)}
-		p.fields(value, fields{limitname.RequestsPerMinute: func(n *yaml.Node) { limit.perMinute = p.limit(n) }})
-
-		switch line, given := lines[limit.prefix]; {
-		case p.errs.count > before:
-		case given:
-			p.errorf(key.Line, "duplicate of line %d; merge the two into one", line)
-		case limit.perMinute == 0:
-			p.errorf(key.Line, "has no limit; add one, as in {requests_per_minute: 5}")
-		default:
-			lines[limit.prefix] = key.Line
-			p.routeLimits = append(p.routeLimits, limit)
-		}
-	})
-}
-
-// limitRoutes gives each route its limits, and reports the routes that are limited but not defined.
-func (p *parser) limitRoutes() {
-	byPrefix := map[string]*Route{}
-	for i := range p.policy.routes {
-		route := &p.policy.routes[i]
-		byPrefix[identityOf(route.Prefix)] = route
-	}
-
-	for _, limit := range p.routeLimits {
-		switch route := byPrefix[identityOf(limit.prefix)]; {
-		case route == nil:
-			p.errs.add(limit.where, "unknown route; check the spelling, or add it to routes at the top level")
-		case route.Prefix != limit.prefix:
-			p.errs.add(limit.where, "unknown route; did you mean %.100s (line %d)?", route.Prefix, route.Line)
-		case route.perMinute == nil:
-			route.perMinute = map[string]int64{limit.plan: limit.perMinute}
-		default:
-			route.perMinute[limit.plan] = limit.perMinute
+// ExplainRoutes is like ExplainRouteLimits, but returns only the requests_per_minute of routes. The Field of each is the
+// route's prefix.
+func (p *Policy) ExplainRoutes(plan string) (limits []Explanation) {
+	for _, limit := range p.ExplainRouteLimits(plan) {
+		if limit.Field == limitname.RequestsPerMinute && !explained.IsGroup(limit.Scope) {
+			limits = append(limits, Explanation{limit.Scope, limit.Value, limit.Source})
 		}
 	}
+	return limits
+}
+
+func (w Window) explain(source string) Explanation {
+	return Explanation{w.Field(), strconv.FormatInt(w.Limit, 10), source}
 }

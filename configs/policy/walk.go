@@ -2,6 +2,8 @@ package policy
 
 import (
 	"cmp"
+	"maps"
+	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v4"
@@ -18,6 +20,8 @@ const (
 // fields has a function for each field of a mapping, which parses its value.
 type fields map[string]func(value *yaml.Node)
 
+func (f fields) names() []string { return slices.Collect(maps.Keys(f)) }
+
 func (p *parser) fields(n *yaml.Node, known fields) {
 	p.mapping(n, func(key, value *yaml.Node) { p.field(key, value, known) })
 }
@@ -25,11 +29,16 @@ func (p *parser) fields(n *yaml.Node, known fields) {
 func (p *parser) field(key, value *yaml.Node, known fields) {
 	parse, ok := known[key.Value]
 	if !ok {
-		p.errorf(key.Line, "%s", p.unknownField(key, value, known))
+		p.errorf(key.Line, "%s", p.unknownField(key, value, known.names()))
 		return
 	}
-	p.policy.fields[key.Value] = cmp.Or(p.policy.fields[key.Value], key.Line)
+	p.noteField(key.Value, key.Line)
 	parse(value)
+}
+
+// noteField remembers the first line that has a field, for [Policy.Line].
+func (p *parser) noteField(name string, line int) {
+	p.policy.fields[name] = cmp.Or(p.policy.fields[name], line)
 }
 
 // mapping visits every key once. A missing value counts as an empty mapping. Keys that differ only in

@@ -1,6 +1,10 @@
 package policy
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/project-locks/gateway/internal/edge/limitname"
+)
 
 // Warnings returns what the file's author should correct although the file is valid. Each names the line, the
 // effect and what to write.
@@ -20,11 +24,14 @@ func (p *Policy) Warning(line int, field, text string) string {
 	if line == 0 && p.registry != nil && p.registry.Sets(field) {
 		source = "GATEWAY_REGISTRY"
 	}
+	if limit := limitname.Of(field); limit.OnRoute {
+		field = limit.Field()
+	}
 	return string(placeOf(source, line, field)) + ": " + text
 }
 
 // Sets reports whether the file has a field of this name anywhere, such as requests_per_minute, or a registered project
-// has such a limit.
+// has such a limit. A [Window] goes by its AuditName, so that a route's requests_per_day isn't taken for a quota.
 func (p *Policy) Sets(field string) bool {
 	p = p.orDefault()
 	return p.Line(field) > 0 || (p.registry != nil && p.registry.Sets(field))

@@ -39,6 +39,10 @@ func TestLimits_EveryFieldIsOfferedEverywhere(t *testing.T) {
 	must(t, yaml.Load(api.Document, &described))
 
 	for field := range reflect.TypeFor[policy.Limits]().Fields() {
+		if !field.IsExported() { // the windows have a test of their own
+			continue
+		}
+
 		name, value := exampleOf(field)
 		if name == "" {
 			t.Errorf("%s: the policy file has no such field, or policy explain doesn't list it", field.Name)

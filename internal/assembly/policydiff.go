@@ -56,9 +56,9 @@ func limitChanges(before, after *policy.Policy, projects []uuid.UUID) (all []str
 // planLimits returns the limits of a plan, or of the default if the name is empty, with those that it has on routes.
 func planLimits(p *policy.Policy, name string) []policy.Explanation {
 	limits := p.ExplainPlan(name)
-	for _, limit := range p.ExplainRoutes(name) {
-		limit.Field = "requests_per_minute at " + limit.Field
-		limits = append(limits, limit)
+	for _, limit := range p.ExplainRouteLimits(name) {
+		limit.Field = limit.Label()
+		limits = append(limits, limit.Explanation)
 	}
 	return limits
 }

@@ -103,8 +103,8 @@ func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
 	for _, limit := range read.Explain(id) {
 		fmt.Fprintf(table, "  %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)
 	}
-	for _, limit := range read.ExplainRoutes(project.Plan) {
-		fmt.Fprintf(table, "  requests_per_minute at %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)
+	for _, limit := range read.ExplainRouteLimits(project.Plan) {
+		fmt.Fprintf(table, "  %s\t%s\t%s\n", limit.Label(), limit.Value, limit.Source)
 	}
 
 	if project.BillingDay > 1 {

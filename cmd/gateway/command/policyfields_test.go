@@ -15,6 +15,7 @@ import (
 type routeField struct {
 	value     string
 	beside    string // the other fields that it needs
+	sections  string // the other sections of the policy that it needs
 	explained string // its value in policy explain, if that isn't as written
 
 	// A route must not lead to the paths of a stricter one, through strip_prefix. See routing/terms.go.
@@ -50,6 +51,8 @@ var routeFields = map[string]routeField{
 	"cost":        {value: "5"},
 	"cost_header": {value: "X-Cost", beside: "cost: 5", withDeny: "it needs a cost, which gets the warning"},
 
+	"limit_groups": {value: "heavy", sections: "default: {routes: {heavy: {requests_per_hour: 5}}}"},
+
 	"ip_requests_per_minute": {value: "10"},
 	"max_body":               {value: "1MiB", noTerm: "a route for uploads would be closed"},
 	"timeout":                {value: "5m", noTerm: "a route for slow requests would be closed"},
@@ -72,7 +75,8 @@ func TestRouteFields_AreKnownEverywhere(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			with := name + ": " + field.value + ", " + field.beside
 			explain := func(path, routes string, args ...any) string {
-				return printed(t, environ, "", "policy", "explain", writePolicy(t, "routes: {"+fmt.Sprintf(routes, args...)+"}"), "--path", path)
+				file := writePolicy(t, "routes: {"+fmt.Sprintf(routes, args...)+"}\n"+field.sections)
+				return printed(t, environ, "", "policy", "explain", file, "--path", path)
 			}
 
 			row := fmt.Sprintf(" %s %s ", name, cmp.Or(field.explained, field.value))

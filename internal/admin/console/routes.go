@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/edge/upstream"
 )
@@ -62,11 +63,11 @@ type IssuerRow struct {
 func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 	edge := c.Edge()
 	data := routesData{Upstreams: upstreamRows(edge.Instances), Fleet: c.readFleet(r.Context()), SendsPlan: c.Policy().SendsPlan()}
-	plans := c.Policy().Plans()
+	limits := describeRouteLimits(c.Policy())
 	for _, route := range edge.Routes {
 		if route.HasUpstream() || route.Prefix != "" {
 			row := routeRow(route)
-			row.Terms = append(describeTerms(route, plans), describeInheritable(route)...)
+			row.Terms = append(describeTerms(route, limits), describeInheritable(route)...)
 			data.HasTerms = data.HasTerms || len(row.Terms) > 0
 			data.Routes = append(data.Routes, row)
 		}
@@ -135,8 +136,8 @@ func keyPlaces(route *routing.Route) (places []string) {
 	return places
 }
 
-// describeTerms says what a request on a route costs, and how many a minute each plan admits.
-func describeTerms(route *routing.Route, plans []string) (terms []string) {
+// describeTerms says what a request on a route costs, and which limits count it. limits is from describeRouteLimits.
+func describeTerms(route *routing.Route, limits map[string][]string) (terms []string) {
 	switch {
 	case route.CostHeader != "":
 		terms = append(terms, "cost "+display.Number(route.Cost)+", or as in "+route.CostHeader)
@@ -145,20 +146,47 @@ func describeTerms(route *routing.Route, plans []string) (terms []string) {
 	case route.Unbilled:
 		terms = append(terms, "not billable")
 	}
-	if !route.IsLimited() {
-		return terms
-	}
 
-	standard := route.RequestsPerMinute("")
-	if standard > 0 {
-		terms = append(terms, display.Number(standard)+" a minute by default")
-	}
-	for _, plan := range plans {
-		if limit := route.RequestsPerMinute(plan); limit != standard {
-			terms = append(terms, display.Number(limit)+" a minute on plan "+plan)
+	terms = append(terms, limits[route.Prefix]...)
+	for _, group := range route.LimitGroups {
+		if len(limits[group]) == 0 {
+			terms = append(terms, "group "+group+": no limit")
+		}
+		for _, limit := range limits[group] {
+			terms = append(terms, "group "+group+": "+limit)
 		}
 	}
 	return terms
+}
+
+// describeRouteLimits returns the limits of each route and group in words: the default's, and then those in which a plan
+// differs from it.
+func describeRouteLimits(p *policy.Policy) map[string][]string {
+	byScope := map[string][]string{}
+	standard := map[string]string{}
+	for _, limit := range p.ExplainRouteLimits("") {
+		standard[limit.Label()] = limit.Value
+		byScope[limit.Scope] = append(byScope[limit.Scope], describeRate(limit.Explanation)+" by default")
+	}
+
+	for _, plan := range p.Plans() {
+		for _, limit := range p.ExplainRouteLimits(plan) {
+			if limit.Value != standard[limit.Label()] {
+				byScope[limit.Scope] = append(byScope[limit.Scope], describeRate(limit.Explanation)+" on plan "+plan)
+			}
+		}
+	}
+	return byScope
+}
+
+// describeRate returns words like "5 a minute" or "60 in 15 minutes for each caller".
+func describeRate(rate policy.Explanation) string {
+	limit := limitname.Of(rate.Field)
+	text := display.Number(amount(rate)) + " " + limitname.Per(limit.Period)
+	if limit.Owner == limitname.Caller {
+		text += " for each caller"
+	}
+	return text
 }
 
 // describeInheritable shows the fields that routes inherit, and where this route has them from.

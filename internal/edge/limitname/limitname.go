@@ -1,5 +1,7 @@
 // Package limitname has the names of the limits that can refuse a request. An audit event's member "limit" has one of
 // them, and so has limits_hit in usage. They are stored, so they must never change.
+//
+// A [Limit] says whose limit it is, what it counts and for how long. Other packages derive their lists from that, with [Names].
 package limitname
 
 // The limits that are named like their field in the policy.
@@ -25,7 +27,7 @@ const (
 // IsOfRoute reports whether a limit is a field of a route.
 func IsOfRoute(name string) bool { return name == IPPerMinute || name == MaxBody }
 
-// RoutePerMinute is the requests_per_minute that a plan or the default sets for one route. Usage counts it as
+// RoutePerMinute is the requests_per_minute that a plan or the default sets for one route or group. Usage counts it as
 // RequestsPerMinute.
 const RoutePerMinute = "route_requests_per_minute"
 
@@ -34,4 +36,4 @@ const RoutePerMinute = "route_requests_per_minute"
 const Reservations = "reservations"
 
 // OnUsage lists the limits that are compared with a project's usage.
-var OnUsage = []string{RequestsPerDay, RequestsPerMonth, CreditsPerDay, CreditsPerMonth}
+var OnUsage = Names(func(l Limit) bool { return l.Kind == Quota })

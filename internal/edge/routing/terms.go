@@ -17,7 +17,9 @@ type terms struct {
 	bills      bool   // true if requests count towards their project's daily and monthly usage
 	cost       int64  // credits of a request
 	costHeader string // the header in which the API can name a higher cost, in lower case
-	limited    string // the route's prefix if it has a limit per minute, since each route has a count of its own
+
+	limited string   // the route's prefix if it has a rate limit, since each route has counts of its own
+	groups  []string // its limit_groups that have a limit
 
 	keyOnly      bool // true if the route reads a key, but forwards Authorization unread
 	checksBearer bool // true if the API can rely on the gateway to have checked a Bearer token
@@ -45,8 +47,14 @@ func termsOf(r *Route, admitsStrangers bool) terms {
 	t.bills = !r.Unbilled
 	t.cost = r.Cost
 	t.costHeader = strings.ToLower(r.CostHeader)
-	if r.IsLimited() {
+
+	if r.IsLimitedAs(r.Prefix) {
 		t.limited = r.Prefix
+	}
+	for _, group := range r.LimitGroups {
+		if r.IsLimitedAs(group) {
+			t.groups = append(t.groups, group)
+		}
 	}
 	return t
 }
@@ -59,7 +67,8 @@ var (
 	billTerm       = &term{"billable", "has billable: false", "is billable"}
 	costTerm       = &term{"cost", "costs less", "costs more"}
 	costHeaderTerm = &term{"cost_header", "lacks that cost_header", "has a cost_header"}
-	limitTerm      = &term{limitname.RequestsPerMinute, "doesn't count towards that limit", "has a limit per minute"}
+	limitTerm      = &term{limitname.RequestsPerMinute, "doesn't count towards that limit", "has a rate limit"}
+	groupTerm      = &term{"limit_groups", "lacks one of those limit_groups", "has limit_groups"}
 	keyOnlyTerm    = &term{"key_only", "forwards Authorization unread", "checks Authorization"}
 	addressTerm    = &term{limitname.IPPerMinute, "allows an IP address more requests", "has a lower limit per IP address"}
 	loginTerm      = &term{limitname.IPPerMinute, "doesn't count callers with a credential by IP address", "counts all callers by IP address"}
@@ -78,6 +87,8 @@ func (t *terms) evaded(other *terms) *term {
 		return costHeaderTerm
 	case other.limited != "" && t.limited != other.limited:
 		return limitTerm
+	case !containsAll(t.groups, other.groups):
+		return groupTerm
 	case t.keyOnly && other.checksBearer:
 		return keyOnlyTerm
 	case other.perAddress > 0 && t.perAddress > other.perAddress:

@@ -4,6 +4,7 @@ package convert
 
 import (
 	"math"
+	"time"
 
 	"github.com/project-locks/gateway/internal/edge/limitname"
 )
@@ -11,30 +12,8 @@ import (
 // Unlimited is the amount that nothing limits.
 const Unlimited = math.MaxInt64
 
-const (
-	minutesPerDay   = 24 * 60
-	minutesPerMonth = 31 * minutesPerDay // the longest month has 31 days
-)
-
-// measure says what a limit counts.
-type measure struct {
-	minutes   int64 // length of its period
-	inCredits bool
-}
-
-// measures has the limits on forwarded requests.
-var measures = map[string]measure{
-	limitname.RequestsPerMinute: {minutes: 1},
-	limitname.RequestsPerDay:    {minutes: minutesPerDay},
-	limitname.RequestsPerMonth:  {minutes: minutesPerMonth},
-	limitname.CreditsPerDay:     {minutes: minutesPerDay, inCredits: true},
-	limitname.CreditsPerMonth:   {minutes: minutesPerMonth, inCredits: true},
-	limitname.CallerPerMinute:   {minutes: 1},
-	limitname.CallerPerDay:      {minutes: minutesPerDay},
-}
-
 // InCredits reports whether a limit counts credits instead of requests.
-func InCredits(limit string) bool { return measures[limit].inCredits }
+func InCredits(limit string) bool { return limitname.Of(limit).Unit == limitname.Credits }
 
 // Costs is the range of the costs of a policy's routes, without the routes that are free. It's zero if all are.
 type Costs struct{ Lowest, Highest int64 }
@@ -51,20 +30,37 @@ func (c *Costs) Add(cost int64) {
 // credits at the highest cost, and credits become requests at the lowest. It returns Unlimited if the two limits have
 // nothing to do with each other.
 func (c Costs) Most(wanted, given string, value int64) int64 {
-	to := measures[wanted]
-	from := measures[given]
-	hasNoCost := to.inCredits != from.inCredits && c.Highest == 0
+	to := limitname.Of(wanted)
+	from := limitname.Of(given)
+	hasNoCost := to.Unit != from.Unit && c.Highest == 0
 	switch {
 	case wanted == given:
 		return value
-	case value == Unlimited, to.minutes == 0, from.minutes == 0, hasNoCost:
+	case value == Unlimited, !isConvertible(to), !isConvertible(from), hasNoCost:
 		return Unlimited
-	case from.inCredits && !to.inCredits:
+	case from.Unit == to.Unit:
+	case from.Unit == limitname.Credits:
 		value /= c.Lowest
-	case to.inCredits && !from.inCredits:
+	default:
 		value = times(value, c.Highest)
 	}
-	return times(value, max(1, to.minutes/from.minutes))
+	return times(value, overlapping(to.Period, from.Period))
+}
+
+func isConvertible(l limitname.Limit) bool { return l.IsForAPI() && l.Period > 0 && !l.OnRoute }
+
+// overlapping returns how many windows of the other length can overlap one window, if both sorts begin at midnight. For
+// example, the 10 minutes from 00:10 overlap two windows of 15 minutes.
+func overlapping(one, other time.Duration) int64 {
+	latestStart := other - greatestCommonDivisor(one, other) // measured from the start of the other window
+	return int64((latestStart + one + other - 1) / other)
+}
+
+func greatestCommonDivisor(a, b time.Duration) time.Duration {
+	for b != 0 {
+		a, b = b, a%b
+	}
+	return a
 }
 
 // times multiplies two numbers that aren't negative. A product that is too large becomes Unlimited.

@@ -65,12 +65,14 @@ func (f *finder) fields(why string, names ...string) {
 	}
 }
 
-var requestLimits = []string{
-	limitname.RequestsPerMinute, limitname.CallerPerMinute, limitname.CallerPerDay,
-	limitname.RequestsPerDay, limitname.RequestsPerMonth,
-	"when_store_unavailable", "when_usage_unavailable", "used_up_status",
-	limitname.CreditsPerDay, limitname.CreditsPerMonth, "billing_day", limitname.Burst,
+// setsLimit reports whether the policy sets a limit that has a property.
+func (f *finder) setsLimit(has func(limitname.Limit) bool) bool {
+	return slices.ContainsFunc(limitname.Names(has), f.policy.Sets)
 }
+
+// requestLimits are the fields of a plan that apply only to forwarded requests with a credential.
+var requestLimits = append(limitname.Names(limitname.Limit.IsForAPI),
+	"when_store_unavailable", "when_usage_unavailable", "used_up_status", "billing_day")
 
 // forwarding warns about the settings and limits for forwarded requests that can't take effect with these routes.
 func (f *finder) forwarding() {
@@ -112,11 +114,10 @@ func (f *finder) forwarding() {
 
 // refusals warns about the fields that say how a limit refuses requests, if there is no limit that they apply to.
 func (f *finder) refusals() {
-	setsAny := func(names ...string) bool { return slices.ContainsFunc(names, f.policy.Sets) }
-	if !setsAny(limitname.RequestsPerMinute, limitname.CallerPerMinute, limitname.CallerPerDay) {
+	if !f.setsLimit(limitname.Limit.IsRate) {
 		f.fields("forwarded requests aren't counted; set requests_per_minute", "when_store_unavailable")
 	}
-	if !setsAny(limitname.OnUsage...) {
+	if !slices.ContainsFunc(limitname.OnUsage, f.policy.Sets) {
 		f.fields("no limit depends on usage; set requests or credits per day or month", "when_usage_unavailable", "used_up_status")
 	}
 }

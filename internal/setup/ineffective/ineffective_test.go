@@ -69,7 +69,7 @@ func TestSettings(t *testing.T) {
 		{api, "routes: {/a: {auth: deny, alarm: false}, /b: {auth: off, alarm: false}}", "1: alarm of route /a"},
 		{api, "default: {credits_per_day: 1, used_up_status: 402}\nroutes: {/: {cost: 0}}", "1: credits_per_day"},
 		{api, "routes: {/: {auth: off, cost: 1}, /a: {auth: required, cost: 1}}", "1: cost of route /"},
-		{api + "PROXY_AUTH=off", "send_plan: true\ndefault: {billing_day: 2, burst: 2}", "2: billing_day, 2: burst, 1: send_plan"},
+		{api + "PROXY_AUTH=off", "send_plan: true\ndefault: {billing_day: 2, burst: 2}", "2: burst, 2: billing_day, 1: send_plan"},
 		{api + "TRUSTED_PROXIES=10.0.0.1", "{}", "GATEWAY_TRUSTED_HEADERS: not set"},
 		{api + "TRUSTED_HEADERS=-X-User-Id", "{}", ""},
 		{api + "TRUSTED_HEADERS=-X-User-Id,X-Real-IP", "{}", "GATEWAY_TRUSTED_HEADERS: no proxy is trusted"},

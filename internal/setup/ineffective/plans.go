@@ -28,8 +28,11 @@ func (f *finder) routeTerms(r *routing.Route) {
 	if r.Cost > 0 {
 		warn("cost")
 	}
-	if r.IsLimited() {
+	if r.IsLimitedAs(r.Prefix) {
 		warn("limit")
+	}
+	if slices.ContainsFunc(r.LimitGroups, r.IsLimitedAs) {
+		warn("limit_groups")
 	}
 }
 

@@ -47,7 +47,7 @@ func (f *finder) forwardedHeaders() {
 		}
 	}
 
-	limitsCallers := f.policy.Sets(limitname.CallerPerMinute) || f.policy.Sets(limitname.CallerPerDay) || f.policy.Sets(limitname.IPPerMinute)
+	limitsCallers := f.setsLimit(func(l limitname.Limit) bool { return l.Owner == limitname.Caller || l.Owner == limitname.Address })
 	if limitsCallers && !clientconn.Believes(f.TrustedHeaders, "X-Forwarded-For") {
 		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller or IP address; " +
 			"let the proxy set X-Forwarded-For, and remove the minus")

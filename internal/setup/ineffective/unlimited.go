@@ -1,22 +1,16 @@
 package ineffective
 
 import (
-	"slices"
-
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/edge/routing"
 )
 
-// projectLimits count only the forwarded requests that have a credential.
-var projectLimits = slices.Concat(limitname.OnUsage,
-	[]string{limitname.RequestsPerMinute, limitname.CallerPerMinute, limitname.CallerPerDay, limitname.Burst})
-
 // openByDefault warns about each route at which a client escapes the policy's limits by sending no credential, if only the
 // default of GATEWAY_PROXY_AUTH allows that. It takes the routes that forward requests.
 func (f *finder) openByDefault(routes []*routing.Route) {
 	isDefault := f.ProxyAuthUnset && f.ProxyAuth == configs.ProxyAuthOptional
-	if !isDefault || !slices.ContainsFunc(projectLimits, f.policy.Sets) {
+	if !isDefault || !f.setsLimit(limitname.Limit.IsForAPI) {
 		return
 	}
 

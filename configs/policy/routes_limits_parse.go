@@ -1,0 +1,178 @@
+package policy
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+
+	"go.yaml.in/yaml/v4"
+
+	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/setup/explained"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+const maxGroups = 4 // of one route
+
+// groupName has no hyphen, because that separates the parts of a name in the header RateLimit.
+var groupName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,31}$`)
+
+const groupNameRule = "up to 32 lower-case letters, digits and underscores, with a letter first"
+
+// limitGroups parses the limit_groups of a route.
+func (p *parser) limitGroups(n *yaml.Node) []string {
+	names := boundedList(p, n, p.group)
+	switch distinct := slices.Compact(slices.Sorted(slices.Values(names))); {
+	case len(names) > maxGroups:
+		p.errorf(n.Line, "has more than %d groups; list fewer", maxGroups)
+	case len(distinct) < len(names):
+		p.errorf(n.Line, "has a group twice; list each once")
+	}
+	return names
+}
+
+func (p *parser) group(n *yaml.Node) string {
+	if name, ok := p.text(n); ok && !groupName.MatchString(name) {
+		p.errorf(n.Line, "must be a name of %s, not %s", groupNameRule, describe(n))
+	}
+	return n.Value
+}
+
+// routeLimit is an entry under routes in a plan or the default.
+type routeLimit struct {
+	where   place
+	plan    string // empty for the default
+	scope   string // a route's prefix, or a group's name
+	windows []Window
+}
+
+// limitedRoutes parses the routes of a plan, or of the default if plan is empty.
+func (p *parser) limitedRoutes(n *yaml.Node, plan string) {
+	lines := map[string]int{} // line of each scope, since /a and /a/ are the same route
+	p.mapping(n, func(key, value *yaml.Node) {
+		before := p.errs.count
+		limit := routeLimit{where: p.at(key.Line), plan: plan, scope: p.scopeName(key)}
+		limit.windows = p.scopeWindows(value, limit.scope)
+
+		switch line, given := lines[limit.scope]; {
+		case p.errs.count > before:
+		case given:
+			p.errorf(key.Line, "duplicate of line %d; merge the two into one", line)
+		case len(limit.windows) == 0:
+			p.errorf(key.Line, "has no limit; add one, as in {requests_per_minute: 5}")
+		case len(slices.DeleteFunc(slices.Clone(limit.windows), Window.isRouteMinute)) > maxOwnWindows:
+			p.errorf(key.Line, tooManyWindows, maxOwnWindows)
+		default:
+			lines[limit.scope] = key.Line
+			p.routeLimits = append(p.routeLimits, limit)
+		}
+	})
+}
+
+func (p *parser) scopeName(key *yaml.Node) string {
+	if !explained.IsGroup(key.Value) {
+		return p.prefix(key)
+	}
+
+	if !groupName.MatchString(key.Value) {
+		p.errorf(key.Line, "must be a route, whose path begins with /, or a group, whose name has %s", groupNameRule)
+	}
+	return key.Value
+}
+
+// listedOnRoutes is like listedWindows, for a route or a group.
+var listedOnRoutes = slices.Concat(listedWindows,
+	[]string{limitname.RequestsPerMinute, limitname.RequestsPerDay, limitname.CallerPerMinute, limitname.CallerPerDay})
+
+// scopeWindows parses the limits of a route or a group, and returns them in order.
+func (p *parser) scopeWindows(n *yaml.Node, scope string) (windows []Window) {
+	p.mapping(n, func(key, value *yaml.Node) {
+		limit := limitname.OnRoute(key.Value)
+		if limit.Name == "" {
+			p.unknownLimit(key, value, listedOnRoutes, true)
+			return
+		}
+
+		kind := newWindowKind(limit, scope)
+		w := Window{p.number(value, kind.highest()), kind}
+		windows = append(windows, w)
+
+		if w.isRouteMinute() {
+			p.noteField(w.Field(), key.Line)
+		} else {
+			p.noteField(w.AuditName(), key.Line)
+		}
+	})
+
+	slices.SortFunc(windows, compareWindows)
+	return windows
+}
+
+// limitRoutes gives each route its own limits and those of its groups. It warns about a group that has none.
+func (p *parser) limitRoutes() {
+	scopes := p.limitedScopes()
+	hasWindows := map[string]bool{} // has an entry for each name that was seen
+
+	for i := range p.policy.routes {
+		route := &p.policy.routes[i]
+		for _, name := range append([]string{route.Prefix}, route.LimitGroups...) {
+			scope := scopes[name]
+			switch _, seen := hasWindows[name]; {
+			case seen:
+			case scope != nil:
+				hasWindows[name] = scope.inherit()
+				p.policy.scopes = append(p.policy.scopes, scope)
+			case name != route.Prefix:
+				hasWindows[name] = false
+				p.warnings.add(placeOf(p.file, route.Line, "routes", route.Prefix), "the group %s has no limit; check the spelling, "+
+					"or add it to the routes of a plan or of default, as in %[1]s: {requests_per_hour: 100}", name)
+			}
+
+			if scope != nil {
+				route.scopes = append(route.scopes, scope)
+				route.hasWindows = route.hasWindows || hasWindows[name]
+			}
+		}
+	}
+}
+
+// limitedScopes returns the routes and groups that have limits, by name. It reports those that aren't defined.
+func (p *parser) limitedScopes() map[string]*scope {
+	routes := map[string]*Route{}
+	groups := map[string]bool{}
+	for i := range p.policy.routes {
+		route := &p.policy.routes[i]
+		routes[identityOf(route.Prefix)] = route
+		for _, name := range route.LimitGroups {
+			groups[name] = true
+		}
+	}
+
+	scopes := map[string]*scope{}
+	for _, limit := range p.routeLimits {
+		switch route := routes[identityOf(limit.scope)]; {
+		case groups[limit.scope]:
+		case explained.IsGroup(limit.scope):
+			p.errs.add(limit.where, "unknown group; %s", p.groupAdvice(limit.scope, groups))
+		case route == nil:
+			p.errs.add(limit.where, "unknown route; check the spelling, or add it to routes at the top level")
+		case route.Prefix != limit.scope:
+			p.errs.add(limit.where, "unknown route; did you mean %.100s (line %d)?", route.Prefix, route.Line)
+		}
+
+		if scopes[limit.scope] == nil {
+			scopes[limit.scope] = &scope{name: limit.scope, byPlan: map[string]scopeLimits{}}
+		}
+		scopes[limit.scope].byPlan[limit.plan] = scopeLimits{own: limit.windows}
+	}
+	return scopes
+}
+
+func (p *parser) groupAdvice(unknown string, groups map[string]bool) string {
+	if p.errs.count < maxMessages { // the search is slow, and later errors aren't shown
+		if meant := input.Closest(unknown, slices.Sorted(maps.Keys(groups))...); meant != "" {
+			return "did you mean " + meant + "?"
+		}
+	}
+	return "add it to the limit_groups of a route, or begin it with / if it's a route"
+}

@@ -1,0 +1,193 @@
+package policy
+
+import (
+	"cmp"
+	"crypto/sha256"
+	"slices"
+	"time"
+	"unique"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/setup/explained"
+)
+
+// Each window adds to the headers of a response, which have to fit into the buffer of a proxy like nginx.
+const (
+	maxOwnWindows    = 8  // in one project, plan, route or group, or in the default
+	maxSharedWindows = 12 // of the default, a plan, a route and its groups together
+
+	// MaxWindows is the most windows that can apply to one request.
+	MaxWindows = maxSharedWindows + maxOwnWindows
+)
+
+// Window is a rate limit like requests_per_hour or caller_requests_per_15m. The fields of [Limits] and
+// [Route.RequestsPerMinute] aren't windows. It's exported only for the gateway's wiring.
+type Window struct {
+	Limit int64 // number of requests in a period
+	kind  *windowKind
+}
+
+// windowKind is all of a window but its number.
+type windowKind struct {
+	limitname.Limit
+	scope   string
+	scopeID uuid.UUID
+	header  string
+}
+
+// Field returns the window's name in the policy.
+func (w Window) Field() string { return w.kind.Field() }
+
+// AuditName returns the window's name in an audit event.
+func (w Window) AuditName() string { return w.kind.Name }
+
+// HeaderName returns the window's name in the header RateLimit.
+func (w Window) HeaderName() string { return w.kind.header }
+
+// Period returns the window's length, which divides a day.
+func (w Window) Period() time.Duration { return w.kind.Period }
+
+// PerCaller reports whether each user or visitor has a count of its own.
+func (w Window) PerCaller() bool { return w.kind.Owner == limitname.Caller }
+
+// Scope returns the prefix of the route or the name of the group whose requests the window counts, or "" if it counts all.
+func (w Window) Scope() string { return w.kind.scope }
+
+// ScopeID returns a hash of the scope, or uuid.Nil if there is none. Stored counts depend on it.
+func (w Window) ScopeID() uuid.UUID { return w.kind.scopeID }
+
+// IsOfGroup reports whether the scope is a group.
+func (w Window) IsOfGroup() bool { return explained.IsGroup(w.kind.scope) }
+
+// isLifted reports whether the window only cancels an inherited one, so that nothing has to be counted.
+func (w Window) isLifted() bool { return w.Limit == w.kind.highest() }
+
+func (k *windowKind) highest() int64 {
+	if k.Period == limitname.Day {
+		return maxPerPeriod
+	}
+	return MaxPerMinute
+}
+
+func newWindowKind(limit limitname.Limit, scope string) *windowKind {
+	kind := &windowKind{Limit: limit, scope: scope}
+	hash := func(text string) uuid.UUID {
+		sum := sha256.Sum256([]byte(text))
+		return uuid.UUID(sum[:16])
+	}
+
+	switch {
+	case explained.IsGroup(scope):
+		kind.scopeID = hash("group " + scope)
+		kind.header = "group-" + scope + "-"
+	case scope != "":
+		kind.scopeID = hash("route " + scope)
+		kind.header = "route-"
+	}
+
+	if limit.Owner == limitname.Caller {
+		kind.header += "caller-"
+	}
+	kind.header = cmp.Or(kind.header, "requests-") + limitname.PeriodName(limit.Period)
+	return kind
+}
+
+// projectWindows has the kinds without a scope, by their field. All policies share them, so that equal windows compare
+// as equal.
+var projectWindows = func() map[string]*windowKind {
+	kinds := map[string]*windowKind{}
+	for _, field := range limitname.Names(limitname.Limit.IsProjectWindow) {
+		kinds[field] = newWindowKind(limitname.Of(field), "")
+	}
+	return kinds
+}()
+
+// compareWindows orders the windows of one scope, the shortest first.
+func compareWindows(a, b Window) int {
+	return cmp.Or(cmp.Compare(a.kind.Period, b.kind.Period), cmp.Compare(a.kind.Owner, b.kind.Owner))
+}
+
+// appendMerged merges two sorted lists, and appends the result. An own window replaces an inherited one of its name.
+func appendMerged(list, own, inherited []Window) []Window {
+	for _, w := range own {
+		before, replaces := slices.BinarySearchFunc(inherited, w, compareWindows)
+		list = append(append(list, inherited[:before]...), w)
+
+		inherited = inherited[before:]
+		if replaces {
+			inherited = inherited[1:]
+		}
+	}
+	return append(list, inherited...)
+}
+
+// windowSet has the windows that a project, a plan or the default sets itself, in order. It's a handle, so that [Limits]
+// stays small and comparable. The zero value is empty.
+type windowSet struct {
+	handle unique.Handle[[maxOwnWindows]Window]
+}
+
+func (s windowSet) isEmpty() bool { return s == windowSet{} }
+
+func (s windowSet) appendTo(list []Window) []Window {
+	if s.isEmpty() {
+		return list
+	}
+
+	for _, w := range s.handle.Value() {
+		if w.kind != nil {
+			list = append(list, w)
+		}
+	}
+	return list
+}
+
+// put adds or replaces a window. It reports false if the set is full.
+func (s *windowSet) put(w Window) bool {
+	var all [maxOwnWindows]Window
+	if len(appendMerged(all[:0], []Window{w}, s.appendTo(nil))) > len(all) {
+		return false
+	}
+
+	s.handle = unique.Make(all)
+	return true
+}
+
+// HasWindows reports whether [Project.AppendWindows] may find any window. route may be nil.
+func (p *Project) HasWindows(route *Route) bool {
+	return !p.windows.isEmpty() || len(p.planWindows) > 0 || (route != nil && route.hasWindows)
+}
+
+// AppendWindows appends the windows that count the project's requests on a route, which may be nil: first the project's,
+// then the route's, and then those of its groups. It doesn't allocate if list has capacity for [MaxWindows] more.
+func (p *Project) AppendWindows(list []Window, route *Route) []Window {
+	var own [maxOwnWindows]Window
+	start := len(list)
+	list = appendMerged(list, p.windows.appendTo(own[:0]), p.planWindows)
+	counted := slices.DeleteFunc(list[start:], Window.isLifted)
+	list = list[:start+len(counted)]
+
+	if route != nil {
+		for _, scope := range route.scopes {
+			list = append(list, scope.on(p.Plan).counted...)
+		}
+	}
+	return list
+}
+
+// windowsOfPlan returns the windows that count the requests of a project on this plan, unless it sets its own.
+func (p *Policy) windowsOfPlan(name string) []Window {
+	if windows, differs := p.planWindows[name]; differs {
+		return windows
+	}
+	return p.defaultWindows
+}
+
+// WindowFields returns the names of the windows that the file or the registry sets anywhere, as [Policy.Sets] takes them.
+func (p *Policy) WindowFields() []string {
+	return limitname.Names(func(limit limitname.Limit) bool {
+		return (limit.Kind == limitname.Window || limit.OnRoute) && p.Sets(limit.Name)
+	})
+}

@@ -1,0 +1,99 @@
+package policy
+
+import (
+	"fmt"
+	"slices"
+
+	"go.yaml.in/yaml/v4"
+)
+
+const tooManyWindows = "one entry can have at most %d rate limits with further periods; use fewer"
+
+// listedWindows are the windows that a message names when it lists the known fields. There are too many to name all.
+var listedWindows = []string{"requests_per_second", "requests_per_hour", "caller_requests_per_second", "caller_requests_per_hour"}
+
+// limitFields is like fields, for a mapping that can also have any window of a project.
+func (p *parser) limitFields(n *yaml.Node, known fields, limits *Limits) {
+	p.mapping(n, func(key, value *yaml.Node) {
+		switch kind := projectWindows[key.Value]; {
+		case known[key.Value] != nil:
+			p.field(key, value, known)
+		case kind != nil:
+			p.noteField(kind.Name, key.Line)
+			p.projectWindow(value, kind, limits)
+		default:
+			p.unknownLimit(key, value, slices.Concat(known.names(), listedWindows), false)
+		}
+	})
+}
+
+func (p *parser) projectWindow(n *yaml.Node, kind *windowKind, limits *Limits) {
+	limit := p.number(n, kind.highest())
+	if limit > 0 && !limits.windows.put(Window{limit, kind}) {
+		p.errorf(n.Line, tooManyWindows, maxOwnWindows)
+	}
+}
+
+// inheritWindows gives each plan the windows of the default, so that a request needn't merge them.
+func (p *parser) inheritWindows() {
+	defaults := p.policy.defaults.windows.appendTo(nil)
+	p.policy.defaultWindows = slices.DeleteFunc(defaults, Window.isLifted)
+
+	p.policy.planWindows = map[string][]Window{}
+	for name, plan := range p.policy.plans {
+		if !plan.windows.isEmpty() {
+			all := appendMerged(nil, plan.windows.appendTo(nil), p.policy.defaultWindows)
+			p.policy.planWindows[name] = slices.DeleteFunc(all, Window.isLifted)
+		}
+	}
+}
+
+// checkWindowCounts refuses a plan whose requests would count in too many windows, on any route.
+func (p *parser) checkWindowCounts() {
+	const tooMany = "%s, it has %d rate limits with further periods, but the headers of a response have space for %d; use fewer"
+
+	before := p.errs.count
+	for _, at := range p.levels {
+		if at.path[0] != "plans" {
+			continue
+		}
+		if count := len(p.policy.windowsOfPlan(at.path[1])); count > maxSharedWindows {
+			p.errs.add(placeOf(p.file, at.line, at.path...), tooMany, "together with default", count, maxSharedWindows)
+		}
+	}
+	if p.errs.count > before { // every route would repeat that error
+		return
+	}
+
+	plans := append([]string{""}, p.policy.Plans()...)
+	for i := range p.policy.routes {
+		route := &p.policy.routes[i]
+		switch plan, count := p.policy.mostWindows(route, plans); {
+		case count <= maxSharedWindows:
+		case plan == "":
+			p.routeErrorf(route, tooMany, "together with its groups and default", count, maxSharedWindows)
+		default:
+			p.routeErrorf(route, tooMany, fmt.Sprintf("together with its groups, default and plan %.40q", plan), count, maxSharedWindows)
+		}
+	}
+}
+
+// mostWindows returns the first of the plans that has the most windows on a route. It returns 0 if the route adds none.
+func (p *Policy) mostWindows(route *Route, plans []string) (plan string, most int) {
+	if !route.hasWindows {
+		return "", 0
+	}
+
+	for _, name := range plans {
+		count := len(p.windowsOfPlan(name))
+		for _, scope := range route.scopes {
+			count += len(scope.on(name).counted)
+		}
+
+		if count > most {
+			plan = name
+			most = count
+		}
+	}
+	return plan, most
+}

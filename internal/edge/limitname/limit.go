@@ -1,0 +1,132 @@
+package limitname
+
+import (
+	"slices"
+	"strings"
+	"time"
+)
+
+// Limit describes a limit, apart from its number.
+type Limit struct {
+	Name    string // as in an audit event
+	Owner   Owner
+	Unit    Unit
+	Period  time.Duration // 0 if it has none
+	Kind    Kind
+	OnRoute bool // true if a plan or the default sets it for a route or a group
+}
+
+// Owner says whose requests share one count.
+type Owner uint8
+
+// The owners of limits.
+const (
+	Project Owner = iota + 1
+	Caller        // one user or visitor of a project
+	Address       // an IP address, whatever its project
+)
+
+// Unit is what a limit counts.
+type Unit uint8
+
+// The units of limits.
+const (
+	Requests Unit = iota + 1 // forwarded and guarded requests
+	Credits
+	LockRequests
+	Leases
+	Bytes
+)
+
+// Kind says how a limit is enforced.
+type Kind uint8
+
+// The kinds of limits.
+const (
+	Other   Kind = iota // by a rule of its own
+	Counted             // the store counts it, and it has a field of its own in the policy's types
+	Window              // the store counts it, and it's a policy.Window
+	Quota               // it's compared with the project's usage
+)
+
+// The parts of a name like route_caller_requests_per_15m.
+const (
+	routePrefix  = "route_"
+	callerPrefix = "caller_"
+	requestsPer  = "requests_per_"
+)
+
+var all, byName = withWindows([]Limit{
+	{Name: RequestsPerMinute, Owner: Project, Unit: Requests, Period: time.Minute, Kind: Counted},
+	{Name: CallerPerMinute, Owner: Caller, Unit: Requests, Period: time.Minute, Kind: Counted},
+	{Name: CallerPerDay, Owner: Caller, Unit: Requests, Period: Day, Kind: Counted},
+	{Name: RoutePerMinute, Owner: Project, Unit: Requests, Period: time.Minute, Kind: Counted, OnRoute: true},
+	{Name: RequestsPerDay, Owner: Project, Unit: Requests, Period: Day, Kind: Quota},
+	{Name: RequestsPerMonth, Owner: Project, Unit: Requests, Period: Month, Kind: Quota},
+	{Name: CreditsPerDay, Owner: Project, Unit: Credits, Period: Day, Kind: Quota},
+	{Name: CreditsPerMonth, Owner: Project, Unit: Credits, Period: Month, Kind: Quota},
+	{Name: Burst, Owner: Project, Unit: Requests},
+	{Name: LocksPerMinute, Owner: Project, Unit: LockRequests, Period: time.Minute, Kind: Counted},
+	{Name: MaxLeases, Owner: Project, Unit: Leases},
+	{Name: IPPerMinute, Owner: Address, Unit: Requests, Period: time.Minute},
+	{Name: MaxBody, Unit: Bytes},
+})
+
+// withWindows adds a window for each owner and period whose name isn't taken, and indexes the result.
+func withWindows(limits []Limit) ([]Limit, map[string]Limit) {
+	index := map[string]Limit{}
+	for _, limit := range limits {
+		index[limit.Name] = limit
+	}
+
+	for _, period := range periods {
+		for _, owner := range []Owner{Project, Caller} {
+			field := Field(owner, period)
+			for _, name := range []string{field, routePrefix + field} {
+				if _, isTaken := index[name]; !isTaken {
+					index[name] = Limit{Name: name, Owner: owner, Unit: Requests, Period: period, Kind: Window, OnRoute: name != field}
+					limits = append(limits, index[name])
+				}
+			}
+		}
+	}
+	return limits, index
+}
+
+// Of returns the limit with this name, or the zero Limit.
+func Of(name string) Limit { return byName[name] }
+
+// OnRoute returns the limit that a field stands for under the routes of a plan, or the zero Limit.
+func OnRoute(field string) Limit { return byName[routePrefix+field] }
+
+// Names returns the names of the limits that have a property.
+func Names(has func(Limit) bool) (names []string) {
+	for _, limit := range all {
+		if has(limit) {
+			names = append(names, limit.Name)
+		}
+	}
+	return slices.Clip(names)
+}
+
+// Field returns the field that limits the requests of a project or a caller in a period.
+func Field(owner Owner, period time.Duration) string {
+	if owner == Caller {
+		return callerPrefix + requestsPer + PeriodName(period)
+	}
+	return requestsPer + PeriodName(period)
+}
+
+// Field returns the limit's name in the policy.
+func (l Limit) Field() string { return strings.TrimPrefix(l.Name, routePrefix) }
+
+// IsForAPI reports whether the limit counts a project's requests to the API, or their credits.
+func (l Limit) IsForAPI() bool {
+	return l.Owner != Address && (l.Unit == Requests || l.Unit == Credits)
+}
+
+// IsRate reports whether the limit is one on requests to the API that the store counts.
+func (l Limit) IsRate() bool { return l.IsForAPI() && (l.Kind == Counted || l.Kind == Window) }
+
+// IsProjectWindow reports whether the limit is a window that counts requests on all routes, so that a project can set it.
+func (l Limit) IsProjectWindow() bool { return l.Kind == Window && !l.OnRoute }
