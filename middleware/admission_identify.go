@@ -26,6 +26,9 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 		route.Auth = configs.ProxyAuthRequired
 	}
 	required := route.Auth != configs.ProxyAuthOptional
+	if isFirstCheck := r.credential == nil; isFirstCheck && !required {
+		a.ignoreBadHookCredential(c)
+	}
 
 	credential, source, err := findCredential(c, r, &route)
 	r.keyOnly = newKeyOnlyUse(r, &route, source)

@@ -6,6 +6,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/hooks"
@@ -15,6 +16,26 @@ import (
 const maxAuditedReason = 256
 
 var errForeignCookies = Unauthorized("A credential is missing." + hooks.CookiesIgnored)
+
+// ignoreBadHookCredential forgets what FindCredential has found, if that would get 401. A browser keeps sending an old cookie,
+// which would otherwise shut its user out of the login page. Unlike verify, it leaves no trace in the request's record.
+func (a *Admission) ignoreBadHookCredential(c *fasthttp.RequestCtx) {
+	hooked := hooks.Of(c)
+	credential := hooked.Search().Credential
+	if len(credential) == 0 {
+		return
+	}
+
+	owner, isRevoked, err := a.ownerOf(credential)
+	if err == nil {
+		isRevoked = isRevoked || a.Policy().Project(owner.Project).Revoked(owner.KeyID)
+	}
+
+	refusal, _ := errors.AsType[*auth.Refusal](err)
+	if isInvalid := refusal != nil && !refusal.Unavailable; isInvalid || isRevoked {
+		hooked.ForgetCredential()
+	}
+}
 
 // refuseForwarded responds to a request that the proxy has ended with an error.
 func refuseForwarded(c *fasthttp.RequestCtx, err error) {
@@ -30,7 +51,10 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 		browser.AllowOrigin(c)
 		writeProblem(c, &Problem{Status: byHook.Status, Code: codeOf(byHook), Text: byHook.Text, Cause: byHook.Cause})
 	}
-	RecordOf(c).setHookError(byHook)
+
+	r := RecordOf(c)
+	r.setHookError(byHook)
+	r.ballot.isByFindCredential = hooks.Of(c).Search().HasStopped
 }
 
 func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, CodeInternal) }

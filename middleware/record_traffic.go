@@ -29,6 +29,7 @@ type ballot struct {
 
 	lacksRateLimitStore bool // true if that error is due to the rate limit store
 	isByHook            bool // true if the request has ended in one of the program's hooks
+	isByFindCredential  bool // true if that hook is FindCredential
 }
 
 // watch returns nil for an Admission that isn't part of a gateway.
@@ -90,7 +91,8 @@ func (r *Record) vote(header *fasthttp.RequestHeader, response traffic.Cause, co
 	b.watch = nil
 
 	request := traffic.Request{
-		Project: b.project, IsPublic: r.Kind == auth.Anon, Route: r.Route, IsPreflight: b.isPreflight, Cause: response,
+		Project: b.project, IsPublic: r.Kind == auth.Anon, Route: r.Route, Cause: response,
+		HidesCustomer: b.isPreflight || b.isByFindCredential,
 	}
 	if b.isGuarded {
 		request.Route = traffic.Guarded

@@ -57,18 +57,22 @@ func (x *exchange) appendHookHeaders(b []byte) []byte {
 func (x *exchange) mergeHookHeaders() {
 	r, own := &x.response, &x.client.Response.Header
 	fromAPI := len(r.headers)
+	var cookies []header
 	for _, h := range x.hooked.ResponseHeaders() {
 		switch {
 		case middleware.IsHeader(h.Name, fiber.HeaderSetCookie):
+			cookies = append(cookies, header{h.Name, h.Value})
 		case middleware.IsHeader(h.Name, fiber.HeaderVary), len(own.PeekBytes(h.Name)) > 0, isCORS(h.Name) && x.route.CORS.Value != nil:
-			continue
 		default:
 			kept := slices.DeleteFunc(r.headers[:fromAPI], func(other header) bool { return bytes.EqualFold(other.name, h.Name) })
 			r.headers = append(kept, r.headers[fromAPI:]...)
 			fromAPI = len(kept)
+			r.headers = append(r.headers, header{h.Name, h.Value})
 		}
-		r.headers = append(r.headers, header{h.Name, h.Value})
 	}
+
+	// A browser keeps the last cookie of a name. That has to be the API's, which may have logged the user out.
+	r.headers = slices.Insert(r.headers, 0, cookies...)
 }
 
 // varyByHooks adds to a response's Vary what hooks have named there, and Cookie if FindCredential has run.

@@ -3,6 +3,7 @@ package policy
 import (
 	"regexp"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v4"
 )
@@ -12,11 +13,18 @@ const maxFilters = 32
 
 var filterName = regexp.MustCompile(`^[A-Za-z0-9][\w.-]{0,63}$`)
 
+// likeNone has the words that are probably meant as none. They are valid names, so they get only a warning.
+var likeNone = []string{"none", "off", "no", "false", "disabled"}
+
 // filters refuses an empty list, which could mean "no further filters" as well as "no filters".
 func (p *parser) filters(n *yaml.Node) []string {
 	if isEmpty(n) || (n.Kind == yaml.SequenceNode && len(n.Content) == 0) {
 		p.errorf(n.Line, "must not be empty; list filters as in [helmet, team], or write none to drop those of the routes above")
 		return nil
+	}
+
+	if isScalar(n, "!!str") && slices.Contains(likeNone, strings.ToLower(n.Value)) {
+		p.warnf(n.Line, "%s is taken for the name of a filter; write none to drop the filters of the routes above, or [%[1]s] if it is a name", n.Value)
 	}
 	return boundedList(p, n, p.filter)
 }
@@ -28,7 +36,7 @@ func (p *parser) filter(n *yaml.Node) string {
 	case name == "none":
 		p.errorf(n.Line, "none can't be in a list; write filters: none")
 	case !filterName.MatchString(name):
-		p.errorf(n.Line, "must be a name from gateway.Config.Filters, of up to 64 letters, digits and the signs _.-, not %s", describe(n))
+		p.errorf(n.Line, "must be a name from your Go program's Filters, of up to 64 letters, digits and the signs _.-, not %s", describe(n))
 	}
 	return name
 }

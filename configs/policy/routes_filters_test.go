@@ -49,3 +49,15 @@ func TestFilters_Mistakes(t *testing.T) {
 		}
 	}
 }
+
+func TestFilters_WarnsAboutWordsLikeNone(t *testing.T) {
+	for value, want := range map[string]bool{"off": true, `"off"`: true, "None": true, "NO": true, "none": false, "[off]": false, "office": false} {
+		parsed, err := policy.Parse("p", []byte("routes: {/a: {filters: "+value+"}}"))
+		if err != nil {
+			t.Fatalf("filters: %s: %v", value, err)
+		}
+		if got := strings.Join(parsed.Warnings(), "\n"); strings.Contains(got, "write none") != want {
+			t.Errorf("filters: %s gets the warnings %q; want one that names none: %t", value, got, want)
+		}
+	}
+}

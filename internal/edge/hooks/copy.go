@@ -54,7 +54,11 @@ func (r *Request) newCall(head *Head) *call {
 	}
 
 	if r.earlier != nil {
-		r.earlier.VisitUserValuesAll(k.copy.SetUserValue)
+		r.earlier.VisitUserValuesAll(func(key, value any) {
+			if !r.search.HidCookies || !isSessionLocal(key) { // a filter would save that new session over the real one
+				k.copy.SetUserValue(key, value)
+			}
+		})
 	}
 	k.copy.SetUserValue(callKey{}, k)
 	return k
@@ -86,7 +90,9 @@ func (s *Set) copyHeaders(to *fasthttp.RequestHeader, lines []byte) {
 		// Set replaces only the first line with a name, so make sure that there is no second one. fasthttp joins cookies itself.
 		normalized := clientconn.NormalizeHeader(buffer[:0], name)
 		_, isSettable := s.headers[string(normalized)]
-		if isSettable && string(normalized) != "cookie" && len(to.PeekAll(string(name))) > 0 {
+		if string(normalized) == "cookie" {
+			value = parsableCookies(value)
+		} else if isSettable && len(to.PeekAll(string(name))) > 0 {
 			to.SetBytesKV(name, slices.Concat(to.PeekBytes(name), []byte(", "), value))
 			continue
 		}

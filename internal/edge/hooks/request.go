@@ -32,6 +32,7 @@ type Request struct {
 // Search is the result of FindCredential.
 type Search struct {
 	HasRun     bool
+	HasStopped bool   // true if the request has ended there
 	Credential []byte // empty if it has found none
 	HidCookies bool   // true if the request has cookies that FindCredential didn't get
 }
@@ -54,6 +55,9 @@ func (r *Request) Search() Search {
 	}
 	return r.search
 }
+
+// ForgetCredential lets the request go on as if FindCredential had found nothing.
+func (r *Request) ForgetCredential() { r.search.Credential = nil }
 
 // Passed returns the names of the filters that the request has passed.
 func (r *Request) Passed() []string {
@@ -114,7 +118,13 @@ func (r *Request) FindCredential(ctx context.Context, head *Head, isForeign bool
 		header.Del(fasthttp.HeaderCookie)
 	}
 
-	if err := r.run(ctx, k); err != nil {
+	err := r.run(ctx, k, head)
+	if r.search.HidCookies { // the hook has taken the visitor for a new one, and would replace their session
+		r.response = slices.DeleteFunc(r.response, setsCookie)
+	}
+
+	if err != nil {
+		r.search.HasStopped = true
 		if err.Status == fasthttp.StatusUnauthorized && r.search.HidCookies {
 			err.Text += CookiesIgnored
 			err.Reason += CookiesIgnored
@@ -143,7 +153,7 @@ func (r *Request) Filter(ctx context.Context, head *Head, names []string, admitt
 		k.copy.SetUserValue(key, value)
 	}
 
-	if err := r.run(ctx, k); err != nil {
+	if err := r.run(ctx, k, head); err != nil {
 		return err
 	}
 	r.passed = names
@@ -151,7 +161,7 @@ func (r *Request) Filter(ctx context.Context, head *Head, names []string, admitt
 }
 
 // run waits until the hooks of a call have returned, or ctx has ended.
-func (r *Request) run(ctx context.Context, k *call) *Error {
+func (r *Request) run(ctx context.Context, k *call, head *Head) *Error {
 	s := r.set
 	if s.running.Add(1) > int64(s.config.MaxRunning) {
 		s.running.Add(-1)
@@ -178,6 +188,8 @@ func (r *Request) run(ctx context.Context, k *call) *Error {
 	if ctx.Err() != nil {
 		return interruption(k.hooks[k.latest.Load()], ctx.Err())
 	}
+
+	k.result.restoreCookies(head.Headers)
 	return r.take(&k.result)
 }
 

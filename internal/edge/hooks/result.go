@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
+	"iter"
 	"net/http"
 	"slices"
 	"strings"
@@ -22,12 +23,14 @@ type result struct {
 	replaced []string // normalized names of the request headers that the hooks have deleted or set
 	added    []Header // the request headers that they have set
 	response []Header
+	before   []byte // the lines of the request headers that they got
 }
 
 // conclude returns the result of a call whose hooks have returned. before has the request headers that they got.
 //
 // A misuse beats a refusal. Otherwise a filter that looks for a token in the body would refuse everyone, and no log would say why.
 func (k *call) conclude(before []byte) (r result) {
+	r.before = before
 	err := k.checkUse()
 	if err == nil {
 		r.replaced, r.added, err = k.changedHeaders(before)
@@ -133,7 +136,7 @@ func (k *call) changedHeaders(before []byte) (replaced []string, added []Header,
 			continue
 		}
 		if _, isListed := k.set.headers[normalize(name)]; !isListed {
-			return nil, nil, fmt.Errorf("set the request header %.64s; list it in gateway.Config.FilterHeaders", name)
+			return nil, nil, fmt.Errorf("set the request header %.64s; list it in the program's FilterHeaders", name)
 		}
 		if !isValid(name, value) {
 			return nil, nil, invalidHeader(name)
@@ -144,7 +147,7 @@ func (k *call) changedHeaders(before []byte) (replaced []string, added []Header,
 }
 
 // changedNames returns the names whose lines differ between two heads.
-func changedNames(before, after []byte) (names []string) {
+func changedNames(before, after []byte) []string {
 	// Hooks mostly add lines at the end, so skip those that both heads begin with.
 	for line := range bytes.Lines(before) {
 		if !bytes.HasPrefix(after, line) {
@@ -153,10 +156,14 @@ func changedNames(before, after []byte) (names []string) {
 		before = before[len(line):]
 		after = after[len(line):]
 	}
+	return differingNames(headersIn(before), headersIn(after))
+}
 
+// differingNames returns the names whose values differ between two lists, apart from their order.
+func differingNames(before, after iter.Seq2[[]byte, []byte]) (names []string) {
 	values := map[string][2][]string{} // all values of a name, before and after
-	for i, lines := range [...][]byte{before, after} {
-		for name, value := range headersIn(lines) {
+	for i, list := range [...]iter.Seq2[[]byte, []byte]{before, after} {
+		for name, value := range list {
 			both := values[utils.UnsafeString(name)]
 			both[i] = append(both[i], utils.UnsafeString(value))
 			values[utils.UnsafeString(name)] = both
@@ -181,9 +188,7 @@ var framingHeaders = []string{
 // responseHeaders returns the headers that the hooks have set for the client. Only a body of their own can have an encoding.
 func (k *call) responseHeaders(hasOwnBody bool) (all []Header, err error) {
 	for name, value := range k.copy.Response.Header.All() {
-		is := func(header string) bool {
-			return len(name) == len(header) && strings.EqualFold(utils.UnsafeString(name), header)
-		}
+		is := func(header string) bool { return isNamed(name, header) }
 		switch {
 		case !isValid(name, value):
 			return nil, invalidHeader(name)

@@ -54,8 +54,10 @@ type Request struct {
 	Credential []byte // the project's credential if it was admitted, and otherwise nil; Note doesn't keep it
 	IsPublic   bool   // true if the credential is an anon key
 
-	Route       string // name of the route in the policy, "" for all other paths, or Guarded
-	IsPreflight bool
+	Route string // name of the route in the policy, "" for all other paths, or Guarded
+
+	// HidesCustomer is true if a failure keeps the gateway from learning the customer: that of a preflight, or of FindCredential.
+	HidesCustomer bool
 
 	ForRoute     Outcome
 	ForAdmission Outcome
@@ -88,8 +90,8 @@ func (w *Watch) Note(r *Request) {
 type counts struct {
 	good, failed, doubtful int32
 
-	hasPreflight bool  // true if one of the bad requests was a preflight
-	cause        Cause // cause of the last bad request
+	hidesCustomer bool  // true if one of the bad requests had HidesCustomer
+	cause         Cause // cause of the last bad request
 }
 
 func (c *counts) add(outcome Outcome, r *Request) {
@@ -107,7 +109,7 @@ func (c *counts) add(outcome Outcome, r *Request) {
 }
 
 func (c *counts) noteCause(r *Request) {
-	c.hasPreflight = c.hasPreflight || r.IsPreflight
+	c.hidesCustomer = c.hidesCustomer || r.HidesCustomer
 	c.cause = r.Cause
 }
 
@@ -117,7 +119,7 @@ func (c *counts) merge(other counts) {
 	c.failed += other.failed
 	c.doubtful += other.doubtful
 
-	c.hasPreflight = c.hasPreflight || other.hasPreflight
+	c.hidesCustomer = c.hidesCustomer || other.hidesCustomer
 	if other.failed+other.doubtful > 0 {
 		c.cause = other.cause
 	}

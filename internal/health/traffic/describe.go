@@ -39,7 +39,10 @@ func describeFailing(failing []failingRoute) (problems []health.Problem) {
 
 func (r failingRoute) problem() health.Problem {
 	details := fmt.Sprintf("requests to %s fail for %s, mostly because %s", r.target(), r.share(), r.cause.ofFailure())
-	if r.isAnonymous {
+	switch {
+	case r.isAnonymous && r.cause.ByHook: // they may be those of customers, whom FindCredential couldn't identify
+		details = fmt.Sprintf("requests to %s fail, mostly because %s", r.target(), r.cause.ofFailure())
+	case r.isAnonymous:
 		details = fmt.Sprintf("anonymous requests to %s fail, mostly because %s", r.target(), r.cause.ofFailure())
 	}
 	problem := health.RouteFailing.About(r.target(), details)

@@ -171,13 +171,13 @@ func (a *alarm) update(r result) (shown result, isOn bool) {
 // routePoll has the votes on one route. Anyone can send anonymous requests, so those are kept apart.
 type routePoll struct {
 	customers, anonymous poll
-	preflightFailed      tick
+	customerHidden       tick // last check with a bad request that had HidesCustomer
 	alarm                alarm
 }
 
 func (p *routePoll) add(now tick, project uuid.UUID, c counts) {
-	if c.hasPreflight {
-		p.preflightFailed = now
+	if c.hidesCustomer {
+		p.customerHidden = now
 	}
 
 	if project == anonymous {
@@ -198,9 +198,9 @@ func (p *routePoll) judge(now tick) result {
 	ofAnonymous := p.anonymous.judge(now, p.anonymous.count(now))
 	ofAnonymous.isAnonymous = true
 
-	// A browser doesn't send a request whose preflight has failed. So its customer just falls silent, and the votes
-	// from before would hide the outage.
-	areStuck := p.preflightFailed > ofCustomers.last && now-ofCustomers.last >= halfMinute
+	// A browser doesn't send a request whose preflight has failed, and a failed FindCredential names no project. So the
+	// customer just falls silent, and the votes from before would hide the outage.
+	areStuck := p.customerHidden > ofCustomers.last && now-ofCustomers.last >= halfMinute
 	if ofCustomers.voters == 0 || (areStuck && ofAnonymous.mostSuffer) {
 		return ofAnonymous
 	}

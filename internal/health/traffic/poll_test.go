@@ -31,7 +31,7 @@ var letters = map[byte]struct {
 	'L': {0, 20, Request{ForRoute: Doubtful}}, // all clients leave at once
 	'l': {1, 20, Request{ForRoute: Doubtful}}, // all but one do
 	'e': {0, 1, Request{ForRoute: Doubtful}},  // a single client leaves early
-	'P': {0, 20, Request{ForRoute: Failed, IsPreflight: true}},
+	'P': {0, 20, Request{ForRoute: Failed, HidesCustomer: true}},
 	'R': {0, 20, Request{ForAdmission: Doubtful}},
 	'r': {1, 20, Request{ForAdmission: Doubtful}},
 }

@@ -1,0 +1,102 @@
+package hooks
+
+import (
+	"bytes"
+	"iter"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/gofiber/fiber/v2/utils"
+	"github.com/valyala/fasthttp"
+)
+
+// fasthttp keeps a request's cookies only in parsed form. That strips the quotes around a value, and drops a cookie with
+// another quote or a backslash, such as one with JSON. This file keeps both from changing what the API gets.
+
+const unparsable = `"\`
+
+var percentEncoder = strings.NewReplacer(`"`, "%22", `\`, "%5C")
+
+// parsableCookies percent-encodes the characters for which fasthttp would drop a cookie. A hook couldn't delete or replace
+// a cookie that the copy lacks.
+func parsableCookies(header []byte) []byte {
+	if !bytes.ContainsAny(header, unparsable) {
+		return header
+	}
+
+	cookies := strings.Split(string(header), ";")
+	for i, cookie := range cookies {
+		start := strings.IndexByte(cookie, '=') + 1
+		value := strings.Trim(cookie[start:], " \t")
+		if isQuoted := len(value) > 1 && value[0] == '"' && value[len(value)-1] == '"'; isQuoted {
+			value = value[1 : len(value)-1]
+		}
+		if strings.ContainsAny(value, unparsable) {
+			cookies[i] = cookie[:start] + percentEncoder.Replace(value)
+		}
+	}
+	return []byte(strings.Join(cookies, ";"))
+}
+
+// mergeCookies returns the Cookie header for the API. sent has the request's header lines, and before and after have those
+// of the hooks' copy. The cookies whose names no hook has touched come first, exactly as they were sent.
+func mergeCookies(sent, before, after []byte) []byte {
+	changed := map[string]bool{}
+	for _, name := range differingNames(cookiesIn(before), cookiesIn(after)) {
+		changed[name] = true
+	}
+
+	var merged [][]byte
+	for name, cookie := range cookiesIn(sent) {
+		if !changed[string(name)] {
+			merged = append(merged, cookie)
+		}
+	}
+	for name, cookie := range cookiesIn(after) {
+		if changed[string(name)] {
+			merged = append(merged, cookie)
+		}
+	}
+	return bytes.Join(merged, []byte("; "))
+}
+
+// cookiesIn returns the name and the whole text of each cookie in header lines. A cookie without = has an empty name.
+func cookiesIn(lines []byte) iter.Seq2[[]byte, []byte] {
+	return func(yield func(name, cookie []byte) bool) {
+		for header, cookies := range headersIn(lines) {
+			if !isNamed(header, fasthttp.HeaderCookie) {
+				continue
+			}
+
+			for cookie := range bytes.SplitSeq(cookies, []byte(";")) {
+				cookie = bytes.Trim(cookie, " \t")
+				name := cookie[:max(0, bytes.IndexByte(cookie, '='))]
+				if len(cookie) > 0 && !yield(bytes.TrimRight(name, " \t"), cookie) {
+					return
+				}
+			}
+		}
+	}
+}
+
+// restoreCookies gives a Cookie header that the hooks have changed its other cookies back. sent has the request's header lines.
+func (r *result) restoreCookies(sent []byte) {
+	for i, h := range r.added {
+		if isNamed(h.Name, fasthttp.HeaderCookie) {
+			r.added[i].Value = mergeCookies(sent, r.before, slices.Concat(h.Name, []byte(": "), h.Value))
+		}
+	}
+}
+
+func setsCookie(h Header) bool { return isNamed(h.Name, fasthttp.HeaderSetCookie) }
+
+// isSessionLocal reports whether a local belongs to Fiber's session store, which keeps the id of a new session there, and
+// prefers it to the cookie. The key's type isn't exported.
+func isSessionLocal(key any) bool {
+	return key != nil && reflect.TypeOf(key).PkgPath() == "github.com/gofiber/fiber/v2/middleware/session"
+}
+
+func isNamed(name []byte, want string) bool {
+	return len(name) == len(want) && strings.EqualFold(utils.UnsafeString(name), want)
+}

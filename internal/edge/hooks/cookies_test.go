@@ -1,0 +1,152 @@
+package hooks_test
+
+import (
+	"errors"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/gofiber/fiber/v2/middleware/session"
+
+	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestCookies_ThatNoHookTouchesArriveAsSent(t *testing.T) {
+	t.Parallel()
+	change := func(c *fiber.Ctx, how string) {
+		switch header := &c.Request().Header; how {
+		case "delete":
+			header.DelCookie("session")
+		case "set":
+			header.SetCookie("team", c.Query("team"))
+		case "clear":
+			header.Del("Cookie")
+		}
+	}
+	find := func(c *fiber.Ctx) (string, error) {
+		change(c, c.Query("find"))
+		return "", nil
+	}
+	p := start(t, setup{
+		Config: gateway.Config{FindCredential: find, Filters: filters{"a": doing(func(c *fiber.Ctx) { change(c, c.Query("filter")) })}},
+		policy: "routes: {/: {auth: optional, filters: a}}",
+	})
+
+	const others = `prefs={"theme":"dark"}; q="a b"; twice=2; dir=c:\d; twice=1; bare; empty=`
+	for _, c := range []struct{ query, sent, want string }{
+		{"", others, others},
+		{"find=delete", "session=1; " + others, others},
+		{"filter=delete", `session=1; prefs={"a":1}`, `prefs={"a":1}`},
+		{"filter=set&team=red", others, others + "; team=red"},
+		{"find=delete&filter=set&team=red", "session=1\r\ncookie: " + others, others + "; team=red"},
+		{"find=set&team=red", "team=blue; " + others + "\r\nSec-Fetch-Site: cross-site", others + "; team=red"},
+
+		// A value that fasthttp can't parse mustn't get a cookie past a hook.
+		{"filter=delete", `session={"a":1}; b=2; session = "\61"`, "b=2"},
+		{"filter=set&team=red", `team="\141"; team=red`, "team=red"},
+		{"filter=set", `team="\141"`, "team="},
+		{"filter=clear", `prefs={"a":1}`, ""},
+	} {
+		if got := p.apiGets("GET /?"+c.query, "Cookie: "+c.sent).Values("Cookie"); strings.Join(got, "|") != c.want {
+			t.Errorf("with %s and the cookies %q, the API gets %q, want %q", c.query, c.sent, got, c.want)
+		}
+	}
+}
+
+func TestCookies_AnotherSiteCantReplaceTheSession(t *testing.T) {
+	t.Parallel()
+	sessions := session.New()
+	save := func(c *fiber.Ctx) {
+		s, err := sessions.Get(c)
+		must(t, err)
+		s.Set("seen", true)
+		must(t, s.Save())
+	}
+	find := func(c *fiber.Ctx) (string, error) {
+		if save(c); c.Path() == "/redirected" {
+			return "", c.Redirect("/login")
+		}
+		return "", nil
+	}
+	p := start(t, setup{
+		Config: gateway.Config{FindCredential: find, Filters: filters{"save": doing(save)}},
+		policy: "routes: {/: {auth: optional}, /closed: {auth: required}, /filtered: {auth: optional, filters: save}}",
+	})
+
+	cookie := "session_id=" + p.send("GET /").Cookies()[0].Value
+	image := []string{"Cookie: " + cookie, "Sec-Fetch-Site: same-site", "Sec-Fetch-Mode: no-cors"}
+	for path, want := range map[string]string{"/": "", "/closed": "", "/redirected": "", "/filtered": cookie} {
+		if got, _, _ := strings.Cut(p.send("GET "+path, image...).Header.Get("Set-Cookie"), ";"); got != want {
+			t.Errorf("another origin's image from %s sets the cookie %q, want %q", path, got, want)
+		}
+	}
+	wantText(t, p.send("GET /closed", image...).body, `crossorigin=\"use-credentials\"`)
+}
+
+func TestCookies_ABadOneIsIgnoredWhereAuthIsOptional(t *testing.T) {
+	t.Parallel()
+	p := start(t, setup{
+		Config:  gateway.Config{FindCredential: fromCookie},
+		policy:  "routes: {/: {auth: required}, /login: {auth: optional}}\nprojects: {PROJECT: {revoked_keys: [old]}}",
+		environ: map[string]string{"GATEWAY_AUDIT_FORWARDED": "all"},
+	})
+	yesterday := time.Now().Add(-24 * time.Hour)
+	expired, err := auth.Mint([]byte(secret), auth.Grant{
+		Kind: auth.AuthUser, Project: p.project, UserID: "ada", IssuedAt: yesterday, ExpiresAt: yesterday.Add(time.Hour),
+	})
+	must(t, err)
+
+	for _, bad := range []string{expired, "eyJ.made.up", mint(t, p.project, "old")} {
+		cookie := "Cookie: session=" + bad
+		p.send("GET /", cookie).want(401, "unauthorized")
+		p.send("GET /login", cookie, "Authorization: Bearer "+bad).want(401, "unauthorized")
+		wantHeaders(t, p.apiGets("GET /login", cookie, p.bearer), map[string]string{"X-Volcano-Key-Id": "worker", "Authorization": "Bearer " + p.key})
+
+		anonymous := p.apiGets("GET /login", cookie)
+		wantHeaders(t, anonymous, map[string]string{"X-Volcano-Project-Id": "", "X-Volcano-User-Id": ""})
+
+		id := anonymous.Get("X-Volcano-Request-Id")
+		if p.wantLine(p.audit, id); p.audit.Count(id, p.project.String()) > 0 {
+			t.Errorf("the audit line of %s names the ignored cookie's project, want an anonymous request:\n%s", id, p.audit)
+		}
+	}
+	wantHeaders(t, p.apiGets("GET /login", "Cookie: session="+p.key), map[string]string{"X-Volcano-Key-Id": "worker"})
+}
+
+func TestFindCredential_FailingForEveryoneIsAProblem(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	var isDown atomic.Bool
+	find := func(c *fiber.Ctx) (string, error) {
+		switch {
+		case !isDown.Load():
+			return fromCookie(c)
+		case c.Path() == "/refusing":
+			return "", fiber.ErrUnauthorized
+		}
+		return "", errors.New("the login service is down")
+	}
+	p := start(t, setup{Config: gateway.Config{FindCredential: find}, policy: "routes: {/failing: {auth: required}, /refusing: {auth: required}}"})
+
+	cookie := "Cookie: session=" + p.key
+	p.send("GET /failing", cookie).want(200, "")
+	p.send("GET /refusing", cookie).want(200, "")
+
+	isDown.Store(true)
+	const problem = "to /failing fail, mostly because they ended in a hook"
+	for end := time.Now().Add(2 * time.Minute); p.log.Count(problem) == 0; time.Sleep(500 * time.Millisecond) {
+		if time.Now().After(end) {
+			t.Fatalf("FindCredential has failed for two minutes, but the log has no problem with %q", problem)
+		}
+		p.send("GET /refusing", cookie).want(401, "refused")
+		p.send("GET /failing", cookie).want(500, "internal")
+	}
+
+	if p.log.Count("to /refusing fail") > 0 {
+		t.Errorf("a hook's 401 has raised a problem, want none:\n%s", p.log)
+	}
+}
