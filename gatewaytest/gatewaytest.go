@@ -1,4 +1,4 @@
-// Package gatewaytest starts a real gateway for the tests of programs that use locks.
+// Package gatewaytest starts a real gateway for the tests of programs that use locks, or have hooks.
 //
 //	g := gatewaytest.Start(t)
 //	client := locks.New(g.URL, g.Key)
@@ -6,13 +6,8 @@ package gatewaytest
 
 import (
 	"context"
-	"crypto/rand"
 	"errors"
-	"io"
-	"log/slog"
 	"net"
-	"os"
-	"path/filepath"
 	"testing"
 	"time"
 
@@ -21,13 +16,12 @@ import (
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 
 // Gateway is a running gateway.
 type Gateway struct {
 	URL      string    // the address for clients, as in LOCKS_URL
-	Key      string    // a service-role key, as in LOCKS_KEY
+	Key      string    // a service-role key, as in LOCKS_KEY; empty if your Settings have no secret
 	Project  uuid.UUID // the key's project
 	AdminURL string    // the address of the console and the metrics
 }
@@ -37,19 +31,21 @@ type Gateway struct {
 // test's log.
 func Start(t testing.TB) *Gateway {
 	t.Helper()
-	dir := t.TempDir()
-	secret := rand.Text() + rand.Text()
+	return StartWith(t, gateway.Config{}, nil)
+}
+
+// StartWith is like [Start], for a gateway with your hooks and settings. environ has variables like GATEWAY_UPSTREAM and
+// GATEWAY_POLICY_FILE; those of the process aren't read. Pass nil if config has Settings.
+//
+// The store, the secret, the policy and the logs default to those of Start. The addresses are always free ones on loopback.
+func StartWith(t testing.TB, config gateway.Config, environ map[string]string) *Gateway {
+	t.Helper()
+	config = withDefaults(t, config, environ)
 	project := uuid.New()
-	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "test", IssuedAt: time.Now()})
-	check(t, err)
+	key := mint(t, config.Settings, project)
 
 	public, admin := listen(t), listen(t)
-	g, err := gateway.New(gateway.Config{
-		Store:    boltstore.At(filepath.Join(dir, "locks.db")),
-		Settings: settings(t, dir, secret),
-		AuditLog: io.Discard,
-		Logger:   slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn})),
-	})
+	g, err := gateway.New(config)
 	check(t, err)
 
 	// Not t.Context: that ends before the test's cleanups run, and they may still have to release locks.
@@ -61,20 +57,25 @@ func Start(t testing.TB) *Gateway {
 		check(t, <-ended)
 	})
 
-	return &Gateway{URL: "http://" + public.Addr().String(), Key: key, Project: project, AdminURL: "http://" + admin.Addr().String()}
+	scheme := "http://"
+	if config.Settings.TLSCert != "" {
+		scheme = "https://"
+	}
+	return &Gateway{URL: scheme + public.Addr().String(), Key: key, Project: project, AdminURL: "http://" + admin.Addr().String()}
 }
 
-func settings(t testing.TB, dir, secret string) *configs.Settings {
+// mint returns a service-role key, or "" if the settings have no secret.
+func mint(t testing.TB, settings *configs.Settings, project uuid.UUID) string {
 	t.Helper()
-	policy := filepath.Join(dir, "policy.yaml")
-	check(t, os.WriteFile(policy, []byte("default: {locks_per_minute: 1000000}\n"), 0o600))
+	if len(settings.Secrets) == 0 {
+		return ""
+	}
 
-	s, err := configs.Load(map[string]string{
-		"GATEWAY_JWT_SECRET": secret, "GATEWAY_POLICY_FILE": policy,
-		"GATEWAY_STORE_TIMEOUT": "30s", // the disk of a busy test machine can be slow
+	key, err := auth.Mint(settings.Secrets[0].Bytes(), auth.Grant{
+		Kind: auth.ServiceRole, Project: project, KeyID: "test", IssuedAt: time.Now(), Issuer: settings.JWTIssuer, Audience: settings.JWTAudience,
 	})
 	check(t, err)
-	return &s
+	return key
 }
 
 func listen(t testing.TB) net.Listener {

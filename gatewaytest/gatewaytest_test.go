@@ -2,10 +2,18 @@ package gatewaytest_test
 
 import (
 	"context"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
 	"testing"
 
+	"github.com/gofiber/fiber/v2"
 	"go.uber.org/goleak"
 
+	"github.com/project-locks/gateway"
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/gatewaytest"
 )
@@ -30,5 +38,32 @@ func TestStart_GivesEachTestItsOwnLocks(t *testing.T) {
 		if _, err := client.Acquire(t.Context(), "report", locks.Wait(0)); err == nil {
 			t.Error("the lock has a second owner")
 		}
+	}
+}
+
+func TestStartWith_RunsHooksWithTheGivenSettings(t *testing.T) {
+	api := httptest.NewServer(http.NotFoundHandler())
+	defer api.Close()
+	policy := filepath.Join(t.TempDir(), "policy.yaml")
+	if err := os.WriteFile(policy, []byte("routes: {/: {auth: required, filters: [tea]}}"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+
+	g := gatewaytest.StartWith(t, gateway.Config{
+		Secret: strings.Repeat("0123456789abcdef", 3), PolicyFile: policy,
+		FindCredential: func(c *fiber.Ctx) (string, error) { return c.Query("session"), nil },
+		Filters: map[string]fiber.Handler{"tea": func(c *fiber.Ctx) error {
+			caller, _ := gateway.CallerOf(c)
+			return c.Status(http.StatusTeapot).SendString(caller.Project.String())
+		}},
+	}, map[string]string{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_JWT_AUDIENCE": "shop"})
+
+	response, err := api.Client().Get(g.URL + "/?session=" + g.Key) //nolint:noctx // the gateway has timeouts
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer response.Body.Close() //nolint:errcheck // read to its end
+	if body, _ := io.ReadAll(response.Body); string(body) != g.Project.String() {
+		t.Errorf("a request with the key got %d %s, want the filter's response with the project %s", response.StatusCode, body, g.Project)
 	}
 }

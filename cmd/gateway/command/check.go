@@ -44,10 +44,10 @@ func (p process) check(ctx context.Context, args []string) error {
 
 	report, storeErr := checkStores(ctx, settings)
 	rateLimitWarnings, rateLimitErr := checkRateLimitStore(ctx, settings)
-	warnings := slices.Concat(ineffective.All(settings), projects.findings(), report.warnings, rateLimitWarnings)
+	warnings := slices.Concat(ineffective.All(settings), p.own.missingFilters(settings), projects.findings(), report.warnings, rateLimitWarnings)
 	p.warn(warnings)
 	err = errors.Join(
-		open.CheckKeys(ctx, settings), checkCertificate(settings), checkTracing(ctx), checkAudit(settings),
+		p.own.check(), open.CheckKeys(ctx, settings), checkCertificate(settings), checkTracing(ctx), checkAudit(settings),
 		storeErr, rateLimitErr, registryErr, checkUpstream(ctx, settings),
 	)
 	if err != nil {
@@ -72,7 +72,7 @@ func (p process) check(ctx context.Context, args []string) error {
 	if forwarded := slices.DeleteFunc(routes, func(r *routing.Route) bool { return !r.HasUpstream() }); len(forwarded) > 0 {
 		printOpenPaths(p.stdout, forwarded)
 	}
-	printFilters(p.stdout, settings.Policy)
+	p.own.printFilters(p.stdout, settings.Policy)
 
 	return checkStrict(*strict, warnings)
 }

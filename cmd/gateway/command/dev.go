@@ -199,12 +199,17 @@ func (p process) printQuickStart(g server, data string) {
 
 	program, _ := os.Executable()
 	g.ShowQuickStart(public, shownKey, shell.Quote(program))
+
+	name := "gateway"
+	if !p.own.isStock() {
+		name = shell.Quote(filepath.Base(program))
+	}
 	fmt.Fprintf(p.stdout, `To hold a lock while a command runs, paste this into another terminal, in the same folder:
 
   source %s
-  gateway run demo -- sleep 30
+  %s run demo -- sleep 30
 
-`, shell.Quote(path))
+`, shell.Quote(path), name)
 }
 
 func devKey(settings configs.Settings, permissions ...string) (string, error) {

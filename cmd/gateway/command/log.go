@@ -3,7 +3,6 @@ package command
 import (
 	"context"
 	"fmt"
-	"io"
 	"log"
 	"log/slog"
 
@@ -13,15 +12,15 @@ import (
 )
 
 // setLogger sets up the service log for the whole process.
-func setLogger(settings configs.Settings, out io.Writer) {
+func (p process) setLogger(settings configs.Settings) {
 	options := &slog.HandlerOptions{Level: settings.Level()}
-	var handler slog.Handler = slog.NewJSONHandler(out, options)
+	var handler slog.Handler = slog.NewJSONHandler(p.stderr, options)
 	if settings.LogFormat == "text" {
-		handler = slog.NewTextHandler(out, options)
+		handler = slog.NewTextHandler(p.stderr, options)
 	}
 
 	slog.SetDefault(slog.New(handler))
-	log.SetOutput(io.Discard) // net/http writes to the standard logger, and would quote what upstreams send
+	log.SetOutput(standardLog{handler: handler, flush: p.unqueueStderr})
 	redis.SetLogger(redisLog{})
 }
 

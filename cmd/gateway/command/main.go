@@ -1,4 +1,8 @@
-// Package command is the gateway program, with all of its commands.
+// Package command is the gateway program, with all of its commands. To build it with hooks of your own, call [Main]:
+//
+//	func main() {
+//		command.Main(command.Program{Filters: map[string]fiber.Handler{"helmet": helmet.New()}})
+//	}
 package command
 
 import (
@@ -18,8 +22,9 @@ import (
 	"github.com/project-locks/gateway/internal/records/logqueue"
 )
 
-// process is a command's environment and standard streams.
+// process is a command's hooks, environment and standard streams.
 type process struct {
+	own     Program
 	environ map[string]string
 	stdin   io.Reader
 	stdout  io.Writer
@@ -27,14 +32,14 @@ type process struct {
 	help    func(*flag.FlagSet) // if set, -h calls it with the command's flags instead of printing them
 }
 
-// Program is what a program adds to the gateway.
-type Program struct{}
-
 // Main runs the command that the arguments of the process name, and exits.
-func Main(Program) { os.Exit(execute()) }
+//
+// The code before it runs for every command, including each health check, so open connections in [Program.Start].
+// While the gateway serves, the default loggers of packages log and log/slog write to the service log, and never block.
+func Main(program Program) { os.Exit(execute(program)) }
 
 // execute runs the command and returns its exit code. It's separate from Main because os.Exit skips deferred calls.
-func execute() int {
+func execute(own Program) int {
 	signals := []os.Signal{syscall.SIGTERM}
 	if !signal.Ignored(os.Interrupt) { // a shell script's background jobs start with SIGINT ignored; keep it so
 		signals = append(signals, os.Interrupt)
@@ -46,7 +51,7 @@ func execute() int {
 	stderr := logqueue.New("service log", os.Stderr, nil)
 	defer closeLog(stderr)
 
-	p := process{environ: env.ToMap(os.Environ()), stdin: os.Stdin, stdout: os.Stdout, stderr: stderr}
+	p := process{own: own, environ: env.ToMap(os.Environ()), stdin: os.Stdin, stdout: os.Stdout, stderr: stderr}
 	err := p.command(ctx, os.Args[1:])
 
 	if code, ok := errors.AsType[cli.ExitCode](err); ok {
@@ -64,7 +69,7 @@ func execute() int {
 func endOnSignals() { signal.Reset(os.Interrupt, syscall.SIGTERM) }
 
 // unqueueStderr makes writes to stderr synchronous, so that its lines stay in order with those of stdout. It's for
-// commands that can afford to block. Call it before the first line is written.
+// commands that can afford to block. It first writes the lines that are queued.
 func (p process) unqueueStderr() {
 	if queue, ok := p.stderr.(*logqueue.Queue); ok {
 		closeLog(queue) // a closed queue writes each line at once

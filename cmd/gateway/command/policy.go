@@ -31,7 +31,7 @@ func (p process) policyCheck(ctx context.Context, args []string) error {
 
 	mismatches := p.mismatches(settings)
 	p.warn(mismatches)
-	if err := summarize(p.stdout, settings); err != nil {
+	if err := p.summarize(settings); err != nil {
 		return err
 	}
 

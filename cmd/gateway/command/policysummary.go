@@ -17,7 +17,7 @@ import (
 const maxSummarized = 50
 
 // summarize says what a policy contains, so that its author can see whether it was read as it was meant.
-func summarize(out io.Writer, settings configs.Settings) error {
+func (p process) summarize(settings configs.Settings) error {
 	read := settings.Policy
 	var issuers, projects []string
 	for _, issuer := range read.Issuers() {
@@ -29,7 +29,7 @@ func summarize(out io.Writer, settings configs.Settings) error {
 		}
 	}
 
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
 	fmt.Fprintf(table, "valid policy for %d projects\n", read.Projects())
 	fmt.Fprintf(table, "projects: %s\nplans: %s\nissuers: %s\n", listed(projects), listed(read.Plans()), listed(issuers))
 	if read.DeniesUnlisted() {
@@ -42,7 +42,7 @@ func summarize(out io.Writer, settings configs.Settings) error {
 		fmt.Fprintln(table, "X-RateLimit-Reset is in seconds, except for locks")
 	}
 	summarizeRoutes(table, routing.New(settings, read).Routes())
-	printFilters(table, read)
+	p.own.printFilters(table, read)
 	return table.Flush()
 }
 

@@ -36,7 +36,7 @@ func (p process) load(environ map[string]string) (configs.Settings, error) {
 	if err != nil {
 		return settings, fmt.Errorf("invalid configuration:\n%w%s", err, p.serviceHint())
 	}
-	setLogger(settings, p.stderr)
+	p.setLogger(settings)
 	return settings, nil
 }
 
@@ -49,12 +49,22 @@ type server struct {
 
 // run serves until ctx ends, then finishes the requests in flight. It calls ready once both
 // listeners are open.
-func (p process) run(ctx context.Context, settings configs.Settings, ready func(server)) error {
+func (p process) run(ctx context.Context, settings configs.Settings, ready func(server)) (err error) {
+	if err := p.own.check(); err != nil {
+		return err
+	}
+
 	hangup := make(chan os.Signal, 1)
 	defer close(hangup)                   // ends the goroutine that reloads
 	signal.Notify(hangup, syscall.SIGHUP) // without a handler, SIGHUP would end the process
 	defer signal.Stop(hangup)
 	signal.Ignore(syscall.SIGPIPE) // a closed stdout must not stop the service
+
+	stop, err := p.own.start(ctx, settings)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, stopWithin(settings.ShutdownTimeout, stop)) }()
 
 	traces, err := otlp.Open(build.Version, build.Instance())
 	if err != nil {
@@ -66,6 +76,7 @@ func (p process) run(ctx context.Context, settings configs.Settings, ready func(
 	settings.Policy = nil // the gateway reads and reloads the policy file itself, so this copy would only waste memory
 	config := gateway.Config{
 		Settings: &settings, Stores: stores.FromSettings, Registry: stores.Registry, Traces: traces.Provider, Propagator: traces.Propagator,
+		FindCredential: p.own.FindCredential, Filters: p.own.Filters, FilterHeaders: p.own.FilterHeaders,
 	}
 	if settings.AuditLog == "stdout" {
 		config.AuditLog = p.stdout

@@ -39,7 +39,7 @@ func openExistingStore(settings configs.Settings) (store.Store, error) {
 func (p process) loadStore(environ map[string]string) (configs.Settings, error) {
 	settings, err := configs.LoadStore(environ)
 	if err == nil {
-		setLogger(settings, p.stderr)
+		p.setLogger(settings)
 	}
 	return settings, err
 }

@@ -13,6 +13,11 @@ func (p process) version(_ context.Context, args []string) error {
 	if err := cli.Parse(p.flags("version"), args); err != nil {
 		return err
 	}
-	_, err := fmt.Fprintf(p.stdout, "gateway %s, commit %s, %s\n", build.Version, build.Commit(), runtime.Version())
+
+	line := fmt.Sprintf("gateway %s, commit %s, %s", build.Version, build.Commit(), runtime.Version())
+	if program := build.Program(); program != "" {
+		line += ", in " + program
+	}
+	_, err := fmt.Fprintln(p.stdout, line)
 	return err
 }

@@ -55,11 +55,12 @@ func (p process) forwardingSettings(read *policy.Policy) (configs.Settings, erro
 	return settings, nil
 }
 
-// mismatches returns the warnings about how a policy fits the settings from forwardingSettings. It leaves out
-// warnings about an upstream that was only assumed.
+// mismatches returns the warnings about how a policy fits the program, and the settings from forwardingSettings. It
+// leaves out warnings about an upstream that was only assumed.
 func (p process) mismatches(settings configs.Settings) []string {
 	isAssumed := input.Clean(p.environ["GATEWAY_UPSTREAM"]) == ""
-	return slices.DeleteFunc(ineffective.Settings(settings, settings.Policy), func(warning string) bool {
+	all := append(ineffective.Settings(settings, settings.Policy), p.own.missingFilters(settings)...)
+	return slices.DeleteFunc(all, func(warning string) bool {
 		return isAssumed && strings.HasPrefix(warning, "GATEWAY_UPSTREAM:")
 	})
 }

@@ -93,6 +93,16 @@ func commit(info *debug.BuildInfo, version string) string {
 	return cmp.Or(hash, "unknown")
 }
 
+// Program returns the path and the version of the main module, or "" if that is the gateway's own.
+func Program() string {
+	switch main := info().Main; main.Path {
+	case module, "":
+		return ""
+	default:
+		return main.Path + " " + main.Version
+	}
+}
+
 // Instance returns the name of this process in the audit log and in traces.
 func Instance() string {
 	host, err := os.Hostname()

@@ -18,9 +18,8 @@ func Hooks(s configs.Settings, p *policy.Policy, filters []string, findsCredenti
 	}
 
 	f := finder{Settings: s, policy: p}
-	forwarding := slices.DeleteFunc(slices.Clone(routing.New(s, p).Routes()), func(r *routing.Route) bool { return !r.Forwards() })
+	forwarding := forwardingRoutes(s, p)
 	f.missingFilters(forwarding, filters)
-	f.shorten(0, "routes")
 
 	for _, name := range filters {
 		if !slices.ContainsFunc(forwarding, func(r *routing.Route) bool { return slices.Contains(r.Filters.Value, name) }) {
@@ -33,11 +32,22 @@ func Hooks(s configs.Settings, p *policy.Policy, filters []string, findsCredenti
 	return f.warnings
 }
 
+// MissingFilters returns only those warnings of [Hooks] that are about filters which the program lacks.
+func MissingFilters(s configs.Settings, p *policy.Policy, filters []string) []string {
+	f := finder{Settings: s, policy: p}
+	f.missingFilters(forwardingRoutes(s, p), filters)
+	return f.warnings
+}
+
+func forwardingRoutes(s configs.Settings, p *policy.Policy) []*routing.Route {
+	return slices.DeleteFunc(slices.Clone(routing.New(s, p).Routes()), func(r *routing.Route) bool { return !r.Forwards() })
+}
+
 // missingFilters warns once about each filter that the routes name, but the program lacks.
 func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
-	advice := "add it to Config.Filters, or correct the name"
+	advice := "add it to the program's Filters, or correct the name"
 	if len(filters) == 0 {
-		advice = "only a Go program with Config.Filters has filters, so run that, or remove the field"
+		advice = "only a Go program with hooks has filters, so run that, or remove the field"
 	}
 
 	known := slices.Clone(filters)
@@ -48,6 +58,7 @@ func (f *finder) missingFilters(forwarding []*routing.Route, filters []string) {
 				fmt.Sprintf("this program has no filter %s, so the requests of all routes with it get 500; %s", name, advice)))
 		}
 	}
+	f.shorten(0, "routes")
 }
 
 // filters warns if a route lists filters, but neither it nor a route that inherits them forwards requests.

@@ -1,0 +1,144 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"path/filepath"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/gofiber/fiber/v2"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func programEnviron(t *testing.T) map[string]string {
+	return map[string]string{
+		"GATEWAY_ADDR": "127.0.0.1:0", "GATEWAY_ADMIN_ADDR": "127.0.0.1:0", "GATEWAY_JWT_SECRET": strings.Repeat("0123456789abcdef", 3),
+		"GATEWAY_STORE": "bolt://" + filepath.Join(t.TempDir(), "locks.db"), "GATEWAY_STORE_TIMEOUT": "30s",
+	}
+}
+
+// occupiedAddr returns an address that accepts connections until the test ends.
+func occupiedAddr(t *testing.T) string {
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = listener.Close() })
+	return listener.Addr().String()
+}
+
+func TestProgram_ChecksKnowItsFilters(t *testing.T) {
+	own := Program{
+		Filters: map[string]fiber.Handler{"team": (*fiber.Ctx).Next, "unused": (*fiber.Ctx).Next},
+		Start: func(configs.Settings) (func() error, error) {
+			t.Error("a check has called Start")
+			return nil, nil
+		},
+	}
+	for name, isUnknown := range map[string]bool{"team": false, "taem": true} {
+		file := writePolicy(t, "routes: {/: {auth: required, filters: "+name+"}}")
+		environ := programEnviron(t)
+		environ["GATEWAY_POLICY_FILE"] = file
+		environ["GATEWAY_UPSTREAM"] = "http://" + occupiedAddr(t)
+
+		for _, args := range [][]string{{"check", "--strict"}, {"policy", "check", "--strict", file}} {
+			var out testkit.Log
+			err := process{own: own, environ: environ, stdout: &out, stderr: &out}.command(t.Context(), args)
+			if hasWarned := out.Count("has no filter "+name) == 1; hasWarned != isUnknown || (err != nil) != isUnknown {
+				t.Errorf("%v with the filter %s: got the error %v, want one and a warning: %t\n%s", args, name, err, isUnknown, &out)
+			}
+			wantTexts(t, out.String(), "filters: "+name)
+		}
+	}
+}
+
+func TestProgram_ErrorsEndIt(t *testing.T) {
+	starting := func(stop func() error, err error) Program {
+		return Program{Start: func(configs.Settings) (func() error, error) { return stop, err }}
+	}
+	invalid := Program{FilterHeaders: []string{"Host"}}
+
+	for _, c := range []struct {
+		own           Program
+		command, want string
+	}{
+		{invalid, "check", `command.Program.FilterHeaders: "Host"`},
+		{invalid, "serve", `command.Program.FilterHeaders: "Host"`},
+		{starting(nil, errors.New("no database")), "serve", "the program's Start: no database"},
+		{starting(nil, errors.New("no database")), "dev --data " + filepath.Join(t.TempDir(), "data"), "the program's Start: no database"},
+		{starting(nil, nil), "serve", "GATEWAY_ADDR"},
+		{starting(func() error { return errors.New("not saved") }, nil), "serve", "the program's stop: not saved"},
+	} {
+		environ := programEnviron(t)
+		environ["GATEWAY_ADDR"] = occupiedAddr(t) // so that the gateway fails to start
+
+		err := process{own: c.own, environ: environ, stdout: io.Discard, stderr: io.Discard}.command(t.Context(), strings.Fields(c.command))
+		if err == nil || !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: got the error %v, want one with %q", c.command, err, c.want)
+		}
+	}
+}
+
+func TestProgram_StopsAfterTheLastRequest(t *testing.T) {
+	ctx, terminate := context.WithCancel(t.Context())
+	defer terminate()
+
+	var audit testkit.Log
+	linesAtStop := 0
+	own := Program{
+		FindCredential: func(*fiber.Ctx) (string, error) {
+			terminate()
+			return "", fiber.ErrUnauthorized
+		},
+		Start: func(configs.Settings) (func() error, error) {
+			return func() error {
+				linesAtStop = audit.Count("FindCredential")
+				return nil
+			}, nil
+		},
+	}
+
+	environ := programEnviron(t)
+	environ["GATEWAY_UPSTREAM"] = "http://127.0.0.1:1" // the hook lets no request pass
+	settings, err := configs.Load(environ)
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	err = process{own: own, stdout: &audit}.run(ctx, settings, func(s server) {
+		conn := (&testGateway{server: s, t: t}).connect()
+		t.Cleanup(func() { _ = conn.Close() })
+		if _, err := io.WriteString(conn, "GET / HTTP/1.1\r\nHost: api\r\n\r\n"); err != nil {
+			t.Fatal(err)
+		}
+	})
+	if err != nil || linesAtStop != 1 {
+		t.Errorf("after a shutdown during a request: got the error %v, and stop saw %d audit lines; want no error and one line", err, linesAtStop)
+	}
+}
+
+func TestProgram_EndsAlthoughItsCodeIsStuck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stuck := func() error {
+			<-t.Context().Done()
+			return nil
+		}
+		if err := stopWithin(time.Second, stuck); !errors.Is(err, errSlowStop) {
+			t.Errorf("a stuck stop: got %v, want %v", err, errSlowStop)
+		}
+
+		ctx, terminate := context.WithCancel(t.Context())
+		time.AfterFunc(time.Second, terminate)
+		own := Program{Start: func(configs.Settings) (func() error, error) { return nil, stuck() }}
+		if _, err := own.start(ctx, configs.Settings{}); !errors.Is(err, context.Canceled) {
+			t.Errorf("a signal during a stuck Start: got %v, want %v", err, context.Canceled)
+		}
+	})
+}

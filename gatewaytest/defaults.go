@@ -1,0 +1,64 @@
+package gatewaytest
+
+import (
+	"cmp"
+	"crypto/rand"
+	"io"
+	"log/slog"
+	"maps"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
+)
+
+// withDefaults fills in what a test hasn't chosen. The result has Settings.
+func withDefaults(t testing.TB, config gateway.Config, environ map[string]string) gateway.Config {
+	t.Helper()
+	switch {
+	case config.Settings == nil:
+		config.Settings = loadSettings(t, config, environ)
+		config.Secret = ""
+		config.PolicyFile = ""
+	case len(environ) > 0:
+		t.Fatal("gatewaytest: both Config.Settings and environ are set; pass only one of them")
+	}
+
+	if config.Store == nil && config.Stores == nil {
+		config.Store = boltstore.At(filepath.Join(t.TempDir(), "locks.db"))
+	}
+	if config.AuditLog == nil && config.Settings.AuditLog == "stdout" {
+		config.AuditLog = io.Discard
+	}
+	if config.Logger == nil {
+		config.Logger = slog.New(slog.NewTextHandler(t.Output(), &slog.HandlerOptions{Level: slog.LevelWarn}))
+	}
+	return config
+}
+
+// loadSettings prefers the variables in environ to the fields of config, and those to the defaults.
+func loadSettings(t testing.TB, config gateway.Config, environ map[string]string) *configs.Settings {
+	t.Helper()
+	dir := t.TempDir()
+	policy := filepath.Join(dir, "policy.yaml")
+	check(t, os.WriteFile(policy, []byte("default: {locks_per_minute: 1000000}\n"), 0o600))
+
+	all := map[string]string{
+		"GATEWAY_POLICY_FILE":   cmp.Or(config.PolicyFile, policy),
+		"GATEWAY_STORE_TIMEOUT": "30s", // the disk of a busy test machine can be slow
+	}
+	if environ["GATEWAY_JWT_SECRET_FILE"] == "" {
+		all["GATEWAY_JWT_SECRET"] = cmp.Or(config.Secret, rand.Text()+rand.Text())
+	}
+	if config.Stores != nil {
+		all["GATEWAY_STORE"] = "bolt://" + filepath.Join(dir, "locks.db")
+	}
+	maps.Copy(all, environ)
+
+	settings, err := configs.Load(all)
+	check(t, err)
+	return &settings
+}
