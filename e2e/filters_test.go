@@ -1,6 +1,7 @@
 package e2e
 
 import (
+	"crypto/rand"
 	"fmt"
 	"io"
 	"net"
@@ -16,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
+// The example has a test of its hooks. This one is about the whole program.
 func TestExamples_Filters(t *testing.T) {
 	t.Parallel()
 	address := redistest.FreeAddr(t)
@@ -25,10 +27,11 @@ func TestExamples_Filters(t *testing.T) {
 	g := command(t, nil)
 	g.public = "http://" + address
 	worker := g.client(t, uuid.New())
-	program := startExample(t, worker, "", fmt.Sprintf("GATEWAY_ADDR=%s GATEWAY_ADMIN_ADDR=127.0.0.1:0 GATEWAY_STORE=%s GATEWAY_JWT_SECRET=%s "+
-		"GATEWAY_POLICY_FILE=%s GATEWAY_UPSTREAM=%s GATEWAY_TRUSTED_PROXIES=127.0.0.1 "+
-		"ACCOUNT_PORT=%s ADA_PASSWORD=engine OFFICE_NETWORK=203.0.113.0/24 exec %s",
-		address, boltURL(t), g.settings["GATEWAY_JWT_SECRET"], policy, publish(t, http.StatusOK, "an order"), port, buildExample(t, "filters")))
+	secretFile := writeFile(t, "secret", g.settings["GATEWAY_JWT_SECRET"])
+	gateway := fmt.Sprintf("GATEWAY_ADDR=%s GATEWAY_ADMIN_ADDR=%s GATEWAY_STORE=%s GATEWAY_JWT_SECRET_FILE=%s "+
+		"GATEWAY_POLICY_FILE=%s GATEWAY_UPSTREAM=%s ACCOUNT_PORT=%s ADA_PASSWORD=engine exec %s ",
+		address, redistest.FreeAddr(t), boltURL(t), secretFile, policy, publish(t, http.StatusOK, "an order"), port, buildExample(t, "filters"))
+	program := startExample(t, worker, "", gateway+"serve")
 	program.untilPrinted("serving", 1)
 
 	jar, _ := cookiejar.New(nil) // never fails
@@ -56,25 +59,28 @@ func TestExamples_Filters(t *testing.T) {
 		}
 	}
 
-	visit("401", "GET /orders", "")
-	visit("401", "POST /account/login", "user=ada&password=guess")
 	visit("200", "POST /account/login", "user=ada&password=engine")
-	visit("200 SAMEORIGIN an order", "GET /orders", "")
 	visit(`200 SAMEORIGIN {"team":"engines","user":"ada"}`, "GET /account", "", "X-Team", "forged")
-	visit("401", "POST /orders", "", "Sec-Fetch-Site", "cross-site")
-
-	visit(`403 SAMEORIGIN {"error":"This path is only for the office`, "GET /admin", "")
+	visit("403", "GET /admin", "", "Authorization", "Bearer "+worker.credential)
 	visit("400", "GET /ADMIN", "")
-	visit("200", "GET /admin", "", "X-Forwarded-For", "203.0.113.7")
-
-	visit("200", "POST /account/logout", "")
-	visit("401", "GET /orders", "")
-
-	visit("200", "GET /orders", "", "Authorization", "Bearer "+worker.credential)
 	worker.untilDecided(acquire("key", uuid.New(), 60)).granted(http.StatusCreated)
 
+	// These would fail if they called Start, because its port is in use.
+	for args, want := range map[string]string{
+		"version": ", in github.com/project-locks/gateway/examples ", "check": "filters: helmet, recent-login, team",
+		"health": "", "run job -- echo held": "held",
+	} {
+		if out := startExample(t, worker, "", gateway+args).wantSuccess(); !strings.Contains(out, want) {
+			t.Errorf("%s has printed %q, want %q in it", args, out, want)
+		}
+	}
+
+	rewrite(t, secretFile, rand.Text()+rand.Text())
+	program.untilPrinted("keys loaded", 4) // by the gateway and by the hook, each for the second time
+	visit("200 SAMEORIGIN an order", "GET /orders", "")
+
 	program.send(syscall.SIGTERM)
-	if out := program.wantSuccess(); !strings.Contains(out, `"reason":"filter office: This path`) || strings.Contains(out, "policy.yaml:") {
+	if out := program.wantSuccess(); !strings.Contains(out, `"reason":"filter recent-login: This path`) || strings.Contains(out, "policy.yaml:") {
 		t.Errorf("want an audit line for the refusal, and no warning about the policy, but the program has printed: %s", out)
 	}
 }

@@ -3,7 +3,9 @@ package main
 import (
 	"crypto/subtle"
 	"errors"
-	"os"
+	"fmt"
+	"net"
+	"sync/atomic"
 	"time"
 
 	"github.com/gofiber/fiber/v2"
@@ -15,44 +17,81 @@ import (
 )
 
 // project is the project that all users belong to.
-var project = uuid.MustParse("6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11")
+const project = "6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11"
 
-// accounts has one user, ada, and keeps her sessions in memory. With several gateways, give the sessions a shared Storage.
+// accounts has one user, ada, and keeps her sessions in memory. With several gateways, give the sessions a shared Storage
+// that has a short timeout.
 type accounts struct {
-	settings configs.Settings
 	password string
+	port     string // port of the routes for logging in and out
+
+	// open sets these fields.
+	settings configs.Settings
+	secret   atomic.Pointer[[]byte] // the secret that signs
 	sessions *session.Store
+	listener net.Listener
 }
 
-func newAccounts(settings configs.Settings) (*accounts, error) {
-	password := os.Getenv("ADA_PASSWORD")
-	switch {
-	case password == "":
+// open prepares the sessions, and serves the routes for logging in and out until stop is called.
+func (a *accounts) open(settings configs.Settings) (stop func() error, err error) {
+	if a.password == "" {
 		return nil, errors.New("ADA_PASSWORD: missing; choose a password for the user ada")
-	case len(settings.SecretBytes()) == 0:
-		return nil, errors.New("GATEWAY_JWT_SECRET: missing; this program signs credentials with it")
+	}
+	a.settings = settings
+	a.sessions = session.New(session.Config{CookieHTTPOnly: true, CookieSameSite: "Lax"}) // with HTTPS, also set CookieSecure
+
+	// A secret in a file can be rotated, and the gateway then refuses what the old one signs.
+	if err := a.useKeys(settings.SecretBytes(), nil); err != nil {
+		return nil, err
+	}
+	keys, err := settings.FollowKeys(a.useKeys)
+	if err != nil {
+		return nil, err
 	}
 
-	// If clients use HTTPS, as they should, also set CookieSecure.
-	return &accounts{settings, password, session.New(session.Config{CookieHTTPOnly: true, CookieSameSite: "Lax"})}, nil
+	// The policy names this address as the upstream of /account. It's on loopback, because the app trusts the gateway's headers.
+	if a.listener, err = net.Listen("tcp", "127.0.0.1:"+a.port); err != nil {
+		return nil, errors.Join(fmt.Errorf("ACCOUNT_PORT: %w", err), keys.Close())
+	}
+	served := make(chan error, 1)
+	go func() { served <- a.app().Listener(a.listener) }()
+
+	// stop runs after the gateway's last request, so the app has none to finish.
+	return func() error { return errors.Join(a.listener.Close(), <-served, keys.Close()) }, nil
 }
 
-// findCredential turns a session cookie into a user's token. The token never leaves this process.
-func (a *accounts) findCredential(c *fiber.Ctx) (string, error) {
+func (a *accounts) useKeys(secrets [][]byte, _ []byte) error {
+	if len(secrets) == 0 {
+		return errors.New("GATEWAY_JWT_SECRET: missing; this program signs credentials with it")
+	}
+	a.secret.Store(&secrets[0])
+	return nil
+}
+
+// find turns a session cookie into a user's token. The token never leaves this process.
+func (a *accounts) find(c *fiber.Ctx) (string, error) {
+	if c.Get("Authorization") != "" {
+		return "", nil // the client has chosen a credential, and the gateway checks that
+	}
+
 	s, err := a.sessions.Get(c)
 	if err != nil {
 		return "", err
 	}
 	user, isLoggedIn := s.Get("user").(string)
 	if !isLoggedIn {
-		return "", nil // the request may have an API key instead
+		return "", nil
+	}
+	if since, ok := s.Get("since").(int64); ok {
+		c.Locals(loginTime{}, time.Unix(since, 0))
 	}
 
 	// The token stays the same for a minute, so the gateway verifies it only once. A WebSocket ends when it expires.
 	issued := time.Now().Truncate(time.Minute)
-	return auth.Mint(a.settings.SecretBytes()[0], auth.Grant{
-		Kind: auth.AuthUser, Project: project, UserID: user, IssuedAt: issued, ExpiresAt: issued.Add(15 * time.Minute),
+	return auth.Mint(*a.secret.Load(), auth.Grant{
+		Kind: auth.AuthUser, Project: uuid.MustParse(project), UserID: user, IssuedAt: issued, ExpiresAt: issued.Add(15 * time.Minute),
 		Issuer: a.settings.JWTIssuer, Audience: a.settings.JWTAudience,
+		Permissions: []string{}, // nil would give a service-role key all permissions
 	})
 }
 
@@ -80,6 +119,7 @@ func (a *accounts) logIn(c *fiber.Ctx) error {
 		return err
 	}
 	s.Set("user", "ada")
+	s.Set("since", time.Now().Unix())
 	return s.Save()
 }
 
