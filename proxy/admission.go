@@ -9,6 +9,7 @@ import (
 	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/describe"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/middleware"
@@ -32,6 +33,11 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 
 	if answering := routes.answeringRoute(&c.Request.Header, r); answering != nil {
 		return answering, p.admitAt(c, r, answering)
+	}
+
+	// This comes after the preflights, so that a page can read the refusal.
+	if clientconn.IsDraining(c.Conn()) {
+		return nil, errShuttingDown
 	}
 
 	request := routes.describe(&c.Request.Header, r)

@@ -19,6 +19,10 @@ var (
 	errClientLeft = &middleware.Problem{
 		Status: eventcode.StatusClientLeft, Code: "client_left", Text: "The client closed the connection before the response.",
 	}
+	errShuttingDown = &middleware.Problem{
+		Status: http.StatusServiceUnavailable, Code: eventcode.ShuttingDown, Outcome: "not_applied", RetryAfter: 1,
+		Text: "The gateway is shutting down, so the request was not forwarded. Try again.",
+	}
 	errIncompleteBody = middleware.Invalid("The request body was incomplete.")
 	errNoSlot         = upstreamTimeout("No upstream connection became free in time; the request was not sent. Try again.",
 		errors.New("no upstream connection became free in time"))

@@ -1030,6 +1030,7 @@ components:
         - upstream_unavailable
         - quota_unavailable
         - audit_unavailable
+        - shutting_down
         - upstream_timeout
         - refused
         - hook_unavailable
@@ -1536,7 +1537,7 @@ components:
         header (`lock_service_unavailable`) can't be checked. Or the key that signed the credential hasn't been fetched
         yet (`lock_service_unavailable`, with `Retry-After`). Or the gateway has `GATEWAY_AUDIT_STRICT`, and can't write
         its audit log (`audit_unavailable`). Or the program's hooks can't check the request now (`hook_unavailable`).
-        The request was not forwarded.
+        Or the gateway is stopping, and serves only locks (`shutting_down`). The request was not forwarded.
       headers:
         Retry-After: {schema: {type: integer, minimum: 1}}
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
@@ -1553,7 +1554,7 @@ components:
                 additionalProperties: false
                 properties:
                   error: {$ref: "#/components/schemas/Sentence"}
-                  code: {const: audit_unavailable}
+                  code: {enum: [audit_unavailable, shutting_down]}
                   outcome: {const: not_applied}
     UpstreamTimeout:
       description: The API behind the gateway, or a hook, did not respond in time. `error` says whether the request was sent.

@@ -38,9 +38,10 @@ type Listener struct {
 	Logger        *slog.Logger
 	ProxyProtocol ProxyProtocol
 
-	limit   int
-	retired atomic.Bool // true once Retire was called
-	closed  atomic.Bool
+	limit    int
+	retired  atomic.Bool // true once Retire was called
+	draining atomic.Bool // true once Drain was called
+	closed   atomic.Bool
 
 	mu      sync.Mutex
 	open    map[*Conn]struct{}

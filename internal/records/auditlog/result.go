@@ -28,6 +28,7 @@ var results = map[string]string{
 	"refused":                  "refused by a filter or FindCredential",
 	"hook_timeout":             "failed: a filter or FindCredential timed out",
 	"hook_unavailable":         "failed: the request couldn't pass the filters or FindCredential",
+	eventcode.ShuttingDown:     "failed: the gateway was shutting down",
 	eventcode.Incomplete:       "failed: the response broke off",
 }
 

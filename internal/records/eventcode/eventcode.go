@@ -26,5 +26,8 @@ func HasFailed(status int, code string, took time.Duration) bool {
 // already received a status.
 const Incomplete = "response_incomplete"
 
+// ShuttingDown is the code of a request to the API that has arrived while a stopping gateway served only locks.
+const ShuttingDown = "shutting_down"
+
 // OnlyInTheLog ends the text of a summary whose requests have a line in the audit log, but no event in the history.
 const OnlyInTheLog = "; the audit log has each of them"

@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/google/uuid"
@@ -43,7 +44,8 @@ type Store struct {
 	stop    context.CancelFunc
 	sweeper sync.WaitGroup
 
-	options store.Options
+	options   store.Options
+	lastLease atomic.Pointer[time.Time] // nil until a client has got or renewed a lease
 
 	writing sync.Mutex // guards the fields below, and is held during write transactions
 	quotas  quotas
@@ -128,7 +130,23 @@ func (s *Store) countLeases(tx *bbolt.Tx) error {
 
 // Decide implements store.Store.
 func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
-	return s.batcher.Decide(ctx, charge, command)
+	d, err := s.batcher.Decide(ctx, charge, command)
+
+	verdict := d.Lease.Verdict
+	hasLease := verdict == lockcore.Granted || verdict == lockcore.TakenOver || verdict == lockcore.Extended
+	if isProbe := charge.Project == uuid.Nil; hasLease && !isProbe {
+		s.lastLease.Store(new(time.Now()))
+	}
+	return d, err
+}
+
+// LastLease returns when a lease was last granted or renewed since the file was opened, or the zero time. It's exported
+// only for the gateway's shutdown.
+func (s *Store) LastLease() time.Time {
+	if last := s.lastLease.Load(); last != nil {
+		return *last
+	}
+	return time.Time{}
 }
 
 // Durability implements store.Describer.

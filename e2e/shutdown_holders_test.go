@@ -1,0 +1,133 @@
+package e2e
+
+import (
+	"errors"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// slowGateway has a forwarded request in flight, which ends when the test calls respond.
+type slowGateway struct {
+	*gateway
+	respond   func()
+	status    chan int     // the status of that request; 0 if it got no response
+	forwarded atomic.Int64 // number of requests that have reached the API
+}
+
+func startSlowGateway(t *testing.T, store, shutdownTimeout string) *slowGateway {
+	mayRespond := make(chan struct{})
+	g := &slowGateway{respond: sync.OnceFunc(func() { close(mayRespond) }), status: make(chan int, 1)}
+	api := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		g.forwarded.Add(1)
+		if r.URL.Path == "/slow" {
+			<-mayRespond
+		}
+	}))
+	t.Cleanup(api.Close)
+
+	g.gateway = start(t, settings{
+		"GATEWAY_STORE": store, "GATEWAY_SHUTDOWN_TIMEOUT": shutdownTimeout, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_TIMEOUT": "10m",
+	})
+	t.Cleanup(g.respond)
+
+	c := g.client(t, uuid.New())
+	go func() {
+		r, _ := c.send(get("/slow"))
+		g.status <- r.status
+	}()
+	testkit.Eventually(t, "the API has the slow request", func() bool { return g.forwarded.Load() == 1 })
+	return g
+}
+
+// wantEnd waits for the process to exit, and checks what the slow request got.
+func (g *slowGateway) wantEnd(status int) {
+	g.t.Helper()
+	g.wait()
+	if got := <-g.status; got != status {
+		g.t.Errorf("the slow request got the status %d, want %d", got, status)
+	}
+}
+
+func TestShutdown_OnlyGatewayServesLocksUntilForwardedRequestsEnd(t *testing.T) {
+	t.Parallel()
+	g := startSlowGateway(t, boltURL(t), "10m")
+	project, token := uuid.New(), uuid.New()
+	g.client(t, project).acquire("held", token, 600).granted(http.StatusCreated)
+
+	// This request is admitted, but hasn't reached the API yet.
+	upload := connect(t, g.gateway)
+	exchange := func(text, want string) {
+		t.Helper()
+		_, _ = io.WriteString(upload, text) // if this fails, so does the read
+		got := make([]byte, 4096)
+		if n, err := upload.Read(got); !strings.HasPrefix(string(got), want) {
+			t.Fatalf("after %q, the upload got %q (error: %v), want %q", text, got[:n], err, want)
+		}
+	}
+	exchange("POST / HTTP/1.1\r\nHost: api\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n", "HTTP/1.1 100")
+
+	g.signal(syscall.SIGTERM)
+	c := g.client(t, project)
+	testkit.Eventually(t, "new requests to the API are refused", func() bool {
+		r, _ := c.send(get("/"))
+		return r.status == http.StatusServiceUnavailable
+	})
+
+	before := g.forwarded.Load()
+	refused := c.do(get("/"))
+	if p := refused.problem(); p.Code != "shutting_down" || p.Outcome != "not_applied" || g.forwarded.Load() > before {
+		t.Errorf("a new request got %v, and the API got %d; want shutting_down and not_applied, and none", refused, g.forwarded.Load()-before)
+	}
+	c.renew("held", token, 600).granted(http.StatusOK)
+
+	g.respond()
+	testkit.Eventually(t, "the slow request has ended", func() bool { return len(g.status) == 1 })
+	c.release("held", token).want(http.StatusNoContent, "")
+	c.acquire("next", token, 600).granted(http.StatusCreated)
+
+	exchange("body", "HTTP/1.1 200")
+	hangUp(upload)
+	g.wantEnd(http.StatusOK)
+}
+
+func TestShutdown_OnlyGatewayKeepsToTheTimeout(t *testing.T) {
+	t.Parallel()
+	g := startSlowGateway(t, boltURL(t), "1s")
+	g.client(t, uuid.New()).acquire("held", uuid.New(), 600).granted(http.StatusCreated)
+
+	g.signal(syscall.SIGTERM)
+	g.wantEnd(http.StatusBadGateway)
+}
+
+// nginx tries another gateway after a refused connection, but not after a 503.
+func TestShutdown_OtherGatewaysCloseTheirPortAtOnce(t *testing.T) {
+	t.Parallel()
+	shared := startSlowGateway(t, startRedis(t).URL(), "10m")
+	shared.client(t, uuid.New()).acquire("held", uuid.New(), 600).granted(http.StatusCreated)
+	withoutHolders := startSlowGateway(t, boltURL(t), "10m")
+	withoutHolders.client(t, uuid.New()).renew("free", uuid.New(), 600).want(http.StatusConflict, "lock_ownership_lost")
+
+	for name, g := range map[string]*slowGateway{"with Redis": shared, "without holders": withoutHolders} {
+		g.signal(syscall.SIGTERM)
+		testkit.Eventually(t, "the gateway "+name+" refuses connections", func() bool {
+			conn, err := dial(t, g.gateway)
+			if err == nil {
+				hangUp(conn)
+			}
+			return errors.Is(err, syscall.ECONNREFUSED)
+		})
+
+		g.respond()
+		g.wantEnd(http.StatusOK)
+	}
+}

@@ -1,0 +1,46 @@
+package clientconn
+
+import (
+	"context"
+	"maps"
+	"net"
+	"slices"
+
+	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/wait"
+)
+
+// Drain waits until the connections that are open now have closed, or ctx ends. Unlike Shutdown, it goes on accepting
+// new ones. Their requests have to be short, or the Shutdown that follows will wait for them; see [IsDraining].
+func (l *Listener) Drain(ctx context.Context) {
+	l.Retire()
+	l.draining.Store(true)
+
+	l.mu.Lock()
+	earlier := slices.Collect(maps.Keys(l.open))
+	l.mu.Unlock()
+
+	for {
+		l.closeIdle()
+		earlier = l.stillOpen(earlier)
+		if len(earlier) == 0 || !wait.Sleep(ctx, drainPause) {
+			return
+		}
+	}
+}
+
+// stillOpen removes the closed connections from a list.
+func (l *Listener) stillOpen(list []*Conn) []*Conn {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return slices.DeleteFunc(list, func(c *Conn) bool {
+		_, isOpen := l.open[c]
+		return !isOpen
+	})
+}
+
+// IsDraining reports whether Drain was called on the connection's listener.
+func IsDraining(c net.Conn) bool {
+	client, ok := socket.Unwrap[*Conn](c)
+	return ok && client.listener.draining.Load()
+}
