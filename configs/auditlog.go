@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // checkAuditLog checks GATEWAY_AUDIT_LOG. It doesn't open the file, because that would create it.
@@ -43,7 +45,7 @@ func (p *problems) checkStrictAudit(s *Settings) {
 	}
 }
 
-func isStream(auditLog string) bool { return auditLog == "stdout" || auditLog == "stderr" }
+func isStream(auditLog string) bool { return input.Stream(auditLog) != nil }
 
 // canAppend returns an error unless a file can be written or created.
 func canAppend(path string) error {

@@ -6,15 +6,14 @@ import (
 	"io"
 	"os"
 	"syscall"
+
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // AuditLog opens the audit log. Closing it leaves stdout and stderr open.
 func AuditLog(name string) (io.WriteCloser, error) {
-	switch name {
-	case "stdout":
-		return nopCloser{os.Stdout}, nil
-	case "stderr":
-		return nopCloser{os.Stderr}, nil
+	if stream := input.Stream(name); stream != nil {
+		return nopCloser{stream}, nil
 	}
 
 	// Without O_NONBLOCK, opening a named pipe would block until something reads it.

@@ -1,0 +1,27 @@
+package e2e
+
+import (
+	"os"
+	"syscall"
+	"testing"
+)
+
+// systemd gives a service a socket as its stdout, and that can't be opened by a path.
+func TestAuditLog_PathOfAStreamWorksWithASocket(t *testing.T) {
+	t.Parallel()
+	ends, err := syscall.Socketpair(syscall.AF_UNIX, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		t.Fatal(err)
+	}
+	journal, stream := os.NewFile(uintptr(ends[0]), "journal"), os.NewFile(uintptr(ends[1]), "stream")
+	t.Cleanup(func() { _, _ = journal.Close(), stream.Close() })
+
+	for _, path := range []string{"/dev/stdout", "/dev/stderr", "/proc/self/fd/1"} {
+		check := process(t, command(t, settings{"GATEWAY_AUDIT_LOG": path}).settings, "check")
+		check.Stdout = stream
+		check.Stderr = stream
+		if err := check.Run(); err != nil {
+			t.Errorf("gateway check with GATEWAY_AUDIT_LOG=%s gave the error %v, want none", path, err)
+		}
+	}
+}

@@ -1,0 +1,15 @@
+package input
+
+import "os"
+
+// Stream returns the standard stream that the name of a log stands for, or nil. A stream's path counts too, because it
+// can't be opened if the stream is a socket, as under systemd, or belongs to another user.
+func Stream(name string) *os.File {
+	switch name {
+	case "stdout", "/dev/stdout", "/dev/fd/1", "/proc/self/fd/1":
+		return os.Stdout
+	case "stderr", "/dev/stderr", "/dev/fd/2", "/proc/self/fd/2":
+		return os.Stderr
+	}
+	return nil
+}
