@@ -18,6 +18,7 @@ const overviewLocks = 10
 type overviewData struct {
 	locksData
 	Notices  []health.Notice
+	Critical string // title of the first critical notice; may be empty
 	Failures string // sentence about recent failures; may be empty
 
 	Above, Below []health.Notice // the Notices before and after Failures
@@ -72,6 +73,10 @@ func (c *Console) readOverview(ctx context.Context) overviewData {
 // addNotices puts the critical notices above the sentence about failures, and the others below it.
 func (data *overviewData) addNotices(notices []health.Notice) {
 	data.Notices = notices
+	if len(notices) > 0 && notices[0].Severity == health.Critical {
+		data.Critical = notices[0].Title
+	}
+
 	for _, notice := range notices {
 		if notice.Severity == health.Critical || data.Failures == "" {
 			data.Above = append(data.Above, notice)

@@ -4,10 +4,16 @@
 const pause = document.getElementById('pause')
 const stale = document.getElementById('stale')
 let paused = false
+let refreshedAt = performance.now()
+
+// The overview's title shows critical notices, so that page is refreshed in a hidden tab too, but less often.
+const isOverview = document.getElementById('live-overview') !== null
+const hiddenIntervalMs = 30_000
+const isDue = () => !document.hidden || (isOverview && performance.now() - refreshedAt >= hiddenIntervalMs)
 
 // Nothing changes while a dialog is open or text is selected. A closed dialog returns the focus to its button,
 // so that has to stay.
-const isBusy = () => paused || document.hidden || document.querySelector(':popover-open') || isTextSelected(getSelection())
+const isBusy = () => paused || document.querySelector(':popover-open') || isTextSelected(getSelection())
 const isTextSelected = selection => !selection.isCollapsed && selection.anchorNode.parentElement?.closest('[data-live]')
 
 /**
@@ -37,7 +43,9 @@ function lookalikes(part, element) {
 }
 
 async function refresh() {
-  if (isBusy()) return
+  if (isBusy() || !isDue()) return
+  refreshedAt = performance.now()
+
   try {
     // A relative URL would inherit a password in the page's address, and fetch refuses that.
     const url = location.origin + (document.body.dataset.url || location.pathname + location.search)
@@ -51,6 +59,7 @@ async function refresh() {
       if (fresh) replace(part, fresh)
     }
     stale.textContent = notice.textContent
+    if (isOverview) document.title = page.title
   } catch {
     stale.hidden = false
   }
