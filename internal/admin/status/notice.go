@@ -32,6 +32,9 @@ func (f finding) notice(reporting int) health.Notice {
 		n.Cause += f.where(reporting)
 	}
 
+	if f.liftsLimits {
+		n.Meanwhile = health.Sentences(n.Meanwhile, limitsAreLifted)
+	}
 	if kind.Help != "" {
 		n.Advice = health.Sentences(n.Advice, "See "+kind.Help)
 	}

@@ -14,7 +14,8 @@ const maxOfKind = 5
 // finding is a problem, with what the rule knows about it.
 type finding struct {
 	health.Problem
-	canWait bool // true if it's only a warning for now, although its kind is critical
+	canWait     bool // true if it's only a warning for now, although its kind is critical
+	liftsLimits bool // true if requests pass without their rate limits, because of it or of a problem that it hides
 
 	gateways []string         // names of the gateways that have it; none if it's not about a gateway, like a failed job
 	replaced []health.Problem // problems that it hides
@@ -48,6 +49,7 @@ func withoutConsequences(all []finding) (shown []finding) {
 		}
 		if i := slices.IndexFunc(shown, isCause); i >= 0 {
 			shown[i].replaced = append(shown[i].replaced, f.Problem)
+			shown[i].liftsLimits = shown[i].liftsLimits || f.liftsLimits
 		} else {
 			shown = append(shown, f)
 		}
@@ -70,6 +72,7 @@ func merged(all []finding) (distinct []finding) {
 
 		same := &distinct[i]
 		same.gateways = appendNew(same.gateways, f.gateways...)
+		same.liftsLimits = same.liftsLimits || f.liftsLimits
 		for _, p := range f.replaced {
 			if !slices.ContainsFunc(same.replaced, p.IsSame) {
 				same.replaced = append(same.replaced, p)

@@ -116,6 +116,7 @@ func (s *Status) Read(ctx context.Context) Report {
 	))
 
 	found := slices.Concat(all.reported(), unread, all.differences(), s.recoveries(), s.troubledJobs(), expired, atLimit)
+	s.noteLiftedLimits(found, all.Gateways)
 	return Report{Notices: shortened(notices(withoutConsequences(found), all.Reporting)), Fleet: all}
 }
 
