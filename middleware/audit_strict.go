@@ -79,13 +79,16 @@ func (a *Audit) writeFirstLine(c *fasthttp.RequestCtx, r *Record) (waitedLong bo
 
 	began := time.Since(r.Time)
 	if a.log.Begin(e) != nil { // the log reports its own error, once
-		return false, r.refuseUnaudited()
+		return false, r.refuseUnaudited(c)
 	}
 	return time.Since(r.Time)-began >= longLogWait, nil
 }
 
-func (r *Record) refuseUnaudited() error {
+func (r *Record) refuseUnaudited(c *fasthttp.RequestCtx) error {
 	if r.Operation == audit.Forward {
+		// Behind a TCP balancer, only a new connection can reach another gateway. That of a lock request stays open,
+		// because renewals share it, and the balancer may have no gateway left.
+		c.SetConnectionClose()
 		return errForwardUnaudited
 	}
 

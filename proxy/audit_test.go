@@ -62,10 +62,13 @@ func TestStrictAudit_StuckLogRefusesCustomersBeforeTheirBody(t *testing.T) {
 	if p := g.get("/", g.key).problem(); p.Code != "audit_unavailable" || p.Outcome != "not_applied" || g.forwarded.Load() > 0 {
 		t.Errorf("a customer got %+v, and the API %d requests; want audit_unavailable and not_applied, and none", p, g.forwarded.Load())
 	}
+	if !g.get("/", g.key).Close {
+		t.Error("a refusal kept its connection, so a retry can't reach another gateway")
+	}
 	g.get("/").want(t, "a stranger", "")
 
 	g.log.Open()
-	testkit.Eventually(t, "both refusals have a line", func() bool { return g.log.Count(`"code":"audit_unavailable"`) == 2 })
+	testkit.Eventually(t, "all refusals have a line", func() bool { return g.log.Count(`"code":"audit_unavailable"`) == 3 })
 }
 
 func TestStrictAudit_ChecksAgainAfterALongWait(t *testing.T) {
