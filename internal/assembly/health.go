@@ -6,6 +6,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"syscall"
 
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/setup/open"
@@ -16,12 +17,12 @@ import (
 func (g *Gateway) problems() []health.Problem {
 	return slices.Concat(
 		g.storeProblems(),
-		g.reportedByStore(),
+		reportedBy(g.opened),
 		g.recoveryProblems(),
 		g.rateLimits.problems(),
 		g.certificateProblems(),
 		g.records.Traffic.Problems(),
-		health.AuditLogUnwritten.Of(g.audit.Err()),
+		g.auditLogProblems(),
 		health.AuditLogNotReopened.Of(g.auditFile.Err()),
 		g.policyProblems(),
 		g.fileProblems(),
@@ -40,9 +41,9 @@ func (g *Gateway) storeProblems() []health.Problem {
 	return health.StoreUnavailable.Of(err)
 }
 
-// reportedByStore returns the problems that the store has found itself, such as a project whose row stays locked.
-func (g *Gateway) reportedByStore() []health.Problem {
-	if reporter, ok := store.As[health.Reporter](g.opened); ok {
+// reportedBy returns the problems that a store has found itself, such as a project whose row stays locked.
+func reportedBy(s store.Store) []health.Problem {
+	if reporter, ok := store.As[health.Reporter](s); ok {
 		return reporter.Problems()
 	}
 	return nil
@@ -63,6 +64,16 @@ func (g *Gateway) recoveryProblems() []health.Problem {
 		return []health.Problem{health.ReleasesNotPutBack.New(report.Failure)}
 	}
 	return []health.Problem{health.LeasesNotPutBack.New(report.Failure)}
+}
+
+// auditLogProblems returns a problem while the audit log can't be written.
+func (g *Gateway) auditLogProblems() []health.Problem {
+	err := g.audit.Err()
+	problems := health.AuditLogUnwritten.Of(err)
+	if errors.Is(err, syscall.EPIPE) {
+		problems[0].Advice = "The program that read the log has ended, so restart the gateway. If the log is a named pipe, start its reader instead."
+	}
+	return problems
 }
 
 // policyProblems returns a problem if the policy file has changed, but its new version was refused.

@@ -48,12 +48,12 @@ func (g *Gateway) openRateLimitStore(opener store.Opener, locks *telemetry.Store
 	return nil
 }
 
-// problems returns a problem while the store is unavailable.
+// problems returns a problem while the store is unavailable, or keeps no counts.
 func (r rateLimits) problems() []health.Problem {
 	if r.store == nil {
 		return nil
 	}
-	return health.RateLimitStoreUnavailable.Of(r.breaker.Err())
+	return append(health.RateLimitStoreUnavailable.Of(r.breaker.Err()), reportedBy(r.opened)...)
 }
 
 // ready returns an error until the store has worked once, so that a wrong URL or password stops a rollout. A later outage

@@ -69,6 +69,14 @@ var (
 		Advice:    "Bring the Redis in GATEWAY_RATE_LIMIT_STORE back, or correct that setting. An empty Redis will do.",
 		Help:      "docs/outages.md#the-rate-limit-store-is-down",
 	})
+	RateLimitStoreEvicts = define(Kind{
+		Code:        "rate_limit_store_evicts",
+		Title:       "the rate limit store evicts every count, so rate limits aren't enforced",
+		Meanwhile:   "Locks work. Forwarded requests pass, even if their policy says when_store_unavailable: refuse.",
+		Advice:      "Raise its maxmemory, delete keys that never expire, or use another Redis.",
+		Help:        "docs/stores.md#a-store-for-rate-limits",
+		FollowsFrom: []*Kind{RateLimitStoreUnavailable},
+	})
 
 	CertificateInvalid = define(Kind{
 		Code:      "certificate_invalid",

@@ -35,6 +35,14 @@ func TestCheck_CountsInTheRateLimitStore(t *testing.T) {
 	checkingRateLimits(t, redis.URL()+"?pool_size=1", "{}").fails("check --strict", "GATEWAY_RATE_LIMIT_STORE: some options")
 }
 
+func TestCheck_WarnsIfTheRateLimitStoreEvictsEveryCount(t *testing.T) {
+	redis := redistest.Start(t, "--appendonly", "no", "--maxmemory", "1", "--maxmemory-policy", "volatile-lru")
+	s := checkingRateLimits(t, redis.URL(), "default: {requests_per_minute: 5}")
+
+	s.succeeds("check")
+	s.fails("check --strict", "GATEWAY_RATE_LIMIT_STORE: the rate limit store evicts every count", "maxmemory-policy")
+}
+
 func TestCheck_WarnsIfTheRateLimitStoreSkipsCallers(t *testing.T) {
 	redis := redistest.Start(t, "--appendonly", "no")
 	withDay := checkingRateLimits(t, redis.URL(), "default: {caller_requests_per_day: 5}")

@@ -50,16 +50,17 @@ type Queue struct {
 	quit    chan struct{} // closed when Close times out
 	done    chan struct{} // closed when the goroutine has ended
 
-	mu      sync.Mutex
-	changed sync.Cond // signalled when the groups are due, or the queue is closing
-	groups  []group   // the groups that wait to be written; new lines join the last one
-	due     bool      // true if there are groups, and they may not wait any longer
-	closing bool
-	ended   bool // true once the queue is closed and everything is written
-	writing bool
-	err     error // why lines are late or lost
-	isLate  bool  // true from the timeout of a WriteAndWait until err is cleared
-	lost    uint64
+	mu       sync.Mutex
+	changed  sync.Cond // signalled when the groups are due, or the queue is closing
+	groups   []group   // the groups that wait to be written; new lines join the last one
+	due      bool      // true if there are groups, and they may not wait any longer
+	closing  bool
+	ended    bool // true once the queue is closed and everything is written
+	writing  bool
+	err      error // why lines are late or lost
+	writeErr error // error of the write that is being retried; it says more than errStuck or errSlow
+	isLate   bool  // true from the timeout of a WriteAndWait until err is cleared
+	lost     uint64
 }
 
 // group is the lines of one write.
@@ -147,7 +148,7 @@ func (q *Queue) endDelay() {
 func (q *Queue) Err() error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	return q.err
+	return cmp.Or(q.writeErr, q.err)
 }
 
 // Lost returns the number of lines that were lost because the queue was full.
@@ -255,6 +256,7 @@ func (q *Queue) write(lines []byte) bool {
 		}
 
 		q.mu.Lock()
+		q.writeErr = err
 		q.fail(err)
 		q.mu.Unlock()
 
@@ -280,6 +282,7 @@ func (q *Queue) written(g group) {
 	defer q.mu.Unlock()
 
 	q.writing = false
+	q.writeErr = nil
 	g.waiters.end(nil)
 	if cap(g.lines) == groupBytes {
 		buffers.Put((*[groupBytes]byte)(g.lines[:groupBytes]))

@@ -30,6 +30,8 @@ type primary struct {
 
 	inProgress  atomic.Int64  // number of calls of Decide that haven't returned yet
 	directCalls atomic.Uint64 // number of calls that have run without a batcher
+
+	evictsCounts atomic.Bool // true if the last probe of a rate limit store never saw its count rise
 }
 
 func (s *Store) newPrimary(addr string) *primary {

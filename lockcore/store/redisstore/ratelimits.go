@@ -2,17 +2,12 @@ package redisstore
 
 import (
 	"cmp"
-	"context"
 	"errors"
 	"fmt"
-	"math"
+	"iter"
 	"sync/atomic"
 
-	"github.com/google/uuid"
-
-	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/ratelimit"
 )
 
 var errOnlyCounts = fmt.Errorf("%w (%w): the rate limit store keeps no locks", store.ErrNotApplied, store.ErrIsolated)
@@ -33,7 +28,7 @@ func RateLimitsAt(c Config) store.Opener {
 			return nil, err
 		}
 
-		s.rateLimits = &rateLimitStore{Split: s}
+		s.rateLimits = &rateLimitStore{Split: s, primaries: s.all()}
 		return s.rateLimits, nil
 	}
 }
@@ -41,26 +36,16 @@ func RateLimitsAt(c Config) store.Opener {
 // rateLimitStore hides what a Store offers for locks and records.
 type rateLimitStore struct {
 	store.Split
+	primaries  iter.Seq[*primary]
 	hasCounted atomic.Bool
 }
 
 // HasCounted implements ratestore.Store.
 func (r *rateLimitStore) HasCounted() bool { return r.hasCounted.Load() }
 
-// probe counts one request at a primary. Unlike the probe for locks, it takes no lease, which a full cache would refuse.
-func (r *rateLimitStore) probe(ctx context.Context, p *primary, project uuid.UUID) error {
-	charge := ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Limit: math.MaxInt32}
-	if _, err := p.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp}); err != nil {
-		return p.store.explain(err)
-	}
-
-	r.hasCounted.Store(true)
-	return nil
-}
-
 // The mode of a rate limit store follows from its URL, so these texts replace those that name GATEWAY_REDIS_MODE.
 var (
-	errOneNodeInURL  = errors.New("this Redis is one node of a cluster: add another node to the URL, as ?addr=HOST:PORT")
+	errOneNodeInURL  = errors.New("this Redis is one node of a cluster: add ?addr=HOST:PORT to the URL, with another node or the same address again")
 	errSentinelInURL = errors.New("this server is a sentinel: add ?master_name=NAME to the URL")
 
 	adviceForURL = [][2]string{

@@ -27,7 +27,11 @@ func openRateLimits(t *testing.T, c Config) (store.Store, *testkit.Log) {
 
 func TestRateLimits_WorkInAFullCache(t *testing.T) {
 	t.Parallel()
-	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "1", "--maxmemory-policy", "volatile-lru")
+	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "8mb", "--maxmemory-policy", "allkeys-lru")
+	app := server.Client(t)
+	for i := range 200 {
+		must(t, app.SetRange(t.Context(), fmt.Sprint("page:", i), 64<<10, "x").Err())
+	}
 	s, log := openRateLimits(t, Config{URL: server.URL(), MinReplicas: 1})
 
 	if err := s.Ping(t.Context()); err != nil || log.String() != "" {
@@ -62,8 +66,8 @@ func TestRateLimits_PingNamesWhatToChangeInTheURL(t *testing.T) {
 	oneNode, _, _ := strings.Cut(cluster.URL(), "?")
 
 	for want, c := range map[string]Config{
-		"<nil>":                  {URL: cluster.URL(), Mode: Cluster},
-		"add another node":       {URL: oneNode},
+		"<nil>":                  {URL: oneNode + "?addr=" + strings.TrimPrefix(oneNode, "redis://"), Mode: Cluster},
+		"the same address again": {URL: oneNode},
 		"remove addr":            {URL: servers.Primary.URL(), Mode: Cluster},
 		"add ?master_name":       {URL: servers.Watch[0].URL()},
 		"remove its master_name": {URL: servers.Primary.URL() + "?master_name=locks", Mode: Sentinel},

@@ -1,0 +1,57 @@
+package assembly_test
+
+import (
+	"log/slog"
+	"net/http"
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+func TestRateLimitStore_ThatEvictsEveryCountIsAProblem(t *testing.T) {
+	t.Parallel()
+	counts := redistest.Start(t, "--appendonly", "no", "--maxmemory", "1", "--maxmemory-policy", "volatile-lru")
+	r := openRegional(t, uuid.New(), redistest.Start(t).URL(), counts.URL(), failClosed)
+
+	r.wantPage("/readyz", `"status":"ok"`, "so rate limits aren't enforced")
+	r.wantPage("/notices", "maxmemory-policy")
+	r.wantCritical("rate_limit_store_evicts")
+	r.send(http.StatusCreated, "POST /locks/a/lease", ttl)
+	r.send(http.StatusTeapot, "GET /", "")
+
+	must(t, counts.Client(t).ConfigSet(t.Context(), "maxmemory", "0").Err())
+	testkit.Eventually(t, "the problem has ended", func() bool { return !strings.Contains(adminPage(r.Gateway, "/notices"), "critical") })
+}
+
+func TestStrictAudit_AfterTheReaderHasEnded(t *testing.T) {
+	t.Parallel()
+	reader, log, err := os.Pipe()
+	must(t, err)
+	must(t, reader.Close())
+	t.Cleanup(func() { must(t, log.Close()) })
+
+	settings := loadSettings(t, map[string]string{
+		"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_SHUTDOWN_TIMEOUT": "1s",
+	})
+	h := &host{t: t, app: fiber.New(), project: uuid.New()}
+	h.Gateway = open(t, gateway.Config{Store: newStore(t), Settings: settings, AuditLog: log, Logger: slog.New(slog.DiscardHandler)})
+	h.app.Use(h.Handler())
+	h.app.Get("/", h.Guard(), teapot)
+	r := regional{host: h}.as(auth.Grant{Kind: auth.ServiceRole})
+
+	if response, _ := r.send(http.StatusServiceUnavailable, "GET /", ""); !response.Close {
+		t.Error("the refusal of a guarded request kept its connection, so a retry can't reach another gateway")
+	}
+	if response, _ := r.send(http.StatusServiceUnavailable, "POST /locks/a/lease", ttl); response.Close {
+		t.Error("the refusal of an acquire closed its connection, which renewals may share")
+	}
+	r.wantPage("/notices", "restart the gateway")
+}
