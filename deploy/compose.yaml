@@ -39,7 +39,7 @@ services:
     networks: [front, store]
     depends_on:
       redis: {condition: service_healthy}
-    stop_grace_period: 15s # longer than GATEWAY_SHUTDOWN_TIMEOUT
+    stop_grace_period: 45s # longer than GATEWAY_SHUTDOWN_TIMEOUT
     restart: unless-stopped
     read_only: true
     cap_drop: [ALL]

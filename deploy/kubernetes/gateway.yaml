@@ -17,7 +17,7 @@ spec:
       # Kubernetes would add variables for the Service below that look like settings.
       enableServiceLinks: false
       # Longer than GATEWAY_SHUTDOWN_DELAY and GATEWAY_SHUTDOWN_TIMEOUT together.
-      terminationGracePeriodSeconds: 30
+      terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
         runAsUser: 65532
@@ -49,7 +49,7 @@ spec:
             - {name: GATEWAY_JWT_SECRET_FILE, value: /etc/gateway/keys/jwt-secret}
             - {name: GATEWAY_POLICY_FILE, value: /etc/gateway/policy/policy.yaml}
             - {name: GATEWAY_SHUTDOWN_DELAY, value: 5s} # until all nodes have stopped sending requests here
-            - {name: GATEWAY_SHUTDOWN_TIMEOUT, value: 10s}
+            - {name: GATEWAY_SHUTDOWN_TIMEOUT, value: 30s} # longer than your slowest request
             - {name: GOMEMLIMIT, value: 900MiB} # about 90 % of the limit below
           # A new pod has to reach its store once, so a wrong URL or password stops a rollout.
           startupProbe:
