@@ -1,12 +1,14 @@
 package middleware
 
 import (
+	"errors"
 	"math"
 
 	"github.com/gofiber/fiber/v2"
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 
@@ -37,6 +39,7 @@ func (r *Record) setProblem(p *Problem) {
 	r.refusedBy = p.limit
 	r.unverified = p.unverified
 	r.ballot.errorText = p.Text
+	r.ballot.lacksStreamSlot = errors.Is(p.Cause, traffic.ErrStreamSlots)
 
 	isAboutCredential := p.Status == fiber.StatusUnauthorized || p.Status == fiber.StatusForbidden || p.unverified != nil
 	isAboutForm := p.limit == limitname.MaxBody || (p.Code == CodeInvalidRequest && r.Operation == telemetry.Forward)

@@ -28,6 +28,7 @@ type ballot struct {
 	errorText   string // text of the gateway's own error
 
 	lacksRateLimitStore bool // true if that error is due to the rate limit store
+	lacksStreamSlot     bool // true if that error is due to GATEWAY_UPSTREAM_MAX_WEBSOCKETS
 	isByHook            bool // true if the request has ended in one of the program's hooks
 	isByFindCredential  bool // true if that hook is FindCredential
 }
@@ -73,10 +74,13 @@ func (r *Record) NoteClientLeft() {
 
 // noteForStatus counts a finished request in the gateway's status.
 func (r *Record) noteForStatus(c *fasthttp.RequestCtx) {
-	// Managers aren't customers, and anyone can cause the 503 for an unverified credential.
-	if r.Operation != audit.Registry && r.unverified == nil {
+	// Managers aren't customers, and anyone can cause the 503 for an unverified credential. A shutdown is intended.
+	if r.Operation != audit.Registry && r.unverified == nil && r.Code != eventcode.ShuttingDown {
 		b := &r.ballot
-		response := traffic.Cause{Status: r.Status, Text: b.errorText, LacksRateLimitStore: b.lacksRateLimitStore, ByHook: b.isByHook}
+		response := traffic.Cause{
+			Status: r.Status, Text: b.errorText, ByHook: b.isByHook,
+			LacksRateLimitStore: b.lacksRateLimitStore, LacksStreamSlot: b.lacksStreamSlot, LacksAuditLog: r.Code == codeAuditUnavailable,
+		}
 		r.vote(&c.Request.Header, response, r.Code)
 	}
 }

@@ -79,6 +79,8 @@ func TestStatus_CountsOnlyWhatCustomersSuffer(t *testing.T) {
 		"exempt, refuses":  {route: "alarm: false", api: respondWith(http.StatusUnauthorized)},
 		"the API hangs":    {api: respondWith(eventcode.StatusClientLeft), want: "the clients left"},
 		"no quota":         {api: ownError(http.StatusServiceUnavailable, CodeQuotaUnavailable), want: `the gateway responded with 503 "An error."`},
+		"no audit log":     {api: ownError(http.StatusServiceUnavailable, codeAuditUnavailable), want: "Repair the audit log"},
+		"shutting down":    {api: ownError(http.StatusServiceUnavailable, eventcode.ShuttingDown)},
 		"unlisted anon":    {kind: auth.Anon, policy: "unlisted_projects: deny\nprojects: {" + uuid.NewString() + ": {}}", want: "isn't listed"},
 		"the API's 404":    {api: respondWith(http.StatusNotFound)},
 		"search box":       {api: cached(eventcode.LongWait - time.Millisecond)},
@@ -98,6 +100,15 @@ func TestStatus_CountsOnlyWhatCustomersSuffer(t *testing.T) {
 		"anon, lost":       {kind: auth.Anon, path: "/gone"},
 		"anon, API's 401":  {kind: auth.Anon, api: respondWith(http.StatusUnauthorized)},
 		"anon, bad secret": {kind: auth.Anon, secret: "w"},
+		"too many WebSockets": {
+			api: func(r *Record) int {
+				r.setProblem(&Problem{Code: CodeUpstreamTimeout, Text: "An error.", Cause: traffic.ErrStreamSlots})
+				r.Status = http.StatusGatewayTimeout
+				r.noteForStatus(&fasthttp.RequestCtx{}) // now, because the fixture replaces the error of a 504
+				return r.Status
+			},
+			want: "were all taken (504). Raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS",
+		},
 		"left, but the handler waits": {
 			api: func(r *Record) int {
 				r.NoteClientLeft()

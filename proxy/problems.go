@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"errors"
+	"fmt"
 	"net/http"
 	"os"
 	"syscall"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/credential/httperr"
 	"github.com/project-locks/gateway/internal/edge/hooks"
+	"github.com/project-locks/gateway/internal/health/traffic"
 	"github.com/project-locks/gateway/internal/records/eventcode"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -28,11 +30,11 @@ var (
 		errors.New("no upstream connection became free in time"))
 	errTooManyStreams = upstreamTimeout("Too many streams of this kind are open; the request was not sent. "+
 		"Try again, or ask the gateway's operator to raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS.",
-		errors.New("no slot for a stream became free in time: raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS"))
+		fmt.Errorf("no slot for a stream became free in time: %w", traffic.ErrStreamSlots))
 	errResponseTimeout = upstreamTimeout("The upstream did not respond in time; it may have processed the request.",
 		errors.New("timed out waiting for the upstream's response"))
 	errNoStreamSlot = upstreamUnavailable("The upstream responded with an event stream, but too many are open; it has processed the request.",
-		errors.New("too many event streams: raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS"))
+		fmt.Errorf("too many event streams: %w", traffic.ErrStreamSlots))
 
 	errStreamEnded = errors.New("the gateway has ended the stream")
 	errStopped     = errors.New("the gateway has stopped")

@@ -1,6 +1,7 @@
 package traffic
 
 import (
+	"errors"
 	"hash/maphash"
 	"iter"
 	"maps"
@@ -29,8 +30,13 @@ type Cause struct {
 	Text   string // the gateway's own error, which never quotes the request; empty if the API has responded
 
 	LacksRateLimitStore bool // true if the request was refused because GATEWAY_RATE_LIMIT_STORE couldn't count it
+	LacksStreamSlot     bool // true if the request has failed with ErrStreamSlots
+	LacksAuditLog       bool // true if the request was refused because of GATEWAY_AUDIT_STRICT
 	ByHook              bool // true if the request has ended in one of the program's hooks
 }
+
+// ErrStreamSlots is wrapped by the error of a WebSocket or an event stream for which no slot was free.
+var ErrStreamSlots = errors.New("raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS")
 
 // Guarded is the route of the requests to an embedding app's own handlers.
 const Guarded = "guard"

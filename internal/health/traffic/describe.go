@@ -81,6 +81,10 @@ func (r failingRoute) advice() string {
 		return "Look at the gateway's service log, which names the filter or FindCredential, and at the program's last deployment."
 	case r.cause.LacksRateLimitStore:
 		return "Check the Redis in GATEWAY_RATE_LIMIT_STORE."
+	case r.cause.LacksStreamSlot:
+		return "Raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS."
+	case r.cause.LacksAuditLog:
+		return "Repair the audit log, as its notice says."
 	case r.cause.isOwnUnavailable():
 		return "Check the store, and the server that has the usage."
 	case r.name == Guarded: // a guard has neither a route nor an upstream
@@ -117,12 +121,14 @@ func (c Cause) ofFailure() string {
 		return fmt.Sprintf("the API responded with %d", c.Status)
 	case c.ByHook:
 		return "they ended in a hook, with " + c.quoted()
+	case c.LacksStreamSlot:
+		return fmt.Sprintf("the gateway's slots for WebSockets or event streams were all taken (%d)", c.Status)
 	case c.Status == eventcode.StatusClientLeft:
-		return "the clients left before the API responded (499)"
+		return "the clients left before the API responded, or before a slot was free (499)"
 	case c.Status == http.StatusBadGateway:
 		return "the API couldn't be reached or sent no valid response (502)"
 	case c.Status == http.StatusGatewayTimeout:
-		return "the API didn't respond in time (504)"
+		return "the API didn't respond in time, or no slot was free (504)"
 	}
 	return "the gateway responded with " + c.quoted()
 }
