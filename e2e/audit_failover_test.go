@@ -2,6 +2,7 @@ package e2e
 
 import (
 	"net/http"
+	"regexp"
 	"strings"
 	"sync"
 	"testing"
@@ -50,6 +51,34 @@ func TestAuditStrict_RenewalsPassHAProxyWhileAllLogsFail(t *testing.T) {
 	resumeOne()
 	resumeTwo()
 	testkit.Eventually(t, "requests are forwarded again", func() bool { return c.do(get("/")).status == http.StatusOK })
+}
+
+func TestAuditStrict_RenewalsPassTheRegionalHAProxyWhileTheLogsAtHomeFail(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	filler := uuid.New()
+	strict := settings{"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_POLICY_FILE": unlimited(t, filler)}
+	r := startRegions(t, strict, func(recipe string) string { return regionalForStrict(t, recipe) })
+	c, token := r.visitor(t), uuid.New()
+	c.acquire("held", token, 600).granted(http.StatusCreated)
+
+	stallAuditLog(t, r.home, filler)
+	testkit.Eventually(t, "haproxy has no gateway left at home", func() bool {
+		fenced := c.do(get("/").with("X-Volcano-Fence", "held=1"))
+		return fenced.status == http.StatusServiceUnavailable && fenced.header.Get(requestIDHeader) == ""
+	})
+	c.renew("held", token, 600).granted(http.StatusOK)
+}
+
+// regionalForStrict changes the regional recipe as the manual says.
+func regionalForStrict(t *testing.T, recipe string) string {
+	page := contents(t, "../docs/audit-strict.md")
+	rule := regexp.MustCompile(`use_backend running if locks \{.*\}`).FindString(page)
+	options := regexp.MustCompile(`(  option .*\n)+`)
+
+	_, home, _ := strings.Cut(recipe, "\nbackend home\n")
+	running := "\nbackend running\n" + options.ReplaceAllString(home, options.FindString(page))
+	return strings.Replace(recipe, "use_backend home", rule+"\n  use_backend home", 1) + running
 }
 
 // haproxyForStrict returns the recipe, and the backend that it adds to, for these gateways.

@@ -5,6 +5,7 @@ import (
 	"crypto/x509"
 	"fmt"
 	"io"
+	"maps"
 	"net"
 	"net/http"
 	"os/exec"
@@ -91,7 +92,8 @@ type regions struct {
 	project uuid.UUID
 }
 
-func startRegions(t *testing.T) regions {
+// startRegions starts them with further settings at home. adapt changes the recipe for haproxy.
+func startRegions(t *testing.T, further settings, adapt func(recipe string) string) regions {
 	testkit.Program(t, "haproxy")
 	section := pageSection(t, regionsPage, "Locks from another region")
 	pair := certtest.Valid(t)
@@ -108,6 +110,7 @@ func startRegions(t *testing.T) regions {
 		name, value, _ := strings.Cut(line, "=")
 		atHome[name] = value
 	}
+	maps.Copy(atHome, further)
 	home := command(t, atHome, "serve")
 	home.roots = roots
 	home.run()
@@ -122,7 +125,7 @@ func startRegions(t *testing.T) regions {
 		"10.1.0.11:8080 port 9090", l.address+adminPort(home),
 		"10.2.0.11:8080 port 9090", strings.TrimPrefix(regional.public, "http://")+adminPort(regional),
 		"timeout check 5s", "timeout check 20s", // for a busy machine
-	).Replace(regexp.MustCompile(`  server two .*\n`).ReplaceAllString(codeBlocks(t, section, "haproxy")[0], ""))
+	).Replace(regexp.MustCompile(`  server two .*\n`).ReplaceAllString(adapt(codeBlocks(t, section, "haproxy")[0]), ""))
 	if strings.Contains(config, " 10.") {
 		t.Fatalf("the recipe has an address that this test doesn't replace:\n%s", config)
 	}
@@ -142,7 +145,7 @@ func (r regions) visitor(t *testing.T) *client {
 
 func TestRegions_HAProxyOfTheManualSendsLocksHome(t *testing.T) {
 	t.Parallel()
-	r := startRegions(t)
+	r := startRegions(t, nil, func(recipe string) string { return recipe })
 	owner := uuid.New()
 	wantAPI := func(q request, want string) {
 		t.Helper()
