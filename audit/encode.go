@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/jsonline"
 )
 
-// encode returns the event's line. It's exactly what jsonline.Encode returns, but much faster, which matters
+// encode returns the event's line. It's exactly what jsonline.EncodeForLog returns, but much faster, which matters
 // because it runs for every audited request. A new field of Event needs a line here, or a test fails.
 func (e *Event) encode() []byte {
 	o := append(make(object, 0, 1024), '{') // this buffer stays on the stack
@@ -22,7 +22,7 @@ func (e *Event) encode() []byte {
 	o, err := e.Time.AppendText(append(o, `"time":"`...))
 	areDecimal := isDecimal(e.JobSeconds) && isDecimal(e.DurationMS) && isDecimal(e.UpstreamMS) && isDecimal(e.QueueMS)
 	if err != nil || !areDecimal {
-		return jsonline.Encode(e)
+		return jsonline.EncodeForLog(e)
 	}
 	o = append(o, `",`...)
 
@@ -72,6 +72,10 @@ func (e *Event) encode() []byte {
 	o = o.text("plan", e.Plan)
 	o = o.text("user_agent", e.UserAgent)
 
+	o = o.text("client_request_id", e.ClientRequestID)
+	o = o.text("upstream_request_id", e.UpstreamRequestID)
+	o = o.text("trace_id", e.TraceID)
+
 	withoutLastComma := o[:len(o)-1]
 	return bytes.Clone(append(withoutLastComma, "}\n"...))
 }
@@ -92,7 +96,7 @@ func (o object) text(name, value string) object {
 	o = o.name(name)
 
 	if mayNeedEscaping(value) {
-		o = append(o, bytes.TrimSuffix(jsonline.Encode(value), []byte("\n"))...)
+		o = append(o, bytes.TrimSuffix(jsonline.EncodeForLog(value), []byte("\n"))...)
 		return append(o, ',')
 	}
 

@@ -27,9 +27,22 @@ func TestNewEntry_EncodesLikeEncodingJSON(t *testing.T) {
 			}
 		}
 
-		if got, want := NewEntry(e).Line, jsonline.Encode(&e); !bytes.Equal(got, want) {
+		if got, want := NewEntry(e).Line, jsonline.EncodeForLog(&e); !bytes.Equal(got, want) {
 			t.Fatalf("%#v\ngot  %s\nwant %s", e, got, want)
 		}
+	}
+}
+
+func TestNewEntry_EscapesWhatWouldHideTheLine(t *testing.T) {
+	const path = "/é😀\x7f\u0085\u009f\ufdd0\uffff\U0001fffe"
+	const want = `"path":"/é😀\u007f\u0085\u009f\ufdd0\uffff\ud83f\udffe"`
+
+	line := NewEntry(Event{Path: path}).Line
+	if !bytes.Contains(line, []byte(want)) {
+		t.Errorf("the line is %q, want one with %s", line, want)
+	}
+	if read, err := ParseEntry(line); err != nil || read.Path != path {
+		t.Errorf("reading %s gave %+v and %v, want the path %q", line, read, err, path)
 	}
 }
 

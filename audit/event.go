@@ -40,7 +40,7 @@ type Event struct {
 	JobResult  string  `json:"job_result,omitempty"`  // succeeded or failed
 	JobSeconds float64 `json:"job_seconds,omitempty"` // duration of the run
 
-	// Only for the operation Forward. Calls of the registry have Method and Path too.
+	// Only for the operation Forward. Calls of the registry have Method and Path too, and any request can have ProxyRequestID.
 	Method         string `json:"method,omitempty"`
 	Path           string `json:"path,omitempty"` // path as it was sent, without the query
 	Route          string `json:"route,omitempty"`
@@ -71,6 +71,17 @@ type Event struct {
 	QueueMS    float64 `json:"queue_ms,omitempty"`    // the wait for a slot
 	Plan       string  `json:"plan,omitempty"`        // the project's plan at that moment
 	UserAgent  string  `json:"user_agent,omitempty"`  // shortened, and with credentials masked
+
+	// Further ids, shortened and with credentials masked. Each is empty if it would only repeat another id. Events of
+	// 0.11.0 and before lack them.
+	ClientRequestID   string `json:"client_request_id,omitempty"`   // the request's X-Request-Id, unless that is ProxyRequestID
+	UpstreamRequestID string `json:"upstream_request_id,omitempty"` // the response's X-Request-Id
+	TraceID           string `json:"trace_id,omitempty"`            // from the request's span, or else from its traceparent
+}
+
+// IDs returns the ids by which Query.ID finds the event. Some may be empty.
+func (e *Event) IDs() []string {
+	return []string{e.RequestID, e.ProxyRequestID, e.ClientRequestID, e.UpstreamRequestID, e.TraceID}
 }
 
 // OK reports whether the request succeeded.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/records/endpoint"
 	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/records/requestid"
 	"github.com/project-locks/gateway/lockcore"
 )
 
@@ -45,6 +46,10 @@ type Query struct {
 	// AnyStatus selects events with one of these statuses, each of which is like Status. A History that was written for
 	// 0.10.0 may ignore it too.
 	AnyStatus []int
+
+	// ID selects events that have it among their [Event.IDs], ignoring letter case and a UUID's dashes. It may be a whole
+	// traceparent, or longer than the part that was recorded. A History that was written for 0.11.0 may ignore it too.
+	ID string
 }
 
 // Page is the result of a Query.
@@ -114,6 +119,7 @@ func (q Query) matchesSender(e *Entry) bool {
 func (q Query) matchesRequest(e *Entry) bool {
 	return (q.RequestID == "" || strings.EqualFold(e.RequestID, q.RequestID)) &&
 		(q.ProxyRequestID == "" || e.ProxyRequestID == q.ProxyRequestID) &&
+		(q.ID == "" || requestid.Matches(q.ID, e.IDs()...)) &&
 		(q.LockKey == "" || e.lock() == q.LockKey) &&
 		strings.HasPrefix(e.lock(), q.LockPrefix) &&
 		(q.Operation == "" || e.Operation == q.Operation) &&

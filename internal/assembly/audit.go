@@ -14,7 +14,9 @@ import (
 // auditSearch returns the history to search, with the current policy and the setting that says which forwarded requests
 // are audited.
 func (g *Gateway) auditSearch() auditlog.Search {
-	search := auditlog.Search{Archive: g.records.History, Policy: g.currentPolicy(), Forwarded: g.settings.AuditForwarded}
+	search := auditlog.Search{
+		Archive: g.records.History, Policy: g.currentPolicy(), Forwarded: g.settings.AuditForwarded, IsStrict: g.settings.AuditStrict,
+	}
 
 	// A server without a proxy forwards nothing. An embedded gateway may lack a proxy too, but it audits the requests
 	// that pass Guard as forwarded ones.

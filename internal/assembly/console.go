@@ -22,6 +22,7 @@ func (g *Gateway) newConsole() *console.Console {
 		Status: g.newStatus(), Alone: !g.records.Shared, Edge: g.edge, Registry: g.registry,
 		RateLimitStore: g.rateLimits.store, RateLimitStoreURL: g.settings.RateLimitStore.String(),
 		AuditForwarded: func() string { return g.auditSearch().Forwarded },
+		AuditStrict:    g.settings.AuditStrict,
 		Free:           func(f middleware.Freeing) (string, error) { return middleware.Free(g.app, f) },
 	})
 }

@@ -6,15 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"maps"
 	"net/url"
 	"strings"
 
-	"github.com/google/uuid"
-
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
@@ -34,96 +29,42 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 
 	pages := &eventPages{}
 	defer pages.close()
-	answer, isProxyID, err := p.findEvents(ctx, f, pages)
+	answer, err := p.askForEvents(ctx, f.question, pages.add)
+	if f.isGatewayOld = f.question.Filters.Has("id") && lacksIDFilter(err); f.isGatewayOld {
+		answer, err = p.findAtOldGateway(ctx, f.question, pages)
+	}
 
 	// Print the pages that have arrived, even if the search failed later on.
 	printer, notes := f.output(p, func() projectNames { return p.fetchNames(ctx, f.admin) })
-	if err = errors.Join(err, pages.print(printer)); err != nil {
+	matches := &idMatches{eventPrinter: printer, id: f.question.Filters.Get("id")}
+	if err = errors.Join(err, pages.print(matches)); err != nil {
 		return adminError(f.question.Admin, err)
 	}
 
 	if answer.Events == 0 {
-		if err := f.checkID(); err != nil {
-			explainNoEvents(ctx, p.stderr, f, answer)
-			fmt.Fprintln(p.stderr, "gateway audit:", err)
-			return cli.ErrUsage
-		}
 		explainNoEvents(ctx, notes, f, answer)
 		return nil
 	}
 
-	explainEvents(notes, answer, isProxyID)
+	matches.explain(notes, plain(strings.TrimSpace(answer.Coverage+" "+auditlog.MoreInLog)))
+	if answer.More {
+		explainEventLimit(notes, answer.Events)
+	}
 	p.warnAboutMissingEvents(answer)
 	return nil
 }
 
-// explainEvents says what a reader wouldn't expect of the events that were printed.
-func explainEvents(notes io.Writer, answer auditlog.Answer, isProxyID bool) {
-	if isProxyID {
-		fmt.Fprintln(notes, "Found by the load balancer's X-Request-Id, not by the gateway's own request id.")
-	}
-	if answer.More {
-		fmt.Fprintf(notes, "These are the latest %d events. For older ones, raise --limit, or use --all.\n", answer.Events)
-	}
+func explainEventLimit(notes io.Writer, printed int) {
+	fmt.Fprintf(notes, "These are the latest %d events. For older ones, raise --limit, or use --all.\n", printed)
 }
 
-// findEvents adds the matching events to pages. It tries each meaning of the request id, until one finds events.
-func (p process) findEvents(ctx context.Context, f auditFlags, pages *eventPages) (answer auditlog.Answer, isProxyID bool, err error) {
-	for i, q := range f.questions() {
-		progress := newProgress()
-		next, err := q.Ask(ctx, func(page []*audit.Entry, soFar auditlog.Answer) error {
-			p.printSearchProgress(progress, soFar)
-			return pages.add(page)
-		})
-
-		if next.Events > 0 || err != nil {
-			return next, next.Events > 0 && f.isByProxyID(q), err
-		}
-		if i == 0 || !f.isByProxyID(q) { // the answer for our own id also covers lock requests
-			answer = next
-		}
-	}
-	return answer, false, nil
-}
-
-// questions returns a question for each meaning of the request id, the likeliest first. The id may be a load balancer's,
-// which can have any form. A program that reads JSON or CSV gets only what it has asked for, and a key that was pasted by
-// mistake must not get into a URL.
-func (f auditFlags) questions() []auditlog.Question {
-	id := f.question.Filters.Get("request_id")
-	isForProgram := f.asJSON || f.asCSV
-	if id == "" || isForProgram || mask.HasKey(id) || f.question.Filters.Has("proxy_request_id") {
-		return []auditlog.Question{f.question}
-	}
-
-	with := func(filter, id string) auditlog.Question {
-		q := f.question
-		q.Filters = maps.Clone(q.Filters)
-		q.Filters.Del("request_id")
-		q.Filters.Set(filter, id)
-		return q
-	}
-
-	switch own, err := uuid.Parse(id); {
-	case err == nil && strings.EqualFold(own.String(), id):
-		return []auditlog.Question{f.question, with("proxy_request_id", id)}
-	case err == nil: // the ids of nginx have no dashes either
-		return []auditlog.Question{with("proxy_request_id", id), with("request_id", own.String())}
-	}
-	return []auditlog.Question{with("proxy_request_id", id)}
-}
-
-// isByProxyID reports whether a question takes the command's request id for a load balancer's.
-func (f auditFlags) isByProxyID(q auditlog.Question) bool {
-	return f.question.Filters.Has("request_id") && !q.Filters.Has("request_id")
-}
-
-// checkID returns an error if the request id can't be one of ours. Call it when a load balancer's has found nothing.
-func (f auditFlags) checkID() error {
-	if _, err := uuid.Parse(f.question.Filters.Get("request_id")); err == nil {
-		return nil
-	}
-	return f.question.Check()
+// askForEvents calls add with each page of the events that match, and reports the progress of a long search.
+func (p process) askForEvents(ctx context.Context, q auditlog.Question, add func([]*audit.Entry) error) (auditlog.Answer, error) {
+	progress := newProgress()
+	return q.Ask(ctx, func(page []*audit.Entry, soFar auditlog.Answer) error {
+		p.printSearchProgress(progress, soFar)
+		return add(page)
+	})
 }
 
 // output returns the printer of events, and where notes for people go.
@@ -136,21 +77,21 @@ func (f auditFlags) output(p process, names func() projectNames) (eventPrinter, 
 	}
 
 	table := newEventTable(p.stdout, names)
-	table.dividesTimes = f.isForOneRequest()
+	table.hasDetails = f.isForOneRequest()
 	return table, p.stdout
 }
 
 // explainNoEvents says why a search may have found nothing. A common mistake is a project's id in place of a request id.
 func explainNoEvents(ctx context.Context, out io.Writer, f auditFlags, answer auditlog.Answer) {
-	id := f.question.Filters.Get("request_id")
+	id := cmp.Or(f.question.Filters.Get("id"), f.question.Filters.Get("request_id"))
 	if id != "" && isProject(ctx, f.question.Admin, id) {
 		fmt.Fprintf(out, "No request has this id, but a project does. Use: gateway audit --project %s\n", plain(id))
 		return
 	}
 
-	fmt.Fprintln(out, plain(strings.TrimSpace("No events found. "+answer.Coverage+" "+answer.Omitted)))
-	if id != "" && (f.asJSON || f.asCSV) {
-		fmt.Fprintln(out, "For a load balancer's X-Request-Id, use --proxy-request-id.")
+	f.explainMiss(out, "No events found.", plain(strings.TrimSpace(answer.Coverage+" "+answer.Omitted)))
+	if f.isForOneRequest() {
+		fmt.Fprintln(out, auditlog.MoreInLog)
 	}
 }
 

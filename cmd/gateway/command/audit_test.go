@@ -40,28 +40,29 @@ func TestAuditCommand(t *testing.T) {
 		lines int // on stdout
 		text  string
 	}{
-		id:                                     {2, "GET /?[2J????"},
-		id + " --json":                         {1, `"path":"/\u001b[2J\u009b\u202e\t\n"`},
-		uuid.NewString():                       {1, "No events found. The history reaches back to"},
-		uuid.Max.String():                      {1, "that succeed aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED=all"},
-		historytest.Project:                    {1, "Use: gateway audit --project " + historytest.Project},
-		"--json --project billing --all":       {6001, "warning: Forwarded requests that succeed"},
-		"--json --since 2026-01 --limit 1100":  {1100, "raise --limit"},
-		"--json --since 2026-01 --status 5xx":  {1, "earlier events, they're only in the audit log. The history reaches back to"},
-		"--json --project billing --lock imp*": {1, id},
-		"--json --until 2026-12-17T02:00:01":   {1, id},
-		"--json --key web":                     {1, id},
-		"--json --path /":                      {1, id},
-		"--json --proxy-request-id lb-7":       {1, id},
-		"--csv --user =1+1":                    {2, ",'=1+1,"},
-		"--project shop":                       {0, `no project named "shop"`},
-		"--user a --user b":                    {0, "more than once"},
-		"--user a --all --limit 5":             {0, "either --all or --limit"},
-		"--user a --csv --json":                {0, "either --json or --csv"},
-		"":                                     {0, "give a request id"},
-		"1234":                                 {0, "must be one UUID"},
-		id + " --admin " + admin.URL:           {0, "check that this is the admin listener"},
-		id + " --password-file hunter2":        {0, "can't read the password file: no such file"},
+		id:                                        {3, "GET /?[2J????"},
+		id + " --json":                            {1, `"path":"/\u001b[2J\u009b\u202e\t\n"`},
+		uuid.NewString():                          {4, "The history reaches back to"},
+		uuid.Max.String():                         {4, "that succeed aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED=all"},
+		historytest.Project:                       {1, "Use: gateway audit --project " + historytest.Project},
+		"--json --project billing --all":          {6001, "warning: Forwarded requests that succeed"},
+		"--json --since 2026-01 --limit 1100":     {1100, "raise --limit"},
+		"--json --since 2026-01 --status 5xx":     {1, "earlier events, they're only in the audit log. The history reaches back to"},
+		"--json --project billing --lock imp*":    {1, id},
+		"--json --until 2026-12-17T02:00:01":      {1, id},
+		"--json --key web":                        {1, id},
+		"--json --path /":                         {1, id},
+		"--json --proxy-request-id lb-7":          {1, id},
+		"--csv --user =1+1":                       {2, ",'=1+1,"},
+		"--project shop":                          {0, `no project named "shop"`},
+		"--user a --user b":                       {0, "more than once"},
+		"--user a --all --limit 5":                {0, "either --all or --limit"},
+		"--user a --csv --json":                   {0, "either --json or --csv"},
+		"":                                        {0, "give a request id"},
+		"sk-eyJhbGciOiJIUzI1NiJ9.eyJhIjoxfQ.c2ln": {0, "not a key"},
+		"--json 1234":                             {0, "must be one UUID"},
+		id + " --admin " + admin.URL:              {0, "check that this is the admin listener"},
+		id + " --password-file hunter2":           {0, "can't read the password file: no such file"},
 	} {
 		var stdout, stderr bytes.Buffer
 		p := process{stdout: &stdout, stderr: &stderr}
@@ -121,7 +122,7 @@ func TestAuditCommand_FindsTheIDOfALoadBalancer(t *testing.T) {
 
 		for _, format := range []string{" --json", " --csv"} {
 			got := s.run(strings.Fields(command + format)...)
-			if strings.Contains(got.stdout, "/orders") || !strings.Contains(got.stderr, "use --proxy-request-id") {
+			if strings.Contains(got.stdout, "/orders") || !strings.Contains(got.stderr, "use --id") {
 				t.Errorf("gateway %s: want no event, and a hint on stderr, but got\n%s", command+format, got)
 			}
 		}

@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/logfile"
 	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/text/numbertext"
 )
 
 // auditFiles is gateway audit with --file. It reads the files once, because stdin can't be read again.
@@ -16,84 +18,120 @@ func (p process) auditFiles(ctx context.Context, f auditFlags) error {
 	names := p.namesForFiles(ctx, f.admin)
 	printer, notes := f.output(p, func() projectNames { return names })
 
-	questions := f.questions()
-	searches := make([]fileSearch, len(questions))
-	for i, q := range questions {
-		var err error
-		if searches[i].query, err = fileQuery(q, names); err != nil {
-			return err
-		}
-		searches[i].query.Limit = q.Limit
+	query, err := fileQuery(f.question, names)
+	if err != nil {
+		return err
 	}
-
 	if f.all && !f.isForOneRequest() {
-		return p.printAllFromFiles(f, searches[0].query, printer)
+		return p.printAllFromFiles(f, query, printer)
 	}
 
-	covered, err := p.readEventFiles(f.files, func(e *audit.Entry) error {
-		for i := range searches {
-			searches[i].add(e)
-		}
-		return nil
-	})
+	search := fileSearch{limit: f.question.Limit}
+	read, err := p.searchFiles(f, query, search.add)
 	if err != nil {
 		return err
 	}
 
-	best := max(0, slices.IndexFunc(searches, func(s fileSearch) bool { return len(s.found) > 0 }))
-	search := &searches[best]
 	search.trim()
+	matches := &idMatches{eventPrinter: printer, id: query.ID}
 	for _, e := range search.found {
-		printer.print(e)
+		matches.print(e)
 	}
-	if err := printer.flush(); err != nil {
+	if err := matches.flush(); err != nil {
 		return err
 	}
 
-	if len(search.found) == 0 {
-		fmt.Fprintln(notes, noEventsInFiles(covered, search.query))
-		return f.checkID()
+	matches.explain(notes, fmt.Sprintf("These files cover %s. %s", read.covered.text(), successesInFiles))
+	if search.hasMore {
+		explainEventLimit(notes, len(search.found))
 	}
-	explainEvents(notes, auditlog.Answer{Events: len(search.found), More: search.hasMore}, f.isByProxyID(questions[best]))
+	read.explain(notes, f, query)
 	return nil
 }
 
-// noEventsInFiles says why a search may have found nothing.
-func noEventsInFiles(covered fileSpan, q audit.Query) string {
-	if covered.misses(q) {
-		return "No events found. " + covered.missText()
-	}
-	return fmt.Sprintf("No events found in these files, which cover %s. They have successful forwarded requests only with GATEWAY_AUDIT_FORWARDED=all.", covered.text())
+const successesInFiles = "Log files have successful forwarded requests only with GATEWAY_AUDIT_FORWARDED=all or GATEWAY_AUDIT_STRICT."
+
+// filesRead sums up a search of files.
+type filesRead struct {
+	covered    fileSpan
+	events     int64 // number of events that match
+	unfinished int64 // number of requests that match, and have only a first line
+	isInexact  bool  // true if that number may be wrong
 }
 
-// fileSearch keeps the latest events that match a query.
+// searchFiles calls found with each event that a search prints. The first lines of unfinished requests come last, and
+// only for people: a program expects a status in each row.
+func (p process) searchFiles(f auditFlags, q audit.Query, found func(*audit.Entry) error) (read filesRead, err error) {
+	unfinished := logfile.NewUnfinished()
+	read.covered, err = p.readEventFiles(f.files, func(e *audit.Entry) error {
+		unfinished.Add(&e.Event)
+		if !isWanted(q, e) {
+			return nil
+		}
+		read.events++
+		return found(withOwnLine(e))
+	})
+
+	read.isInexact = unfinished.IsInexact
+	for _, first := range unfinished.Matching(q) {
+		read.unfinished++
+		wasFound := isWanted(q, first)
+		if err == nil && !wasFound && !f.isForProgram() {
+			err = found(first)
+		}
+	}
+	return read, err
+}
+
+// explain says what the unfinished requests are, or why a search may have found nothing.
+func (r filesRead) explain(notes io.Writer, f auditFlags, q audit.Query) {
+	switch {
+	case r.unfinished > 0:
+		r.explainUnfinished(notes, f)
+	case r.events > 0:
+	case r.covered.misses(q):
+		f.explainMiss(notes, "No events found.", r.covered.missText())
+	default:
+		f.explainMiss(notes, fmt.Sprintf("No events found in these files, which cover %s.", r.covered.text()), successesInFiles)
+	}
+}
+
+func (r filesRead) explainUnfinished(notes io.Writer, f auditFlags) {
+	fmt.Fprintf(notes, "Requests that have begun, but have no result in these files: %s. They may have had an effect. "+
+		"A crash has cut them off, unless they're still running, or have ended in another file.\n", numbertext.Count(r.unfinished))
+
+	if f.isForProgram() && !f.isForOneRequest() {
+		fmt.Fprintln(notes, "To see them, leave out --json and --csv.")
+	}
+	if r.isInexact {
+		fmt.Fprintln(notes, "There were too many lines to pair them all, so that may be wrong. Name fewer files, the oldest first.")
+	}
+}
+
+// fileSearch keeps the latest events.
 type fileSearch struct {
-	query   audit.Query
+	limit   int
 	found   []*audit.Entry
 	hasMore bool // true if it has dropped older ones
 }
 
-func (s *fileSearch) add(e *audit.Entry) {
-	if !isWanted(s.query, e) {
-		return
-	}
-
-	s.found = append(s.found, withOwnLine(e))
-	if len(s.found)/2 > s.query.Limit {
+func (s *fileSearch) add(e *audit.Entry) error {
+	s.found = append(s.found, e)
+	if len(s.found)/2 > s.limit {
 		s.trim()
 	}
+	return nil
 }
 
-// isWanted reports whether a search prints an event. Only a search for one request prints first lines, because they would
-// double the rows of any other.
+// isWanted reports whether a search prints an event. Only a search for one request prints every first line, because they
+// would double the rows of any other.
 func isWanted(q audit.Query, e *audit.Entry) bool {
-	isForOneRequest := q.RequestID != "" || q.ProxyRequestID != ""
-	return q.Matches(e) && (e.Begins == "" || isForOneRequest)
+	return q.Matches(e) && (e.Begins == "" || auditlog.IsForOneRequest(q))
 }
 
 // trim sorts the events, and drops those beyond the limit.
 func (s *fileSearch) trim() {
-	page := s.query.Select(s.found)
+	page := audit.Query{Limit: s.limit}.Select(s.found)
 	s.found = slices.Clone(page.Entries)
 	s.hasMore = s.hasMore || !page.Next.IsZero()
 }
@@ -107,21 +145,17 @@ func withOwnLine(e *audit.Entry) *audit.Entry {
 func (p process) printAllFromFiles(f auditFlags, query audit.Query, printer eventPrinter) error {
 	printed := 0
 	var copies logfile.Copies
-	covered, err := p.readEventFiles(f.files, func(e *audit.Entry) error {
-		if !isWanted(query, e) {
-			return nil
-		}
-
+	read, err := p.searchFiles(f, query, func(e *audit.Entry) error {
 		copies.Add(&e.Event)
-		printer.print(withOwnLine(e))
+		printer.print(e)
 		if printed++; printed%eventsInMemory == 0 { // the table would otherwise keep all rows in memory
 			return printer.flush()
 		}
 		return nil
 	})
 
-	if err = cmp.Or(err, printer.flush()); err == nil && printed == 0 {
-		fmt.Fprintln(p.stderr, noEventsInFiles(covered, query))
+	if err = cmp.Or(err, printer.flush()); err == nil {
+		read.explain(p.stderr, f, query)
 	}
 	p.warnIncomplete(overlapWarnings(&copies))
 	return err

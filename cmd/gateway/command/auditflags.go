@@ -7,6 +7,8 @@ import (
 	"math"
 	"net/url"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/records/auditlog"
@@ -18,6 +20,8 @@ type auditFlags struct {
 	admin              *adminFlags
 	files              []string // empty for the history
 	all, asJSON, asCSV bool
+
+	isGatewayOld bool // true once the gateway has refused the filter id
 }
 
 // parseAudit parses and checks the command line of gateway audit.
@@ -60,7 +64,7 @@ func (f *auditFlags) readArguments(arguments []string) error {
 	for i, argument := range arguments {
 		switch {
 		case !isFile(argument):
-			f.question.Filters.Set("request_id", argument)
+			f.question.Filters.Set(f.filterOfArgument(), strings.TrimSpace(argument))
 			f.files = append(f.files, arguments[i+1:]...)
 			return nil
 		case len(f.files) == 0:
@@ -69,6 +73,15 @@ func (f *auditFlags) readArguments(arguments []string) error {
 		f.files = append(f.files, argument)
 	}
 	return nil
+}
+
+// filterOfArgument returns the filter that the command's argument stands for. People may quote any id. A program that
+// reads JSON or CSV relies on getting only events with that request id.
+func (f *auditFlags) filterOfArgument() string {
+	if f.isForProgram() || f.isForOneRequest() {
+		return "request_id"
+	}
+	return "id"
 }
 
 // isFile reports whether an argument names stdin, or a file that exists.
@@ -90,9 +103,11 @@ func (f auditFlags) check(flags *flag.FlagSet) error {
 	case f.asJSON && f.asCSV:
 		return errors.New("use either --json or --csv")
 	}
-	return f.questions()[0].Check()
+	return f.question.Check()
 }
 
 func (f auditFlags) isForOneRequest() bool {
-	return f.question.Filters.Has("request_id") || f.question.Filters.Has("proxy_request_id")
+	return slices.ContainsFunc([]string{"id", "request_id", "proxy_request_id"}, f.question.Filters.Has)
 }
+
+func (f auditFlags) isForProgram() bool { return f.asJSON || f.asCSV }

@@ -21,6 +21,7 @@ var eventColumns = []string{
 	"method", "path", "route", "upstream", "proxy_request_id", "credits",
 	"status", "code", "reason", "outcome", "fencing_token", "expires_at", "taken_over", "quota_used", "quota_limit", "duration_ms",
 	"client", "gateway", "limit", "upstream_ms", "queue_ms", "plan", "user_agent", "begins",
+	"client_request_id", "upstream_request_id", "trace_id",
 }
 
 // eventCSV prints events as CSV.

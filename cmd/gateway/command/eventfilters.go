@@ -8,6 +8,7 @@ import (
 
 // filterUsage describes the filters of /audit that are flags, by their parameter's name.
 var filterUsage = map[string]string{
+	"id":               "only requests with this `id`: the gateway's own, an X-Request-Id, a trace id or a traceparent",
 	"project":          "only the project with this UUID or `name`",
 	"plan":             "only forwarded requests of projects that had the plan with this `name`",
 	"user":             "only the user with this `id`",
@@ -22,7 +23,7 @@ var filterUsage = map[string]string{
 	"since":            "only responses since this `time`, for example 2h, 04:58, yesterday or '2026-12-17 02:00' (UTC)",
 	"until":            "only responses before this `time`",
 	"lock":             "only the lock with this `name`, or several, as in 'report:*'; needs --project",
-	"proxy_request_id": "only the request with this `id` in the load balancer's X-Request-Id",
+	"proxy_request_id": "only forwarded requests with this `id` in the load balancer's X-Request-Id",
 }
 
 // addFilterFlags adds a flag for each of these filters that has one.

@@ -30,8 +30,8 @@ type eventTable struct {
 	started  bool // the heading has been printed
 	names    func() projectNames
 
-	dividesTimes bool     // true if lines below the table say where each request has spent its time
-	times        []string // those lines, until they're printed
+	hasDetails bool     // true if lines below the table say where each request has spent its time, and which further ids it has
+	details    []string // those lines, until they're printed
 }
 
 // newEventTable returns a table that calls names once, when it prints its first event.
@@ -53,17 +53,17 @@ func (t *eventTable) print(e *audit.Entry) {
 	}
 	printCells(t.table, cells)
 
-	if t.dividesTimes {
-		t.times = append(t.times, eventTimes(e))
+	if t.hasDetails {
+		t.details = append(t.details, eventTimes(e), eventIDs(e))
 	}
 }
 
 func (t *eventTable) flush() error {
 	err := t.table.Flush()
-	for _, line := range t.times {
+	for _, line := range t.details {
 		fmt.Fprint(t.buffered, line)
 	}
-	t.times = nil
+	t.details = nil
 	return errors.Join(err, t.buffered.Flush())
 }
 
@@ -81,6 +81,18 @@ func eventTimes(e *audit.Entry) string {
 		times += " at the instance " + plain(e.Upstream)
 	}
 	return fmt.Sprintf("The request of %s took %s: %s.\n", e.Time.UTC().Format("15:04:05.000"), eventDuration(e), times)
+}
+
+// eventIDs returns a line with the ids by which other logs know a request, or "" if it has none.
+func eventIDs(e *audit.Entry) string {
+	var ids []string
+	for _, id := range auditlog.FurtherIDs(e) {
+		ids = append(ids, fmt.Sprintf("%s %q", id.Name, id.Value))
+	}
+	if len(ids) == 0 || e.Begins != "" { // the usual line repeats those of a first line
+		return ""
+	}
+	return fmt.Sprintf("The request of %s has %s.\n", e.Time.UTC().Format("15:04:05.000"), strings.Join(ids, ", "))
 }
 
 func eventTarget(e *audit.Entry) string {

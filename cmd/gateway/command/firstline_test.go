@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 )
 
-func TestFirstLine_IsShownOnlyForItsRequest(t *testing.T) {
+func TestFirstLine_IsShownButIsNoTraffic(t *testing.T) {
 	for name, wrap := range map[string]func(string) string{
 		"plain":   func(line string) string { return line },
 		"wrapped": func(line string) string { return `{"log":` + strconv.Quote(line) + "}\n" },
@@ -35,8 +35,8 @@ func TestFirstLine_IsShownOnlyForItsRequest(t *testing.T) {
 
 		write(log)
 		s.check(t, "audit "+cutOff+" --file FILE", true, "forward POST /orders", "begun")
-		s.check(t, "audit --path /orders --file FILE", true, "No events found")
-		s.check(t, "audit --path /orders --all --file FILE", true, "No events found")
+		s.check(t, "audit --path /orders --file FILE", true, "begun")
+		s.check(t, "audit --path /orders --all --file FILE", true, "begun")
 		s.check(t, "traffic FILE", true, "1 request ", "successes only of customers")
 
 		write(log + wrap(string(audit.NewEntry(audit.Event{Time: time.Now(), Operation: audit.Forward, Path: "/", Status: 200}).Line)))

@@ -70,6 +70,7 @@ type Config struct {
 	RateLimitStoreURL string      // its URL, without secrets
 
 	AuditForwarded func() string // returns the setting that says which forwarded requests are audited
+	AuditStrict    bool          // GATEWAY_AUDIT_STRICT
 	Usage          UsageReader
 	Status         *status.Status // has the notices and the list of gateways
 	Alone          bool           // true if that list can have only this gateway
@@ -153,7 +154,7 @@ func New(config Config) *Console {
 
 // auditSearch returns the history to search, with the current policy and setting.
 func (c *Console) auditSearch() auditlog.Search {
-	return auditlog.Search{Archive: c.Archive, Policy: c.Policy(), Forwarded: c.AuditForwarded()}
+	return auditlog.Search{Archive: c.Archive, Policy: c.Policy(), Forwarded: c.AuditForwarded(), IsStrict: c.AuditStrict}
 }
 
 // AddRoutes adds the pages to the routes of the admin listener.

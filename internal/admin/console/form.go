@@ -34,6 +34,7 @@ var filterFields = []Field{
 	{Name: "plan", Label: "Plan", isRare: true},
 	{Name: "client", Label: "Client's address", Example: "203.0.113.7", isRare: true},
 	{Name: "operation", Label: "Operation", Example: "forward or acquire", isRare: true},
+	{Name: "id", Label: "Any id of a request", Example: "X-Request-Id or trace id", isRare: true},
 	{Name: "request_id", Label: "Request id", isRare: true},
 	{Name: "proxy_request_id", Label: "Load balancer's request id", isRare: true},
 }

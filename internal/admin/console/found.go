@@ -21,9 +21,11 @@ type Found struct {
 	Projects []Project
 	Keys     KeyTable
 	Jobs     jobsData
+	Requests requestData
 }
 
-// findByName returns the projects, keys and jobs whose name or id contains a text, in any letter case.
+// findByName returns the projects, keys and jobs whose name or id contains a text, in any letter case, and the
+// requests that have the text as an id.
 func (c *Console) findByName(ctx context.Context, text string) (found Found) {
 	if text == "" {
 		return found
@@ -32,6 +34,7 @@ func (c *Console) findByName(ctx context.Context, text string) (found Found) {
 	var reads sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
 	reads.Go(func() { found.Keys = c.findKeys(ctx, text) })
 	reads.Go(func() { found.Jobs = c.findJobs(ctx, text) })
+	reads.Go(func() { found.Requests = c.findRequests(ctx, text, maxFound, quickScan) })
 	found.Projects = c.findProjects(text)
 	reads.Wait()
 	return found

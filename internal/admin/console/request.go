@@ -8,54 +8,127 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/requestid"
 )
 
-// maxAttempts is how many events with one request id a page shows.
-const maxAttempts = 500
+// Limits of a search for an id. Clients choose ids, and some send the same one with every request. So each project has
+// its own share of the page.
+const (
+	maxMatches       = 10_000 // events that are read
+	maxMatchProjects = 20     // projects that are shown
+	maxProjectRows   = 50     // events that are shown for each of them
+
+	// The number of events that are scanned for a load balancer's id, which 0.11.0 didn't index. Most texts in the
+	// search field are no ids, so that scans only a few.
+	fullScan  = 100_000
+	quickScan = 1000
+)
 
 type requestData struct {
-	ID      string
-	Events  []EventRow   // the oldest first
-	Limited *projectData // the project and its Advice, if a limit has refused the latest attempt; otherwise nil
-	More    bool         // true if there are older events
-	Omitted []string     // sentences about the kinds of requests that aren't recorded
-	History *History
+	ID       string
+	Projects []projectMatches // the one with the latest event first
+	More     bool             // true if the history may have events that Projects doesn't count
+	Omitted  []string         // sentences about the requests that the search can't find
+	Limited  *projectData     // the project and its Advice, if a limit has refused the latest attempt; otherwise nil
+	History  *History
 }
 
-// request serves the page of one request id, with an event for each attempt.
+// projectMatches are one project's events with an id.
+type projectMatches struct {
+	In         Project
+	Events     []EventRow // the latest ones, the oldest of them first
+	Count      int        // number of all its events
+	AreRetries bool       // true if all have the same request id, and are for the same operation
+}
+
+// request serves the page of an id of any kind, with the events that have it.
 func (c *Console) request(w http.ResponseWriter, r *http.Request) {
-	id, err := uuid.Parse(r.PathValue("id"))
-	if err != nil {
-		c.notFound(w, r, "No such request", "A request id is a UUID. Clients get it in the response header X-Volcano-Request-Id.")
+	id := r.PathValue("id")
+	if mask.HasKey(id) {
+		c.notFound(w, r, "No such request", "This is a key, not the id of a request.")
 		return
 	}
 
-	h := c.history()
-	q := audit.Query{RequestID: id.String(), Limit: maxAttempts}
-	found := h.find(r.Context(), q)
-	h.readCoverage(r.Context())
+	data := c.findRequests(r.Context(), id, maxProjectRows, fullScan)
+	data.History.readCoverage(r.Context())
 
 	var status int
 	switch {
-	case len(found.Entries) > 0:
+	case len(data.Projects) > 0:
 		status = http.StatusOK
-	case h.Problem != nil:
+	case data.History.Problem != nil:
 		status = http.StatusServiceUnavailable
 	default:
 		status = http.StatusNotFound
 	}
 
-	data := requestData{
-		ID: id.String(), Events: c.eventRows(found.Entries), More: !found.Next.IsZero(),
-		Omitted: auditlog.Omitted(c.AuditForwarded(), q, found), History: h,
+	// Among several projects or requests, the latest event may not be the one that the reader asks about.
+	if len(data.Projects) == 1 && data.Projects[0].AreRetries {
+		attempts := data.Projects[0].Events
+		data.Limited = c.adviseOn(r.Context(), attempts[len(attempts)-1])
 	}
-	if len(data.Events) > 0 {
-		data.Limited = c.adviseOn(r.Context(), data.Events[0])
-	}
-	slices.Reverse(data.Events)
 	c.render(w, r, status, "request", data)
+}
+
+// findRequests returns the events with an id, at most rows for each project.
+func (c *Console) findRequests(ctx context.Context, id string, rows, scan int) requestData {
+	h := c.history()
+	q := audit.Query{ID: id, Limit: maxMatches, MaxScan: scan}
+	found := h.find(ctx, q)
+	hasMore := !found.Next.IsZero()
+
+	// However many other requests quote a request's own id, they must not hide it.
+	if own := requestid.Canonical(id); hasMore && uuid.Validate(own) == nil {
+		attempts := h.find(ctx, audit.Query{RequestID: own, Limit: rows})
+		found = audit.Query{}.Select(slices.Concat(found.Entries, attempts.Entries))
+	}
+
+	projects, hasMoreProjects := c.groupByProject(found.Entries, rows)
+	return requestData{ID: id, Projects: projects, More: hasMore || hasMoreProjects, Omitted: c.omitted(q, found), History: h}
+}
+
+// groupByProject keeps the latest rows of each project. The events have to be in order, the oldest first.
+func (c *Console) groupByProject(events []*audit.Entry, rows int) (projects []projectMatches, hasMore bool) {
+	for _, e := range slices.Backward(events) {
+		id := projectID(e)
+		i := slices.IndexFunc(projects, func(p projectMatches) bool { return p.In.ID == id })
+		if i < 0 && len(projects) == maxMatchProjects {
+			hasMore = true
+			continue
+		}
+		if i < 0 {
+			i = len(projects)
+			projects = append(projects, projectMatches{In: c.named(id), AreRetries: true})
+		}
+
+		p := &projects[i]
+		p.AreRetries = p.AreRetries && (p.Count == 0 || isRetry(p.Events[0].Entry, e))
+		if p.Count++; p.Count <= rows {
+			p.Events = slices.Insert(p.Events, 0, EventRow{e, p.In})
+		}
+	}
+	return projects, hasMore
+}
+
+func isRetry(a, b *audit.Entry) bool {
+	return requestid.Matches(a.RequestID, b.RequestID) && a.Operation == b.Operation && a.Method == b.Method && a.Path == b.Path
+}
+
+// omitted returns sentences about the requests that a search can't find.
+func (c *Console) omitted(q audit.Query, found audit.Page) []string {
+	unrecorded := c.auditSearch().Omitted(q, found)
+	if q.ID == "" || auditlog.HasOwnID(found.Entries, q.ID) {
+		return unrecorded
+	}
+
+	result := []string{"This isn't the gateway's own request id.", auditlog.SharedIDs}
+	if len(found.Entries) == 0 {
+		result = []string{"No event with this id was found.", auditlog.NoProof, auditlog.SearchedIDs}
+	}
+	return slices.Concat(result, unrecorded, []string{auditlog.MoreInLog})
 }
 
 // adviseOn returns an event's project with the advice for the limit that has refused it, or nil if no limit of a project

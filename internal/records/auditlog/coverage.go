@@ -158,7 +158,7 @@ func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	switch {
 	case !page.Next.IsZero(): // the time before Next belongs to the next page
 		since = time.Unix(0, page.Next.UnixNano)
-	case q.RequestID != "" && since.IsZero() && len(page.Entries) > 0:
+	case since.IsZero() && HasOwnID(page.Entries, cmp.Or(q.RequestID, q.ID)):
 		since = page.Entries[0].Time.Add(-retrySpan) // other attempts of the request can't be older
 	}
 	return c.losses(since, q.Classes)

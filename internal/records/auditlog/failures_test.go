@@ -96,7 +96,7 @@ func TestRecentFailures_FollowThePolicyAndTheSetting(t *testing.T) {
 			configs.AuditOff:    "",
 			"":                  "",
 		} {
-			if got, err := (Search{archive, routes, setting}).RecentFailures(t.Context()); err != nil || got != want {
+			if got, err := (Search{Archive: archive, Policy: routes, Forwarded: setting}).RecentFailures(t.Context()); err != nil || got != want {
 				t.Errorf("with the setting %q: got %q and the error %v, want %q", setting, got, err, want)
 			}
 		}

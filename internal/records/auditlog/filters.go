@@ -14,6 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/edge/routekey"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/lockcore"
@@ -25,9 +26,20 @@ func parseID(text string) (string, error) {
 	id, err := uuid.Parse(text)
 	if err != nil || !strings.EqualFold(id.String(), text) {
 		return "", errors.New("one UUID in its 36-character form; a project has a filter of its own, " +
-			"and for a load balancer's id, use --proxy-request-id (proxy_request_id in a URL)")
+			"and for an X-Request-Id or a trace id, use --id (id in a URL)")
 	}
 	return id.String(), nil
+}
+
+// parseAnyID refuses a key that was pasted by mistake, so that the command doesn't put it into a URL.
+func parseAnyID(text string) (string, error) {
+	switch text = strings.TrimSpace(text); {
+	case text == "":
+		return "", errors.New("an id of a request, like its X-Request-Id or its trace id")
+	case mask.HasKey(text):
+		return "", errors.New("an id of a request, not a key; to find a key's requests, filter by the id that gateway key inspect shows")
+	}
+	return text, nil
 }
 
 func parseText(text string) (string, error) {

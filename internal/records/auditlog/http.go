@@ -2,6 +2,7 @@ package auditlog
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"fmt"
 	"net/http"
@@ -21,7 +22,7 @@ const (
 	headerDropped    = "X-Audit-Dropped"     // Coverage.Dropped; only on the last page
 	headerReach      = "X-Audit-Reach"       // Coverage.ReachFor; only on the last page, if the query starts earlier
 	headerExpired    = "X-Audit-Expired"     // Coverage.ExpiredFor; only on the last page
-	headerOmitted    = "X-Audit-Omitted"     // see Omitted
+	headerOmitted    = "X-Audit-Omitted"     // see Search.Omitted
 	headerIncomplete = "X-Audit-Incomplete"  // why events may be missing
 )
 
@@ -32,6 +33,7 @@ type Search struct {
 	Archive   *Archive
 	Policy    *policy.Policy // provides the names of projects
 	Forwarded string         // GATEWAY_AUDIT_FORWARDED; empty if nothing is forwarded
+	IsStrict  bool           // GATEWAY_AUDIT_STRICT
 }
 
 // ServeHTTP serves a [Search] without a policy.
@@ -54,7 +56,7 @@ func (s Search) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		err = s.describe(ctx, q, page, w.Header())
 	}
 	if err != nil {
-		if q.RequestID == "" || len(page.Entries) == 0 {
+		if cmp.Or(q.ID, q.RequestID) == "" || len(page.Entries) == 0 {
 			adminapi.Refuse(w, http.StatusServiceUnavailable, "history_unavailable", "Search the audit log, or try again: "+err.Error()+".")
 			return
 		}
@@ -81,7 +83,7 @@ func (s Search) parse(r *http.Request) (audit.Query, error) {
 
 // describe sets the headers that say which events are missing from a page, and where the next page starts.
 func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, header http.Header) error {
-	if omitted := Omitted(s.Forwarded, q, page); len(omitted) > 0 {
+	if omitted := s.Omitted(q, page); len(omitted) > 0 {
 		header.Set(headerOmitted, strings.Join(omitted, " "))
 	}
 
@@ -100,7 +102,7 @@ func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, he
 
 	header.Set(headerCoverage, coverage.String())
 	header.Set(headerDropped, strconv.FormatInt(coverage.Dropped, 10))
-	if reach := coverage.ReachFor(q); q.Since.Before(reach) && q.RequestID == "" {
+	if reach := coverage.ReachFor(q); q.Since.Before(reach) && cmp.Or(q.ID, q.RequestID) == "" {
 		header.Set(headerReach, reach.UTC().Format(time.RFC3339))
 	}
 	if expired := coverage.ExpiredFor(q); !expired.IsZero() {

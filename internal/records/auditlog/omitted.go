@@ -16,20 +16,26 @@ const (
 	omitsSuccesses = "Forwarded requests that succeed aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED=all."
 )
 
-// Omitted returns a sentence for each kind of request that a query may be looking for, but that gets no event. The
-// parameter forwarded is GATEWAY_AUDIT_FORWARDED, or empty if nothing is forwarded.
-func Omitted(forwarded string, q audit.Query, found audit.Page) (sentences []string) {
-	oneRequest := q.RequestID != "" || q.ProxyRequestID != ""
-	if oneRequest && len(found.Entries) > 0 {
+// logsSuccesses replaces omitsSuccesses only in a search for one request, which no report makes.
+const logsSuccesses = "Customers' forwarded requests that succeed are in the audit log, but not in the history."
+
+// Omitted returns a sentence for each kind of request that a query may be looking for, but that gets no event.
+func (s Search) Omitted(q audit.Query, found audit.Page) (sentences []string) {
+	oneRequest := IsForOneRequest(q)
+	isFound := len(found.Entries) > 0 && (q.ID == "" || HasOwnID(found.Entries, q.ID))
+	if oneRequest && isFound {
 		return nil
 	}
 
 	switch {
 	case q.LockKey != "" || q.LockPrefix != "": // the query is for lock requests, which the setting doesn't affect
 	case q.Operation != "" && q.Operation != audit.Forward:
-	case forwarded == configs.AuditOff:
+	case s.Forwarded == configs.AuditOff:
 		sentences = append(sentences, omitsForwarded)
-	case forwarded == configs.AuditErrors && !onlyErrors(q):
+	case s.Forwarded != configs.AuditErrors || onlyErrors(q):
+	case s.IsStrict && oneRequest:
+		sentences = append(sentences, logsSuccesses)
+	default:
 		sentences = append(sentences, omitsSuccesses)
 	}
 
@@ -38,7 +44,7 @@ func Omitted(forwarded string, q audit.Query, found audit.Page) (sentences []str
 	}
 
 	searchesAllCallers := report.NeedsDetails(q) && cmp.Or(q.ProjectID, q.UserID, q.KeyID, q.Plan) == ""
-	recordsForwarded := forwarded == configs.AuditAll || forwarded == configs.AuditErrors
+	recordsForwarded := s.Forwarded == configs.AuditAll || s.Forwarded == configs.AuditErrors
 	if recordsForwarded && (oneRequest || searchesAllCallers) {
 		sentences = append(sentences, "In a flood of requests without a credential, most are only in the audit log.")
 	}

@@ -24,7 +24,7 @@ func TestOmitted_MentionsFloodsIfTheQueryHidesTheirSummaries(t *testing.T) {
 		{audit.Query{UserID: "ada", Status: 200}, false},
 		{audit.Query{ProjectID: "p", Status: 429}, false},
 	} {
-		said := strings.Join(Omitted(configs.AuditAll, c.q, audit.Page{}), " ")
+		said := strings.Join(Search{Forwarded: configs.AuditAll}.Omitted(c.q, audit.Page{}), " ")
 		if strings.Contains(said, "flood") != c.want {
 			t.Errorf("%+v: %q", c.q, said)
 		}

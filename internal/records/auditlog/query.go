@@ -23,7 +23,7 @@ const (
 )
 
 // Filters are the parameters of /audit that choose events.
-var Filters = slices.Concat([]string{"request_id", "proxy_request_id", "lock", "operation"}, TrafficFilters)
+var Filters = slices.Concat([]string{"id", "request_id", "proxy_request_id", "lock", "operation"}, TrafficFilters)
 
 // TrafficFilters are the filters that a report on forwarded requests takes.
 var TrafficFilters = []string{
@@ -36,12 +36,13 @@ var Parameters = append([]string{"limit", "cursor"}, Filters...)
 // ParseQuery reads the parameters of /audit. The policy has the names of projects.
 func ParseQuery(values url.Values, names *policy.Policy) (audit.Query, error) {
 	q := audit.Query{Limit: defaultPage, MaxScan: maxScan}
-	if values.Has("request_id") {
+	if values.Has("id") || values.Has("request_id") {
 		q.Limit = maxPage
 	}
 
 	var lock lockFilter
 	err := cmp.Or(
+		read(values, "id", &q.ID, parseAnyID),
 		read(values, "request_id", &q.RequestID, parseID),
 		read(values, "proxy_request_id", &q.ProxyRequestID, parseText),
 		readProject(values, &q.ProjectID, names),

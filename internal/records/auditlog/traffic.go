@@ -113,7 +113,7 @@ func (s Search) ReadTraffic(ctx context.Context, filter audit.Query, limit time.
 	q.Limit = trafficPage
 	q.MaxScan = trafficScan
 
-	omitted := Omitted(s.Forwarded, audit.Query{Operation: audit.Forward}, audit.Page{})
+	omitted := s.Omitted(audit.Query{Operation: audit.Forward}, audit.Page{})
 	source := report.Source{End: q.Until, Omits: settingIn(strings.Join(omitted, " "))}
 	source.OmitsAll = source.Omits == omitsForwarded
 

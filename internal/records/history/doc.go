@@ -14,7 +14,7 @@
 //
 //	-1024 to -1: 10 bits of the hashes   for each term: 32 more bits, the length of its value as a varint, and the value
 //
-// The terms of an event are its request id, its lock, its project, and the empty term. A search reads
+// The terms of an event are each of its ids, its lock, its project, and the empty term. A search reads
 // one key in each segment, and then the blocks that it names. Collisions only cost time, because the
 // events of a block are compared with the query.
 //
@@ -22,6 +22,7 @@
 //
 //	inherited       the size that the history had before its default became smaller (space.go)
 //	removed:CLASS   the end of the latest event that was removed before its time, in µs (losses.go)
+//	unindexed       the time until which gateways have written that don't index all ids, in µs (ids.go)
 //	gateway:ID      a running gateway's heartbeat, with the number of events it has written (heartbeat.go)
 //
 // # When daily usage is deleted

@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/requestid"
 )
 
 // maxReads is the maximum number of addresses in one call to the storage.
@@ -22,7 +23,8 @@ const maxReads = 256
 type search struct {
 	storage Storage
 	query   audit.Query // the query with a limit of one more, to learn whether there's another page
-	key     int64       // index key to look up
+	keys    []int64     // index keys to look up
+	ids     []string    // the forms of the query's ID
 	texts   [][]byte    // texts that every wanted line contains
 	oneOf   [][]byte    // texts of which every wanted line contains one
 	end     int64       // latest possible end of a wanted event, in Unix microseconds
@@ -45,7 +47,14 @@ func (h *History) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 		return audit.Page{}, err
 	}
 
-	s := newSearch(h.storage, q, segments)
+	if q.ID != "" {
+		return h.findByID(ctx, q, segments)
+	}
+	return newSearch(h.storage, q, segments).run(ctx, q)
+}
+
+// run returns the page for the query that newSearch was given.
+func (s *search) run(ctx context.Context, q audit.Query) (audit.Page, error) {
 	for s.prune(); len(s.segments)+len(s.blocks) > 0; s.prune() {
 		if page, ok := s.endEarly(q); ok {
 			return page, nil
@@ -65,20 +74,30 @@ func (h *History) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 }
 
 func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
-	s := &search{storage: storage, query: q, key: termKey(q.ProjectID, q.LockKey), texts: wantedTexts(q), segmentStep: 2, blockStep: 4}
+	s := &search{storage: storage, query: q, texts: wantedTexts(q), segmentStep: 2, blockStep: 4}
+	s.keys = []int64{termKey(q.ProjectID, q.LockKey)}
+	s.ids = requestid.Forms(q.ID)
 	s.oneOf = statusTexts(q)
 	s.end = latestEnd(q)
 	if q.Limit > 0 {
 		s.query.Limit++
 	}
-	if q.RequestID != "" { // a request may be in any segment, so read as many as possible at once
-		s.key = requestKey(q.RequestID)
-		s.segmentStep = maxReads
+	if q.RequestID != "" {
+		s.lookUp(q.RequestID)
 	}
 
-	s.segments = slices.DeleteFunc(segments, func(s Segment) bool { return len(q.Classes) > 0 && !slices.Contains(q.Classes, s.class()) })
+	s.segments = slices.DeleteFunc(slices.Clone(segments), func(s Segment) bool { return len(q.Classes) > 0 && !slices.Contains(q.Classes, s.class()) })
 	slices.SortFunc(s.segments, byLastDescending)
 	return s
+}
+
+// lookUp makes the search read the blocks that the index has for these ids.
+func (s *search) lookUp(ids ...string) {
+	s.keys = nil
+	for _, id := range ids {
+		s.keys = append(s.keys, requestKey(id))
+	}
+	s.segmentStep = maxReads // a request may be in any segment, so read as many as possible at once
 }
 
 // latestEnd returns the latest time at which an event of the query can end, in Unix microseconds.
@@ -130,12 +149,21 @@ func (s *search) prune() {
 	s.blocks = slices.DeleteFunc(s.blocks, func(b block) bool { return outside(b.first, b.Key) })
 }
 
-// readIndexes looks up the search's key in the next segments, and queues the blocks that their indexes name.
+// readIndexes looks up the search's keys in the next segments, and queues the blocks that their indexes name.
 func (s *search) readIndexes(ctx context.Context) error {
 	segments := take(&s.segments, &s.segmentStep)
+	for _, key := range s.keys {
+		if err := s.readIndex(ctx, segments, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *search) readIndex(ctx context.Context, segments []Segment, key int64) error {
 	addresses := make([]Address, len(segments))
 	for i, segment := range segments {
-		addresses[i] = segment.indexAddress(s.key)
+		addresses[i] = segment.indexAddress(key)
 	}
 
 	values, err := s.storage.Read(ctx, addresses)
@@ -144,7 +172,7 @@ func (s *search) readIndexes(ctx context.Context) error {
 	}
 
 	for i, segment := range segments {
-		blocks, ok := segment.decodeIndex(s.key, values[i])
+		blocks, ok := segment.decodeIndex(key, values[i])
 		if !ok {
 			return fmt.Errorf("%w in the index of segment %s", errDamaged, segment.Name)
 		}
@@ -191,6 +219,9 @@ func (s *search) decode(blocks []byte) error {
 		s.scanned++
 		otherID := s.query.RequestID != "" && !strings.EqualFold(string(line[:min(len(line), len(start))]), start)
 		if otherID || !containsAll(line, s.texts) || !containsAny(line, s.oneOf) { // comparing bytes is much faster than parsing the line
+			continue
+		}
+		if s.query.ID != "" && !mayHaveID(line, s.ids) {
 			continue
 		}
 

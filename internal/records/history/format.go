@@ -7,12 +7,12 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/requestid"
 )
 
 const (
@@ -54,7 +54,12 @@ func encode(entries []*audit.Entry, packed bool) (records []Record) {
 		keys = keys[:0]
 		for _, e := range block {
 			lines = append(lines, e.Line...)
-			keys = append(keys, requestKey(e.RequestID), termKey(e.ProjectID, e.LockKey), termKey(e.ProjectID, ""))
+			keys = append(keys, termKey(e.ProjectID, e.LockKey), termKey(e.ProjectID, ""))
+			for _, id := range e.IDs() {
+				if id != "" {
+					keys = append(keys, requestKey(id))
+				}
+			}
 		}
 
 		first, last := timesOf(block)
@@ -100,7 +105,8 @@ func termKey(scope, name string) int64 {
 	return -1 - int64(hash.Sum64()&(1<<48-1))
 }
 
-func requestKey(id string) int64 { return termKey("request", strings.ToLower(id)) }
+// requestKey returns the index key of an id of any kind.
+func requestKey(id string) int64 { return termKey("request", requestid.Canonical(id)) }
 
 // block is what the index says about a block. Its Key is the end of its last event.
 type block struct {

@@ -41,7 +41,7 @@ func New(storage Storage, r audit.Retention) *History {
 	return &History{
 		storage:   storage,
 		retention: r,
-		heartbeat: heartbeat{name: heartbeatPrefix + rand.Text(), opened: time.Now()},
+		heartbeat: heartbeat{name: heartbeatPrefix + rand.Text() + indexesIDs, opened: time.Now()},
 		removed:   map[audit.Class]int64{},
 	}
 }
@@ -76,6 +76,7 @@ func (h *History) append(ctx context.Context, entries []*audit.Entry) error {
 
 	err = h.write(ctx, slices.Concat(h.heartbeat.gap(notes), entries), notes)
 	if err == nil {
+		h.noteUnindexed(ctx, notes)
 		err = h.writeHeartbeat(ctx, len(entries), notes)
 	}
 	return cmp.Or(err, h.noteRemovals(ctx, notes)) // segments may have been removed even if the write failed

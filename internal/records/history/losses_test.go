@@ -66,8 +66,8 @@ func TestLosses_GatewayFallsSilent(t *testing.T) {
 				t.Errorf("%+v: got %v", step, got)
 			}
 		}
-		if historytest.Append(t, reader); len(s.notes) != 2 {
-			t.Errorf("want only the reader's note and the inherited size: %v", s.notes)
+		if historytest.Append(t, reader); len(s.notes) != 3 {
+			t.Errorf("want only the reader's note, the inherited size and the note on the index: %v", s.notes)
 		}
 	})
 }

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/text/jsonline"
@@ -17,6 +18,9 @@ func wantedTexts(q audit.Query) (texts [][]byte) {
 		q.Client, q.Upstream, q.Plan, q.Route, q.Operation,
 	}
 	for _, start := range starts {
+		if end := strings.IndexFunc(start, jsonline.HidesLine); end >= 0 { // 0.11.0 didn't escape these, so lines differ from here on
+			start = start[:end]
+		}
 		if start != "" {
 			texts = append(texts, bytes.TrimSuffix(jsonline.Encode(start), []byte("\"\n")))
 		}

@@ -4,6 +4,10 @@ package jsonline
 import (
 	"bytes"
 	"encoding/json"
+	"fmt"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
 )
 
 // Encode returns the JSON of v and a line feed. Unlike json.Marshal, it doesn't escape <, > and &, so people can read
@@ -14,4 +18,30 @@ func Encode(v any) []byte {
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode(v) // a buffer accepts every write
 	return line.Bytes()
+}
+
+// EncodeForLog is like Encode, but also escapes each character for which HidesLine is true.
+func EncodeForLog(v any) []byte {
+	line := Encode(v)
+	if !bytes.ContainsFunc(line, HidesLine) {
+		return line
+	}
+
+	var escaped []byte
+	for _, r := range string(line) {
+		if !HidesLine(r) {
+			escaped = utf8.AppendRune(escaped, r)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, r) {
+			escaped = fmt.Appendf(escaped, `\u%04x`, unit)
+		}
+	}
+	return escaped
+}
+
+// HidesLine reports whether r is a control character or a noncharacter that JSON allows without an escape. journalctl
+// prints only a placeholder for a line that has one.
+func HidesLine(r rune) bool {
+	return r > '~' && (unicode.IsControl(r) || unicode.Is(unicode.Noncharacter_Code_Point, r))
 }

@@ -15,20 +15,58 @@ type NewStorage func(*testing.B) (storage history.Storage, used func() int64)
 
 // Bench measures how much space events take, and how the time to find an id grows with their number.
 func Bench(b *testing.B, newStorage NewStorage) {
-	b.Run("write/batch=1", func(b *testing.B) { benchWrite(b, newStorage, 3000, 1) })
-	for _, batch := range []int{1000, 5000} { // plain and packed segments
-		b.Run(fmt.Sprint("write/batch=", batch), func(b *testing.B) { benchWrite(b, newStorage, 100_000, batch) })
+	for _, kind := range []eventKind{lockEvents, forwardedWith(0), forwardedWith(1), forwardedWith(3)} {
+		for _, batch := range []int{1, 1000, 5000} { // the last goes into packed segments
+			b.Run(fmt.Sprintf("write/%s/batch=%d", kind.name, batch), func(b *testing.B) { benchWrite(b, newStorage, kind, batch) })
+		}
+	}
+
+	for _, batch := range []int{1000, 5000} {
 		b.Run(fmt.Sprint("find/batch=", batch), func(b *testing.B) { benchFind(b, newStorage, batch) })
+		b.Run(fmt.Sprint("any-id/batch=", batch), func(b *testing.B) { benchAnyID(b, newStorage, batch) })
 	}
 }
 
-func benchWrite(b *testing.B, newStorage NewStorage, events, batch int) {
+// eventKind makes the events of a benchmark.
+type eventKind struct {
+	name    string
+	entries func(n int) []*audit.Entry
+}
+
+var lockEvents = eventKind{"locks", func(n int) []*audit.Entry { return Entries(audit.Ownership, n) }}
+
+func forwardedWith(furtherIDs int) eventKind {
+	return eventKind{fmt.Sprint("further-ids=", furtherIDs), func(n int) []*audit.Entry { return forwardedEntries(n, furtherIDs) }}
+}
+
+// benchAnyID finds events by their trace id, among 500,000 that have three further ids each. It reports the median.
+func benchAnyID(b *testing.B, newStorage NewStorage, batch int) {
+	storage, _ := newStorage(b)
+	h := start(b, storage)
+	samples := fill(b, h, forwardedWith(3), 500_000, batch)
+
+	var times []time.Duration
+	for b.Loop() {
+		q := audit.Query{ID: samples[len(times)%len(samples)].TraceID}
+		began := time.Now()
+		if found := Find(b, h, q).Entries; len(found) != 1 {
+			b.Fatalf("the trace id %s finds %d events, want 1", q.ID, len(found))
+		}
+		times = append(times, time.Since(began))
+	}
+
+	b.ReportMetric(0, "ns/op")
+	b.ReportMetric(median(times), "µs/hit")
+}
+
+func benchWrite(b *testing.B, newStorage NewStorage, kind eventKind, batch int) {
+	events := min(3000*batch, 100_000)
 	storage, used := newStorage(b)
 	h := start(b, storage)
 	before := used()
 
 	for b.Loop() {
-		fill(b, h, events, batch)
+		fill(b, h, kind, events, batch)
 	}
 
 	segments, err := storage.Segments(b.Context())
@@ -65,7 +103,7 @@ func benchFind(b *testing.B, newStorage NewStorage, batch int) {
 func newFinder(b *testing.B, newStorage NewStorage, events, batch int) func() time.Duration {
 	storage, _ := newStorage(b)
 	h := start(b, storage)
-	samples := fill(b, h, events, batch)
+	samples := fill(b, h, lockEvents, events, batch)
 	next := 0
 	return func() time.Duration {
 		next = (next + 1) % len(samples)
@@ -85,9 +123,9 @@ func start(b *testing.B, storage history.Storage) audit.History {
 }
 
 // fill adds events, and returns 1,000 of them.
-func fill(b *testing.B, h audit.History, events, batch int) (samples []*audit.Entry) {
+func fill(b *testing.B, h audit.History, kind eventKind, events, batch int) (samples []*audit.Entry) {
 	for added := 0; added < events; added += batch {
-		entries := Entries(audit.Ownership, min(batch, events-added))
+		entries := kind.entries(min(batch, events-added))
 		Append(b, h, entries...)
 		for i, e := range entries {
 			if (added+i)%(events/1000) == 0 {

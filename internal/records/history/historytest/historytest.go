@@ -20,14 +20,16 @@ import (
 // Run tests the history of a keeper that nothing else uses meanwhile.
 func Run(t *testing.T, keeper audit.Keeper) {
 	for name, test := range map[string]func(*testing.T, audit.Keeper){
-		"finds the same as a full scan":       findsLikeScan,
-		"finds all attempts after a restart":  findsAttempts,
-		"finds the events of a large batch":   findsLargeBatch,
-		"removes old events":                  removesOld,
-		"keeps changes of ownership longest":  keepsOwnership,
-		"knows what was removed early":        knowsRemovals,
-		"can be checked without a loss":       checksWithoutRemoving,
-		"reports an error when it can't read": failsWhenClosed,
+		"finds the same as a full scan":        findsLikeScan,
+		"finds all attempts after a restart":   findsAttempts,
+		"finds the events of a large batch":    findsLargeBatch,
+		"finds an event by any id":             findsAnyID,
+		"finds an id that 0.11.0 didn't index": findsUnindexedID,
+		"removes old events":                   removesOld,
+		"keeps changes of ownership longest":   keepsOwnership,
+		"knows what was removed early":         knowsRemovals,
+		"can be checked without a loss":        checksWithoutRemoving,
+		"reports an error when it can't read":  failsWhenClosed,
 	} {
 		t.Run(name, func(t *testing.T) {
 			empty(t, keeper)
@@ -54,6 +56,7 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 		e.UserID = []string{"u", "u2", "<\"é"}[random.IntN(3)]
 		e.Path = []string{"/a", "/a/<\"", "/b"}[random.IntN(3)]
 		e.ProxyRequestID = strconv.Itoa(i)
+		e.ClientRequestID = []string{"Shared", "", ""}[i%3]
 		all[i] = audit.NewEntry(e)
 	}
 
@@ -71,6 +74,8 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 		{ProjectID: Project, LockKey: "ab", Since: start.Add(290 * time.Second), Limit: 1},
 		{RequestID: all[7].RequestID},
 		{ProxyRequestID: "7"},
+		{ID: "7"},
+		{ID: "shared", Limit: 70},
 		{ProjectID: Project, LockPrefix: "a", Until: start.Add(100 * time.Second), Limit: 50},
 		{UserID: "<\"é", PathPrefix: "/a/<", KeyID: all[0].KeyID},
 		{UserID: "u", Status: 409},

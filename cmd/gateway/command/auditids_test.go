@@ -1,0 +1,142 @@
+package command
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/records/adminapi"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+)
+
+const (
+	ticketID    = "7f3c0e52-b7a9-4d38-85e2-a0917b3d4f86"
+	ticketTrace = "4bf92f3577b34da6a3ce929d0e0e4736"
+)
+
+// ticketEvents returns the requests of three projects. One uses another's balancer id as its own request id.
+func ticketEvents() []audit.Event {
+	events := []audit.Event{
+		{RequestID: uuid.NewString(), Path: "/victim", ProxyRequestID: ticketID},
+		{RequestID: ticketID, Path: "/copycat"},
+		{RequestID: uuid.NewString(), Path: "/orders", ClientRequestID: "Import-7", UpstreamRequestID: "req_81", TraceID: ticketTrace},
+	}
+	for i := range events {
+		e := &events[i]
+		e.Time = time.Now()
+		e.ProjectID = uuid.NewString()
+		e.Operation = audit.Forward
+		e.Method = http.MethodGet
+		e.Status = http.StatusInternalServerError
+	}
+	return events
+}
+
+func ticketSearch() auditlog.Search {
+	search := auditlog.Search{Archive: auditlog.InMemory(), Forwarded: configs.AuditErrors}
+	for _, e := range ticketEvents() {
+		search.Archive.Add(audit.NewEntry(e))
+	}
+	return search
+}
+
+// auditAt returns the start of a command that asks a handler.
+func auditAt(t *testing.T, admin http.Handler) string {
+	server := httptest.NewServer(admin)
+	t.Cleanup(server.Close)
+	return "audit --admin " + server.URL + " "
+}
+
+// fileFlagFor returns the flag that names a new log with these events.
+func fileFlagFor(t *testing.T, events ...audit.Event) string {
+	var lines []byte
+	for _, e := range events {
+		lines = append(lines, audit.NewEntry(e).Line...)
+	}
+
+	path := filepath.Join(t.TempDir(), "audit.jsonl")
+	if err := os.WriteFile(path, lines, 0o600); err != nil {
+		t.Fatal(err)
+	}
+	return " --file " + path + " "
+}
+
+func TestAuditCommand_FindsAnyID(t *testing.T) {
+	s := terminal{t: t}
+	for _, command := range []string{auditAt(t, ticketSearch()), "audit" + fileFlagFor(t, ticketEvents()...)} {
+		s.succeeds(command+"import-7", "/orders", "Found by the client's X-Request-Id", `the trace id "`+ticketTrace, "GATEWAY_AUDIT_FORWARDED=all")
+		s.succeeds(command+"00-"+ticketTrace+"-00f067aa0ba902b7-01", "/orders", "Found by the trace id")
+		s.succeeds(command+"--csv --id req_81", ",Import-7,req_81,"+ticketTrace)
+		s.succeeds(command+ticketID, "/victim", "/copycat", "aren't all of one project")
+		s.succeeds(command+"import-8", "No events found", auditlog.NoProof, auditlog.SearchedIDs)
+
+		if got := s.run(strings.Fields(command + "--json " + ticketID)...); strings.Count(got.stdout, "\n") != 1 || !strings.Contains(got.stdout, "/copycat") {
+			t.Errorf("%s--json: want only the event with that request id, but got\n%s", command, got)
+		}
+	}
+}
+
+func TestAuditCommand_MissPointsToTheStrictLog(t *testing.T) {
+	search := ticketSearch()
+	search.IsStrict = true
+	s := terminal{t: t}
+
+	for _, id := range []string{"import-8", "import-7"} { // the second may be another customer's
+		s.succeeds(auditAt(t, search)+id, "that succeed are in the audit log", "reaches back to", "--file")
+	}
+}
+
+func TestAuditCommand_FallsBackAtAGatewayWithoutTheIDFilter(t *testing.T) {
+	search := ticketSearch()
+	command := auditAt(t, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if _, err := adminapi.ParseQuery(r.URL.RawQuery, "limit", "project", "request_id", "proxy_request_id"); err != nil {
+			adminapi.RefuseQuery(w, err)
+			return
+		}
+		search.ServeHTTP(w, r)
+	}))
+
+	s := terminal{t: t}
+	s.succeeds(command+ticketID, "/victim", "/copycat", "older than 0.12.0")
+	s.succeeds(command+"import-7", auditlog.NoProof, "covers only", "older than 0.12.0")
+}
+
+func TestAuditCommand_ShowsRequestsThatACrashCutOff(t *testing.T) {
+	project := uuid.NewString()
+	var first, usual [3]audit.Event // retries, so they share an id
+	for i := range first {
+		e := audit.Event{RequestID: ticketID, Time: time.Unix(int64(i), 0), ProjectID: project, CredentialKind: "service_role", Method: "PUT", Path: fmt.Sprint("/pay/", i)}
+		first[i] = e
+		first[i].Begins = audit.Forward
+		usual[i] = e
+		usual[i].Operation = audit.Forward
+		usual[i].Status = http.StatusOK
+	}
+
+	// The log was rotated during the second request, and the later file comes first.
+	command := "audit" + fileFlagFor(t, usual[1], first[2]) + fileFlagFor(t, first[0], usual[0], first[1])
+	const count = "no result in these files: 1."
+	s := terminal{t: t}
+
+	s.succeeds(command+"--path /pay/2", "PUT /pay/2", "begun", count)
+	s.succeeds(command+"--path /other", "No events found")
+	for _, filter := range []string{"--path /pay", "--all --project " + project} {
+		if got := s.run(strings.Fields(command + filter)...); strings.Count(got.stdout, "PUT /pay/") != 3 {
+			t.Errorf("%s: want one row for each of three requests, but got\n%s", filter, got)
+		}
+		for _, format := range []string{" --json", " --csv"} {
+			if got := s.run(strings.Fields(command + filter + format)...); strings.Contains(got.stdout, "/pay/2") || !strings.Contains(got.stderr, count) {
+				t.Errorf("%s: want the unfinished request only counted, but got\n%s", filter+format, got)
+			}
+		}
+	}
+}

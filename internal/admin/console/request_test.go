@@ -1,0 +1,48 @@
+package console
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+)
+
+func TestRequest_IsFoundByAnyID(t *testing.T) {
+	f := newFixture(t)
+	e := forwarded(f.project, "GET /orders", 5)
+	e.ClientRequestID = "Import-7"
+	e.UpstreamRequestID = "req_81"
+	e.TraceID = "4bf92f3577b34da6a3ce929d0e0e4736"
+	f.log(e)
+
+	for _, id := range []string{"import-7", "req_81", "00-" + e.TraceID + "-00f067aa0ba902b7-01"} {
+		for _, page := range []string{"/?q=", "/requests/", "/requests?id="} {
+			f.want(page+id, http.StatusOK, "/orders", "/requests/"+e.RequestID, auditlog.SharedIDs)
+		}
+	}
+	f.want("/requests/"+e.RequestID, http.StatusOK, e.ClientRequestID, e.UpstreamRequestID, e.TraceID)
+	f.want("/requests/import-8", http.StatusNotFound, auditlog.NoProof, auditlog.SearchedIDs, "--file", "reaches back to")
+}
+
+func TestRequest_OneProjectHidesNoOther(t *testing.T) {
+	f := newFixture(t)
+	victim := forwarded(uuid.New(), "GET /victim", 5)
+	victim.ClientRequestID = uuid.NewString()
+	f.send(1, victim)
+
+	flood := forwarded(f.project, "GET /flood", 50)
+	flood.ClientRequestID = victim.ClientRequestID
+	flood.Status = http.StatusTooManyRequests
+	flood.Limit = limitname.Burst
+	f.send(520, flood)
+
+	page := "/requests/" + victim.ClientRequestID
+	f.want(page, http.StatusOK, "/victim", "latest 50 of 520 events", "all of one project")
+	if body := f.do(http.MethodGet, page, "").Body.String(); strings.Contains(body, "retries") || strings.Contains(body, "<pre") {
+		t.Errorf("%s speaks of retries, or advises a change of the policy, although the events are of two projects", page)
+	}
+}
