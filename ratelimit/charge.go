@@ -36,6 +36,21 @@ type Charge struct {
 	Ahead     int64     // further requests to count if this one is admitted; see LargestBlock
 	Unused    int64     // requests that were counted ahead but not used, and are to be subtracted
 	CountedIn time.Time // start of the window in which the Unused requests were counted
+
+	// Only the counter Requests has these, and never together with a block.
+	Limits Limits  // further limits, for any period; see store.LimitKeeper
+	Totals *Totals // the request's share of daily and monthly quotas, or nil; leave it out of a cache's key
+}
+
+// HasWindows reports whether any rate limit applies to the charge.
+func (c Charge) HasWindows() bool {
+	return c.Limit != Unlimited || c.LimitsCaller() || c.Limits.Len() > 0
+}
+
+// IsPlain reports whether the project's minute is all that applies to the charge. Only such a charge can have a block, or
+// come with a lock command.
+func (c Charge) IsPlain() bool {
+	return !c.LimitsCaller() && c.Limits.Len() == 0 && c.Totals == nil
 }
 
 // LimitsCaller reports whether the charge has a limit per caller, for the minute or the day.

@@ -28,34 +28,12 @@ func (d Day) at(now time.Time) Day {
 	return d
 }
 
-// counts reports whether the caller is counted already, or can be added.
-func (d Day) counts() bool {
-	hasSpace := !d.Full && d.Callers < MaxDayCallers
-	return d.Count > 0 || hasSpace
-}
-
-// takeDay is TakeCaller for a charge with a CallerDayLimit.
-func takeDay(w Windows, c Charge, holder bool, now time.Time) (Windows, Result) {
-	day := w.Day.at(now)
-	var result Result
-	if day.Count < c.CallerDayLimit {
-		w, result = takeMinute(w, c, holder, now)
-	} else {
-		result = refuseCaller(w, c, now)
+// space returns how many more callers the day takes.
+func (d Day) space() int64 {
+	if d.Full {
+		return 0
 	}
-
-	// Only a request that all limits have admitted counts for the day.
-	if result.Admitted && day.counts() {
-		if day.Count == 0 {
-			day.Callers++
-		}
-		day.Count++
-		w.Day = day
-	}
-
-	result.CallerDayLimit = c.CallerDayLimit
-	result.CallerDayUsed = day.Count
-	return w, result
+	return MaxDayCallers - d.Callers
 }
 
 // OverCallerDayLimit reports whether the request was refused, and its caller has to wait for the next day.

@@ -1,23 +1,9 @@
 package ratelimit
 
-import (
-	_ "embed"
-	"time"
-)
+import "time"
 
 // Length is the length of a window.
 const Length = time.Minute
-
-// Script is the Lua version of Take and TakeCaller. It defines take() and take_caller().
-//
-//go:embed window.lua
-var Script string
-
-// ForwardedScript is the Lua version of the limit per caller and day, and of blocks. It runs after Script. It's
-// separate, so that a script for lock requests doesn't pay for it.
-//
-//go:embed forwarded.lua
-var ForwardedScript string
 
 // Window is the number of requests since Start. The zero Window is empty.
 type Window struct {
@@ -45,6 +31,13 @@ type Result struct {
 
 	CallerLimit, CallerUsed       int64 // like Limit and Used, if the charge has a CallerLimit
 	CallerDayLimit, CallerDayUsed int64 // like Limit and Used for the day, if the charge has a CallerDayLimit
+
+	// Counts is like Used for each of the charge's Limits. It's empty if the store ignores them. If the request is admitted,
+	// 0 means that the store had no space for its count.
+	Counts Counts
+
+	// These are the totals for each of the charge's Totals. They're empty if the store ignores them.
+	Taken, Reserved Counts
 }
 
 // Take counts one request at now. A refused request leaves the count unchanged.

@@ -27,7 +27,8 @@ local function take(window, limit, reserve, holder, now)
   return window, true
 end
 
--- take_caller is take for a request that also has a limit per caller, as in caller.go.
+-- take_caller is take for a request that also has a limit per caller. Like deprecated.lua, it's only for other
+-- people's scripts.
 --
 -- take_caller(caller, window, limit, reserve, holder, now) -> window, admitted, used
 --   caller  {limit =, used =, callers =}: the caller's limit and requests, and the project's callers, in this window

@@ -42,8 +42,7 @@ func (s *RateLimitStore) Decide(ctx context.Context, charge ratelimit.Charge, co
 
 	d, err = s.CircuitBreaker.Decide(ctx, charge, command)
 
-	isRequest := charge.Unused == 0 // false for a call that only returns the unused part of a block
-	if err == nil && d.Quota.Admitted && isRequest {
+	if err == nil && d.Quota.Admitted && isRequest(&charge) {
 		s.locks.onlyCounted.Inc()
 	}
 	return d, err

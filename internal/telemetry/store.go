@@ -138,11 +138,16 @@ func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command loc
 	if verdict == lockcore.TakenOver && mark.Is(command.Key) {
 		verdict = lockcore.Granted // a mark is meant to expire
 	}
-	isRequest := charge.Unused == 0 // false for a call that only returns the unused part of a block
-	if counter, known := s.verdicts[verdictOf{command.Op, verdict}]; known && d.Quota.Admitted && isRequest {
+	if counter, known := s.verdicts[verdictOf{command.Op, verdict}]; known && d.Quota.Admitted && isRequest(&charge) {
 		counter.Inc()
 	}
 	return d, nil
+}
+
+// isRequest reports whether a call counts a request, rather than return the rest of a block or settle a reservation.
+func isRequest(charge *ratelimit.Charge) bool {
+	settles := charge.Totals != nil && charge.Totals.Settles
+	return charge.Unused == 0 && !settles
 }
 
 // CountFromBlock counts a forwarded request that was admitted from a block, as if the store had decided it just now.

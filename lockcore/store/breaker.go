@@ -59,6 +59,8 @@ type circuit struct {
 	probed   atomic.Pointer[error]     // result of the last probe
 	failed   chan struct{}             // has an element after a request has found an outage; the next probe then starts at once
 	logged   atomic.Pointer[time.Time] // when logFailure last wrote a line
+
+	loggedTotals atomic.Pointer[time.Time] // when failsTotals was last logged
 }
 
 // messages are what a breaker logs about its store.
@@ -74,6 +76,8 @@ var (
 		failsSome: "the rate limit store fails some requests: when_store_unavailable decides about them",
 	}
 )
+
+const failsTotals = "the store fails to count daily and monthly quotas: each gateway decides by the usage that it knows"
 
 type outage struct {
 	cause error
@@ -129,13 +133,19 @@ func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, co
 	sent := time.Now()
 	d, err := c.part.Decide(ctx, charge, command)
 
+	// Totals must never cost a lock, so their failure leaves it to a probe to find an outage.
+	if err != nil && charge.Totals != nil && !charge.HasWindows() {
+		if isDue(&c.loggedTotals) {
+			c.log.Warn(failsTotals, "project_id", charge.Project, "error", err)
+			c.triggerProbe()
+		}
+		return d, err
+	}
+
 	// An outage opens the circuit, and triggers a probe that finds out whether it lasts.
 	if isOutage(err) && !b.gaveUpEarly(ctx, sent) {
 		c.set(err)
-		select {
-		case c.failed <- struct{}{}:
-		default: // a probe is already triggered
-		}
+		c.triggerProbe()
 	}
 	if err != nil && !isOutage(err) {
 		c.logFailure(charge.Project, err)
@@ -146,6 +156,13 @@ func (b *CircuitBreaker) Decide(ctx context.Context, charge ratelimit.Charge, co
 	return d, err
 }
 
+func (c *circuit) triggerProbe() {
+	select {
+	case c.failed <- struct{}{}:
+	default: // a probe is already triggered
+	}
+}
+
 // logFailure logs an error that isn't an outage. It logs at most once per probePause, because a full store or a missing
 // replica fails thousands of requests a second.
 func (c *circuit) logFailure(project uuid.UUID, err error) {
@@ -153,12 +170,17 @@ func (c *circuit) logFailure(project uuid.UUID, err error) {
 		return
 	}
 
-	now := time.Now()
-	last := c.logged.Load()
-	isDue := last == nil || now.Sub(*last) >= probePause
-	if isDue && c.logged.CompareAndSwap(last, &now) {
+	if isDue(&c.logged) {
 		c.log.Error(c.messages.failsSome, "project_id", project, "error", err)
 	}
+}
+
+// isDue reports whether a line was last logged at least probePause ago. If so, it notes that it's logged now.
+func isDue(logged *atomic.Pointer[time.Time]) bool {
+	now := time.Now()
+	last := logged.Load()
+	isOld := last == nil || now.Sub(*last) >= probePause
+	return isOld && logged.CompareAndSwap(last, &now)
 }
 
 // gaveUpEarly reports whether the caller stopped waiting well before the store's time was up. Then its

@@ -23,7 +23,7 @@ type DenyCache struct {
 
 	mu      sync.RWMutex
 	reset   time.Time                    // end of the current minute; all entries expire then, even those about a limit per day
-	entries map[ratelimit.Charge]*denial // the key is the whole charge, so a changed limit applies at once
+	entries map[ratelimit.Charge]*denial // the key has all limits of the charge, so a changed one applies at once
 }
 
 // denial is a decision about a project or caller that is over its quota: a refusal, or a request that was admitted from
@@ -31,6 +31,7 @@ type DenyCache struct {
 // has passed since the decision.
 type denial struct {
 	at             time.Time // time of the decision on the store's clock
+	until          time.Time // when the first of its windows ends, on that clock
 	quota          ratelimit.Result
 	sent, received time.Time   // start and end of the call on the gateway's clock
 	asked          atomic.Bool // a request is finding out whether the refusal still holds
@@ -56,8 +57,8 @@ func (a allowances) of(command lockcore.Command) *appeals {
 // store's clock can jump to the next minute at any time, which refills the quota.
 const recheckPause = time.Second
 
-// maxDenials is the number of entries at which the cache stops adding denials of callers. The store still refuses those
-// callers.
+// maxDenials is the number of entries at which the cache stops adding denials of callers and routes. The store still
+// refuses their requests.
 const maxDenials = 10_000
 
 // NewDenyCache wraps s.
@@ -92,6 +93,9 @@ func (c *DenyCache) Decide(ctx context.Context, charge ratelimit.Charge, command
 func (d *denial) refusal() Decision {
 	refusal := Decision{At: d.at.Add(time.Since(d.received)), Quota: d.quota}
 	refusal.Quota.Admitted = false
+	if !refusal.At.Before(d.until) { // a window has ended since the lookup, and its count must not be taken for the next one's
+		refusal.At = d.until.Add(-time.Microsecond)
+	}
 	return refusal
 }
 
@@ -103,18 +107,22 @@ func (c *DenyCache) Close() error { return c.store.Close() }
 
 // lookup returns the denial of a request's caller or project, or nil.
 func (c *DenyCache) lookup(charge ratelimit.Charge) *denial {
-	c.mu.RLock()
-	d := c.entries[charge]
-	if d == nil {
-		d = c.entries[withoutCaller(charge)]
-	}
-	c.mu.RUnlock()
+	charge.Totals = nil
 
-	// Assume the latest possible time on the store's clock, so that no refusal outlives its window.
-	if d == nil || !d.at.Add(time.Since(d.sent)).Before(d.quota.Reset) {
-		return nil
+	c.mu.RLock()
+	defer c.mu.RUnlock()
+	if d := c.entries[charge]; d.isCurrent() {
+		return d
 	}
-	return d
+	if d := c.entries[withoutCaller(charge)]; d.isCurrent() {
+		return d
+	}
+	return nil
+}
+
+// isCurrent assumes the latest possible time on the store's clock, so that no refusal outlives its window. d may be nil.
+func (d *denial) isCurrent() bool {
+	return d != nil && d.at.Add(time.Since(d.sent)).Before(d.until)
 }
 
 // withoutCaller returns the key under which a denial of the whole project is cached.
@@ -133,16 +141,20 @@ func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lo
 		return d, err
 	}
 
+	// A refusal by totals isn't remembered, because a refund or an upgrade can end it at any time.
+	isDenied := !d.Quota.Admitted && (charge.Totals == nil || hasFullWindow(&charge, &d.Quota))
+	charge.Totals = nil
+
 	appealed := isAppeal(charge, command)
 	fromReserve := appealed && charge.Limit != ratelimit.Unlimited && d.Quota.Used > charge.Limit
 	switch {
 	case d.Turn.Free: // an uncounted poll says nothing about the quota
-	case !d.Quota.Admitted || fromReserve:
-		allowed := c.add(charge, &denial{at: d.At, quota: d.Quota, sent: sent, received: time.Now()})
+	case isDenied || fromReserve:
+		allowed := c.add(charge, &denial{at: d.At, until: firstEnd(&charge, &d), quota: d.Quota, sent: sent, received: time.Now()})
 		if appealed {
 			allowed.of(command).record(command, d.Quota.Admitted)
 		}
-	case known != nil: // the store admits requests again, so a new minute has begun
+	case known != nil: // the store admits requests again, so a new window has begun
 		c.mu.Lock()
 		delete(c.entries, charge)
 		delete(c.entries, withoutCaller(charge))
@@ -154,11 +166,14 @@ func (c *DenyCache) ask(ctx context.Context, charge ratelimit.Charge, command lo
 
 // add remembers a denial and returns its allowances. It drops the entries of other windows, which bounds the memory.
 func (c *DenyCache) add(charge ratelimit.Charge, d *denial) allowances {
+	d.quota.Taken = ratelimit.Counts{}
+	d.quota.Reserved = ratelimit.Counts{}
+
 	// A denial of the project applies to all its callers, so it's stored without the caller and the caller's counts.
-	ofProject := !d.quota.OverCallerLimit()
+	ofProject := !isOverCallerLimit(&charge, &d.quota)
 	if ofProject {
 		charge = withoutCaller(charge)
-		d.quota = ratelimit.Result{Admitted: d.quota.Admitted, Limit: d.quota.Limit, Used: d.quota.Used, Reset: d.quota.Reset}
+		d.quota = withoutCallerCounts(&charge, &d.quota)
 	}
 
 	c.mu.Lock()
@@ -169,7 +184,7 @@ func (c *DenyCache) add(charge ratelimit.Charge, d *denial) allowances {
 	}
 
 	switch old := c.entries[charge]; {
-	case old == nil && !ofProject && len(c.entries) >= maxDenials: // the cache is full, so this denial isn't remembered
+	case old == nil && !charge.IsPlain() && len(c.entries) >= maxDenials: // the cache is full, so this denial isn't remembered
 		return newAllowances()
 	case old == nil:
 		d.allowances = newAllowances()

@@ -47,6 +47,14 @@ type DayKeeper interface {
 	KeepsDays() bool
 }
 
+// LimitKeeper is a Store that says whether it keeps ratelimit.Windows.Counts, as the stores of this module do. With any
+// other store, a gateway warns if its policy has a limit that needs them, like requests_per_hour, and counts a caller and
+// a route in two calls. storetest.RunCounting tests a LimitKeeper's counts.
+type LimitKeeper interface {
+	// KeepsLimits reports whether the store applies a charge's Limits. It doesn't ask the server.
+	KeepsLimits() bool
+}
+
 // Describer is a Store that can tell an operator how safe its leases are.
 type Describer interface {
 	// Durability says which failures leases survive with the server's current configuration, and which

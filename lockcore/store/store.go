@@ -6,8 +6,8 @@
 // [Store] with [Apply] and test it with storetest.Run.
 //
 // A store of your own applies caller_requests_per_day only if it saves ratelimit.Windows.Day. Implement [DayKeeper] to
-// say that it does, or the gateway warns about that limit. A type that wraps a store has to implement [Wrapper], so that
-// the gateway finds the store's history and metrics.
+// say that it does, or the gateway warns about that limit. [LimitKeeper] is the same for limits with other periods.
+// A type that wraps a store has to implement [Wrapper], so that the gateway finds the store's history and metrics.
 //
 // This package also has the parts that stores share: a [Batcher] that groups concurrent calls,
 // a [CircuitBreaker] for outages, and a [DenyCache] for projects over their quota.
@@ -30,8 +30,8 @@ import (
 type Store interface {
 	// Decide counts one request and, if the quota admits it, runs the command. Both
 	// happen atomically, at one time of the store's clock. When Decide returns, the
-	// result is as durable as the store can make it. A charge with a limit per caller, or with a block,
-	// always comes with lockcore.NoOp.
+	// result is as durable as the store can make it. A charge with a block, or one that isn't plain
+	// (see Charge.IsPlain), always comes with lockcore.NoOp.
 	//
 	// When a lock is released while a request waits for it, at any gateway, the store calls the
 	// function that it was opened with, at all gateways.

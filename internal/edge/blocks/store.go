@@ -55,7 +55,7 @@ func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command loc
 
 func canHaveBlock(charge ratelimit.Charge) bool {
 	isLargeEnough := ratelimit.LargestBlock(charge.Limit, 1) > 0
-	return charge.Counter == ratelimit.Requests && isLargeEnough && !charge.LimitsCaller()
+	return charge.Counter == ratelimit.Requests && isLargeEnough && charge.IsPlain()
 }
 
 // blockOf returns the block of a charge. If there are too many blocks or the store is closed, it returns a temporary

@@ -1,6 +1,6 @@
 // Package ratestore says what sets the store of GATEWAY_RATE_LIMIT_STORE apart from a lock store, without exporting it.
 //
-// That store counts the requests to the API: all limits per minute, and a caller's day. It gets only lockcore.NoOp, and
+// That store counts the requests to the API: all rate limits, and small quotas. It gets only lockcore.NoOp, and
 // has its own circuit breaker, blocks and cache of refusals. Leases, the lock quota and fences stay in the lock store, so
 // each store works while the other is down. A fenced request needs both: it's counted first, and then its lease is read.
 package ratestore
@@ -12,4 +12,11 @@ const Setting = "GATEWAY_RATE_LIMIT_STORE"
 type Store interface {
 	// HasCounted reports whether a probe has ever succeeded. It doesn't ask the server.
 	HasCounted() bool
+}
+
+// TotalKeeper is implemented by a store that is fast enough for ratelimit.Totals, which take two calls for each request.
+// That is Redis, as a rate limit store or as a lock store.
+type TotalKeeper interface {
+	// KeepsTotals reports whether the store applies a charge's Totals. It doesn't ask the server.
+	KeepsTotals() bool
 }

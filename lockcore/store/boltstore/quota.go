@@ -21,12 +21,23 @@ type quotas struct {
 	written time.Time // the minute of the counters in the file
 	windows map[ratelimit.Key]*counter
 	days    days
+	periods periods
 }
 
 type counter struct {
 	now, file ratelimit.Window    // the real counts, and those in the file
 	loaded    ratelimit.Window    // what the file had at the start
 	callers   map[uuid.UUID]int64 // requests of each caller
+}
+
+func (c *counter) setCaller(caller uuid.UUID, count int64) {
+	if count == 0 {
+		return
+	}
+	if c.callers == nil {
+		c.callers = map[uuid.UUID]int64{}
+	}
+	c.callers[caller] = count
 }
 
 // load reads the counters in the file. It skips damaged records, which must not stop all projects.
@@ -59,7 +70,26 @@ func (q *quotas) get(charge ratelimit.Charge, now time.Time) ratelimit.Windows {
 	if charge.CallerDayLimit != ratelimit.Unlimited {
 		w.Day = q.days.get(charge, now)
 	}
+
+	q.periods.advance(now) // for every request, so that even probes free the memory
+	if charge.Limits.Len() > 0 {
+		w.Counts, w.Space = q.countsOf(&charge, now)
+	}
 	return w
+}
+
+// countsOf returns the fields Counts and Space of ratelimit.Windows.
+func (q *quotas) countsOf(charge *ratelimit.Charge, now time.Time) (counts, space ratelimit.Counts) {
+	used := make([]int64, charge.Limits.Len())
+	free := make([]int64, charge.Limits.Len())
+	for i, limit := range charge.Limits.All {
+		if limit.Scope != ratelimit.AsCaller {
+			used[i], free[i] = q.periods.get(charge, limit, now)
+		} else if c := q.windows[charge.Key()]; c != nil {
+			used[i] = c.callers[limit.ID]
+		}
+	}
+	return ratelimit.NewCounts(used...), ratelimit.NewCounts(free...)
 }
 
 // set saves the windows of a request and reports whether it changed the file.
@@ -72,11 +102,13 @@ func (q *quotas) set(tx *bbolt.Tx, charge ratelimit.Charge, w ratelimit.Windows)
 
 	c.now = w.Project
 	q.days.set(charge, w.Day)
-	if w.Caller.Count > 0 {
-		if c.callers == nil {
-			c.callers = map[uuid.UUID]int64{}
+	c.setCaller(charge.Caller, w.Caller.Count)
+	for i, limit := range charge.Limits.All {
+		if limit.Scope == ratelimit.AsCaller {
+			c.setCaller(limit.ID, w.Counts.At(i))
+		} else {
+			q.periods.set(&charge, limit, w.Counts.At(i))
 		}
-		c.callers[charge.Caller] = w.Caller.Count
 	}
 
 	// The file needs a write only when a real count has overtaken the one in the file.

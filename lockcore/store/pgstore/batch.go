@@ -105,14 +105,7 @@ func (s *pgStore) attempt(ctx context.Context, tx transaction, b *batch) (heldUp
 	b.isFull = s.wasFullLately()
 
 	err := s.transact(ctx, tx)
-	// If the disk is full, try again with fewer writes, so that the lock operations may still succeed: first without
-	// the callers' counts per day, and then also without the changes that releases make to lines.
-	if errors.Is(err, store.ErrFull) && b.changesDays && !b.skipsDays {
-		b.skipsDays = true
-		return s.attempt(ctx, tx, b)
-	}
-	if errors.Is(err, store.ErrFull) && len(b.notices) > 0 && !b.skipsLines {
-		b.skipsLines = true
+	if errors.Is(err, store.ErrFull) && b.writeLess() {
 		return s.attempt(ctx, tx, b)
 	}
 
@@ -160,11 +153,29 @@ type batch struct {
 	waited  time.Duration
 	skipped map[uuid.UUID]transactionID
 
-	// These fields keep the callers' counts per day from filling the disk, and from failing the lock requests in the
+	// These fields keep the counts of days and windows from filling the disk, and from failing the lock requests in the
 	// same transaction.
 	isFull      bool // the disk was full lately, so no new caller is counted
 	changesDays bool // the last attempt has changed a caller's count per day
 	skipsDays   bool // the counts are checked but not written, because writing them has failed for lack of space
+
+	changesWindows, skipsWindows bool // the same for the table of windows
+}
+
+// writeLess gives up some writes after the disk was full, so that the lock operations may succeed in the next attempt. It
+// reports whether there were any left to give up.
+func (b *batch) writeLess() bool {
+	switch {
+	case (b.changesDays || b.changesWindows) && !b.skipsDays: // the next attempt also adds no caller to a window
+		b.skipsDays = true
+	case b.changesWindows && !b.skipsWindows:
+		b.skipsWindows = true
+	case len(b.notices) > 0 && !b.skipsLines:
+		b.skipsLines = true
+	default:
+		return false
+	}
+	return true
 }
 
 type notice struct {
@@ -200,7 +211,11 @@ func (b *batch) decide(r *records) error {
 	if b.skipsDays {
 		clear(r.days)
 	}
-	b.changesDays = r.changesDays()
+	if b.skipsWindows {
+		clear(r.windows)
+	}
+	b.changesDays = r.days.hasChanges()
+	b.changesWindows = r.windows.hasChanges()
 	return nil
 }
 

@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// fullPause is how long no new callers are counted per day after the server has refused a write for lack of space.
+// fullPause is how long days and windows take no new callers after the server has refused a write for lack of space.
 const fullPause = 10 * time.Minute
 
 // dayRow is a row of the table of days.
@@ -70,13 +70,6 @@ func (r *records) dayOf(charge ratelimit.Charge) ratelimit.Day {
 func (r *records) setDay(charge ratelimit.Charge, day ratelimit.Day) {
 	r.days.set(allCallers(charge.Project), dayRow{day.Start, day.Callers})
 	r.days.set(callerID{charge.Project, charge.Caller}, dayRow{day.Start, day.Count})
-}
-
-func (r *records) changesDays() bool {
-	for range r.days.changed {
-		return true
-	}
-	return false
 }
 
 func (r *records) saveDays(b *pgx.Batch) {

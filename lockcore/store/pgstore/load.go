@@ -39,6 +39,7 @@ func (r *records) load(b *pgx.Batch, projects array, wanted scope, fixedNow *tim
 	loadLines(b, wanted.lines, r.lines)
 	r.loadCallers(b, wanted.callers)
 	r.loadDays(b, wanted.days)
+	r.loadWindows(b, wanted.windows)
 }
 
 // loadProjects adds the statement that reads the clock and the projects. It keeps only the projects that the

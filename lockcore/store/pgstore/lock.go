@@ -52,10 +52,11 @@ func (r *records) lock(b *pgx.Batch, projects array, tx transaction) {
 		}
 	})
 
-	// Leave out each project of which another session has locked a lease, line, caller or day that the transaction needs.
+	// Leave out each project of which another session has locked a lease, line or count that the transaction needs.
 	drop := func() { delete(r.projects, id) }
 	eachRow(tx.scope.locks.queue(b, findBlockedLeases), targets, drop)
 	eachRow(tx.scope.lines.queue(b, findBlockedLines), targets, drop)
 	eachRow(tx.scope.callers.queue(b, findBlockedCallers), targets, drop)
 	eachRow(tx.scope.days.queue(b, findBlockedDays), targets, drop)
+	eachRow(tx.scope.windows.queue(b, findBlockedWindows), targets, drop)
 }

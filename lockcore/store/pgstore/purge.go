@@ -86,6 +86,7 @@ func (s *pgStore) purgeSome(ctx context.Context) (more bool, err error) {
 	b.Queue(purgeIdleProjects, fixedNow, purgeAge, purgeRows).Exec(noteMore)
 	b.Queue(useIndexes)
 	b.Queue(purgeDays, fixedNow, ratelimit.DayLength+2*ratelimit.Length, purgeRows).Exec(noteMore)
+	b.Queue(purgeWindows, fixedNow, windowPurgeAge, purgeRows).Exec(noteMore)
 	eachRow(b.Queue(findPurgeable, fixedNow, purgeAge, purgeProjects), []any{intoUUID(&id)}, func() { tx.scope.addProject(id) })
 	if err := s.send(ctx, &b); err != nil || tx.scope.projects == nil {
 		return more, err

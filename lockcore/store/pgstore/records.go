@@ -19,6 +19,9 @@ type scope struct {
 	lines    columns // project, name
 	callers  columns // project, caller
 	days     columns // project, caller
+	windows  columns // project, seconds, id
+
+	hasWindow map[windowID]bool // the rows in windows
 }
 
 func (s *scope) addProject(id uuid.UUID) {
@@ -46,6 +49,7 @@ func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 	if charge.CallerDayLimit != ratelimit.Unlimited {
 		s.addDay(charge)
 	}
+	s.addLimits(&charge)
 }
 
 // records are the rows of a transaction in memory, where each request sees the changes of those before it.
@@ -58,7 +62,8 @@ type records struct {
 	lines    table[store.LockID, lineRow]
 	callers  table[callerID, ratelimit.Window]
 	days     table[callerID, dayRow]
-	isFull   bool      // the disk was full lately, so no new caller is counted per day
+	windows  table[windowID, windowRow]
+	isFull   bool      // the disk was full lately, so no new caller gets a row in days or windows
 	released []string  // notifications to send
 	more     pgx.Batch // further statements to run before the commit
 }
@@ -83,6 +88,7 @@ func newRecords() *records {
 		lines:    table[store.LockID, lineRow]{},
 		callers:  table[callerID, ratelimit.Window]{},
 		days:     table[callerID, dayRow]{},
+		windows:  table[windowID, windowRow]{},
 	}
 }
 
@@ -108,6 +114,9 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	if charge.CallerDayLimit != ratelimit.Unlimited {
 		before.Quota.Day = r.dayOf(charge)
 	}
+	if charge.Limits.Len() > 0 {
+		before.Quota.Counts, before.Quota.Space = r.countsOf(&charge)
+	}
 	if skipsLines && command.Poll.Gateway == 0 {
 		before.Line = ""
 	}
@@ -123,6 +132,9 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 
 	if o.Quota.Day != before.Quota.Day {
 		r.setDay(charge, o.Quota.Day)
+	}
+	if o.Quota.Counts != before.Quota.Counts {
+		r.setCounts(&charge, o.Quota.Counts)
 	}
 	if o.Line != before.Line {
 		r.lines.set(lineID, lineRow{o.Line, o.LineEnd})

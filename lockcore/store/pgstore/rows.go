@@ -26,6 +26,13 @@ func (t table[K, V]) changed(yield func(K, V) bool) {
 	}
 }
 
+func (t table[K, V]) hasChanges() bool {
+	for range t.changed {
+		return true
+	}
+	return false
+}
+
 // array is a list of values that a statement gets as one argument, an SQL array.
 type array struct{ pgtype.FlatArray[any] }
 

@@ -14,6 +14,7 @@ func (r *records) save(b *pgx.Batch) {
 	r.saveLines(b)
 	r.saveCallers(b)
 	r.saveDays(b)
+	r.saveWindows(b)
 
 	if r.released != nil {
 		b.Queue(notifyReleased, r.released)

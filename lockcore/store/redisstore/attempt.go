@@ -36,24 +36,31 @@ func (*attempt) NoRetry() bool { return true }
 func (s *Store) prepare(ctx context.Context, a *attempt) {
 	script := s.script.Load()
 	code := &script.count
-	perCall := 1 // number of arguments for each call
+	shared, perCall := 22, 2 // usual numbers of arguments: for all calls, and for each
 	switch {
 	case a.hasLockOps:
 		code = &script.code
-		perCall = 8
+		shared, perCall = 14, 8
 	case a.isPlain():
 		code = &script.plainCount
+		shared, perCall = 7, 0
+	case a.settles:
+		code = &script.settle
+	case a.hasTotals:
+		code = &script.countTotals
 	}
 
 	// Call the script by its hash. If the last run has shown that the server lacks the script, send its source instead.
-	const shared = 14 // most arguments that don't belong to one call
 	args := append(make([]any, 0, shared+perCall*len(a.calls)), "evalsha", &code.hash)
 	if a.lacksScript() {
 		args[0], args[1] = "eval", code.source
 	}
-	if a.hasLockOps {
+	switch {
+	case a.hasLockOps:
 		args = s.decideArguments(args, a)
-	} else {
+	case a.settles:
+		args = a.settleArguments(args)
+	default:
 		args = a.countArguments(args)
 	}
 

@@ -2,6 +2,7 @@ package redisstore
 
 import (
 	_ "embed"
+	"strconv"
 	"time"
 
 	"github.com/project-locks/gateway/lockcore/store"
@@ -9,73 +10,147 @@ import (
 )
 
 var (
-	//go:embed lua/callers.lua
-	callersScript string
+	//go:embed lua/windows.lua
+	windowsScript string
 	//go:embed lua/count.lua
 	countScript string
 	//go:embed lua/count_plain.lua
 	plainCountScript string
 )
 
-// counting is the part of a charge that only count.lua reads.
+// counting is the part of a charge that only count.lua and settle.lua read.
 type counting struct {
 	callerLimit, dayLimit int64
 	ahead, unused         int64
 	countedInMicros       int64
+	limits                ratelimit.Limits
+	hasTotals, settles    bool
 }
 
 func countingOf(c *ratelimit.Charge) counting {
-	return counting{
-		callerLimit: c.CallerLimit, dayLimit: c.CallerDayLimit,
-		ahead: c.Ahead, unused: c.Unused, countedInMicros: c.CountedIn.UnixMicro(),
+	k := counting{
+		callerLimit: c.CallerLimit, dayLimit: c.CallerDayLimit, limits: c.Limits, ahead: c.Ahead, unused: c.Unused,
+		hasTotals: c.Totals != nil, settles: c.Totals != nil && c.Totals.Settles,
 	}
+	if c.Unused != 0 {
+		k.countedInMicros = c.CountedIn.UnixMicro()
+	}
+	return k
 }
 
 // isPlain reports whether count_plain.lua can do the counting.
-func (c *counting) isPlain() bool {
-	limitsCaller := c.callerLimit != ratelimit.Unlimited || c.dayLimit != ratelimit.Unlimited
-	hasBlock := c.ahead != 0 || c.unused != 0
-	return !limitsCaller && !hasBlock
+func (c *counting) isPlain() bool { return *c == counting{} }
+
+// storedLimit is a limit as count.lua gets it.
+type storedLimit struct {
+	ratelimit.Limit
+	key        string // the end of its hash's key
+	isOfCaller bool   // true for the caller's minute and day, whose counts have the caller's id
 }
 
-// countArguments appends the keys and arguments of count.lua. It names only the keys that the script needs: one that
-// doesn't exist would make the command fail while its slot moves.
+// appendLimits appends all limits but the project's minute.
+func (c *counting) appendLimits(all []storedLimit) []storedLimit {
+	addCallers := func(key string, period time.Duration, most int64) {
+		if most != ratelimit.Unlimited {
+			all = append(all, storedLimit{ratelimit.Limit{Scope: ratelimit.AsCaller, Period: period, Max: most}, key, true})
+		}
+	}
+	addCallers(":callers", ratelimit.Length, c.callerLimit)
+	addCallers(":day", ratelimit.DayLength, c.dayLimit)
+
+	for _, limit := range c.limits.All {
+		stored := storedLimit{Limit: limit}
+		switch limit.Scope {
+		case ratelimit.AsCaller:
+			stored.key = ":callers"
+		case ratelimit.PerCaller:
+			stored.key = ":callers:" + strconv.Itoa(stored.seconds())
+		case ratelimit.Shared:
+			stored.key = ":window:" + strconv.Itoa(stored.seconds())
+		}
+		all = append(all, stored)
+	}
+	return all
+}
+
+func (l *storedLimit) seconds() int { return int(l.Period / time.Second) }
+
+// countArguments appends the keys and arguments of count.lua, in the order that the top of that file describes. It names
+// only the keys that the script needs: one that doesn't exist would make the command fail while its slot moves.
 func (a *attempt) countArguments(args []any) []any {
 	tag := hashTag(a.project)
-	keys := []any{tag + quotaKeys[a.counter]}
-	if a.callerLimit != ratelimit.Unlimited {
-		keys = append(keys, tag+":callers")
+	limits := a.appendLimits(make([]storedLimit, 0, 4))
+
+	args = append(args, 1+len(limits)+len(a.totals()), tag+quotaKeys[a.counter])
+	for i := range limits {
+		args = append(args, tag+limits[i].key)
 	}
-	if a.dayLimit != ratelimit.Unlimited {
-		keys = append(keys, tag+":day")
+	args = a.firstArguments(a.totalKeys(args, tag))
+	if a.isPlain() {
+		return args
 	}
 
-	// The top of count.lua describes the order. The script ignores the epochArgument, which only notes that the command
-	// was sent.
-	args = append(args, len(keys))
-	args = append(args, keys...)
-	args = append(args, &a.limit, &a.callerLimit, &a.dayLimit, &a.ahead, &a.unused, &a.countedInMicros, len(a.calls), epochArgument{a})
-	if countsCallers := len(keys) > 1; countsCallers {
-		for _, call := range a.calls {
+	args = append(args, &a.ahead, &a.unused, &a.countedInMicros, len(limits))
+	for i := range limits {
+		args = a.limitArguments(args, &limits[i])
+	}
+	return a.totalArguments(args)
+}
+
+// firstArguments appends the arguments that all scripts for counting have. They ignore the epochArgument, which only notes
+// that the command was sent.
+func (a *attempt) firstArguments(args []any) []any {
+	return append(args, &a.limit, len(a.calls), epochArgument{a})
+}
+
+func (a *attempt) limitArguments(args []any, limit *storedLimit) []any {
+	calls := a.calls
+	if hasOneCount := !limit.isOfCaller && limit.Scope != ratelimit.PerCaller; hasOneCount {
+		calls = calls[:1]
+	}
+
+	args = append(args, int(limit.Scope), limit.seconds(), limit.Max, len(calls))
+	for _, call := range calls {
+		if limit.isOfCaller {
 			args = append(args, call.Charge.Caller[:])
+		} else {
+			id := limit.CountID(call.Charge.Caller)
+			args = append(args, id[:])
 		}
 	}
 	return args
 }
 
-// parseCount reads a reply of count.lua: the time in seconds and microseconds, 1 if the request is admitted, the counts
-// of the project, of the caller and of the caller's day, and the number of requests that were counted ahead.
+// parseCount reads a reply of count.lua, which the top of that file describes.
 func (a *attempt) parseCount(reply string, limit int64) (store.Decision, error) {
 	r := reader{rest: reply}
 	now := time.Unix(r.number(), r.number()*1000).UTC()
 	quota := ratelimit.NewResult(r.number() == 1, limit, r.number(), now)
-	quota.CallerLimit = a.callerLimit
-	quota.CallerUsed = r.number()
-	quota.CallerDayLimit = a.dayLimit
-	quota.CallerDayUsed = r.number()
 	quota.Ahead = r.number()
+
+	if a.callerLimit != ratelimit.Unlimited {
+		quota.CallerLimit = a.callerLimit
+		quota.CallerUsed = r.number()
+	}
+	if a.dayLimit != ratelimit.Unlimited {
+		quota.CallerDayLimit = a.dayLimit
+		quota.CallerDayUsed = r.number()
+	}
+
+	counts := make([]int64, a.limits.Len())
+	for i := range counts {
+		counts[i] = r.number()
+	}
+	quota.Counts = ratelimit.NewCounts(counts...)
+
+	if a.hasTotals && !a.settles {
+		quota.Taken, quota.Reserved = r.totals(len(a.totals()))
+	}
 	return store.Decision{At: now, Quota: quota}, r.err
 }
+
+// KeepsLimits implements store.LimitKeeper.
+func (*Store) KeepsLimits() bool { return true }
 
 // KeepsDays implements store.DayKeeper.
 func (*Store) KeepsDays() bool { return true }

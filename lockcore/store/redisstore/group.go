@@ -42,7 +42,7 @@ func (s *Store) group(calls []*store.Call) (attempts []*attempt) {
 	for _, call := range calls {
 		k := s.kindOf(call)
 		a := latest[k]
-		if a == nil || !a.canTake(&call.Command) {
+		if a == nil || !a.canTake(&call.Command) || !a.hasTotalsOf(&call.Charge) {
 			a = &attempt{kind: k}
 			attempts = append(attempts, a)
 			latest[k] = a

@@ -58,9 +58,11 @@ var (
 // script is the script that decides requests.
 type script struct {
 	code
-	count      code // a smaller script, for requests that are only counted
-	plainCount code // a still smaller one, for those that have neither a block nor a limit per caller
-	clock      string
+	count       code // a smaller script, for requests that are only counted
+	plainCount  code // a still smaller one, for those that have neither a block nor further limits
+	countTotals code // count, with the functions that only totals need
+	settle      code
+	clock       string
 }
 
 type code struct{ source, hash string }
@@ -70,10 +72,17 @@ func newCode(source string) code { return code{source, redis.NewScript(source).H
 func newScript(clock string) *script {
 	s := &script{clock: clock + "\n"}
 	s.code = newCode(s.compose(ratelimit.Script, quotaScript, guardScript, line.Script, marks.Script, turnsScript, listScript, decideScript, commitScript))
-	s.count = newCode(strings.Join([]string{
-		clock, recordsScript, ratelimit.Script, ratelimit.ForwardedScript, quotaScript, memoryScript, callersScript, countScript,
-	}, "\n"))
-	s.plainCount = newCode(strings.Join([]string{clock, recordsScript, ratelimit.Script, quotaScript, plainCountScript}, "\n"))
+
+	counting := func(parts ...string) code {
+		return newCode(s.clock + recordsScript + strings.Join(parts, "\n"))
+	}
+	windows := ratelimit.Script + ratelimit.LimitsScript + quotaScript + memoryScript + windowsScript
+	totals := ratelimit.TotalsScript + totalsScript
+
+	s.plainCount = counting(ratelimit.Script, quotaScript, plainCountScript)
+	s.count = counting(windows, countScript)
+	s.countTotals = counting(windows, totals, countScript)
+	s.settle = counting(totals, settleScript)
 	return s
 }
 

@@ -1,47 +1,68 @@
 -- Counts some requests of one project that have no command, at one moment. scripts.go says what runs before this file.
 --
--- KEYS  1 quota or requests; then callers and day, each only if it has a limit; as in records.lua
--- ARGV  1 the project's requests per window  2 each caller's, or 0  3 each caller's per day, or 0
+-- KEYS  1 quota or requests; then the hash of each further limit; then the totals; as in records.lua
+-- ARGV  1 the project's requests per minute  2 number of requests  3 unused
 --       4 requests to count ahead  5 unused requests of a block  6 start of that block's window, in microseconds
---       7 number of requests  8 unused
---       Then, with a limit per caller, the caller of each request.
--- Returns for each request '<seconds> <microseconds> <admitted, 1 or 0> <count of the project> <count of the caller>
--- <the caller's count for the day> <requests counted ahead>'.
+--       7 number of further limits
+--       Then for each of those: scope, period in seconds, most requests, number of ids, and the ids of its counts. There
+--       is one id for all requests, or one for each.
+--       Then for each request and total: amount, quota, floor.
+-- Returns for each request '<seconds> <microseconds> <admitted, 1 or 0> <count of the project> <requests counted ahead>',
+-- then ' <count>' for each further limit, and ' <taken> <reserved>' for each total.
 
-local quota_key = KEYS[1]
-local limit, caller_limit, day_limit = ARGV[1] + 0, ARGV[2] + 0, ARGV[3] + 0
-local wanted, unused, counted_in = ARGV[4] + 0, ARGV[5] + 0, ARGV[6] + 0
-local ids = {unpack(ARGV, 9)}
+local quota_key, per_minute = KEYS[1], ARGV[1] + 0
+local wanted, unused = ARGV[4] + 0, ARGV[5] + 0
 local seconds, micros = clock()
 local now = seconds * 1000000 + micros
-local today = now - now % DAY
 
-local minute = read_callers(caller_limit ~= UNLIMITED and KEYS[2] or nil, caller_limit, now - now % WINDOW, ids)
-local day = read_callers(day_limit ~= UNLIMITED and KEYS[#KEYS] or nil, day_limit, today, ids)
-day.full = day.any_new and day.callers < MAX_DAY_CALLERS and is_short_of_memory(quota_key)
+local limits, records, totals = {}, {}, {}
+local at = 8 -- position of the next argument
+for i = 1, ARGV[7] + 0 do limits[i], at = read_limit(records, KEYS[i + 1], at, now) end
+for i = #limits + 2, #KEYS do totals[#totals + 1] = read_total(KEYS[i]) end
 
 -- GETEX counts as a write that needs no memory, so a full server still counts; see write.lua.
 local old_window = read_window(redis.call('GETEX', quota_key))
 
 local window, any_admitted, replies = old_window, false, {}
-for i = 1, ARGV[7] + 0 do
-  local id, admitted, used, used_today = ids[i], false, 0, 0
-  return_unused(window, unused, counted_in)
-  if id then
-    window, admitted, used, used_today = take_day(select_caller(day, id), select_caller(minute, id), window, limit, now)
-    set_count(minute, id, used)
-    set_count(day, id, used_today)
-  else
-    window, admitted = take(window, limit, 0, false, now)
+local counts, pattern = {}, '%s %s %s %d %d' .. string.rep(' %d', #limits + 2 * #totals)
+for i = 1, ARGV[2] + 0 do
+  -- 1. Read the request.
+  if unused > 0 then return_unused(window, unused, ARGV[6] + 0) end
+  for j = 1, #limits do
+    local limit = limits[j]
+    if limit.ids_at then limit.id = ARGV[limit.ids_at + i - 1] end
   end
 
-  local ahead = admitted and wanted > 0 and count_ahead(window, limit, wanted) or 0
+  -- 2. Check the totals, and if they have enough left, count it in the windows.
+  local admitted = true
+  for j = 1, #totals do
+    local total = totals[j]
+    total.amount = ARGV[at] + 0
+    admitted = fits_total(total, total.amount, ARGV[at + 1] + 0, ARGV[at + 2] + 0) and admitted
+    at = at + 3
+  end
+  if admitted then
+    window, admitted = take_all(limits, window, per_minute, now)
+  else
+    window = take(window, UNLIMITED, 0, false, now)
+  end
   any_admitted = any_admitted or admitted
-  replies[i] = format(admitted and '%s %s 1 %d %d %d %d' or '%s %s 0 %d %d %d %d',
-    seconds, micros, window.count + window.reserve, used, used_today, ahead)
+
+  -- 3. Reserve its amounts, and reply.
+  for j = 1, #limits do counts[j] = limits[j].record.used[limits[j].id] or 0 end
+  for j = 1, #totals do
+    local total = totals[j]
+    if admitted then reserve_total(total, total.amount) end
+    counts[#limits + 2 * j - 1] = total.taken
+    counts[#limits + 2 * j] = total.reserved
+  end
+  local ahead = admitted and wanted > 0 and count_ahead(window, per_minute, wanted) or 0
+  replies[i] = format(pattern, seconds, micros, admitted and '1' or '0', window.count + window.reserve, ahead, unpack(counts))
 end
 
-write_callers(minute, 'PEXPIRE', WINDOW / 1000)
-write_callers(day, 'PEXPIREAT', (today + DAY) / 1000)
-if any_admitted then write_window(quota_key, window, window ~= old_window) end
+for i = 1, #totals do write_total(totals[i], any_admitted) end
+if any_admitted then
+  for key, record in pairs(records) do write_record(key, record, now) end
+  write_window(quota_key, window, window ~= old_window)
+end
 return replies

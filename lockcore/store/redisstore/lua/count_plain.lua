@@ -1,7 +1,7 @@
--- Does the job of count.lua for requests that have neither a block nor a limit per caller. Redis defines all functions
+-- Does the job of count.lua for requests that have neither a block nor further limits. Redis defines all functions
 -- of a script again for each run, so this short one is cheaper. scripts.go says what runs before this file.
 --
--- KEYS, ARGV and the reply are those of count.lua.
+-- The key, the three arguments and the reply are those of count.lua.
 
 local quota_key, limit = KEYS[1], ARGV[1] + 0
 local seconds, micros = clock()
@@ -11,11 +11,11 @@ local now = seconds * 1000000 + micros
 local old_window = read_window(redis.call('GETEX', quota_key))
 
 local window, any_admitted, replies = old_window, false, {}
-for i = 1, ARGV[7] + 0 do
+for i = 1, ARGV[2] + 0 do
   local admitted
   window, admitted = take(window, limit, 0, false, now)
   any_admitted = any_admitted or admitted
-  replies[i] = format(admitted and '%s %s 1 %d 0 0 0' or '%s %s 0 %d 0 0 0', seconds, micros, window.count + window.reserve)
+  replies[i] = format(admitted and '%s %s 1 %d 0' or '%s %s 0 %d 0', seconds, micros, window.count + window.reserve)
 end
 
 if any_admitted then write_window(quota_key, window, window ~= old_window) end

@@ -5,6 +5,9 @@
 --   callers          hash with the start of the window in 'start', and the count of each caller under its 16 bytes;
 --                    expires after a minute
 --   day              the same for a UTC day; expires at its end
+--   callers:<seconds>  the same for the callers of all other limits with that period, by ratelimit.Limit.CountID
+--   window:<seconds>   the same for the limits that all callers share
+--   total:<quota>:<start in seconds>  string '<taken>:<reserved>'; see totals.lua
 --   fence            string, last fencing token of the project; never expires
 --   lease:<lock>     string '<owner> <fencing token> <expiry> <acquired at> <holder>', times in milliseconds; expires
 --                    when it's purgeable. The owner is followed by '+' if a client is waiting for the lock.

@@ -1,8 +1,7 @@
--- The parts of the quota rule that only forwarded requests need, as in day.go and block.go. Runs after window.lua.
+-- Only for other people's scripts that were written for 0.11.0 or before. Ours use limits.lua. Runs after window.lua.
 
 local DAY = 24 * 60 * 60 * 1000000
 local MAX_DAY_CALLERS = 10000
-local BLOCK_SHARE = 1000
 
 -- take_minute is take or take_caller, depending on whether the caller has a limit per minute.
 local function take_minute(caller, window, limit, now)
@@ -25,18 +24,4 @@ local function take_day(day, caller, window, limit, now)
   local has_space = not day.full and day.callers < MAX_DAY_CALLERS
   local counted = admitted and day.limit ~= UNLIMITED and (day.used > 0 or has_space)
   return after, admitted, used, day.used + (counted and 1 or 0)
-end
-
--- count_ahead adds a block of up to wanted requests to the window that has just admitted one. It returns their number.
-local function count_ahead(window, limit, wanted)
-  local ahead = math.max(0, math.min(wanted, math.floor((limit - window.count) / BLOCK_SHARE)))
-  window.count = window.count + ahead
-  return ahead
-end
-
--- return_unused takes back the rest of a block that was counted in the window that starts at counted_in.
-local function return_unused(window, unused, counted_in)
-  if unused > 0 and window and window.start == counted_in then
-    window.count = math.max(0, window.count - unused)
-  end
 end

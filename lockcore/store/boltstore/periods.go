@@ -1,0 +1,72 @@
+package boltstore
+
+import (
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// maxPeriodCallers is how many counts of callers all projects and periods have together.
+const maxPeriodCallers = 1_000_000
+
+// periods are the counts for the lists of limits in charges. They're only in memory.
+type periods struct {
+	windows map[time.Duration]*window // the current window of each period that is in use
+	callers int64                     // number of callers' counts in all of them
+}
+
+// window has the counts of all projects, because their windows end together.
+type window struct {
+	end     time.Time
+	counts  map[countID]int64
+	callers map[uuid.UUID]int64 // number of callers' counts in each project
+}
+
+type countID struct{ project, id uuid.UUID }
+
+// advance drops the windows that have ended. The store's clock never goes back.
+func (p *periods) advance(now time.Time) {
+	for period, w := range p.windows {
+		if now.Before(w.end) {
+			continue
+		}
+		for _, n := range w.callers {
+			p.callers -= n
+		}
+		delete(p.windows, period)
+	}
+}
+
+// get returns a request's count for a limit, and how many more counts of callers its window takes. Call advance first.
+func (p *periods) get(charge *ratelimit.Charge, limit ratelimit.Limit, now time.Time) (count, space int64) {
+	if p.windows == nil {
+		p.windows = map[time.Duration]*window{}
+	}
+	w := p.windows[limit.Period]
+	if w == nil {
+		w = &window{end: limit.End(now), counts: map[countID]int64{}, callers: map[uuid.UUID]int64{}}
+		p.windows[limit.Period] = w
+	}
+
+	count = w.counts[countID{charge.Project, limit.CountID(charge.Caller)}]
+	return count, min(limit.MaxCallers()-w.callers[charge.Project], maxPeriodCallers-p.callers)
+}
+
+// set saves the count of an admitted request, unless there was no space for it. Call get first.
+func (p *periods) set(charge *ratelimit.Charge, limit ratelimit.Limit, count int64) {
+	if count == 0 {
+		return
+	}
+
+	w := p.windows[limit.Period]
+	w.counts[countID{charge.Project, limit.CountID(charge.Caller)}] = count
+	if isNewCaller := limit.Scope == ratelimit.PerCaller && count == 1; isNewCaller {
+		w.callers[charge.Project]++
+		p.callers++
+	}
+}
+
+// KeepsLimits implements store.LimitKeeper.
+func (*Store) KeepsLimits() bool { return true }

@@ -1,0 +1,54 @@
+package store
+
+import (
+	"time"
+
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// This file finds out whom a refusal applies to, and for how long.
+
+// firstEnd returns when the first of a decision's windows ends. From then on, its counts are out of date.
+func firstEnd(charge *ratelimit.Charge, d *Decision) time.Time {
+	first := d.Quota.Reset
+	for _, limit := range charge.Limits.All {
+		if end := limit.End(d.At); end.Before(first) {
+			first = end
+		}
+	}
+	return first
+}
+
+// hasFullWindow reports whether a rate limit is among the reasons for a refusal.
+func hasFullWindow(charge *ratelimit.Charge, refusal *ratelimit.Result) bool {
+	for i, limit := range charge.Limits.All {
+		if refusal.Counts.At(i) >= limit.Max {
+			return true
+		}
+	}
+
+	isMinuteFull := refusal.Limit != ratelimit.Unlimited && refusal.Remaining() == 0
+	return isMinuteFull || refusal.OverCallerLimit()
+}
+
+// isOverCallerLimit reports whether a limit per caller is among the reasons for a refusal.
+func isOverCallerLimit(charge *ratelimit.Charge, refusal *ratelimit.Result) bool {
+	for i, limit := range charge.Limits.All {
+		if limit.Scope == ratelimit.PerCaller && refusal.Counts.At(i) >= limit.Max {
+			return true
+		}
+	}
+	return refusal.OverCallerLimit()
+}
+
+// withoutCallerCounts returns the part of a result that is true for all callers.
+func withoutCallerCounts(charge *ratelimit.Charge, r *ratelimit.Result) ratelimit.Result {
+	counts := make([]int64, charge.Limits.Len())
+	for i, limit := range charge.Limits.All {
+		counts[i] = r.Counts.At(i)
+		if limit.Scope == ratelimit.PerCaller {
+			counts[i] = ratelimit.Unknown
+		}
+	}
+	return ratelimit.Result{Admitted: r.Admitted, Limit: r.Limit, Used: r.Used, Reset: r.Reset, Counts: ratelimit.NewCounts(counts...)}
+}

@@ -1,0 +1,80 @@
+-- Reads and writes the hashes with the counts of callers, routes and groups. Runs after records.lua, memory.lua and the
+-- rule in ratelimit/limits.lua, which describes a limit and its record.
+
+local SHARED, AS_CALLER = '0', '2' -- values of ratelimit.Scope
+
+-- Above this share of maxmemory, no caller is added. Unlike the history, which shrinks above 75 %, the counts stay until
+-- their window ends. So they must never take the memory that the next leases need.
+local CALLERS_MEMORY_SHARE = 0.85
+
+-- is_short_of_memory has to run before the first write of a script, because a full server refuses only that one.
+local function is_short_of_memory()
+  local used, limit = memory()
+  if used and limit and limit > 0 then return used > limit * CALLERS_MEMORY_SHARE end
+
+  -- The server may hide its limit. This write to the project's minute changes nothing, but a full server refuses it.
+  return type(redis.pcall('SETRANGE', KEYS[1], '0', '')) ~= 'number'
+end
+
+local is_short -- nil until the server was asked
+
+-- space_in returns how many more counts a record takes.
+local function space_in(key, record, scope)
+  if scope == SHARED then return math.huge end
+
+  local space = max_callers(record.period)
+  if record.is_current then space = space - (redis.call('HLEN', key) - 1) end
+
+  -- Even a full server counts caller_requests_per_minute, and a route's minute.
+  local ignores_memory = scope == AS_CALLER and record.period == WINDOW
+  if ignores_memory or space <= 0 then return space end
+
+  if is_short == nil then is_short = is_short_of_memory() end
+  return is_short and 0 or space
+end
+
+-- read_limit reads the limit whose arguments start at ARGV[at], as count.lua lists them. records has the records of
+-- earlier limits by their key: with a copy each, the first write of a window would erase the other's counts.
+local function read_limit(records, key, at, now)
+  local first, last = at + 4, at + 3 + ARGV[at + 3]
+  local stored = redis.call('HMGET', key, 'start', unpack(ARGV, first, last))
+
+  local record = records[key]
+  if not record then
+    local period = ARGV[at + 1] * 1000000
+    local start = now - now % period
+    record = {used = {}, period = period, is_current = stored[1] == format('%d', start), space = false}
+    records[key] = record
+  end
+
+  for i = first, last do
+    local count = record.is_current and stored[i - first + 2]
+    if count then
+      record.used[ARGV[i]] = whole(count, 'caller record')
+    elseif not record.space then
+      record.space = space_in(key, record, ARGV[at])
+    end
+  end
+  return {record = record, max = ARGV[at + 2] + 0, id = ARGV[first], ids_at = last > first and first}, last + 1
+end
+
+-- write_record saves a record's counts. The first ones of a window replace the hash.
+local function write_record(key, record, now)
+  local fields, n = {false, false}, 0 -- sized for one count, which is the usual case
+  for id, count in pairs(record.used) do
+    fields[n + 1] = id
+    fields[n + 2] = format('%d', count)
+    n = n + 2
+  end
+  if n == 0 then return end
+  if record.is_current then return redis.call('HSET', key, unpack(fields)) end
+
+  local start = now - now % record.period
+  redis.call('UNLINK', key)
+  redis.call('HSET', key, 'start', format('%d', start), unpack(fields))
+  if record.period <= WINDOW then
+    redis.call('PEXPIRE', key, '60000')
+  else
+    redis.call('PEXPIREAT', key, format('%d', (start + record.period) / 1000))
+  end
+end
