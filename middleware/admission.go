@@ -33,6 +33,10 @@ type Admission struct {
 	// may be nil.
 	RateLimitStore store.Store
 
+	// These say what the store that counts the requests to the API can do.
+	KeepsLimits bool // it's a store.LimitKeeper, so that one call can count both a caller and a route
+	KeepsTotals bool // it applies ratelimit.Totals, which make small quotas per day and month exact
+
 	// Usage is the usage meter, which only package gateway can set. Without it, usage isn't recorded, and a
 	// project's limits per day and month don't apply.
 	Usage any

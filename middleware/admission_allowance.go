@@ -40,7 +40,7 @@ func (k *quotaCheck) checkBalance() error {
 	isUnavailable := limits.WhenUsageUnavailable == policy.Refuse && all.canRefuse() && meter.Unavailable() != nil
 	balance := meter.Balance(k.account.project, limits.BillingDay)
 	if !all.update(&balance, r.Time) {
-		return all.refuse(&balance, r.Time)
+		return all.refuse(r.Time)
 	}
 	if isUnavailable {
 		all.count = 0 // the balance may be wrong, so the headers don't show it
@@ -58,18 +58,16 @@ func (k *quotaCheck) reserve() error {
 	}
 
 	if all.count > 0 {
-		var balance usage.Balance
-		fits := func(current usage.Balance) bool {
-			balance = current
-			return all.update(&balance, r.Time)
-		}
-
+		fits := func(balance usage.Balance) bool { return all.update(&balance, r.Time) }
 		amount := usage.Amount{Requests: 1, Credits: in.price.cost}
 		if !in.meter.Reserve(in.project, k.caller.Policy.BillingDay, amount, fits) {
-			return all.refuse(&balance, r.Time)
+			return all.refuse(r.Time)
 		}
 
 		in.reserved = amount
+		if in.inStore != nil {
+			in.inStore.show(all)
+		}
 		for i := range all.list() {
 			all.quotas[i].used += all.quotas[i].need
 		}
@@ -81,8 +79,9 @@ func (k *quotaCheck) reserve() error {
 
 // allowances are a request's quotas per day and month, in the order in which they reset.
 type allowances struct {
-	quotas [4]quota
-	count  int
+	quotas   [4]quota
+	reserved [4]int64 // the part of each quota's usage that is only reserved
+	count    int
 }
 
 func (all *allowances) list() []quota { return all.quotas[:all.count] }
@@ -124,6 +123,7 @@ func (all *allowances) update(b *usage.Balance, now time.Time) (fits bool) {
 		}
 
 		q.used = q.partOf(spent)
+		all.reserved[i] = q.partOf(b.Reserved)
 		q.window = windowUntil(period.End, period.End.Sub(period.Start), now)
 		fits = fits && !q.isUsedUp()
 	}
@@ -138,12 +138,12 @@ func (l *limit) partOf(amount usage.Amount) int64 {
 	return amount.Requests
 }
 
-// refuse returns the refusal of a request that doesn't fit into the balance that update got. It takes the reservations
+// refuse returns the refusal of a request that doesn't fit after update or setTotals. It takes the reservations
 // out of the allowances, because they may well end without a charge: a client must not give up on their account.
-func (all *allowances) refuse(b *usage.Balance, now time.Time) *refusal {
+func (all *allowances) refuse(now time.Time) *refusal {
 	reserved := *tightest(&quota{}, all.list())
 	for i := range all.list() {
-		all.quotas[i].used -= all.quotas[i].partOf(b.Reserved)
+		all.quotas[i].used -= all.reserved[i]
 	}
 
 	if i := slices.IndexFunc(all.list(), func(q quota) bool { return q.isTooSmall() }); i >= 0 {

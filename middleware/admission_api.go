@@ -88,8 +88,8 @@ func (a *Admission) Permit(c *fasthttp.RequestCtx, r *Record) error {
 // matters more than its quota.
 func (k *quotaCheck) countRequest() error {
 	a, r := k.admission, k.record
-	charge := a.chargeOf(k.request, k.caller)
-	isUnlimited := charge.Limit == ratelimit.Unlimited && !charge.LimitsCaller() && r.routeLimit.perMinute == 0
+	charge := k.charge()
+	isUnlimited := !charge.HasWindows() && !r.routeLimit.exists() && charge.Totals == nil
 	if charge.Project == uuid.Nil || isUnlimited {
 		return nil
 	}
@@ -112,20 +112,31 @@ func (k *quotaCheck) countRequest() error {
 	return nil
 }
 
-// chargeOf returns the charge for a request to the API. Service keys have no limit per caller.
-func (a *Admission) chargeOf(c *fasthttp.RequestCtx, caller *Caller) ratelimit.Charge {
+// charge returns the charge for a request to the API. Call it after checkBalance.
+func (k *quotaCheck) charge() ratelimit.Charge {
+	charge := k.baseCharge()
+	charge.Limits = k.listLimits()
+	if k.admission.KeepsTotals {
+		charge.Totals = k.allowances.totals()
+	}
+	return charge
+}
+
+// baseCharge returns the charge without its lists. It names a caller only if that has a limit, which service keys don't.
+func (k *quotaCheck) baseCharge() ratelimit.Charge {
+	caller := k.caller
 	charge := ratelimit.Charge{Project: caller.Project, Counter: ratelimit.Requests, Limit: caller.Policy.RequestsPerMinute}
 	if caller.Kind == auth.ServiceRole {
 		return charge
 	}
 
 	charge.CallerLimit = caller.Policy.CallerRequestsPerMinute
-	if !RecordOf(c).unbilled {
+	if !k.record.unbilled {
 		charge.CallerDayLimit = caller.Policy.CallerRequestsPerDay
 	}
-	if charge.LimitsCaller() {
+	if charge.LimitsCaller() || k.record.windows.limitCaller() {
 		// The hash has a fixed size, and keeps user ids out of the store.
-		hash := sha256.Sum256([]byte(a.callerName(c, caller)))
+		hash := sha256.Sum256([]byte(k.admission.callerName(k.request, caller)))
 		charge.Caller = uuid.UUID(hash[:16])
 	}
 	return charge

@@ -29,20 +29,14 @@ type liftedLimit struct {
 	field   string // name of the limit in the policy
 }
 
-// note checks the quota of an admitted request. A caller that was counted has used at least this one request.
-func (l *liftedLimits) note(log *slog.Logger, project uuid.UUID, quota ratelimit.Result, at time.Time) {
-	if quota.CallerLimit != ratelimit.Unlimited && quota.CallerUsed == 0 {
-		l.warn(log, liftedLimit{project, limitname.CallerPerMinute}, ratelimit.MaxCallers, at)
-	}
-	if quota.CallerDayLimit != ratelimit.Unlimited && quota.CallerDayUsed == 0 {
-		l.warn(log, liftedLimit{project, limitname.CallerPerDay}, ratelimit.MaxDayCallers, at)
-	}
-}
-
-// noteRoute is note for a charge whose caller is a route.
-func (l *liftedLimits) noteRoute(log *slog.Logger, project uuid.UUID, quota ratelimit.Result, at time.Time) {
-	if quota.CallerUsed == 0 {
-		l.warn(log, liftedLimit{project, "requests_per_minute of a route, which counts as a caller"}, ratelimit.MaxCallers, at)
+// note warns that the store has admitted a request without counting it in a quota.
+func (l *liftedLimits) note(log *slog.Logger, project uuid.UUID, q *quota, at time.Time) {
+	maxCallers := ratelimit.Limit{Period: time.Duration(q.length) * time.Second}.MaxCallers()
+	switch {
+	case q.isPerCaller:
+		l.warn(log, liftedLimit{project, q.name}, maxCallers, at)
+	case q.limit == routeMinute:
+		l.warn(log, liftedLimit{project, "requests_per_minute of a route, which counts as a caller"}, maxCallers, at)
 	}
 }
 
@@ -53,10 +47,10 @@ func (l *liftedLimits) noteBucket(log *slog.Logger, project uuid.UUID, at time.T
 		slog.Int("max_projects", buckets.Max))
 }
 
-func (l *liftedLimits) warn(log *slog.Logger, limit liftedLimit, maxCallers int, at time.Time) {
+func (l *liftedLimits) warn(log *slog.Logger, limit liftedLimit, maxCallers int64, at time.Time) {
 	l.warnOnce(log, limit, at,
 		"a limit per caller doesn't apply to a project's new callers, because it has too many or the store that counts them is short of space; "+
-			"its other limits still apply", slog.Int("max_callers", maxCallers))
+			"its other limits still apply", slog.Int64("max_callers", maxCallers))
 }
 
 func (l *liftedLimits) warnOnce(log *slog.Logger, limit liftedLimit, at time.Time, text string, bound slog.Attr) {

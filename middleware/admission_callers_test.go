@@ -60,7 +60,7 @@ func TestLiftedLimits_WarnForEachProjectAndDayUpToALimit(t *testing.T) {
 		var log testkit.Log
 		for project := range maxLiftedLimits + 5 {
 			id := uuid.UUID{byte(project), byte(project >> 8)}
-			lifted.note(slog.New(slog.NewTextHandler(&log, nil)), id, ratelimit.Result{CallerDayLimit: 9}, storetest.T.AddDate(0, 0, day))
+			lifted.note(slog.New(slog.NewTextHandler(&log, nil)), id, &quota{limit: callerDay}, storetest.T.AddDate(0, 0, day))
 		}
 
 		if named, last := log.Count("project_id="), log.Count("further projects"); named != maxLiftedLimits || last != 1 {

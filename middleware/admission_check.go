@@ -19,9 +19,10 @@ type quotaCheck struct {
 	record    *Record
 	caller    *Caller
 
-	counted quota // the tightest of the quotas that the store counts, and that of the address
+	counted quota // the tightest of the storeQuotas, and that of the address
 
 	// These fields are only for requests to the API.
+	windows      []quota // those of the record's windows that the store has reported
 	account      account
 	allowances   allowances
 	hasToken     bool           // true if the request has taken a token from its project's bucket
@@ -40,7 +41,7 @@ func (a *Admission) Count(c *fasthttp.RequestCtx, caller *Caller, charge ratelim
 // reportUncounted shows a further decision about a request that is already counted, in its headers and its record.
 func (a *Admission) reportUncounted(c *fasthttp.RequestCtx, caller *Caller, charge ratelimit.Charge, d store.Decision) {
 	check := quotaCheck{admission: a, request: c, record: RecordOf(c), caller: caller}
-	quotas := countedQuotas(charge, &d, callerMinute)
+	quotas := countedQuotas(&charge, &d, callerMinute)
 	check.noteDecision(&d, &quotas)
 	check.show(nil)
 }
@@ -65,6 +66,7 @@ func (k *quotaCheck) forward(count func() error) error {
 	}
 	if err != nil {
 		k.returnAddress()
+		k.account.settle(0)
 	} else if k.isUncounted {
 		k.admission.Uncounted.Add(1)
 	}
@@ -97,15 +99,15 @@ func (k *quotaCheck) show(refusedBy *quota) {
 	first, shown := &k.counted, refusedBy
 	switch {
 	case refusedBy == nil:
-		shown = tightest(first, k.allowances.list())
-	case !k.allowances.has(refusedBy.limit):
+		shown = tightestWindow(tightest(first, k.allowances.list()), k.windows)
+	case !k.allowances.has(refusedBy.limit) && !refusedBy.isWindow(): // those are listed anyway
 		first = refusedBy
 	}
 	if !shown.exists() {
 		return
 	}
 
-	setQuotaHeaders(&k.request.Response.Header, shown, k.resetOf(shown), first, k.allowances.list())
+	setQuotaHeaders(&k.request.Response.Header, shown, k.resetOf(shown), first, k.windows, k.allowances.list())
 	if !k.record.freePoll {
 		k.record.QuotaUsed = shown.used
 		k.record.QuotaLimit = shown.allowed

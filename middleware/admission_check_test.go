@@ -29,6 +29,10 @@ var limitKinds = map[string]struct{ text, header, inUsage string }{
 	"credits_per_day":            {`^The project has \d+ of its \d+ credits? for this day`, "credits-day", "credits_per_day"},
 	"credits_per_month":          {`^The project has \d+ of its \d+ credits? for this month`, "credits-month", "credits_per_month"},
 	"reservations":               {`^The project's remaining credits for this (day|month) \(UTC\) are reserved`, "reservations", ""},
+
+	"requests_per_40s":         {`^The project has used [^.]* for these 40 seconds\.`, "requests-40s", "requests_per_minute"},
+	"caller_requests_per_hour": {`^This user or address has used [^.]* for this hour\.`, "caller-hour", "caller_requests_per_minute"},
+	"route_requests_per_90s":   {`^The project has used [^.]* for these 90 seconds on the routes of the group all\.`, "group-all-90s", "requests_per_minute"},
 }
 
 // quotaScene is a policy, and traffic that goes on until a request is refused.
@@ -46,7 +50,8 @@ func drawQuotaScene(seed uint64) quotaScene {
 		highest int
 	}{
 		{"locks_per_minute: %d", 3}, {"requests_per_minute: %d", 12}, {"requests_per_minute: %d", 3}, {"burst: %d", 4},
-		{"routes: {/scrape: {requests_per_minute: %d}}", 5}, {"caller_requests_per_minute: %d", 4}, {"caller_requests_per_day: %d", 4},
+		{"requests_per_40s: %d", 12}, {"caller_requests_per_hour: %d", 8},
+		{"routes: {/scrape: {requests_per_minute: %d}, all: {requests_per_90s: 4}}", 5}, {"caller_requests_per_minute: %d", 4}, {"caller_requests_per_day: %d", 4},
 		{"requests_per_day: %d", 12}, {"requests_per_month: %d", 12}, {"credits_per_day: %d", 20}, {"credits_per_month: %d", 20},
 	} {
 		isRepeated := strings.HasPrefix(limits[len(limits)-1], strings.TrimSuffix(field.format, "%d"))
@@ -60,7 +65,8 @@ func drawQuotaScene(seed uint64) quotaScene {
 		random: random,
 		policy: "default: {" + strings.Join(limits, ", ") + "}\nroutes:\n" +
 			"  /: {auth: deny, ip_requests_per_minute: " + draw(random, "none", "none", "none", "1", "3") + "}\n" +
-			"  /a: {auth: required, cost: 1}\n  /scrape: {auth: required, cost: 5}\n  /billing: {auth: required, billable: false}",
+			"  /a: {auth: required, cost: 1, limit_groups: all}\n  /scrape: {auth: required, cost: 5}\n" +
+			"  /billing: {auth: required, billable: false, limit_groups: all}",
 		start: draw(random, 3*day, 16*day, 31*day) - time.Duration(random.Int64N(int64(draw(random, 3*time.Second, time.Minute, day)))),
 	}
 }
@@ -152,7 +158,8 @@ func (got reply) disagreement(hits map[string]int64) string {
 	hasState := strings.Contains(got.header.Get("RateLimit"), fmt.Sprintf("%q;r=%d;", kind.header, remaining))
 	single := got.header.Get("X-RateLimit-Remaining") + " of " + got.header.Get("X-RateLimit-Limit")
 	isFinal := got.status != http.StatusTooManyRequests || got.header.Get("X-Should-Retry") != ""
-	passesSoon := !strings.Contains(got.text, " day") && !strings.Contains(got.text, " month")
+	wait, _ := strconv.Atoi(got.header.Get("Retry-After"))
+	passesSoon := wait <= 60 && !strings.Contains(got.text, " day") && !strings.Contains(got.text, " month")
 
 	switch {
 	case !isKnown || !regexp.MustCompile(kind.text).MatchString(got.text):
@@ -163,6 +170,8 @@ func (got reply) disagreement(hits map[string]int64) string {
 		return "RateLimit shows the burst, which hasn't refused the request"
 	case !maps.Equal(hits, wantHits):
 		return fmt.Sprintf("Usage has %v, want %v", hits, wantHits)
+	case wait > 60 && !isFinal:
+		return "The client is told to retry after more than a minute"
 	case passesSoon && (isFinal || got.header.Get("Retry-After") == ""):
 		return "The refusal passes within a minute, but the client isn't told to retry"
 	}

@@ -2,7 +2,6 @@ package middleware
 
 import (
 	"cmp"
-	"crypto/sha256"
 	"errors"
 
 	"github.com/google/uuid"
@@ -13,35 +12,22 @@ import (
 )
 
 // This file has the steps of a quotaCheck that count a request in the store.
-//
-// A route with a limit is counted as one more caller of its project, so the stores need no rule for it. A store counts
-// only one caller in each call, so a user or address with limits of its own then needs a second call.
-
-// routeLimit is the limit that a request's route has for its project. The zero value means that there is none.
-type routeLimit struct {
-	prefix    string
-	perMinute int64
-}
 
 var onlyCount = lockcore.Command{Op: lockcore.NoOp}
 
-// countForwarded counts a request to the API against the limits of its sender, its project's bucket, and the minute of
-// its route and its project. If they admit it, the store applies the command.
+// countForwarded counts a request to the API against all its rate limits and small quotas, normally in one call. If they
+// admit it, the store applies the command.
 func (k *quotaCheck) countForwarded(charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
-	hasRouteLimit := k.record.routeLimit.perMinute > 0
+	// A store that ignores a charge's list has to count the route in place of the caller.
+	route := k.record.routeLimit
+	routeIsCaller := route.exists() && !k.admission.KeepsLimits
 
-	// The user comes first, so that its flood can't use up the bucket or the route for the project's other users.
-	userComesFirst := charge.LimitsCaller() && hasRouteLimit
-	if charge.LimitsCaller() && !hasRouteLimit && k.hasBucket() {
-		userComesFirst = !k.takeSpareToken()
-	}
-
+	// With two calls, the user comes first, so that its flood can't use up the bucket or the route for the others.
 	var ownErr error
-	if userComesFirst {
-		own := charge
-		own.Limit = ratelimit.Unlimited
+	if limitsCaller := charge.Caller != uuid.Nil; limitsCaller && (routeIsCaller || k.mustProtectBucket(&charge)) {
+		var own ratelimit.Charge
+		own, charge = splitCharge(charge)
 		_, ownErr = k.count(own, onlyCount, callerMinute)
-		charge = k.projectCharge()
 	}
 	if _, isRefused := errors.AsType[*refusal](ownErr); isRefused {
 		return store.Decision{}, ownErr
@@ -51,46 +37,49 @@ func (k *quotaCheck) countForwarded(charge ratelimit.Charge, command lockcore.Co
 	if err := cmp.Or(k.takeToken(), ownErr); err != nil {
 		return store.Decision{}, err
 	}
-	if !hasRouteLimit {
-		return k.count(charge, command, callerMinute)
+
+	perCaller := callerMinute
+	if routeIsCaller {
+		perCaller = routeMinute
+		charge.Caller = route.id()
+		charge.CallerLimit = route.perMinute
+	}
+	if charge.IsPlain() {
+		return k.count(charge, command, perCaller)
 	}
 
-	d, err := k.count(k.routeCharge(), onlyCount, routeMinute)
+	// Redis counts only the project's minute together with a command, so a fence is read by itself.
+	d, err := k.count(charge, onlyCount, perCaller)
 	if err != nil || command.Op == lockcore.NoOp {
 		return d, err
 	}
-
-	// Redis counts no caller together with a command, so a fence is read by itself.
 	return k.count(charge.Repeat(), command, callerMinute)
 }
 
-// projectCharge returns the charge that counts a request to the API only against the minute of its project.
-func (k *quotaCheck) projectCharge() ratelimit.Charge {
-	return ratelimit.Charge{Project: k.caller.Project, Counter: ratelimit.Requests, Limit: k.caller.Policy.RequestsPerMinute}
-}
-
-// routeCharge returns the charge that counts a request against the minute of its project and that of its route.
-func (k *quotaCheck) routeCharge() ratelimit.Charge {
-	hash := sha256.Sum256([]byte("route " + k.record.routeLimit.prefix)) // no name from callerName begins like this
-
-	charge := k.projectCharge()
-	charge.Caller = uuid.UUID(hash[:16])
-	charge.CallerLimit = k.record.routeLimit.perMinute
-	return charge
+// mustProtectBucket reports whether a user has to pass its own limits before it gets a token. That counts it even if it's
+// refused later. So it's left out if a window is known to be full, which will refuse the request and return the token.
+func (k *quotaCheck) mustProtectBucket(charge *ratelimit.Charge) bool {
+	return k.hasBucket() && !k.takeSpareToken() && len(k.knownUsedUp(charge)) == 0
 }
 
 // count gives a charge and a command to the store. perCaller is the limit that the charge's CallerLimit stands for.
 func (k *quotaCheck) count(charge ratelimit.Charge, command lockcore.Command, perCaller *limit) (store.Decision, error) {
 	a := k.admission
 	d, err := a.decide(k.request, charge, command)
-	if err != nil {
+	switch {
+	case err == nil:
+	case charge.Totals != nil && !charge.HasWindows(): // the gateway's own balance decides instead
+		return d, nil
+	default:
 		return d, unavailable(err)
 	}
 
-	quotas := countedQuotas(charge, &d, perCaller)
+	quotas := countedQuotas(&charge, &d, perCaller)
 	k.noteDecision(&d, &quotas)
+	windows := k.noteWindows(&charge, &d)
 	if charge.Counter == ratelimit.Requests {
-		a.usedUp.note(charge, &quotas)
+		k.noteCounts(&charge, &d, quotas[:])
+		k.noteCounts(&charge, &d, windows)
 	}
 
 	// The metrics show how much of its lock quota a project has used, but only once that is more than half.
@@ -100,15 +89,29 @@ func (k *quotaCheck) count(charge ratelimit.Charge, command lockcore.Command, pe
 		a.QuotaUse.Set(k.caller.Project, k.caller.Policy.Name, float64(d.Quota.Used)/float64(d.Quota.Limit))
 	}
 
-	switch {
-	case !d.Quota.Admitted:
-		return d, &refusal{by: *quotas.tightest()}
-	case perCaller == routeMinute:
-		a.lifted.noteRoute(k.record.log, k.caller.Project, d.Quota, d.At)
-	default:
-		a.lifted.note(k.record.log, k.caller.Project, d.Quota, d.At)
+	byTotals := k.noteTotals(&d.Quota)
+	if d.Quota.Admitted {
+		return d, nil
 	}
-	return d, nil
+
+	// Name what lasts longest: a quota that is used up, then a full window, and then reservations.
+	byWindow := tightestWindow(quotas.tightest(), windows)
+	if byTotals != nil && (k.isUsedUp(byTotals) || !byWindow.isUsedUp()) {
+		return d, byTotals
+	}
+	return d, &refusal{by: *byWindow}
+}
+
+// noteCounts remembers the quotas that are used up, and warns about those that the store had no space for.
+func (k *quotaCheck) noteCounts(charge *ratelimit.Charge, d *store.Decision, quotas []quota) {
+	for i := range quotas {
+		switch q := &quotas[i]; {
+		case q.isUsedUp():
+			k.admission.usedUp.add(k.keyOf(charge, q.limit, q.allowed), q)
+		case q.exists() && q.used == 0 && d.Quota.Admitted: // a count would include this request
+			k.admission.lifted.note(k.record.log, charge.Project, q, d.At)
+		}
+	}
 }
 
 // noteDecision keeps the tightest quota for finish. It notes the lease in the request's record, and the project's
@@ -125,23 +128,29 @@ func (k *quotaCheck) noteDecision(d *store.Decision, quotas *storeQuotas) {
 	}
 }
 
-// storeQuotas are the quotas of one charge: the project's minute, the caller's minute, and the caller's day.
-type storeQuotas [3]quota
+// storeQuotas are the quotas of one charge: the minutes of the project, the route and the caller, and the caller's day.
+// They share one entry of the RateLimit header.
+type storeQuotas [4]quota
 
 func (all *storeQuotas) tightest() *quota { return tightest(&all[0], all[1:]) }
 
 // countedQuotas returns the quotas in a decision of the store.
-func countedQuotas(charge ratelimit.Charge, d *store.Decision, perCaller *limit) (all storeQuotas) {
+func countedQuotas(charge *ratelimit.Charge, d *store.Decision, perCaller *limit) (all storeQuotas) {
 	counts := &d.Quota
 	minute := windowUntil(counts.Reset, ratelimit.Length, d.At)
 	all[0] = quota{limit: projectMinute[charge.Counter], used: counts.Used, allowed: counts.Limit, need: 1, window: minute}
-	all[1] = quota{limit: perCaller, used: counts.CallerUsed, allowed: counts.CallerLimit, need: 1, window: minute}
+	for i, listed := range charge.Limits.All {
+		if used := counts.Counts.At(i); listed.Scope == ratelimit.AsCaller && used != ratelimit.Unknown {
+			all[1] = quota{limit: routeMinute, used: used, allowed: listed.Max, need: 1, window: minute}
+		}
+	}
+	all[2] = quota{limit: perCaller, used: counts.CallerUsed, allowed: counts.CallerLimit, need: 1, window: minute}
 
 	if counts.CallerDayLimit != ratelimit.Unlimited {
 		// Reset is the end of the current minute, which may be midnight. So take the day from the start of that minute.
 		midnight := ratelimit.DayStart(counts.Reset.Add(-ratelimit.Length)).Add(ratelimit.DayLength)
 		day := windowUntil(midnight, ratelimit.DayLength, d.At)
-		all[2] = quota{limit: callerDay, used: counts.CallerDayUsed, allowed: counts.CallerDayLimit, need: 1, window: day}
+		all[3] = quota{limit: callerDay, used: counts.CallerDayUsed, allowed: counts.CallerDayLimit, need: 1, window: day}
 	}
 	return all
 }

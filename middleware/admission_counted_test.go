@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-func TestPermit_LimitsARoute(t *testing.T) {
+func TestPermit_LimitsARouteInAStoreThatIgnoresLists(t *testing.T) {
 	counts := &windowStore{callers: map[uuid.UUID]ratelimit.Window{}}
 	a := &Admission{Store: counts}
 	user := func(id string) auth.Principal {

@@ -36,6 +36,7 @@ func (a *Admission) CheckFence(c *fasthttp.RequestCtx, r *Record) (err error) {
 		if caller, err = a.Authenticate(c); err != nil {
 			return err
 		}
+		r.windows = windowsOf(&caller, nil)
 	}
 	if err := PermitLocks(caller); err != nil {
 		return err
@@ -48,31 +49,30 @@ func (a *Admission) CheckFence(c *fasthttp.RequestCtx, r *Record) (err error) {
 	r.LockKey = key
 
 	// Only the first check counts the request. If it succeeds, it sets FencedUntil.
-	charge := a.chargeOf(c, &caller)
 	read := lockcore.Command{Op: lockcore.Read, Key: key}
 	if countedBefore := !r.FencedUntil.IsZero(); countedBefore {
-		d, err := a.Count(c, &caller, charge.Repeat(), read)
+		d, err := a.Count(c, &caller, ratelimit.Peek(caller.Project, ratelimit.Requests), read)
 		return r.confirmFence(token, d, err)
 	}
 
 	check := quotaCheck{admission: a, request: c, record: r, caller: &caller}
 	return check.forward(func() error {
-		d, err := check.countAndRead(charge, read)
+		d, err := check.countAndRead(read)
 		return r.confirmFence(token, d, err)
 	})
 }
 
 // countAndRead counts a fenced request, and reads its lock. With a rate limit store, those are two calls. The read comes
 // last, so that its result is fresh, and it also follows if the policy lets the request pass uncounted.
-func (k *quotaCheck) countAndRead(charge ratelimit.Charge, read lockcore.Command) (store.Decision, error) {
+func (k *quotaCheck) countAndRead(read lockcore.Command) (store.Decision, error) {
 	if k.admission.RateLimitStore == nil {
-		return k.countForwarded(charge, read)
+		return k.countForwarded(k.charge(), read)
 	}
 
 	if err := k.countRequest(); err != nil {
 		return store.Decision{}, err
 	}
-	return k.count(charge.Repeat(), read, callerMinute)
+	return k.count(ratelimit.Peek(k.caller.Project, ratelimit.Requests), read, callerMinute)
 }
 
 // confirmFence takes the result of reading a lock, and returns an error unless it has a lease with this fencing token.

@@ -18,22 +18,28 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/testkit/counttest"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// clockStore counts the requests of one project on the test's clock. Every lock has a lease with the fencing token 1.
+// clockStore counts the requests of one project on the test's clock. Every lock has a lease with the same fencing token.
 type clockStore struct {
 	store.Store
 	projects [2]ratelimit.Window // by counter
 	callers  map[uuid.UUID]ratelimit.Window
 	days     map[uuid.UUID]ratelimit.Day
-	isDown   bool
-	onCall   func() // runs at the start of each call, if it's set
+	listed   counttest.Counts
+	space    int64       // for new callers in listed
+	totals   *fakeTotals // nil if the store ignores them
+
+	fencingToken int64
+	isDown       bool
+	onCall       func() // runs at the start of each call, if it's set
 }
 
-func (s *clockStore) Decide(_ context.Context, charge ratelimit.Charge, _ lockcore.Command) (store.Decision, error) {
+func (s *clockStore) Decide(_ context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	if s.onCall != nil {
 		s.onCall()
 	}
@@ -41,12 +47,19 @@ func (s *clockStore) Decide(_ context.Context, charge ratelimit.Charge, _ lockco
 		return store.Decision{}, store.ErrDown
 	}
 
+	if command.Op != lockcore.NoOp && !charge.IsPlain() {
+		panic("with a command, Redis would count only the project's minute")
+	}
+
 	d := store.Decision{At: time.Now()}
 	w := ratelimit.Windows{Project: s.projects[charge.Counter], Caller: s.callers[charge.Caller], Day: s.days[charge.Caller]}
-	w, d.Quota = ratelimit.TakeCaller(w, charge, false, d.At)
+	w, d.Quota = s.listed.Take(w, charge, s.space, d.At)
 	s.projects[charge.Counter], s.callers[charge.Caller], s.days[charge.Caller] = w.Project, w.Caller, w.Day
+	if charge.Totals != nil && s.totals != nil {
+		s.totals.decide(charge.Totals, &d.Quota)
+	}
 
-	d.Lease.FencingToken, d.Lease.ExpiresAt = 1, d.At.Add(time.Minute)
+	d.Lease.FencingToken, d.Lease.ExpiresAt = s.fencingToken, d.At.Add(time.Minute)
 	return d, nil
 }
 
@@ -81,8 +94,11 @@ func newLimited(t *testing.T, policyText string) *limited {
 		"platform": strings.Repeat("a", 64),
 		"wrong":    "sk-wrong",
 	}}
-	g.counts = &clockStore{callers: map[uuid.UUID]ratelimit.Window{}, days: map[uuid.UUID]ratelimit.Day{}}
-	g.admission = &Admission{Credentials: credentials, Policy: func() *policy.Policy { return p }, Store: g.counts, StoreTimeout: time.Second}
+	g.counts = &clockStore{
+		callers: map[uuid.UUID]ratelimit.Window{}, days: map[uuid.UUID]ratelimit.Day{},
+		listed: counttest.Counts{}, space: ratelimit.MaxCallers, fencingToken: 1,
+	}
+	g.admission = &Admission{Credentials: credentials, Policy: func() *policy.Policy { return p }, Store: g.counts, StoreTimeout: time.Second, KeepsLimits: true}
 	g.startMeter()
 	t.Cleanup(func() { g.meter.Close(context.Background()) })
 	return g
@@ -120,6 +136,7 @@ type call struct {
 	path        string // a route's prefix, or /locks
 	isFenced    bool
 	isPreflight bool
+	isUnsent    bool // true if the API can't be reached
 	isSlow      bool // true if the API responds only at the next sleep, and then names a cost of 0
 }
 
@@ -154,6 +171,10 @@ func (g *limited) send(sent call) reply {
 	o := Observer{Logger: slog.New(slog.NewTextHandler(&g.log, nil))}
 	r := o.begin(c)
 	cost, err := g.admit(c, r, sent.path)
+	if err == nil && sent.isUnsent {
+		o.end(c, r, time.Now())
+		return reply{status: http.StatusBadGateway}
+	}
 	if err == nil {
 		r.MarkSent()
 	} else {

@@ -46,7 +46,7 @@ func (k *quotaCheck) resetOf(q *quota) int64 {
 
 // setQuotaHeaders lists the quotas in RateLimit and RateLimit-Policy. The usual X-Ratelimit headers have space
 // for only one, and get shown and its reset. It replaces the headers of an earlier decision about the same request.
-func setQuotaHeaders(h *fasthttp.ResponseHeader, shown *quota, reset int64, first *quota, others []quota) {
+func setQuotaHeaders(h *fasthttp.ResponseHeader, shown *quota, reset int64, first *quota, windows, allowances []quota) {
 	set := func(name string, value []byte) { h.SetCanonical(utils.UnsafeBytes(name), value) } // copies both
 
 	// These buffers stay on the stack.
@@ -58,8 +58,11 @@ func setQuotaHeaders(h *fasthttp.ResponseHeader, shown *quota, reset int64, firs
 	set("X-Ratelimit-Reset", strconv.AppendInt(number, reset, 10))
 
 	lists = lists.with(first)
-	for i := range others {
-		lists = lists.with(&others[i])
+	for i := range windows {
+		lists = lists.with(&windows[i])
+	}
+	for i := range allowances {
+		lists = lists.with(&allowances[i])
 	}
 	set("Ratelimit-Policy", lists.policies)
 	set("Ratelimit", lists.states)

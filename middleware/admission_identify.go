@@ -58,6 +58,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 		r.Caller = caller
 		r.credential = credential
 		r.routeLimit = routeLimit{route.Prefix, route.RequestsPerMinute(caller.Policy.Plan)}
+		r.windows = windowsOf(&r.Caller, &route)
 	}
 	return err
 }

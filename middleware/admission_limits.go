@@ -18,9 +18,16 @@ type limit struct {
 
 	isPerCaller bool // true if it limits one user or address, and not the project
 	inCredits   bool // true if a request takes its cost from it, and not 1
+
+	// These fields are only for a policy.Window, which has no text in period.
+	listed    ratelimit.Limit // the limit in a charge's list
+	place     string          // its route or group; empty for the whole project
+	isOfGroup bool
 }
 
-// The limits that the store counts.
+func (l *limit) isWindow() bool { return l.listed.Period > 0 }
+
+// The limits that the store counts, besides those of windowsOf.
 var (
 	projectMinute = [...]*limit{
 		ratelimit.Locks: {

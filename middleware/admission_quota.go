@@ -62,3 +62,15 @@ func tightest(first *quota, others []quota) *quota {
 	}
 	return first
 }
+
+// tightestWindow is tightest for windows, which reset in no fixed order: an hour may end after 90 minutes do.
+func tightestWindow(first *quota, windows []quota) *quota {
+	for i := range windows {
+		q := &windows[i]
+		winsTie := q.requestsLeft() == first.requestsLeft() && q.reset > first.reset
+		if q.requestsLeft() < first.requestsLeft() || winsTie {
+			first = q
+		}
+	}
+	return first
+}

@@ -6,8 +6,12 @@ import (
 
 	"github.com/valyala/fasthttp"
 
+	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/ratelimit"
 )
+
+// longestRetry is the longest Retry-After, in seconds, that a client library should sleep through.
+const longestRetry = 60
 
 // refusal is the error of a step whose limit refuses the request. It never leaves its quotaCheck.
 type refusal struct {
@@ -38,7 +42,7 @@ func (k *quotaCheck) problemOf(refused *refusal) *Problem {
 			p.Text += " " + k.explain(&refusal{by: last})
 		}
 		p.RetryAfter = last.wait
-		p.isUsedUp = last.limit == callerDay || k.allowances.has(last.limit)
+		p.isUsedUp = last.wait > longestRetry || last.limit == callerDay || k.allowances.has(last.limit)
 	}
 	return p
 }
@@ -47,19 +51,14 @@ func (k *quotaCheck) problemOf(refused *refusal) *Problem {
 // is known to be used up for longer.
 func (k *quotaCheck) longestWait(by quota) quota {
 	longest := by
-	consider := func(charge ratelimit.Charge, perCaller *limit) {
-		for _, q := range k.admission.usedUp.find(charge, perCaller) {
-			// Of two periods of the clock, only the longer can end later. Their waits alone may differ by rounding.
-			canEndLater := by.limit == burst || q.length > by.length
-			if q.exists() && canEndLater && q.wait > longest.wait {
-				longest = q
-			}
+	charge := k.baseCharge()
+	for _, q := range k.knownUsedUp(&charge) {
+		// The waits of two windows that end together may differ by rounding.
+		isPause := by.limit == burst || by.limit == reservations
+		canEndLater := isPause || q.reset > by.reset
+		if canEndLater && q.wait > longest.wait {
+			longest = q
 		}
-	}
-
-	consider(k.admission.chargeOf(k.request, k.caller), callerMinute)
-	if k.record.routeLimit.perMinute > 0 {
-		consider(k.routeCharge(), routeMinute)
 	}
 
 	if k.hasBucket() && by.limit != burst {
@@ -96,10 +95,34 @@ func (k *quotaCheck) explain(refused *refusal) string {
 	if q.allowed == 1 {
 		all = "its"
 	}
-	if q.limit == routeMinute {
-		where = fmt.Sprintf(" on the route %.100s", k.record.routeLimit.prefix)
+	if place := k.placeOf(q.limit); q.isOfGroup {
+		where = " on the routes of the group " + place
+	} else if place != "" {
+		where = fmt.Sprintf(" on the route %.100s", place)
 	}
-	return fmt.Sprintf("%s has used %s %s for %s%s.", who, all, numberOf(q.allowed, q.unit), q.period, where)
+	return fmt.Sprintf("%s has used %s %s for %s%s.", who, all, numberOf(q.allowed, q.unit), q.periodText(), where)
+}
+
+// placeOf returns the route or group that a limit applies to, or "" if it's for all routes.
+func (k *quotaCheck) placeOf(l *limit) string {
+	if l == routeMinute {
+		return k.record.routeLimit.prefix
+	}
+	return l.place
+}
+
+// periodText returns a text like "this hour" or "these 15 minutes".
+func (l *limit) periodText() string {
+	switch period := l.listed.Period; period {
+	case 0:
+		return l.period
+	case time.Second, time.Minute, time.Hour:
+		return "this " + limitname.PeriodWords(period)
+	case ratelimit.DayLength:
+		return callerDay.period
+	default:
+		return "these " + limitname.PeriodWords(period)
+	}
 }
 
 // numberOf returns a text like "1 request" or "2 requests".

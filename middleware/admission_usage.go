@@ -19,9 +19,10 @@ type account struct {
 
 	// These fields are only for requests to the API.
 	price    price
-	reserved usage.Amount // what the meter has set aside: the request until it's sent, and its cost until the response
-	sentAt   time.Time    // when the request was sent to the API; zero until then
-	charged  int64        // credits that the response has cost
+	reserved usage.Amount      // what the meter has set aside: the request until it's sent, and its cost until the response
+	inStore  *storeReservation // what the store has set aside until the response; nil without a small quota
+	sentAt   time.Time         // when the request was sent to the API; zero until then
+	charged  int64             // credits that the response has cost
 }
 
 // price is the cost of a request's route. It's known before the caller is.
@@ -60,6 +61,7 @@ func (a *account) addRefusal(r *Record, by usage.Limit) {
 
 // release gives back what is still reserved when a request ends.
 func (a *account) release() {
+	a.settle(0)
 	if a.reserved != (usage.Amount{}) {
 		a.meter.Release(a.project, a.reserved)
 		a.reserved = usage.Amount{}
@@ -84,7 +86,9 @@ func (r *Record) MarkSent() {
 // once, when the API's response begins. It does nothing for a request without a project, or on a route that reads no
 // credential, even if a fence has named a project.
 func (r *Record) Charge(credits int64) {
+	// Settle first. Once the meter has the cost, another request may raise the total to it, and it would count twice.
 	a := &r.account
+	a.settle(max(0, credits))
 	if a.meter == nil || r.Caller.Project == uuid.Nil || credits <= 0 {
 		return
 	}

@@ -25,58 +25,71 @@ type usedUpQuotas struct {
 // quotaKey includes the allowed number, so that a changed limit applies at once.
 type quotaKey struct {
 	project, caller uuid.UUID
-	kind            *limit
+	name            string // name of the limit
+	place           string // its route or group, if it has one
 	allowed         int64
 }
 
 type seenQuota struct {
-	quota
+	used int64
+	window
 	at time.Time
 }
 
-func keyOf(charge ratelimit.Charge, kind *limit, allowed int64) quotaKey {
-	key := quotaKey{project: charge.Project, kind: kind, allowed: allowed}
-	if kind != projectMinute[ratelimit.Requests] {
+func (k *quotaCheck) keyOf(charge *ratelimit.Charge, kind *limit, allowed int64) quotaKey {
+	key := quotaKey{project: charge.Project, name: kind.name, place: k.placeOf(kind), allowed: allowed}
+	if kind.isPerCaller {
 		key.caller = charge.Caller
 	}
 	return key
 }
 
-// note remembers those of a charge's quotas that are used up.
-func (u *usedUpQuotas) note(charge ratelimit.Charge, quotas *storeQuotas) {
-	for i := range quotas {
-		if q := &quotas[i]; q.isUsedUp() {
-			u.add(keyOf(charge, q.limit, q.allowed), seenQuota{*q, time.Now()})
+// knownUsedUp returns those of the request's quotas in the store that are still used up, as far as this gateway knows.
+func (k *quotaCheck) knownUsedUp(charge *ratelimit.Charge) (found []quota) {
+	consider := func(kind *limit, allowed int64) {
+		if allowed == ratelimit.Unlimited {
+			return
+		}
+		if used, rest := k.admission.usedUp.find(k.keyOf(charge, kind, allowed)); rest.wait > 0 {
+			found = append(found, quota{limit: kind, used: used, allowed: allowed, need: 1, window: rest})
 		}
 	}
+
+	consider(projectMinute[ratelimit.Requests], charge.Limit)
+	consider(callerMinute, charge.CallerLimit)
+	consider(callerDay, charge.CallerDayLimit)
+	consider(routeMinute, k.record.routeLimit.perMinute)
+	for i := range k.record.windows {
+		kind := &k.record.windows[i]
+		consider(kind, kind.listed.Max)
+	}
+	return found
 }
 
-func (u *usedUpQuotas) add(key quotaKey, q seenQuota) {
+func (u *usedUpQuotas) add(key quotaKey, q *quota) {
+	if q.isPerCaller && q.length == 1 { // every Retry-After covers these, and they would crowd out the long windows
+		return
+	}
+
 	u.mu.Lock()
 	defer u.mu.Unlock()
-
 	if u.seen == nil || len(u.seen) >= maxUsedUp {
 		u.seen = map[quotaKey]seenQuota{}
 	}
-	u.seen[key] = q
+	u.seen[key] = seenQuota{q.used, q.window, time.Now()}
 }
 
-// find returns those of a charge's quotas that are still used up, each with the time that is left to wait.
-func (u *usedUpQuotas) find(charge ratelimit.Charge, perCaller *limit) (found storeQuotas) {
-	keys := [...]quotaKey{
-		keyOf(charge, projectMinute[ratelimit.Requests], charge.Limit),
-		keyOf(charge, perCaller, charge.CallerLimit),
-		keyOf(charge, callerDay, charge.CallerDayLimit),
-	}
-
+// find returns a quota's count, and its window with the time that is left to wait. That isn't positive if the window has
+// ended, or isn't known to be used up.
+func (u *usedUpQuotas) find(key quotaKey) (used int64, rest window) {
 	u.mu.Lock()
-	defer u.mu.Unlock()
-	for i, key := range keys {
-		q, isKnown := u.seen[key]
-		if age := time.Since(q.at); isKnown && age < usedUpMemory {
-			q.wait -= int64(age / time.Second)
-			found[i] = q.quota
-		}
+	q, isKnown := u.seen[key]
+	u.mu.Unlock()
+
+	age := time.Since(q.at)
+	if !isKnown || age >= usedUpMemory {
+		return 0, window{}
 	}
-	return found
+	q.wait -= int64(age / time.Second)
+	return q.used, q.window
 }

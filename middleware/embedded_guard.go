@@ -137,6 +137,8 @@ func (g *guarded) end() {
 		g.record.SetTimes(0, max(1, g.returned.Sub(g.called)))
 	}
 
+	g.record.account.settle(0) // before the response, unlike the report
+
 	hasServer := g.host.ConnRequestNum() > 0
 	if !hasServer || g.host.Hijacked() || g.host.Response.IsBodyStream() {
 		g.report()

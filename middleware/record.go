@@ -87,6 +87,7 @@ type Record struct {
 	permitted      bool          // true if the caller may use the locks or the registry that the request is for
 	unbilled       bool          // true if the route has billable: false, so that no limit per day or month counts the request
 	routeLimit     routeLimit    // the route's limit for the Caller's project
+	windows        windowLimits  // the other limits of the route, its groups and the project that the store gets as a list
 	addressLimit   addressLimit  // the route's limit for the client's address, if that counts the request
 	ambiguity      error         // why another server could parse the request differently; see inspect
 	invalidID      bool          // the client sent an invalid request id

@@ -1,4 +1,4 @@
--- The rule for a request with several limits, as in caller.go. testdata/limits.json tests both. Runs after window.lua.
+-- The rule for a request with several limits, as in caller.go. storetest/limits.go tests both. Runs after window.lua.
 
 local MAX_DAY_CALLERS = 10000
 

@@ -138,6 +138,7 @@ func (g *Gateway) open(config Config) error {
 		Refusals: telemetry.NewRefusals(time.Now), Leases: telemetry.NewLeases(), QuotaUse: telemetry.NewQuotaUse(),
 		Trusted: g.settings.TrustedProxies, Usage: g.records.Usage, Registry: g.registry, Traffic: g.records.Traffic,
 		OnCredential: g.records.Keys.Note, OnExpired: g.records.Keys.Note, RateLimitStore: g.rateLimits.store,
+		KeepsLimits: g.keepsLimits(), KeepsTotals: g.keepsTotals(),
 	})
 
 	g.joinFleet()

@@ -50,7 +50,7 @@ func (g *Gateway) guardWarnings(p *policy.Policy) []string {
 
 // limitWarnings returns the warnings about limits that depend on what the store keeps.
 func (g *Gateway) limitWarnings(p *policy.Policy) []string {
-	return slices.Concat(g.dayWarnings(p), g.usageWarnings(p))
+	return slices.Concat(g.dayWarnings(p), g.windowWarnings(p), g.usageWarnings(p))
 }
 
 // dayWarnings returns a warning if the policy sets caller_requests_per_day, but the store hasn't confirmed that it

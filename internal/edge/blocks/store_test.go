@@ -117,6 +117,10 @@ func TestBlocks_OtherRequestsGoToTheStore(t *testing.T) {
 		"an invalid lock request":    {charge: ratelimit.Charge{Counter: ratelimit.Locks, Limit: limit}},
 		"a limit per caller":         {charge: ratelimit.Charge{Counter: ratelimit.Requests, Limit: limit, CallerLimit: limit}},
 		"a limit per caller and day": {charge: ratelimit.Charge{Counter: ratelimit.Requests, Limit: limit, CallerDayLimit: limit}},
+		"a small quota":              {charge: ratelimit.Charge{Counter: ratelimit.Requests, Limit: limit, Totals: &ratelimit.Totals{}}},
+		"another window": {charge: ratelimit.Charge{
+			Counter: ratelimit.Requests, Limit: limit, Limits: ratelimit.NewLimits(ratelimit.Limit{Period: time.Hour, Max: limit}),
+		}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := newRuleStore()

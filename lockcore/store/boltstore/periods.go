@@ -5,6 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -67,6 +68,8 @@ func (p *periods) set(charge *ratelimit.Charge, limit ratelimit.Limit, count int
 		p.callers++
 	}
 }
+
+var _ store.LimitKeeper = (*Store)(nil)
 
 // KeepsLimits implements store.LimitKeeper.
 func (*Store) KeepsLimits() bool { return true }

@@ -22,6 +22,8 @@ func TestCounting(t *testing.T) {
 
 	t.Run("a day is purged only after its end", func(t *testing.T) { testDaysArePurged(t, server.NewDatabase(t)) })
 	t.Run("a day never costs a lock", func(t *testing.T) { testDayOnAFullDisk(t, server.NewDatabase(t)) })
+	t.Run("a window is purged only after its end", func(t *testing.T) { testWindowsArePurged(t, server.NewDatabase(t)) })
+	t.Run("a window never costs a lock", func(t *testing.T) { testWindowsOnAFullDisk(t, server.NewDatabase(t)) })
 }
 
 func dayCharge(project, caller uuid.UUID) ratelimit.Charge {

@@ -6,6 +6,7 @@ import (
 	"github.com/google/uuid"
 	"github.com/jackc/pgx/v5"
 
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -141,6 +142,8 @@ func (r *records) saveWindows(b *pgx.Batch) {
 	}
 	rows.queue(b, upsertWindows)
 }
+
+var _ store.LimitKeeper = (*pgStore)(nil)
 
 // KeepsLimits implements store.LimitKeeper.
 func (*pgStore) KeepsLimits() bool { return true }

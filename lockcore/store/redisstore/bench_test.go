@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -70,18 +71,21 @@ func BenchmarkProtections(b *testing.B) {
 	run("both", Config{MinReplicas: 1})
 }
 
+// cpuSeconds returns the CPU time that a server has used.
+func cpuSeconds(b *testing.B, client *redis.Client) (seconds float64) {
+	info := client.InfoMap(b.Context(), "cpu")
+	for _, field := range []string{"used_cpu_sys", "used_cpu_user"} {
+		part, err := strconv.ParseFloat(info.Item("CPU", field), 64)
+		must(b, err)
+		seconds += part
+	}
+	return seconds
+}
+
 // benchPairs measures lock and unlock by 64 callers, each time of another lock.
 func benchPairs(b *testing.B, s store.Store, primary *redistest.Server, projects int) {
 	client := primary.Client(b)
-	cpu := func() (seconds float64) {
-		for _, field := range []string{"used_cpu_sys", "used_cpu_user"} {
-			part, err := strconv.ParseFloat(client.InfoMap(b.Context(), "cpu").Item("CPU", field), 64)
-			must(b, err)
-			seconds += part
-		}
-		return seconds
-	}
-	charges, before := make([]ratelimit.Charge, projects), cpu()
+	charges, before := make([]ratelimit.Charge, projects), cpuSeconds(b, client)
 	for i := range charges {
 		charges[i] = ratelimit.Charge{Project: uuid.New(), Limit: storetest.BenchLimit}
 	}
@@ -95,7 +99,7 @@ func benchPairs(b *testing.B, s store.Store, primary *redistest.Server, projects
 		_, released := s.Decide(context.Background(), charge, command)
 		return errors.Join(acquired, released)
 	})
-	b.ReportMetric((cpu()-before)*1e6/float64(b.N), "redis-µs/op")
+	b.ReportMetric((cpuSeconds(b, client)-before)*1e6/float64(b.N), "redis-µs/op")
 }
 
 // BenchmarkRecovery measures the time to put back a full ledger.

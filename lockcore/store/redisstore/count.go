@@ -149,6 +149,8 @@ func (a *attempt) parseCount(reply string, limit int64) (store.Decision, error) 
 	return store.Decision{At: now, Quota: quota}, r.err
 }
 
+var _ store.LimitKeeper = (*Store)(nil)
+
 // KeepsLimits implements store.LimitKeeper.
 func (*Store) KeepsLimits() bool { return true }
 

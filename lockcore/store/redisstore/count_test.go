@@ -8,11 +8,30 @@ import (
 	"github.com/google/uuid"
 	"pgregory.net/rapid"
 
+	"github.com/project-locks/gateway/internal/testkit/counttest"
+	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 	"github.com/project-locks/gateway/ratelimit"
 )
+
+func drawLimits(t *rapid.T) ratelimit.Limits {
+	limit := rapid.Custom(func(t *rapid.T) ratelimit.Limit {
+		l := ratelimit.Limit{Period: ratelimit.Length, ID: uuid.UUID{1: rapid.ByteRange(1, 2).Draw(t, "route")}}
+		l.Scope = rapid.SampledFrom([]ratelimit.Scope{ratelimit.Shared, ratelimit.PerCaller, ratelimit.AsCaller}).Draw(t, "scope")
+		if l.Scope != ratelimit.AsCaller {
+			l.Period = rapid.SampledFrom([]time.Duration{time.Second, 40 * time.Second, time.Minute, ratelimit.DayLength}).Draw(t, "period")
+		}
+		return l
+	})
+
+	limits := rapid.SliceOfNDistinct(limit, 0, 5, rapid.ID).Draw(t, "limits")
+	for i := range limits {
+		limits[i].Max = rapid.Int64Range(1, 12).Draw(t, "requests")
+	}
+	return ratelimit.NewLimits(limits...)
+}
 
 func TestCount_OneRunDecidesLikeTheRule(t *testing.T) {
 	t.Parallel()
@@ -23,6 +42,8 @@ func TestCount_OneRunDecidesLikeTheRule(t *testing.T) {
 			Limit: rapid.Int64Range(0, 12).Draw(t, "limit"), CallerLimit: rapid.Int64Range(0, 4).Draw(t, "limit per caller"),
 			CallerDayLimit: rapid.Int64Range(0, 6).Draw(t, "limit per caller and day"),
 		}
+		charge.Limits = drawLimits(t)
+		listed := counttest.Counts{}
 		var project ratelimit.Window
 		callers := map[uuid.UUID]ratelimit.Window{}
 		days := map[uuid.UUID]ratelimit.Day{}
@@ -41,7 +62,7 @@ func TestCount_OneRunDecidesLikeTheRule(t *testing.T) {
 			s.run(batch)
 			for i, got := range batch {
 				before := ratelimit.Windows{Project: project, Caller: callers[got.Charge.Caller], Day: days[got.Charge.Caller]}
-				after, want := ratelimit.TakeCaller(before, got.Charge, false, now)
+				after, want := listed.Take(before, got.Charge, ratelimit.MaxCallers, now)
 				days[got.Charge.Caller] = after.Day
 				project = after.Project
 				callers[got.Charge.Caller] = after.Caller
@@ -71,5 +92,50 @@ func TestCount_FullServerStillCounts(t *testing.T) {
 				t.Errorf("%s, request %d with a limit of 2: %+v, %v; want admitted: %t", name, i+1, call.Decision.Quota, call.Err, want)
 			}
 		}
+	}
+}
+
+func TestCount_FullServerAddsNoCallerToAWindow(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no")
+	s := openAt(t, Config{URL: server.URL(), Recovery: NoRecovery}, timeout, io.Discard)
+	project := uuid.New()
+	limits := ratelimit.NewLimits(ratelimit.Limit{Period: time.Second, Max: 9}, ratelimit.Limit{Scope: ratelimit.PerCaller, Period: time.Second, Max: 9})
+	expect := func(caller uuid.UUID, shared, own int64) {
+		t.Helper()
+		charge := ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Caller: caller, Limits: limits}
+		if got := decide(t, s, charge, lockcore.Command{}).Quota.Counts; got != ratelimit.NewCounts(shared, own) {
+			t.Fatalf("the project has the count %d and the caller %d, want %d and %d", got.At(0), got.At(1), shared, own)
+		}
+	}
+
+	s.setNow(storetest.T)
+	expect(storetest.Me, 1, 1)
+	for _, key := range []string{":window:1", ":callers:1"} {
+		if ttl := server.Client(t).TTL(t.Context(), hashTag(project)+key).Val(); ttl <= 0 || ttl > time.Minute {
+			t.Errorf("%s expires in %v, want within a minute", key, ttl)
+		}
+	}
+
+	do(t, server, "config set maxmemory 1")
+	expect(storetest.Other, 2, 0)
+	expect(storetest.Me, 3, 2)
+
+	s.setNow(storetest.T.Add(time.Second))
+	expect(storetest.Me, 1, 0)
+	expect(storetest.Me, 2, 0)
+}
+
+func TestReleasedScripts_KeepTheirFunctions(t *testing.T) {
+	t.Parallel()
+	const own = `
+		local window, _, used, today = take_day({limit = 9, used = 4, callers = 1}, {limit = 9, used = 2, callers = 1}, nil, 9000, 0)
+		count_ahead(window, 9000, 7)
+		return_unused(window, 2, 0)
+		return table.concat({window.count, used, today}, ' ')`
+	script := ratelimit.Script + ratelimit.ForwardedScript + own //nolint:staticcheck // as a program for 0.11.0 would
+
+	if got, err := redistest.Start(t).Client(t).Eval(t.Context(), script, nil).Text(); got != "6 3 5" {
+		t.Errorf("the counts of the project, the caller and its day are %q, want 6 3 5; error %v", got, err)
 	}
 }

@@ -24,8 +24,7 @@ type primary struct {
 
 	probed, lookedForShards atomic.Pointer[time.Time] // time of the last probe, and of the last search for shards; nil before the first
 
-	// If replicas have to confirm lock operations, calls that only count have a second batcher, so that they don't wait
-	// for the replicas.
+	// The first batcher has the lock commands. See countsApart for the second.
 	batchers []*store.Batcher
 
 	inProgress  atomic.Int64  // number of calls of Decide that haven't returned yet
@@ -35,8 +34,8 @@ type primary struct {
 }
 
 func (s *Store) newPrimary(addr string) *primary {
-	p := &primary{store: s, addr: addr, batchers: []*store.Batcher{store.NewGrowingBatcher(pipelines, s.gather)}}
-	if s.config.MinReplicas > 0 {
+	p := &primary{store: s, addr: addr}
+	for range 2 {
 		p.batchers = append(p.batchers, store.NewGrowingBatcher(pipelines, s.gather))
 	}
 	return p
@@ -158,10 +157,17 @@ func (p *primary) Decide(ctx context.Context, charge ratelimit.Charge, command l
 		return p.runDirectly(charge, command)
 	}
 
-	if command.Op == lockcore.NoOp && s.config.MinReplicas > 0 {
+	if command.Op == lockcore.NoOp && s.countsApart(&charge) {
 		return p.batchers[1].Decide(ctx, charge, command)
 	}
 	return p.batchers[0].Decide(ctx, charge, command)
+}
+
+// countsApart reports whether a call that only counts stays out of the pipelines for locks. It must not wait for the
+// replicas that confirm those. And no block saves the calls for totals and lists of limits, so with a distant server,
+// locks would queue behind them.
+func (s *Store) countsApart(charge *ratelimit.Charge) bool {
+	return s.config.MinReplicas > 0 || charge.Totals != nil || charge.Limits.Len() > 0
 }
 
 // Ping implements store.Store. It also checks the server's configuration. The pause of a recovery isn't an error,

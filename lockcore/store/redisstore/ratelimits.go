@@ -43,6 +43,12 @@ type rateLimitStore struct {
 // HasCounted implements ratestore.Store.
 func (r *rateLimitStore) HasCounted() bool { return r.hasCounted.Load() }
 
+// KeepsLimits implements store.LimitKeeper.
+func (*rateLimitStore) KeepsLimits() bool { return true }
+
+// KeepsTotals implements ratestore.TotalKeeper.
+func (*rateLimitStore) KeepsTotals() bool { return true }
+
 // The mode of a rate limit store follows from its URL, so these texts replace those that name GATEWAY_REDIS_MODE.
 var (
 	errOneNodeInURL  = errors.New("this Redis is one node of a cluster: add ?addr=HOST:PORT to the URL, with another node or the same address again")

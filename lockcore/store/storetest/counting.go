@@ -8,11 +8,13 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
 // RunCounting tests the limit per caller and day, and requests that are counted ahead. Each test calls open, which
-// returns the store of each gateway: several with the same data, or one if gateways can't share it.
+// returns the store of each gateway: several with the same data, or one if gateways can't share it. If that is a
+// store.LimitKeeper, it also tests lists of limits.
 func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 	for name, run := range map[string]func(*testing.T, *gateways){
 		"a caller's day":                  testDay,
@@ -20,12 +22,16 @@ func RunCounting(t *testing.T, open func(t *testing.T) []Harness) {
 		"a day has only so many callers":  testDayCallers,
 		"a block is counted and returned": testBlock,
 	} {
+		t.Run(name, func(t *testing.T) { run(t, newGateways(t, open(t))) })
+	}
+
+	for name, run := range limitTests {
 		t.Run(name, func(t *testing.T) {
-			g := &gateways{project: uuid.New()}
-			for _, h := range open(t) {
-				g.drivers = append(g.drivers, &driver{Harness: h, t: t})
+			all := open(t)
+			if keeper, ok := store.As[store.LimitKeeper](all[0].Store); !ok || !keeper.KeepsLimits() {
+				t.Skip("the store isn't a store.LimitKeeper")
 			}
-			run(t, g)
+			run(t, newGateways(t, all))
 		})
 	}
 }
@@ -38,6 +44,14 @@ type gateways struct {
 	drivers []*driver
 	project uuid.UUID
 	calls   atomic.Int64
+}
+
+func newGateways(t *testing.T, all []Harness) *gateways {
+	g := &gateways{project: uuid.New()}
+	for _, h := range all {
+		g.drivers = append(g.drivers, &driver{Harness: h, t: t})
+	}
+	return g
 }
 
 func (g *gateways) setNow(now time.Time) {

@@ -1,0 +1,32 @@
+package assembly_test
+
+import (
+	"net/http"
+	"strconv"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+func TestGuard_GatewaysShareWindowsAndSmallQuotas(t *testing.T) {
+	t.Parallel()
+	locks, counts := redistest.Start(t), redistest.Start(t)
+	for _, rateLimitStore := range []string{"", counts.URL()} {
+		for _, limits := range []string{"requests_per_12h: 5, requests_per_minute: 1000000", "requests_per_month: 5"} {
+			project := uuid.New()
+			first := openRegional(t, project, locks.URL(), rateLimitStore, "default: {"+limits+"}")
+			second := openRegional(t, project, locks.URL(), rateLimitStore, "default: {"+limits+"}")
+			wantAdmitted(t, first.fence(), first, second)
+
+			// A reservation that the guard hadn't settled would ask for a retry in a second.
+			response, body := first.send(0, "GET /", "")
+			wait, _ := strconv.Atoi(response.Header.Get("Retry-After"))
+			if response.StatusCode != http.StatusTooManyRequests || wait <= 1 {
+				t.Errorf("%s, rate limit store %q: got %d with Retry-After %d, want 429 until the period ends: %s",
+					limits, rateLimitStore, response.StatusCode, wait, body)
+			}
+		}
+	}
+}

@@ -1,0 +1,39 @@
+// Package counttest keeps the counts of a charge's list of limits, for fake stores and models.
+package counttest
+
+import (
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// Counts has the counts of one project, in all windows so far.
+type Counts map[key]int64
+
+type key struct {
+	scope  ratelimit.Scope
+	id     uuid.UUID
+	period time.Duration
+	end    int64
+}
+
+// Take is ratelimit.TakeCaller with these counts. space is how many new counts of callers a period takes in this call.
+func (c Counts) Take(w ratelimit.Windows, charge ratelimit.Charge, space int64, now time.Time) (ratelimit.Windows, ratelimit.Result) {
+	var keys []key
+	var counts, spaces []int64
+	for i, limit := range charge.Limits.All {
+		keys = append(keys, key{limit.Scope, limit.CountID(charge.Caller), limit.Period, limit.End(now).Unix()})
+		counts = append(counts, c[keys[i]])
+		spaces = append(spaces, space)
+	}
+	w.Counts = ratelimit.NewCounts(counts...)
+	w.Space = ratelimit.NewCounts(spaces...)
+
+	w, result := ratelimit.TakeCaller(w, charge, false, now)
+	for i, k := range keys {
+		c[k] = w.Counts.At(i)
+	}
+	return w, result
+}

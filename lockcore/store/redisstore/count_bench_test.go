@@ -1,0 +1,67 @@
+package redisstore
+
+import (
+	"io"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/lockcore/store/storetest"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// BenchmarkCount measures Redis's CPU time for a forwarded request, alone and in a run of 16. The kinds of limit take
+// turns, so that other load on the machine affects all alike.
+func BenchmarkCount(b *testing.B) {
+	const most = storetest.BenchLimit
+	charges := map[string]ratelimit.Charge{
+		"minute":     {Limit: most},
+		"caller":     {Limit: most, CallerLimit: most},
+		"caller+day": {Limit: most, CallerLimit: most, CallerDayLimit: most},
+	}
+	hour := ratelimit.Limit{Period: time.Hour, Max: most}
+	second := ratelimit.Limit{Period: time.Second, Max: most}
+	caller := ratelimit.Limit{Scope: ratelimit.PerCaller, Period: 15 * time.Minute, Max: most}
+	charges["1-window"] = ratelimit.Charge{Limits: ratelimit.NewLimits(hour)}
+	charges["3-windows"] = ratelimit.Charge{Limits: ratelimit.NewLimits(second, hour, caller)}
+
+	server := redistest.Start(b, "--appendonly", "no")
+	s := openAt(b, Config{URL: server.URL(), Recovery: NoRecovery}, timeout, io.Discard)
+	client := server.Client(b)
+	for _, size := range []int{1, 16} {
+		b.Run("requests="+strconv.Itoa(size), func(b *testing.B) {
+			const runs = 200
+			seconds := map[string]float64{}
+			for b.Loop() {
+				for name, charge := range charges {
+					before := cpuSeconds(b, client)
+					countOften(b, s, charge, size, runs)
+					seconds[name] += cpuSeconds(b, client) - before
+				}
+			}
+
+			for name, sum := range seconds {
+				b.ReportMetric(sum*1e6/float64(b.N*runs*size), "µs/"+name)
+			}
+		})
+	}
+}
+
+func countOften(b *testing.B, s *Store, charge ratelimit.Charge, callers, runs int) {
+	charge.Project = uuid.New()
+	charge.Counter = ratelimit.Requests
+	batch := make([]*store.Call, callers)
+	for i := range batch {
+		charge.Caller = uuid.New()
+		batch[i] = &store.Call{Charge: charge}
+	}
+
+	for range runs {
+		s.run(batch)
+		must(b, batch[0].Err)
+	}
+}

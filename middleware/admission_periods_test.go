@@ -1,0 +1,110 @@
+package middleware
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+)
+
+const windowRoutes = `
+routes:
+  /a: {auth: required}
+  /open: {auth: off}
+  /export: {auth: required, limit_groups: heavy}
+  /report: {auth: required, limit_groups: heavy, billable: false}`
+
+// want checks a reply's status, and pairs of a header's name and its value.
+func (got reply) want(t *testing.T, status int, headers ...string) {
+	t.Helper()
+	if got.status != status {
+		t.Errorf("got %d %q, want %d", got.status, got.text, status)
+	}
+	for i := 0; i < len(headers); i += 2 {
+		if value := got.header.Get(headers[i]); value != headers[i+1] {
+			t.Errorf("%s is %q, want %q", headers[i], value, headers[i+1])
+		}
+	}
+}
+
+func TestWindows_AreCountedInOneCallAndListed(t *testing.T) {
+	const policy = `default: {requests_per_minute: 50, requests_per_hour: 40, caller_requests_per_10s: 30, requests_per_month: 99, used_up_status: 402,
+  routes: {/export: {caller_requests_per_15m: 20}, heavy: {requests_per_day: 2}}}` + windowRoutes
+	inBubble(t, policy, func(t *testing.T, g *limited) {
+		calls := 0
+		g.counts.onCall = func() { calls++ }
+		g.send(call{sender: "visitor 192.0.2.1", path: "/export"}).want(t, http.StatusOK, "X-RateLimit-Limit", "2", "RateLimit",
+			`"requests";r=49;t=60, "caller-10s";r=29;t=10, "requests-hour";r=39;t=3600, "route-caller-15m";r=19;t=900, `+
+				`"group-heavy-day";r=1;t=86400, "month";r=98;t=2678400`)
+		if calls != 1 {
+			t.Errorf("the request made %d calls to the store, want 1", calls)
+		}
+
+		const ofService = `"requests";r=48;t=60, "requests-hour";r=38;t=3600, "group-heavy-day";r=0;t=86400`
+		g.send(call{sender: "service", path: "/report"}).want(t, http.StatusOK, "RateLimit", ofService)
+		g.send(call{sender: "service", path: "/report"}).want(t, http.StatusTooManyRequests, "RateLimit", ofService, "X-Should-Retry", "false")
+	})
+}
+
+func TestWindows_RetryAfterCoversTheOneThatEndsLast(t *testing.T) {
+	inBubble(t, "default: {requests_per_40s: 1, requests_per_minute: 1, requests_per_90s: 1}"+windowRoutes, func(t *testing.T, g *limited) {
+		sent := call{sender: "service", path: "/a"}
+		time.Sleep(170 * time.Second) // the shortest window ends at 200, and the others at 180
+		g.send(sent)
+		g.send(sent).want(t, http.StatusTooManyRequests, "Retry-After", "30", "X-Should-Retry", "")
+
+		time.Sleep(30 * time.Second)
+		g.send(sent)
+		g.send(sent).want(t, http.StatusTooManyRequests, "Retry-After", "70", "X-Should-Retry", "false")
+	})
+}
+
+func TestWindows_CountFencedRequests(t *testing.T) {
+	inBubble(t, "default: {requests_per_hour: 3}"+windowRoutes, func(t *testing.T, g *limited) {
+		g.send(call{sender: "service", path: "/a", isFenced: true}).want(t, http.StatusOK, "X-RateLimit-Remaining", "2")
+		if got := g.admitted(5, call{sender: "service", path: "/open", isFenced: true}); got != 2 {
+			t.Errorf("%d more fenced requests were admitted on a route without auth, want 2", got)
+		}
+	})
+}
+
+func TestWindows_FollowWhenStoreUnavailable(t *testing.T) {
+	for setting, want := range map[string]int{"": http.StatusOK, ", when_store_unavailable: refuse": http.StatusServiceUnavailable} {
+		t.Run(setting, func(t *testing.T) {
+			inBubble(t, "default: {requests_per_hour: 3"+setting+"}"+windowRoutes, func(t *testing.T, g *limited) {
+				g.counts.isDown = true
+				g.send(call{sender: "service", path: "/a"}).want(t, want)
+			})
+		})
+	}
+}
+
+func TestWindows_WarnAboutUncountedCallers(t *testing.T) {
+	inBubble(t, "default: {caller_requests_per_second: 1, requests_per_hour: 3}"+windowRoutes, func(t *testing.T, g *limited) {
+		g.counts.space = 0
+		got := g.admitted(5, call{sender: "visitor 192.0.2.1", path: "/a"})
+
+		const warning = "limit=caller_requests_per_second max_callers=100000"
+		if got != 3 || strings.Count(g.log.String(), warning) != 1 {
+			t.Errorf("a full store has admitted %d requests with the log %q, want the project's 3, and %q once", got, &g.log, warning)
+		}
+	})
+}
+
+func TestRouteLimit_RefusalsDoNotCountForTheCaller(t *testing.T) {
+	for name, more := range map[string]string{"alone": "", "with a small bucket": ", requests_per_minute: 60, burst: 1"} {
+		t.Run(name, func(t *testing.T) {
+			policy := "default: {caller_requests_per_day: 5, routes: {/a: {requests_per_minute: 1}}" + more + "}" + windowRoutes
+			inBubble(t, policy, func(t *testing.T, g *limited) {
+				admitted := 0
+				for range 6 {
+					admitted += g.admitted(5, call{sender: "visitor 192.0.2.1", path: "/a"})
+					time.Sleep(time.Minute)
+				}
+				if admitted != 5 {
+					t.Errorf("%d requests were admitted in six minutes, want all 5 of the caller's day", admitted)
+				}
+			})
+		})
+	}
+}

@@ -1,0 +1,172 @@
+package middleware
+
+import (
+	"net/http"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/ratelimit"
+)
+
+// fakeTotals stands in for Redis's totals. The tests of package redisstore have the real rule.
+type fakeTotals struct {
+	taken, reserved int64             // what other gateways have of each quota
+	asked, settled  []ratelimit.Total // what it has got in the first and the second calls
+}
+
+// decide changes a result that the windows have admitted or refused.
+func (f *fakeTotals) decide(totals *ratelimit.Totals, result *ratelimit.Result) {
+	if totals.Settles {
+		f.settled = append(f.settled, totals.Quotas...)
+		return
+	}
+
+	f.asked = append(f.asked, totals.Quotas...)
+	total := totals.Quotas[0]
+	result.Admitted = result.Admitted && f.taken+total.Amount <= total.Max
+	if !result.Admitted {
+		total.Amount = 0
+	}
+	result.Taken = ratelimit.NewCounts(f.taken + total.Amount)
+	result.Reserved = ratelimit.NewCounts(f.reserved + total.Amount)
+}
+
+var costs5 = call{sender: "service", path: "/a"}
+
+// withTotals runs a test with a store that keeps the totals of one small quota.
+func withTotals(t *testing.T, limits string, test func(*testing.T, *limited, *fakeTotals)) {
+	policy := "default: {used_up_status: 402, when_store_unavailable: refuse, " + limits + "}\n" +
+		"routes: {/a: {auth: required, cost: 5}, /cheap: {auth: required, cost: 4}, /free: {auth: required, cost: 0}}"
+	inBubble(t, policy, func(t *testing.T, g *limited) {
+		g.admission.KeepsTotals = true
+		g.counts.totals = &fakeTotals{}
+		test(t, g, g.counts.totals)
+	})
+}
+
+func (f *fakeTotals) wantUsed(t *testing.T, want ...int64) {
+	t.Helper()
+	var used []int64
+	for _, total := range f.settled {
+		used = append(used, total.Used)
+	}
+	if !slices.Equal(used, want) {
+		t.Errorf("the requests were settled with %v, want %v", used, want)
+	}
+}
+
+func TestTotals_OnlySettledAmountsAreUsedUp(t *testing.T) {
+	for field, left := range map[string]string{"requests_per_day": "6", "credits_per_month": "2"} {
+		t.Run(field, func(t *testing.T) {
+			withTotals(t, field+": 20", func(t *testing.T, g *limited, others *fakeTotals) {
+				others.taken = 13
+				g.send(costs5).want(t, http.StatusOK, "X-RateLimit-Remaining", left)
+
+				others.taken = 20
+				others.reserved = 5
+				g.send(costs5).want(t, http.StatusTooManyRequests, "Retry-After", "1", "X-Should-Retry", "")
+
+				others.reserved = 0
+				g.send(costs5).want(t, http.StatusPaymentRequired, "X-RateLimit-Remaining", "0")
+				if hits := g.hits(); len(hits) != 1 || hits[field] != 1 || len(others.settled) != 1 {
+					t.Errorf("usage has the refusals %v, and %d requests were settled; want one of each", hits, len(others.settled))
+				}
+			})
+		})
+	}
+}
+
+func TestTotals_RefusalNamesWhatLastsLongest(t *testing.T) {
+	withTotals(t, "requests_per_day: 20, requests_per_hour: 1", func(t *testing.T, g *limited, others *fakeTotals) {
+		g.send(costs5)
+		others.taken = 20
+		for reserved, want := range []string{"requests_per_day", "requests_per_hour"} {
+			others.reserved = int64(reserved)
+			if got := g.send(costs5).event.Limit; got != want {
+				t.Errorf("with a full hour, and %d reserved of a full day, the limit is %s, want %s", reserved, got, want)
+			}
+		}
+	})
+}
+
+func TestTotals_OnlySmallQuotasCostCalls(t *testing.T) {
+	withTotals(t, "requests_per_day: 100001, credits_per_month: 500000", func(t *testing.T, g *limited, _ *fakeTotals) {
+		for path, want := range map[string]int{"/a": 2, "/cheap": 0, "/free": 0} {
+			calls := 0
+			g.counts.onCall = func() { calls++ }
+			g.send(call{sender: "service", path: path}).want(t, http.StatusOK)
+			if calls != want {
+				t.Errorf("%s made %d calls to the store, want %d", path, calls, want)
+			}
+		}
+	})
+}
+
+func TestTotals_FloorHasOnlyWhatIsSettled(t *testing.T) {
+	withTotals(t, "credits_per_day: 20", func(t *testing.T, g *limited, totals *fakeTotals) {
+		g.counts.onCall = func() {
+			if balance := g.meter.Balance(uuid.Max, 1); balance.Today.Credits != balance.Reserved.Credits {
+				t.Error("the meter has the cost before it's settled, so another request's floor could count it twice")
+			}
+		}
+		g.send(costs5)
+		g.counts.onCall = nil
+
+		g.send(call{sender: "service", path: "/a", isSlow: true})
+		g.send(costs5)
+		if floor := totals.asked[2].Floor; floor != 5 {
+			t.Errorf("with 5 credits used and 5 reserved, the floor is %d, want 5", floor)
+		}
+
+		g.sleep(time.Second) // the slow response is free
+		totals.wantUsed(t, 5, 5, 0)
+	})
+}
+
+func TestTotals_UnsentRequestGivesItsReservationBack(t *testing.T) {
+	withTotals(t, "requests_per_day: 20", func(t *testing.T, g *limited, totals *fakeTotals) {
+		fenced := call{sender: "service", path: "/a", isFenced: true}
+		g.send(fenced).want(t, http.StatusOK)
+		g.send(call{sender: "service", path: "/a", isUnsent: true})
+
+		g.counts.fencingToken++
+		g.send(fenced).want(t, http.StatusPreconditionFailed)
+		totals.wantUsed(t, 1, 0, 0)
+	})
+}
+
+func TestTotals_BalanceDecidesWithoutThem(t *testing.T) {
+	for name, isDown := range map[string]bool{"the store fails": true, "the store ignores them": false} {
+		t.Run(name, func(t *testing.T) {
+			withTotals(t, "requests_per_day: 3", func(t *testing.T, g *limited, _ *fakeTotals) {
+				calls := 0
+				g.counts.onCall = func() { calls++ }
+				g.counts.isDown = isDown
+				g.counts.totals = nil
+				if got := g.admitted(5, costs5); got != 3 || calls != 3 {
+					t.Errorf("%d of 5 requests were admitted with %d calls, want the quota's 3, and nothing settled", got, calls)
+				}
+			})
+		})
+	}
+}
+
+func TestTotals_CreditsAreSettledInThePeriodOfTheirBill(t *testing.T) {
+	midnight := time.Unix(1_800_057_600, 0)
+	day := windowUntil(midnight, ratelimit.DayLength, midnight)
+	s := storeReservation{quotas: []quota{{limit: projectDay, need: 1, window: day}, {limit: creditsDay, need: 5, window: day}}}
+
+	got := s.settlement(uuid.Max, usage.Amount{Requests: 1, Credits: 3}, midnight).Totals.Quotas
+	want := []ratelimit.Total{
+		{Name: "requests_per_day", Start: midnight.Add(-ratelimit.DayLength), Amount: 1, Used: 1},
+		{Name: "credits_per_day", Start: midnight, Used: 3},
+		{Name: "credits_per_day", Start: midnight.Add(-ratelimit.DayLength), Amount: 5},
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("a response at midnight is settled with %+v, want %+v", got, want)
+	}
+}
