@@ -13,7 +13,8 @@
 //
 // Your app keeps its connections, with their limits, timeouts and TLS. To leave those to the gateway, and to
 // forward requests to another server, use [Gateway.Serve], as the gateway command does. Your own code can then run on
-// those requests, in [Config.FindCredential] and [Config.Filters].
+// those requests, in [Config.FindCredential] and [Config.Filters]. To get the whole program with such hooks, use
+// [github.com/project-locks/gateway/cmd/gateway/command.Main].
 //
 // Workers hold locks with the module clients/go. Package gatewaytest starts a gateway for their tests.
 package gateway

@@ -321,8 +321,8 @@ func TestHooks_Warnings(t *testing.T) {
 		Config: gateway.Config{Filters: filters{"used": pass, "unused": pass}, FindCredential: fromCookie},
 		policy: "routes: {/: {auth: off, filters: [used]}}",
 	})
-	p.wantLine(p.log, `unused\" of Config.Filters: has no effect`)
-	p.wantLine(p.log, "Config.FindCredential: has no effect")
+	p.wantLine(p.log, `unused\" of this program: has no effect`)
+	p.wantLine(p.log, "FindCredential: has no effect")
 
 	p.setPolicy("routes: {/: {auth: required, filters: [used, unused]}, /a: {auth: off, filters: typo}, /a/b: {auth: off}}")
 	for range 2 {
@@ -330,7 +330,7 @@ func TestHooks_Warnings(t *testing.T) {
 		p.Handler()
 	}
 	for _, text := range []string{
-		"Config.Filters: has no", "FindCredential: has no", "has no filter typo", "Credential: have no effect on Guard", "no effect on Handler",
+		"this program: has no", "FindCredential: has no", "has no filter typo", "Credential: have no effect on Guard", "no effect on Handler",
 	} {
 		if count := p.log.Count(text); count != 1 {
 			t.Errorf("%d warnings have %q, want 1:\n%s", count, text, p.log)

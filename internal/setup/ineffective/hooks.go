@@ -23,11 +23,11 @@ func Hooks(s configs.Settings, p *policy.Policy, filters []string, findsCredenti
 
 	for _, name := range filters {
 		if !slices.ContainsFunc(forwarding, func(r *routing.Route) bool { return slices.Contains(r.Filters.Value, name) }) {
-			f.warn(fmt.Sprintf("filter %q of Config.Filters", name), "no route that forwards requests names it; add it to the filters of a route")
+			f.warn(fmt.Sprintf("filter %q of this program", name), "no route that forwards requests names it; add it to the filters of a route")
 		}
 	}
 	if findsCredentials && !slices.ContainsFunc(forwarding, authenticates) {
-		f.warn("Config.FindCredential", "no route that forwards requests reads a credential; check the upstream and the auth of the routes")
+		f.warn("FindCredential", "no route that forwards requests reads a credential; check the upstream and the auth of the routes")
 	}
 	return f.warnings
 }
