@@ -30,16 +30,13 @@ const (
 
 // unknownLimit reports a key that isn't known in a mapping that has limits.
 func (p *parser) unknownLimit(key, value *yaml.Node, known []string, onRoute bool) {
-	// Offer the windows of the key's period too, in case the typo is before that.
-	if _, period, _ := strings.Cut(key.Value, "_per_"); projectWindows["requests_per_"+period] != nil {
-		known = slices.Concat(known, []string{"requests_per_" + period, "caller_requests_per_" + period})
-	}
+	known = slices.Concat(known, limitname.SuggestedWindows(key.Value))
 	p.errorf(key.Line, "%s", cmp.Or(limitname.Mistake(key.Value, onRoute), p.unknownField(key, value, known)))
 }
 
 // unknownField says what is wrong with a key that isn't one of the known fields.
 func (p *parser) unknownField(key, value *yaml.Node, known []string) string {
-	names := slices.Compact(slices.Sorted(slices.Values(known)))
+	names := slices.Sorted(slices.Values(known))
 	name := key.Value
 	glued := gluedValue.FindStringSubmatch(name)
 	meant := input.Closest(name, names...)

@@ -80,9 +80,8 @@ func (p *parser) scopeName(key *yaml.Node) string {
 	return key.Value
 }
 
-// listedOnRoutes is like listedWindows, for a route or a group.
-var listedOnRoutes = slices.Concat(listedWindows,
-	[]string{limitname.RequestsPerMinute, limitname.RequestsPerDay, limitname.CallerPerMinute, limitname.CallerPerDay})
+// listedOnRoutes are the fields that a message offers for a route or a group, beside limitname.SuggestedWindows.
+var listedOnRoutes = []string{limitname.RequestsPerMinute, limitname.RequestsPerDay, limitname.CallerPerMinute, limitname.CallerPerDay}
 
 // scopeWindows parses the limits of a route or a group, and returns them in order.
 func (p *parser) scopeWindows(n *yaml.Node, scope string) (windows []Window) {

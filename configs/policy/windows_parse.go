@@ -7,10 +7,7 @@ import (
 	"go.yaml.in/yaml/v4"
 )
 
-const tooManyWindows = "one entry can have at most %d rate limits with further periods; use fewer"
-
-// listedWindows are the windows that a message names when it lists the known fields. There are too many to name all.
-var listedWindows = []string{"requests_per_second", "requests_per_hour", "caller_requests_per_second", "caller_requests_per_hour"}
+const tooManyWindows = "one entry can have at most %d windows, which are limits like requests_per_hour; use fewer"
 
 // limitFields is like fields, for a mapping that can also have any window of a project.
 func (p *parser) limitFields(n *yaml.Node, known fields, limits *Limits) {
@@ -22,7 +19,7 @@ func (p *parser) limitFields(n *yaml.Node, known fields, limits *Limits) {
 			p.noteField(kind.Name, key.Line)
 			p.projectWindow(value, kind, limits)
 		default:
-			p.unknownLimit(key, value, slices.Concat(known.names(), listedWindows), false)
+			p.unknownLimit(key, value, known.names(), false)
 		}
 	})
 }
@@ -50,7 +47,7 @@ func (p *parser) inheritWindows() {
 
 // checkWindowCounts refuses a plan whose requests would count in too many windows, on any route.
 func (p *parser) checkWindowCounts() {
-	const tooMany = "%s, it has %d rate limits with further periods, but the headers of a response have space for %d; use fewer"
+	const tooMany = "%s, it has %d windows like requests_per_hour, but the headers of a response have space for %d; use fewer"
 
 	before := p.errs.count
 	for _, at := range p.levels {

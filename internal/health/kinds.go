@@ -64,7 +64,7 @@ var (
 	})
 	RateLimitStoreUnavailable = define(Kind{
 		Code:      "rate_limit_store_unavailable",
-		Title:     "the rate limit store is unavailable, so limits per minute can't be checked",
+		Title:     "the rate limit store is unavailable, so rate limits can't be checked",
 		Meanwhile: "Locks work. Forwarded requests pass, unless their policy says when_store_unavailable: refuse.",
 		Advice:    "Bring the Redis in GATEWAY_RATE_LIMIT_STORE back, or correct that setting. An empty Redis will do.",
 		Help:      "docs/outages.md#the-rate-limit-store-is-down",

@@ -99,7 +99,8 @@ var (
 		Severity: Warning,
 		Topic:    "Gateways",
 		Title:    "the gateways have different versions",
-		Advice:   "Finish the upgrade.",
+		Advice: "Finish the upgrade before you use new fields. A gateway of 0.11.0 rejects a policy file with a limit like requests_per_hour, " +
+			"and silently ignores one in the registry, so remove those before a rollback.",
 	})
 	Recovered = define(Kind{
 		Code:     "recovered",

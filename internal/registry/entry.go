@@ -2,8 +2,8 @@ package registry
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
-	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/limitname"
 )
 
 // The values of [Entry.Suspended].
@@ -37,7 +38,7 @@ type Project struct {
 	Entry
 }
 
-// limitNames are the policy's names for limits.
+// limitNames are the policy's names for limits, apart from the windows.
 var limitNames = func() (names []string) {
 	for _, limit := range new(policy.Policy).ExplainPlan("") {
 		names = append(names, limit.Field)
@@ -45,8 +46,21 @@ var limitNames = func() (names []string) {
 	return names
 }()
 
-// entryNames are the members that a call can set.
+// entryNames are the members that a call can set, apart from the windows.
 var entryNames = slices.Concat([]string{"name", "plan", "suspended"}, limitNames)
+
+// parseEntry is parseMembers for a call that sets a project's entry.
+func parseEntry(body []byte) (members, error) {
+	return parseObject(body, func(name string) error {
+		if slices.Contains(entryNames, name) || limitname.Of(name).IsProjectWindow() {
+			return nil
+		}
+		if mistake := limitname.Mistake(name, false); mistake != "" {
+			return refuse(Invalid, "The body has the unknown member %.40q: %s.", name, mistake)
+		}
+		return unknownMember(name, slices.Concat(entryNames, limitname.SuggestedWindows(name)))
+	})
+}
 
 // Members returns the members of the project's JSON.
 func (p Project) Members() map[string]any {
@@ -116,15 +130,16 @@ func decodeEntry(state json.RawMessage) (e Entry, err error) {
 
 // limits returns the project's own limits.
 func (e Entry) limits() (limits policy.Limits, err error) {
-	for name, value := range e.own {
-		if slices.Contains(limitNames, name) {
-			err = errors.Join(err, limits.Set(name, value))
+	for _, name := range e.own.names() {
+		if slices.Contains(limitNames, name) || limitname.Of(name).IsProjectWindow() {
+			err = cmp.Or(err, limits.Set(name, e.own[name]))
 		}
 	}
 	return limits, err
 }
 
-// patched returns the entry with a JSON merge patch applied. It checks only the members of the patch.
+// patched returns the entry with a JSON merge patch applied. It checks the members of the patch, and the number of
+// windows in the result.
 func (e Entry) patched(patch members, file *policy.Policy) (_ Entry, err error) {
 	own := members{}
 	maps.Copy(own, e.own)
@@ -146,6 +161,10 @@ func (e Entry) patched(patch members, file *policy.Policy) (_ Entry, err error) 
 		if err != nil {
 			return Entry{}, err
 		}
+	}
+
+	if _, err := e.limits(); err != nil { // no gateway could read such an entry
+		return Entry{}, refuse(Invalid, "The project would have too many limits with %v.", err)
 	}
 	return e, nil
 }

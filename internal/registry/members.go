@@ -22,6 +22,16 @@ type members map[string]json.RawMessage
 // parseMembers parses the body of a call. Unlike encoding/json, it refuses a member that is unknown, repeated, or in
 // another letter case. An empty body has no members.
 func parseMembers(body []byte, known ...string) (members, error) {
+	return parseObject(body, func(name string) error {
+		if !slices.Contains(known, name) {
+			return unknownMember(name, known)
+		}
+		return nil
+	})
+}
+
+// parseObject is parseMembers with a function that refuses unknown names.
+func parseObject(body []byte, checkName func(string) error) (members, error) {
 	all := members{}
 	body = bytes.TrimSpace(input.Text(body))
 	if len(body) == 0 {
@@ -40,8 +50,8 @@ func parseMembers(body []byte, known ...string) (members, error) {
 		var value json.RawMessage
 		_ = decoder.Decode(&value)
 
-		if !slices.Contains(known, name) {
-			return nil, unknownMember(name, known)
+		if err := checkName(name); err != nil {
+			return nil, err
 		}
 		if all[name] != nil {
 			return nil, refuse(Invalid, "The body has %s more than once; keep one.", name)

@@ -14,7 +14,7 @@ const maxProjects = 1_000_000
 
 // Create registers a project with the members of a JSON object. Repeating the call succeeds, and reports false.
 func (r *Registry) Create(ctx context.Context, author Author, id uuid.UUID, body []byte) (p Project, created bool, err error) {
-	sent, err := parseMembers(body, entryNames...)
+	sent, err := parseEntry(body)
 	if err != nil {
 		return p, false, err
 	}
@@ -48,7 +48,7 @@ func (r *Registry) Create(ctx context.Context, author Author, id uuid.UUID, body
 
 // Patch changes a project by a JSON merge patch.
 func (r *Registry) Patch(ctx context.Context, author Author, id uuid.UUID, body []byte) (p Project, err error) {
-	sent, err := parseMembers(body, entryNames...)
+	sent, err := parseEntry(body)
 	if err != nil {
 		return p, err
 	}

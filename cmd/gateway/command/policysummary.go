@@ -69,6 +69,9 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 		if r.IsLimited() {
 			source += ", limited"
 		}
+		if len(r.LimitGroups) > 0 {
+			source += ", groups [" + strings.Join(r.LimitGroups, ", ") + "]"
+		}
 		if limit := r.IPRequestsPerMinute.Value; limit > 0 && r.AdmitsStrangers() {
 			source += fmt.Sprintf(", %d a minute per IP address", limit)
 		}

@@ -98,7 +98,9 @@ func printLimits(table *tabwriter.Writer, project manager.Project) {
 	}
 
 	for _, limit := range project.RouteLimits {
-		printCells(table, []string{"requests_per_minute at " + limit.Route, strconv.FormatInt(limit.PerMinute, 10), limit.Source})
+		for _, field := range limit.Without("route", "source").Names() {
+			printCells(table, []string{explained.Label(field, limit.Text("route")), limit.Text(field), limit.Text("source")})
+		}
 	}
 }
 

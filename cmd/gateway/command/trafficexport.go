@@ -36,11 +36,16 @@ func exportedTraffic(by report.By, rows []report.Row, names func() projectNames)
 }
 
 func exportedTrial(o *report.Outcome, names func() projectNames) export {
-	columns := []string{"name", "project_id", "requests", "peak_per_minute", "would_refuse", "minutes_over"}
+	peak, over := "peak_per_window", "windows_over"
+	if o.Limit.IsPerMinute() {
+		peak, over = "peak_per_minute", "minutes_over"
+	}
+
+	columns := []string{"name", "project_id", "requests", peak, "would_refuse", over}
 	isProject := o.Limit.Sender() == report.SenderProject
 	return export{columns, len(o.Rows), func(i int) []any {
 		r := &o.Rows[i]
-		return []any{rowName(r.Label, isProject, names), textOrNil(r.ProjectID), r.Requests, r.Peak, r.WouldRefuse, r.MinutesOver}
+		return []any{rowName(r.Label, isProject, names), textOrNil(r.ProjectID), r.Requests, r.Peak, r.WouldRefuse, r.WindowsOver}
 	}}
 }
 

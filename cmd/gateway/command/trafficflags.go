@@ -57,7 +57,7 @@ func (p process) parseTraffic(args []string) (f trafficFlags, err error) {
 	choices := url.Values{}
 	queryFlag(flags, choices, "by", "the `kind` of rows: "+strings.Join(asTexts(report.Bys), ", ")+" (default endpoint)")
 	queryFlag(flags, choices, "sort", "the `figure` to sort by: "+strings.Join(asTexts(report.Orders), ", ")+" (default requests)")
-	queryFlag(flags, choices, "try-limit", "show whom the limit `FIELD=NUMBER` would have refused; the fields are "+strings.Join(report.LimitFields, ", "))
+	queryFlag(flags, choices, "try-limit", "show whom the limit `FIELD=NUMBER` would have refused; the fields are "+report.LimitChoices)
 	flags.IntVar(&f.limit, "limit", 20, "print at most this `number` of rows")
 	flags.BoolVar(&f.all, "all", false, "print all rows")
 	flags.BoolVar(&f.asJSON, "json", false, "print all rows as JSON, one per line")
@@ -90,7 +90,7 @@ func (f *trafficFlags) readChoices(choices url.Values) (err error) {
 	}
 
 	if choices.Has("try_limit") {
-		if f.try, err = report.ParseLimit(choices.Get("try_limit")); err != nil {
+		if f.try, err = report.ParseLimit(choices.Get("try_limit"), f.question.Filters.Has("route")); err != nil {
 			return fmt.Errorf("--try-limit must be %w", err)
 		}
 	}

@@ -61,14 +61,19 @@ func printTrial(out io.Writer, o *report.Outcome, limit int, names func() projec
 		return nil
 	}
 
+	peak, over := "PEAK", "WINDOWS OVER"
+	if o.Limit.IsPerMinute() {
+		peak, over = "PEAK/MIN", "MINUTES OVER"
+	}
+
 	sender := o.Limit.Sender()
 	err := printColumns(out, []column[report.Refused]{
 		{true, strings.ToUpper(sender), func(r report.Refused) string { return rowName(r.Label, sender == report.SenderProject, names) }},
 		{sender == report.SenderCaller, "PROJECT", func(r report.Refused) string { return names().label(r.ProjectID) }},
 		{true, "REQUESTS", func(r report.Refused) string { return numbertext.Count(r.Requests) }},
-		{true, "PEAK/MIN", func(r report.Refused) string { return numbertext.Count(r.Peak) }},
+		{true, peak, func(r report.Refused) string { return numbertext.Count(r.Peak) }},
 		{true, "WOULD REFUSE", func(r report.Refused) string { return numbertext.Count(r.WouldRefuse) }},
-		{true, "MINUTES OVER", func(r report.Refused) string { return numbertext.Count(r.MinutesOver) }},
+		{true, over, func(r report.Refused) string { return numbertext.Count(r.WindowsOver) }},
 	}, o.Rows[:min(limit, len(o.Rows))])
 
 	if more := len(o.Rows) - limit; more > 0 && err == nil {

@@ -9,6 +9,7 @@ import (
 	"text/tabwriter"
 
 	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/internal/edge/limitname"
 )
 
 func printUsageTable(out io.Writer, q usageapi.Query, rows []usageapi.Row) error {
@@ -49,4 +50,8 @@ func totalCells(columns usageapi.Columns, rows []usageapi.Row) []string {
 		}
 	}
 	return cells
+}
+
+func hasHitRateLimit(row usageapi.Row) bool {
+	return row.LimitsHit[limitname.RequestsPerMinute] > 0 || row.LimitsHit[limitname.CallerPerMinute] > 0
 }

@@ -853,15 +853,15 @@ components:
       schema: {$ref: "#/components/schemas/Quota"}
     RateLimitRemaining:
       required: true
-      description: Requests left in the current minute, or for a forwarded request perhaps in the day or month.
+      description: Requests left in the current minute, or for a forwarded request perhaps in another period.
       schema: {$ref: "#/components/schemas/Count"}
     RateLimitReset:
       required: true
-      description: Unix time in seconds when that period ends; for a minute, on the store's clock.
+      description: Unix time in seconds when that period ends; for a rate limit, on the store's clock.
       schema: {$ref: "#/components/schemas/Count"}
     RateLimit:
       required: true
-      description: "The same in the form of an IETF draft: `r` requests are left, and `t` seconds of the period. A project's quotas per day and month are further members. `credits-day` and `credits-month` count credits, and show what is left after the route's cost."
+      description: "The same in the form of an IETF draft: `r` requests are left, and `t` seconds of the period. A project's quotas per day and month are further members, and so are windows like `requests-hour`, `route-caller-15m` or `group-heavy-day`. `credits-day` and `credits-month` count credits, and show what is left after the route's cost."
       schema: {$ref: "#/components/schemas/RateLimit"}
     RateLimitPolicy:
       required: true
@@ -890,8 +890,8 @@ components:
       pattern: "^[0-9A-Fa-f]{8}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{4}-[0-9A-Fa-f]{12}$"
     Quota: {type: integer, minimum: 1}
     Count: {type: integer, minimum: 0}
-    RateLimit: {type: string, pattern: '^("(locks|requests|caller|caller-day|route|day|month|credits-day|credits-month|burst|reservations)";r=[0-9]+;t=[0-9]+(, |$))+$'}
-    RateLimitPolicy: {type: string, pattern: '^("(locks|requests|caller|caller-day|route|day|month|credits-day|credits-month|burst|reservations)";q=[0-9]+;w=[0-9]+(, |$))+$'}
+    RateLimit: {type: string, pattern: '^("(locks|requests|caller|caller-day|route|day|month|credits-day|credits-month|burst|reservations|(requests|caller|(route|group-[a-z0-9_]+)(-caller)?)-(second|minute|hour|day|[0-9]+[smh]))";r=[0-9]+;t=[0-9]+(, |$))+$'}
+    RateLimitPolicy: {type: string, pattern: '^("(locks|requests|caller|caller-day|route|day|month|credits-day|credits-month|burst|reservations|(requests|caller|(route|group-[a-z0-9_]+)(-caller)?)-(second|minute|hour|day|[0-9]+[smh]))";q=[0-9]+;w=[0-9]+(, |$))+$'}
     NoStore: {const: no-store}
     ETag: {type: string, pattern: '^"[1-9][0-9]{0,15}"$', examples: ['"1784556000000412"']}
     KeyPart: {type: string, maxLength: 128, pattern: "^[A-Za-z0-9._:-]*$"}
@@ -1070,18 +1070,26 @@ components:
     WhenUnavailable: {type: [string, "null"], enum: [allow, refuse, null]}
     Limits:
       type: object
-      description: The limits of the policy file, by the same names.
+      description: The limits of the policy file, by the same names. Those for a second, an hour or a period like `15m` appear only if they are set, and a project can have eight of its own.
+      patternProperties:
+        "^(caller_)?requests_per_[1-9][0-9]*[smh]$":
+          $ref: "#/components/schemas/Limit"
+          description: The period has to divide a day, and is written in its largest unit.
       properties:
         locks_per_minute: {$ref: "#/components/schemas/Limit"}
         holder_reserve: {type: [integer, "null"], minimum: 0, maximum: 1000000000}
         max_leases: {$ref: "#/components/schemas/Limit"}
         requests_per_minute: {$ref: "#/components/schemas/Limit"}
+        requests_per_second: {$ref: "#/components/schemas/Limit"}
+        requests_per_hour: {$ref: "#/components/schemas/Limit"}
         burst:
           $ref: "#/components/schemas/Limit"
           description: The requests that one gateway admits at once. After those, it admits them at the pace of `requests_per_minute`.
         requests_per_day: {$ref: "#/components/schemas/LongLimit"}
         requests_per_month: {$ref: "#/components/schemas/LongLimit"}
         caller_requests_per_minute: {$ref: "#/components/schemas/Limit"}
+        caller_requests_per_second: {$ref: "#/components/schemas/Limit"}
+        caller_requests_per_hour: {$ref: "#/components/schemas/Limit"}
         caller_requests_per_day: {$ref: "#/components/schemas/LongLimit"}
         when_store_unavailable: {$ref: "#/components/schemas/WhenUnavailable"}
         when_usage_unavailable: {$ref: "#/components/schemas/WhenUnavailable"}
@@ -1128,13 +1136,17 @@ components:
               additionalProperties: {$ref: "#/components/schemas/LimitSource"}
             route_limits:
               type: array
-              description: The routes on which the project's plan or the default limits it.
+              description: The limits that the project's plan or the default sets for routes and groups. Each item has one limit, under its name in the policy.
               items:
                 type: object
-                required: [route, requests_per_minute, source]
+                required: [route, source]
+                minProperties: 3
+                maxProperties: 3
+                patternProperties:
+                  "^(caller_)?requests_per_(second|minute|hour|day|[1-9][0-9]*[smh])$": {type: integer, format: int64, minimum: 1, maximum: 1000000000000}
                 additionalProperties: false
                 properties:
-                  route: {type: string, description: The route's prefix.}
+                  route: {type: string, description: "The route's prefix, or the group's name."}
                   requests_per_minute: {type: integer, minimum: 1, maximum: 1000000000}
                   source: {$ref: "#/components/schemas/LimitSource"}
             usage:
@@ -1477,9 +1489,9 @@ components:
               code: {const: lease_ended}
     ForwardRateLimited:
       description: >-
-        The project has used up its requests for this minute, day or month, its credits, or this minute's requests on the
-        route. Or it has exceeded its burst, or its requests in progress have reserved what is left. Or the caller has reached
-        its limit per minute or day. The request was not forwarded.
+        The project or the caller has reached a rate limit, in total or on the route or its group. Or the project has used up its
+        requests or credits for the day or month, has exceeded its burst, or its requests in progress have reserved what is
+        left. The request was not forwarded.
       headers:
         X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
         X-RateLimit-Limit: {$ref: "#/components/headers/RateLimitLimit"}
@@ -1491,7 +1503,7 @@ components:
           description: Seconds until a retry can succeed. It's missing only if the request costs more credits than a whole period has.
           schema: {type: integer, minimum: 1}
         X-Should-Retry:
-          description: Only for a limit per day or month. It tells SDKs to fail instead of waiting that long.
+          description: Only for a quota per day or month, and if `Retry-After` exceeds 60. It tells SDKs to fail instead of waiting that long.
           schema: {type: string, const: "false"}
       content:
         application/json:

@@ -3,7 +3,7 @@ package console
 import (
 	"cmp"
 	"fmt"
-	"strings"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -30,11 +30,9 @@ type Advice struct {
 	Edit          PolicyEdit
 	Command       string    // command that sets Suggested for a registered project, which has no Edit
 	Dominant      *Dominant // nil if no caller dominates, or if the project has a limit per caller
-
-	Routes []policy.Explanation // limits of routes that may be the cause; only set with IsVague
 }
 
-func isPerCaller(field string) bool { return strings.HasPrefix(field, "caller_") }
+func isPerCaller(field string) bool { return limitname.Of(field).Owner == limitname.Caller }
 
 // Dominant is the user or visitor that sent most of a project's forwarded requests.
 type Dominant struct {
@@ -61,7 +59,7 @@ func (c *Console) advise(data *projectData, hits []Hit) (all []Advice) {
 	canEdit := err == nil || data.PolicyFile == ""
 	for _, hit := range hits {
 		advice := c.adviceFor(hit, data)
-		if canEdit && advice.Suggested > 0 && hit.Route == "" {
+		if canEdit && advice.Suggested > 0 && hit.Scope == "" {
 			advice.Edit = setLimit(string(text), data.ID, advice.Field, advice.Suggested)
 		}
 		all = append(all, advice)
@@ -73,7 +71,7 @@ func (c *Console) advise(data *projectData, hits []Hit) (all []Advice) {
 // and may have given it up by the time a command is pasted.
 func (a Advice) withCommands(project uuid.UUID) Advice {
 	set := "gateway project set " + project.String()
-	if a.Route == "" {
+	if a.Scope == "" {
 		a.Command = fmt.Sprintf("%s %s=%d", set, a.Field, a.Suggested)
 	}
 	if a.Plan == nil {
@@ -92,15 +90,20 @@ func (a Advice) withCommands(project uuid.UUID) Advice {
 
 // adviceFor returns the advice for one limit that was hit: a plan that fits, a higher value, and the dominant caller.
 func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
-	name := cmp.Or(hit.Route, hit.Field)
-	limit := find(append(c.Policy().Explain(data.ID), data.RouteLimits...), name)
-	advice := Advice{Hit: hit, Value: cmp.Or(limit.Value, explained.Unlimited), Source: limit.Source, IsOwn: limit.Source == explained.ByProject, IsPerCaller: isPerCaller(hit.Field)}
-	if field := missingCallerLimit(hit.Field, data.Policy.Limits); field != "" {
-		advice.Dominant = dominant(data.Usage.Callers, field)
+	ofProject := c.Policy().Explain(data.ID)
+	limit := find(ofProject, hit.Field)
+	spent := data.Usage.spent[hit.Field]
+	if hit.Scope != "" {
+		limit = find(inScope(data.RouteLimits, hit.Scope), hit.Field)
+		spent = 0 // usage isn't kept by route
 	}
 
-	if hit.IsVague {
-		advice.Routes = data.RouteLimits
+	advice := Advice{Hit: hit, Value: cmp.Or(limit.Value, explained.Unlimited), Source: limit.Source, IsOwn: limit.Source == explained.ByProject, IsPerCaller: isPerCaller(hit.Field)}
+
+	applied := slices.Concat(ofProject, inScope(data.RouteLimits, hit.Scope))
+	isGone := hit.IsVague && len(hit.Others) == 0 // then not even its period is known
+	if field := missingCallerLimit(hit.Field, applied); field != "" && !isGone {
+		advice.Dominant = dominant(data.Usage.Callers, field)
 	}
 
 	current := amount(limit)
@@ -110,9 +113,9 @@ func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 
 	// Double the limit until it covers what the project has used, and the refused request. After a downgrade, or on a
 	// costly route, that may be far more than the limit.
-	withRequest := data.Usage.spent[hit.Field] + max(hit.Cost, 1)
+	withRequest := spent + max(hit.Cost, 1)
 	tooLow := max(current, withRequest-1) // the highest value that isn't enough
-	advice.Plan = fittingPlan(c.Policy(), data.Policy.Plan, name, tooLow)
+	advice.Plan = fittingPlan(c.Policy(), data.Policy.Plan, hit, tooLow)
 	advice.Suggested = 2 * current
 	for advice.Suggested <= tooLow {
 		advice.Suggested *= 2
@@ -122,15 +125,17 @@ func (c *Console) adviceFor(hit Hit, data *projectData) Advice {
 
 // missingCallerLimit returns the limit per caller that would keep one caller from using up the limit that was hit.
 // It returns "" if there is no such limit, or if the project already has it.
-func missingCallerLimit(hit string, limits policy.Limits) (field string) {
-	isDailyOrMonthly := !isPerCaller(hit) && (strings.HasSuffix(hit, "_per_day") || strings.HasSuffix(hit, "_per_month"))
-	switch {
-	case hit == limitname.RequestsPerMinute && limits.CallerRequestsPerMinute == 0:
-		return limitname.CallerPerMinute
-	case isDailyOrMonthly && limits.CallerRequestsPerDay == 0:
-		return limitname.CallerPerDay
+func missingCallerLimit(hit string, limits []policy.Explanation) string {
+	limit := limitname.Of(hit)
+	if !limit.IsForAPI() || limit.Owner != limitname.Project || limit.Period == 0 {
+		return ""
 	}
-	return ""
+
+	field := limitname.Field(limitname.Caller, min(limit.Period, limitname.Day))
+	if slices.ContainsFunc(limits, func(l policy.Explanation) bool { return l.Field == field && l.Value != explained.Unlimited }) {
+		return ""
+	}
+	return field
 }
 
 // dominant returns the user or visitor that sent most of the forwarded requests, or nil. It never names a key, because

@@ -14,6 +14,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // functions are the functions that templates can call.
@@ -31,6 +32,7 @@ var functions = template.FuncMap{
 	"date":        func(t time.Time) string { return t.Format(time.DateOnly) },
 	"minute":      func(t time.Time) string { return t.UTC().Format(minuteLayout) },
 	"fileName":    filepath.Base,
+	"isGroup":     explained.IsGroup,
 	"jobPath":     display.JobPath,
 	"between":     func(from, to time.Time) string { return display.Span(to.Sub(from)) },
 	"seconds":     func(s float64) string { return display.Span(time.Duration(s * float64(time.Second))) },

@@ -9,6 +9,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/admin/internal/hitlimit"
 	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/convert"
@@ -20,28 +22,63 @@ const searchedRefusals = 200
 // Hit is a limit that refused requests.
 type Hit struct {
 	Field   string // name of the limit in the policy file
-	Route   string // prefix of the route, if the limit is that of a route
+	Scope   string // the route's prefix or the group's name, if the limit has one
 	Refused int64  // number of refused requests; 0 if they aren't in the stored usage yet
 	Cost    int64  // credits that a refused request needs; 0 if that is unknown, or the limit isn't on credits
 
-	// Usage counts the refusals by burst and by the limit of a route as requests_per_minute.
+	// Usage counts the refusals of several rate limits together; see package hitlimit.
 	IsLatest bool // true if Refused counts all of those, and the audit history shows that this limit refused the latest
-	IsVague  bool // true if the audit history doesn't show which of them it was
+	IsVague  bool // true if it's unknown which limit it was
+
+	Others []policy.RouteExplanation // the other limits that may be the cause; only set with IsVague
+}
+
+// hitAmong returns a hit by the first of the candidates, and names the others. Without any, it returns the fallback.
+func hitAmong(candidates []policy.RouteExplanation, fallback Hit) Hit {
+	if len(candidates) == 0 {
+		return fallback
+	}
+	return Hit{Field: candidates[0].Field, Scope: candidates[0].Scope, IsVague: len(candidates) > 1, Others: candidates[1:]}
 }
 
 // hitOf returns the limit that has refused the request of an event.
 func (c *Console) hitOf(e *audit.Entry) Hit {
-	if e.Limit == limitname.RoutePerMinute {
-		return Hit{Field: limitname.RequestsPerMinute, Route: e.Route}
+	var route policy.Route
+	current := c.Policy()
+	routes := current.Routes()
+	if i := slices.IndexFunc(routes, func(r policy.Route) bool { return r.Prefix == e.Route }); i >= 0 {
+		route = routes[i]
 	}
 
-	hit := Hit{Field: e.Limit}
-	for _, route := range c.Policy().Routes() {
-		if route.Prefix == e.Route && convert.InCredits(e.Limit) {
-			hit.Cost = route.Cost
+	switch limit := limitname.Of(e.Limit); {
+	case limit.OnRoute:
+		project, _ := uuid.Parse(e.ProjectID) // without one, the default applies
+		return routeHit(e, &route, current.ExplainRouteLimits(current.Project(project).Plan))
+	case limit.Unit == limitname.Credits:
+		return Hit{Field: e.Limit, Cost: route.Cost}
+	}
+	return Hit{Field: e.Limit}
+}
+
+// routeHit is hitOf for a limit of the route or of one of its groups. An event has the same name for all of those, so
+// only the limit's number can tell them apart.
+func routeHit(e *audit.Entry, route *policy.Route, limits []policy.RouteExplanation) Hit {
+	field := limitname.Of(e.Limit).Field()
+
+	var sameField, sameNumber []policy.RouteExplanation
+	for _, limit := range limits {
+		if limit.Field != field || !route.IsLimitedAs(limit.Scope) {
+			continue
+		}
+
+		sameField = append(sameField, limit)
+		if amount(limit.Explanation) == e.QuotaLimit {
+			sameNumber = append(sameNumber, limit)
 		}
 	}
-	return hit
+
+	removed := Hit{Field: field, Scope: e.Route}
+	return hitAmong(sameNumber, hitAmong(sameField, removed))
 }
 
 // hitsIn returns the limits that were hit in a period, the one with the most refusals first.
@@ -82,8 +119,8 @@ func (c *Console) projectHits(ctx context.Context, data *projectData) []Hit {
 
 	for i, hit := range hits {
 		switch {
-		case hit.Field == limitname.RequestsPerMinute && hit.Refused > 0:
-			hits[i] = c.latestMinuteHit(ctx, data)
+		case hitlimit.IsShared(hit.Field) && hit.Refused > 0:
+			hits[i] = c.latestRateHit(ctx, data, hit.Field)
 			hits[i].Refused = hit.Refused
 		case convert.InCredits(hit.Field):
 			hits[i].Cost = c.latestRefusedCost(ctx, data, hit.Field)
@@ -92,21 +129,24 @@ func (c *Console) projectHits(ctx context.Context, data *projectData) []Hit {
 	return hits
 }
 
-// latestMinuteHit returns the limit behind the latest refusal that usage counts as requests_per_minute.
-func (c *Console) latestMinuteHit(ctx context.Context, data *projectData) Hit {
-	hit, _ := c.latestHits.Get(hitKey{data.ID, data.Usage.Period, limitname.RequestsPerMinute}, func() (Hit, error) {
+// latestRateHit returns the limit behind the latest refusal that usage counts in a shared column.
+func (c *Console) latestRateHit(ctx context.Context, data *projectData, column string) Hit {
+	hit, _ := c.latestHits.Get(hitKey{data.ID, data.Usage.Period, column}, func() (Hit, error) {
 		for _, e := range slices.Backward(data.refusals(ctx, http.StatusTooManyRequests)) {
-			switch e.Limit {
-			case limitname.RequestsPerMinute:
+			if limitname.Of(e.Limit).InUsage() == column {
 				return c.hitOf(e), nil
-			case limitname.RoutePerMinute, limitname.Burst:
-				hit := c.hitOf(e)
-				hit.IsLatest = true
-				return hit, nil
 			}
 		}
-		return Hit{Field: limitname.RequestsPerMinute, IsVague: true}, data.History.Problem // keeps an incomplete result out of the cache
+		return Hit{}, data.History.Problem // keeps an incomplete result out of the cache
 	})
+
+	candidates := hitlimit.Candidates(c.Policy(), data.ID, column)
+	if hit.Field == "" {
+		return hitAmong(candidates, Hit{Field: column, IsVague: true})
+	}
+
+	hasOthers := len(candidates) > 1 || hit.Field == limitname.Burst
+	hit.IsLatest = hasOthers && !hit.IsVague
 	return hit
 }
 

@@ -32,7 +32,7 @@ func TestOverview_SaysWhatIsFailing(t *testing.T) {
 	f.send(10, failed)
 	f.store.err = http.ErrServerClosed
 	f.use(time.Now(), ada, usage.Refused, usage.PerMinute, 5)
-	f.wantOrder("/", "The store is unavailable", sentence, "has hit requests_per_minute", "Show details")
+	f.wantOrder("/", "The store is unavailable", sentence, "has hit a rate limit", "Show details")
 
 	f = newTrafficFixture(t)
 	f.send(10, failed)

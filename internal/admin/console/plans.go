@@ -58,10 +58,10 @@ func unreachable(ofPlan []policy.Explanation, own policy.Explanation) string {
 	return ""
 }
 
-// fittingPlan returns a plan whose limit is higher than tooLow, or nil. The field is a limit's name or a route's
-// prefix. It prefers the current plan. Otherwise it chooses the smallest such plan that lowers no other limit.
-func fittingPlan(p *policy.Policy, current, field string, tooLow int64) (best *PlanOffer) {
-	if offer := planOffer(p, current, field, tooLow); current != "" && offer != nil {
+// fittingPlan returns a plan on which the limit that was hit is higher than tooLow, or nil. It prefers the current plan.
+// Otherwise it chooses the smallest such plan that lowers no other limit.
+func fittingPlan(p *policy.Policy, current string, hit Hit, tooLow int64) (best *PlanOffer) {
+	if offer := planOffer(p, current, hit, tooLow); current != "" && offer != nil {
 		offer.IsCurrent = true
 		return offer
 	}
@@ -74,11 +74,11 @@ func fittingPlan(p *policy.Policy, current, field string, tooLow int64) (best *P
 	present := p.ExplainPlan(current)
 	var smallest int64
 	for _, name := range p.Plans() {
-		offer := planOffer(p, name, field, tooLow)
+		offer := planOffer(p, name, hit, tooLow)
 		if offer == nil || lowersAny(p.ExplainPlan(name), present, costs) {
 			continue
 		}
-		if size, _ := allowance(limitsOfPlan(p, name), field, costs); best == nil || size < smallest {
+		if size, _ := allowance(limitsOfPlan(p, name, hit.Scope), hit.Field, costs); best == nil || size < smallest {
 			best = offer
 			smallest = size
 		}
@@ -87,14 +87,14 @@ func fittingPlan(p *policy.Policy, current, field string, tooLow int64) (best *P
 }
 
 // planOffer returns nil unless the plan's limit is higher than tooLow.
-func planOffer(p *policy.Policy, plan, field string, tooLow int64) *PlanOffer {
-	limits := limitsOfPlan(p, plan)
-	most, tightest := allowance(limits, field, convert.Costs{}) // without costs, because they depend on what the project calls
+func planOffer(p *policy.Policy, plan string, hit Hit, tooLow int64) *PlanOffer {
+	limits := limitsOfPlan(p, plan, hit.Scope)
+	most, tightest := allowance(limits, hit.Field, convert.Costs{}) // without costs, because they depend on what the project calls
 	if most <= tooLow {
 		return nil
 	}
 
-	limit := find(limits, field)
+	limit := find(limits, hit.Field)
 	offer := &PlanOffer{Name: plan, Value: cmp.Or(limit.Value, explained.Unlimited)}
 	if most < amount(limit) {
 		offer.Tighter = &tightest
@@ -102,9 +102,21 @@ func planOffer(p *policy.Policy, plan, field string, tooLow int64) *PlanOffer {
 	return offer
 }
 
-// limitsOfPlan returns a plan's limits, followed by those of its routes.
-func limitsOfPlan(p *policy.Policy, plan string) []policy.Explanation {
-	return append(p.ExplainPlan(plan), p.ExplainRoutes(plan)...)
+// limitsOfPlan returns a plan's limits for a route or a group or, if scope is empty, for all requests.
+func limitsOfPlan(p *policy.Policy, plan, scope string) []policy.Explanation {
+	if scope == "" {
+		return p.ExplainPlan(plan)
+	}
+	return inScope(p.ExplainRouteLimits(plan), scope)
+}
+
+func inScope(all []policy.RouteExplanation, scope string) (limits []policy.Explanation) {
+	for _, limit := range all {
+		if limit.Scope == scope {
+			limits = append(limits, limit.Explanation)
+		}
+	}
+	return limits
 }
 
 // allowance returns how much of one limit can be used at most under all of these limits, and which of them decides that.

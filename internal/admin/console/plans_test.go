@@ -37,7 +37,7 @@ func TestProject_ShowsCreditsInItsOwnMonth(t *testing.T) {
 
 	f.wantOrder(projectPath(f.project), "This month, "+dates, "450 <small>credits", "450% of 100", "Last month, 17 ", "70 <small>credits",
 		"<code>credits_per_month</code> was hit", "The plan pro fits", "credits_per_month: 800",
-		"<code>requests_per_minute</code> was hit", "<code>/scrape</code> has 5 (plan free)",
+		"<code>requests_per_minute</code> at <code>/scrape</code> was hit", "It's now 5 (plan free)",
 		"<code>requests_per_minute</code> at <code>/scrape</code>", "!below its plan")
 
 	// The list has calendar months, but the quota is that of the project's own month.

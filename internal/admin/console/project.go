@@ -77,7 +77,7 @@ type projectData struct {
 	Policy      policy.Project
 	PolicyFile  string // path of the policy file; empty without one
 	Limits      []LimitRow
-	RouteLimits []policy.Explanation // the limits per minute that its routes have
+	RouteLimits []policy.RouteExplanation // the limits that its routes and their groups have
 	LimitsLink  Link
 	HasLocks    bool // false leaves out the panels for locks
 	Usage       ProjectUsage
@@ -153,7 +153,7 @@ func (c *Console) projectInPolicy(id uuid.UUID) projectData {
 	current := c.Policy()
 	data := projectData{Policy: current.Project(id), Limits: limitRows(current, id), PolicyFile: c.PolicyStatus().Path}
 	data.Project = c.named(id)
-	data.RouteLimits = current.ExplainRoutes(data.Policy.Plan)
+	data.RouteLimits = current.ExplainRouteLimits(data.Policy.Plan)
 	return data
 }
 

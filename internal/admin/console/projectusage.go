@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/admin/internal/hitlimit"
 	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/middleware"
@@ -91,7 +92,7 @@ func (c *Console) readUsage(ctx context.Context, project uuid.UUID, chosen Perio
 	byHour := u.read(ctx, usage.Query{Project: project, Since: hourOf(now).End.Add(-keptHours * time.Hour), By: usage.ByHour})
 	columns := u.linkedColumns(project, byHour, latest(chartHours, hourOf, now))
 	u.Hours = newChart("Requests by hour", trafficSeries, columns, 0, "") // a limit per minute can refuse bursts in a quiet hour
-	u.HitHours = hitHours(project, byHour)
+	u.HitHours = hitHours(c.Policy(), project, byHour)
 	u.hits = hitsIn(byHour, u.Period)
 	u.readCallers(ctx, project)
 	return u
@@ -136,10 +137,10 @@ func periodPath(project uuid.UUID, period Period) string {
 }
 
 // hitHours returns the latest hours in which a limit refused requests of the project.
-func hitHours(project uuid.UUID, byHour []usage.Row) (hours []HitHour) {
+func hitHours(p *policy.Policy, project uuid.UUID, byHour []usage.Row) (hours []HitHour) {
 	for _, row := range byHour {
 		if period := hourOf(row.Time); row.Refusals() > 0 {
-			hours = append(hours, HitHour{period, row.LimitsHit(), row.Refusals(), periodPath(project, period)})
+			hours = append(hours, HitHour{period, hitlimit.Names(p, project, row), row.Refusals(), periodPath(project, period)})
 		}
 	}
 

@@ -108,7 +108,7 @@ func (c *Console) question(v view, now time.Time) (q question, err error) {
 	}
 
 	if v.has("try") && v.has("per_minute") {
-		limit, err := report.ParseLimit(v.get("try") + "=" + v.get("per_minute"))
+		limit, err := report.ParseLimit(v.get("try")+"="+v.get("per_minute"), v.has("route")) // per_minute has the number for any period
 		if err != nil {
 			return q, errors.New("the limit must be a whole number above 0")
 		}

@@ -2,17 +2,19 @@ package console
 
 import (
 	"net/netip"
+	"slices"
 	"time"
 
+	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/records/report"
 )
 
 // TrialForm is the form that tries a limit.
 type TrialForm struct {
-	Fields           []string // the limits that can be tried
-	Field, PerMinute string
-	Kept             []Field // the other parameters, which the form has to send too
-	Obstacle         error   // why the events can't tell
+	Fields        []string // the limits that can be tried
+	Field, Number string
+	Kept          []Field // the other parameters, which the form has to send too
+	Obstacle      error   // why the events can't tell
 }
 
 // trialForm returns nil unless the view tries a limit.
@@ -21,15 +23,29 @@ func (v view) trialForm() *TrialForm {
 		return nil
 	}
 	return &TrialForm{
-		Fields: report.LimitFields, Field: v.get("try"), PerMinute: v.get("per_minute"), Kept: v.without("try", "per_minute", "rows").hiddenFields(),
+		Fields: v.trialFields(), Field: v.get("try"), Number: v.get("per_minute"), Kept: v.without("try", "per_minute", "rows").hiddenFields(),
 	}
 }
 
-var trialHeaders = []Header{
-	{Name: "Requests", Hint: "Those that the limit counts"},
-	{Name: "Peak/min", Hint: "Requests in the busiest minute"},
-	{Name: "Would refuse", IsSorted: true},
-	{Name: "Minutes over"},
+// trialFields returns the limits that the form offers. The URL can name one with any other period.
+func (v view) trialFields() []string {
+	fields := slices.Clone(report.LimitFields)
+	for _, field := range []string{limitname.RequestsPerDay, limitname.CallerPerDay, v.get("try")} {
+		if report.CanTry(field, v.has("route")) && !slices.Contains(fields, field) {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+func trialHeaders(limit report.Limit) []Header {
+	peak := Header{Name: "Peak", Hint: "Requests in the busiest window"}
+	over := Header{Name: "Windows over"}
+	if limit.IsPerMinute() {
+		peak = Header{Name: "Peak/min", Hint: "Requests in the busiest minute"}
+		over = Header{Name: "Minutes over"}
+	}
+	return []Header{{Name: "Requests", Hint: "Those that the limit counts"}, peak, {Name: "Would refuse", IsSorted: true}, over}
 }
 
 func (c *Console) showTrial(data *trafficData, v view, a *answer) {
@@ -44,12 +60,13 @@ func (c *Console) showTrial(data *trafficData, v view, a *answer) {
 		return
 	}
 
+	headers := trialHeaders(a.outcome.Limit)
 	shown := all[:min(len(all), v.rows())]
-	data.Table = &ReportTable{Name: capitalized(a.outcome.Limit.Sender()), Headers: trialHeaders, More: v.moreLink(len(shown), len(all) > len(shown))}
+	data.Table = &ReportTable{Name: capitalized(a.outcome.Limit.Sender()), Headers: headers, More: v.moreLink(len(shown), len(all) > len(shown))}
 	for _, sender := range shown {
 		row, _ := c.namedRow(v, a, kindOf(a.outcome.Limit, sender.Name), sender.Label)
-		row.Cells = []Cell{countCell(sender.Requests, ""), countCell(sender.Peak, ""), countCell(sender.WouldRefuse, "over"), countCell(sender.MinutesOver, "")}
-		for i, header := range trialHeaders {
+		row.Cells = []Cell{countCell(sender.Requests, ""), countCell(sender.Peak, ""), countCell(sender.WouldRefuse, "over"), countCell(sender.WindowsOver, "")}
+		for i, header := range headers {
 			row.Cells[i].Label = header.Name
 		}
 		data.Table.Rows = append(data.Table.Rows, row)

@@ -47,7 +47,7 @@ func (v view) hasFixedStart() bool {
 func (v view) checkChoices() error {
 	return cmp.Or(
 		checkChoice(v, "by", report.Bys), checkChoice(v, "sort", report.Orders),
-		checkChoice(v, "rows", []string{moreRows}), checkChoice(v, "try", report.LimitFields),
+		checkChoice(v, "rows", []string{moreRows}), checkChoice(v, "try", v.trialFields()),
 	)
 }
 

@@ -32,12 +32,12 @@ func failsOpen(p *policy.Policy) bool {
 
 	limitsRoutes := map[string]bool{}
 	for _, plan := range append(p.Plans(), "") {
-		limitsRoutes[plan] = len(p.ExplainRoutes(plan)) > 0
+		limitsRoutes[plan] = len(p.ExplainRouteLimits(plan)) > 0
 	}
 
 	return slices.ContainsFunc(projects, func(id uuid.UUID) bool {
 		project := p.Project(id)
 		isLimited := project.RequestsPerMinute > 0 || project.CallerRequestsPerMinute > 0 || project.CallerRequestsPerDay > 0
-		return project.WhenUnavailable == policy.Allow && (isLimited || limitsRoutes[project.Plan])
+		return project.WhenUnavailable == policy.Allow && (isLimited || project.HasWindows(nil) || limitsRoutes[project.Plan])
 	})
 }

@@ -25,6 +25,8 @@ func TestNotices_SayIfAnOutageLiftsRateLimits(t *testing.T) {
 		"a default limit":    {policy: limited, want: lifted},
 		"a limit per caller": {policy: project + "{caller_requests_per_day: 5}}", want: lifted},
 		"a route's limit":    {policy: "routes: {/a: {auth: required}}\ndefault: {routes: {/a: {requests_per_minute: 5}}}", want: lifted},
+		"another period":     {policy: project + "{requests_per_hour: 5}}", want: lifted},
+		"a group's limit":    {policy: "routes: {/a: {limit_groups: g}}\ndefault: {routes: {g: {requests_per_day: 5}}}", want: lifted},
 		"one plan allows":    {policy: refusing + "plans: {pro: {when_store_unavailable: allow}}\n" + project + "{plan: pro}}", want: lifted},
 		"all refuse":         {policy: refusing, want: kept},
 		"only quotas":        {policy: "default: {requests_per_day: 5, locks_per_minute: 5}", want: kept},

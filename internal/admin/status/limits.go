@@ -11,6 +11,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/admin/internal/hitlimit"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/usage"
 )
@@ -94,7 +95,9 @@ func (s *Status) hitLimit(row usage.Row, shares []usage.Share) health.Problem {
 	if len(shares) > 0 {
 		details += " It has used " + describeShares(shares) + "."
 	}
-	return s.atLimit(row.Project, "has hit "+strings.Join(row.LimitsHit(), " and "), details)
+
+	limits := hitlimit.Names(s.config.Policy(), row.Project, row)
+	return s.atLimit(row.Project, "has hit "+strings.Join(limits, " and "), details)
 }
 
 // nearLimit returns the problem of a project without recent refusals. shares are its quotas that are nearly used up.

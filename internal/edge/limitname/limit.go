@@ -130,3 +130,14 @@ func (l Limit) IsRate() bool { return l.IsForAPI() && (l.Kind == Counted || l.Ki
 
 // IsProjectWindow reports whether the limit is a window that counts requests on all routes, so that a project can set it.
 func (l Limit) IsProjectWindow() bool { return l.Kind == Window && !l.OnRoute }
+
+// InUsage returns the name under which usage counts the limit's refusals.
+func (l Limit) InUsage() string {
+	switch hasNoColumn := l.Kind == Window || l.OnRoute || l.Name == Burst; {
+	case !hasNoColumn:
+		return l.Name
+	case l.Owner == Caller:
+		return CallerPerMinute
+	}
+	return RequestsPerMinute
+}

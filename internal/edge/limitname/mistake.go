@@ -46,6 +46,18 @@ func Mistake(field string, onRoute bool) string {
 	return periodMistake(Project, period)
 }
 
+// SuggestedWindows returns the windows that a message about an unknown field offers, since there are too many to list: those
+// for a second, an hour, and the field's own period.
+func SuggestedWindows(unknown string) (fields []string) {
+	_, typed, _ := strings.Cut(unknown, "_per_")
+	for _, period := range []string{"second", "hour", typed} {
+		if field := requestsPer + period; Of(field).Kind == Window && !slices.Contains(fields, field) {
+			fields = append(fields, field, callerPrefix+field)
+		}
+	}
+	return fields
+}
+
 func periodMistake(owner Owner, period time.Duration) string {
 	next, exists := slices.BinarySearch(periods, period)
 	switch {

@@ -52,8 +52,8 @@ func Result(e *audit.Entry) string {
 		return "failed, but may have been applied"
 	case e.Limit == limitname.Reservations:
 		return "refused for now: requests in progress have reserved the rest of the quota"
-	case e.Limit == limitname.RoutePerMinute:
-		return "refused by requests_per_minute of the route " + e.Route
+	case limitname.Of(e.Limit).OnRoute:
+		return "refused by " + limitname.Of(e.Limit).Field() + " of the route " + e.Route
 	case e.Limit != "":
 		return "refused by " + e.Limit
 	case e.Operation == audit.Registry && registryResults[e.Code] != "":

@@ -5,9 +5,9 @@ import (
 	"fmt"
 	"net/http"
 	"net/netip"
-	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
@@ -15,24 +15,42 @@ import (
 	"github.com/project-locks/gateway/internal/edge/limitname"
 )
 
-// Limit is a limit per minute that a Trial tries.
+// Limit is a rate limit that a Trial tries.
 type Limit struct {
-	Field     string // one of LimitFields
-	PerMinute int64
+	Field  string // its name in the policy
+	Number int64
 }
 
-// LimitFields are the fields of the policy that can be tried.
-var LimitFields = []string{limitname.RequestsPerMinute, limitname.CallerPerMinute, limitname.IPPerMinute}
+// LimitFields are the fields that menus offer. Other periods can be tried too.
+var LimitFields = []string{
+	limitname.RequestsPerMinute, limitname.CallerPerMinute, limitname.IPPerMinute,
+	"requests_per_second", "requests_per_10s", "requests_per_15m", "requests_per_hour",
+	"caller_requests_per_second", "caller_requests_per_10s", "caller_requests_per_15m", "caller_requests_per_hour",
+}
 
-// ParseLimit reads a text like requests_per_minute=300. The error is worded to follow "must be".
-func ParseLimit(text string) (Limit, error) {
+// LimitChoices says for people which fields can be tried.
+const LimitChoices = "requests_per_minute, caller_requests_per_minute and ip_requests_per_minute, " +
+	"or the first two with another period, like requests_per_hour or caller_requests_per_10s"
+
+// CanTry reports whether a field can be tried. A day can be only on a route: elsewhere, it counts just the billable
+// requests, and events don't say which those are.
+func CanTry(field string, onRoute bool) bool {
+	window := limitname.OnRoute(field)
+	return field == limitname.IPPerMinute || (window.Name != "" && (onRoute || window.Period < limitname.Day))
+}
+
+// ParseLimit reads a text like requests_per_minute=300, for all requests or for those of one route. The error is worded to
+// follow "must be".
+func ParseLimit(text string, onRoute bool) (Limit, error) {
 	field, number, _ := strings.Cut(text, "=")
 	field = strings.TrimSpace(field)
 
-	if !slices.Contains(LimitFields, field) {
-		choices := "FIELD=NUMBER, with one of the fields " + strings.Join(LimitFields, ", ")
+	if !CanTry(field, onRoute) {
+		choices := "FIELD=NUMBER, with one of the fields " + LimitChoices
 		if strings.HasSuffix(field, "_per_day") || strings.HasSuffix(field, "_per_month") {
-			choices += "; for a day or a month, see gateway usage"
+			choices += "; for a route's day, add --route, and for a project's day or month, see gateway usage"
+		} else if mistake := limitname.Mistake(field, true); mistake != "" {
+			choices += "; " + mistake
 		}
 		return Limit{}, errors.New(choices)
 	}
@@ -44,7 +62,12 @@ func ParseLimit(text string) (Limit, error) {
 	return Limit{field, n}, nil
 }
 
-func (l Limit) String() string { return fmt.Sprintf("%s=%d", l.Field, l.PerMinute) }
+func (l Limit) String() string { return fmt.Sprintf("%s=%d", l.Field, l.Number) }
+
+func (l Limit) period() time.Duration { return limitname.Of(l.Field).Period }
+
+// IsPerMinute reports whether the limit's windows are minutes.
+func (l Limit) IsPerMinute() bool { return l.period() == time.Minute }
 
 // The words for those whose requests a limit counts.
 const (
@@ -55,13 +78,14 @@ const (
 
 // Sender returns the word for those whose requests the limit counts.
 func (l Limit) Sender() string {
-	switch l.Field {
-	case limitname.CallerPerMinute:
+	switch limitname.Of(l.Field).Owner {
+	case limitname.Caller:
 		return SenderCaller
-	case limitname.IPPerMinute:
+	case limitname.Address:
 		return SenderVisitor
+	default:
+		return SenderProject
 	}
-	return SenderProject
 }
 
 // counter is what a limit has one count for.
@@ -69,6 +93,7 @@ type counter struct {
 	Label
 	scope string // tells the counts of one row apart: a visitor's gateway
 	realm string // tells rows with the same label apart: a user's issuer
+	part  int64  // tells the stretches of time apart, for periods under a minute; see windowOf
 }
 
 // counterOf returns the count that a request goes into, or false if the limit doesn't apply to it.
@@ -76,11 +101,11 @@ func (l Limit) counterOf(e *audit.Event) (c counter, applies bool) {
 	kind := auth.Kind(e.CredentialKind)
 	hasIdentity := kind != "" && kind != auth.Platform && e.ProjectID != ""
 
-	switch l.Field {
-	case limitname.IPPerMinute:
+	switch l.Sender() {
+	case SenderVisitor:
 		isVisitor := !hasIdentity || kind == auth.Anon
 		return counter{Label: Label{Name: visitor(e.Client)}, scope: e.Gateway}, isVisitor && e.Method != http.MethodOptions
-	case limitname.CallerPerMinute:
+	case SenderCaller:
 		c = counter{Label: Label{Name: e.UserID, ProjectID: e.ProjectID}, realm: "user " + e.Issuer}
 		if kind == auth.Anon || e.UserID == "" {
 			c = counter{Label: Label{Name: visitor(e.Client), ProjectID: e.ProjectID}}
@@ -88,6 +113,19 @@ func (l Limit) counterOf(e *audit.Event) (c counter, applies bool) {
 		return c, hasIdentity && kind != auth.ServiceRole
 	}
 	return counter{Label: Label{Name: e.ProjectID, ProjectID: e.ProjectID}}, hasIdentity
+}
+
+// windowOf returns the number of the window in which a request arrived. Windows under a minute are too many for one sorted
+// list, so they are split into parts, which each take a counter.
+func (l Limit) windowOf(e *audit.Event) (window int32, part int64) {
+	const windowsPerPart = 1 << 14
+
+	period := l.period()
+	number := timeOf(e).Unix() / int64(period/time.Second)
+	if period < time.Minute {
+		part = number / windowsPerPart
+	}
+	return int32(number), part //nolint:gosec // it only has to tell windows apart, so it may wrap around
 }
 
 // mayApplyTo reports whether the limit may count some of a summary's requests.

@@ -39,7 +39,7 @@ func TestReport_WarnsIfFilesBeginOrEndWithOnlyErrors(t *testing.T) {
 			t.Errorf("%s: the report says that it lacks %q, want %q", name, lacks, c.want)
 		}
 
-		trial := NewTrial(question, Limit{Field: "requests_per_minute", PerMinute: 1})
+		trial := NewTrial(question, Limit{Field: "requests_per_minute", Number: 1})
 		for _, e := range c.events {
 			trial.Add(entry(e))
 		}

@@ -21,14 +21,14 @@ type Trial struct {
 	reading     reading
 	maxCounters int
 
-	counters    map[counter]*counts // requests by the minute of their arrival
+	counters    map[counter]*counts // requests by the window of their arrival
 	first, last time.Time
 
 	// Numbers of requests that aren't counted, or not exactly.
 	sampled  int64 // requests that the history has only in summaries, although the log files have each
 	hidden   int64 // requests that the log files also have only in summaries
 	refused  int64 // requests in summaries of 429s
-	late     int64 // requests that were counted in the minute of their summary
+	late     int64 // requests that were counted in the window of their summary
 	overflow int64 // requests of senders beyond maxCounters
 }
 
@@ -69,7 +69,8 @@ func (t *Trial) addSummary(e *audit.Event, v verdict) {
 	case e.Status == http.StatusTooManyRequests:
 		t.refused += e.Requests
 	case !hasLeft(e):
-	case v == selected && t.limit.Field == limitname.RequestsPerMinute: // the summary names the project, which is enough
+	case v == selected && t.limit.Sender() == SenderProject && t.limit.period() >= time.Minute:
+		// The summary names the project, and its time is close enough.
 		t.late += e.Requests
 		t.count(counter{Label: ByProject.label(e)}, e)
 	default:
@@ -79,17 +80,20 @@ func (t *Trial) addSummary(e *audit.Event, v verdict) {
 
 func (t *Trial) count(c counter, e *audit.Event) {
 	n := max(1, e.Requests)
-	minutes := t.counters[c]
-	if minutes == nil {
+	window, part := t.limit.windowOf(e)
+	c.part = part
+
+	windows := t.counters[c]
+	if windows == nil {
 		if len(t.counters) >= t.maxCounters {
 			t.overflow += n
 			return
 		}
-		minutes = &counts{}
-		t.counters[counter{c.clone(), strings.Clone(c.scope), c.realm}] = minutes
+		windows = &counts{}
+		t.counters[counter{c.clone(), strings.Clone(c.scope), c.realm, part}] = windows
 	}
 
-	minutes.add(minuteOf(e), n)
+	windows.add(window, n)
 	if t.first.IsZero() || e.Time.Before(t.first) {
 		t.first = e.Time
 	}
@@ -113,9 +117,9 @@ type Outcome struct {
 type Refused struct {
 	Label
 	Requests    int64 // number of its requests that the limit counts
-	Peak        int64 // the highest count of one minute
+	Peak        int64 // the highest count of one window
 	WouldRefuse int64
-	MinutesOver int64 // number of minutes with a refusal
+	WindowsOver int64 // number of windows with a refusal
 }
 
 // Outcome returns whom the limit would have refused. It returns an error, in whole sentences, if the events can't tell.
@@ -144,27 +148,31 @@ func (t *Trial) Outcome(source Source) (*Outcome, error) {
 // sender is a row that may have several counters.
 type sender struct {
 	Refused
-	over counts // the minutes with a refusal
+	over []int32 // the windows with a refusal, once for each counter
 }
 
 func (t *Trial) rows() map[counter]*sender {
 	rows := map[counter]*sender{}
-	for c, minutes := range t.counters {
-		c.scope = ""
+	for c, windows := range t.counters {
+		c = counter{Label: c.Label, realm: c.realm}
 		if rows[c] == nil {
 			rows[c] = &sender{Refused: Refused{Label: c.Label}}
 		}
 
 		row := rows[c]
-		row.Requests += minutes.sum()
-		row.Peak = max(row.Peak, minutes.highest())
-		for _, minute := range *minutes {
-			if over := int64(minute.n) - t.limit.PerMinute; over > 0 {
+		row.Requests += windows.sum()
+		row.Peak = max(row.Peak, windows.highest())
+		for _, window := range *windows {
+			if over := int64(window.n) - t.limit.Number; over > 0 {
 				row.WouldRefuse += over
-				row.over.add(minute.key, over)
+				row.over = append(row.over, window.key)
 			}
 		}
-		row.MinutesOver = int64(len(row.over))
+	}
+
+	for _, row := range rows {
+		slices.Sort(row.over)
+		row.WindowsOver = int64(len(slices.Compact(row.over)))
 	}
 	return rows
 }
@@ -210,7 +218,7 @@ func (o *Outcome) Totals(now time.Time) string {
 		return fmt.Sprintf("No requests found that %s counts.", o.Limit.Field)
 	}
 
-	return fmt.Sprintf("%s would have refused %s of %s %s, and hit %s of %s. The highest peak was %s a minute.",
+	return fmt.Sprintf("%s would have refused %s of %s %s, and hit %s of %s. The highest peak was %s %s.",
 		o.Limit, numbertext.Count(o.total.WouldRefuse), quantity(o.total.Requests, "request"), spanText(o.first, o.last, now),
-		numbertext.Count(int64(len(o.Rows))), quantity(o.senders, sender), numbertext.Count(o.total.Peak))
+		numbertext.Count(int64(len(o.Rows))), quantity(o.senders, sender), numbertext.Count(o.total.Peak), limitname.Per(o.Limit.period()))
 }

@@ -23,6 +23,9 @@ func TestTrial(t *testing.T) {
 		change(&e)
 		return e
 	}
+	after := func(sinceMidnight time.Duration) audit.Event {
+		return with(user, func(e *audit.Event) { e.Time, e.Route = start.Truncate(24*time.Hour).Add(sinceMidnight), "/a" })
+	}
 	refused := func(status int) audit.Event {
 		return with(service, func(e *audit.Event) { e.Status, e.Code = status, "refused" })
 	}
@@ -46,6 +49,20 @@ func TestTrial(t *testing.T) {
 			limit: project, want: "p 5/3/1/1",
 			events: append(times(2, service), times(3, with(service, func(e *audit.Event) { e.Time = start.Add(time.Minute) }))...),
 		},
+		"seconds, a day apart": {
+			limit: "caller_requests_per_second=2", want: "ada 9/4/3/2",
+			events: slices.Concat(times(3, after(0)), times(2, after(time.Second)), times(4, after(24*time.Hour))),
+		},
+		"quarters of an hour": {
+			limit: "requests_per_15m=2", want: "p 4/3/1/1",
+			events: []audit.Event{after(0), after(time.Minute), after(15*time.Minute - 1), after(15 * time.Minute)},
+		},
+		"a route's day": {
+			limit: "requests_per_day=2", filter: audit.Query{Route: "/a"}, want: "p 3/3/1/1",
+			events: []audit.Event{after(0), after(time.Hour), after(23 * time.Hour)},
+		},
+		"a summary is too late for seconds": {limit: "requests_per_second=2", events: []audit.Event{summary(7, 499, "p")}, want: "error: the client left"},
+
 		"only a 429 counts": {limit: project, events: append(times(3, refused(429)), refused(403), refused(402)), want: "p 3/3/1/1"},
 		"two issuers":       {limit: caller, events: append(times(2, user), times(2, with(user, func(e *audit.Event) { e.Issuer = "b" }))...)},
 		"two gateways": {
@@ -74,7 +91,7 @@ func TestTrial(t *testing.T) {
 			limit: project, filter: audit.Query{Plan: "free"}, events: []audit.Event{{ProjectID: "p", Upstream: "a"}}, want: "error: plan is unknown",
 		},
 	} {
-		limit, err := ParseLimit(c.limit)
+		limit, err := ParseLimit(c.limit, c.filter.Route != "")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +106,7 @@ func TestTrial(t *testing.T) {
 			said = "error: " + err.Error()
 		} else {
 			for _, r := range o.Rows {
-				rows = append(rows, fmt.Sprintf("%s %d/%d/%d/%d", r.Name, r.Requests, r.Peak, r.WouldRefuse, r.MinutesOver))
+				rows = append(rows, fmt.Sprintf("%s %d/%d/%d/%d", r.Name, r.Requests, r.Peak, r.WouldRefuse, r.WindowsOver))
 			}
 			for _, lack := range o.Lacks {
 				said += "warning: " + lack

@@ -80,13 +80,6 @@ func (c *call) revokeKey() (any, error) {
 	return c.Registry.Revoke(c.ctx, c.Author, c.project, c.keyID, signed == "true")
 }
 
-// routeLimit is the limit that a project has on one route.
-type routeLimit struct {
-	Route     string      `json:"route"`
-	PerMinute json.Number `json:"requests_per_minute"`
-	Source    string      `json:"source"`
-}
-
 // showProject returns a project's entry, the limits that apply to it, and its usage.
 func (c *call) showProject() (any, error) {
 	project, err := c.Registry.Project(c.project)
@@ -102,9 +95,9 @@ func (c *call) showProject() (any, error) {
 		sources[limit.Field] = limit.Source
 	}
 
-	routes := []routeLimit{}
-	for _, limit := range current.ExplainRoutes(project.Plan) {
-		routes = append(routes, routeLimit{Route: limit.Field, PerMinute: json.Number(limit.Value), Source: limit.Source})
+	routes := []map[string]any{}
+	for _, limit := range current.ExplainRouteLimits(project.Plan) {
+		routes = append(routes, map[string]any{"route": limit.Scope, limit.Field: json.Number(limit.Value), "source": limit.Source})
 	}
 
 	used, lacks := c.usage(current.Project(project.ID).BillingDay)

@@ -39,11 +39,7 @@ type Project struct {
 
 	// A gateway of 0.7.0 leaves these out.
 	LimitSources map[string]string `json:"limit_sources"`
-	RouteLimits  []struct {
-		Route     string `json:"route"`
-		PerMinute int64  `json:"requests_per_minute"`
-		Source    string `json:"source"`
-	} `json:"route_limits"`
+	RouteLimits  []Members         `json:"route_limits"` // each has route, source, and one limit
 
 	Members Members `json:"-"` // the whole object
 }

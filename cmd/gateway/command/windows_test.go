@@ -1,0 +1,41 @@
+package command
+
+import (
+	"fmt"
+	"testing"
+)
+
+const windowsPolicy = `
+routes: {/: {auth: required}, /export: {auth: required, limit_groups: heavy}}
+default: {requests_per_second: 20, routes: {/export: {caller_requests_per_15m: 60}}}
+plans: {free: {requests_per_hour: 5000, routes: {heavy: {requests_per_day: 100}}}}
+`
+
+var windowRows = []string{
+	"requests_per_second 20 default", "requests_per_hour 5000 plan free", "caller_requests_per_10s 7 project",
+	"caller_requests_per_15m at /export 60 default", "requests_per_day in group heavy 100 plan free",
+}
+
+func TestPolicy_ShowsWindows(t *testing.T) {
+	file := writePolicy(t, windowsPolicy+"projects: {"+exampleProject+": {plan: free, caller_requests_per_10s: 7}}")
+
+	wantTexts(t, printed(t, nil, "", "policy", "explain", file, "--project", exampleProject), windowRows...)
+	wantTexts(t, printed(t, nil, "", "policy", "check", "--strict", file), "limited, groups [heavy]")
+}
+
+func TestProject_HasUpToEightWindows(t *testing.T) {
+	_, s := startRegistry(t, map[string]string{"GATEWAY_POLICY_FILE": writePolicy(t, windowsPolicy)})
+	s.word("project add acme plan=free caller_requests_per_10s=7")
+	s.succeeds("project show acme", windowRows...)
+
+	s.fails("project set acme requests_per_60m=1", "write requests_per_hour")
+	s.fails("project set acme route_requests_per_hour=1", "unknown member")
+
+	for _, minutes := range []int{2, 3, 4, 5, 6, 8, 9} {
+		s.succeeds(fmt.Sprintf("project set acme requests_per_%dm=1", minutes))
+	}
+	s.fails("project set acme requests_per_10m=1", "at most 8")
+
+	s.succeeds("project set acme requests_per_10m=1 requests_per_9m=")
+	s.succeeds("project show acme", "requests_per_10m 1 project")
+}

@@ -1,0 +1,85 @@
+package console
+
+import (
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+const windowPlans = `
+routes: {/scrape: {auth: required, limit_groups: heavy}}
+plans:
+  hourly: {requests_per_hour: 9}
+  free:
+    requests_per_hour: 100
+    routes: {/scrape: {requests_per_day: 5, caller_requests_per_15m: 2}, heavy: {requests_per_day: 7}}
+  pro:
+    requests_per_hour: 900
+    routes: {heavy: {requests_per_hour: 3}}
+`
+
+func newWindowsFixture(t *testing.T, entry string) *fixture {
+	t.Helper()
+	f := newFixture(t)
+	f.console.PolicyStatus = func() policy.Status { return policy.Status{} }
+	f.setPolicy("projects: {" + f.project.String() + ": " + entry + "}" + windowPlans)
+	return f
+}
+
+func TestWindows_AreOnThePagesOfProjectsAndRoutes(t *testing.T) {
+	f := newWindowsFixture(t, "{plan: free, requests_per_15m: 3}")
+	f.console.Edge = func() Edge { return Edge{Routes: routing.New(configs.Settings{}, f.console.Policy()).Routes()} }
+
+	f.wantOrder(projectPath(f.project), "<code>requests_per_15m</code>", "below its plan's 100 requests_per_hour",
+		"<code>caller_requests_per_15m</code> at <code>/scrape</code>", "<code>requests_per_day</code> in group <code>heavy</code>")
+	f.wantOrder("/routes", "2 in 15 minutes for each caller on plan free", "5 a day on plan free", "group heavy: 3 an hour on plan pro")
+}
+
+func TestWindows_AreNeverCalledALimitPerMinute(t *testing.T) {
+	for _, c := range []struct {
+		entry          string
+		column         usage.Limit
+		latest         string // the limit in the audit history; empty if that has no refusal
+		notice, advice string
+	}{
+		{"{plan: hourly}", usage.PerMinute, "", "has hit requests_per_hour", "requests_per_hour: 18"},
+		{"{plan: free}", usage.PerMinute, "", "has hit a rate limit", "The cause may be another limit"},
+		{"{plan: free}", usage.PerMinute, "requests_per_hour", "has hit a rate limit", "The plan pro fits:</b> there, it's 900."},
+		{"{plan: free}", usage.CallerPerMinute, "", "has hit caller_requests_per_15m at /scrape", "caller_requests_per_15m: 4"},
+		{"{}", usage.PerMinute, "", "has hit a rate limit", "The project no longer has it."},
+	} {
+		f := newWindowsFixture(t, c.entry)
+		f.use(time.Now(), ada, usage.Admitted, 0, 9)
+		f.use(time.Now(), ada, usage.Refused, c.column, 3)
+		if c.latest != "" {
+			f.refuse(c.latest)
+		}
+
+		f.wantOrder("/", c.notice, "!requests_per_minute")
+		f.wantOrder(projectPath(f.project), c.advice, "!requests_per_minute")
+	}
+}
+
+func TestWindows_AdviceTellsAGroupFromItsRoute(t *testing.T) {
+	f := newWindowsFixture(t, "{plan: free}")
+	f.use(time.Now(), ada, usage.Admitted, 0, 500) // on any route, so it says nothing about these limits
+
+	for number, want := range map[int64][]string{
+		5: {"at <code>/scrape</code> was hit", "<code>requests_per_day: 10</code> for <code>/scrape</code>"},
+		7: {"in group <code>heavy</code> was hit", "The plan pro fits", "<code>requests_per_hour</code> is 3", "requests_per_day: 14"},
+		6: {"A rate limit was hit", "at <code>/scrape</code>, which is now 5", "in group <code>heavy</code> is 7"},
+	} {
+		id := uuid.NewString()
+		f.log(audit.Event{
+			RequestID: id, Time: time.Now(), Operation: audit.Forward, Route: "/scrape", Status: 429, Limit: "route_requests_per_day", QuotaLimit: number,
+		})
+		f.wantOrder("/requests/"+id, want...)
+	}
+}

@@ -1,0 +1,61 @@
+// Package hitlimit says which limit a project has hit, as far as its usage and the policy can tell.
+//
+// Usage has no column for each period, route and group. It counts the refusals of such rate limits under
+// requests_per_minute or caller_requests_per_minute, even if the project has neither.
+package hitlimit
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+// sharedColumns has the columns that stand for several limits, with the words for any of those.
+var sharedColumns = map[string]string{
+	limitname.RequestsPerMinute: "a rate limit",
+	limitname.CallerPerMinute:   "a rate limit per caller",
+}
+
+// IsShared reports whether usage counts the refusals of several limits under this name.
+func IsShared(column string) bool { return sharedColumns[column] != "" }
+
+// Candidates returns the project's limits whose refusals usage counts under this name, first those without a scope. It
+// leaves out burst, which only paces requests_per_minute.
+func Candidates(p *policy.Policy, project uuid.UUID, column string) (found []policy.RouteExplanation) {
+	for _, limit := range p.Explain(project) {
+		if limit.Field != limitname.Burst && limitname.Of(limit.Field).InUsage() == column {
+			found = append(found, policy.RouteExplanation{Explanation: limit})
+		}
+	}
+	for _, limit := range p.ExplainRouteLimits(p.Project(project).Plan) {
+		if limitname.OnRoute(limit.Field).InUsage() == column {
+			found = append(found, limit)
+		}
+	}
+
+	return slices.DeleteFunc(found, func(limit policy.RouteExplanation) bool {
+		number, err := strconv.ParseInt(limit.Value, 10, 64)
+		return err != nil || number >= policy.MaxPerMinute // unlimited, or lifted
+	})
+}
+
+// Names returns words for each limit that has refused requests in a row of the project's usage.
+func Names(p *policy.Policy, project uuid.UUID, row usage.Row) []string {
+	names := row.LimitsHit()
+	for i, column := range names {
+		if !IsShared(column) {
+			continue
+		}
+
+		names[i] = sharedColumns[column]
+		if found := Candidates(p, project, column); len(found) == 1 {
+			names[i] = found[0].Label()
+		}
+	}
+	return names
+}
