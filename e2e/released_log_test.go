@@ -22,7 +22,10 @@ func releasedLogs(t *testing.T) []string {
 func TestReleased_LogIsReadWhole(t *testing.T) {
 	t.Parallel()
 	for _, log := range releasedLogs(t) {
-		wantAnswerForLog(t, "audit --json --all --since 2020-01-01", log, contents(t, log))
+		// Only a search for its id shows a first line of the strict log, which answers.txt covers.
+		isFirstLine := func(line string) bool { return strings.Contains(line, `"begins":`) }
+		events := slices.DeleteFunc(completeLines(contents(t, log)), isFirstLine)
+		wantAnswerForLog(t, "audit --json --all --since 2020-01-01", log, strings.Join(events, "\n"))
 	}
 }
 
