@@ -1,0 +1,49 @@
+package e2e
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+)
+
+// TestPreviousRelease_SharesARateLimitStore uses what 0.11.0 added: the rate limit store, the strict log and a route's timeout.
+func TestPreviousRelease_SharesARateLimitStore(t *testing.T) {
+	t.Parallel()
+	const policy = `
+default: {requests_per_minute: 5, routes: {/export: {requests_per_minute: 2}}}
+routes: {/: {auth: required}, /export: {auth: required, timeout: 2m}}`
+	shared := settings{
+		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_RATE_LIMIT_STORE": startRedis(t).URL(), "GATEWAY_AUDIT_STRICT": "true",
+		"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy),
+	}
+
+	// Each has a local file for its locks, so only the rate limit store can add up their requests.
+	gateways := []*gateway{startPrevious(t, shared), start(t, shared)}
+	for path, want := range map[string][]int{"/export": {200, 200, 429, 429}, "/page": {200, 200, 200, 200, 200, 429, 429}} {
+		var got []int
+		inOneMinute(func() {
+			got = nil
+			project := uuid.New()
+			for i := range want {
+				got = append(got, gateways[i%2].client(t, project).do(get(path)).status)
+			}
+		})
+		if !slices.Equal(got, want) {
+			t.Errorf("requests for %s at each release in turn got %v, want %v", path, got, want)
+		}
+	}
+
+	// After a rollback, the previous release has to find a request in this one's log.
+	previous, current := gateways[0], gateways[1]
+	id := current.client(t, uuid.New()).do(get("/page")).header.Get(requestIDHeader)
+	current.kill()
+
+	search := process(t, nil, "audit", id, "--json", "--file", writeFile(t, "audit.jsonl", current.stdout.String()))
+	search.Path = previous.program
+	if printed, err := search.CombinedOutput(); err != nil || !strings.Contains(string(printed), `"path":"/page"`) {
+		t.Errorf("%s: %v, and it printed %q; want the request", search, err, printed)
+	}
+}
