@@ -62,8 +62,8 @@ type Event struct {
 	Client  string `json:"client,omitempty"`  // IP address
 	Gateway string `json:"gateway,omitempty"` // name of the gateway that handled the request
 
-	// Limit names the limit that refused the request: its field in the policy, like requests_per_day, or else
-	// route_requests_per_minute or reservations. Events of 0.7.0 and before lack it.
+	// Limit names the limit that refused the request: its field in the policy, like requests_per_day, or reservations.
+	// The field of a route or group has route_ before it. Events of 0.7.0 and before lack it.
 	Limit string `json:"limit,omitempty"`
 
 	// Only for the operation Forward. Events of 0.9.0 and before lack them.

@@ -17,6 +17,7 @@ default:
 # plans:                     # limits that several projects share; a project names one with "plan: pro"
 #   pro:
 #     requests_per_minute: 30000
+#     requests_per_hour: 900000 # or per second, 10s, 15m, or any other period that divides a day
 #     burst: 500             # requests at once, at each gateway; choose at least a second's worth
 #     caller_requests_per_minute: 300 # for each user
 #     caller_requests_per_day: 20000 # so that one user can't use up the project's day or month

@@ -98,6 +98,13 @@ func TestPolicySchema_AgreesWithTheParserAtTheEdges(t *testing.T) {
 		"routes: {/: {auth: off, cost: 0}, /a: {auth: {roles: []}}}":       true,
 		inProject + "{suspended: true, revoked_keys: }}":                   true,
 
+		"routes: {/: {limit_groups: [a]}}\ndefault: {routes: {a: {caller_requests_per_15m: 5, requests_per_day: 1000000000000}}}": true,
+
+		inProject + "{requests_per_2h: 5}}": true,
+		"default: {requests_per_15min: 5}":  false,
+		"default: {requests_per_15m: 0}":    false,
+		"routes: {/: {limit_groups: A}}":    false,
+
 		"plan: {}":                            false,
 		"default: {request_per_day: 5}":       false,
 		"default: {credits_per_month: 0}":     false,

@@ -364,7 +364,7 @@ groups:
         annotations:
           summary: Gateway {{ $labels.instance }} forwards requests without checking quotas
           description: >-
-            The store that counts them is down, so requests_per_minute has no effect. That's GATEWAY_RATE_LIMIT_STORE,
+            The store that counts them is down, so rate limits have no effect. That's GATEWAY_RATE_LIMIT_STORE,
             or else GATEWAY_STORE. To reject these requests instead, set "when_store_unavailable: refuse" in the policy file.
 
       # One client alone can use three quarters of the slots.
