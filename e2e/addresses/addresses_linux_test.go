@@ -16,12 +16,10 @@ import (
 	"path/filepath"
 	"syscall"
 	"testing"
-	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
 
 	"github.com/project-locks/gateway/auth"
-	locks "github.com/project-locks/gateway/clients/go"
 )
 
 var dead, live = [4]byte{127, 0, 0, 2}, [4]byte{127, 0, 0, 1}
@@ -35,15 +33,6 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-func TestDeadAddress_GoClientHoldsAShortLease(t *testing.T) {
-	client := locks.New(serve(t, `{"fencing_token":7}`), "sk-key")
-	work := func(context.Context, *locks.Lease) error { return nil }
-
-	if err := client.WithLock(t.Context(), "import", work, locks.TTL(5*time.Second), locks.Wait(20*time.Second)); err != nil {
-		t.Errorf("holding a lock: %v; want a success through the second address", err)
-	}
-}
-
 func TestDeadAddress_KeySetIsFetched(t *testing.T) {
 	url := serve(t, `{"keys":[{"kty":"OKP","crv":"Ed25519","kid":"a","x":"wNIkYLocqweyfFUNu0GC08Y7afOv2t8SElXTDJl_lU4"}]}`)
 
@@ -55,11 +44,7 @@ func TestDeadAddress_KeySetIsFetched(t *testing.T) {
 // serve responds with the body at the live address, and drops packets at the dead one. It returns the URL of both.
 func serve(t *testing.T, body string) string {
 	t.Helper()
-	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.Method == http.MethodDelete {
-			w.WriteHeader(http.StatusNoContent)
-			return
-		}
+	server := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		fmt.Fprint(w, body)
 	}))
 	t.Cleanup(server.Close)

@@ -1,0 +1,183 @@
+package connections
+
+import (
+	"crypto/tls"
+	"fmt"
+	"net"
+	"net/http"
+	"sync"
+	"syscall"
+	"time"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/project-locks/gateway/internal/wait"
+)
+
+// behavior is a set of faults of a balancer, or of the gateway behind it.
+type behavior int
+
+const (
+	// These affect connections.
+	refusesNew    behavior = 1 << iota
+	dropsNew               // the packets of new connections get no response
+	slowHandshake          // TLS takes five seconds
+	closesIdle
+
+	// These affect requests.
+	gives502
+	gives503
+	gives504
+	lacksStore // the gateway waits for its store, and then gives 503
+	freezes
+	isStranger // another server has the address, and responds with 200 to everything
+
+	// onlyOldConnections spares the requests on connections that are opened during the scene. A TCP balancer does
+	// that once it has dropped a gateway.
+	onlyOldConnections
+
+	refuses  = refusesNew | closesIdle
+	isSilent = dropsNew | freezes
+)
+
+func (b behavior) has(fault behavior) bool { return b&fault != 0 }
+
+// balancer forwards requests to the gateway, unless its behavior says otherwise.
+type balancer struct {
+	*network
+	address  string
+	server   *http.Server
+	listener net.Listener // nil while it refuses connections
+
+	mu       sync.Mutex
+	behavior behavior
+	isOld    map[string]bool // by the client's address, for each connection that has had a request
+}
+
+func startBalancer(n *network, ip string) *balancer {
+	b := &balancer{network: n, address: net.JoinHostPort(ip, n.port), isOld: map[string]bool{}}
+	b.server = &http.Server{Handler: b, ErrorLog: n.logger(), ReadHeaderTimeout: maxWait}
+	n.t.Cleanup(func() { _ = b.server.Close() })
+	b.behave(0)
+	return b
+}
+
+func (b *balancer) behave(next behavior) {
+	b.mu.Lock()
+	previous := b.behavior
+	b.behavior = next
+	b.mu.Unlock()
+
+	var err error
+	switch {
+	case next.has(refusesNew) && b.listener != nil:
+		err = b.listener.Close()
+		b.listener = nil
+	case !next.has(refusesNew) && b.listener == nil:
+		err = b.open()
+	}
+	if err == nil && b.listener != nil && next.has(dropsNew) != previous.has(dropsNew) {
+		err = dropPackets(b.listener, next.has(dropsNew))
+	}
+	if err != nil {
+		b.t.Errorf("changing the balancer at %s: %v", b.address, err)
+	}
+
+	b.server.SetKeepAlivesEnabled(!next.has(closesIdle))
+}
+
+func (b *balancer) open() error {
+	var config net.ListenConfig
+	config.SetMultipathTCP(false) // such a socket takes no filter
+	listener, err := config.Listen(b.t.Context(), "tcp", b.address)
+	if err != nil {
+		return err
+	}
+
+	b.listener = listener
+	if b.tls != nil {
+		listener = tls.NewListener(listener, &tls.Config{GetConfigForClient: b.shakeHands})
+	}
+	go b.server.Serve(listener) //nolint:errcheck // it ends when the listener is closed
+	return nil
+}
+
+// dropPackets makes a listener ignore all packets, or ends that. Its open connections aren't affected.
+func dropPackets(listener net.Listener, drop bool) error {
+	raw, err := listener.(syscall.Conn).SyscallConn() //nolint:errcheck // it's a TCP listener
+	if err != nil {
+		return err
+	}
+
+	_ = raw.Control(func(fd uintptr) { // it fails only after Close
+		if drop {
+			keepNothing := unix.SockFprog{Len: 1, Filter: &unix.SockFilter{Code: unix.BPF_RET}}
+			err = unix.SetsockoptSockFprog(int(fd), unix.SOL_SOCKET, unix.SO_ATTACH_FILTER, &keepNothing)
+		} else {
+			err = unix.SetsockoptInt(int(fd), unix.SOL_SOCKET, unix.SO_DETACH_FILTER, 0)
+		}
+	})
+	return err
+}
+
+func (b *balancer) shakeHands(hello *tls.ClientHelloInfo) (*tls.Config, error) {
+	if b.behaviorFor(hello.Conn.RemoteAddr().String()).has(slowHandshake) {
+		wait.Sleep(hello.Context(), 5*time.Second)
+	}
+	return b.tls, nil
+}
+
+// markOld notes which connections are open when the scene begins.
+func (b *balancer) markOld() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for client := range b.isOld {
+		b.isOld[client] = true
+	}
+}
+
+func (b *balancer) behaviorFor(client string) behavior {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if _, isKnown := b.isOld[client]; !isKnown {
+		b.isOld[client] = false
+	}
+
+	if b.behavior.has(onlyOldConnections) && !b.isOld[client] {
+		return 0
+	}
+	return b.behavior
+}
+
+func (b *balancer) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	b.note("%s gets %s from %s, with %s", b.address, r.Method, r.RemoteAddr, r.Proto)
+	b.waitWhile(func() bool { return b.behaviorFor(r.RemoteAddr).has(freezes) })
+
+	switch now := b.behaviorFor(r.RemoteAddr); {
+	case now.has(freezes): // the test has ended
+	case now.has(gives502):
+		w.WriteHeader(http.StatusBadGateway)
+	case now.has(gives503):
+		w.WriteHeader(http.StatusServiceUnavailable)
+	case now.has(gives504):
+		w.WriteHeader(http.StatusGatewayTimeout)
+	case now.has(lacksStore):
+		wait.Sleep(r.Context(), 10*time.Second)
+		w.WriteHeader(http.StatusServiceUnavailable)
+		fmt.Fprint(w, `{"code":"lock_service_unavailable","outcome":"not_applied"}`)
+	case now.has(isStranger):
+		fmt.Fprint(w, `{"status":"ok"}`)
+	default:
+		b.forward(w, r)
+	}
+}
+
+func (b *balancer) forward(w http.ResponseWriter, r *http.Request) {
+	b.gateway.ServeHTTP(w, r)
+	if r.Method == http.MethodDelete {
+		select {
+		case b.released <- struct{}{}:
+		default:
+		}
+	}
+}

@@ -1,0 +1,17 @@
+// Package connections tests that the clients keep their locks while names and connections fail. The conformance suite
+// can't show that, because it has virtual time and no sockets.
+//
+// A scene says what the gateway's name and two load balancers do, from which second on. Each client plays it in a process
+// of its own, with its own name server and balancers on loopback. Behind all balancers is one real gateway, which says
+// whether the lock was kept.
+//
+// A fix for one scene has often broken another, so run all of them after a change to a client's connections:
+//
+//	make faults ONLY=connections
+//
+// What the last release always keeps, the next one has to keep. To play a new scene with that release's clients:
+//
+//	go test -v -scenes connections/SCENE -clients /path/to/its/checkout
+//
+// The tests need Linux, for its loopback addresses and its socket filters.
+package connections

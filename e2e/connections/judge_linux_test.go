@@ -1,0 +1,160 @@
+package connections
+
+import (
+	"cmp"
+	"context"
+	"flag"
+	"math/rand/v2"
+	"regexp"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/gatewaytest"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+var (
+	only   = flag.String("scenes", "", "play the scenes whose connections/SCENE/CLIENT matches this regular expression")
+	seed   = flag.Uint64("seed", 0, "seed that draws the scenes of the long test; 0 picks one")
+	source = flag.String("clients", "../..", "checkout whose clients play the scenes")
+)
+
+const (
+	drawnScenes = 5
+
+	// longestStart is how long a worker may delay the next one. If all started at once, they would miss their deadlines.
+	longestStart = 2 * time.Second
+
+	// longestExit allows for a busy machine. A connection attempt that is left over would take four to six seconds.
+	longestExit = 3 * time.Second
+)
+
+func TestConnections_DrawnScenes(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	chosen := cmp.Or(*seed, uint64(rand.Uint32()))
+	t.Logf("To draw these scenes again, pass -seed=%d", chosen)
+
+	var names []string
+	for _, i := range rand.New(rand.NewPCG(chosen, 0)).Perm(len(scenes))[:drawnScenes] {
+		names = append(names, scenes[i].name)
+	}
+	playAll(t, "/("+strings.Join(names, "|")+")/")
+}
+
+func TestConnections_SelectedScenes(t *testing.T) {
+	if *only == "" {
+		t.Skip("make faults runs this test")
+	}
+
+	// Any other pattern may be meant for the faults of the stores.
+	if played := playAll(t, *only); played == 0 && strings.Contains(*only, "connections/") {
+		t.Errorf("no scene matches %q: scenes_linux_test.go has their names", *only)
+	}
+}
+
+// playAll plays the matching scenes side by side, and returns the number of plays.
+func playAll(t *testing.T, pattern string) (played int) {
+	selected, err := regexp.Compile(pattern)
+	must(t, err)
+	gateway := gatewaytest.Start(t)
+	programs := sync.OnceValue(func() []program { return buildPrograms(t) })
+
+	var plays sync.WaitGroup
+	defer plays.Wait()
+	for _, s := range scenes {
+		for i, client := range clientNames {
+			name := s.name + "/" + client
+			if !selected.MatchString("connections/"+name) || !programs()[i].plays(s) {
+				continue
+			}
+
+			played++
+			starting, onHolding := context.WithTimeout(t.Context(), longestStart)
+			plays.Go(func() {
+				defer onHolding()
+				t.Run(name, func(t *testing.T) { play(t, s, programs()[i], gateway, onHolding) })
+			})
+			<-starting.Done()
+		}
+	}
+	return played
+}
+
+// play lets one client hold a lock during a scene, and judges the result.
+func play(t *testing.T, s scene, p program, gateway *gatewaytest.Gateway, onHolding func()) {
+	s.ttl = cmp.Or(s.ttl, 30)
+	s.work = cmp.Or(s.work, s.ttl+3)
+	n := newNetwork(t, s, gateway.URL)
+	begin := sync.OnceFunc(func() { n.follow(s.states) })
+	if s.beforeStart {
+		begin()
+	}
+
+	w := p.start(t, s, n, gateway.Key)
+	if s.variant == "kept" {
+		w.await("connected")
+		begin()
+		w.proceed()
+	}
+	w.await("holding")
+	begin()
+
+	read := func() locks.Lock {
+		lock, err := locks.New(gateway.URL, gateway.Key).Get(t.Context(), w.lock)
+		must(t, err)
+		return lock
+	}
+	granted := read()
+	onHolding()
+	time.Sleep(seconds(s.work))
+	isKept := granted.Held && read().FencingToken == granted.FencingToken
+
+	if wantKept := s.lostBy&p.client == 0; isKept != wantKept {
+		t.Fatalf("after %d seconds, the client has its lock: %v; want %v", s.work, isKept, wantKept)
+	}
+	if !isKept {
+		w.await("lost")
+		return
+	}
+
+	w.proceed()
+	judgeExit(t, n, w)
+	if read().Held {
+		t.Error("the lock is still held after its release")
+	}
+}
+
+// judgeExit checks that a worker whose work has ended releases its lock, and then exits at once.
+func judgeExit(t *testing.T, n *network, w *worker) {
+	select {
+	case <-n.released:
+	case <-time.After(maxWait):
+		t.Fatalf("no release has reached the gateway %v after the end of the work", maxWait)
+	}
+
+	if w.client == node {
+		n.setName(unknown) // Node can't cancel a lookup, and doesn't exit before it has ended
+	}
+
+	select {
+	case <-w.exited:
+		if w.err != nil {
+			t.Errorf("the worker has ended with %v, want a success", w.err)
+		}
+	case <-time.After(longestExit):
+		t.Errorf("the worker still runs %v after its release", longestExit)
+	}
+}
+
+func seconds(n int) time.Duration { return time.Duration(n) * time.Second }
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}

@@ -1,0 +1,46 @@
+package connections
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+)
+
+// useProxy gives the worker a forward proxy, and takes its name server away, so that it has no other way.
+func (n *network) useProxy() {
+	broken := n.listen(func(net.Conn) {})
+	_, brokenPort, _ := net.SplitHostPort(broken)
+	n.environ = append(n.environ, "DNS_SERVER="+broken, "NAMES_PORT="+brokenPort)
+	n.environ = append(n.environ, "HTTPS_PROXY=http://"+n.listen(n.serveTunnel), "NODE_USE_ENV_PROXY=1")
+}
+
+// serveTunnel responds to a CONNECT, and then relays its bytes.
+func (n *network) serveTunnel(client net.Conn) {
+	if _, err := http.ReadRequest(bufio.NewReader(client)); err != nil {
+		return
+	}
+
+	server, err := n.dialBalancer()
+	if err != nil {
+		fmt.Fprint(client, "HTTP/1.1 503 Service Unavailable\r\n\r\n")
+		return
+	}
+	fmt.Fprint(client, "HTTP/1.1 200 OK\r\n\r\n")
+
+	go func() {
+		_, _ = io.Copy(server, client)
+		_ = server.Close()
+	}()
+	_, _ = io.Copy(client, server)
+}
+
+func (n *network) dialBalancer() (net.Conn, error) {
+	found := n.lookUp()
+	if len(found) == 0 {
+		return nil, errors.New("unknown host")
+	}
+	return new(net.Dialer).DialContext(n.t.Context(), "tcp", net.JoinHostPort(found[0], n.port))
+}

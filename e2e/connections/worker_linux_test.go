@@ -1,0 +1,157 @@
+package connections
+
+import (
+	"bufio"
+	"crypto/rand"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// maxWait limits what should take moments. Only a test that fails waits so long.
+const maxWait = 40 * time.Second
+
+// clients is a set of clients.
+type clients int
+
+const (
+	golang clients = 1 << iota
+	gatewayRun
+	node
+	python
+
+	everyClient = golang | gatewayRun | node | python
+)
+
+var clientNames = []string{"go", "run", "node", "python"}
+
+// program holds the lock LOCK with one client. It prints "holding", and works until it reads a line. If it loses the
+// lock, it prints "lost". It looks names up only at the test's name server.
+type program struct {
+	client       clients
+	command      []string
+	environ      []string
+	followsProxy bool
+}
+
+const runScript = `exec "$0" run "$LOCK" --ttl "${TTL}s" --wait 10s -- sh -c 'trap "echo lost; exit 1" TERM; echo holding; read line'`
+
+// buildPrograms returns the programs in the order of clientNames.
+func buildPrograms(t *testing.T) []program {
+	root, err := filepath.Abs(*source)
+	must(t, err)
+	testdata, err := filepath.Abs("testdata")
+	must(t, err)
+
+	// The overlay adds the test's resolver to the gateway's own main package.
+	resolver := testdata + "/resolver.go"
+	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{root + "/cmd/gateway/resolver.go": resolver}})
+	must(t, err)
+	gateway := build(t, root, "-overlay", writeFile(t, overlay), "./cmd/gateway")
+
+	nodePath, err := exec.LookPath("../../clients/js/node_modules/.bin/node") // it's there if the system's is too old
+	if err != nil {
+		nodePath = testkit.Program(t, "node")
+	}
+	nodeFollowsProxy := exec.CommandContext(t.Context(), nodePath, "--use-env-proxy", "--eval", "0").Run() == nil //nolint:gosec // our own arguments
+
+	return []program{
+		{client: golang, command: []string{build(t, root, testdata+"/worker.go", resolver)}, followsProxy: true},
+		{client: gatewayRun, command: []string{"sh", "-c", runScript, gateway}, followsProxy: true},
+		{
+			client:       node,
+			command:      []string{nodePath, testdata + "/worker.mjs", root + "/clients/js/index.js"},
+			followsProxy: nodeFollowsProxy,
+		},
+		{
+			client:  python,
+			command: []string{testkit.Program(t, "python3"), "-B", "-u", testdata + "/worker.py"},
+			environ: []string{"PYTHONPATH=" + root + "/examples/python"},
+		},
+	}
+}
+
+// build builds a Go program in a checkout, and returns its path.
+func build(t *testing.T, root string, args ...string) string {
+	path := filepath.Join(t.TempDir(), "program")
+	args = append([]string{"build", "-C", root, "-ldflags=-w", "-o", path}, args...)
+	if out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil { //nolint:gosec // our own arguments
+		t.Fatalf("go %v: %v\n%s", args, err, out)
+	}
+	return path
+}
+
+func writeFile(t *testing.T, content []byte) string {
+	path := filepath.Join(t.TempDir(), "file")
+	must(t, os.WriteFile(path, content, 0o600))
+	return path
+}
+
+func (p program) plays(s scene) bool {
+	return s.except&p.client == 0 && (p.followsProxy || !s.viaProxy)
+}
+
+// worker is a running program.
+type worker struct {
+	t      *testing.T
+	client clients
+	lock   string
+
+	stdin  io.Writer
+	stdout *os.File
+	lines  *bufio.Scanner
+
+	exited chan struct{}
+	err    error // the result of the process, once it has exited
+}
+
+func (p program) start(t *testing.T, s scene, n *network, key string) *worker {
+	w := &worker{t: t, client: p.client, lock: rand.Text(), exited: make(chan struct{})}
+	cmd := exec.CommandContext(t.Context(), p.command[0], p.command[1:]...) //nolint:gosec // our own arguments
+	cmd.Env = slices.Concat(n.environ, p.environ)
+	cmd.Env = append(cmd.Env, "PATH="+os.Getenv("PATH"), "LOCKS_KEY="+key, "LOCK="+w.lock, fmt.Sprint("TTL=", s.ttl), "VARIANT="+s.variant)
+	cmd.Stderr = n
+	cmd.WaitDelay = time.Second
+
+	// Wait would close the pipe of StdoutPipe before the last line is read.
+	stdout, childsEnd, err := os.Pipe()
+	must(t, err)
+	cmd.Stdout = childsEnd
+	w.stdout = stdout
+	w.lines = bufio.NewScanner(stdout)
+	w.stdin, err = cmd.StdinPipe()
+	must(t, err)
+
+	must(t, cmd.Start())
+	_ = childsEnd.Close()
+	go func() {
+		w.err = cmd.Wait()
+		close(w.exited)
+	}()
+
+	t.Cleanup(func() {
+		<-w.exited
+		_ = stdout.Close()
+	})
+	return w
+}
+
+// await fails the test unless this is the worker's next line.
+func (w *worker) await(want string) {
+	w.t.Helper()
+	must(w.t, w.stdout.SetReadDeadline(time.Now().Add(maxWait)))
+	if w.lines.Scan(); w.lines.Text() != want {
+		w.t.Fatalf("the worker has printed %q, want %q", w.lines.Text(), want)
+	}
+}
+
+// proceed sends the line that the worker waits for.
+func (w *worker) proceed() { fmt.Fprintln(w.stdin) }
