@@ -13,13 +13,16 @@ import (
 type Client struct {
 	// HTTPClient sends the requests. Replace it before the first one, for example to use your own
 	// TLS settings. Its Timeout is ignored, and redirects aren't followed. Give your own transport the
-	// DialContext of package dialer, so that it gets past an IP address that drops packets.
+	// DialContext of package dialer, so that it gets past an IP address that drops packets. Only with the
+	// default transport does the client try a new connection when its own keeps giving 502, 503 or 504.
 	HTTPClient *http.Client
 
 	url        string // the gateway's URL, without a slash at the end
 	err        error  // why the URL is invalid
 	serviceKey func() (string, error)
 	wallClock  func() time.Time
+
+	connections *connections
 }
 
 // New returns a client for the gateway at this URL, such as https://api.example.com. The locks are
@@ -37,6 +40,7 @@ func NewWithKeyFile(url, path string) *Client {
 
 func newClient(url string, serviceKey func() (string, error)) *Client {
 	c := &Client{HTTPClient: &http.Client{Transport: defaultTransport}, serviceKey: serviceKey, wallClock: time.Now}
+	c.connections = new(connections)
 	c.url, c.err = parseURL(url)
 	return c
 }

@@ -26,7 +26,7 @@ func (c *Client) sendOrRepeat(ctx context.Context, r request, result any) error 
 		return first
 	}
 
-	c.HTTPClient.CloseIdleConnections() // they have probably been closed too
+	c.httpClient().CloseIdleConnections() // they have probably been closed too
 	second := c.exchange(ctx, r, result)
 	if r.isSettledBy(second) || hadNoEffect(first) || !hadNoEffect(second) {
 		return second

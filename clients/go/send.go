@@ -26,7 +26,7 @@ const (
 // defaultTransport speaks only HTTP/1.1, where a request that times out closes its connection. With
 // HTTP/2, all attempts to renew a lease could use the same dead connection.
 var defaultTransport = &http.Transport{
-	Proxy:               http.ProxyFromEnvironment,
+	Proxy:               dialer.Proxy,
 	DialContext:         dialer.DialContext,
 	Protocols:           http1(),
 	MaxIdleConnsPerHost: 100, // enough for 100 leases that renew at the same time
@@ -75,6 +75,7 @@ func (c *Client) exchange(ctx context.Context, r request, result any) error {
 		return err
 	}
 	defer func() { _ = response.Body.Close() }()
+	c.probeIfUnavailable(r, response.StatusCode)
 	if r.onHeader != nil {
 		r.onHeader(response.Header)
 	}
@@ -121,7 +122,7 @@ func (c *Client) do(ctx context.Context, r request, key string) (*http.Response,
 		req.Header.Set(name, value)
 	}
 
-	client := *c.HTTPClient
+	client := c.httpClient()
 	client.Timeout = 0 // requests that wait for a lock take longer than others
 	client.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
 

@@ -13,7 +13,12 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/clients/go/dialer"
 )
+
+// Go's default client would send the key to HTTP_PROXY if LOCKS_URL is like http://0.0.0.0:8080.
+var client = &http.Client{Transport: &http.Transport{Proxy: dialer.Proxy, IdleConnTimeout: 90 * time.Second}}
 
 // registry makes the calls of docs/registry-calls.md.
 type registry struct {
@@ -142,7 +147,7 @@ func (r registry) send(ctx context.Context, method, path string, body any) (stat
 	request.Header.Set("Authorization", "Bearer "+r.key)
 	request.Header.Set("Content-Type", "application/json")
 
-	got, err := http.DefaultClient.Do(request) //nolint:gosec // as above
+	got, err := client.Do(request) //nolint:gosec // as above
 	if err != nil {
 		return 0, nil, err
 	}

@@ -4,7 +4,7 @@
 //
 // The client uses it by default. To use it in a transport of your own:
 //
-//	&http.Transport{DialContext: dialer.DialContext}
+//	&http.Transport{DialContext: dialer.DialContext, Proxy: dialer.Proxy}
 package dialer
 
 import (

@@ -71,7 +71,11 @@ export class Acquisition {
     this.#newRequest()
   }
 
-  async run() {
+  run() {
+    return this.#gateway.whileRetrying(this.#run())
+  }
+
+  async #run() {
     try {
       for (;;) {
         this.#signal?.throwIfAborted()

@@ -14,6 +14,12 @@ const maxSilent = 64
 // afterFailure is how long the other addresses are tried once one has failed.
 const afterFailure = 2000
 
+// noRoute has the codes with which connecting fails at once on a machine that lacks IPv6, or IPv4.
+const noRoute = ['ENETUNREACH', 'EADDRNOTAVAIL', 'EAFNOSUPPORT']
+
+/** @type {string[]} the host of each lookup in progress */
+const lookups = []
+
 /**
  * The addresses that have timed out, with the most recent one last.
  * @type {string[]}
@@ -36,10 +42,17 @@ export function attemptTimeout(timeout) {
  * @type {net.LookupFunction}
  */
 export function lookup(host, options, callback) {
+  lookups.push(host)
   dns.lookup(host, options, (error, found, family) => {
+    lookups.splice(lookups.indexOf(host), 1)
     if (!Array.isArray(found)) return callback(error, found, family)
     callback(error, [...found].sort((a, b) => silent.indexOf(a.address) - silent.indexOf(b.address)))
   })
+}
+
+/** @param {string} url */
+export function isLookingUp(url) {
+  return lookups.includes(new URL(url).hostname)
 }
 
 /**
@@ -65,25 +78,42 @@ export function noteSilentAddresses(request, signal) {
 /**
  * Ends a request that is still connecting some time after an address has failed, so that it can be repeated. Node sets no
  * time limit for the last address, so a silent one would use up the timeout while the gateway restarts at another.
+ *
+ * An address without a route won't come back, so a repeat would only start a slow connection over. Such a request ends
+ * only if the name gets another address.
  * @param {import('node:http').ClientRequest} request
  */
 export function limitConnecting(request) {
   request.once('socket', (socket) => {
     if (!socket.connecting) return
     const limit = Math.max(afterFailure, 2 * net.getDefaultAutoSelectFamilyAttemptTimeout()) // the program may have raised the default
-    let current = ''
+
+    const tried = () => socket.autoSelectFamilyAttemptedAddresses.map((withPort) => withPort.replace(/:\d+$/, ''))
+    let mayComeBack = false
 
     /** @type {(() => void) | undefined} */
     let stopTimer
-    const startTimer = (/** @type {string} */ failed) => {
-      stopTimer ??= afterIdle(limit, () => {
-        const error = new Error(`connecting to ${failed} has failed, and ${current} is silent`)
-        socket.destroy(Object.assign(error, { code: 'ERR_SOCKET_CONNECTION_TIMEOUT' }))
+    const giveUp = () => {
+      const error = new Error(`connecting to ${tried()[0]} has failed, and ${tried().at(-1)} is silent`)
+      socket.destroy(Object.assign(error, { code: 'ERR_SOCKET_CONNECTION_TIMEOUT' }))
+    }
+    const check = () => {
+      if (mayComeBack) return giveUp()
+      lookup(request.host, { all: true }, (error, found) => {
+        if (!socket.connecting) return
+        if (Array.isArray(found) && found.some(({ address }) => !tried().includes(address))) giveUp()
+        else stopTimer = afterIdle(limit, check)
       })
     }
 
-    socket.on('connectionAttempt', (address) => { current = address })
-    socket.once('connectionAttemptFailed', startTimer).once('connectionAttemptTimeout', startTimer)
+    /** @type {(address: string, port: number, family: number, error?: NodeJS.ErrnoException) => void} */
+    const noteFailure = (address, port, family, error) => {
+      if (!socket.connecting) return // it was the last address
+      mayComeBack ||= !noRoute.includes(error?.code ?? '')
+      stopTimer ??= afterIdle(limit, check)
+    }
+
+    socket.on('connectionAttemptFailed', noteFailure).on('connectionAttemptTimeout', noteFailure)
     socket.once('connect', () => stopTimer?.()).once('close', () => stopTimer?.())
   })
 }

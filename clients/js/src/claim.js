@@ -127,7 +127,15 @@ export class Claim {
   // free releases the lock. If that fails, it tries again until the time is over, and then leaves the
   // lock to expire. It returns an error only if the lock was already lost.
   free(time = 0, caller) {
-    return linger(caller, releaseLinger, (signal) => this.#free(time, signal))
+    return linger(caller, releaseLinger, (signal) => this.whileRetrying(this.#free(time, signal)))
+  }
+
+  /**
+   * @template T
+   * @param {Promise<T>} call repeats its failed requests
+   */
+  whileRetrying(call) {
+    return this.#gateway.whileRetrying(call)
   }
 
   async #free(time, signal) {

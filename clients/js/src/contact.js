@@ -80,6 +80,6 @@ export function isRefusal(error) {
  * Proxies may have error codes too, but don't return the request id.
  * @param {unknown} error
  */
-function isFromGateway(error) {
+export function isFromGateway(error) {
   return error instanceof ResponseError && (gatewayCodes.includes(error.code) || Boolean(error.code && error.requestId))
 }

@@ -1,4 +1,6 @@
 import { afterIdle, onAbort } from './clock.js'
+import { Connections } from './connections.js'
+import { isFromGateway } from './contact.js'
 import { LockHeldError, ResponseError } from './errors.js'
 import { InvalidResponse, Timeout } from './failures.js'
 import { fetchHTTP1, throughHTTP1 } from './http1.js'
@@ -17,11 +19,13 @@ export class Gateway {
   #url
   #key
   #fetch
+  #connections
 
   constructor({ url, key, keyFile, fetch = fetchHTTP1 }) {
     this.#url = parseURL(url)
     this.#key = keySource(key, keyFile)
     this.#fetch = fetch
+    this.#connections = new Connections(this.#url, (read, signal) => this.#reachesGateway(read, signal))
   }
 
   // send sends a request and returns the content of the response. If the response is an error, it
@@ -38,6 +42,28 @@ export class Gateway {
     } finally {
       stopTimer()
       ignore()
+    }
+  }
+
+  /**
+   * Marks a call that repeats its failed requests: see Connections.
+   * @template T
+   * @param {Promise<T>} call
+   */
+  whileRetrying(call) {
+    return this.#connections.whileRetrying(call)
+  }
+
+  /**
+   * Reads a lock, and reports whether a gateway has responded with a status below 500.
+   * @param {import('./connections.js').Request} read
+   * @param {AbortSignal} signal
+   */
+  async #reachesGateway(read, signal) {
+    try {
+      return typeof this.#content(read, await this.#exchange(read, signal)).held === 'boolean'
+    } catch (error) {
+      return isFromGateway(error) && error.status < 500
     }
   }
 
@@ -80,7 +106,7 @@ export class Gateway {
   }
 
   async #exchange(request, signal, onStale) {
-    const fetch = this.#fetch === fetchHTTP1 ? (url, init) => fetchHTTP1(url, init, request.timeout, onStale) : this.#fetch
+    const fetch = this.#fetch === fetchHTTP1 ? (url, init) => this.#connections.fetch(request, init, onStale) : this.#fetch
     const key = this.#key()
     try {
       const response = await fetch(this.#url + request.path, { ...this.#init(request, key), signal })

@@ -114,7 +114,7 @@ export class Lease {
 
   // keep renews the lease until it ends. It never rejects.
   async #keep() {
-    while (await this.#untilDue()) await this.#renew()
+    while (await this.#untilDue()) await this.#claim.whileRetrying(this.#renew())
   }
 
   // untilDue waits for the time of the next renewal. It returns false if the lease ends first.

@@ -5,6 +5,15 @@ import { STATUS_CODES } from 'node:http'
 import { ResponseError } from './errors.js'
 
 /**
+ * Reports whether a URL names loopback, or a wildcard address, which also reaches this machine. Node would use its proxy
+ * even for those. That would connect to itself instead, and see the key.
+ * @param {string} url
+ */
+export function isThisMachine(url) {
+  return /^(localhost|127(\.\d+){3}|0\.0\.0\.0|\[::1?\])$/.test(new URL(url).hostname)
+}
+
+/**
  * Returns " through the proxy HOST" for a message, or '' if the agent isn't known to use one.
  * @param {any} agent
  * @param {string} url of the gateway

@@ -28,7 +28,7 @@ export function releaseAsDone(gateway, claim, caller) {
         // The lease had ended, but the lock is still free. Only its holder can report a success.
         inTime = false
         const request = claim.request('POST')
-        await claim.contact.retry(() => claim.extend(request, signal), signal, end)
+        await claim.whileRetrying(claim.contact.retry(() => claim.extend(request, signal), signal, end))
         endedAt = await reportSuccess(gateway, claim, signal, end)
       }
       if (!endedAt) throw new Error('the lease had ended')
@@ -63,7 +63,7 @@ async function reportSuccess(gateway, claim, signal, end) {
       throw error
     })
   }
-  await claim.contact.retry(send, signal, end).catch((error) => {
+  await claim.whileRetrying(claim.contact.retry(send, signal, end)).catch((/** @type {any} */ error) => {
     if (!endedAt) throw error // a repeat is confirmed even if the lock has its next holder
   })
   return endedAt

@@ -7,6 +7,7 @@
 import { Worker } from 'node:worker_threads'
 
 import { attemptTimeout, silent } from './addresses.js'
+import { isThisMachine } from './proxy.js'
 
 // The program is text because bundlers would leave a file behind. The main thread reports failures
 // of its own attempts, so this one doesn't. fetch has no options for addresses, so the program changes the
@@ -30,8 +31,21 @@ const program = `
       .catch(() => {})
   })`
 
-/** @type {Worker | undefined} */
-let thread
+/** @type {Map<boolean, Worker>} by whether the thread bypasses the proxy, for which fetch has no option either */
+const threads = new Map()
+
+/** @param {string} url */
+function threadFor(url) {
+  const isDirect = isThisMachine(url)
+  let thread = threads.get(isDirect)
+  if (!thread) {
+    const env = isDirect ? { ...process.env, NO_PROXY: '*', no_proxy: '*' } : undefined
+    thread = new Worker(program, { eval: true, execArgv: [], env }).on('error', () => threads.delete(isDirect))
+    thread.unref()
+    threads.set(isDirect, thread)
+  }
+  return thread
+}
 
 /**
  * Sends a renewal from another thread, which all leases share.
@@ -43,9 +57,7 @@ let thread
 export function renewInThread(url, init, timeout) {
   const result = new BigInt64Array(new SharedArrayBuffer(8))
   try {
-    thread ??= new Worker(program, { eval: true, execArgv: [] }).on('error', () => { thread = undefined })
-    thread.unref()
-    thread.postMessage({ url, init, timeout, perAddress: attemptTimeout(timeout), silent, result })
+    threadFor(url).postMessage({ url, init, timeout, perAddress: attemptTimeout(timeout), silent, result })
   } catch {
     // Node's permission model can forbid threads.
   }

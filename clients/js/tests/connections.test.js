@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict'
+import { execFile } from 'node:child_process'
 import { once } from 'node:events'
 import http from 'node:http'
 import https from 'node:https'
 import { text } from 'node:stream/consumers'
 import { test } from 'node:test'
 import { setImmediate, setTimeout } from 'node:timers/promises'
-import { inspect } from 'node:util'
+import { inspect, promisify } from 'node:util'
 
 import { Locks } from '../index.js'
 import { Gateway } from '../src/gateway.js'
@@ -163,14 +164,34 @@ for (const [protocol, statuses, delay, words] of [
 
 test('proxy: is named in an outage, unless it is bypassed', { skip }, async (t) => {
   const proxy = await startProxy(t, [502, 'nonsense', undefined])
-  useAgent(t, https, new https.Agent({ proxyEnv: { HTTPS_PROXY: proxy.url, NO_PROXY: '127.0.0.1' } }))
+  const lookup = (host, options, callback) => process.nextTick(callback, new Error('unknown host'))
+  useAgent(t, https, new https.Agent({ proxyEnv: { HTTPS_PROXY: proxy.url, NO_PROXY: 'direct.test' }, lookup }))
   const failure = (host) => new Locks({ url: `https://${host}`, key }).get('job').catch((error) => error)
 
   assertNames(proxy, await failure('gateway.test'), /502/)
   assertNames(proxy, await failure('gateway.test'), /nonsense/)
   assertNames(proxy, await failure('gateway.test'), /^no response/)
-  assert.doesNotMatch((await failure(proxy.address)).message, /proxy/)
+  assert.doesNotMatch((await failure('direct.test')).message, /proxy/)
 })
+
+for (const host of ['0.0.0.0', '127.0.0.1']) {
+  test(`proxy: isn't used for ${host}, not even by the renewing thread`, { skip }, async (t) => {
+    const proxy = await startProxy(t, [502])
+    const address = await listen(t, http.createServer((request, response) => response.end('{"fencing_token":7}')))
+
+    await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', `
+      import { setTimeout } from 'node:timers/promises'
+      import { Gateway } from ${JSON.stringify(new URL('../src/gateway.js', import.meta.url))}
+
+      const gateway = new Gateway({ url: 'http://${address.replace('127.0.0.1', host)}', key: 'sk-key' })
+      const renewal = { method: 'PATCH', path: '/locks/job/lease', timeout: 20_000 }
+      await gateway.send(renewal)
+      const token = gateway.renewInThread(renewal)
+      while (token() !== 7) await setTimeout(50)`
+    ], { env: { HTTP_PROXY: proxy.url, NODE_USE_ENV_PROXY: '1' }, timeout: 30_000 })
+    assert.equal(proxy.requests, 0)
+  })
+}
 
 test('proxy: is named if a package has installed an agent for it', async (t) => {
   const proxy = await startProxy(t, [407], 1100)

@@ -7,7 +7,7 @@ import { once } from 'node:events'
 import http from 'node:http'
 import net from 'node:net'
 import { beforeEach, test } from 'node:test'
-import { setImmediate, setTimeout } from 'node:timers/promises'
+import { setImmediate } from 'node:timers/promises'
 import { promisify } from 'node:util'
 import { Worker } from 'node:worker_threads'
 
@@ -75,21 +75,17 @@ async function listenSilently(t, host, wanted = 0) {
   return port
 }
 
-for (const [why, lookup] of [
-  ['waits for a full thread pool', () => {}],
-  ['fails', (host, options, callback) => process.nextTick(callback, Object.assign(new Error('no such host'), { code: 'ENOTFOUND' }))]
-]) {
-  test(`idle connection: serves a renewal while the lookup ${why}`, async (t) => {
-    http.globalAgent = new http.Agent({ keepAlive: true, timeout: 20 }) // Node's own has 5 seconds
-    const { client } = await startGateway(t)
-    const resolver = resolveTo(t, '127.0.0.1')
-    await client.send(renewal)
+test('idle connection: stays when another request times out during its lookup', async (t) => {
+  const { client } = await startGateway(t)
+  const resolver = resolveTo(t, '127.0.0.1')
+  await client.send(renewal)
+  await setImmediate()
 
-    resolver.mock.mockImplementation(lookup)
-    await setTimeout(200)
-    assert.deepEqual(await client.send(renewal), renewed)
-  })
-}
+  resolver.mock.mockImplementation((host, options, callback) => t.after(() => callback(new Error('too late'))))
+  await Promise.all([client.send(renewal), assert.rejects(client.send({ ...renewal, timeout: 200 }), Timeout)])
+  await setImmediate()
+  assert.deepEqual(await client.send(renewal), renewed)
+})
 
 test('idle connections: a timeout closes all to its gateway, and none to another', async (t) => {
   const [dropping, other] = [await startGateway(t), await startGateway(t)]

@@ -6,10 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"net"
 	"net/http"
 	"net/url"
 
+	"github.com/project-locks/gateway/clients/go/dialer"
 	"github.com/project-locks/gateway/internal/credential/httperr"
 )
 
@@ -26,19 +26,8 @@ var defaultClient = &http.Client{Transport: newTransport()}
 
 func newTransport() *http.Transport {
 	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:errcheck,forcetypeassert // the type is known
-	transport.Proxy = proxyFor
+	transport.Proxy = dialer.Proxy // commands get addresses like :9090 from a gateway's own settings
 	return transport
-}
-
-// proxyFor returns the proxy that the environment names, except for a wildcard address like :9090, 0.0.0.0:9090 or
-// [::]:9090. Commands get those from a gateway's own settings, and connecting to one reaches this machine. A proxy would
-// connect to itself instead, and see the admin password.
-func proxyFor(request *http.Request) (*url.URL, error) {
-	host := request.URL.Hostname()
-	if host == "" || net.ParseIP(host).IsUnspecified() {
-		return nil, nil
-	}
-	return http.ProxyFromEnvironment(request)
 }
 
 // Get requests a URL of an admin listener, and decodes the JSON response into result. The URL may contain a password,

@@ -62,6 +62,7 @@ func New(gatewayURL, key string) (*Client, error) {
 	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:errcheck,forcetypeassert // the type is known
 	transport.MaxIdleConnsPerHost = CallsAtOnce
 	transport.DialContext = dialer.DialContext
+	transport.Proxy = dialer.Proxy
 	c.http.Transport = transport
 	c.http.Timeout = responseTimeout
 	c.http.CheckRedirect = func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }

@@ -1,0 +1,89 @@
+// The limits of the probes that follow a 502, 503 or 504. e2e/connections shows that they keep locks.
+
+import assert from 'node:assert/strict'
+import dns from 'node:dns'
+import { once } from 'node:events'
+import http from 'node:http'
+import { beforeEach, test } from 'node:test'
+import { setImmediate, setTimeout } from 'node:timers/promises'
+
+import { Gateway } from '../src/gateway.js'
+
+const renewal = { method: 'PATCH', path: '/locks/job/lease' }
+
+beforeEach(() => { http.globalAgent = new http.Agent() }) // without a proxy from the environment
+
+/**
+ * Starts a server that gives 503 to renewals, and this response to probes. Only the test moves the clock.
+ * @param {import('node:test').TestContext} t
+ */
+async function start(t, { status = 200, body = '{"held":true}', fetch } = {}) {
+  let time = 0
+  t.mock.method(performance, 'now', () => time)
+  const resolver = t.mock.method(dns, 'lookup', (host, options, callback) => {
+    if (options?.all) return process.nextTick(callback, null, [{ address: '127.0.0.1', family: 4 }])
+    process.nextTick(callback ?? options, null, '127.0.0.1', 4)
+  })
+  const connect = t.mock.method(http.Agent.prototype, 'createConnection')
+
+  const accepted = []
+  const server = http.createServer({ keepAliveTimeout: 0 }, (request, response) => {
+    if (request.url === '/locks/job') return response.writeHead(status).end(body)
+    response.writeHead(503).end(JSON.stringify({ code: accepted.indexOf(request.socket) }))
+  })
+  await once(server.on('connection', (socket) => accepted.push(socket)).listen(0, '127.0.0.1'), 'listening')
+  t.after(() => server.close().closeAllConnections())
+
+  const client = new Gateway({ url: `http://gateway.test:${server.address().port}`, key: 'sk-key', fetch })
+  const sockets = () => connect.mock.calls.map(({ result }) => result)
+
+  // renewAt returns the number of the renewal's connection, once a probe has ended too.
+  const renewAt = async (now) => {
+    time = now
+    const { code } = await client.send(renewal).catch((error) => error)
+    while (sockets().some((socket) => !socket.destroyed && socket.bytesRead === 0)) await setTimeout(10)
+    await setImmediate()
+    return code
+  }
+  return { client, resolver, sockets, renewAt }
+}
+
+for (const [who, status, body, used, open] of [
+  ['a gateway', 200, '{"held":true}', [0, 1, 1, 2], [true, false, true]],
+  ['a gateway', 429, '{"code":"lock_rate_limited"}', [0, 1, 1, 2], [true, false, true]],
+  ['a gateway', 503, '{"code":"lock_service_unavailable"}', [0, 0, 0, 0], [true, false, false]],
+  ['a stranger', 200, '{}', [0, 0, 0, 0], [true, false, false]],
+  ['a stranger', 404, '', [0, 0, 0, 0], [true, false, false]]
+]) {
+  test(`probe: after a ${status} from ${who}, renewals use the connections ${used}`, async (t) => {
+    const { client, sockets, renewAt } = await start(t, { status, body })
+    client.whileRetrying(new Promise(() => {}))
+
+    assert.deepEqual([await renewAt(0), await renewAt(1999), await renewAt(2000), await renewAt(2001)], used)
+    assert.deepEqual(sockets().map((socket) => !socket.destroyed), open, 'which connections are open')
+  })
+}
+
+test("probe: none with the program's own agent", async (t) => {
+  http.globalAgent = new (class extends http.Agent {})({ keepAlive: true })
+  const { sockets, renewAt } = await start(t)
+  await renewAt(0)
+  assert.equal(sockets().length, 1)
+})
+
+test("probe: none with the caller's fetch", async (t) => {
+  const fetch = t.mock.fn(async () => new Response('', { status: 503 }))
+  const { sockets, renewAt } = await start(t, { fetch })
+  await renewAt(0)
+  assert.deepEqual([fetch.mock.callCount(), sockets().length], [1, 0])
+})
+
+test('probe: none while the lookup of an earlier one hangs', async (t) => {
+  const { resolver, sockets, renewAt } = await start(t, { status: 503 })
+  await renewAt(0)
+
+  resolver.mock.mockImplementation((host, options, callback) => t.after(() => callback(new Error('too late'))))
+  await renewAt(2000)
+  await renewAt(4000)
+  assert.equal(sockets().length, 3, 'one connection for the renewals, and two for probes')
+})
