@@ -51,6 +51,7 @@ LONGEST_REPEAT = 60  # how long a release or the report of a run is repeated
 LONGEST_EXIT = 3  # the same, after Ctrl-C or sys.exit
 TICK = 0.25  # how often a lease's threads read the clock; a long sleep wouldn't count the time of a suspend
 ATTEMPT_DELAY = 0.25  # between the attempts to connect to two IP addresses of a host
+FALLBACK_TIMEOUT = 2  # for connecting to the last address, which must not keep a holder from looking the name up again
 DAY = 24 * 3600
 
 # How often the renewal before the work may fail or be too slow. Without a limit, a slow client would keep the lock from all
@@ -644,6 +645,7 @@ class Gateway:
         self.reached = False  # true once the URL is known to be right
         self.logged: set[tuple[str, int, bool]] = set()  # the kinds of failure since the last success
         self.last_address: Address | None = None  # where a gateway has last responded
+        self.late_lookup: Lookup | None = None  # one that has outlasted its request
 
         self.url = urlsplit(os.environ.get("LOCKS_URL", ""))
         has_host = self.url.hostname and "@" not in self.url.netloc  # an error about the port could quote a password
@@ -685,16 +687,21 @@ class Gateway:
         credential = self.read_credential()
 
         # An outage of DNS must not cost a holder its lock, or delay the release.
-        dialer = Dialer(timeout, self.last_address if method in ("PATCH", "DELETE") else None)
+        dialer = Dialer(timeout)
+        if method in ("PATCH", "DELETE"):
+            dialer = Dialer(timeout, self.last_address, self.late_lookup)
+
         connected = False
         try:
-            with closing(self.new_connection(dialer)) as connection:
+            with dialer.cleanup, closing(self.new_connection(dialer)) as connection:
                 connection.connect()
                 connected = True
                 connection.request(method, path, body, {"Authorization": "Bearer " + credential, **headers})
                 response = Response.read(method, connection.getresponse())
         except (OSError, HTTPException, json.JSONDecodeError, UnicodeError) as error:
             return Response.missing(method, error, connected)
+        finally:
+            self.late_lookup = dialer.late_lookup
 
         response.old_key = response.status == 401 and self.read_credential() != credential
         if response.from_gateway:
@@ -733,14 +740,75 @@ class Dialer:
     """Opens the connection of one request."""
 
     timeout: float
-    fallback: Address | None  # used if the host's name can't be looked up
+    fallback: Address | None = None  # used if the lookup fails, or outlasts the timeout
+    late_lookup: Lookup | None = None  # passed from one request to the next, until one has used its result
     address: Address | None = None  # the one that it has connected to
+    cleanup: ExitStack = field(default_factory=ExitStack)  # to be closed after the request
 
     def dial(self, host_and_port: tuple[str, int], *_: object) -> socket.socket:
-        connection = connect(host_and_port, self.timeout, self.fallback)
+        if self.fallback:
+            connection = self.connect_or_fall_back(host_and_port, self.fallback)
+        else:
+            connection = connect(look_up(*host_and_port), self.timeout)
+
+        connection.settimeout(self.timeout)
         with suppress(OSError):  # the connection is broken already, which the request will show
             self.address = (connection.family, connection.getpeername())
         return connection
+
+    def connect_or_fall_back(self, host_and_port: tuple[str, int], fallback: Address) -> socket.socket:
+        """Prefers even a late lookup's result to the fallback, because that address may be someone else's by now."""
+        lookup = self.late_lookup
+        if not lookup or now() - lookup.ended_at > self.timeout:
+            lookup = Lookup(host_and_port)
+
+        is_done = lookup.done.wait(lookup.started_at + self.timeout - now())
+        self.late_lookup = None if is_done else lookup
+        if lookup.addresses:
+            return connect(lookup.addresses, self.timeout)
+
+        connection = connect([fallback], min(self.timeout, FALLBACK_TIMEOUT))
+        if not is_done:
+            lookup.watch(fallback, self.cleanup.enter_context(connection.dup()))  # TLS takes the original away
+        return connection
+
+
+class Lookup:
+    """Looks a host up in a thread, because getaddrinfo has no timeout."""
+
+    def __init__(self, host_and_port: tuple[str, int]) -> None:
+        self.host_and_port = host_and_port
+        self.addresses: list[Address] = []  # stays empty if the lookup fails
+        self.started_at = now()
+        self.ended_at = math.inf
+        self.done = threading.Event()
+        self.watched: tuple[Address, socket.socket] | None = None
+
+        try:
+            threading.Thread(target=self.run, daemon=True).start()
+        except RuntimeError:  # the program is exiting, or has too many threads
+            self.run()
+
+    def run(self) -> None:
+        with suppress(OSError):
+            self.addresses = look_up(*self.host_and_port)
+        self.ended_at = now()
+        self.done.set()
+        self.interrupt_if_moved()
+
+    def watch(self, address: Address, connection: socket.socket) -> None:
+        """Ends a connection if the name turns out to have moved. A frozen server there would use up the rest of the lease."""
+        self.watched = (address, connection)
+        self.interrupt_if_moved()
+
+    def interrupt_if_moved(self) -> None:
+        if not self.watched or not self.addresses:
+            return
+
+        address, connection = self.watched
+        if address not in self.addresses:
+            with suppress(OSError):  # its request has ended already
+                connection.shutdown(socket.SHUT_RDWR)
 
 
 @dataclass
@@ -849,19 +917,13 @@ def tls_context() -> ssl.SSLContext:
     return context
 
 
-def connect(host_and_port: tuple[str, int], timeout: float, fallback: Address | None = None) -> socket.socket:
+def connect(addresses: list[Address], timeout: float) -> socket.socket:
     """Connects to the IP address that responds first (Happy Eyeballs, RFC 8305).
 
     socket.create_connection would spend the whole timeout on an address that drops packets. Here, a further attempt starts
     after ATTEMPT_DELAY or a failure, and the earlier ones go on.
     """
-    try:
-        untried = look_up(*host_and_port)
-    except OSError:
-        if not fallback:
-            raise
-        untried = [fallback]
-
+    untried = list(addresses)
     until = now() + timeout
     failure = OSError("the host has no IP address")
 

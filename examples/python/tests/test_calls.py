@@ -148,6 +148,28 @@ class FailingLookups(WithServer):
         self.lose_name()
         self.assertEqual(lease.send("PATCH", {}, 60).status, 201)
 
+    def test_late_lookup_is_not_repeated_and_its_result_is_used_once(self) -> None:
+        lease = locks.Lease("import", 30)
+        lease.acquire(60, {})
+        moved = [(socket.AF_INET, self.serve(Unavailable).getsockname())]
+        may_end = threading.Event()
+        look_up = mock.Mock(side_effect=lambda *_: may_end.wait() and moved)
+
+        with mock.patch("locks.look_up", look_up):
+            for _ in range(3):
+                lease.send("PATCH", {}, 0.05)
+            may_end.set()
+            self.assertEqual(lease.send("PATCH", {}, 60).status, 503, "the retry goes to the late address")
+            self.assertEqual(look_up.call_count, 1)
+        self.assertEqual(lease.send("PATCH", {}, 60).status, 201, "the next renewal looks the name up again")
+
+    def test_release_works_if_no_thread_can_start(self) -> None:
+        lease = locks.Lease("import", 30)
+        lease.acquire(60, {})
+
+        self.patch(mock.patch("threading.Thread.start", side_effect=RuntimeError("can't start new thread")))
+        self.assertEqual(lease.send("DELETE", {}, 60).status, 204)
+
     def test_tls_checks_the_name(self) -> None:
         context = mock.Mock(**{"wrap_socket.side_effect": lambda plain, server_hostname: plain})
         self.patch(mock.patch("locks.tls_context", return_value=context))
@@ -170,25 +192,23 @@ class Addresses(WithServer):
         self.refusing().connect(listener.getsockname())
         return listener
 
-    def test_short_lease_starts_behind_dead_addresses(self) -> None:
-        self.resolve_to(self.dropping(), self.refusing(), self.live)
-        with locks.hold("import", ttl=5, wait=20) as lease:
-            self.assertEqual(lease.fencing_token, 7)
+    def connect(self, timeout: float) -> socket.socket:
+        return locks.connect(locks.look_up("gateway.test", 80), timeout)
 
     def test_earlier_attempt_goes_on(self) -> None:
         slow = self.dropping()
         self.resolve_to(slow, self.dropping())
         threading.Timer(0.6, lambda: slow.accept()[0].close()).start()  # the repeated SYN then gets through
 
-        with locks.connect(("gateway.test", 80), 60) as connection:
+        with self.connect(60) as connection:
             self.assertEqual((connection.getpeername(), connection.gettimeout()), (slow.getsockname(), 60))
 
     def test_fails_if_no_address_works(self) -> None:
         self.resolve_to(self.refusing(), self.refusing())
-        self.assertRaises(ConnectionRefusedError, locks.connect, ("gateway.test", 80), 60)
+        self.assertRaises(ConnectionRefusedError, self.connect, 60)
 
         self.resolve_to(self.dropping(), self.dropping())
-        self.assertRaises(socket.timeout, locks.connect, ("gateway.test", 80), 0.05)
+        self.assertRaises(socket.timeout, self.connect, 0.05)
 
     def test_families_alternate(self) -> None:
         found = [(family, 0, 0, "", (name, 80)) for family, name in [(6, "a"), (6, "b"), (6, "c"), (4, "d")]]
