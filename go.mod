@@ -14,7 +14,7 @@ require (
 	github.com/jackc/pgx/v5 v5.13.0
 	github.com/klauspost/compress v1.21.0
 	github.com/pires/go-proxyproto v0.15.0
-	github.com/project-locks/gateway/clients/go v0.0.0-20261227204741-cdbd098e1755
+	github.com/project-locks/gateway/clients/go v0.0.0-20261229162654-dfe936078f83
 	github.com/prometheus/client_golang v1.25.0
 	github.com/prometheus/client_model v0.6.3
 	github.com/prometheus/procfs v0.23.0
