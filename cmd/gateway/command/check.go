@@ -61,6 +61,7 @@ func (p process) check(ctx context.Context, args []string) error {
 	if settings.RateLimitStore.IsSet() {
 		fmt.Fprintf(p.stdout, "rate limit store %s counts requests\n", settings.RateLimitStore)
 	}
+	noteInexactQuotas(p.stdout, settings)
 	if settings.Registry.Scheme != "" {
 		fmt.Fprintf(p.stdout, "registry %s %s\n", settings.Registry, registryState)
 	}

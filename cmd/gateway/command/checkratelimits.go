@@ -4,8 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"log/slog"
 	"math"
+	"slices"
 
 	"github.com/google/uuid"
 
@@ -41,6 +43,16 @@ func checkRateLimitStore(ctx context.Context, settings configs.Settings) (warnin
 			" doesn't apply to new callers; raise maxmemory, or use a Redis that isn't kept full as a cache")
 	}
 	return warnings, errors.Join(err, s.Close())
+}
+
+// noteInexactQuotas says so if the policy has quotas, and no Redis keeps their totals. That isn't a warning, because one
+// gateway is exact by itself, which also goes for a local file.
+func noteInexactQuotas(out io.Writer, settings configs.Settings) {
+	countsInPostgres := settings.Store.Scheme == configs.SchemePostgres && !settings.RateLimitStore.IsSet()
+	if countsInPostgres && slices.ContainsFunc(limitname.OnUsage, settings.Policy.Sets) {
+		fmt.Fprintln(out, "with several gateways on PostgreSQL, a project can exceed its daily and monthly quotas; to make small ones exact, set "+
+			ratestore.Setting+", and see docs/plans.md#quotas-per-day-and-month")
+	}
 }
 
 // tryCounting counts a request of a new caller at each primary. skipsCallers is true if one of them has left the caller

@@ -7,9 +7,11 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"testing"
 
 	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -80,4 +82,26 @@ func TestCheck_UsesTheTLSSettingsForTheRateLimitStore(t *testing.T) {
 	s.with("GATEWAY_REDIS_MIN_REPLICAS", "1").fails("check --strict", "GATEWAY_REDIS_MIN_REPLICAS: has no effect")
 	s.with("GATEWAY_RATE_LIMIT_STORE", plain.URL()).fails("check --strict", "GATEWAY_REDIS_TLS_CA: has no effect")
 	s.with("GATEWAY_UPSTREAM", "").fails("check --strict", "GATEWAY_RATE_LIMIT_STORE: has no effect")
+}
+
+func TestCheck_NotesThatExactQuotasNeedRedis(t *testing.T) {
+	const note = "to make small ones exact, set GATEWAY_RATE_LIMIT_STORE"
+	const quota = "default: {requests_per_month: 1000}"
+	postgres, redis := pgtest.Start(t).URL(), redistest.Start(t).URL()
+
+	for name, c := range map[string]struct {
+		store, rateLimitStore, policy string
+		want                          bool
+	}{
+		"PostgreSQL":         {postgres, "", quota, true},
+		"no quota":           {postgres, "", "default: {caller_requests_per_day: 5}", false},
+		"a rate limit store": {postgres, redis, quota, false},
+		"Redis":              {redis, "", quota, false},
+		"a local file":       {"bolt://" + filepath.Join(t.TempDir(), "locks.db"), "", quota, false},
+	} {
+		got := checkingRateLimits(t, c.rateLimitStore, c.policy).with("GATEWAY_STORE", c.store).run("check")
+		if got.err != nil || strings.Contains(got.stdout, note) != c.want || strings.Contains(got.stderr, note) {
+			t.Errorf("with %s, gateway check printed:\n%s\nwant no warning about exact quotas, and a note: %t", name, got, c.want)
+		}
+	}
 }
