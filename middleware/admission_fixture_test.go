@@ -138,6 +138,8 @@ type call struct {
 	isPreflight bool
 	isUnsent    bool // true if the API can't be reached
 	isSlow      bool // true if the API responds only at the next sleep, and then names a cost of 0
+
+	takes time.Duration // how long the API needs for its response
 }
 
 // reply is what the client and the audit log have got.
@@ -177,6 +179,7 @@ func (g *limited) send(sent call) reply {
 	}
 	if err == nil {
 		r.MarkSent()
+		time.Sleep(sent.takes)
 	} else {
 		writeProblem(c, problem(err))
 	}
