@@ -186,8 +186,11 @@ FOR := 0
 SEED := 0
 UNPROTECTED := false
 
-faults: servers modules ## Break gateways and stores, and check what clients saw
+faults: servers modules $(NODE_MODULES) ## Break gateways, stores and connections, and check what clients saw
+ifeq ($(filter connections connections/% ^connections%,$(value ONLY)),)
 	cd e2e/faults && go test -run='^TestFaultSuite$$' -v -timeout=0 -faults='$(value ONLY)' -for=$(FOR) -seed=$(SEED) -unprotected=$(UNPROTECTED)
+endif
+	cd e2e/connections && go test -run='^TestConnections_SelectedScenes$$' -v -timeout=0 -scenes='$(value ONLY)'
 
 # Time for each parser. Failing inputs are saved in testdata/fuzz.
 FUZZTIME := 1m
