@@ -11,7 +11,9 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/buckets"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/ipcounts"
+	"github.com/project-locks/gateway/internal/edge/iplists"
 	"github.com/project-locks/gateway/internal/telemetry"
 	"github.com/project-locks/gateway/lockcore/store"
 )
@@ -27,7 +29,7 @@ type Admission struct {
 	Refusals     *telemetry.Refusals
 	Leases       *telemetry.TopProjects
 	QuotaUse     *telemetry.TopProjects
-	Trusted      configs.Networks // proxies that report the client's address, for limits per caller
+	Trusted      configs.Networks // proxies that report the client's address, for limits and lists
 
 	// RateLimitStore counts the requests to the API instead of Store, which then has only the locks and their quota. It
 	// may be nil.
@@ -64,8 +66,9 @@ type Admission struct {
 	buckets      buckets.Set
 	awaitingKeys atomic.Int64 // number of renewals that are waiting in verifyPatiently
 
-	addresses        ipcounts.Set
-	nextProxyWarning atomic.Int64 // when warnIfProxy may warn again, in Unix time
+	addresses    ipcounts.Set
+	proxyWarning hourly // for warnIfProxy
+	listWarning  hourly // for warnIfUndeclared
 }
 
 // Caller is the sender of a request, with the policy of their project. The zero Caller is anonymous.
@@ -74,15 +77,19 @@ type Caller struct {
 	Policy policy.Project
 }
 
-// Enter checks the request's framing and its request id.
+// Enter checks the request's framing, its request id, and blocked_ips.
 func (a *Admission) Enter(c *fasthttp.RequestCtx) error {
 	if err := checkFraming(c); err != nil {
 		return err
 	}
-	if RecordOf(c).invalidID {
+
+	r := RecordOf(c)
+	if r.invalidID {
 		return Invalid("The " + HeaderRequestID + " header must be one UUID in its 36-character form, or absent.")
 	}
-	return nil
+
+	r.ip = clientconn.Address(c, a.Trusted) // even without lists, because a reload may add one while the request runs
+	return a.checkLists(c, r, iplists.Lists{Blocked: a.blockedIPs()})
 }
 
 // Authenticate verifies the request's credential and returns its caller.
@@ -94,8 +101,8 @@ func (a *Admission) Authenticate(c *fasthttp.RequestCtx) (Caller, error) {
 	return a.verifyPatiently(c, credential)
 }
 
-// verify checks a credential and notes it in the record. It refuses a key that the policy has revoked. required is false
-// if a platform token would pass as anonymous.
+// verify checks a credential and notes it in the record. It refuses a key that the policy has revoked, or doesn't
+// allow at the client's address. required is false if a platform token would pass as anonymous.
 func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required bool) (Caller, error) {
 	r := RecordOf(c)
 	r.ballot.credential = credential
@@ -122,7 +129,8 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required b
 	}
 	r.setPrincipal(principal) // before the check below, so that a revoked key appears in the audit log too
 
-	caller := Caller{principal, a.Policy().Project(principal.Project)}
+	current := a.Policy()
+	caller := Caller{principal, current.Project(principal.Project)}
 	revoked = revoked || caller.Policy.Revoked(principal.KeyID)
 	r.plan = caller.Policy.Plan
 	r.ballot.setCaller(&caller, revoked)
@@ -131,6 +139,12 @@ func (a *Admission) verify(c *fasthttp.RequestCtx, credential []byte, required b
 	}
 	if revoked {
 		return Caller{}, Unauthorized("Not accepted: this key was revoked.")
+	}
+
+	// A waiter comes here again and again, so it also notices a new entry in blocked_ips.
+	lists := iplists.Lists{Blocked: current.BlockedIPs(), Project: iplists.OfProject(&caller.Policy, caller.Kind)}
+	if err := a.checkLists(c, r, lists); err != nil {
+		return Caller{}, err
 	}
 	return caller, nil
 }

@@ -73,8 +73,7 @@ func (k *quotaCheck) warnIfProxy(address netip.Addr) {
 		return
 	}
 
-	next := a.nextProxyWarning.Load()
-	if r.Time.Unix() >= next && a.nextProxyWarning.CompareAndSwap(next, r.Time.Add(time.Hour).Unix()) {
+	if a.proxyWarning.isDue(r.Time) {
 		r.log.Warn("ip_requests_per_minute has refused an address that may belong to a proxy; if so, all its visitors share one limit: "+
 			clientconn.DeclareBalancer,
 			"address", address.String(), "route", r.addressLimit.route, "request_id", r.RequestID)

@@ -21,13 +21,17 @@ import (
 var errSuspendedStream = Forbidden("This project is suspended, so it can't open WebSockets or event streams; " +
 	"only the gateway's operator can change that.")
 
-// Admit decides whether a request may reach the API: it checks the caller, the body's declared size and the fence, and
-// counts the request. The proxy and the embedded guard both call it, after Enter. route.Auth must be set.
+// Admit decides whether a request may reach the API: it checks the address, the caller, the body's declared size and the
+// fence, and counts the request. The proxy and the embedded guard both call it, after Enter. route.Auth must be set.
 //
 // If the route forwards CORS preflights, a preflight passes without a credential, and counts for no project. On a route
 // with cors, only its origin is checked, and it has to be answered instead of forwarded.
 func (a *Admission) Admit(c *fasthttp.RequestCtx, r *Record, route policy.Route) error {
 	r.ballot.isExempt = route.NoAlarm
+	if err := a.PermitIP(c, r, &route); err != nil {
+		return err
+	}
+
 	perAddress := addressLimit{route: route.IPRequestsPerMinute.From, perMinute: route.IPRequestsPerMinute.Value}
 
 	switch preflight.KindOf(&c.Request.Header, r.Has.Fence).At(&route) {

@@ -49,7 +49,7 @@ func (a *Admission) Identify(c *fasthttp.RequestCtx, r *Record, route policy.Rou
 	// The API may use the query parameters access_token and apikey for credentials of its own. So if a route's
 	// credential is optional, a bad one in the query makes the request anonymous, unless it was clearly meant for the
 	// gateway.
-	isForGateway := isIssuersNewKey(err) || isRegistryUnread(err) || caller.Policy.Denied
+	isForGateway := isIssuersNewKey(err) || isRegistryUnread(err) || isByIPList(err) || caller.Policy.Denied
 	mayBeForTheAPI := source == fromBrowser && !required && !isForGateway
 	switch {
 	case err != nil && mayBeForTheAPI:

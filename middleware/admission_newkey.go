@@ -12,9 +12,8 @@ import (
 )
 
 // maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the limit of [Patience],
-// because anyone can fill these places by sending tokens with made-up key ids. For the same reason, they are only a
-// small part of the listener's connections.
-func maxAwaitingKeys() int64 { return int64(min(256, 1+clientconn.PublicLimit()/8)) }
+// because anyone can fill these places by sending tokens with made-up key ids.
+var maxAwaitingKeys = int64(clientconn.UnknownKeyLimit())
 
 // keyPause is the time between two attempts to verify a token. They are cheap: no signature is checked while the key is
 // unknown.
@@ -31,7 +30,7 @@ func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (
 	}
 
 	defer a.awaitingKeys.Add(-1)
-	if a.awaitingKeys.Add(1) > maxAwaitingKeys() {
+	if a.awaitingKeys.Add(1) > maxAwaitingKeys {
 		return caller, err
 	}
 

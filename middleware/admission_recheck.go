@@ -20,6 +20,9 @@ var errCallerChanged = Unauthorized("Not accepted: the credential or its route c
 // Readmit checks the caller of an admitted request again, after a wait. If the caller has lost its access, it returns the
 // error that a new request would get. As with a response in progress, an expiry or a partial suspension doesn't count.
 func (a *Admission) Readmit(c *fasthttp.RequestCtx, r *Record, route policy.Route) error {
+	if err := a.PermitIP(c, r, &route); err != nil {
+		return err
+	}
 	if reason, mayFinish := a.RecheckResponse(r)(route); reason == "" || mayFinish {
 		return nil
 	}
@@ -56,9 +59,13 @@ func (a *Admission) Recheck(r *Record) func(policy.Route) (reason string) {
 func (a *Admission) RecheckResponse(r *Record) func(policy.Route) (reason string, mayFinish bool) {
 	keyOnly := r.keyOnly
 	recheck := a.recheckCaller(r)
+	admitsIP := a.recheckIP(r)
 	return func(route policy.Route) (string, bool) {
 		if keyOnly.isOutdated(&route) {
 			return "route reads another credential", false
+		}
+		if !admitsIP(&route) {
+			return "IP address no longer allowed", false
 		}
 		return recheck(route)
 	}

@@ -64,8 +64,9 @@ type Problem struct {
 
 	job *jobBody // lease_limit_reached: the job's state, since a job that is done needs no lease
 
-	limit    string // name of the limit that has refused the request, for the audit event
-	isUsedUp bool   // true if a quota or a long window has refused the request, so that a retry may be hours away
+	limit      string // name of the limit that has refused the request, for the audit event
+	isByIPList bool   // true if blocked_ips or allowed_ips has refused the request
+	isUsedUp   bool   // true if a quota or a long window has refused the request, so that a retry may be hours away
 
 	unverified *auth.Refusal // why the gateway can't tell yet whether the credential is valid
 }

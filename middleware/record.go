@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"log/slog"
 	"math/rand/v2"
+	"net/netip"
 	"strings"
 	"sync"
 	"time"
@@ -71,8 +72,9 @@ type Record struct {
 	audit          *Audit          // nil if the request isn't audited
 	strictAudit    *Audit          // the Observer's Audit, if requests to the API need a first line
 	firstLine      firstLine
-	account        account // whose usage the request is; set once it's admitted, or may use locks
-	ballot         ballot  // what the gateway's status needs to know
+	account        account    // whose usage the request is; set once it's admitted, or may use locks
+	ballot         ballot     // what the gateway's status needs to know
+	ip             netip.Addr // the client's address, from Admission.Enter on
 	userID         string
 	issuer         string
 	plan           string        // the plan of the credential's project

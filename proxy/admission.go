@@ -32,7 +32,7 @@ func (p *Proxy) admit(c *fasthttp.RequestCtx, r *middleware.Record) (*route, err
 	}
 
 	if answering := routes.answeringRoute(&c.Request.Header, r); answering != nil {
-		return answering, p.admitAt(c, r, answering)
+		return answering, p.admitPreflight(c, r, answering)
 	}
 
 	// This comes after the preflights, so that a page can read the refusal.
@@ -64,6 +64,17 @@ func (p *Proxy) admitAt(c *fasthttp.RequestCtx, r *middleware.Record, route *rou
 	return p.admission.Admit(c, r, route.Effective)
 }
 
+// admitPreflight is admitAt for a preflight that the gateway answers.
+func (p *Proxy) admitPreflight(c *fasthttp.RequestCtx, r *middleware.Record, answering *route) error {
+	header := &c.Request.Header
+	asked := utils.UnsafeString(header.Peek(fiber.HeaderAccessControlRequestMethod))
+	fields := answering.Effective
+	fields.AllowedIPs = answering.of.table.PreflightIPs(asked, describe.Path(header))
+
+	r.Route = answering.Prefix
+	return p.admission.Admit(c, r, fields)
+}
+
 // explainWebSocket adds the reason to the refusal of a WebSocket whose caller a pattern for GET would have admitted.
 func (p *Proxy) explainWebSocket(c *fasthttp.RequestCtx, routes *routes, refusal error) error {
 	r := middleware.RecordOf(c)
@@ -74,7 +85,10 @@ func (p *Proxy) explainWebSocket(c *fasthttp.RequestCtx, routes *routes, refusal
 	}
 
 	get, err := routes.table.Find(describe.Path(&c.Request.Header))
-	if err != nil || !get.HasMethod() || p.admission.Identify(c, r, get.Effective) != nil {
+	if err != nil || !get.HasMethod() {
+		return refusal
+	}
+	if p.admission.PermitIP(c, r, &get.Effective) != nil || p.admission.Identify(c, r, get.Effective) != nil {
 		return refusal
 	}
 	r.Caller = middleware.Caller{} // Identify has set it, but the request stays refused

@@ -44,6 +44,10 @@ func (p *Proxy) findCredential(c *fasthttp.RequestCtx, r *middleware.Record, rou
 	}
 
 	r.Route = route.Prefix
+	if err := p.admission.PermitIP(c, r, &route.Effective); err != nil { // a refused address gets no work from the hook
+		return route, err
+	}
+
 	err := p.awaitHooks(c, r, route, func(ctx context.Context, x *exchange) error {
 		head := x.headForHooks()
 		return hooked.FindCredential(ctx, head, route.distrusts(&c.Request.Header, head.Host))

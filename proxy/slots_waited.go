@@ -21,7 +21,7 @@ func (*lateCORSError) Error() string { return "the gateway now answers this pref
 
 // answerLate treats a preflight that has waited like a new one, on a route with cors.
 func (p *Proxy) answerLate(c *fasthttp.RequestCtx, answering *route) error {
-	if err := p.admitAt(c, middleware.RecordOf(c), answering); err != nil {
+	if err := p.admitPreflight(c, middleware.RecordOf(c), answering); err != nil {
 		return err
 	}
 
@@ -78,7 +78,7 @@ func (x *exchange) hasJustClosed() bool {
 func (p *Proxy) recheckCaller(c *fasthttp.RequestCtx, r *middleware.Record, current *route) error {
 	isAnonymous := r.Caller.Kind == ""
 	if isAnonymous && current.actionOn(c, r) == preflight.Forward {
-		return nil
+		return p.admission.PermitIP(c, r, &current.Effective)
 	}
 	return p.admission.Readmit(c, r, current.Effective)
 }

@@ -31,7 +31,7 @@ func Read(path string) (*Policy, error) {
 // syntax error, only that one is reported.
 func Parse(name string, data []byte) (*Policy, error) {
 	policy := &Policy{file: name, version: fmt.Sprintf("%.6x", sha256.Sum256(data)), fields: map[string]int{}}
-	p := parser{file: name, policy: policy, planUses: map[string]place{}}
+	p := parser{file: name, policy: policy, planUses: map[string]place{}, ipLists: map[*yaml.Node]*IPList{}}
 	if root := p.document(input.Text(data)); root != nil {
 		p.checkAnchors(root, map[string]int{})
 		p.sections(root)
@@ -64,10 +64,11 @@ type parser struct {
 
 	errs, warnings messages
 
-	expanded  int              // number of values visited, with aliases expanded
-	planUses  map[string]place // the first use of each plan, which may come before its definition
-	misplaced []pastedKey      // revoked keys that are listed under another project than their own
-	levels    []level          // the projects, plans and default that set limits
+	expanded  int                    // number of values visited, with aliases expanded
+	planUses  map[string]place       // the first use of each plan, which may come before its definition
+	ipLists   map[*yaml.Node]*IPList // the lists that were parsed
+	misplaced []pastedKey            // revoked keys that are listed under another project than their own
+	levels    []level                // the projects, plans and default that set limits
 
 	routeLimits []routeLimit // the limits of routes, which may come before the routes themselves
 }
@@ -81,6 +82,7 @@ func (p *parser) sections(root *yaml.Node) {
 		"issuers":  p.issuers,
 
 		"unlisted_projects": func(n *yaml.Node) { p.policy.deniesUnlisted = oneOf(p, n, "allow", "deny") == "deny" },
+		"blocked_ips":       func(n *yaml.Node) { p.policy.blockedIPs = p.blockedIPs(n) },
 		"send_plan":         func(n *yaml.Node) { p.policy.sendsPlan = p.flag(n) },
 		"rate_limit_reset":  func(n *yaml.Node) { p.policy.resetsInSeconds = oneOf(p, n, "unix", "seconds") == "seconds" },
 	}

@@ -50,6 +50,7 @@ type Policy struct {
 	planWindows    map[string][]Window // the same for each plan that sets a window, with those that it inherits
 	scopes         []*scope            // the routes and groups that have limits, in the order of the routes
 
+	blockedIPs       *IPList
 	sendsPlan        bool
 	resetsInSeconds  bool
 	deniesUnlisted   bool
@@ -147,7 +148,10 @@ type Project struct {
 	Registered bool // true if it's in the registry, which then has its name, plan and limits
 	Removed    bool // true if it was removed from the registry
 
-	planWindows  []Window      // the windows of its plan and the default
+	planWindows       []Window // the windows of its plan and the default
+	AllowedIPs        *IPList  // where its service-role credentials may be used; nil means anywhere
+	HasOnlyAllowedIPs bool     // true if its entry in the file has that field, and no other
+
 	revokedKeys  []string      // ids of the keys that the file revokes, sorted
 	registration *Registration // nil if it was never registered
 }

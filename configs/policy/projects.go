@@ -80,6 +80,7 @@ func (p *parser) projects(n *yaml.Node) {
 	known["name"] = func(n *yaml.Node) { project.Name = p.name(n) }
 	known["plan"] = func(n *yaml.Node) { project.Plan = p.usePlan(n) }
 	known["suspended"] = func(n *yaml.Node) { p.suspension(n, &project) }
+	known["allowed_ips"] = func(n *yaml.Node) { project.AllowedIPs = p.allowedIPs(n) }
 	known["revoked_keys"] = func(n *yaml.Node) { project.revokedKeys = p.revokedKeys(n, id) }
 
 	p.policy.projects = make(map[uuid.UUID]Project, len(n.Content)/2)
@@ -94,7 +95,8 @@ func (p *parser) projects(n *yaml.Node) {
 			p.warnf(key.Line, "the project has no fields, so it gets the default limits, not those of the project next to it; add its fields, or write {} if that is meant")
 		}
 
-		p.limitFields(value, known, &project.Limits)
+		names := p.limitFields(value, known, &project.Limits)
+		project.HasOnlyAllowedIPs = slices.Equal(names, []string{"allowed_ips"})
 		p.noteLimits(value, project.Limits, project.Plan)
 		p.policy.projects[id] = project
 	})

@@ -32,7 +32,7 @@ type Registration struct {
 }
 
 // WithRegistry returns a policy that also has the registered projects, as they are at the time of each call. For such a
-// project, an entry in the file can only suspend it and revoke its keys.
+// project, an entry in the file can only suspend it, revoke its keys, and set its allowed_ips.
 func (p *Policy) WithRegistry(registry Registry) *Policy {
 	combined := *p.orDefault()
 	combined.registry = registry

@@ -59,6 +59,8 @@ type Route struct {
 
 	Timeout Inherited[time.Duration] // time until the upstream starts to respond; if it has no value, GATEWAY_UPSTREAM_TIMEOUT
 
+	AllowedIPs Inherited[*IPList] // the clients that it admits; if it has no value, any
+
 	// Filters names the program's filters that its requests pass, in order. Those of the plain routes above it come first.
 	Filters Inherited[[]string]
 
@@ -123,6 +125,7 @@ func (p *parser) route(key, value *yaml.Node) Route {
 		limitname.MaxBody:     func(n *yaml.Node) { route.MaxBody = inheritable(n, &route, p.maxBody) },
 		"cors":                func(n *yaml.Node) { route.CORS = inheritable(n, &route, p.cors) },
 		"filters":             func(n *yaml.Node) { route.Filters = inheritable(n, &route, p.filters) },
+		"allowed_ips":         func(n *yaml.Node) { route.AllowedIPs = Inherited[*IPList]{Value: p.allowedIPs(n), From: route.Prefix} },
 		"timeout":             func(n *yaml.Node) { route.Timeout = Inherited[time.Duration]{Value: p.timeout(n), From: route.Prefix} },
 	}
 

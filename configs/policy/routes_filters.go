@@ -18,7 +18,7 @@ var likeNone = []string{"none", "off", "no", "false", "disabled"}
 
 // filters refuses an empty list, which could mean "no further filters" as well as "no filters".
 func (p *parser) filters(n *yaml.Node) []string {
-	if isEmpty(n) || (n.Kind == yaml.SequenceNode && len(n.Content) == 0) {
+	if hasNoItems(n) {
 		p.errorf(n.Line, "must not be empty; list filters as in [helmet, team], or write none to drop those of the routes above")
 		return nil
 	}

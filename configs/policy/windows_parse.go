@@ -10,8 +10,10 @@ import (
 const tooManyWindows = "one entry can have at most %d windows, which are limits like requests_per_hour; use fewer"
 
 // limitFields is like fields, for a mapping that can also have any window of a project.
-func (p *parser) limitFields(n *yaml.Node, known fields, limits *Limits) {
+// It returns the names of the fields that n has.
+func (p *parser) limitFields(n *yaml.Node, known fields, limits *Limits) (names []string) {
 	p.mapping(n, func(key, value *yaml.Node) {
+		names = append(names, key.Value)
 		switch kind := projectWindows[key.Value]; {
 		case known[key.Value] != nil:
 			p.field(key, value, known)
@@ -22,6 +24,7 @@ func (p *parser) limitFields(n *yaml.Node, known fields, limits *Limits) {
 			p.unknownLimit(key, value, known.names(), false)
 		}
 	})
+	return names
 }
 
 func (p *parser) projectWindow(n *yaml.Node, kind *windowKind, limits *Limits) {

@@ -40,6 +40,9 @@ func logPolicyChange(log *slog.Logger, before, after *policy.Policy) {
 	if keys := firstChanges(revocationChanges(before, after, ids)); len(keys) > 0 {
 		details = append(details, "revoked_keys", keys)
 	}
+	if lists := firstChanges(ipListChanges(before, after, ids)); len(lists) > 0 {
+		details = append(details, "ip_lists", lists)
+	}
 	if routes := firstChanges(routeChanges(before, after)); len(routes) > 0 {
 		details = append(details, "routes", routes)
 	}
@@ -56,5 +59,8 @@ func logPolicyChange(log *slog.Logger, before, after *policy.Policy) {
 
 func isSameProject(a, b policy.Project) bool {
 	a.Line = b.Line // an entry that has only moved is the same
+	if isSameList(a.AllowedIPs, b.AllowedIPs) {
+		a.AllowedIPs = b.AllowedIPs
+	}
 	return reflect.DeepEqual(a, b)
 }

@@ -54,11 +54,12 @@ func loggedChanges(t *testing.T, before, after string) []string {
 	var line struct {
 		Limits, Routes []string
 		RevokedKeys    []string `json:"revoked_keys"`
+		IPLists        []string `json:"ip_lists"`
 	}
 	if err := json.Unmarshal([]byte(strings.ReplaceAll(log.String(), idPrefix, "#")), &line); err != nil {
 		t.Fatal(err)
 	}
-	return slices.Concat(line.Limits, line.RevokedKeys, line.Routes)
+	return slices.Concat(line.Limits, line.RevokedKeys, line.IPLists, line.Routes)
 }
 
 func TestPolicyChange_NamesLimitsAndRoutes(t *testing.T) {
@@ -102,6 +103,18 @@ func TestPolicyChange_NamesRevokedKeysButNoPastedKey(t *testing.T) {
 	want := []string{"project #1 (acme): added new", "project #1 (acme): removed old", "project #2: added pasted"}
 	if !slices.Equal(got, want) {
 		t.Errorf("after changing revoked_keys: logged %q, want %q", got, want)
+	}
+}
+
+func TestPolicyChange_NamesEntriesOfIPLists(t *testing.T) {
+	got := loggedChanges(t,
+		"blocked_ips: [10.0.0.1]\nroutes: {/a: {allowed_ips: 10.1.0.0/16}, /b: {allowed_ips: 10.2.0.0/16}}",
+		"blocked_ips: [10.0.0.2, 10.0.0.1]\nroutes: {/a: {}, /b: {allowed_ips: 10.2.0.0/16}}\nprojects: {#1: {allowed_ips: 10.3.0.0/16}}")
+	want := []string{
+		"blocked_ips: added 10.0.0.2/32", "allowed_ips of route /a: removed 10.1.0.0/16", "allowed_ips of project #1: added 10.3.0.0/16", "changed /a",
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("after changing the lists: logged %q, want %q", got, want)
 	}
 }
 

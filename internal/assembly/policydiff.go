@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
-// listedChanges is how many changes the log lists for a reload, each of limits, revoked keys and routes.
+// listedChanges is how many changes the log lists for a reload, each of limits, revoked keys, IP lists and routes.
 const listedChanges = 20
 
 // firstChanges returns as many changes as the log lists, and a note if there are more.
@@ -142,6 +142,9 @@ func routeChanges(before, after *policy.Policy) (changes []string) {
 		was, existed := remaining[route.Prefix]
 		delete(remaining, route.Prefix)
 		was.Line = route.Line // a route that has only moved is the same
+		if isSameList(was.AllowedIPs.Value, route.AllowedIPs.Value) {
+			was.AllowedIPs.Value = route.AllowedIPs.Value
+		}
 
 		switch {
 		case !existed:

@@ -16,11 +16,11 @@ func (g *Gateway) warn(warnings []string) {
 }
 
 // mismatches returns warnings about parts of a policy and the settings that don't work together. An embedded gateway
-// gets only those of limitWarnings. The other checks would claim that limits and issuers have no effect without an
+// gets only those about its store and its lists. The other checks would claim that limits and issuers have no effect without an
 // upstream, but in an app they apply to the guarded routes.
 func (g *Gateway) mismatches(p *policy.Policy) []string {
 	if !g.isServing() {
-		return g.limitWarnings(p)
+		return append(g.limitWarnings(p), ineffective.IPLists(g.settings, p)...)
 	}
 
 	settings := g.settings
@@ -38,7 +38,7 @@ func (g *Gateway) mismatches(p *policy.Policy) []string {
 
 // guardWarnings returns the warnings about a policy for an app that guards its own routes.
 func (g *Gateway) guardWarnings(p *policy.Policy) []string {
-	warnings := g.limitWarnings(p)
+	warnings := append(g.limitWarnings(p), ineffective.IPLists(g.settings, p)...)
 	for _, field := range []string{limitname.CreditsPerDay, limitname.CreditsPerMonth} {
 		if p.Sets(field) {
 			warnings = append(warnings, p.Warning(p.Line(field), field,

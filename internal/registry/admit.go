@@ -10,10 +10,11 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/credential/reason"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 )
 
 // maxWaitingKeys limits how many requests may wait for a read because their key is unknown.
-const maxWaitingKeys = 256
+var maxWaitingKeys = clientconn.UnknownKeyLimit()
 
 // ErrNotAKey is the error of Verify for a credential that isn't the registry's to check, like a signed one.
 var ErrNotAKey = errors.New("the credential is neither an issued nor an adopted key")
@@ -149,7 +150,7 @@ func (r *Registry) awaitKeys() error {
 	}
 
 	defer f.waitingKeys.Add(-1)
-	if f.waitingKeys.Add(1) > maxWaitingKeys {
+	if int(f.waitingKeys.Add(1)) > maxWaitingKeys {
 		return errManyWaiting
 	}
 	return f.await(context.Background(), f.unknownKeys, unknownKeyPause+r.config.Timeout)
@@ -162,7 +163,7 @@ func (r *Registry) CheckKnown(project uuid.UUID) error {
 	loaded := r.loaded
 	r.mu.RUnlock()
 
-	if loaded || project == uuid.Nil || r.IsManager(project) || r.fileView().named().projects[project] {
+	if loaded || project == uuid.Nil || r.IsManager(project) || r.fileView().isEnoughFor(project) {
 		return nil
 	}
 	return errNeverRead

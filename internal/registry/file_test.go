@@ -67,6 +67,34 @@ func TestFile_CanOnlySuspendAndRevoke(t *testing.T) {
 	})
 }
 
+func TestFile_ListAloneDoesNotReplaceTheRegistry(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		first := start(t, db, plans)
+		first.must(first.create(acme, ""))
+
+		l := &link{table: db}
+		l.down.Store(true)
+		g := startAt(t, l, "projects: {ACME: &list {allowed_ips: [192.0.2.1]}, MANAGER: *list, LISTED: {<<: *list, name: ours}}")
+		for id, want := range map[uuid.UUID]string{acme: "503", listed: "in", manager: "in"} {
+			if got := g.admitsSigned(id, "k"); got != want {
+				t.Errorf("before the first load, a signed key of %s got %s, want %s", id, got, want)
+			}
+		}
+
+		l.down.Store(false)
+		settle()
+		if p := g.Policy().Project(acme); !p.Registered || p.AllowedIPs == nil || len(g.Warnings()) > 0 {
+			t.Errorf("after the first load, the project is %+v with the warnings %q; want its list, and no warning", p, g.Warnings())
+		}
+
+		result, err := g.Import(t.Context())
+		g.must(err)
+		if got := fmt.Sprint(result.Skipped); strings.Count(got, "it has allowed_ips") != 2 {
+			t.Errorf("an import skipped %s, want both customers because of their lists", got)
+		}
+	})
+}
+
 func TestFile_DroppedPlanIsAProblem(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, plans)

@@ -151,7 +151,7 @@ func ignoredFields(view *fileView, s *state) (warnings []string) {
 
 		if entry := view.file.Project(id); entry.Name != "" || entry.Plan != "" || len(ownLimits(view.file, id)) > 0 {
 			warnings = append(warnings, view.file.Warning(entry.Line, "projects."+id.String(),
-				"the project is registered, so only suspended and revoked_keys have an effect here; remove the other fields, and use gateway project set"))
+				"the project is registered, so only suspended, revoked_keys and allowed_ips have an effect here; remove the other fields, and use gateway project set"))
 		}
 	}
 	return warnings

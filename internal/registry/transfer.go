@@ -62,6 +62,8 @@ func (r *Registry) whyNotImported(d *draft, id uuid.UUID) string {
 		return "it's a manager"
 	case d.file.named().privileged[id]:
 		return "a route or an issuer names it"
+	case d.file.file.Project(id).AllowedIPs != nil:
+		return "it has allowed_ips, which the registry can't store"
 	case !d.file.file.Project(id).Listed() && d.projects[id] == nil:
 		return "another project's entry revokes one of its keys, so move that revocation to an entry of its own first"
 	}

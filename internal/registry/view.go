@@ -40,6 +40,13 @@ func (r *Registry) fileView() *fileView {
 	return view
 }
 
+// isEnoughFor reports whether the file alone may admit a project. An entry with only allowed_ips is usually that of a
+// registered project, since the registry has no lists.
+func (v *fileView) isEnoughFor(id uuid.UUID) bool {
+	entry := v.file.Project(id)
+	return v.named().privileged[id] || (entry.Listed() && !entry.HasOnlyAllowedIPs)
+}
+
 // named says which projects a policy file names.
 type named struct {
 	listed     []uuid.UUID        // the projects with an entry, in order

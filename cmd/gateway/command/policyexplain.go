@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"strings"
@@ -27,6 +28,7 @@ func (p process) policyExplain(ctx context.Context, args []string) error {
 	project := flags.String("project", "", "show the limits of the project with this UUID or `name` (default: the credential's, or one that isn't listed)")
 	path := flags.String("path", "", "show the route of this `path`, for example /orders/7 or 'POST /orders' (default method: GET)")
 	credential := flags.String("credential", "", "say whether this `key` or token gets in; - reads it from stdin, which keeps it out of the list of processes")
+	address := flags.String("ip", "", "say whether blocked_ips and allowed_ips admit a client with this `address`")
 	data := flags.String("data", "", "use the secret and the registry that gateway dev created in this `folder`")
 	file, err := cli.ParseArgument(flags, args, "path of the policy file")
 	if err != nil {
@@ -37,6 +39,13 @@ func (p process) policyExplain(ctx context.Context, args []string) error {
 			return errors.New("--data: has no effect without --credential, because the folder has no registry; add that, or remove it")
 		}
 		p.environ = withDataRegistry(p.environ, *data)
+	}
+
+	var ip netip.Addr
+	if isSet(flags, "ip") {
+		if ip, err = parseIP(*address); err != nil {
+			return err
+		}
 	}
 
 	projects, err := p.readPolicy(ctx, file)
@@ -62,10 +71,14 @@ func (p process) policyExplain(ctx context.Context, args []string) error {
 		id = cmp.Or(id, from.Project)
 	}
 
+	lists := newIPCheck(ip, read, id, from)
 	if *path != "" {
-		if err := p.explainPath(table, read, input.Clean(*path), from); err != nil {
+		if err := p.explainPath(table, read, input.Clean(*path), from, lists); err != nil {
 			return err
 		}
+	} else if ip.IsValid() {
+		lists.explain(table, nil)
+		fmt.Fprint(table, "To check a route's allowed_ips too, add --path.\n\n")
 	}
 
 	explainProject(table, read, id)
@@ -95,6 +108,9 @@ func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
 	}
 	if project.Suspended {
 		fmt.Fprintf(table, "  suspended\t%s\tproject\n", project.Suspension)
+	}
+	if project.AllowedIPs != nil {
+		fmt.Fprintf(table, "  allowed_ips\t%s\tproject\n", project.AllowedIPs)
 	}
 	if project.Plan != "" {
 		fmt.Fprintf(table, "  plan\t%s\tproject\n", plain(project.Plan))

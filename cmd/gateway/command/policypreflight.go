@@ -1,6 +1,7 @@
 package command
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"net/http"
@@ -15,13 +16,15 @@ import (
 )
 
 // explainPreflights prints what a browser's preflight gets. plain is an OPTIONS without the headers of one.
-func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.RequestHeader) {
+func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.RequestHeader, check ipCheck) {
+	check.lists.Project = nil // a preflight has no credential
+
 	var header fasthttp.RequestHeader
 	plain.CopyTo(&header)
 	header.Set(fasthttp.HeaderOrigin, "https://app.example.com")
 	outcomeFor := func(method string) string {
 		header.Set(fasthttp.HeaderAccessControlRequestMethod, method)
-		return preflightOutcome(routes, &header)
+		return preflightOutcome(routes, &header, check)
 	}
 
 	// Name only the methods that fare differently from one that no pattern can have.
@@ -37,16 +40,19 @@ func explainPreflights(table io.Writer, routes *routing.Table, plain *fasthttp.R
 }
 
 // preflightOutcome returns the end of a sentence about a preflight, like "gets 401, …".
-func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader) string {
+func preflightOutcome(routes *routing.Table, header *fasthttp.RequestHeader, check ipCheck) string {
 	kind := preflight.KindOf(header, false)
 	request := describe.Request(header, describe.Has{})
 	if plain := routes.Covering(request.Path); kind.At(&plain.Effective) == preflight.Answer {
-		return answerOutcome(plain.CORS)
+		asked := string(header.Peek(fasthttp.HeaderAccessControlRequestMethod))
+		return cmp.Or(check.refusal(routes.PreflightIPs(asked, request.Path)), answerOutcome(plain.CORS))
 	}
 
 	switch route, err := routes.Match(&request); {
 	case err != nil:
 		return "is not forwarded: " + notForwarded(request.Path, err)
+	case check.refusal(route.AllowedIPs) != "":
+		return check.refusal(route.AllowedIPs)
 	case route.Auth == policy.AuthDeny:
 		return "gets 403, by " + route.Name() + "."
 	case kind.At(&route.Effective) == preflight.Check && route.NeedsCredential():

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"path"
 	"strconv"
 	"strings"
 
@@ -20,7 +21,7 @@ import (
 )
 
 // explainPath prints what the gateway does with a request for target. from is nil if no credential was given.
-func (p process) explainPath(table io.Writer, read *policy.Policy, target string, from *sender) error {
+func (p process) explainPath(table io.Writer, read *policy.Policy, target string, from *sender, lists ipCheck) error {
 	header, err := parseRequest(target)
 	if err != nil {
 		return err
@@ -38,6 +39,7 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 
 	if settings.Registry.Scheme != "" && strings.HasPrefix(path+"/", "/registry/") {
 		fmt.Fprintf(table, "Path %q is not forwarded: the gateway serves /registry itself, and only to a manager's key.\n", path)
+		lists.explain(table, nil)
 		return nil
 	}
 
@@ -47,15 +49,15 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 	}
 
 	if header.IsOptions() && !isForLocks(path) {
-		explainPreflights(table, routes, header)
+		explainPreflights(table, routes, header, lists)
 		fmt.Fprintln(table, "The rest is for an OPTIONS that isn't a preflight.")
 	}
 
 	route, err := routes.Match(&request)
 	if err != nil {
 		fmt.Fprintf(table, "Path %q is not forwarded: %s\n", path, notForwarded(path, err))
-		if from != nil && isForLocks(path) {
-			fmt.Fprintln(table, from.atLocks())
+		if isForLocks(path) {
+			explainLocks(table, request, from, lists)
 		}
 		return nil
 	}
@@ -67,10 +69,22 @@ func (p process) explainPath(table io.Writer, read *policy.Policy, target string
 
 	fmt.Fprintf(table, "Path %q is forwarded as %q\n", path, route.AppendTarget(nil, []byte(path)))
 	explainRoute(table, route, input.Clean(p.environ["GATEWAY_UPSTREAM"]))
-	if from != nil {
+	if lists.explain(table, &route.Effective) && from != nil {
 		fmt.Fprintln(table, from.atRoute(route))
 	}
 	return nil
+}
+
+// explainLocks prints whether a request gets in at /locks. from is nil if no credential was given.
+func explainLocks(table io.Writer, request routing.Request, from *sender, lists ipCheck) {
+	isForLease, _ := path.Match("/locks/*/lease", request.Path) // the pattern is valid
+	if isForLease && (request.Method == http.MethodPatch || request.Method == http.MethodDelete) {
+		lists = ipCheck{ip: lists.ip} // no list refuses a renewal or a release
+	}
+
+	if lists.explain(table, nil) && from != nil {
+		fmt.Fprintln(table, from.atLocks())
+	}
 }
 
 // parseRequest reads the value of --path: an optional method, a path, and an optional query.

@@ -41,6 +41,7 @@ func (p process) summarize(settings configs.Settings) error {
 	if read.ResetsInSeconds() {
 		fmt.Fprintln(table, "X-RateLimit-Reset is in seconds, except for locks")
 	}
+	summarizeIPLists(table, read)
 	summarizeRoutes(table, routing.New(settings, read).Routes())
 	p.own.printFilters(table, read)
 	return table.Flush()

@@ -25,12 +25,13 @@ type Edge struct {
 }
 
 type routesData struct {
-	Routes    []RouteRow
-	Upstreams []UpstreamRow
-	Issuers   []IssuerRow
-	Fleet     Fleet
-	HasTerms  bool // true if a route has a cost, a limit or cors, or isn't billable
-	SendsPlan bool
+	Routes     []RouteRow
+	Upstreams  []UpstreamRow
+	Issuers    []IssuerRow
+	Fleet      Fleet
+	HasTerms   bool // true if a route has a cost, a limit or cors, or isn't billable
+	SendsPlan  bool
+	BlockedIPs *policy.IPList
 }
 
 // RouteRow is a route as the page shows it.
@@ -63,6 +64,7 @@ type IssuerRow struct {
 func (c *Console) routes(w http.ResponseWriter, r *http.Request) {
 	edge := c.Edge()
 	data := routesData{Upstreams: upstreamRows(edge.Instances), Fleet: c.readFleet(r.Context()), SendsPlan: c.Policy().SendsPlan()}
+	data.BlockedIPs = c.Policy().BlockedIPs()
 	limits := describeRouteLimits(c.Policy())
 	for _, route := range edge.Routes {
 		if route.HasUpstream() || route.Prefix != "" {

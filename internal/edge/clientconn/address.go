@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gofiber/fiber/v2/utils"
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
@@ -14,7 +15,8 @@ import (
 
 // Address returns the client's address: the peer's, or the one that trusted proxies report.
 func Address(c *fasthttp.RequestCtx, trusted configs.Networks) netip.Addr {
-	return Hops(nil, c, trusted)[0]
+	var buffer [4]netip.Addr
+	return Hops(buffer[:], c, trusted)[0]
 }
 
 // Hops returns the addresses that a request came through, from the client to the gateway's direct peer. The result
@@ -33,20 +35,29 @@ func HopsIn(header string, hops []netip.Addr, c *fasthttp.RequestCtx, trusted co
 		return hops
 	}
 
-	// Each proxy appends the address of its own peer. So go from right to left, up to the first untrusted address.
-	reported := strings.Split(JoinHeader(&c.Request.Header, header), ",")
-	for _, text := range slices.Backward(reported) {
-		address, ok := parseHop(strings.TrimSpace(text))
-		if !ok {
-			break
-		}
-		hops = append(hops, address)
-		if !trusted.Contains(address) {
-			break
+	hops = appendReported(hops, c.Request.Header.PeekAll(header), trusted)
+	slices.Reverse(hops)
+	return hops
+}
+
+// appendReported appends the addresses in the lines of a header. Each proxy appends the address of its own peer, so it goes
+// from right to left, up to the first untrusted address. Every request passes here, so it copies no text.
+func appendReported(hops []netip.Addr, lines [][]byte, trusted configs.Networks) []netip.Addr {
+	for _, line := range slices.Backward(lines) {
+		for end := len(line); end >= 0; {
+			comma := bytes.LastIndexByte(line[:end], ',')
+			address, ok := parseHop(utils.UnsafeString(bytes.TrimSpace(line[comma+1 : end])))
+			if !ok {
+				return hops
+			}
+
+			hops = append(hops, address)
+			if !trusted.Contains(address) {
+				return hops
+			}
+			end = comma
 		}
 	}
-
-	slices.Reverse(hops)
 	return hops
 }
 

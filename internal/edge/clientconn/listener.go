@@ -299,5 +299,9 @@ func (l *Listener) closeIdle() (left int) {
 // half of the process's file descriptors for everything else.
 func PublicLimit() int { return max(1, min(16<<10, socket.MaxOpen()/2)) }
 
+// UnknownKeyLimit returns how many requests may wait for one source of keys. Anyone can send an unknown key, so these
+// get only a small part of the public listener.
+func UnknownKeyLimit() int { return max(1, min(256, PublicLimit()/8)) }
+
 // AdminLimit returns the connection limit of the admin listener, which is enough for monitoring.
 func AdminLimit() int { return max(1, min(64, socket.MaxOpen()/8)) }

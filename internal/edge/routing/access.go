@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"unique"
 
 	"github.com/google/uuid"
@@ -19,6 +20,9 @@ type access struct {
 	preflights bool // true if CORS preflights pass without a credential
 	terms           // what a request costs its project, and which limit counts it
 
+	ips       *policy.IPList // the admitted addresses; nil admits all
+	coveredBy *sync.Map      // says for the lists of other routes whether they cover ips
+
 	roles       []auth.Kind        // the admitted roles; empty admits no credential
 	projects    map[uuid.UUID]bool // the admitted projects; nil admits all
 	plans       []string           // the admitted plans; nil admits all projects, also those without a plan
@@ -30,7 +34,7 @@ type access struct {
 
 var allRoles = []auth.Kind{auth.ServiceRole, auth.AuthUser, auth.Guest, auth.Anon}
 
-// accessOf returns the callers that a route admits. Route.fillIn adds the preflights and the terms.
+// accessOf returns the callers that a route admits. Route.fillIn adds the addresses, the preflights and the terms.
 func accessOf(r *policy.Route) access {
 	switch r.Auth {
 	case configs.ProxyAuthOff, configs.ProxyAuthOptional:
@@ -68,6 +72,8 @@ func accessBy(r *policy.Requirement) access {
 	return a
 }
 
+func (a *access) hasCallers() bool { return a.everyone || len(a.roles) > 0 }
+
 // admitsBrowsers reports whether a admits any caller other than a service-role key, which doesn't belong in a browser.
 func (a *access) admitsBrowsers() bool {
 	return a.everyone || slices.ContainsFunc(a.roles, func(role auth.Kind) bool { return role != auth.ServiceRole })
@@ -86,7 +92,7 @@ func (a *access) admitsMore(b *access) bool {
 
 // evadedTerm returns a term of b that the callers of a would get around, or nil.
 func (a *access) evadedTerm(b *access) *term {
-	if hasCallers := a.everyone || len(a.roles) > 0; !hasCallers {
+	if !a.hasCallers() {
 		return nil
 	}
 	return a.evaded(&b.terms)
@@ -94,11 +100,17 @@ func (a *access) evadedTerm(b *access) *term {
 
 // hasOtherPreflights reports whether a forwards preflights that b refuses.
 func (a *access) hasOtherPreflights(b *access) bool {
-	return a.preflights && !b.preflights && !b.everyone
+	refusesAll := !b.preflights && !b.everyone
+	return a.preflights && (refusesAll || a.hasOtherIPs(b))
 }
 
 // hasOtherCallers reports whether a admits a caller that b refuses. Unlike exceeds, it ignores preflights and terms.
 func (a *access) hasOtherCallers(b *access) bool {
+	return a.hasOtherCredentials(b) || (a.hasCallers() && a.hasOtherIPs(b))
+}
+
+// hasOtherCredentials is like hasOtherCallers, but also ignores addresses.
+func (a *access) hasOtherCredentials(b *access) bool {
 	switch {
 	case b.everyone:
 		return false
@@ -139,6 +151,7 @@ type accesses map[string]*access
 func (known accesses) share(a access) *access {
 	key := fmt.Sprintf("%#v", a)
 	if known[key] == nil {
+		a.coveredBy = new(sync.Map)
 		known[key] = &a
 	}
 	return known[key]
@@ -154,6 +167,14 @@ func (r *Route) Admits() string {
 
 // callers describes, for people, which callers pass the route's own check.
 func (r *Route) callers() string {
+	if a := r.access; a.ips != nil && a.hasCallers() {
+		return r.credentials() + ", but only from " + a.ips.String()
+	}
+	return r.credentials()
+}
+
+// credentials is like callers, but ignores addresses.
+func (r *Route) credentials() string {
 	switch a := r.access; {
 	case a.everyone:
 		return "everyone"

@@ -43,8 +43,8 @@
 //
 // # Stricter routes
 //
-// A route is stricter than another if it refuses a caller or a preflight that the other admits (access.go). It's also
-// stricter if the other gets around one of its terms. A term is any further condition that a client would gain from
+// A route is stricter than another if it refuses a caller, an address or a preflight that the other admits (access.go).
+// It's also stricter if the other gets around one of its terms. A term is any further condition that a client would gain from
 // avoiding, like a cost or a rate limit (terms.go).
 //
 // # Other ways to a path

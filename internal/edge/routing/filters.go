@@ -20,22 +20,33 @@ func (r *Route) FiltersBeyond(names []string) (beyond []string) {
 // which is easy to overlook.
 func (t *Table) shadowWarning(r *Route) *Warning {
 	saysNone := r.Filters.From == r.Prefix && len(r.Filters.Value) == 0
-	if !t.HasPatterns() || r.Prefix == "" || saysNone {
+	if saysNone {
 		return nil
 	}
 
-	hasMore := func(other *Route) bool { return other.IsPattern() && len(other.FiltersBeyond(r.Filters.Value)) > 0 }
+	pattern, path := t.shadowedBy(r, func(other *Route) bool { return len(other.FiltersBeyond(r.Filters.Value)) > 0 })
+	if pattern == nil {
+		return nil
+	}
+	return &Warning{r, fmt.Sprintf("takes requests for %s from %s, but doesn't inherit its filters, because that is a pattern; add filters: [%s]",
+		shown(path), pattern.Name(), strings.Join(pattern.FiltersBeyond(r.Filters.Value), ", "))}
+}
+
+// shadowedBy returns a pattern from which r takes requests, and a path of those. It considers only the patterns that
+// isWanted accepts, and returns nil if there is none.
+func (t *Table) shadowedBy(r *Route, isWanted func(*Route) bool) (pattern *Route, path string) {
+	if !t.HasPatterns() || r.Prefix == "" {
+		return nil, ""
+	}
+
 	for _, path := range r.examples() {
 		found := t.candidatesAt(r, path)
 		for _, method := range allMethods {
-			shadowed := found.best(func(other *Route) bool { return other.key.Takes(method) && hasMore(other) })
-			if shadowed == nil || found.route(method) != r {
-				continue
+			pattern := found.best(func(other *Route) bool { return other.IsPattern() && other.key.Takes(method) && isWanted(other) })
+			if pattern != nil && found.route(method) == r {
+				return pattern, path
 			}
-
-			return &Warning{r, fmt.Sprintf("takes requests for %s from %s, but doesn't inherit its filters, because that is a pattern; add filters: [%s]",
-				shown(path), shadowed.Name(), strings.Join(shadowed.FiltersBeyond(r.Filters.Value), ", "))}
 		}
 	}
-	return nil
+	return nil, ""
 }

@@ -1,6 +1,7 @@
 package routing
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -17,6 +18,9 @@ func (r *Route) Inheritable() (fields []policy.Explanation) {
 	fields = explain(fields, limitname.MaxBody, r.MaxBody, bytesize.Format)
 	fields = explain(fields, "timeout", r.Timeout, numbertext.Duration)
 	fields = explain(fields, "cors", r.CORS, (*policy.CORS).String)
+
+	ips := policy.Inherited[string]{Value: cmp.Or(r.AllowedIPs.Value.String(), "any"), From: r.AllowedIPs.From}
+	fields = explain(fields, "allowed_ips", ips, func(entries string) string { return entries })
 
 	filters := policy.Inherited[string]{Value: strings.Join(r.Filters.Value, ", "), From: r.Filters.From}
 	return explain(fields, "filters", filters, func(names string) string { return names })

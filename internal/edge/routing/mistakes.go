@@ -145,11 +145,11 @@ func (t *Table) liftWarning(r *Route) *Warning {
 // further callers in. So it counts only if it's plainly stricter than r, and than another method at its own path.
 func (t *Table) isLiftedBy(pattern, r *Route) bool {
 	if pattern.key.Method != http.MethodGet {
-		return r.access.hasOtherCallers(pattern.access)
+		return r.access.hasOtherCredentials(pattern.access)
 	}
 
 	isStricterThan := func(other *Route) bool {
-		return other.access.hasOtherCallers(pattern.access) && !pattern.access.hasOtherCallers(other.access)
+		return other.access.hasOtherCredentials(pattern.access) && !pattern.access.hasOtherCredentials(other.access)
 	}
 	own := t.candidatesAt(pattern, pattern.key.Path())
 	return isStricterThan(r) && slices.ContainsFunc(allMethods, func(method string) bool { return isStricterThan(own.route(method)) })

@@ -1,9 +1,11 @@
 package routing
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"net/netip"
 	"path"
 	"regexp"
 	"slices"
@@ -12,8 +14,8 @@ import (
 )
 
 // The promise: however a request spells its method and path, the handler that runs is never one whose pattern the caller
-// fails, or whose filters were skipped. The model is an API with a handler for each route. It shares no code with the
-// package.
+// fails, whose list lacks the caller's address, or whose filters were skipped. The model is an API with a handler for each
+// route. It shares no code with the package.
 
 // handler is a route of the model.
 type handler struct {
@@ -25,6 +27,12 @@ type handler struct {
 	passes       string // see forms
 	cost         int
 	filter       string // its own: a name, none, or empty
+	ips          string // its own allowed_ips: a key of ipForms, or empty
+}
+
+// ipForms has the clients that each allowed_ips admits, by the last digit of their address.
+var ipForms = map[string]string{
+	"any": "0123", "[192.0.2.0]": "0", "[192.0.2.0/31]": "01", "[192.0.2.1, 192.0.2.0]": "01", "[192.0.2.1, 192.0.2.2]": "12",
 }
 
 func drawHandler(random *rand.Rand, depth int, method string) handler {
@@ -85,6 +93,10 @@ func drawAPI(random *rand.Rand) modelAPI {
 		if h.filter = pick(random, "", "", "", "", "f", "g", "none"); h.filter != "" {
 			auth += ", filters: " + h.filter
 		}
+		if random.IntN(3) == 0 {
+			h.ips = pick(random, slices.Sorted(maps.Keys(ipForms))...)
+			auth += ", allowed_ips: " + h.ips
+		}
 		api.policy += fmt.Sprintf("%s: {auth: %s, cost: %d}\n", h.name, auth, h.cost)
 		api.handlers = append(api.handlers, h)
 	}
@@ -93,16 +105,38 @@ func drawAPI(random *rand.Rand) modelAPI {
 	return api
 }
 
-// filtersOf returns the names of the filters that guard a handler, as one letter each.
-func (api modelAPI) filtersOf(h handler) (names string) {
-	var chain []handler
+// chainTo returns the handlers that h inherits from, and then h.
+func (api modelAPI) chainTo(h handler) (chain []handler) {
 	for _, above := range slices.Backward(api.handlers) { // the shortest first
 		if !above.isPattern && above.name != h.name && strings.HasPrefix(h.shape, above.shape) {
 			chain = append(chain, above)
 		}
 	}
+	return append(chain, h)
+}
 
-	for _, link := range append(chain, h) {
+// clientsOf returns the clients whose addresses a handler admits, as in ipForms.
+func (api modelAPI) clientsOf(h handler) string {
+	list := "any"
+	for _, link := range api.chainTo(h) {
+		list = cmp.Or(link.ips, list)
+	}
+	return ipForms[list]
+}
+
+// clientsAt is clientsOf for the gateway's route.
+func clientsAt(r *Route) (clients string) {
+	for _, client := range ipForms["any"] {
+		if list := r.AllowedIPs.Value; list == nil || list.Contains(netip.MustParseAddr("192.0.2."+string(client))) {
+			clients += string(client)
+		}
+	}
+	return clients
+}
+
+// filtersOf returns the names of the filters that guard a handler, as one letter each.
+func (api modelAPI) filtersOf(h handler) (names string) {
+	for _, link := range api.chainTo(h) {
 		if link.filter == "none" {
 			names = ""
 		} else if !strings.Contains(names, link.filter) {
@@ -178,9 +212,13 @@ func (api modelAPI) methodsOf(q Request) []string {
 // leak returns how a request that the gateway has checked for one handler can reach a stricter one, or "".
 func (api modelAPI) leak(random *rand.Rand, q Request, checked handler) string {
 	passed := api.filtersOf(checked)
+	clients := api.clientsOf(checked)
 	isStricter := func(h handler) bool {
 		hasBetterTerms := h.cost > checked.cost || strings.Trim(api.filtersOf(h), passed) != ""
-		return strings.ContainsFunc(checked.passes, func(caller rune) bool { return !strings.ContainsRune(h.passes, caller) || hasBetterTerms })
+		hasFewerClients := strings.Trim(clients, api.clientsOf(h)) != ""
+		return strings.ContainsFunc(checked.passes, func(caller rune) bool {
+			return !strings.ContainsRune(h.passes, caller) || hasBetterTerms || hasFewerClients
+		})
 	}
 
 	readings := []string{q.Path}
@@ -227,6 +265,8 @@ func TestPatterns_NoSpellingReachesAStricterHandler(t *testing.T) {
 				t.Fatalf("%s%+v takes %s, want %s", api.policy, q, found.Prefix, checked.name)
 			case strings.Join(found.Filters.Value, "") != api.filtersOf(checked):
 				t.Fatalf("%s%+v gets the filters %q, want %q", api.policy, q, found.Filters.Value, api.filtersOf(checked))
+			case clientsAt(found) != api.clientsOf(checked):
+				t.Fatalf("%s%+v admits the clients %q, want %q", api.policy, q, clientsAt(found), api.clientsOf(checked))
 			case leak != "":
 				t.Fatalf("%s%+v is forwarded: %s", api.policy, q, leak)
 			case !isOrdinary:

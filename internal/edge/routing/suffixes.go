@@ -26,8 +26,8 @@ func (t *Table) suffixWarning(r *Route) *Warning {
 
 	pattern := t.openedBySuffix(r, methods[0])
 	text := fmt.Sprintf("doesn't guard %.100s%s, which some APIs take for %.100[1]s: that belongs to %[3]s, which admits %s; "+
-		"add the route %s %s with the same auth, because a pattern guards suffixes",
-		r.Prefix, exampleSuffix, pattern.Name(), pattern.callers(), methods[0], r.withAllBelow())
+		"add the route %s %s with the same %s, because a pattern guards suffixes",
+		r.Prefix, exampleSuffix, pattern.Name(), pattern.callers(), methods[0], r.withAllBelow(), r.checksBeyond(pattern))
 
 	switch others, last := methods[1:], len(methods)-1; {
 	case len(others) == 1:

@@ -121,6 +121,7 @@ func (r *Route) fillIn(settings *configs.Settings, known accesses) {
 		r.Preflight = cmp.Or(r.Preflight, policy.PreflightRefuse)
 	}
 
+	a.ips = r.AllowedIPs.Value
 	a.preflights = !a.everyone && r.ForwardsPreflights()
 	a.terms = termsOf(r, a.admitsStrangers())
 	r.access = known.share(a)

@@ -34,7 +34,7 @@ func (t *Table) forwardingWarning(r *Route) *Warning {
 	if !r.IsPattern() { // a pattern spells out its auth, and Check finds the other ways to its paths
 		w = cmp.Or(w, t.aboveWarning(r), hostWarning(r))
 	}
-	return cmp.Or(w, t.liftWarning(r), t.shadowWarning(r))
+	return cmp.Or(w, t.liftWarning(r), t.shadowWarning(r), t.droppedListWarning(r))
 }
 
 // closedWarning warns if a route refuses all its requests, because strip_prefix turns them into those of a stricter
@@ -99,12 +99,13 @@ func detour(r *Route, a *area) *Warning {
 	}
 
 	ofWeaker, ofStricter := contrast(r, a.route)
-	advice := "give both the same auth, or"
+	same := "give both the same " + a.route.checksBeyond(r)
+	advice := same + ", or"
 	switch evaded := r.access.evadedTerm(a.route.access); {
 	case evaded == limitTerm: // no two routes share a count
 		advice = "give them"
 	case evaded != nil:
-		advice = "give both the same auth and " + evaded.field + ", or"
+		advice = same + " and " + evaded.field + ", or"
 	}
 	return &Warning{about, fmt.Sprintf("%s %s, but the upstream's %s can also be reached through %s, which %s; "+
 		"%s different paths at the upstream",
@@ -128,8 +129,13 @@ func (r *Route) saysItExceeds(other *Route) bool {
 		return true
 	}
 
-	explainsPreflights := r.Given.Preflight != "" || r.CORS.From == r.Prefix || !r.access.hasOtherPreflights(other.access)
-	return explainsPreflights && !r.access.hasOtherCallers(other.access) // a missing cost has a warning of its own, and a limit is meant for one route
+	unexplained := *other.access
+	if r.AllowedIPs.From == r.Prefix {
+		unexplained.ips = nil
+	}
+
+	explainsPreflights := r.Given.Preflight != "" || r.CORS.From == r.Prefix || !r.access.hasOtherPreflights(&unexplained)
+	return explainsPreflights && !r.access.hasOtherCallers(&unexplained) // a missing cost has a warning of its own, and a limit is meant for one route
 }
 
 // Name returns a phrase that identifies the route in a message.

@@ -28,7 +28,7 @@ func Settings(s configs.Settings, p *policy.Policy) []string {
 	f.keys()
 	f.admin()
 	f.registry()
-	return f.warnings
+	return append(f.warnings, IPLists(s, p)...)
 }
 
 // finder collects the warnings about some settings and a policy.

@@ -10,13 +10,15 @@ import (
 // inherited warns about a limit that applies neither on the route that sets it, nor on one that inherits it. It takes all
 // routes, and those that forward requests.
 func (f *finder) inherited(all, forwarding []*routing.Route) {
-	// All four are keyed by the route that sets the limit.
+	// All are keyed by the route that sets the limit.
 	limitsAddresses := map[string]bool{}
 	limitsPreflights := map[string]bool{}
 	limitsBodies := map[string]bool{}
+	checksIPs := map[string]bool{}
 	limitsTime := map[string]bool{}
 	for _, r := range forwarding {
 		limitsBodies[r.MaxBody.From] = true
+		checksIPs[r.AllowedIPs.From] = true
 		limitsTime[r.Timeout.From] = true
 		if r.AdmitsStrangers() {
 			limitsAddresses[r.IPRequestsPerMinute.From] = true
@@ -32,6 +34,9 @@ func (f *finder) inherited(all, forwarding []*routing.Route) {
 		}
 		if limit := r.MaxBody; limit.Value > 0 && limit.From == r.Prefix && !limitsBodies[r.Prefix] {
 			f.warnAt(r.Line, limitname.MaxBody+" of route "+r.Prefix, "no route with this limit forwards requests; remove it")
+		}
+		if list := r.AllowedIPs; list.Value != nil && list.From == r.Prefix && !checksIPs[r.Prefix] {
+			f.warnAt(r.Line, "allowed_ips of route "+r.Prefix, "no route with this list forwards requests; remove it")
 		}
 		f.filters(r, forwarding)
 

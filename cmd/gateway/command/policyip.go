@@ -1,0 +1,104 @@
+package command
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"net/netip"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/iplists"
+	"github.com/project-locks/gateway/internal/setup/input"
+)
+
+// ipCheck applies the lists of IP addresses to the request that gateway policy explain is about.
+type ipCheck struct {
+	ip          netip.Addr    // zero without --ip
+	lists       iplists.Lists // without a route's
+	projectLine int
+}
+
+func parseIP(text string) (netip.Addr, error) {
+	ip, err := netip.ParseAddr(input.Clean(text))
+	if err != nil || ip.Zone() != "" {
+		return ip, errors.New("--ip: must be one IP address, as in 203.0.113.7 or 2001:db8::7")
+	}
+	return ip.Unmap(), nil
+}
+
+// newIPCheck returns the check for a sender. If that is nil, it's for a service-role key of the project.
+func newIPCheck(ip netip.Addr, read *policy.Policy, id uuid.UUID, from *sender) ipCheck {
+	project, role := read.Project(id), auth.ServiceRole
+	if from != nil {
+		project, role = from.policy, from.Kind
+	}
+
+	lists := iplists.Lists{Blocked: read.BlockedIPs()}
+	if from == nil || from.Valid {
+		lists.Project = iplists.OfProject(&project, role)
+	}
+	return ipCheck{ip: ip, lists: lists, projectLine: project.Line}
+}
+
+// explain prints the verdict of the lists, and reports whether the request passes them. route is nil if it has none.
+func (k ipCheck) explain(table io.Writer, route *policy.Route) (passes bool) {
+	route = cmp.Or(route, &policy.Route{})
+	k.lists.Route = route.AllowedIPs.Value
+	if route.Auth == configs.ProxyAuthOff {
+		k.lists.Project = nil
+	}
+
+	switch refusal := k.refusal(route.AllowedIPs); {
+	case refusal != "":
+		fmt.Fprintf(table, "A request from %s %s\n", k.ip, refusal)
+		return false
+	case k.ip.IsValid():
+		fmt.Fprintf(table, "No list refuses the address %s.\n", k.ip)
+	case !k.lists.IsEmpty():
+		fmt.Fprintln(table, "The client's address has to pass blocked_ips and allowed_ips. To check one, add --ip.")
+	}
+	return true
+}
+
+// refusal returns the end of a sentence like "gets 403, …", or "" if no list refuses the address.
+func (k ipCheck) refusal(ofRoute policy.Inherited[*policy.IPList]) string {
+	if !k.ip.IsValid() {
+		return ""
+	}
+
+	k.lists.Route = ofRoute.Value
+	switch k.lists.Check(k.ip) {
+	case iplists.Blocked:
+		return "gets 403, by blocked_ips."
+	case iplists.NotForRoute:
+		return "gets 403, by the allowed_ips of route " + ofRoute.From + "."
+	case iplists.NotForProject:
+		return fmt.Sprintf("gets 403 with a service-role key, by the allowed_ips of its project in line %d.", k.projectLine)
+	case iplists.Passes:
+	}
+	return ""
+}
+
+// summarizeIPLists prints blocked_ips, and the allowed_ips of projects.
+func summarizeIPLists(table io.Writer, read *policy.Policy) {
+	if blocked := read.BlockedIPs(); blocked != nil {
+		fmt.Fprintln(table, "blocked_ips:", blocked)
+	}
+
+	count := 0
+	for _, id := range read.IDs() {
+		if list := read.Project(id).AllowedIPs; list != nil {
+			if count++; count <= maxSummarized {
+				fmt.Fprintf(table, "allowed_ips of project %s: %s\n", describeProject(read, id), list)
+			}
+		}
+	}
+	if more := count - maxSummarized; more > 0 {
+		fmt.Fprintf(table, "and %d more projects with allowed_ips\n", more)
+	}
+}

@@ -1,0 +1,76 @@
+package policy
+
+import (
+	"net/netip"
+	"strings"
+
+	"go.yaml.in/yaml/v4"
+)
+
+const maxIPEntries = 10_000
+
+// blockedIPs accepts an empty list, which remains when the last address is unblocked.
+func (p *parser) blockedIPs(n *yaml.Node) *IPList {
+	if hasNoItems(n) {
+		return nil
+	}
+	return p.ipList(n)
+}
+
+// allowedIPs returns nil for any. It refuses none and an empty list, which could mean "nobody" as well as "no list".
+func (p *parser) allowedIPs(n *yaml.Node) *IPList {
+	switch isWord := isScalar(n, "!!str"); {
+	case isWord && n.Value == "any":
+		return nil
+	case isWord && n.Value == "none", hasNoItems(n):
+		p.errorf(n.Line, "must not be none or empty; list addresses as in [198.51.100.0/24], or write any to admit all; "+
+			"to admit nobody, give a route auth: deny, or suspend a project")
+		return nil
+	}
+	return p.ipList(n)
+}
+
+func hasNoItems(n *yaml.Node) bool {
+	return isEmpty(n) || (n.Kind == yaml.SequenceNode && len(n.Content) == 0)
+}
+
+// ipList parses a list only once, however many aliases it has.
+func (p *parser) ipList(n *yaml.Node) *IPList {
+	if list, isParsed := p.ipLists[n]; isParsed {
+		return list
+	}
+	if len(n.Content) > maxIPEntries {
+		p.errorf(n.Line, "has more than %d entries; combine addresses into networks", maxIPEntries)
+		return nil
+	}
+
+	p.ipLists[n] = newIPList(listOf(p, n, p.ipEntry))
+	return p.ipLists[n]
+}
+
+// ipEntry parses an address or a network.
+func (p *parser) ipEntry(n *yaml.Node) netip.Prefix {
+	text, _, isNetwork := strings.Cut(n.Value, "/")
+	address, addressErr := netip.ParseAddr(text)
+	network, networkErr := netip.ParsePrefix(n.Value)
+
+	switch {
+	case n.Value == "any":
+		p.errorf(n.Line, "any isn't an address; to lift a list, write allowed_ips: any, without brackets")
+	case addressErr != nil, !isScalar(n, "!!str"):
+		p.errorf(n.Line, `must be an IP address or a network, as in [203.0.113.7, "2001:db8::/64"], not %s; host names aren't resolved`, describe(n))
+	case address.Zone() != "":
+		p.errorf(n.Line, "%s has a zone; remove the %% and the name after it", address.WithZone(""))
+	case !isNetwork:
+		return netip.PrefixFrom(address.Unmap(), address.Unmap().BitLen())
+	case networkErr != nil:
+		p.errorf(n.Line, "%s needs a prefix length from 0 to %d after its slash", address, address.BitLen())
+	case address.Is4In6():
+		p.errorf(n.Line, "%s is an IPv4-mapped network; write it in IPv4, as in 198.51.100.0/24", network)
+	case network != network.Masked():
+		p.errorf(n.Line, "%s has host bits set; write %s for the network, or %s for the one address", network, network.Masked(), address)
+	default:
+		return network
+	}
+	return netip.Prefix{}
+}

@@ -1,0 +1,39 @@
+package ineffective
+
+import (
+	"slices"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+)
+
+// IPLists returns a warning for each kind of list in the policy, if the settings hide a client's address or let the client
+// choose it.
+func IPLists(s configs.Settings, p *policy.Policy) (warnings []string) {
+	var text string
+	switch {
+	case len(s.TrustedProxies) > 0 && !clientconn.Believes(s.TrustedHeaders, "X-Forwarded-For"):
+		text = "GATEWAY_TRUSTED_HEADERS has -X-Forwarded-For, so the list sees only the proxy's address; " +
+			"let the proxy set that header, and remove the minus"
+	case hasEveryone(s.TrustedProxies):
+		text = "GATEWAY_TRUSTED_PROXIES has a /0 network, so any client can choose its address; list only your proxies there"
+	default:
+		return nil
+	}
+
+	if p.BlockedIPs() != nil {
+		warnings = append(warnings, p.Warning(p.Line("blocked_ips"), "blocked_ips", text))
+	}
+	if hasAllowlist(p) {
+		warnings = append(warnings, p.Warning(p.Line("allowed_ips"), "allowed_ips", text))
+	}
+	return warnings
+}
+
+func hasAllowlist(p *policy.Policy) bool {
+	return slices.ContainsFunc(p.Routes(), func(r policy.Route) bool { return r.AllowedIPs.Value != nil }) ||
+		slices.ContainsFunc(p.IDs(), func(id uuid.UUID) bool { return p.Project(id).AllowedIPs != nil })
+}

@@ -1,0 +1,101 @@
+package middleware
+
+import (
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/iplists"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+// This file enforces blocked_ips and allowed_ips. Each list is checked as soon as it's known: blocked_ips in Enter, a
+// route's in Admit, and a project's in verify.
+
+// PermitIP returns an error if blocked_ips or the route's allowed_ips refuses the client. Admit and Readmit call it too.
+// Call Enter first.
+func (a *Admission) PermitIP(c *fasthttp.RequestCtx, r *Record, route *policy.Route) error {
+	return a.checkLists(c, r, iplists.Lists{Blocked: a.blockedIPs(), Route: route.AllowedIPs.Value})
+}
+
+func (a *Admission) blockedIPs() *policy.IPList {
+	if a.Policy == nil { // an Admission that verifies no credential needs none
+		return nil
+	}
+	return a.Policy().BlockedIPs()
+}
+
+// checkLists returns an error if one of the lists refuses the request. The error reveals no entry.
+func (a *Admission) checkLists(c *fasthttp.RequestCtx, r *Record, lists iplists.Lists) error {
+	if lists.IsEmpty() || isExemptFromLists(c, r) {
+		return nil
+	}
+
+	var why string
+	switch lists.Check(r.ip) {
+	case iplists.Passes:
+		a.warnIfUndeclared(c, r)
+		return nil
+	case iplists.Blocked:
+		why = "is blocked"
+		r.ballot.isExcused = true // like a suspension; an allowlist may shut customers out by mistake
+	case iplists.NotForRoute:
+		why = "isn't allowed on this path"
+	case iplists.NotForProject:
+		why = "isn't allowed for this project's service-role keys"
+	}
+
+	refusal := Forbidden(fmt.Sprintf("The IP address %s %s; only the gateway's operator can change that.", r.ip, why))
+	refusal.isByIPList = true
+	return refusal
+}
+
+// isExemptFromLists reports whether a request is a renewal, a release, or the console's. A mistake in a list, or a
+// worker's new address, must not cost a lock.
+func isExemptFromLists(c *fasthttp.RequestCtx, r *Record) bool {
+	return r.Operation == lockcore.Renew.String() || r.Operation == lockcore.Release.String() || c.UserValue(operatorKey{}) != nil
+}
+
+func isByIPList(err error) bool {
+	p, ok := errors.AsType[*Problem](err)
+	return ok && p.isByIPList
+}
+
+// recheckIP returns a function that reports whether the current lists still admit a request. It shares no memory with r.
+func (a *Admission) recheckIP(r *Record) func(*policy.Route) bool {
+	ip, id, role := r.ip, r.Caller.Project, r.Caller.Kind
+	return func(route *policy.Route) bool {
+		lists := iplists.Lists{Blocked: a.blockedIPs(), Route: route.AllowedIPs.Value}
+		if role != "" {
+			project := a.Policy().Project(id)
+			lists.Project = iplists.OfProject(&project, role)
+		}
+		return lists.Check(ip) == iplists.Passes
+	}
+}
+
+// warnIfUndeclared warns, once an hour, if a list has admitted what seems to be a proxy that the settings don't name.
+func (a *Admission) warnIfUndeclared(c *fasthttp.RequestCtx, r *Record) {
+	if !clientconn.IsInternal(r.ip) || len(c.Request.Header.Peek(fasthttp.HeaderXForwardedFor)) == 0 {
+		return
+	}
+
+	if peer := clientconn.Address(c, nil); !a.Trusted.Contains(peer) && a.listWarning.isDue(r.Time) {
+		r.log.Warn("allowed_ips or blocked_ips has admitted a private peer that sends X-Forwarded-For; "+
+			"if it's a load balancer, that list admits all its clients: "+clientconn.DeclareBalancer,
+			"peer", peer.String(), "request_id", r.RequestID)
+	}
+}
+
+// hourly limits a warning to one an hour.
+type hourly struct{ next atomic.Int64 } // in Unix time
+
+func (h *hourly) isDue(now time.Time) bool {
+	next := h.next.Load()
+	return now.Unix() >= next && h.next.CompareAndSwap(next, now.Add(time.Hour).Unix())
+}
