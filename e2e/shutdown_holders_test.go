@@ -82,6 +82,8 @@ func TestShutdown_OnlyGatewayServesLocksUntilForwardedRequestsEnd(t *testing.T) 
 		r, _ := c.send(get("/"))
 		return r.status == http.StatusServiceUnavailable
 	})
+	exchange("body", "HTTP/1.1 200")
+	hangUp(upload)
 
 	before := g.forwarded.Load()
 	refused := c.do(get("/"))
@@ -89,14 +91,10 @@ func TestShutdown_OnlyGatewayServesLocksUntilForwardedRequestsEnd(t *testing.T) 
 		t.Errorf("a new request got %v, and the API got %d; want shutting_down and not_applied, and none", refused, g.forwarded.Load()-before)
 	}
 	c.renew("held", token, 600).granted(http.StatusOK)
-
-	g.respond()
-	testkit.Eventually(t, "the slow request has ended", func() bool { return len(g.status) == 1 })
 	c.release("held", token).want(http.StatusNoContent, "")
 	c.acquire("next", token, 600).granted(http.StatusCreated)
 
-	exchange("body", "HTTP/1.1 200")
-	hangUp(upload)
+	g.respond()
 	g.wantEnd(http.StatusOK)
 }
 

@@ -149,16 +149,15 @@ func (g *Gateway) isHoldersOnlyGateway() bool {
 // cutOffTime is how long the requests that have outlasted the shutdown timeout get to write their audit lines.
 const cutOffTime = 500 * time.Millisecond
 
-// cutOff cancels the forwarded requests, and waits until their connections are closed, for at most cutOffTime.
+// cutOff cancels the forwarded requests, and waits until all connections are closed, for at most cutOffTime. That
+// includes those of lock requests that have arrived at the last moment.
 func (g *Gateway) cutOff(clients *clientconn.Listener) {
-	if g.proxy == nil {
-		return
-	}
-
 	ctx, cancel := context.WithTimeout(context.Background(), cutOffTime)
 	defer cancel()
 	for {
-		g.proxy.Cancel() // again each time, because a request that was still being admitted may have begun its exchange
+		if g.proxy != nil {
+			g.proxy.Cancel() // again each time, because a request that was still being admitted may have begun its exchange
+		}
 		if open, _ := clients.Stats(); open == 0 || !wait.Sleep(ctx, 10*time.Millisecond) {
 			return
 		}
