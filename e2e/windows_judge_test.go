@@ -1,0 +1,113 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"slices"
+	"time"
+)
+
+// This file judges rate limits by what clients saw. All servers run on this machine, so a request was counted between the
+// times at which its client sent it and got the response.
+
+// rateRule is a rate limit of one project, as its customers would describe it.
+type rateRule struct {
+	most      int
+	period    time.Duration
+	perCaller bool
+	paths     []string // the paths that it counts; nil for all
+}
+
+func (r rateRule) String() string {
+	return fmt.Sprintf("%d in %s (per caller: %t, paths: %v)", r.most, r.period, r.perCaller, r.paths)
+}
+
+// sighting is a response that a client of the project got.
+type sighting struct {
+	response
+	user string // empty for a service-role key
+}
+
+func (r rateRule) counts(s sighting) bool {
+	hasPath := r.paths == nil || slices.Contains(r.paths, s.request.path)
+	return hasPath && (!r.perCaller || s.user != "")
+}
+
+// admittedIn returns how many admitted requests share a count with s, in the window that begins at start. Some requests
+// cross a boundary, so there are two numbers: those that surely belong to it, and those that may have been in it before s.
+func (r rateRule) admittedIn(start time.Time, s sighting, all []sighting) (surely, maybeBefore int) {
+	end := start.Add(r.period)
+	for _, other := range all {
+		sharesCount := r.counts(other) && (!r.perCaller || other.user == s.user)
+		if other.status != http.StatusOK || !sharesCount {
+			continue
+		}
+
+		if !other.sent.Before(start) && other.received.Before(end) {
+			surely++
+		}
+		if other.sent.Before(end) && !other.received.Before(start) && other.sent.Before(s.received) {
+			maybeBefore++
+		}
+	}
+	return surely, maybeBefore
+}
+
+// judgeRates returns an error for the first response that the rules can't explain.
+func judgeRates(rules []rateRule, all []sighting) error {
+	for _, s := range all {
+		applied := slices.DeleteFunc(slices.Clone(rules), func(r rateRule) bool { return !r.counts(s) })
+		judge := judgeRateRefusal
+		if s.status == http.StatusOK {
+			judge = judgeRateAdmission
+		}
+
+		if err := judge(applied, s, all); err != nil {
+			return fmt.Errorf("the user %q sent at %s, and got %v: %w", s.user, s.sent.Format(time.StampMicro), s.response, err)
+		}
+	}
+	return nil
+}
+
+func judgeRateAdmission(rules []rateRule, s sighting, all []sighting) error {
+	for _, rule := range rules {
+		if admitted, _ := rule.admittedIn(s.sent.Truncate(rule.period), s, all); admitted > rule.most {
+			return fmt.Errorf("its window has admitted %d requests, want at most %v", admitted, rule)
+		}
+	}
+	return nil
+}
+
+// judgeRateRefusal wants a full window, and a Retry-After that leads to that window's end.
+func judgeRateRefusal(rules []rateRule, s sighting, all []sighting) error {
+	if err := s.check(http.StatusTooManyRequests, "rate_limited"); err != nil {
+		return err
+	}
+
+	wait := time.Duration(s.number("Retry-After")) * time.Second
+	if wait > time.Minute && s.header.Get("X-Should-Retry") != "false" {
+		return fmt.Errorf("it has to wait for %s, but lacks X-Should-Retry: false", wait)
+	}
+
+	var fullUntil []time.Time
+	for _, rule := range rules {
+		for start := s.sent.Truncate(rule.period); start.Before(s.received); start = start.Add(rule.period) {
+			if _, admitted := rule.admittedIn(start, s, all); admitted >= rule.most {
+				fullUntil = append(fullUntil, start.Add(rule.period))
+			}
+		}
+	}
+	if len(fullUntil) == 0 {
+		return fmt.Errorf("none of its windows was full: %v", rules)
+	}
+
+	// The wait is rounded up, and a gateway that remembers a refusal can only estimate the store's clock.
+	const slack = 2 * time.Second
+	isAwaited := func(end time.Time) bool {
+		return !s.received.Add(wait+time.Second/2).Before(end) && s.sent.Add(wait-slack).Before(end)
+	}
+	if !slices.ContainsFunc(fullUntil, isAwaited) {
+		return fmt.Errorf("it has to wait for %s, but its full windows end at %v", wait, fullUntil)
+	}
+	return nil
+}

@@ -1,0 +1,261 @@
+package e2e
+
+import (
+	"flag"
+	"fmt"
+	"maps"
+	"math/rand/v2"
+	"net/http"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+var windowsSeed = flag.Uint64("windows-seed", 1, "the seed from which the judge of rate limits draws its plans and requests")
+
+const windowRoutes = `
+routes:
+  /:  {auth: required}
+  /a: {auth: required, limit_groups: left}
+  /b: {auth: required, limit_groups: [left, right]}
+  /c: {auth: required, limit_groups: right, billable: false}
+default: {requests_per_minute: 1000000} # high enough for blocks
+`
+
+var (
+	windowScopes  = map[string][]string{"": nil, "/a": {"/a"}, "/b": {"/b"}, "left": {"/a", "/b"}, "right": {"/b", "/c"}}
+	windowPeriods = map[string]time.Duration{
+		"second": time.Second, "2s": 2 * time.Second, "3s": 3 * time.Second, "minute": time.Minute, "15m": 15 * time.Minute, "day": 24 * time.Hour,
+	}
+)
+
+// drawnPlan is a project with a plan of its own.
+type drawnPlan struct {
+	project uuid.UUID
+	text    string // the plan in the policy
+	rules   []rateRule
+	seed    uint64 // for its requests
+}
+
+func drawPlan(random *rand.Rand) drawnPlan {
+	plan := drawnPlan{project: uuid.New(), seed: random.Uint64()}
+	scopes := slices.Sorted(maps.Keys(windowScopes))
+	periods := slices.Sorted(maps.Keys(windowPeriods))
+
+	fields := map[string]string{} // by scope
+	for wanted := 3 + random.IntN(5); len(plan.rules) < wanted; {
+		scope := scopes[random.IntN(len(scopes))]
+		period := periods[random.IntN(len(periods))]
+		rule := rateRule{period: windowPeriods[period], perCaller: random.IntN(2) == 0, paths: windowScopes[scope]}
+		rule.most = (3 + random.IntN(10)) * min(int(rule.period.Seconds()), 4) // so that most windows fill during the test
+
+		field := " requests_per_" + period + ":"
+		if rule.perCaller {
+			field = " caller_" + field[1:]
+			rule.most /= 3
+		}
+
+		isQuota := scope == "" && period == "day"
+		if !isQuota && !strings.Contains(fields[scope], field) {
+			fields[scope] += fmt.Sprintf("%s %d,", field, rule.most)
+			plan.rules = append(plan.rules, rule)
+		}
+	}
+
+	var routes string
+	for _, scope := range scopes {
+		if scope != "" && fields[scope] != "" {
+			routes += fmt.Sprintf("%s: {%s}, ", scope, fields[scope])
+		}
+	}
+	plan.text = fmt.Sprintf("{%s routes: {%s}}", fields[""], routes)
+	return plan
+}
+
+// send lets two users and two workers send requests at the same time, each through any gateway. One worker has a fence.
+func (p drawnPlan) send(t *testing.T, gateways []*gateway) []sighting {
+	held := gateways[0].client(t, p.project).acquire("report", uuid.New(), 600).granted(http.StatusCreated)
+	senders := []struct {
+		user  string
+		fence []string
+	}{{user: "ada"}, {user: "bob"}, {}, {fence: []string{fmt.Sprintf("report=%d", held.Token)}}}
+
+	seen := make([][]sighting, len(senders))
+	var running sync.WaitGroup
+	for i, sender := range senders {
+		random := rand.New(rand.NewPCG(p.seed, uint64(i)))
+		clients := clientsOfUser(t, gateways, p.project, sender.user)
+
+		running.Go(func() {
+			for range 45 {
+				path := []string{"/", "/a", "/b", "/c"}[random.IntN(4)]
+				got, err := clients[random.IntN(len(clients))].send(get(path).with("X-Volcano-Fence", sender.fence...))
+				if err != nil {
+					t.Error(err)
+					return
+				}
+
+				seen[i] = append(seen[i], sighting{got, sender.user})
+				time.Sleep(time.Duration(random.IntN(3)) * 80 * time.Millisecond)
+			}
+		})
+	}
+
+	running.Wait()
+	return slices.Concat(seen...)
+}
+
+// clientsOfUser returns a client for each gateway. Without a user, they have a service-role key.
+func clientsOfUser(t *testing.T, gateways []*gateway, project uuid.UUID, user string) (clients []*client) {
+	grant := auth.Grant{Kind: auth.ServiceRole, Project: project}
+	if user != "" {
+		grant = auth.Grant{Kind: auth.AuthUser, Project: project, UserID: user, ExpiresAt: time.Now().Add(time.Hour)}
+	}
+
+	for _, g := range gateways {
+		clients = append(clients, g.clientWith(t, g.mint(t, grant)))
+	}
+	return clients
+}
+
+func TestWindows_AdmitTheirLimitAndNoMore(t *testing.T) {
+	t.Parallel()
+	stores := together(t)
+	defer stores.wait()
+
+	stores.run("local", func(t *testing.T) { judgeDrawnPlans(t, 1, settings{}) })
+	stores.run("redis", func(t *testing.T) { judgeDrawnPlans(t, 2, settings{"GATEWAY_STORE": startRedis(t).URL()}) })
+	stores.run("postgres", func(t *testing.T) { judgeDrawnPlans(t, 2, settings{"GATEWAY_STORE": pgtest.Start(t).URL()}) })
+	stores.run("cluster", func(t *testing.T) {
+		judgeDrawnPlans(t, 2, settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"})
+	})
+	stores.run("rate limit store", func(t *testing.T) {
+		judgeDrawnPlans(t, 2, settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_RATE_LIMIT_STORE": startRedis(t).URL()})
+	})
+}
+
+// judgeDrawnPlans starts some gateways with random plans, and judges the traffic of each plan's project.
+func judgeDrawnPlans(t *testing.T, count int, shared settings) {
+	random := rand.New(rand.NewPCG(*windowsSeed, 0))
+	plans := make([]drawnPlan, 6)
+	planLines, projectLines := "plans:\n", "projects:\n"
+	for i := range plans {
+		plans[i] = drawPlan(random)
+		planLines += fmt.Sprintf("  p%d: %s\n", i, plans[i].text)
+		projectLines += fmt.Sprintf("  %s: {plan: p%d}\n", plans[i].project, i)
+	}
+
+	shared["GATEWAY_JWT_SECRET"] = newSecret()
+	shared["GATEWAY_UPSTREAM"] = publish(t, http.StatusOK, "a page")
+	shared["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", windowRoutes+planLines+projectLines)
+	gateways := make([]*gateway, count)
+	for i := range gateways {
+		gateways[i] = start(t, shared)
+	}
+
+	seen := make([][]sighting, len(plans))
+	projects := together(t)
+	for i, plan := range plans {
+		projects.run(fmt.Sprint("plan ", i), func(t *testing.T) {
+			seen[i] = plan.send(t, gateways)
+			if err := judgeRates(plan.rules, seen[i]); err != nil {
+				t.Errorf("with -windows-seed=%d and the plan %s, %v", *windowsSeed, plan.text, err)
+			}
+		})
+	}
+	projects.wait()
+
+	statuses := map[int]int{}
+	for _, s := range slices.Concat(seen...) {
+		statuses[s.status]++
+	}
+	t.Logf("responses by status: %v", statuses)
+	if statuses[http.StatusTooManyRequests] == 0 {
+		t.Error("no request was refused, so the plans have tested nothing")
+	}
+}
+
+func TestWindows_ExamplesOfTheManualHold(t *testing.T) {
+	t.Parallel()
+	post := func(path string) request { return request{method: http.MethodPost, path: path} }
+	const quarter = 15 * time.Minute
+
+	type step struct {
+		request
+		listed string // a part of RateLimit-Policy
+	}
+	for api, c := range map[string]struct {
+		rules []rateRule
+		steps []step
+	}{
+		"GitHub": {
+			[]rateRule{{most: 5000, period: time.Hour, paths: []string{"/user"}}, {most: 30, period: time.Minute, paths: []string{"/search/issues"}}},
+			[]step{{get("/search/issues"), `"route";q=30;w=60`}, {get("/user"), `"route-hour";q=5000;w=3600`}},
+		},
+		"Strava": {
+			[]rateRule{{most: 200, period: quarter}},
+			[]step{{get("/athlete"), `"requests-15m";q=200;w=900`}, {post("/uploads"), `"day";q=2000;w=86400`}},
+		},
+		"Stripe": {
+			[]rateRule{{most: 100, period: time.Second, paths: []string{"/v1/charges"}}, {most: 100, period: time.Second, paths: []string{"/v1/balance"}}},
+			[]step{{post("/v1/charges"), `"group-writes-second";q=100;w=1`}, {get("/v1/balance"), `"group-reads-second";q=100;w=1`}},
+		},
+	} {
+		policies := codeBlocks(t, "../docs/policy.md", "yaml")
+		i := slices.IndexFunc(policies, func(text string) bool { return strings.HasPrefix(text, "# "+api) })
+		if i < 0 {
+			t.Fatalf("docs/policy.md has no policy that begins with # %s", api)
+		}
+		g := start(t, settings{"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policies[i])})
+		customer := g.client(t, uuid.New())
+
+		var seen []sighting
+		for _, step := range c.steps {
+			first := len(seen)
+			for range 150 {
+				seen = append(seen, sighting{response: customer.do(step.request)})
+			}
+			if got := seen[first].header.Get("RateLimit-Policy"); !strings.Contains(got, step.listed) {
+				t.Errorf("%s: %s has the RateLimit-Policy %s, want %s in it", api, step.path, got, step.listed)
+			}
+		}
+
+		if err := judgeRates(c.rules, seen); err != nil {
+			t.Errorf("%s: %v", api, err)
+		}
+	}
+}
+
+// The last release ignores a window in the registry. It must not erase it when it changes the project.
+func TestPreviousRelease_KeepsARegisteredWindow(t *testing.T) {
+	t.Parallel()
+	database := pgtest.Start(t).URL()
+	f, shared := newEmptyFleet(t, database, database)
+	shared["GATEWAY_UPSTREAM"] = publish(t, http.StatusOK, "a page")
+	previous, current := startPrevious(t, shared), start(t, shared)
+
+	f.gateways = [2]*gateway{current, previous}
+	acme := f.signUp("acme")
+	f.change(http.MethodPatch, registryPath(acme.Project), `{"requests_per_hour":5000}`)
+	f.gateways = [2]*gateway{previous, current}
+	f.change(http.MethodPatch, registryPath(acme.Project), `{"requests_per_minute":4000}`)
+
+	for g, want := range map[*gateway]string{
+		previous: `"requests";q=4000;w=60`,
+		current:  `"requests";q=4000;w=60, "requests-hour";q=5000;w=3600`,
+	} {
+		customer := g.clientWith(t, acme.Key)
+		if got := testkit.Await(want, func() string { return customer.do(get("/orders")).header.Get("RateLimit-Policy") }); got != want {
+			t.Errorf("RateLimit-Policy is %s, want %s", got, want)
+		}
+	}
+}
