@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -164,7 +165,7 @@ func (e Entry) patched(patch members, file *policy.Policy) (_ Entry, err error) 
 	}
 
 	if _, err := e.limits(); err != nil { // no gateway could read such an entry
-		return Entry{}, refuse(Invalid, "The project would have too many limits with %v.", err)
+		return Entry{}, refuse(Invalid, "The project would have too many limits: %v.", errors.Unwrap(err))
 	}
 	return e, nil
 }
