@@ -5,8 +5,8 @@
 #   kubectl apply -k deploy/edge
 #
 # Don't set GATEWAY_TRUSTED_PROXIES for this load balancer. It only passes TCP on, so X-Forwarded-For comes from clients.
-# Nor can it keep /registry from strangers. With a registry, put a balancer in front that reads paths, as in
-# docs/production.md; otherwise only the manager's key protects the calls.
+# If the audit log shows the balancer's address instead of theirs, use the PROXY protocol, as in docs/only-proxy.md.
+# With a registry, give the manager's project allowed_ips, which keeps /registry to your staff.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
@@ -27,6 +27,7 @@ patches:
                   - {name: GATEWAY_UPSTREAM, value: "http://api:8080"} # your API's Service
                   - {name: GATEWAY_TLS_CERT, value: /etc/gateway/tls/tls.crt}
                   - {name: GATEWAY_TLS_KEY, value: /etc/gateway/tls/tls.key}
+                  # - {name: GATEWAY_PROXY_PROTOCOL_FROM, value: 10.0.0.0/28} # only the balancer, and no pods
                 volumeMounts:
                   - {name: tls, mountPath: /etc/gateway/tls, readOnly: true}
             volumes:
@@ -38,7 +39,7 @@ patches:
       metadata: {name: gateway}
       spec:
         type: LoadBalancer
-        externalTrafficPolicy: Local # keeps the addresses of clients
+        externalTrafficPolicy: Local # so that nodes don't replace the peer's address
         ports:
           - {name: http, port: 80, $patch: delete}
           - {name: https, port: 443, targetPort: http}

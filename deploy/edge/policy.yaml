@@ -13,6 +13,7 @@ data:
         auth: {roles: [authenticated], projects: [*project]}
       /admin:
         auth: {roles: [service_role], projects: [*project], permissions: [admin]}
+        # allowed_ips: [198.51.100.0/24] # only from your office; test it from outside
 
     default:
       locks_per_minute: 600

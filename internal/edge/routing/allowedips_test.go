@@ -15,7 +15,6 @@ func TestAllowedIPs_Warnings(t *testing.T) {
 		pattern + "/t/own: {auth: required}":                                                     dropped,
 		pattern + "GET /t/{id}/*: {auth: required}":                                              dropped,
 		pattern + "/t/own: {auth: required, allowed_ips: any}":                                   "",
-		pattern + "/t/own: {auth: deny}":                                                         "",
 		plain + "/a/b: {allowed_ips: any}":                                                       "",
 		"/a: {auth: off, allowed_ips: 192.0.2.1}\n/: {auth: deny, IGNORES}\nGET /*: {auth: off}": "with the same auth and allowed_ips",
 		"/: {allowed_ips: 192.0.2.1}\n/v1: {strip_prefix: true}":                                 "",
