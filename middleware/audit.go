@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/text/ellipsis"
 )
 
 // servedProjects is how many recently active projects an Audit remembers.
@@ -104,22 +105,23 @@ func (a *Audit) event(c *fasthttp.RequestCtx, r *Record) audit.Event {
 
 	e := r.event()
 	if r.Operation == audit.Registry {
-		e.Method = shorten(r.Method, maxAuditedName)
+		e.Method = ellipsis.Cut(r.Method, maxAuditedName)
 		e.Path = pathOf(c.Request.Header.RequestURI())
 	}
 	return e
 }
 
 // client returns the client's address. The first call for a request stores it in the record, together with the
-// X-Request-Id of a trusted proxy.
+// request's further ids, because an upload's trailers change the headers later.
 func (a *Audit) client(c *fasthttp.RequestCtx) string {
 	r := RecordOf(c)
 	if r.Client == "" {
 		hops := clientconn.Hops(nil, c, a.Trusted)
 		r.Client = hops[0].String()
 		if a.Trusted.Contains(hops[len(hops)-1]) {
-			r.proxyRequestID = shorten(c.Request.Header.Peek("X-Request-Id"), maxAuditedName)
+			r.ids.isFromProxy = true
 		}
+		r.readIDs(&c.Request.Header)
 	}
 	return r.Client
 }

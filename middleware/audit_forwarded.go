@@ -3,7 +3,6 @@ package middleware
 import (
 	"bytes"
 	"time"
-	"unicode/utf8"
 
 	"github.com/valyala/fasthttp"
 
@@ -14,13 +13,14 @@ import (
 	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/text/ellipsis"
 )
 
 // Limits for texts from a request in its audit event, in bytes. Longer texts are cut off.
 const (
-	maxAuditedPath = 512
-	maxAuditedName = 128
-	maxMaskedAgent = 1 << 10 // the part of a user agent that is searched for credentials
+	maxAuditedPath  = 512
+	maxAuditedName  = 128
+	maxMaskedHeader = 1 << 10 // the part of a user agent or an id that is searched for credentials
 )
 
 // writeForwarded records a forwarded request, if the settings ask for it.
@@ -31,6 +31,8 @@ func (a *Audit) writeForwarded(c *fasthttp.RequestCtx, r *Record) {
 	}
 
 	a.client(c)
+	r.readResponseID(&c.Response.Header)
+
 	path := r.firstLine.path
 	if path == "" {
 		path = pathOf(c.Request.Header.RequestURI())
@@ -49,8 +51,7 @@ func (a *Audit) forwardedEvent(r *Record, path string) audit.Event {
 	e := r.event()
 	e.Route = r.Route
 	e.Upstream = r.Upstream
-	e.ProxyRequestID = r.proxyRequestID
-	e.Method = shorten(r.Method, maxAuditedName)
+	e.Method = ellipsis.Cut(r.Method, maxAuditedName)
 	e.Path = path
 	e.Credits = r.account.charged
 	e.UpstreamMS = milliseconds(r.upstreamTime)
@@ -82,9 +83,11 @@ func (a *Audit) addForwarded(r *Record, place auditlog.Place, e audit.Event) {
 func (a *Audit) placeOf(c *fasthttp.RequestCtx, r *Record) auditlog.Place {
 	brokeOff := r.Code == eventcode.Incomplete
 
-	// A first line needs its usual line in the log. What the history gets doesn't depend on that.
+	// A first line needs its usual line in the log, and a customer may ask about any error that the API gave it. What the
+	// history gets doesn't depend on that.
+	isErrorOfAPI := r.Code == "" && r.Status >= fasthttp.StatusBadRequest
 	least := auditlog.Nowhere
-	if r.hasBegun() && !brokeOff {
+	if (r.hasBegun() && !brokeOff) || (isErrorOfAPI && r.isCustomer()) {
 		least = auditlog.LogOnly
 	}
 
@@ -142,28 +145,16 @@ func pathOf(target []byte) string {
 	if end := bytes.IndexAny(target, "?#"); end >= 0 {
 		target = target[:end]
 	}
-	return shorten(mask.Tokens(string(target)), maxAuditedPath)
+	return ellipsis.Cut(mask.Tokens(string(target)), maxAuditedPath)
 }
 
 // agentOf returns a User-Agent header for the audit log, without the credentials that some clients put there.
-func agentOf(header []byte) string {
-	if len(header) > maxMaskedAgent {
-		return shorten(mask.TokensInStart(string(header[:maxMaskedAgent])), maxAuditedName)
-	}
-	return shorten(mask.Tokens(string(header)), maxAuditedName)
-}
+func agentOf(header []byte) string { return ellipsis.Cut(maskedStart(string(header)), maxAuditedName) }
 
-// shorten returns a text in at most limit bytes. It cuts a longer one between two characters, and marks the cut. That
-// makes a copy, so the long text can be freed.
-func shorten[T string | []byte](text T, limit int) string {
-	if len(text) <= limit {
-		return string(text)
+// maskedStart returns the start of a header's value, with credentials masked.
+func maskedStart(value string) string {
+	if len(value) > maxMaskedHeader {
+		return mask.TokensInStart(value[:maxMaskedHeader])
 	}
-
-	const mark = "…"
-	end := limit - len(mark)
-	for earliest := end - (utf8.UTFMax - 1); end > earliest && !utf8.RuneStart(text[end]); {
-		end--
-	}
-	return string(text[:end]) + mark
+	return mask.Tokens(value)
 }

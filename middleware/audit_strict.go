@@ -9,6 +9,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/text/ellipsis"
 )
 
 // With GATEWAY_AUDIT_STRICT, a request that can reach the API, get a lock or take one away waits for a first line in the
@@ -71,10 +72,10 @@ func (a *Audit) writeFirstLine(c *fasthttp.RequestCtx, r *Record) (waitedLong bo
 		Client: a.client(c), Gateway: a.Gateway,
 	}
 	if r.Operation == audit.Forward || r.Operation == audit.Registry {
-		e.Method = shorten(r.Method, maxAuditedName)
+		e.Method = ellipsis.Cut(r.Method, maxAuditedName)
 		e.Path = pathOf(c.Request.Header.RequestURI())
-		e.ProxyRequestID = r.proxyRequestID
 	}
+	r.addIDs(&e)
 	r.firstLine = firstLine{audit: a, path: e.Path}
 
 	began := time.Since(r.Time)

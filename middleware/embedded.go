@@ -42,6 +42,7 @@ func (e Embedded) Handler() fiber.Handler {
 		r.hostStopping = host.Context().Done()
 		serve(c)
 
+		r.readHostsID(&host.Response().Header)
 		e.Observer.end(c, r, time.Now())
 		copyResponse(c, host)
 		return nil
@@ -54,7 +55,7 @@ func (e Embedded) begin(host *fiber.Ctx, c *fasthttp.RequestCtx, proxies *hostPr
 	viaProxy := proxies.resolveClient(host.App(), c, e.Locks.Trusted)
 	r := e.Observer.begin(c)
 	if viaProxy {
-		r.proxyRequestID = shorten(c.Request.Header.Peek(fiber.HeaderXRequestID), maxAuditedName)
+		r.ids.isFromProxy = true
 	}
 	return r
 }

@@ -150,6 +150,7 @@ func (g *guarded) end() {
 }
 
 func (g *guarded) report() {
+	g.record.readHostsID(&g.host.Response.Header)
 	g.observer.end(g.request, g.record, g.returned)
 	g.request.ResetUserValues() // calls Record.Close, as the server would for its own requests
 }

@@ -169,14 +169,19 @@ func writeProblem(c *fasthttp.RequestCtx, p *Problem) {
 	if p.Allow != "" {
 		header.Set(fiber.HeaderAllow, p.Allow)
 	}
+
+	// People paste bodies into tickets, not headers. The errors of locks and the registry are a fixed protocol.
+	var requestID string
 	if r.Operation == telemetry.Forward {
+		requestID = r.RequestID
 		quotareset.DropDistant(header, p.Status)
 	}
 
 	body, _ := json.Marshal(struct {
 		*Problem
-		Job *jobBody `json:"job,omitempty"`
-	}{p, p.job}) // can't fail: all members are plain
+		Job       *jobBody `json:"job,omitempty"`
+		RequestID string   `json:"request_id,omitempty"`
+	}{p, p.job, requestID}) // can't fail: all members are plain
 	writeJSON(c, p.Status, body)
 }
 

@@ -65,40 +65,40 @@ type Record struct {
 	Continued   bool            // true if the request was admitted before its body arrived, and comes again with it
 	Caller      Caller          // the sender that the upstream is told about; zero if anonymous
 
-	span           trace.Span          // the request's span; nil without tracing
-	requests       *telemetry.Requests // metrics that still have to count the request; nil once they have
-	log            *slog.Logger
-	hostStopping   <-chan struct{} // closed when the app that embeds the gateway shuts down; nil without one
-	audit          *Audit          // nil if the request isn't audited
-	strictAudit    *Audit          // the Observer's Audit, if requests to the API need a first line
-	firstLine      firstLine
-	account        account    // whose usage the request is; set once it's admitted, or may use locks
-	ballot         ballot     // what the gateway's status needs to know
-	ip             netip.Addr // the client's address, from Admission.Enter on
-	userID         string
-	issuer         string
-	plan           string        // the plan of the credential's project
-	queueTime      time.Duration // a forwarded request's wait for a slot
-	upstreamTime   time.Duration // its time at the API, or in a guarded handler; 0 if nothing was tried
-	reason         string        // why the credential, or the form of a request to the API, was refused
-	refusedBy      string        // name of the limit that refused the request; see package limitname
-	unverified     *auth.Refusal // why the gateway can't tell yet whether the credential is valid
-	credential     []byte        // the Caller's credential, in the request's buffer; only for Recheck
-	keyOnly        keyOnlyUse    // how the route's key_only has applied
-	proxyRequestID string        // X-Request-Id from a trusted proxy
-	permitted      bool          // true if the caller may use the locks or the registry that the request is for
-	unbilled       bool          // true if the route has billable: false, so that no limit per day or month counts the request
-	routeLimit     routeLimit    // the route's limit for the Caller's project
-	windows        windowLimits  // the other limits of the route, its groups and the project that the store gets as a list
-	addressLimit   addressLimit  // the route's limit for the client's address, if that counts the request
-	ambiguity      error         // why another server could parse the request differently; see inspect
-	invalidID      bool          // the client sent an invalid request id
-	waited         time.Duration // time spent waiting for the lock
-	freePoll       bool          // true if the request continues a long wait, so that it isn't counted
-	job            jobRequest
-	jobResult      string        // result of the run that a release has reported; empty for a repeated report
-	jobTime        time.Duration // duration of the reported run
-	leaseEnd       time.Time     // end of the lease that the response grants, on the gateway's clock; zero if there is none
+	span         trace.Span          // the request's span; nil without tracing
+	requests     *telemetry.Requests // metrics that still have to count the request; nil once they have
+	log          *slog.Logger
+	hostStopping <-chan struct{} // closed when the app that embeds the gateway shuts down; nil without one
+	audit        *Audit          // nil if the request isn't audited
+	strictAudit  *Audit          // the Observer's Audit, if requests to the API need a first line
+	firstLine    firstLine
+	account      account    // whose usage the request is; set once it's admitted, or may use locks
+	ballot       ballot     // what the gateway's status needs to know
+	ip           netip.Addr // the client's address, from Admission.Enter on
+	userID       string
+	issuer       string
+	plan         string        // the plan of the credential's project
+	queueTime    time.Duration // a forwarded request's wait for a slot
+	upstreamTime time.Duration // its time at the API, or in a guarded handler; 0 if nothing was tried
+	reason       string        // why the credential, or the form of a request to the API, was refused
+	refusedBy    string        // name of the limit that refused the request; see package limitname
+	unverified   *auth.Refusal // why the gateway can't tell yet whether the credential is valid
+	credential   []byte        // the Caller's credential, in the request's buffer; only for Recheck
+	keyOnly      keyOnlyUse    // how the route's key_only has applied
+	ids          furtherIDs    // the ids that other programs have given the request
+	permitted    bool          // true if the caller may use the locks or the registry that the request is for
+	unbilled     bool          // true if the route has billable: false, so that no limit per day or month counts the request
+	routeLimit   routeLimit    // the route's limit for the Caller's project
+	windows      windowLimits  // the other limits of the route, its groups and the project that the store gets as a list
+	addressLimit addressLimit  // the route's limit for the client's address, if that counts the request
+	ambiguity    error         // why another server could parse the request differently; see inspect
+	invalidID    bool          // the client sent an invalid request id
+	waited       time.Duration // time spent waiting for the lock
+	freePoll     bool          // true if the request continues a long wait, so that it isn't counted
+	job          jobRequest
+	jobResult    string        // result of the run that a release has reported; empty for a repeated report
+	jobTime      time.Duration // duration of the reported run
+	leaseEnd     time.Time     // end of the lease that the response grants, on the gateway's clock; zero if there is none
 }
 
 // event returns the audit event of a finished request.
@@ -117,6 +117,7 @@ func (r *Record) event() audit.Event {
 	if r.Requester != r.Holder {
 		e.Requester = r.Requester
 	}
+	r.addIDs(&e)
 	return e
 }
 

@@ -69,6 +69,7 @@ type exchange struct {
 	request  []byte // the bytes for the upstream: the head and, if it's small, the body
 	headSize int    // size of the head in request, in bytes; 0 until it's built
 	logsIn   bool   // true if the credential logs in the whole connection, as NTLM does
+	passesID bool   // true if the upstream gets the client's X-Request-Id
 	*buffers        // nil until a response is expected
 	response response
 	upload   *upload     // nil if the request has no body, or the body was sent with the head

@@ -61,6 +61,7 @@ func (x *exchange) appendHead(b []byte) []byte {
 	b = x.appendFence(b)
 	b = x.appendSecret(b)
 	b = appendHeader(b, middleware.HeaderRequestID, x.record.RequestID)
+	b = x.appendRequestID(b)
 
 	// The last headers say what follows the head: a WebSocket, nothing, chunks, or a body of known length.
 	length, body := header.ContentLength(), x.client.RequestBodyStream()
@@ -121,6 +122,8 @@ func (x *exchange) appendClientHeaders(b []byte) []byte {
 			// on a client's Connection header, and the client must not be able to remove them that way.
 			continue
 		}
+
+		x.passesID = x.passesID || string(normalized) == normalizedIDHeader
 		b = appendHeader(b, name, value)
 	}
 

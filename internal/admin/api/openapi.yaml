@@ -41,12 +41,12 @@ x-forwarded:
     "401": ForwardUnauthorized
     "402": QuotaUsedUp
     "403": ForwardForbidden
-    "404": NotFound
+    "404": ForwardNotFound
     "408": ForwardRequestTimeout
     "412": LeaseEnded
     "429": ForwardRateLimited
-    "431": HeadersTooLarge
-    "500": Internal
+    "431": ForwardHeadersTooLarge
+    "500": ForwardInternal
     "502": UpstreamUnavailable
     "503": ForwardUnavailable
     "504": UpstreamTimeout
@@ -1001,6 +1001,22 @@ components:
       properties:
         error: {$ref: "#/components/schemas/Sentence"}
         code: {$ref: "#/components/schemas/Code"}
+    ForwardError:
+      description: The gateway's own error for a forwarded request.
+      type: object
+      required: [error, code]
+      additionalProperties: false
+      properties:
+        error: {$ref: "#/components/schemas/Sentence"}
+        code: {$ref: "#/components/schemas/Code"}
+        outcome:
+          enum: [not_applied, unknown]
+          description: Only with `503`.
+        request_id:
+          type: string
+          description: |
+            The value of the header `X-Volcano-Request-Id`. It's missing if the gateway couldn't read the request, which
+            may then have been for a lock, or if the gateway forwards nothing.
     Sentence:
       type: string
       minLength: 1
@@ -1422,7 +1438,7 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {const: invalid_request}
     ForwardForbidden:
@@ -1436,7 +1452,7 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {enum: [forbidden, not_in_plan, refused]}
     ForwardUnauthorized:
@@ -1452,7 +1468,7 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {const: unauthorized}
     ForwardRequestTimeout:
@@ -1467,7 +1483,7 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {const: request_timeout}
     LeaseEnded:
@@ -1484,7 +1500,7 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {const: lease_ended}
     ForwardRateLimited:
@@ -1508,7 +1524,7 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {const: rate_limited}
     QuotaUsedUp:
@@ -1525,7 +1541,7 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {const: quota_used_up}
     UpstreamUnavailable:
@@ -1540,7 +1556,7 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {const: upstream_unavailable}
     ForwardUnavailable:
@@ -1557,15 +1573,16 @@ components:
         application/json:
           schema:
             oneOf:
-              - $ref: "#/components/schemas/Unavailable"
-              - $ref: "#/components/schemas/Error"
+              - $ref: "#/components/schemas/ForwardError"
+                required: [outcome]
+                properties:
+                  code: {const: lock_service_unavailable}
+              - $ref: "#/components/schemas/ForwardError"
                 properties:
                   code: {enum: [quota_unavailable, hook_unavailable]}
-              - type: object
-                required: [error, code, outcome]
-                additionalProperties: false
+              - $ref: "#/components/schemas/ForwardError"
+                required: [outcome]
                 properties:
-                  error: {$ref: "#/components/schemas/Sentence"}
                   code: {enum: [audit_unavailable, shutting_down]}
                   outcome: {const: not_applied}
     UpstreamTimeout:
@@ -1580,9 +1597,39 @@ components:
       content:
         application/json:
           schema:
-            $ref: "#/components/schemas/Error"
+            $ref: "#/components/schemas/ForwardError"
             properties:
               code: {enum: [upstream_timeout, hook_timeout]}
+    ForwardNotFound:
+      description: No route has this path.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/ForwardError"
+            properties:
+              code: {const: not_found}
+    ForwardHeadersTooLarge:
+      description: The request line and headers exceed the limit (16 KiB by default), or there are more than 256 headers.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/ForwardError"
+            properties:
+              code: {const: headers_too_large}
+    ForwardInternal:
+      description: An error in the gateway, or in a hook. Its log has the cause, with the request id.
+      headers:
+        X-Volcano-Request-Id: {$ref: "#/components/headers/RequestId"}
+      content:
+        application/json:
+          schema:
+            $ref: "#/components/schemas/ForwardError"
+            properties:
+              code: {const: internal}
     # For the registry.
     Project:
       description: The project.

@@ -106,6 +106,15 @@ func (r *Request) Drops(name, normalized []byte) bool {
 	return slices.Contains(r.replaced, utils.UnsafeString(normalized))
 }
 
+// MaySet reports whether hooks may set the request header with this normalized name.
+func (r *Request) MaySet(normalized string) bool {
+	if r == nil {
+		return false
+	}
+	_, isListed := r.set.headers[normalized]
+	return isListed
+}
+
 // FindCredential runs the hook of that name. If the request is foreign, the hook gets no cookies. The result is nil, or an
 // *Error.
 func (r *Request) FindCredential(ctx context.Context, head *Head, isForeign bool) error {

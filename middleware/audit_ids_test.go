@@ -1,0 +1,127 @@
+package middleware
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/valyala/fasthttp"
+	"go.opentelemetry.io/otel/trace"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestAudit_RecordsFurtherIDsWithoutSecrets(t *testing.T) {
+	const (
+		own         = "bdd21d72-1277-4343-be32-284ad670928f"
+		traceID     = "4bf92f3577b34da6a3ce929d0e0e4736"
+		traceparent = "00-" + traceID + "-00f067aa0ba902b7-00"
+		token       = "4BF92F35-77B3-4DA6-A3CE-929D0E0E4736" // the trace id, as a UUID
+		jwt         = "eyJhbGciOiJIUzI1NiJ9.eyJhIjoxfQ.c2ln"
+		adoptedKey  = "live_0123456789"
+	)
+	long := strings.Repeat("a", 120)
+	unsampled := trace.SpanFromContext(trace.ContextWithSpanContext(t.Context(), trace.SpanContext{}.WithTraceID(trace.TraceID{15: 1})))
+
+	for name, test := range map[string]struct {
+		request, response, traceparent, tokenHeader string
+		isFromProxy                                 bool
+		span                                        trace.Span
+		want                                        string // the ids of the proxy, the client, the API and the trace
+	}{
+		"all three":              {request: "c", response: "u", traceparent: traceparent, want: "|c|u|" + traceID},
+		"an echo":                {request: "c", response: "C", isFromProxy: true, want: "c|||"},
+		"our id again":           {request: strings.ToUpper(own), response: strings.ReplaceAll(own, "-", ""), want: "|||"},
+		"our id from a proxy":    {request: own, isFromProxy: true, want: own + "|||"},
+		"an invalid traceparent": {traceparent: "ff" + traceparent[2:], want: "|||"},
+		"an unsampled span":      {traceparent: traceparent, span: unsampled, want: "|||00000000000000000000000000000001"},
+		"a long id":              {request: long + long, want: "|" + long + "aaaaa…||"},
+		"credentials":            {request: long + jwt, response: "u-" + adoptedKey, isFromProxy: true, want: long + "[token]||u-[token]|"},
+		"the lock token":         {request: long + token, response: traceID, traceparent: traceparent, tokenHeader: HeaderLockToken, want: "|||"},
+		"the job token":          {request: "try-1-" + traceID, response: "u", isFromProxy: true, tokenHeader: headerJobToken, want: "||u|"},
+	} {
+		r := &Record{RequestID: own, Operation: audit.Forward, Status: http.StatusBadGateway, span: test.span}
+		r.ids.isFromProxy = test.isFromProxy
+		r.ballot.credential = []byte(adoptedKey)
+
+		c := &fasthttp.RequestCtx{}
+		c.SetUserValue(recordKey{}, r)
+		c.Request.Header.Set("X-Request-Id", test.request)
+		c.Request.Header.Set("traceparent", test.traceparent)
+		c.Request.Header.Set(test.tokenHeader, token)
+		c.Response.Header.Set("X-Request-Id", test.response)
+
+		a := NewAudit(io.Discard, AuditConfig{})
+		a.write(c, r)
+		_ = a.Close(t.Context())
+		if got := strings.Join(a.archive.Recent()[0].IDs()[1:], "|"); got != test.want {
+			t.Errorf("%s: the event has the ids %q, want %q", name, got, test.want)
+		}
+	}
+}
+
+func TestAudit_LocksAndGuardsHaveFurtherIDsInBothLines(t *testing.T) {
+	f := newStrictFixture(t)
+	f.out.Open()
+	embedded := Embedded{Observer: Observer{Audit: f.locks.Audit}, Locks: f.locks}
+	host := fiber.New(fiber.Config{DisableHeaderNormalizing: true})
+	host.Use(func(c *fiber.Ctx) error {
+		c.Set(fiber.HeaderXRequestID, "app-1")
+		return c.Next()
+	}, embedded.Handler(), embedded.Guard(func(*fiber.Ctx, *Record) {}))
+
+	for _, path := range []string{"/locks/a/lease", "/guarded"} {
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, path, strings.NewReader(`{"ttl_seconds":60}`))
+		request.Header = http.Header{"Authorization": {"Bearer " + f.key}, HeaderLockToken: {lockTokenText}, "x-request-id": {path}}
+		response, err := host.Test(request, -1)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_ = response.Body.Close()
+
+		id := `"client_request_id":"` + path
+		testkit.Eventually(t, path+" has its ids in both lines", func() bool {
+			return f.out.Count(id, `"begins"`) == 1 && f.out.Count(id, `"upstream_request_id":"app-1"`) == 1
+		})
+	}
+}
+
+func TestAudit_LogsEachErrorOfTheAPIForACustomer(t *testing.T) {
+	const sent = 4 * strangerLines
+	for kind, want := range map[auth.Kind]int{auth.ServiceRole: sent, auth.AuthUser: sent, auth.Anon: strangerLines, "": strangerLines} {
+		r := &Record{RequestID: "id", Operation: audit.Forward, Status: http.StatusUnprocessableEntity}
+		r.Caller.Kind = kind
+		c := &fasthttp.RequestCtx{}
+		c.SetUserValue(recordKey{}, r)
+
+		var out testkit.Log
+		a := NewAudit(&out, AuditConfig{})
+		for range sent {
+			a.write(c, r)
+		}
+		_ = a.Close(t.Context())
+
+		events := slices.DeleteFunc(a.archive.Recent(), func(e *audit.Entry) bool { return e.Summary != "" })
+		if lines := out.Count("request_id"); lines != want || len(events) != strangerLines {
+			t.Errorf("%d errors for the role %q gave %d lines and %d events, want %d and %d", sent, kind, lines, len(events), want, strangerLines)
+		}
+	}
+}
+
+func TestProblem_HasTheRequestIDOnlyIfForwarded(t *testing.T) {
+	for operation, want := range map[string]bool{audit.Forward: true, audit.Registry: false, "acquire": false} {
+		c := &fasthttp.RequestCtx{}
+		c.SetUserValue(recordKey{}, &Record{RequestID: "id", Operation: operation})
+		writeProblem(c, Forbidden("No."))
+
+		if body := string(c.Response.Body()); strings.Contains(body, `"request_id":"id"`) != want {
+			t.Errorf("the error for %s is %s; want the request id in it: %t", operation, body, want)
+		}
+	}
+}
