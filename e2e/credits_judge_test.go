@@ -28,6 +28,9 @@ var billsSeed = flag.Uint64("bills-seed", 1, "the seed from which TestCredits_Bi
 // TestCredits_BillEqualsTheTallyOfTheAPI is the judge for bills. It knows only what the API has responded: a bill is
 // never above that, and equals it unless it warns. usagetest.RunFaults does the same across the end of a month, where
 // it can set the clock.
+//
+// It also checks that the API serves all of a small quota, and no more. TestTotals_AreExactAcrossMidnight in package
+// middleware does that with a clock that it can set.
 func TestCredits_BillEqualsTheTallyOfTheAPI(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
@@ -50,6 +53,11 @@ func TestCredits_BillEqualsTheTallyOfTheAPI(t *testing.T) {
 			return server.URLAt(cutter.addr), cutter
 		})
 	})
+
+	cases.run("quotas in a file", judgeQuotasInAFile)
+	cases.run("quotas in Redis", judgeQuotasInRedis)
+	cases.run("quotas after a kill", judgeQuotasAfterAKill)
+	cases.run("quotas in a rate limit store", judgeQuotasInARateLimitStore)
 }
 
 func judgeBills(t *testing.T, gateways int, newStore func() (string, *replyCutter)) {
@@ -120,13 +128,7 @@ func openBusiness(t *testing.T, store string, gateways int) *business {
 	projects := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
 	policy := fmt.Sprintf("projects:\n  %s: {credits_per_month: 900000000000, billing_day: 31}\n  %s: {credits_per_day: 5000}\nroutes:\n",
 		projects[1], projects[2])
-	for i, route := range b.routes {
-		header := ""
-		if route.hasHeader {
-			header = ", cost_header: X-Cost"
-		}
-		policy += fmt.Sprintf("  /%d: {auth: required, cost: %d%s}\n", i, route.cost, header)
-	}
+	policy += b.routesText()
 
 	api := httptest.NewServer(b)
 	t.Cleanup(api.Close)
@@ -141,6 +143,18 @@ func openBusiness(t *testing.T, store string, gateways int) *business {
 		b.keys = append(b.keys, b.gateways[0].mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project}))
 	}
 	return b
+}
+
+// routesText returns the lines of the policy for the routes.
+func (b *business) routesText() (policy string) {
+	for i, route := range b.routes {
+		header := ""
+		if route.hasHeader {
+			header = ", cost_header: X-Cost"
+		}
+		policy += fmt.Sprintf("  /%d: {auth: required, cost: %d%s}\n", i, route.cost, header)
+	}
+	return policy
 }
 
 // ServeHTTP responds as the query asks, and adds up what the manual says that costs. It doesn't notice a cancellation.

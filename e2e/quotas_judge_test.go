@@ -1,0 +1,259 @@
+package e2e
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// This file has the part of the judge for bills that compares the API's tally with small quotas. Its scenes are in
+// quotas_scenes_test.go.
+
+// The routes of a freeTier. Each has its index as its path.
+const (
+	freeRoute = iota
+	cheapRoute
+	costlyRoute
+	meteredRoute // has a cost_header, which never names more than its cost
+)
+
+// reservationLifetime is how long a lost reservation lasts after the project's last admitted request.
+const reservationLifetime = 2 * time.Minute
+
+// freeTier is a business whose customers have small quotas.
+type freeTier struct {
+	*business
+	settings settings
+	guard    *gateway // an app that embeds the gateway; may be nil
+	users    []*freeUser
+
+	// The business's mutex protects these.
+	arrived map[string]map[string]bool // ids of the requests that have reached the API, by project; a retry has the same id
+	held    chan struct{}              // the API holds the requests that ask for it until this is closed
+}
+
+// freeUser is a project with one quota.
+type freeUser struct {
+	project    uuid.UUID
+	field      string // like credits_per_day
+	quota      int64
+	billingDay int
+	clients    []*client // one for each gateway that can use the quota
+}
+
+func (u *freeUser) inCredits() bool { return strings.HasPrefix(u.field, "credits") }
+
+func (u *freeUser) String() string { return fmt.Sprint("a project with ", u.field, ": ", u.quota) }
+
+func openFreeTier(t *testing.T, gateways int, s settings) *freeTier {
+	// The real midnight would refill the quotas.
+	if left := time.Until(time.Now().Truncate(24 * time.Hour).Add(24 * time.Hour)); left < 3*reservationLifetime {
+		time.Sleep(left)
+	}
+
+	b := &business{t: t, random: rand.New(rand.NewPCG(*billsSeed, uint64(len(t.Name())))), tally: map[uuid.UUID]int64{}}
+	b.routes = []pricedRoute{
+		freeRoute: {}, cheapRoute: {cost: 1}, costlyRoute: {cost: 2 + b.random.Int64N(4)}, meteredRoute: {cost: 5, hasHeader: true},
+	}
+	f := &freeTier{business: b, settings: s, arrived: map[string]map[string]bool{}}
+	api := httptest.NewServer(f)
+	t.Cleanup(api.Close)
+
+	s["GATEWAY_JWT_SECRET"] = newSecret()
+	s["GATEWAY_UPSTREAM"] = api.URL
+	s["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", fmt.Sprintf(
+		"default: {used_up_status: 402}\nroutes:\n%s  /dead: {auth: required, cost: 1, upstream: 'http://%s'}\n", b.routesText(), redistest.FreeAddr(t)))
+	for range gateways {
+		b.gateways = append(b.gateways, start(t, s))
+	}
+	return f
+}
+
+// addGuard starts an app whose guarded handler calls the API. It ignores routes, and so uses only quotas of requests.
+func (f *freeTier) addGuard() {
+	f.guard = command(f.t, f.settings, "serve")
+	f.guard.settings[guardedAPI] = fmt.Sprintf("%s/%d?status=200", f.settings["GATEWAY_UPSTREAM"], freeRoute)
+
+	cmd := process(f.t, f.guard.settings)
+	asHost(cmd)
+	f.guard.launch(cmd)
+	f.guard.untilServing()
+}
+
+func (f *freeTier) gatewaysAndGuard() []*gateway {
+	if f.guard == nil {
+		return f.gateways
+	}
+	return append([]*gateway{f.guard}, f.gateways...)
+}
+
+// signUp adds a project for each field, and draws its quota.
+func (f *freeTier) signUp(fields ...string) (added []*freeUser) {
+	for _, field := range fields {
+		u := &freeUser{project: uuid.New(), field: field, quota: 40 + f.random.Int64N(60), billingDay: 1 + f.random.IntN(31)}
+		key := f.gateways[0].mint(f.t, auth.Grant{Kind: auth.ServiceRole, Project: u.project})
+		for _, g := range f.gatewaysAndGuard() {
+			if g != f.guard || !u.inCredits() {
+				u.clients = append(u.clients, g.clientWith(f.t, key))
+			}
+		}
+		added = append(added, u)
+	}
+
+	f.users = append(f.users, added...)
+	f.publishPolicy()
+	return added
+}
+
+// publishPolicy returns when all gateways have the users' current limits. Every second user has a rate limit too, which
+// is high enough for blocks.
+func (f *freeTier) publishPolicy() {
+	file := f.settings["GATEWAY_POLICY_FILE"]
+	policy, _, _ := strings.Cut(contents(f.t, file), "projects:\n")
+	version := "v" + uuid.NewString()[:8]
+	policy += fmt.Sprintf("projects:\n  %s: {name: %s}\n", uuid.New(), version)
+	for i, u := range f.users {
+		rateLimit := []string{"", ", requests_per_minute: 1000000"}[i%2]
+		policy += fmt.Sprintf("  %s: {%s: %d, billing_day: %d%s}\n", u.project, u.field, u.quota, u.billingDay, rateLimit)
+	}
+
+	rewrite(f.t, file, policy)
+	for _, g := range f.gatewaysAndGuard() {
+		g.untilAdmin(f.t, "/policy/names", version)
+	}
+}
+
+// ServeHTTP notes a request, and lets the business respond.
+func (f *freeTier) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	project, id, _ := strings.Cut(r.Header.Get("X-Order"), " ")
+	var held chan struct{}
+	f.update(func() {
+		if f.arrived[project] == nil {
+			f.arrived[project] = map[string]bool{}
+		}
+		f.arrived[project][id] = true
+		held = f.held
+	})
+
+	if r.URL.Query().Has("hold") {
+		select {
+		case <-held:
+		case <-f.t.Context().Done():
+		}
+	}
+	f.business.ServeHTTP(w, r)
+}
+
+// order returns a request for a route.
+func (u *freeUser) order(route any, query string) request {
+	return get(fmt.Sprintf("/%v?%s", route, query)).with("X-Order", u.project.String()+" "+uuid.NewString())
+}
+
+// drawOrder returns a request that may fail at the API, cost less than it reserves, or never be sent.
+func (u *freeUser) drawOrder(random *rand.Rand) request {
+	query := fmt.Sprintf("status=%d&pause=%s&manner=%s&cost=%d", oneOf(random, 200, 200, 404, 500), oneOf(random, "0s", "0s", "20ms"),
+		oneOf(random, "plain", "plain", "plain", "plain", "crash"), random.IntN(6))
+
+	switch random.IntN(10) {
+	case 0:
+		return u.order("dead", query)
+	case 1:
+		return u.order(costlyRoute, query).with("X-Volcano-Fence", "ended=1")
+	}
+	return u.order(random.IntN(meteredRoute+1), query)
+}
+
+func (f *freeTier) requestsOf(u *freeUser) (n int64) {
+	f.update(func() { n = int64(len(f.arrived[u.project.String()])) })
+	return n
+}
+
+// served returns the API's tally for a user, in the unit of its quota.
+func (f *freeTier) served(u *freeUser) (n int64) {
+	if !u.inCredits() {
+		return f.requestsOf(u)
+	}
+	f.update(func() { n = f.tally[u.project] })
+	return n
+}
+
+// rush starts parallel clients for each user. Its result waits until each is told that the quota is used up.
+func (f *freeTier) rush(users ...*freeUser) (wait func()) {
+	var all sync.WaitGroup
+	f.t.Cleanup(all.Wait)
+	for _, u := range users {
+		for range 4 + f.random.IntN(6) {
+			random := rand.New(rand.NewPCG(f.random.Uint64(), 0))
+			all.Go(func() {
+				f.untilUsedUp(u, random, func() request { return u.drawOrder(random) })
+				f.untilUsedUp(u, random, func() request { return u.order(cheapRoute, "status=200") }) // takes the last credits
+
+				// A request counts just before the API sees it, so only credits can be compared at once.
+				if got := f.served(u); u.inCredits() && got < u.quota {
+					f.t.Errorf("%v was told that it's used up when the API had served %d", u, got)
+				}
+			})
+		}
+	}
+	return all.Wait
+}
+
+// untilUsedUp sends requests to random gateways, until one responds with 402.
+func (f *freeTier) untilUsedUp(u *freeUser, random *rand.Rand, next func() request) {
+	for began := time.Now(); time.Since(began) < reservationLifetime+maxWait; time.Sleep(time.Millisecond) {
+		got, err := oneOf(random, u.clients...).send(next())
+		switch {
+		case got.status == http.StatusPaymentRequired:
+			return
+		case saysTryAgain(got):
+			time.Sleep(time.Second)
+		case err != nil, got.status == http.StatusTooManyRequests, got.status == http.StatusServiceUnavailable:
+			f.t.Errorf("%v got %v, %v; want no refusal but 402, or 429 with Retry-After: 1", u, got, err)
+			return
+		}
+	}
+	f.t.Errorf("%v never got 402; the API has served %d", u, f.served(u))
+}
+
+func saysTryAgain(r response) bool {
+	return r.status == http.StatusTooManyRequests && r.header.Get("Retry-After") == "1"
+}
+
+// wantExact uses up the quotas, and checks that the API has served each in full, and no more.
+func (f *freeTier) wantExact(scene string, users ...*freeUser) {
+	f.rush(users...)()
+	for _, u := range users {
+		if got := f.served(u); got != u.quota {
+			f.t.Errorf("%s: the API has served %d to %v, want exactly its quota", scene, got, u)
+		}
+	}
+}
+
+// wantBounded causes a fault while clients use up new quotas. Each gateway may then admit a whole quota, but no project
+// may get less than one.
+func (f *freeTier) wantBounded(scene string, fault func()) {
+	users := f.signUp(quotaFields...)
+	wait := f.rush(users...)
+	testkit.Eventually(f.t, "the clients are at work", func() bool { return f.served(users[0]) >= 5 })
+	fault()
+	wait()
+
+	for _, u := range users {
+		got := f.served(u)
+		f.t.Logf("%s: the API has served %d to %v", scene, got, u)
+		if got < u.quota || got > u.quota*int64(len(u.clients)) {
+			f.t.Errorf("%s: the API has served %d to %v, want between 1 and %d times its quota", scene, got, u, len(u.clients))
+		}
+	}
+}

@@ -1,0 +1,160 @@
+package e2e
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+var quotaFields = []string{"requests_per_day", "requests_per_month", "credits_per_day", "credits_per_month"}
+
+func judgeQuotasInAFile(t *testing.T) {
+	openFreeTier(t, 1, settings{}).playUsualScenes()
+}
+
+func judgeQuotasInRedis(t *testing.T) {
+	f := openFreeTier(t, 3, settings{"GATEWAY_STORE": startRedis(t).URL()})
+	f.addGuard()
+	f.playUsualScenes()
+}
+
+// judgeQuotasAfterAKill has gateways of its own, because it waits for two minutes.
+func judgeQuotasAfterAKill(t *testing.T) {
+	f := openFreeTier(t, 2, settings{"GATEWAY_STORE": startRedis(t).URL()})
+	u := f.signUp("credits_per_month")[0]
+
+	fail := f.hold(u, 3)
+	f.gateways[0].kill()
+	fail()
+	f.gateways[0].run()
+	f.wantExact("a gateway was killed with reservations", u)
+}
+
+func judgeQuotasInARateLimitStore(t *testing.T) {
+	primary := redistest.Start(t, "--appendonly", "no", "--repl-diskless-sync-delay", "0")
+	replica := redistest.Start(t, "--appendonly", "no", "--replicaof", strings.Replace(primary.Addr, ":", " ", 1)).Client(t)
+	endpoint := redistest.StartProxy(t, primary.Addr)
+	f := openFreeTier(t, 2, settings{"GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_RATE_LIMIT_STORE": endpoint.URL()})
+	f.addGuard()
+
+	empty := func() {
+		if err := primary.Client(t).FlushAll(t.Context()).Err(); err != nil {
+			t.Fatal(err)
+		}
+	}
+	u := f.signUp("credits_per_day")[0]
+	f.spendAndShare(u)
+	empty()
+	f.wantExact("the store was emptied after the gateways had shared their usage", u)
+	f.wantBounded("the store is emptied", empty)
+
+	f.wantBounded("the store fails over", func() {
+		primary.Kill()
+		if err := replica.Do(t.Context(), "replicaof", "no", "one").Err(); err != nil {
+			t.Fatal(err)
+		}
+		endpoint.MoveTo(replica.Options().Addr)
+	})
+	for _, g := range f.gatewaysAndGuard() {
+		g.untilAdmin(t, "/metrics", "\ngateway_rate_limit_store_up 1")
+	}
+	f.wantExact("after a failover", f.signUp(quotaFields...)...)
+	f.judge("a failover of the rate limit store", false)
+}
+
+// playUsualScenes plays those in which no gateway or store fails, and then judges the bill.
+func (f *freeTier) playUsualScenes() {
+	scenes := []func(){f.rushAndUpgrade, f.countDown, f.reserveEverything, f.moveBillingDay}
+	for _, i := range f.random.Perm(len(scenes)) {
+		scenes[i]()
+	}
+	f.judge("small quotas were used up", false)
+}
+
+func (f *freeTier) rushAndUpgrade() {
+	users := f.signUp(quotaFields...)
+	f.wantExact("parallel clients", users...)
+
+	for _, u := range users {
+		u.quota += 1 + f.random.Int64N(40)
+	}
+	f.publishPolicy()
+	f.wantExact("an upgrade", users...)
+}
+
+// countDown checks the remainder that one client sees at random gateways.
+func (f *freeTier) countDown() {
+	for _, u := range f.signUp("requests_per_day", "credits_per_month") {
+		for range 20 {
+			got := oneOf(f.random, u.clients...).do(u.order(cheapRoute, "status=200")).want(http.StatusOK, "")
+			if left, want := int64(got.quota().remaining), u.quota-f.served(u); left != want {
+				f.t.Errorf("%v is told that %d remain, want %d", u, left, want)
+				break
+			}
+		}
+	}
+}
+
+// reserveEverything lets one gateway reserve a whole quota, for requests that turn out to be free.
+func (f *freeTier) reserveEverything() {
+	u := f.signUp("credits_per_day")[0]
+	fail := f.hold(u, u.quota/f.routes[meteredRoute].cost)
+	for i, c := range u.clients {
+		if got := c.do(u.order(meteredRoute, "status=200")); !saysTryAgain(got) {
+			f.t.Errorf("while the credits are only reserved, gateway %d responds with %v; want 429 with Retry-After: 1", i, got)
+		}
+	}
+
+	fail()
+	f.wantExact("reservations were given back", u)
+}
+
+// moveBillingDay gives a month another start. Today's usage belongs to both months.
+func (f *freeTier) moveBillingDay() {
+	u := f.signUp("credits_per_month")[0]
+	f.spendAndShare(u)
+
+	u.billingDay = 1 + (u.billingDay+14)%28
+	f.publishPolicy()
+	f.wantExact("a new billing day", u)
+}
+
+// hold sends requests through the first gateway, and returns once the API holds them. Its result lets them fail.
+func (f *freeTier) hold(u *freeUser, requests int64) (fail func()) {
+	held := make(chan struct{})
+	f.update(func() { f.held = held })
+
+	var all sync.WaitGroup
+	for range requests {
+		all.Go(func() { _, _ = u.clients[0].send(u.order(meteredRoute, "hold&status=500")) }) // the gateway may get killed
+	}
+	testkit.Eventually(f.t, "the API holds the requests", func() bool { return f.requestsOf(u) == requests })
+
+	return func() {
+		close(held)
+		all.Wait()
+	}
+}
+
+// spendAndShare uses some credits at each gateway, and waits until all know that from the stored usage.
+func (f *freeTier) spendAndShare(u *freeUser) {
+	for _, c := range u.clients {
+		c.do(u.order(meteredRoute, "status=200")).want(http.StatusOK, "")
+	}
+
+	// The response to a free request shows what the gateway itself knows.
+	rest := fmt.Sprintf(";r=%d;", u.quota-f.served(u))
+	for _, c := range u.clients {
+		testkit.Eventually(f.t, "the gateway knows the usage of the others", func() bool {
+			time.Sleep(200 * time.Millisecond)
+			return strings.Contains(c.do(u.order(freeRoute, "status=200")).header.Get("RateLimit"), rest)
+		})
+	}
+}
