@@ -55,12 +55,6 @@ func (b countingBench) startForCustomers(path string, keys []string, perMinute i
 func compareCustomersCPU(t *testing.T) {
 	b := newCountingBench(t)
 	keys := b.newKeys(1000)
-	script := fmt.Sprintf(`
-		local requests = {}
-		function init()
-			for key in io.lines(%q) do requests[#requests + 1] = wrk.format("GET", "/", {Host = "api", Authorization = key}) end
-		end
-		function request() return requests[math.random(#requests)] end`, writeFile(t, "keys", strings.Join(keys, "\n")))
 
 	var names []any
 	var servers []server
@@ -70,12 +64,24 @@ func compareCustomersCPU(t *testing.T) {
 	})
 
 	printRow("", names...)
-	printRow("CPU time with Redis, 1,000 projects", inRounds("%.1f µs", func() (costs []float64) {
+	printRow("CPU time with Redis, 1,000 projects", cpuForCustomers(t, servers, keys)...)
+}
+
+// cpuForCustomers returns the CPU time of each server and its Redis, for requests with random keys.
+func cpuForCustomers(t *testing.T, servers []server, keys []string) (cells []any) {
+	script := fmt.Sprintf(`
+		local requests = {}
+		function init()
+			for key in io.lines(%q) do requests[#requests + 1] = wrk.format("GET", "/", {Host = "api", Authorization = key}) end
+		end
+		function request() return requests[math.random(#requests)] end`, writeFile(t, "keys", strings.Join(keys, "\n")))
+
+	return inRounds("%.1f µs", func() (costs []float64) {
 		for _, result := range takeTurns(t, servers, 64, script) {
 			costs = append(costs, float64((result.cpuTime+result.storeTime).Microseconds())/result.requests)
 		}
 		return costs
-	})...)
+	})
 }
 
 // compareCustomersSteadyCPU measures at a moderate rate, where writing usage is a larger part of the cost.
