@@ -12,7 +12,7 @@ ignore = {
 -- Two parameters hide the function index of write.lua, in functions that write nothing.
 files['**/decide.lua'].ignore = { '431/index' }
 
--- Only read_lease needs MAX_LIFETIME, and these scripts read no lease.
-files['**/count.lua'].ignore = { '113/MAX_LIFETIME', '211/settle_total' }
-files['**/settle.lua'].ignore = { '113/MAX_LIFETIME', '211/fits_total', '211/reserve_total' }
-files['**/count_plain.lua'].ignore = { '113/MAX_LIFETIME' }
+-- Each of these needs only a part of the rule for totals, or of numbers.lua.
+files['**/count.lua'].ignore = { '211/settle_total' }
+files['**/count_plain.lua'].ignore = { '211/whole' }
+files['**/settle.lua'].ignore = { '211/fits_total', '211/reserve_total', '211/whole' }

@@ -11,13 +11,15 @@
 // with the lease rule of package lockcore in one transaction, so each request is
 // counted exactly once.
 //
-// [TakeCaller] adds limits for each user or address within a project: one per minute, and one per UTC day.
+// [TakeCaller] adds further limits for forwarded requests: those of a user or address, a route or a group, for any period
+// that divides a day. Each is a [Limit], and one loop treats all alike: it checks all counts, and then adds to all. The
+// counts of callers are bounded, so that they never take the space that leases need.
 //
 // A charge can also have further requests counted ahead, or return those that weren't used. So a busy gateway
 // doesn't have to ask the store about each forwarded request, and still never admits more than the limit.
 //
-// Most stores call these functions; Redis runs the same rule in window.lua and forwarded.lua. Both must
-// pass the cases in testdata/window.json, and those for callers in package storetest.
+// Most stores call these functions; Redis runs the same rule in window.lua, limits.lua and block.lua. Both must
+// pass the cases in testdata/window.json, and those for further limits in package storetest.
 //
 // # How a request is checked against its quotas
 //
@@ -25,11 +27,11 @@
 //
 //  1. admission.go verifies the credential, and looks the project's limits up in the policy.
 //  2. admission_allowance.go checks the project's day and month. Those aren't windows: they come from the sums of usage, which
-//     are written in the background, so they can be exceeded for a few seconds.
-//  3. admission_api.go turns the limits per minute and per caller into a charge. Without such a limit, it skips the store.
+//     are written in the background, so other gateways' requests are missing for a few seconds.
+//  3. admission_api.go turns the rate limits and the small quotas into a charge. Without any, it skips the store.
 //     If the store is unavailable, it lets the request pass, unless the policy says refuse.
-//  4. admission_counted.go has the store count the charge. It counts a route with a limit as one more caller. Between
-//     the caller's limits and the project's, admission_burst.go takes a token from the gateway's own bucket.
+//  4. admission_counted.go has the store count the charge. Before that, admission_burst.go takes a token from the
+//     gateway's own bucket. If few are left, the caller's limits come first, in a call of their own.
 //  5. admission_allowance.go reserves the request and its cost.
 //  6. admission_check.go, which runs the steps from 2 on, reports their result: in headers, in the record, and for a
 //     refusal also in the metrics and the usage.
@@ -45,6 +47,25 @@
 //  4. store.CircuitBreaker fails at once while the store is down.
 //
 // Then the store applies [Take], on its own clock.
+//
+// # Small quotas per day and month
+//
+// With step 2 alone, each gateway could admit the whole of a small quota before it hears of the others. So for a quota of
+// up to 100,000 such requests, Redis keeps two [Totals]: what is taken, and the part of that which is only reserved. The
+// rule is in totals.lua, and its use in admission_totals.go.
+//
+//  1. The call for the rate limits first raises what is taken to the usage that the gateway knows, which is the floor. Then
+//     it counts the request in all windows and reserves it in all totals, or does neither.
+//  2. Before the response, a second call settles the request: it ends the reservation, and corrects what is taken. That
+//     happens before the cost becomes usage, or another request's floor would count it twice.
+//  3. Only settled amounts use a quota up. While the rest is reserved, a client is told to try again. No cache keeps these
+//     refusals.
+//  4. The totals expire two minutes after their last reservation or settlement, and start again from the floor. That
+//     returns the reservations of a crashed gateway, or of a call that has failed.
+//
+// Usage stays the only source of bills, and decides alone if Redis fails. PostgreSQL keeps no totals, because both calls
+// would hold the row that the project's locks need. Counting only near the end of a quota doesn't work: a fast client is
+// past the end before a gateway knows that it's near.
 //
 // # Protecting the reserve
 //

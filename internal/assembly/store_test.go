@@ -98,9 +98,9 @@ func TestNew_FindsThePartsOfAWrappedStoreOrWarns(t *testing.T) {
 	}
 }
 
-func TestGuard_WarnsIfTheStoreMayIgnoreACallersDay(t *testing.T) {
+func TestGuard_WarnsIfTheStoreMayIgnoreALimit(t *testing.T) {
 	settings, err := configs.Load(map[string]string{
-		"GATEWAY_JWT_SECRET": secret, "GATEWAY_POLICY_FILE": writePolicy(t, "default: {caller_requests_per_day: 5}"),
+		"GATEWAY_JWT_SECRET": secret, "GATEWAY_POLICY_FILE": writePolicy(t, "default: {caller_requests_per_day: 5, requests_per_hour: 5}"),
 	})
 	must(t, err)
 
@@ -115,8 +115,10 @@ func TestGuard_WarnsIfTheStoreMayIgnoreACallersDay(t *testing.T) {
 		}})
 
 		g.Guard()
-		if got := log.Count("caller_requests_per_day: may have no effect"); got != warnings {
-			t.Errorf("got %d warnings, want %d:\n%s", got, warnings, log)
+		for _, field := range []string{"caller_requests_per_day", "requests_per_hour"} {
+			if got := log.Count(field + ": may have no effect"); got != warnings {
+				t.Errorf("got %d warnings about %s, want %d:\n%s", got, field, warnings, log)
+			}
 		}
 	}
 }

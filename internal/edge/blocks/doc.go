@@ -8,8 +8,8 @@
 // less while another gateway has a block, which is at most a thousandth of the limit. After a crash or a failure of the
 // store, that block is lost for the rest of the minute.
 //
-// Lock requests, fenced requests, and requests with a limit per caller or per route always go to the store. So do those
-// of a quiet project, or of one whose quota is nearly used.
+// Lock requests, fenced requests, and requests with any further limit that the store counts always go to the store. So
+// do those of a quiet project, or of one whose quota is nearly used.
 //
 // The package never compares the gateway's clock with the store's. It only measures how much time has passed.
 package blocks

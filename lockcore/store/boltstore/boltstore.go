@@ -3,7 +3,8 @@
 //
 // Decide returns when the change is on disk; concurrent calls share a commit. The
 // clock is this machine's, but it never goes back, not even if the machine's is set back
-// while the gateway is stopped. A restart doesn't refill a project's quota.
+// while the gateway is stopped. A restart doesn't refill a project's quota per minute. The counts of
+// callers, routes and other periods are only in memory.
 package boltstore
 
 import (

@@ -11,7 +11,8 @@
 //
 // The tables are in the schema gateway_locks; the folder migrations describes them. Gateways delete expired rows. Each
 // project that has ever had a lease keeps one row, with its last fencing token. With caller_requests_per_day, the table
-// days has a row for each counted caller until shortly after midnight in UTC.
+// days has a row for each counted caller until shortly after midnight in UTC. The table windows has a row for each count
+// of a limit like requests_per_hour, until shortly after its window.
 //
 // # The registry
 //

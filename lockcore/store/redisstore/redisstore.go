@@ -11,23 +11,7 @@
 // operation (confirm.go), and the gateways put back what was lost (recovery.go). Recovery works even if the server
 // refuses SCRIPT LOAD.
 //
-// # Keys
-//
-//	Key                                    Content                               Expires
-//	{PROJECT}:lease:KEY                    a lease, with its lock token          5 minutes after the lease
-//	{PROJECT}:line:KEY                     the requests that wait for the lock   65 seconds after the last poll
-//	{PROJECT}:leases, :names               indexes of the project's locks        90 days after the last grant
-//	{PROJECT}:fence                        the last fencing token                never
-//	{PROJECT}:quota, :requests, :callers   this minute's counts                  after a minute
-//	{PROJECT}:day                          today's count of each caller          at midnight in UTC
-//	{PROJECT}:epoch                        the state of recovery                 never
-//	{PROBE}:primary, :lineage              the state of recovery                 never
-//
-// PROJECT is a project's UUID. PROBE is the UUID that the gateway uses for its health checks. It's all zeros, or in a
-// cluster it starts with ffffffff.
-//
-// Keys that start with {audit} have the audit history, usage, the lists of gateways, jobs and API keys, and the
-// registry's receipts. Gateways remove their old entries.
+// docs/redis.md lists the keys, and when they expire.
 //
 // # What else starts a recovery
 //

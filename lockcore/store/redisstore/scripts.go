@@ -13,12 +13,13 @@ import (
 )
 
 // Redis runs one text for each script, so the Lua files are joined. A file can use the top-level locals of all files
-// before it. The script that decides locks has these 13, in this order:
+// before it. The script that decides locks has these 14, in this order:
 //
 //	File                     Has                                Later files use
 //	lua/clock.lua            the time; tests replace it         clock
 //	lockcore/lease.lua       the rule for leases                step, phase, by_holder, is_reservation, the constants
-//	lua/records.lua          the format of the keys             read_lease, describe, whole, corrupt, format
+//	lua/numbers.lua          the numbers in records             whole, corrupt, format
+//	lua/records.lua          the format of the keys             read_lease, describe
 //	lua/write.lua            writing leases and their indexes   fence_key, index_key, names_key, LOCK_START, its functions
 //	ratelimit/window.lua     the rule for quotas                take, WINDOW, UNLIMITED
 //	lua/quota.lua            the record of a window             read_window, write_window
@@ -31,12 +32,14 @@ import (
 //	lua/commit.lua           the writes for what was decided
 //
 // The four rules are pure functions, each with a twin in Go. The scripts that restore, copy, free and convert leases
-// begin with the first four files too; see compose. make lint checks the joined scripts, and so finds a name that is used
+// begin with the first five files too; see compose. make lint checks the joined scripts, and so finds a name that is used
 // before its file.
 
 var (
 	//go:embed lua/clock.lua
 	clockScript string
+	//go:embed lua/numbers.lua
+	numbersScript string
 	//go:embed lua/records.lua
 	recordsScript string
 	//go:embed lua/write.lua
@@ -74,7 +77,7 @@ func newScript(clock string) *script {
 	s.code = newCode(s.compose(ratelimit.Script, quotaScript, guardScript, line.Script, marks.Script, turnsScript, listScript, decideScript, commitScript))
 
 	counting := func(parts ...string) code {
-		return newCode(s.clock + recordsScript + strings.Join(parts, "\n"))
+		return newCode(s.clock + numbersScript + strings.Join(parts, "\n"))
 	}
 	windows := ratelimit.Script + ratelimit.LimitsScript + quotaScript + memoryScript + windowsScript
 	totals := ratelimit.TotalsScript + totalsScript
@@ -88,5 +91,5 @@ func newScript(clock string) *script {
 
 // compose returns a script whose parts can use the clock, the lease rule, records.lua and write.lua.
 func (s *script) compose(parts ...string) string {
-	return strings.Join(append([]string{s.clock, lockcore.Script, recordsScript, writeScript}, parts...), "\n")
+	return strings.Join(append([]string{s.clock, lockcore.Script, numbersScript, recordsScript, writeScript}, parts...), "\n")
 }

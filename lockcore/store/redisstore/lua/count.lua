@@ -63,6 +63,7 @@ end
 for i = 1, #totals do write_total(totals[i], any_admitted) end
 if any_admitted then
   for key, record in pairs(records) do write_record(key, record, now) end
-  write_window(quota_key, window, window ~= old_window)
+  local is_new = window ~= old_window
+  if is_new or per_minute ~= UNLIMITED or unused > 0 then write_window(quota_key, window, is_new) end
 end
 return replies

@@ -1,4 +1,4 @@
--- Reads the records of a project. Their keys start with '{<project>}:'.
+-- Reads the records of a project. Their keys start with '{<project>}:'. Runs after numbers.lua.
 --
 --   quota, requests  string '<start of window in microseconds>:<count>', and ':<count of the reserve>' if that is used;
 --                    expires with the window
@@ -18,20 +18,6 @@
 --   names            sorted set of the same lock keys, in alphabetical order
 --   epoch            for recovery in a cluster; see guard.lua
 --   primary, lineage for recovery, only in the project of a probe; see epoch.lua
---
--- reply.go recognizes corrupt records by the word CORRUPT.
-
--- '..' and tostring turn 4503599627370497 into 4.5035996273705e+15. '%d' is exact, and the fastest.
--- The other way, 's + 0' parses a string once, and tonumber(s) twice.
-local format = string.format
-
-local function corrupt(what) error('CORRUPT ' .. what, 0) end
-
-local function whole(s, what)
-  local n = s and string.match(s, '^%d+$') and s + 0
-  if not n or n >= 2 ^ 53 then corrupt(what) end
-  return n
-end
 
 -- read_hash reads a lease of format 1.
 local function read_hash(key)

@@ -1,4 +1,4 @@
--- Reads and writes the totals of a daily or monthly quota, as records.lua describes them. Runs after that.
+-- Reads and writes the totals of a daily or monthly quota, as records.lua describes them. Runs after numbers.lua.
 
 -- By then, all gateways know the usage. So the totals can start again from that, without any lost reservations.
 local TOTAL_LIFETIME_MS = '120000'

@@ -1,6 +1,7 @@
--- Reads and writes the hashes with the counts of callers, routes and groups. Runs after records.lua, memory.lua and the
+-- Reads and writes the hashes with the counts of callers, routes and groups. Runs after numbers.lua, memory.lua and the
 -- rule in ratelimit/limits.lua, which describes a limit and its record.
 
+local ARGV = ARGV -- a local is faster than a global
 local SHARED, AS_CALLER = '0', '2' -- values of ratelimit.Scope
 
 -- Above this share of maxmemory, no caller is added. Unlike the history, which shrinks above 75 %, the counts stay until
@@ -47,10 +48,11 @@ local function read_limit(records, key, at, now)
     records[key] = record
   end
 
+  local used, is_current = record.used, record.is_current
   for i = first, last do
-    local count = record.is_current and stored[i - first + 2]
+    local id, count = ARGV[i], is_current and stored[i - first + 2]
     if count then
-      record.used[ARGV[i]] = whole(count, 'caller record')
+      used[id] = used[id] or whole(count, 'caller record')
     elseif not record.space then
       record.space = space_in(key, record, ARGV[at])
     end
@@ -60,13 +62,18 @@ end
 
 -- write_record saves a record's counts. The first ones of a window replace the hash.
 local function write_record(key, record, now)
-  local fields, n = {false, false}, 0 -- sized for one count, which is the usual case
+  local first_id, first_count = next(record.used)
+  if not first_id then return end
+  if record.is_current and not next(record.used, first_id) then -- the usual case, which needs no list
+    return redis.call('HSET', key, first_id, format('%d', first_count))
+  end
+
+  local fields, n = {}, 0
   for id, count in pairs(record.used) do
     fields[n + 1] = id
     fields[n + 2] = format('%d', count)
     n = n + 2
   end
-  if n == 0 then return end
   if record.is_current then return redis.call('HSET', key, unpack(fields)) end
 
   local start = now - now % record.period
