@@ -1,0 +1,291 @@
+package command
+
+import (
+	"encoding/json"
+	"flag"
+	"fmt"
+	"maps"
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+var update = flag.Bool("update", false, "rewrite docs/policy-fields.md")
+
+const referenceHead = `# Policy reference
+
+<!-- Generated from policy.schema.json by: go test ./cmd/gateway/command -run PolicyReference -update -->
+
+This page has every field of the [policy file](policy.md), by its place. Each name links to its guide.
+`
+
+// patternNames are the page's names for the schema's patternProperties.
+var patternNames = map[string]string{"^x-": "x-…", "^(caller_)?requests_per_[1-9][0-9]*[smh]$": "[caller_]requests_per_PERIOD"}
+
+// place is a mapping of the policy, and a section of the page.
+type place struct {
+	title, ref, intro string
+	isRoute           bool     // true if inheritance differs from field to field
+	guides            []string // each has a guide's address, and then the fields that it explains
+}
+
+var places = []place{{
+	title: "Top level", ref: "#",
+	intro: "All of these are optional.",
+	guides: []string{
+		"policy.md#quotas default", "plans.md plans", "policy.md projects", "edge.md#routes routes", "issuers.md issuers",
+		"policy.md#taking-access-away unlisted_projects", "only-proxy.md#block-and-allow-ip-addresses blocked_ips",
+		"plans.md#features-by-plan send_plan", "responses.md rate_limit_reset", "edge.md#routes x-…",
+	},
+}, {
+	title: "Limits", ref: "#/definitions/plan",
+	intro: "Under `default`, `plans.NAME` or `projects.UUID`. **Each field is inherited by itself**: a project has it from its plan, and a plan\n" +
+		"from `default`. The maximum lifts an inherited limit.",
+	guides: []string{
+		"policy.md#any-period requests_per_second requests_per_minute requests_per_hour [caller_]requests_per_PERIOD",
+		"policy.md#limits-per-caller caller_requests_per_second caller_requests_per_minute caller_requests_per_hour caller_requests_per_day",
+		"policy.md#bursts burst", "plans.md#quotas-per-day-and-month requests_per_day requests_per_month used_up_status",
+		"plans.md#credits credits_per_day credits_per_month", "plans.md#the-billing-day billing_day",
+		"policy.md#while-the-store-is-down when_store_unavailable when_usage_unavailable", "policy.md#sizing-for-locks locks_per_minute",
+		"policy.md#a-runaway-worker holder_reserve", "limits.md#locks max_leases", "plans.md#limits-per-route routes",
+	},
+}, {
+	title: "Limits of a route or group", ref: "#/definitions/plan/properties/routes/additionalProperties",
+	intro: "Under `default.routes.ROUTE` or `plans.NAME.routes.ROUTE`, where a group can stand for the route. A plan inherits each field from\n" +
+		"`default`. Longer routes inherit none. By default, there is no limit.",
+	guides: []string{
+		"plans.md#limits-per-route requests_per_second requests_per_minute requests_per_hour requests_per_day",
+		"policy.md#limits-per-caller caller_requests_per_second caller_requests_per_minute caller_requests_per_hour caller_requests_per_day",
+		"policy.md#any-period [caller_]requests_per_PERIOD",
+	},
+}, {
+	title: "Project", ref: "#/definitions/project",
+	intro: "Under `projects.UUID`, beside any [limits](#limits) but `routes`. These fields aren't inherited.",
+	guides: []string{
+		"policy.md name", "plans.md plan", "policy.md#taking-access-away suspended", "policy.md#revoked-keys revoked_keys",
+		"only-proxy.md#a-projects-list allowed_ips",
+	},
+}, {
+	title: "Route", ref: "#/definitions/route", isRoute: true,
+	intro: "Under `routes.ROUTE`. \"Routes below\" are the longer routes and the [patterns](edge.md#routes-by-method-and-wildcards) that a plain route covers.",
+	guides: []string{
+		"edge.md#authentication-and-authorization auth", "only-proxy.md#a-routes-list allowed_ips",
+		"edge.md#where-keys-travel key_header key_scheme key_query key_only", "upstreams.md#several-instances upstream",
+		"edge.md#routes strip_prefix", "upstreams.md#timeouts timeout", "edge.md#the-upstreams-secret send_secret",
+		"edge.md#when-api_ignores_method_field-is-safe api_ignores_method_field", "plans.md#limits-per-route limit_groups",
+		"plans.md#credits cost cost_header", "edge.md#free-routes billable", "browser-apps.md#rate-limits-by-ip-address ip_requests_per_minute",
+		"browser-apps.md#body-size max_body", "browser-apps.md#cors cors", "browser-apps.md#if-your-api-handles-cors preflight",
+		"hooks.md#where-filters-run filters", "status.md#routes-without-an-alarm alarm",
+	},
+}, {
+	title: "Authorization", ref: "#/definitions/requirement",
+	intro:  "Under `routes.ROUTE.auth`. These fields aren't inherited.",
+	guides: []string{"edge.md#authentication-and-authorization roles projects permissions", "plans.md#features-by-plan plans"},
+}, {
+	title: "CORS", ref: "#/definitions/cors",
+	intro:  "Under `routes.ROUTE.cors`. Routes below inherit both fields together.",
+	guides: []string{"browser-apps.md#cors origins credentials"},
+}, {
+	title: "Issuer", ref: "#/definitions/issuer",
+	intro:  "Under `issuers.ISSUER`. Without `rules`, the fields of [one rule](#rule-of-an-issuer) stand here too.",
+	guides: []string{"issuers.md#providers jwks_url jwks_file", "issuers.md#rules rules"},
+}, {
+	title: "Rule of an issuer", ref: "#/definitions/rule",
+	intro: "Under `issuers.ISSUER`, or in each item of its `rules`. Rules inherit nothing.",
+	guides: []string{
+		"issuers.md#fields audience subjects claims scopes", "issuers.md#tokens-without-an-audience any_audience",
+		"issuers.md#providers project project_claim", "issuers.md#rules role permissions",
+	},
+}}
+
+func TestPolicyReference_IsCurrent(t *testing.T) {
+	const path = "../../../docs/policy-fields.md"
+	page := reference{t: t}
+	if err := json.Unmarshal([]byte(schema), &page.root); err != nil {
+		t.Fatal(err)
+	}
+	if mappings := strings.Count(schema, `"properties":`); mappings != len(places) {
+		t.Fatalf("the schema has %d mappings with fields, but the page has %d places", mappings, len(places))
+	}
+
+	want := []byte(referenceHead)
+	for _, p := range places {
+		want = append(want, page.section(p)...)
+	}
+	if *update {
+		if err := os.WriteFile(path, want, 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	if got, err := os.ReadFile(path); !slices.Equal(got, want) {
+		t.Errorf("docs/policy-fields.md is out of date (%v); run: go test ./cmd/gateway/command -run PolicyReference -update", err)
+	}
+}
+
+// reference turns the schema into Markdown.
+type reference struct {
+	t    *testing.T
+	root schemaNode
+}
+
+func (r reference) section(p place) string {
+	columns := []string{"Field", "Values", "Default", "Meaning"}
+	if p.isRoute {
+		columns = append(columns, "Inherited")
+	}
+	rows := [][]string{columns, slices.Repeat([]string{"---"}, len(columns))}
+
+	unlisted := r.fields(p)
+	for _, line := range p.guides {
+		guide, names, _ := strings.Cut(line, " ")
+		for name := range strings.FieldsSeq(names) {
+			field, exists := unlisted[name].(schemaNode)
+			if !exists {
+				r.t.Fatalf("the place %q lists %s, but the schema has no such field there", p.title, name)
+			}
+			delete(unlisted, name)
+
+			meaning, preset := meaningAndDefault(resolve(r.t, r.root, field))
+			row := []string{fmt.Sprintf("[`%s`](%s)", name, guide), strings.Join(r.values(field), " or "), preset, meaning}
+			if p.isRoute {
+				row = append(row, routeInheritance(name, meaning))
+			}
+			rows = append(rows, row)
+		}
+	}
+
+	for name, value := range unlisted {
+		if field, _ := value.(schemaNode); field["$ref"] == nil { // with a $ref, it's described in another place
+			r.t.Errorf("add %s to the guides of the place %q", name, p.title)
+		}
+	}
+
+	var text strings.Builder
+	fmt.Fprintf(&text, "\n## %s\n\n%s\n\n", p.title, p.intro)
+	for _, row := range rows {
+		fmt.Fprintf(&text, "| %s |\n", strings.Join(row, " | "))
+	}
+	return text.String()
+}
+
+// fields returns the fields of a place by their names on the page.
+func (r reference) fields(p place) schemaNode {
+	node := r.root
+	if p.ref != "#" {
+		node = resolve(r.t, r.root, schemaNode{"$ref": p.ref})
+	}
+
+	named, _ := node["properties"].(schemaNode)
+	fields := maps.Clone(named)
+	patterns, _ := node["patternProperties"].(schemaNode)
+	for pattern, field := range patterns {
+		if patternNames[pattern] == "" {
+			r.t.Fatalf("add %s to patternNames", pattern)
+		}
+		fields[patternNames[pattern]] = field
+	}
+	return fields
+}
+
+// values returns the kinds of value that a node allows.
+func (r reference) values(value any) (kinds []string) {
+	node, _ := value.(schemaNode)
+	if i := slices.IndexFunc(places, func(p place) bool { return p.ref == node["$ref"] }); i >= 0 {
+		title := places[i].title
+		return []string{fmt.Sprintf("[%s](#%s)", title, strings.ReplaceAll(strings.ToLower(title), " ", "-"))}
+	}
+
+	node = resolve(r.t, r.root, node)
+	for _, choice := range slices.Concat(itemsOf(node["anyOf"]), itemsOf(node["allOf"])) {
+		kinds = append(kinds, r.values(choice)...)
+	}
+	for _, literal := range slices.Concat(itemsOf(node["enum"]), itemsOf(node["const"])) {
+		kinds = append(kinds, fmt.Sprintf("`%v`", literal))
+	}
+	for _, name := range itemsOf(node["type"]) {
+		if name != "null" {
+			kinds = append(kinds, r.typeText(name, node))
+		}
+	}
+
+	if kinds == nil {
+		return []string{"anything"}
+	}
+	return kinds
+}
+
+func (r reference) typeText(name any, node schemaNode) string {
+	switch name {
+	case "boolean":
+		return "`true` or `false`"
+	case "integer":
+		return fmt.Sprintf("%.0f to %.0f", node["minimum"], node["maximum"])
+	case "array":
+		if most, has := node["maxItems"]; has {
+			return fmt.Sprintf("a list of up to %v", most)
+		}
+		return "a list"
+	case "object":
+		if entry, _ := node["additionalProperties"].(schemaNode); entry["$ref"] != nil {
+			return "a mapping to " + r.values(entry)[0]
+		}
+		return "a mapping"
+	}
+
+	if most, has := node["maxLength"]; has {
+		return fmt.Sprintf("up to %v characters", most)
+	}
+	if examples := itemsOf(node["examples"]); examples != nil && node["type"] == "string" {
+		return fmt.Sprintf("a string like `%v`", examples[0])
+	}
+	return "a string"
+}
+
+// itemsOf returns the items of a keyword that may be absent, one value or a list.
+func itemsOf(value any) []any {
+	if list, isList := value.([]any); isList || value == nil {
+		return list
+	}
+	return []any{value}
+}
+
+var (
+	// defaultSentence ends the description of a field whose default isn't a value.
+	defaultSentence = regexp.MustCompile(` (?:By default,(?: there is)?|The default(?: is)?|This field is) ([^.]+)\.$`)
+
+	// codeWord finds names, paths and wildcards. Descriptions are plain text, because editors show them so.
+	codeWord = regexp.MustCompile(`(?:(?:GET|POST) )?[^\s(]*(?:[_/]|X-)[^\s,]*[^\s,.:)]|\*\.? `)
+)
+
+func meaningAndDefault(field schemaNode) (meaning, preset string) {
+	meaning = codeWord.ReplaceAllStringFunc(fmt.Sprint(field["description"]), func(found string) string {
+		word := strings.TrimSpace(found)
+		return "`" + word + "`" + found[len(word):]
+	})
+
+	if value, has := field["default"]; has {
+		return meaning, fmt.Sprintf("`%v`", value)
+	}
+	if sentence := defaultSentence.FindStringSubmatch(meaning); sentence != nil {
+		return strings.TrimSuffix(meaning, sentence[0]), sentence[1]
+	}
+	return meaning, "–"
+}
+
+func routeInheritance(name, meaning string) string {
+	reachesBelow := strings.Contains(meaning, "Routes below inherit") || strings.Contains(meaning, "Routes below run")
+	switch {
+	case reachesBelow && routeFields[name].isOfBase:
+		return "yes; patterns can't set it"
+	case reachesBelow:
+		return "yes"
+	case routeFields[name].isOfBase:
+		return "by patterns, which can't set it"
+	case strings.Contains(meaning, "Patterns inherit"):
+		return "by patterns"
+	}
+	return "no"
+}
