@@ -149,7 +149,7 @@ func (r reference) section(p place) string {
 			delete(unlisted, name)
 
 			meaning, preset := meaningAndDefault(resolve(r.t, r.root, field))
-			row := []string{fmt.Sprintf("[`%s`](%s)", name, guide), strings.Join(r.values(field), " or "), preset, meaning}
+			row := []string{fmt.Sprintf("[`%s`](%s)", name, guide), strings.Join(r.values(field), ", "), preset, meaning}
 			if p.isRoute {
 				row = append(row, routeInheritance(name, meaning))
 			}
@@ -220,7 +220,7 @@ func (r reference) values(value any) (kinds []string) {
 func (r reference) typeText(name any, node schemaNode) string {
 	switch name {
 	case "boolean":
-		return "`true` or `false`"
+		return "`true`, `false`"
 	case "integer":
 		return fmt.Sprintf("%.0f to %.0f", node["minimum"], node["maximum"])
 	case "array":
@@ -252,20 +252,11 @@ func itemsOf(value any) []any {
 	return []any{value}
 }
 
-var (
-	// defaultSentence ends the description of a field whose default isn't a value.
-	defaultSentence = regexp.MustCompile(` (?:By default,(?: there is)?|The default(?: is)?|This field is) ([^.]+)\.$`)
-
-	// codeWord finds names, paths and wildcards. Descriptions are plain text, because editors show them so.
-	codeWord = regexp.MustCompile(`(?:(?:GET|POST) )?[^\s(]*(?:[_/]|X-)[^\s,]*[^\s,.:)]|\*\.? `)
-)
+// defaultSentence ends the description of a field whose default isn't a value.
+var defaultSentence = regexp.MustCompile(` (?:By default,(?: there is)?|The default(?: is)?|This field is) ([^.]+)\.$`)
 
 func meaningAndDefault(field schemaNode) (meaning, preset string) {
-	meaning = codeWord.ReplaceAllStringFunc(fmt.Sprint(field["description"]), func(found string) string {
-		word := strings.TrimSpace(found)
-		return "`" + word + "`" + found[len(word):]
-	})
-
+	meaning = fmt.Sprint(field["description"])
 	if value, has := field["default"]; has {
 		return meaning, fmt.Sprintf("`%v`", value)
 	}
