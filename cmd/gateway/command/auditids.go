@@ -48,7 +48,7 @@ func (m *idMatches) explain(notes io.Writer, elsewhere string) {
 		fmt.Fprintf(notes, "Found by %s, not by the gateway's own request id. %s\n", strings.Join(m.otherKinds, " and "), auditlog.SharedIDs)
 		fmt.Fprintln(notes, elsewhere)
 	case m.hasProjects:
-		fmt.Fprintln(notes, "These events aren't all of one project.", auditlog.SharedIDs)
+		fmt.Fprintln(notes, "These events belong to different projects.", auditlog.SharedIDs)
 	}
 }
 

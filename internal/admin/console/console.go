@@ -104,6 +104,7 @@ type Console struct {
 	errors     recent.Cache[uuid.UUID, []*audit.Entry] // latest errors of each project
 	latestHits recent.Cache[hitKey, Hit]               // a project's latest refusal by the minute, or by a limit on credits
 	exactLocks recent.Cache[string, []store.LockID]    // held locks with a given name, in all projects
+	requests   recent.Cache[string, foundRequests]     // requests with a given id
 	jobRows    recent.Cache[uuid.UUID, []jobs.Row]     // jobs of each project; uuid.Nil stands for all projects
 	keyList    recent.Cache[struct{}, keys.List]       // keys of all projects
 	changes    recent.Cache[uuid.UUID, ChangeList]     // latest changes of each registered project
@@ -141,6 +142,7 @@ func New(config Config) *Console {
 	c.errors = recent.NewCache[uuid.UUID, []*audit.Entry](keptResults)
 	c.latestHits = recent.NewCache[hitKey, Hit](keptResults)
 	c.exactLocks = recent.NewCache[string, []store.LockID](keptResults)
+	c.requests = recent.NewCache[string, foundRequests](keptResults)
 	c.jobRows = recent.NewCache[uuid.UUID, []jobs.Row](keptResults)
 	c.keyList = recent.NewCache[struct{}, keys.List](keptResults)
 	c.changes = recent.NewCache[uuid.UUID, ChangeList](keptResults)

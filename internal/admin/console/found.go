@@ -21,7 +21,15 @@ type Found struct {
 	Projects []Project
 	Keys     KeyTable
 	Jobs     jobsData
-	Requests requestData
+	Requests foundRequests
+}
+
+// foundRequests are the latest events with an id, of each project.
+type foundRequests struct {
+	Rows    []EventRow
+	More    bool     // true if the history may have others
+	Omitted []string // sentences about the requests that the search can't find
+	Problem error    // why the history can't be read
 }
 
 // findByName returns the projects, keys and jobs whose name or id contains a text, in any letter case, and the
@@ -34,9 +42,24 @@ func (c *Console) findByName(ctx context.Context, text string) (found Found) {
 	var reads sync.WaitGroup // in parallel, so that an unavailable store costs only one timeout
 	reads.Go(func() { found.Keys = c.findKeys(ctx, text) })
 	reads.Go(func() { found.Jobs = c.findJobs(ctx, text) })
-	reads.Go(func() { found.Requests = c.findRequests(ctx, text, maxFound, quickScan) })
+	reads.Go(func() { found.Requests = c.findLatestRequests(ctx, text) })
 	found.Projects = c.findProjects(text)
 	reads.Wait()
+	return found
+}
+
+func (c *Console) findLatestRequests(ctx context.Context, id string) foundRequests {
+	found, err := c.requests.Get(id, func() (foundRequests, error) {
+		data := c.findRequests(ctx, id, maxFound, quickScan)
+		found := foundRequests{More: data.More, Omitted: data.Omitted}
+		for _, project := range data.Projects {
+			found.Rows = append(found.Rows, project.Events...)
+			found.More = found.More || project.Count > maxFound
+		}
+		return found, data.History.Problem
+	})
+
+	found.Problem = err
 	return found
 }
 

@@ -126,7 +126,7 @@ func (c *Console) omitted(q audit.Query, found audit.Page) []string {
 
 	result := []string{"This isn't the gateway's own request id.", auditlog.SharedIDs}
 	if len(found.Entries) == 0 {
-		result = []string{"No event with this id was found.", auditlog.NoProof, auditlog.SearchedIDs}
+		result = []string{auditlog.NoProof, auditlog.SearchedIDs}
 	}
 	return slices.Concat(result, unrecorded, []string{auditlog.MoreInLog})
 }

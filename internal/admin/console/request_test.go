@@ -41,7 +41,7 @@ func TestRequest_OneProjectHidesNoOther(t *testing.T) {
 	f.send(520, flood)
 
 	page := "/requests/" + victim.ClientRequestID
-	f.want(page, http.StatusOK, "/victim", "latest 50 of 520 events", "all of one project")
+	f.want(page, http.StatusOK, "/victim", "latest 50 of 520 events", "different projects")
 	if body := f.do(http.MethodGet, page, "").Body.String(); strings.Contains(body, "retries") || strings.Contains(body, "<pre") {
 		t.Errorf("%s speaks of retries, or advises a change of the policy, although the events are of two projects", page)
 	}

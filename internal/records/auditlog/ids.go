@@ -10,7 +10,7 @@ import (
 
 // The sentences with which the command and the console explain a search for an id.
 const (
-	NoProof     = "That proves nothing: neither whether the request arrived, nor whether it succeeded."
+	NoProof     = "A missing event proves nothing: the request may or may not have arrived, and may have failed or succeeded."
 	SearchedIDs = "The search covers X-Volcano-Request-Id, the X-Request-Id of the request and of the response, and traceparent."
 	SharedIDs   = "Other customers can use the same id, so check the project and the time."
 	MoreInLog   = "The audit log can have requests that the history lacks; search it with gateway audit ID --file FILE."

@@ -17,7 +17,7 @@ const (
 )
 
 // logsSuccesses replaces omitsSuccesses only in a search for one request, which no report makes.
-const logsSuccesses = "Customers' forwarded requests that succeed are in the audit log, but not in the history."
+const logsSuccesses = "Authenticated requests to the API that succeed are in the audit log, but not in the history."
 
 // Omitted returns a sentence for each kind of request that a query may be looking for, but that gets no event.
 func (s Search) Omitted(q audit.Query, found audit.Page) (sentences []string) {

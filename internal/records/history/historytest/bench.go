@@ -16,7 +16,7 @@ type NewStorage func(*testing.B) (storage history.Storage, used func() int64)
 // Bench measures how much space events take, and how the time to find an id grows with their number.
 func Bench(b *testing.B, newStorage NewStorage) {
 	for _, kind := range []eventKind{lockEvents, forwardedWith(0), forwardedWith(1), forwardedWith(3)} {
-		for _, batch := range []int{1, 1000, 5000} { // the last goes into packed segments
+		for _, batch := range []int{1, 20, 1000, 5000} { // the last goes into packed segments
 			b.Run(fmt.Sprintf("write/%s/batch=%d", kind.name, batch), func(b *testing.B) { benchWrite(b, newStorage, kind, batch) })
 		}
 	}
