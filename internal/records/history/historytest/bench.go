@@ -60,7 +60,7 @@ func benchAnyID(b *testing.B, newStorage NewStorage, batch int) {
 }
 
 func benchWrite(b *testing.B, newStorage NewStorage, kind eventKind, batch int) {
-	events := min(3000*batch, 100_000)
+	events := min(max(3000, 100*batch), 100_000)
 	storage, used := newStorage(b)
 	h := start(b, storage)
 	before := used()
