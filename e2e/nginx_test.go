@@ -77,14 +77,17 @@ func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
 	}
 	forged := http.Header{"X-Forwarded-For": {"203.0.113.9"}, "X-Real-Ip": {"203.0.113.9"}, "X-Forwarded-Proto": {"https"}}
 	for _, name := range []string{
-		"X-Forwarded-Host", "X-Forwarded-User", "X-Forwarded-Prefix", "X-Original-Url", "True-Client-Ip", "Forwarded", "X-Request-Id",
+		"X-Forwarded-Host", "X-Forwarded-User", "X-Forwarded-Prefix", "X-Original-Url", "True-Client-Ip", "Forwarded",
 		"X-RealIP", "X-Volcano-User-Id", "X-Volcano-Permissions",
 	} {
 		forged[name] = []string{"forged"}
 	}
+	forged.Set("X-Request-Id", "import-7") // a ticket may quote this one, so it has to pass
 	body, _ := io.ReadAll(send("/orders", forged).Body) // compared below
 	received := string(body)
-	for _, want := range []string{"X-Forwarded-For: 127.0.0.2, 127.0.0.1\r", "X-Real-Ip: 127.0.0.2\r", "X-Forwarded-Proto: http\r", "X-Volcano-Permissions: *\r"} {
+	for _, want := range []string{
+		"X-Request-Id: import-7\r", "X-Forwarded-For: 127.0.0.2, 127.0.0.1\r", "X-Real-Ip: 127.0.0.2\r", "X-Forwarded-Proto: http\r", "X-Volcano-Permissions: *\r",
+	} {
 		if !strings.Contains(received, want) || strings.Contains(received, "forged") || strings.Contains(received, "203.0.113.9") {
 			t.Fatalf("the API got:\n%s", received)
 		}

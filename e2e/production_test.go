@@ -150,7 +150,7 @@ func followProductionPath(t *testing.T, script string) {
 
 	for _, want := range []string{
 		"I hold the lock\n", "the API got /orders over https\n", `"code":"forbidden"`, "worker's key: 403",
-		"policy and keys are valid", "30 days", `"key_id":"shop-1"`, `"proxy_request_id":"`,
+		"policy and keys are valid", "30 days", `"key_id":"shop-1"`,
 	} {
 		if !strings.Contains(out, want) {
 			t.Errorf("%q is missing in:\n%s", want, out)
