@@ -11,7 +11,7 @@ import (
 // scope is a route or a group that a plan or the default limits.
 type scope struct {
 	name   string                 // the route's prefix, or the group's name
-	byPlan map[string]scopeLimits // for each plan that limits it; the empty name stands for default
+	byPlan map[string]scopeLimits // its limits on each plan that sets any; the empty name stands for default
 }
 
 // scopeLimits are the limits of a scope on one plan.

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
-const maxGroups = 4 // of one route
+const maxGroups = 4 // most limit_groups of one route
 
 // groupName has no hyphen, because that separates the parts of a name in the header RateLimit.
 var groupName = regexp.MustCompile(`^[a-z][a-z0-9_]{0,31}$`)

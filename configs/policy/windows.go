@@ -15,8 +15,8 @@ import (
 
 // Each window adds to the headers of a response, which have to fit into the buffer of a proxy like nginx.
 const (
-	maxOwnWindows    = 8  // in one project, plan, route or group, or in the default
-	maxSharedWindows = 12 // of the default, a plan, a route and its groups together
+	maxOwnWindows    = 8  // most windows in one project, plan, route or group, or in the default
+	maxSharedWindows = 12 // most windows of the default, a plan, a route and its groups together
 
 	// MaxWindows is the most windows that can apply to one request.
 	MaxWindows = maxSharedWindows + maxOwnWindows

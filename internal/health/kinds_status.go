@@ -99,8 +99,7 @@ var (
 		Severity: Warning,
 		Topic:    "Gateways",
 		Title:    "the gateways have different versions",
-		Advice: "Finish the upgrade before you use new fields. A gateway of 0.11.0 rejects a policy file with a limit like requests_per_hour, " +
-			"and silently ignores one in the registry, so remove those before a rollback.",
+		Advice:   "Finish the upgrade. 0.11.0 rejects limits like requests_per_hour in the policy file, and silently ignores them in the registry.",
 	})
 	Recovered = define(Kind{
 		Code:     "recovered",

@@ -8,7 +8,7 @@ import (
 
 // Limit describes a limit, apart from its number.
 type Limit struct {
-	Name    string // as in an audit event
+	Name    string // its name in an audit event
 	Owner   Owner
 	Unit    Unit
 	Period  time.Duration // 0 if it has none
@@ -43,7 +43,7 @@ type Kind uint8
 
 // The kinds of limits.
 const (
-	Other   Kind = iota // by a rule of its own
+	Other   Kind = iota // it has a rule of its own
 	Counted             // the store counts it, and it has a field of its own in the policy's types
 	Window              // the store counts it, and it's a policy.Window
 	Quota               // it's compared with the project's usage

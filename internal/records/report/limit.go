@@ -76,17 +76,10 @@ const (
 	SenderVisitor = "visitor"
 )
 
+var senders = map[limitname.Owner]string{limitname.Project: SenderProject, limitname.Caller: SenderCaller, limitname.Address: SenderVisitor}
+
 // Sender returns the word for those whose requests the limit counts.
-func (l Limit) Sender() string {
-	switch limitname.Of(l.Field).Owner {
-	case limitname.Caller:
-		return SenderCaller
-	case limitname.Address:
-		return SenderVisitor
-	default:
-		return SenderProject
-	}
-}
+func (l Limit) Sender() string { return senders[limitname.Of(l.Field).Owner] }
 
 // counter is what a limit has one count for.
 type counter struct {
