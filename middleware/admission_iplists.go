@@ -93,7 +93,9 @@ func (a *Admission) warnIfUndeclared(c *fasthttp.RequestCtx, r *Record) {
 }
 
 // hourly limits a warning to one an hour.
-type hourly struct{ next atomic.Int64 } // in Unix time
+type hourly struct {
+	next atomic.Int64 // the Unix time at which it's due again
+}
 
 func (h *hourly) isDue(now time.Time) bool {
 	next := h.next.Load()

@@ -11,7 +11,7 @@ import (
 // IPList is the value of blocked_ips or allowed_ips. It never changes. A nil IPList has no entries, and means that there
 // is no such list.
 type IPList struct {
-	entries []netip.Prefix // as in the file
+	entries []netip.Prefix // the entries in the order of the file
 	merged  []netip.Prefix // the same addresses in the fewest networks, sorted
 }
 

@@ -57,6 +57,10 @@ func (p *parser) ipEntry(n *yaml.Node) netip.Prefix {
 	switch {
 	case n.Value == "any":
 		p.errorf(n.Line, "any isn't an address; to lift a list, write allowed_ips: any, without brackets")
+	case strings.Contains(n.Value, ","):
+		p.errorf(n.Line, "has a comma; put several entries in brackets, as in [203.0.113.7, 198.51.100.0/24]")
+	case n.Kind == yaml.MappingNode:
+		p.errorf(n.Line, "must be an address, not a mapping; put an IPv6 address that ends with a colon in quotes")
 	case addressErr != nil, !isScalar(n, "!!str"):
 		p.errorf(n.Line, `must be an IP address or a network, as in [203.0.113.7, "2001:db8::/64"], not %s; host names aren't resolved`, describe(n))
 	case address.Zone() != "":

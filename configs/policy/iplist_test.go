@@ -73,6 +73,8 @@ func TestIPList_Mistakes(t *testing.T) {
 		"[]":                       "must not be none or empty",
 		"":                         "must not be none or empty",
 		`""`:                       "must be an IP address",
+		"10.0.0.0/8, 192.0.2.1":    "has a comma",
+		"[2001:db8::]":             "in quotes",
 		"[any]":                    "without brackets",
 		"[office.example]":         "host names",
 		"[010.0.0.1]":              "must be an IP address",

@@ -33,9 +33,11 @@ func parseIP(text string) (netip.Addr, error) {
 
 // newIPCheck returns the check for a sender. If that is nil, it's for a service-role key of the project.
 func newIPCheck(ip netip.Addr, read *policy.Policy, id uuid.UUID, from *sender) ipCheck {
-	project, role := read.Project(id), auth.ServiceRole
+	project := read.Project(id)
+	role := auth.ServiceRole
 	if from != nil {
-		project, role = from.policy, from.Kind
+		project = from.policy
+		role = from.Kind
 	}
 
 	lists := iplists.Lists{Blocked: read.BlockedIPs()}
