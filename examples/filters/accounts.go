@@ -38,7 +38,7 @@ func (a *accounts) open(settings configs.Settings) (stop func() error, err error
 		return nil, errors.New("ADA_PASSWORD: missing; choose a password for the user ada")
 	}
 	a.settings = settings
-	a.sessions = session.New(session.Config{CookieHTTPOnly: true, CookieSameSite: "Lax"}) // with HTTPS, also set CookieSecure
+	a.sessions = session.New(session.Config{CookieHTTPOnly: true, CookieSameSite: "Lax"}) // also set CookieSecure if clients use HTTPS
 
 	// A secret in a file can be rotated, and the gateway then refuses what the old one signs.
 	if err := a.useKeys(settings.SecretBytes(), nil); err != nil {

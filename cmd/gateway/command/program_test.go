@@ -128,7 +128,7 @@ func TestProgram_EndsAlthoughItsCodeIsStuck(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		stuck := func() error {
 			<-t.Context().Done()
-			return nil
+			return errors.New("too late")
 		}
 		if err := stopWithin(time.Second, stuck); !errors.Is(err, errSlowStop) {
 			t.Errorf("a stuck stop: got %v, want %v", err, errSlowStop)

@@ -42,9 +42,13 @@ func parsableCookies(header []byte) []byte {
 // mergeCookies returns the Cookie header for the API. sent has the request's header lines, and before and after have those
 // of the hooks' copy. The cookies whose names no hook has touched come first, exactly as they were sent.
 func mergeCookies(sent, before, after []byte) []byte {
+	got, left := cookiesByName(before), cookiesByName(after)
 	changed := map[string]bool{}
-	for _, name := range differingNames(cookiesIn(before), cookiesIn(after)) {
-		changed[name] = true
+	for name := range got {
+		changed[name] = true // it was deleted, unless the next loop finds it
+	}
+	for name := range left {
+		changed[name] = !slices.Equal(got[name], left[name])
 	}
 
 	var merged [][]byte
@@ -59,6 +63,19 @@ func mergeCookies(sent, before, after []byte) []byte {
 		}
 	}
 	return bytes.Join(merged, []byte("; "))
+}
+
+// cookiesByName sorts the cookies of each name, because fasthttp changes their order when it deletes another.
+func cookiesByName(lines []byte) map[string][]string {
+	all := map[string][]string{}
+	for name, cookie := range cookiesIn(lines) {
+		all[string(name)] = append(all[string(name)], string(cookie))
+	}
+
+	for _, cookies := range all {
+		slices.Sort(cookies)
+	}
+	return all
 }
 
 // cookiesIn returns the name and the whole text of each cookie in header lines. A cookie without = has an empty name.

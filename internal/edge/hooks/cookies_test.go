@@ -117,6 +117,22 @@ func TestCookies_ABadOneIsIgnoredWhereAuthIsOptional(t *testing.T) {
 	wantHeaders(t, p.apiGets("GET /login", "Cookie: session="+p.key), map[string]string{"X-Volcano-Key-Id": "worker"})
 }
 
+// The filters have decided about the cookie's owner, so no other credential may take its place.
+func TestCookies_OneThatIsRevokedAfterAdmissionIsNotIgnored(t *testing.T) {
+	t.Parallel()
+	const routes = "routes: {/: {auth: optional, filters: slow}}\n"
+	slow := newGate(t)
+	p := start(t, setup{Config: gateway.Config{FindCredential: fromCookie, Filters: filters{"slow": slow.filter}}, policy: routes})
+
+	waiting := p.begin("GET /", "Cookie: session="+mint(t, p.project, "old"), p.bearer)
+	slow.await()
+	p.setPolicy(routes + "projects: {PROJECT: {revoked_keys: [old]}}")
+	slow.open()
+
+	waiting.response().want(401, "unauthorized")
+	p.wantNothingForwarded()
+}
+
 func TestFindCredential_FailingForEveryoneIsAProblem(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"iter"
 	"net/http"
 	"slices"
 	"strings"
@@ -147,7 +146,7 @@ func (k *call) changedHeaders(before []byte) (replaced []string, added []Header,
 }
 
 // changedNames returns the names whose lines differ between two heads.
-func changedNames(before, after []byte) []string {
+func changedNames(before, after []byte) (names []string) {
 	// Hooks mostly add lines at the end, so skip those that both heads begin with.
 	for line := range bytes.Lines(before) {
 		if !bytes.HasPrefix(after, line) {
@@ -156,14 +155,10 @@ func changedNames(before, after []byte) []string {
 		before = before[len(line):]
 		after = after[len(line):]
 	}
-	return differingNames(headersIn(before), headersIn(after))
-}
 
-// differingNames returns the names whose values differ between two lists, apart from their order.
-func differingNames(before, after iter.Seq2[[]byte, []byte]) (names []string) {
 	values := map[string][2][]string{} // all values of a name, before and after
-	for i, list := range [...]iter.Seq2[[]byte, []byte]{before, after} {
-		for name, value := range list {
+	for i, lines := range [...][]byte{before, after} {
+		for name, value := range headersIn(lines) {
 			both := values[utils.UnsafeString(name)]
 			both[i] = append(both[i], utils.UnsafeString(value))
 			values[utils.UnsafeString(name)] = both
