@@ -155,10 +155,11 @@ func (c Coverage) String() string {
 // that the page covers.
 func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 	since := q.Since
+	isOwnID := q.RequestID != "" || HasOwnID(page.Entries, q.ID)
 	switch {
 	case !page.Next.IsZero(): // the time before Next belongs to the next page
 		since = time.Unix(0, page.Next.UnixNano)
-	case since.IsZero() && HasOwnID(page.Entries, cmp.Or(q.RequestID, q.ID)):
+	case isOwnID && since.IsZero() && len(page.Entries) > 0:
 		since = page.Entries[0].Time.Add(-retrySpan) // other attempts of the request can't be older
 	}
 	return c.losses(since, q.Classes)
