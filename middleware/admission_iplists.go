@@ -18,7 +18,6 @@ import (
 // route's in Admit, and a project's in verify.
 
 // PermitIP returns an error if blocked_ips or the route's allowed_ips refuses the client. Admit and Readmit call it too.
-// Call Enter first.
 func (a *Admission) PermitIP(c *fasthttp.RequestCtx, r *Record, route *policy.Route) error {
 	return a.checkLists(c, r, iplists.Lists{Blocked: a.blockedIPs(), Route: route.AllowedIPs.Value})
 }
@@ -34,6 +33,10 @@ func (a *Admission) blockedIPs() *policy.IPList {
 func (a *Admission) checkLists(c *fasthttp.RequestCtx, r *Record, lists iplists.Lists) error {
 	if lists.IsEmpty() || isExemptFromLists(c, r) {
 		return nil
+	}
+
+	if !r.ip.IsValid() { // a program has called Admit without Enter
+		r.ip = clientconn.Address(c, a.Trusted)
 	}
 
 	var why string

@@ -91,6 +91,8 @@ func TestStatus_CountsOnlyWhatCustomersSuffer(t *testing.T) {
 		"hooks are stuck":  {api: byHook(http.StatusServiceUnavailable, "hook_unavailable"), want: "Look at the gateway's service log"},
 		"a filter limits":  {api: byHook(http.StatusTooManyRequests, "refused")},
 		"exempt, filtered": {route: "alarm: false", api: byHook(http.StatusForbidden, "refused")},
+		"address blocked":  {policy: "blocked_ips: [0.0.0.0/0]"},
+		"wrong allowlist":  {route: "allowed_ips: [192.0.2.1]", want: "isn't allowed on this path"},
 		"suspended":        {policy: "projects: {PROJECT: {suspended: fully}}"},
 		"suspended, lost":  {policy: "projects: {PROJECT: {suspended: fully}}", path: "/gone"},
 		"revoked":          {policy: "projects: {PROJECT: {revoked_keys: [key]}}"},
