@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/edge/ratestore"
 	"github.com/project-locks/gateway/lockcore"
@@ -38,9 +39,8 @@ func checkRateLimitStore(ctx context.Context, settings configs.Settings) (warnin
 	}
 
 	warnings = logged.warnings()
-	if skipsCallers && settings.Policy.Sets(limitname.CallerPerDay) {
-		warnings = append(warnings, ratestore.Setting+": this Redis uses over 85 % of its maxmemory, so "+limitname.CallerPerDay+
-			" doesn't apply to new callers; raise maxmemory, or use a Redis that isn't kept full as a cache")
+	if skipsCallers {
+		warnings = append(warnings, skippedCallerWarnings(settings.Policy)...)
 	}
 	return warnings, errors.Join(err, s.Close())
 }
@@ -53,6 +53,17 @@ func noteInexactQuotas(out io.Writer, settings configs.Settings) {
 		fmt.Fprintln(out, "with several gateways on PostgreSQL, a project can exceed its daily and monthly quotas; to make small ones exact, set "+
 			ratestore.Setting+", and see docs/plans.md#quotas-per-day-and-month")
 	}
+}
+
+// skippedCallerWarnings names the policy's limits that take no new callers while Redis is short of memory.
+func skippedCallerWarnings(p *policy.Policy) (warnings []string) {
+	for _, field := range append(p.WindowFields(), limitname.CallerPerDay) {
+		if limitname.Of(field).Owner == limitname.Caller && p.Sets(field) {
+			warnings = append(warnings, ratestore.Setting+": this Redis uses over 85 % of its maxmemory, so "+field+
+				" doesn't apply to new callers; raise maxmemory, or use a Redis that isn't kept full as a cache")
+		}
+	}
+	return warnings
 }
 
 // tryCounting counts a request of a new caller at each primary. skipsCallers is true if one of them has left the caller

@@ -59,7 +59,8 @@ func TestCheck_WarnsIfTheRateLimitStoreSkipsCallers(t *testing.T) {
 	}
 
 	withDay.fails("check --strict", "GATEWAY_RATE_LIMIT_STORE: this Redis uses over 85 %")
-	checkingRateLimits(t, redis.URL(), "default: {caller_requests_per_minute: 5}").succeeds("check --strict")
+	checkingRateLimits(t, redis.URL(), "default: {caller_requests_per_minute: 5, requests_per_hour: 500}").succeeds("check --strict")
+	checkingRateLimits(t, redis.URL(), "default: {caller_requests_per_second: 5}").fails("check --strict", "caller_requests_per_second doesn't apply")
 }
 
 func TestCheck_UsesTheTLSSettingsForTheRateLimitStore(t *testing.T) {
