@@ -51,7 +51,7 @@ type balancer struct {
 
 	mu       sync.Mutex
 	behavior behavior
-	isOld    map[string]bool // by the client's address, for each connection that has had a request
+	isOld    map[string]bool // by the client's address, for each connection so far
 }
 
 func startBalancer(n *network, ip string) *balancer {

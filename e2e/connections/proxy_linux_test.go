@@ -11,16 +11,20 @@ import (
 
 // useProxy gives the worker a forward proxy, and takes its name server away, so that it has no other way.
 func (n *network) useProxy() {
+	proxy := "http://" + n.listen(n.serveProxy)
 	broken := n.listen(func(net.Conn) {})
 	_, brokenPort, _ := net.SplitHostPort(broken)
 	n.environ = append(n.environ, "DNS_SERVER="+broken, "NAMES_PORT="+brokenPort)
-	n.environ = append(n.environ, "HTTPS_PROXY=http://"+n.listen(n.serveTunnel), "NODE_USE_ENV_PROXY=1")
+	n.environ = append(n.environ, "HTTP_PROXY="+proxy, "HTTPS_PROXY="+proxy, "NODE_USE_ENV_PROXY=1")
 }
 
-// serveTunnel responds to a CONNECT, and then relays its bytes.
-func (n *network) serveTunnel(client net.Conn) {
-	if _, err := http.ReadRequest(bufio.NewReader(client)); err != nil {
-		return
+// serveProxy relays a connection's bytes to a balancer. With TLS, it first responds to a CONNECT.
+func (n *network) serveProxy(client net.Conn) {
+	isTunnel := n.tls != nil
+	if isTunnel {
+		if _, err := http.ReadRequest(bufio.NewReader(client)); err != nil {
+			return
+		}
 	}
 
 	server, err := n.dialBalancer()
@@ -28,7 +32,9 @@ func (n *network) serveTunnel(client net.Conn) {
 		fmt.Fprint(client, "HTTP/1.1 503 Service Unavailable\r\n\r\n")
 		return
 	}
-	fmt.Fprint(client, "HTTP/1.1 200 OK\r\n\r\n")
+	if isTunnel {
+		fmt.Fprint(client, "HTTP/1.1 200 OK\r\n\r\n")
+	}
 
 	go func() {
 		_, _ = io.Copy(server, client)

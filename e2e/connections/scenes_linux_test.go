@@ -15,7 +15,7 @@ type scene struct {
 	work        int  // by default, long enough for a lease without a renewal to end
 	beforeStart bool // the times count from the start of the process, so the acquire is affected too
 	withoutTLS  bool
-	viaProxy    bool   // the client has HTTPS_PROXY
+	viaProxy    bool   // the client has a forward proxy
 	variant     string // a special behavior of the worker: see testdata
 }
 
@@ -47,6 +47,7 @@ var scenes = []scene{
 	{name: "moved-503-then-unknown", states: []state{{name: toB, a: gives503}, {from: 17, name: unknown, a: gives503}}, work: 46},
 	{name: "moved-503-http2", states: []state{{name: toB, a: gives503}}, variant: "http2", except: everyClient &^ golang},
 	{name: "moved-503-proxy", states: []state{{name: toB, a: gives503}}, viaProxy: true},
+	{name: "moved-503-proxy-without-tls", states: []state{{name: toB, a: gives503}}, viaProxy: true, withoutTLS: true},
 	{name: "store-lost-behind-tcp-balancer", states: []state{{a: lacksStore | onlyOldConnections}}, ttl: 60},
 
 	// The open connection recovers, and a new one doesn't work. Python has only new ones.
