@@ -115,7 +115,9 @@ export class Connections {
     // A lookup can't be canceled, so those of earlier probes would pile up in the thread pool.
     if (lock && isDue && !hasCustomAgent(this.#url) && !isLookingUp(this.#url)) {
       this.#probed = performance.now()
-      this.#probing = this.#switchIfWorking(lock).finally(() => { this.#probing = undefined })
+      this.#probing = this.#switchIfWorking(lock)
+        .catch(() => {}) // Node refuses a new agent if the proxy's URL has become invalid, which must not end the process
+        .finally(() => { this.#probing = undefined })
     }
     return this.#probing
   }
