@@ -103,6 +103,9 @@ func TestPolicySchema_AgreesWithTheParserAtTheEdges(t *testing.T) {
 		inProject + "{requests_per_2h: 5}}": true,
 		"default: {requests_per_15min: 5}":  false,
 		"default: {requests_per_15m: 0}":    false,
+		"default: {requests_per_7m: 5}":     false,
+		"default: {requests_per_120s: 5}":   false,
+		inProject + "{requests_per_1h: 5}}": false,
 		"routes: {/: {limit_groups: A}}":    false,
 
 		"plan: {}":                            false,

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/project-locks/gateway/internal/edge/limitname"
 )
 
 var update = flag.Bool("update", false, "rewrite docs/policy-fields.md")
@@ -22,7 +24,22 @@ This page has every field of the [policy file](policy.md), by its place. Each na
 `
 
 // patternNames are the page's names for the schema's patternProperties.
-var patternNames = map[string]string{"^x-": "x-…", "^(caller_)?requests_per_[1-9][0-9]*[smh]$": "[caller_]requests_per_PERIOD"}
+var patternNames = map[string]string{"^x-": "x-…", periodPattern(): "[caller_]requests_per_PERIOD"}
+
+// periodPattern returns the pattern for exactly those limits with a number in their name that the parser accepts.
+func periodPattern() string {
+	numbered := regexp.MustCompile(`^requests_per_(\d+)([smh])$`)
+	byUnit := map[string][]string{}
+	for _, field := range limitname.Names(limitname.Limit.IsProjectWindow) {
+		if match := numbered.FindStringSubmatch(field); match != nil {
+			number, unit := match[1], match[2]
+			byUnit[unit] = append(byUnit[unit], number)
+		}
+	}
+
+	numbers := func(unit string) string { return strings.Join(byUnit[unit], "|") }
+	return fmt.Sprintf("^(caller_)?requests_per_((%s)s|(%s)m|(%s)h)$", numbers("s"), numbers("m"), numbers("h"))
+}
 
 // place is a mapping of the policy, and a section of the page.
 type place struct {
@@ -183,7 +200,7 @@ func (r reference) fields(p place) schemaNode {
 	patterns, _ := node["patternProperties"].(schemaNode)
 	for pattern, field := range patterns {
 		if patternNames[pattern] == "" {
-			r.t.Fatalf("add %s to patternNames", pattern)
+			r.t.Fatalf("the schema has the pattern %s, but patternNames has only %q", pattern, patternNames)
 		}
 		fields[patternNames[pattern]] = field
 	}
