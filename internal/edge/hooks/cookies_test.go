@@ -117,6 +117,38 @@ func TestCookies_ABadOneIsIgnoredWhereAuthIsOptional(t *testing.T) {
 	wantHeaders(t, p.apiGets("GET /login", "Cookie: session="+p.key), map[string]string{"X-Volcano-Key-Id": "worker"})
 }
 
+// A hook may leave it to the gateway to verify a cookie, so a forged one mustn't reach the API by way of the hook's notes.
+func TestCookies_AnIgnoredOneLeavesNoHeadersOrLocals(t *testing.T) {
+	t.Parallel()
+	find := func(c *fiber.Ctx) (string, error) {
+		token := c.Cookies("session")
+		c.Locals("user", "ada")
+
+		header := &c.Request().Header
+		header.Set("Authorization", "Bearer "+token)
+		header.Set("X-Team", "staff")
+		header.DelCookie("session")
+		return token, nil
+	}
+	addUser := doing(func(c *fiber.Ctx) {
+		if user, ok := c.Locals("user").(string); ok {
+			c.Request().Header.Set("X-Member", user)
+		}
+	})
+	p := start(t, setup{
+		Config: gateway.Config{FindCredential: find, Filters: filters{"user": addUser}, FilterHeaders: []string{"+X-Team", "X-Member"}},
+		policy: "routes: {/: {auth: optional, filters: user}}\nprojects: {PROJECT: {revoked_keys: [old]}}",
+	})
+
+	got := p.apiGets("GET /", "Cookie: a=1; session="+p.key)
+	wantHeaders(t, got, map[string]string{"Authorization": "Bearer " + p.key, "X-Team": "staff", "X-Member": "ada", "Cookie": "a=1"})
+
+	for _, bad := range []string{"eyJ.made.up", mint(t, p.project, "old")} {
+		got := p.apiGets("GET /", "Cookie: a=1; session="+bad, "X-Team: mine")
+		wantHeaders(t, got, map[string]string{"Authorization": "", "X-Team": "", "X-Member": "", "Cookie": "a=1"})
+	}
+}
+
 // The filters have decided about the cookie's owner, so no other credential may take its place.
 func TestCookies_OneThatIsRevokedAfterAdmissionIsNotIgnored(t *testing.T) {
 	t.Parallel()

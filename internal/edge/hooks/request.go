@@ -56,8 +56,15 @@ func (r *Request) Search() Search {
 	return r.search
 }
 
-// ForgetCredential lets the request go on as if FindCredential had found nothing.
-func (r *Request) ForgetCredential() { r.search.Credential = nil }
+// ForgetCredential lets the request go on as if FindCredential had found nothing. Call it before Filter.
+//
+// The hook may have derived locals and request headers from a forged or revoked credential, so those are dropped too.
+// Cookie stays, because it also has the client's other cookies.
+func (r *Request) ForgetCredential() {
+	r.search.Credential = nil
+	r.earlier = nil
+	r.added = slices.DeleteFunc(r.added, func(h Header) bool { return !isNamed(h.Name, fasthttp.HeaderCookie) })
+}
 
 // Passed returns the names of the filters that the request has passed.
 func (r *Request) Passed() []string {
