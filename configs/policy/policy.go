@@ -148,10 +148,10 @@ type Project struct {
 	Registered bool // true if it's in the registry, which then has its name, plan and limits
 	Removed    bool // true if it was removed from the registry
 
-	planWindows       []Window // the windows of its plan and the default
-	AllowedIPs        *IPList  // where its service-role credentials may be used; nil means anywhere
-	HasOnlyAllowedIPs bool     // true if its entry in the file has that field, and no other
+	AllowedIPs        *IPList // where its service-role credentials may be used; nil means anywhere
+	HasOnlyAllowedIPs bool    // true if its entry in the file has that field, and no other
 
+	planWindows  []Window      // the windows of its plan and the default
 	revokedKeys  []string      // ids of the keys that the file revokes, sorted
 	registration *Registration // nil if it was never registered
 }
