@@ -129,15 +129,15 @@ func TestFilters_RefusalsAreAuditedAndFree(t *testing.T) {
 		status             int
 		code, body, reason string
 	}{
-		{"/pass-error", 403, "refused", `{"error":"Only from the office.","code":"refused"}`, "filter error: Only from the office."},
-		{"/pass-deaf-error", 403, "refused", `{"error":"Only from the office.","code":"refused"}`, "filter error: Only from the office."},
-		{"/pass-late", 409, "refused", `{"error":"Conflict","code":"refused"}`, "filter late: Conflict"},
+		{"/pass-error", 403, "refused", `{"error":"Only from the office.","code":"refused","request_id":"ID"}`, "filter error: Only from the office."},
+		{"/pass-deaf-error", 403, "refused", `{"error":"Only from the office.","code":"refused","request_id":"ID"}`, "filter error: Only from the office."},
+		{"/pass-late", 409, "refused", `{"error":"Conflict","code":"refused","request_id":"ID"}`, "filter late: Conflict"},
 		{"/pass-login", 302, "", "", "filter login: responded with 302"},
 		{"/pass-early-error", 403, "", "", "filter early: responded with 403"},
 		{"/pass-page", 404, "", "<p>no", "filter page: responded with 404"},
 	} {
 		r := p.send("GET "+c.path, p.bearer, "Origin: https://other.example").want(c.status, c.code)
-		if r.body != c.body {
+		if strings.ReplaceAll(r.body, r.id(), "ID") != c.body {
 			t.Errorf("%s gets the body %q, want %q", c.path, r.body, c.body)
 		}
 		wantHeaders(t, r.Header, map[string]string{"X-Frame-Options": "DENY", "Access-Control-Allow-Credentials": ""})
