@@ -2,6 +2,7 @@ package middleware
 
 import (
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -20,9 +21,9 @@ func (got reply) want(t *testing.T, status int, headers ...string) {
 	if got.status != status {
 		t.Errorf("got %d %q, want %d", got.status, got.text, status)
 	}
-	for i := 0; i < len(headers); i += 2 {
-		if value := got.header.Get(headers[i]); value != headers[i+1] {
-			t.Errorf("%s is %q, want %q", headers[i], value, headers[i+1])
+	for pair := range slices.Chunk(headers, 2) {
+		if value := got.header.Get(pair[0]); value != pair[1] {
+			t.Errorf("%s is %q, want %q", pair[0], value, pair[1])
 		}
 	}
 }

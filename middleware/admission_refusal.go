@@ -113,7 +113,7 @@ func (k *quotaCheck) placeOf(l *limit) string {
 
 // periodText returns a text like "this hour" or "these 15 minutes".
 func (l *limit) periodText() string {
-	switch period := l.listed.Period; period {
+	switch period := l.listed.Period; period { //nolint:exhaustive // a duration isn't an enum
 	case 0:
 		return l.period
 	case time.Second, time.Minute, time.Hour:

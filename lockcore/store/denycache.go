@@ -31,7 +31,7 @@ type DenyCache struct {
 // has passed since the decision.
 type denial struct {
 	at             time.Time // time of the decision on the store's clock
-	until          time.Time // when the first of its windows ends, on that clock
+	until          time.Time // earliest end of its windows, on the store's clock
 	quota          ratelimit.Result
 	sent, received time.Time   // start and end of the call on the gateway's clock
 	asked          atomic.Bool // a request is finding out whether the refusal still holds

@@ -34,7 +34,7 @@ func TestDenyCache_RemembersAFullWindowOnlyWhereItApplies(t *testing.T) {
 		"the window has ended":            {sharedIsFull, 500 * time.Millisecond, storetest.Me, both, ratelimit.Counts{}},
 		"a refusal by totals":             {noneIsFull, 0, storetest.Me, both, ratelimit.Counts{}},
 	} {
-		synctest.Test(t, func(t *testing.T) {
+		test := func(t *testing.T) {
 			f := &fakeStore{decision: func() store.Decision {
 				d := store.Decision{At: time.Now(), Quota: ratelimit.NewResult(false, 0, 0, time.Now())}
 				d.Quota.Counts = c.refused
@@ -55,11 +55,12 @@ func TestDenyCache_RemembersAFullWindowOnlyWhereItApplies(t *testing.T) {
 			calls, _ := f.counts()
 			switch wantCached := c.cached.Len() > 0; {
 			case wantCached != (calls == 1):
-				t.Errorf("%s: two requests made %d calls; want the second refused from the cache: %t", name, calls, wantCached)
+				t.Errorf("two requests made %d calls; want the second refused from the cache: %t", calls, wantCached)
 			case wantCached && (got.Counts != c.cached || got.Taken.Len() > 0):
-				t.Errorf("%s: the cache returns %#v, want the counts %#v and no totals", name, got, c.cached)
+				t.Errorf("the cache returns %#v, want the counts %#v and no totals", got, c.cached)
 			}
-		})
+		}
+		t.Run(name, func(t *testing.T) { synctest.Test(t, test) })
 	}
 }
 
