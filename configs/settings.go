@@ -76,7 +76,7 @@ type Settings struct {
 	// The audit history, and access to it.
 
 	AuditForwarded    string        `env:"GATEWAY_AUDIT_FORWARDED" envDefault:"errors" doc:"Forwarded requests that get an audit line: errors (refused, failed and fenced ones), all or off."`
-	AuditStrict       bool          `env:"GATEWAY_AUDIT_STRICT" envDefault:"false" doc:"true: a customer's request is forwarded, and a lock is granted, only once the audit log has its id. Otherwise it gets 503. Renewals and releases always work."`
+	AuditStrict       bool          `env:"GATEWAY_AUDIT_STRICT" envDefault:"false" doc:"true: an authenticated request is forwarded, and a lock is granted, only once the audit log has its id. Otherwise it gets 503. Renewals and releases always work."`
 	AuditHistory      HistoryPlace  `env:"GATEWAY_AUDIT_HISTORY" envDefault:"store" doc:"Where the searchable history and usage are kept: store (with the locks), a postgres:// or redis:// URL of their own, or memory (lost on a restart)."`
 	AuditHistoryAge   time.Duration `env:"GATEWAY_AUDIT_HISTORY_AGE" envDefault:"7d" doc:"Retention of the history, up to 3650d. Events are removed earlier if it reaches its size."`
 	AuditHistorySize  Size          `env:"GATEWAY_AUDIT_HISTORY_SIZE" doc:"Maximum size of the history, like 256MiB. Unset: 1GiB in a local file, 256MiB in PostgreSQL, 64MiB in Redis, and 4MiB in a Redis that hides its limit."`
