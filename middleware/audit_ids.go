@@ -1,6 +1,7 @@
 package middleware
 
 import (
+	"bytes"
 	"cmp"
 	"strings"
 
@@ -22,11 +23,15 @@ type furtherIDs struct {
 	response    string   // the response's X-Request-Id
 	trace       string   // the trace id
 	tokens      []string // the request's lock token and job token
+	bearer      []byte   // the request's Bearer token, which the gateway may never check; nil without an X-Request-Id
 }
 
 // readIDs copies what the request's head says about its ids.
 func (r *Record) readIDs(h *fasthttp.RequestHeader) {
 	r.ids.request = string(h.Peek(requestid.Header))
+	if r.ids.request != "" {
+		r.ids.bearer = bytes.Clone(cutBearer(h.PeekAll(fiber.HeaderAuthorization)))
+	}
 
 	if r.span != nil && r.span.SpanContext().HasTraceID() {
 		r.ids.trace = r.span.SpanContext().TraceID().String()
@@ -92,8 +97,10 @@ func (r *Record) withoutSecrets(id string) string {
 	}
 
 	// An adopted key can have any form, so no pattern finds it.
-	if len(r.ballot.credential) >= minMaskedCredential {
-		id = strings.ReplaceAll(id, string(r.ballot.credential), "[token]")
+	for _, credential := range [...][]byte{r.ballot.credential, r.ids.bearer} {
+		if minMaskedCredential <= len(credential) && len(credential) <= len(id) {
+			id = strings.ReplaceAll(id, string(credential), "[token]")
+		}
 	}
 	return requestid.Cut(maskedStart(id))
 }

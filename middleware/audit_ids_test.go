@@ -25,6 +25,7 @@ func TestAudit_RecordsFurtherIDsWithoutSecrets(t *testing.T) {
 		token       = "4BF92F35-77B3-4DA6-A3CE-929D0E0E4736" // the trace id, as a UUID
 		jwt         = "eyJhbGciOiJIUzI1NiJ9.eyJhIjoxfQ.c2ln"
 		adoptedKey  = "live_0123456789"
+		unchecked   = "test_0123456789" // as on a route with auth: off, or from a blocked address
 	)
 	long := strings.Repeat("a", 120)
 	unsampled := trace.SpanFromContext(trace.ContextWithSpanContext(t.Context(), trace.SpanContext{}.WithTraceID(trace.TraceID{15: 1})))
@@ -43,6 +44,7 @@ func TestAudit_RecordsFurtherIDsWithoutSecrets(t *testing.T) {
 		"an unsampled span":      {traceparent: traceparent, span: unsampled, want: "|||00000000000000000000000000000001"},
 		"a long id":              {request: long + long, want: "|" + long + "aaaaa…||"},
 		"credentials":            {request: long + jwt, response: "u-" + adoptedKey, isFromProxy: true, want: long + "[token]||u-[token]|"},
+		"an unchecked bearer":    {request: "c-" + unchecked, response: "u-" + unchecked, want: "|c-[token]|u-[token]|"},
 		"the lock token":         {request: long + token, response: traceID, traceparent: traceparent, tokenHeader: HeaderLockToken, want: "|||"},
 		"the job token":          {request: "try-1-" + traceID, response: "u", isFromProxy: true, tokenHeader: headerJobToken, want: "||u|"},
 	} {
@@ -53,6 +55,7 @@ func TestAudit_RecordsFurtherIDsWithoutSecrets(t *testing.T) {
 		c := &fasthttp.RequestCtx{}
 		c.SetUserValue(recordKey{}, r)
 		c.Request.Header.Set("X-Request-Id", test.request)
+		c.Request.Header.Set("Authorization", "Bearer "+unchecked)
 		c.Request.Header.Set("traceparent", test.traceparent)
 		c.Request.Header.Set(test.tokenHeader, token)
 		c.Response.Header.Set("X-Request-Id", test.response)
