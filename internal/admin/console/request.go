@@ -22,14 +22,14 @@ const (
 	maxProjectRows   = 50     // events that are shown for each of them
 
 	// The number of events that are scanned for a load balancer's id, which 0.11.0 didn't index. Most texts in the
-	// search field are no ids, so that scans only a few.
+	// search field aren't ids, so that scans only a few.
 	fullScan  = 100_000
 	quickScan = 1000
 )
 
 type requestData struct {
 	ID       string
-	Projects []projectMatches // the one with the latest event first
+	Projects []projectMatches // the one with the most relevant event first; see byRelevance
 	More     bool             // true if the history may have events that Projects doesn't count
 	Omitted  []string         // sentences about the requests that the search can't find
 	Limited  *projectData     // the project and its Advice, if a limit has refused the latest attempt; otherwise nil
@@ -39,7 +39,7 @@ type requestData struct {
 // projectMatches are one project's events with an id.
 type projectMatches struct {
 	In         Project
-	Events     []EventRow // the latest ones, the oldest of them first
+	Events     []EventRow // the most relevant ones, the oldest of them first
 	Count      int        // number of all its events
 	AreRetries bool       // true if all have the same request id, and are for the same operation
 }
@@ -86,13 +86,27 @@ func (c *Console) findRequests(ctx context.Context, id string, rows, scan int) r
 		found = audit.Query{}.Select(slices.Concat(found.Entries, attempts.Entries))
 	}
 
-	projects, hasMoreProjects := c.groupByProject(found.Entries, rows)
+	projects, hasMoreProjects := c.groupByProject(byRelevance(found.Entries, id), rows)
 	return requestData{ID: id, Projects: projects, More: hasMore || hasMoreProjects, Omitted: c.omitted(q, found), History: h}
 }
 
-// groupByProject keeps the latest rows of each project. The events have to be in order, the oldest first.
-func (c *Console) groupByProject(events []*audit.Entry, rows int) (projects []projectMatches, hasMore bool) {
+// byRelevance returns the events with this request id, and then the others, each with the latest first. The events have
+// to be in order, the oldest first.
+func byRelevance(events []*audit.Entry, id string) []*audit.Entry {
+	var own, others []*audit.Entry
 	for _, e := range slices.Backward(events) {
+		if requestid.Matches(id, e.RequestID) {
+			own = append(own, e)
+		} else {
+			others = append(others, e)
+		}
+	}
+	return append(own, others...)
+}
+
+// groupByProject keeps the first rows of each project, and sorts them by time.
+func (c *Console) groupByProject(events []*audit.Entry, rows int) (projects []projectMatches, hasMore bool) {
+	for _, e := range events {
 		id := projectID(e)
 		i := slices.IndexFunc(projects, func(p projectMatches) bool { return p.In.ID == id })
 		if i < 0 && len(projects) == maxMatchProjects {
@@ -109,6 +123,10 @@ func (c *Console) groupByProject(events []*audit.Entry, rows int) (projects []pr
 		if p.Count++; p.Count <= rows {
 			p.Events = slices.Insert(p.Events, 0, EventRow{e, p.In})
 		}
+	}
+
+	for _, p := range projects {
+		slices.SortStableFunc(p.Events, func(a, b EventRow) int { return a.End().Compare(b.End()) })
 	}
 	return projects, hasMore
 }

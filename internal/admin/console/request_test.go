@@ -41,8 +41,27 @@ func TestRequest_OneProjectHidesNoOther(t *testing.T) {
 	f.send(520, flood)
 
 	page := "/requests/" + victim.ClientRequestID
-	f.want(page, http.StatusOK, "/victim", "latest 50 of 520 events", "different projects")
+	f.want(page, http.StatusOK, "/victim", "only 50 of 520 events", "different projects")
 	if body := f.do(http.MethodGet, page, "").Body.String(); strings.Contains(body, "retries") || strings.Contains(body, "<pre") {
 		t.Errorf("%s speaks of retries, or advises a change of the policy, although the events are of two projects", page)
 	}
+}
+
+// An API adopts the gateway's id, and passes it on with the requests that it makes later.
+func TestRequest_IsNotHiddenByRequestsThatQuoteItsID(t *testing.T) {
+	f := newFixture(t)
+	original := forwarded(f.project, "POST /imports", 5)
+	f.send(1, original)
+
+	later := forwarded(f.project, "PUT /rows", 50)
+	later.ClientRequestID = original.RequestID
+	f.send(maxProjectRows, later)
+	f.want("/requests/"+original.RequestID, http.StatusOK, "/imports", "/rows")
+
+	later.DurationMS++
+	for range maxMatchProjects {
+		later.ProjectID = uuid.NewString()
+		f.send(1, later)
+	}
+	f.want("/requests/"+original.RequestID, http.StatusOK, "/imports", "further events")
 }
