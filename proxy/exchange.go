@@ -76,6 +76,7 @@ type exchange struct {
 	begun    bool        // true once any byte of the request was sent, in any attempt
 	sent     atomic.Bool // true once the whole request was sent
 	received bool        // true once the whole response was read
+	released bool        // true once the connection and the slots were given back
 
 	mu             sync.Mutex // guards the fields of this group
 	cause          error      // why the exchange was cancelled; nil if it wasn't
@@ -156,15 +157,24 @@ func (x *exchange) run() error {
 
 	cost := x.cost()
 	if isOrphaned {
-		x.record.Charge(cost)
+		x.charge(cost)
 		return errClientLeft
 	}
 
 	if err := x.respond(); err != nil { // the client gets an error of the gateway instead, which is free
 		return err
 	}
-	x.record.Charge(cost)
+	x.charge(cost)
 	return nil
+}
+
+// charge bills the response. With a small quota, that waits for the store, so it first frees what other requests need.
+// The exchange stays in the list, so that a shutdown waits for its cost.
+func (x *exchange) charge(cost int64) {
+	if !x.streaming.Load() {
+		x.releaseUpstream()
+	}
+	x.record.Charge(cost)
 }
 
 // recordOutcome notes for the pool whether the upstream's instance succeeded or failed. It notes nothing if the
@@ -240,9 +250,19 @@ func (x *exchange) cancelled() error {
 
 // end releases the upstream connection and the slots. When it returns, nothing reads the request body anymore.
 func (x *exchange) end() {
-	cancelled := x.onCancel(nil) != nil // also removes the abort function, so a later cancel can't close a reused connection
 	x.proxy.exchanges.remove(x)
+	x.releaseUpstream()
+	x.client.SetUserValue(exchangeKey{}, x) // the server calls Close when it no longer needs the response
+}
 
+// releaseUpstream is the part of end that other requests wait for. Further calls do nothing.
+func (x *exchange) releaseUpstream() {
+	if x.released {
+		return
+	}
+	x.released = true
+
+	cancelled := x.onCancel(nil) != nil // also removes the abort function, so a later cancel can't close a reused connection
 	if x.conn != nil {
 		x.route.service.pool.Release(x.conn, !cancelled && x.isReusable())
 	}
@@ -250,8 +270,6 @@ func (x *exchange) end() {
 		x.upload.stop()
 	}
 	x.releaseSlots()
-
-	x.client.SetUserValue(exchangeKey{}, x) // the server calls Close when it no longer needs the response
 }
 
 // isReusable reports whether another exchange can use the connection. That needs a request and a response that are

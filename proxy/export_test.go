@@ -3,6 +3,8 @@ package proxy
 import (
 	"crypto/x509"
 	"time"
+
+	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // The tests in package proxy_test use only the public API, and these.
@@ -15,6 +17,12 @@ func (p *Proxy) SetLastPartTimeout(d time.Duration) { p.lastPartTimeout = d }
 
 // SetAnswerGrace shortens the time for which an answer outlasts its credential.
 func (p *Proxy) SetAnswerGrace(d time.Duration) { p.answerGrace = d }
+
+// KeepTotals counts usage, and reserves small quotas in the store.
+func (p *Proxy) KeepTotals(meter *usage.Meter) {
+	p.admission.Usage = meter
+	p.admission.KeepsTotals = true
+}
 
 // TrustUpstream accepts an upstream with this certificate.
 func (p *Proxy) TrustUpstream(certificate *x509.Certificate) {
