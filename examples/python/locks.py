@@ -23,6 +23,7 @@ import re
 import selectors
 import socket
 import ssl
+import sys
 import threading
 import time
 import uuid
@@ -784,10 +785,19 @@ class Lookup:
         self.done = threading.Event()
         self.watched: tuple[Address, socket.socket] | None = None
 
+        if not self.start_thread():
+            self.run()
+
+    def start_thread(self) -> bool:
+        """Reports whether the thread has started. It can't if the program is exiting, or has too many threads."""
+        if sys.is_finalizing():  # before Python 3.12, start would hang
+            return False
+
         try:
             threading.Thread(target=self.run, daemon=True).start()
-        except RuntimeError:  # the program is exiting, or has too many threads
-            self.run()
+        except RuntimeError:
+            return False
+        return True
 
     def run(self) -> None:
         with suppress(OSError):
