@@ -40,7 +40,7 @@ func TestRequestID_OfAnUploadComesFromItsHead(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
 		_, _ = io.Copy(io.Discard, r.Body)
-		w.Header()["x-request-id"] = []string{"api-1"} //nolint:staticcheck // Phoenix spells it like this
+		w.Header()["x-request-id"] = []string{"api-1"} // Phoenix spells it like this
 	}), withAudit)
 
 	c := g.connect()

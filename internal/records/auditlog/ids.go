@@ -21,7 +21,7 @@ func IsForOneRequest(q audit.Query) bool { return cmp.Or(q.ID, q.RequestID, q.Pr
 
 // ID is an id of a request, other than the gateway's own.
 type ID struct {
-	Name  string // for people, like "the trace id"
+	Name  string // its kind in words, like "the trace id"
 	Value string
 }
 
