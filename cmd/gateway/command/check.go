@@ -43,7 +43,7 @@ func (p process) check(ctx context.Context, args []string) error {
 	settings.Policy = projects.policy
 
 	report, storeErr := checkStores(ctx, settings)
-	rateLimitWarnings, rateLimitErr := checkRateLimitStore(ctx, settings)
+	rateLimitState, rateLimitWarnings, rateLimitErr := checkRateLimitStore(ctx, settings)
 	warnings := slices.Concat(ineffective.All(settings), p.own.missingFilters(settings), projects.findings(), report.warnings, rateLimitWarnings)
 	p.warn(warnings)
 	err = errors.Join(
@@ -59,7 +59,7 @@ func (p process) check(ctx context.Context, args []string) error {
 		fmt.Fprintln(p.stdout, "  -", line)
 	}
 	if settings.RateLimitStore.IsSet() {
-		fmt.Fprintf(p.stdout, "rate limit store %s counts requests\n", settings.RateLimitStore)
+		fmt.Fprintf(p.stdout, "rate limit store %s %s\n", settings.RateLimitStore, rateLimitState)
 	}
 	noteInexactQuotas(p.stdout, settings)
 	if settings.Registry.Scheme != "" {

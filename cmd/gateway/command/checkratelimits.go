@@ -15,22 +15,23 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/edge/ratestore"
+	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 	"github.com/project-locks/gateway/stores"
 )
 
-// checkRateLimitStore counts a request in GATEWAY_RATE_LIMIT_STORE, if that is set.
-func checkRateLimitStore(ctx context.Context, settings configs.Settings) (warnings []string, err error) {
+// checkRateLimitStore counts a request in GATEWAY_RATE_LIMIT_STORE, if that is set. state is the result in a few words.
+func checkRateLimitStore(ctx context.Context, settings configs.Settings) (state string, warnings []string, err error) {
 	if !settings.RateLimitStore.IsSet() {
-		return nil, nil
+		return "", nil, nil
 	}
 
 	logged := storeLog{setting: ratestore.Setting}
 	s, err := stores.RateLimits(settings)(store.Options{Timeout: settings.StoreTimeout, Logger: slog.New(&logged)})
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
 
 	skipsCallers, err := tryCounting(ctx, s, settings)
@@ -42,7 +43,12 @@ func checkRateLimitStore(ctx context.Context, settings configs.Settings) (warnin
 	if skipsCallers {
 		warnings = append(warnings, skippedCallerWarnings(settings.Policy)...)
 	}
-	return warnings, errors.Join(err, s.Close())
+
+	state = "counts requests"
+	if reporter, ok := store.As[health.Reporter](s); ok && len(reporter.Problems()) > 0 {
+		state = "responds, but loses counts"
+	}
+	return state, warnings, errors.Join(err, s.Close())
 }
 
 // noteInexactQuotas says so if the policy has quotas, and no Redis keeps their totals. That isn't a warning, because one

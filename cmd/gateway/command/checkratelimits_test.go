@@ -41,7 +41,7 @@ func TestCheck_WarnsIfTheRateLimitStoreEvictsEveryCount(t *testing.T) {
 	redis := redistest.Start(t, "--appendonly", "no", "--maxmemory", "1", "--maxmemory-policy", "volatile-lru")
 	s := checkingRateLimits(t, redis.URL(), "default: {requests_per_minute: 5}")
 
-	s.succeeds("check")
+	s.succeeds("check", "responds, but loses counts")
 	s.fails("check --strict", "GATEWAY_RATE_LIMIT_STORE: the rate limit store evicts every count", "maxmemory-policy")
 }
 
