@@ -6,6 +6,7 @@ import (
 	"io"
 
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/records"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/setup/build"
 	"github.com/project-locks/gateway/middleware"
@@ -38,7 +39,7 @@ func (g *Gateway) openAudit(out io.Writer) error {
 		if err != nil {
 			return err
 		}
-		g.follow(file)
+		g.reload = append(g.reload, file.Reload)
 		g.auditFile = file
 		out = file
 	}
@@ -51,6 +52,7 @@ func (g *Gateway) openAudit(out io.Writer) error {
 	return nil
 }
 
+// closeAudit writes the queued lines. Later ones go straight to the log.
 func (g *Gateway) closeAudit() error {
 	ctx, cancel := context.WithDeadline(context.Background(), g.shutdownEnd().Add(cutOffTime))
 	defer cancel()
@@ -58,4 +60,19 @@ func (g *Gateway) closeAudit() error {
 		g.log.Warn("some audit lines could not be written in time", "error", err)
 	}
 	return nil
+}
+
+// closeAuditFile waits for the lines of overdue requests, and closes the log if the gateway has opened it. It has to run
+// after the store and the registry are closed, because a lock request or a registry call can succeed until then.
+func (g *Gateway) closeAuditFile() error {
+	if clients := g.overdue.Load(); clients != nil {
+		ctx, cancel := context.WithDeadline(context.Background(), g.shutdownEnd().Add(records.LastWriteTime))
+		defer cancel()
+		clients.AwaitHandlers(ctx)
+	}
+
+	if g.auditFile == nil {
+		return nil
+	}
+	return g.auditFile.Close()
 }

@@ -78,6 +78,8 @@ type Gateway struct {
 	servedAdmin  atomic.Pointer[string] // address of the admin listener; nil until Serve
 	shuttingDown atomic.Bool
 	shutdownEnd  func() time.Time // returns when the shutdown timeout ends; the first call starts it
+
+	overdue atomic.Pointer[clientconn.Listener] // the public listener, if requests have outlasted the shutdown timeout
 }
 
 // New opens all parts of a gateway. After an error, nothing stays open.
@@ -105,6 +107,8 @@ func New(config Config) (*Gateway, error) {
 
 // open opens the parts of the gateway, each after those that it needs. After an error, the caller has to call Close.
 func (g *Gateway) open(config Config) error {
+	g.onClose(g.closeAuditFile) // first, so that it runs last
+
 	credentials, err := g.openCredentials()
 	if err != nil {
 		return err

@@ -128,6 +128,7 @@ func (g *Gateway) finish(clients *clientconn.Listener) {
 
 	if err := clients.Shutdown(ctx); err != nil {
 		g.log.Warn("some requests did not finish in time", "error", err)
+		g.overdue.Store(clients)
 		g.cutOff(clients)
 	}
 }

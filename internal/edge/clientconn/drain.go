@@ -44,3 +44,23 @@ func IsDraining(c net.Conn) bool {
 	client, ok := socket.Unwrap[*Conn](c)
 	return ok && client.listener.draining.Load()
 }
+
+// AwaitHandlers waits until no request is being handled, or ctx ends. It doesn't wait for connections that are only open.
+func (l *Listener) AwaitHandlers(ctx context.Context) {
+	for l.hasHandlers() {
+		if !wait.Sleep(ctx, drainPause) {
+			return
+		}
+	}
+}
+
+func (l *Listener) hasHandlers() bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	for c := range l.open {
+		if c.idleSince.Load() == isHandling {
+			return true
+		}
+	}
+	return false
+}
