@@ -12,8 +12,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/google/uuid"
-
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -50,7 +48,7 @@ func (o outsideStore) Decide(_ context.Context, charge ratelimit.Charge, command
 // This is the scene of the judge for bills that needs another clock. Three gateways count in one Redis.
 func TestTotals_AreExactAcrossMidnight(t *testing.T) {
 	server := redistest.Start(t, "--appendonly", "no")
-	redis, err := redisstore.Open(server.URL(), redisstore.Single, time.Minute, func(uuid.UUID, string) {})
+	redis, err := redisstore.RateLimitsAt(redisstore.Config{URL: server.URL()})(store.Options{Timeout: time.Minute})
 	if err != nil {
 		t.Fatal(err)
 	}
