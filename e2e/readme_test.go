@@ -80,16 +80,16 @@ func TestReadme_APolicyAQuotaAndAnAuditEvent(t *testing.T) {
 
 	const stop = "kill $!; wait $!; rm dev.log; mkdir docs\n"
 	const awaitAPI = "until curl -s -o /dev/null http://127.0.0.1:3000; do sleep 0.1; done\n"
-	script := stop + strings.Replace(withStatusChecks(t, section, 2), "make run\n", makeRun+awaitAPI, 1)
+	script := stop + strings.Replace(strings.Join(codeBlocks(t, section, "sh"), ""), "make run\n", makeRun+awaitAPI, 1)
 
-	// The limit is for one clock minute, so both requests have to be in the same one.
-	const earlyInAMinute = "until [ $(date +%-S) -lt 45 ]; do sleep 1; done\n"
-	script = strings.Replace(script, "\nget $", "\n"+earlyInAMinute+"get $", 1)
+	// The limit is for one clock hour, so both requests have to be in the same one.
+	const notAtTheEndOfAnHour = "until [ $(date -u +%M%S) -lt 5945 ]; do sleep 1; done\n"
+	script = strings.Replace(script, "\nget $", "\n"+notAtTheEndOfAnHour+"get $", 1)
 	got := runReadme(t, withFreePorts(t, script, "3000")+"gateway traffic\n")
 
-	for _, want := range []string{"refused by requests_per_minute (1 of 1)", "ENDPOINT", "GET /"} {
+	for _, want := range []string{"200 OK", "429 Too Many Requests", "Retry-After: ", "refused by requests_per_hour (1 of 1)", "ENDPOINT", "GET /"} {
 		if !strings.Contains(got, want) {
-			t.Errorf("the commands printed\n%swant an audit event and a report, with %q", got, want)
+			t.Errorf("the commands printed\n%swant both responses, an audit event and a report, with %q", got, want)
 		}
 	}
 }
