@@ -16,16 +16,18 @@ const mostRounds = 20
 
 // gather runs a batch. Counting a request costs far less than a round trip. So before a batch that starts with such a
 // request, it yields to other goroutines, whose requests can then join. If none are ready to run, that takes no time.
-func (s *Store) gather(calls []*store.Call, grow store.Grow) {
+func (s *Store) gather(client redis.UniversalClient, calls []*store.Call, grow store.Grow) {
 	if calls[0].Command.Op == lockcore.NoOp {
 		runtime.Gosched()
 		calls = append(calls, grow(func(*store.Call) bool { return true })...)
 	}
-	s.run(calls)
+	s.runWith(client, calls)
 }
 
 // run decides a batch, normally in one round trip.
-func (s *Store) run(calls []*store.Call) {
+func (s *Store) run(calls []*store.Call) { s.runWith(s.client, calls) }
+
+func (s *Store) runWith(client redis.UniversalClient, calls []*store.Call) {
 	ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
 	defer cancel()
 
@@ -36,10 +38,10 @@ func (s *Store) run(calls []*store.Call) {
 	// also remembers the changes in the ledger, and checks the primaries that have rejected the gateway's epoch.
 	for round := 0; len(attempts) > 0 && round < mostRounds; round++ {
 		if s.recovery == nil {
-			s.send(ctx, attempts)
+			s.send(ctx, client, attempts)
 		} else {
 			sent := s.recovery.ledger.Ticket()
-			s.send(ctx, attempts)
+			s.send(ctx, client, attempts)
 			s.recovery.remember(attempts, sent)
 			checkStale(ctx, attempts)
 		}
@@ -50,8 +52,8 @@ func (s *Store) run(calls []*store.Call) {
 }
 
 // send runs the attempts in one pipeline, and sets the results of their calls.
-func (s *Store) send(ctx context.Context, attempts []*attempt) {
-	pipe := s.client.Pipeline()
+func (s *Store) send(ctx context.Context, client redis.UniversalClient, attempts []*attempt) {
+	pipe := client.Pipeline()
 	for _, a := range attempts {
 		s.prepare(ctx, a)
 		_ = pipe.Process(ctx, a) // only adds it to the pipeline

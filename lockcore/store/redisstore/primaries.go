@@ -35,8 +35,9 @@ type primary struct {
 
 func (s *Store) newPrimary(addr string) *primary {
 	p := &primary{store: s, addr: addr}
-	for range 2 {
-		p.batchers = append(p.batchers, store.NewGrowingBatcher(pipelines, s.gather))
+	for _, client := range []redis.UniversalClient{s.client, s.apart} {
+		gather := func(calls []*store.Call, grow store.Grow) { s.gather(client, calls, grow) }
+		p.batchers = append(p.batchers, store.NewGrowingBatcher(pipelines, gather))
 	}
 	return p
 }
@@ -161,13 +162,6 @@ func (p *primary) Decide(ctx context.Context, charge ratelimit.Charge, command l
 		return p.batchers[1].Decide(ctx, charge, command)
 	}
 	return p.batchers[0].Decide(ctx, charge, command)
-}
-
-// countsApart reports whether a call that only counts stays out of the pipelines for locks. It must not wait for the
-// replicas that confirm those. And no block saves the calls for totals and lists of limits, so with a distant server,
-// locks would queue behind them.
-func (s *Store) countsApart(charge *ratelimit.Charge) bool {
-	return s.config.MinReplicas > 0 || charge.Totals != nil || charge.Limits.Len() > 0
 }
 
 // Ping implements store.Store. It also checks the server's configuration. The pause of a recovery isn't an error,

@@ -280,7 +280,7 @@ func TestRecovery_ReplyFromBeforeItIsUnknown(t *testing.T) {
 	w := newWorker(uuid.New()).acquires(t, a)
 	call := w.call(lockcore.Acquire)
 	late, sent := a.group([]*store.Call{call}), a.recovery.ledger.Ticket()
-	testkit.Eventually(t, "the lock is granted", func() bool { a.send(t.Context(), late); return call.Err == nil })
+	testkit.Eventually(t, "the lock is granted", func() bool { a.send(t.Context(), a.client, late); return call.Err == nil })
 	do(t, server, "flushall")
 	settle(t, a)
 	if a.recovery.remember(late, sent); !errors.Is(call.Err, store.ErrUnknown) {

@@ -48,6 +48,7 @@ package redisstore
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"log/slog"
 	"sync"
 	"sync/atomic"
@@ -78,6 +79,7 @@ const poolSize = 2*pipelines + 3
 type Store struct {
 	config   Config
 	client   redis.UniversalClient
+	apart    redis.UniversalClient // see openApart; may be the same as client
 	timeout  time.Duration
 	log      *slog.Logger
 	script   atomic.Pointer[script] // only tests change it, to set the clock
@@ -101,9 +103,11 @@ type Store struct {
 
 func open(c Config, o store.Options) (*Store, error) {
 	timeout := o.Timeout - o.Timeout/10 // time out a little before the callers do, so that they learn what happened
-	client, err := redisconn.Open(redisconn.Config{
+	connection := redisconn.Config{
 		URL: c.URL, Mode: string(c.Mode), TLS: c.TLS, Timeout: timeout, PoolSize: poolSize, Logger: o.Logger,
-	})
+		Timeouts: new(atomic.Uint64),
+	}
+	client, err := redisconn.Open(connection)
 	if err != nil {
 		return nil, err
 	}
@@ -122,6 +126,9 @@ func open(c Config, o store.Options) (*Store, error) {
 	s.cluster, _ = client.(*redis.ClusterClient)
 	s.hasSlots.Store(s.cluster != nil)
 
+	if s.apart, err = s.openApart(connection); err != nil {
+		return nil, errors.Join(err, client.Close())
+	}
 	s.addHooks()
 	s.first = s.newPrimary("")
 	return s, nil
@@ -133,13 +140,22 @@ func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command loc
 }
 
 // Pool returns the state of the connections to all nodes.
-func (s *Store) Pool() *redis.PoolStats { return s.client.PoolStats() }
+func (s *Store) Pool() *redis.PoolStats {
+	sum := *s.client.PoolStats()
+	if s.apart != s.client {
+		addPoolStats(&sum, s.apart.PoolStats())
+	}
+	return &sum
+}
 
 // Close implements store.Store. It closes the connections first, which ends calls
 // that are waiting for a server.
 func (s *Store) Close() error {
 	s.releases.close()
 	err := s.client.Close()
+	if s.apart != s.client {
+		err = errors.Join(err, s.apart.Close())
+	}
 	if s.recovery != nil {
 		s.recovery.close()
 	}

@@ -153,3 +153,14 @@ func testTotalsInOneRun(c customer) {
 	}
 	c.expect("after both settlements", c.reserve(1, 10, 0), true, "5:1")
 }
+
+func TestTotals_UseNoConnectionOfLocks(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no")
+	c := customer{t, openStore(t, server.URL()), server.Client(t), uuid.New()}
+	c.expect("first request", c.reserve(5, 20, 0), true, "5:5")
+
+	if s := c.store; s.apart == s.client || s.apart.PoolStats().TotalConns != 1 {
+		t.Error("the call has used the client for locks, whose new connections make recovery check the server")
+	}
+}

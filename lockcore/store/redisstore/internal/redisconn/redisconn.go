@@ -8,8 +8,10 @@
 package redisconn
 
 import (
+	"cmp"
 	"crypto/tls"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"github.com/redis/go-redis/v9"
@@ -24,6 +26,10 @@ type Config struct {
 	Timeout  time.Duration // time limit for one round trip
 	PoolSize int           // connections to each node
 	Logger   *slog.Logger  // gets a warning about options that have no effect; may be nil
+
+	// Timeouts may be shared by the clients of one server, so that a timeout drops the idle connections of all. It may be
+	// nil, and a cluster ignores it.
+	Timeouts *atomic.Uint64
 }
 
 // Open returns a client. It doesn't connect, so the server may still be down. Errors never quote the URL.
@@ -67,15 +73,15 @@ func Open(c Config) (redis.UniversalClient, error) {
 	if cluster, ok := client.(*redis.ClusterClient); ok {
 		cluster.OnNewNode(func(node *redis.Client) {
 			node.AddHook(slotsOnly{})
-			addHooks(node)
+			addHooks(node, new(atomic.Uint64))
 		})
 	} else {
-		addHooks(client)
+		addHooks(client, cmp.Or(c.Timeouts, new(atomic.Uint64)))
 	}
 	return client, nil
 }
 
-func addHooks(node redis.UniversalClient) {
-	node.AddHook(new(silence))
+func addHooks(node redis.UniversalClient, timeouts *atomic.Uint64) {
+	node.AddHook(&silence{timeouts})
 	node.AddHook(refusals{})
 }

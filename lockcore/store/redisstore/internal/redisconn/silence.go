@@ -15,7 +15,7 @@ var errSuspect = errors.New("another connection to this server has timed out")
 // silence is a hook that drops all idle connections to a node after one timeout. When an address moves to another
 // server, all connections to it stop responding. Waiting for a timeout on each would take longer than the pause of a
 // recovery.
-type silence struct{ timeouts atomic.Uint64 }
+type silence struct{ timeouts *atomic.Uint64 }
 
 func (s *silence) note(err error) error {
 	if e, ok := errors.AsType[net.Error](err); ok && e.Timeout() {
