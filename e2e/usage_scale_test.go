@@ -126,7 +126,7 @@ func TestScale_MonthOfManyProjects(t *testing.T) {
 					do   func()
 				}{
 					{"idle", func() { time.Sleep(time.Second) }},
-					{"writing", func() { fillMonth(t, keeper, month, projects) }},
+					{"writing", func() { fillDays(t, keeper, month.Start(), month.End(), projects) }},
 					{"reading by project", func() { wantLines(t, g, query, projects) }},
 					{"reading by day", func() { wantLines(t, g, query+"&by=day", projects*month.End().Add(-time.Hour).Day()) }},
 				} {
@@ -137,7 +137,22 @@ func TestScale_MonthOfManyProjects(t *testing.T) {
 	}
 }
 
-func fillMonth(t *testing.T, keeper audit.Keeper, month meter.Period, projects int) {
+// TestCompareBackup prints how long store copy takes for all the days that usage keeps.
+func TestCompareBackup(t *testing.T) {
+	if !*compare {
+		t.Skip("a benchmark; run it with make compare")
+	}
+	url := startRedis(t).URL()
+	fillDays(t, redisstore.Config{URL: url}, time.Now().AddDate(0, 0, -399), time.Now(), 1000)
+
+	began := time.Now()
+	if r := call(t, nil, "", "store", "copy", url, boltURL(t)); r.code != 0 {
+		t.Fatalf("store copy returned %+v, want exit code 0", r)
+	}
+	printRow("400 days of 1,000 projects, from Redis to a file", time.Since(began).Round(time.Second))
+}
+
+func fillDays(t *testing.T, keeper audit.Keeper, since, until time.Time, projects int) {
 	opened, err := keeper.OpenHistory(audit.Retention{})
 	if err != nil {
 		t.Fatal(err)
@@ -147,7 +162,7 @@ func fillMonth(t *testing.T, keeper audit.Keeper, month meter.Period, projects i
 	for i := range projects {
 		entries = append(entries, usagetest.Requests(uuid.New(), int64(1000+i)))
 	}
-	for day := month.Start(); day.Before(month.End()); day = day.AddDate(0, 0, 1) {
+	for day := since; day.Before(until); day = day.AddDate(0, 0, 1) {
 		for part := range slices.Chunk(entries, 1000) {
 			usagetest.AddAll(t, history.RowsBeside(opened).Usage, meter.Batch{Writer: rand.Text(), Hour: meter.Hour.At(day), Finest: meter.Day, Entries: part})
 		}

@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"net/http/httptest"
+	"runtime"
 	"syscall"
 	"testing"
 	"time"
@@ -46,6 +47,14 @@ func BenchmarkRegistry(b *testing.B) {
 	})
 }
 
+// liveHeap returns the bytes that are in use after a garbage collection.
+func liveHeap() uint64 {
+	runtime.GC()
+	var stats runtime.MemStats
+	runtime.ReadMemStats(&stats)
+	return stats.HeapAlloc
+}
+
 func benchRegistry(b *testing.B, url, history string, projects int) {
 	manager := uuid.New()
 	settings, err := configs.Load(map[string]string{
@@ -70,10 +79,13 @@ func benchRegistry(b *testing.B, url, history string, projects int) {
 		})
 	})
 
+	before := liveHeap()
 	g := start(b)
 	defer func() { must(b, g.Close()) }()
 	handler := handlerOf(g)
 	send(b, handler, "GET", "/orders", issuedKey, "", http.StatusOK) // waits for the load, even if New hasn't
+	b.Logf("the gateway keeps %d bytes for each project", (liveHeap()-before)/uint64(projects)) //nolint:gosec // it's positive
+
 	mint := func(project uuid.UUID, permission string) string {
 		grant := auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "signed", Permissions: []string{permission}, IssuedAt: time.Now()}
 		key, err := auth.Mint([]byte(secret), grant)
