@@ -82,7 +82,7 @@ func TestEdge_BehindNginxClientsChooseNeitherAddressNorUser(t *testing.T) {
 	} {
 		forged[name] = []string{"forged"}
 	}
-	forged.Set("X-Request-Id", "import-7") // a ticket may quote this one, so it has to pass
+	forged.Set("X-Request-Id", "import-7")              // a ticket may quote this one, so it has to pass
 	body, _ := io.ReadAll(send("/orders", forged).Body) // compared below
 	received := string(body)
 	for _, want := range []string{

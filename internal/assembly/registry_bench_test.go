@@ -83,7 +83,7 @@ func benchRegistry(b *testing.B, url, history string, projects int) {
 	g := start(b)
 	defer func() { must(b, g.Close()) }()
 	handler := handlerOf(g)
-	send(b, handler, "GET", "/orders", issuedKey, "", http.StatusOK) // waits for the load, even if New hasn't
+	send(b, handler, "GET", "/orders", issuedKey, "", http.StatusOK)                            // waits for the load, even if New hasn't
 	b.Logf("the gateway keeps %d bytes for each project", (liveHeap()-before)/uint64(projects)) //nolint:gosec // it's positive
 
 	mint := func(project uuid.UUID, permission string) string {

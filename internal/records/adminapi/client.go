@@ -26,7 +26,7 @@ var defaultClient = &http.Client{Transport: newTransport()}
 
 func newTransport() *http.Transport {
 	transport := http.DefaultTransport.(*http.Transport).Clone() //nolint:errcheck,forcetypeassert // the type is known
-	transport.Proxy = dialer.Proxy // commands get addresses like :9090 from a gateway's own settings
+	transport.Proxy = dialer.Proxy                               // commands get addresses like :9090 from a gateway's own settings
 	return transport
 }
 
