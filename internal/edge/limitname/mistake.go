@@ -28,9 +28,11 @@ var typedUnits = map[string]time.Duration{
 // limit with a period, Mistake says what is wrong and what to write instead. Otherwise it returns "".
 func Mistake(field string, onRoute bool) string {
 	what, period, ok := parseTyped(field)
-	switch {
-	case !ok:
+	if !ok {
 		return ""
+	}
+
+	switch {
 	case what == "ip_requests":
 		return "the only limit by IP address is " + IPPerMinute + ", which a route sets under routes at the top level; " +
 			"for users and for visitors with an anon key, use a limit like caller_requests_per_hour"

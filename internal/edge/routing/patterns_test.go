@@ -189,9 +189,12 @@ func TestPatterns_WarnIfASuffixGetsAroundAPlainRoute(t *testing.T) {
 	for routes, want := range map[string]string{
 		posts + drafts: "doesn't guard /posts/drafts.json, which some APIs take for /posts/drafts: that belongs to route GET /posts/* (line 3), " +
 			"which admits everyone; add the route GET /posts/drafts/* with the same auth",
-		"/: {auth: deny}; GET /*: {auth: off}; /admin: {auth: deny}":              "add the route GET /admin/* with",
-		"/: {auth: deny}; /posts/{id}: {auth: off}; " + drafts:                    "add such routes for POST, PUT, PATCH and DELETE too",
-		posts + drafts + "; DELETE /posts/*: {auth: required}":                    "add such a route for DELETE too",
+		"/: {auth: deny}; GET /*: {auth: off}; /admin: {auth: deny}": "add the route GET /admin/* with",
+		"/: {auth: deny}; /posts/{id}: {auth: off}; " + drafts:       "add such routes for POST, PUT, PATCH and DELETE too",
+		posts + drafts + "; DELETE /posts/*: {auth: required}":       "add such a route for DELETE too",
+
+		"/: {auth: required, api_ignores_method_field: true}; GET /*: {auth: required}; /admin: {auth: service_role}": "add such routes for POST, PUT, PATCH and DELETE too",
+
 		posts + drafts + "; GET /posts/drafts/*: {auth: service_role}":            "",
 		posts + drafts + "; GET /posts/drafts/*: {auth: off}":                     "",
 		posts + drafts + "; GET /posts/drafts.json: {auth: off}":                  "",

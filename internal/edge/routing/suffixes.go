@@ -18,11 +18,21 @@ func (t *Table) suffixWarning(r *Route) *Warning {
 		return nil
 	}
 
-	isSafe := func(method string) bool { return t.openedBySuffix(r, method) == nil }
-	methods := slices.DeleteFunc(slices.Clone(routekey.Methods), isSafe)
+	// Only a pattern causes the warning. But the advice names all open methods, or following it would leave a gap.
+	var methods, inPlainRoutes []string
+	for _, method := range routekey.Methods {
+		switch other := t.openedBySuffix(r, method); {
+		case other == nil:
+		case other.IsPattern():
+			methods = append(methods, method)
+		default:
+			inPlainRoutes = append(inPlainRoutes, method)
+		}
+	}
 	if len(methods) == 0 {
 		return nil
 	}
+	methods = append(methods, inPlainRoutes...)
 
 	pattern := t.openedBySuffix(r, methods[0])
 	text := fmt.Sprintf("doesn't guard %.100s%s, which some APIs take for %.100[1]s: that belongs to %[3]s, which admits %s; "+
@@ -38,14 +48,14 @@ func (t *Table) suffixWarning(r *Route) *Warning {
 	return &Warning{r, text}
 }
 
-// openedBySuffix returns the pattern that admits more callers than the plain route r to its path with a suffix, or nil.
+// openedBySuffix returns the route that admits more callers than the plain route r to its path with a suffix, or nil.
 func (t *Table) openedBySuffix(r *Route, method string) *Route {
 	other, err := t.Match(&Request{Method: method, Path: r.Prefix + exampleSuffix})
-	if err != nil || !other.IsPattern() || !other.access.hasOtherCallers(r.access) {
+	if err != nil || !other.access.hasOtherCallers(r.access) {
 		return nil
 	}
 
-	// It's deliberate if the pattern spells the suffix, or if another pattern has taken the path itself from r.
+	// It's deliberate if that route spells the suffix, or if a pattern has taken the path itself from r.
 	if !other.key.Matches(r.Prefix) || t.candidatesAt(r, r.Prefix).route(method) != r {
 		return nil
 	}
