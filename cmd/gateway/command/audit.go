@@ -46,7 +46,11 @@ func (p process) audit(ctx context.Context, args []string) (err error) {
 		return nil
 	}
 
-	matches.explain(notes, plain(strings.TrimSpace(answer.Coverage+" "+auditlog.MoreInLog)))
+	elsewhere := auditlog.MoreInLog
+	if answer.Incomplete == "" && !answer.Short { // otherwise the warning below has the coverage
+		elsewhere = plain(strings.TrimSpace(answer.Coverage + " " + elsewhere))
+	}
+	matches.explain(notes, elsewhere)
 	if answer.More {
 		explainEventLimit(notes, answer.Events)
 	}

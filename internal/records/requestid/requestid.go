@@ -4,6 +4,7 @@ package requestid
 
 import (
 	"context"
+	"regexp"
 	"strings"
 
 	"github.com/google/uuid"
@@ -34,8 +35,23 @@ func Canonical(id string) string {
 	return strings.ToLower(id)
 }
 
-// Forms returns the canonical ids that an event may have for an id that someone quotes.
+// labeled finds the id in a pasted header line, or in the JSON of an error.
+var labeled = regexp.MustCompile(`(?i)(?:request[-_]id|traceparent)"?:\s*"?([^\s"]+)`)
+
+// Forms returns the canonical ids that an event may have for an id that someone quotes, with or without its label.
 func Forms(quoted string) []string {
+	forms := formsOfBare(quoted)
+	if !strings.Contains(quoted, ":") { // a search calls this for each event
+		return forms
+	}
+
+	if match := labeled.FindStringSubmatch(quoted); match != nil {
+		forms = append(forms, formsOfBare(match[1])...)
+	}
+	return forms
+}
+
+func formsOfBare(quoted string) []string {
 	whole := Canonical(quoted)
 	forms := []string{whole}
 	if len(quoted) > maxSize {

@@ -23,8 +23,13 @@ func TestMatches(t *testing.T) {
 		{long, Cut(long), true},
 		{Cut(long), Cut(long), true},
 		{"a\xff", "a\ufffd", true}, // as JSON has it
+		{"X-Request-Id: import-7", "import-7", true},
+		{"traceparent: " + traceparent, bare, true},
+		{`{"error":"No key: send one.","code":"unauthorized","request_id":"` + dashed + `"}`, dashed, true},
+		{"request-id:7", "request-id:7", true},
 
 		{"1-23", "12-3", false},
+		{"import:7", "7", false},
 		{"import", "import-7", false},
 		{"ff" + traceparent[2:], bare, false},
 		{"", "", false},
