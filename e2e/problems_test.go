@@ -22,6 +22,9 @@ func TestProblems_AreShownOnceEverywhere(t *testing.T) {
 		if path == "/gateways" { // its warnings repeat the title
 			return strings.Count(body, `"code":"store_unavailable"`)
 		}
+		if _, rest, isPage := strings.Cut(body, "</title>"); isPage { // the tab's title repeats a critical notice
+			body = rest
+		}
 		return strings.Count(html.UnescapeString(body), problem)
 	}
 
