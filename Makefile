@@ -1,6 +1,6 @@
 .DEFAULT_GOAL := help
 .PHONY: help setup run build dist test test-short test-e2e test-cached test-uncached test-js other-systems lint lint-go lint-js lint-lua lint-python
-.PHONY: test-race race-root race-e2e race-others test-long long-waiting long-busy installs prepare test-installs precompile
+.PHONY: test-race race-root race-e2e race-others test-long long-waiting long-busy long-connections installs prepare test-installs precompile
 .PHONY: bench compare compare-locks compare-forwarding sizing faults fuzz tidy modules gcc servers long-servers
 
 GOLANGCI_LINT_VERSION := v2.15.0
@@ -113,8 +113,10 @@ race-others:
 	$(call each-module,$(RACE_TEST) ./...)
 
 # The long tests are those that call testkit.Long. If t.Parallel() is on the next line, a test mostly waits.
+# Those in e2e/connections are a kind of their own: they have only seconds to spare, so they don't start with the others.
 LONG_FILES = $(shell grep -rlF --include='*_test.go' --exclude-dir=node_modules 'testkit.Long(t)' *)
-long-tests = $(shell awk -F '[ ()]' '/^func / { name = $$2 } /^\ttestkit\.Long\(t\)/ { getline; print name, /t\.Parallel\(\)/ ? "waiting" : "busy" }' \
+long-tests = $(shell awk -F '[ ()]' '/^func / { name = $$2 } /^\ttestkit\.Long\(t\)/ { getline; \
+	print name, (FILENAME ~ /^e2e\/connections/ ? "connections" : /t\.Parallel\(\)/ ? "waiting" : "busy") }' \
 	$(LONG_FILES) | sed -n 's/ $(1)$$//p' | grep -E '$(value ONLY)' | paste -sd '|' -)
 
 # Runs the long tests of one kind. All of their packages start at once.
@@ -125,9 +127,10 @@ run-long = @tests='$(call long-tests,$(1))'; test -z "$$tests" || \
 test-long: installs ## Run the scenarios that take minutes; ONLY=REGEXP selects some
 	@test -n '$(call long-tests,.*)' || { echo 'No long test matches ONLY=$(value ONLY).' >&2; exit 1; }
 	@$(MAKE) $(SIDE_BY_SIDE) long-waiting long-busy
+	@$(MAKE) --no-print-directory long-connections
 
-long-waiting long-busy: TIMEOUT := 20m
-long-waiting long-busy:
+long-waiting long-busy long-connections: TIMEOUT := 20m
+long-waiting long-busy long-connections:
 	$(call run-long,$(@:long-%=%))
 
 # Nothing runs these programs, so the compiler can save the time for optimizing and for debug information.

@@ -5,15 +5,18 @@ import (
 	"context"
 	"flag"
 	"math/rand/v2"
+	"os"
 	"regexp"
 	"strings"
 	"sync"
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway"
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/gatewaytest"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store/boltstore"
 )
 
 var (
@@ -60,7 +63,7 @@ func TestConnections_SelectedScenes(t *testing.T) {
 func playAll(t *testing.T, pattern string) (played int) {
 	selected, err := regexp.Compile(pattern)
 	must(t, err)
-	gateway := gatewaytest.Start(t)
+	g := startGateway(t)
 	programs := sync.OnceValue(func() []program { return buildPrograms(t) })
 
 	var plays sync.WaitGroup
@@ -76,7 +79,7 @@ func playAll(t *testing.T, pattern string) (played int) {
 			starting, onHolding := context.WithTimeout(t.Context(), longestStart)
 			plays.Go(func() {
 				defer onHolding()
-				t.Run(name, func(t *testing.T) { play(t, s, programs()[i], gateway, onHolding) })
+				t.Run(name, func(t *testing.T) { play(t, s, programs()[i], g, onHolding) })
 			})
 			<-starting.Done()
 		}
@@ -84,27 +87,38 @@ func playAll(t *testing.T, pattern string) (played int) {
 	return played
 }
 
+// startGateway starts a gateway whose store is in memory, because a busy disk can delay a renewal by seconds.
+func startGateway(t *testing.T) *gatewaytest.Gateway {
+	dir, err := os.MkdirTemp("/dev/shm", "gateway-connections-")
+	must(t, err)
+	t.Cleanup(func() { must(t, os.RemoveAll(dir)) })
+	return gatewaytest.StartWith(t, gateway.Config{Store: boltstore.At(dir + "/locks.db")}, nil)
+}
+
 // play lets one client hold a lock during a scene, and judges the result.
-func play(t *testing.T, s scene, p program, gateway *gatewaytest.Gateway, onHolding func()) {
+func play(t *testing.T, s scene, p program, g *gatewaytest.Gateway, onHolding func()) {
 	s.ttl = cmp.Or(s.ttl, 30)
 	s.work = cmp.Or(s.work, s.ttl+3)
-	n := newNetwork(t, s, gateway.URL)
-	begin := sync.OnceFunc(func() { n.follow(s.states) })
+	n := newNetwork(t, s, g.URL)
+	var once sync.Once
+	begin := func(zero time.Time) { once.Do(func() { n.follow(s.states, zero) }) }
 	if s.beforeStart {
-		begin()
+		begin(time.Now())
 	}
 
-	w := p.start(t, s, n, gateway.Key)
+	w := p.start(t, s, n, g.Key)
 	if s.variant == "kept" {
 		w.await("connected")
-		begin()
+		begin(time.Now())
 		w.proceed()
 	}
+
+	// A client counts its lease from the start of its acquire, which can take seconds on a busy machine.
 	w.await("holding")
-	begin()
+	begin(n.firstLookupTime())
 
 	read := func() locks.Lock {
-		lock, err := locks.New(gateway.URL, gateway.Key).Get(t.Context(), w.lock)
+		lock, err := locks.New(g.URL, g.Key).Get(t.Context(), w.lock)
 		must(t, err)
 		return lock
 	}

@@ -42,8 +42,21 @@ func (n *network) currentName() record {
 	return n.name
 }
 
+// firstLookupTime returns when the name was first looked up.
+func (n *network) firstLookupTime() time.Time {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.firstLookup
+}
+
 // lookUp returns the addresses of the gateway's name, or none if it's unknown.
 func (n *network) lookUp() []string {
+	n.mu.Lock()
+	if n.firstLookup.IsZero() {
+		n.firstLookup = time.Now()
+	}
+	n.mu.Unlock()
+
 	n.waitWhile(func() bool { return n.currentName() == hangs })
 	r := n.currentName()
 	if r == lateToB {

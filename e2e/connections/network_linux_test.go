@@ -38,10 +38,11 @@ type network struct {
 	a, b     *balancer
 	released chan struct{} // gets a value when the gateway has responded to a release
 
-	mu      sync.Mutex
-	name    record
-	created time.Time
-	events  []string // shown if the test fails
+	mu          sync.Mutex
+	name        record
+	firstLookup time.Time
+	created     time.Time
+	events      []string // shown if the test fails
 }
 
 func newNetwork(t *testing.T, s scene, gatewayURL string) *network {
@@ -111,9 +112,8 @@ func (n *network) listen(serve func(net.Conn)) string {
 	return listener.Addr().String()
 }
 
-// follow enters the first state now, and each of the others at its time.
-func (n *network) follow(states []state) {
-	began := time.Now()
+// follow enters the first state now, and each of the others at its time, which counts from zero.
+func (n *network) follow(states []state, zero time.Time) {
 	n.a.markOld()
 	n.enter(states[0])
 
@@ -121,7 +121,7 @@ func (n *network) follow(states []state) {
 	n.t.Cleanup(later.Wait)
 	later.Go(func() {
 		for _, s := range states[1:] {
-			if wait.Sleep(n.t.Context(), seconds(s.from)-time.Since(began)) {
+			if wait.Sleep(n.t.Context(), seconds(s.from)-time.Since(zero)) {
 				n.enter(s)
 			}
 		}

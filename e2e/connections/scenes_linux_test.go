@@ -1,6 +1,6 @@
 package connections
 
-// scene is an outage, and its result. Its times are in seconds, and count from the start of the work.
+// scene is an outage, and its result. It begins with the work. Its times are in seconds, and count from the start of the lease.
 //
 // With the default TTL, a client renews at about second 10, and that request times out at 20. Its lease ends at 29, but
 // `gateway run` already stops its command at 24.
