@@ -50,6 +50,8 @@ func BenchmarkRegistry(b *testing.B) {
 // liveHeap returns the bytes that are in use after a garbage collection.
 func liveHeap() uint64 {
 	runtime.GC()
+	runtime.GC() // a sync.Pool keeps a closed gateway alive for one collection
+
 	var stats runtime.MemStats
 	runtime.ReadMemStats(&stats)
 	return stats.HeapAlloc
