@@ -13,6 +13,7 @@ import (
 	"path/filepath"
 	"regexp"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -30,12 +31,17 @@ import (
 
 // stub is a store that returns what a test wants, and records the commands.
 type stub struct {
-	decide   func() (store.Decision, error)
+	decide func() (store.Decision, error)
+
+	mu       sync.Mutex // requests on several connections can arrive at once
 	commands []lockcore.Command
 }
 
 func (s *stub) Decide(_ context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+	s.mu.Lock()
 	s.commands = append(s.commands, command)
+	s.mu.Unlock()
+
 	d, err := s.decide()
 	if err == nil && d.Quota == (ratelimit.Result{}) {
 		d.Quota = ratelimit.NewResult(true, charge.Limit, 1, d.At)
