@@ -47,8 +47,8 @@ func TestPostgres_ServesTwoGateways(t *testing.T) {
 	names := func(text string) []string {
 		return slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(`gateway_postgres_\w+`).FindAllString(text, -1))))
 	}
-	if _, metrics := first.adminGet("/metrics"); !slices.Equal(names(metrics), names(contents(t, "../docs/metrics.md"))) {
-		t.Errorf("docs/metrics.md doesn't list exactly %v", names(metrics))
+	if _, metrics := first.adminGet("/metrics"); !slices.Equal(names(metrics), names(contents(t, "../docs/reference/metrics.md"))) {
+		t.Errorf("docs/reference/metrics.md doesn't list exactly %v", names(metrics))
 	}
 }
 

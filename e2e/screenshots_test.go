@@ -25,7 +25,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 
-var screenshots = flag.Bool("screenshots", false, "run TestConsoleScreenshots, which replaces those in docs/")
+var screenshots = flag.Bool("screenshots", false, "run TestConsoleScreenshots, which replaces those in docs/images/")
 
 // TestConsoleScreenshots takes the screenshots in the documentation. It takes a minute, because
 // something has to happen first.
@@ -103,15 +103,15 @@ routes:
 	indexer.do(get("/v2/search"))
 	take(cron, "backup.done", "cron-1 pid 4702 backup.sh", 72_000)
 	project := "/projects/" + billing.String()
-	b.take("../docs/console-lock.png", g.admin+project+"/locks/nightly-report", 1280, 870, "light")
-	b.take("../docs/console.png", g.admin, 1280, 1060, "light")
-	b.take("../docs/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1228, "light")
-	b.take("../docs/console-phone.png", g.admin, 390, 844, "dark")
+	b.take("../docs/images/console-lock.png", g.admin+project+"/locks/nightly-report", 1280, 870, "light")
+	b.take("../docs/images/console.png", g.admin, 1280, 1060, "light")
+	b.take("../docs/images/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1228, "light")
+	b.take("../docs/images/console-phone.png", g.admin, 390, 844, "dark")
 
 	store = startRedis(t).URL()
 	inventTraffic(t, store, 9000, madeUpWithStreams, billing, search) // the page reads that many even on a busy machine
 	g = start(t, settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all"})
-	b.take("../docs/console-traffic.png", g.admin+"/traffic", 1280, 1110, "light")
+	b.take("../docs/images/console-traffic.png", g.admin+"/traffic", 1280, 1110, "light")
 }
 
 // inventUsage writes the usage of the last hours. It returns the hour in which one user has used up the first project's quota.

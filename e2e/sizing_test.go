@@ -22,7 +22,7 @@ func sized[T any](smallest, full T) T {
 	return smallest
 }
 
-// TestSizing prints the memory figures of docs/performance.md. Each is the growth of a new process.
+// TestSizing prints the memory figures of docs/reference/performance.md. Each is the growth of a new process.
 func TestSizing(t *testing.T) {
 	if !*compare {
 		t.Skip("only measures; run it with make sizing")

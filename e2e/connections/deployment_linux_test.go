@@ -145,7 +145,7 @@ func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) {
 	})
 }
 
-// oneShot never repeats a request, since it has no idle connections. Its timeout is the one that docs/api.md asks for, but
+// oneShot never repeats a request, since it has no idle connections. Its timeout is the one that docs/reference/lock-api.md asks for, but
 // only until the response begins.
 var oneShot = &http.Client{Transport: &http.Transport{DisableKeepAlives: true, ResponseHeaderTimeout: 15 * time.Second}}
 

@@ -20,7 +20,7 @@ import (
 // Go's default client would send the key to HTTP_PROXY if LOCKS_URL is like http://0.0.0.0:8080.
 var client = &http.Client{Transport: &http.Transport{Proxy: dialer.Proxy, IdleConnTimeout: 90 * time.Second}}
 
-// registry makes the calls of docs/registry-calls.md.
+// registry makes the calls of docs/reference/registry-api.md.
 type registry struct {
 	url string // address of the gateway
 	key string // a manager's key

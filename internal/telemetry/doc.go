@@ -2,7 +2,7 @@
 // Prometheus, and traces if OpenTelemetry's environment variables ask for them.
 //
 // Requests, Routes, Refusals, Leases and Store record what they see. The other collectors read
-// counters that other packages keep. All metrics are in docs/metrics.md.
+// counters that other packages keep. All metrics are in docs/reference/metrics.md.
 //
 // Labels never contain text from clients, only fixed words, status codes,
 // versions, the names and ids of projects, and the configured routes and hosts. Span attributes

@@ -14,13 +14,13 @@ import (
 	"github.com/project-locks/gateway/internal/edge/limitname"
 )
 
-var update = flag.Bool("update", false, "rewrite docs/policy-fields.md")
+var update = flag.Bool("update", false, "rewrite docs/reference/policy.md")
 
 const referenceHead = `# Policy reference
 
 <!-- Generated from policy.schema.json by: go test ./cmd/gateway/command -run PolicyReference -update -->
 
-This page has every field of the [policy file](policy.md), grouped by its place in the file. Each name links to its guide.
+This page has every field of the [policy file](../policy.md), grouped by its place in the file. Each name links to its guide.
 `
 
 // patternNames are the page's names for the schema's patternProperties.
@@ -71,7 +71,7 @@ var places = []place{{
 		"policy.md#bursts burst", "plans.md#quotas-per-day-and-month requests_per_day requests_per_month used_up_status",
 		"plans.md#credits credits_per_day credits_per_month", "plans.md#the-billing-day billing_day",
 		"policy.md#while-the-store-is-down when_store_unavailable when_usage_unavailable", "policy.md#sizing-for-locks locks_per_minute",
-		"policy.md#a-runaway-worker holder_reserve", "limits.md#locks max_leases", "plans.md#limits-per-route routes",
+		"policy.md#a-runaway-worker holder_reserve", "reference/limits.md#locks max_leases", "plans.md#limits-per-route routes",
 	},
 }, {
 	title: "Limits of a route or group", ref: "#/definitions/plan/properties/routes/additionalProperties",
@@ -94,7 +94,7 @@ var places = []place{{
 	},
 }, {
 	title: "Route", ref: "#/definitions/route", isRoute: true,
-	intro: "Under `routes.ROUTE`. \"Routes below\" are the longer routes and the [patterns](edge.md#routes-by-method-and-wildcards) that a plain route covers. For example, `/orders/export` and `GET /orders/*` are below `/orders`.",
+	intro: "Under `routes.ROUTE`. \"Routes below\" are the longer routes and the [patterns](../edge.md#routes-by-method-and-wildcards) that a plain route covers. For example, `/orders/export` and `GET /orders/*` are below `/orders`.",
 	guides: []string{
 		"edge.md#authentication-and-authorization auth", "only-proxy.md#a-routes-list allowed_ips",
 		"edge.md#where-keys-travel key_header key_scheme key_query key_only", "upstreams.md#several-instances upstream",
@@ -127,7 +127,7 @@ var places = []place{{
 }}
 
 func TestPolicyReference_IsCurrent(t *testing.T) {
-	const path = "../../../docs/policy-fields.md"
+	const path = "../../../docs/reference/policy.md"
 	page := reference{t: t}
 	if err := json.Unmarshal([]byte(schema), &page.root); err != nil {
 		t.Fatal(err)
@@ -147,7 +147,7 @@ func TestPolicyReference_IsCurrent(t *testing.T) {
 	}
 
 	if got, err := os.ReadFile(path); !slices.Equal(got, want) {
-		t.Errorf("docs/policy-fields.md is out of date (%v); run: go test ./cmd/gateway/command -run PolicyReference -update", err)
+		t.Errorf("docs/reference/policy.md is out of date (%v); run: go test ./cmd/gateway/command -run PolicyReference -update", err)
 	}
 }
 
@@ -175,7 +175,7 @@ func (r reference) section(p place) string {
 			delete(unlisted, name)
 
 			meaning, preset := meaningAndDefault(resolve(r.t, r.root, field))
-			row := []string{fmt.Sprintf("[`%s`](%s)", name, guide), strings.Join(r.values(field), ", "), preset, meaning}
+			row := []string{fmt.Sprintf("[`%s`](../%s)", name, guide), strings.Join(r.values(field), ", "), preset, meaning}
 			if p.isRoute {
 				row = append(row, routeInheritance(name, meaning))
 			}
