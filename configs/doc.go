@@ -8,9 +8,7 @@
 // Files may change while the gateway runs: [Settings.FollowKeys] and [OpenCertificate] follow them,
 // and package policy follows the policy file.
 //
-// docs/configuration.md contains a table made from the tags of [Settings]. To update it:
-//
-//	go test ./configs -run SettingsTable -update
+// The tables in docs/reference/settings.md are generated from the tags of [Settings].
 //
 // # Text around a secret
 //

@@ -15,14 +15,14 @@ const separator = ": "
 
 // Problem is one thing that is wrong. The methods of a [Kind] make one. It's an element of problems in /gateways.
 type Problem struct {
-	Code    string `json:"code"`
-	Subject string `json:"subject,omitempty"` // tells the problems of one kind apart, like the path of a route
-	Title   string `json:"title"`
+	Code    string `json:"code"`              // the problem's code
+	Subject string `json:"subject,omitempty"` // what the problem is about, like the path of a route
+	Title   string `json:"title"`             // what is wrong
 	Details string `json:"details,omitempty"` // the cause
-	Link    string `json:"link,omitempty"`    // path of the console's page with the details; replaces the kind's
+	Link    string `json:"link,omitempty"`    // path of the console's page with the details, if it isn't the usual one for the code
 
-	Advice      string `json:"advice,omitempty"`       // what to do, if the cause says more than the kind; replaces the kind's
-	FollowsFrom string `json:"follows_from,omitempty"` // code of a possible cause, in addition to the kind's
+	Advice      string `json:"advice,omitempty"`       // what to do, if it isn't the usual advice for the code
+	FollowsFrom string `json:"follows_from,omitempty"` // code of a problem that may have caused this one, besides the usual causes
 }
 
 // Kind returns the problem's kind. That's [Other] if a later release has reported a code that this one doesn't know.

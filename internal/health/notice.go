@@ -11,20 +11,20 @@ const (
 )
 
 // Notice tells an operator about one problem, at all gateways that have it. It's an element of /notices.
+// The notices of 0.7.0 have only Text in place of its parts. The fields' comments are in docs/reference/problems.md.
 type Notice struct {
-	Severity Severity `json:"severity"`
-	Kind     string   `json:"kind"` // the Topic of the problem's kind
-	Code     string   `json:"code,omitempty"`
-	Subject  string   `json:"subject,omitempty"`
-	Title    string   `json:"title"`
-	Text     string   `json:"text,omitempty"` // all parts in one line; gateways of 0.7.0 have only this
-	Link     string   `json:"link,omitempty"` // path of the console's page with the details
+	Severity Severity `json:"severity"`          // critical, warning or info
+	Kind     string   `json:"kind"`              // one word that groups notices in the console, like Job
+	Code     string   `json:"code,omitempty"`    // the problem's code
+	Subject  string   `json:"subject,omitempty"` // what the notice is about
+	Title    string   `json:"title"`             // what is wrong
+	Text     string   `json:"text,omitempty"`    // cause, also, meanwhile and advice in one line
+	Link     string   `json:"link,omitempty"`    // path of the console's page with the details
 
-	Cause     string `json:"cause,omitempty"`
+	Cause     string `json:"cause,omitempty"`     // the error or the figures behind the problem
 	Meanwhile string `json:"meanwhile,omitempty"` // what still works
-	Advice    string `json:"advice,omitempty"`
+	Advice    string `json:"advice,omitempty"`    // what to do
 
-	// Replaces has the problems that may follow from this one, and so have no notice. Also names them for people.
-	Replaces []Problem `json:"replaces,omitempty"`
-	Also     string    `json:"also,omitempty"`
+	Replaces []Problem `json:"replaces,omitempty"` // the problems that may follow from this one, and so have no notice of their own
+	Also     string    `json:"also,omitempty"`     // the problems in replaces, as a text for people
 }

@@ -8,16 +8,16 @@ import (
 
 // NewIssuers measures the key set of each issuer of the policy.
 func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
-	describe := func(name, help string) *prometheus.Desc {
-		return prometheus.NewDesc("gateway_issuer_"+name, help, []string{"issuer"}, nil)
-	}
+	labels := []string{"issuer"}
 	var (
-		keys        = describe("keys", "Keys in the issuer's current key set.")
-		fetches     = describe("fetches_total", "Fetches of the issuer's key set, including failed ones.")
-		failures    = describe("failures_total", "Fetches of the issuer's key set that failed. The last good set stays active.")
-		successful  = describe("last_fetch_successful", "1 if the last fetch of the issuer's key set succeeded, 0 if it failed or none has finished yet.")
-		lastSuccess = describe("last_success_timestamp_seconds", "Unix time of the last successful fetch of the issuer's key set, or 0 if there was none.")
-		allFailing  = prometheus.NewDesc("gateway_issuers_failing", "Issuers of the policy whose key set could not be fetched at the last attempt.", nil, nil)
+		keys       = prometheus.NewDesc("gateway_issuer_keys", "Keys in the issuer's current key set.", labels, nil)
+		fetches    = prometheus.NewDesc("gateway_issuer_fetches_total", "Fetches of the issuer's key set, including failed ones.", labels, nil)
+		failures   = prometheus.NewDesc("gateway_issuer_failures_total", "Fetches of the issuer's key set that failed. The last good set stays active.", labels, nil)
+		successful = prometheus.NewDesc("gateway_issuer_last_fetch_successful",
+			"1 if the last fetch of the issuer's key set succeeded, 0 if it failed or none has finished yet.", labels, nil)
+		lastSuccess = prometheus.NewDesc("gateway_issuer_last_success_timestamp_seconds",
+			"Unix time of the last successful fetch of the issuer's key set, or 0 if there was none.", labels, nil)
+		allFailing = prometheus.NewDesc("gateway_issuers_failing", "Issuers of the policy whose key set could not be fetched at the last attempt.", nil, nil)
 	)
 
 	collect := prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {

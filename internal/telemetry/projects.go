@@ -31,18 +31,21 @@ var _ prometheus.Collector = (*TopProjects)(nil)
 // NewLeases shows how many leases each project holds. The store counts them only when a project asks for a new lease,
 // so the value dates from the last such request.
 func NewLeases() *TopProjects {
-	return newTopProjects("gateway_project_leases",
-		"Leases that a project held when it last asked this gateway for a new one, by project name or id. Exported only for the projects with the most leases.", time.Hour)
+	desc := prometheus.NewDesc("gateway_project_leases",
+		"Leases that a project held when it last asked this gateway for a new one, by project name or id. Exported only for the projects with the most leases.",
+		[]string{"project"}, nil)
+	return newTopProjects(desc, time.Hour)
 }
 
 // NewQuotaUse shows how much of their quota for lock requests projects have used.
 func NewQuotaUse() *TopProjects {
-	return newTopProjects("gateway_project_quota_used_ratio",
-		"Fraction of a project's lock quota for this minute that is used, by project name or id. Exported above 0.5.", time.Minute)
+	desc := prometheus.NewDesc("gateway_project_quota_used_ratio",
+		"Fraction of a project's locks_per_minute that is used in this minute. Exported above 0.5, for up to 20 projects.", []string{"project"}, nil)
+	return newTopProjects(desc, time.Minute)
 }
 
-func newTopProjects(name, help string, age time.Duration) *TopProjects {
-	return &TopProjects{desc: prometheus.NewDesc(name, help, []string{"project"}, nil), age: age, top: map[uuid.UUID]projectValue{}}
+func newTopProjects(desc *prometheus.Desc, age time.Duration) *TopProjects {
+	return &TopProjects{desc: desc, age: age, top: map[uuid.UUID]projectValue{}}
 }
 
 // Set records the value of a project. name may be empty.

@@ -49,7 +49,7 @@ type candidate struct {
 func NewRefusals(now func() time.Time) *Refusals {
 	refusals := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "gateway_quota_refusals_total",
-		Help: `Requests over the quota, by project name or id. "other" is the sum of all but the projects refused most.`,
+		Help: `Requests over a limit of their project or route. The project "other" is the sum of all but the 20 that are refused most.`,
 	}, []string{"project"})
 	refusals.WithLabelValues(other)
 	return &Refusals{
@@ -139,6 +139,6 @@ func projectLabel(project uuid.UUID, name string, taken func(label string) bool)
 func NewCallerRefusals(count func() int64) prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "gateway_caller_refusals_total",
-		Help: "Requests over the limit of one user or address.",
+		Help: "Requests over a limit per caller. Refusals by ip_requests_per_minute aren't included.",
 	}, func() float64 { return float64(count()) })
 }
