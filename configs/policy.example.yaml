@@ -43,4 +43,4 @@ projects:
     revoked_keys:            # ids (jti) of keys that no longer work
       - key_2026_01
   0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22:
-    suspended: fully         # 403 for all its requests; partly: only for locks, streams and routes with roles
+    suspended: fully         # 403 for all its requests; partly: only for locks, WebSockets, event streams and routes with roles

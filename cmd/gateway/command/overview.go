@@ -28,7 +28,7 @@ Monitor, through any gateway's admin listener:
   usage                        what each project has used
   jobs, key list               scheduled jobs; the API keys that were used
 
-Run a gateway, with its settings (see docs/configuration.md):
+Run a gateway, with its settings (see docs/reference/settings.md):
   serve, check, health         start it; check its setup; ask if it's ready
   policy check|explain|schema  check or explain a policy; print its schema
   key create|inspect           sign an API key; show what a key allows
