@@ -70,9 +70,14 @@ func TestAuditStrict_RenewalsPassTheRegionalHAProxyWhileTheLogsAtHomeFail(t *tes
 	c.renew("held", token, 600).granted(http.StatusOK)
 }
 
+// strictRecipes returns the path of a file with the manual's recipes for a strict log.
+func strictRecipes(t *testing.T) string {
+	return pageSection(t, "../docs/load-balancers.md", "With a strict audit log")
+}
+
 // regionalForStrict changes the regional recipe as the manual says.
 func regionalForStrict(t *testing.T, recipe string) string {
-	page := contents(t, "../docs/audit-strict.md")
+	page := contents(t, strictRecipes(t))
 	rule := regexp.MustCompile(`use_backend running if locks \{.*\}`).FindString(page)
 	options := regexp.MustCompile(`(  option .*\n)+`)
 
@@ -86,7 +91,7 @@ func haproxyForStrict(t *testing.T, one, two *gateway) string {
 	before, backend, _ := strings.Cut(contents(t, productionPage), "default_backend gateways\n")
 	rule := before[strings.LastIndex(before, "use_backend"):]
 	backend, _, _ = strings.Cut(backend, "END\n")
-	recipe := codeBlocks(t, "../docs/audit-strict.md", "haproxy")[0]
+	recipe := codeBlocks(t, strictRecipes(t), "haproxy")[0]
 
 	server := func(g *gateway) string {
 		return strings.TrimPrefix(g.public, "http://") + " port " + g.admin[strings.LastIndex(g.admin, ":")+1:]

@@ -125,7 +125,7 @@ func startRegions(t *testing.T, further settings, adapt func(recipe string) stri
 		"10.1.0.11:8080 port 9090", l.address+adminPort(home),
 		"10.2.0.11:8080 port 9090", strings.TrimPrefix(regional.public, "http://")+adminPort(regional),
 		"timeout check 5s", "timeout check 20s", // for a busy machine
-	).Replace(regexp.MustCompile(`  server two .*\n`).ReplaceAllString(adapt(codeBlocks(t, section, "haproxy")[0]), ""))
+	).Replace(regexp.MustCompile(`  server two .*\n`).ReplaceAllString(adapt(contents(t, "../deploy/haproxy/regional.cfg")), ""))
 	if strings.Contains(config, " 10.") {
 		t.Fatalf("the recipe has an address that this test doesn't replace:\n%s", config)
 	}
