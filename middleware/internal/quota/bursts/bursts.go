@@ -1,9 +1,9 @@
-// Package buckets has the token buckets for the limit burst.
+// Package bursts has the token buckets for the limit burst.
 //
 // The store counts a project's minute, but lets it spend all of that in one second. A bucket spreads those requests out.
 // It's in the memory of one gateway, so it costs no call to the store, and works while the store is down. Each gateway
 // allows its own burst, and only the store's count holds across all of them.
-package buckets
+package bursts
 
 import (
 	"errors"
