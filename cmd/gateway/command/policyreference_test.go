@@ -2,26 +2,16 @@ package command
 
 import (
 	"encoding/json"
-	"flag"
 	"fmt"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/testkit/refpage"
 )
-
-var update = flag.Bool("update", false, "rewrite docs/reference/policy.md")
-
-const referenceHead = `# Policy reference
-
-<!-- Generated from policy.schema.json by: go test ./cmd/gateway/command -run PolicyReference -update -->
-
-This page has every field of the [policy file](../policy.md), grouped by its place in the file. Each name links to its guide.
-`
 
 // patternNames are the page's names for the schema's patternProperties.
 var patternNames = map[string]string{"^x-": "x-…", periodPattern(): "[caller_]{requests,credits}_per_PERIOD"}
@@ -126,8 +116,7 @@ var places = []place{{
 	},
 }}
 
-func TestPolicyReference_IsCurrent(t *testing.T) {
-	const path = "../../../docs/reference/policy.md"
+func TestReference_Policy(t *testing.T) {
 	page := reference{t: t}
 	if err := json.Unmarshal([]byte(schema), &page.root); err != nil {
 		t.Fatal(err)
@@ -136,19 +125,11 @@ func TestPolicyReference_IsCurrent(t *testing.T) {
 		t.Fatalf("the schema has %d mappings with fields, but the page has %d places", mappings, len(places))
 	}
 
-	want := []byte(referenceHead)
+	var sections strings.Builder
 	for _, p := range places {
-		want = append(want, page.section(p)...)
+		sections.WriteString(page.section(p))
 	}
-	if *update {
-		if err := os.WriteFile(path, want, 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-
-	if got, err := os.ReadFile(path); !slices.Equal(got, want) {
-		t.Errorf("docs/reference/policy.md is out of date (%v); run: go test ./cmd/gateway/command -run PolicyReference -update", err)
-	}
+	refpage.Check(t, "policy.md", map[string]string{"fields": sections.String()})
 }
 
 // reference turns the schema into Markdown.
@@ -162,7 +143,7 @@ func (r reference) section(p place) string {
 	if p.isRoute {
 		columns = append(columns, "Inherited")
 	}
-	rows := [][]string{columns, slices.Repeat([]string{"---"}, len(columns))}
+	rows := [][]string{columns}
 
 	unlisted := r.fields(p)
 	for _, line := range p.guides {
@@ -175,7 +156,7 @@ func (r reference) section(p place) string {
 			delete(unlisted, name)
 
 			meaning, preset := meaningAndDefault(resolve(r.t, r.root, field))
-			row := []string{fmt.Sprintf("[`%s`](../%s)", name, guide), strings.Join(r.values(field), ", "), preset, meaning}
+			row := []string{refpage.Link(refpage.Code(name), "docs/"+guide), strings.Join(r.values(field), ", "), preset, meaning}
 			if p.isRoute {
 				row = append(row, routeInheritance(name, meaning))
 			}
@@ -189,12 +170,31 @@ func (r reference) section(p place) string {
 		}
 	}
 
-	var text strings.Builder
-	fmt.Fprintf(&text, "\n## %s\n\n%s\n\n", p.title, p.intro)
-	for _, row := range rows {
-		fmt.Fprintf(&text, "| %s |\n", strings.Join(row, " | "))
+	return fmt.Sprintf("\n## %s\n\n%s\n\n%s", p.title, p.intro, refpage.Table(joinFamilies(rows)))
+}
+
+// period matches what the descriptions of a family of limits differ in.
+var period = regexp.MustCompile(`\b(a second|a minute|an hour)\b`)
+
+// joinFamilies makes one row of neighbors that differ only in their period, like requests_per_second and requests_per_hour.
+func joinFamilies(rows [][]string) (joined [][]string) {
+	const meaning = 3 // the column
+	general := func(row []string) []string {
+		row = slices.Clone(row)
+		row[meaning] = period.ReplaceAllString(row[meaning], "that period")
+		return row
 	}
-	return text.String()
+
+	for _, row := range rows {
+		last := len(joined) - 1
+		if last < 0 || !slices.Equal(general(row)[1:], general(joined[last])[1:]) {
+			joined = append(joined, row)
+			continue
+		}
+		joined[last] = general(joined[last])
+		joined[last][0] += ", " + row[0]
+	}
+	return joined
 }
 
 // fields returns the fields of a place by their names on the page.

@@ -26,10 +26,10 @@ func namesIn(t *testing.T, path, pattern string) (names []string) {
 }
 
 func TestManual_ListsTheRemovedHeaders(t *testing.T) {
-	listed := namesIn(t, "../../../docs/forwarding.md", "(?s)## Removed headers.*?```text(.*?)```")
+	listed := namesIn(t, "../../../docs/reference/paths.md", "(?s)## Removed headers.*?```text(.*?)```")
 	removed := slices.DeleteFunc(namesIn(t, "headername.go", `"(\w+)"`), func(name string) bool { return !DescribesOriginal([]byte(name)) })
 
 	if len(listed) == 0 || !slices.Equal(listed, removed) {
-		t.Errorf("docs/forwarding.md lists the headers\n%q\nbut the gateway removes\n%q", listed, removed)
+		t.Errorf("docs/reference/paths.md lists the headers\n%q\nbut the gateway removes\n%q", listed, removed)
 	}
 }
