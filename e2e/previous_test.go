@@ -13,7 +13,7 @@ import (
 )
 
 // previousRelease is the commit whose gateways may share a store with this one.
-const previousRelease = "d85769ed"
+const previousRelease = "104342ea"
 
 // startPrevious is start for a gateway of the previous release.
 func startPrevious(t testing.TB, given settings) *gateway {
