@@ -120,7 +120,6 @@ func TestCustomers_PathOfTheManual(t *testing.T) {
 	script := strings.Join(codeBlocks(t, "../docs/customers.md", "sh"), "")
 	script = withFreePorts(t, script, "3000", "6380", "8080", "8081", "9090", "9091")
 	script = strings.ReplaceAll(script, "127.0.0.1:5432", server.Addr)
-	script = strings.NewReplacer(asAPerson...).Replace(script)
 
 	runShell(t, withChecks(t, script, 30), "GATEWAY_STORE_TIMEOUT=20s")
 }
