@@ -1,0 +1,31 @@
+package telemetry
+
+import (
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"github.com/project-locks/gateway/internal/edge/costrule"
+)
+
+func newEstimatesMetric(metrics promauto.Factory) *prometheus.CounterVec {
+	return metrics.NewCounterVec(prometheus.CounterOpts{
+		Name: "gateway_route_estimated_costs_total",
+		Help: "Requests that were billed an estimate instead of the cost that the API names, by route and reason: " +
+			"no_number, invalid_number, broken_off, timeout, too_many_abandoned, revocation or shutdown.",
+	}, []string{"route", "reason"})
+}
+
+// CountEstimate counts a request that was billed an estimate. A nil Routes counts nothing.
+func (r *Routes) CountEstimate(route string, reason costrule.Reason) {
+	if r == nil {
+		return
+	}
+	if r.OnEstimate != nil {
+		r.OnEstimate(route, reason)
+	}
+
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.followPolicy()
+	r.estimates.WithLabelValues(r.routes.labelOf(route), string(reason)).Inc()
+}
