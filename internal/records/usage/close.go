@@ -11,6 +11,7 @@ import (
 // Close writes the last sums, and tells the other gateways that there are no more. It tries until ctx ends, and then
 // logs the sums that may be missing.
 func (m *Meter) Close(ctx context.Context) {
+	m.noteUnbilled()
 	m.stop()
 	m.mu.Lock()
 	m.closing = true
