@@ -1,0 +1,98 @@
+package e2e
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os/exec"
+	"strings"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// serveChat is a model server that names a stream's usage only if the request asks for it. Like Ollama, it ignores the
+// case of names.
+func serveChat(w http.ResponseWriter, r *http.Request) {
+	var chat struct {
+		Model   string
+		Stream  bool
+		Options struct {
+			IncludeUsage bool `json:"include_usage"`
+		} `json:"stream_options"`
+	}
+	_ = json.NewDecoder(r.Body).Decode(&chat) // the wrapper sends only JSON
+
+	fmt.Fprint(w, `{"choices":[]}`)
+	if chat.Model == "crashing" {
+		_ = http.NewResponseController(w).Flush()
+		panic(http.ErrAbortHandler)
+	}
+	if !chat.Stream || chat.Options.IncludeUsage {
+		fmt.Fprint(w, `{"usage":{"total_tokens":7}}`)
+	}
+}
+
+// startModelWrapper returns the wrapper's URL.
+func startModelWrapper(t *testing.T, args ...string) string {
+	var out output
+	args = append([]string{"../examples/model-wrapper/wrapper.mjs", "0"}, args...)
+	node := exec.CommandContext(t.Context(), testkit.Program(t, "node"), args...) //nolint:gosec // our own arguments
+	node.Stdout = &out
+	node.Stderr = &out
+	if err := node.Start(); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = node.Wait() }) // the context has ended it
+
+	testkit.Eventually(t, "the wrapper has started", func() bool { return strings.HasSuffix(out.String(), "\n") })
+	url, isListening := strings.CutPrefix(strings.TrimSpace(out.String()), "listening on ")
+	if !isListening {
+		t.Fatalf("the wrapper has failed: %s", &out)
+	}
+	return url
+}
+
+func TestExamples_ModelWrapperGetsEveryChatBilled(t *testing.T) {
+	t.Parallel()
+	server := httptest.NewServer(http.HandlerFunc(serveChat))
+	t.Cleanup(server.Close)
+
+	g := start(t, settings{
+		"GATEWAY_UPSTREAM":    startModelWrapper(t, server.URL, "--llama-server"),
+		"GATEWAY_POLICY_FILE": "../examples/model-wrapper/policy.yaml",
+	})
+	project := uuid.New()
+	c := g.client(t, project)
+	chat := func(members string) request {
+		return request{method: http.MethodPost, path: "/v1/chat/completions", body: `{"messages":[],` + members + `}`}
+	}
+
+	for members, want := range map[string]int{
+		`"stream":false`:               http.StatusOK,
+		`"stream":true`:                http.StatusOK,
+		`"stream":false,"Stream":true`: http.StatusOK,
+		`"stream":true,"stream_options":{},"STREAM_OPTIONS":{"include_usage":false}`: http.StatusOK,
+
+		`"n":2`:    http.StatusBadRequest,
+		`not JSON`: http.StatusBadRequest,
+		`"text":"` + strings.Repeat("x", 10<<20) + `"`: http.StatusRequestEntityTooLarge,
+	} {
+		if got := c.do(chat(members)); got.status != want {
+			t.Errorf("a chat with %.80s got %d %s, want %d", members, got.status, got.body, want)
+		}
+	}
+	g.wantCredits(t, project, 4*7)
+
+	if got, err := c.send(chat(`"model":"crashing"`)); err == nil && got.status == http.StatusOK {
+		t.Errorf("a response that the server broke off looks complete: %s", got.body)
+	}
+
+	server.Close()
+	if got := c.do(chat(`"stream":true`)); got.status != http.StatusBadGateway {
+		t.Errorf("without the server, a chat got %d %s, want 502", got.status, got.body)
+	}
+}
