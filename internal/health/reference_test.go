@@ -32,7 +32,7 @@ func kindsTable(t *testing.T, listed []*Kind) string {
 			code = refpage.Link(code, kind.Help)
 		}
 
-		title := strings.ReplaceAll(refpage.Sentence(kind.Title), "%s", "*subject*")
+		title := strings.ReplaceAll(refpage.Sentence(kind.Title), "%s", "…")
 		if kind.Title == "%s" {
 			title = "" // it would say nothing
 		}

@@ -36,8 +36,11 @@ var metricGroups = []struct{ title, prefixes string }{
 // The page is made from the source code, because a gateway shows many metrics only with certain stores, settings or
 // traffic. TestMetrics_AreDocumented in e2e/ compares the page with such a gateway.
 func TestReference_Metrics(t *testing.T) {
+	declared := declaredMetrics(t)
+	slices.SortFunc(declared, func(a, b declaration) int { return strings.Compare(a.name, b.name) })
+
 	rows := map[string][][]string{}
-	for _, m := range declaredMetrics(t) {
+	for _, m := range declared {
 		if m.help == "" {
 			t.Errorf("the help text of %s can't be found: declare the metric like its neighbors", m.name)
 		}
@@ -52,7 +55,6 @@ func TestReference_Metrics(t *testing.T) {
 
 	tables := map[string]string{}
 	for group, metrics := range rows {
-		slices.SortFunc(metrics, slices.Compare)
 		tables[group] = refpage.Table(slices.Insert(metrics, 0, []string{"Metric", "Labels", "Meaning"}))
 	}
 	refpage.Check(t, "metrics.md", tables)
