@@ -43,6 +43,21 @@ func TestFixedHeaders_ReplaceThoseOfTheAPI(t *testing.T) {
 	}
 }
 
+func TestFixedHeaders_NoStoreAlwaysWins(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
+		w.Header()["Cache-Control"] = r.Header["Answer"]
+	}))
+	const fixed = "max-age=0, No-Store"
+	g.setPolicy(`response_headers: {Server: "", cache-control: "` + fixed + `"}`)
+
+	for _, fromAPI := range []string{"max-age=0, private, must-revalidate", "no-cache, private", "no-store", "public"} {
+		if got := g.get("/", "Answer: "+fromAPI).Header["Cache-Control"]; !slices.Equal(got, []string{fixed}) {
+			t.Errorf("the API sent Cache-Control %q, and the client got %q; want only the fixed %q", fromAPI, got, fixed)
+		}
+	}
+}
+
 func TestFixedHeaders_RemoveInterimHeadersAndTrailers(t *testing.T) {
 	t.Parallel()
 	g := startGateway(t, startRawUpstream(t, func(conn net.Conn) {
