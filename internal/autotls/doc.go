@@ -15,5 +15,9 @@
 // and the worst that a lost claim causes is a second certificate. Calls to the authority (acme.go) run in goroutines of
 // their own, so a name whose order hangs doesn't hold up the others.
 //
+// No gateway orders a name during another's order, for an hour after a success, or during the Retry-After of a 429. After any
+// failure there is also a pause, which doubles each time, and which a start or a reload skips. Gateways merge every minute, and
+// every second while another one orders, or while they lack a valid certificate. schedule.go has the numbers.
+//
 // TestSchedule_KeepsItsPromises judges all this with a fake clock, by what clients and the authority see.
 package autotls

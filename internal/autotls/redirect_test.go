@@ -50,3 +50,24 @@ func TestRedirect_ChoosesTheHost(t *testing.T) {
 		}
 	}
 }
+
+func TestChallenge_IsOnlyForTheGatewaysNames(t *testing.T) {
+	const path = "/.well-known/acme-challenge/"
+	m := New(Config{Names: []string{"api.test", "www.test"}})
+	m.current.Store(&snapshot{thumbprint: "account"})
+
+	for _, c := range []struct{ host, target, want string }{
+		{"api.test", path + "a-b_1", "a-b_1.account"},
+		{"WWW.test.:443", path + "token?from=cdn", "token.account"},
+		{"customer.test", path + "token", ""},
+		{"", path + "token", ""},
+		{"api.test", path, ""},
+		{"api.test", path + "<b>", ""},
+		{"api.test", path + "token/../../../admin", ""},
+		{"api.test", "/.well-known/jwks.json", ""},
+	} {
+		if got := m.Challenge(c.host, c.target); got != c.want {
+			t.Errorf("%s at %q gets the response %q, want %q", c.target, c.host, got, c.want)
+		}
+	}
+}

@@ -157,6 +157,86 @@ func TestSchedule_TakesOverAnOrder(t *testing.T) {
 	}
 }
 
+func TestSchedule_GatewayWithoutACertificateLooksEverySecond(t *testing.T) {
+	const www = "www.example.test"
+	for lacking, prepare := range map[string]func(*world){
+		"any certificate": func(*world) {},
+		"one of two certificates": func(w *world) {
+			w.names = []string{www}
+			first := w.start()
+			w.pass(2 * validationTime)
+			first.stop()
+			w.names = []string{www, api}
+		},
+		"a valid certificate": func(w *world) {
+			first := w.start()
+			w.pass(2 * validationTime)
+			first.stop()
+			w.pass(2 * day)
+		},
+	} {
+		inWorld(t, day, onlyAPI, func(w *world) {
+			prepare(w)
+			w.isBrief = true
+			w.failWith(errRefused)
+			reloaded := w.start()
+			w.pass(5 * time.Second)
+			other := w.start()
+			w.pass(5 * time.Second)
+
+			w.endFailure()
+			reloaded.Reload()
+			w.pass(validationTime + 2*time.Second)
+			if other.served(api) == nil {
+				t.Errorf("a gateway that lacks %s doesn't serve the new one two seconds after another gateway has got it", lacking)
+			}
+		})
+	}
+}
+
+func TestSchedule_OrdersNothingAfterLearningOfARenewal(t *testing.T) {
+	inWorld(t, day, onlyAPI, func(w *world) {
+		renewing, stopped := w.start(), w.start()
+		w.pass(2 * validationTime)
+		stopped.stop()
+		w.pass(20 * time.Hour) // the wait after the renewal is over too
+
+		// The gateway starts with a certificate that is due, and reads the row only when it wants to claim the name.
+		w.setStore(storeIsDown)
+		late := w.startIn(stopped.config.Folder)
+		w.pass(5 * time.Second)
+		w.setStore(storeWorks)
+		w.pass(time.Minute)
+
+		w.wantAttempts("after the first order and one renewal", api, 2)
+		if !late.served(api).Equal(renewing.served(api)) {
+			t.Error("the gateways serve different certificates")
+		}
+	})
+}
+
+func TestSchedule_GivesADistantStoreItsTimeout(t *testing.T) {
+	inWorld(t, day, onlyAPI, func(w *world) {
+		w.storeTimeout = 4 * time.Second
+		w.storeLatency = 3 * time.Second
+		first := w.start()
+		w.pass(10 * time.Second)
+		w.wantAttempts("after a merge and a claim", api, 1)
+
+		w.storeTimeout = 10 * time.Second // also the time that stop gets
+		first.stop()
+		if row, _ := (row{nil, directory, w.secrets}).open(w.storedRow()); strings.Contains(string(row), `"ordering"`) {
+			t.Error("a gateway that has stopped during its order still has the claim")
+		}
+
+		w.start()
+		w.pass(time.Minute)
+		if w.start().served(api) == nil {
+			t.Error("a gateway with an empty folder has started without the other gateway's certificate")
+		}
+	})
+}
+
 func TestSchedule_GatewayThatHasFailedLetsAnotherTry(t *testing.T) {
 	inWorld(t, 3*time.Hour, onlyAPI, func(w *world) {
 		w.start()

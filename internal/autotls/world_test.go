@@ -40,6 +40,10 @@ type world struct {
 	names   []string
 	secrets [][]byte
 
+	isBrief      bool          // true if gateways merge as often as real ones while they lack a certificate
+	storeTimeout time.Duration // the gateways' setting
+	storeLatency time.Duration // how long each call to the store takes
+
 	mu       sync.Mutex
 	random   *rand.Rand
 	gateways []*node
@@ -255,6 +259,10 @@ func (l *link) reach(ctx context.Context) (lists.Storage, storeState, error) {
 		time.Sleep(50 * time.Millisecond)
 	}
 
+	if latency := locked(l.world, func() time.Duration { return l.world.storeLatency }); latency > 0 && !wait.Sleep(ctx, latency) {
+		return nil, storeWorks, ctx.Err()
+	}
+
 	rows := locked(l.world, func() lists.Storage { return l.world.rows })
 	state := locked(l.world, func() storeState { return l.world.store })
 	switch {
@@ -297,7 +305,7 @@ type node struct {
 
 	world *world
 	link  *link
-	end   func()
+	end   func(deadline time.Time)
 
 	isFirewalled atomic.Bool // true if its orders don't reach the authority
 }
@@ -328,8 +336,13 @@ func (w *world) start() *node { return w.startIn(w.t.TempDir()) }
 
 func (w *world) startIn(folder string) *node {
 	g := &node{world: w, link: &link{world: w}}
-	g.Manager = New(Config{Names: w.names, Directory: directory, Folder: folder, Secrets: w.secrets, Logger: slog.New(slog.DiscardHandler)})
+	g.Manager = New(Config{
+		Names: w.names, Directory: directory, Folder: folder, Secrets: w.secrets, StoreTimeout: w.storeTimeout, Logger: slog.New(slog.DiscardHandler),
+	})
 	g.authority = ownAuthority{w, g}
+	if !w.isBrief { // days without a certificate would take minutes with a merge in each second
+		g.urgentInterval = mergeInterval
+	}
 	g.end = g.Start(g.link)
 	w.change(func() { w.gateways = append(w.gateways, g) })
 	return g
@@ -338,7 +351,7 @@ func (w *world) startIn(folder string) *node {
 func (g *node) stop() {
 	w := g.world
 	w.change(func() { w.gateways = slices.DeleteFunc(w.gateways, func(other *node) bool { return other == g }) })
-	g.end()
+	g.end(time.Now().Add(w.storeTimeout))
 }
 
 func (g *node) restart() *node {
