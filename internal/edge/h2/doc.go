@@ -9,6 +9,9 @@
 // flow control has let the data pass, and a stream that the client has reset looks like a broken connection. Where HTTP/1.1
 // would close the connection in the middle of a response, the stream is reset.
 //
+// Real clients lose requests in two cases that the protocol allows, so this package avoids both: a reset after an early response
+// (upload.go), and a GOAWAY that refuses the requests on their way (notice.go).
+//
 // # Two goroutines for each stream
 //
 // x/net runs only as many handlers as a connection may have streams. The gateway may go on with a request after its client
@@ -21,6 +24,7 @@
 //
 //   - A request body waits in x/net, up to [Window] bytes of it. [Stream.Unread] says how much that may be, and
 //     [Stream.DropBody] and [Stream.ReadAhead] free it.
+//   - A stream that lingers holds only the buffer into which it discards.
 //   - A response is never left in x/net's buffers when its stream has ended.
 //   - x/net answers some requests and frames itself, and keeps those answers for a client that doesn't read. So the gateway
 //     stops reading from such a client; see pacedConn.

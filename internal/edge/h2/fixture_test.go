@@ -4,6 +4,7 @@ import (
 	"context"
 	"log/slog"
 	"net"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -19,6 +20,8 @@ type served struct {
 	conn    *Conn
 	streams chan *Stream
 	ended   chan struct{}
+
+	isRetired atomic.Bool
 }
 
 // serve returns the server's side of a connection, and the client's end.
@@ -27,7 +30,7 @@ func serve(t testing.TB) (*served, net.Conn) {
 	s := &served{streams: make(chan *Stream, 1000), ended: make(chan struct{})}
 	s.conn = NewConn(server, nil, Config{
 		MaxStreams: 128, MaxHeaderBytes: 32 << 10, IdleTimeout: time.Hour, UnreadTimeout: unreadTimeout,
-		Logger: slog.New(slog.DiscardHandler), IsRetired: func() bool { return false },
+		Logger: slog.New(slog.DiscardHandler), IsRetired: s.isRetired.Load,
 		Accept: func(_ context.Context, stream *Stream) bool {
 			s.streams <- stream
 			return true

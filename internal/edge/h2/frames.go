@@ -22,6 +22,8 @@ func (s *frameScanner) wanted() int {
 	return len(s.header) - s.filled
 }
 
+func (s *frameScanner) isBetweenFrames() bool { return s.left == 0 && s.filled == 0 }
+
 // scan takes the bytes of p that belong to the current header or payload, and returns the rest. If they complete a header,
 // it returns that too.
 func (s *frameScanner) scan(p []byte) (rest []byte, frame http2.FrameHeader, isHeader bool) {

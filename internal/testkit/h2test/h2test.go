@@ -49,6 +49,8 @@ type State struct {
 	HasGoAway bool
 	IsClosed  bool
 
+	LastStreams []uint32 // the stream id in each GOAWAY
+
 	pongs int
 }
 
@@ -59,7 +61,8 @@ type Response struct {
 	Header, Trailer http.Header
 	Body            string
 	IsComplete      bool
-	IsReset         bool
+	IsReset         bool // true if the stream was reset before the end of the response
+	IsCutOff        bool // true if it was reset afterwards, which ends the request body
 }
 
 // New begins HTTP/2 on conn, and closes that when the test ends.
@@ -238,8 +241,10 @@ func (c *Client) note(frame http2.Frame) {
 		c.state.pongs++
 	case *http2.GoAwayFrame:
 		c.state.HasGoAway = true
+		c.state.LastStreams = append(c.state.LastStreams, f.LastStreamID)
 	case *http2.RSTStreamFrame:
 		r.IsReset = !r.IsComplete
+		r.IsCutOff = r.IsComplete
 	case *http2.DataFrame:
 		r.Body += string(f.Data())
 		r.IsComplete = f.StreamEnded()

@@ -1,0 +1,48 @@
+package clientconn
+
+import (
+	"net/netip"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/edge/h2"
+)
+
+func TestUploadMemory_OnlySoManyUploadsRunWithoutAReservation(t *testing.T) {
+	const units = h2.Window / uploadUnit
+	m := newUploadMemory(16 << 10)
+	start := func() *h2.Stream {
+		stream := new(h2.Stream)
+		if !m.reserve(stream, reservation{netip.MustParseAddr("192.0.2.1"), units}) {
+			t.Fatalf("an upload was refused beside %d running ones", len(m.unreserved))
+		}
+		m.run(stream)
+		m.run(stream) // another attempt at the upstream
+		return stream
+	}
+	wantReserved := func(when string, want int) {
+		t.Helper()
+		if m.Used != want*units {
+			t.Errorf("%s, %d units are reserved, want those of %d uploads", when, m.Used, want)
+		}
+	}
+
+	var running []*h2.Stream
+	for range 512 {
+		running = append(running, start())
+	}
+	wantReserved("while 512 uploads run", 0)
+
+	running = append(running, start())
+	wantReserved("while one more runs", 1)
+
+	m.forget(running[0])
+	running = append(running[1:], start())
+	wantReserved("after a new upload has replaced an early one", 1)
+
+	for _, stream := range running {
+		m.forget(stream)
+	}
+	if left := m.Used + len(m.Clients) + len(m.reserved) + len(m.unreserved); left != 0 {
+		t.Errorf("after all uploads, the memory still has %d entries and units", left)
+	}
+}
