@@ -14,10 +14,10 @@ import (
 
 func TestLevelCounts_BoundTheBucketsOfAProjectsCallers(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		var counts levelCounts
+		var limiter Limiter
 		isCounted := func(project uuid.UUID, field string, caller int) bool {
 			all := limits{{Limit: limitname.Of(field), placeID: uuid.NewMD5(uuid.Nil, []byte(strconv.Itoa(caller))), allowed: 60, need: 2}}
-			counts.take(project, all, true)
+			limiter.hold(project, all).take(all, true)
 			return all[0].hasRequest
 		}
 
@@ -37,6 +37,7 @@ func TestLevelCounts_BoundTheBucketsOfAProjectsCallers(t *testing.T) {
 		}
 
 		time.Sleep(2 * time.Second)
+		counts := &limiter.levels
 		if !isCounted(uuid.Max, field, late) || len(counts.buckets) != 2 {
 			t.Errorf("after most buckets have refilled, there are %d, want the known caller's and the new one's", len(counts.buckets))
 		}
