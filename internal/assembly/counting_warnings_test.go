@@ -15,11 +15,13 @@ import (
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/edge/totalrules"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/ratelimit"
+	"github.com/project-locks/gateway/stores"
 )
 
 // slowTotals is a store that is too slow for totals. All other calls work.
@@ -74,6 +76,44 @@ func TestSuspension_KeepsFencesAndQuotasAndWarns(t *testing.T) {
 		t.Errorf("the slow store has got %d calls with totals for 5 requests, want fewer, and a warning in the log:\n%s", calls.Load(), r.log)
 	}
 	r.untilStatusWarns("because the store is slow")
+}
+
+// deafToRenewals is a store that admits requests, but gets no renewal or settlement.
+type deafToRenewals struct{ store.Store }
+
+func (s deafToRenewals) Unwrap() store.Store { return s.Store }
+
+func (s deafToRenewals) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+	if charge.Totals != nil && charge.Totals.Settles {
+		return store.Decision{}, store.ErrNotApplied
+	}
+	return s.Store.Decide(ctx, charge, command)
+}
+
+func TestExpiredReservation_WarnsInStatus(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	settings := loadSettings(t, map[string]string{
+		"GATEWAY_STORE": redistest.Start(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_POLICY_FILE": writePolicy(t, "default: {concurrent_requests: 1}"),
+	})
+	opener, _ := stores.FromSettings(*settings)
+
+	r := regional{&host{t: t, app: fiber.New(), project: uuid.New()}, &testkit.Log{}}
+	r.Gateway = open(t, gateway.Config{
+		Settings: settings, AuditLog: io.Discard, Logger: slog.New(slog.DiscardHandler),
+		Store: func(o store.Options) (store.Store, error) {
+			s, err := opener(o)
+			return deafToRenewals{s}, err
+		},
+	})
+	r.app.Get("/", r.Guard(), func(c *fiber.Ctx) error {
+		time.Sleep(totalrules.ReservationLifetime)
+		return teapot(c)
+	})
+
+	r.as(auth.Grant{Kind: auth.ServiceRole}).send(http.StatusTeapot, "GET /", "")
+	r.untilStatusWarns("have expired before this gateway could renew them")
 }
 
 func TestFullRateLimitStore_ShowsItsUncountedCallers(t *testing.T) {

@@ -1,7 +1,7 @@
 // Package reservations keeps what requests in progress have reserved in a store's totals.
 //
 // It promises that a reservation lasts as long as its request, and returns within about ten seconds after its gateway has
-// lost it. The comment of package ratelimit describes the store's side.
+// lost it. If the renewals fall behind, [Keeper.HasLapsed] says so. The comment of package ratelimit describes the store's side.
 //
 // # The life of a reservation
 //

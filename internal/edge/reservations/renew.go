@@ -152,6 +152,7 @@ func (k *Keeper) endRenewal(n *renewal, askedAt, at time.Time, err error) {
 
 	for _, part := range n.parts {
 		part.renewal = nil
+		part.noteAgeLocked()
 		if errors.Is(err, store.ErrNotApplied) {
 			continue
 		}

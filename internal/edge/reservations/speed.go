@@ -14,7 +14,8 @@ const (
 	firstSuspension   = 3 * time.Second // doubles while the slowness keeps returning
 	longestSuspension = 30 * time.Second
 
-	// memory is how long a suspension is remembered, and how long a store has to be slow until that counts as its new distance.
+	// memory is how long a suspension or a lapse is remembered, and how long a store has to be slow until that counts as its
+	// new distance.
 	memory = 2 * time.Minute
 )
 

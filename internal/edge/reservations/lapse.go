@@ -1,0 +1,32 @@
+package reservations
+
+import (
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/internal/edge/totalrules"
+)
+
+// This file notices when the package breaks its promise: a reservation has expired while its request was in progress.
+
+// safeAge is how long the store keeps every reservation. It rounds the expiry down to a second.
+const safeAge = totalrules.ReservationLifetime - time.Second
+
+// HasLapsed reports whether a reservation was renewed or settled too late in the last two minutes. k may be nil.
+func (k *Keeper) HasLapsed() bool {
+	if k == nil {
+		return false
+	}
+
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	return time.Since(k.lapsedAt) < memory
+}
+
+// noteAgeLocked is called after each renewal, and before a settlement: a request can end while its renewal still waits.
+func (r *Reservation) noteAgeLocked() {
+	wasInStore := slices.ContainsFunc(r.shares, func(share Share) bool { return share.Until != 0 })
+	if wasInStore && time.Since(r.askedAt) > safeAge {
+		r.keeper.lapsedAt = time.Now()
+	}
+}
