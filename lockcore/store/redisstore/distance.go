@@ -20,6 +20,10 @@ const (
 	roundTripsWithoutRecovery = 8
 	roundTripsWithRecovery    = 12
 	roundTripsInCluster       = 20
+
+	// advisedWithRecovery leaves a margin for a busy machine. It's only for a timeout that has to be raised anyway, because a
+	// new warning would fail gateway check --strict for setups that work.
+	advisedWithRecovery = 18
 )
 
 const (
@@ -57,12 +61,15 @@ func adviseOnDistance(c Config, roundTrip, timeout time.Duration) string {
 	case c.Mode == Cluster:
 		need.RoundTrips = roundTripsInCluster
 	}
-
-	advice := need.Advice(timeout)
-	if advice == "" || roundTrip < nearRoundTrip {
+	if need.Advice(timeout) == "" || roundTrip < nearRoundTrip {
 		return ""
 	}
 
+	if c.Recovery > 0 {
+		need.RoundTrips = max(need.RoundTrips, advisedWithRecovery)
+	}
+
+	advice := need.Advice(timeout)
 	if pause := need.Timeout() + time.Second; c.Recovery > 0 && c.Recovery < pause { // see setup.describe
 		advice += fmt.Sprintf(", and GATEWAY_REDIS_RECOVERY to at least %v", pause)
 	}

@@ -1,6 +1,7 @@
 package redisstore
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 	"time"
@@ -10,7 +11,7 @@ func TestDistance_AdviceNamesTheSettingsThatAreTooLow(t *testing.T) {
 	const ms = time.Millisecond
 	single := Config{Mode: Single, Recovery: defaultRecovery}
 	cluster := Config{Mode: Cluster, Recovery: defaultRecovery}
-	const both = "GATEWAY_STORE_TIMEOUT to at least 4s, and GATEWAY_REDIS_RECOVERY to at least 5s"
+	const both = "GATEWAY_STORE_TIMEOUT to at least %ds, and GATEWAY_REDIS_RECOVERY to at least %ds"
 
 	for name, c := range map[string]struct {
 		config             Config
@@ -20,10 +21,11 @@ func TestDistance_AdviceNamesTheSettingsThatAreTooLow(t *testing.T) {
 		"a cluster in the next region": {cluster, 40 * ms, 2 * time.Second, ""},
 		"nearby, with a tiny timeout":  {single, 2 * ms, 10 * ms, ""},
 		"on another continent":         {single, 160 * ms, 2 * time.Second, ""},
-		"a cluster there":              {cluster, 160 * ms, 2 * time.Second, both},
-		"further away":                 {single, 300 * ms, 2 * time.Second, both},
-		"after the advice":             {single, 300 * ms, 4 * time.Second, ""},
-		"with a long pause":            {Config{Recovery: 5 * time.Second}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 4s"},
+		"a cluster there":              {cluster, 160 * ms, 2 * time.Second, fmt.Sprintf(both, 4, 5)},
+		"further away":                 {single, 300 * ms, 2 * time.Second, fmt.Sprintf(both, 6, 7)},
+		"after the advice":             {single, 300 * ms, 6 * time.Second, ""},
+		"after the advice of 0.13.0":   {single, 300 * ms, 4 * time.Second, ""},
+		"with a long pause":            {Config{Recovery: 7 * time.Second}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 6s"},
 		"without recovery":             {Config{Recovery: NoRecovery}, 300 * ms, 2 * time.Second, "GATEWAY_STORE_TIMEOUT to at least 3s"},
 	} {
 		if _, got, _ := strings.Cut(adviseOnDistance(c.config, c.roundTrip, c.timeout), ": set "); got != c.want {
