@@ -8,9 +8,16 @@ import (
 )
 
 func TestClose_EndsSoonAfterTheShutdownTimeout(t *testing.T) {
+	for storeTimeout, want := range map[time.Duration]time.Duration{time.Second: 2 * time.Second, 6 * time.Second: 6 * time.Second} {
+		testClose(t, storeTimeout, want)
+	}
+}
+
+func testClose(t *testing.T, storeTimeout, wantLate time.Duration) {
 	synctest.Test(t, func(t *testing.T) {
 		limit := time.Now().Add(10 * time.Second)
 		g := &Gateway{log: slog.New(slog.DiscardHandler), shutdownEnd: func() time.Time { return limit }}
+		g.settings.StoreTimeout = storeTimeout
 		thaw := make(chan struct{})
 		defer close(thaw)
 		frozen := func() error { <-thaw; return nil }
@@ -23,8 +30,8 @@ func TestClose_EndsSoonAfterTheShutdownTimeout(t *testing.T) {
 		if err := g.Close(); err != nil || !closedLast {
 			t.Errorf("the last part was closed: %v; error %v", closedLast, err)
 		}
-		if late := time.Since(limit); late < 2*time.Second || late > 2500*time.Millisecond {
-			t.Errorf("Close returned %v after the limit", late)
+		if late := time.Since(limit); late < wantLate || late > wantLate+500*time.Millisecond {
+			t.Errorf("with a store timeout of %v, Close returned %v after the limit, want about %v", storeTimeout, late, wantLate)
 		}
 	})
 }

@@ -63,6 +63,19 @@ func startWithPendingWrites(rows lists.Storage, sums usage.Storage) *Records {
 	return r
 }
 
+func TestClose_GivesADistantStoreItsTimeout(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		stored := slowLists{lists.InMemory(), LastWriteTime + time.Second}
+		r := startWithPendingWrites(stored, usage.InMemory())
+		r.config.StoreTimeout = 2 * LastWriteTime
+		r.Close(time.Now()) // requests have used up the shutdown timeout
+
+		if rows, err := stored.Rows(t.Context(), "gateways", ""); err != nil || len(rows) != 0 {
+			t.Errorf("after Close, the list of gateways has %d rows, want none; error: %v", len(rows), err)
+		}
+	})
+}
+
 func TestClose_UpdatesTheLists(t *testing.T) {
 	for name, c := range map[string]struct {
 		delay time.Duration

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"time"
 
 	"github.com/project-locks/gateway/audit"
 )
@@ -87,9 +88,12 @@ func (a *Archive) state() writerState {
 }
 
 // Close writes the last events.
-func (a *Archive) Close() error {
+func (a *Archive) Close() error { return a.CloseWithin(closeTimeout) }
+
+// CloseWithin is Close with another time limit.
+func (a *Archive) CloseWithin(timeout time.Duration) error {
 	if !a.IsShared() {
 		return nil
 	}
-	return a.writer.close()
+	return a.writer.close(timeout)
 }

@@ -232,13 +232,13 @@ func (w *writer) report(err error) {
 
 // close writes the last events and closes the history. It has a timeout of its own, because the shutdown
 // timeout may have been used up by the requests that these events are about.
-func (w *writer) close() error {
+func (w *writer) close(timeout time.Duration) error {
 	defer w.abort()
 	close(w.closing)
 	select {
 	case err := <-w.closed:
 		return err
-	case <-time.After(closeTimeout):
+	case <-time.After(timeout):
 		return fmt.Errorf("the audit history was unavailable, with %d events waiting", len(w.snapshot().waiting))
 	}
 }

@@ -137,7 +137,7 @@ func (h *History) removeHeartbeat() {
 	}
 
 	h.heartbeat.isStored = false
-	ctx, cancel := context.WithTimeout(context.Background(), removalTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), max(removalTimeout, h.storeTimeout))
 	defer cancel()
 
 	// If the server has lost events, record that first: without the note, the loss could no longer be detected.

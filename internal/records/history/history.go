@@ -26,6 +26,8 @@ type History struct {
 	usageSpace usageSpace
 	log        atomic.Pointer[slog.Logger] // nil: the default logger
 
+	storeTimeout time.Duration // see SetStoreTimeout
+
 	writing  sync.Mutex // guards the fields below
 	failed   bool       // true if the last Append has failed
 	removal  error      // error of the last attempt to remove old segments
@@ -50,6 +52,14 @@ func New(storage Storage, r audit.Retention) *History {
 func SetLogger(of audit.History, log *slog.Logger) {
 	if h, ok := of.(*History); ok {
 		h.log.Store(log)
+	}
+}
+
+// SetStoreTimeout gives Close that much time to remove the heartbeat, if it's more than the usual. Call it before the history
+// is used. It does nothing for a history of another package.
+func SetStoreTimeout(of audit.History, timeout time.Duration) {
+	if h, ok := of.(*History); ok {
+		h.storeTimeout = timeout
 	}
 }
 

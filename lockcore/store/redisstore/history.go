@@ -42,11 +42,17 @@ var (
 var _, _ audit.Keeper = (*Store)(nil), Config{}
 
 // OpenHistory implements audit.Keeper, with connections of its own.
-func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) { return s.config.OpenHistory(r) }
+func (s *Store) OpenHistory(r audit.Retention) (audit.History, error) {
+	return s.config.openHistory(r, max(historyTimeout, s.requestTimeout))
+}
 
 // OpenHistory implements audit.Keeper, for a Redis that needn't be the lock store.
 func (c Config) OpenHistory(r audit.Retention) (audit.History, error) {
-	client, err := redisconn.Open(redisconn.Config{URL: c.URL, Mode: string(c.Mode), TLS: c.TLS, Timeout: historyTimeout, PoolSize: 4})
+	return c.openHistory(r, historyTimeout)
+}
+
+func (c Config) openHistory(r audit.Retention, timeout time.Duration) (audit.History, error) {
+	client, err := redisconn.Open(redisconn.Config{URL: c.URL, Mode: string(c.Mode), TLS: c.TLS, Timeout: timeout, PoolSize: 4})
 	if err != nil {
 		return nil, err
 	}
