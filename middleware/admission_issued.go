@@ -17,11 +17,12 @@ func (a *Admission) registry() *registry.Registry {
 }
 
 // ownerOf returns the owner of any credential. Issued and adopted keys are never cached, so that a new expiry and a
-// restore take effect at once. If revoked is false, the policy may still revoke the key.
+// restore take effect at once. If revoked is false, the policy may still revoke the key. mayWait allows a wait for
+// the registry, if the key is unknown.
 //
 // With [registry.ErrMayBeAdopted], p says whether the credential looks like a platform token.
-func (a *Admission) ownerOf(credential []byte) (p auth.Principal, revoked bool, err error) {
-	p, revoked, err = a.registry().Verify(credential)
+func (a *Admission) ownerOf(credential []byte, mayWait bool) (p auth.Principal, revoked bool, err error) {
+	p, revoked, err = a.registry().VerifyOrDefer(credential, mayWait)
 	switch {
 	case errors.Is(err, registry.ErrNotAKey):
 		p, err = a.Credentials.Verify(credential)

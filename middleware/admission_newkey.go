@@ -29,8 +29,13 @@ func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (
 		return caller, err
 	}
 
+	limit := maxAwaitingKeys
+	if !mayWait(c) { // so that made-up renewals can't take all the places that are kept for holders
+		limit = max(1, limit/8)
+	}
+
 	defer a.awaitingKeys.Add(-1)
-	if a.awaitingKeys.Add(1) > maxAwaitingKeys {
+	if a.awaitingKeys.Add(1) > limit {
 		return caller, err
 	}
 

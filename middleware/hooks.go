@@ -27,7 +27,7 @@ func (a *Admission) ignoreBadHookCredential(c *fasthttp.RequestCtx) {
 		return
 	}
 
-	owner, isRevoked, err := a.ownerOf(credential)
+	owner, isRevoked, err := a.ownerOf(credential, mayWait(c))
 	if err == nil {
 		isRevoked = isRevoked || a.Policy().Project(owner.Project).Revoked(owner.KeyID)
 	}

@@ -28,10 +28,15 @@ var errNoRegistry = &auth.Refusal{Reason: "this key was issued by a registry, an
 //
 // The policy knows about a revocation too, but may have forgotten an old key by the time that it's asked.
 func (r *Registry) Verify(credential []byte) (p auth.Principal, revoked bool, err error) {
+	return r.VerifyOrDefer(credential, true)
+}
+
+// VerifyOrDefer is Verify for a request that may not be allowed to wait. An unknown key is then refused as one that may be new.
+func (r *Registry) VerifyOrDefer(credential []byte, mayWait bool) (p auth.Principal, revoked bool, err error) {
 	found, err := r.lookUp(credential)
 	switch {
 	case found == nil && err == nil:
-		found, err = r.awaitKey(credential)
+		found, err = r.awaitKey(credential, mayWait)
 	case errors.Is(err, ErrNotAKey) && r.mayHaveMissed(credential):
 		err = ErrMayBeAdopted
 	}
@@ -44,9 +49,12 @@ func (r *Registry) Verify(credential []byte) (p auth.Principal, revoked bool, er
 }
 
 // awaitKey looks for an unknown key in the issued format again, after the next read.
-func (r *Registry) awaitKey(key []byte) (*Key, error) {
+func (r *Registry) awaitKey(key []byte, mayWait bool) (*Key, error) {
 	if !issuedkey.IsWhole(key) {
 		return nil, &auth.Refusal{Reason: issuedkey.NotWhole}
+	}
+	if !mayWait {
+		return nil, errMayBeNew
 	}
 
 	err := r.awaitKeys()

@@ -102,7 +102,7 @@ func (l *Listener) dismiss(c *Conn) bool {
 	}
 
 	// A dismissed carrier still has a file descriptor and memory, which a flood of connections must not multiply.
-	if tooMany := l.http2.dismissed > l.limit/16; tooMany && !l.retired.Load() {
+	if tooMany := l.http2.dismissed > maxDismissed(l.limit); tooMany && !l.retired.Load() {
 		return false
 	}
 

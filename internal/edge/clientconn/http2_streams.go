@@ -77,12 +77,15 @@ func (l *Listener) placeStream(c *Conn) placement {
 	}
 
 	k.conn.idleSince.Store(isHandling) // takes back a dismissal, because GOAWAY has promised a response for this stream
+	_, carrierCounts := l.open[k.conn]
+	k.conn.setBusy(carrierCounts)
+
 	l.add(c)
 	return placed
 }
 
 func (l *Listener) makeSpaceForStream(client netip.Addr) placement {
-	for l.clients[client] >= l.share() {
+	for l.openOf(client) >= l.share() {
 		if !l.evictUnlessTried(client, &l.http2.triedShare) {
 			l.warn(client)
 			return refused

@@ -82,7 +82,8 @@ func (s *http2Server) wantForgotten() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		h := &s.http2
-		return len(s.open)+len(s.clients)+len(h.carriers)+len(h.clientCarriers)+h.dismissed+h.waitingWeight+h.uploads.Used == 0
+		return len(s.open)+len(s.clients)+len(h.carriers)+len(h.clientCarriers)+h.dismissed+h.waitingWeight+h.uploads.Used == 0 &&
+			s.busy.Load() == 0
 	})
 }
 

@@ -28,7 +28,7 @@ type network struct {
 
 func simulate(t *testing.T, addresses string, test func(t *testing.T, n *network)) {
 	synctest.Test(t, func(t *testing.T) {
-		n := &network{Pool: NewPool(URL{Scheme: "http", Host: "api"}), t: t, addresses: addresses}
+		n := &network{Pool: NewDescriptors(1000).NewPool(URL{Scheme: "http", Host: "api"}), t: t, addresses: addresses}
 		n.lookUp, n.dial = n.answer, n.accept
 		test(t, n)
 		time.Sleep(connectTimeout) // a lookup may be running
@@ -186,7 +186,7 @@ func TestConnect_WaitsForRestartOnly(t *testing.T) {
 
 func TestPool_DropsClosedConnectionsOfAvoidedInstance(t *testing.T) {
 	server := httptest.NewServer(nil)
-	n := &network{Pool: NewPool(URL{Scheme: "http", Host: server.Listener.Addr().String()}), t: t}
+	n := &network{Pool: NewDescriptors(1000).NewPool(URL{Scheme: "http", Host: server.Listener.Addr().String()}), t: t}
 	noticed, other := n.get(), n.get()
 	n.Release(other, true)
 	server.Close()

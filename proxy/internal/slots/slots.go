@@ -15,6 +15,7 @@ type Slots struct {
 	shares   shares.Shares[netip.Addr]
 	queues   map[netip.Addr]*queue // one queue for each client that waits
 	rotation list.List             // the same queues, in the order of their turns
+	waiting  int                   // number of requests in all queues
 	recent   recentSlots
 	common   commonRange
 }
@@ -57,6 +58,7 @@ func (s *Slots) Acquire(client netip.Addr, arrived time.Time, onCancel func(abor
 	w := waiter{arrived: arrived, granted: make(chan Slot, 1)}
 	q := s.queueOf(client)
 	q.add(w)
+	s.waiting++
 	s.mu.Unlock()
 
 	abort := func() {
@@ -93,13 +95,10 @@ func (s *Slots) Used() int {
 }
 
 // Waiting returns the number of requests that wait for a slot.
-func (s *Slots) Waiting() (n int) {
+func (s *Slots) Waiting() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for _, q := range s.queues {
-		n += len(q.waiting)
-	}
-	return n
+	return s.waiting
 }
 
 // WasWaitedFor reports whether the request had to wait for the slot.
@@ -194,6 +193,7 @@ func (s *Slots) queueOf(client netip.Addr) *queue {
 // leave removes a request from its queue, and an empty queue from the rotation.
 func (s *Slots) leave(q *queue, i int) {
 	q.remove(i)
+	s.waiting--
 	if len(q.waiting) == 0 {
 		s.rotation.Remove(q.element)
 		delete(s.queues, q.client)

@@ -1,0 +1,153 @@
+package clientconn
+
+import (
+	"net"
+	"net/http"
+	"net/netip"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/edge/shares"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/h2test"
+)
+
+func TestPressure_RisesWithTheBusyPlaces(t *testing.T) {
+	everyone := configs.Networks{netip.MustParsePrefix("0.0.0.0/0")}
+	for name, c := range map[string]struct {
+		trusted configs.Networks
+		last    [shares.Reserved + 1]int // the last request at each level
+	}{
+		"of the listener":        {everyone, [...]int{48, 56, 60, 64}},
+		"of one address's share": {nil, [...]int{36, 42, 45, 48}},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			l := Limit(&fakeListener{}, 64)
+			l.Trusted = c.trusted
+
+			var last [shares.Reserved + 1]int
+			for i, conn := range acceptAll(t, l, c.last[shares.Reserved]) {
+				BeginRequest(conn)
+				last[PressureOn(conn)] = i + 1
+			}
+			if last != c.last {
+				t.Errorf("%s: the levels end with the requests %v, want %v", name, last, c.last)
+			}
+		})
+	}
+}
+
+func TestPressure_OfOneAddressSparesOthers(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		all := acceptAll(t, Limit(&fakeListener{peers: []string{"192.0.2.2", "192.0.2.1"}}, 64), 47)
+		for _, c := range all {
+			BeginRequest(c)
+		}
+
+		if other, own := PressureOn(all[0]), PressureOn(all[1]); other != shares.Relaxed || own != shares.Reserved {
+			t.Errorf("one address has 46 of 64 places, and gets level %d, want %d; another gets %d, want %d", own, shares.Reserved, other, shares.Relaxed)
+		}
+	})
+}
+
+func TestPressure_EndsWithTheRequest(t *testing.T) {
+	for name, end := range map[string]func(net.Conn){
+		"a complete response": EndRequest,
+		"a streamed response": func(c net.Conn) { StateChanged(c, fasthttp.StateIdle) },
+		"a wait for the body": AwaitBody,
+		"a closed connection": func(c net.Conn) { _ = c.Close() },
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			c := acceptAll(t, Limit(&fakeListener{}, 1), 1)[0]
+			BeginRequest(c)
+			BeginRequest(c) // as after 100 Continue
+			during := PressureOn(c)
+
+			end(c)
+			if after := PressureOn(c); during != shares.Reserved || after != shares.Relaxed {
+				t.Errorf("the only place has level %d during a request and %d after %s, want %d and %d", during, after, name, shares.Reserved, shares.Relaxed)
+			}
+		})
+	}
+}
+
+func (s *http2Server) wantBusy(want int64) {
+	s.t.Helper()
+	if got := testkit.Await(want, s.busy.Load); got != want {
+		s.t.Errorf("%d places count as busy, want %d", got, want)
+	}
+}
+
+func TestPressure_CountsStreamsInPlaceOfTheirConnection(t *testing.T) {
+	s := startHTTP2(t, 100)
+	s.hold(s.connect(), 3)
+	s.wantBusy(3)
+
+	s.finish()
+	s.wantBusy(0)
+}
+
+func TestPressure_CountsASurplusConnectionBesideItsStreams(t *testing.T) {
+	s := startHTTP2(t, 7, withTLS(t), trusted)
+	s.handshake("h2")
+	surplus, _ := s.handshake("h2")
+	s.hold(h2test.New(t, surplus), 2)
+	s.wantBusy(3)
+
+	s.finish()
+	s.wantBusy(0)
+}
+
+func TestPressure_AddressHasOnlySoManyStreams(t *testing.T) {
+	s := startHTTP2(t, 16<<10)
+	s.hold(s.connect(), 1)
+
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for stream := range s.open {
+		stream.places.busy.Add(maxClientCarriers*clientStreams - 2)
+		if got := PressureOn(stream); got != shares.Reserved {
+			t.Errorf("an address can open only one further stream, and gets level %d, want %d", got, shares.Reserved)
+		}
+	}
+}
+
+func TestLimit_DiscardedUploadGoesBeforeANewConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l := Limit(&fakeListener{peers: []string{"192.0.2.1", "192.0.2.2", "192.0.2.3"}}, 2)
+		all := acceptAll(t, l, 2)
+		holder, upload := all[0], all[1]
+
+		BeginRequest(upload)
+		SetUnread(upload, true)
+		EndRequest(upload)
+		go upload.Read(make([]byte, 1)) //nolint:errcheck // discards the body until the connection is closed
+		time.Sleep(time.Millisecond)
+
+		acceptAll(t, l, 1)
+		if !isOpen(holder) || isOpen(upload) {
+			t.Errorf("the new connection is open: %t, and the refused upload: %t; want only the first", isOpen(holder), isOpen(upload))
+		}
+	})
+}
+
+func TestHTTP2_DiscardedUploadsCantShutOutAHolder(t *testing.T) {
+	s := startHTTP2(t, 16)
+	customer := s.connect()
+	for range s.share() {
+		id := customer.Post("/", 1<<20)
+		customer.Send(id, strings.Repeat("x", 8<<10), false)
+		customer.AwaitPart(id, func(r h2test.Response) bool { return r.Status != 0 })
+	}
+	s.wantBusy(0)
+
+	holder := s.connect()
+	if got := holder.Await(holder.Get("/")); got.Status != http.StatusOK {
+		t.Errorf("while its address's share was full of refused uploads, a holder got %+v, want 200", got)
+	}
+}

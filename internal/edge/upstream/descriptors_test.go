@@ -1,0 +1,99 @@
+package upstream
+
+import (
+	"errors"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// withPools runs a test with pools that share limit descriptors.
+func withPools(t *testing.T, count, limit int, test func(t *testing.T, pools []*network)) {
+	synctest.Test(t, func(t *testing.T) {
+		shared := NewDescriptors(limit)
+		var pools []*network
+		for range count {
+			n := &network{Pool: shared.NewPool(URL{Scheme: "http", Host: "api"}), t: t, addresses: "10.0.0.1"}
+			n.lookUp, n.dial = n.answer, n.accept
+			pools = append(pools, n)
+		}
+		test(t, pools)
+	})
+}
+
+// connectAll opens connections until the pool gets no further descriptor, and checks their number.
+func (n *network) connectAll(what string, want int) (all []*Conn) {
+	n.t.Helper()
+	for len(all) <= want {
+		c, err := n.Connect(n.t.Context())
+		if errors.Is(err, ErrNoDescriptor) {
+			break
+		}
+		if err != nil {
+			n.t.Fatal(err)
+		}
+		all = append(all, c)
+	}
+
+	if len(all) != want {
+		n.t.Fatalf("%s got %d connections, want %d", what, len(all), want)
+	}
+	return all
+}
+
+func TestDescriptors_AreFreeAgainWhenAConnectionEnds(t *testing.T) {
+	withPools(t, 1, 16, func(t *testing.T, pools []*network) {
+		n := pools[0]
+		n.refusing = "1"
+		if _, err := n.Connect(t.Context()); err == nil {
+			t.Fatal("connected to an instance that refuses")
+		}
+
+		n.refusing = ""
+		all := n.connectAll("the only upstream", 16)
+		all[0].Abort() // as when its request is cancelled
+		n.Release(all[0], false)
+		n.connectAll("after one was closed twice, it", 1)
+	})
+}
+
+func TestDescriptors_HungUpstreamLeavesSomeToOthers(t *testing.T) {
+	withPools(t, 2, 16, func(t *testing.T, pools []*network) {
+		hung, other := pools[0], pools[1]
+		hung.connectAll("the hung upstream", 14)
+		kept := other.connectAll("the other upstream", 2)[0]
+
+		other.Release(kept, true)
+		hung.connectAll("beside an idle connection, the hung upstream", 0)
+		if other.Idle() != kept {
+			t.Error("the other upstream has lost its idle connection, want it kept")
+		}
+	})
+}
+
+func TestDescriptors_IdleConnectionsAreClosedForNewOnes(t *testing.T) {
+	withPools(t, 2, 16, func(t *testing.T, pools []*network) {
+		idle := pools[0].connectAll("the first upstream", 14)
+		for _, c := range idle {
+			pools[0].Release(c, true)
+		}
+
+		pools[1].connectAll("beside idle connections, the second upstream", 14)
+		open := 0
+		for _, c := range idle {
+			if c.SetDeadline(time.Time{}) == nil {
+				open++
+			}
+		}
+		if open != 2 {
+			t.Errorf("%d idle connections are still open, want the 2 that fit", open)
+		}
+	})
+}
+
+func TestDescriptors_RemovedUpstreamNeedsNone(t *testing.T) {
+	withPools(t, 2, 16, func(_ *testing.T, pools []*network) {
+		pools[0].Close()
+		pools[1].connectAll("the upstream that is left", 16)
+	})
+}

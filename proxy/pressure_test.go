@@ -1,0 +1,112 @@
+package proxy_test
+
+import (
+	"net"
+	"net/http"
+	"net/netip"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/middleware"
+)
+
+// hungGateway has a listener with 32 places, and an upstream that never responds.
+type hungGateway struct {
+	*gateway
+	arrived atomic.Int64 // number of requests that the upstream has got
+	held    int          // number of requests that wait for a slot or a response
+}
+
+func startHungGateway(t *testing.T, options ...func(*configs.Settings)) *hungGateway {
+	g := &hungGateway{}
+	upstream := startRawUpstream(t, func(conn net.Conn) {
+		_, _ = conn.Read(make([]byte, 1))
+		g.arrived.Add(1)
+		<-t.Context().Done()
+	})
+
+	listener := clientconn.Limit(listen(t).Listener, 32)
+	listener.Trusted = configs.Networks{netip.MustParsePrefix("127.0.0.1/32")}
+	g.gateway = startGatewayOn(t, listener, upstream, options...)
+	return g
+}
+
+// fillTo sends requests until the gateway holds that many.
+func (g *hungGateway) fillTo(total int, request string) {
+	g.t.Helper()
+	for g.held < total {
+		g.connect().write(request)
+		g.held++
+	}
+
+	if got := testkit.Await(total, func() int { return int(g.arrived.Load()) + g.proxy.Waiting() }); got != total {
+		g.t.Fatalf("the gateway holds %d requests, want %d", got, total)
+	}
+}
+
+func (r response) wantUnsent(t *testing.T, what string) {
+	t.Helper()
+	p := r.problem()
+	if r.StatusCode != http.StatusGatewayTimeout || p.Code != middleware.CodeUpstreamTimeout || !strings.Contains(p.Text, "was not sent") {
+		t.Errorf("%s got %d %s, want a 504 that says that it was not sent", what, r.StatusCode, r.body)
+	}
+}
+
+func (g *hungGateway) wantFailed(kind string, want int) {
+	g.t.Helper()
+	if got := g.proxy.Slots()[kind]().Failed; got != want {
+		g.t.Errorf("the metrics count %d failures for the kind %s, want %d", got, kind, want)
+	}
+}
+
+func TestPressure_CrowdedListenerGivesAFreeSlotOr504(t *testing.T) {
+	t.Parallel()
+	for kind, option := range map[string]func(*configs.Settings){
+		"request":  func(s *configs.Settings) { s.UpstreamMaxConns = 1 },
+		"capacity": withCapacityOfOne,
+	} {
+		g := startHungGateway(t, option)
+		g.fillTo(24, requestText("GET /"))
+		g.get("/").wantUnsent(t, "a request beyond three quarters")
+		g.wantFailed(kind, 1)
+
+		if kind == "request" {
+			g.fillTo(25, webSocketRequest) // its kind has a free slot
+		}
+	}
+}
+
+func TestPressure_NothingIsForwardedInTheLastSixteenth(t *testing.T) {
+	t.Parallel()
+	g := startHungGateway(t)
+	g.setPolicy("routes: {/: {auth: optional}, /private: {auth: required}}")
+
+	continued := g.connect()
+	continued.write(requestText("POST /", "Expect: 100-continue", "Content-Length: 1"))
+	readHead(continued.r)
+
+	g.fillTo(30, requestText("GET /"))
+	continued.write("x")
+	continued.read(http.MethodPost).wantUnsent(t, "a request that was admitted before its body")
+	g.get("/").wantUnsent(t, "a new request")
+	g.wantFailed("request", 2)
+
+	if got := g.get("/private"); got.StatusCode != http.StatusUnauthorized {
+		t.Errorf("a request without its credential got %d, want 401", got.StatusCode)
+	}
+}
+
+func TestPressure_HungUpstreamLeavesSpaceForAnother(t *testing.T) {
+	t.Parallel()
+	g := startHungGateway(t, func(s *configs.Settings) { s.UpstreamMaxConns = 1 })
+	g.setPolicy("routes: {/: {auth: optional}, /other: {upstream: %q}}", startUpstream(t, func(http.ResponseWriter, *http.Request) {}))
+
+	g.fillTo(24, requestText("GET /"))
+	g.fillTo(28, webSocketRequest)
+	g.do(webSocketRequest).wantUnsent(t, "a request for the hung upstream beyond seven eighths")
+	g.get("/other").want(t, "a request for the other upstream", "")
+}
