@@ -3,7 +3,8 @@
 error_format: nested # the form of errors that OpenAI's SDKs read
 
 routes:
-  /: {auth: deny} # a pattern covers only its own method and path, so nothing else may be free by accident
+  # A pattern covers only its own method and path, so deny the rest. The wrapper takes no method from a body.
+  /: {auth: deny, api_ignores_method_field: true}
   POST /v1/chat/completions:
     auth: required
     cost: 1000 # the estimate
