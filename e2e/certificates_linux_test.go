@@ -3,9 +3,14 @@ package e2e
 import (
 	"crypto/tls"
 	"fmt"
+	"maps"
 	"net"
 	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
 	"strings"
+	"sync/atomic"
 	"syscall"
 	"testing"
 	"time"
@@ -78,18 +83,14 @@ func TestCertificates_FailedOrderIsAProblemUntilAnyGatewaySucceeds(t *testing.T)
 	second.settings["GATEWAY_HTTP2"] = "true"
 	authority.use(second)
 	second.run()
-	serial := untilAllServe(t, "", second)
+	untilAllServe(t, "", second)
 
 	overHTTP2 := second.client(t, uuid.New()).forDomain()
 	overHTTP2.transport().Protocols = new(http.Protocols)
 	overHTTP2.transport().Protocols.SetHTTP2(true) // and no other protocol
 	overHTTP2.acquire("key", uuid.New(), 60).granted(http.StatusCreated)
 
-	// A reload saves the first gateway the wait for its next merge.
-	testkit.Eventually(t, "the first gateway serves the certificate too", func() bool {
-		first.signal(syscall.SIGHUP)
-		return first.servedSerial() == serial
-	})
+	untilAllServe(t, "", first, second)
 	first.client(t, uuid.New()).forDomain().acquire("key", uuid.New(), 60).granted(http.StatusCreated)
 	first.wantAdmin("/metrics", http.StatusOK, "gateway_certificate_not_after_timestamp_seconds ")
 	testkit.Eventually(t, "the problem ends", func() bool {
@@ -115,7 +116,6 @@ func TestCertificates_RenewalBehindABalancerFailsNoRequest(t *testing.T) {
 	testkit.Eventually(t, "the balancer redirects", func() bool { return redirectOf(t, e.port80) == "308 https://"+domain+"/locks/key" })
 
 	// The first order may fail before the balancer has noticed the gateways. A reload then ends the pause after that failure.
-	// It also saves the second gateway the wait for its next merge, which could last until the renewal.
 	for _, g := range e.gateways {
 		testkit.Eventually(t, "each gateway has a certificate", func() bool {
 			g.signal(syscall.SIGHUP)
@@ -166,4 +166,82 @@ func TestCertificates_RenewAfterTheAuthorityHasForgottenTheAccount(t *testing.T)
 	authority.kill()
 	authority.run()
 	untilAllServe(t, first, g)
+}
+
+func TestCertificates_RenewBehindACDNThatSendsEverythingToHTTPS(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	port80 := redistest.FreeAddr(t)
+	g := command(t, settings{
+		"GATEWAY_REDIRECT_ADDR": port80, "GATEWAY_HTTP2": "true", "GATEWAY_UPSTREAM": startSilentUpstream(t),
+		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "blocked_ips: [127.0.0.1]\nroutes: {/: {auth: required}}"),
+	}, "serve")
+
+	// Pebble follows no redirect to another port, so the CDN forwards its requests.
+	var origin atomic.Pointer[url.URL]
+	origin.Store(&url.URL{Scheme: "http", Host: port80})
+	transport := &http.Transport{ForceAttemptHTTP2: true}
+	t.Cleanup(transport.CloseIdleConnections)
+	cdn := httptest.NewServer(&httputil.ReverseProxy{Transport: transport, Rewrite: func(r *httputil.ProxyRequest) {
+		r.SetURL(origin.Load())
+		r.Out.Host = r.In.Host
+	}})
+	t.Cleanup(cdn.Close)
+
+	authority := startPebble(t, cdn.Listener.Addr().String(), 30*time.Second)
+	transport.TLSClientConfig = &tls.Config{RootCAs: authority.roots, ServerName: domain}
+	authority.use(g)
+	g.run()
+	first := untilAllServe(t, "", g)
+
+	origin.Store(&url.URL{Scheme: "https", Host: strings.TrimPrefix(g.public, "https://")})
+	untilAllServe(t, first, g)
+
+	// The policy still applies to every other request.
+	for _, c := range []struct{ method, host string }{{http.MethodGet, "customer.example.test"}, {http.MethodPost, domain}} {
+		response := httptest.NewRecorder()
+		cdn.Config.Handler.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), c.method, "http://"+c.host+"/.well-known/acme-challenge/token", nil))
+		if response.Code != http.StatusForbidden {
+			t.Errorf("%s of a challenge at %s got %d %s, want 403 for the blocked address", c.method, c.host, response.Code, response.Body)
+		}
+	}
+}
+
+// TestCertificates_SwitchFromFilesFailsNoHandshake follows the recipe in docs/https.md.
+func TestCertificates_SwitchFromFilesFailsNoHandshake(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	e := newTCPEdge(t)
+	for _, g := range e.gateways {
+		g.run()
+	}
+
+	// The balancer sends port 80 to the additional gateway.
+	additional := command(t, e.gateways[0].settings, "serve")
+	redirects := redistest.FreeAddr(t)
+	maps.Copy(additional.settings, settings{
+		"GATEWAY_ADDR": "127.0.0.1:0", "GATEWAY_ADMIN_ADDR": "127.0.0.1:0", "GATEWAY_REDIRECT_ADDR": redirects, "GATEWAY_SHUTDOWN_DELAY": "0s",
+	})
+	server := codeBlocks(t, pageSection(t, "../docs/https.md", "Switch from certificate files"), "haproxy")[0]
+	withoutServers := e.config[:strings.Index(e.config, "server one "+e.gateways[0].settings["GATEWAY_REDIRECT_ADDR"])]
+	e.startBalancer(writeFile(t, "haproxy.cfg", withoutServers+strings.Replace(server, "10.0.1.3:8080", redirects, 1)+"\n"))
+
+	worker := e.front.client(t, e.project).reconnectFrom("127.0.3.1")
+	worker.transport().TLSClientConfig.InsecureSkipVerify = true // the files are for another name than the new certificate
+	stopWorker := holdAndCall(t, worker)
+
+	authority := startPebble(t, e.port80, 90*24*time.Hour)
+	authority.use(additional)
+	additional.run()
+	testkit.Eventually(t, "the additional gateway has its certificate", func() bool { return additional.hasLogged("INFO", "certificate loaded") })
+
+	for _, g := range e.gateways {
+		authority.use(g) // from its next start on
+	}
+	e.restartWith(nil)
+	stopWorker()
+
+	additional.stop()
+	untilAllServe(t, "", e.gateways...)
+	authority.wantIssued("after the switch", 1)
 }

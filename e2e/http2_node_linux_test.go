@@ -1,0 +1,90 @@
+package e2e
+
+import (
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"net/http"
+	"net/http/httptest"
+	"os/exec"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// Go's client and curl forgive a reset or an early GOAWAY, so these tests use Node. Its fetch speaks HTTP/2 only since Node 26.
+var nodeClients = []string{"http2", "fetch"}
+
+// postWithNode starts testdata/http2/post.mjs with these arguments. finish ends its input, and returns its outcomes.
+func postWithNode(t *testing.T, args ...string) (finish func() map[string]int) {
+	var stdout, stderr output
+	node := exec.CommandContext(t.Context(), testkit.Program(t, "node"), append([]string{"testdata/http2/post.mjs"}, args...)...) //nolint:gosec // our own arguments
+	node.Env = []string{"NODE_TLS_REJECT_UNAUTHORIZED=0"}
+	node.Stdout, node.Stderr = &stdout, &stderr
+	input, err := node.StdinPipe()
+	if err = errors.Join(err, node.Start()); err != nil {
+		t.Fatal(err)
+	}
+
+	return func() (outcomes map[string]int) {
+		_ = input.Close() // Wait reports what has gone wrong
+		if err := errors.Join(node.Wait(), json.Unmarshal([]byte(stdout.String()), &outcomes)); err != nil {
+			t.Errorf("Node with %s: %v\n%s", args[0], err, &stderr)
+		}
+		return outcomes
+	}
+}
+
+func TestHTTP2_NodeGetsTheRefusalOfAnUpload(t *testing.T) {
+	t.Parallel()
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(http.StatusTooManyRequests) // without reading the body, and without one of its own
+	}))
+	t.Cleanup(api.Close)
+	g := startHTTP2WithTLS(t, settings{
+		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "routes: {/: {auth: required}, /small: {auth: required, max_body: 1KB}}"),
+	})
+	key := g.client(t, uuid.New()).credential
+
+	for _, client := range nodeClients {
+		for status, c := range map[string]struct{ path, key, bytes string }{
+			"401": {"/", "wrong", "2000000"}, "413": {"/small", key, "200000"}, "429": {"/", key, "2000000"},
+		} {
+			got := postWithNode(t, client, g.public+c.path, c.key, c.bytes, "2")()
+			if want := map[string]int{status: 8}; !maps.Equal(got, want) {
+				t.Errorf("uploads of %s bytes with Node's %s had the outcomes %v, want %v", c.bytes, client, got, want)
+			}
+		}
+	}
+}
+
+func TestHTTP2_RollingRestartLosesNoRequestOfNode(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	e := newTCPEdge(t)
+	for _, g := range e.gateways {
+		g.settings["GATEWAY_HTTP2"] = "true"
+		g.run()
+	}
+	e.startBalancer(writeFile(t, "haproxy.cfg", e.config))
+
+	worker := e.front.client(t, e.project).reconnectFrom("127.0.3.1")
+	stopWorker := holdAndCall(t, worker)
+	finishes := map[string]func() map[string]int{}
+	for _, client := range nodeClients {
+		finishes[client] = postWithNode(t, client, e.front.public+"/", worker.credential, "100")
+	}
+
+	e.restartWith(nil)
+	stopWorker()
+	for client, finish := range finishes {
+		got := finish()
+		if len(got) != 1 || got[fmt.Sprint(http.StatusOK)] == 0 {
+			t.Errorf("during the restarts, POSTs with Node's %s had the outcomes %v, want only 200", client, got)
+		}
+		t.Logf("Node's %s: %v", client, got)
+	}
+}
