@@ -1,0 +1,34 @@
+package proxy
+
+import (
+	"log/slog"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestShortage_IsLoggedOnceAMinuteAndShownForFive(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		log := &testkit.Log{}
+		p := &Proxy{Logger: slog.New(slog.NewTextHandler(log, nil))}
+		x := &exchange{proxy: p, route: &route{Route: &routing.Route{}}}
+
+		for range 90 {
+			x.warnAboutSlots(kindRequest)
+			time.Sleep(time.Second)
+		}
+		x.warnAboutSlots(kindUpload)
+		if log.Count("GATEWAY_UPSTREAM_MAX_CONNS") != 2 || log.Count("GATEWAY_UPSTREAM_MAX_UPLOADS") != 1 {
+			t.Errorf("after 90 seconds without slots for requests, and one upload, the log has %s; want two lines and one", log)
+		}
+
+		time.Sleep(shortageMemory - time.Second)
+		if got := p.Warnings(); len(got) != 1 || !strings.Contains(got[0], "GATEWAY_UPSTREAM_MAX_UPLOADS") {
+			t.Errorf("five minutes after the last request, the warnings are %q, want only that about uploads", got)
+		}
+	})
+}
