@@ -149,12 +149,17 @@ func printRow(name string, cells ...any) {
 
 // startMeasured starts the gateway binary at path.
 func startMeasured(t *testing.T, path string, given settings) server {
+	_, s := startMeasuredGateway(t, path, given)
+	return s
+}
+
+func startMeasuredGateway(t *testing.T, path string, given settings) (*gateway, server) {
 	g := command(t, given, "serve")
 	cmd := process(t, g.settings, "serve")
 	cmd.Path = path
 	g.launch(cmd)
 	g.untilServing()
-	return server{address: strings.TrimPrefix(g.public, "http://"), pid: g.process.Pid}
+	return g, server{address: strings.TrimPrefix(g.public, "http://"), pid: g.process.Pid}
 }
 
 func cpuPerRequest(t *testing.T, servers []server, script string) (cells []any) {
