@@ -43,6 +43,30 @@ func WantTotals(t *testing.T, name string, s store.Store) {
 	}
 }
 
+// WantLevels checks that each number of permits and each token bucket of NAME.records.json has exactly what was left. The
+// store's clock has to stand at the End of the responses.
+func WantLevels(t *testing.T, name string, s store.Store) {
+	t.Helper()
+	levels := readRecords(t, name).Levels
+	if len(levels) == 0 {
+		t.Fatalf("%s.records.json has no levels", name)
+	}
+
+	for _, l := range levels {
+		level := ratelimit.Limit{ID: l.ID, Period: time.Duration(l.Seconds) * time.Second, Max: l.Max}
+		take := func(amount int64) bool {
+			totals := &ratelimit.Totals{Quotas: []ratelimit.Total{{Level: level, Amount: amount, Max: l.Max}}}
+			d, err := s.Decide(t.Context(), ratelimit.Charge{Project: l.Project, Counter: ratelimit.Requests, Totals: totals}, lockcore.Command{})
+			must(t, err)
+			return d.Quota.Admitted
+		}
+
+		if rest, more := take(l.Left), take(1); !rest || more {
+			t.Errorf("after %+v, what was left is admitted: %t, and one more: %t; want only the first", l, rest, more)
+		}
+	}
+}
+
 // wantOneLeft checks that a store admits a charge once, and then refuses it. stored describes what the release has counted.
 func wantOneLeft(t *testing.T, s store.Store, stored any, charge ratelimit.Charge) {
 	t.Helper()

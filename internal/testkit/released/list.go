@@ -4,7 +4,9 @@ import "slices"
 
 // releases has the commits whose data is in each store's testdata, the oldest first. Add a new release here, and the
 // stores' tests open its data.
-var releases = []string{"cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1", "a5b2e2d1", "2ec8a79e", "789f0bcd", "d85769ed"}
+var releases = []string{
+	"cb5295e", "215a077", "c53052f", "73aae419", "3996f59d", "9e0145a1", "a5b2e2d1", "2ec8a79e", "789f0bcd", "d85769ed", "104342ea",
+}
 
 // The first release that stored each kind of data.
 const (
@@ -14,6 +16,7 @@ const (
 	FirstWithRegistry = "73aae419"
 	FirstWithReceipts = "3996f59d"
 	FirstWithWindows  = "d85769ed" // counts for any period, and the totals of small quotas
+	FirstWithLevels   = "104342ea" // permits and token buckets
 )
 
 // Since returns a release and all later ones.

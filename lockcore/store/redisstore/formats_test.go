@@ -150,3 +150,10 @@ func TestReleasedWindowsAndTotals_OpenWhole(t *testing.T) {
 		})
 	}
 }
+
+func TestReleasedLevels_OpenWhole(t *testing.T) {
+	t.Parallel()
+	for _, release := range released.Since(released.FirstWithLevels) {
+		t.Run(release, func(t *testing.T) { released.WantLevels(t, release, openRelease(t, release)) })
+	}
+}
