@@ -29,16 +29,7 @@ func TestBlocks_LastGatewayAdmitsExactlyTheRest(t *testing.T) {
 			gateways = append(gateways, startPrevious(t, shared), start(t, shared), start(t, shared))
 		}
 
-		// On a busy machine, a round may not fit into its minute.
-		for range 5 {
-			if now := time.Now(); now.Second() > 20 {
-				time.Sleep(now.Truncate(time.Minute).Add(time.Minute).Sub(now))
-			}
-			if useUpQuota(t, gateways) {
-				return
-			}
-		}
-		t.Error("no round has ended within its minute")
+		testkit.InOneMinute(t, func(inMinute testing.TB) { useUpQuota(inMinute, gateways) })
 	})
 }
 
@@ -50,12 +41,11 @@ func blocksSettings(t *testing.T, store string) settings {
 	}
 }
 
-// useUpQuota sends some requests to all gateways, and then the rest to the first. It reports whether that took only
-// one window, and then checks the sum.
-func useUpQuota(t *testing.T, gateways []*gateway) (inOneWindow bool) {
+// useUpQuota sends some requests to all gateways, and then the rest to the first. It checks their sum.
+func useUpQuota(t testing.TB, gateways []*gateway) {
 	project := uuid.New()
 	last := gateways[0].client(t, project)
-	window := last.do(get("/orders")).quota().reset
+	last.do(get("/orders"))
 
 	var admitted atomic.Int64
 	admitted.Add(1)
@@ -68,14 +58,9 @@ func useUpQuota(t *testing.T, gateways []*gateway) (inOneWindow bool) {
 
 	time.Sleep(3 * time.Second)
 	rest := blocksLimit - admitted.Load()
-	got := sendMany(last, rest+100)
-	if r := last.do(get("/orders")); r.quota().reset != window {
-		return false
-	}
-	if got != rest {
+	if got := sendMany(last, rest+100); got != rest {
 		t.Errorf("the last gateway has admitted %d requests, want %d", got, rest)
 	}
-	return true
 }
 
 // sendMany sends requests on several connections, and returns how many were admitted.

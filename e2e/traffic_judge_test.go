@@ -265,7 +265,7 @@ func TestTraffic_TriesALimitAsTheLimitRefuses(t *testing.T) {
 
 	var refused []seen
 	var since time.Time
-	inOneMinute(func() {
+	testkit.InOneMinute(t, func(testing.TB) {
 		since = time.Now()
 		open.play(visits)
 		refused = slices.DeleteFunc(limited.play(visits), func(v seen) bool { return v.status != http.StatusTooManyRequests })
@@ -320,19 +320,4 @@ func limitOf(v visit, customers []uuid.UUID) int {
 		return 2
 	}
 	return 2 * slices.Index(customers, v.grant.Project) / len(customers)
-}
-
-// inOneMinute calls play until a call begins and ends in the same clock minute, which no earlier call has touched.
-func inOneMinute(play func()) {
-	minute := func() time.Time { return time.Now().Truncate(time.Minute) }
-	for isFresh := time.Now().Second() < 45; ; isFresh = false {
-		if !isFresh {
-			time.Sleep(time.Until(minute().Add(time.Minute)))
-		}
-
-		began := minute()
-		if play(); minute().Equal(began) {
-			return
-		}
-	}
 }

@@ -30,9 +30,7 @@ func (g *gateway) usageText(t *testing.T, args ...string) string {
 
 func TestUsage_OutlivesRestartsAndMoves(t *testing.T) {
 	t.Parallel()
-	if left := time.Until(time.Now().Truncate(24 * time.Hour).Add(24 * time.Hour)); left < time.Minute {
-		time.Sleep(left) // the quota would be refilled
-	}
+	testkit.AvoidMidnight(time.Minute)
 	project, from := uuid.New(), boltURL(t)
 	s := settings{
 		"GATEWAY_STORE": from, "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"), "GATEWAY_PROXY_AUTH": "required",

@@ -223,7 +223,7 @@ func TestWhoGetsIn(t *testing.T) {
 }
 
 // knock sends a request, and returns the outcome as the tables have it. headers are pairs of a name and a value.
-func knock(t *testing.T, method, url string, headers []string) string {
+func knock(t testing.TB, method, url string, headers []string) string {
 	request, err := http.NewRequestWithContext(t.Context(), method, url, nil)
 	must(t, err)
 	for pair := range slices.Chunk(headers, 2) {
@@ -412,7 +412,7 @@ func acquireJob(t *testing.T, url, key string) string {
 }
 
 // serveWhole serves the whole gateway until the test ends, and returns its URL.
-func serveWhole(t *testing.T, g *gateway.Gateway) string {
+func serveWhole(t testing.TB, g *gateway.Gateway) string {
 	public, admin := listenTCP(t), listenTCP(t)
 	ctx, stop := context.WithCancel(context.Background())
 	served := make(chan error, 1)
@@ -424,7 +424,7 @@ func serveWhole(t *testing.T, g *gateway.Gateway) string {
 	return "http://" + public.Addr().String()
 }
 
-func listenTCP(t *testing.T) net.Listener {
+func listenTCP(t testing.TB) net.Listener {
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
 	return listener

@@ -25,11 +25,10 @@ type shop struct {
 }
 
 // openShop takes a policy in which PROJECT stands for the project's id, and further settings.
-func openShop(t *testing.T, api http.HandlerFunc, policy string, environ map[string]string) shop {
+func openShop(t testing.TB, api http.HandlerFunc, policy string, environ map[string]string) shop {
 	t.Helper()
-	if left := time.Until(time.Now().Truncate(time.Minute).Add(time.Minute)); left < 5*time.Second {
-		time.Sleep(left) // no minute or day may begin during the test
-	}
+	testkit.AvoidMidnight(time.Minute)
+
 	upstream := httptest.NewServer(api)
 	t.Cleanup(upstream.Close)
 
@@ -60,6 +59,10 @@ func serveContent(w http.ResponseWriter, _ *http.Request) { _, _ = io.WriteStrin
 
 func TestBillable_FalseCountsOnlyForTheMinute(t *testing.T) {
 	t.Parallel()
+	testkit.InOneMinute(t, testFalseCountsOnlyForTheMinute)
+}
+
+func testFalseCountsOnlyForTheMinute(t testing.TB) {
 	const routes = "routes: {/pay: {billable: false}, /free: {billable: false, strip_prefix: true}}\n"
 	for _, limit := range []string{"requests_per_day", "requests_per_month"} {
 		s := openShop(t, serveContent, routes+"projects: {PROJECT: {name: shop, requests_per_minute: 3, "+limit+": 1}}", nil)
@@ -81,6 +84,10 @@ func TestBillable_FalseCountsOnlyForTheMinute(t *testing.T) {
 
 func TestTrustedHeaders_OneWithAMinusIsNotBelieved(t *testing.T) {
 	t.Parallel()
+	testkit.InOneMinute(t, testOneWithAMinusIsNotBelieved)
+}
+
+func testOneWithAMinusIsNotBelieved(t testing.TB) {
 	api := func(w http.ResponseWriter, r *http.Request) {
 		got := r.Header.Get("X-Forwarded-For") + " " + r.Header.Get("X-Forwarded-Proto") + " " + r.Header.Get("X-Forwarded-Host")
 		if !strings.HasPrefix(got, "127.0.0.1 http 127.0.0.1:") {

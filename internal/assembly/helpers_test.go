@@ -28,7 +28,7 @@ const secret = "0123456789abcdef0123456789abcdef"
 // host is an app with a gateway that the test still has to mount.
 type host struct {
 	*gateway.Gateway
-	t       *testing.T
+	t       testing.TB
 	app     *fiber.App
 	audit   *testkit.Log
 	project uuid.UUID
@@ -41,7 +41,7 @@ func newHost(t *testing.T, config fiber.Config) *host {
 }
 
 // newHostWith returns a host with this policy, in which PROJECT stands for the id of its project.
-func newHostWith(t *testing.T, config fiber.Config, policy string) *host {
+func newHostWith(t testing.TB, config fiber.Config, policy string) *host {
 	t.Helper()
 	project := uuid.New()
 	settings, err := configs.Load(map[string]string{
@@ -56,7 +56,7 @@ func newHostWith(t *testing.T, config fiber.Config, policy string) *host {
 	return h
 }
 
-func open(t *testing.T, config gateway.Config) *gateway.Gateway {
+func open(t testing.TB, config gateway.Config) *gateway.Gateway {
 	t.Helper()
 	g, err := gateway.New(config)
 	must(t, err)
@@ -64,9 +64,9 @@ func open(t *testing.T, config gateway.Config) *gateway.Gateway {
 	return g
 }
 
-func newStore(t *testing.T) store.Opener { return boltstore.At(filepath.Join(t.TempDir(), "locks.db")) }
+func newStore(t testing.TB) store.Opener { return boltstore.At(filepath.Join(t.TempDir(), "locks.db")) }
 
-func writePolicy(t *testing.T, text string) string {
+func writePolicy(t testing.TB, text string) string {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "policy.yaml")
 	must(t, os.WriteFile(path, []byte(text), 0o600))

@@ -87,9 +87,7 @@ type streamJudge struct {
 }
 
 func startJudge(t *testing.T, plays []*play) *streamJudge {
-	if left := time.Until(time.Now().Truncate(24 * time.Hour).Add(24 * time.Hour)); left < time.Minute {
-		time.Sleep(left) // no day may begin during the test
-	}
+	testkit.AvoidMidnight(time.Minute)
 
 	api := httptest.NewServer(playAPI(plays))
 	t.Cleanup(api.Close)
