@@ -184,7 +184,6 @@ func TestOnlyProxy_SwitchingOverFailsNoRequest(t *testing.T) {
 	for _, g := range e.gateways {
 		g.program = previous
 		delete(g.settings, "GATEWAY_PROXY_PROTOCOL_FROM")
-		delete(g.settings, "GATEWAY_REDIRECT_ADDR") // 0.12.0 doesn't know it
 		g.run()
 	}
 	path := writeFile(t, "haproxy.cfg", strings.ReplaceAll(e.config, " send-proxy-v2", ""))

@@ -2,11 +2,15 @@ package e2e
 
 import (
 	"net/http"
+	"net/http/httptest"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // TestPreviousRelease_SharesARateLimitStore uses what 0.11.0 added: the rate limit store, the strict log and a route's timeout.
@@ -59,9 +63,49 @@ routes: {/: {auth: required}, /export: {auth: required, limit_groups: heavy}}`
 	}
 }
 
+// TestPreviousRelease_SharesPermitsAndBuckets uses what 0.13.0 added: limits on concurrent requests, and token buckets.
+func TestPreviousRelease_SharesPermitsAndBuckets(t *testing.T) {
+	t.Parallel()
+	arrived, proceed := make(chan struct{}), make(chan struct{})
+	api := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/slow/first" {
+			arrived <- struct{}{}
+			<-proceed
+		}
+	}))
+	t.Cleanup(api.Close)
+
+	const policy = `
+default: {routes: {/slow: {concurrent_requests: 1}, /chat: {credits_per_12h: 4}}}
+routes: {/: {auth: deny}, /slow: {auth: required}, /chat: {auth: required, cost: 2}}`
+	shared := settings{
+		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy),
+	}
+	gateways := []*gateway{startPrevious(t, shared), start(t, shared)}
+
+	want := []int{200, 200, 429, 429}
+	if got := statusesInTurn(t, gateways, "/chat", len(want)); !slices.Equal(got, want) {
+		t.Errorf("requests for /chat at each release in turn got %v, want %v", got, want)
+	}
+
+	for i, holder := range gateways {
+		project := uuid.New()
+		var first sync.WaitGroup
+		first.Go(func() { holder.client(t, project).do(get("/slow/first")) })
+		<-arrived
+
+		if got := gateways[1-i].client(t, project).do(get("/slow/second")); got.status != http.StatusTooManyRequests {
+			t.Errorf("while a request at the other release has the only permit, got %v, want 429", got)
+		}
+		proceed <- struct{}{}
+		first.Wait()
+	}
+}
+
 // statusesInTurn sends the requests of a new project to each gateway in turn, all within one minute.
 func statusesInTurn(t *testing.T, gateways []*gateway, path string, requests int) (statuses []int) {
-	inOneMinute(func() {
+	testkit.InOneMinute(t, func(testing.TB) {
 		statuses = nil
 		project := uuid.New()
 		for i := range requests {
