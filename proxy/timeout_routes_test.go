@@ -84,7 +84,8 @@ func TestRouteTimeout_CountsAgainstAnInstanceUnlessItIsShort(t *testing.T) {
 		}
 		testkit.Eventually(t, "three requests have a response, and three hang", func() bool {
 			first := g.proxy.Instances()[0]
-			return first.State == "unreachable" || (responses.Load() == 3 && first.Active == 3)
+			couldNotConnect := first.State == "unreachable" && first.Address != "" // without an address, it's still being looked up
+			return couldNotConnect || (responses.Load() == 3 && first.Active == 3)
 		})
 
 		g.proxy.PassResponseTimeouts()
