@@ -82,6 +82,23 @@ func buildExample(t *testing.T, name string) string {
 	return program
 }
 
+// Users copy the examples without our go.work. Outside it, Go would compile the whole gateway once more, so only an
+// example of the client is built, and the packages of the others are resolved.
+func TestExamples_BuildOutsideAWorkspace(t *testing.T) {
+	t.Parallel()
+	for _, args := range [][]string{{"list", "-deps", "./..."}, {"build", "-o", os.DevNull, "./leader-election"}} {
+		command := exec.CommandContext(t.Context(), "go", args...) //nolint:gosec // our own arguments
+		command.Dir = "../examples"
+		command.Env = append(os.Environ(), "GOWORK=off")
+
+		var problems strings.Builder
+		command.Stderr = &problems
+		if err := command.Run(); err != nil {
+			t.Errorf("%s, with GOWORK=off: %v: %s", command, err, &problems)
+		}
+	}
+}
+
 // installExample copies a JavaScript program to where it finds the client, as if npm had installed it.
 func installExample(t *testing.T, program string) string {
 	t.Helper()
