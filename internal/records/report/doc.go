@@ -15,4 +15,18 @@
 // only among a row's [Streams], in the minute in which the stream has ended.
 //
 // Memory grows with the rows and their minutes, and not with the events.
+//
+// # Small differences
+//
+// docs/slow-api.md has the cases that mislead most. These are the others:
+//
+//   - A request counts in the minute of its arrival, but a span selects requests by the time of their response. So a report
+//     on one minute can differ from that minute's row, and a chart leaves out requests that arrived before its first minute.
+//   - A stream counts when it ends, so a row can have streams but no requests. A filter by the time until the headers
+//     matches no end event, and so leaves out the streams.
+//   - Beyond 1,000 floods at once, summaries name no project, so a filter by project misses their requests.
+//   - In log files, a change of GATEWAY_AUDIT_FORWARDED is noticed only at the start or the end of the span, and only if all
+//     gateways had it. In a large input, an overlap of a few events can go without a warning.
+//   - A [Trial] of a limit by IP address ignores OPTIONS requests. A Trial also counts a request for its project if
+//     auth: optional has ignored the revoked or expired key in its query.
 package report
