@@ -217,6 +217,7 @@ func TestHTTP2_OneAddressGetsItOn64Connections(t *testing.T) {
 	for range maxClientCarriers {
 		secure.handshake("http/1.1") // doesn't count
 		first, _ = secure.handshake("h2")
+		h2test.New(t, first) // without a preface, a busy machine would see it time out
 		plain.connectFrom("192.0.2.1").Sync()
 		balanced.connect().Sync()
 	}

@@ -53,13 +53,18 @@ func TestRequest_Translation(t *testing.T) {
 		"100-continue":     {post("content-length", "1", "expect", "100-continue"), []string{"a"}, line + "Content-Length: 1\r\nExpect: 100-continue\r\n\r\na"},
 		"space in method":  {h2test.Head("GET /locks", "/"), nil, malformedHead},
 		"space in path":    {h2test.Head("GET", "/a HTTP/1.1"), nil, malformedHead},
-		"repeated length":  {post("content-length", "0", "content-length", "0"), nil, malformedHead},
+		"another Host":     {post("host", "other.example"), nil, malformedHead},
+		"two lengths":      {post("content-length", "0", "content-length", "5"), nil, malformedHead},
 		"invalid length":   {post("content-length", "+0"), nil, malformedHead},
 		"length, but none": {post("content-length", "5"), nil, malformedHead},
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
-				if got, isRefused, err := translate(t, c.fields, c.parts...); got != c.want || isRefused || err != nil {
+				got, isRefused, err := translate(t, c.fields, c.parts...)
+				if isRefused && c.want == malformedHead {
+					return // which of these x/net refuses itself depends on the version of Go
+				}
+				if got != c.want || isRefused || err != nil {
 					t.Errorf("the server read %q (error: %v, refused by x/net: %t), want %q", got, err, isRefused, c.want)
 				}
 			})
@@ -70,7 +75,6 @@ func TestRequest_Translation(t *testing.T) {
 // The translation relies on these refusals.
 func TestRequest_XNetRefusesWhatWouldChangeTheFraming(t *testing.T) {
 	for name, fields := range map[string][]string{
-		"another Host":          post("host", "other.example"),
 		"Transfer-Encoding":     post("transfer-encoding", "chunked"),
 		"Connection":            post("connection", "close"),
 		"Upgrade":               post("upgrade", "websocket"),
