@@ -29,7 +29,7 @@ func (p *Proxy) StopWatching() {
 func (p *Proxy) CheckClients() {
 	for _, x := range p.exchanges.startedBefore(time.Now()) {
 		x.nextPoll = time.Time{}
-		x.check(time.Now())
+		checkExchanges([]*exchange{x}, time.Now())
 	}
 }
 

@@ -3,6 +3,7 @@ package socket
 import (
 	"io"
 	"net"
+	"slices"
 	"testing"
 
 	"github.com/project-locks/gateway/internal/testkit"
@@ -26,6 +27,13 @@ func TestPeek_AgreesWithLinux(t *testing.T) {
 		s := peek(c) // looking changes nothing
 		if s != test.want || Readable(c) != (s >= hasData) || PeerClosed(c) != (s >= peerClosed) || Broken(c) != (s == broken) {
 			t.Errorf("%s: state %d, but readable: %t, closed: %t, broken: %t", name, s, Readable(c), PeerClosed(c), Broken(c))
+		}
+
+		open, _ := connect(t)
+		withoutSocket, _ := net.Pipe()
+		got := PeersMayHaveClosed([]net.Conn{open, c, withoutSocket, open})
+		if want := []bool{false, s >= peerClosed, false, false}; !slices.Equal(got, want) {
+			t.Errorf("%s: checked as the second of four connections, the results are %v, want %v", name, got, want)
 		}
 	}
 }
