@@ -26,16 +26,22 @@ func TestCompareHTTP2(t *testing.T) {
 		_, _ = io.WriteString(w, kibibyte)
 	}))
 	t.Cleanup(api.Close)
-	startWith := func(http2 string) server {
-		return startMeasured(t, binary, settings{"GATEWAY_HTTP2": http2, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_LOG": os.DevNull})
+	startWith := func(path, http2 string) server {
+		return startMeasured(t, path, settings{"GATEWAY_HTTP2": http2, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_LOG": os.DevNull})
 	}
 
 	http1 := &http.Transport{MaxIdleConnsPerHost: 64}
 	t.Cleanup(http1.CloseIdleConnections)
-	servers := []server{startWith("true"), startWith("true"), startWith("false")}
+	servers := []server{startWith(binary, "true"), startWith(binary, "true"), startWith(binary, "false")}
 	transports := []*http.Transport{h2test.Transport(t), http1, http1}
+	names := []any{"HTTP/2", "HTTP/1.1, on", "HTTP/1.1, off"}
+	if *against != "" {
+		names = append(names, "other, HTTP/2")
+		servers = append(servers, startWith(*against, "true"))
+		transports = append(transports, h2test.Transport(t))
+	}
 
-	printRow("", "HTTP/2", "HTTP/1.1, on", "HTTP/1.1, off")
+	printRow("", names...)
 	printRow("CPU time per request", inRounds("%.1f µs", func() []float64 { return cpuPerGet(t, servers, transports) })...)
 
 	const size = 8 << 20

@@ -95,9 +95,9 @@ func TestCompareStreams(t *testing.T) {
 		})
 
 		t.Run(name+", live memory", func(t *testing.T) {
-			for _, path := range gatewaysToCompare() {
-				printRow("live memory for each "+name, fmt.Sprintf("%.0f KiB", liveMemoryPerStream(t, path, kind)), " "+path)
-			}
+			eachBinary(func(name, path string) {
+				printRow(name+": live memory for each", fmt.Sprintf("%.0f KiB", liveMemoryPerStream(t, path, kind)))
+			})
 		})
 	}
 
@@ -206,19 +206,15 @@ type streamRelay struct {
 	received atomic.Int64 // the same, at the clients
 }
 
-func gatewaysToCompare() []string {
-	if *against == "" {
-		return []string{binary}
-	}
-	return []string{binary, *against}
-}
-
 // startStreamRelays also prints their names. The last one is what the others are compared with.
 func startStreamRelays(t *testing.T) (relays []*streamRelay) {
-	for _, path := range gatewaysToCompare() {
+	var names []any
+	eachBinary(func(name, path string) {
+		names = append(names, name)
 		relays = append(relays, startStreamGateway(t, path, settings{}))
-	}
-	printRow("", append([]any{"gateway", "other gateway"}[:len(relays)], "haproxy", "nginx")...)
+	})
+
+	printRow("", append(names, "haproxy", "nginx")...)
 	return append(relays, startStreamHAProxy(t), startStreamNginx(t))
 }
 
