@@ -84,20 +84,29 @@ func playDeployed(t *testing.T, selected *regexp.Regexp, programs func() []progr
 
 		played++
 		all := programs()
-		holding := make(chan struct{})
-		onHolding := sync.OnceFunc(func() { close(holding) })
-		plays.Go(func() {
-			defer onHolding()
-			t.Run(s.name, func(t *testing.T) { s.play(t, all, onHolding) })
-		})
-		<-holding
+		playBeside(t, &plays, s.name, func(t *testing.T, onHolding func()) { s.play(t, all, onHolding) })
 	}
 	return played
 }
 
+// playBeside starts a subtest, and returns when that has called onStarted. If all scenes started at once, their workers would
+// miss their deadlines.
+func playBeside(t *testing.T, plays *sync.WaitGroup, name string, play func(t *testing.T, onStarted func())) {
+	started := make(chan struct{})
+	onStarted := sync.OnceFunc(func() { close(started) })
+	plays.Go(func() {
+		defer onStarted()
+		t.Run(name, func(t *testing.T) { play(t, onStarted) })
+	})
+	<-started
+}
+
+func gatewayOf(programs []program) string {
+	return programs[slices.IndexFunc(programs, func(p program) bool { return p.client == gatewayRun })].gateway
+}
+
 func (s deployedScene) play(t *testing.T, programs []program, onHolding func()) {
-	binary := programs[slices.IndexFunc(programs, func(p program) bool { return p.client == gatewayRun })].gateway
-	d := deploy(t, binary, s.balancer)
+	d := deploy(t, gatewayOf(programs), s.balancer)
 	if s.balancer != noBalancer {
 		d.wantNoRepeatAtTheAPI()
 	}
@@ -106,16 +115,7 @@ func (s deployedScene) play(t *testing.T, programs []program, onHolding func()) 
 	n := newNetwork(t, scene{withoutTLS: true}, d.url)
 	n.environ = append(n.environ, "LOCKS_URL="+d.url)
 	began := time.Now()
-	var workers []*worker
-	for _, p := range programs {
-		workers = append(workers, p.start(t, scene{ttl: deployedTTL}, n, d.key))
-	}
-
-	fencingTokens := map[*worker]int64{}
-	for _, w := range workers {
-		w.await("holding")
-		fencingTokens[w] = d.read(w.lock).FencingToken
-	}
+	workers := d.hold(programs, scene{ttl: deployedTTL}, n)
 	end := time.Now().Add(seconds(deployedTTL + 3))
 	onHolding()
 
@@ -131,18 +131,45 @@ func (s deployedScene) play(t *testing.T, programs []program, onHolding func()) 
 	time.Sleep(time.Until(began.Add(faultDelay)))
 	s.inject(d)
 	time.Sleep(time.Until(end))
+	d.wantKept(workers)
+}
 
-	for i, w := range workers {
-		if lock := d.read(w.lock); !lock.Held || lock.FencingToken != fencingTokens[w] {
-			t.Errorf("the client %s has lost its lock, want it kept", clientNames[i])
+// holder is a worker that has got its lock.
+type holder struct {
+	*worker
+	fencingToken int64
+}
+
+// hold lets each program acquire a lock.
+func (d *deployment) hold(programs []program, s scene, n *network) (holders []holder) {
+	for _, p := range programs {
+		holders = append(holders, holder{worker: p.start(d.t, s, n, d.key)})
+	}
+
+	for i, h := range holders {
+		h.await("holding")
+		holders[i].fencingToken = d.read(h.lock).FencingToken
+	}
+	return holders
+}
+
+// wantKept checks that the holders still have their locks, and ends their work.
+func (d *deployment) wantKept(holders []holder) {
+	for i, h := range holders {
+		if lock := d.read(h.lock); !lock.Held || lock.FencingToken != h.fencingToken {
+			d.t.Errorf("the client %s has lost its lock, want it kept", clientNames[i])
 		}
-		w.proceed()
+		h.proceed()
 	}
 }
 
 // read reads a lock at the last gateway, which has its link again when a scene ends.
 func (d *deployment) read(key string) locks.Lock {
-	lock, err := locks.New("http://"+d.gateways[len(d.gateways)-1].address, d.key).Get(d.t.Context(), key)
+	scheme, _, _ := strings.Cut(d.url, "://")
+	client := locks.New(scheme+"://"+d.gateways[len(d.gateways)-1].address, d.key)
+	client.HTTPClient = d.client
+
+	lock, err := client.Get(d.t.Context(), key)
 	must(d.t, err)
 	return lock
 }

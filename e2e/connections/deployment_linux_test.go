@@ -2,6 +2,7 @@ package connections
 
 import (
 	"crypto/rand"
+	"crypto/tls"
 	"fmt"
 	"maps"
 	"net"
@@ -35,43 +36,55 @@ const (
 type deployment struct {
 	t        *testing.T
 	url, key string
+	secret   string
+	redis    string // its address
 	gateways []*deployedGateway
 	patches  atomic.Int64 // number of PATCH requests that have reached the API
+
+	client *http.Client // oneShot, or its like with TLS
+	trust  *tls.Config  // nil without TLS
 }
 
 // deployedGateway is a gateway that keeps its addresses across restarts.
 type deployedGateway struct {
 	binary         string
 	environ        []string
+	openFiles      int // its ulimit -n; 0 for that of the test
 	address, admin string
 	link           *redistest.Proxy // its own way to Redis
 	cmd            *exec.Cmd
+	log            *testkit.Log
 }
 
-func deploy(t *testing.T, binary string, balancer recipe) *deployment {
+// newDeployment starts a Redis, without gateways.
+func newDeployment(t *testing.T) *deployment {
 	secret := rand.Text() + rand.Text()
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
 	must(t, err)
-	d := &deployment{t: t, key: key}
+	return &deployment{t: t, key: key, secret: secret, redis: redistest.Start(t).Addr, client: oneShot}
+}
 
-	redis := redistest.Start(t)
+// addGateway adds a gateway that isn't started yet.
+func (d *deployment) addGateway(binary, upstream string) *deployedGateway {
+	g := &deployedGateway{binary: binary, address: freeAddress(d.t), admin: freeAddress(d.t), link: redistest.StartProxy(d.t, d.redis)}
+	g.environ = []string{
+		"GATEWAY_ADDR=" + g.address, "GATEWAY_ADMIN_ADDR=" + g.admin, "GATEWAY_STORE=" + g.link.URL(),
+		"GATEWAY_JWT_SECRET=" + d.secret, "GATEWAY_UPSTREAM=" + upstream,
+		"GATEWAY_SHUTDOWN_TIMEOUT=18s", // from the fault until after gateway run would stop its command
+	}
+	d.gateways = append(d.gateways, g)
+	return g
+}
+
+func deploy(t *testing.T, binary string, balancer recipe) *deployment {
+	d := newDeployment(t)
 	api := httptest.NewServer(http.HandlerFunc(d.serveAPI))
 	t.Cleanup(api.Close)
-	add := func() {
-		g := &deployedGateway{binary: binary, address: freeAddress(t), admin: freeAddress(t), link: redistest.StartProxy(t, redis.Addr)}
-		g.environ = []string{
-			"GATEWAY_ADDR=" + g.address, "GATEWAY_ADMIN_ADDR=" + g.admin, "GATEWAY_STORE=" + g.link.URL(),
-			"GATEWAY_JWT_SECRET=" + secret, "GATEWAY_UPSTREAM=" + api.URL,
-			"GATEWAY_SHUTDOWN_TIMEOUT=18s", // from the fault until after gateway run would stop its command
-		}
-		g.start(t)
-		d.gateways = append(d.gateways, g)
-	}
 
-	add()
+	d.addGateway(binary, api.URL).start(t)
 	d.url = "http://" + d.gateways[0].address
 	if balancer != noBalancer {
-		add()
+		d.addGateway(binary, api.URL).start(t)
 		d.url = "http://" + d.startHAProxy(balancer)
 	}
 	return d
@@ -98,9 +111,14 @@ func (d *deployment) serveAPI(w http.ResponseWriter, r *http.Request) {
 }
 
 func (g *deployedGateway) start(t *testing.T) {
-	g.cmd = exec.CommandContext(t.Context(), g.binary, "serve") //nolint:gosec // the program under test
+	command := []string{g.binary, "serve"}
+	if g.openFiles > 0 {
+		command = []string{"sh", "-c", fmt.Sprintf(`ulimit -n %d && exec "$0" serve`, g.openFiles), g.binary}
+	}
+
+	g.cmd = exec.CommandContext(t.Context(), command[0], command[1:]...) //nolint:gosec // the program under test
 	g.cmd.Env = g.environ
-	startServer(t, g.cmd, "http://"+g.admin+"/readyz", http.StatusOK)
+	g.log = startServer(t, g.cmd, "http://"+g.admin+"/readyz", http.StatusOK)
 }
 
 // startHAProxy runs the recipe of the checkout's manual, and returns its address.
@@ -126,9 +144,9 @@ func (d *deployment) startHAProxy(balancer recipe) string {
 	return address
 }
 
-// startServer starts a process that ends with the test, and waits until a URL gives a status. It shows the process's log if
-// the test fails.
-func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) {
+// startServer starts a process that ends with the test, and waits until a URL gives a status. It returns the process's log,
+// and shows it if the test fails.
+func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) *testkit.Log {
 	log := &testkit.Log{}
 	cmd.Stderr = log
 	must(t, cmd.Start())
@@ -143,11 +161,14 @@ func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) {
 		response, err := oneShot.Get(url) //nolint:noctx // the client has a timeout
 		return err == nil && response.Body.Close() == nil && response.StatusCode == status
 	})
+	return log
 }
+
+const oneShotTimeout = 15 * time.Second
 
 // oneShot never repeats a request, since it has no idle connections. Its timeout is the one that docs/reference/lock-api.md asks for, but
 // only until the response begins.
-var oneShot = &http.Client{Transport: &http.Transport{DisableKeepAlives: true, ResponseHeaderTimeout: 15 * time.Second}}
+var oneShot = &http.Client{Transport: &http.Transport{DisableKeepAlives: true, ResponseHeaderTimeout: oneShotTimeout}}
 
 // send sends a request as a client does. Unless it's a GET, its body asks for a lease.
 func (d *deployment) send(method, path string, header http.Header) (*http.Response, error) {
@@ -162,7 +183,7 @@ func (d *deployment) send(method, path string, header http.Header) (*http.Respon
 
 	maps.Copy(request.Header, header)
 	request.Header.Set("Authorization", "Bearer "+d.key)
-	return oneShot.Do(request)
+	return d.client.Do(request)
 }
 
 // listenLocally returns a listener that is closed when the test ends.

@@ -8,6 +8,12 @@
 // The scenes in deployed_linux_test.go have whole gateways on Redis instead, behind the haproxy of the manual. There, a
 // gateway loses its link to the store, or the only one restarts.
 //
+// In the scenes of hung_linux_test.go, the API hangs behind a gateway with few file descriptors, and its customers keep
+// sending requests. Those scenes are drawn. Each holder has to keep its lock, a new worker has to get one, and another upstream
+// has to stay available:
+//
+//	make faults ONLY=connections/hung-api
+//
 // A fix for one scene has often broken another, so run all of them after a change to a client's connections:
 //
 //	make faults ONLY=connections

@@ -21,7 +21,7 @@ import (
 
 var (
 	only   = flag.String("scenes", "", "play the scenes whose connections/SCENE/CLIENT matches this regular expression")
-	seed   = flag.Uint64("seed", 0, "seed that draws the scenes of the long test; 0 picks one")
+	seed   = flag.Uint64("seed", 0, "seed that draws the scenes of the long test, and those of a hung API; 0 picks one")
 	source = flag.String("clients", "../..", "checkout whose clients play the scenes")
 )
 
@@ -38,14 +38,19 @@ const (
 func TestConnections_DrawnScenes(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	chosen := cmp.Or(*seed, uint64(rand.Uint32()))
-	t.Logf("To draw these scenes again, pass -seed=%d", chosen)
+	random := newRandom(t)
 
-	var names []string
-	for _, i := range rand.New(rand.NewPCG(chosen, 0)).Perm(len(scenes))[:drawnScenes] {
+	names := []string{"hung-api-.*"}
+	for _, i := range random.Perm(len(scenes))[:drawnScenes] {
 		names = append(names, scenes[i].name)
 	}
-	playAll(t, "/("+strings.Join(names, "|")+")/")
+	playAll(t, "/("+strings.Join(names, "|")+")/", drawHungScenes(random, drawnHungScenes))
+}
+
+func newRandom(t *testing.T) *rand.Rand {
+	chosen := cmp.Or(*seed, uint64(rand.Uint32()))
+	t.Logf("To draw these scenes again, pass -seed=%d", chosen)
+	return rand.New(rand.NewPCG(chosen, 0))
 }
 
 func TestConnections_SelectedScenes(t *testing.T) {
@@ -54,13 +59,14 @@ func TestConnections_SelectedScenes(t *testing.T) {
 	}
 
 	// Any other pattern may be meant for the faults of the stores.
-	if played := playAll(t, *only); played == 0 && strings.Contains(*only, "connections/") {
-		t.Errorf("no scene matches %q: scenes_linux_test.go and deployed_linux_test.go have their names", *only)
+	played := playAll(t, *only, drawHungScenes(newRandom(t), allHungScenes))
+	if played == 0 && strings.Contains(*only, "connections/") {
+		t.Errorf("no scene matches %q: scenes_linux_test.go, deployed_linux_test.go and hung_linux_test.go have their names", *only)
 	}
 }
 
 // playAll plays the matching scenes side by side, and returns the number of plays.
-func playAll(t *testing.T, pattern string) (played int) {
+func playAll(t *testing.T, pattern string, hung []hungScene) (played int) {
 	selected, err := regexp.Compile(pattern)
 	must(t, err)
 	g := startGateway(t)
@@ -86,7 +92,8 @@ func playAll(t *testing.T, pattern string) (played int) {
 	}
 
 	plays.Wait() // the other scenes start whole gateways, which would delay these workers
-	return played + playDeployed(t, selected, programs)
+	played += playDeployed(t, selected, programs)
+	return played + playHung(t, hung, selected, programs)
 }
 
 // startGateway starts a gateway whose store is in memory, because a busy disk can delay a renewal by seconds.

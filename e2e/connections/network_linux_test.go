@@ -38,6 +38,10 @@ type network struct {
 	a, b     *balancer
 	released chan struct{} // gets a value when the gateway has responded to a release
 
+	// With TLS, these let a gateway use the balancers' certificate, and the test trust it.
+	certificateFile, keyFile string
+	trust                    *tls.Config
+
 	mu          sync.Mutex
 	name        record
 	firstLookup time.Time
@@ -87,8 +91,16 @@ func (n *network) useTLS() {
 		Certificates: []tls.Certificate{{Certificate: [][]byte{certificate}, PrivateKey: key}},
 		NextProtos:   []string{"h2", "http/1.1"},
 	}
-	path := writeFile(n.t, pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate}))
-	n.environ = append(n.environ, "SSL_CERT_FILE="+path, "SSL_CERT_DIR="+n.t.TempDir(), "NODE_EXTRA_CA_CERTS="+path)
+
+	encoded := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})
+	n.certificateFile = writeFile(n.t, encoded)
+	n.environ = append(n.environ, "SSL_CERT_FILE="+n.certificateFile, "SSL_CERT_DIR="+n.t.TempDir(), "NODE_EXTRA_CA_CERTS="+n.certificateFile)
+	n.trust = &tls.Config{RootCAs: x509.NewCertPool(), ServerName: host}
+	n.trust.RootCAs.AppendCertsFromPEM(encoded)
+
+	private, err := x509.MarshalPKCS8PrivateKey(key)
+	must(n.t, err)
+	n.keyFile = writeFile(n.t, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}))
 }
 
 // listen serves connections until the test ends, and returns the address.
