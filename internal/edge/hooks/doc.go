@@ -15,4 +15,13 @@
 //
 // The state of a request is a [Request], which the proxy and the admission find with [Of]. That way, neither of those
 // public packages has to export anything for hooks.
+//
+// # Rare cases
+//
+//   - With Expect: 100-continue, the hooks run once, before the body is sent.
+//   - A request is never forwarded if a hook returns an error or sets a status, even after c.Next.
+//   - Deleting a request header also deletes its other spellings, like X_Debug for X-Debug.
+//   - If a hook has set a request header, TRACE and TRACK get 403, because the API would echo the header.
+//   - If a hook and the API set the same cookie, the API's value wins.
+//   - Another origin's request is recognized by Sec-Fetch-Site, or else by Origin and the host.
 package hooks
