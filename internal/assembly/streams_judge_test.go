@@ -28,7 +28,7 @@ var streamsSeed = flag.Uint64("streams-seed", 1, "the seed from which the judge 
 const streamsPolicy = `
 routes:
   /: {auth: required, cost: 3}
-  /chat: {auth: required, cost: 100, cost_field: tokens}
+  /chat: {auth: required, cost: 100, cost_field: prompt + 2*tokens}
   /balance: {auth: required, cost: 0}
 projects:
   %s: {plan: pro, revoked_keys: [%s]}
@@ -173,7 +173,7 @@ func (j *streamJudge) awaitMetric(start string, want int) {
 // judgeTotals compares the metrics and the project's credits, while only the streams for the shutdown are open.
 func (j *streamJudge) judgeTotals() {
 	ended := map[string]int{}
-	var open, sent, taken int
+	var open, sent, taken, estimates int
 	for _, p := range j.plays {
 		if p.fate == gatewayStops {
 			open++
@@ -183,6 +183,9 @@ func (j *streamJudge) judgeTotals() {
 
 		ended[p.fate.ender()]++
 		taken += p.cost()
+		if p.isEstimated() {
+			estimates++
+		}
 		for _, e := range j.eventsOf(p) {
 			sent += int(e.BytesSent)
 		}
@@ -194,6 +197,13 @@ func (j *streamJudge) judgeTotals() {
 	j.awaitMetric("gateway_route_stream_duration_seconds_count", len(j.plays)-open)
 	j.awaitMetric("gateway_route_stream_sent_bytes_total", sent)
 	j.awaitMetric("gateway_open_streams", open)
+	j.awaitMetric("gateway_route_estimated_costs_total", estimates)
+
+	// The API's faults cause a warning, and revocations don't.
+	warned := j.adminGet("/gateways").Body.String()
+	if !strings.Contains(warned, "on /chat (broken_off)") || strings.Contains(warned, "(revocation)") {
+		j.t.Errorf("/gateways has %s, want a warning only about the streams that the API broke off", warned)
+	}
 
 	if got := streamsCredits - j.creditsLeft(); got != taken {
 		j.t.Errorf("the project has used or reserved %d credits, want %d", got, taken)
@@ -218,6 +228,7 @@ func (j *streamJudge) judge(p *play) {
 	check(end.EndedBy == p.fate.ender(), "ended_by %s", p.fate.ender())
 	check((end.Reason == "key revoked") == (p.fate == keyIsRevoked), "a reason only for the revocation")
 	check(int(usual.Credits+end.Credits) == p.cost(), "%d credits", p.cost())
+	check(end.CostEstimated == p.isEstimated() && !usual.CostEstimated, "cost_estimated %v, only in the end event", p.isEstimated())
 	check(repeatedIn(end) == repeatedIn(usual), "the same ids, caller and target in both")
 
 	if p.breaksOff() {

@@ -66,7 +66,7 @@ type play struct {
 	pause   time.Duration // before the first part, and again after it
 	parts   []string
 	ending  string // what the API sends if it goes on to its end
-	tokens  int    // the true cost of the whole stream
+	tokens  int    // the output of the whole stream
 
 	hasLeft chan struct{} // closed when the client has left
 	over    chan struct{} // closed when the client is done
@@ -85,6 +85,9 @@ func drawPlays(random *rand.Rand) (plays []*play) {
 			isImpossible := (fate == clientCloses && kind != webSocket) || (fate == keyIsRevoked && kind == download)
 			if !isImpossible {
 				inBody := []pricing{numberLast, tinyFirst, runningTotal}[random.IntN(3)]
+				if kind == answer && fate == apiBreaksOff { // so that every seed has an estimate about which status warns
+					inBody = tinyFirst
+				}
 				plays = append(plays, drawPlay(random, kind, fate, fixedCost), drawPlay(random, kind, fate, inBody))
 			}
 		}
@@ -102,11 +105,11 @@ func drawPlay(random *rand.Rand, kind streamKind, fate fate, pricing pricing) *p
 	for i := range 2 + random.IntN(6) {
 		text := `{"text":"` + strings.Repeat("x", random.IntN(1<<random.IntN(16))) + `"`
 		if pricing == runningTotal || (pricing == tinyFirst && i == 0) {
-			text += fmt.Sprintf(`,"tokens":%d`, i+1)
+			text += fmt.Sprintf(`,"prompt":%d,"tokens":%d`, promptTokens, i+1)
 		}
 		p.parts = append(p.parts, p.frame(text+"}"))
 	}
-	p.ending = p.frame(fmt.Sprintf(`{"tokens":%d}`, p.tokens))
+	p.ending = p.frame(fmt.Sprintf(`{"prompt":%d,"tokens":%d}`, promptTokens, p.tokens))
 	return p
 }
 
@@ -146,13 +149,23 @@ func (p *play) cost() int {
 	case p.pricing == fixedCost, p.kind == webSocket:
 		return p.reserved()
 	case p.fate == apiFinishes, p.goesOnAlone():
-		return p.tokens
+		return costOf(p.tokens)
 	case p.pricing == runningTotal:
-		return len(p.parts)
+		return costOf(len(p.parts))
 	case p.pricing == tinyFirst && p.fate == apiBreaksOff:
-		return 1
+		return costOf(1)
 	}
 	return p.reserved()
+}
+
+const promptTokens = 9
+
+func costOf(tokens int) int { return promptTokens + 2*tokens }
+
+// isEstimated reports whether the stream's bill has to say that it's an estimate.
+func (p *play) isEstimated() bool {
+	namesCostLast := p.kind != webSocket && (p.pricing == numberLast || p.pricing == tinyFirst)
+	return namesCostLast && p.fate != apiFinishes && !p.goesOnAlone()
 }
 
 // goesOnAlone reports whether the API has to finish the stream after its client has left.
