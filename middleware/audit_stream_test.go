@@ -59,6 +59,7 @@ func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
 		byPolicy = streamend.End{By: "policy", Total: time.Second, Reason: "key revoked"}
 		stopped  = streamend.End{By: "shutdown", Total: time.Second}
 		brokeOff = streamend.End{By: "api", Total: time.Second, BrokeOff: true}
+		cutOff   = streamend.End{By: "shutdown", Total: time.Second, BrokeOff: true}
 	)
 	for name, c := range map[string]struct {
 		setting        string
@@ -73,6 +74,7 @@ func TestEndEvent_GoesWhereTheUsualEventWent(t *testing.T) {
 		"all, without a credential":          {configs.AuditAll, &Record{Status: 200}, byAPI, 0, sent, strangerLines},
 		"all, broken off":                    {configs.AuditAll, success, brokeOff, 0, some, some},
 		"all, broken off with a cost":        {configs.AuditAll, success, brokeOff, 5, sent, sent},
+		"all, cut off by a shutdown":         {configs.AuditAll, success, cutOff, 0, sent, sent},
 		"errors":                             {configs.AuditErrors, success, byClient, 5, 0, 0},
 		"errors, fenced":                     {configs.AuditErrors, fenced, byPolicy, 0, sent, sent},
 		"errors, a flood of the API's 404":   {configs.AuditErrors, refused, byAPI, 0, sent, strangerLines},
