@@ -54,6 +54,9 @@ func TestCredits_BillEqualsTheTallyOfTheAPI(t *testing.T) {
 		})
 	})
 
+	cases.run("a stop with open streams", judgeStop)
+	cases.run("a stop with a frozen rate limit store", judgeStopWithAFrozenRateLimitStore)
+
 	cases.run("quotas in a file", judgeQuotasInAFile)
 	cases.run("quotas in Redis", judgeQuotasInRedis)
 	cases.run("quotas after a kill", judgeQuotasAfterAKill)
@@ -115,6 +118,7 @@ type business struct {
 type pricedRoute struct {
 	cost      int64
 	hasHeader bool
+	hasSum    bool // true if its cost_field is in + 5*out
 }
 
 func openBusiness(t *testing.T, store string, gateways int) *business {
@@ -122,6 +126,10 @@ func openBusiness(t *testing.T, store string, gateways int) *business {
 	b.routes = []pricedRoute{{}, {cost: 1}, {cost: 1 + b.random.Int64N(50), hasHeader: true}}
 	for range 3 {
 		b.routes = append(b.routes, pricedRoute{cost: 1 + b.random.Int64N(1000), hasHeader: b.random.IntN(2) == 0})
+	}
+
+	for range 2 {
+		b.routes = append(b.routes, pricedRoute{cost: 1 + b.random.Int64N(1000), hasSum: true})
 	}
 
 	// One project has no limit, one never reaches its limit, and one does.
@@ -148,11 +156,14 @@ func openBusiness(t *testing.T, store string, gateways int) *business {
 // routesText returns the lines of the policy for the routes.
 func (b *business) routesText() (policy string) {
 	for i, route := range b.routes {
-		header := ""
-		if route.hasHeader {
-			header = ", cost_header: X-Cost"
+		source := ""
+		switch {
+		case route.hasHeader:
+			source = ", cost_header: X-Cost"
+		case route.hasSum:
+			source = ", cost_field: in + 5*out"
 		}
-		policy += fmt.Sprintf("  /%d: {auth: required, cost: %d%s}\n", i, route.cost, header)
+		policy += fmt.Sprintf("  /%d: {auth: required, cost: %d%s}\n", i, route.cost, source)
 	}
 	return policy
 }
@@ -187,12 +198,18 @@ func (b *business) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if named, err := strconv.ParseInt(query.Get("cost"), 10, 64); err == nil && b.routes[index].hasHeader {
 		cost = named
 	}
+
+	var body string
+	if b.routes[index].hasSum {
+		body, cost = b.routes[index].bodyWithSum(r, status)
+	}
 	if cost > 0 {
 		b.update(func() { b.tally[uuid.MustParse(r.Header.Get("X-Volcano-Project-Id"))] += cost })
 	}
 
 	if query.Get("manner") != "broken stream" {
 		w.WriteHeader(status)
+		_, _ = io.WriteString(w, body) // the gateway may have been killed
 		return
 	}
 	w.Header().Set("Content-Type", "text/event-stream")
@@ -200,6 +217,22 @@ func (b *business) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_ = http.NewResponseController(w).Flush() // the gateway may have been killed
 	time.Sleep(50 * time.Millisecond)
 	panic(http.ErrAbortHandler)
+}
+
+// bodyWithSum returns the body that the query asks for, and its cost.
+func (route pricedRoute) bodyWithSum(r *http.Request, status int) (body string, cost int64) {
+	query := r.URL.Query()
+	out, err := strconv.ParseInt(query.Get("cost"), 10, 64)
+	hasBody := r.Method != http.MethodHead && status != http.StatusNotModified && query.Get("manner") != "broken stream"
+
+	switch {
+	case err == nil && hasBody: // it's long enough to arrive after its headers
+		text := strings.Repeat("x", 20_000)
+		return fmt.Sprintf(`{"calls":[{"out":900000}],"text":%q,"usage":{"in":7,"out":%d}}`, text, out), 7 + 5*out
+	case status >= http.StatusBadRequest:
+		return "{}", 0
+	}
+	return "{}", route.cost // an estimate
 }
 
 func (b *business) update(change func()) {

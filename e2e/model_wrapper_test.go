@@ -63,7 +63,7 @@ func TestExamples_ModelWrapperGetsEveryChatBilled(t *testing.T) {
 
 	g := start(t, settings{
 		"GATEWAY_UPSTREAM":    startModelWrapper(t, server.URL, "--llama-server"),
-		"GATEWAY_POLICY_FILE": "../examples/model-wrapper/policy.yaml",
+		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", contents(t, "../examples/model-wrapper/policy.yaml")),
 	})
 	project := uuid.New()
 	c := g.client(t, project)

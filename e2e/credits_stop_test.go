@@ -1,0 +1,129 @@
+package e2e
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strconv"
+	"syscall"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+)
+
+// This file has the part of the judge for bills in which the gateway stops while many streams are open.
+
+const streamsAtTheStop = 500
+
+const stopPolicy = `
+default: {credits_per_day: 10000000} # small enough for Redis to count it
+routes:
+  /chat: {auth: required, cost: 700, cost_field: in + 5*out}
+  /download: {auth: required, cost: 700}
+`
+
+// cutOffStream is what the API has sent of a response when the gateway stops, and what the manual says that costs.
+type cutOffStream struct {
+	path, sent  string
+	credits     int64
+	isEstimated bool
+}
+
+var cutOffStreams = []cutOffStream{
+	{"/chat", `{"text":"no number yet"}`, 700, true},
+	{"/chat", `{"in":30,"out":1}`, 700, true},
+	{"/chat", `{"in":3000,"out":1}`, 3005, true},
+	{"/chat", `{"in":30,"out":1} {"in":30,"out":2}`, 40, false},
+	{"/download", "the first bytes", 700, false},
+}
+
+func judgeStop(t *testing.T) { judgeStopWith(t, settings{}, func() {}) }
+
+func judgeStopWithAFrozenRateLimitStore(t *testing.T) {
+	redis := startRedis(t)
+	judgeStopWith(t, settings{"GATEWAY_RATE_LIMIT_STORE": redis.URL()}, func() { redis.Signal(t, syscall.SIGSTOP) })
+}
+
+// judgeStopWith checks that each stream has its bill and its end event, and that the usage has all of them, without a gap.
+func judgeStopWith(t *testing.T, s settings, beforeStop func()) {
+	api := httptest.NewServer(http.HandlerFunc(serveCutOffStream))
+	t.Cleanup(api.Close)
+
+	s["GATEWAY_UPSTREAM"] = api.URL
+	s["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", stopPolicy)
+	s["GATEWAY_AUDIT_FORWARDED"] = "all"
+	s["GATEWAY_SHUTDOWN_TIMEOUT"] = "100ms"
+	g := start(t, s)
+
+	project := uuid.New()
+	c := g.client(t, project)
+	open := map[string]cutOffStream{} // by request id
+	var tally int64
+	for i := range streamsAtTheStop {
+		kind := i % len(cutOffStreams)
+		open[beginCutOffStream(t, c, kind)] = cutOffStreams[kind]
+		tally += cutOffStreams[kind].credits
+	}
+
+	beforeStop()
+	g.stop()
+	judgeCutOffEvents(t, g.stdout.lines(), open)
+
+	delete(g.settings, "GATEWAY_RATE_LIMIT_STORE")
+	g.run()
+	if bill, warnings := g.creditsBilled(t); bill[project] != tally || len(warnings) > 0 {
+		t.Errorf("after the stop, the bill is %d with the warnings %q, want %d without any", bill[project], warnings, tally)
+	}
+}
+
+func serveCutOffStream(w http.ResponseWriter, r *http.Request) {
+	kind, _ := strconv.Atoi(r.Header.Get("Kind"))
+	w.Header().Set("Content-Type", "text/event-stream")
+	fmt.Fprint(w, cutOffStreams[kind].sent)
+	_ = http.NewResponseController(w).Flush() // the client reports a failure
+	<-r.Context().Done()
+}
+
+// beginCutOffStream waits until the client has all that the API sends, and returns the request's id.
+func beginCutOffStream(t *testing.T, c *client, kind int) string {
+	stream := cutOffStreams[kind]
+	out, err := c.httpRequest(request{method: http.MethodPost, path: stream.path}.with("Kind", strconv.Itoa(kind)))
+	if err != nil {
+		t.Fatal(err)
+	}
+	in, err := c.http.Transport.RoundTrip(out) // without the client's timeout
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = in.Body.Close() })
+
+	if _, err := io.CopyN(io.Discard, in.Body, int64(len(stream.sent))); err != nil || in.StatusCode != http.StatusOK {
+		t.Fatalf("a stream began with the status %d and the error %v, want 200", in.StatusCode, err)
+	}
+	return in.Header.Get(requestIDHeader)
+}
+
+func judgeCutOffEvents(t *testing.T, lines []string, open map[string]cutOffStream) {
+	type summary struct {
+		credits     int64
+		isEstimated bool
+		endedBy     string
+	}
+
+	logged := map[string]summary{}
+	for _, line := range lines {
+		if e, err := audit.ParseEntry([]byte(line)); err == nil {
+			s := logged[e.RequestID]
+			logged[e.RequestID] = summary{s.credits + e.Credits, s.isEstimated || e.CostEstimated, s.endedBy + e.EndedBy}
+		}
+	}
+
+	for id, stream := range open {
+		if want := (summary{stream.credits, stream.isEstimated, "shutdown"}); logged[id] != want {
+			t.Fatalf("the audit lines of the stream %s add up to %+v, want %+v", stream.sent, logged[id], want)
+		}
+	}
+}
