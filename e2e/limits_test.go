@@ -94,6 +94,8 @@ func TestForwarding_SilentClients(t *testing.T) {
 	if r, err := http.ReadResponse(bufio.NewReader(slow), nil); err != nil || r.StatusCode != http.StatusRequestTimeout {
 		t.Errorf("a slow upload got %v, %v", r, err)
 	}
+
+	g.untilAdmin(t, "/gateways", "no free slot for WebSockets") // those beyond the slots have timed out
 }
 
 // slotsUsed returns how many slots of a kind are in use.

@@ -7,7 +7,6 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -15,7 +14,7 @@ func TestShortage_IsLoggedOnceAMinuteAndShownForFive(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := &testkit.Log{}
 		p := &Proxy{Logger: slog.New(slog.NewTextHandler(log, nil))}
-		x := &exchange{proxy: p, route: &route{Route: &routing.Route{}}}
+		x := &exchange{proxy: p, route: &route{service: &service{}}}
 
 		for range 90 {
 			x.warnAboutSlots(kindRequest)
