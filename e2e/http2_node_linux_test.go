@@ -3,12 +3,12 @@ package e2e
 import (
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
 	"testing"
+	"time"
 
 	"github.com/google/uuid"
 
@@ -30,7 +30,8 @@ func postWithNode(t *testing.T, args ...string) (finish func() map[string]int) {
 	}
 
 	return func() (outcomes map[string]int) {
-		_ = input.Close() // Wait reports what has gone wrong
+		defer time.AfterFunc(maxWait, func() { _ = node.Process.Kill() }).Stop() // Node 20 can wait forever for a stream that was reset
+		_ = input.Close()                                                        // Wait reports what has gone wrong
 		if err := errors.Join(node.Wait(), json.Unmarshal([]byte(stdout.String()), &outcomes)); err != nil {
 			t.Errorf("Node with %s: %v\n%s", args[0], err, &stderr)
 		}
@@ -82,7 +83,7 @@ func TestHTTP2_RollingRestartLosesNoRequestOfNode(t *testing.T) {
 	stopWorker()
 	for client, finish := range finishes {
 		got := finish()
-		if len(got) != 1 || got[fmt.Sprint(http.StatusOK)] == 0 {
+		if len(got) != 1 || got["200"] == 0 {
 			t.Errorf("during the restarts, POSTs with Node's %s had the outcomes %v, want only 200", client, got)
 		}
 		t.Logf("Node's %s: %v", client, got)

@@ -71,7 +71,7 @@ spec:
             failureThreshold: 1
           resources:
             requests: {cpu: 100m, memory: 128Mi}
-            # Enough for the maximum number of connections: see "Sizing" in docs/deploying.md.
+            # Enough for the maximum number of connections with only locks, and without TLS: see "Sizing" in docs/deploying.md.
             limits: {memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false
