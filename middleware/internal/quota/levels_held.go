@@ -15,7 +15,7 @@ import (
 type heldLevels struct {
 	limiter    *Limiter
 	project    uuid.UUID
-	levels     []heldLevel // in the order of the request's limits
+	levels     []heldLevel // sorted like the request's limits
 	hasPermits bool
 }
 
