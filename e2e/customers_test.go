@@ -129,7 +129,7 @@ func TestCustomers_PathOfTheManual(t *testing.T) {
 // Everything else has to be right at once.
 func withChecks(t *testing.T, script string, atLeast int) string {
 	t.Helper()
-	checks := regexp.MustCompile(`(?m)^(.*?) +# (.*)$`)
+	checks := regexp.MustCompile(`(?m)^( *\S.*?) +# (.*)$`)
 	if n := len(checks.FindAllString(script, -1)); n < atLeast {
 		t.Fatalf("only %d commands say what they print, want %d or more", n, atLeast)
 	}
