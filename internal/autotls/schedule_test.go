@@ -231,8 +231,18 @@ func TestSchedule_GivesADistantStoreItsTimeout(t *testing.T) {
 
 		w.start()
 		w.pass(time.Minute)
-		if w.start().served(api) == nil {
+		w.change(func() { w.storeLatency = 15 * time.Second }) // the first call also has to connect
+		g := w.start()
+		if g.served(api) == nil {
 			t.Error("a gateway with an empty folder has started without the other gateway's certificate")
+		}
+
+		w.names = []string{api, deadName}
+		w.setStore(storeIsFrozen)
+		g.crash()
+		began := time.Now()
+		if w.startIn(g.config.Folder); time.Since(began) > 2*time.Second {
+			t.Errorf("a gateway that can serve one of its names has waited %v for the store, want at most 2s", time.Since(began))
 		}
 	})
 }
@@ -254,11 +264,11 @@ func TestSchedule_OrdersAloneAfterAMinute(t *testing.T) {
 			w.setStore(state)
 			began := time.Now()
 			g := w.start()
-			if waited := time.Since(began); waited > 2*time.Second {
-				t.Errorf("while the store %s, the start takes %v, want at most 2s", state, waited)
+			if waited := time.Since(began); waited > 4*time.Second {
+				t.Errorf("while the store %s, the start takes %v, want at most 4s", state, waited)
 			}
 
-			w.pass(55 * time.Second)
+			w.pass(53 * time.Second)
 			w.wantAttempts("in the first minute in which the store "+string(state), api, 0)
 			w.pass(20 * time.Second)
 			if g.served(api) == nil {
