@@ -17,6 +17,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -31,6 +32,7 @@ const (
 
 // TestLevels_AdmitTheirLimitAndNoMore judges concurrent_requests and a token bucket by what a streaming API has seen. Its
 // customers always want more than they may have, a third of their streams are abandoned, and a worker holds a lock meanwhile.
+// The crowds judge the other direction: a customer can use the permits that it has.
 func TestLevels_AdmitTheirLimitAndNoMore(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
@@ -57,6 +59,13 @@ func TestLevels_AdmitTheirLimitAndNoMore(t *testing.T) {
 		server := startRedis(t)
 		m := openChatModel(t, settings{"GATEWAY_STORE": server.URL()}, 2)
 		m.play(m.failingRedis(func() { server.Signal(t, syscall.SIGSTOP) }, func() { server.Signal(t, syscall.SIGCONT) }))
+	})
+
+	// Crowds cost CPU time, so they come one after another.
+	scenes.run("crowds", func(t *testing.T) {
+		t.Run("the local store", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": boltURL(t)}, 1) })
+		t.Run("PostgreSQL", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1) })
+		t.Run("Redis", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": startRedis(t).URL()}, 2) })
 	})
 }
 
