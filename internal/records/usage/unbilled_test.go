@@ -3,21 +3,25 @@ package usage
 import "testing"
 
 func TestMeter_CloseLeavesAGapOnlyForAnUnbilledRequest(t *testing.T) {
-	for unbilled, lacks := range []string{"", "Gateway g1 has crashed, or stopped before its last write"} {
-		inBubble(t, func(t *testing.T, s *server) {
-			stopped := s.gateway()
-			admit(stopped, billing, ada, 2)
-			stopped.BeginBill()
-			stopped.BeginBill()
-			for range 2 - unbilled {
-				stopped.EndBill()
-			}
-			stopped.Close(t.Context())
-			s.forget(stopped)
-
-			m := s.gateway()
+	inBubble(t, func(t *testing.T, s *server) {
+		restart := func(m *Meter) *Meter {
+			m.Close(t.Context())
+			s.forget(m)
+			next := s.gateway()
 			sleep(writeInterval)
-			wantRequests(t, m, Query{}, 2, lacks)
-		})
-	}
+			return next
+		}
+
+		m := s.gateway()
+		admit(m, billing, ada, 1)
+		m.BeginBill()
+		m.EndBill()
+		m = restart(m)
+		wantRequests(t, m, Query{}, 1, "")
+
+		admit(m, billing, ada, 1)
+		m.BeginBill()
+		m = restart(m)
+		wantRequests(t, m, Query{}, 2, "has crashed, or stopped before its last write")
+	})
 }
