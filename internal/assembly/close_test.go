@@ -8,7 +8,8 @@ import (
 )
 
 func TestClose_EndsSoonAfterTheShutdownTimeout(t *testing.T) {
-	for storeTimeout, want := range map[time.Duration]time.Duration{time.Second: 2 * time.Second, 6 * time.Second: 6 * time.Second} {
+	const s = time.Second
+	for storeTimeout, want := range map[time.Duration]time.Duration{s: 2 * s, 4 * s: 4 * s, 30 * s: 6 * s} {
 		testClose(t, storeTimeout, want)
 	}
 }
