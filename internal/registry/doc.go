@@ -30,6 +30,9 @@
 // until the change is found or [Registry.Accept] names it. A gateway also remembers the receipts that its state no longer
 // covers, in case the row is lost with them.
 //
+// A call that got 503 may still have stored its change. If a fault then loses that change, it can be reported as a lost
+// confirmed one.
+//
 // A receipt with a higher number than the server has is evidence that the database has moved, so the gateway connects
 // again.
 //
