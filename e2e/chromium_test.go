@@ -7,9 +7,6 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// closeChromium ends the browser, if a test has started it.
-var closeChromium = func() {}
-
 // chromium returns the browser that all tests share, because starting one takes seconds of CPU time.
 var chromium = sync.OnceValues(func() (context.Context, error) {
 	options := append(chromedp.DefaultExecAllocatorOptions[:],

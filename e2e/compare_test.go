@@ -23,10 +23,7 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-var (
-	compare = flag.Bool("compare", false, "run TestCompareWithNginx")
-	against = flag.String("against", "", "path of another gateway binary, for TestCompareWithNginx")
-)
+var against = flag.String("against", "", "path of another gateway binary, for TestCompareWithNginx")
 
 const (
 	rounds      = 7                     // of one second for each server: with -against, everything takes less than four minutes

@@ -43,15 +43,6 @@ func TestOverHTTP2(t *testing.T) {
 	}
 }
 
-func isOverHTTP2(t testing.TB) bool { return strings.HasPrefix(t.Name(), "TestOverHTTP2/") }
-
-// bridgeToHTTP2 makes the clients of a part of TestOverHTTP2 reach the gateway over HTTP/2.
-func (g *gateway) bridgeToHTTP2() {
-	if isOverHTTP2(g.t) {
-		g.public = "http://" + h2test.Bridge(g.t, strings.TrimPrefix(g.public, "http://"))
-	}
-}
-
 // sendFrames sends a request without Content-Length, as Node does, and returns its stream.
 func (c *client) sendFrames(conn *h2test.Client, r request) uint32 {
 	fields := h2test.Head(r.method, r.path, "authorization", "Bearer "+c.credential)

@@ -36,6 +36,14 @@ const maxWait = time.Minute
 // CPU time is measured.
 var binary string
 
+var (
+	compare = flag.Bool("compare", false, "run TestCompareWithNginx")
+	soak    = flag.Duration("soak", 0, "for how long TestSoak runs, for example 1h")
+)
+
+// closeChromium ends the browser, if a test has started it.
+var closeChromium = func() {}
+
 // withRaceDetector reports whether the tests were built with -race.
 func withRaceDetector() bool {
 	info, ok := debug.ReadBuildInfo()

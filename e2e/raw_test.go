@@ -56,13 +56,6 @@ func (s *target) anonymous(line string, headers ...string) string {
 	return line + "\r\nHost: gateway\r\nX-" + s.marker + ": " + s.marker + "\r\n" + strings.Join(headers, "") + "\r\n"
 }
 
-func lengthOf(body string) string { return fmt.Sprintf("Content-Length: %d\r\n", len(body)) }
-
-const chunkedHeader = "Transfer-Encoding: chunked\r\n"
-
-// chunked returns a chunked body without the final empty line, so that trailers can follow.
-func chunked(body string) string { return fmt.Sprintf("%x\r\n%s\r\n0\r\n", len(body), body) }
-
 // rawCase is what a client writes to a connection, and what it must get.
 type rawCase struct {
 	name   string
@@ -135,21 +128,6 @@ func (s *target) send(t *testing.T, c rawCase) {
 	if s.isQuotedIn(seen.String()) {
 		t.Errorf("the response quotes the request: %q", &seen)
 	}
-}
-
-// readResponse reads one response with its body.
-func readResponse(in *bufio.Reader, head bool) (*http.Response, []byte, error) {
-	request := &http.Request{Method: http.MethodGet}
-	if head {
-		request.Method = http.MethodHead
-	}
-	r, err := http.ReadResponse(in, request)
-	if err != nil {
-		return nil, nil, err
-	}
-	defer r.Body.Close() //nolint:errcheck // read to its end
-	body, err := io.ReadAll(r.Body)
-	return r, body, err
 }
 
 // checkRaw checks what all responses have in common, whichever layer wrote them.

@@ -5,7 +5,6 @@ import (
 	"bytes"
 	"context"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -23,8 +22,6 @@ import (
 
 	"github.com/project-locks/gateway/internal/testkit"
 )
-
-var soak = flag.Duration("soak", 0, "for how long TestSoak runs, for example 1h")
 
 const (
 	idHeader        = "X-Id"
