@@ -7,10 +7,10 @@ import (
 	"time"
 )
 
-// withPools runs a test with pools that share limit descriptors.
-func withPools(t *testing.T, count, limit int, test func(t *testing.T, pools []*network)) {
+// withPools runs a test with pools that share 16 descriptors.
+func withPools(t *testing.T, count int, test func(t *testing.T, pools []*network)) {
 	synctest.Test(t, func(t *testing.T) {
-		shared := NewDescriptors(limit)
+		shared := NewDescriptors(16)
 		var pools []*network
 		for range count {
 			n := &network{Pool: shared.NewPool(URL{Scheme: "http", Host: "api"}), t: t, addresses: "10.0.0.1"}
@@ -42,7 +42,7 @@ func (n *network) connectAll(what string, want int) (all []*Conn) {
 }
 
 func TestDescriptors_AreFreeAgainWhenAConnectionEnds(t *testing.T) {
-	withPools(t, 1, 16, func(t *testing.T, pools []*network) {
+	withPools(t, 1, func(t *testing.T, pools []*network) {
 		n := pools[0]
 		n.refusing = "1"
 		if _, err := n.Connect(t.Context()); err == nil {
@@ -58,7 +58,7 @@ func TestDescriptors_AreFreeAgainWhenAConnectionEnds(t *testing.T) {
 }
 
 func TestDescriptors_HungUpstreamLeavesSomeToOthers(t *testing.T) {
-	withPools(t, 2, 16, func(t *testing.T, pools []*network) {
+	withPools(t, 2, func(t *testing.T, pools []*network) {
 		hung, other := pools[0], pools[1]
 		hung.connectAll("the hung upstream", 14)
 		kept := other.connectAll("the other upstream", 2)[0]
@@ -72,7 +72,7 @@ func TestDescriptors_HungUpstreamLeavesSomeToOthers(t *testing.T) {
 }
 
 func TestDescriptors_IdleConnectionsAreClosedForNewOnes(t *testing.T) {
-	withPools(t, 2, 16, func(t *testing.T, pools []*network) {
+	withPools(t, 2, func(t *testing.T, pools []*network) {
 		idle := pools[0].connectAll("the first upstream", 14)
 		for _, c := range idle {
 			pools[0].Release(c, true)
@@ -92,7 +92,7 @@ func TestDescriptors_IdleConnectionsAreClosedForNewOnes(t *testing.T) {
 }
 
 func TestDescriptors_RemovedUpstreamNeedsNone(t *testing.T) {
-	withPools(t, 2, 16, func(_ *testing.T, pools []*network) {
+	withPools(t, 2, func(_ *testing.T, pools []*network) {
 		pools[0].Close()
 		pools[1].connectAll("the upstream that is left", 16)
 	})

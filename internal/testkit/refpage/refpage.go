@@ -39,7 +39,7 @@ func Check(t *testing.T, page string, parts map[string]string) {
 		t.Errorf("docs/reference/%s: %v", page, err)
 	case got == want:
 	case *update:
-		if err := os.WriteFile(path, []byte(want), 0o600); err != nil {
+		if err := os.WriteFile(path, []byte(want), 0o600); err != nil { //nolint:gosec // a page of the manual
 			t.Fatal(err)
 		}
 	default:
