@@ -1,33 +1,45 @@
 package e2e
 
 import (
+	"bufio"
 	"crypto/tls"
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-// TestScale_FullListenerWithHTTP2 fills a listener with the requests that take the most memory, all over TLS. The gateway has to
-// stay within the memory that docs/deploying.md allows.
-func TestScale_FullListenerWithHTTP2(t *testing.T) {
+// TestScale_FullListener fills a listener with the requests that take the most memory, all over TLS. Each connection has
+// carried a large request and response before, which leaves it with large buffers. The gateway has to stay within the memory
+// that docs/deploying.md allows.
+func TestScale_FullListener(t *testing.T) {
 	if !*compare {
 		t.Skip("takes 16,384 connections; run it with make sizing")
 	}
-	t.Run("clients with both versions", func(t *testing.T) { fillListener(t, "h2", "http/1.1") })
-	t.Run("clients with only HTTP/2", func(t *testing.T) { fillListener(t, "h2") })
+	t.Run("HTTP1", func(t *testing.T) { fillListener(t, 2048, "http/1.1") })
+	t.Run("both versions", func(t *testing.T) { fillListener(t, 2560, "h2", "http/1.1") })
+	t.Run("HTTP2", func(t *testing.T) { fillListener(t, 2560, "h2") })
 }
 
-// fillListener does that with clients that offer these protocols.
-func fillListener(t *testing.T, protocols ...string) {
+// fillListener does that with clients that offer these protocols. allowed is the memory for 16,384 connections, in MiB.
+func fillListener(t *testing.T, allowed float64, protocols ...string) {
 	const downloads = 750 // enough for the 512 slots of one upstream
 
 	respond := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path == "/download" {
+		switch r.URL.Path {
+		case "/files/echo":
+			body, _ := io.ReadAll(r.Body) // the client checks the length
+			w.Header().Set("Content-Length", strconv.Itoa(len(body)))
+			_, _ = w.Write(body)
+			return
+		case "/files/download":
 			_, _ = w.Write(make([]byte, 100<<10))
 		}
 		<-t.Context().Done()
@@ -38,48 +50,50 @@ func fillListener(t *testing.T, protocols ...string) {
 
 	g := startHTTP2WithTLS(t, settings{
 		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_TIMEOUT": "10m", "GATEWAY_UPSTREAM_MAX_UPLOADS": "1", "GATEWAY_AUDIT_HISTORY": "memory",
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", fmt.Sprintf("routes: {/: {auth: optional}, /download: {auth: optional, upstream: %q}}", files.URL)),
+		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", fmt.Sprintf("routes: {/: {auth: optional}, /files: {auth: optional, upstream: %q}}", files.URL)),
 	})
 	defer g.kill()
-	crowd := &crowd{t: t, gateway: g}
+	crowd := &crowd{t: t, gateway: g, protocols: protocols}
 	limit := g.gauge("gateway_connections_limit")
-	allowed := 1536 * float64(limit) / 16384 // MiB; a low ulimit -n lowers the limit
+	allowed *= float64(limit) / 16384 // a low ulimit -n lowers the limit
 
-	// Uploads that wait for the upstream, each with a full window. There are more than fit.
-	window := strings.Repeat("a", 256<<10)
-	for range limit / 24 {
-		c := h2test.New(t, crowd.dial("h2"))
-		c.Send(c.Post("/upload", 1<<20), window, false)
+	used := make([]sender, limit-downloads)
+	for i := range used {
+		used[i] = crowd.dialAndUse()
 	}
 
-	// Each further connection has one request with a small body, which waits for the upstream. A client gets HTTP/2 if it can.
-	for g.gauge("gateway_connections") < limit-downloads {
-		for range 100 {
-			crowd.sendWaitingRequest(protocols)
-		}
+	// Uploads that wait for the upstream, each with a full window. With HTTP/2, there are more than fit.
+	uploads := limit / 24
+	for _, post := range used[:uploads] {
+		post("/upload", 1<<20, 256<<10)
 	}
+
+	// Each further connection has a request with a small body. Most wait for the upstream, and the rest are refused.
+	for _, post := range used[uploads:] {
+		post("/silent", 8<<10, 8<<10)
+	}
+
+	crowd.untilSettled()
 
 	// Responses that the clients don't read come last, because they soon time out.
 	for g.gauge("gateway_connections") < limit-limit/64 { // a full listener evicts that many at a time
-		c := h2test.New(t, crowd.dial("h2"), h2test.NoWindow)
-		for range 16 {
-			c.Get("/download")
-		}
-		c.Sync()
+		crowd.leaveUnread("/files/download", 16)
 	}
 
+	crowd.untilSettled()
 	peak := peakMemory(t, g)
-	fmt.Printf("a full listener with HTTP/2: %.0f MiB for %d connections\n", peak, limit)
+	fmt.Printf("a full listener with TLS, and clients that offer %v: %.0f MiB for %d connections\n", protocols, peak, limit)
 	if peak > allowed {
-		t.Errorf("a full listener with HTTP/2 took %.0f MiB, want at most %.0f", peak, allowed)
+		t.Errorf("a full listener took %.0f MiB, want at most %.0f", peak, allowed)
 	}
 }
 
 // crowd opens TLS connections from many loopback addresses.
 type crowd struct {
-	t       *testing.T
-	gateway *gateway
-	count   int
+	t         *testing.T
+	gateway   *gateway
+	protocols []string
+	count     int
 }
 
 func (c *crowd) dial(protocols ...string) *tls.Conn {
@@ -98,14 +112,67 @@ func (c *crowd) dial(protocols ...string) *tls.Conn {
 	return conn.(*tls.Conn) //nolint:errcheck // a tls.Dialer returns nothing else
 }
 
-func (c *crowd) sendWaitingRequest(protocols []string) {
-	body := strings.Repeat("a", 8<<10)
-	conn := c.dial(protocols...)
+// usedBody is the size of the request and the response that a connection has carried before, in bytes.
+const usedBody = 64 << 10
+
+// sender sends the first bytes of a POST's body on one connection, and doesn't wait for the response.
+type sender func(path string, length, sent int)
+
+// dialAndUse opens a connection, and has one whole exchange on it.
+func (c *crowd) dialAndUse() sender {
+	conn := c.dial(c.protocols...)
 	if conn.ConnectionState().NegotiatedProtocol == "h2" {
-		client := h2test.New(c.t, conn)
-		client.Send(client.Post("/silent", len(body)), body, true)
-	} else {
-		fmt.Fprintf(conn, "POST /silent HTTP/1.1\r\nHost: api\r\n%s\r\n%s", lengthOf(body), body)
+		return c.useHTTP2(h2test.New(c.t, conn))
+	}
+
+	post := func(path string, length, sent int) {
+		const request = "POST %s HTTP/1.1\r\nHost: api\r\nContent-Length: %d\r\n\r\n%s"
+		go fmt.Fprintf(conn, request, path, length, strings.Repeat("a", sent)) // the gateway doesn't read an upload that waits
+	}
+
+	post("/files/echo", usedBody, usedBody)
+	response, err := http.ReadResponse(bufio.NewReader(conn), nil)
+	if err != nil {
+		c.t.Fatal(err)
+	}
+	if n, err := io.Copy(io.Discard, response.Body); n != usedBody {
+		c.t.Fatalf("the first request of connection %d got %s and %d bytes (error: %v), want its body back", c.count, response.Status, n, err)
+	}
+	return post
+}
+
+func (c *crowd) useHTTP2(client *h2test.Client) sender {
+	id := client.Post("/files/echo", usedBody)
+	client.Send(id, strings.Repeat("a", usedBody), true)
+	if got := client.Await(id); len(got.Body) != usedBody {
+		c.t.Fatalf("the first request of connection %d got %d and %.200q, want its body back", c.count, got.Status, got.Body)
+	}
+
+	return func(path string, length, sent int) {
+		client.Send(client.Post(path, length), strings.Repeat("a", sent), sent == length)
+	}
+}
+
+// leaveUnread sends requests whose responses it doesn't read, over HTTP/2 if the crowd offers that.
+func (c *crowd) leaveUnread(path string, count int) {
+	if c.protocols[0] != "h2" {
+		for range count {
+			fmt.Fprintf(c.dial(c.protocols...), "GET %s HTTP/1.1\r\nHost: api\r\n\r\n", path)
+		}
+		return
+	}
+
+	client := h2test.New(c.t, c.dial("h2"), h2test.NoWindow)
+	for range count {
+		client.Get(path)
+	}
+	client.Sync()
+}
+
+// untilSettled waits until the gateway's memory has stopped growing, because the senders don't wait for it.
+func (c *crowd) untilSettled() {
+	for before := 0.0; peakMemory(c.t, c.gateway) > before+1; time.Sleep(2 * time.Second) {
+		before = peakMemory(c.t, c.gateway)
 	}
 }
 
