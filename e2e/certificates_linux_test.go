@@ -223,7 +223,7 @@ func TestCertificates_SwitchFromFilesFailsNoHandshake(t *testing.T) {
 		"GATEWAY_ADDR": "127.0.0.1:0", "GATEWAY_ADMIN_ADDR": "127.0.0.1:0", "GATEWAY_REDIRECT_ADDR": redirects, "GATEWAY_SHUTDOWN_DELAY": "0s",
 	})
 	server := codeBlocks(t, pageSection(t, "../docs/https.md", "Switch from certificate files"), "haproxy")[0]
-	withoutServers := e.config[:strings.Index(e.config, "server one "+e.gateways[0].settings["GATEWAY_REDIRECT_ADDR"])]
+	withoutServers, _, _ := strings.Cut(e.config, "server one "+e.gateways[0].settings["GATEWAY_REDIRECT_ADDR"])
 	e.startBalancer(writeFile(t, "haproxy.cfg", withoutServers+strings.Replace(server, "10.0.1.3:8080", redirects, 1)+"\n"))
 
 	worker := e.front.client(t, e.project).reconnectFrom("127.0.3.1")
