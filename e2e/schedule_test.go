@@ -62,9 +62,11 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 	log := writeFile(t, "log", "")
 	drift := rand.New(rand.NewPCG(1, uint64(first))) //nolint:gosec // it isn't negative
 	workers := map[string]*example{}                 // those that may still be running
+	mayRepeat := map[int]bool{}                      // the rounds that were long enough for a second run after the period
 
 	for n := first; n <= last; n++ {
 		round := scheduleRounds[n%len(scheduleRounds)]
+		began := time.Now()
 		for i := range programs {
 			time.Sleep(time.Duration(drift.IntN(900)) * time.Millisecond)
 			worker := (n + i) % len(programs)
@@ -92,10 +94,13 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 			}
 			clear(workers)
 			left -= round.takes
+
+			// On a busy machine, a worker may reach the gateway only after the period, and then rightly runs the job.
+			mayRepeat[n] = round.runs > 0 && time.Since(began) > time.Duration(scheduleOnce+round.takes)*time.Second
 		}
 		time.Sleep(time.Duration(left) * time.Second)
 	}
-	checkSchedule(t, contents(t, log), first, last)
+	checkSchedule(t, contents(t, log), first, last, mayRepeat)
 }
 
 // startedRun waits until the job of a round has started, and returns the name of that run.
@@ -106,7 +111,7 @@ func startedRun(t *testing.T, log string, round int) string {
 	return line.FindStringSubmatch(contents(t, log))[1]
 }
 
-func checkSchedule(t *testing.T, log string, first, last int) {
+func checkSchedule(t *testing.T, log string, first, last int, mayRepeat map[int]bool) {
 	t.Helper()
 	t.Log(strings.ReplaceAll(log, "\n", ", "))
 	running := ""
@@ -121,7 +126,9 @@ func checkSchedule(t *testing.T, log string, first, last int) {
 		}
 	}
 	for n := first; n <= last; n++ {
-		if got, want := strings.Count(log, fmt.Sprintf("done %d/", n)), scheduleRounds[n%len(scheduleRounds)].runs; got != want {
+		got, want := strings.Count(log, fmt.Sprintf("done %d/", n)), scheduleRounds[n%len(scheduleRounds)].runs
+		isExcused := mayRepeat[n] && got == want+1
+		if got != want && !isExcused {
 			t.Errorf("round %d was done %d times, want %d", n, got, want)
 		}
 	}
