@@ -30,6 +30,8 @@ type fault struct {
 	overlaps bool
 	// skipsLines says that releases may be decided without their line, so that they end no wait.
 	skipsLines bool
+	// floods says that its clients send requests as fast as they can, so no other trial may run beside it.
+	floods bool
 	// final says that the servers have other roles afterwards, so the trial ends.
 	final bool
 }

@@ -63,21 +63,20 @@ func runRegistrySetups(t *testing.T, selected *regexp.Regexp) (total *registrySu
 
 // run injects every fault once, and goes on until the time is over.
 func (s registrySetup) run(t *testing.T, random *rand.Rand, total *registrySummary) {
-	end := time.Now().Add(*duration)
-	for pass := 0; ; pass++ {
+	runTrials(t, random, func() (trials []trial) {
 		for _, i := range random.Perm(len(s.faults)) {
-			if pass > 0 && time.Now().After(end) {
-				return
-			}
-
-			f := s.faults[i]
-			t.Run(f.name, func(t *testing.T) {
-				r := s.deploy(t, random)
-				r.play(f)
-				total.add(s.name, r.judge(f))
-			})
+			trials = append(trials, s.trial(s.faults[i], total))
 		}
-	}
+		return trials
+	})
+}
+
+func (s registrySetup) trial(f registryFault, total *registrySummary) trial {
+	return trial{name: f.name, play: func(t *testing.T, random *rand.Rand) {
+		r := s.deploy(t, random)
+		r.play(f)
+		total.add(s.name, r.judge(f))
+	}}
 }
 
 func (s registrySetup) deploy(t *testing.T, random *rand.Rand) *registryRound {

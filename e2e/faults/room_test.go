@@ -24,7 +24,7 @@ func startSmallRedis(t *testing.T, d *deployment) {
 }
 
 var smallRedisFaults = []fault{
-	{name: "flood", final: true, inject: func(r *round) {
+	{name: "flood", floods: true, final: true, inject: func(r *round) {
 		r.flood(*floodSize)
 		info := r.redis.primary.Client(r.t).InfoMap(r.t.Context())
 		if evicted := info.Item("Stats", "evicted_keys"); evicted != "0" {
@@ -33,7 +33,7 @@ var smallRedisFaults = []fault{
 		r.t.Logf("%d requests; Redis used at most %s", *floodSize, info.Item("Memory", "used_memory_peak_human"))
 	}},
 	// Locks work again only if the history makes room.
-	{name: "full", final: true, inject: func(r *round) {
+	{name: "full", floods: true, final: true, inject: func(r *round) {
 		r.flood(10_000)
 		time.Sleep(2 * time.Second) // until the events are written
 		used, err := strconv.Atoi(r.redis.primary.Client(r.t).InfoMap(r.t.Context()).Item("Memory", "used_memory"))
@@ -54,7 +54,7 @@ const quotaTrigger = `CREATE FUNCTION public.no_room() RETURNS trigger LANGUAGE 
 	CREATE TRIGGER no_room BEFORE INSERT ON gateway_locks.leases EXECUTE FUNCTION public.no_room()`
 
 var smallPostgresFaults = []fault{
-	{name: "full", skipsLines: true, final: true, inject: func(r *round) {
+	{name: "full", skipsLines: true, floods: true, final: true, inject: func(r *round) {
 		r.flood(10_000)
 		time.Sleep(2 * time.Second) // until the events are written
 		var size int64

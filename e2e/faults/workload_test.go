@@ -19,7 +19,7 @@ const (
 
 func oneIn(n int) bool { return rand.IntN(n) == 0 }
 
-// pause keeps the load low enough for all setups to run at once on a small machine.
+// pause keeps the load low enough for several trials to run at once on a small machine.
 func pause() { time.Sleep(10*time.Millisecond + rand.N(400*time.Millisecond)) }
 
 // underLoad runs the clients until during returns.
