@@ -2,6 +2,7 @@ package proxy
 
 import (
 	"io"
+	"net"
 	"strings"
 	"testing"
 
@@ -21,5 +22,22 @@ func TestDownload_PanicIsAnError(t *testing.T) {
 	}
 	if log.Count("a mistake") != 1 {
 		t.Errorf("the log has %s", log)
+	}
+}
+
+// cutChunks is like the server's writer of chunks when a client leaves just before a chunk's last line break.
+type cutChunks struct{}
+
+func (cutChunks) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }
+
+func TestDownload_CountsThePartWhoseWriteFailed(t *testing.T) {
+	const part = "data: the client may have read this\n\n"
+	conn, _ := net.Pipe()
+	d := &download{to: cutChunks{}, x: &exchange{clientConn: conn}}
+
+	_, err := d.Write([]byte(part))
+
+	if sent := d.x.toClient.bytes; err == nil || sent != int64(len(part)) {
+		t.Errorf("a failed write returned the error %v and counted %d bytes, want an error and %d bytes", err, sent, len(part))
 	}
 }
