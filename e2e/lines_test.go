@@ -82,19 +82,21 @@ func TestLines_EqualTurns(t *testing.T) {
 		first := uuid.New()
 		clients[0].acquire("key", first, 600).granted(http.StatusCreated)
 		var taken atomic.Int64
+		takeTurn := func(c *client, token uuid.UUID) (isCounted bool) {
+			defer c.release("key", token) // also after a failure, or the others would wait for the whole TTL
+			if taken.Add(1) > total || t.Failed() {
+				return false
+			}
+			c.untilWaiting("key", workers-1) // a worker that is slow to ask again would rightly miss its turn
+			return true
+		}
+
 		var all sync.WaitGroup
 		turns := make([]int, workers)
 		for i := range workers {
 			all.Go(func() {
 				c := clients[i%len(clients)]
-				for token := uuid.New(); c.waitFor("key", token); token = uuid.New() {
-					isOver := taken.Add(1) > total
-					if !isOver { // a worker that is slow to ask again would rightly miss its turn
-						c.untilWaiting("key", workers-1)
-					}
-					if c.release("key", token); isOver {
-						return
-					}
+				for token := uuid.New(); c.waitFor("key", token) && takeTurn(c, token); token = uuid.New() {
 					turns[i]++
 				}
 			})
