@@ -25,7 +25,7 @@ func TestDownload_PanicIsAnError(t *testing.T) {
 	}
 }
 
-// cutChunks is like the server's writer of chunks when a client leaves just before a chunk's last line break.
+// cutChunks fails as the server's chunked writer does when a client leaves just before the line break that ends a chunk.
 type cutChunks struct{}
 
 func (cutChunks) Write([]byte) (int, error) { return 0, io.ErrClosedPipe }

@@ -11,7 +11,7 @@ import (
 )
 
 // A trial needs about a third of a processor. With many more trials, a healthy store would miss the gateway's timeout,
-// and the judge can't tell that pause from one that the fault has caused.
+// and the judge would blame the fault.
 const trialsPerProcessor = 3
 
 // Each running trial of any setup takes one of the places.
@@ -45,7 +45,7 @@ func runTrials(t *testing.T, random *rand.Rand, draw func() []trial) {
 			}
 			must(t, places.Acquire(t.Context(), needed))
 
-			// With a shared generator, the seed wouldn't decide which trial gets which numbers.
+			// Trials run side by side, so each needs its own generator for a seed to repeat its choices.
 			own := rand.New(rand.NewPCG(random.Uint64(), random.Uint64()))
 			running.Go(func() {
 				defer places.Release(needed)
