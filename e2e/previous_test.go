@@ -13,7 +13,7 @@ import (
 )
 
 // previousRelease is the commit whose gateways may share a store with this one.
-const previousRelease = "104342ea"
+const previousRelease = "4aff86e2"
 
 // startPrevious is start for a gateway of the previous release.
 func startPrevious(t testing.TB, given settings) *gateway {
