@@ -275,8 +275,7 @@ func TestStrict_ClientThatLeftDuringALongWaitGetsNoLock(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer listener.Close()      //nolint:errcheck // ends the server
-	go f.app.Listener(listener) //nolint:errcheck // ends with the test
+	testkit.ServeApp(t, f.app, listener)
 
 	conn, err := (&net.Dialer{}).DialContext(t.Context(), "tcp", listener.Addr().String())
 	if err != nil {

@@ -2,7 +2,6 @@ package middleware
 
 import (
 	"bufio"
-	"errors"
 	"maps"
 	"net"
 	"net/http"
@@ -16,6 +15,7 @@ import (
 	"github.com/valyala/fasthttp/fasthttputil"
 
 	"github.com/project-locks/gateway/internal/telemetry"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -23,14 +23,11 @@ import (
 func serve(t *testing.T, app *fiber.App, texts ...string) {
 	t.Helper()
 	l := fasthttputil.NewInmemoryListener()
-	served := make(chan error)
-	go func() { served <- app.Listener(l) }()
+	stop := testkit.ServeApp(t, app, l)
 	for _, text := range texts {
 		sendText(t, l.Dial, text)
 	}
-	if err := errors.Join(app.Shutdown(), <-served); err != nil {
-		t.Fatal(err)
-	}
+	stop()
 }
 
 func sendText(t *testing.T, dial func() (net.Conn, error), text string) {

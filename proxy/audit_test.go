@@ -36,13 +36,10 @@ func startStrictGateway(t *testing.T) *strictGateway {
 	app := middleware.NewApp(middleware.Observer{Audit: g.audit}, g.proxy.Handle)
 	listener := listen(t)
 	g.addr = listener.Addr().String()
-	go app.Listener(listener) //nolint:errcheck // ends with the test
 
-	t.Cleanup(func() {
-		g.log.Open()
-		_ = listener.Close()
-		_ = g.audit.Close(context.Background())
-	})
+	t.Cleanup(func() { _ = g.audit.Close(context.Background()) })
+	testkit.ServeApp(t, app, listener)
+	t.Cleanup(g.log.Open) // the shutdown waits for the requests that the log holds up
 	return g
 }
 

@@ -20,8 +20,8 @@ func BenchmarkForward(b *testing.B) {
 	body := bytes.Repeat([]byte("x"), 1<<10)
 	listener := listen(b)
 	server := &fasthttp.Server{Handler: func(c *fasthttp.RequestCtx) { c.Response.SetBodyRaw(body) }}
-	go server.Serve(listener)                   //nolint:errcheck // ends with the benchmark
-	b.Cleanup(func() { _ = server.Shutdown() }) // ends with the benchmark
+	go server.Serve(listener) //nolint:errcheck // ends with the benchmark
+	b.Cleanup(func() { _ = listener.Close() })
 	upstream := "http://" + listener.Addr().String()
 
 	b.Run("direct", func(b *testing.B) { benchmarkGET(b, upstream) })

@@ -24,6 +24,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/telemetry"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
@@ -93,17 +94,10 @@ func startGatewayOn(t testing.TB, listener net.Listener, upstream string, option
 	}
 	g.app = middleware.NewApp(middleware.Observer{Requests: telemetry.NewRequests(), Audit: g.audit}, g.proxy.Handle)
 	g.offerHTTP2(listener)
-	served := make(chan error, 1)
-	go func() { served <- g.app.Listener(listener) }()
+	testkit.ServeApp(t, g.app, listener)
 	t.Cleanup(func() {
 		_ = g.proxy.Close() // never fails
 		g.closeHTTP2(listener)
-		if err := g.app.ShutdownWithTimeout(testTimeout); err != nil {
-			t.Errorf("shutdown: %v", err)
-		}
-		if err := <-served; err != nil {
-			t.Errorf("serve: %v", err)
-		}
 	})
 	return g
 }

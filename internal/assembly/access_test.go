@@ -310,8 +310,7 @@ func openDoors(t *testing.T) *doors {
 		}
 	}
 	listener := listenTCP(t)
-	go func() { _ = app.Listener(listener) }()
-	t.Cleanup(func() { must(t, app.Shutdown()) })
+	testkit.ServeApp(t, app, listener)
 	d.host = "http://" + listener.Addr().String()
 
 	mint := func(kind auth.Kind, project uuid.UUID, id string, lifetime time.Duration, permissions ...string) string {
@@ -419,7 +418,7 @@ func serveWhole(t testing.TB, g *gateway.Gateway) string {
 	go func() { served <- g.Serve(ctx, public, admin) }()
 	t.Cleanup(func() {
 		stop()
-		must(t, <-served)
+		must(t, testkit.Receive(t, served, "the gateway to shut down"))
 	})
 	return "http://" + public.Addr().String()
 }

@@ -96,7 +96,7 @@ func auditRefusals(t *testing.T, setting string, project uuid.UUID, send func(ur
 
 	send("http://" + public.Addr().String())
 	stop()
-	must(t, <-served)
+	must(t, testkit.Receive(t, served, "the gateway to shut down"))
 	must(t, g.Close())
 	return log
 }

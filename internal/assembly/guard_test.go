@@ -145,9 +145,9 @@ func (h *host) connect(network string) net.Conn {
 	}
 	listener, err := net.Listen(network, address)
 	must(h.t, err)
-	go func() { _ = h.app.Listener(listener) }()
+	testkit.ServeApp(h.t, h.app, listener)
 	conn, err := new(net.Dialer).DialContext(h.t.Context(), network, listener.Addr().String())
 	must(h.t, err)
-	h.t.Cleanup(func() { must(h.t, errors.Join(conn.Close(), h.app.Shutdown())) })
+	h.t.Cleanup(func() { must(h.t, conn.Close()) })
 	return conn
 }

@@ -95,7 +95,7 @@ func TestHandler_EndsWaitingWhenTheHostShutsDown(t *testing.T) {
 	h.send(201, "POST /locks/a/lease", ttl)
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	must(t, err)
-	go func() { _ = h.app.Listener(l) }()
+	shutDown := testkit.ServeApp(t, h.app, l)
 	conn, err := new(net.Dialer).DialContext(t.Context(), "tcp", l.Addr().String())
 	must(t, err)
 	t.Cleanup(func() { _ = conn.Close() })
@@ -107,7 +107,7 @@ func TestHandler_EndsWaitingWhenTheHostShutsDown(t *testing.T) {
 		return strings.Contains(metrics.Body.String(), "\ngateway_waiting_requests 1\n")
 	})
 
-	must(t, h.app.Shutdown())
+	shutDown()
 	response, err := http.ReadResponse(bufio.NewReader(conn), nil)
 	must(t, err)
 	if response.StatusCode != http.StatusConflict || response.Header.Get("Retry-After") != "1" {

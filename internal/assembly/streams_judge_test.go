@@ -68,7 +68,7 @@ func TestStreams_EndEventsEqualWhatClientsAndTheAPISaw(t *testing.T) {
 	j.judgeTotals()
 
 	j.stop()
-	must(t, <-j.served)
+	must(t, testkit.Receive(t, j.served, "the gateway to shut down"))
 	must(t, j.Close())
 	for _, p := range plays {
 		<-p.over

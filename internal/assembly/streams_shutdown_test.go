@@ -59,7 +59,7 @@ func TestShutdown_AuditsAWebSocketWhosePermitIsSlowToReturn(t *testing.T) {
 
 	redis.Signal(t, syscall.SIGSTOP)
 	stop()
-	must(t, <-served)
+	must(t, testkit.Receive(t, served, "the gateway to shut down"))
 	metrics := httptest.NewRecorder()
 	g.Admin().ServeHTTP(metrics, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/metrics", nil))
 	if !strings.Contains(metrics.Body.String(), `gateway_route_streams_total{ended_by="shutdown"`) {

@@ -69,6 +69,6 @@ func serve(t *testing.T, g *gateway.Gateway) string {
 	must(t, err)
 	ended := make(chan error)
 	go func() { ended <- g.Serve(t.Context(), public, admin) }()
-	t.Cleanup(func() { must(t, <-ended) })
+	t.Cleanup(func() { must(t, testkit.Receive(t, ended, "the gateway to shut down")) })
 	return "http://" + public.Addr().String()
 }

@@ -6,7 +6,10 @@ import (
 	"time"
 )
 
-// Eventually waits until condition is true. The limit is generous: it only matters when a test fails.
+// maxWait limits the waits of this package. It's generous: it only matters when a test fails.
+const maxWait = time.Minute
+
+// Eventually waits until condition is true.
 func Eventually(t testing.TB, what string, condition func() bool) {
 	t.Helper()
 	if !Await(true, condition) {
@@ -20,11 +23,33 @@ func Await[T comparable](want T, read func() T) T {
 	for began := time.Now(); ; {
 		got := read()
 		waited := time.Since(began)
-		if got == want || waited > time.Minute {
+		if got == want || waited > maxWait {
 			return got
 		}
 
 		// Many conditions send a request, so a long wait checks less often.
 		time.Sleep(min(max(waited/50, 5*time.Millisecond), 50*time.Millisecond))
 	}
+}
+
+// Receive returns the next value of a channel. If none comes in time, it ends the test.
+func Receive[T any](t testing.TB, from <-chan T, what string) (value T) {
+	t.Helper()
+	select {
+	case value = <-from:
+	case <-time.After(maxWait):
+		t.Fatalf("timed out waiting for %s", what)
+	}
+	return value
+}
+
+// Wait calls a function that blocks, like a WaitGroup's Wait. If that doesn't return in time, it ends the test.
+func Wait(t testing.TB, wait func(), what string) {
+	t.Helper()
+	returned := make(chan struct{})
+	go func() {
+		defer close(returned)
+		wait()
+	}()
+	Receive(t, returned, what)
 }

@@ -17,6 +17,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
@@ -33,8 +34,7 @@ func BenchmarkHTTP(b *testing.B) {
 		if err != nil {
 			b.Fatal(err)
 		}
-		go app.Listener(l)   //nolint:errcheck // ends with the benchmark
-		defer app.Shutdown() //nolint:errcheck // ends with the benchmark
+		testkit.ServeApp(b, app, l)
 		load(b, l.Addr().String(), "none")
 	})
 	b.Run("gateway on bolt", func(b *testing.B) {
@@ -57,7 +57,7 @@ func benchGateway(b *testing.B, storeURL string) {
 	}
 	ready := make(chan server, 1)
 	var running sync.WaitGroup
-	b.Cleanup(running.Wait)
+	b.Cleanup(func() { testkit.Wait(b, running.Wait, "the gateway to shut down") })
 	ctx := b.Context()
 	running.Go(func() {
 		defer close(ready)

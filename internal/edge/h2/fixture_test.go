@@ -10,6 +10,7 @@ import (
 
 	"golang.org/x/net/http2"
 
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
@@ -45,7 +46,7 @@ func serve(t testing.TB) (*served, net.Conn) {
 	t.Cleanup(func() {
 		_ = client.Close()
 		_ = server.Close()
-		<-s.ended
+		testkit.Receive(t, s.ended, "the end of the connection")
 	})
 	return s, client
 }

@@ -22,8 +22,8 @@ func BenchmarkHooks(b *testing.B) {
 	body := bytes.Repeat([]byte("x"), 1<<10)
 	api := listen(b)
 	server := &fasthttp.Server{Handler: func(c *fasthttp.RequestCtx) { c.Response.SetBodyRaw(body) }}
-	go server.Serve(api)                        //nolint:errcheck // ends with the benchmark
-	b.Cleanup(func() { _ = server.Shutdown() }) // ends with the benchmark
+	go server.Serve(api) //nolint:errcheck // ends with the benchmark
+	b.Cleanup(func() { _ = api.Close() })
 
 	environ := map[string]string{"GATEWAY_UPSTREAM": "http://" + api.Addr().String()}
 	team := doing(func(c *fiber.Ctx) { c.Request().Header.Set("X-Team", "red") })

@@ -100,7 +100,11 @@ func (p *program) serve() {
 		cancel()
 		return cmp.Or(<-served, p.Close())
 	})
-	p.t.Cleanup(func() { must(p.t, p.stop()) })
+	p.t.Cleanup(func() {
+		var err error
+		testkit.Wait(p.t, func() { err = p.stop() }, "the gateway to shut down")
+		must(p.t, err)
+	})
 }
 
 func (p *program) recording(api http.HandlerFunc) http.HandlerFunc {

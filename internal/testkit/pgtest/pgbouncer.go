@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -38,7 +39,7 @@ func (d Database) StartPgBouncer(t testing.TB) (url string) {
 	bouncer := launch(t, command(t, "pgbouncer", config), "process up")
 	t.Cleanup(func() {
 		_ = bouncer.Kill()
-		<-bouncer.exited
+		testkit.Receive(t, bouncer.exited, "PgBouncer to exit")
 	})
 	return d.URLAt(addr)
 }

@@ -5,6 +5,8 @@ package pgtest
 import (
 	"testing"
 	"time"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // standbyName is the application_name of every standby.
@@ -57,6 +59,6 @@ func (s *Server) StartBackup(t testing.TB) {
 	backup := launch(t, command(t, "pg_receivewal", "--dbname", s.adminURL(), "--directory", tempDir(t), "--synchronous", "--verbose"), "starting log streaming")
 	t.Cleanup(func() {
 		_ = backup.Kill()
-		<-backup.exited
+		testkit.Receive(t, backup.exited, "pg_receivewal to exit")
 	})
 }

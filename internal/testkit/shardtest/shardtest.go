@@ -15,6 +15,8 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // Proxy sends each script to the shard of its keys, the command SCRIPT to all shards, and everything else to the first.
@@ -36,7 +38,7 @@ func (p Proxy) Start(t testing.TB) string {
 	t.Cleanup(func() {
 		cancel()
 		_ = listener.Close()
-		running.Wait()
+		testkit.Wait(t, running.Wait, "the proxy to close its connections")
 	})
 
 	running.Go(func() {
