@@ -10,18 +10,31 @@ import (
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-func TestInstall_WithoutAptNamesAllMissingPrograms(t *testing.T) {
+// installWithoutApt runs .ci/install on a machine without apt-get, whose PATH has only id and a stand-in for manager.
+func installWithoutApt(t *testing.T, manager string, programs ...string) (string, error) {
 	folder := t.TempDir()
-	if err := os.Symlink(testkit.Program(t, "id"), filepath.Join(folder, "id")); err != nil {
-		t.Fatal(err)
+	for _, name := range []string{"id", manager} {
+		if err := os.Symlink(testkit.Program(t, "id"), filepath.Join(folder, name)); err != nil {
+			t.Fatal(err)
+		}
 	}
 
-	install := exec.CommandContext(t.Context(), "../.ci/install", "missing-one", "id", "missing-two")
+	install := exec.CommandContext(t.Context(), "../.ci/install", programs...) //nolint:gosec // our own arguments
 	install.Env = []string{"PATH=" + folder}
 	out, err := install.CombinedOutput()
+	return string(out), err
+}
 
-	const want = "missing: missing-one missing-two\nWithout apt-get"
-	if err == nil || !strings.Contains(string(out), want) {
-		t.Errorf(".ci/install without apt-get: got %v and %q, want a failure with %q", err, out, want)
+func TestInstall_WithoutAptSaysWhatToInstall(t *testing.T) {
+	for manager, want := range map[string]string{
+		"unknown": "missing: redis-server other\nWithout apt-get",
+		"brew":    " brew install redis other\n",
+		"dnf":     " dnf install /usr/bin/redis-server other\n",
+		"apk":     " apk add redis other\n",
+	} {
+		out, err := installWithoutApt(t, manager, "redis-server", "id", "other")
+		if err == nil || !strings.Contains(out, want) {
+			t.Errorf(".ci/install with %s: got %v and %q, want a failure with %q", manager, err, out, want)
+		}
 	}
 }
