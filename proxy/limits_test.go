@@ -23,6 +23,7 @@ import (
 // connectFrom connects from another address of this machine.
 func (g *gateway) connectFrom(address string) *client {
 	g.t.Helper()
+	testkit.LinuxOnly(g.t, "other systems have no loopback address "+address)
 	conn, err := (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(address)}}).DialContext(context.Background(), "tcp", g.addr)
 	if err != nil {
 		g.t.Fatal(err)

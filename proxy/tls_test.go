@@ -8,6 +8,8 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 func TestTLS_UpstreamNeedsTrustedCertificate(t *testing.T) {
@@ -79,6 +81,7 @@ func TestTLS_Client(t *testing.T) {
 		}
 	})
 	t.Run("disconnect during a stream", func(t *testing.T) {
+		testkit.LinuxOnly(t, "on other systems, the unread TLS alert hides that the connection is closed")
 		client := connect()
 		client.write("GET /events HTTP/1.1\r\nHost: x\r\n\r\n")
 		readHead(client.r)

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -28,6 +29,7 @@ func startTLS(t *testing.T) (server *redistest.Server, addr string, config *tls.
 }
 
 func TestTLS_ClosedIdleConnectionCostsNoRequest(t *testing.T) {
+	testkit.LinuxOnly(t, "on other systems, the unread TLS alert hides that the connection is closed")
 	t.Parallel()
 	server, addr, config := startTLS(t)
 	client, err := Open(Config{URL: "rediss://" + addr, TLS: config, Timeout: timeout, PoolSize: 1})
