@@ -3,9 +3,27 @@
 package testkit
 
 import (
+	"context"
+	"os/exec"
+	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 )
+
+// isolate does nothing on this system, where a server in its own process group would survive Ctrl-C.
+func isolate(*exec.Cmd, syscall.Signal) {}
+
+// Children returns the ids of a process's children.
+func Children(pid int) (children []int) {
+	out, _ := exec.CommandContext(context.Background(), "pgrep", "-P", strconv.Itoa(pid)).Output() // fails if there are none
+	for line := range strings.FieldsSeq(string(out)) {
+		if child, err := strconv.Atoi(line); err == nil {
+			children = append(children, child)
+		}
+	}
+	return children
+}
 
 // AwaitFreeze can't see a process's threads on this system, so it doesn't wait.
 func AwaitFreeze(testing.TB, int, syscall.Signal) {}

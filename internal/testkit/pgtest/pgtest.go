@@ -55,7 +55,7 @@ func Start(t testing.TB, settings ...string) *Server {
 func newServer(t testing.TB, settings []string) *Server {
 	t.Helper()
 	s := &Server{Database: Database{Addr: redistest.FreeAddr(t), Name: "postgres"}, dir: tempDir(t), settings: settings}
-	t.Cleanup(s.Kill)
+	t.Cleanup(func() { testkit.Wait(t, s.Kill, "PostgreSQL to exit") })
 	return s
 }
 

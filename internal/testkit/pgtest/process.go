@@ -3,6 +3,7 @@
 package pgtest
 
 import (
+	"cmp"
 	"context"
 	"os"
 	"os/exec"
@@ -11,20 +12,31 @@ import (
 	"syscall"
 	"testing"
 
-	"github.com/prometheus/procfs"
-
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // nobody is the id of the user and the group that run the programs if the tests run as root. PostgreSQL refuses root.
 const nobody = 65534
 
-// command looks for a program in PATH, and then where Debian installs it.
+// otherFolders returns the folders outside PATH where Debian and Homebrew install servers, with newer versions first.
+// .ci/install has the same list.
+func otherFolders() []string {
+	folders := []string{"/usr/sbin"}
+	for _, pattern := range []string{
+		"/usr/lib/postgresql/*/bin",
+		cmp.Or(os.Getenv("HOMEBREW_PREFIX"), "/opt/homebrew") + "/opt/postgresql*/bin",
+		"/usr/local/opt/postgresql*/bin",
+	} {
+		versions, _ := filepath.Glob(pattern)
+		slices.Reverse(versions)
+		folders = append(folders, versions...)
+	}
+	return folders
+}
+
 func command(t testing.TB, name string, args ...string) *exec.Cmd {
 	t.Helper()
-	versions, _ := filepath.Glob("/usr/lib/postgresql/*/bin")
-	slices.Reverse(versions)
-	path := testkit.Program(t, name, append([]string{"/usr/sbin"}, versions...)...)
+	path := testkit.Program(t, name, otherFolders()...)
 
 	cmd := exec.CommandContext(context.Background(), path, args...) //nolint:gosec // our own arguments
 	cmd.Dir = "/"
@@ -44,7 +56,7 @@ func run(t testing.TB, name string, args ...string) {
 
 type process struct {
 	*os.Process
-	exited chan struct{}
+	exited <-chan struct{}
 }
 
 // launch starts a server, and waits until its log says that it's ready.
@@ -52,13 +64,8 @@ func launch(t testing.TB, cmd *exec.Cmd, ready string) *process {
 	t.Helper()
 	log := &testkit.Log{}
 	cmd.Stderr = log
-	must(t, cmd.Start())
-
-	p := &process{cmd.Process, make(chan struct{})}
-	go func() {
-		_ = cmd.Wait()
-		close(p.exited)
-	}()
+	exited := testkit.StartServer(t, cmd, syscall.SIGQUIT) // after SIGKILL, PostgreSQL would leave its shared memory behind
+	p := &process{cmd.Process, exited}
 
 	testkit.Eventually(t, cmd.Path+" is ready", func() bool {
 		select {
@@ -71,15 +78,11 @@ func launch(t testing.TB, cmd *exec.Cmd, ready string) *process {
 	return p
 }
 
-// signalChildren signals the process's children, and returns their ids. It finds them in /proc, because each has its own
-// process group.
-func (p *process) signalChildren(signal syscall.Signal) (children []int) {
-	all, _ := procfs.AllProcs()
-	for _, other := range all {
-		if stat, err := other.Stat(); err == nil && stat.PPID == p.Pid {
-			_ = syscall.Kill(other.PID, signal) // it may have exited
-			children = append(children, other.PID)
-		}
+// signalChildren signals the process's children one by one, because each has its own process group. It returns their ids.
+func (p *process) signalChildren(signal syscall.Signal) []int {
+	children := testkit.Children(p.Pid)
+	for _, child := range children {
+		_ = syscall.Kill(child, signal) // it may have exited
 	}
 	return children
 }

@@ -152,7 +152,7 @@ type load struct {
 func startLoad(t testing.TB, callers ...*caller) *load {
 	ctx, stop := context.WithCancel(context.Background())
 	l := &load{callers: callers, stop: stop}
-	t.Cleanup(l.end)
+	t.Cleanup(func() { testkit.Wait(t, l.end, "the load to end") })
 	for _, c := range callers {
 		l.all.Go(func() { c.work(ctx) })
 	}
