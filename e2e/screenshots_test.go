@@ -112,6 +112,26 @@ routes:
 	inventTraffic(t, store, 9000, madeUpWithStreams, billing, search) // the page reads that many even on a busy machine
 	g = start(t, settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all"})
 	b.take("../docs/images/console-traffic.png", g.admin+"/traffic", 1280, 1110, "light")
+
+	takeRejectedRequest(t, b, billing)
+}
+
+// takeRejectedRequest takes the README's picture of a request that got 429.
+func takeRejectedRequest(t *testing.T, b browser, project uuid.UUID) {
+	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
+	t.Cleanup(api.Close)
+	policy := writeFile(t, "policy.yaml", "projects:\n  "+project.String()+":\n    name: billing\n    requests_per_minute: 2\n")
+	g := start(t, settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required", "GATEWAY_POLICY_FILE": policy})
+	web := g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_web"}))
+
+	for range 5 { // enough even if a new minute begins
+		id := uuid.NewString()
+		if web.do(get("/orders").with(requestIDHeader, id)).status == http.StatusTooManyRequests {
+			b.take("../docs/images/console-request.png", g.admin+"/requests/"+id, 1280, 640, "light")
+			return
+		}
+	}
+	t.Fatal("none of five requests got 429, with a limit of two")
 }
 
 // inventUsage writes the usage of the last hours. It returns the hour in which one user has used up the first project's quota.

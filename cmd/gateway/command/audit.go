@@ -85,6 +85,8 @@ func (f auditFlags) output(p process, names func() projectNames) (eventPrinter, 
 	return table, p.stdout
 }
 
+const noEvents = "No events found."
+
 // explainNoEvents says why a search may have found nothing. A common mistake is a project's id in place of a request id.
 func explainNoEvents(ctx context.Context, out io.Writer, f auditFlags, answer auditlog.Answer) {
 	id := cmp.Or(f.question.Filters.Get("id"), f.question.Filters.Get("request_id"))
@@ -93,10 +95,13 @@ func explainNoEvents(ctx context.Context, out io.Writer, f auditFlags, answer au
 		return
 	}
 
-	f.explainMiss(out, "No events found.", plain(strings.TrimSpace(answer.Coverage+" "+answer.Omitted)))
-	if f.isForOneRequest() {
-		fmt.Fprintln(out, auditlog.MoreInLog)
+	if !f.isForOneRequest() {
+		fmt.Fprintln(out, noEvents, plain(strings.TrimSpace(answer.Omitted+" "+answer.Coverage)))
+		return
 	}
+
+	miss := auditlog.Miss{Omitted: plain(answer.Omitted), Coverage: plain(answer.Coverage), Searched: f.searchedIDs()}
+	explainMiss(out, noEvents, miss.Causes())
 }
 
 // isProject reports whether the history has an event of a project with this id.

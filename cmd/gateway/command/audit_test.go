@@ -42,8 +42,8 @@ func TestAuditCommand(t *testing.T) {
 	}{
 		id:                                        {3, "GET /?[2J????"},
 		id + " --json":                            {1, `"path":"/\u001b[2J\u009b\u202e\t\n"`},
-		uuid.NewString():                          {4, "The history reaches back to"},
-		uuid.Max.String():                         {4, "that succeed aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED=all"},
+		uuid.NewString():                          {7, "The history reaches back to"},
+		uuid.Max.String():                         {7, "that succeed aren't recorded; to record them, set GATEWAY_AUDIT_FORWARDED=all"},
 		historytest.Project:                       {1, "Use: gateway audit --project " + historytest.Project},
 		"--json --project billing --all":          {6001, "warning: Forwarded requests that succeed"},
 		"--json --since 2026-01 --limit 1100":     {1100, "raise --limit"},

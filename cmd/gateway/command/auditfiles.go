@@ -88,11 +88,23 @@ func (r filesRead) explain(notes io.Writer, f auditFlags, q audit.Query) {
 	switch {
 	case r.unfinished > 0:
 		r.explainUnfinished(notes, f)
-	case r.events > 0:
-	case r.covered.misses(q):
-		f.explainMiss(notes, "No events found.", r.covered.missText())
-	default:
-		f.explainMiss(notes, fmt.Sprintf("No events found in these files, which cover %s.", r.covered.text()), successesInFiles)
+	case r.events == 0:
+		r.explainNoEvents(notes, f, q)
+	}
+}
+
+func (r filesRead) explainNoEvents(notes io.Writer, f auditFlags, q audit.Query) {
+	miss := fmt.Sprintf("No events found in these files, which cover %s.", r.covered.text())
+	cause := successesInFiles
+	if r.covered.misses(q) {
+		miss = noEvents
+		cause = r.covered.missText()
+	}
+
+	if f.isForOneRequest() {
+		explainMiss(notes, miss, []string{cause, "The request may be in an older file, or in another gateway's log.", f.searchedIDs()})
+	} else {
+		fmt.Fprintln(notes, miss, cause)
 	}
 }
 

@@ -52,26 +52,28 @@ func (m *idMatches) explain(notes io.Writer, elsewhere string) {
 	}
 }
 
-// explainMiss prints that nothing was found, and what the source lacks. For an id, it first says how little that proves,
-// or a reader would conclude from "successes aren't recorded" that the request has succeeded.
-func (f auditFlags) explainMiss(notes io.Writer, miss, lacks string) {
-	if !f.isForOneRequest() {
-		fmt.Fprintln(notes, miss, lacks)
-		return
+// explainMiss prints that an id wasn't found, with the likeliest cause first. It also says how little that proves, or a
+// reader would conclude from "successes aren't recorded" that the request succeeded.
+func explainMiss(notes io.Writer, miss string, causes []string) {
+	fmt.Fprintln(notes, miss, causes[0])
+	fmt.Fprintln(notes, "\nOther possible causes:")
+	for _, cause := range causes[1:] {
+		fmt.Fprintln(notes, "  -", cause)
 	}
+	fmt.Fprintln(notes, auditlog.NoProof)
+}
 
-	fmt.Fprintln(notes, miss, auditlog.NoProof)
+// searchedIDs says which kinds of id the search covers.
+func (f auditFlags) searchedIDs() string {
 	switch filters := f.question.Filters; {
 	case filters.Has("request_id"):
-		fmt.Fprintln(notes, "The search covers only X-Volcano-Request-Id. For an X-Request-Id or a trace id, use --id.")
+		return "The search covers only X-Volcano-Request-Id. For an X-Request-Id or a trace id, use --id."
 	case filters.Has("proxy_request_id"):
-		fmt.Fprintln(notes, "The search covers only a load balancer's X-Request-Id of forwarded requests. For any other id, use --id.")
+		return "The search covers only a load balancer's X-Request-Id of forwarded requests. For any other id, use --id."
 	case f.isGatewayOld:
-		fmt.Fprintln(notes, "The search covers only X-Volcano-Request-Id and a load balancer's X-Request-Id.")
-	default:
-		fmt.Fprintln(notes, auditlog.SearchedIDs)
+		return "The search covers only X-Volcano-Request-Id and a load balancer's X-Request-Id."
 	}
-	fmt.Fprintln(notes, lacks)
+	return auditlog.SearchedIDs
 }
 
 // lacksIDFilter reports whether an error is that of a gateway of 0.11.0 or before, which doesn't know the filter id.

@@ -77,7 +77,7 @@ func TestAuditCommand_FindsAnyID(t *testing.T) {
 		s.succeeds(command+"00-"+ticketTrace+"-00f067aa0ba902b7-01", "/orders", "Found by the trace id")
 		s.succeeds(command+"--csv --id req_81", ",Import-7,req_81,"+ticketTrace)
 		s.succeeds(command+ticketID, "/victim", "/copycat", "belong to different projects")
-		s.succeeds(command+"import-8", "No events found", auditlog.NoProof, auditlog.SearchedIDs)
+		s.succeeds(command+"import-8", "No events found", "Other possible causes: - ", auditlog.NoProof, auditlog.SearchedIDs)
 
 		if got := s.run(strings.Fields(command + "--json " + ticketID)...); strings.Count(got.stdout, "\n") != 1 || !strings.Contains(got.stdout, "/copycat") {
 			t.Errorf("%s--json: want only the event with that request id, but got\n%s", command, got)

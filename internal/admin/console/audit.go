@@ -46,7 +46,7 @@ func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	page := data.History.find(r.Context(), q)
 	data.History.readCoverage(r.Context())
 	data.Events = c.eventRows(page.Entries)
-	data.Omitted = c.omitted(q, page)
+	data.Omitted = c.omitted(q, page, data.History.coverageText())
 	data.Command = exportCommand(filters)
 
 	if !page.Next.IsZero() {

@@ -64,6 +64,14 @@ func (h *History) readCoverage(ctx context.Context) {
 	})
 }
 
+// coverageText returns what readCoverage has found, or "" if the history can't be read.
+func (h *History) coverageText() string {
+	if h.Problem != nil {
+		return ""
+	}
+	return h.Coverage.String()
+}
+
 // completeSince returns the time since which a search result has every event of a class, as far as the gateways know.
 func (h *History) completeSince(class audit.Class, page audit.Page) time.Time {
 	if !h.Shared || h.Problem != nil || h.archive.Err() != nil {

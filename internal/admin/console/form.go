@@ -18,8 +18,9 @@ type Field struct {
 
 // filterFields has a field for each of auditlog.Filters, in the order of the forms.
 var filterFields = []Field{
+	{Name: "id", Label: "Request id", Example: "any request id or trace id"},
 	{Name: "project", Label: "Project", Example: "name or id"},
-	{Name: "since", Label: "Since", Example: "2h, 04:58 or 2026-12-17"},
+	{Name: "since", Label: "Since", Example: "2h or 2026-12-17"},
 	{Name: "until", Label: "Until", Example: "now"},
 	{Name: "status", Label: "Status", Example: "429 or 5xx"},
 	{Name: "user", Label: "User"},
@@ -35,8 +36,7 @@ var filterFields = []Field{
 	{Name: "plan", Label: "Plan", isRare: true},
 	{Name: "client", Label: "Client's address", Example: "203.0.113.7", isRare: true},
 	{Name: "operation", Label: "Operation", Example: "forward, stream or acquire", isRare: true},
-	{Name: "id", Label: "Any id of a request", Example: "X-Request-Id or trace id", isRare: true},
-	{Name: "request_id", Label: "Request id", isRare: true},
+	{Name: "request_id", Label: "Gateway's request id", isRare: true},
 	{Name: "proxy_request_id", Label: "Load balancer's request id", isRare: true},
 }
 

@@ -37,6 +37,7 @@ type ProjectRow struct {
 	Project
 	Tile
 	Plan      string
+	Summary   LimitSummary
 	Suspended bool
 	Removed   bool
 	Denied    bool // true if the policy refuses all of the project's requests
@@ -117,7 +118,7 @@ func (c *Console) matchingProjects(ctx context.Context, data *projectsData) []li
 	return listed
 }
 
-// addPolicies adds the plan, the state and the quotas to each row.
+// addPolicies adds the plan, the state, the limits and the quotas to each row.
 func (c *Console) addPolicies(ctx context.Context, data *projectsData) {
 	ownMonths := c.usage() // apart from the page's usage, so that a failure leaves the other columns filled
 	ownMonths.Problem = data.Usage.Problem
@@ -126,6 +127,7 @@ func (c *Console) addPolicies(ctx context.Context, data *projectsData) {
 		row := &data.Rows[i]
 		project := c.Policy().Project(row.ID)
 		row.Plan = project.Plan
+		row.Summary = summarizeLimits(c.Policy(), row.ID)
 		row.Suspended = project.Suspended
 		row.Removed = project.Removed
 		row.Denied = project.Denied

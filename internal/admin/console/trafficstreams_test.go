@@ -34,7 +34,7 @@ func TestTraffic_HasATableOfStreams(t *testing.T) {
 
 	const page = "/traffic?project=shop"
 	f.wantRows(page, "POST /chat 1 0 0 15 ms", "(total) 1 ", "POST /chat 1 1 0 0 1.0 s 3.0 s 3.0 s 100 % 500 B events longest", "(total) 1 1 0 0")
-	f.wantOrder(f.click(page, "longest"), "<b>forward</b>", "<b>end of stream</b>", endText, "!retries")
+	f.wantOrder(f.click(page, "longest"), "<dt>Duration", "<b>end of stream</b>", endText, "!retries")
 
 	const onlyEnds = "/traffic?project=blog"
 	f.wantRows(onlyEnds, "GET /events 1 1 0 0", "(total) 1 1 0 0")

@@ -108,10 +108,10 @@ func TestProjects_AreOrderedByUseAndFoundByName(t *testing.T) {
 		}
 	}
 	f.setPolicy(text)
-	f.wantOrder("/projects", "Shop-52.", "Shop-51.", "Shop-3.", "from=50", "53 in all", "!Shop-2.")
+	f.wantOrder("/projects", "Shop-52.", "Shop-51.", "Shop-3.", "from=50", "53 projects", "!Shop-2.")
 	f.wantOrder("/projects?from=50", "Shop-2.", "Shop-1.", "Shop-0.", "!Next page")
 	f.wantOrder("/projects?sort=limited", "Shop-2.", "Shop-52.")
-	f.wantOrder("/projects?name=shop-1", "Shop-19.", "Shop-1.", "11 in all")
+	f.wantOrder("/projects?name=shop-1", "Shop-19.", "Shop-1.", "11 projects")
 	f.wantOrder("/?q=shop-52", projectPath(f.project))
 	f.wantOrder("/", "Shop-2. has hit requests_per_day", "Forwarded in 24 hours</a><b>13,780<", "!All is well")
 	f.want("/projects?period=week", http.StatusNotFound, "The periods are")

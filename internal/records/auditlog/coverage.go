@@ -121,6 +121,8 @@ var classNames = []struct {
 // onlyMemory tells a report that the history isn't shared, also in the response of 0.9.0. So don't reword it.
 const onlyMemory = "It's only this gateway's memory, so other gateways may know more."
 
+const noLosses = "No gateway has reported dropped events."
+
 // ExpiredFor returns the time before which a query's events were removed for their age. It returns the zero time if the
 // query starts later, or if the history never had such old events.
 func (c Coverage) ExpiredFor(q audit.Query) time.Time {
@@ -148,7 +150,7 @@ func (c Coverage) String() string {
 	if !c.Shared {
 		return reach + " " + onlyMemory
 	}
-	return reach + " " + cmp.Or(c.losses(time.Time{}, nil), "No gateway has reported dropped events.")
+	return reach + " " + cmp.Or(c.losses(time.Time{}, nil), noLosses)
 }
 
 // Incomplete says why a page may lack events that match its query. It returns "" if no loss is known in the period

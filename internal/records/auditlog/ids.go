@@ -10,10 +10,10 @@ import (
 
 // The sentences with which the command and the console explain a search for an id.
 const (
-	NoProof     = "A missing event proves nothing: the request may or may not have arrived, and may have failed or succeeded."
-	SearchedIDs = "The search covers X-Volcano-Request-Id, the X-Request-Id of the request and of the response, and traceparent."
+	NoProof     = "This doesn't show whether the request arrived or succeeded."
+	SearchedIDs = "Only X-Volcano-Request-Id, X-Request-Id and trace ids are searched."
 	SharedIDs   = "Other customers can use the same id, so check the project and the time."
-	MoreInLog   = "The audit log can have requests that the history lacks; search it with gateway audit ID --file FILE."
+	MoreInLog   = "The audit log may contain requests that are missing from the history; search it with gateway audit ID --file FILE."
 )
 
 // IsForOneRequest reports whether a query has an id of any kind.

@@ -1,0 +1,48 @@
+package console
+
+import (
+	"strings"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/setup/convert"
+	"github.com/project-locks/gateway/internal/setup/explained"
+)
+
+// LimitSummary has the limits that apply to a project as a whole, in words like "600 per minute". It leaves out the limits
+// of single routes and callers.
+type LimitSummary struct{ Requests, Locks []string }
+
+func summarizeLimits(p *policy.Policy, project uuid.UUID) (summary LimitSummary) {
+	for _, explanation := range p.Explain(project) {
+		limit := limitname.Of(explanation.Field)
+		value := amount(explanation)
+		isDetail := limit.Name == limitname.Burst || (limit.Name == limitname.MaxLeases && explanation.Source == explained.BuiltIn)
+		if limit.Owner != limitname.Project || isDetail || value == convert.Unlimited {
+			continue
+		}
+
+		text := display.Number(value) + " " + unitText(limit)
+		if limit.IsForAPI() {
+			summary.Requests = append(summary.Requests, text)
+		} else {
+			summary.Locks = append(summary.Locks, text)
+		}
+	}
+	return summary
+}
+
+// unitText returns the words that follow a limit's number.
+func unitText(limit limitname.Limit) string {
+	_, period, hasPeriod := strings.Cut(limit.Name, "_per_")
+	switch {
+	case !hasPeriod:
+		return "at a time"
+	case limit.Unit == limitname.Credits:
+		return "credits per " + period
+	}
+	return "per " + period
+}
