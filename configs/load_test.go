@@ -245,7 +245,9 @@ func TestLoad_Errors(t *testing.T) {
 		"unknown proxy auth":                      {environ("GATEWAY_PROXY_AUTH", "on"), `GATEWAY_PROXY_AUTH: "on" is invalid; use one of: optional, required, off`},
 		"unknown proxy host":                      {environ("GATEWAY_PROXY_HOST", "keep"), `GATEWAY_PROXY_HOST: "keep" is invalid; use one of: pass, rewrite`},
 		"unknown setting":                         {environ("GATEWAY_JWT_SECERT", testSecret), `GATEWAY_JWT_SECERT: unknown setting; did you mean GATEWAY_JWT_SECRET?`},
-		"GATEWAY_PORT that is not a service link": {environ("GATEWAY_PORT", "8080"), `GATEWAY_PORT: unknown setting; check the spelling, or remove it`},
+		"GATEWAY_PORT that is not a service link": {environ("GATEWAY_PORT", "8080"), `GATEWAY_PORT: unknown setting; did you mean GATEWAY_ADDR?`},
+		"name from another program":               {environ("GATEWAY_REDIS_URL", "redis://a"), `GATEWAY_REDIS_URL: unknown setting; did you mean GATEWAY_STORE?`},
+		"name unlike any setting":                 {environ("GATEWAY_COLOR", "red"), `GATEWAY_COLOR: unknown setting; check the spelling, or remove it`},
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {

@@ -20,6 +20,7 @@ var (
 	plainNumber   = regexp.MustCompile(`^(0|-?[1-9]\d*)$`)
 	groupedNumber = regexp.MustCompile(`^\d+([_,' \x{a0}\x{202f}]\d+)+$`)
 	otherPeriod   = regexp.MustCompile(`^(\w+)_per_\w+$`)
+	lockRequests  = regexp.MustCompile(`^locks?_requests?_`) // the manual and usage call them lock requests
 	gluedValue    = regexp.MustCompile(`^([a-z_]{1,40}|[a-z_]{1,30}_per_\d{1,5}[smh])(:\S|\s*=)`)
 )
 
@@ -39,7 +40,7 @@ func (p *parser) unknownField(key, value *yaml.Node, known []string) string {
 	names := slices.Sorted(slices.Values(known))
 	name := key.Value
 	glued := gluedValue.FindStringSubmatch(name)
-	meant := input.Closest(name, names...)
+	meant := input.Closest(lockRequests.ReplaceAllString(name, "locks_"), names...)
 	afterComma := p.inBraces && isEmpty(value)
 
 	switch {
@@ -59,7 +60,7 @@ func (p *parser) unknownField(key, value *yaml.Node, known []string) string {
 		return "inside braces, a comma ends the value before it; write several values as a list, as in [a, b], and put a single one in quotes"
 	}
 
-	switch limits := limitsOn(name, names); {
+	switch limits := limitsOn(lockRequests.ReplaceAllString(name, "locks_"), names); {
 	case len(limits) == 0:
 		return "unknown field; check its spelling and indentation: here you can use " + joinChoices(names)
 	case isConvertible(name, limits):

@@ -40,6 +40,16 @@ func TestCheck_WarnsIfLimitsCanBeSkippedByAccident(t *testing.T) {
 	s.succeeds("policy check --strict " + file)
 }
 
+func TestCheck_SaysWhichRequestsAreAudited(t *testing.T) {
+	api := httptest.NewServer(nil)
+	defer api.Close()
+
+	s := checking(t, map[string]string{"GATEWAY_UPSTREAM": api.URL})
+	s.succeeds("check --strict", "that are rejected, fail or are fenced", "set GATEWAY_AUDIT_FORWARDED=all")
+	s.with("GATEWAY_AUDIT_FORWARDED", "all").succeeds("check", "audited: lock requests and all forwarded requests")
+	s.with("GATEWAY_AUDIT_FORWARDED", "off").succeeds("check", "no forwarded requests")
+}
+
 func TestCheck_ListsOpenPathsWithoutAWarning(t *testing.T) {
 	api := httptest.NewServer(nil)
 	defer api.Close()

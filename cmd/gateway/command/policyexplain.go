@@ -15,7 +15,6 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
@@ -30,7 +29,7 @@ func (p process) policyExplain(ctx context.Context, args []string) error {
 	credential := flags.String("credential", "", "say whether this `key` or token gets in; - reads it from stdin, which keeps it out of the list of processes")
 	address := flags.String("ip", "", "say whether blocked_ips and allowed_ips admit a client with this `address`")
 	data := flags.String("data", "", "use the secret and the registry that gateway dev created in this `folder`")
-	file, err := cli.ParseArgument(flags, args, "path of the policy file")
+	file, err := p.parsePolicyPath(flags, args)
 	if err != nil {
 		return err
 	}

@@ -77,9 +77,8 @@ func (p process) explainUsage(f usageFlags, header http.Header, rows []usageapi.
 		fmt.Fprintf(p.stderr, "note: This is the usage %s, because it's kept by whole hours and days.\n", usageTime(header))
 	}
 	if isTable := !f.asJSON && !f.asCSV; isTable && slices.ContainsFunc(rows, hasHitRateLimit) {
-		fmt.Fprintln(p.stderr, "note: Under LIMITS HIT, requests_per_minute and caller_requests_per_minute also stand for the rate limits "+
-			"of other periods, routes and groups, for concurrent_requests, and for limits like credits_per_minute. "+
-			"gateway audit --status 429 names each.")
+		fmt.Fprintln(p.stderr, "note: Under LIMITS HIT, a rate limit can be for any period, route or group, or for credits or concurrent requests. "+
+			"To see which one, run gateway audit --status 429.")
 	}
 	if _, until := covered(header); f.asked.Month != "" && until.Before(f.asked.Until) {
 		fmt.Fprintf(p.stderr, "note: The month %s hasn't ended, so this is its usage so far.\n", f.asked.Month)

@@ -12,10 +12,19 @@ import (
 	"github.com/project-locks/gateway/internal/edge/limitname"
 )
 
+// limitsInWords rewrites the cell limits_hit for people. Usage counts all rate limits under two names, and a project may have neither.
+var limitsInWords = strings.NewReplacer(limitname.CallerPerMinute, "caller rate limit", limitname.RequestsPerMinute, "rate limit", " ", ", ")
+
 func printUsageTable(out io.Writer, q usageapi.Query, rows []usageapi.Row) error {
 	buffered := bufio.NewWriter(out)
 	table := tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0)
 	columns := usageapi.ColumnsOf(q, "2006-01-02 15:04")
+
+	for i, column := range columns {
+		if column.Name == "limits_hit" {
+			columns[i].Cell = func(row usageapi.Row) string { return limitsInWords.Replace(column.Cell(row)) }
+		}
+	}
 
 	heading := strings.Join(columns.Names(), "\t")
 	fmt.Fprintln(table, strings.ToUpper(strings.ReplaceAll(heading, "_", " ")))

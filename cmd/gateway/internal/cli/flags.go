@@ -27,8 +27,17 @@ func Parse(set *flag.FlagSet, args []string) error {
 // ParseArgument parses the flags of a command that takes one argument, before or after them. The parameter what
 // names the argument in errors.
 func ParseArgument(set *flag.FlagSet, args []string, what string) (argument string, err error) {
+	return ParseArgumentOr(set, args, what, "")
+}
+
+// ParseArgumentOr is like [ParseArgument], but the argument is optional if there is a fallback.
+func ParseArgumentOr(set *flag.FlagSet, args []string, what, fallback string) (argument string, err error) {
 	if err := set.Parse(args); err != nil {
 		return "", FlagError(err)
+	}
+
+	if set.NArg() == 0 && fallback != "" {
+		return fallback, nil
 	}
 	if set.NArg() == 0 {
 		fmt.Fprintf(set.Output(), "%s: the %s is missing\n", set.Name(), what)
