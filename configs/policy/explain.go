@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strconv"
@@ -21,17 +22,23 @@ type Explanation struct {
 // Explain returns all limits of a project, as [Policy.Project] finds them. The windows that are set come last.
 func (p *Policy) Explain(id uuid.UUID) []Explanation {
 	project := p.orDefault().entry(id)
-	return override(p.ExplainPlan(project.Plan), project.explain(explained.ByProject))
+	return p.explainLimits(project.Plan, project.Limits)
 }
 
 // ExplainPlan is like Explain, for a project that has this plan and no limits of its own. The name may be empty.
-func (p *Policy) ExplainPlan(name string) []Explanation {
+func (p *Policy) ExplainPlan(name string) []Explanation { return p.explainLimits(name, Limits{}) }
+
+func (p *Policy) explainLimits(planName string, own Limits) []Explanation {
 	p = p.orDefault()
+	plan := p.plans[planName]
+
 	standard := builtIn
+	standard.HolderReserve = defaultReserve(cmp.Or(own.LocksPerMinute, plan.LocksPerMinute, p.defaults.LocksPerMinute))
 	standard.BillingDay = 1 // what 0 stands for; Project keeps the 0, so that programs for 0.6.0 can still compare Limits
 
-	defaults := override(standard.explain(explained.BuiltIn), p.defaults.explain("default"))
-	return override(defaults, p.plans[name].explain(explained.ByPlan(name)))
+	all := override(standard.explain(explained.BuiltIn), p.defaults.explain("default"))
+	all = override(all, plan.explain(explained.ByPlan(planName)))
+	return override(all, own.explain(explained.ByProject))
 }
 
 // override replaces the inherited limits with those that are set, and adds the windows that aren't inherited.

@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 
@@ -158,5 +159,36 @@ func TestNilPolicy_IsEmpty(t *testing.T) {
 	var p *Policy
 	if n := p.Projects() + len(p.IDs()) + len(p.Routes()) + len(p.Issuers()) + len(p.Warnings()); n != 0 {
 		t.Errorf("%d entries", n)
+	}
+}
+
+func TestHolderReserve_FollowsTheQuotaUnlessSet(t *testing.T) {
+	for _, c := range []struct {
+		own, plan, defaults string
+		want                int64
+		source              string
+	}{
+		{"", "", "", 600, "built in"},
+		{"locks_per_minute: 2400", "", "", 2400, "built in"},
+		{"", "locks_per_minute: 2400", "locks_per_minute: 9000", 2400, "built in"},
+		{"", "", "locks_per_minute: 2400", 2400, "built in"},
+		{"locks_per_minute: 5", "locks_per_minute: 2400", "", 600, "built in"},
+		{"locks_per_minute: 2400", "", "holder_reserve: 600", 600, "default"},
+		{"locks_per_minute: 2400", "holder_reserve: 0", "", 0, "plan pro"},
+		{"holder_reserve: 7", "locks_per_minute: 2400", "", 7, "project"},
+	} {
+		text := inProject("{plan: pro, "+c.own+"}") + "plans: {pro: {" + c.plan + "}}\ndefault: {" + c.defaults + "}"
+		policy := parse(t, text)
+		if got := policy.Project(billing).HolderReserve; got != c.want {
+			t.Errorf("%s\nhas a reserve of %d, want %d", text, got, c.want)
+		}
+
+		want := Explanation{"holder_reserve", fmt.Sprint(c.want), c.source}
+		if got := policy.Explain(billing); !slices.Contains(got, want) {
+			t.Errorf("%s\nexplains the project as %v, want %v", text, got, want)
+		}
+		if got := policy.ExplainPlan("pro"); c.own == "" && !slices.Contains(got, want) {
+			t.Errorf("%s\nexplains the plan as %v, want %v", text, got, want)
+		}
 	}
 }
