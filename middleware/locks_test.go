@@ -316,3 +316,32 @@ func TestLocks_HoldersAreNamed(t *testing.T) {
 		}
 	}
 }
+
+func TestLocks_OnlyARenewalCanOverrideItsMethod(t *testing.T) {
+	for _, c := range []struct {
+		request, header string
+		want            lockcore.Op
+	}{
+		{"POST /locks/a/lease", "X-HTTP-Method-Override: PATCH", lockcore.Renew},
+		{"POST /locks/a/lease", "x-http-method-override: PATCH", lockcore.Renew},
+		{"POST /locks/a/lease", "X-HTTP-Method-Override: DELETE", lockcore.Acquire},
+		{"POST /locks/a/lease", "X-Method-Override: PATCH", lockcore.Acquire},
+		{"PATCH /locks/a/lease", "X-HTTP-Method-Override: POST", lockcore.Renew},
+		{"DELETE /locks/a/lease", "X-HTTP-Method-Override: PATCH", lockcore.Release},
+		{"GET /locks/a/lease", "X-HTTP-Method-Override: PATCH", lockcore.NoOp},
+		{"POST /locks/a", "X-HTTP-Method-Override: DELETE", lockcore.NoOp},
+	} {
+		f := newFixture(t, released)
+		method, path, _ := strings.Cut(c.request, " ")
+		name, value, _ := strings.Cut(c.header, ": ")
+		request := httptest.NewRequestWithContext(t.Context(), method, path, strings.NewReader(`{"ttl_seconds": 5}`))
+		request.Header = http.Header{"Authorization": {"Bearer " + f.key}, HeaderLockToken: {lockTokenText}, name: {value}}
+		if _, err := f.app.Test(request, -1); err != nil {
+			t.Fatal(err)
+		}
+
+		if got := f.store.commands; len(got) != 1 || got[0].Op != c.want {
+			t.Errorf("%s with %s sent the store %+v, want the operation %q", c.request, c.header, got, c.want)
+		}
+	}
+}
