@@ -67,7 +67,9 @@
 // A token whose iss names one of the [Issuers] is verified with that issuer's keys
 // alone: RS, PS or ES with 256, 384 or 512 bits, or EdDSA. It needs exp and aud.
 // Its role, project and permissions come from the first [IssuerRule] that matches
-// it, and its own role, project_id and permissions are ignored.
+// it, and its own role, project_id and permissions are ignored. The exception is a
+// rule for AuthUser: unless its Claims list the token's role, the role anon makes
+// the token an anon key without permissions, and anonymous makes it a guest.
 //
 // # Not included
 //

@@ -123,7 +123,8 @@ func (i Issuer) principal(c *issuerClaims, prefixed Kind) (Principal, error) {
 
 	// The role, the project and the permissions come from the rule. If the rule has a ProjectClaim, the check below
 	// reads the project from that claim into granted.
-	granted := claims{Role: rule.Role, Project: projectID{rule.Project}, Permissions: rule.Permissions, standardClaims: c.standardClaims}
+	role, permissions := rule.grant(c)
+	granted := claims{Role: role, Project: projectID{rule.Project}, Permissions: permissions, standardClaims: c.standardClaims}
 	switch {
 	case c.ExpiresAt.IsZero():
 		return Principal{}, refuse("the token has no expiry (exp)")

@@ -76,6 +76,27 @@ func (r IssuerRule) match(c *issuerClaims) error {
 	return r.matchScopes(c)
 }
 
+// grant returns the role and the permissions of a token that matches the rule. An issuer may also sign public keys and guests'
+// tokens, and those must not pass as logged-in users, unless the rule asks for their role by name.
+func (r IssuerRule) grant(c *issuerClaims) (Kind, []string) {
+	if r.Role != AuthUser {
+		return r.Role, r.Permissions
+	}
+
+	claimed := c.values("role")
+	hasOnlyUnlisted := func(role Kind) bool {
+		return slices.Equal(claimed, []string{string(role)}) && !slices.Contains(r.Claims["role"], string(role))
+	}
+
+	switch {
+	case hasOnlyUnlisted(Anon):
+		return Anon, nil
+	case hasOnlyUnlisted(Guest):
+		return Guest, r.Permissions
+	}
+	return AuthUser, r.Permissions
+}
+
 // matchScopes returns a refusal unless the token has all of the rule's scopes.
 func (r IssuerRule) matchScopes(c *issuerClaims) error {
 	if len(r.Scopes) == 0 {

@@ -67,6 +67,33 @@ func TestRules_FirstMatchDecides(t *testing.T) {
 	})
 }
 
+func TestRules_PublicTokensAreNotUsers(t *testing.T) {
+	const rules = `rules:
+    - {audience: users, project: PROJECT, permissions: [read]}
+    - {audience: listed, claims: {role: [anon, anonymous]}, project: PROJECT, permissions: [read]}
+    - {audience: guests, project: PROJECT, role: anonymous, permissions: [read]}
+    - {audience: workers, subjects: [u], project: PROJECT, role: service_role}`
+	synctest.Test(t, func(t *testing.T) {
+		v, _ := (&issuer{handler: provider(login, setOf(t, "EdDSA"))}).trust(t, issuersIn(rules)...)
+		for members, want := range map[string]string{
+			`"aud":"users","role":"anon"`:            "anon []",
+			`"aud":"users","role":["anon"]`:          "anon []",
+			`"aud":"users","role":"anonymous"`:       "anonymous [read]",
+			`"aud":"users","role":["anon","editor"]`: "authenticated [read]",
+			`"aud":"users","role":"platform"`:        "authenticated [read]",
+			`"aud":"listed","role":"anon"`:           "authenticated [read]",
+			`"aud":"listed","role":"anonymous"`:      "authenticated [read]",
+			`"aud":"guests","role":"anon"`:           "anonymous [read]",
+			`"aud":"workers","role":"anon"`:          "service_role [*]",
+		} {
+			p := accepted(t, v, issuedWith(t, `"sub":"u",`+members))
+			if got := fmt.Sprint(p.Kind, " ", p.Permissions); got != want {
+				t.Errorf("a token with %s became %s, want %s", members, got, want)
+			}
+		}
+	})
+}
+
 func TestScopes_TokenNeedsAll(t *testing.T) {
 	const rule = "{audience: api, project: PROJECT, scopes: [orders:write, openid]}"
 	for _, entry := range []string{rule, "rules: [" + rule + "]"} {
