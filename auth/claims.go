@@ -70,7 +70,8 @@ func (c *claims) principal(prefixed Kind) (Principal, error) {
 		c.UserID = c.text("user_id")
 	}
 	permissions := c.Permissions
-	if c.Role == ServiceRole && permissions == nil {
+	hasAllByDefault := c.Role == ServiceRole && permissions == nil
+	if hasAllByDefault {
 		permissions = []string{everything}
 	}
 
@@ -81,7 +82,15 @@ func (c *claims) principal(prefixed Kind) (Principal, error) {
 		UserID:      c.UserID,
 		Permissions: permissions,
 		ExpiresAt:   c.ExpiresAt.Time,
+
+		ScopeIgnored: hasAllByDefault && c.hasScope(),
 	}, nil
+}
+
+// hasScope reports whether the token has one of OAuth's scope claims, even an empty one.
+func (c *standardClaims) hasScope() bool {
+	mayHaveOne := bytes.Contains(c.payload, []byte(`"sc`)) // saves parsing most keys again
+	return mayHaveOne && (member(c.payload, "scope") != nil || member(c.payload, "scp") != nil)
 }
 
 // The methods of jwt.Claims return the claims that the JWT library verifies.

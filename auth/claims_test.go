@@ -40,36 +40,36 @@ func TestVerify_ParsesClaimsStrictly(t *testing.T) {
 		"inner member twice":                {serviceWith(`"x":{"y":1,"y":1}`), twice},
 		"inner member twice, in a list":     {serviceWith(`"x":[1,{"y":{"z":1,"\u007a":1}}]`), twice},
 
-		"null role":                    {`{"role":null}`, null},
-		"null project_id":              {`{"role":"service_role","project_id":null}`, null},
-		"null permissions":             {serviceWith(`"permissions":null`), null},
-		"null permission":              {serviceWith(`"permissions":["files.read",null]`), null},
-		"null jti":                     {serviceWith(`"jti":null`), null},
-		"null sub":                     {serviceWith(`"sub":null`), null},
-		"null exp":                     {serviceWith(`"exp":null`), null},
-		"null nbf":                     {serviceWith(`"nbf":null`), null},
-		"null iat":                     {serviceWith(`"iat":null`), null},
-		"null iss":                     {serviceWith(`"iss":null`), null},
-		"null aud":                     {serviceWith(`"aud":null`), null},
-		"null among audiences":         {serviceWith(`"aud":["locks",null]`), null},
-		"role a list":                  {`{"role":["service_role"]}`, typ},
-		"project_id a number":          {`{"role":"service_role","project_id":1}`, typ},
-		"permissions a text":           {serviceWith(`"permissions":"*"`), typ},
-		"permissions an object":        {serviceWith(`"permissions":{"0":"*"}`), typ},
-		"permission a number":          {serviceWith(`"permissions":["*",1]`), typ},
-		"permission a list":            {serviceWith(`"permissions":[["*"]]`), typ},
-		"jti a number":                 {serviceWith(`"jti":1`), typ},
-		"sub an object":                {serviceWith(`"sub":{}`), typ},
-		"exp a text":                   {serviceWith(`"exp":"1784559600"`), typ},
-		"exp a word":                   {serviceWith(`"exp":"never"`), typ},
-		"exp true":                     {serviceWith(`"exp":true`), typ},
-		"exp a list":                   {serviceWith(`"exp":[1784559600]`), typ},
-		"exp beyond a float64":         {serviceWith(`"exp":1e400`), typ},
-		"nbf a text":                   {serviceWith(`"nbf":"1"`), typ},
-		"iat a text":                   {serviceWith(`"iat":"1"`), typ},
-		"iss a list":                   {serviceWith(`"iss":["x"]`), typ},
-		"aud a number":                 {serviceWith(`"aud":1`), typ},
-		"number among audiences":       {serviceWith(`"aud":["locks",1]`), typ},
+		"null role":                    {`{"role":null}`, null + " (role)"},
+		"null project_id":              {`{"role":"service_role","project_id":null}`, null + " (project_id)"},
+		"null permissions":             {serviceWith(`"permissions":null`), null + " (permissions)"},
+		"null permission":              {serviceWith(`"permissions":["files.read",null]`), null + " (permissions)"},
+		"null jti":                     {serviceWith(`"jti":null`), null + " (jti)"},
+		"null sub":                     {serviceWith(`"sub":null`), null + " (sub)"},
+		"null exp":                     {serviceWith(`"exp":null`), null + " (exp)"},
+		"null nbf":                     {serviceWith(`"nbf":null`), null + " (nbf)"},
+		"null iat":                     {serviceWith(`"iat":null`), null + " (iat)"},
+		"null iss":                     {serviceWith(`"iss":null`), null + " (iss)"},
+		"null aud":                     {serviceWith(`"aud":null`), null + " (aud)"},
+		"null among audiences":         {serviceWith(`"aud":["locks",null]`), null + " (aud)"},
+		"role a list":                  {`{"role":["service_role"]}`, typ + " (role)"},
+		"project_id a number":          {`{"role":"service_role","project_id":1}`, typ + " (project_id)"},
+		"permissions a text":           {serviceWith(`"permissions":"*"`), typ + " (permissions)"},
+		"permissions an object":        {serviceWith(`"permissions":{"0":"*"}`), typ + " (permissions)"},
+		"permission a number":          {serviceWith(`"permissions":["*",1]`), typ + " (permissions)"},
+		"permission a list":            {serviceWith(`"permissions":[["*"]]`), typ + " (permissions)"},
+		"jti a number":                 {serviceWith(`"jti":1`), typ + " (jti)"},
+		"sub an object":                {serviceWith(`"sub":{}`), typ + " (sub)"},
+		"exp a text":                   {serviceWith(`"exp":"1784559600"`), typ + " (exp)"},
+		"exp a word":                   {serviceWith(`"exp":"never"`), typ + " (exp)"},
+		"exp true":                     {serviceWith(`"exp":true`), typ + " (exp)"},
+		"exp a list":                   {serviceWith(`"exp":[1784559600]`), typ + " (exp)"},
+		"exp beyond a float64":         {serviceWith(`"exp":1e400`), typ + " (exp)"},
+		"nbf a text":                   {serviceWith(`"nbf":"1"`), typ + " (nbf)"},
+		"iat a text":                   {serviceWith(`"iat":"1"`), typ + " (iat)"},
+		"iss a list":                   {serviceWith(`"iss":["x"]`), typ + " (iss)"},
+		"aud a number":                 {serviceWith(`"aud":1`), typ + " (aud)"},
+		"number among audiences":       {serviceWith(`"aud":["locks",1]`), typ + " (aud)"},
 		"a list":                       {`["service_role"]`, object},
 		"a text":                       {`"service_role"`, object},
 		"not UTF-8":                    {serviceWith("\"x\":\"\xff\""), object},
@@ -139,5 +139,24 @@ func TestVerify_FindsTheUser(t *testing.T) {
 			}
 		}
 		refused(t, newVerifier(t), hs256(t, claimsOf(role)), "no expiry")
+	}
+}
+
+func TestVerify_NotesAScopeThatDoesNotLimitAKey(t *testing.T) {
+	v := newVerifier(t)
+	for payload, want := range map[string]bool{
+		serviceWith(`"scope":"storage.read"`):                        true,
+		serviceWith(`"scp":[]`):                                      true,
+		serviceWith(`"scope":"storage.read"`, `"permissions":["*"]`): false,
+		serviceWith(`"app":{"scope":"a"}`):                           false,
+		claimsOf("anon", `"scope":"storage.read"`):                   false,
+	} {
+		p := accepted(t, v, hs256(t, payload))
+		if p.ScopeIgnored != want {
+			t.Errorf("%s: ScopeIgnored is %t, want %t", payload, p.ScopeIgnored, want)
+		}
+		if want && !p.CanManageLocks() {
+			t.Errorf("%s has the permissions %q, want all", payload, p.Permissions)
+		}
 	}
 }

@@ -53,6 +53,9 @@ type Principal struct {
 	ExpiresAt   time.Time `json:"expires_at,omitzero"`  // zero if it never expires
 	OldSecret   bool      `json:"old_secret,omitzero"`  // true if it was signed with a secret other than the first
 	Line        int       `json:"policy_line,omitzero"` // line in the policy file of the rule that accepted the token; 0 if unknown
+
+	// ScopeIgnored is true for a service-role key that has all permissions by default, although it has a scope or scp claim.
+	ScopeIgnored bool `json:"scope_ignored,omitzero"`
 }
 
 // Expired reports whether the credential has expired at now.

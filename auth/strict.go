@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"unicode"
 	"unicode/utf8"
@@ -18,7 +20,11 @@ func (e jsonError) Error() string { return string(e) }
 const (
 	notAnObject jsonError = "is not a JSON object in UTF-8"
 	wrongType   jsonError = "has a member of the wrong type"
+	nullValue   jsonError = "has a null value"
 )
+
+// in adds the name of a known member. Any other name would quote the input.
+func (e jsonError) in(name string) jsonError { return e + jsonError(" ("+name+")") }
 
 // maxDepth limits nesting, because checkValue is recursive. Real tokens need a
 // few levels.
@@ -55,12 +61,30 @@ func strict(data []byte, known members, into any) error {
 		return err
 	}
 
-	err := json.Unmarshal(data, into)
-	if err == nil {
-		return nil
+	if json.Unmarshal(data, into) != nil {
+		return whyUndecodable(data, known, into)
 	}
-	if e, ok := errors.AsType[jsonError](err); ok {
-		return e
+	return nil
+}
+
+// whyUndecodable returns the error of the first known member that can't be decoded. It decodes each member separately, because
+// encoding/json doesn't say which one an UnmarshalJSON method has rejected.
+func whyUndecodable(data []byte, known members, into any) jsonError {
+	var all map[string]json.RawMessage
+	_ = json.Unmarshal(data, &all) // strict has validated it
+
+	for _, name := range slices.Sorted(maps.Values(known)) {
+		if all[name] == nil {
+			continue
+		}
+
+		err := json.Unmarshal([]byte(`{"`+name+`":`+string(all[name])+`}`), into)
+		if e, ok := errors.AsType[jsonError](err); ok && e != wrongType {
+			return e
+		}
+		if err != nil {
+			return wrongType.in(name)
+		}
 	}
 	return wrongType
 }
@@ -81,11 +105,15 @@ func checkObject(dec *json.Decoder, known members, depth int) error {
 		case seen[key]:
 			return jsonError("has the same member twice, ignoring case")
 		case isKnown && name != exact:
-			return jsonError("has a member name in the wrong case")
+			return jsonError("has a member name in the wrong case").in(exact)
 		}
 
 		seen[key] = true
-		if err := checkValue(dec, isKnown, depth); err != nil {
+		err := checkValue(dec, isKnown, depth)
+		if errors.Is(err, nullValue) {
+			return nullValue.in(exact)
+		}
+		if err != nil {
 			return err
 		}
 	}
@@ -98,7 +126,7 @@ func checkObject(dec *json.Decoder, known members, depth int) error {
 func checkValue(dec *json.Decoder, isKnown bool, depth int) error {
 	switch token := next(dec); {
 	case token == nil && isKnown:
-		return jsonError("has a null value")
+		return nullValue
 	case depth >= maxDepth:
 		return jsonError("is nested too deeply")
 	case token == json.Delim('{'):

@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/credential/reason"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/setup/open"
 )
@@ -71,6 +72,9 @@ func (p process) keyInspect(ctx context.Context, args []string) error {
 	result.RegistryUnseen = projects.unseen != nil
 	p.warn(projects.gaps())
 	p.warn(adoptionDoubts(projects, []byte(credential)))
+	if result.Valid && result.ScopeIgnored {
+		p.warn([]string{reason.ScopeIgnored})
+	}
 
 	out := json.NewEncoder(p.stdout)
 	out.SetIndent("", "  ")

@@ -47,17 +47,27 @@ func newKeyServer(t *testing.T) *keyServer {
 // publish replaces the set by one new key, and returns a credential signed with it.
 func (s *keyServer) publish(t *testing.T, kid string) (credential string) {
 	t.Helper()
+	return signEdDSA(t, s.publishKey(t, kid), kid, jwt.MapClaims{
+		"role": "service_role", "project_id": uuid.NewString(), "iss": "ci", "aud": "locks", "sub": "job", "exp": time.Now().Add(time.Hour).Unix(),
+	})
+}
+
+func (s *keyServer) publishKey(t *testing.T, kid string) ed25519.PrivateKey {
+	t.Helper()
 	public, private, err := ed25519.GenerateKey(nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	keys := fmt.Sprintf(`{"keys":[{"kty":"OKP","crv":"Ed25519","kid":%q,"x":%q}]}`, kid, base64.RawURLEncoding.EncodeToString(public))
 	s.keys.Store(&keys)
-	token := jwt.NewWithClaims(jwt.SigningMethodEdDSA, jwt.MapClaims{
-		"role": "service_role", "project_id": uuid.NewString(), "iss": "ci", "aud": "locks", "sub": "job", "exp": time.Now().Add(time.Hour).Unix(),
-	})
+	return private
+}
+
+func signEdDSA(t *testing.T, private ed25519.PrivateKey, kid string, claims jwt.MapClaims) string {
+	t.Helper()
+	token := jwt.NewWithClaims(jwt.SigningMethodEdDSA, claims)
 	token.Header["kid"] = kid
-	credential, err = token.SignedString(private)
+	credential, err := token.SignedString(private)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -1,0 +1,69 @@
+package assembly
+
+import (
+	"log/slog"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/internal/credential/reason"
+)
+
+const (
+	ignoredScopeMemory = 15 * time.Minute // how long status warns after the last use of such a key
+	maxLoggedScopes    = 20               // keys per hour; many providers give each token a new id
+)
+
+// ignoredScopes warns about keys in use whose scope claim doesn't limit them. The zero value is ready for use.
+type ignoredScopes struct {
+	mu          sync.Mutex
+	lastUse     time.Time
+	logged      []scopedKey
+	loggedSince time.Time
+}
+
+type scopedKey struct {
+	project uuid.UUID
+	id      string
+}
+
+// note is called with each credential that is accepted.
+func (s *ignoredScopes) note(log *slog.Logger, p *auth.Principal, at time.Time) {
+	if p.ScopeIgnored && s.recordUse(scopedKey{p.Project, p.KeyID}, at) {
+		log.Warn("check this key", "warning", reason.ScopeIgnored, "project_id", p.Project, "key_id", p.KeyID, "issuer", p.Issuer)
+	}
+}
+
+func (s *ignoredScopes) recordUse(key scopedKey, at time.Time) (shouldLog bool) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if at.After(s.lastUse) { // a long request is verified again, with the time of its arrival
+		s.lastUse = at
+	}
+	if at.Sub(s.loggedSince) >= time.Hour {
+		s.logged = nil
+		s.loggedSince = at
+	}
+
+	if len(s.logged) == maxLoggedScopes || slices.Contains(s.logged, key) {
+		return false
+	}
+	s.logged = append(s.logged, key)
+	return true
+}
+
+// warnings leaves the keys out, so that status can join the same text of several gateways.
+func (s *ignoredScopes) warnings() []string {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+
+	if time.Since(s.lastUse) >= ignoredScopeMemory {
+		return nil
+	}
+	return []string{"a key with a scope but no list of permissions was used in the last 15 minutes: " + reason.ScopeIgnored +
+		". The service log has its project and id"}
+}
