@@ -209,7 +209,7 @@ func TestLoad_Errors(t *testing.T) {
 		"cluster mode with bolt":                  {environ("GATEWAY_REDIS_MODE", "cluster"), `GATEWAY_REDIS_MODE: "cluster" needs a redis:// or rediss:// URL in GATEWAY_STORE; change the URL, or unset the mode`},
 		"cluster mode with socket":                {environ("GATEWAY_STORE", "unix:///a", "GATEWAY_REDIS_MODE", "cluster"), `GATEWAY_REDIS_MODE: "cluster" needs a redis:// or rediss:// URL in GATEWAY_STORE; change the URL, or unset the mode`},
 		"sentinel mode with PostgreSQL":           {environ("GATEWAY_STORE", "postgres://a/b", "GATEWAY_REDIS_MODE", "sentinel"), `GATEWAY_REDIS_MODE: "sentinel" needs a redis:// or rediss:// URL in GATEWAY_STORE; change the URL, or unset the mode`},
-		"sentinel mode without master":            {environ("GATEWAY_STORE", "redis://a:1", "GATEWAY_REDIS_MODE", "sentinel"), `GATEWAY_STORE: the name of the sentinels' master is missing; add ?master_name=NAME`},
+		"sentinel mode without master":            {environ("GATEWAY_STORE", "redis://a:1", "GATEWAY_REDIS_MODE", "sentinel"), `GATEWAY_STORE: the name of the sentinels' master is missing; add ?master_name=NAME, and join options with &`},
 		"duration without unit":                   {environ("GATEWAY_STORE_TIMEOUT", "2"), `GATEWAY_STORE_TIMEOUT: "2" is not a duration; use for example 2s`},
 		"store timeout too short":                 {environ("GATEWAY_STORE_TIMEOUT", "9999us"), `GATEWAY_STORE_TIMEOUT: 9.999ms is out of range; use 10ms to 30s`},
 		"store timeout too long":                  {environ("GATEWAY_STORE_TIMEOUT", "30001ms"), `GATEWAY_STORE_TIMEOUT: 30.001s is out of range; use 10ms to 30s`},

@@ -12,6 +12,10 @@ import (
 func (p *problems) checkRedis(s *Settings) {
 	p.checkRedisMode(s)
 	p.checkRedisTLS(s)
+	p.checkRedisOptions("GATEWAY_STORE", s.Store)
+	p.checkRedisOptions("GATEWAY_RATE_LIMIT_STORE", s.RateLimitStore)
+	p.checkRedisOptions("GATEWAY_AUDIT_HISTORY", s.AuditHistory.URL)
+
 	if s.RedisMinReplicas < 0 || s.RedisMinReplicas > 100 {
 		p.add("GATEWAY_REDIS_MIN_REPLICAS", "%d is out of range; use 0 to 100", s.RedisMinReplicas)
 	}
@@ -53,6 +57,6 @@ func (p *problems) checkRedisMode(s *Settings) {
 		return
 	}
 	if s.RedisMode == "sentinel" && s.Store.option("master_name") == "" {
-		p.add("GATEWAY_STORE", "the name of the sentinels' master is missing; add ?master_name=NAME")
+		p.add("GATEWAY_STORE", "the name of the sentinels' master is missing; add ?master_name=NAME, and join options with &")
 	}
 }

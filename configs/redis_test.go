@@ -35,3 +35,38 @@ func TestRedis_Settings(t *testing.T) {
 		}
 	}
 }
+
+func TestRedis_WarnsAboutNodesThatCannotBeDialed(t *testing.T) {
+	t.Parallel()
+	const first = "addr number 1 isn't a single HOST:PORT"
+	for options, want := range map[string]string{
+		"addr=b_1.example:2&addr=10.0.0.1:2&addr=[fe80::1%25eth0]:2&addr=:2&sentinel_password=hidden%3B": "",
+
+		"addr=b:2,c:3":                      first,
+		"addr=b,c:3":                        first,
+		"addr=+b:2":                         first,
+		"addr=":                             first,
+		"addr=b:0":                          first,
+		"addr=b:263790":                     first,
+		"addr=b:2/0":                        first,
+		"addr=redis://b:2":                  first,
+		"addr=::1:2":                        first,
+		"addr=b:2?sentinel_password=hidden": first,
+		"addr=b:2&addr=c":                   "addr number 2",
+		"addr=b:2;sentinel_password=hidden": "join them with &",
+		"sentinel_password=%hidden":         "as %25",
+	} {
+		for _, name := range []string{"GATEWAY_STORE", "GATEWAY_RATE_LIMIT_STORE", "GATEWAY_AUDIT_HISTORY"} {
+			s, err := Load(environ(name, "redis://a:1?master_name=locks&"+options))
+			if err != nil {
+				t.Fatalf("%s with %s: %v, want no error", name, options, err)
+			}
+
+			got := strings.Join(s.Warnings, "\n")
+			hasWarned := strings.Contains(got, name)
+			if hasWarned != (want != "") || !strings.Contains(got, want) || strings.Contains(got, "hidden") {
+				t.Errorf("%s with %s warns %q, want %q, without the password", name, options, got, want)
+			}
+		}
+	}
+}

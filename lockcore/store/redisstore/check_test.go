@@ -5,6 +5,7 @@ import (
 	"io"
 	"log/slog"
 	"os"
+	"path/filepath"
 	"regexp"
 	"strings"
 	"syscall"
@@ -140,6 +141,42 @@ func TestDurability_WarnsOfAPauseThatATimeoutCanOutlast(t *testing.T) {
 		if lines := (&setup{pause: pause}).describe(2 * time.Second); strings.Contains(fmt.Sprint(lines), "miss the recovery") != want {
 			t.Errorf("with a pause of %v: %q", pause, lines)
 		}
+	}
+}
+
+func TestDurability_NamesTheFailoverSettingOfItsMode(t *testing.T) {
+	t.Parallel()
+	setting := regexp.MustCompile(`\S+ is 5000|warning`)
+	for mode, want := range map[Mode]string{Single: "", Sentinel: "down-after-milliseconds is 5000", Cluster: "cluster-node-timeout is 5000"} {
+		lines := (&setup{mode: mode}).describe(timeout)
+		if got := setting.FindString(fmt.Sprint(lines)); got != want {
+			t.Errorf("the mode %s is described as %q, want the reminder %q, and no warning", mode, lines, want)
+		}
+	}
+}
+
+func TestDocumentedSettings_SurviveAFailedSnapshot(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../../docs/redis.md")
+	must(t, err)
+
+	dir := t.TempDir()
+	args := []string{"--dir", dir, "--save", "3600 1"} // Redis takes snapshots by default, but redistest turns them off
+	recipe := strings.Split(string(page), "```\n")[1]
+	for line := range strings.Lines(recipe) {
+		args = append(args, strings.Fields("--"+line)...)
+	}
+	server := redistest.Start(t, args...)
+
+	must(t, os.Mkdir(filepath.Join(dir, "dump.rdb"), 0o700)) // a snapshot can't replace a folder
+	do(t, server, "bgsave")
+	client := server.Client(t)
+	testkit.Eventually(t, "the snapshot fails", func() bool {
+		return strings.Contains(client.Info(t.Context(), "persistence").Val(), "rdb_last_bgsave_status:err")
+	})
+
+	if err := ping(openStore(t, server.URL())); err != nil {
+		t.Errorf("after a failed snapshot, the store fails with %v, want it to work", err)
 	}
 }
 

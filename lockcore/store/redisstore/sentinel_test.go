@@ -18,6 +18,21 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
+func TestSentinel_FailedLoginNamesItsOption(t *testing.T) {
+	t.Parallel()
+	servers := redistest.StartSentinels(t)
+	for _, sentinel := range servers.Watch {
+		do(t, sentinel, "acl setuser default >right")
+	}
+
+	for _, login := range []string{"", "&sentinel_password=wrong", "&sentinel_username=gateway&sentinel_password=wrong"} {
+		s, err := open(Config{URL: servers.URL() + login, Mode: Sentinel}, store.Options{Timeout: timeout})
+		must(t, err)
+		wantText(t, ping(s), "set sentinel_password")
+		must(t, s.Close())
+	}
+}
+
 func TestSentinel_FailsOver(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 
 	"github.com/redis/go-redis/v9"
 )
@@ -39,4 +40,14 @@ func (refusals) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Proces
 	return next
 }
 
-func (refusals) DialHook(next redis.DialHook) redis.DialHook { return next }
+// DialHook explains a failed login at the sentinels. The login at the primary comes after the dial, so it can't be the cause.
+func (refusals) DialHook(next redis.DialHook) redis.DialHook {
+	return func(ctx context.Context, network, address string) (net.Conn, error) {
+		conn, err := next(ctx, network, address)
+		if redis.IsAuthError(err) {
+			return nil, fmt.Errorf("%w; the sentinels have their own login: set sentinel_password in the URL, "+
+				"and sentinel_username if they have a user; percent-encode special characters, including +", err)
+		}
+		return conn, err
+	}
+}

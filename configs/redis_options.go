@@ -1,0 +1,52 @@
+package configs
+
+import (
+	"net"
+	"net/netip"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+)
+
+const addrExample = "addr=HOST2:PORT&addr=HOST3:PORT"
+
+// checkRedisOptions warns about mistakes in a Redis URL that only show once its first node is down. They aren't errors, because
+// 0.14.0 starts with them. No warning quotes an option, since a wrong separator can make a password part of it.
+func (p *problems) checkRedisOptions(name string, u StoreURL) {
+	if u.Scheme != SchemeRedis && u.Scheme != SchemeRediss && u.Scheme != SchemeUnix {
+		return
+	}
+
+	_, query, _ := strings.Cut(string(u.Bytes()), "?")
+	options, err := url.ParseQuery(query)
+	switch {
+	case strings.Contains(query, ";"):
+		p.warn(name, "options that are joined by a semicolon are ignored; join them with &, as in %s, and write a semicolon in a value as %%3B", addrExample)
+	case err != nil:
+		p.warn(name, "an option with invalid percent-encoding is ignored; write a percent sign in a value as %%25")
+	}
+
+	for i, addr := range options["addr"] {
+		if !isDialable(addr) {
+			p.warn(name, "addr number %d isn't a single HOST:PORT, so it's of no use when the first node is down; "+
+				"give each node its own option, as in %s", i+1, addrExample)
+		}
+	}
+}
+
+var hostNameOrEmpty = regexp.MustCompile(`^[\w.-]*$`) // an empty host is this machine
+
+// isDialable reports whether an address has the form HOST:PORT. It doesn't resolve the host.
+func isDialable(addr string) bool {
+	host, digits, err := net.SplitHostPort(addr)
+	if err != nil {
+		return false
+	}
+	if port, err := strconv.ParseUint(digits, 10, 16); err != nil || port == 0 {
+		return false
+	}
+
+	_, err = netip.ParseAddr(host)
+	return err == nil || hostNameOrEmpty.MatchString(host)
+}
