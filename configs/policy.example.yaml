@@ -10,7 +10,7 @@ unlisted_projects: deny      # a project without an entry below gets 403; defaul
 
 default:
   locks_per_minute: 600      # for every project that doesn't set its own; 1 to 1000000000
-  # holder_reserve: 600      # more requests a minute for renewals and releases that succeed; 0 to 1000000000
+  # holder_reserve: 600      # extra renewals and releases a minute; 0 to 1000000000; by default locks_per_minute, at least 600
   # max_leases: 10000        # locks that a project can hold at the same time
   # requests_per_minute: 6000 # forwarded requests; unlimited if not set
 
