@@ -103,6 +103,7 @@ func TestReleased_Metrics(t *testing.T) {
 	makeJobFail(t, g)
 	nearlyReachQuota(t, g)
 	useUpMonth(t, g)
+	g.client(t, uuid.New()).do(get("/estimated"))
 	downloadStream(t, g)
 	_, metrics := g.adminGet("/metrics")
 	onPostgres := start(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()})

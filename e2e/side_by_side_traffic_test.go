@@ -78,6 +78,24 @@ func TestPreviousRelease_CountsAStreamOnce(t *testing.T) {
 	}
 }
 
+// TestPreviousRelease_SharesEstimatedCosts uses what 0.14.0 added: a sum in cost_field, and the mark on an estimate.
+func TestPreviousRelease_SharesEstimatedCosts(t *testing.T) {
+	t.Parallel()
+	const policy = "routes: {/: {auth: required, cost: 30, cost_field: input_tokens + 5*output_tokens}}"
+	shared := settings{
+		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "{}"),
+		"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy),
+	}
+	gateways := []*gateway{startPrevious(t, shared), start(t, shared)}
+	for _, g := range gateways {
+		g.client(t, uuid.New()).do(get("/chat"))
+	}
+
+	for _, g := range gateways {
+		untilBothAreShown(t, g, g, []string{"audit", "--path", "/chat"}, `"cost_estimated":true`, `"credits":30`)
+	}
+}
+
 // untilBothAreShown runs a command of one gateway's release against a gateway, until its JSON has each text twice: once for each release.
 func untilBothAreShown(t *testing.T, asking, asked *gateway, args []string, texts ...string) {
 	t.Helper()
