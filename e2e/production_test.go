@@ -178,7 +178,7 @@ func runShell(t *testing.T, script string, environ ...string) string {
 	shell.Env = slices.Concat(environ, []string{exitAtOnce, "PATH=" + filepath.Dir(binary) + ":" + os.Getenv("PATH") + ":/usr/sbin"})
 	shell.Stdout = log
 	shell.Stderr = log
-	shell.SysProcAttr = &syscall.SysProcAttr{Setpgid: true}
+	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // its own process group, and no terminal for an interactive shell to take over
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}

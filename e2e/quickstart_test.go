@@ -17,22 +17,26 @@ func TestQuickStart_LeadsToARefusalAndItsAuditEvent(t *testing.T) {
 
 	const page = "../docs/quickstart.md"
 	const alreadyBuilt = `make() { test "$*" = build; }` + "\n"
-	const afterwards = `
+	const beforeStopping = `
 test -n "$ID"
 echo "without a key: $(curl -s -o /dev/null -w '%{http_code}' http://$GATEWAY_ADDR)"
 `
 	steps, _, _ := strings.Cut(contents(t, page), "## With Docker\n")
-	script := withFreePorts(t, strings.Join(codeBlocks(t, writeFile(t, "steps.md", steps), "sh"), ""), "3000", "6380", "8080", "9090")
-
-	out := runShell(t, alreadyBuilt+script+afterwards, "TMPDIR="+t.TempDir(), "GATEWAY_STORE_TIMEOUT=20s")
+	script := alreadyBuilt + strings.Replace(commandsOf(t, writeFile(t, "steps.md", steps)), "\nkill %", beforeStopping+"kill %", 1)
 
 	event := regexp.MustCompile("refused by [^`]+").FindString(steps)
 	if event == "" {
 		t.Fatal("the page doesn't quote the audit event")
 	}
-	for _, want := range []string{`{"status":"ok"`, "Hello from the API\nHello from the API\n", "error: 429", event, "\nGET / ", "without a key: 401"} {
-		if !strings.Contains(out, want) {
-			t.Errorf("the page's commands printed\n%swant %q in that", out, want)
+
+	inEachShell(t, func(t *testing.T, paste func(string) string) {
+		commands := withFreePorts(t, script, "3000", "6380", "8080", "9090")
+		out := runShell(t, paste(commands), "TMPDIR="+t.TempDir(), "GATEWAY_STORE_TIMEOUT=20s")
+
+		for _, want := range []string{`{"status":"ok"`, "Hello from the API\nHello from the API\n", "error: 429", event, "\nGET / ", "without a key: 401"} {
+			if !strings.Contains(out, want) {
+				t.Errorf("the page's commands printed\n%swant %q in that", out, want)
+			}
 		}
-	}
+	})
 }

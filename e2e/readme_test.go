@@ -26,15 +26,17 @@ mkdir -m 700 gateway-data
 func TestReadme_LockAPI(t *testing.T) {
 	t.Parallel()
 	section := readmeSection(t, "The lock API")
+	inEachShell(t, func(t *testing.T, paste func(string) string) {
+		wantShownOutput(t, runReadme(t, paste(commandsOf(t, section))), section)
+	})
+}
 
-	// The owner acquires again, and another worker is refused: those are the two responses that the section shows.
-	const twoWorkers = `
-echo RESPONSES
-api -X POST $LOCKS_URL/locks/report/lease -d '{"ttl_seconds": 60}'
-TOKEN=6f1d4b3f-8f0c-4f4f-8a1c-9d220b8a9f0e api -X POST $LOCKS_URL/locks/report/lease -d '{"ttl_seconds": 60}'
-`
-	_, got, _ := strings.Cut(runReadme(t, withStatusChecks(t, section, 4)+twoWorkers), "RESPONSES\n")
-	wantShownOutput(t, section, got)
+func TestLockAPI_RequestsOfTheManual(t *testing.T) {
+	t.Parallel()
+	section := pageSection(t, "../docs/reference/lock-api.md", "Requests")
+	inEachShell(t, func(t *testing.T, paste func(string) string) {
+		wantShownOutput(t, runReadme(t, paste("source gateway-data/env\n"+commandsOf(t, section))), section)
+	})
 }
 
 func TestReadme_AWorkerFreezes(t *testing.T) {
@@ -47,18 +49,24 @@ func TestReadme_AWorkerFreezes(t *testing.T) {
 	}
 
 	// The script builds its API, so it needs Go's cache.
-	const asInACheckout = "ln -s %q examples; export HOME=%q GOCACHE=%q\n"
+	const asInACheckout = "source gateway-data/env; ln -s %q examples; export HOME=%q GOCACHE=%q\n"
 	script := fmt.Sprintf(asInACheckout, examples, os.Getenv("HOME"), os.Getenv("GOCACHE")) + codeBlocks(t, section, "sh")[0]
-	wantShownOutput(t, section, runReadme(t, script))
+	wantShownOutput(t, runReadme(t, script), section)
 }
 
-// wantShownOutput compares an output with the one in a section, apart from times, fencing tokens and what it leaves out.
-func wantShownOutput(t *testing.T, section, got string) {
+// wantShownOutput compares an output with the one in sections, apart from times, fencing tokens and what they leave out.
+func wantShownOutput(t *testing.T, got string, sections ...string) {
 	t.Helper()
-	shown := codeBlocks(t, section, "text")[0]
-	pattern := regexp.MustCompile(`\d{4}-[^"]*|\d{16}|…`).ReplaceAllString(regexp.QuoteMeta(shown), ".*")
-	if !regexp.MustCompile("^" + pattern + "$").MatchString(got) {
-		t.Errorf("the commands printed\n%swant what the README shows:\n%s", got, shown)
+	var blocks []string
+	for _, section := range sections {
+		blocks = append(blocks, codeBlocks(t, section, "text")...)
+	}
+	shown := strings.Join(blocks, "")
+
+	pattern := regexp.MustCompile(`\d{4}-\d\d-[^"]*|\d{16}|…`).ReplaceAllString(regexp.QuoteMeta(shown), ".*")
+	pattern = regexp.MustCompile(`Retry-After: \d+`).ReplaceAllString(pattern, `Retry-After: \d+`)
+	if !regexp.MustCompile("^" + pattern + "$").MatchString(strings.ReplaceAll(got, "\r", "")) {
+		t.Errorf("the commands printed\n%swant what the page shows:\n%s", got, shown)
 	}
 }
 
@@ -76,22 +84,17 @@ func TestScheduledJobs_CrontabOfTheManual(t *testing.T) {
 
 func TestReadme_APolicyAQuotaAndAnAuditEvent(t *testing.T) {
 	t.Parallel()
-	section := readmeSection(t, "A policy, a quota and an audit event")
-
-	const stop = "kill $!; wait $!; rm dev.log; mkdir docs\n"
-	const awaitAPI = "until curl -s -o /dev/null http://127.0.0.1:3000; do sleep 0.1; done\n"
-	script := stop + strings.Replace(strings.Join(codeBlocks(t, section, "sh"), ""), "make run\n", makeRun+awaitAPI, 1)
+	edge, lookup := readmeSection(t, "The edge tier"), readmeSection(t, "Find a request by its id")
+	script := strings.Replace(commandsOf(t, edge)+commandsOf(t, lookup), "make run\n", makeRun, 1)
 
 	// The limit is for one clock hour, so both requests have to be in the same one.
 	const notAtTheEndOfAnHour = "until [ $(date -u +%M%S) -lt 5945 ]; do sleep 1; done\n"
-	script = strings.Replace(script, "\nget $", "\n"+notAtTheEndOfAnHour+"get $", 1)
-	got := runReadme(t, withFreePorts(t, script, "3000")+"gateway traffic\n")
+	script = strings.Replace(script, "\nget -H", "\n"+notAtTheEndOfAnHour+"get -H", 1)
 
-	for _, want := range []string{"200 OK", "429 Too Many Requests", "Retry-After: ", "refused by requests_per_hour (1 of 1)", "ENDPOINT", "GET /"} {
-		if !strings.Contains(got, want) {
-			t.Errorf("the commands printed\n%swant both responses, an audit event and a report, with %q", got, want)
-		}
-	}
+	const stop = "kill $!; wait $!; rm dev.log; mkdir docs\n"
+	inEachShell(t, func(t *testing.T, paste func(string) string) {
+		wantShownOutput(t, runReadme(t, stop+paste(withFreePorts(t, script, "3000"))), edge, lookup)
+	})
 }
 
 func readmeSection(t *testing.T, title string) string {
@@ -99,15 +102,26 @@ func readmeSection(t *testing.T, title string) string {
 	return pageSection(t, "../README.md", title)
 }
 
-// withStatusChecks returns a section's commands. Each one with a status as its comment has to print that status.
-func withStatusChecks(t *testing.T, section string, want int) string {
+// commandsOf returns all shell commands of a page or section.
+func commandsOf(t *testing.T, page string) string {
 	t.Helper()
-	script := strings.Join(codeBlocks(t, section, "sh"), "")
-	checks := regexp.MustCompile(`(?m) +# (\d{3})$`)
-	if got := len(checks.FindAllString(script, -1)); got != want {
-		t.Fatalf("%d commands say which status they get, want %d", got, want)
-	}
-	return checks.ReplaceAllString(script, ` | grep ' $1$$'`)
+	return strings.Join(codeBlocks(t, page, "sh"), "")
+}
+
+// inEachShell runs a test for bash, and for the interactive zsh of a Mac, in which # starts no comment. The function
+// paste returns a script for runShell that passes commands to that shell.
+func inEachShell(t *testing.T, test func(t *testing.T, paste func(commands string) string)) {
+	t.Helper()
+	t.Run("bash", func(t *testing.T) {
+		test(t, func(commands string) string { return commands })
+	})
+
+	t.Run("zsh", func(t *testing.T) {
+		// These options keep prompts out of the output, and background jobs in the process group that runShell ends.
+		const start = "PS1= PS2= %q -f -i -e +o zle +o promptsp +o monitor +o bgnice < %q\n"
+		zsh := testkit.Program(t, "zsh")
+		test(t, func(commands string) string { return fmt.Sprintf(start, zsh, writeFile(t, "pasted", commands)) })
+	})
 }
 
 // runReadme runs a script beside a new gateway for development, and returns its output.
