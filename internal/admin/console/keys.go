@@ -51,7 +51,7 @@ func (c *Console) usedKeys(list keys.List, issued []IssuedKey) KeyTable {
 func (k *IssuedKey) addUse(row keys.Row) {
 	k.LastUsed = row.LastUsed
 	wasRefused := row.StillTried || (row.LastUsed != nil && !k.Revoked && !k.IsLive(*row.LastUsed))
-	if wasRefused && k.Status != "ok" {
+	if wasRefused && row.IsInUse(time.Now()) && k.Status != "ok" {
 		k.Status += ", still tried"
 	}
 }

@@ -9,9 +9,6 @@ import (
 	"github.com/project-locks/gateway/internal/records/keys"
 )
 
-// expiredKeyAge is how long an expired key has a warning after it was last tried.
-const expiredKeyAge = 7 * 24 * time.Hour
-
 // expiredKeys returns a finding for each service key that is still tried although it has expired. That may be a worker
 // which has stopped working. It leaves out registered customers with a plan, whose keys aren't the operator's to renew.
 func (s *Status) expiredKeys(ctx context.Context) (found []finding, err error) {
@@ -19,7 +16,7 @@ func (s *Status) expiredKeys(ctx context.Context) (found []finding, err error) {
 	defer cancel()
 	all, err := s.keyList.Get(struct{}{}, func() (keys.List, error) { return s.config.Keys(ctx) })
 
-	for _, row := range all.TriedAfterExpiry(time.Now().Add(-expiredKeyAge)).Rows {
+	for _, row := range all.TriedAfterExpiry(time.Now().Add(-keys.RecentUse)).Rows {
 		if project := s.config.Policy().Project(row.ProjectID); project.Registered && project.Plan != "" {
 			continue
 		}

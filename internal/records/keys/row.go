@@ -11,6 +11,9 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
+// RecentUse is how long a revoked or expired key is called "still tried" after its last request.
+const RecentUse = 7 * 24 * time.Hour
+
 // Row describes a key as of its last use, or a revoked id that its project hasn't used. It's an element of /keys.
 type Row struct {
 	Project
@@ -64,7 +67,7 @@ func (r Row) State(now time.Time) string {
 
 	var notes []string
 	switch {
-	case r.StillTried:
+	case r.StillTried && r.IsInUse(now):
 		notes = append(notes, "revoked, still tried")
 	case r.Revoked:
 		notes = append(notes, "revoked")
@@ -73,7 +76,7 @@ func (r Row) State(now time.Time) string {
 		notes = append(notes, "project shut out")
 	}
 	switch {
-	case r.isExpired(*r.LastUsed):
+	case r.isExpired(*r.LastUsed) && r.IsInUse(now):
 		notes = append(notes, "expired, still tried")
 	case r.isExpired(now):
 		notes = append(notes, "expired")
@@ -82,6 +85,11 @@ func (r Row) State(now time.Time) string {
 		notes = append(notes, "old secret")
 	}
 	return cmp.Or(strings.Join(notes, ", "), "ok")
+}
+
+// IsInUse reports whether the key's last request, accepted or not, was within [RecentUse].
+func (r Row) IsInUse(now time.Time) bool {
+	return r.LastUsed != nil && now.Sub(*r.LastUsed) < RecentUse
 }
 
 func (r Row) isExpired(at time.Time) bool { return r.ExpiresAt != nil && !at.Before(*r.ExpiresAt) }
