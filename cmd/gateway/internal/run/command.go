@@ -12,6 +12,7 @@ import (
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/internal/wait"
+	"github.com/project-locks/gateway/lockcore"
 )
 
 // holder starts and stops the command. Outside of tests, it's a job.Holder.
@@ -166,6 +167,10 @@ func (c *command) stop(code int, why string) {
 	c.holder.Terminate()
 }
 
+// acquireAllowance is how much older than its command a lease may be. The client counts a lease's age from the first
+// attempt that may have acquired it, which can include a wait and an outage.
+const acquireAllowance = time.Hour
+
 // whyLost explains why the lease is ending. left is the time that remains of it.
 func (c *command) whyLost(left time.Duration) string {
 	err := c.lease.RenewalError()
@@ -174,6 +179,8 @@ func (c *command) whyLost(left time.Duration) string {
 		return "an operator has freed it, or the gateway has lost its data"
 	case err != nil:
 		return "it couldn't be renewed: " + err.Error()
+	case time.Since(c.started)+left > lockcore.MaxLifetime-acquireAllowance:
+		return "a lease lasts at most 90 days; start gateway run again to get a new one"
 	case left > 0:
 		return "the gateway doesn't respond"
 	}

@@ -1,6 +1,7 @@
 package run
 
 import (
+	"strings"
 	"testing"
 	"time"
 
@@ -19,6 +20,20 @@ func TestRun_SaysWhoHoldsTheLock(t *testing.T) {
 	} {
 		if got := heldBy(&held); got != want {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
+
+func TestRun_SaysThatALeaseEndsAfter90Days(t *testing.T) {
+	const day = 24 * time.Hour
+	for ran, want := range map[time.Duration]string{
+		89 * day:                "the gateway doesn't respond",
+		90*day - 11*time.Second: "at most 90 days",
+		90*day - 5*time.Minute:  "at most 90 days", // the acquire took a while
+	} {
+		c := command{lease: &locks.Lease{}, started: time.Now().Add(-ran)}
+		if got := c.whyLost(10 * time.Second); !strings.Contains(got, want) {
+			t.Errorf("a lease ends after %v: got the reason %q, want %q", ran, got, want)
 		}
 	}
 }
