@@ -27,6 +27,9 @@ type Recoveries struct {
 
 	// OnlyReleasesFail says that Failure concerns only releases. No lease is missing, so no lock can get a second owner.
 	OnlyReleasesFail bool
+
+	// LastConflict is when the gateway last found a conflict, in any recovery. It's zero if Conflicts is 0.
+	LastConflict time.Time
 }
 
 // Recovery is one gateway's part in a recovery.

@@ -6,32 +6,56 @@ import (
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// conflictIsCritical is how long a recovery with conflicts is critical.
-const conflictIsCritical = time.Hour
+// How long the notices about a recovery last.
+const (
+	recoveryIsShown    = 24 * time.Hour
+	conflictIsShown    = 7 * 24 * time.Hour
+	conflictIsCritical = time.Hour
+)
 
-// recoveries returns a finding for this gateway's last recovery of the store, if there was one.
-func (s *Status) recoveries() []finding {
+// recoveries returns findings for this gateway's last conflict and its last recovery of the store, while they're recent.
+// Each has its own time, so a later recovery neither hides a conflict nor brings an old one back.
+func (s *Status) recoveries() (found []finding) {
 	if s.config.Recoverer == nil {
 		return nil
 	}
-
 	r := s.config.Recoverer.Recoveries()
-	if r.Count == 0 {
-		return nil
-	}
 
+	if at, details := lastConflict(r); time.Since(at) < conflictIsShown {
+		problem := problemAt(at, health.RecoveryConflicts, details)
+		found = append(found, finding{Problem: problem, canWait: time.Since(at) > conflictIsCritical})
+	}
+	if r.Last.Conflicts == 0 && time.Since(r.Last.At) < recoveryIsShown {
+		found = append(found, finding{Problem: problemAt(r.Last.At, health.Recovered, describeLast(r))})
+	}
+	return found
+}
+
+// lastConflict returns the time of the last conflict, which is zero if there was none, and what is known about it.
+func lastConflict(r store.Recoveries) (at time.Time, details string) {
+	switch {
+	case r.Last.Conflicts == 0:
+		return r.LastConflict, fmt.Sprintf("Conflicts since this gateway started: %d.", r.Conflicts)
+	case r.LastConflict.IsZero(): // a user's store that was written for 0.14.0
+		return r.Last.At, describeLast(r)
+	}
+	return r.LastConflict, describeLast(r)
+}
+
+func describeLast(r store.Recoveries) string {
 	details := fmt.Sprintf("%s. Leases that this gateway put back: %d. Conflicts: %d.", r.Last.Cause, r.Last.Restored, r.Last.Conflicts)
 	if r.Count > 1 {
 		details += fmt.Sprintf(" In all %d recoveries since it started: %d put back, %d in conflict.", r.Count, r.Restored, r.Conflicts)
 	}
+	return details
+}
 
-	kind := health.Recovered
-	if r.Conflicts > 0 {
-		kind = health.RecoveryConflicts
-	}
-	problem := kind.About(display.Clock(time.Now(), r.Last.At), details)
-	problem.Subject = r.Last.At.UTC().Format(time.RFC3339)
-	return []finding{{Problem: problem, canWait: time.Since(r.Last.At) > conflictIsCritical}}
+// problemAt returns a problem whose subject is a time.
+func problemAt(at time.Time, kind *health.Kind, details string) health.Problem {
+	problem := kind.About(display.Clock(time.Now(), at), details)
+	problem.Subject = at.UTC().Format(time.RFC3339)
+	return problem
 }

@@ -47,7 +47,7 @@ func TestRecovery_LeavesNoSecondOwner(t *testing.T) {
 			if got := newWorker(project).acquires(t, a).lease.Leases; got != 51 {
 				t.Errorf("the project has %d leases, want 51", got)
 			}
-			if r := b.Recoveries(); r.Count != 1 || r.Restored != 50 || r.Last.Restored != 50 || r.Conflicts != 0 {
+			if r := b.Recoveries(); r.Count != 1 || r.Restored != 50 || r.Last.Restored != 50 || r.Conflicts != 0 || !r.LastConflict.IsZero() {
 				t.Errorf("%+v, want one recovery of 50 leases", r)
 			}
 		})
@@ -271,6 +271,9 @@ func TestRecovery_LateGatewayReportsConflicts(t *testing.T) {
 	holders{kept, second}.keepTheirLeases(t, late)
 	if log.Count("may have lost data") != 1 || log.Count("ERROR", "restored=1", "conflicts=1") != 1 {
 		t.Errorf("the log:\n%s", log)
+	}
+	if r := late.Recoveries(); r.LastConflict.Before(r.Last.At) {
+		t.Errorf("after a recovery with a conflict: got %+v, want the time of that conflict", r)
 	}
 }
 
