@@ -17,11 +17,15 @@ const limitsAreLifted = "Rate limits aren't enforced, unless a project has when_
 // have this one's policy.
 func (s *Status) noteLiftedLimits(found []finding, gateways []fleet.Gateway) {
 	for i, f := range found {
-		countsInStore := func(g fleet.Gateway) bool { return g.RateLimitStore == "" && slices.Contains(f.gateways, g.Name) }
-		if f.Kind() == health.StoreUnavailable && slices.ContainsFunc(gateways, countsInStore) {
+		if f.Kind() == health.StoreUnavailable && slices.ContainsFunc(gateways, f.countsInStore) {
 			found[i].liftsLimits = failsOpen(s.config.Policy())
 		}
 	}
+}
+
+// countsInStore reports whether a gateway has this finding, and counts its rate limits in the store.
+func (f finding) countsInStore(g fleet.Gateway) bool {
+	return g.RateLimitStore == "" && slices.Contains(f.gateways, g.Name)
 }
 
 // failsOpen reports whether some project has a limit that the store counts, and is served without it during an outage.

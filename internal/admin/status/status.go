@@ -19,6 +19,7 @@
 package status
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -34,6 +35,7 @@ import (
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/adminapi"
 	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/usage"
@@ -59,6 +61,9 @@ type Config struct {
 	NearLimits   func() []usage.Share
 	Keys         func(context.Context) (keys.List, error)
 	TroubledJobs func() []jobs.Row
+
+	UsageSize    func(context.Context) (history.UsageSize, error) // may be nil
+	UsageInStore bool                                             // false if the records have a server of their own
 }
 
 // Status works out the notices. It's safe for concurrent use.
@@ -68,6 +73,7 @@ type Status struct {
 	// These caches keep the refreshes of an open overview cheap.
 	sums    recent.Cache[usage.Query, usage.Answer]
 	keyList recent.Cache[struct{}, keys.List]
+	size    recent.Cache[struct{}, history.UsageSize]
 }
 
 // New returns a Status.
@@ -76,6 +82,7 @@ func New(config Config) *Status {
 		config:  config,
 		sums:    recent.NewCache[usage.Query, usage.Answer](1),
 		keyList: recent.NewCache[struct{}, keys.List](1),
+		size:    recent.NewCache[struct{}, history.UsageSize](1),
 	}
 }
 
@@ -89,9 +96,10 @@ type Report struct {
 func (s *Status) Read(ctx context.Context) Report {
 	var (
 		all                                     Fleet
+		size                                    history.UsageSize
 		expired, atLimit                        []finding
 		storeErr, historyErr, usageErr, keysErr error
-		rateLimitsErr                           error
+		rateLimitsErr, sizeErr                  error
 	)
 
 	// Read in parallel, so that an unavailable store costs only one timeout.
@@ -101,6 +109,7 @@ func (s *Status) Read(ctx context.Context) Report {
 	reads.Go(func() { all = s.Fleet(ctx) })
 	reads.Go(func() { expired, keysErr = s.expiredKeys(ctx) })
 	reads.Go(func() { atLimit, usageErr = s.projectsAtLimit(ctx) })
+	reads.Go(func() { size, sizeErr = s.usageSize(ctx) })
 	if ping := s.config.PingRateLimitStore; ping != nil {
 		reads.Go(func() { rateLimitsErr = ping(ctx) })
 	}
@@ -111,12 +120,13 @@ func (s *Status) Read(ctx context.Context) Report {
 		health.RateLimitStoreUnavailable.Of(rateLimitsErr),
 		health.HistoryUnread.Of(historyErr),
 		health.GatewaysUnread.Of(all.Problem),
-		health.UsageUnread.Of(usageErr),
+		health.UsageUnread.Of(cmp.Or(usageErr, sizeErr)),
 		health.KeyListUnread.Of(keysErr),
 	))
 
-	found := slices.Concat(all.reported(), unread, all.differences(), s.recoveries(), s.troubledJobs(), expired, atLimit)
+	found := slices.Concat(all.reported(), unread, all.differences(), s.recoveries(), s.troubledJobs(), largeUsage(size), expired, atLimit)
 	s.noteLiftedLimits(found, all.Gateways)
+	s.explainShortage(found, all.Gateways, size)
 	return Report{Notices: shortened(notices(withoutConsequences(found), all.Reporting)), Fleet: all}
 }
 

@@ -19,6 +19,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/usage"
@@ -34,6 +35,9 @@ type scene struct {
 	shares     []usage.Share
 	recoveries store.Recoveries
 	policy     *policy.Policy
+
+	usageSize      history.UsageSize
+	usageElsewhere bool
 
 	storeErr, recordsErr error
 }
@@ -55,6 +59,8 @@ func (s scene) notices(t *testing.T) (notices []health.Notice) {
 		Keys:         func(context.Context) (keys.List, error) { return keys.List{Rows: s.keys}, s.recordsErr },
 		NearLimits:   func() []usage.Share { return s.shares },
 		TroubledJobs: func() []jobs.Row { return s.jobs },
+		UsageSize:    func(context.Context) (history.UsageSize, error) { return s.usageSize, s.recordsErr },
+		UsageInStore: !s.usageElsewhere,
 	})
 
 	response := httptest.NewRecorder()
@@ -123,6 +129,9 @@ func TestNotices_AreCriticalOnlyIfAnOperatorIsNeeded(t *testing.T) {
 		}
 		return r
 	}
+	restartAfterConflict := func(conflictAgo time.Duration) store.Recoveries {
+		return store.Recoveries{Count: 2, Conflicts: 1, LastConflict: time.Now().Add(-conflictAgo), Last: store.Recovery{At: time.Now()}}
+	}
 	silent := func(ago time.Duration) fleet.Gateway {
 		return fleet.Gateway{Name: "b", Silent: true, Reported: time.Now().Add(-ago), Problems: []health.Problem{health.StoreFull.New("")}}
 	}
@@ -156,6 +165,15 @@ func TestNotices_AreCriticalOnlyIfAnOperatorIsNeeded(t *testing.T) {
 		"recovery":        {scene{recoveries: recovery(time.Minute, 0)}, []string{"warning recovered|restart or failover|put back: 100|!two owners"}},
 		"recent conflict": {scene{recoveries: recovery(time.Minute, 2)}, []string{"critical recovery_conflicts|Conflicts: 2|two owners"}},
 		"old conflict":    {scene{recoveries: recovery(2*time.Hour, 2)}, []string{"warning recovery_conflicts"}},
+
+		"recovery over a day ago":         {scene{recoveries: recovery(25*time.Hour, 0)}, nil},
+		"conflict six days ago":           {scene{recoveries: recovery(6*24*time.Hour, 2)}, []string{"warning recovery_conflicts"}},
+		"conflict over a week ago":        {scene{recoveries: recovery(8*24*time.Hour, 2)}, nil},
+		"restart months after a conflict": {scene{recoveries: restartAfterConflict(150 * 24 * time.Hour)}, []string{"warning recovered"}},
+		"restart just after a conflict": {
+			scene{recoveries: restartAfterConflict(time.Minute)},
+			[]string{"critical recovery_conflicts|started: 1|!Conflicts: 0", "warning recovered"},
+		},
 	} {
 		t.Run(name, func(t *testing.T) { c.scene.want(t, c.want...) })
 	}

@@ -8,6 +8,7 @@ import (
 	"math"
 	"strconv"
 
+	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
@@ -31,7 +32,7 @@ func (h *History) Check(ctx context.Context) (retention string, err error) {
 	wanted := h.size(space, segments, notes)
 	size := min(wanted, totalSize(segments)+space.Spare)
 	if space.Full || size < smallestSize {
-		return "", errNoSpace
+		return "", h.explainNoSpace(ctx)
 	}
 
 	retention = fmt.Sprintf("keeps events for %s, or less if they need more than %s", input.DurationWords(h.retention.Age), sizeText(size))
@@ -42,6 +43,14 @@ func (h *History) Check(ctx context.Context) (retention string, err error) {
 		retention += fmt.Sprintf("; that's its size before the upgrade, and the default here is %s", sizeText(space.DefaultSize))
 	}
 	return retention, h.tryWrites(ctx)
+}
+
+// explainNoSpace returns errNoSpace, with the size of the usage if that is a main cause.
+func (h *History) explainNoSpace(ctx context.Context) error {
+	if size, err := UsageSizeBeside(ctx, h); err == nil && size.CausesShortage() {
+		return fmt.Errorf("%w. %s %s", errNoSpace, size, health.UsageLarge.Advice)
+	}
+	return errNoSpace
 }
 
 // CheckUsage reads and writes the usage beside the history, and returns warnings about its server.

@@ -27,8 +27,11 @@
 //
 // # When daily usage is deleted
 //
-// On Redis, gateways delete the daily usage of past calendar months only if it takes over 5 % of the memory. They log that,
-// and start with the oldest month. It happens in two cases:
+// If Redis uses over 95% of its maxmemory although the history and the hourly usage are gone, gateways delete days that
+// ended at least 100 days ago. They delete the fewest that bring Redis below that mark, and none if all wouldn't be enough.
+//
+// As a last resort, they delete the daily usage of past calendar months, but only if it takes over 5% of the memory. They
+// start with the oldest month. That happens in two cases:
 //
 //   - Redis refuses writes or evicts keys.
 //   - Redis hides its maxmemory, and runs short again although the history is down to 1 MiB. Daily usage takes up to about

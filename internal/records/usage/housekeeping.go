@@ -12,6 +12,8 @@ import (
 const (
 	keptHours = 7 * 24
 	keptDays  = 400
+	// Until a day is this old, it's only evicted as a last resort. That leaves time to bill a quarter.
+	protectedDays = 100
 )
 
 const (
@@ -88,7 +90,7 @@ func (m *Meter) tidy(ctx context.Context, space Room) error {
 	}
 
 	if i := slices.IndexFunc(surplus, func(p Period) bool { return p.Unit == Day }); i >= 0 {
-		logRemovedDays(m.config.Logger, surplus[i:])
+		LogRemovedDays(m.config.Logger, surplus[i:])
 	}
 
 	// Compact the remaining hours that are over, and note whether the hours still exceed their space.
@@ -115,7 +117,11 @@ func (m *Meter) tidy(ctx context.Context, space Room) error {
 	return cmp.Or(err, m.sweepHeartbeats(ctx, oldest))
 }
 
-func logRemovedDays(log *slog.Logger, days []Period) {
+// LogRemovedDays logs that days were evicted, if there are any. The oldest has to be first.
+func LogRemovedDays(log *slog.Logger, days []Period) {
+	if len(days) == 0 {
+		return
+	}
 	log.Warn("days of usage were deleted, because memory is short; the totals of their months stay",
 		"first", dateText(days[0]), "last", dateText(days[len(days)-1]))
 }
@@ -209,6 +215,18 @@ func ShedHours(ctx context.Context, s Storage) (removed bool, err error) {
 	return len(old) > 0, remove(ctx, s, old)
 }
 
+// OldDays returns the days that may be evicted before locks fail, the oldest first. They ended at least protectedDays ago,
+// by this gateway's clock and by the server's, so that one wrong clock can't delete recent days.
+func OldDays(ctx context.Context, s Storage, serverTime time.Time) ([]Summary, error) {
+	stored, err := readPeriods(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+
+	today := Day.At(earlier(time.Now(), serverTime))
+	return stored.within(Day, time.Time{}, today.Start().AddDate(0, 0, -protectedDays)), nil
+}
+
 // ShedDays frees space for locks by deleting the days of the oldest past month. It does nothing unless the days of all
 // past months take more than worthwhile bytes, since it would gain too little. The totals of months always stay.
 func ShedDays(ctx context.Context, s Storage, worthwhile int64, log *slog.Logger) (removed bool, err error) {
@@ -225,6 +243,6 @@ func ShedDays(ctx context.Context, s Storage, worthwhile int64, log *slog.Logger
 	for _, day := range stored.within(Day, time.Time{}, Month.At(past[0].Start()).End()) {
 		old = append(old, day.Period)
 	}
-	logRemovedDays(log, old) // log first, because some days may be deleted even if there's an error
+	LogRemovedDays(log, old) // log first, because some days may be deleted even if there's an error
 	return true, remove(ctx, s, old)
 }

@@ -137,8 +137,9 @@ func (p *plan) noteMissing(stored periods, u Unit, since, until time.Time) {
 		which += " to " + dateText(incomplete[len(incomplete)-1])
 	}
 	kept := map[Unit]int{Hour: keptHours / 24, Day: keptDays}[u]
+	whole := map[Unit]string{Hour: "day", Day: "calendar month"}[u] // a month that begins on a billing day has no total
 	p.note(fmt.Sprintf("Some %ss of %s are missing: %ss are kept for %d days, and less if space is short. The total of each %s is complete.",
-		u, which, u, kept, parentOf[u]))
+		u, which, u, kept, whole))
 }
 
 // note adds a sentence about what is missing, once.

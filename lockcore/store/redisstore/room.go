@@ -1,6 +1,7 @@
 package redisstore
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -25,7 +26,7 @@ const (
 // Shares of maxmemory, in percent.
 const (
 	historyPercent = 75 // if Redis uses more than this, the history shrinks
-	fullPercent    = 95 // if Redis uses more than this, the hourly usage is deleted too
+	fullPercent    = 95 // if Redis uses more than this, the hourly usage is deleted too, and then old days
 	daysPercent    = 5  // the daily usage of past months is deleted only if it takes more than this
 )
 
@@ -79,16 +80,24 @@ func (h historyKeys) Room(ctx context.Context) (history.Room, error) {
 	return history.Room{Spare: m.spare(historyPercent), Full: m.spare(fullPercent) < 0, DefaultSize: historySize}, nil
 }
 
-// Shed implements history.Shedder. It deletes hourly usage first.
+// Shed implements history.Shedder. It deletes hourly usage first, then old days, and recent days as a last resort.
 func (h historyKeys) Shed(ctx context.Context, log *slog.Logger) (bool, error) {
 	if removed, err := usage.ShedHours(ctx, h.Usage()); removed || err != nil {
 		return removed, err
 	}
-	return h.ShedDays(ctx, log)
+
+	removed, err := h.evictOldDays(ctx, log)
+	if removed {
+		return true, err
+	}
+
+	// Locks depend on the last resort, so an error above must not prevent it.
+	removed, lastErr := h.ShedDays(ctx, log)
+	return removed, cmp.Or(lastErr, err)
 }
 
-// ShedDays implements history.DayShedder. Bills are based on daily usage, so that is only deleted when Redis refuses
-// writes or evicts keys.
+// ShedDays implements history.DayShedder. The days may not have been billed yet, so they're only deleted when Redis
+// refuses writes or evicts keys.
 func (h historyKeys) ShedDays(ctx context.Context, log *slog.Logger) (bool, error) {
 	m, _, err := h.memory(ctx)
 	if err != nil || m.isUnlimited() {
@@ -122,7 +131,7 @@ func (h historyKeys) UsageRisks(ctx context.Context) (risks []string, err error)
 	return risks, err
 }
 
-// isInfoForbidden reports whether err means that Redis doesn't allow INFO, and not that Redis is unavailable.
+// isInfoForbidden reports whether err means that Redis doesn't allow a command like INFO, and not that Redis is unavailable.
 func isInfoForbidden(err error) bool {
 	return redis.HasErrorPrefix(err, "NOPERM") || strings.Contains(err.Error(), "unknown command")
 }

@@ -1,0 +1,61 @@
+package status
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/history"
+)
+
+// usageSize returns how much of Redis's memory the usage takes.
+func (s *Status) usageSize(ctx context.Context) (history.UsageSize, error) {
+	if s.config.UsageSize == nil {
+		return history.UsageSize{}, nil
+	}
+
+	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	defer cancel()
+	size, err := s.size.Get(struct{}{}, func() (history.UsageSize, error) { return s.config.UsageSize(ctx) })
+	if err != nil {
+		return history.UsageSize{}, fmt.Errorf("the size of the usage can't be read: %w", err)
+	}
+	return size, nil
+}
+
+// largeUsage returns a finding if usage may fill Redis.
+func largeUsage(size history.UsageSize) []finding {
+	if !size.IsLarge() {
+		return nil
+	}
+	return []finding{{Problem: health.UsageLarge.New(size.String())}}
+}
+
+// explainShortage adds the size of the usage, and the remedies, to the findings for which that size is a main cause.
+func (s *Status) explainShortage(found []finding, gateways []fleet.Gateway, size history.UsageSize) {
+	if !size.CausesShortage() {
+		return
+	}
+
+	for i, f := range found {
+		if s.sharesSpaceWithUsage(f, gateways) {
+			found[i].Details = health.Sentences(f.Details, size.String())
+			found[i].Advice = health.Sentences(f.WhatToDo(), health.UsageLarge.Advice)
+		}
+	}
+}
+
+// sharesSpaceWithUsage reports whether a finding is about writes to the server that has the usage.
+func (s *Status) sharesSpaceWithUsage(f finding, gateways []fleet.Gateway) bool {
+	switch f.Kind() {
+	case health.UsageUnwritten, health.HistoryUnwritten:
+		return true
+	case health.StoreFull:
+		return s.config.UsageInStore
+	case health.SettingWarning:
+		return f.Subject == health.CallersUncounted && s.config.UsageInStore && slices.ContainsFunc(gateways, f.countsInStore)
+	}
+	return false
+}

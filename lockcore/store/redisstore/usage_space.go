@@ -1,0 +1,151 @@
+package redisstore
+
+import (
+	"context"
+	_ "embed"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/redis/go-redis/v9"
+
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/wait"
+)
+
+const (
+	sizeSamples = 20 // fields of a hash from which Redis works out its size
+
+	freeingTime  = time.Second // longest wait for Redis to free the memory of deleted keys
+	freeingPause = 10 * time.Millisecond
+)
+
+// evictionResult is what usage_evict.lua returns for a day.
+type evictionResult string
+
+const (
+	dayEvicted   evictionResult = "evicted"
+	dayGone      evictionResult = "gone"    // another gateway has deleted it
+	dayKept      evictionResult = "kept"    // deleting it isn't necessary, or wouldn't be enough
+	stillFreeing evictionResult = "freeing" // undecided, because the used memory still includes deleted keys
+)
+
+var (
+	//go:embed lua/usage_evict.lua
+	evictUsageSource string
+	evictUsage       = redis.NewScript(memoryScript + evictUsageSource)
+)
+
+var _ history.UsageSizer = historyKeys{}
+
+// UsageSize implements history.UsageSizer.
+func (h historyKeys) UsageSize(ctx context.Context) (history.UsageSize, error) {
+	found, err := h.info(ctx) // not h.memory, which would hide an eviction from Room
+	m := memoryOf(found)
+	if err != nil || !m.isKnown() || m.isUnlimited() {
+		return history.UsageSize{}, err
+	}
+
+	periods, err := h.Usage().Periods(ctx)
+	if err != nil {
+		return history.UsageSize{}, err
+	}
+
+	size := history.UsageSize{Limit: m.limit, Used: m.used, Spare: m.spare(historyPercent)}
+	for _, p := range periods {
+		size.Bytes += p.Bytes
+	}
+	if size.IsSignificant() { // otherwise the estimate will do, which saves hundreds of commands
+		_, size.Bytes, err = h.measure(ctx, periods)
+	}
+	return size, err
+}
+
+// measure returns the bytes that each period takes, and their total. It asks Redis, because the estimate in a Summary
+// can be twice as high.
+func (h historyKeys) measure(ctx context.Context, periods []usage.Summary) (sizes []int64, total int64, err error) {
+	pipe := h.client.Pipeline()
+	replies := make([][]*redis.IntCmd, len(periods))
+	for i, p := range periods {
+		replies[i] = append(replies[i], pipe.MemoryUsage(ctx, sumsKey(p.Period), sizeSamples))
+		if p.Unit == usage.Hour {
+			replies[i] = append(replies[i], pipe.MemoryUsage(ctx, usageCallersKey(p.Period), sizeSamples))
+		}
+	}
+	_, _ = pipe.Exec(ctx) // each reply has its own error
+
+	sizes = make([]int64, len(periods))
+	for i, p := range periods {
+		if sizes[i], err = sizeOfPeriod(p, replies[i]); err != nil {
+			return nil, 0, err
+		}
+		total += sizes[i]
+	}
+	return sizes, total, nil
+}
+
+// sizeOfPeriod adds up the replies to MEMORY USAGE for a period's keys.
+func sizeOfPeriod(p usage.Summary, replies []*redis.IntCmd) (bytes int64, err error) {
+	for _, reply := range replies {
+		switch err := reply.Err(); {
+		case err == nil, errors.Is(err, redis.Nil):
+			bytes += reply.Val()
+		case isInfoForbidden(err):
+			return p.Bytes * 2 / 3, nil // the least that a large hash takes
+		default:
+			return 0, err
+		}
+	}
+	return bytes, nil
+}
+
+// evictOldDays deletes the fewest [usage.OldDays] that bring Redis below fullPercent, oldest first. If all of them
+// together wouldn't be enough, it deletes none.
+func (h historyKeys) evictOldDays(ctx context.Context, log *slog.Logger) (removed bool, err error) {
+	serverTime, err := h.client.Time(ctx).Result()
+	if err != nil {
+		return false, err
+	}
+	days, err := usage.OldDays(ctx, h.Usage(), serverTime)
+	if err != nil {
+		return false, err
+	}
+	sizes, evictable, err := h.measure(ctx, days)
+	if err != nil {
+		return false, err
+	}
+
+	var evicted []usage.Period
+	defer func() { usage.LogRemovedDays(log, evicted) }()
+
+	for i, day := range days {
+		result, err := h.evictDay(ctx, day.Period, evictable)
+		if err != nil {
+			return len(evicted) > 0, fmt.Errorf("evicting the usage of %s: %w", day.Start().Format(time.DateOnly), err)
+		}
+
+		switch result {
+		case dayKept, stillFreeing:
+			return len(evicted) > 0, nil
+		case dayEvicted:
+			evicted = append(evicted, day.Period)
+		case dayGone:
+		}
+		evictable -= sizes[i]
+	}
+	return len(evicted) > 0, nil
+}
+
+// evictDay runs usage_evict.lua, and repeats that for up to freeingTime while Redis is freeing memory.
+func (h historyKeys) evictDay(ctx context.Context, day usage.Period, evictable int64) (evictionResult, error) {
+	deadline := time.Now().Add(freeingTime)
+	for {
+		text, err := evictUsage.Run(ctx, h.client, []string{periodsKey, sumsKey(day)}, day.String(), fullPercent, evictable).Text()
+		if result := evictionResult(text); result != stillFreeing || time.Now().After(deadline) {
+			return result, err
+		}
+		wait.Sleep(ctx, freeingPause)
+	}
+}
