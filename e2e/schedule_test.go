@@ -62,7 +62,7 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 	log := writeFile(t, "log", "")
 	drift := rand.New(rand.NewPCG(1, uint64(first))) //nolint:gosec // it isn't negative
 	workers := map[string]*example{}                 // those that may still be running
-	mayRepeat := map[int]bool{}                      // the rounds that were long enough for a second run after the period
+	mayRepeat := map[int]bool{}                      // the rounds whose restart has kept a worker waiting beyond the period
 
 	for n := first; n <= last; n++ {
 		round := scheduleRounds[n%len(scheduleRounds)]
@@ -95,8 +95,8 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 			clear(workers)
 			left -= round.takes
 
-			// On a busy machine, a worker may reach the gateway only after the period, and then rightly runs the job.
-			mayRepeat[n] = round.runs > 0 && time.Since(began) > time.Duration(scheduleOnce+round.takes)*time.Second
+			// On a busy machine, a worker may reach the restarted gateway only after the period, and then rightly runs the job.
+			mayRepeat[n] = round.restart && time.Since(began) > time.Duration(scheduleOnce+round.takes)*time.Second
 		}
 		time.Sleep(time.Duration(left) * time.Second)
 	}
