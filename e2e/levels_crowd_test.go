@@ -17,8 +17,11 @@ import (
 
 const (
 	crowdRequestTakes = 50 * time.Millisecond
-	leastPermitUse    = 0.7
-	longestCrowd      = 15 * time.Second // a crowd ends earlier once it has reached leastPermitUse
+	longestCrowd      = 15 * time.Second // a crowd ends earlier once it has used enough of its permits
+
+	// The share of its permits that a crowd has to use.
+	leastPermitUse        = 0.7
+	leastPermitUseOnRedis = 0.9 // with one gateway, where 0.13.0 reaches about 0.7
 )
 
 // batchJob is a customer whose clients each send one request after another.
@@ -31,7 +34,7 @@ type batchJob struct {
 }
 
 // judgeCrowds checks that a small, a medium and a large crowd each keep most of their permits in use, and never have more.
-func judgeCrowds(t *testing.T, s settings, gateways int) {
+func judgeCrowds(t *testing.T, s settings, gateways int, leastUse float64) {
 	random := rand.New(rand.NewPCG(*levelsSeed, uint64(len(t.Name()))))
 	jobs := map[string]*batchJob{}
 	policy := "routes: {/: {auth: required}}\nprojects:\n"
@@ -65,20 +68,20 @@ func judgeCrowds(t *testing.T, s settings, gateways int) {
 
 	for _, pair := range pairs {
 		crowd := pair[0]
-		use := compareJobs(t, all, crowd, pair[1])
+		use := compareJobs(t, all, crowd, pair[1], leastUse)
 		story := fmt.Sprintf("%d clients with a limit of %d were served %.0f %% as often as one client per permit, with up to %d requests at once",
 			crowd.clients, crowd.permits, 100*use, crowd.most.Load())
 		t.Log(story)
 
 		isOverLimit := crowd.most.Load() > int64(crowd.permits) && len(suspensionsOf(all)) == 0
-		if use < leastPermitUse || isOverLimit {
-			t.Errorf("%s; want at least %.0f %%, and no more than the limit", story, 100*leastPermitUse)
+		if use < leastUse || isOverLimit {
+			t.Errorf("%s; want at least %.0f %%, and no more than the limit", story, 100*leastUse)
 		}
 	}
 }
 
 // compareJobs runs both jobs at once, and returns the crowd's responses as a share of the other's.
-func compareJobs(t *testing.T, gateways []*gateway, crowd, other *batchJob) (share float64) {
+func compareJobs(t *testing.T, gateways []*gateway, crowd, other *batchJob, enough float64) (share float64) {
 	ctx, stop := context.WithCancel(t.Context())
 	var working sync.WaitGroup
 	defer working.Wait()
@@ -95,7 +98,7 @@ func compareJobs(t *testing.T, gateways []*gateway, crowd, other *batchJob) (sha
 	crowd.served.Store(0)
 	other.served.Store(0)
 
-	for began := time.Now(); share < leastPermitUse && time.Since(began) < longestCrowd; {
+	for began := time.Now(); share < enough && time.Since(began) < longestCrowd; {
 		time.Sleep(1500 * time.Millisecond)
 		share = float64(crowd.served.Load()) / float64(max(1, other.served.Load()))
 	}

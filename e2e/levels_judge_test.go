@@ -63,9 +63,14 @@ func TestLevels_AdmitTheirLimitAndNoMore(t *testing.T) {
 
 	// Crowds cost CPU time, so they come one after another.
 	scenes.run("crowds", func(t *testing.T) {
-		t.Run("the local store", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": boltURL(t)}, 1) })
-		t.Run("PostgreSQL", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1) })
-		t.Run("Redis", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": startRedis(t).URL()}, 2) })
+		t.Run("the local store", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": boltURL(t)}, 1, leastPermitUse) })
+		t.Run("PostgreSQL", func(t *testing.T) {
+			judgeCrowds(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1, leastPermitUse)
+		})
+		t.Run("Redis, one gateway", func(t *testing.T) {
+			judgeCrowds(t, settings{"GATEWAY_STORE": startRedis(t).URL()}, 1, leastPermitUseOnRedis)
+		})
+		t.Run("Redis, two gateways", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": startRedis(t).URL()}, 2, leastPermitUse) })
 	})
 }
 
