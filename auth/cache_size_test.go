@@ -1,0 +1,63 @@
+package auth
+
+import (
+	"crypto/sha256"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+func emptyCache(t *testing.T) *Cache {
+	t.Helper()
+	v, err := NewVerifier(Config{Secrets: [][]byte{[]byte(uuid.NewString())}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c, _ := NewCache(v, time.Now)
+	return c
+}
+
+func TestCache_IsBoundedInBytes(t *testing.T) {
+	keyOf := func(i int) [sha256.Size]byte { return sha256.Sum256([]byte(strconv.Itoa(i))) }
+	ordinary := Principal{KeyID: uuid.NewString(), UserID: uuid.NewString(), Permissions: []string{"orders.read", "orders.write", "locks.manage"}}
+	large := Principal{Permissions: slices.Repeat([]string{"orders.read"}, 400)} // at least 12 KiB
+
+	for name, test := range map[string]struct {
+		principal                  Principal
+		added, times, fewest, most int
+	}{
+		"ordinary credentials":    {ordinary, 100_000, 1, 100_000, 100_000},
+		"large ones":              {large, 10_000, 1, 1000, cacheBytes / (12 << 10)},
+		"large ones, added again": {large, 1000, 10, 1000, 1000},
+		"expired ones":            {Principal{ExpiresAt: time.Unix(1, 0)}, 1000, 1, 0, 1},
+	} {
+		c := emptyCache(t)
+		result := &verified{Principal: test.principal, sets: c.verifier.keySets()}
+		for i := range test.added * test.times {
+			c.entries.Add(keyOf(i%test.added), result)
+		}
+
+		kept := 0
+		for i := range test.added {
+			if _, ok := c.entries.Get(keyOf(i)); ok {
+				kept++
+			}
+		}
+		if kept < test.fewest || kept > test.most {
+			t.Errorf("%s: the cache keeps %d of %d, want %d to %d", name, kept, test.added, test.fewest, test.most)
+		}
+	}
+}
+
+func TestCache_KeepsNoUnsignedToken(t *testing.T) {
+	c := emptyCache(t)
+	token := []byte(strings.Repeat("a", 64))
+	p, err := c.Verify(token)
+	if _, isKept := c.entries.Get(sha256.Sum256(token)); isKept || p.Kind != Platform {
+		t.Errorf("an opaque token has the kind %q (%v), and cached is %t; want a platform token that isn't cached", p.Kind, err, isKept)
+	}
+}
