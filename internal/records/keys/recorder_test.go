@@ -32,6 +32,8 @@ type cluster struct {
 	policy      atomic.Pointer[policy.Policy]
 	calls       atomic.Int64
 	down, short atomic.Bool
+	fullReads   atomic.Int64
+	getTime     time.Duration // duration of each Get
 }
 
 func newCluster(t testing.TB) *cluster { return &cluster{Storage: lists.InMemory(), t: t} }
@@ -48,11 +50,17 @@ func (c *cluster) Rows(ctx context.Context, list, group string) ([]lists.Row, er
 	if err := c.call(); err != nil {
 		return nil, err
 	}
+	c.fullReads.Add(1)
 	return c.Storage.Rows(ctx, list, group)
 }
 
 func (c *cluster) Get(ctx context.Context, list string, keys []lists.Key) ([][]byte, error) {
 	if err := c.call(); err != nil {
+		return nil, err
+	}
+
+	time.Sleep(c.getTime)
+	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
 	return c.Storage.Get(ctx, list, keys)
@@ -326,7 +334,7 @@ func TestRecorder_FloodsAtSeveralGatewaysSpareOtherProjects(t *testing.T) {
 			}
 		}
 
-		pass(4 * tick)
+		pass(4*tick + trimPause)
 		other := c.list().Of(blog)
 		if stored := c.storedRows(shop.String()); stored != perProject || len(other.Rows) != 1 || len(other.Lacks()) > 0 {
 			t.Errorf("%d rows of the flood; the other project has %+v", stored, other)
@@ -336,6 +344,42 @@ func TestRecorder_FloodsAtSeveralGatewaysSpareOtherProjects(t *testing.T) {
 		pass(time.Minute)
 		if calls := c.calls.Load(); calls != 0 {
 			t.Errorf("%d calls after the flood", calls)
+		}
+	})
+}
+
+func TestRecorder_RarelyReadsAFullList(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		r := c.start()
+		for range perProject {
+			use(r, key(shop, uuid.NewString()))
+		}
+		pass(tick)
+
+		c.fullReads.Store(0)
+		for range trimPause / tick {
+			use(r, key(shop, uuid.NewString()))
+			pass(tick)
+		}
+		if reads, rows := c.fullReads.Load(), c.storedRows(""); reads != 1 || rows != perProject {
+			t.Errorf("with a new key at each tick, the list was read %d times and has %d rows, want once and %d", reads, rows, perProject)
+		}
+	})
+}
+
+func TestRecorder_LongWriteIsNoFailure(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.getTime = storeTimeout * 3 / 4
+		r := c.start()
+		for range 2 * rowsPerCall {
+			use(r, key(shop, uuid.NewString()))
+		}
+
+		pass(tick + 2*c.getTime)
+		if rows := c.storedRows(""); rows != 2*rowsPerCall || r.failing.Load() {
+			t.Errorf("after two slow calls, %d rows are stored, and failing is %t; want %d and false", rows, r.failing.Load(), 2*rowsPerCall)
 		}
 	})
 }

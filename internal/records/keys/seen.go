@@ -11,6 +11,10 @@ import (
 // rewritePause is the time between two writes of a key whose details stay the same.
 const rewritePause = 30 * time.Minute
 
+// trimAbove is the number of entries above which memory is trimmed. A trim sorts all of them, so it has to be rare even if
+// new keys keep coming.
+const trimAbove = inAll + inAll/2
+
 // seen has the keys that were used at this gateway. It's safe for concurrent use.
 type seen struct {
 	mu      sync.Mutex
@@ -66,7 +70,7 @@ func (s *seen) newEntry(key id) *entry {
 
 	s.entries[key] = &entry{}
 	s.sizes[key.project]++
-	s.overrun = s.overrun || s.sizes[key.project] > perProject || len(s.entries) > inAll
+	s.overrun = s.overrun || s.sizes[key.project] > perProject || len(s.entries) > trimAbove
 	return s.entries[key]
 }
 
