@@ -2,6 +2,7 @@ package usage
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"time"
 )
@@ -24,11 +25,18 @@ func (o outcomes) lasting() error {
 	return o.err
 }
 
-// Unavailable returns an error while limits per day and month can't be enforced, because usage can't be read or
-// written. Right after the start, it waits for the first attempt.
-func (m *Meter) Unavailable() error {
-	<-m.tried
+// readOutcomes also tracks the two kinds of read separately, because scans may keep failing while short reads succeed.
+type readOutcomes struct {
+	outcomes
+	scanErr, directErr error
+	failingSince       time.Time // start of the latest series of failures
+}
 
+func (o *readOutcomes) failure() error { return cmp.Or(o.scanErr, o.directErr) }
+
+// Unavailable returns an error while limits per day and month can't be enforced, because usage can't be read or
+// written.
+func (m *Meter) Unavailable() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if err := cmp.Or(m.writes.lasting(), m.reads.lasting()); err != nil {
@@ -38,7 +46,7 @@ func (m *Meter) Unavailable() error {
 }
 
 // AwaitBalances waits for the first attempt to read the balances, until the Meter has run for the given time. Before
-// that attempt, every project seems to have its whole quota. Without a limit per day or month, it returns at once.
+// that attempt, requests have to wait in Load. Without a limit per day or month, it returns at once.
 func (m *Meter) AwaitBalances(longest time.Duration) {
 	left := longest - time.Since(m.started)
 	if left <= 0 || !m.config.HasLimits() {
@@ -51,13 +59,57 @@ func (m *Meter) AwaitBalances(longest time.Duration) {
 	}
 }
 
-func (m *Meter) noteRead(err error) {
+func (m *Meter) noteScan(ctx context.Context, err error) {
+	m.reportRead(ctx, err, func(o *readOutcomes) {
+		o.scanErr = err
+		if err == nil { // there may be nothing left to read directly
+			o.directErr = nil
+		}
+	})
+}
+
+func (m *Meter) noteDirectRead(ctx context.Context, err error) {
+	m.reportRead(ctx, err, func(o *readOutcomes) { o.directErr = err })
+}
+
+// reportRead notes the result of a read, and logs the start and the end of an outage. note stores it under its kind.
+func (m *Meter) reportRead(ctx context.Context, err error, note func(*readOutcomes)) {
+	if ctx.Err() != nil { // the Meter is closing
+		return
+	}
+
 	m.mu.Lock()
-	defer m.mu.Unlock()
+	before := m.reads.failure()
+	note(&m.reads)
+	after := m.reads.failure()
+
 	m.reads.err = err
 	if err == nil {
 		m.reads.succeeded = time.Now()
+	} else if before == nil {
+		m.reads.failingSince = time.Now()
 	}
+	m.mu.Unlock()
+
+	switch {
+	case after != nil && before == nil:
+		m.config.Logger.Warn("usage can't be read, so daily and monthly quotas may be exceeded", "error", after)
+	case after == nil && before != nil:
+		m.config.Logger.Info("usage is read again")
+	}
+}
+
+// ReadErr returns an error if reads of balances have been failing for a while. It leaves an outage that also affects
+// writes to Err.
+func (m *Meter) ReadErr() error {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+
+	err := m.reads.failure()
+	if err == nil || m.writes.err != nil || time.Since(m.reads.failingSince) < tolerance {
+		return nil
+	}
+	return fmt.Errorf("quotas can't be loaded: %w", err)
 }
 
 // reportWrite notes the result of a write, and logs the start and the end of an outage.

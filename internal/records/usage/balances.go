@@ -40,11 +40,15 @@ type Balance struct {
 // balance is the Balance of a project that has a limit per day or month, without its reservations.
 type balance struct {
 	Balance
-	billingDay int       // day on which its month begins, from 1 to 31
-	read       time.Time // time of the last read from the Storage
-	wanted     bool      // a request has asked for the balance since then
-	daysDue    time.Time // time of the next read of the month's earlier days; a calendar month needs none
+	billingDay int        // day on which its month begins, from 1 to 31
+	read       time.Time  // start of the last read from the Storage
+	setAt      readNumber // stamp of the moment at which a read last set it
+	wanted     bool       // a request has asked for the balance since then
+	daysDue    time.Time  // time of the next read of the month's earlier days; a calendar month needs none
 }
+
+// isLoaded reports whether the balance exists, and its whole month has been read.
+func (b *balance) isLoaded() bool { return b != nil && !b.daysDue.IsZero() }
 
 // advance moves a balance to the day and the month that contain now.
 func (b *balance) advance(billingDay int, now time.Time) {
@@ -126,10 +130,7 @@ func (m *Meter) balance(project uuid.UUID, billingDay int) Balance {
 
 	// If the balance is out of date, wake the background goroutine to read it. This request doesn't wait for that.
 	if !b.wanted && now.Sub(b.read) > staleAge {
-		select {
-		case m.stale <- struct{}{}:
-		default:
-		}
+		m.stale.add(project)
 	}
 	b.wanted = true
 

@@ -1,7 +1,10 @@
 package usage
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"math"
 	"math/rand/v2"
 	"slices"
 	"time"
@@ -10,141 +13,80 @@ import (
 )
 
 const (
-	// All balances are read at each tick, so that even a gateway without requests knows who has used up a quota. Each
-	// projectsPerTick projects add one tick to that interval, up to idleLoadInterval. That longest interval also
-	// applies if no gateway has had a request for quietTime.
-	projectsPerTick  = 10_000
-	idleLoadInterval = time.Minute
-	quietTime        = 10 * time.Minute
-
-	// If a request finds a balance older than this, the balance is read again at once.
-	staleAge = writeInterval + time.Second
-	// Reads of stale balances are at least this far apart.
-	stalePause = 500 * time.Millisecond
-
 	// A month that begins on a billing day has no stored total, so it's added up from its days. The earlier days hardly
 	// change, and are read only this often. Those reads are spread over daysSpread, so that no tick has to do them all.
 	daysInterval = 10 * time.Minute
 	daysSpread   = time.Minute
 
-	projectsPerRead     = 500
-	projectsPerDaysRead = 50 // each may have 30 days
+	projectsPerDaysRead = 200 // each may have 31 days
 )
 
-// storedAmounts is what the Storage has of a project, for today and for the calendar month.
+var errStalled = fmt.Errorf("the store has sent nothing for %v", callTimeout)
+
+// storedAmounts is what the Storage has of a project, for today and for a month.
 type storedAmounts struct{ today, month Amount }
 
-// loading is what a Meter remembers about reading all balances.
-type loading struct {
-	next          time.Time // time of the next read
-	nextLastMonth time.Time // time after which a read also looks for the projects of last month
-	total         Amount    // total of all projects in this calendar month
-	changed       time.Time // time of the last change of that total
+// occasion says why balances are read.
+type occasion int
+
+const (
+	byScan     occasion = iota
+	afterTick           // requests have used them since their last read
+	forRequest          // a request has found them missing or stale
+)
+
+// readNumber orders events exactly, which a clock can't. Reads are numbered as they begin, and an event is stamped with the
+// latest number. So it has happened after a read began if its stamp is at least that read's number.
+type readNumber uint64
+
+// stillWriting is the stamp of a write that hasn't ended.
+const stillWriting readNumber = math.MaxUint64
+
+// readStart describes the start of a read from the Storage.
+type readStart struct {
+	why      occasion
+	number   readNumber
+	began    time.Time
+	day      Period
+	isUrgent bool // true if requests depend on it now
 }
 
-// note schedules the next read of all balances, given the result of the read that started at began.
-func (l *loading) note(began time.Time, stored map[uuid.UUID]storedAmounts) {
-	var total Amount
-	for _, amounts := range stored {
-		total = total.plus(amounts.month)
-	}
-	if total != l.total || l.changed.IsZero() {
-		l.total = total
-		l.changed = began
-	}
-
-	interval := min(writeInterval*time.Duration(1+len(stored)/projectsPerTick), idleLoadInterval)
-	if began.Sub(l.changed) > quietTime {
-		interval = idleLoadInterval
-	}
-	l.next = began.Add(interval - writeInterval/2) // a little early, because ticks aren't exact
-}
-
-// refreshBalances reads all balances if that is due, and then those that requests have asked for. After an error, the
-// next tick tries again.
-func (m *Meter) refreshBalances(ctx context.Context) {
-	if !m.config.HasLimits() {
-		m.mu.Lock()
-		defer m.mu.Unlock()
-		clear(m.balances)
-		m.loading = loading{}
-		m.reads = outcomes{}
-		return
-	}
-
-	if now := time.Now(); !now.Before(m.loading.next) {
-		err := m.refreshAll(ctx, now)
-		m.noteRead(err)
-		if err != nil {
-			return
-		}
-	}
-
-	m.refreshWanted(ctx)
-}
-
-// refreshAll reads the balances of all projects that have a limit, and usage in their current month.
-func (m *Meter) refreshAll(ctx context.Context, now time.Time) error {
-	today := Day.At(now)
-	month := Month.At(now)
-	selection := Selection{Periods: []Period{today, month}}
-
-	// A project with a billing day may have used up its month before the 1st, and have no usage since. Last month's
-	// sums name such projects. Once one has a balance, that keeps being read.
-	withLastMonth := m.config.HasBillingDays() && !now.Before(m.loading.nextLastMonth)
-	if withLastMonth {
-		selection.Periods = append(selection.Periods, Month.At(month.Start().Add(-time.Hour)))
-	}
-	known := m.projectsWhose(func(b *balance) bool { return b.billingDay > 1 })
-
-	stored, err := m.readBalances(ctx, selection, known)
-	if err != nil {
-		return err
-	}
-
-	m.loading.note(now, stored)
-	if withLastMonth {
-		m.loading.nextLastMonth = now.Add(daysInterval)
-	}
-	return nil
-}
-
-func (m *Meter) refreshWanted(ctx context.Context) {
-	for projects := range slices.Chunk(m.projectsWhose(func(b *balance) bool { return b.wanted }), projectsPerRead) {
-		now := time.Now()
-		_, err := m.readBalances(ctx, Selection{Periods: []Period{Day.At(now), Month.At(now)}, Projects: projects}, projects)
-		m.noteRead(err)
-		if err != nil {
-			return
-		}
-	}
-}
-
-// projectsWhose returns the projects whose balance matches.
-func (m *Meter) projectsWhose(matches func(*balance) bool) (projects []uuid.UUID) {
+func (m *Meter) beginRead(why occasion) readStart {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	for project, b := range m.balances {
-		if matches(b) {
-			projects = append(projects, project)
-		}
+
+	m.lastRead++
+	now := time.Now()
+	isUrgent := why == forRequest || !m.isScanned.Load()
+	return readStart{why: why, number: m.lastRead, began: now, day: Day.At(now), isUrgent: isUrgent}
+}
+
+// pacer returns a pacer for one step of the read. An urgent read doesn't pause.
+func (r readStart) pacer() pacer {
+	if r.isUrgent {
+		return pacer{}
 	}
-	return projects
+	return newPacer()
+}
+
+// billedProject is a project whose month begins on a billing day.
+type billedProject struct {
+	id         uuid.UUID
+	billingDay int
 }
 
 // readBalances sets the balances of the projects that a selection finds, and of those in also. The selection's first
 // two periods are today and this calendar month. It returns what it has read of those.
-func (m *Meter) readBalances(ctx context.Context, s Selection, also []uuid.UUID) (map[uuid.UUID]storedAmounts, error) {
-	today := s.Periods[0]
+func (m *Meter) readBalances(ctx context.Context, r readStart, s Selection, also []uuid.UUID) (map[uuid.UUID]storedAmounts, error) {
 	stored := make(map[uuid.UUID]storedAmounts, len(also))
 	for _, project := range also {
 		stored[project] = storedAmounts{}
 	}
 
-	err := m.readPaced(ctx, s, func(p Period, e Entry) {
+	err := m.readPages(ctx, r.pacer(), s, func(p Period, e Entry) {
 		amounts := stored[e.Project]
 		switch p {
-		case today:
+		case r.day:
 			amounts.today = e.amount()
 		case s.Periods[1]:
 			amounts.month = e.amount()
@@ -155,66 +97,89 @@ func (m *Meter) readBalances(ctx context.Context, s Selection, also []uuid.UUID)
 		return nil, err
 	}
 
-	due := map[int][]uuid.UUID{} // the projects whose earlier days have to be read, by their billing day
+	var due []billedProject // the projects whose earlier days have to be read
+	pace := r.pacer()
 	for project, amounts := range stored {
 		allowed := m.config.Allowed(project)
-		r := reading{day: today, billingDay: allowed.BillingDay, storedAmounts: amounts, hasMonth: allowed.BillingDay <= 1}
+		found := reading{readStart: r, storedAmounts: amounts, billingDay: allowed.BillingDay, hasMonth: allowed.BillingDay <= 1}
 
 		// Keep a balance only for projects that have a limit, or that were asked for by name.
-		if allowed.Any() || s.Projects != nil {
-			if needsDays := m.setBalance(project, r); needsDays {
-				due[r.billingDay] = append(due[r.billingDay], project)
+		if allowed.Any() || r.why != byScan {
+			if needsDays := m.setBalance(project, found); needsDays {
+				due = append(due, billedProject{project, allowed.BillingDay})
 			}
 		}
-		m.pacer.rest(ctx)
+		pace.rest(ctx)
 	}
 
-	for billingDay, all := range due {
-		for projects := range slices.Chunk(all, projectsPerDaysRead) {
-			if err := m.readEarlierDays(ctx, today, billingDay, projects, stored); err != nil {
-				return nil, err
-			}
+	// Projects with the same billing day need the same days.
+	slices.SortFunc(due, func(a, b billedProject) int { return cmp.Compare(a.billingDay, b.billingDay) })
+	for projects := range slices.Chunk(due, projectsPerDaysRead) {
+		if err := m.readDays(ctx, m.beginRead(r.why), projects); err != nil {
+			return nil, err
 		}
+		pace.rest(ctx)
 	}
 	return stored, nil
 }
 
-// readEarlierDays sets the balances of projects with the same billing day. stored has their sums of today.
-func (m *Meter) readEarlierDays(ctx context.Context, today Period, billingDay int, projects []uuid.UUID, stored map[uuid.UUID]storedAmounts) error {
-	s := Selection{Projects: projects}
-	for day := Day.At(BillingMonth(billingDay, today.Start()).Start); day != today; day = Day.At(day.End()) {
+// readDays sets the balances of projects from all days of their months, in one call.
+func (m *Meter) readDays(ctx context.Context, r readStart, projects []billedProject) error {
+	var s Selection
+	monthStarts := make(map[uuid.UUID]time.Time, len(projects))
+	first := r.began
+	for _, p := range projects {
+		s.Projects = append(s.Projects, p.id)
+		monthStarts[p.id] = BillingMonth(p.billingDay, r.began).Start
+		first = earlier(first, monthStarts[p.id])
+	}
+	for day := Day.At(first); day.start <= r.day.start; day = Day.At(day.End()) {
 		s.Periods = append(s.Periods, day)
 	}
 
-	earlierDays := make(map[uuid.UUID]Amount, len(projects))
-	err := m.readPaced(ctx, s, func(_ Period, e Entry) { earlierDays[e.Project] = earlierDays[e.Project].plus(e.amount()) })
+	stored := make(map[uuid.UUID]storedAmounts, len(projects))
+	err := m.readPages(ctx, r.pacer(), s, func(day Period, e Entry) {
+		amounts := stored[e.Project]
+		if day == r.day {
+			amounts.today = e.amount()
+		}
+		if !day.Start().Before(monthStarts[e.Project]) {
+			amounts.month = amounts.month.plus(e.amount())
+		}
+		stored[e.Project] = amounts
+	})
 	if err != nil {
 		return err
 	}
 
-	for _, project := range projects {
-		amounts := storedAmounts{today: stored[project].today}
-		amounts.month = amounts.today.plus(earlierDays[project])
-		m.setBalance(project, reading{day: today, billingDay: billingDay, storedAmounts: amounts, hasMonth: true})
+	for _, p := range projects {
+		m.setBalance(p.id, reading{readStart: r, storedAmounts: stored[p.id], billingDay: p.billingDay, hasMonth: true})
 	}
 	return nil
 }
 
-// readPaced is Storage.Read, with a time limit and with pauses.
-func (m *Meter) readPaced(ctx context.Context, s Selection, visit func(Period, Entry)) error {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
+// readPages is Storage.Read, with a time limit and a pause for each page. The whole read has no limit, because its
+// duration grows with the number of projects.
+func (m *Meter) readPages(ctx context.Context, pace pacer, s Selection, visit func(Period, Entry)) error {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	timeout := time.AfterFunc(callTimeout, func() { cancel(errStalled) })
+	defer timeout.Stop()
 
-	return m.config.Storage.Read(ctx, s, func(p Period, e Entry) {
-		visit(p, e)
-		m.pacer.rest(ctx)
-	})
+	s.OnPage = func() {
+		timeout.Reset(callTimeout)
+		pace.rest(ctx)
+	}
+	if err := m.config.Storage.Read(ctx, s, visit); err != nil {
+		return cmp.Or(context.Cause(ctx), err)
+	}
+	return nil
 }
 
 // reading is what was read from the Storage for one balance.
 type reading struct {
+	readStart
 	storedAmounts
-	day        Period
 	billingDay int
 	hasMonth   bool // true if month has the project's own month; otherwise the balance keeps its earlier days
 }
@@ -238,16 +203,20 @@ func (m *Meter) setBalance(project uuid.UUID, r reading) (needsDays bool) {
 		b.daysDue = nextDaysRead(now)
 	}
 
-	// The Storage may or may not have the queued sums yet, so don't let the balance go down.
-	if len(m.queue.waiting()) > 0 {
+	// A reading may lack whatever was written or read since it began. It's never too high, so it can still raise the balance.
+	mayBeOutdated := m.writeEnded >= r.number || b.setAt >= r.number
+	if mayBeOutdated {
 		today = today.atLeast(b.Today)
 		month = month.atLeast(b.ThisMonth)
+	}
+	if !mayBeOutdated || r.why == afterTick { // otherwise it's read again once the next write has ended
+		b.wanted = false
 	}
 
 	b.Today = today
 	b.ThisMonth = month
-	b.read = now
-	b.wanted = false
+	b.read = later(b.read, r.began)
+	b.setAt = m.lastRead
 	return !now.Before(b.daysDue)
 }
 

@@ -54,11 +54,17 @@ func (m *Meter) finish(ctx context.Context) {
 }
 
 // setUnconfirmed keeps a copy of the queue's waiting entries, so that Close can log them even while a stuck write holds
-// the queue.
+// the queue. It also tells reads of balances whether a write is in progress.
 func (m *Meter) setUnconfirmed(entries []queued) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+
 	m.unconfirmed = entries
+	if len(entries) > 0 {
+		m.writeEnded = stillWriting
+	} else if m.writeEnded == stillWriting {
+		m.writeEnded = m.lastRead
+	}
 }
 
 // noteUnconfirmed updates that copy after a write. Both end with the same entry, so it only has to copy again if the

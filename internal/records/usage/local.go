@@ -140,6 +140,7 @@ func (l local) Read(ctx context.Context, s Selection, visit func(Period, Entry))
 		if err := l.db.View(func(tx kv.Tx) { readPeriod(tx, p, s, visit) }); err != nil {
 			return err
 		}
+		s.PageDone()
 	}
 	return nil
 }

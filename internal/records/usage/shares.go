@@ -22,7 +22,9 @@ func (s Share) Ratio() float64 { return float64(s.Used) / float64(s.Allowed) }
 
 // NearLimits returns the shares of 80 % or more, the highest first. It does no I/O.
 func (m *Meter) NearLimits() (near []Share) {
-	for project, b := range m.copyBalances() {
+	projects, copies := m.copyBalances()
+	for i, project := range projects {
+		b := &copies[i]
 		allowed := m.config.Allowed(project)
 		b.advance(allowed.BillingDay, time.Now())
 
@@ -44,13 +46,16 @@ func (m *Meter) NearLimits() (near []Share) {
 	return near
 }
 
-func (m *Meter) copyBalances() map[uuid.UUID]balance {
+// copyBalances returns slices, because requests wait meanwhile, and a map would take much longer to fill.
+func (m *Meter) copyBalances() (projects []uuid.UUID, copies []balance) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	all := make(map[uuid.UUID]balance, len(m.balances))
+	projects = make([]uuid.UUID, 0, len(m.balances))
+	copies = make([]balance, 0, len(m.balances))
 	for project, b := range m.balances {
-		all[project] = *b
+		projects = append(projects, project)
+		copies = append(copies, *b)
 	}
-	return all
+	return projects, copies
 }

@@ -21,7 +21,8 @@ type Storage interface {
 	// Periods returns all periods that have usage, as of one moment, in any order.
 	Periods(ctx context.Context) ([]Summary, error)
 
-	// Read visits the selected entries, in any order. visit must not call the Storage.
+	// Read visits the selected entries, in any order. visit must not call the Storage. A read of all projects
+	// calls s.PageDone whenever a part of them has arrived.
 	Read(ctx context.Context, s Selection, visit func(Period, Entry)) error
 
 	// Compact keeps only the TopCallers of each project in an hour.
@@ -78,6 +79,15 @@ type Selection struct {
 	Periods  []Period
 	Projects []uuid.UUID // if nil, all projects
 	Callers  bool        // also read each entry's callers
+
+	OnPage func() // optional; see PageDone
+}
+
+// PageDone tells the reader that a long read is making progress. It may pause, so don't hold a lock that writes need.
+func (s Selection) PageDone() {
+	if s.OnPage != nil {
+		s.OnPage()
+	}
 }
 
 // Room is the space that usage may take on its server. The zero Room has no limits.

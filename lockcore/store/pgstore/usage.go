@@ -131,10 +131,23 @@ func (u usageTables) Read(ctx context.Context, s usage.Selection, visit func(usa
 	if s.Projects != nil {
 		return u.read(ctx, visit, ofSomeProjects, units, starts, s.Callers, s.Projects)
 	}
+
+	// The server streams a period's rows, so any number of them can count as a page.
+	const rowsPerPage = 500
+	rows := 0
+	visitInPages := func(p usage.Period, e usage.Entry) {
+		visit(p, e)
+		rows++
+		if rows%rowsPerPage == 0 {
+			s.PageDone()
+		}
+	}
+
 	for i := range s.Periods {
-		if err := u.read(ctx, visit, ofAllProjects, units[i:i+1], starts[i:i+1], s.Callers); err != nil {
+		if err := u.read(ctx, visitInPages, ofAllProjects, units[i:i+1], starts[i:i+1], s.Callers); err != nil {
 			return err
 		}
+		s.PageDone()
 	}
 	return nil
 }

@@ -3,6 +3,7 @@ package redisstore
 import (
 	"context"
 	_ "embed"
+	"slices"
 
 	"github.com/redis/go-redis/v9"
 
@@ -14,8 +15,6 @@ import (
 // matching {audit}:*, the pattern with which operators erase the history. The key still matches ~{*}:*, the pattern of
 // the documented Redis user.
 const listsPrefix = "{audit}{lists}:"
-
-const fieldsPerScan = 1000 // fields that one HSCAN reads; lock requests wait while it runs
 
 var (
 	//go:embed lua/lists_swap.lua
@@ -30,33 +29,18 @@ func (h historyKeys) Lists() lists.Storage { return listKeys{h.client} }
 type listKeys struct{ client redis.UniversalClient }
 
 func (l listKeys) Rows(ctx context.Context, list, group string) (rows []lists.Row, err error) {
-	err = scanHash(ctx, l.client, listsPrefix+list, "*", func(field, value string) {
-		if key := lists.ParseKey(field); group == "" || key.Group == group {
-			rows = append(rows, lists.Row{Key: key, Value: []byte(value)})
+	seen := map[string]bool{}
+	err = scanHash(ctx, l.client, listsPrefix+list, func(page []string) {
+		for pair := range slices.Chunk(page, 2) {
+			key := lists.ParseKey(pair[0])
+			isWanted := group == "" || key.Group == group
+			if isWanted && !seen[pair[0]] {
+				seen[pair[0]] = true
+				rows = append(rows, lists.Row{Key: key, Value: []byte(pair[1])})
+			}
 		}
 	})
 	return rows, err
-}
-
-// scanHash visits each field of a hash that matches a pattern, once, without blocking Redis for long.
-func scanHash(ctx context.Context, client redis.UniversalClient, key, pattern string, visit func(field, value string)) error {
-	seen := map[string]bool{} // a scan may repeat fields
-	for cursor := uint64(0); ; {
-		page, next, err := client.HScan(ctx, key, cursor, pattern, fieldsPerScan).Result()
-		if err != nil {
-			return err
-		}
-
-		for i := 0; i+1 < len(page); i += 2 {
-			if !seen[page[i]] {
-				seen[page[i]] = true
-				visit(page[i], page[i+1])
-			}
-		}
-		if cursor = next; cursor == 0 {
-			return nil
-		}
-	}
 }
 
 // Get implements lists.Storage. A list is a hash, with a field for each row.

@@ -5,6 +5,7 @@ import (
 	_ "embed"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/google/uuid"
 	"github.com/redis/go-redis/v9"
@@ -17,7 +18,13 @@ const (
 	usagePrefix = "{audit}{usage}:"
 	periodsKey  = usagePrefix + "periods"
 
-	entriesPerCall = 25  // most entries that the script adds in one run
+	entriesPerRun = 25 // most entries that usage_add.lua gets in one run
+	surelyPerRun  = 5  // entries that fit into its work_limit, even if their lists of callers are full
+
+	// The most runs in one pipeline. Redis serves other clients between large commands, but not between small ones.
+	addsPerTrip        = 80
+	compactionsPerTrip = 16
+
 	callersPerRead = 100 // most projects whose callers are read at once; each may have 15 KiB of them
 )
 
@@ -40,18 +47,68 @@ type usageKeys struct{ client redis.UniversalClient }
 func sumsKey(p usage.Period) string         { return usagePrefix + p.String() }
 func usageCallersKey(p usage.Period) string { return usagePrefix + "callers:" + p.String() }
 
-// Add implements usage.Storage. It adds at most entriesPerCall entries; usage_add.lua describes the keys and arguments.
+// Add implements usage.Storage. It runs the script once, and sends a remote Redis more of the batch in pipelines.
 func (u usageKeys) Add(ctx context.Context, b usage.Batch) (int64, error) {
+	first := b.Entries[:min(len(b.Entries), entriesPerRun)]
+	sent := time.Now()
+	position, err := addUsage.Run(ctx, u.client, addKeys(b), addArgs(b.Writer, b.After, first)...).Int64()
+	runs := runsPerTrip(time.Since(sent), addsPerTrip)
+	if err != nil || runs == 1 {
+		return position, err
+	}
+
+	// A run stops early if its projects have many callers. The runs behind it then add nothing, so try smaller ones.
+	for _, perRun := range []int{entriesPerRun, surelyPerRun} {
+		added := int(position - b.After)
+		if added <= 0 || added >= len(b.Entries) {
+			break
+		}
+
+		rest := b
+		rest.After = position
+		rest.Entries = b.Entries[added:min(len(b.Entries), added+runs*perRun)]
+		position, err = u.addInPipeline(ctx, rest, perRun)
+		if err != nil || position >= rest.After+int64(len(rest.Entries)) {
+			break
+		}
+	}
+	return position, err
+}
+
+// addInPipeline sends a whole batch in one round trip. Each run checks the writer's position, so none can skip or repeat
+// an entry, whatever happens to the others.
+func (u usageKeys) addInPipeline(ctx context.Context, b usage.Batch, perRun int) (position int64, err error) {
+	pipe := u.client.Pipeline()
+	keys := addKeys(b)
+	after := b.After
+	var last *redis.Cmd
+	for entries := range slices.Chunk(b.Entries, perRun) {
+		last = addUsage.EvalSha(ctx, pipe, keys, addArgs(b.Writer, after, entries)...)
+		after += int64(len(entries))
+	}
+
+	if _, err := pipe.Exec(ctx); err != nil {
+		return 0, err
+	}
+	return last.Int64()
+}
+
+// addKeys returns the KEYS of usage_add.lua.
+func addKeys(b usage.Batch) []string {
 	keys := []string{usagePrefix + "writers", usagePrefix + "writers:seen", periodsKey, usageCallersKey(b.Hour)}
 	for _, p := range b.Periods() {
 		keys = append(keys, sumsKey(p))
 	}
+	return keys
+}
 
-	args := []any{b.Writer, b.After, int64(usage.WriterAge.Seconds()), usage.OpenCallers}
-	for _, e := range b.Entries[:min(len(b.Entries), entriesPerCall)] {
+// addArgs returns its ARGV.
+func addArgs(writer string, after int64, entries []usage.Entry) []any {
+	args := []any{writer, after, int64(usage.WriterAge.Seconds()), usage.OpenCallers}
+	for _, e := range entries {
 		args = append(args, e.Project.String(), usage.FormatNumbers(e.RequestFields()), usage.FormatCallers(e.Callers), e.FormatCredits())
 	}
-	return addUsage.Run(ctx, u.client, keys, args...).Int64()
+	return args
 }
 
 func (u usageKeys) Periods(ctx context.Context) (all []usage.Summary, err error) {
@@ -72,18 +129,11 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 	}
 
 	for _, p := range s.Periods {
-		credits, err := u.creditsIn(ctx, p)
-		if err != nil {
-			return err
-		}
-
 		var projects []uuid.UUID
-		err = scanHash(ctx, u.client, sumsKey(p), "*", func(project, numbers string) {
-			e, ok := usage.ParseEntry(project, numbers, credits[project])
-			switch {
-			case ok && s.Callers:
+		err := u.scanSums(ctx, p, s.PageDone, func(e usage.Entry) {
+			if s.Callers {
 				projects = append(projects, e.Project)
-			case ok:
+			} else {
 				visit(p, e)
 			}
 		})
@@ -100,14 +150,37 @@ func (u usageKeys) Read(ctx context.Context, s usage.Selection, visit func(usage
 	return nil
 }
 
-// creditsIn returns the texts of a period's credits, by project. They get a scan of their own, because a project's two
-// fields may be far apart in a scan of all.
-func (u usageKeys) creditsIn(ctx context.Context, p usage.Period) (map[string]string, error) {
+// scanSums visits the entries of a period, without their callers. A project's two fields may be on any two pages, so no
+// entry is known to be complete before the scan ends.
+func (u usageKeys) scanSums(ctx context.Context, p usage.Period, pageDone func(), visit func(usage.Entry)) error {
+	sums := map[string]string{}
 	credits := map[string]string{}
-	err := scanHash(ctx, u.client, sumsKey(p), usage.CreditsPrefix+"*", func(field, numbers string) {
-		credits[strings.TrimPrefix(field, usage.CreditsPrefix)] = numbers
+	err := scanHash(ctx, u.client, sumsKey(p), func(page []string) {
+		for pair := range slices.Chunk(page, 2) {
+			if project, isCredits := strings.CutPrefix(pair[0], usage.CreditsPrefix); isCredits {
+				credits[project] = pair[1]
+			} else {
+				sums[project] = pair[1]
+			}
+		}
+		pageDone()
 	})
-	return credits, err
+	if err != nil {
+		return err
+	}
+
+	parsed := 0
+	for project, numbers := range sums {
+		if e, ok := usage.ParseEntry(project, numbers, credits[project]); ok {
+			visit(e)
+		}
+
+		parsed++
+		if parsed%fieldsPerScan == 0 {
+			pageDone()
+		}
+	}
+	return nil
 }
 
 // readProjects reads the selected projects, in one round trip for all periods. It reads the callers before the sums, so
@@ -159,13 +232,24 @@ func textAt(reply *redis.SliceCmd, i int) string {
 	return text
 }
 
-// Compact implements usage.Storage. Each run of the script trims the callers of some projects, and returns the cursor
-// for the next run. The cursor "0" starts and ends the scan.
-func (u usageKeys) Compact(ctx context.Context, hour usage.Period) (err error) {
+// Compact implements usage.Storage. Each run of the script trims the callers of some projects. Redis keeps the cursor, so
+// runs can be pipelined, and the next call continues one that has timed out.
+func (u usageKeys) Compact(ctx context.Context, hour usage.Period) error {
 	keys := []string{periodsKey, usageCallersKey(hour)}
-	for cursor := "0"; ; {
-		cursor, err = compactUsage.Run(ctx, u.client, keys, hour.String(), cursor, usage.TopCallers).Text()
-		if err != nil || cursor == "0" {
+	sent := time.Now()
+	last := compactUsage.Run(ctx, u.client, keys, hour.String(), usage.TopCallers)
+	runs := runsPerTrip(time.Since(sent), compactionsPerTrip)
+
+	for {
+		if isDone, err := last.Bool(); err != nil || isDone {
+			return err
+		}
+
+		pipe := u.client.Pipeline()
+		for range runs {
+			last = compactUsage.EvalSha(ctx, pipe, keys, hour.String(), usage.TopCallers)
+		}
+		if _, err := pipe.Exec(ctx); err != nil {
 			return err
 		}
 	}

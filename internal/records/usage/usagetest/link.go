@@ -77,6 +77,7 @@ func (l *link) Add(_ context.Context, b usage.Batch) (int64, error) {
 func (l *link) Periods(context.Context) ([]usage.Summary, error) { return call(l, l.to.Usage.Periods) }
 
 func (l *link) Read(_ context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
+	s.OnPage = nil // it uses the bubble's timers
 	_, err := call(l, func(ctx context.Context) (any, error) { return nil, l.to.Usage.Read(ctx, s, visit) })
 	return err
 }

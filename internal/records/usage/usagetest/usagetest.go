@@ -40,6 +40,7 @@ func Run(t *testing.T, s usage.Storage) {
 		{"merges callers like the rule in Go", checker.mergesLikeGo},
 		{"removes one period", checker.removes},
 		{"adds one number and keeps the others", checker.addsEachNumber},
+		{"a long read reports its progress", checker.reportsPages},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			c.run(checker{T: t, s: s, hour: usage.Hour.At(time.Date(2025, time.Month(1+i), 1, 0, 0, 0, 0, time.UTC))})
@@ -110,6 +111,17 @@ func Requests(project uuid.UUID, n int64) usage.Entry {
 
 func user(id string, requests int64) usage.CallerCounts {
 	return usage.CallerCounts{Caller: usage.Caller{Kind: usage.User, ID: id}, Counts: usage.Counts{Requests: requests}}
+}
+
+func (c checker) reportsPages() {
+	AddAll(c, c.s, c.batch(Requests(uuid.New(), 1)))
+
+	pages := 0
+	all := usage.Selection{Periods: c.batch().Periods(), OnPage: func() { pages++ }}
+	c.must(c.s.Read(c.Context(), all, func(usage.Period, usage.Entry) {}))
+	if pages < len(all.Periods) {
+		c.Errorf("a read of %d periods has reported %d pages, want at least one for each", len(all.Periods), pages)
+	}
 }
 
 func (c checker) addsEachNumber() {

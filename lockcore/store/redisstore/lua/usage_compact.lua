@@ -1,15 +1,18 @@
 -- Keeps only the busiest callers of some projects in an hour; usage_add.lua describes the keys.
 --
 -- KEYS  1 {audit}{usage}:periods  2 {audit}{usage}:callers:<hour>
--- ARGV  1 the hour  2 cursor; 0 at first  3 callers to keep
--- Returns the next cursor; 0 in the end.
+-- ARGV  1 the hour  2 callers to keep
+-- Returns 1 if the whole hour is compacted, or else 0. Until then, the field 'cursor' among the callers says where the
+-- next run continues. Readers don't see that field, because they ask for projects by name.
 
 local counts, bytes, open = string.match(redis.call('HGET', KEYS[1], ARGV[1]) or '', '^(.*) (%d+) (%d+)$')
-if not counts then
-  return '0'
+if not counts or open == '0' then
+  return 1
 end
-local first_lines = '^(' .. string.rep('[^\n]*\n', ARGV[3] - 1) .. '[^\n]*)\n'
-local cursor, fields = unpack(redis.call('HSCAN', KEYS[2], ARGV[2], 'COUNT', 100))
+
+local first_lines = '^(' .. string.rep('[^\n]*\n', ARGV[2] - 1) .. '[^\n]*)\n'
+local start = redis.call('HGET', KEYS[2], 'cursor') or '0'
+local cursor, fields = unpack(redis.call('HSCAN', KEYS[2], start, 'COUNT', 100))
 for i = 1, #fields, 2 do
   local kept = string.match(fields[i + 1], first_lines)
   if kept then
@@ -17,5 +20,11 @@ for i = 1, #fields, 2 do
     bytes = bytes + #kept - #fields[i + 1]
   end
 end
+
 redis.call('HSET', KEYS[1], ARGV[1], string.format('%s %d %d', counts, math.max(0, bytes), cursor == '0' and 0 or open))
-return cursor
+if cursor == '0' then
+  redis.call('HDEL', KEYS[2], 'cursor')
+  return 1
+end
+redis.call('HSET', KEYS[2], 'cursor', cursor)
+return 0

@@ -1,0 +1,83 @@
+package redisstore
+
+import (
+	"crypto/rand"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/redis/go-redis/v9"
+
+	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/records/usage/usagetest"
+	"github.com/project-locks/gateway/internal/testkit/relay"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// usageBatch gives each of some new projects one request, two credits, and a number of callers.
+func usageBatch(projects, callers int) usage.Batch {
+	b := usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(time.Now()), Finest: usage.Hour}
+	for range projects {
+		e := usagetest.Requests(uuid.New(), 1)
+		e.Credits = 2
+		for i := range callers {
+			e.Callers = append(e.Callers, usage.CallerCounts{Caller: usage.Caller{Kind: usage.User, ID: strconv.Itoa(i)}, Counts: e.Counts})
+		}
+		b.Entries = append(b.Entries, e)
+	}
+	return b
+}
+
+// wantBatchStored checks that the hour has exactly the projects of a usageBatch.
+func wantBatchStored(t *testing.T, s usage.Storage, b usage.Batch, callers int) {
+	t.Helper()
+	found := 0
+	must(t, s.Read(t.Context(), usage.Selection{Periods: []usage.Period{b.Hour}, Callers: callers > 0}, func(_ usage.Period, e usage.Entry) {
+		found++
+		if e.Requests != 1 || e.Credits != 2 || len(e.Callers) != callers {
+			t.Fatalf("a project has %d requests, %d credits and %d callers, want 1, 2 and %d", e.Requests, e.Credits, len(e.Callers), callers)
+		}
+	}))
+	if found != len(b.Entries) {
+		t.Errorf("the hour has %d projects, want %d", found, len(b.Entries))
+	}
+}
+
+func TestUsage_RemoteRedisGetsAWholeBatchOnce(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no")
+	client := redis.NewClient(&redis.Options{Addr: relay.Distant(t, server.Addr, 40*time.Millisecond), ReadTimeout: time.Minute})
+	defer client.Close() //nolint:errcheck // the test is over
+	s := usageKeys{client}
+
+	for _, c := range []struct{ projects, callers int }{{1000, 0}, {60, usage.OpenCallers}} {
+		b := usageBatch(c.projects, c.callers)
+		for attempt := range 2 {
+			if position, err := s.Add(t.Context(), b); err != nil || position != int64(c.projects) {
+				t.Errorf("%+v: attempt %d ended at position %d (%v), want all projects", c, attempt+1, position, err)
+			}
+		}
+		wantBatchStored(t, s, b, c.callers)
+		must(t, s.Remove(t.Context(), b.Hour))
+	}
+}
+
+func TestUsage_CompactionContinuesWhereItStopped(t *testing.T) {
+	t.Parallel()
+	client := redistest.Start(t, "--appendonly", "no").Client(t)
+	s := usageKeys{client}
+	b := usageBatch(500, usage.TopCallers+1)
+	usagetest.AddAll(t, s, b)
+
+	// Each attempt ends after one run, as if it had timed out.
+	const attempts = 10
+	for range attempts {
+		must(t, compactUsage.Run(t.Context(), client, []string{periodsKey, usageCallersKey(b.Hour)}, b.Hour.String(), usage.TopCallers).Err())
+	}
+
+	wantBatchStored(t, s, b, usage.TopCallers)
+	if client.HExists(t.Context(), usageCallersKey(b.Hour), "cursor").Val() {
+		t.Errorf("after %d runs, the cursor is still stored, want it deleted", attempts)
+	}
+}
