@@ -38,14 +38,11 @@ func TestCompareUsualPlan(t *testing.T) {
 	needTools(t, "nginx", "wrk", "haproxy")
 	b := newCountingBench(t)
 	keys := b.newKeys(1000)
-	plan := writeFile(t, "policy.yaml", fmt.Sprintf(`
-default: {requests_per_minute: %d, requests_per_hour: 50000, credits_per_month: 100000}
-routes: {/: {auth: required, cost: 1}}`, noBlocks))
 
 	var names []any
 	var servers []server
 	eachBinary(func(name, path string) {
-		s := b.start(path, 0, settings{"GATEWAY_POLICY_FILE": plan, "GATEWAY_AUDIT_FORWARDED": "all"})
+		s := b.startWithUsualPlan(path)
 		useEachKey(t, s, keys)
 		names = append(names, name)
 		servers = append(servers, s)
@@ -55,6 +52,14 @@ routes: {/: {auth: required, cost: 1}}`, noBlocks))
 
 	printRow("", names...)
 	printRow("CPU time with Redis, three limits, 1,000 projects", cpuForCustomers(t, servers, keys)...)
+}
+
+// startWithUsualPlan starts a gateway that has three limits for each project, and audits every request.
+func (b countingBench) startWithUsualPlan(path string) server {
+	plan := writeFile(b.t, "policy.yaml", fmt.Sprintf(`
+default: {requests_per_minute: %d, requests_per_hour: 50000, credits_per_month: 100000}
+routes: {/: {auth: required, cost: 1}}`, noBlocks))
+	return b.start(path, 0, settings{"GATEWAY_POLICY_FILE": plan, "GATEWAY_AUDIT_FORWARDED": "all"})
 }
 
 // useEachKey sends one request with each key, so that no measurement includes a key's first use.
