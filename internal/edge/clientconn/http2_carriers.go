@@ -54,9 +54,22 @@ func (l *Listener) addCarrier(c *Conn) bool {
 
 // warnAboutCarriers logs that a client gets no further HTTP/2 connection, at most once per warnPause.
 func (l *Listener) warnAboutCarriers(c *Conn) {
-	if l.isWarningDue() {
+	if isWarningDue(&l.warned) {
 		l.Logger.Warn("refusing HTTP/2: this client has too many HTTP/2 connections; if it's a load balancer, declare it: "+DeclareBalancer,
 			"client", c.client.String(), "connections", maxClientCarriers)
+	}
+}
+
+// warnAboutStall logs that the carrier was closed because it made no progress, at most once per warnPause for all carriers.
+func (k *carrier) warnAboutStall(reason string) {
+	l := k.conn.listener
+	l.mu.Lock()
+	isDue := isWarningDue(&l.http2.warnedStall)
+	l.mu.Unlock()
+
+	if isDue {
+		l.Logger.Warn("closed a stalled HTTP/2 connection with all its streams: either the client doesn't read, or the gateway needs more CPU time",
+			"client", k.conn.client.String(), "reason", reason)
 	}
 }
 

@@ -331,6 +331,26 @@ func TestHTTP2_StrangersCantShutOutAHolder(t *testing.T) {
 	}
 }
 
+func TestHTTP2_StalledConnectionsAreEvictedOrClosedWithOneWarning(t *testing.T) {
+	t.Parallel()
+	s := startHTTP2(t, 8, proxied)
+	for i := range 8 {
+		stranger := s.connectFrom(fmt.Sprint("198.51.100.", i), h2test.NoWindow)
+		refused := stranger.Get("/", "connection", "close") // x/net responds 400 itself
+		stranger.AwaitPart(refused, func(r h2test.Response) bool { return r.Status != 0 })
+	}
+	if busy := s.busy.Load(); busy != 0 {
+		t.Errorf("%d stalled connections can't be evicted, want 0", busy)
+	}
+
+	holder := s.connectFrom("192.0.2.1")
+	wantServed(t, "the holder", holder.Await(holder.Get("/")))
+	s.wantOpen(1)
+	if got := testkit.Await(1, func() int { return s.log.Count("closed a stalled HTTP/2 connection") }); got != 1 {
+		t.Errorf("the log has %d warnings about stalled connections, want 1:\n%s", got, &s.log)
+	}
+}
+
 func TestHTTP2_CancellationsDontCloseAProxysConnection(t *testing.T) {
 	c := startHTTP2(t, 10_000, trusted).connect()
 	for range 2000 {

@@ -31,7 +31,7 @@ func serve(t testing.TB) (*served, net.Conn) {
 	s := &served{streams: make(chan *Stream, 1000), ended: make(chan struct{})}
 	s.conn = NewConn(server, nil, Config{
 		MaxStreams: 128, MaxHeaderBytes: 32 << 10, IdleTimeout: time.Hour, UnreadTimeout: unreadTimeout,
-		Logger: slog.New(slog.DiscardHandler), IsRetired: s.isRetired.Load,
+		Logger: slog.New(slog.DiscardHandler), IsRetired: s.isRetired.Load, OnStalled: func(string) {},
 		Accept: func(_ context.Context, stream *Stream) bool {
 			s.streams <- stream
 			return true
