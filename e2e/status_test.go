@@ -145,7 +145,7 @@ func TestStatus_ShowsFailingRoutesAndRefusedCustomersAtBothGateways(t *testing.T
 
 	apiStatus.Store(http.StatusOK)
 	rewrite(t, path, listing(projects...))
-	until(0, "All is well")
+	until(0) // both problems are critical, and the failures are still too recent for "All is well"
 }
 
 func hasAll(text string, parts []string) bool {

@@ -57,7 +57,7 @@ func (p process) status(ctx context.Context, args []string) error {
 	}
 
 	if err == nil && !*quiet && !*asJSON {
-		err = p.printAboutTraffic(ctx, answer)
+		err = p.printSummary(ctx, answer)
 	}
 
 	if err == nil && fails {
@@ -66,20 +66,31 @@ func (p process) status(ctx context.Context, args []string) error {
 	return err
 }
 
-// printAboutTraffic prints the lines below the notices: which requests have failed lately, and where to look next.
-func (p process) printAboutTraffic(ctx context.Context, answer statusAnswer) error {
+// printSummary prints the lines below the notices: whether all is well, which requests have failed lately, and where to look next.
+func (p process) printSummary(ctx context.Context, answer statusAnswer) error {
 	var lines strings.Builder
 
 	// The line is left out after an error. Gateways of 0.10.0 and before lack the route.
 	var recent struct{ Text string }
-	if _, err := p.fetch(ctx, answer.admin, failuresRoute, nil, &recent); err == nil && recent.Text != "" {
+	_, err := p.fetch(ctx, answer.admin, failuresRoute, nil, &recent)
+	hasFailures := err == nil && recent.Text != ""
+
+	switch {
+	case len(answer.notices) > 0:
+	case hasFailures:
+		fmt.Fprintln(&lines, "No gateway reports an ongoing problem.")
+	default:
+		fmt.Fprintln(&lines, "All is well.")
+	}
+
+	if hasFailures {
 		fmt.Fprintln(&lines, plain(recent.Text))
 	}
 	if answer.forwards {
 		fmt.Fprintln(&lines, "To see which endpoints are slow or failing, and for whom: gateway traffic")
 	}
 
-	_, err := io.WriteString(p.stdout, lines.String())
+	_, err = io.WriteString(p.stdout, lines.String())
 	return err
 }
 
@@ -117,9 +128,6 @@ func printNotices(out io.Writer, notices []health.Notice) error {
 				fmt.Fprintf(&lines, "%-8s  %s%s\n", "", part.label, plain(health.OneLine(part.text)))
 			}
 		}
-	}
-	if len(notices) == 0 {
-		lines.WriteString("All is well.\n")
 	}
 
 	_, err := io.WriteString(out, lines.String())

@@ -67,7 +67,7 @@ func TestStatus_MentionsFailuresOnlyToPeople(t *testing.T) {
 		want            string
 		reads           int64
 	}{
-		{"", `{"text":"12 were GET /\u001b[2J."}`, "All is well.\n12 were GET /?[2J.\n", 1},
+		{"", `{"text":"12 were GET /\u001b[2J."}`, "No gateway reports an ongoing problem.\n12 were GET /?[2J.\n", 1},
 		{"", `{"text":""}`, "All is well.\n", 1},
 		{"", "not JSON", "All is well.\n", 1},
 		{"--json", `{"text":"Some failed."}`, "[]\n", 0},

@@ -21,7 +21,7 @@ func TestOverview_SaysWhatIsFailing(t *testing.T) {
 	f := newTrafficFixture(t)
 	f.send(10, failed)
 	f.send(11, forwarded(shop, "GET /a", 10))
-	f.wantOrder("/", "All is well", sentence, "only projects' requests", "!\u202e")
+	f.wantOrder("/", sentence, "only projects' requests", "!All is well", "!\u202e")
 	if page := f.do(http.MethodGet, "/", "").Body.String(); strings.Contains(page, "<b>pay") {
 		t.Errorf("a path has become markup:\n%s", page)
 	}
