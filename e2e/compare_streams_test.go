@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	manyStreams = 1500 // with the default settings, one address can open 1,536
+	manyStreams = 1500 // with the default settings and 6,000 open files, one address can open 1,536
 	busyStreams = 200
 	busyRate    = 20 // events a second on each busy stream
 

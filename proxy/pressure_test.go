@@ -73,6 +73,9 @@ func TestPressure_CrowdedListenerGivesAFreeSlotOr504(t *testing.T) {
 		g.fillTo(24, requestText("GET /"))
 		g.get("/").wantUnsent(t, "a request beyond three quarters")
 		g.wantFailed(kind, 1)
+		if got := strings.Join(g.proxy.Warnings(), "; "); !strings.Contains(got, "too few connections for clients") {
+			t.Errorf("with a full queue, the warnings are %q, want one about connections", got)
+		}
 
 		if kind == "request" {
 			g.fillTo(25, webSocketRequest) // its kind has a free slot
@@ -100,13 +103,36 @@ func TestPressure_NothingIsForwardedInTheLastSixteenth(t *testing.T) {
 	}
 }
 
+func TestPressure_SubscriptionsLeaveSpaceForOtherRequests(t *testing.T) {
+	t.Parallel()
+	g := startGatewayOn(t, clientconn.Limit(listen(t).Listener, 64), startUpstream(t, serveEvents))
+	for range 40 { // these must not stay counted
+		g.get("/events", "Accept: text/event-stream", "Authorization: Bearer wrong", "Connection: close").want(t, "a wrong credential", "401")
+		g.get("/", "Accept: text/event-stream", "Connection: close").want(t, "a subscription that ends", "")
+	}
+
+	for i := range 33 { // three quarters of what one address may forward
+		g.openEvents("GET", []string{"Accept: text/event-stream", "Accept: */*"}[i%2])
+	}
+	g.wantShortage("all subscriptions fit", "")
+
+	g.get("/events").want(t, "one too many, unannounced", "502")
+	g.wantShortage("one subscription too many", "declare it if it's a load balancer")
+	g.get("/events", "Accept: text/event-stream").wantUnsent(t, "one too many")
+	g.do(webSocketRequest).wantUnsent(t, "a WebSocket")
+
+	g.openEvents("POST", "Accept: text/event-stream")
+	g.openEvents("POST", "Accept: */*")
+	g.get("/").want(t, "an ordinary request", "")
+}
+
 func TestPressure_HungUpstreamLeavesSpaceForAnother(t *testing.T) {
 	t.Parallel()
 	g := startHungGateway(t, func(s *configs.Settings) { s.UpstreamMaxConns = 1 })
 	g.setPolicy("routes: {/: {auth: optional}, /other: {upstream: %q}}", startUpstream(t, func(http.ResponseWriter, *http.Request) {}))
 
 	g.fillTo(24, requestText("GET /"))
-	g.fillTo(28, webSocketRequest)
-	g.do(webSocketRequest).wantUnsent(t, "a request for the hung upstream beyond seven eighths")
+	g.fillTo(27, webSocketRequest)
+	g.do(webSocketRequest).wantUnsent(t, "a request for the hung upstream in the last eighth")
 	g.get("/other").want(t, "a request for the other upstream", "")
 }

@@ -10,7 +10,7 @@
 //
 // In the scenes of hung_linux_test.go, the API hangs behind a gateway with few file descriptors, and its customers keep
 // sending requests. Those scenes are drawn. Each holder has to keep its lock, a new worker has to get one, and another upstream
-// has to stay available:
+// has to stay available. Half of the scenes begin with too many subscribers, next to whom plain requests have to be served:
 //
 //	make faults ONLY=connections/hung-api
 //

@@ -5,12 +5,15 @@ import "github.com/project-locks/gateway/internal/edge/socket"
 // This file divides the process's file descriptors. If they ran out, the gateway could neither accept a holder's
 // connection nor reconnect to its store.
 
+// MaxPublic is the highest connection limit of the public listener, however many files the process may open.
+const MaxPublic = 16 << 10
+
 // descriptors is how many files the process may open.
 type descriptors int
 
 func allDescriptors() descriptors { return descriptors(socket.MaxOpen()) }
 
-func (d descriptors) public() int   { return max(1, min(16<<10, int(d)/2)) }
+func (d descriptors) public() int   { return max(1, min(MaxPublic, int(d)/2)) }
 func (d descriptors) admin() int    { return max(1, min(64, int(d)/8)) }
 func (d descriptors) redirect() int { return max(1, min(1024, d.public()/8)) }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/internal/edge/socket"
 )
 
-// PressureOn returns the pressure on a connection's listener, or on its client's share if that is higher. Call it while
+// PressureOn returns the pressure on a connection's listener, and on its client's share. Call it while
 // the connection's request is being handled. An app's own listener is never under pressure.
 //
 // A connection or an HTTP/2 stream is busy while its request is being handled, which includes every wait, a streamed
@@ -20,26 +20,31 @@ import (
 func PressureOn(conn net.Conn) shares.Pressure {
 	c, ok := socket.Unwrap[*Conn](conn)
 	if !ok {
-		return shares.Relaxed
+		return shares.Pressure{}
 	}
 
 	l := c.listener
-	pressure := shares.PressureAt(int(l.busy.Load()), l.limit)
+	pressure := shares.Pressure{Listener: shares.Space{Size: l.limit, Used: int(l.busy.Load())}}
 	if c.places == nil {
 		return pressure
 	}
 
-	share := l.share()
-	if c.stream != nil { // a load balancer that speaks only HTTP/2 can't open more streams than this
-		share = min(share, maxClientCarriers*clientStreams)
+	share := shares.Space{Size: l.share(), Used: int(c.places.busy.Load())}
+	if c.stream != nil { // a load balancer can open only so many streams, alongside its WebSockets and other HTTP/1.1 requests
+		others := share.Used - int(c.places.busyStreams.Load())
+		share.Size = min(share.Size, others+maxClientCarriers*clientStreams)
 	}
-	return max(pressure, shares.PressureAt(int(c.places.busy.Load()), share))
+
+	pressure.Client = c.client
+	pressure.Address = share
+	return pressure
 }
 
 // clientPlaces counts the connections and streams of a client that isn't trusted.
 type clientPlaces struct {
-	open int // guarded by the listener's mutex
-	busy atomic.Int64
+	open        int // guarded by the listener's mutex
+	busy        atomic.Int64
+	busyStreams atomic.Int64 // how many of the busy ones are HTTP/2 streams
 }
 
 // setBusy counts the connection as busy, or stops that. It takes no lock, because every request passes here.
@@ -54,7 +59,12 @@ func (c *Conn) setBusy(isBusy bool) {
 	}
 
 	c.listener.busy.Add(change)
-	if c.places != nil {
-		c.places.busy.Add(change)
+	if c.places == nil {
+		return
+	}
+
+	c.places.busy.Add(change)
+	if c.stream != nil {
+		c.places.busyStreams.Add(change)
 	}
 }

@@ -12,7 +12,6 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/shares"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
@@ -21,22 +20,25 @@ func TestPressure_RisesWithTheBusyPlaces(t *testing.T) {
 	everyone := configs.Networks{netip.MustParsePrefix("0.0.0.0/0")}
 	for name, c := range map[string]struct {
 		trusted configs.Networks
-		last    [shares.Reserved + 1]int // the last request at each level
+		places  int
+		last    int // the last request before the part for locks
 	}{
-		"of the listener":        {everyone, [...]int{48, 56, 60, 64}},
-		"of one address's share": {nil, [...]int{36, 42, 45, 48}},
+		"of the listener":        {everyone, 64, 60},
+		"of one address's share": {nil, 48, 45},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			l := Limit(&fakeListener{}, 64)
 			l.Trusted = c.trusted
 
-			var last [shares.Reserved + 1]int
-			for i, conn := range acceptAll(t, l, c.last[shares.Reserved]) {
+			last := 0
+			for i, conn := range acceptAll(t, l, c.places) {
 				BeginRequest(conn)
-				last[PressureOn(conn)] = i + 1
+				if !PressureOn(conn).IsReserved() {
+					last = i + 1
+				}
 			}
 			if last != c.last {
-				t.Errorf("%s: the levels end with the requests %v, want %v", name, last, c.last)
+				t.Errorf("%s: the part for locks begins after request %d, want %d", name, last, c.last)
 			}
 		})
 	}
@@ -49,8 +51,8 @@ func TestPressure_OfOneAddressSparesOthers(t *testing.T) {
 			BeginRequest(c)
 		}
 
-		if other, own := PressureOn(all[0]), PressureOn(all[1]); other != shares.Relaxed || own != shares.Reserved {
-			t.Errorf("one address has 46 of 64 places, and gets level %d, want %d; another gets %d, want %d", own, shares.Reserved, other, shares.Relaxed)
+		if other, own := PressureOn(all[0]), PressureOn(all[1]); other.IsReserved() || !own.IsReserved() {
+			t.Errorf("one address has 46 of 64 places, and gets %+v; another gets %+v; want only the first reserved", own, other)
 		}
 	})
 }
@@ -69,8 +71,8 @@ func TestPressure_EndsWithTheRequest(t *testing.T) {
 			during := PressureOn(c)
 
 			end(c)
-			if after := PressureOn(c); during != shares.Reserved || after != shares.Relaxed {
-				t.Errorf("the only place has level %d during a request and %d after %s, want %d and %d", during, after, name, shares.Reserved, shares.Relaxed)
+			if after := PressureOn(c); during.Listener.Used != 1 || after.Listener.Used != 0 {
+				t.Errorf("the only place has %+v during a request and %+v after %s, want it used and then free", during, after, name)
 			}
 		})
 	}
@@ -111,8 +113,13 @@ func TestPressure_AddressHasOnlySoManyStreams(t *testing.T) {
 	defer s.mu.Unlock()
 	for stream := range s.open {
 		stream.places.busy.Add(maxClientCarriers*clientStreams - 2)
-		if got := PressureOn(stream); got != shares.Reserved {
-			t.Errorf("an address can open only one further stream, and gets level %d, want %d", got, shares.Reserved)
+		if got := PressureOn(stream); got.IsReserved() {
+			t.Errorf("next to many HTTP/1.1 requests, an address's only stream gets %+v, want space", got)
+		}
+
+		stream.places.busyStreams.Add(maxClientCarriers*clientStreams - 2)
+		if got := PressureOn(stream); !got.IsReserved() {
+			t.Errorf("an address can open only one further stream, and gets %+v, want only the part for locks left", got)
 		}
 	}
 }

@@ -1,5 +1,5 @@
 // Package shares divides a limited number of slots among clients, so that no client can take them all. It also has the
-// rule that keeps a part of the listener for locks: see [Pressure].
+// rule that divides the connections among locks, subscriptions and upstreams. rule.go has its promises, and [Tally] applies it.
 package shares
 
 // Shares counts the slots that each client uses. A client gets another slot only while it has fewer than three times

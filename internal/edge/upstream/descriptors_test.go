@@ -57,28 +57,19 @@ func TestDescriptors_AreFreeAgainWhenAConnectionEnds(t *testing.T) {
 	})
 }
 
-func TestDescriptors_HungUpstreamLeavesSomeToOthers(t *testing.T) {
-	withPools(t, 2, func(t *testing.T, pools []*network) {
-		hung, other := pools[0], pools[1]
-		hung.connectAll("the hung upstream", 14)
-		kept := other.connectAll("the other upstream", 2)[0]
-
-		other.Release(kept, true)
-		hung.connectAll("beside an idle connection, the hung upstream", 0)
-		if other.Idle() != kept {
-			t.Error("the other upstream has lost its idle connection, want it kept")
-		}
-	})
-}
-
 func TestDescriptors_IdleConnectionsAreClosedForNewOnes(t *testing.T) {
 	withPools(t, 2, func(t *testing.T, pools []*network) {
-		idle := pools[0].connectAll("the first upstream", 14)
+		idle := pools[0].connectAll("the first upstream", 16)
 		for _, c := range idle {
 			pools[0].Release(c, true)
 		}
 
-		pools[1].connectAll("beside idle connections, the second upstream", 14)
+		for range 14 {
+			if _, err := pools[1].Connect(t.Context()); err != nil {
+				t.Fatalf("next to idle connections, the second upstream got %v, want a connection", err)
+			}
+		}
+
 		open := 0
 		for _, c := range idle {
 			if c.SetDeadline(time.Time{}) == nil {
@@ -88,12 +79,5 @@ func TestDescriptors_IdleConnectionsAreClosedForNewOnes(t *testing.T) {
 		if open != 2 {
 			t.Errorf("%d idle connections are still open, want the 2 that fit", open)
 		}
-	})
-}
-
-func TestDescriptors_RemovedUpstreamNeedsNone(t *testing.T) {
-	withPools(t, 2, func(_ *testing.T, pools []*network) {
-		pools[0].Close()
-		pools[1].connectAll("the upstream that is left", 16)
 	})
 }

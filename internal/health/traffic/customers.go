@@ -31,12 +31,16 @@ type Cause struct {
 
 	LacksRateLimitStore bool // true if the request was refused because GATEWAY_RATE_LIMIT_STORE couldn't count it
 	LacksStreamSlot     bool // true if the request has failed with ErrStreamSlots
+	LacksConnection     bool // true if the request has failed with ErrConnections
 	LacksAuditLog       bool // true if the request was refused because of GATEWAY_AUDIT_STRICT
 	ByHook              bool // true if the request has ended in one of the program's hooks
 }
 
 // ErrStreamSlots is wrapped by the error of a WebSocket or an event stream for which no slot was free.
 var ErrStreamSlots = errors.New("raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS")
+
+// ErrConnections is wrapped by the error of a request for which the gateway had no connection to spare.
+var ErrConnections = errors.New("the gateway has no connection to spare")
 
 // Guarded is the route of the requests to an embedding app's own handlers.
 const Guarded = "guard"

@@ -83,6 +83,8 @@ func (r failingRoute) advice() string {
 		return "Check the Redis in GATEWAY_RATE_LIMIT_STORE."
 	case r.cause.LacksStreamSlot:
 		return "Raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS."
+	case r.cause.LacksConnection:
+		return "Check whether an API hangs. Otherwise raise the limit that the warning about connections names."
 	case r.cause.LacksAuditLog:
 		return "Repair the audit log, as its notice says."
 	case r.cause.isOwnUnavailable():
@@ -123,6 +125,8 @@ func (c Cause) ofFailure() string {
 		return "they ended in a hook, with " + c.quoted()
 	case c.LacksStreamSlot:
 		return fmt.Sprintf("the gateway's slots for WebSockets or event streams were all taken (%d)", c.Status)
+	case c.LacksConnection:
+		return fmt.Sprintf("the gateway had no connection to spare (%d)", c.Status)
 	case c.Status == eventcode.StatusClientLeft:
 		return "the clients left before the API responded, or before a slot was free (499)"
 	case c.Status == http.StatusBadGateway:

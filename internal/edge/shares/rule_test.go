@@ -1,0 +1,259 @@
+package shares_test
+
+import (
+	"flag"
+	"fmt"
+	"math/rand/v2"
+	"net/netip"
+	"slices"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/edge/shares"
+)
+
+var seed = flag.Uint64("shares-seed", 1, "seed that draws the scenes of TestRule_KeepsItsPromises")
+
+// subscribers takes the place of an upstream's number in the judge's counts.
+const subscribers = -1
+
+// limit is the judge's own account of one limit.
+type limit struct {
+	name         string
+	size, usable int
+	used         int
+	byGroup      map[int]int
+}
+
+func (l *limit) space() shares.Space { return shares.Space{Size: l.size, Used: l.used} }
+
+type request struct {
+	entry            shares.Entry
+	upstream, client int
+	group            int      // its upstream, or subscribers
+	holds            []*limit // the limits of which it has a connection
+}
+
+func (r *request) count(change int) {
+	for _, l := range r.holds {
+		l.used += change
+		l.byGroup[r.group] += change
+	}
+}
+
+// scene is a gateway with drawn limits and traffic. Client 0 is a declared load balancer. Upstreams 1 and 2 hang.
+type scene struct {
+	*testing.T
+	random *rand.Rand
+
+	tally     *shares.Tally
+	upstreams []shares.Group
+
+	listener, descriptors *limit
+	addresses             [3]*limit
+	open                  []*request
+}
+
+func newScene(t *testing.T, files, upstreams int) *scene {
+	s := &scene{T: t, upstreams: make([]shares.Group, upstreams)}
+	ofListener := func(name string, size int) *limit {
+		return &limit{name: name, size: size, usable: size - (size+15)/16, byGroup: map[int]int{}}
+	}
+
+	s.listener = ofListener("the listener", min(files/2, 16384))
+	for i := range s.addresses {
+		s.addresses[i] = ofListener("an address's share", s.listener.size*3/4)
+	}
+
+	left := files - s.listener.size*17/16 - files/32 - 96
+	s.descriptors = &limit{name: "the descriptors", usable: left, byGroup: map[int]int{}}
+	s.tally = shares.NewTally(left)
+	return s
+}
+
+func (s *scene) upstreamOf(r *request) shares.Upstream {
+	return shares.Upstream{Group: &s.upstreams[r.upstream], Among: len(s.upstreams)}
+}
+
+func (s *scene) pressureOn(r *request) shares.Pressure {
+	p := shares.Pressure{Listener: s.listener.space()}
+	if r.client != 0 {
+		p.Client = netip.MustParseAddr(fmt.Sprint("192.0.2.", r.client))
+		p.Address = s.addresses[r.client].space()
+	}
+	return p
+}
+
+// arrive plays a new request until it's queued or sent, and reports whether it got that far.
+func (s *scene) arrive(r *request, hasSlot bool) bool {
+	r.holds = []*limit{s.listener}
+	if r.client != 0 {
+		r.holds = append(r.holds, s.addresses[r.client])
+	}
+	r.count(1)
+
+	var verdict shares.Verdict
+	r.entry, verdict = s.tally.Enter(s.upstreamOf(r), r.group == subscribers, s.pressureOn(r))
+	if !s.judge(r, verdict, shares.Run, r.holds...) {
+		return false
+	}
+
+	if hasSlot {
+		return s.send(r)
+	}
+	return s.judge(r, r.entry.Queue(s.upstreamOf(r), s.pressureOn(r)), shares.Wait)
+}
+
+func (s *scene) send(r *request) bool {
+	r.count(-1)
+	r.holds = append(r.holds, s.descriptors)
+	r.count(1)
+	return s.judge(r, r.entry.Send(s.upstreamOf(r)), shares.Run, s.descriptors)
+}
+
+// advance plays the next event of an open request, and reports whether it stays open.
+func (s *scene) advance(r *request) bool {
+	switch hangs := r.upstream == 1 || r.upstream == 2; {
+	case !slices.Contains(r.holds, s.descriptors):
+		return s.send(r)
+	case hangs || r.group == subscribers:
+		return s.random.IntN(20) > 0
+	case s.random.IntN(4) > 0:
+		return false
+	}
+
+	r.count(-1)
+	r.group = subscribers
+	r.count(1)
+	return s.judge(r, r.entry.Subscribe(s.upstreamOf(r), s.pressureOn(r)), shares.Run, r.holds...)
+}
+
+func (r *request) end() {
+	r.entry.Leave()
+	r.count(-1)
+}
+
+// judge checks the promises after a verdict on the limits that were asked, and reports whether the request goes on.
+func (s *scene) judge(r *request, got shares.Verdict, wanted shares.Action, asked ...*limit) bool {
+	if got.Action != wanted {
+		s.judgeRejection(r, got, wanted)
+		return false
+	}
+
+	for _, l := range asked {
+		isInLastEighth := len(s.upstreams) > 1 && l.used > l.usable-l.usable/8
+		if isInLastEighth && r.group == subscribers {
+			s.Fatalf("a subscription got number %d of %s, want none in the last eighth of %d", l.used, l.name, l.usable)
+		}
+		if l.used > l.usable {
+			s.Fatalf("forwarded requests have %d of %s, want at most %d", l.used, l.name, l.usable)
+		}
+		if n := l.byGroup[subscribers]; 4*n > 3*l.usable {
+			s.Fatalf("subscriptions have %d of %s, want at most three quarters of %d", n, l.name, l.usable)
+		}
+	}
+	return true
+}
+
+func (s *scene) judgeRejection(r *request, got shares.Verdict, wanted shares.Action) {
+	if r.group == subscribers {
+		return
+	}
+
+	l := [...]*limit{shares.Listener: s.listener, shares.Descriptors: s.descriptors, shares.Address: s.addresses[r.client]}[got.Limit]
+	if own, minimum := l.byGroup[r.group], l.usable/8/len(s.upstreams); own <= minimum {
+		s.Fatalf("request number %d of upstream %d got %+v, want a minimum of %d of %s", own, r.upstream, got, minimum, l.name)
+	}
+	if len(s.upstreams) == 1 && wanted == shares.Run && l.used <= l.usable {
+		s.Fatalf("the only upstream got %+v at %d of %s, want it to get %d", got, l.used, l.name, l.usable)
+	}
+}
+
+// surge plays traffic that mostly has one client, one upstream and one kind, and is enough to fill the listener.
+func (s *scene) surge() {
+	mostly := func(values int) func() int {
+		usual := s.random.IntN(values)
+		return func() int {
+			if s.random.IntN(50) == 0 {
+				return s.random.IntN(values)
+			}
+			return usual
+		}
+	}
+	client, upstream, kind, slot := mostly(len(s.addresses)), mostly(len(s.upstreams)), mostly(2), mostly(3)
+
+	for range s.listener.size {
+		r := &request{upstream: upstream(), client: client()}
+		r.group = []int{r.upstream, subscribers}[kind()]
+		s.keepIf(r, s.arrive(r, slot() > 0))
+	}
+
+	open := s.open
+	s.open = nil
+	for _, r := range open {
+		s.keepIf(r, s.advance(r))
+	}
+}
+
+func (s *scene) keepIf(r *request, staysOpen bool) {
+	if staysOpen {
+		s.open = append(s.open, r)
+	} else {
+		r.end()
+	}
+}
+
+func TestRule_KeepsItsPromises(t *testing.T) {
+	for i := range uint64(64) {
+		random := rand.New(rand.NewPCG(*seed, i))
+		files := []int{1024, 1024 + random.IntN(4096)}[i%2]
+		if i < 2 { // the listener is the lowest limit only with many files
+			files = 65536
+		}
+		upstreams := 1 + random.IntN(8)
+
+		t.Run(fmt.Sprintf("%d files and %d upstreams", files, upstreams), func(t *testing.T) {
+			s := newScene(t, files, upstreams)
+			s.random = random
+			for range 6 {
+				s.surge()
+			}
+		})
+	}
+}
+
+func TestRule_LimitsOfTheManual(t *testing.T) {
+	for _, c := range []struct{ files, client, subscriptions, all int }{
+		{1024, 0, 264, 352}, {1024, 1, 264, 352},
+		{4096, 0, 1272, 1696}, {4096, 1, 1080, 1440},
+		{65536, 0, 11520, 15360}, {65536, 1, 8640, 11520},
+	} {
+		s := newScene(t, c.files, 1)
+		fill := func(group int) int {
+			for fits := true; fits; {
+				r := &request{client: c.client, group: group}
+				fits = s.arrive(r, true)
+				s.keepIf(r, fits)
+			}
+			return len(s.open)
+		}
+
+		if subscriptions, all := fill(subscribers), fill(0); subscriptions != c.subscriptions || all != c.all {
+			t.Errorf("%d subscriptions fit, and %d requests including those; want %+v", subscriptions, all, c)
+		}
+	}
+}
+
+func TestTally_RequestCountsAtItsCurrentUpstream(t *testing.T) {
+	tally := shares.NewTally(16)
+	old := shares.Upstream{Group: &shares.Group{}, Among: 2}
+	current := shares.Upstream{Group: &shares.Group{}, Among: 2}
+	moved, _ := tally.Enter(old, false, shares.Pressure{})
+	moved.Send(current)
+
+	scarce := shares.Pressure{Listener: shares.Space{Size: 32, Used: 29}} // each has a minimum of one
+	_, atOld := tally.Enter(old, false, scarce)
+	_, atCurrent := tally.Enter(current, false, scarce)
+	if atOld.Action != shares.Run || atCurrent.Reason != shares.KeptForUpstreams {
+		t.Errorf("after a request has moved, its old upstream got %+v, and its new one %+v; want only the new one rejected", atOld, atCurrent)
+	}
+}
