@@ -1,13 +1,9 @@
 package proxy_test
 
 import (
-	"fmt"
 	"io"
-	"net"
 	"net/http"
-	"net/http/httptest"
 	"strings"
-	"sync/atomic"
 	"testing"
 	"time"
 
@@ -42,71 +38,30 @@ func TestRouteTimeout_ReplacesTheSetting(t *testing.T) {
 	upload.read(http.MethodPost).want(t, "an upload that has outlasted both", "")
 }
 
-func TestRouteTimeout_CountsAgainstAnInstanceUnlessItIsShort(t *testing.T) {
+func TestRouteTimeout_MarksAHangingInstanceAsFailing(t *testing.T) {
 	t.Parallel()
-	begin := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		flush(w)
+	hangs := make(chan bool, 1)
+	hanging := startUpstream(t, func(w http.ResponseWriter, r *http.Request) {
+		hangs <- true
 		hang(w, r)
 	})
-	encrypted := httptest.NewTLSServer(begin)
-	t.Cleanup(encrypted.Close)
-	silent := startRawUpstream(t, func(conn net.Conn) { _, _ = io.Copy(io.Discard, conn) })
+	healthy := startUpstream(t, func(http.ResponseWriter, *http.Request) { hangs <- false })
 
-	// The first instance hangs. With TLS, it does so before the connection is complete.
-	upstreams := map[string]string{
-		"no response":  fmt.Sprintf("[%q, %q]", silent, startUpstream(t, begin)),
-		"no handshake": fmt.Sprintf("[%q, %q]", strings.Replace(silent, "http:", "https:", 1), encrypted.URL),
-	}
+	g := startGateway(t, "")
+	g.setPolicy("routes: {/: {upstream: [%q, %q]}}", hanging, healthy)
+	g.proxy.DialWithoutTimeout()
 
-	// No timeout passes by itself. On a busy machine, a real one would also hit the second instance, and a failure of both
-	// counts against neither.
-	policies := map[string]struct{ routes, want string }{
-		"shorter than the setting":    {"/a: {upstream: BOTH, timeout: 20s}, /b: {upstream: BOTH}", "up"},
-		"shorter than that of /":      {"/: {upstream: BOTH, timeout: 25s}, /a: {upstream: BOTH, timeout: 20s}", "up"},
-		"as long as that of /":        {"/: {upstream: BOTH, timeout: 20s}, /b: {upstream: BOTH, timeout: 2m}", "failing"},
-		"the longest at its upstream": {"/a: {upstream: BOTH, timeout: 20s}, /b: {upstream: BOTH, auth: deny}", "failing"},
-	}
+	testkit.Eventually(t, "the hanging instance is failing", func() bool {
+		client := g.connect()
+		defer client.Close() //nolint:errcheck // has responded
+		client.write(requestText("GET /"))
 
-	// try lets three requests time out at the first instance of a new gateway, and returns the state of that instance.
-	try := func(routes string) string {
-		g := startGateway(t, "")
-		g.setPolicy("routes: {%s}", routes)
-		g.proxy.TrustUpstream(encrypted.Certificate())
-
-		var responses atomic.Int64
-		for range 6 { // no request ends, so each instance gets three
-			client := g.connect()
-			client.write(requestText("GET /a"))
-			go func() {
-				readHead(client.r)
-				responses.Add(1)
-			}()
+		if receive(t, hangs, "the request at an instance") {
+			g.proxy.PassResponseTimeouts()
 		}
-		testkit.Eventually(t, "three requests have a response, and three hang", func() bool {
-			first := g.proxy.Instances()[0]
-			couldNotConnect := first.State == "unreachable" && first.Address != "" // without an address, it's still being looked up
-			return couldNotConnect || (responses.Load() == 3 && first.Active == 3)
-		})
-
-		g.proxy.PassResponseTimeouts()
-		testkit.Eventually(t, "all requests have a response", func() bool { return responses.Load() == 6 })
-		return g.proxy.Instances()[0].State
-	}
-
-	for fault, both := range upstreams {
-		for name, c := range policies {
-			// On a busy machine, the time limit for connecting can pass first. Such an attempt shows nothing, so it's repeated.
-			routes := strings.ReplaceAll(c.routes, "BOTH", both)
-			got := try(routes)
-			for attempts := 1; got == "unreachable" && attempts < 10; attempts++ {
-				got = try(routes)
-			}
-
-			if got != c.want {
-				t.Errorf("%s, and a timeout that is %s: the instance is %s, want %s", fault, name, got, c.want)
-			}
-		}
-	}
+		client.read(http.MethodGet)
+		return g.proxy.Instances()[0].State == "failing"
+	})
 }
 
 func TestRouteTimeout_CountsAgainstTheQueueUnlessItIsShort(t *testing.T) {

@@ -14,7 +14,7 @@ func withPools(t *testing.T, count int, test func(t *testing.T, pools []*network
 		var pools []*network
 		for range count {
 			n := &network{Pool: shared.NewPool(URL{Scheme: "http", Host: "api"}), t: t, addresses: "10.0.0.1"}
-			n.lookUp, n.dial = n.answer, n.accept
+			n.lookUp, n.Dial = n.answer, n.accept
 			pools = append(pools, n)
 		}
 		test(t, pools)

@@ -29,7 +29,7 @@ type network struct {
 func simulate(t *testing.T, addresses string, test func(t *testing.T, n *network)) {
 	synctest.Test(t, func(t *testing.T) {
 		n := &network{Pool: NewDescriptors(1000).NewPool(URL{Scheme: "http", Host: "api"}), t: t, addresses: addresses}
-		n.lookUp, n.dial = n.answer, n.accept
+		n.lookUp, n.Dial = n.answer, n.accept
 		test(t, n)
 		time.Sleep(connectTimeout) // a lookup may be running
 	})
