@@ -26,13 +26,16 @@ func serveChat(w http.ResponseWriter, r *http.Request) {
 	}
 	_ = json.NewDecoder(r.Body).Decode(&chat) // the wrapper sends only JSON
 
-	fmt.Fprint(w, `{"choices":[]}`)
+	w.Header().Set("Retry-After", r.URL.Query().Get("retry"))
+	fmt.Fprint(w, `data: {"choices":[{"delta":{"content":"Hi"}}]}`+"\n\n")
 	if chat.Model == "crashing" {
 		_ = http.NewResponseController(w).Flush()
 		panic(http.ErrAbortHandler)
 	}
+
+	fmt.Fprint(w, `data: {"choices":[{"delta":{},"finish_reason":"stop"}]}`+"\r\n\r\n")
 	if !chat.Stream || chat.Options.IncludeUsage {
-		fmt.Fprint(w, `{"usage":{"total_tokens":7}}`)
+		fmt.Fprint(w, `data: {"choices":[],"usage":{"total_tokens":7}}`+"\n\n")
 	}
 }
 
@@ -86,6 +89,21 @@ func TestExamples_ModelWrapperGetsEveryChatBilled(t *testing.T) {
 		}
 	}
 	g.wantCredits(t, project, 4*7)
+
+	for _, asksForUsage := range []bool{false, true} {
+		r := chat(fmt.Sprintf(`"stream":true,"stream_options":{"include_usage":%t}`, asksForUsage))
+		r.path += "?retry=3"
+		got := c.do(r)
+
+		lacksChoice := strings.Contains(got.body, `"choices":[]`)
+		endsWithUsage := strings.Index(got.body, `"usage"`) > strings.Index(got.body, `"stop"`)
+		if lacksChoice != asksForUsage || endsWithUsage != asksForUsage {
+			t.Errorf("with include_usage %t, a chat got %s, want a last event without choices only on request", asksForUsage, got.body)
+		}
+		if after := got.header.Get("Retry-After"); after != "3" {
+			t.Errorf("a chat with a query got %d with Retry-After %q, want the server's 3", got.status, after)
+		}
+	}
 
 	if got, err := c.send(chat(`"model":"crashing"`)); err == nil && got.status == http.StatusOK {
 		t.Errorf("a response that the server broke off looks complete: %s", got.body)
