@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/edge/socket"
 )
 
 // errBareLF is the error for a request whose lines end with LF instead of CR LF. Without this error, the server
@@ -81,7 +83,7 @@ func readFirst(from net.Conn, p []byte) (int, error) {
 		return 0, err
 	}
 	n, err := from.Read(p)
-	if errors.Is(err, os.ErrDeadlineExceeded) || errors.Is(err, syscall.ECONNRESET) { // health checks end with a reset
+	if errors.Is(err, os.ErrDeadlineExceeded) || socket.IsError(err, syscall.ECONNRESET) { // health checks end with a reset
 		return 0, io.EOF // so the server closes the connection without a response
 	}
 	if err == nil {

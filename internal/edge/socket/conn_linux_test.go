@@ -10,25 +10,11 @@ import (
 	"time"
 )
 
-// connect returns both ends of a TCP connection.
-func connect(t *testing.T) (c *Conn, peer *net.TCPConn) {
+// connect is connectTCP for tests that need a *Conn.
+func connect(t *testing.T) (*Conn, *net.TCPConn) {
 	t.Helper()
-	l, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer l.Close()                                   //nolint:errcheck // only the connection is needed
-	dialed, err := net.Dial("tcp", l.Addr().String()) //nolint:noctx // connects at once
-	if err != nil {
-		t.Fatal(err)
-	}
-	accepted, err := l.Accept()
-	if err != nil {
-		t.Fatal(err)
-	}
-	c, peer = New(accepted).(*Conn), dialed.(*net.TCPConn) //nolint:errcheck // they are
-	t.Cleanup(func() { _, _ = c.Close(), peer.Close() })
-	return c, peer
+	c, peer := connectTCP(t)
+	return c.(*Conn), peer //nolint:errcheck // on Linux, it is
 }
 
 func TestConn_TransfersInBothDirections(t *testing.T) {

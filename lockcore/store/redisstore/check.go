@@ -12,6 +12,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/edge/socket"
 	"github.com/project-locks/gateway/internal/locks/storeerr"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )
@@ -140,7 +141,7 @@ func (s *Store) explain(err error) error {
 
 	// A closed connection may mean that Redis demands a client certificate. With TLS 1.3, it can close the connection
 	// before the client has read the reason.
-	closed := errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE) || errors.Is(err, io.EOF)
+	closed := socket.IsError(err, syscall.ECONNRESET, syscall.ECONNABORTED, syscall.EPIPE) || errors.Is(err, io.EOF)
 	hasTLS := strings.HasPrefix(s.config.URL, "rediss:") || strings.HasPrefix(s.config.URL, "valkeys:")
 	hasCertificate := s.config.TLS != nil && len(s.config.TLS.Certificates) > 0
 	if closed && hasTLS && !hasCertificate {

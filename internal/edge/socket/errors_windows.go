@@ -1,0 +1,27 @@
+package socket
+
+import (
+	"cmp"
+	"syscall"
+
+	"golang.org/x/sys/windows"
+)
+
+// unixCodes has Winsock's codes, and the general ones that overlapped calls can return instead.
+var unixCodes = map[syscall.Errno]syscall.Errno{
+	windows.WSAEADDRNOTAVAIL: syscall.EADDRNOTAVAIL,
+	windows.WSAECONNABORTED:  syscall.ECONNABORTED,
+	windows.WSAECONNREFUSED:  syscall.ECONNREFUSED,
+	windows.WSAECONNRESET:    syscall.ECONNRESET,
+	windows.WSAEMFILE:        syscall.EMFILE,
+	windows.WSAENOBUFS:       syscall.ENOBUFS,
+	windows.WSAESHUTDOWN:     syscall.EPIPE,
+
+	windows.ERROR_CONNECTION_ABORTED: syscall.ECONNABORTED,
+	windows.ERROR_CONNECTION_REFUSED: syscall.ECONNREFUSED,
+	windows.ERROR_NETNAME_DELETED:    syscall.ECONNRESET,
+	windows.ERROR_NOT_ENOUGH_MEMORY:  syscall.ENOMEM,
+}
+
+// portable returns the code that Unix has for the same failure.
+func portable(code syscall.Errno) syscall.Errno { return cmp.Or(unixCodes[code], code) }
