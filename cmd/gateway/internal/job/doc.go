@@ -12,5 +12,6 @@
 // holder still renews the lock. If the holder is stopped, the supervisor continues it. If both are
 // killed at once, only the command itself ends, and only on Linux.
 //
-// Each of the three has a process group of its own. On Windows, there is no supervisor.
+// Each of the three has a process group of its own. On Windows, there is no supervisor: the system
+// itself kills the command's job object when gateway run ends.
 package job

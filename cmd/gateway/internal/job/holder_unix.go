@@ -17,6 +17,9 @@ import (
 	"time"
 )
 
+// DaemonAdvice says how a command starts a process that may outlive it.
+const DaemonAdvice = "setsid -f"
+
 // endSignals are the signals that ask a program to end.
 var endSignals = []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
 

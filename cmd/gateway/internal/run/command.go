@@ -11,6 +11,7 @@ import (
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/internal/job"
 	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore"
 )
@@ -156,7 +157,7 @@ func (c *command) whyTimedOut() string {
 		helper += " (" + name + ")"
 	}
 	return fmt.Sprintf("timed out after %v: the command has exited with %d, but left %s running. Stopping that now. "+
-		"Have the command end its helpers, or start them with setsid -f if they are meant to go on", c.Timeout, c.code, helper)
+		"Have the command end its helpers, or start them with %s if they are meant to go on", c.Timeout, c.code, helper, job.DaemonAdvice)
 }
 
 // stop prints why, asks the command to end, and starts the grace period. code becomes the exit code of gateway run.

@@ -1,0 +1,126 @@
+package job
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"os"
+	"os/exec"
+	"os/signal"
+	"sync/atomic"
+	"syscall"
+
+	"golang.org/x/sys/windows"
+)
+
+// DaemonAdvice says how a command starts a process that may outlive it.
+const DaemonAdvice = "CREATE_BREAKAWAY_FROM_JOB"
+
+// Holder runs a command in two nested job objects.
+//
+// A daemon has to be able to break away from the job. But Node and Cygwin let ordinary processes break away too, which
+// would then keep working without the lock. So a process can leave only the inner job.
+type Holder struct {
+	all     object // everything that the command has started; Windows kills it when this process ends
+	awaited object // the part that hasn't broken away
+
+	running     atomic.Bool // true while the command itself runs
+	killed      atomic.Bool
+	interrupted atomic.Bool
+}
+
+// Supervise isn't supported on this system.
+func Supervise([]string) (exitCode int, err error) { return 0, errors.ErrUnsupported }
+
+// Attach returns a holder. The context ends with an [Interrupted] after Ctrl-C while no command is running.
+func Attach(ctx context.Context, _ int) (*Holder, context.Context) {
+	ctx, interrupt := context.WithCancelCause(context.WithoutCancel(ctx))
+	h := &Holder{}
+
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, os.Interrupt)
+	go func() {
+		for range signals { // the command gets Ctrl-C from the system, so it isn't passed on
+			h.interrupted.Store(true)
+			if !h.running.Load() {
+				interrupt(Interrupted(syscall.SIGINT))
+			}
+		}
+	}()
+	return h, ctx
+}
+
+// Start starts the command, unless the context of [Attach] has ended. Call it only once. The channel gets the exit code.
+func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int, error) {
+	if ctx.Err() != nil {
+		return nil, context.Cause(ctx)
+	}
+
+	cmd := exec.CommandContext(context.WithoutCancel(ctx), args[0], args[1:]...) //nolint:gosec // what the user wants to run
+	cmd.Stdin = os.Stdin
+	cmd.Stdout = os.Stdout
+	cmd.Stderr = os.Stderr
+	cmd.Env = environ
+	cmd.SysProcAttr = &syscall.SysProcAttr{CreationFlags: windows.CREATE_SUSPENDED} // it mustn't start a child before it's in the jobs
+	if err := cmd.Start(); err != nil {
+		return nil, err
+	}
+
+	if err := h.confineAndResume(cmd.Process); err != nil {
+		_ = cmd.Process.Kill() // if that fails, it stays suspended
+		return nil, errors.New("the command didn't run, because it couldn't be put into a job object: " + err.Error())
+	}
+
+	h.running.Store(true)
+	exited := make(chan int, 1)
+	go func() {
+		_ = cmd.Wait() // the exit code below reports a failure
+		h.running.Store(false)
+		exited <- cmd.ProcessState.ExitCode()
+	}()
+	return exited, nil
+}
+
+func (h *Holder) confineAndResume(command *os.Process) error {
+	var allErr, awaitedErr error
+	err := command.WithHandle(func(handle uintptr) {
+		h.all, allErr = newObject(windows.Handle(handle), windows.JOB_OBJECT_LIMIT_KILL_ON_JOB_CLOSE)
+		h.awaited, awaitedErr = newObject(windows.Handle(handle), windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK)
+	})
+	if err = cmp.Or(err, allErr, awaitedErr); err != nil {
+		return err
+	}
+	return resume(command.Pid)
+}
+
+// Terminate is Kill: Windows can't ask a command to end, so a grace period would only let it keep working.
+func (h *Holder) Terminate() { h.Kill() }
+
+// Kill kills the command and everything it has started. Repeat it while IsRunning returns true.
+func (h *Holder) Kill() {
+	h.killed.Store(true)
+	_ = windows.TerminateJobObject(windows.Handle(h.all), 1)
+}
+
+// Leftover returns "": the command's processes are only counted on this system.
+func (h *Holder) Leftover() string { return "" }
+
+// Death returns "": this system has no signals that end a command.
+func (h *Holder) Death() string { return "" }
+
+// WasInterrupted reports whether Ctrl-C was pressed.
+func (h *Holder) WasInterrupted() bool { return h.interrupted.Load() }
+
+// IsRunning reports whether the command is running, or anything it has started, except daemons. Once it has returned
+// false, the daemons may outlive this process.
+func (h *Holder) IsRunning() bool {
+	if !h.awaited.isEmpty() {
+		return true
+	}
+	if h.killed.Load() {
+		return !h.all.isEmpty()
+	}
+
+	_ = h.all.setLimits(windows.JOB_OBJECT_LIMIT_BREAKAWAY_OK) // if that fails, the daemons end with this process
+	return false
+}
