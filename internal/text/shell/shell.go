@@ -18,3 +18,11 @@ func Quote(text string) string {
 	}
 	return "'" + escaper.Replace(text) + "'"
 }
+
+// powerShellQuote matches what ends a string in single quotes, which includes the typographic ones.
+var powerShellQuote = regexp.MustCompile(`['\x{2018}-\x{201b}]`)
+
+// QuotePowerShell returns a text as a PowerShell string in which nothing is expanded.
+func QuotePowerShell(text string) string {
+	return "'" + powerShellQuote.ReplaceAllString(text, "$0$0") + "'"
+}

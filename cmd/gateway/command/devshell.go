@@ -1,0 +1,74 @@
+package command
+
+import (
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+
+	"github.com/project-locks/gateway/internal/text/shell"
+)
+
+// devEnv is what another terminal needs in order to use gateway dev.
+type devEnv struct {
+	url, admin, key string
+	programFolder   string
+	programName     string
+}
+
+// devShell has the quick start in the syntax of one shell.
+type devShell struct {
+	file   string // name of the script in the data folder
+	script string // format of that script: the URL, the key, the admin address, and the program's folder
+	usage  string // format of the instructions: the script's path, and the program's name
+	quote  func(string) string
+}
+
+var posixShell = devShell{
+	file:   "env",
+	script: "export LOCKS_URL=%s\nexport LOCKS_KEY=%s\nexport GATEWAY_ADMIN_ADDR=%s\nexport PATH=\"$PATH\":%s\n",
+	usage: `To hold a lock while a command runs, paste this into another terminal, in the same folder:
+
+  source %s
+  %s run demo -- sleep 30
+
+`,
+	quote: shell.Quote,
+}
+
+// By default, Windows PowerShell refuses to run script files, and reads UTF-8 only after a byte order mark.
+var powerShell = devShell{
+	file:   "env.ps1",
+	script: "\ufeff$env:LOCKS_URL = %s\n$env:LOCKS_KEY = %s\n$env:GATEWAY_ADMIN_ADDR = %s\n$env:PATH += ';' + %s\n",
+	usage: `To hold a lock while a command runs, paste this into another PowerShell window, in the same folder:
+
+  Get-Content -LiteralPath %s | Invoke-Expression
+  & %s run demo -- powershell -Command Start-Sleep 30
+
+`,
+	quote: shell.QuotePowerShell,
+}
+
+// write saves the scripts for an operating system in the data folder, and returns the instructions.
+func (e devEnv) write(data, system string) (usage string, err error) {
+	usage, err = e.writeFor(posixShell, data) // Git Bash needs this one on Windows too
+	if err == nil && system == "windows" {
+		return e.writeFor(powerShell, data)
+	}
+	return usage, err
+}
+
+func (e devEnv) writeFor(s devShell, data string) (usage string, err error) {
+	file, err := os.CreateTemp(data, "env-*") // its mode is 0600
+	if err != nil {
+		return "", err
+	}
+
+	_, err = fmt.Fprintf(file, s.script, s.quote(e.url), s.quote(e.key), s.quote(e.admin), s.quote(e.programFolder))
+	if err = errors.Join(err, file.Close()); err != nil {
+		return "", err
+	}
+
+	path := filepath.Join(data, s.file)
+	return fmt.Sprintf(s.usage, s.quote(path), s.quote(e.programName)), os.Rename(file.Name(), path)
+}
