@@ -63,6 +63,7 @@ func TestConsole_WorksWithAKeyboard(t *testing.T) {
 	b.press(kb.Tab, ".crumb a")
 	b.press(kb.Tab, "h1 a:first-child")
 	b.press(kb.Tab, "h1 a:last-child")
+	b.press(kb.Tab, ".summary a")
 	b.press(kb.Tab, ".panel h2 a")
 
 	const hours, days = ".panel:first-child .chart ", ".panel:last-child .chart "
