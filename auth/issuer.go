@@ -65,7 +65,7 @@ func (i Issuer) Check() error {
 	case i.JWKSURL != "" && i.JWKSFile != "":
 		return errors.New("has both jwks_url and jwks_file; keep the one that has the keys")
 	case len(i.Rules) > 0 && i.hasOwnRule():
-		return errors.New("has a rule's field beside rules; move it into each rule that it's meant for")
+		return errors.New("has a rule's field together with rules; move it into each rule that it's meant for")
 	}
 
 	for n, rule := range i.AllRules() {

@@ -162,7 +162,7 @@ func TestIssuers_Claims(t *testing.T) {
 func TestIssuers_DiscoveryErrors(t *testing.T) {
 	for response, want := range map[string]string{
 		"<html>": "not an OpenID configuration",
-		`{"issuer":"https://login.test/","jwks_uri":"https://login.test/keys"}`: `calls itself "https://login.test/"`,
+		`{"issuer":"https://login.test/","jwks_uri":"https://login.test/keys"}`: `identifies itself as "https://login.test/"`,
 		`{"issuer":"https://login.test","jwks_uri":"http://localhost/keys"}`:    "not https",
 		`{"issuer":"https://login.test","jwks_uri":"/keys"}`:                    "not the URL",
 	} {

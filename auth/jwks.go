@@ -33,7 +33,7 @@ func (r keyring) addSet(jwks []byte) (errs []error) {
 		return []error{fmt.Errorf("key set %w", err)}
 	}
 	if set.Keys == nil {
-		return []error{errors.New(`key set has no "keys" member`)}
+		return []error{errors.New(`key set has no "keys" field`)}
 	}
 
 	for i, raw := range set.Keys {

@@ -220,7 +220,7 @@ func TestKeySet_RejectsInvalidKeys(t *testing.T) {
 		"not JSON":                      {[]byte("keys"), "key set is not a JSON object"},
 		"a list":                        {[]byte("[]"), "key set is not a JSON object"},
 		"trailing data":                 {[]byte(`{"keys":[]} {}`), "key set is not a JSON object"},
-		"no keys":                       {[]byte(`{}`), `key set has no "keys" member`},
+		"no keys":                       {[]byte(`{}`), `key set has no "keys" field`},
 		"null keys":                     {[]byte(`{"keys":null}`), "key set has a null"},
 		"keys in capitals":              {[]byte(`{"KEYS":[]}`), "key set has a member name in the wrong case"},
 		"keys twice":                    {[]byte(`{"keys":[],"keys":[]}`), "key set has the same member twice"},

@@ -66,7 +66,7 @@ var sizeText = regexp.MustCompile(`^(\d{1,15}(?:\.\d+)?) ?(?:([KMGT])(I?))?B?$`)
 func (s *Size) UnmarshalText(text []byte) error {
 	parts := sizeText.FindStringSubmatch(strings.ToUpper(string(text)))
 	if parts == nil {
-		return fmt.Errorf("%q is not a size; use for example 64MiB or 2GiB", text)
+		return fmt.Errorf("%q is not a size; use something like 64MiB or 2GiB", text)
 	}
 
 	// The parts are the number, the unit's letter, and the "i" of a binary unit like MiB. The position of the letter
@@ -92,7 +92,7 @@ func (p *problems) checkAudit(s *Settings) {
 
 	// A very short age is probably a mistake, like 6m for six months.
 	if age := s.AuditHistoryAge; age > 0 && age < time.Hour {
-		p.warn("GATEWAY_AUDIT_HISTORY_AGE", "this gateway removes all events older than %s from the history, also those of other gateways; "+
+		p.warn("GATEWAY_AUDIT_HISTORY_AGE", "this gateway removes all events older than %s from the history, including those of other gateways; "+
 			"for months, use days, like 180d", input.DurationWords(age))
 	}
 

@@ -62,7 +62,7 @@ func TestLoad_ChecksWhatIsSetBesideStrictAudit(t *testing.T) {
 		"GATEWAY_AUDIT_FORWARDED=all":     "",
 		"GATEWAY_AUDIT_FORWARDED=off":     "error: GATEWAY_AUDIT_STRICT: it logs the paths",
 		"GATEWAY_AUDIT_REQUIRED=true":     "GATEWAY_AUDIT_REQUIRED: it refuses renewals",
-		"GATEWAY_AUDIT_LOG=" + os.DevNull: "GATEWAY_AUDIT_STRICT: has no use",
+		"GATEWAY_AUDIT_LOG=" + os.DevNull: "GATEWAY_AUDIT_STRICT: has no effect",
 	} {
 		name, value, _ := strings.Cut(setting, "=")
 		s, err := Load(map[string]string{"GATEWAY_JWT_SECRET": "k3Jq8vX2mN7pL0sR5tY9wB4cF6hD1gZa", "GATEWAY_AUDIT_STRICT": "true", name: value})

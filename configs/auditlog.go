@@ -37,7 +37,7 @@ func (p *problems) checkStrictAudit(s *Settings) {
 		p.add(name, "it logs the paths of requests, which GATEWAY_AUDIT_FORWARDED=off forbids; use errors or all there, or remove this setting")
 	}
 	if s.AuditLog == os.DevNull {
-		p.warn(name, "has no use, because GATEWAY_AUDIT_LOG discards all lines; name a file there, or stdout")
+		p.warn(name, "has no effect, because GATEWAY_AUDIT_LOG discards all lines; set that to a file, or stdout")
 	}
 	if s.AuditRequired {
 		p.warn("GATEWAY_AUDIT_REQUIRED", "it refuses renewals while the audit log fails, so holders lose their locks; "+

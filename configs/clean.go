@@ -26,7 +26,7 @@ func (p *problems) clean(environ map[string]string) map[string]string {
 			}
 			ours[name] = p.cleanValue(name, environ[typed])
 		case isSetting: // the name matches a setting only in another letter case
-			p.warn(name, "has no effect; write the name in capitals")
+			p.warn(name, "has no effect; write the name in upper case")
 		}
 	}
 	return ours

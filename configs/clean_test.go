@@ -54,7 +54,7 @@ func TestLoad_CleansNames(t *testing.T) {
 		}
 		accept(t, environ(name, ":1", "GATEWAY_ADDR", ":2"), "also set")
 	}
-	accept(t, environ("gateway_addr", ":1"), "capitals")
+	accept(t, environ("gateway_addr", ":1"), "upper case")
 }
 
 func TestLoad_KeepsOddPathsThatExist(t *testing.T) {

@@ -21,7 +21,7 @@ func (p *problems) checkTrustedHeaders(s *Settings) {
 		case hasMinus && slices.ContainsFunc(s.TrustedHeaders, isSame):
 			p.add(name, "has both %s and %s; keep the first if the proxy sets this header, and otherwise the second", bare, header)
 		case !httpguts.ValidHeaderFieldName(bare) || strings.Contains(header, "*"):
-			p.add(name, "%q is not the name of a header; use for example X-Forwarded-For,X-Real-IP", header)
+			p.add(name, "%q is not the name of a header; use something like X-Forwarded-For,X-Real-IP", header)
 		case lower == "forwarded" || strings.HasPrefix(lower, "x-volcano-"):
 			p.add(name, "the gateway never passes %s on from a proxy; remove it", header)
 		}

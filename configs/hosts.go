@@ -23,7 +23,7 @@ func (h *Hosts) UnmarshalText(text []byte) error {
 	for item := range strings.SplitSeq(string(text), ",") {
 		host := strings.TrimSpace(item)
 		if host == "" || strings.Count(host, ":") == 1 || strings.ContainsAny(host, "/*[] ") {
-			return fmt.Errorf("%q is not a host name; use for example gateway.internal,gateway.example", host)
+			return fmt.Errorf("%q is not a host name; use something like gateway.internal,gateway.example", host)
 		}
 		hosts = append(hosts, host)
 	}

@@ -123,7 +123,7 @@ func (p *problems) secretForms(where, literal, text string) ([]string, error) {
 	clean := input.Clean(text)
 	switch {
 	case clean == "":
-		return nil, fmt.Errorf("the secret is empty; use for example the output of: %s", generator)
+		return nil, fmt.Errorf("the secret is empty; generate one with: %s", generator)
 	case strings.Trim(clean, "\x00") == "":
 		return nil, errors.New("the file mixes UTF-8 and UTF-16; save the whole file as UTF-8")
 	case len(literal) < auth.MinSecretBytes && input.IsUnexpanded(clean):

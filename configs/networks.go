@@ -52,7 +52,7 @@ func parseNetwork(text string) (netip.Prefix, error) {
 	network, err := netip.ParsePrefix(text)
 	switch {
 	case err != nil || network.Addr().Is4In6():
-		return netip.Prefix{}, fmt.Errorf("%q is not a network; use for example 10.0.0.0/8,192.168.1.7", text)
+		return netip.Prefix{}, fmt.Errorf("%q is not a network; use something like 10.0.0.0/8,192.168.1.7", text)
 	case network != network.Masked():
 		return netip.Prefix{}, fmt.Errorf("%q has host bits set; use %s for the network", text, network.Masked())
 	}

@@ -26,12 +26,12 @@ func TestNetworks(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		"10.0.0.1/8":          `"10.0.0.1/8" has host bits set; use 10.0.0.0/8 for the network`,
-		"proxy.example":       `"proxy.example" is not a network; use for example 10.0.0.0/8,192.168.1.7`,
-		"10.0.0.0/33":         `"10.0.0.0/33" is not a network; use for example 10.0.0.0/8,192.168.1.7`,
-		"10.0.0.0/8,":         `"" is not a network; use for example 10.0.0.0/8,192.168.1.7`,
-		"fe80::1%eth0":        `"fe80::1%eth0" is not a network; use for example 10.0.0.0/8,192.168.1.7`,
-		"::ffff:10.0.0.0/104": `"::ffff:10.0.0.0/104" is not a network; use for example 10.0.0.0/8,192.168.1.7`,
-		"10.0.0.0/8 fd00::/8": `"10.0.0.0/8 fd00::/8" is not a network; use for example 10.0.0.0/8,192.168.1.7`,
+		"proxy.example":       `"proxy.example" is not a network; use something like 10.0.0.0/8,192.168.1.7`,
+		"10.0.0.0/33":         `"10.0.0.0/33" is not a network; use something like 10.0.0.0/8,192.168.1.7`,
+		"10.0.0.0/8,":         `"" is not a network; use something like 10.0.0.0/8,192.168.1.7`,
+		"fe80::1%eth0":        `"fe80::1%eth0" is not a network; use something like 10.0.0.0/8,192.168.1.7`,
+		"::ffff:10.0.0.0/104": `"::ffff:10.0.0.0/104" is not a network; use something like 10.0.0.0/8,192.168.1.7`,
+		"10.0.0.0/8 fd00::/8": `"10.0.0.0/8 fd00::/8" is not a network; use something like 10.0.0.0/8,192.168.1.7`,
 	} {
 		if err := n.UnmarshalText([]byte(text)); err == nil || err.Error() != want {
 			t.Errorf("%q: %v, want %q", text, err, want)

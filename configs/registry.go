@@ -47,13 +47,13 @@ func (p *problems) checkRegistry(s *Settings) {
 	switch s.Registry.Scheme {
 	case "":
 		if len(s.RegistryManagers) > 0 && !p.about[name] {
-			p.warn(managers, "has no effect, because %s names no registry", name)
+			p.warn(managers, "has no effect, because %s specifies no registry", name)
 		}
 	case SchemePostgres:
 		p.checkSearchPath(name, s.Registry)
 	case SchemeBolt:
 		if s.Store.Scheme == SchemeBolt && isSamePath(s.Registry.Path, s.Store.Path) {
-			p.add(name, "this is the file of GATEWAY_STORE; give the registry a file of its own, like bolt://gateway-data/registry.db")
+			p.add(name, "this is the file of GATEWAY_STORE; give the registry its own file, like bolt://gateway-data/registry.db")
 		}
 	default:
 		p.add(name, "Redis can lose a confirmed write, and so a revocation; use postgres://HOST:PORT/DATABASE, or bolt://PATH for one gateway")

@@ -17,7 +17,7 @@ func TestLoad_Registry(t *testing.T) {
 		{"off", first, "GATEWAY_REGISTRY_MANAGERS: has no effect"},
 		{"redis://db", first, "GATEWAY_REGISTRY: Redis can lose a confirmed write"},
 		{"registry.db", first, "GATEWAY_REGISTRY: not the URL of a registry"},
-		{"bolt://./gateway-data/locks.db", first, "give the registry a file of its own"},
+		{"bolt://./gateway-data/locks.db", first, "give the registry its own file"},
 		{"bolt://registry.db", first + ",sk-hidden", "GATEWAY_REGISTRY_MANAGERS: item 2 is not a project id"},
 	} {
 		s, err := configs.LoadStore(map[string]string{"GATEWAY_REGISTRY": c.registry, "GATEWAY_REGISTRY_MANAGERS": c.managers})

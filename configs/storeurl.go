@@ -48,7 +48,7 @@ var errStoreURL = errors.New("not a store URL; use bolt://PATH, redis://HOST:POR
 // parseBolt parses the part of a URL after bolt://. It takes the path literally, without percent-decoding.
 func parseBolt(path string) (StoreURL, error) {
 	if path == "" || strings.HasSuffix(path, "/") || strings.Contains(path, "?") {
-		return StoreURL{}, errors.New("not the path of a file; use for example bolt://gateway-data/locks.db, without options")
+		return StoreURL{}, errors.New("not the path of a file; use something like bolt://gateway-data/locks.db, without options")
 	}
 	return StoreURL{Scheme: SchemeBolt, Path: path, Secret: Secret{shown: SchemeBolt + "://" + path}}, nil
 }
@@ -78,9 +78,9 @@ func parseRedis(text string) (StoreURL, error) {
 	case u.Scheme == SchemeUnix && (u.Host != "" || u.Path == ""):
 		return StoreURL{}, errors.New("not the absolute path of a socket; use unix:///PATH")
 	case u.Scheme != SchemeUnix && !oneHost.MatchString(u.Host):
-		return StoreURL{}, errors.New("needs exactly one host; use redis://HOST:PORT, and add further nodes as ?addr=HOST:PORT")
+		return StoreURL{}, errors.New("needs exactly one host; use redis://HOST:PORT, and add more nodes as ?addr=HOST:PORT")
 	case u.Scheme != SchemeUnix && !databasePath.MatchString(u.EscapedPath()):
-		return StoreURL{}, errors.New("the path is not a database number; use for example redis://HOST:PORT/0")
+		return StoreURL{}, errors.New("the path is not a database number; use something like redis://HOST:PORT/0")
 	}
 
 	scheme := strings.Replace(u.Scheme, "valkey", SchemeRedis, 1)
@@ -103,6 +103,6 @@ func (p *problems) checkSearchPaths(s *Settings) {
 func (p *problems) checkSearchPath(name string, u StoreURL) {
 	if u.Scheme == SchemePostgres && pgurl.SetsSearchPath(string(u.Bytes())) {
 		p.warn(name, "search_path has no effect, so all gateways on this database share their locks and their history: "+
-			"give each deployment a database of its own")
+			"give each deployment its own database")
 	}
 }

@@ -39,11 +39,11 @@ func TestStoreURL_Valid(t *testing.T) {
 func TestStoreURL_Errors(t *testing.T) {
 	const (
 		notAStore = "not a store URL; use bolt://PATH, redis://HOST:PORT, rediss://HOST:PORT, unix:///PATH or postgres://HOST:PORT/DATABASE"
-		noFile    = "not the path of a file; use for example bolt://gateway-data/locks.db, without options"
+		noFile    = "not the path of a file; use something like bolt://gateway-data/locks.db, without options"
 		notAURL   = "invalid URL; use redis://USER:PASSWORD@HOST:PORT, with user and password percent-encoded"
-		noHost    = "needs exactly one host; use redis://HOST:PORT, and add further nodes as ?addr=HOST:PORT"
+		noHost    = "needs exactly one host; use redis://HOST:PORT, and add more nodes as ?addr=HOST:PORT"
 		noSocket  = "not the absolute path of a socket; use unix:///PATH"
-		noNumber  = "the path is not a database number; use for example redis://HOST:PORT/0"
+		noNumber  = "the path is not a database number; use something like redis://HOST:PORT/0"
 	)
 	tests := map[string]string{
 		"":                            notAStore,

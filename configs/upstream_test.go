@@ -33,7 +33,7 @@ func TestUpstreamURL_Valid(t *testing.T) {
 
 func TestUpstreamURL_Errors(t *testing.T) {
 	const (
-		notAURL = "not an http or https URL; use for example http://HOST:PORT or https://HOST/PATH"
+		notAURL = "not an http or https URL; use something like http://HOST:PORT or https://HOST/PATH"
 		port    = "invalid port; use 1 to 65535"
 		user    = "contains a user name; remove it"
 		query   = "contains a query or fragment; remove it"

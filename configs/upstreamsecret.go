@@ -26,7 +26,7 @@ func (p *problems) checkUpstreamSecret(s *Settings) {
 	case input.IsUnexpanded(string(secret)):
 		p.add(name, unexpandedSecret)
 	case bytes.ContainsFunc(secret, isInvisible):
-		p.add(name, "has a space, or a character that isn't visible ASCII; use for example the output of: %s", generator)
+		p.add(name, "has a space, or a character that isn't visible ASCII; generate one with: %s", generator)
 	case len(secret) < minUpstreamSecret || len(secret) > maxUpstreamSecret:
 		p.add(name, "has %d characters; use %d to %d, for example the output of: %s", len(secret), minUpstreamSecret, maxUpstreamSecret, generator)
 	case s.signsWithUpstreamSecret():

@@ -61,7 +61,7 @@ func TestConsole_AnswersTheDailyQuestions(t *testing.T) {
 	b.find(victim, `.card`)
 	b.wantText("429", "ada", "refused by requests_per_minute")
 	b.do(chromedp.Click(`aside a[href="/status"]`), chromedp.WaitVisible(`#live-gateways`))
-	b.wantText("All 2 gateways that report have the same policy")
+	b.wantText("All 2 reporting gateways have the same policy")
 	b.do(chromedp.Click(`aside a[href="/routes"]`), chromedp.WaitVisible(`#live-routes`))
 	b.wantText("any credential of a project", api.URL)
 }

@@ -92,7 +92,7 @@ func TestHistory_OutlivesAnOutageAndAllGateways(t *testing.T) {
 	b.open(g.admin+"/requests/"+retried, "the store was unavailable")
 	b.follow(`.card:not(.bad) a[href*="until"]`)
 	b.do(chromedp.WaitVisible(`.timeline`))
-	b.wantText("shows the past", "importer-7")
+	b.wantText("shows the history up to", "importer-7")
 }
 
 func TestHistory_FrozenServerCostsNoLock(t *testing.T) {

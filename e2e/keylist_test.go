@@ -92,7 +92,7 @@ func TestKeyList_SurvivesARestartAndACopy(t *testing.T) {
 		if unused := g.keyList(t, "--unused", "30d", "--json"); !strings.HasPrefix(unused, "[] ") {
 			t.Errorf("unused keys: %s", unused)
 		}
-		g.wantAdmin("/projects/"+project.String(), http.StatusOK, "revoked, still tried")
+		g.wantAdmin("/projects/"+project.String(), http.StatusOK, "revoked, still being sent")
 	})
 }
 
@@ -109,7 +109,7 @@ func TestKeyList_NamesKeysThatExpire(t *testing.T) {
 	refusal := readWith("too-old", -time.Hour).want(http.StatusUnauthorized, "unauthorized")
 	g.auditLines(t, refusal.header.Get(requestIDHeader), 1)[0].wantMembers(t, record{"project_id": project.String(), "key_id": "too-old"})
 
-	if table := g.keyList(t); !strings.Contains(table, "expired, still tried") {
+	if table := g.keyList(t); !strings.Contains(table, "expired, still being sent") {
 		t.Errorf("key list lacks the attempt with the expired key: %s", table)
 	}
 	if table := g.keyList(t, "--expiring", "30d"); !strings.Contains(table, "next-week") || strings.Contains(table, "too-old") {

@@ -126,7 +126,7 @@ func checkEdge(t *testing.T, manifests map[string]manifest) {
 	if warnings := ineffective.All(settings); len(warnings) > 0 {
 		t.Errorf("check --strict would fail: %q", warnings)
 	}
-	if r := call(t, environment, "", "policy", "check", settings.PolicyFile); !strings.Contains(r.stdout, "no credential needed for: no path") {
+	if r := call(t, environment, "", "policy", "check", settings.PolicyFile); !strings.Contains(r.stdout, "public paths: none") {
 		t.Errorf("%+v", r)
 	}
 }

@@ -154,9 +154,9 @@ func TestRun_ExitCodes(t *testing.T) {
 	}{
 		{[]string{"key", "--", "true"}, 0, ""},
 		{[]string{"key", "--", "sh", "-c", "exit 7"}, 7, ""},
-		{[]string{"key", "--", "sh", "-c", "kill -TERM $$"}, 128 + 15, "key: the command died of signal 15 (terminated)\n"},
-		{[]string{"key", "--quiet", "--", "sh", "-c", "kill -KILL $$"}, 128 + 9, "died of signal 9 (killed)"},
-		{[]string{"key", "--quiet", "--", "sh", "-c", "ulimit -c 0; kill -SEGV $$"}, 128 + 11, "died of signal 11 (segmentation fault"},
+		{[]string{"key", "--", "sh", "-c", "kill -TERM $$"}, 128 + 15, "key: the command was killed by signal 15 (terminated)\n"},
+		{[]string{"key", "--quiet", "--", "sh", "-c", "kill -KILL $$"}, 128 + 9, "killed by signal 9 (killed)"},
+		{[]string{"key", "--quiet", "--", "sh", "-c", "ulimit -c 0; kill -SEGV $$"}, 128 + 11, "killed by signal 11 (segmentation fault"},
 		{[]string{"key", "--", "sh", "-c", "kill -PIPE $$"}, 128 + 13, ""},
 		{[]string{"key", "--", "sh", "-c", "exit 137"}, 137, ""},
 		{[]string{"key", "--", "cd / && echo ran"}, 127, "gateway run key -- sh -c 'cd / && echo ran'\n"},

@@ -140,11 +140,11 @@ func TestStatus_DaysRoutineRaisesNothingThatLasts(t *testing.T) {
 	}
 
 	ageReports(2 * time.Minute)
-	if !first.says(health.Critical, "has fallen silent") {
+	if !first.says(health.Critical, "has stopped reporting") {
 		t.Errorf("two minutes after a gateway was killed: got %+v, want it to be critical", first.notices(health.Critical))
 	}
 	ageReports(6 * time.Minute)
-	if !first.says(health.Warning, "has fallen silent") {
+	if !first.says(health.Warning, "has stopped reporting") {
 		t.Errorf("six minutes after a gateway was killed: got the warnings %+v, want one about it", first.notices(health.Warning))
 	}
 

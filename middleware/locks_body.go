@@ -18,11 +18,11 @@ type leaseBody struct {
 }
 
 var (
-	errShape  = errors.New("one JSON object with exactly the member ttl_seconds")
-	errOthers = errors.New("one JSON object with the member ttl_seconds, and in an acquire optionally slots")
+	errShape  = errors.New("one JSON object with exactly the field ttl_seconds")
+	errOthers = errors.New("one JSON object with the field ttl_seconds, and in an acquire optionally slots")
 	errQuotes = errors.New("JSON with straight double quotes, which a shell or editor may have changed")
 	errNumber = errors.New("one JSON object whose ttl_seconds is a whole number, written as digits")
-	errSlots  = errors.New("one JSON object whose slots, if it has that member, is a whole number, written as digits")
+	errSlots  = errors.New("one JSON object whose slots, if it has that field, is a whole number, written as digits")
 )
 
 // decodeBody parses the body of an acquire or a renewal. It also accepts the encodings in which Windows saves

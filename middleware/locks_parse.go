@@ -203,13 +203,13 @@ func readLease(c *fiber.Ctx, command *lockcore.Command) error {
 		return nil
 	}
 	if command.Op != lockcore.Acquire {
-		return Invalid("Only an acquire has slots. Renew the lease at the Location of the acquire's response, without that member.")
+		return Invalid("Only an acquire has slots. Renew the lease at the Location of the acquire's response, without that field.")
 	}
 	if decoded.slots < 1 || decoded.slots > slots.Max {
 		return Invalid(fmt.Sprintf("slots must be from 1 to %d.", slots.Max))
 	}
 	if ending := slots.Key("", int(decoded.slots)); len(command.Key)+len(ending) > MaxKey {
-		return Invalid(fmt.Sprintf("With slots, the lock key gets an ending like %s, so it may have only %d characters.", ending, MaxKey-len(ending)))
+		return Invalid(fmt.Sprintf("With slots, the lock key gets a suffix like %s, so it may have only %d characters.", ending, MaxKey-len(ending)))
 	}
 	command.Slots = int(decoded.slots)
 	return nil

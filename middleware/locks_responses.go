@@ -96,7 +96,7 @@ func lockHeld(d store.Decision) *Problem {
 		p.Text = "A release with this lock token has ended the wait. Ask again to start a new one."
 		p.RetryAfter = 1
 	case d.Lease.Reserved():
-		p.Text = "This lock is kept for the next client in line."
+		p.Text = "This lock is reserved for the next client in the queue."
 	case d.Turn.Slot > 0:
 		p.Text = "Other owners hold all slots of this lock."
 	}

@@ -117,9 +117,9 @@ func notANumber(n *yaml.Node, highest int64) string {
 	problem := fmt.Sprintf("must be a whole number from 1 to %d, not %s", highest, describe(n))
 	switch lower := strings.ToLower(n.Value); {
 	case slices.Contains([]string{"unlimited", "none", "off", "false", "inf", ".inf", "infinite", "-1"}, lower):
-		return problem + "; to lift a limit, write the highest"
+		return problem + "; to lift a limit, use the maximum"
 	case len(lower) > 1 && lower[0] == '0' && strings.Trim(lower, "0123456789") == "":
-		return problem + "; leave out the zeros at its start"
+		return problem + "; write it without leading zeros"
 	}
 	return problem
 }

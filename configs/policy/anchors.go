@@ -44,7 +44,7 @@ func (p *parser) checkInclusion(key, value *yaml.Node) {
 
 	for _, item := range items {
 		if isEmpty(item) && item.Anchor == "" { // checkAnchor has better advice for an item with an anchor
-			p.warnf(key.Line, "<< has no value, so nothing is included here; name an anchor, as in <<: *strict")
+			p.warnf(key.Line, "<< has no value, so nothing is included here; specify an anchor, as in <<: *strict")
 		}
 	}
 }

@@ -19,7 +19,7 @@ func (p *parser) rules(n *yaml.Node) []auth.IssuerRule {
 	rules := []auth.IssuerRule{}
 	switch {
 	case n.Kind != yaml.SequenceNode:
-		p.errorf(n.Line, "must be a list, not %s; begin each rule with a dash, or write [] to admit nobody", describe(n))
+		p.errorf(n.Line, "must be a list, not %s; begin each rule with a dash, or write [] to deny all callers", describe(n))
 		return rules
 	case len(n.Content) > maxRules:
 		p.errorf(n.Line, "more than %d rules; use lists of subjects, or project_claim", maxRules)
@@ -61,7 +61,7 @@ func (p *parser) ruleFields(rule *auth.IssuerRule, word func(*yaml.Node) string)
 			before := p.errs.count
 			p.mapping(n, func(key, value *yaml.Node) { rule.Claims[p.claimName(key)] = choices(value, p.claimValue) })
 			if len(rule.Claims) == 0 && p.errs.count == before {
-				p.errorf(n.Line, "names no claim, so it would match every token; write for example {groups: admins}")
+				p.errorf(n.Line, "contains no claim, so it would match every token; write something like {groups: admins}")
 			}
 		},
 	}
@@ -70,7 +70,7 @@ func (p *parser) ruleFields(rule *auth.IssuerRule, word func(*yaml.Node) string)
 func (p *parser) scopeList(n *yaml.Node) []string {
 	isEmptyList := n.Kind == yaml.SequenceNode && len(n.Content) == 0
 	if isEmptyList || isEmpty(n) {
-		p.errorf(n.Line, "is empty, so it restricts nothing; name those that a token needs, as in [orders:write]")
+		p.errorf(n.Line, "is empty, so it restricts nothing; list those that a token needs, as in [orders:write]")
 		return nil
 	}
 	return boundedList(p, n, p.exact)
@@ -79,8 +79,8 @@ func (p *parser) scopeList(n *yaml.Node) []string {
 func (p *parser) claimName(n *yaml.Node) string {
 	name := p.exact(n)
 	if (name == "scope" || name == "scp") && !isTagged(n) {
-		p.warnf(n.Line, "a claim is compared whole, so a token that has several scopes in one text gets 401; "+
-			"list the needed ones in the field scopes, beside claims")
+		p.warnf(n.Line, "a claim is compared whole, so a token that has several scopes in one string gets 401; "+
+			"list the needed ones in the field scopes, next to claims")
 	}
 	return name
 }
@@ -96,7 +96,7 @@ func (p *parser) claimValue(n *yaml.Node) string {
 		p.errorf(n.Line, "counts as text, so it never matches a boolean; write true or false, or put the text in quotes")
 		return ""
 	case n.Kind == yaml.MappingNode:
-		p.errorf(n.Line, "must not be a mapping; name a nested claim with dots, as in realm_access.roles: admin")
+		p.errorf(n.Line, "must not be a mapping; specify a nested claim with dots, as in realm_access.roles: admin")
 		return ""
 	case meantAs(n) == asList && !strings.ContainsAny(n.Value, ",;") && !strings.Contains(n.Value, " - "):
 		name, _ := p.plainWord(n) // the names of groups often have spaces
@@ -138,7 +138,7 @@ func (p *parser) checkRule(rule auth.IssuerRule, earlier []auth.IssuerRule) {
 func (p *parser) warnAboutRule(rule auth.IssuerRule) {
 	isNarrowed := len(rule.Scopes) > 0 || len(rule.Claims) > 0 || len(rule.Subjects) > 0
 	if rule.AnyAudience && !isNarrowed && !rule.Disabled {
-		p.warnf(rule.Line, "any_audience admits every token of this issuer, even one that was meant for another service; "+
+		p.warnf(rule.Line, "any_audience accepts every token of this issuer, even one that was meant for another service; "+
 			"add scopes, claims or subjects")
 	}
 

@@ -58,7 +58,7 @@ func (p *parser) issuer(key, value *yaml.Node) auth.Issuer {
 	}
 
 	for _, key := range given {
-		p.errorf(key.Line, "%s can't stand beside rules, because each rule is complete by itself; move it into the rules that it's meant for", key.Value)
+		p.errorf(key.Line, "%s can't be combined with rules, because each rule is complete by itself; move it into the rules that it's meant for", key.Value)
 	}
 	issuer.Disabled = len(issuer.Rules) == 0
 	return issuer

@@ -89,7 +89,7 @@ func (p *parser) checkRoute(key, value *yaml.Node) {
 
 	if isEmpty(value) {
 		p.warnf(key.Line, "the route has no fields, so it gets GATEWAY_PROXY_AUTH and GATEWAY_UPSTREAM, not those of the route next to it; "+
-			"add its auth, or write {} if that is meant")
+			"add its auth, or write {} if that is intended")
 	}
 }
 

@@ -67,7 +67,7 @@ func (p *parser) admittedProject(n *yaml.Node) uuid.UUID {
 func (p *parser) neededPermissions(n *yaml.Node) []string {
 	isEmptyList := n.Kind == yaml.SequenceNode && len(n.Content) == 0
 	if isEmptyList || isEmpty(n) {
-		p.errorf(n.Line, "is empty, so it restricts nothing; name those that a caller needs, or admit nobody with auth: deny")
+		p.errorf(n.Line, "is empty, so it restricts nothing; list those that a caller needs, or deny all callers with auth: deny")
 		return nil
 	}
 	return boundedList(p, n, p.permission)

@@ -30,7 +30,7 @@ func TestRoutes_Requirements(t *testing.T) {
 		route + "{permissions: [a]}":                "3: roles is missing",
 		route + "{roles: }":                         "3: not nothing",
 		route + "{roles: anon, projects: }":         "3: not nothing",
-		route + "{roles: anon, permissions: }":      "3: name those that a caller needs",
+		route + "{roles: anon, permissions: }":      "3: list those that a caller needs",
 		route + "{roles:[anon]}":                    "3: a colon and a space",
 		route + "\n      roles: anon,authenticated": "4: as a list",
 		route + "{roles: anon, projects: '" + billing.String() + "," + other.String() + "'}": "3: as a list",

@@ -52,7 +52,7 @@ func (p *parser) cors(n *yaml.Node) *CORS {
 	case len(c.written) == 0:
 		p.errorf(n.Line, `has no origins; list them, as in origins: [https://app.example.com], or write "*" for all`)
 	case slices.Contains(c.written, anyOrigin) && !c.AllowsAll():
-		p.errorf(n.Line, `"*" allows every origin, so the others mean nothing; write either "*" or the others`)
+		p.errorf(n.Line, `"*" allows every origin, so the others have no effect; write either "*" or the others`)
 	case c.AllowsAll() && c.Credentials:
 		p.errorf(n.Line, `"*" with credentials would let every site act as your users; list your origins`)
 	}

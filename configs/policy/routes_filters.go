@@ -24,7 +24,7 @@ func (p *parser) filters(n *yaml.Node) []string {
 	}
 
 	if isScalar(n, "!!str") && slices.Contains(likeNone, strings.ToLower(n.Value)) {
-		p.warnf(n.Line, "%s is taken for the name of a filter; write none to drop the filters of the routes above, or [%[1]s] if it is a name", n.Value)
+		p.warnf(n.Line, "%s is treated as a filter name; write none to drop the filters of the routes above, or [%[1]s] if it is a name", n.Value)
 	}
 	return boundedList(p, n, p.filter)
 }
@@ -36,7 +36,7 @@ func (p *parser) filter(n *yaml.Node) string {
 	case name == "none":
 		p.errorf(n.Line, "none can't be in a list; write filters: none")
 	case !filterName.MatchString(name):
-		p.errorf(n.Line, "must be a name from your Go program's Filters, of up to 64 letters, digits and the signs _.-, not %s", describe(n))
+		p.errorf(n.Line, "must be a name from your Go program's Filters, of up to 64 letters, digits and the characters _.-, not %s", describe(n))
 	}
 	return name
 }

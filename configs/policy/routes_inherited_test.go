@@ -63,14 +63,14 @@ func TestInherited_Mistakes(t *testing.T) {
 		"cors: true":                                "must be none, or a mapping",
 		"cors: {credentials: true}":                 "has no origins",
 		"cors: {origins: '*', credentials: true}":   "list your origins",
-		"cors: {origins: ['*', https://a.example]}": "the others mean nothing",
+		"cors: {origins: ['*', https://a.example]}": "the others have no effect",
 		"cors: {origins: '*', methods: [GET]}":      "unknown field",
 	} {
 		wants["routes:\n  /: {"+fields+"}"] = "2: " + want
 	}
 
 	for origin, want := range map[string]string{
-		"https://a.example/": "no slash", "https://a.example:8/x": "no path", "null": "sandboxed", "a.example": "a scheme and a host",
+		"https://a.example/": "no trailing slash", "https://a.example:8/x": "no path", "null": "sandboxed", "a.example": "a scheme and a host",
 		"*.example.com": "a scheme and a host", "https://*.com": "other people's", "https://*": "the host must", "https://a-*.example.com": "the host must",
 		"https://App.example": "lower case", "https://a.example:443": "write https://a.example", "https://a.example:0": "the port must",
 		"https://a.example:": "the port must", "https://bücher.example": "Punycode", "https://a.example, https://b.example": "several values",

@@ -38,7 +38,7 @@ func (p *parser) keyScheme(n *yaml.Node) string {
 	case lower == KeySchemeNone:
 		return KeySchemeNone
 	case lower == "bearer":
-		p.errorf(n.Line, "Bearer always counts; remove this field, or name the other scheme that your clients send")
+		p.errorf(n.Line, "Bearer is always accepted; remove this field, or specify the other scheme that your clients send")
 	case slices.Contains(handshakeSchemes, lower):
 		p.errorf(n.Line, "%s doesn't send a key, so the gateway can't check it; remove this field, and let the API check it", scheme)
 	case !httpguts.ValidHeaderFieldName(scheme):
@@ -64,6 +64,6 @@ func (p *parser) checkKeyOnly(route *Route) {
 	case route.KeyScheme != "":
 		p.errorf(route.Line, "key_only leaves Authorization to the API, but key_scheme reads a key from it; keep one of the two")
 	case route.KeyHeader == "" && route.KeyQuery == "":
-		p.errorf(route.Line, "key_only needs another place for the key than Authorization; add key_header or key_query")
+		p.errorf(route.Line, "key_only needs a place for the key other than Authorization; add key_header or key_query")
 	}
 }

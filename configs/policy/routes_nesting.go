@@ -51,7 +51,7 @@ func (p *parser) checkNesting(plain plainRoutes) {
 			continue
 		}
 		if above := plain.above(route); above != nil && (above.Auth == AuthDeny || above.Auth == AuthRequirement) {
-			p.routeErrorf(route, "has no auth, and doesn't inherit the auth of %.100s (line %d); give it an auth of its own", above.Prefix, above.Line)
+			p.routeErrorf(route, "has no auth, and doesn't inherit the auth of %.100s (line %d); give it its own auth", above.Prefix, above.Line)
 		}
 	}
 }

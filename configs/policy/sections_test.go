@@ -94,7 +94,7 @@ func TestRoutes_SayWhereKeysTravel(t *testing.T) {
 
 	const route = "routes:\n  /a: "
 	wantErrors(t, map[string]string{
-		route + "{key_scheme: bearer}":         "2: always counts",
+		route + "{key_scheme: bearer}":         "2: is always accepted",
 		route + "{key_scheme: NTLM}":           "2: doesn't send a key",
 		route + "{key_scheme: 'Token:'}":       "2: one word",
 		route + "{key_scheme: 'Token abc'}":    "2: one word",

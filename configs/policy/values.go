@@ -50,7 +50,7 @@ func (p *parser) reserve(n *yaml.Node) int64 {
 // credits parses a limit on credits. Unlike a cost, it can't be 0, because a zero field is inherited.
 func (p *parser) credits(n *yaml.Node) int64 {
 	if number, isNumber := wholeNumber(n); isNumber && number == 0 {
-		p.errorf(n.Line, "must be at least 1; to sell a plan without credits, admit only the other plans to each route that has a cost, "+
+		p.errorf(n.Line, "must be at least 1; to sell a plan without credits, allow only the other plans on each route that has a cost, "+
 			"as in auth: {roles: [service_role], plans: [pro]}; to lift the limit, write %d", int64(maxPerPeriod))
 		return 0
 	}

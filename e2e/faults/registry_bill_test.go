@@ -114,7 +114,7 @@ func (r *registryRound) readBill(gateway int) (rows []billedState, ok bool) {
 		return nil, true // the usage can't be read, which says nothing about the registry
 	}
 
-	isAboutPlans := func(lack string) bool { return strings.Contains(lack, "another name and plan") }
+	isAboutPlans := func(lack string) bool { return strings.Contains(lack, "different name and plan") }
 	return rows, !slices.ContainsFunc(got.header.Values(usageapi.HeaderIncomplete), isAboutPlans)
 }
 

@@ -33,7 +33,7 @@ func (c Config) checkHost(next http.Handler) http.Handler {
 func checkOrigin(next http.Handler) http.Handler {
 	protection := http.NewCrossOriginProtection()
 	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-		adminapi.Refuse(w, http.StatusForbidden, "", "Refused: a page of another website sent this request.")
+		adminapi.Refuse(w, http.StatusForbidden, "", "Refused: a page from another website sent this request.")
 	}))
 	return protection.Handler(next)
 }

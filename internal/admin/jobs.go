@@ -31,7 +31,7 @@ func (c Config) serveJobs(w http.ResponseWriter, r *http.Request) {
 	}
 
 	if !c.Records.Shared {
-		w.Header().Set(jobs.HeaderIncomplete, "This gateway keeps jobs only in its memory, so the list lacks what other gateways "+
+		w.Header().Set(jobs.HeaderIncomplete, "This gateway keeps jobs only in its memory, so the list is missing what other gateways "+
 			"have seen, and what happened before its start. See GATEWAY_AUDIT_HISTORY.")
 	}
 	if locksUnread {

@@ -49,9 +49,9 @@ func logPolicyChange(log *slog.Logger, before, after *policy.Policy) {
 
 	switch {
 	case shutOut >= severalShutOut:
-		log.Warn("the new policy shuts out several projects; if that is a mistake, restore the file", details...)
+		log.Warn("the new policy blocks several projects; if that is a mistake, restore the file", details...)
 	case after.DeniesUnlisted() && !before.DeniesUnlisted():
-		log.Warn("the new policy shuts out all projects that it doesn't list; they aren't in these counts", details...)
+		log.Warn("the new policy blocks all projects that it doesn't list; they aren't in these counts", details...)
 	default:
 		log.Info("projects in the new policy", details...)
 	}

@@ -30,7 +30,7 @@ type orderRequest struct {
 	replaces   *x509.Certificate // may be nil
 }
 
-var errAccountRefused = errors.New("the authority refuses the account, so the next attempt uses a new one")
+var errAccountRefused = errors.New("the CA rejected the account, so the next attempt uses a new one")
 
 // rateLimitError is the error of a call during which the authority has responded with 429 and Retry-After.
 type rateLimitError struct {
@@ -78,7 +78,7 @@ func (a acmeAuthority) order(ctx context.Context, request orderRequest) (chainAn
 
 	// The first chain is the one that the authority recommends.
 	if len(chains) == 0 || len(chains[0].ChainPEM) > maxResponseBytes {
-		return "", errors.New("the authority has sent no chain, or one that is too long")
+		return "", errors.New("the CA sent no chain, or one that is too long")
 	}
 	return fmt.Sprintf("%s\n%s", chains[0].ChainPEM, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})), nil
 }

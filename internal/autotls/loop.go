@@ -158,7 +158,7 @@ func checkOrdered(name, chainAndKey string) (*x509.Certificate, error) {
 	}
 
 	if err != nil {
-		return nil, fmt.Errorf("the authority has sent an unusable certificate: %w", err)
+		return nil, fmt.Errorf("the CA sent an unusable certificate: %w", err)
 	}
 	return certificate.Leaf, nil
 }
@@ -183,7 +183,7 @@ func (l *loop) askForAdvice(ctx context.Context) {
 
 			p.noteAdvice(given, err)
 			if err != nil && !errors.Is(err, errors.ErrUnsupported) {
-				l.config.Logger.Warn("can't ask the authority whether to renew a certificate early", "name", name, "error", causeOf(err))
+				l.config.Logger.Warn("can't ask the CA whether to renew a certificate early", "name", name, "error", causeOf(err))
 			}
 		})
 	}

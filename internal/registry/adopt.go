@@ -87,7 +87,7 @@ func parseAdoptedKey(project uuid.UUID, sent members) (Key, error) {
 	_ = json.Unmarshal(sent["sha256"], &text) // any other type leaves the text empty, which is no hash
 	hash, err := issuedkey.ParseHash(text)
 	if err != nil {
-		return Key{}, refuse(Invalid, "The member sha256 %v.", err)
+		return Key{}, refuse(Invalid, "The field sha256 %v.", err)
 	}
 
 	key, err := Key{Project: project, ID: hash.ID(), LastFour: issuedkey.AdoptedMark, Role: auth.ServiceRole, hash: hash}.with(sent)
@@ -125,9 +125,9 @@ func (d *draft) adopt(p *project, key Key) (Adopted, error) {
 func (d *draft) adoptAgain(known Key, sent members) (Adopted, error) {
 	switch {
 	case known.Revoked:
-		return Adopted{Key: known, Warnings: []string{"The key was revoked, and stays so. Issue a new key."}}, nil
+		return Adopted{Key: known, Warnings: []string{"The key was revoked, and can't be reactivated. Issue a new key."}}, nil
 	case !known.IsLive(time.Now()):
-		return Adopted{Key: known, Warnings: []string{"The key has expired, and stays so. Issue a new key."}}, nil
+		return Adopted{Key: known, Warnings: []string{"The key has expired, and can't be reactivated. Issue a new key."}}, nil
 	}
 
 	key, err := known.with(sent)

@@ -32,8 +32,8 @@ func TestCalls_RefuseBadBodies(t *testing.T) {
 			`null`:                                   "one JSON object",
 			`{} {}`:                                  "one JSON object",
 			`{"Name": "a"}`:                          "did you mean name?",
-			`{"removed": true}`:                      "unknown member",
-			`{"` + issued + `": 1}`:                  "unknown member",
+			`{"removed": true}`:                      "unknown field",
+			`{"` + issued + `": 1}`:                  "unknown field",
 			`{"name": "a", "name": "b"}`:             "more than once",
 			`{"name": "x` + globex.String() + `x"}`:  "must not be a UUID",
 			`{"name": "` + globex.String() + ` #2"}`: "must not be a UUID",
@@ -65,13 +65,13 @@ func TestCalls_RefuseBadBodies(t *testing.T) {
 		}
 
 		for body, want := range map[string]string{
-			`{"key_id": "mine"}`:                     "unknown member",
+			`{"key_id": "mine"}`:                     "unknown field",
 			`{"label": "` + issued + `"}`:            "contains a key",
 			`{"role": "authenticated"}`:              "service_role or anon",
 			`{"permissions": "orders"}`:              "list of strings",
-			`{"permissions": ["a,b"]}`:               "no comma",
-			`{"permissions": ["a\u00a0b"]}`:          "no comma, space",
-			`{"permissions": [null]}`:                "isn't empty",
+			`{"permissions": ["a,b"]}`:               "a comma",
+			`{"permissions": ["a\u00a0b"]}`:          "a comma, space",
+			`{"permissions": [null]}`:                "can't be empty",
 			`{"expires_at": "tomorrow"}`:             "RFC 3339",
 			`{"expires_at": "0001-01-01T00:00:00Z"}`: "RFC 3339",
 			`{"expires_at": "1999-01-01T00:00:00Z"}`: "in the past",

@@ -57,7 +57,7 @@ func parseEntry(body []byte) (members, error) {
 			return nil
 		}
 		if mistake := limitname.Mistake(name, false); mistake != "" {
-			return refuse(Invalid, "The body has the unknown member %.40q: %s.", name, mistake)
+			return refuse(Invalid, "The body has the unknown field %.40q: %s.", name, mistake)
 		}
 		return unknownMember(name, slices.Concat(entryNames, limitname.SuggestedWindows(name)))
 	})
@@ -175,7 +175,7 @@ func parsePlan(value json.RawMessage, file *policy.Policy) (plan string, err err
 	plans := file.Plans()
 	switch {
 	case json.Unmarshal(value, &plan) != nil:
-		return "", refuse(Invalid, "The member plan must be a string.")
+		return "", refuse(Invalid, "The field plan must be a string.")
 	case isNull(value) || slices.Contains(plans, plan):
 		return plan, nil
 	case len(plans) == 0 || len(plans) > mostListed:
@@ -191,13 +191,13 @@ func parseSuspension(value json.RawMessage) (word string, err error) {
 	case json.Unmarshal(value, &word) == nil && (word == fully || word == partly):
 		return word, nil
 	}
-	return "", refuse(Invalid, `The member suspended must be "fully" to refuse all requests, "partly" to refuse locks and streams, or false.`)
+	return "", refuse(Invalid, `The field suspended must be "fully" to refuse all requests, "partly" to refuse locks and streams, or false.`)
 }
 
 // parseLimit checks the value of a limit, and returns it in its one spelling.
 func parseLimit(name string, value json.RawMessage) (json.RawMessage, error) {
 	if err := new(policy.Limits).Set(name, value); err != nil {
-		return nil, refuse(Invalid, "The member %v.", err)
+		return nil, refuse(Invalid, "The field %v.", err)
 	}
 
 	var word string

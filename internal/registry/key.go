@@ -163,14 +163,14 @@ func (k Key) with(sent members) (_ Key, err error) {
 func parseRole(value json.RawMessage) (auth.Kind, error) {
 	role := auth.ServiceRole // a null leaves it so
 	if json.Unmarshal(value, &role) != nil || prefixes[role] == "" {
-		return "", refuse(Invalid, "The member role must be service_role or anon.")
+		return "", refuse(Invalid, "The field role must be service_role or anon.")
 	}
 	return role, nil
 }
 
 func parsePermissions(value json.RawMessage) (permissions []string, err error) {
 	if json.Unmarshal(value, &permissions) != nil {
-		return nil, refuse(Invalid, `The member permissions must be a list of strings, like ["orders"].`)
+		return nil, refuse(Invalid, `The field permissions must be a list of strings, like ["orders"].`)
 	}
 
 	for _, permission := range permissions {
@@ -178,7 +178,7 @@ func parsePermissions(value json.RawMessage) (permissions []string, err error) {
 			return nil, err
 		}
 		if permission == "" || strings.ContainsAny(permission, ",|") || strings.ContainsFunc(permission, isSpaceOrJoiner) {
-			return nil, refuse(Invalid, `A permission isn't empty, and has no comma, space or |; send several as a list, like ["orders", "invoices"].`)
+			return nil, refuse(Invalid, `A permission can't be empty or contain a comma, space or |; send several as a list, like ["orders", "invoices"].`)
 		}
 	}
 	return slices.Clip(permissions), nil
@@ -191,7 +191,7 @@ func parseExpiry(value json.RawMessage) (time.Time, error) {
 	err := json.Unmarshal(value, &at)
 	at = at.UTC().Truncate(time.Millisecond)
 	if err != nil || at.Year() < 1970 || at.Year() > 9999 {
-		return time.Time{}, refuse(Invalid, `The member expires_at must be a time in RFC 3339, like "2030-01-31T12:00:00Z".`)
+		return time.Time{}, refuse(Invalid, `The field expires_at must be a time in RFC 3339, like "2030-01-31T12:00:00Z".`)
 	}
 	return at, nil
 }

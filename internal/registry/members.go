@@ -66,9 +66,9 @@ func unknownMember(name string, known []string) error {
 		return refuse(Invalid, "This call takes no body; remove it.")
 	}
 	if meant := input.Closest(name, known...); meant != "" {
-		return refuse(Invalid, "The body has the unknown member %.40q; did you mean %s?", mask.Tokens(name), meant)
+		return refuse(Invalid, "The body has the unknown field %.40q; did you mean %s?", mask.Tokens(name), meant)
 	}
-	return refuse(Invalid, "The body has the unknown member %.40q; this call takes %s.", mask.Tokens(name), strings.Join(known, ", "))
+	return refuse(Invalid, "The body has the unknown field %.40q; this call takes %s.", mask.Tokens(name), strings.Join(known, ", "))
 }
 
 func (m members) names() []string { return slices.Sorted(maps.Keys(m)) }
@@ -78,7 +78,7 @@ func isNull(value json.RawMessage) bool { return string(value) == "null" }
 // parseText parses a name or a label. For null, it returns "".
 func parseText(member string, value json.RawMessage) (text string, err error) {
 	if json.Unmarshal(value, &text) != nil {
-		return "", refuse(Invalid, "The member %s must be a string.", member)
+		return "", refuse(Invalid, "The field %s must be a string.", member)
 	}
 	return text, checkText(member, text, maxText)
 }

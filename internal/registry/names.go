@@ -34,7 +34,7 @@ func parseName(value json.RawMessage) (string, error) {
 	name, err := parseText("name", value)
 	isLikeAnID := readsAsUUID(name) || readsAsUUID(input.Clean(name))
 	if err == nil && isLikeAnID {
-		return "", refuse(Invalid, "The name must not be a UUID, because commands would take it for a project's id; choose another.")
+		return "", refuse(Invalid, "The name must not be a UUID, because commands would mistake it for a project id; choose another.")
 	}
 	return name, err
 }

@@ -35,7 +35,7 @@ func (r *Registry) Create(ctx context.Context, author Author, id uuid.UUID, body
 		case !created && existing.entry.equals(p.Entry):
 			return nil
 		case !created:
-			return refuse(Conflict, "The project exists already, with other values. Change it with PATCH, or choose another id.")
+			return refuse(Conflict, "The project already exists, with different values. Change it with PATCH, or choose another id.")
 		case existing == nil && len(d.projects) >= maxProjects:
 			return refuse(Conflict, "The registry is at its limit of %d projects.", maxProjects)
 		}
@@ -107,11 +107,11 @@ func (r *Registry) checkAllowed(s *state, file *fileView, id uuid.UUID) error {
 	isKnown := s.projects[id] != nil && s.projects[id].entry != nil
 	switch {
 	case r.IsManager(id):
-		return refuse(Conflict, "This project is in GATEWAY_REGISTRY_MANAGERS, so the registry can't have it. Use the policy file for it.")
+		return refuse(Conflict, "This project is in GATEWAY_REGISTRY_MANAGERS, so it can't be registered. Use the policy file for it.")
 	case !isKnown && file.named().projects[id]:
-		return refuse(Conflict, "The policy file names this project, so the registry can't have it. Change it there, or see gateway registry import.")
+		return refuse(Conflict, "The policy file refers to this project, so it can't be registered. Change it there, or see gateway registry import.")
 	case !isKnown && r.reserved[id]:
-		return refuse(Conflict, "A guard of the app names this project, so the registry can't have it. Choose another id.")
+		return refuse(Conflict, "A guard in the app refers to this project, so it can't be registered. Choose another id.")
 	}
 	return nil
 }

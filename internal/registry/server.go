@@ -56,7 +56,7 @@ func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err err
 	has, err := r.positions(ctx, changes.Query{Numbers: []int64{1, r.state.last.Number}, Follows: true, Commits: true})
 	switch {
 	case err != nil:
-		return false, fmt.Errorf("its server lacks the last change, and can't commit; if it's a former primary, stop it (%w)", err)
+		return false, fmt.Errorf("its server is missing the last change, and can't commit; if it's a former primary, stop it (%w)", err)
 	case has[r.state.last]:
 		return false, nil
 	case len(has) == 0:

@@ -61,7 +61,7 @@ func (r *Registry) whyNotImported(d *draft, id uuid.UUID) string {
 	case r.IsManager(id):
 		return "it's a manager"
 	case d.file.named().privileged[id]:
-		return "a route or an issuer names it"
+		return "a route or an issuer refers to it"
 	case d.file.file.Project(id).AllowedIPs != nil:
 		return "it has allowed_ips, which the registry can't store"
 	case !d.file.file.Project(id).Listed() && d.projects[id] == nil:

@@ -82,7 +82,7 @@ func (p process) warnIncomplete(lacks []string) {
 // adminError returns the error of a request to an admin listener as one line that is safe to print.
 func adminError(admin *url.URL, err error) error {
 	if errors.Is(err, adminapi.ErrPassword) {
-		return fmt.Errorf("%s: %w: name its file with --password-file or GATEWAY_ADMIN_PASSWORD_FILE", admin.Host, err)
+		return fmt.Errorf("%s: %w: specify its file with --password-file or GATEWAY_ADMIN_PASSWORD_FILE", admin.Host, err)
 	}
 	return fmt.Errorf("%s: %s", admin.Host, plain(strings.Join(strings.Fields(err.Error()), " ")))
 }
@@ -110,7 +110,7 @@ func adminURL(address, passwordFile string) (*url.URL, error) {
 	u, err := url.Parse(address)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	if !isHTTP || u.Host == "" {
-		return nil, errors.New("--admin: not an http or https URL; use for example http://127.0.0.1:9090")
+		return nil, errors.New("--admin: not an http or https URL; use something like http://127.0.0.1:9090")
 	}
 
 	if passwordFile == "" || u.User != nil {

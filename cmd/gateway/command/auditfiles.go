@@ -49,7 +49,7 @@ func (p process) auditFiles(ctx context.Context, f auditFlags) error {
 	return nil
 }
 
-const successesInFiles = "Log files have successful forwarded requests only with GATEWAY_AUDIT_FORWARDED=all or GATEWAY_AUDIT_STRICT."
+const successesInFiles = "Log files contain successful forwarded requests only with GATEWAY_AUDIT_FORWARDED=all or GATEWAY_AUDIT_STRICT."
 
 // filesRead sums up a search of files.
 type filesRead struct {
@@ -109,14 +109,14 @@ func (r filesRead) explainNoEvents(notes io.Writer, f auditFlags, q audit.Query)
 }
 
 func (r filesRead) explainUnfinished(notes io.Writer, f auditFlags) {
-	fmt.Fprintf(notes, "Requests that have begun, but have no result in these files: %s. They may have had an effect. "+
-		"A crash has cut them off, unless they're still running, or have ended in another file.\n", numbertext.Count(r.unfinished))
+	fmt.Fprintf(notes, "Requests that started but have no result in these files: %s. They may have had an effect. "+
+		"They were interrupted by a crash, unless they're still running or their result is in another file.\n", numbertext.Count(r.unfinished))
 
 	if f.isForProgram() && !f.isForOneRequest() {
 		fmt.Fprintln(notes, "To see them, leave out --json and --csv.")
 	}
 	if r.isInexact {
-		fmt.Fprintln(notes, "There were too many lines to pair them all, so that may be wrong. Name fewer files, the oldest first.")
+		fmt.Fprintln(notes, "There were too many lines to pair them all, so that may be wrong. Pass fewer files, oldest first.")
 	}
 }
 

@@ -95,7 +95,7 @@ func (f auditFlags) check(flags *flag.FlagSet) error {
 
 	switch {
 	case len(f.question.Filters) == 0:
-		return errors.New("give a request id, or a filter such as --project or --since")
+		return errors.New("specify a request id, or a filter such as --project or --since")
 	case f.question.Limit < 1:
 		return errors.New("--limit must be at least 1")
 	case f.all && hasLimit:

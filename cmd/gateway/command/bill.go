@@ -48,11 +48,11 @@ func (f usageFlags) lacks(header http.Header) []string {
 func (f usageFlags) checkExact(header http.Header) error {
 	switch {
 	case f.asked.Until.IsZero():
-		return errors.New("--strict: the span has no end; add --until, or use --month")
+		return errors.New("--strict: the time range has no end; add --until, or use --month")
 	case !f.hasEnded():
-		return fmt.Errorf("--strict: the span hasn't ended; run this again at %s UTC or later", f.asked.Until.UTC().Format(time.DateTime))
+		return fmt.Errorf("--strict: the time range hasn't ended; run this again at %s UTC or later", f.asked.Until.UTC().Format(time.DateTime))
 	case coversMore(header, f.asked.Query):
-		return errors.New("--strict: the span was widened to whole hours or days, so this is more than was asked for; " +
+		return errors.New("--strict: the time range was widened to whole hours or days, so this is more than was asked for; " +
 			"give --since and --until as dates in UTC")
 	case len(f.lacks(header)) > 0:
 		return errors.New("--strict: usage may be missing, as the warnings above say")

@@ -57,10 +57,10 @@ func TestCheck_ListsOpenPathsWithoutAWarning(t *testing.T) {
 	for policy, want := range map[string]string{
 		"default: {locks_per_minute: 5}":                     "all other paths",
 		"routes: {/: {auth: required}, /hooks: {auth: off}}": "/hooks",
-		"routes: {/: {auth: required}}":                      "no path",
+		"routes: {/: {auth: required}}":                      "none",
 	} {
 		s := checking(t, map[string]string{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writePolicy(t, policy)})
-		s.succeeds("check --strict", "no credential needed for: "+want)
+		s.succeeds("check --strict", "public paths: "+want)
 	}
 
 	if got := checking(t, map[string]string{}).succeeds("check"); strings.Contains(got, "no credential") {

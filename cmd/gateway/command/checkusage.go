@@ -23,7 +23,7 @@ func (r *storeReport) checkSplitUsage(ctx context.Context, locks store.Store, ke
 		r.lines = append(r.lines, fmt.Sprintf("it's unknown whether other gateways write their usage to the lock store: %v", err))
 	case len(names) > 0:
 		r.warnings = append(r.warnings, "GATEWAY_AUDIT_HISTORY: some gateways write their usage to GATEWAY_STORE instead, "+
-			"so a bill lacks their requests: "+plain(strings.Join(names, ", "))+"; give all gateways the same setting")
+			"so their requests are missing from bills: "+plain(strings.Join(names, ", "))+"; give all gateways the same setting")
 	}
 }
 

@@ -22,7 +22,7 @@ func (p process) commands() []cli.Command {
 		{Name: "jobs", Run: p.jobsList, Does: "list scheduled jobs with their last runs, overdue ones first"},
 		{Name: "jobs forget", Args: "NAME", Run: p.jobsForget, Does: "stop watching a job that was retired"},
 		{Name: "status", Run: p.status, Does: "show what needs attention at any gateway; fails if it's urgent"},
-		{Name: "traffic", Args: "[FILE...]", Run: p.traffic, Values: trafficValues(), Does: "show which endpoint, instance or customer is busy, slow or failing, or whom a limit would refuse"},
+		{Name: "traffic", Args: "[FILE...]", Run: p.traffic, Values: trafficValues(), Does: "show which endpoint, instance or customer is busy, slow or failing, or who would hit a limit"},
 		{Name: "audit", Args: "[REQUEST_ID [FILE...]]", Run: p.audit, Does: "show what happened to a request, a lock or a project, at any gateway"},
 		{Name: "usage", Run: p.showUsage, Does: "show what each project has used, by day, hour or caller"},
 
@@ -30,7 +30,7 @@ func (p process) commands() []cli.Command {
 		p.onProject("project set", "NAME FIELD=VALUE...", p.projectSet, "change a project's name, plan or limits; an empty value removes one"),
 		p.onProject("project suspend", "NAME", p.projectSuspend, "refuse all requests of a project"),
 		p.onProject("project resume", "NAME", p.projectResume, "end a project's suspension"),
-		p.onProject("project remove", "NAME", p.projectRemove, "remove a project, and revoke its issued and adopted keys for good"),
+		p.onProject("project remove", "NAME", p.projectRemove, "remove a project, and permanently revoke its issued and adopted keys"),
 		p.onProject("project show", "NAME", p.projectShow, "show a project's plan, usage, limits and keys"),
 		{Name: "project list", Run: p.managing(p.projectList), Does: "list the registered projects"},
 		p.onProject("project changes", "[NAME]", p.projectChanges, "show who changed what in the registry, and when"),

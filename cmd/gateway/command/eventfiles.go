@@ -23,7 +23,7 @@ import (
 
 // addFileFlag adds the flag --file, which appends to files.
 func addFileFlag(flags *flag.FlagSet, files *[]string) {
-	flags.Func("file", "read this `file` of the audit log instead of the history; may be repeated, and - is stdin", func(path string) error {
+	flags.Func("file", "read this audit log `file` instead of the history; may be repeated, and - is stdin", func(path string) error {
 		*files = append(*files, path)
 		return nil
 	})
@@ -85,10 +85,10 @@ func checkEventFiles(paths []string) error {
 
 		info, err := os.Stat(path)
 		if err != nil {
-			return errors.New(plain(mask.Tokens(err.Error())) + "; name files of the audit log, or - for stdin")
+			return errors.New(plain(mask.Tokens(err.Error())) + "; specify audit log files, or - for stdin")
 		}
 		if slices.ContainsFunc(found, func(other os.FileInfo) bool { return os.SameFile(info, other) }) {
-			return fmt.Errorf("%s is named twice, so its events would count twice; name it once", plain(path))
+			return fmt.Errorf("%s is listed twice, so its events would count twice; list it once", plain(path))
 		}
 		found = append(found, info)
 	}
@@ -144,7 +144,7 @@ func (n projectNames) find(text string) (string, error) {
 		return id.String(), nil
 	}
 	if n == nil {
-		return "", errors.New("--project needs a UUID, because log files have no names; or name a gateway that knows them, with --admin")
+		return "", errors.New("--project needs a UUID, because log files have no names; or specify a gateway that knows them, with --admin")
 	}
 
 	switch found := spelling.Find(slices.Sorted(maps.Keys(n)), text, func(id string) string { return n[id] }); len(found) {

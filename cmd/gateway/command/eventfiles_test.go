@@ -27,8 +27,8 @@ func TestEventFiles_WarnAboutLinesWithLostEvents(t *testing.T) {
 	s.writeBeside(t, ".1", replacing(`"time"`, `"@timestamp"`))
 	s.writeBeside(t, ".2", replacing(`"time"`, `"@timestamp"`))
 
-	s.check(t, "traffic FILE FILE.1 FILE.2", true, "line 2 of "+s.file+`.1, and 7 more like it: it looks like an event, but lacks the field "time"`)
-	s.check(t, "traffic FILE.1", false, `lacks the field "time"`, "no audit events that can be read")
+	s.check(t, "traffic FILE FILE.1 FILE.2", true, "line 2 of "+s.file+`.1, and 7 more like it: it looks like an event, but is missing the field "time"`)
+	s.check(t, "traffic FILE.1", false, `missing the field "time"`, "no audit events that can be read")
 	if stderr := s.check(t, "traffic FILE", true, "skipped: 1"); strings.Contains(stderr, "warning") {
 		t.Errorf("a file with a line of text gave %q, want no warning", stderr)
 	}

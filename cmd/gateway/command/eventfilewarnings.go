@@ -82,5 +82,5 @@ func (s *fileSpan) text() string {
 }
 
 func (s *fileSpan) missText() string {
-	return "The files cover only " + s.text() + ". Change --since or --until, or name other files."
+	return "The files cover only " + s.text() + ". Change --since or --until, or pass other files."
 }

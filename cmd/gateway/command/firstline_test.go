@@ -37,7 +37,7 @@ func TestFirstLine_IsShownButIsNoTraffic(t *testing.T) {
 		s.check(t, "audit "+cutOff+" --file FILE", true, "forward POST /orders", "begun")
 		s.check(t, "audit --path /orders --file FILE", true, "begun")
 		s.check(t, "audit --path /orders --all --file FILE", true, "begun")
-		s.check(t, "traffic FILE", true, "1 request ", "successes only of customers")
+		s.check(t, "traffic FILE", true, "1 request ", "only customers' successful requests")
 
 		write(log + wrap(string(audit.NewEntry(audit.Event{Time: time.Now(), Operation: audit.Forward, Path: "/", Status: 200}).Line)))
 		if notes := s.check(t, "traffic FILE", true, "2 requests "); strings.TrimSpace(notes) != "" {

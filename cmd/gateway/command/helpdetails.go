@@ -16,8 +16,8 @@ LOCKS_KEY.
 Exit codes:
   75        another holder has the lock; --busy-exit changes this code
   123       the lock was lost, so the command was stopped
-  124       --timeout has stopped the command
-  125       gateway run has failed, as with a wrong key or flag, or an outage
+  124       --timeout stopped the command
+  125       gateway run failed, such as from a wrong key or flag, or an outage
             that outlasted --wait
   126, 127  the command can't be run, doesn't exist, or is a shell builtin
   others    the command's own exit code, or 128 plus the number of the signal
@@ -31,7 +31,7 @@ docs/reference/problems.md has the codes, and the fields of --json.
 
 const auditDetails = `
 It searches the audit history of all gateways, and prints the oldest event
-first. For older events, name files of the audit log after the request id, or
+first. For older events, pass audit log files after the request id, or
 after --file. It warns on stderr if events may be missing.
 
 REQUEST_ID can be any id that --id takes. With --json or --csv, it matches only
@@ -63,7 +63,7 @@ a registry is a local file, stop its gateway first.
 `
 
 const keyImportDetails = `
-The file has a row for each key. Its first line names the columns:
+The file has a row for each key. Its first line lists the columns:
   project      required: a UUID or a name. A new project's UUID is derived from
                its name (UUIDv5, URL namespace), so a later import finds the
                project even after a rename
@@ -84,7 +84,7 @@ any row is bad, nothing changes.
 
 The separator is a comma, semicolon, tab or |, and the encoding UTF-8 or
 UTF-16. NULL and \N count as empty. With tabs or |, quotes needn't be escaped,
-as in mariadb --batch --raw. Such an export escapes nothing, so let its query
+as in mariadb --batch --raw. Such an export escapes nothing, so have its query
 remove tabs and line breaks from what customers wrote. Otherwise their text
 could add rows.
 `
@@ -106,21 +106,21 @@ Fields of --json:
       request came after that.
   project_denied
       Present if the policy blocks its project, so that the key gets 403. The
-      table says "project shut out".
+      table says "project blocked".
   old_secret
       Whether the key was signed with an old secret when it was last used.
   used_by
       For a revoked id that the project hasn't used: up to five other projects
       that do use it. You may have revoked it under the wrong project.
 
-On stderr, it says since when keys are recorded, and if the list may be
+On stderr, it says when recording started, and whether the list may be
 incomplete. /keys takes project, unused and expiring as parameters, and says
 the same in the headers X-Keys-Since and X-Keys-Incomplete.
 `
 
 const trafficDetails = `
 It adds up the forwarded requests of the last 15 minutes, at all gateways. With
-files of the audit log, it reads all of those instead; - is stdin. Times need
+audit log files, it reads all of those instead; - is stdin. Latencies need
 GATEWAY_AUDIT_FORWARDED=all at the gateways.
 
 Questions:
@@ -131,25 +131,25 @@ Questions:
   Who still calls /v1?       gateway traffic --by key --path /v1/ audit.jsonl*
   Why was a request slow?    gateway audit --slower-than 1s; gateway audit ID
   When did it begin?         gateway traffic --by minute --since 2h
-  Whom did the outage hit?   gateway traffic --by project --sort failed
-  Whom would a limit hit?    gateway traffic --try-limit requests_per_minute=60
+  Who did the outage affect? gateway traffic --by project --sort failed
+  Who would hit a limit?     gateway traffic --try-limit requests_per_minute=60
 
 Columns:
-  FAILED      got a 5xx or 421, or the client left after two seconds or more
-  P50, P95    time until the response's headers, without the gateway's own 4xx
+  FAILED      got a 5xx or 421, or the client disconnected after 2s or more
+  P50, P95    time to response headers, excluding the gateway's own 4xx
   OVERHEAD    the part of that time in the gateway and its store
   QUEUE       the part spent waiting for a free connection to the API
-  TIME SHARE  the row's share of the time of all requests
-  PEAK/MIN    the requests of its busiest minute
+  TIME SHARE  the row's share of total request time
+  PEAK/MIN    the requests in its busiest minute
 
-Columns of streams, whose times begin when the request arrives:
-  ENDED BY API    the API has finished the stream, or has broken it off
-  CLIENT LEFT     the client has disconnected, or has read too slowly
-  CUT BY POLICY   the gateway has ended it, as after a revocation
-  SENT, RECEIVED  bytes to clients, and from the clients of WebSockets
+Columns for streams, timed from the arrival of the request:
+  ENDED BY API    the API completed or aborted the stream
+  CLIENT LEFT     the client disconnected, or read too slowly
+  CUT BY POLICY   the gateway closed it, for example after a revocation
+  SENT, RECEIVED  bytes to clients, and from WebSocket clients
 
 A request counts in the minute of its arrival, and a stream in that of its end.
-Percentiles use the nearest rank, and are right within 2%. The table counts a
+Percentiles use the nearest rank, and are accurate to 2%. The table counts a
 failed request only under FAILED, but status_4xx in --json and --csv counts
 every 4xx. Those formats have no total, and leave unknown figures empty.
 
@@ -161,6 +161,6 @@ Rows:
 
 Endpoints are guessed from paths: /orders/4711 becomes /orders/{id}, and
 /users/ada becomes /users/{name} once /users has over 20 different names. A
-segment that the request's route names is never replaced. If the guess is
+segment that appears in the request's route is never replaced. If the guess is
 wrong, --path shows any path by itself.
 `

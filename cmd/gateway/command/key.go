@@ -129,7 +129,7 @@ func (f keyFlags) expiry(kind auth.Kind) (time.Time, error) {
 	case f.expires.IsZero():
 		return time.Time{}, nil
 	case !f.expires.After(f.now):
-		return time.Time{}, errors.New("--expires: the key would have expired already; use a lifetime above zero, or a later date")
+		return time.Time{}, errors.New("--expires: the key would have already expired; use a lifetime above zero, or a later date")
 	case f.expires.Nanosecond() != 0:
 		return time.Time{}, errors.New("--expires: use whole seconds, for example 24h")
 	}

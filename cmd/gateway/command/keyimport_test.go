@@ -40,7 +40,7 @@ func TestKeyImport_MakesOnlyTheNeededChanges(t *testing.T) {
 	s.succeeds("project set acme name=renamed")
 	before := s.countChanges()
 	first.succeeds("key import -", "projects: 0 to create keys: 0 to adopt, 0 to change, 0 to end, 6 to leave")
-	s.withFile("project,key", "acme,$1").succeeds("key import -", "0 to change", "go on working (keys: 4)",
+	s.withFile("project,key", "acme,$1").succeeds("key import -", "0 to change", "keep working (keys: 4)",
 		exampleProject+" "+idOf(oldKey+"5"), idOf(oldKey+"4")+" initech")
 
 	s.withFile(header, "acme,$1,,,,t", "acme,$2,,,2001-01-01,f", "acme,$3,,orders,,f").
@@ -50,7 +50,7 @@ func TestKeyImport_MakesOnlyTheNeededChanges(t *testing.T) {
 	}
 
 	s.succeeds("project remove initech", "issued and adopted keys")
-	first.succeeds("key import -", "projects: 0 to create keys: 0 to adopt, 1 to change", "stay so (lines 2, 3)", "removed projects are skipped (line 5)")
+	first.succeeds("key import -", "projects: 0 to create keys: 0 to adopt, 1 to change", "stay that way (lines 2, 3)", "removed projects are skipped (line 5)")
 	s.with("LOCKS_KEY", oldKey+"1").fails("locks", "401")
 	s.with("LOCKS_KEY", oldKey+"2").fails("locks", "401")
 }
@@ -102,7 +102,7 @@ func TestKeyImport_FindsAWrappedKeyAsTheGatewayDoes(t *testing.T) {
 	s.withFile("project,key", "acme,$1").succeeds("key import -")
 	s.withFile("project,key,label", "acme,7|$1,new").succeeds("key import -", "0 to adopt, 1 to change")
 	s.withFile("project,key,revoked", "acme,7|$1,t").succeeds("key import -", "1 to end")
-	s.withFile("project,key", "acme,7|$1").succeeds("key import -", "0 to adopt", "stay so")
+	s.withFile("project,key", "acme,7|$1").succeeds("key import -", "0 to adopt", "stay that way")
 }
 
 func TestAdoptedKey_InOtherCommands(t *testing.T) {
@@ -118,7 +118,7 @@ func TestAdoptedKey_InOtherCommands(t *testing.T) {
 	g.shutDown()
 	key.succeeds("key inspect", `"valid": true`, id)
 	s.withFile("Bearer 7|$1").succeeds("key inspect", `"valid": true`, id)
-	key.succeeds("policy explain "+s.environ["GATEWAY_POLICY_FILE"]+" --path /orders --credential -", "service-role key", "It gets in")
+	key.succeeds("policy explain "+s.environ["GATEWAY_POLICY_FILE"]+" --path /orders --credential -", "service-role key", "It is allowed")
 	s.withFile("$2").fails("key inspect", "isn't a known key", "hasn't adopted this")
 	for _, copied := range []string{"Token $1", "Authorization: Api-Key $1"} {
 		s.withFile(copied).fails("key inspect", "give only the key")

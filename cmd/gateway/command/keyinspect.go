@@ -154,7 +154,7 @@ func adoptionDoubts(projects known, credential []byte) []string {
 	id := strings.Join(possibleIDs(credential), " or ")
 	switch {
 	case bytes.ContainsRune(credential, ' '): // probably a header, whose hash says nothing about its key
-		return []string{"the result is wrong if this text has an adopted key; give only the key, without a header's name or a scheme like Token"}
+		return []string{"the result is wrong if this text contains an adopted key; give only the key, without a header's name or a scheme like Token"}
 	case projects.registry != nil:
 		return []string{"the registry hasn't adopted this as a key; its id would be " + id}
 	case projects.unseen != nil:

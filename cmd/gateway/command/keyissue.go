@@ -57,7 +57,7 @@ func (p process) keyIssue(ctx context.Context, args []string) error {
 func (p process) parseKeyIssue(args []string, now time.Time) (project string, grant manager.Grant, err error) {
 	flags := p.flags("key issue")
 	role := flags.String("role", string(auth.ServiceRole), "service_role or anon")
-	flags.StringVar(&grant.Label, "label", "", "`text` that tells people what the key is for")
+	flags.StringVar(&grant.Label, "label", "", "`text` that describes what the key is for")
 	flags.Func("permissions", "`list` of permissions, separated by commas; locks need locks.manage (default: none)", func(text string) error {
 		grant.Permissions = append(grant.Permissions, splitPermissions(text)...)
 		return nil
@@ -84,7 +84,7 @@ func (p process) keyRevoke(ctx context.Context, args []string) error {
 	var end time.Time
 	flags := p.flags("key revoke")
 	signed := flags.Bool("signed", false, "the id belongs to a key from gateway key create, so the registry can't check it")
-	flags.Func("in", "let the key work for this `duration`, like 24h or 2w, or until a date in UTC (default: revoke it now)", func(text string) (err error) {
+	flags.Func("in", "keep the key valid for this `duration`, like 24h or 2w, or until a date in UTC (default: revoke it now)", func(text string) (err error) {
 		if end, err = parseExpiry(text, now); err == nil && !end.After(now) {
 			return errors.New("use a duration above zero or a later date, or leave it out to revoke the key now")
 		}
@@ -96,7 +96,7 @@ func (p process) keyRevoke(ctx context.Context, args []string) error {
 		return err
 	}
 	if *signed && !end.IsZero() {
-		return errors.New("--in: the expiry of a signed key can't change; revoke it when its time has come")
+		return errors.New("--in: the expiry of a signed key can't change; revoke it when it should stop working")
 	}
 
 	client, project, err := p.findProject(ctx, words[0])
@@ -163,7 +163,7 @@ func describeRevocation(key manager.Key, end, now time.Time) string {
 	case key.Revoked:
 		return subject + " is revoked."
 	case !key.ExpiresAt.After(now):
-		return subject + " has expired already."
+		return subject + " has already expired."
 	case key.ExpiresAt.Before(end):
 		return subject + " keeps its expiry, which is sooner. " + describeExpiry(key.ExpiresAt, now)
 	}

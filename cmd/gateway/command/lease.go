@@ -53,7 +53,7 @@ func (p process) parseAcquire(args []string) (f acquireFlags, err error) {
 	case f.wait < 0:
 		return f, usageError(flags, "--wait: use 0 or more")
 	case f.save == "":
-		return f, usageError(flags, "--save is missing: name a file for the lease, like --save deploy.lease")
+		return f, usageError(flags, "--save is missing: specify a file for the lease, like --save deploy.lease")
 	}
 	if err := run.CheckSlots(f.name, f.slots); err != nil && isSet(flags, "slots") {
 		return f, usageError(flags, err.Error())
@@ -192,7 +192,7 @@ func (p process) locksRelease(ctx context.Context, args []string) error {
 
 	fmt.Fprintf(p.stdout, "Released %s.\n", lease.Key)
 	if err := os.Remove(path); err != nil {
-		fmt.Fprintf(p.stderr, "warning: the file is no longer needed, but stays: %v\n", err)
+		fmt.Fprintf(p.stderr, "warning: the file is no longer needed, but couldn't be removed: %v\n", err)
 	}
 	return nil
 }

@@ -100,11 +100,11 @@ func (p process) locksFree(ctx context.Context, args []string) error {
 	}
 
 	if held := p.heldSlots(ctx, client, lock); len(held) > 0 {
-		fmt.Fprintf(p.stdout, "Nothing was freed: each slot of %s is a lock of its own. Free one of these by its name:\n", lock.Key)
+		fmt.Fprintf(p.stdout, "Nothing was freed: each slot of %s is a separate lock. Free one of these by its name:\n", lock.Key)
 		return locklist.PrintTable(p.stdout, held)
 	}
 	if !lock.Held {
-		fmt.Fprintln(p.stdout, lock.Key, "is free already.")
+		fmt.Fprintln(p.stdout, lock.Key, "is already free.")
 		return nil
 	}
 

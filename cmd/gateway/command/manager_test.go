@@ -194,7 +194,7 @@ func TestManager_RefusesAWrongCommandLine(t *testing.T) {
 		"project set acme plan=a plan=b":         "more than once",
 		"project remove acme other":              `unexpected argument "other"`,
 		"project remove acme":                    `no project named "acme"`,
-		"key issue acme --expires 2001-01-01":    "expired already",
+		"key issue acme --expires 2001-01-01":    "already expired",
 		"key revoke acme":                        "the id of the key is missing",
 		"key revoke acme key_1 --in 0":           "above zero",
 		"key revoke acme key_1 --in 1h --signed": "can't change",

@@ -75,7 +75,7 @@ func (s *sender) atRoute(r *routing.Route) string {
 
 	switch {
 	case r.Auth == configs.ProxyAuthOff:
-		return "It gets in without being checked, by " + decider + "."
+		return "It is allowed without being checked, by " + decider + "."
 	case !s.Valid && r.Auth != policy.AuthDeny:
 		return "It gets 401, by " + decider + ", because it's not accepted."
 	}
@@ -114,5 +114,5 @@ func verdict(err error, by string) string {
 	if problem, ok := errors.AsType[*middleware.Problem](err); ok {
 		return fmt.Sprintf("It gets %d%s. %s", problem.Status, by, problem.Text)
 	}
-	return "It gets in" + by + "."
+	return "It is allowed" + by + "."
 }

@@ -26,8 +26,8 @@ func (p process) policyExplain(ctx context.Context, args []string) error {
 	flags := p.flags("policy explain")
 	project := flags.String("project", "", "show the limits of the project with this UUID or `name` (default: the credential's, or one that isn't listed)")
 	path := flags.String("path", "", "show the route of this `path`, for example /orders/7 or 'POST /orders' (default method: GET)")
-	credential := flags.String("credential", "", "say whether this `key` or token gets in; - reads it from stdin, which keeps it out of the list of processes")
-	address := flags.String("ip", "", "say whether blocked_ips and allowed_ips admit a client with this `address`")
+	credential := flags.String("credential", "", "check whether this `key` or token is allowed; - reads it from stdin, which keeps it out of the process list")
+	address := flags.String("ip", "", "check whether blocked_ips and allowed_ips allow a client with this `address`")
 	data := flags.String("data", "", "use the secret and the registry that gateway dev created in this `folder`")
 	file, err := p.parsePolicyPath(flags, args)
 	if err != nil {
@@ -124,7 +124,7 @@ func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
 
 	if project.BillingDay > 1 {
 		month := usage.BillingMonth(project.BillingDay, time.Now())
-		fmt.Fprintf(table, "Its month began on %s, and the next begins on %s, at midnight in UTC.\n",
+		fmt.Fprintf(table, "Its billing month began on %s, and the next begins on %s, at midnight UTC.\n",
 			month.Start.Format(time.DateOnly), month.End.Format(time.DateOnly))
 	}
 }

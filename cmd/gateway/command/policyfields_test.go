@@ -119,8 +119,8 @@ default:
   routes:
     POST /videos/{id}/render: {requests_per_minute: 5}`)
 
-	wantTexts(t, printed(t, nil, "", "policy", "check", "--strict", file), "60 a minute per IP address, bodies up to 1MB", "timeout 2m",
-		"no credential needed for: GET /catalog/*")
+	wantTexts(t, printed(t, nil, "", "policy", "check", "--strict", file), "60 per minute per IP address, bodies up to 1MB", "timeout 2m",
+		"public paths: GET /catalog/*")
 	for path, wants := range map[string][]string{
 		"/catalog/7":                 {"This is for GET", "route GET /catalog/*", "max_body none route GET /catalog/*, line 5"},
 		"/api/a":                     {"preflight refuse route /api, line 3", "max_body 1MB inherited from route /"},

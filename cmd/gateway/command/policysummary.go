@@ -90,7 +90,7 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 			source += ", groups [" + strings.Join(r.LimitGroups, ", ") + "]"
 		}
 		if limit := r.IPRequestsPerMinute.Value; limit > 0 && r.AdmitsStrangers() {
-			source += fmt.Sprintf(", %d a minute per IP address", limit)
+			source += fmt.Sprintf(", %d per minute per IP address", limit)
 		}
 		if size := r.MaxBody.Value; size > 0 {
 			source += ", bodies up to " + bytesize.Format(size)

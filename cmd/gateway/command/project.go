@@ -24,7 +24,7 @@ func projectFlag(names *policy.Policy, text string) (uuid.UUID, error) {
 
 	switch {
 	case err != nil && names == nil:
-		return uuid.Nil, fmt.Errorf("--project: not a UUID; use for example %s, or set GATEWAY_POLICY_FILE to use a project's name", exampleProject)
+		return uuid.Nil, fmt.Errorf("--project: not a UUID; use something like %s, or set GATEWAY_POLICY_FILE to use a project's name", exampleProject)
 	case err != nil:
 		return uuid.Nil, fmt.Errorf("--project: %w", err)
 	}

@@ -17,9 +17,9 @@ import (
 func (p process) projectAdd(ctx context.Context, args []string) error {
 	flags := p.flags("project add")
 	id := uuid.New()
-	flags.Func("id", "`UUID` of the project; with it, the command can be repeated (default: generated)", func(text string) (err error) {
+	flags.Func("id", "`UUID` of the project; makes the command idempotent (default: generated)", func(text string) (err error) {
 		if id, err = uuid.Parse(strings.TrimSpace(text)); err != nil {
-			return errors.New("not a UUID; use for example " + exampleProject)
+			return errors.New("not a UUID; use something like " + exampleProject)
 		}
 		return nil
 	})
@@ -73,8 +73,8 @@ func checkNameIsFree(ctx context.Context, client *manager.Client, name string, i
 	case errors.Is(err, manager.ErrNoSuchName):
 		return nil
 	case err == nil && owner != id:
-		return fmt.Errorf("a project named %q exists already, so none was added: choose another name, "+
-			"or, if an earlier attempt of yours has added it, repeat the command with --id %s", name, owner)
+		return fmt.Errorf("a project named %q already exists, so none was added: choose another name, "+
+			"or, if an earlier attempt added it, repeat the command with --id %s", name, owner)
 	}
 	return err
 }
@@ -167,7 +167,7 @@ func parseFields(pairs []string) (map[string]any, error) {
 	for _, pair := range pairs {
 		name, value, found := strings.Cut(pair, "=")
 		if !found || name == "" {
-			return nil, fmt.Errorf("%.100q isn't a field with a value; write for example plan=pro, and put a name with spaces in quotes", pair)
+			return nil, fmt.Errorf("%.100q isn't a field with a value; write something like plan=pro, and put a name with spaces in quotes", pair)
 		}
 		if _, isRepeated := fields[name]; isRepeated {
 			return nil, fmt.Errorf("%.100q is given more than once; keep one", name)

@@ -65,7 +65,7 @@ func TestRegistered_CommandsThatReadThePolicySeeTheRegistry(t *testing.T) {
 	explain := "policy explain " + file
 	s.succeeds(explain+" --project acme", "Registered project "+acme+" acme", "max_leases 7 project", "requests_per_day 500 plan pro")
 	s.succeeds(explain+" --project "+removed, "gets 403, because it was removed")
-	s.reading(live).succeeds(explain+" --credential - --path /locks", "It gets in")
+	s.reading(live).succeeds(explain+" --credential - --path /locks", "It is allowed")
 	s.with("GATEWAY_PROXY_AUTH", "required").reading(suspended).succeeds(explain+" --credential - --path /orders", "403, by its project in the registry")
 	s.succeeds(explain+" --path /registry/projects", "serves /registry itself")
 

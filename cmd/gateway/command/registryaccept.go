@@ -29,8 +29,8 @@ func (p process) registryAccept(ctx context.Context, args []string) error {
 	}
 
 	if len(accepted) == 0 {
-		fmt.Fprintln(p.stderr, "This gateway's registry lacks no confirmed change, so nothing was accepted. "+
-			"If gateway status says that another gateway's does, that gateway reads another database.")
+		fmt.Fprintln(p.stderr, "This gateway's registry isn't missing any confirmed changes, so nothing was accepted. "+
+			"If gateway status says that another gateway's is, that gateway reads another database.")
 		return nil
 	}
 	for _, receipt := range accepted {

@@ -74,8 +74,8 @@ func copyUnchanged(ctx context.Context, source, target changes.Storage) (int, er
 	case err != nil:
 		return 0, fmt.Errorf("%d changes were copied, but FROM may have later ones: %w", copied, err)
 	case found:
-		return 0, fmt.Errorf("FROM has changed during the copy, so TO lacks the changes after number %d: "+
-			"stop what calls the registry, and copy to an empty target again", copied)
+		return 0, fmt.Errorf("FROM has changed during the copy, so TO is missing the changes after number %d: "+
+			"stop all writes to the registry, and copy to an empty target again", copied)
 	}
 	return copied, nil
 }

@@ -71,8 +71,8 @@ func TestRegistryCopy_NamesTheWrongArgument(t *testing.T) {
 	dir := t.TempDir()
 	environ := map[string]string{"SAME": "bolt://" + dir + "/a"}
 	for args, want := range map[string]string{
-		"bolt://DIR/a": "name two registries",
-		"bolt://DIR/a bolt://DIR/b postgres://u:hunter2@host/db": "name two registries",
+		"bolt://DIR/a": "specify two registries",
+		"bolt://DIR/a bolt://DIR/b postgres://u:hunter2@host/db": "specify two registries",
 		"bolt://DIR/a bolt://DIR/b":                              "FROM: there is no registry",
 		"bolt://DIR/a env:SAME":                                  "the same registry",
 		"env:UNSET bolt://DIR/b":                                 "FROM: the variable after env: is empty",
@@ -107,7 +107,7 @@ func TestRegistryCopy_FailsIfSourceChanges(t *testing.T) {
 
 		withStorage(t, "bolt://"+t.TempDir()+"/to", func(target changes.Storage) {
 			_, err := copyUnchanged(t.Context(), source, afterAppend{target, changeSource})
-			if err == nil || !strings.Contains(err.Error(), "lacks the changes after number 2") {
+			if err == nil || !strings.Contains(err.Error(), "missing the changes after number 2") {
 				t.Errorf("got %v, want an error that names the last copied change", err)
 			}
 		})

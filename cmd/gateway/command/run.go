@@ -60,7 +60,7 @@ func (p process) hold(ctx context.Context, args []string) error {
 	return cli.ExitCode(run.Hold(ctx, client, options, p.stderr))
 }
 
-const slotsUsage = "let this `number` of holders have the lock at once, from 1 to 100: each takes one of the locks NAME.slot-1, NAME.slot-2 and so on"
+const slotsUsage = "allow this `number` of concurrent holders, from 1 to 100: each takes one of the locks NAME.slot-1, NAME.slot-2 and so on"
 
 // parseRun parses the arguments of gateway run. supervisor is the process id of gateway run, as text.
 func (p process) parseRun(supervisor string, args []string) (o run.Options, err error) {
@@ -74,7 +74,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 	flags.Var((*input.Duration)(&o.Once), "once", "do nothing if a successful run has started within this `duration`, on any machine; for a schedule use --every, since --once 24h would skip many nights")
 	flags.Var((*input.Duration)(&o.Timeout), "timeout", "stop the command after this `duration`, with exit code 124 (default: no limit)")
 	flags.IntVar(&o.Slots, "slots", 0, slotsUsage+"; the command finds its slot in LOCK_SLOT")
-	flags.BoolVar(&o.Quiet, "quiet", false, "say nothing about waiting or skipping; warnings, failures and a turn that was run off schedule are still reported")
+	flags.BoolVar(&o.Quiet, "quiet", false, "print nothing about waiting or skipping; warnings, failures and a turn that was run off schedule are still reported")
 	flags.IntVar(&o.BusyExit, "busy-exit", 75, "exit code if another holder has the lock")
 	flags.Var((*input.Duration)(&o.Grace), "grace", "`duration` between SIGTERM and SIGKILL after a lost lock or a timeout (default: a sixth of the TTL, up to 10s)")
 	flags.StringVar(&o.Holder, "holder", "", "name that others see while the command runs (default: host, process id and command)")

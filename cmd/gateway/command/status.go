@@ -24,13 +24,13 @@ var (
 func (p process) status(ctx context.Context, args []string) error {
 	flags := p.flags("status")
 	var addresses []string
-	flags.Func("admin", "`URL` of a gateway's admin listener; repeat it to name others to try (default: GATEWAY_ADMIN_ADDR, or http://127.0.0.1:9090)",
+	flags.Func("admin", "`URL` of a gateway's admin listener; repeat it to add fallbacks (default: GATEWAY_ADMIN_ADDR, or http://127.0.0.1:9090)",
 		func(address string) error {
 			addresses = append(addresses, address)
 			return nil
 		})
 	passwordFile := flags.String("password-file", "", passwordFileUsage)
-	quiet := flags.Bool("quiet", false, "print nothing unless it fails, as cron needs it")
+	quiet := flags.Bool("quiet", false, "print nothing unless it fails, for use with cron")
 	asJSON := flags.Bool("json", false, "print a JSON array, as /notices on the admin listener does")
 	if err := cli.Parse(flags, args); err != nil {
 		return err
@@ -116,7 +116,7 @@ func (p process) fetchNotices(ctx context.Context, addresses []string, passwordF
 		}
 		a.failures = append(a.failures, err)
 	}
-	return a, fmt.Errorf("no gateway has responded with its status; check that one of 0.6.0 or later is running there:\n%w", errors.Join(a.failures...))
+	return a, fmt.Errorf("no gateway has responded with its status; check that version 0.6.0 or later is running there:\n%w", errors.Join(a.failures...))
 }
 
 func printNotices(out io.Writer, notices []health.Notice) error {

@@ -104,7 +104,7 @@ func parseTwoURLs(flags *flag.FlagSet, args []string, what string) (from, to str
 	}
 
 	if len(urls) != 2 {
-		fmt.Fprintf(flags.Output(), "%s: name %s, or by env:VARIABLE\n", flags.Name(), what)
+		fmt.Fprintf(flags.Output(), "%s: specify %s, or by env:VARIABLE\n", flags.Name(), what)
 		flags.Usage()
 		return "", "", cli.ErrUsage
 	}

@@ -26,8 +26,8 @@ import (
 func TestStoreCopy_NamesTheWrongArgument(t *testing.T) {
 	dir := t.TempDir()
 	for args, want := range map[string]string{
-		"bolt://DIR/a": "name two stores",
-		"bolt://DIR/a bolt://DIR/b redis://:hunter2@host":    "name two stores",
+		"bolt://DIR/a": "specify two stores",
+		"bolt://DIR/a bolt://DIR/b redis://:hunter2@host":    "specify two stores",
 		"bolt://DIR/a bolt://DIR/b":                          "FROM: use the store of the gateway",
 		"bolt://DIR/a env:SAME":                              "the same store",
 		"env:UNSET bolt://DIR/b":                             "FROM: the variable after env: is empty",

@@ -56,8 +56,8 @@ func (p process) parseTraffic(args []string) (f trafficFlags, err error) {
 
 	choices := url.Values{}
 	queryFlag(flags, choices, "by", "the `kind` of rows: "+strings.Join(asTexts(report.Bys), ", ")+" (default endpoint)")
-	queryFlag(flags, choices, "sort", "the `figure` to sort by: "+strings.Join(asTexts(report.Orders), ", ")+" (default requests)")
-	queryFlag(flags, choices, "try-limit", "show whom the limit `FIELD=NUMBER` would have refused; the fields are "+report.LimitChoices)
+	queryFlag(flags, choices, "sort", "the `column` to sort by: "+strings.Join(asTexts(report.Orders), ", ")+" (default requests)")
+	queryFlag(flags, choices, "try-limit", "show who would have hit the limit `FIELD=NUMBER`; the fields are "+report.LimitChoices)
 	flags.IntVar(&f.limit, "limit", 20, "print at most this `number` of rows")
 	flags.BoolVar(&f.all, "all", false, "print all rows")
 	flags.BoolVar(&f.asJSON, "json", false, "print all rows as JSON, one per line")
@@ -125,9 +125,9 @@ func (f *trafficFlags) check(flags *flag.FlagSet) error {
 	case (f.asJSON || f.asCSV) && hasLimit:
 		return errors.New("--json and --csv print all rows; leave out --limit")
 	case f.by == report.ByMinute && (hasLimit || hasOrder):
-		return errors.New("--by minute prints all minutes, in their order; leave out --limit and --sort")
+		return errors.New("--by minute prints all minutes, in order; leave out --limit and --sort")
 	case f.try.Field != "" && (isSet(flags, "by") || hasOrder):
-		return errors.New("--try-limit has rows and an order of its own; leave out --by and --sort")
+		return errors.New("--try-limit has its own grouping and order; leave out --by and --sort")
 	}
 	return f.question.Check()
 }

@@ -13,7 +13,7 @@ import (
 
 // printStreams prints the second table of a report, with the streams that have ended.
 func printStreams(out io.Writer, by report.By, t report.Table, names func() projectNames) error {
-	fmt.Fprintf(out, "\nStreams that have ended. %s\n", t.Streams.Note)
+	fmt.Fprintf(out, "\nEnded streams. %s\n", t.Streams.Note)
 
 	shows := t.Shows
 	total := &t.Total.Streams
@@ -49,6 +49,6 @@ func (p process) printOpenStreams(ctx context.Context, admin *adminFlags) {
 		}
 	}
 	if open > 0 {
-		fmt.Fprintf(p.stdout, "\nOpen streams: %s (at all gateways, whatever the filters). A report has a stream once it has ended.\n", numbertext.Count(open))
+		fmt.Fprintf(p.stdout, "\nOpen streams: %s (at all gateways, regardless of filters). A stream appears in reports once it has ended.\n", numbertext.Count(open))
 	}
 }

@@ -123,7 +123,7 @@ func (p process) parseUsage(args []string, now time.Time) (usageFlags, error) {
 	flags.BoolVar(&f.asJSON, "json", false, "print a JSON array")
 	flags.BoolVar(&f.asCSV, "csv", false, "print CSV")
 	flags.BoolVar(&f.allowIncomplete, "allow-incomplete", false, "exit with 0 even if the bill has a warning")
-	flags.BoolVar(&f.strict, "strict", false, "exit with 1 if the span may lack usage, hasn't ended, or was widened to whole hours or days")
+	flags.BoolVar(&f.strict, "strict", false, "exit with 1 if the time range may be missing usage, hasn't ended, or was widened to whole hours or days")
 	if err := cli.Parse(flags, args); err != nil {
 		return f, err
 	}

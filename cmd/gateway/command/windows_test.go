@@ -30,7 +30,7 @@ func TestProject_HasUpToEightWindows(t *testing.T) {
 	s.succeeds("project show acme", windowRows...)
 
 	s.fails("project set acme requests_per_60m=1", "write requests_per_hour")
-	s.fails("project set acme route_requests_per_hour=1", "unknown member")
+	s.fails("project set acme route_requests_per_hour=1", "unknown field")
 
 	for _, minutes := range []int{2, 3, 4, 5, 6, 8, 9} {
 		s.succeeds(fmt.Sprintf("project set acme requests_per_%dm=1", minutes))

@@ -29,7 +29,7 @@ func (c *Console) free(w http.ResponseWriter, r *http.Request) {
 	fence, err := strconv.ParseInt(r.PostFormValue("fencing_token"), 10, 64)
 	credential := strings.TrimSpace(r.PostFormValue("credential"))
 	if err != nil || fence <= 0 || credential == "" {
-		c.refuseFreeing(w, r, http.StatusBadRequest, "Enter a service-role key of this project.")
+		c.refuseFreeing(w, r, http.StatusBadRequest, "Enter a service-role key for this project.")
 		return
 	}
 

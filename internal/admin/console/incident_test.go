@@ -21,11 +21,11 @@ func TestOverview_SaysWhatIsFailing(t *testing.T) {
 	f := newTrafficFixture(t)
 	f.send(10, failed)
 	f.send(11, forwarded(shop, "GET /a", 10))
-	f.wantOrder("/", sentence, "only projects' requests", "!All is well", "!\u202e")
+	f.wantOrder("/", sentence, "authenticated only", "!All is well", "!\u202e")
 	if page := f.do(http.MethodGet, "/", "").Body.String(); strings.Contains(page, "<b>pay") {
 		t.Errorf("a path has become markup:\n%s", page)
 	}
-	f.wantRows(f.click("/", "Show the traffic"), "POST /", "GET /a", "(total)")
+	f.wantRows(f.click("/", "View traffic"), "POST /", "GET /a", "(total)")
 
 	// A store that is down is critical, and a project at its limit isn't.
 	f = newTrafficFixture(t)
@@ -91,15 +91,15 @@ func TestTraffic_ShowsWhatItHadNoTimeToRead(t *testing.T) {
 	}
 
 	f.wantOrder("/traffic", "Not read: ", stop.UTC().Format(time.TimeOnly), `class="unread"`, `class="partial"`, stop.UTC().Format("15:04")+": nothing (incomplete)")
-	f.wantRows(f.click("/traffic", "Show the span before"), "GET /earlier 1", "(total)")
+	f.wantRows(f.click("/traffic", "Show the earlier time range"), "GET /earlier 1", "(total)")
 	f.wantRows(f.click("/traffic", "Not read"), "GET /earlier 1", "(total)")
-	f.wantOrder("/traffic?by=key", "Show the span before", "No forwarded requests found", "!longer span")
+	f.wantOrder("/traffic?by=key", "Show the earlier time range", "No forwarded requests found", "!longer time range")
 }
 
 func TestTraffic_PromisesNoErrorsIfNothingIsRecorded(t *testing.T) {
 	f := newTrafficFixture(t)
 	f.console.AuditForwarded = func() string { return configs.AuditOff }
-	f.wantOrder("/traffic", "Forwarded requests aren't recorded", "!counts of errors", "!longer span")
+	f.wantOrder("/traffic", "Forwarded requests aren't recorded", "!counts of errors", "!longer time range")
 }
 
 func TestProject_LeadsToMinutesInsteadOfDrawingALimitPerMinute(t *testing.T) {

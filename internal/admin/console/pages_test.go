@@ -35,9 +35,9 @@ func TestOverview_ShowsTheTroubleOfAllGateways(t *testing.T) {
 	f.gateways[1].Issuers = []fleet.Issuer{{Name: "https://login.test", Error: "status 500"}}
 	f.gateways[1].Warnings = []string{"p.yaml:3: guards nothing"}
 	f.gateways = append(f.gateways, fleet.Gateway{Name: "c", Version: "v1", Silent: true, Reported: time.Now().Add(-2 * time.Minute), Warnings: []string{"outdated"}})
-	f.wantOrder("/", "https://login.test can't be read", "status 500 (at b)", "c has fallen silent", "10.0.0.9:80 is unreachable", "different policies",
+	f.wantOrder("/", "https://login.test can't be read", "status 500 (at b)", "c has stopped reporting", "10.0.0.9:80 is unreachable", "different policies",
 		"guards nothing (at b)", "!http://api (at", "!different versions", "!outdated", "!All is well")
-	f.wantOrder("/status", "different policies", "<b>a</b>", "unreachable", "<b>b</b>", "old", "guards nothing", "<b>c</b>", "silent")
+	f.wantOrder("/status", "different policies", "<b>a</b>", "unreachable", "<b>b</b>", "old", "guards nothing", "<b>c</b>", "not reporting")
 }
 
 func TestRoutes_ShowWhoGetsInAndEachState(t *testing.T) {
@@ -117,7 +117,7 @@ func TestLocks_ShowSlotsTogether(t *testing.T) {
 	if page := f.do(http.MethodGet, "/held", "").Body.String(); strings.Count(page, "3 waiting") != 1 {
 		t.Errorf("the slots' line isn't shown once:\n%s", page)
 	}
-	f.wantOrder(lockPath(f.project, "build.slot-2"), "Slots that are held", "holder of build.slot-10", "!holder of other")
+	f.wantOrder(lockPath(f.project, "build.slot-2"), "Held slots", "holder of build.slot-10", "!holder of other")
 }
 
 func TestTenures_LeaveOutReservations(t *testing.T) {

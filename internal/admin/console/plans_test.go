@@ -37,14 +37,14 @@ func TestProject_ShowsCreditsInItsOwnMonth(t *testing.T) {
 
 	f.wantOrder(projectPath(f.project), "This month, "+dates, "450 <small>credits", "450% of 100", "Last month, 17 ", "70 <small>credits",
 		"<code>credits_per_month</code> was hit", "The plan pro fits", "credits_per_month: 800",
-		"<code>requests_per_minute</code> at <code>/scrape</code> was hit", "It's now 5 (plan free)",
+		"<code>requests_per_minute</code> at <code>/scrape</code> was hit", "The current limit is 5 (plan free)",
 		"<code>requests_per_minute</code> at <code>/scrape</code>", "!below its plan")
 
 	// The list has calendar months, but the quota is that of the project's own month.
-	f.wantOrder("/projects", ">Credits<", "450% of 100", "its month is "+dates)
-	f.wantOrder("/projects?period=last-month", "70% of 100", "its month is 17 ")
+	f.wantOrder("/projects", ">Credits<", "450% of 100", "billing month: "+dates)
+	f.wantOrder("/projects?period=last-month", "70% of 100", "billing month: 17 ")
 	f.setPolicy(fmt.Sprintf("projects: {%s: {plan: free, billing_day: 1}}", f.project) + soldPlans)
-	f.wantOrder("/projects", "% of 100", "!its month is")
+	f.wantOrder("/projects", "% of 100", "!billing month:")
 }
 
 func TestRoutes_ShowCostsLimitsAndPlans(t *testing.T) {

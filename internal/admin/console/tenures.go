@@ -21,7 +21,7 @@ const (
 	TakenOver Ending = "expired, taken over"
 	Freed     Ending = "freed by an operator"
 	Unknown   Ending = "ended; the history doesn't say how"
-	Unseen    Ending = "no end is recorded by then"
+	Unseen    Ending = "no end was recorded by then"
 )
 
 // Tenure is the time in which one lease held a lock.

@@ -24,10 +24,10 @@ func timingOf(e *audit.Entry) Timing {
 	case e.Operation != audit.Forward:
 		return Timing{}
 	case e.Code == eventcode.Incomplete:
-		return Timing{Note: "This duration includes the body, until the response broke off."}
+		return Timing{Note: "This duration includes the body, until the response was interrupted."}
 	}
 
-	t := Timing{Text: report.Times(&e.Event), Note: "Times end at the response's headers."}
+	t := Timing{Text: report.Times(&e.Event), Note: "Latency is measured up to the response headers."}
 	overhead := report.Overhead(&e.Event)
 	if overhead == report.Unknown {
 		return t

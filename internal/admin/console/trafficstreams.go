@@ -20,19 +20,19 @@ type streamColumn struct {
 }
 
 func streamColumns(hasTimes bool, total *report.Streams) []streamColumn {
-	const untilEnd = "From the request's arrival until the stream's end"
+	const untilEnd = "From the arrival of the request to the end of the stream"
 	all := []streamColumn{
 		{"Streams", "", true, func(s *report.Streams) Cell { return countCell(s.Count, "") }},
-		{"Ended by API", "The API has finished the stream, or broken it off", true, func(s *report.Streams) Cell { return countCell(s.ByAPI, "") }},
-		{"Client left", "", true, func(s *report.Streams) Cell { return countCell(s.ByClient, "") }},
+		{"Ended by API", "The API completed or aborted the stream", true, func(s *report.Streams) Cell { return countCell(s.ByAPI, "") }},
+		{"Client closed", "", true, func(s *report.Streams) Cell { return countCell(s.ByClient, "") }},
 		{"Cut by policy", "For example by a revocation or a suspension", true, func(s *report.Streams) Cell { return countCell(s.ByPolicy, "") }},
-		{"By shutdown", "Cut because a gateway has stopped", total.ByShutdown > 0, func(s *report.Streams) Cell { return countCell(s.ByShutdown, "") }},
-		{"First byte p95", "From the request's arrival until the body's first byte", hasTimes, func(s *report.Streams) Cell { return Cell{Text: s.FirstByteP95.String()} }},
+		{"By shutdown", "Closed by a gateway shutdown", total.ByShutdown > 0, func(s *report.Streams) Cell { return countCell(s.ByShutdown, "") }},
+		{"First byte p95", "From the arrival of the request to the first byte of the body", hasTimes, func(s *report.Streams) Cell { return Cell{Text: s.FirstByteP95.String()} }},
 		{"Total p50", untilEnd, hasTimes, func(s *report.Streams) Cell { return Cell{Text: s.P50.String()} }},
 		{"Total p95", untilEnd, hasTimes, func(s *report.Streams) Cell { return Cell{Text: s.P95.String()} }},
-		{"Time share", "The row's share of all streams' time", hasTimes, func(s *report.Streams) Cell { return shareCell(s.TimeShare) }},
+		{"Time share", "Share of total stream time", hasTimes, func(s *report.Streams) Cell { return shareCell(s.TimeShare) }},
 		{"Sent", "Bytes to clients", hasTimes, func(s *report.Streams) Cell { return bytesCell(s.Sent) }},
-		{"Received", "Bytes from the clients of WebSockets", total.Received > 0, func(s *report.Streams) Cell { return bytesCell(s.Received) }},
+		{"Received", "Bytes from WebSocket clients", total.Received > 0, func(s *report.Streams) Cell { return bytesCell(s.Received) }},
 	}
 	return slices.DeleteFunc(all, func(column streamColumn) bool { return !column.isShown })
 }

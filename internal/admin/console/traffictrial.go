@@ -45,7 +45,7 @@ func trialHeaders(limit report.Limit) []Header {
 		peak = Header{Name: "Peak/min", Hint: "Requests in the busiest minute"}
 		over = Header{Name: "Minutes over"}
 	}
-	return []Header{{Name: "Requests", Hint: "Those that the limit counts"}, peak, {Name: "Would refuse", IsSorted: true}, over}
+	return []Header{{Name: "Requests", Hint: "Requests that count toward the limit"}, peak, {Name: "Would refuse", IsSorted: true}, over}
 }
 
 func (c *Console) showTrial(data *trafficData, v view, a *answer) {

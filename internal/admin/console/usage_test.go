@@ -67,8 +67,8 @@ func TestProject_ShowsUsageAndTheLimitThatWasHit(t *testing.T) {
 	project := projectPath(f.project)
 
 	f.wantOrder(project, "Yesterday<b>1,000 ", "25% of 4,000", "7 over a limit", "Hours at a limit", periodPath(f.project, busy), "requests_per_minute")
-	f.wantOrder(project+"?period="+busy.ID, "Callers of "+busy.Name, ">ada<", ">bob<",
-		"<code>requests_per_minute</code> was hit</b>: 7 refused", "It's now 100 (default)", "ada sent 100%", "    requests_per_minute: 200", "!locks_per_minute: 1200")
+	f.wantOrder(project+"?period="+busy.ID, "Callers on "+busy.Name, ">ada<", ">bob<",
+		"<code>requests_per_minute</code> was hit</b>: 7 refused", "The current limit is 100 (default)", "ada sent 100%", "    requests_per_minute: 200", "!locks_per_minute: 1200")
 	f.wantOrder(project+"?period="+quiet.ID, ">bob<", "!>ada<", "!was hit")
 	f.want(project+"?period=14:00", http.StatusNotFound, "an hour like")
 }

@@ -46,9 +46,9 @@ func lastConflict(r store.Recoveries) (at time.Time, details string) {
 }
 
 func describeLast(r store.Recoveries) string {
-	details := fmt.Sprintf("%s. Leases that this gateway put back: %d. Conflicts: %d.", r.Last.Cause, r.Last.Restored, r.Last.Conflicts)
+	details := fmt.Sprintf("%s. Leases that this gateway restored: %d. Conflicts: %d.", r.Last.Cause, r.Last.Restored, r.Last.Conflicts)
 	if r.Count > 1 {
-		details += fmt.Sprintf(" In all %d recoveries since it started: %d put back, %d in conflict.", r.Count, r.Restored, r.Conflicts)
+		details += fmt.Sprintf(" In all %d recoveries since it started: %d restored, %d in conflict.", r.Count, r.Restored, r.Conflicts)
 	}
 	return details
 }

@@ -143,7 +143,7 @@ func TestNotices_AreCriticalOnlyIfAnOperatorIsNeeded(t *testing.T) {
 		"idle gateway":         {scene{gateways: []fleet.Gateway{{Name: "a"}}}, nil},
 		"rolling upgrade":      {scene{gateways: []fleet.Gateway{{Version: "v1"}, {Version: "v2"}}}, []string{"warning versions_differ|v1, v2"}},
 		"warning about a file": {scene{gateways: []fleet.Gateway{{Warnings: []string{"p.yaml:3: wrong"}}}}, []string{"warning setting_warning|p.yaml:3: wrong"}},
-		"silent gateway":       {scene{gateways: []fleet.Gateway{silent(5 * time.Minute)}}, []string{"critical gateway_silent|b has fallen"}},
+		"silent gateway":       {scene{gateways: []fleet.Gateway{silent(5 * time.Minute)}}, []string{"critical gateway_silent|b has stopped"}},
 		"gateway is long gone": {scene{gateways: []fleet.Gateway{silent(7 * time.Minute)}}, []string{"warning gateway_silent"}},
 		"second crash":         {scene{gateways: []fleet.Gateway{silent(time.Hour / 2), silent(2 * time.Minute)}}, []string{"critical gateway_silent|2 min"}},
 		"one instance is down": {
@@ -162,7 +162,7 @@ func TestNotices_AreCriticalOnlyIfAnOperatorIsNeeded(t *testing.T) {
 			slices.Concat([]string{"critical job_failed|backup"}, fourWarnings, []string{"warning job_failed|5 more|/scheduled"}),
 		},
 
-		"recovery":        {scene{recoveries: recovery(time.Minute, 0)}, []string{"warning recovered|restart or failover|put back: 100|!two owners"}},
+		"recovery":        {scene{recoveries: recovery(time.Minute, 0)}, []string{"warning recovered|restart or failover|restored: 100|!two owners"}},
 		"recent conflict": {scene{recoveries: recovery(time.Minute, 2)}, []string{"critical recovery_conflicts|Conflicts: 2|two owners"}},
 		"old conflict":    {scene{recoveries: recovery(2*time.Hour, 2)}, []string{"warning recovery_conflicts"}},
 

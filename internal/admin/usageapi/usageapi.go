@@ -27,7 +27,7 @@ const (
 	responseTimeout = time.Minute      // time limit for a large response, since an app's own server may have none
 )
 
-var errBusy = errors.New("the gateway is still sending other large answers about usage")
+var errBusy = errors.New("the gateway is still sending other large usage reports")
 
 // Reader reads usage. A [usage.Meter] is one.
 type Reader interface {
@@ -82,7 +82,7 @@ func (h handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 	atEnd, err := h.policyAtEnd(ctx, q, current)
 	if err != nil {
-		lack := "Registered projects may have another name and plan than at the period's end, or none, because " + err.Error() + "."
+		lack := "Registered projects may have a different name and plan than at the period's end, or none, because " + err.Error() + "."
 		answer.Lacks = append(slices.Clip(answer.Lacks), lack)
 	}
 	_ = respond(w, q, answer, atEnd) // the client may have left

@@ -79,7 +79,7 @@ func ParseHash(text string) (Hash, error) {
 	case err != nil || len(decoded) != len(Hash{}):
 		return Hash{}, errors.New("must be the SHA-256 of the key, as 64 hex digits or in base64")
 	case Hash(decoded) == HashOf(nil):
-		return Hash{}, errors.New("is the hash of an empty text; hash the key itself")
+		return Hash{}, errors.New("is the hash of an empty string; hash the key itself")
 	}
 	return Hash(decoded), nil
 }

@@ -82,7 +82,7 @@ func (s *Set) addHeader(entry string) error {
 	case isReserved(normalized):
 		return errors.New("belongs to the gateway, or describes the connection or the body; choose another name")
 	case headername.DescribesTarget([]byte(normalized)), headername.OverridesMethod([]byte(normalized)):
-		return errors.New("could give the request another method or URL than the one that was checked; choose another name")
+		return errors.New("could give the request a different method or URL than the one that was checked; choose another name")
 	case normalized == "authorization", normalized == "cookie":
 		if !fromClient {
 			return errors.New("can't be kept from clients, and filters may always set it; remove it")

@@ -50,7 +50,7 @@ func Parse(text string) (Pattern, error) {
 	case !validScheme.MatchString(p.scheme) || p.host == "":
 		return p, errors.New("must be a scheme and a host, as in https://app.example.com")
 	case strings.ContainsAny(p.host+p.port, "/?#@"):
-		return p, errors.New("an origin has no user, no path and no slash at its end; write it as in https://app.example.com")
+		return p, errors.New("an origin has no user, no path and no trailing slash; write it as in https://app.example.com")
 	case !isName(domain) && (hasWildcard || !isIPv6(domain)):
 		return p, errors.New("the host must be an IP address in its shortest form, or a name in ASCII (Punycode), " +
 			"which may begin with *. for all its subdomains")

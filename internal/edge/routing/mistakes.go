@@ -90,7 +90,7 @@ func (t *Table) openBelow(r *Route) string {
 			continue
 		}
 
-		text := fmt.Sprintf("guards only its own path, so %s belongs to %s, which admits %s; write %s to guard the paths below it too, "+
+		text := fmt.Sprintf("guards only its own path, so %s belongs to %s, which allows %s; write %s to guard the paths below it too, "+
 			"or add that as a route with another auth",
 			shown(below.path), other.Name(), other.callers(), strings.TrimSpace(r.key.Method+" "+r.withAllBelow()))
 		if other == r.Base {
@@ -134,7 +134,7 @@ func (t *Table) liftWarning(r *Route) *Warning {
 			if r.key.IsExact {
 				own = r.Prefix
 			}
-			return &Warning{r, fmt.Sprintf("admits %s, also for %s, because its path beats that of %s, which admits %s; "+
+			return &Warning{r, fmt.Sprintf("allows %s, even for %s, because its path takes precedence over that of %s, which allows %s; "+
 				"add the route %[2]s %.100[5]s with the auth that you mean", r.callers(), method, lifted.Name(), lifted.callers(), own)}
 		}
 	}

@@ -187,8 +187,8 @@ func TestPatterns_WarnIfASuffixGetsAroundAPlainRoute(t *testing.T) {
 		drafts = "/posts/drafts: {auth: service_role}"
 	)
 	for routes, want := range map[string]string{
-		posts + drafts: "doesn't guard /posts/drafts.json, which some APIs take for /posts/drafts: that belongs to route GET /posts/* (line 3), " +
-			"which admits everyone; add the route GET /posts/drafts/* with the same auth",
+		posts + drafts: "doesn't guard /posts/drafts.json, which some APIs treat as /posts/drafts: that belongs to route GET /posts/* (line 3), " +
+			"which allows everyone; add the route GET /posts/drafts/* with the same auth",
 		"/: {auth: deny}; GET /*: {auth: off}; /admin: {auth: deny}": "add the route GET /admin/* with",
 		"/: {auth: deny}; /posts/{id}: {auth: off}; " + drafts:       "add such routes for POST, PUT, PATCH and DELETE too",
 		posts + drafts + "; DELETE /posts/*: {auth: required}":       "add such a route for DELETE too",

@@ -50,9 +50,9 @@ func closedWarning(r *Route) *Warning {
 	}
 
 	stricter := r.closedBy.route
-	advice := "remove strip_prefix, or let upstream name the path that it may reach, like http://HOST" + example
+	advice := "remove strip_prefix, or set upstream to the path that it may reach, like http://HOST" + example
 	if stricter.matched() == "" && stricter.Upstream == nil {
-		advice += "; to open the whole upstream, name it only in this route, and not in GATEWAY_UPSTREAM"
+		advice += "; to open the whole upstream, set it only in this route, and not in GATEWAY_UPSTREAM"
 	}
 	_, ofStricter := contrast(r, stricter)
 	return &Warning{r, fmt.Sprintf("all its requests get 400, because strip_prefix turns them into those of %s, which %s; %s",
@@ -65,7 +65,7 @@ func (t *Table) aboveWarning(r *Route) *Warning {
 	if above == nil || !r.access.exceeds(above.access) || r.saysItExceeds(above) {
 		return nil
 	}
-	return &Warning{r, fmt.Sprintf("%s, although %s above it %s; auth isn't inherited, so give it an auth of its own",
+	return &Warning{r, fmt.Sprintf("%s, although %s above it %s; auth isn't inherited, so give it its own auth",
 		r.difference(above), above.Name(), above.difference(r))}
 }
 
@@ -152,7 +152,7 @@ func (r *Route) difference(other *Route) string {
 	case r.access.hasOtherCallers(other.access):
 		return "admits " + r.callers()
 	case other.access.hasOtherCallers(r.access):
-		return "admits fewer callers (" + r.callers() + ")"
+		return "allows fewer callers (" + r.callers() + ")"
 	case r.access.preflights:
 		return "forwards preflights"
 	}

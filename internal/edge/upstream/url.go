@@ -87,7 +87,7 @@ func parseOne(text string) (URL, error) {
 	parsed, err := url.Parse(text)
 	switch {
 	case err != nil || (parsed.Scheme != "http" && parsed.Scheme != "https") || !oneHost.MatchString(parsed.Host):
-		return URL{}, errors.New("not an http or https URL; use for example http://HOST:PORT or https://HOST/PATH")
+		return URL{}, errors.New("not an http or https URL; use something like http://HOST:PORT or https://HOST/PATH")
 	case !validPort(parsed.Port()):
 		return URL{}, errors.New("invalid port; use 1 to 65535")
 	case parsed.User != nil:

@@ -78,27 +78,27 @@ func (r failingRoute) target() string {
 func (r failingRoute) advice() string {
 	switch isFromAPI := r.cause.Text == ""; {
 	case r.cause.ByHook:
-		return "Look at the gateway's service log, which names the filter or FindCredential, and at the program's last deployment."
+		return "Look at the gateway's service log, which identifies the filter or FindCredential, and at the program's last deployment."
 	case r.cause.LacksRateLimitStore:
 		return "Check the Redis in GATEWAY_RATE_LIMIT_STORE."
 	case r.cause.LacksStreamSlot:
 		return "Raise GATEWAY_UPSTREAM_MAX_WEBSOCKETS."
 	case r.cause.LacksConnection:
-		return "Check whether an API hangs. Otherwise raise the limit that the warning about connections names."
+		return "Check whether an API hangs. Otherwise raise the limit shown in the warning about connections."
 	case r.cause.LacksAuditLog:
 		return "Repair the audit log, as its notice says."
 	case r.cause.isOwnUnavailable():
 		return "Check the store, and the server that has the usage."
 	case r.name == Guarded: // a guard has neither a route nor an upstream
-		return "Look at the app's log, and at its last deployment."
+		return "Check the app's log and its last deployment."
 	case isFromAPI && r.cause.Status == http.StatusMisdirectedRequest:
 		return "The API doesn't accept the Host that clients send, so set GATEWAY_PROXY_HOST=rewrite."
 	case r.name == allRoutes: // the rest is about one route
-		return "Check that the API runs. Look at its log, and at its last deployment."
+		return "Check that the API is running. Review its log and its last deployment."
 	case isFromAPI, r.cause.Status == eventcode.StatusClientLeft:
-		return "If that is normal there, give the route alarm: false. Otherwise look at the API's log, and at its last deployment."
+		return "If that is normal there, give the route alarm: false. Otherwise check the API's log and its last deployment."
 	case r.cause.Status == http.StatusBadGateway:
-		return "Check that the API runs, and the route's upstream. The service log has each error."
+		return "Check that the API is running, and that the route's upstream is correct. The service log has each error."
 	}
 	return ""
 }
@@ -128,7 +128,7 @@ func (c Cause) ofFailure() string {
 	case c.LacksConnection:
 		return fmt.Sprintf("the gateway had no connection to spare (%d)", c.Status)
 	case c.Status == eventcode.StatusClientLeft:
-		return "the clients left before the API responded, or before a slot was free (499)"
+		return "the clients disconnected before the API responded, or before a slot was free (499)"
 	case c.Status == http.StatusBadGateway:
 		return "the API couldn't be reached or sent no valid response (502)"
 	case c.Status == http.StatusGatewayTimeout:

@@ -154,7 +154,7 @@ func TestArchive_ChecksTheQuery(t *testing.T) {
 		"since=1d&project_id=billing":               `is not a parameter; use project`,
 		"since=2026-12-17&until=2026-12-17":         "until must be later",
 		"status=4":                                  "status must be",
-		"path=https://api.test/orders":              "path must be the start of a path",
+		"path=https://api.test/orders":              "path must be a path prefix",
 		"path=/locks/report":                        "give the project and the lock",
 		"user=":                                     "user must be",
 		"user=bob*":                                 "without *",

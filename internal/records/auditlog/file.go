@@ -138,7 +138,7 @@ func (f *File) follow() {
 
 	f.out.Store(next)
 	if err := old.Close(); err != nil && !f.closed.Load() {
-		f.log.Error("the rotated audit log may lack its last lines", "error", err)
+		f.log.Error("the rotated audit log may be missing its last lines", "error", err)
 	}
 	if f.closed.Load() { // Close was called meanwhile, and may have closed only the old file
 		_ = next.Close() // nothing was written to it

@@ -15,7 +15,7 @@ func TestResult_DescribesTheEndOfAStream(t *testing.T) {
 		"ended by the policy after 3.0 s; nothing sent, 12 MB received": {
 			Operation: audit.Stream, EndedBy: eventcode.ByPolicy, TotalMS: 3000, BytesReceived: 12_345_678,
 		},
-		"failed: the response broke off; ended by the API after 20 ms; first byte after 10 ms, 12 kB sent": {
+		"failed: the response was interrupted; ended by the API after 20 ms; first byte after 10 ms, 12 kB sent": {
 			Operation: audit.Forward, Code: eventcode.Incomplete, EndedBy: eventcode.ByAPI, FirstByteMS: 10, TotalMS: 20, BytesSent: 12_345,
 		},
 		"the response ended after 20 ms": {Operation: audit.Stream, TotalMS: 20, BytesSent: 80, Credits: 7},

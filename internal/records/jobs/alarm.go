@@ -134,7 +134,7 @@ func (a alarm) logChanges(project uuid.UUID, p *affected, now time.Time) {
 	// If some jobs have no line of their own, log the number of all, at most once per warningPause.
 	if len(p.deadlines) > len(p.logged) && now.Sub(p.counted) >= warningPause {
 		p.counted = now
-		a.log.Warn("a project has more jobs in this state than the log names; gateway jobs lists all",
+		a.log.Warn("a project has more jobs in this state than the log lists; gateway jobs lists all",
 			"project_id", project, "state", a.state, "jobs", len(p.deadlines))
 	}
 }

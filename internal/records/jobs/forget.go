@@ -53,7 +53,7 @@ func (w *Watcher) forget(ctx context.Context, job id) (found bool, err error) {
 	if found {
 		// Remove the job even if this note can't be written: a full store can still delete a row.
 		if err := w.noteForgotten(ctx, job); err != nil {
-			w.Log.Warn("a run that is still going may bring a forgotten job back; if so, forget it again",
+			w.Log.Warn("a run that is still in progress may bring a forgotten job back; if so, forget it again",
 				"project_id", job.project, "lock", job.name, "error", err)
 		}
 		if _, err := lists.Merge(ctx, w.Storage, listName, PerProject, keys, removeRow); err != nil {
@@ -83,7 +83,7 @@ func (w *Watcher) noteForgotten(ctx context.Context, job id) error {
 	value, _ := json.Marshal(forgotten{At: stored(clock.At)}) // can't fail: it's the current time
 	refused, err := lists.Merge(ctx, w.Storage, forgottenList, PerProject, []lists.Key{job.key()}, func(lists.Key, []byte) []byte { return value })
 	if err == nil && len(refused) > 0 {
-		return errors.New("too many jobs were forgotten lately")
+		return errors.New("too many jobs were forgotten recently")
 	}
 	return err
 }

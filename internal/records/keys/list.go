@@ -67,21 +67,21 @@ func (r *Recorder) updateExpiries(all map[id]record) {
 // lacks returns a sentence for each reason why keys of any project may be missing. keys is the length of the list.
 func (r *Recorder) lacks(keys int, hasOlder bool) (sentences []string) {
 	if hasOlder {
-		sentences = append(sentences, "Some gateways are too old to record keys, so the list lacks what only they have seen. "+
+		sentences = append(sentences, "Some gateways are too old to record keys, so the list is missing what only they have seen. "+
 			"/gateways shows their versions.")
 	}
 	if r.config.Private {
-		sentences = append(sentences, "This gateway keeps keys only in its memory, so the list lacks what other gateways have seen. "+
+		sentences = append(sentences, "This gateway keeps keys only in its memory, so the list is missing what other gateways have seen. "+
 			"See GATEWAY_AUDIT_HISTORY.")
 	}
 	if r.failing.Load() {
-		sentences = append(sentences, "The list can't be written now, so it may lack recent uses.")
+		sentences = append(sentences, "The list can't be written now, so recent uses may be missing.")
 	}
 	if r.config.Short() {
-		sentences = append(sentences, "The store is short of memory, so the list may lack new keys.")
+		sentences = append(sentences, "The store is short of memory, so new keys may be missing from the list.")
 	}
 	if keys == inAll {
-		sentences = append(sentences, fmt.Sprintf("The list is at its limit of %d keys, so it lacks those that were unused longest.", inAll))
+		sentences = append(sentences, fmt.Sprintf("The list is at its limit of %d keys, so the least recently used ones are missing.", inAll))
 	}
 	return sentences
 }
@@ -182,7 +182,7 @@ func (l List) only(match func(Row) bool) List {
 func (l List) Lacks() []string {
 	sentences := slices.Clone(l.lacks)
 	for _, project := range l.full { // the overall limit allows at most ten full projects
-		sentences = append(sentences, fmt.Sprintf("Project %s is at its limit of %d keys, so the list lacks those that were unused longest.",
+		sentences = append(sentences, fmt.Sprintf("Project %s is at its limit of %d keys, so the least recently used ones are missing.",
 			project.ProjectID, perProject))
 	}
 	return sentences

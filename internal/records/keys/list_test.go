@@ -45,9 +45,9 @@ func TestList_ShowsThatAProjectIsShutOut(t *testing.T) {
 
 		entry := "projects: {" + shop.String() + ": "
 		for text, want := range map[string]string{
-			"unlisted_projects: deny":                             "leaked: project shut out",
+			"unlisted_projects: deny":                             "leaked: project blocked",
 			"unlisted_projects: allow":                            "leaked: ok",
-			entry + "{suspended: fully, revoked_keys: [leaked]}}": "leaked: revoked, project shut out",
+			entry + "{suspended: fully, revoked_keys: [leaked]}}": "leaked: revoked, project blocked",
 			entry + "{suspended: partly}}":                        "leaked: ok",
 		} {
 			c.setPolicy(text)
@@ -92,7 +92,7 @@ func TestList_ShowsAtOnceThatAnExpiredKeyIsTried(t *testing.T) {
 
 		use(r, expiring)
 		pass(tick)
-		c.want("k: expired, still tried")
+		c.want("k: expired, still being sent")
 	})
 }
 
@@ -138,7 +138,7 @@ func TestList_ShowsTheShortenedExpiryOfAnIssuedKey(t *testing.T) {
 		issued.ExpiresAt = time.Now()
 		use(r, issued)
 		pass(tick)
-		c.want(issued.KeyID + ": expired, still tried")
+		c.want(issued.KeyID + ": expired, still being sent")
 	})
 }
 

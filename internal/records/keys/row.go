@@ -68,16 +68,16 @@ func (r Row) State(now time.Time) string {
 	var notes []string
 	switch {
 	case r.StillTried && r.IsInUse(now):
-		notes = append(notes, "revoked, still tried")
+		notes = append(notes, "revoked, still being sent")
 	case r.Revoked:
 		notes = append(notes, "revoked")
 	}
 	if r.Denied {
-		notes = append(notes, "project shut out")
+		notes = append(notes, "project blocked")
 	}
 	switch {
 	case r.isExpired(*r.LastUsed) && r.IsInUse(now):
-		notes = append(notes, "expired, still tried")
+		notes = append(notes, "expired, still being sent")
 	case r.isExpired(now):
 		notes = append(notes, "expired")
 	}

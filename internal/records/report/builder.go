@@ -175,7 +175,7 @@ func (b *Builder) Report(source Source) *Report {
 	}
 
 	if source.LacksEndEvents && r.total.streams != nil { // only a newer gateway can have recorded that stream
-		r.Lacks = append(r.Lacks, "This gateway is older than 0.13.0, so the streams are only those that broke off. Ask a newer gateway.")
+		r.Lacks = append(r.Lacks, "This gateway is older than 0.13.0, so only interrupted streams are included. Ask a newer gateway.")
 	}
 	return r
 }
@@ -190,17 +190,17 @@ func (b *Builder) lacks(source Source, unknownIsVague bool) (all []string) {
 
 	omits := b.reading.omits(source)
 	addIf(source.OmitsAll, "%s", omits)
-	addIf(omits != "" && !source.OmitsAll, "%s Until then, there are only counts of errors, and no times, shares or peaks.", omits)
+	addIf(omits != "" && !source.OmitsAll, "%s Until then, there are only counts of errors, and no latencies, shares or peaks.", omits)
 	all = append(all, b.reading.successes.doubts(source)...)
 	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", quantity(b.sampled, "request"), UseTheLog)
 	all = slices.Concat(all, source.Losses)
 
-	addIf(b.unfiltered > 0, "Not counted, because the summaries of floods lack what a filter needs: %s.", quantity(b.unfiltered, "request"))
-	addIf(b.unfilteredStreams > 0, "Not counted, because the summaries of floods lack what a filter needs: %s.", quantity(b.unfilteredStreams, "stream"))
-	addIf(b.left > 0, "In a flood, the client left during %s. The summaries have no times, so these may have failed too.", quantity(b.left, "request"))
+	addIf(b.unfiltered > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", quantity(b.unfiltered, "request"))
+	addIf(b.unfilteredStreams > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", quantity(b.unfilteredStreams, "stream"))
+	addIf(b.left > 0, "In a flood, the client disconnected during %s. The summaries have no times, so these may have failed too.", quantity(b.left, "request"))
 	addIf(b.reading.withoutPlan > 0, "%s", b.reading.withoutPlanText())
-	addIf(b.rows[furtherRows] != nil, "There are too many rows, so the further ones share %s. Add a filter.", furtherRows.Name)
-	addIf(b.isChartCut, "There are too many minutes, so the charts leave some out. Choose a shorter span.")
+	addIf(b.rows[furtherRows] != nil, "There are too many rows, so the rest are grouped under %s. Add a filter.", furtherRows.Name)
+	addIf(b.isChartCut, "There are too many minutes, so the charts leave some out. Choose a shorter time range.")
 	addIf(unknownIsVague, "There are too many unknown paths, so %s may have errors of known endpoints. Add a filter.", unknownPaths.Name)
 	return all
 }

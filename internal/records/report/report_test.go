@@ -95,7 +95,7 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 		"a flood by endpoint": {Question{By: ByEndpoint}, Source{}, []audit.Event{{}, summary(7, 503, "")}, "(no details) 7/7/0, GET /a 1/0/0", ""},
 		"a flood and a path": {
 			Question{By: ByStatus, Filter: audit.Query{PathPrefix: "/a"}}, Source{}, []audit.Event{{}, summary(7, 429, "p")},
-			"200 1/0/0", "lack what a filter needs: 7 requests",
+			"200 1/0/0", "don't contain the filtered fields: 7 requests",
 		},
 		"another project's flood": {
 			Question{By: ByStatus, Filter: audit.Query{ProjectID: "q", PathPrefix: "/a"}}, Source{}, []audit.Event{summary(7, 429, "p")}, "", "",
@@ -113,7 +113,7 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 		},
 		"files with a success only before the span": {
 			Question{By: ByStatus, Filter: audit.Query{Since: start}}, Source{IsFiles: true}, []audit.Event{{Time: start.Add(-time.Hour)}, {Status: 500}},
-			"500 1/1/0", "only outside this span",
+			"500 1/1/0", "only outside this time range",
 		},
 		"files that end before the span": {
 			Question{By: ByStatus, Filter: audit.Query{Since: start.Add(time.Hour)}}, Source{IsFiles: true}, []audit.Event{{}}, "", "",
@@ -165,7 +165,7 @@ func TestReport_TimesLeaveOutRefusalsAndBodies(t *testing.T) {
 	if want := "300 ms 300 ms 20 ms 15 ms 75 % 2slow(1 more row)true"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
-	if want := "3 requests from 04:51:00 to 04:52:00 UTC, 3 a minute. Times end at the response's headers."; r.Heading(start) != want {
+	if want := "3 requests from 04:51:00 to 04:52:00 UTC, 3 a minute. Latency is measured up to the response headers."; r.Heading(start) != want {
 		t.Errorf("got the heading %q, want %q", r.Heading(start), want)
 	}
 }

@@ -109,7 +109,7 @@ func (r *Report) streamTable(all []Row, order Order, limit int) *StreamTable {
 		return nil
 	}
 
-	t := &StreamTable{Note: "Times begin when the request arrives."}
+	t := &StreamTable{Note: "Durations are measured from the arrival of the request."}
 	if !r.hasSuccesses {
 		t.Note = "These are only the recorded streams, such as those that were cut off."
 	}

@@ -122,7 +122,7 @@ func TestStreams_HaveATableOnlyIfOneHasEnded(t *testing.T) {
 func TestStreams_SayWhatTheyLack(t *testing.T) {
 	cut := ended("/chat", eventcode.ByPolicy, 9)
 	for want, r := range map[string]*Report{
-		"a filter needs: 40 streams": build(Question{Filter: audit.Query{PathPrefix: "/chat"}}, Source{}, cut, endedFlood(40)),
+		"filtered fields: 40 streams": build(Question{Filter: audit.Query{PathPrefix: "/chat"}}, Source{}, cut, endedFlood(40)),
 		"older than 0.13.0":          build(Question{}, Source{LacksEndEvents: true}, cut),
 		"only the recorded streams":  build(Question{}, Source{Omits: "Successes aren't recorded."}, cut),
 	} {

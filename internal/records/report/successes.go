@@ -55,8 +55,8 @@ func (s *successes) note(e *audit.Entry) {
 
 func (s *successes) noteFirstLine(e *audit.Entry) { s.isStrict = s.isStrict || s.span.Matches(e) }
 
-const onlyCustomers = "The files have successes only of customers, as GATEWAY_AUDIT_STRICT writes them. Unless GATEWAY_AUDIT_FORWARDED " +
-	"was all, the figures lack those without a credential or with an anon key."
+const onlyCustomers = "The files contain only customers' successful requests, as GATEWAY_AUDIT_STRICT writes them. Unless GATEWAY_AUDIT_FORWARDED " +
+	"was all, the figures exclude those without a credential or with an anon key."
 
 // doubts returns a sentence for each part of the span in which either all requests failed, or successes weren't recorded.
 func (s *successes) doubts(source Source) (all []string) {
@@ -64,13 +64,13 @@ func (s *successes) doubts(source Source) (all []string) {
 	case !source.IsFiles, !s.hasAny, s.all.isEmpty():
 		return nil
 	case s.succeeded.isEmpty():
-		return []string{"The files have successes only outside this span. The figures are right only if GATEWAY_AUDIT_FORWARDED was all during it."}
+		return []string{"The files have successes only outside this time range. The figures are right only if GATEWAY_AUDIT_FORWARDED was all during it."}
 	case s.isStrict && !s.hasStrangers:
 		all = append(all, onlyCustomers)
 	}
 
-	const format = "The span %s with %s of only errors. Either that was an outage, or GATEWAY_AUDIT_FORWARDED wasn't all then, " +
-		"and the figures lack its successes. To leave it out, use %s %s"
+	const format = "The time range %s with %s of only errors. Either that was an outage, or GATEWAY_AUDIT_FORWARDED wasn't all then, " +
+		"and the figures exclude its successes. To leave it out, use %s %s"
 	addIfLong := func(side string, length time.Duration, flag string, at time.Time) {
 		if length >= onlyErrorsFor {
 			all = append(all, fmt.Sprintf(format, side, quantity(int64(length/time.Minute), "minute"), flag, at.UTC().Format(time.RFC3339)))

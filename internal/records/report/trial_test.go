@@ -61,7 +61,7 @@ func TestTrial(t *testing.T) {
 			limit: "requests_per_day=2", filter: audit.Query{Route: "/a"}, want: "p 3/3/1/1",
 			events: []audit.Event{after(0), after(time.Hour), after(23 * time.Hour)},
 		},
-		"a summary is too late for seconds": {limit: "requests_per_second=2", events: []audit.Event{summary(7, 499, "p")}, want: "error: the client left"},
+		"a summary is too late for seconds": {limit: "requests_per_second=2", events: []audit.Event{summary(7, 499, "p")}, want: "error: the client disconnected"},
 
 		"only a 429 counts": {limit: project, events: append(times(3, refused(429)), refused(403), refused(402)), want: "p 3/3/1/1"},
 		"two issuers":       {limit: caller, events: append(times(2, user), times(2, with(user, func(e *audit.Event) { e.Issuer = "b" }))...)},
@@ -81,11 +81,11 @@ func TestTrial(t *testing.T) {
 		"visitors of no project":   {limit: project, events: []audit.Event{sampled(700)}},
 		"a flood of 401s":          {limit: address, events: []audit.Event{summary(700, 401, "")}},
 		"a flood of 429s":          {limit: caller, events: []audit.Event{summary(700, 429, "p")}, want: "warning: 700 requests that got 429"},
-		"users that left":          {limit: caller, events: []audit.Event{summary(700, 499, "p")}, want: "error: the client left during 700"},
+		"users that left":          {limit: caller, events: []audit.Event{summary(700, 499, "p")}, want: "error: the client disconnected during 700"},
 		"a project's clients left": {limit: project, events: []audit.Event{summary(7, 499, "p")}, want: "p 7/7/5/1 warning: up to 10 s late"},
 		"successes only before the span": {
 			limit: project, filter: audit.Query{Since: start}, source: Source{IsFiles: true},
-			events: []audit.Event{{Time: start.Add(-time.Hour)}, refused(429)}, want: "warning: only outside this span",
+			events: []audit.Event{{Time: start.Add(-time.Hour)}, refused(429)}, want: "warning: only outside this time range",
 		},
 		"0.9.0 and a plan": {
 			limit: project, filter: audit.Query{Plan: "free"}, events: []audit.Event{{ProjectID: "p", Upstream: "a"}}, want: "error: plan is unknown",

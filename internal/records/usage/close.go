@@ -88,7 +88,7 @@ func (m *Meter) logUnwritten(waiting []queued, err error) {
 	// Entries with only callers don't affect a bill.
 	unwritten = slices.DeleteFunc(unwritten, func(e queued) bool { return e.Counts == Counts{} && e.Credits == 0 })
 	if len(unwritten) == 0 {
-		m.config.Logger.Warn("the store wasn't told that this gateway's usage is written, so answers will say that some may be missing", "error", err)
+		m.config.Logger.Warn("the store wasn't told that this gateway's usage is written, so reports will say that some may be missing", "error", err)
 		return
 	}
 	m.config.Logger.Error("the last usage could not be written in time", "error", err, "sums", len(unwritten))

@@ -258,7 +258,7 @@ func TestMeter_SaysWhatItDropsInALongOutage(t *testing.T) {
 		}
 		s.setAway(false)
 		sleep(writeInterval)
-		wantRequests(t, s.gateway(), Query{By: ByDay, Total: true}, 1+maxProjectHours, "more sums than it can keep")
+		wantRequests(t, s.gateway(), Query{By: ByDay, Total: true}, 1+maxProjectHours, "more totals than it can keep")
 		if m.Err() != nil || s.log.Count("usage waits in memory") != 1 || s.log.Count("usage is written again") != 1 {
 			t.Errorf("error %v; log:\n%s", m.Err(), &s.log)
 		}

@@ -25,7 +25,7 @@ const (
 	maxHourStarts = 7 * 24
 )
 
-var errNoProgress = errors.New("the store has added none of the sums")
+var errNoProgress = errors.New("the store has added none of the totals")
 
 // queue holds the entries that a gateway is about to write, and those that it has written recently. Entries never
 // change, so a write with an unknown outcome can be repeated.

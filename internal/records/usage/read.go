@@ -18,7 +18,7 @@ const (
 )
 
 // ErrTooManyRows means that an Answer would take too much memory.
-var ErrTooManyRows = errors.New("the answer would have more than 320,000 rows; ask for a shorter time, or for one project")
+var ErrTooManyRows = errors.New("the result would have more than 320,000 rows; ask for a shorter time range, or for one project")
 
 // Read returns the usage of all gateways, up to a few seconds ago. It includes this gateway's requests up to now if they
 // can be written within flushTimeout.
@@ -56,7 +56,7 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 		return Answer{}, unreadable(err)
 	}
 	if isShort {
-		lacks = append(lacks, "The rows don't add up to the stored totals: the store has evicted or deleted some sums.")
+		lacks = append(lacks, "The rows don't add up to the stored totals: the store has evicted or deleted some counts.")
 	}
 
 	answer := Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(p.lacks, lacks)}

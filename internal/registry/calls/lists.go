@@ -17,7 +17,7 @@ const (
 	maxPage     = 1000
 )
 
-var errCursor = invalid("The cursor is invalid: send the next_cursor of the page before, or none for the first page.")
+var errCursor = invalid("The cursor is invalid: send the next_cursor of the previous page, or none for the first page.")
 
 func (c *call) listProjects() (any, error) {
 	limit, cursor, err := c.page()

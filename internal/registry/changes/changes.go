@@ -72,7 +72,7 @@ const (
 )
 
 // ErrLacks is the error of a read whose server doesn't have [Query.Needs]. Nothing was visited.
-var ErrLacks = errors.New("its server lacks the last change; if that is a former primary, stop it")
+var ErrLacks = errors.New("its server is missing the last change; if that is a former primary, stop it")
 
 // Errors of [Storage.Append]. After any other error, the changes may be stored or not.
 var (

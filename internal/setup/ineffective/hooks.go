@@ -23,7 +23,7 @@ func Hooks(s configs.Settings, p *policy.Policy, filters []string, findsCredenti
 
 	for _, name := range filters {
 		if !slices.ContainsFunc(forwarding, func(r *routing.Route) bool { return slices.Contains(r.Filters.Value, name) }) {
-			f.warn(fmt.Sprintf("filter %q of this program", name), "no route that forwards requests names it; add it to the filters of a route")
+			f.warn(fmt.Sprintf("filter %q of this program", name), "no route that forwards requests uses it; add it to the filters of a route")
 		}
 	}
 	if findsCredentials && !slices.ContainsFunc(forwarding, authenticates) {

@@ -59,9 +59,9 @@ func (f *finder) addressLimit(r *routing.Route, countsPreflights bool) {
 	const advice = "use requests_per_minute or caller_requests_per_minute"
 	what := limitname.IPPerMinute + " of route " + r.Prefix
 	if countsPreflights {
-		f.warnings = append(f.warnings, f.policy.Warning(r.Line, what, "counts only CORS preflights, because no route with this limit admits "+
+		f.warnings = append(f.warnings, f.policy.Warning(r.Line, what, "counts only CORS preflights, because no route with this limit allows "+
 			"other requests without a credential or with an anon key; to limit its callers, "+advice))
 		return
 	}
-	f.warnAt(r.Line, what, "it counts only requests without a credential or with an anon key, and no route with this limit admits those; "+advice)
+	f.warnAt(r.Line, what, "it counts only requests without a credential or with an anon key, and no route with this limit allows those; "+advice)
 }

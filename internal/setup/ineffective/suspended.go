@@ -18,8 +18,8 @@ func (f *finder) suspensions(routes []*routing.Route) {
 	before := len(f.warnings)
 	for _, id := range f.policy.IDs() {
 		if project := f.policy.Project(id); project.Suspension == "true" {
-			text := fmt.Sprintf("suspended: true doesn't shut the project out, because %s still admits it; "+
-				"write suspended: fully to refuse all its requests, or suspended: partly if that is meant", routes[open].Name())
+			text := fmt.Sprintf("suspended: true doesn't fully block the project, because %s still allows it; "+
+				"write suspended: fully to refuse all its requests, or suspended: partly if that is intended", routes[open].Name())
 			f.warnings = append(f.warnings, f.policy.Warning(project.Line, "projects."+id.String(), text))
 		}
 	}

@@ -37,7 +37,7 @@ func (f *finder) trust() {
 
 	isRealIP := func(name string) bool { return strings.EqualFold(name, "X-Real-IP") }
 	if f.policy.SendsRealIP() && slices.ContainsFunc(f.TrustedHeaders, isRealIP) {
-		f.warnAboutHeaders("has X-Real-IP beside the policy's send_real_ip, so a proxy's own header never reaches the API; remove one of the two")
+		f.warnAboutHeaders("has X-Real-IP together with the policy's send_real_ip, so a proxy's own header never reaches the API; remove one of the two")
 	}
 }
 
@@ -47,7 +47,7 @@ func (f *finder) forwardedHeaders() {
 	for _, header := range forwardedHeaders {
 		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })
 		if !isListed && clientconn.Believes(f.TrustedHeaders, header.name) {
-			f.warnAboutHeaders(fmt.Sprintf("%s is missing, but the gateway believes it, so a visitor may be able to %s; "+
+			f.warnAboutHeaders(fmt.Sprintf("%s is missing, but the gateway trusts it, so a visitor may be able to %s; "+
 				"add %[1]s if the proxy sets it, and otherwise -%[1]s", header.name, header.gain))
 		}
 	}
@@ -55,7 +55,7 @@ func (f *finder) forwardedHeaders() {
 	limitsCallers := f.setsLimit(func(l limitname.Limit) bool { return l.Owner == limitname.Caller || l.Owner == limitname.Address })
 	if limitsCallers && !clientconn.Believes(f.TrustedHeaders, "X-Forwarded-For") {
 		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller or IP address; " +
-			"let the proxy set X-Forwarded-For, and remove the minus")
+			"configure the proxy to set X-Forwarded-For, and remove the minus")
 	}
 }
 

@@ -26,10 +26,10 @@ func (f *finder) openByDefault(routes []*routing.Route) {
 		case r.Cost > 0, r.IsLimited(): // routeTerms has warned, and auth: optional doesn't end that warning
 		case r.Prefix == "":
 			f.warnings = append(f.warnings, f.policy.Warning(0, "paths without a route",
-				why+"add the route / with auth: required, or with auth: optional if that is meant, or set GATEWAY_PROXY_AUTH"))
+				why+"add the route / with auth: required, or with auth: optional if that is intended, or set GATEWAY_PROXY_AUTH"))
 		default:
 			f.warnings = append(f.warnings, f.policy.Warning(r.Line, "routes."+r.Prefix,
-				why+"give it auth: required, or auth: optional if that is meant"))
+				why+"give it auth: required, or auth: optional if that is intended"))
 		}
 	}
 	f.shorten(before, "routes")
@@ -58,7 +58,7 @@ func (f *finder) besideLimitedRoot(routes []*routing.Route) {
 		if authenticates(r) && !r.IsLimited() && slices.ContainsFunc(plans, missesRoute) {
 			f.warnings = append(f.warnings, f.policy.Warning(r.Line, "routes."+r.Prefix,
 				"has no limit, because the limits and limit_groups of / aren't inherited; put both routes into one group with "+
-					"limit_groups, give this one a limit of its own, or limit the whole project"))
+					"limit_groups, give this one its own limit, or limit the whole project"))
 		}
 	}
 	f.shorten(before, "routes")

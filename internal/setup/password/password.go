@@ -27,7 +27,7 @@ func Parse(file []byte) (passwords []string, err error) {
 	}
 	if len(passwords) == 0 {
 		return nil, errors.New("no password in the file (a line that starts with #, or looks like another comment, isn't one); " +
-			"write for example the output of: openssl rand -base64 24")
+			"generate one with: openssl rand -base64 24")
 	}
 	return passwords, nil
 }
@@ -39,7 +39,7 @@ func Warnings(file []byte) (warnings []string) {
 	for number, password := range lines(input.Text(file)) {
 		if problem := doubt(password); problem != "" && len(warnings) < most {
 			warnings = append(warnings, fmt.Sprintf("GATEWAY_ADMIN_PASSWORD_FILE: line %d: %s, "+
-				"but the whole line logs in as it is; write only the password", number, problem))
+				"but the whole line is used as the password; write only the password", number, problem))
 		}
 	}
 	return warnings

@@ -14,7 +14,7 @@ var options = map[string]string{
 	"sslmode":              "disable, allow, prefer, require, verify-ca or verify-full",
 	"sslcertmode":          "disable, allow or require",
 	"channel_binding":      "disable, prefer or require",
-	"target_session_attrs": "any, or leave it out: the gateway finds the primary by itself",
+	"target_session_attrs": "any, or leave it out: the gateway finds the primary automatically",
 	"min_protocol_version": "3.0, 3.2 or latest",
 	"max_protocol_version": "3.0, 3.2 or latest, and no less than min_protocol_version",
 

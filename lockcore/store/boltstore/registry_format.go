@@ -40,7 +40,7 @@ func checkRegistryFormat(tx *bbolt.Tx) error {
 
 	registry := tx.Bucket(registryBucket)
 	if registry == nil {
-		return errors.New("it isn't a registry: give the registry a file of its own")
+		return errors.New("it isn't a registry: give the registry its own file")
 	}
 	return checkNumber(registry.Get(formatKey), registryFormat, errRegistryDamaged)
 }

@@ -93,7 +93,7 @@ func (s *pgStore) decideInLane(ctx context.Context, charge ratelimit.Charge, com
 // failOnRow adds the cause to the error of a request that has waited for a row, and records it for Problems.
 func (s *pgStore) failOnRow(project uuid.UUID, command lockcore.Command, by holder, err error) error {
 	kind := health.RowBusy
-	cause := "the usual cause is that distant gateways take turns with a project's row, see docs/regions.md"
+	cause := "the usual cause is that remote gateways contend for a project's row, see docs/regions.md"
 	if by.isSession {
 		kind = health.RowLocked
 		cause = "another session has locked a row of this project or its table, see pg_stat_activity"

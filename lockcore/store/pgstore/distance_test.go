@@ -187,7 +187,7 @@ func testDistantProbe(t *testing.T, db pgtest.Database) {
 	db.Exec(t, "REVOKE DELETE ON gateway_locks.leases FROM gateway")
 	must(t, g.Ping(t.Context()))
 	testkit.Eventually(t, "a probe reports the refused release", func() bool {
-		return strings.Contains(fmt.Sprint(g.Ping(t.Context())), "lacks a right")
+		return strings.Contains(fmt.Sprint(g.Ping(t.Context())), "missing a privilege")
 	})
 	db.Exec(t, "GRANT DELETE ON gateway_locks.leases TO gateway")
 	g.untilReady()

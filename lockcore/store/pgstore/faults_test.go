@@ -45,7 +45,7 @@ func testCauses(t *testing.T, db pgtest.Database) {
 	wantError(t, <-g.later(uuid.New(), acquire("nul\x00", me)), store.ErrIsolated, "ASCII")
 	db.Exec(t, "CREATE FUNCTION public.no_room() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END'")
 	for _, c := range []struct{ fault, cause, repair string }{
-		{"REVOKE INSERT ON gateway_locks.leases FROM gateway", "lacks a right", "GRANT INSERT ON gateway_locks.leases TO gateway"},
+		{"REVOKE INSERT ON gateway_locks.leases FROM gateway", "missing a privilege", "GRANT INSERT ON gateway_locks.leases TO gateway"},
 		{"CREATE TRIGGER no_room BEFORE INSERT ON gateway_locks.leases EXECUTE FUNCTION public.no_room()", "disk is full", "DROP FUNCTION public.no_room CASCADE"},
 		{"ALTER TABLE gateway_locks.leases RENAME TO gone", "table was removed", "ALTER TABLE gateway_locks.gone RENAME TO leases"},
 	} {

@@ -145,7 +145,7 @@ func (s *Store) explain(err error) error {
 	hasTLS := strings.HasPrefix(s.config.URL, "rediss:") || strings.HasPrefix(s.config.URL, "valkeys:")
 	hasCertificate := s.config.TLS != nil && len(s.config.TLS.Certificates) > 0
 	if closed && hasTLS && !hasCertificate {
-		return fmt.Errorf("%w; if Redis demands a client certificate, %s", err, setCertificate)
+		return fmt.Errorf("%w; if Redis requires a client certificate, %s", err, setCertificate)
 	}
 	return err
 }

@@ -24,7 +24,7 @@ const (
 )
 
 const channelWarning = "the channel " + releasesChannel + " doesn't work, so clients that wait for a lock get it up to 0.25 s later, " +
-	"and a recovery can undo free-all: check the Redis user's rights"
+	"and a recovery can undo free-all: check the Redis user's permissions"
 
 // releases tells this gateway about locks that were released, at any gateway, while a request waited for them. If it
 // misses a release, waiting requests notice that within a second.

@@ -16,8 +16,8 @@ type note string
 const (
 	removedProject note = "keys of removed projects are skipped"
 	neverAdopted   note = "revoked or expired keys that were never adopted are skipped"
-	staysEnded     note = "keys that were revoked or have expired in the registry stay so"
-	keepsExpiry    note = "keys keep their expiry, because that can only come sooner"
+	staysEnded     note = "keys that were revoked or have expired in the registry stay that way"
+	keepsExpiry    note = "keys keep their expiry, because it can't be extended"
 	keepsPlan      note = "registered projects keep their plan; gateway project set changes it"
 	inUTC          note = "times without a zone are in UTC"
 )
@@ -37,7 +37,7 @@ func (p *Plan) Notes() (notes []string) {
 		notes = append(notes, fmt.Sprintf("%s (%s)", n, describeLines(p.notes[n])))
 	}
 	if len(p.lacking) > 0 {
-		notes = append(notes, fmt.Sprintf("adopted keys that the file lacks go on working (keys: %d); end one with gateway key revoke PROJECT ID:", len(p.lacking)))
+		notes = append(notes, fmt.Sprintf("adopted keys that aren't in the file keep working (keys: %d); revoke one with gateway key revoke PROJECT ID:", len(p.lacking)))
 	}
 	return notes
 }

@@ -202,7 +202,7 @@ func (p *planner) checkLimits(mistakes *Mistakes) {
 		adopted[s.projectID]++
 		switch {
 		case live[s.projectID] == registry.MaxLiveKeys+1:
-			mistakes.add(s.line, fmt.Errorf("from here on, the project would have more than %d live keys; give the others further projects", registry.MaxLiveKeys))
+			mistakes.add(s.line, fmt.Errorf("from here on, the project would have more than %d live keys; move the rest to other projects", registry.MaxLiveKeys))
 		case adopted[s.projectID] == registry.MaxAdoptedKeys+1:
 			mistakes.add(s.line, fmt.Errorf("from here on, the project would have adopted more than %d keys; issue new keys instead", registry.MaxAdoptedKeys))
 		}

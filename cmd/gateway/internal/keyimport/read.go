@@ -82,7 +82,7 @@ func parseHeader(cells []string) ([]string, error) {
 
 	switch {
 	case !slices.Contains(header, projectColumn):
-		return nil, errors.New("the header lacks the column project; add it, with each customer's name or UUID")
+		return nil, errors.New("the header is missing the column project; add it, with each customer's name or UUID")
 	case slices.Contains(header, keyColumn) == slices.Contains(header, hashColumn):
 		return nil, errors.New("the header needs either the column key or the column sha256")
 	}

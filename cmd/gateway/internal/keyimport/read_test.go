@@ -57,7 +57,7 @@ func TestRead_NamesTheLineButNotTheKey(t *testing.T) {
 		"project,KEY\n":                 "line 1: column 2 is unknown",
 		"project,key,Key\n":             "line 1: the header has key twice",
 		"project,key,sha256\n":          "line 1: the header needs either",
-		"key\nKEY\n":                    "line 1: the header lacks the column project",
+		"key\nKEY\n":                    "line 1: the header is missing the column project",
 		"project,key\nM\xfcller,KEY\n":  "line 2: byte 0xFC is not UTF-8",
 		"project,key\n\n\"acme,KEY\n\n": "line 3: a quote",
 
@@ -76,7 +76,7 @@ func TestRead_NamesTheLineButNotTheKey(t *testing.T) {
 		"project,key\nacme,pbkdf2_sha256$600000$salt$KEY\n": "line 2: the key looks like a password hash",
 
 		"project,key,label\nacme,KEY,was KEY\n":         "line 2: the column label has the key",
-		"project,key,role\nacme,KEY,admin\n":            "line 2: The member role must be",
+		"project,key,role\nacme,KEY,admin\n":            "line 2: The field role must be",
 		"project,key,permissions\nacme,KEY,a;b\n":       "line 2: permissions must be a list",
 		"project,key,expires_at\nacme,KEY,01/02/2100\n": "line 2: expires_at must begin with the year",
 		"project,key,expires_at\nacme,KEY,30d\n":        "line 2: expires_at must begin with the year",

@@ -100,4 +100,4 @@ func (r *registered) unwrap(row *Row) {
 
 // differsSlightly is about names that the registry takes for one, although an app may have two users with them.
 const differsSlightly = "differs from this one only in letter case or spaces; " +
-	"spell them alike if they're one customer, or else write a UUID or another name"
+	"spell them the same if they're one customer, or else write a UUID or another name"

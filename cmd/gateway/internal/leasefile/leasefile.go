@@ -37,7 +37,7 @@ func Read(path string) (lease locks.Detached, err error) {
 	}
 
 	if json.Unmarshal(text, &lease) != nil || middleware.CheckKey(lease.Key) != nil {
-		return lease, fmt.Errorf("%s has something other than a lease: use the file of gateway locks acquire --save, or a new one", path)
+		return lease, fmt.Errorf("%s doesn't contain a lease: use the file of gateway locks acquire --save, or a new one", path)
 	}
 	return lease, nil
 }
@@ -45,7 +45,7 @@ func Read(path string) (lease locks.Detached, err error) {
 func readSmall(path string) ([]byte, error) {
 	// Refuse anything but a regular file, because Write would replace a device, or a link such as /dev/stdout.
 	if info, err := os.Lstat(path); err == nil && !info.Mode().IsRegular() {
-		return nil, fmt.Errorf("%s isn't an ordinary file: name one, like deploy.lease", path)
+		return nil, fmt.Errorf("%s isn't a regular file: specify one, like deploy.lease", path)
 	}
 
 	file, err := os.Open(path)

@@ -11,15 +11,15 @@ type Flaw string
 const (
 	noFlaw Flaw = "" // the line is an event, or doesn't look like one
 
-	mixedWithGzip  Flaw = "gzip data and text are joined there. Name the files instead of joining them, or join them with zcat -f"
-	tooLong        Flaw = "it's longer than 1 MiB. Each event needs a line of its own"
-	severalEvents  Flaw = "it has several events. Each needs a line of its own"
+	mixedWithGzip  Flaw = "gzip data and text are joined there. Pass the files separately instead of joining them, or join them with zcat -f"
+	tooLong        Flaw = "it's longer than 1 MiB. Each event needs its own line"
+	severalEvents  Flaw = "it has several events. Each needs its own line"
 	notJSON        Flaw = "it looks like an event, but is cut off, or isn't JSON. If the input is indented JSON, pass it through jq -c"
 	unknownWrapper Flaw = "it seems to have an event inside other JSON. An event is found only as the whole value of log, message, MESSAGE or line"
 )
 
 func missing(field string) Flaw {
-	return Flaw(`it looks like an event, but lacks the field "` + field + `". Use the lines as the gateway wrote them`)
+	return Flaw(`it looks like an event, but is missing the field "` + field + `". Use the lines as the gateway wrote them`)
 }
 
 func unreadable(field string) Flaw {

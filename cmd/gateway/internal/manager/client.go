@@ -52,7 +52,7 @@ func New(gatewayURL, key string) (*Client, error) {
 	u, err := url.Parse(gatewayURL)
 	isHTTP := err == nil && (u.Scheme == "http" || u.Scheme == "https")
 	if !isHTTP || u.Host == "" {
-		return nil, errors.New("LOCKS_URL: not an http or https URL; use for example https://api.example.com")
+		return nil, errors.New("LOCKS_URL: not an http or https URL; use something like https://api.example.com")
 	}
 	if key == "" || strings.ContainsFunc(key, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return nil, errors.New("LOCKS_KEY or LOCKS_KEY_FILE: not a key; it has to be one word of ASCII characters, like sk-eyJhbGci")

@@ -140,7 +140,7 @@ func checkEnvironment() error {
 	var errs []error
 	for _, name := range endpointVars {
 		if endpoint := os.Getenv(name); endpoint != "" && !isEndpoint(endpoint) { // the URL may contain a password, so don't quote it
-			errs = append(errs, fmt.Errorf("%s: invalid URL; use for example http://localhost:4318, or http://localhost:4317 for gRPC", name))
+			errs = append(errs, fmt.Errorf("%s: invalid URL; use something like http://localhost:4318, or http://localhost:4317 for gRPC", name))
 		}
 	}
 	return errors.Join(errs...)

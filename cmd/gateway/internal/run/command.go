@@ -90,7 +90,7 @@ func (c *command) execute(ctx context.Context) error {
 func (c *command) sayDeath(ctx context.Context) {
 	stoppedByUs := c.stopped != 0 || ctx.Err() != nil
 	if death := c.holder.Death(); death != "" && !stoppedByUs {
-		c.withoutBlocking(func() { c.say("the command died of %s", death) })
+		c.withoutBlocking(func() { c.say("the command was killed by %s", death) })
 	}
 }
 
@@ -157,7 +157,7 @@ func (c *command) whyTimedOut() string {
 		helper += " (" + name + ")"
 	}
 	return fmt.Sprintf("timed out after %v: the command has exited with %d, but left %s running. Stopping that now. "+
-		"Have the command end its helpers, or start them with %s if they are meant to go on", c.Timeout, c.code, helper, job.DaemonAdvice)
+		"Have the command end its helpers, or start them with %s if they should keep running", c.Timeout, c.code, helper, job.DaemonAdvice)
 }
 
 // stop prints why, asks the command to end, and starts the grace period. code becomes the exit code of gateway run.

@@ -45,7 +45,7 @@ func explain(err error, command string) (text string, code int) {
 	case errors.Is(err, fs.ErrPermission):
 		return command + " isn't executable: change that with chmod +x", exitCannotRun
 	case errors.Is(err, syscall.ENOEXEC):
-		return command + " can't be run: the first line of a script has to name its program, like #!/bin/sh", exitCannotRun
+		return command + " can't be run: the first line of a script must specify its interpreter, like #!/bin/sh", exitCannotRun
 	case notStarted, notFound:
 		return err.Error(), exitCannotRun
 	}

@@ -69,7 +69,7 @@ func Copy(ctx context.Context, from, to Store, progress io.Writer) (Totals, erro
 			"If it was in use before, their holders may have released them since; then free them:%s\n", list(found))
 	}
 	if source.standby {
-		fmt.Fprintln(progress, "warning: the source is a standby or replica, which may lack the latest leases; copy from its primary if you can")
+		fmt.Fprintln(progress, "warning: the source is a standby or replica, which may be missing the latest leases; copy from its primary if you can")
 	}
 
 	if err := write(ctx, to, source.Snapshot, progress); err != nil {

@@ -27,7 +27,7 @@ var advice = map[string]string{
 	readOnly: "this server is a standby or read-only: use the primary, or list all servers in the URL",
 	"28P01":  "check the user and the password, in the URL, PGPASSWORD or PGPASSFILE",
 	"3D000":  "create the database, or correct its name in the URL",
-	"42501": "the gateway's user lacks a right: grant the rights in docs/postgres.md; " +
+	"42501": "the gateway's user is missing a privilege: grant the privileges in docs/postgres.md; " +
 		"to upgrade a table, the user has to own it, or be a member of its owner's role",
 	"42704":  "check the options in the URL",
 	NoTable:  "a table was removed: restore it, or drop its schema and restart the gateway to start without its data",

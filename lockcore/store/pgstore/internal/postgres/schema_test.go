@@ -52,7 +52,7 @@ func TestMigrate(t *testing.T) {
 	if err := migrate("given", "CREATE TABLE given.a ()"); err != nil {
 		t.Errorf("a schema that the administrator created: %v", err)
 	}
-	if err := migrate("other", "SELECT"); !strings.Contains(fmt.Sprint(err), "lacks a right") {
+	if err := migrate("other", "SELECT"); !strings.Contains(fmt.Sprint(err), "missing a privilege") {
 		t.Errorf("without the right to create the schema: %v", err)
 	}
 }

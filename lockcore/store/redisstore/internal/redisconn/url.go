@@ -84,7 +84,7 @@ var foreignOptions = map[string]string{
 	"ssl":           "rediss:// turns TLS on",
 	"tls":           "rediss:// turns TLS on",
 	"ssl_cert_reqs": "with rediss://, the gateway verifies the certificate unless there is skip_verify=true",
-	"ssl_ca_certs":  "GATEWAY_REDIS_TLS_CA names that file",
+	"ssl_ca_certs":  "GATEWAY_REDIS_TLS_CA specifies that file",
 }
 
 // explainOptions names the option that go-redis refuses, unless it could be a part of the password.
