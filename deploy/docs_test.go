@@ -94,3 +94,18 @@ func checkLinks(t *testing.T, root string) {
 		}
 	}
 }
+
+// A Mac's interactive zsh passes a comment to the command as arguments.
+func TestDocs_SayWhenCommandsNeedBash(t *testing.T) {
+	block := regexp.MustCompile("(?s)```sh\n.*?```")
+	comment := regexp.MustCompile(`\s# .*`)
+
+	for _, path := range texts(t, "..") {
+		page := read(t, path)
+		introduction, _, _ := strings.Cut(page, "```sh\n")
+		found := comment.FindString(strings.Join(block.FindAllString(page, -1), ""))
+		if found != "" && !strings.Contains(introduction, "bash") {
+			t.Errorf("%s has the shell comment %q; remove it, or say before the first commands that they need bash", path, found)
+		}
+	}
+}
