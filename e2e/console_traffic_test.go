@@ -54,7 +54,7 @@ func TestConsole_ShowsTraffic(t *testing.T) {
 		t.Helper()
 		b.do(chromedp.Focus(link), chromedp.KeyEvent(kb.Enter), chromedp.WaitVisible(next))
 	}
-	b.open(g.admin+"/traffic", "3 requests from", "GET /v1/a'&lt;b/{id}", "1 (100 %)")
+	b.open(g.admin+"/traffic", "3 requests from", "GET /v1/a'&lt;b/{id}", "1 (100%)")
 	enter(`tbody a`, `.choices .chip`)
 	b.wantText("2 requests from", "Endpoint GET /v1/a'&lt;b/{id}", "the-shop")
 	enter(`.kinds a[href*="by=agent"]`, `tbody bdi`)

@@ -105,7 +105,7 @@ routes:
 	project := "/projects/" + billing.String()
 	b.take("../docs/images/console-lock.png", g.admin+project+"/locks/nightly-report", 1280, 870, "light")
 	b.take("../docs/images/console.png", g.admin, 1280, 1060, "light")
-	b.take("../docs/images/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1228, "light")
+	b.take("../docs/images/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1292, "light")
 	b.take("../docs/images/console-phone.png", g.admin, 390, 844, "dark")
 
 	store = startRedis(t).URL()
@@ -127,7 +127,7 @@ func takeRejectedRequest(t *testing.T, b browser, project uuid.UUID) {
 	for range 5 { // enough even if a new minute begins
 		id := uuid.NewString()
 		if web.do(get("/orders").with(requestIDHeader, id)).status == http.StatusTooManyRequests {
-			b.take("../docs/images/console-request.png", g.admin+"/requests/"+id, 1280, 640, "light")
+			b.take("../docs/images/console-request.png", g.admin+"/requests/"+id, 1280, 642, "light")
 			return
 		}
 	}

@@ -144,7 +144,7 @@ Columns:
 
 Columns for streams, timed from the arrival of the request:
   ENDED BY API    the API completed or aborted the stream
-  CLIENT LEFT     the client disconnected, or read too slowly
+  CLIENT CLOSED   the client disconnected, or read too slowly
   CUT BY POLICY   the gateway closed it, for example after a revocation
   SENT, RECEIVED  bytes to clients, and from WebSocket clients
 

@@ -22,7 +22,7 @@ func printStreams(out io.Writer, by report.By, t report.Table, names func() proj
 		{shows.Project, "PROJECT", func(r report.Row) string { return names().label(r.ProjectID) }},
 		{true, "STREAMS", func(r report.Row) string { return numbertext.Count(r.Streams.Count) }},
 		{true, "ENDED BY API", func(r report.Row) string { return numbertext.Count(r.Streams.ByAPI) }},
-		{true, "CLIENT LEFT", func(r report.Row) string { return numbertext.Count(r.Streams.ByClient) }},
+		{true, "CLIENT CLOSED", func(r report.Row) string { return numbertext.Count(r.Streams.ByClient) }},
 		{true, "CUT BY POLICY", func(r report.Row) string { return numbertext.Count(r.Streams.ByPolicy) }},
 		{total.ByShutdown > 0, "BY SHUTDOWN", func(r report.Row) string { return numbertext.Count(r.Streams.ByShutdown) }},
 		{shows.Times, "FIRST BYTE P95", func(r report.Row) string { return r.Streams.FirstByteP95.String() }},

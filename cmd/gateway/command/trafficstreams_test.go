@@ -27,8 +27,8 @@ func TestTrafficCommand_AddsUpStreams(t *testing.T) {
 	s.fleet = []fleet.Gateway{{OpenStreams: 1}, {OpenStreams: 2}, {OpenStreams: 50, Silent: true}}
 
 	s.check(t, "traffic ADMIN", true, "8 requests from", "Open streams: 3 ",
-		"ENDPOINT STREAMS ENDED BY API CLIENT LEFT CUT BY POLICY FIRST BYTE P95 TOTAL P50 TOTAL P95 TIME SHARE SENT "+
-			"GET /search 1 0 0 1 2.0 s 9.0 s 9.0 s 100 % 500 B")
+		"ENDPOINT STREAMS ENDED BY API CLIENT CLOSED CUT BY POLICY FIRST BYTE P95 TOTAL P50 TOTAL P95 TIME SHARE SENT "+
+			"GET /search 1 0 0 1 2.0 s 9.0 s 9.0 s 100% 500 B")
 	s.check(t, "traffic ADMIN --csv", true, "slowest_request_id,streams,", slowRequest+",1,0,1,0,2000,9000,9000,9000,500,0,"+slowRequest)
 	s.check(t, "traffic ADMIN --json", true, `"streams":0,"ended_by_client":0,`, `"bytes_sent":null,`, `"stream_total_ms":9000,`)
 

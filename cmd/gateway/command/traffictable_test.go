@@ -20,7 +20,7 @@ func TestTrafficCommand_ShowsACustomersErrorsOnce(t *testing.T) {
 		s.search.Archive.Add(audit.NewEntry(e))
 	}
 
-	s.check(t, "traffic ADMIN", true, "(unknown paths) 1 1 0", "GET /slow 1 0 1 (100 %)")
+	s.check(t, "traffic ADMIN", true, "(unknown paths) 1 1 0", "GET /slow 1 0 1 (100%)")
 	s.check(t, "traffic ADMIN --project billing", true, "GET /gone 1 1 0")
 	s.check(t, "traffic ADMIN --csv", true, "GET /slow,,1,1,0,1,")
 }

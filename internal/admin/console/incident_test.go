@@ -52,7 +52,7 @@ func TestTraffic_CountsAClientThatLeftOnce(t *testing.T) {
 	failed.Path = "/b"
 	f.send(1, failed)
 
-	f.wantRows("/traffic", "GET /a 3 0 3 (100 %)", "GET /b 1 0 1 (100 %)", "(total) 4 0 4")
+	f.wantRows("/traffic", "GET /a 3 0 3 (100%)", "GET /b 1 0 1 (100%)", "(total) 4 0 4")
 	f.wantOrder("/traffic", `Who got a 5xx">1<`, `!Who got a 5xx">3<`, `!Who got a 5xx">4<`)
 }
 

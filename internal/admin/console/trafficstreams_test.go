@@ -33,7 +33,7 @@ func TestTraffic_HasATableOfStreams(t *testing.T) {
 	f.send(1, endOf(forwarded(blog, "GET /events", 14))) // its request has arrived before the span
 
 	const page = "/traffic?project=shop"
-	f.wantRows(page, "POST /chat 1 0 0 15 ms", "(total) 1 ", "POST /chat 1 1 0 0 1.0 s 3.0 s 3.0 s 100 % 500 B events longest", "(total) 1 1 0 0")
+	f.wantRows(page, "POST /chat 1 0 0 15 ms", "(total) 1 ", "POST /chat 1 1 0 0 1.0 s 3.0 s 3.0 s 100% 500 B events longest", "(total) 1 1 0 0")
 	f.wantOrder(f.click(page, "longest"), "<dt>Duration", "<b>end of stream</b>", endText, "!retries")
 
 	const onlyEnds = "/traffic?project=blog"

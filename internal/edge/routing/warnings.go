@@ -150,7 +150,7 @@ func (r *Route) Name() string {
 func (r *Route) difference(other *Route) string {
 	switch {
 	case r.access.hasOtherCallers(other.access):
-		return "admits " + r.callers()
+		return "allows " + r.callers()
 	case other.access.hasOtherCallers(r.access):
 		return "allows fewer callers (" + r.callers() + ")"
 	case r.access.preflights:

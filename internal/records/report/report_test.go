@@ -162,7 +162,7 @@ func TestReport_TimesLeaveOutRefusalsAndBodies(t *testing.T) {
 	table := r.Table(OrderTime, 1)
 	a := table.Rows[0]
 	got := fmt.Sprint(a.P50, a.P95, a.OverheadP95, a.QueueP95, a.TimeShare, a.Peak, a.SlowestID, table.Rest.Name, table.Rest.OverheadP95 == Unknown)
-	if want := "300 ms 300 ms 20 ms 15 ms 75 % 2slow(1 more row)true"; got != want {
+	if want := "300 ms 300 ms 20 ms 15 ms 75% 2slow(1 more row)true"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
 	if want := "3 requests from 04:51:00 to 04:52:00 UTC, 3 a minute. Latency is measured up to the response headers."; r.Heading(start) != want {

@@ -95,8 +95,8 @@ func TestStreams_AreAddedUpByRow(t *testing.T) {
 		got = append(got, fmt.Sprint(row.Name, " ", s.Ends, " ", []any{s.FirstByteP95, s.P95, s.TotalTime, s.TimeShare, s.Sent, s.Received, s.LongestID}))
 	}
 	want := []string{
-		"GET /chat {4 2 1 1 0} [500 ms 11.0 s 30.0 s 75 % 400 0 /chat11]",
-		"GET /socket {1 0 0 0 1} [ 10.0 s 10.0 s 25 % 100 70 /socket10]",
+		"GET /chat {4 2 1 1 0} [500 ms 11.0 s 30.0 s 75% 400 0 /chat11]",
+		"GET /socket {1 0 0 0 1} [ 10.0 s 10.0 s 25% 100 70 /socket10]",
 		"(no details) {40 0 0 40 0} [    -1 -1 ]",
 	}
 	if !slices.Equal(got, want) {

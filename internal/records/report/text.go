@@ -52,17 +52,17 @@ func shareOf(part, whole int64) Share {
 	return Share(part) / Share(whole)
 }
 
-// String formats a share like "32 %". Only all and nothing give 100 % and 0 %. It returns "" for Unknown.
+// String formats a share like "32%". Only all and nothing give 100 % and 0 %. It returns "" for Unknown.
 func (s Share) String() string {
 	switch {
 	case s < 0:
 		return ""
 	case s > 0 && s < 0.005:
-		return "<1 %"
+		return "<1%"
 	case s < 1 && s >= 0.995:
-		return ">99 %"
+		return ">99%"
 	}
-	return fmt.Sprintf("%.0f %%", 100*float64(s))
+	return fmt.Sprintf("%.0f%%", 100*float64(s))
 }
 
 // Times says where a request has spent its time, like "overhead 1.4 ms, queue 80 ms, API 1.6 s". It returns "" for an
