@@ -15,6 +15,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -27,35 +29,35 @@ type loginSite struct {
 	t        *testing.T
 	redis    *redistest.Server
 	project  uuid.UUID
-	balancer *gateway // only for making clients
+	balancer *harness.Gateway // only for making clients
 	arrived  atomic.Int64
 }
 
 func startLoginSite(t *testing.T) *loginSite {
 	testkit.Program(t, "haproxy")
-	s := &loginSite{t: t, redis: startRedis(t), project: uuid.New()}
+	s := &loginSite{t: t, redis: harness.StartRedis(t), project: uuid.New()}
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { s.arrived.Add(1) }))
 	t.Cleanup(api.Close)
 
 	routes := fmt.Sprintf("routes: {/: {auth: optional}, POST /login: {auth: off, ip_requests_per_minute: %d}}", loginsPerMinute)
-	shared := settings{
-		"GATEWAY_STORE": s.redis.URL(), "GATEWAY_UPSTREAM": api.URL, "GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", lockQuota(s.project, 1_000_000)+routes),
+	shared := harness.Settings{
+		"GATEWAY_STORE": s.redis.URL(), "GATEWAY_UPSTREAM": api.URL, "GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fixture.LockQuota(s.project, 1_000_000)+routes),
 	}
 	lines := []string{"option forwardfor", "balance roundrobin"}
 	for _, name := range []string{"one", "two"} {
-		lines = append(lines, "server "+name+" "+strings.TrimPrefix(start(t, shared).public, "http://"))
+		lines = append(lines, "server "+name+" "+strings.TrimPrefix(harness.Start(t, shared).URL, "http://"))
 	}
 
-	s.balancer = command(t, shared)
-	s.balancer.public = "http://" + startHAProxyWith(t, lines...)
+	s.balancer = harness.New(t, shared)
+	s.balancer.URL = "http://" + startHAProxyWith(t, lines...)
 	return s
 }
 
-// from makes a client connect from a loopback address.
-func (c *client) from(address net.IP) *client {
-	c.http.Transport = &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: address}}).DialContext}
-	c.t.Cleanup(c.http.CloseIdleConnections)
+// connectFrom makes a client connect from a loopback address.
+func connectFrom(t *testing.T, c *harness.Client, address net.IP) *harness.Client {
+	c.HTTP.Transport = &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: address}}).DialContext}
+	t.Cleanup(c.HTTP.CloseIdleConnections)
 	return c
 }
 
@@ -82,16 +84,16 @@ func (s *loginSite) flood(network, addresses byte, between func()) {
 
 // guessPasswords sends more logins than two gateways allow in two minutes. Each claims to come from another address.
 func (s *loginSite) guessPasswords(address net.IP) (admitted int64) {
-	c := s.balancer.clientWith(s.t, "").from(address)
-	defer c.http.CloseIdleConnections()
+	c := connectFrom(s.t, s.balancer.ClientWith(s.t, ""), address)
+	defer c.HTTP.CloseIdleConnections()
 
 	firstMinute := time.Now().Unix() / 60
 	for i := range 4*loginsPerMinute + 1 {
-		r, err := c.send(request{method: http.MethodPost, path: "/login"}.with("X-Forwarded-For", fmt.Sprint("192.0.2.", i)))
+		r, err := c.Send(harness.Request{Method: http.MethodPost, Path: "/login"}.With("X-Forwarded-For", fmt.Sprint("192.0.2.", i)))
 		switch {
-		case err == nil && r.status == http.StatusOK:
+		case err == nil && r.Status == http.StatusOK:
 			admitted++
-		case err != nil || i < loginsPerMinute || r.check(http.StatusTooManyRequests, "rate_limited") != nil:
+		case err != nil || i < loginsPerMinute || r.Check(http.StatusTooManyRequests, "rate_limited") != nil:
 			s.t.Errorf("login %d from %v: got %v, %v, want 200, or 429 after the first %d", i+1, address, r, err, loginsPerMinute)
 		}
 	}
@@ -120,23 +122,23 @@ func TestAddressLimit_FloodCostsNoLockAndNeedsNoStore(t *testing.T) {
 	s := startLoginSite(t)
 
 	// The holder shares its address with a part of the flood.
-	holder, owner := s.balancer.client(t, s.project).from(net.IPv4(127, 0, 1, 1)), uuid.New()
-	held := holder.acquire("report", owner, 600).granted(http.StatusCreated)
+	holder, owner := connectFrom(t, s.balancer.Client(t, s.project), net.IPv4(127, 0, 1, 1)), uuid.New()
+	held := holder.Acquire("report", owner, 600).Granted(http.StatusCreated)
 	known := append(s.storedKeys(), "{"+s.project.String()+"}:quota") // the holder's own count may just have expired
 
 	s.flood(1, 120, func() {
-		r, err := holder.send(renew("report", owner, 600))
-		if renewed, _ := r.parseLease(); err != nil || renewed.Token != held.Token {
+		r, err := holder.Send(harness.Renew("report", owner, 600))
+		if renewed, _ := r.ParseLease(); err != nil || renewed.Token != held.Token {
 			t.Errorf("a renewal during the flood got %v, %v, want the lease with the token %d", r, err, held.Token)
 		}
 	})
-	holder.acquire("report", uuid.New(), 600).want(http.StatusConflict, "lock_held")
+	holder.Acquire("report", uuid.New(), 600).Want(http.StatusConflict, "lock_held")
 	if added := slices.DeleteFunc(s.storedKeys(), func(key string) bool { return slices.Contains(known, key) }); len(added) > 0 {
 		t.Errorf("the flood added these keys to Redis, want none: %q", added)
 	}
 
 	s.redis.Kill()
-	holder.read("report").want(http.StatusServiceUnavailable, "lock_service_unavailable")
+	holder.Read("report").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
 	s.flood(2, 16, func() {})
 	s.redis.Restart(t) // or the gateways would wait for it when they stop
 }

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // startRefusingProxy starts a proxy that counts its requests. Its tests need whole processes, because Go reads
@@ -32,13 +34,13 @@ func TestLocksURL_ReachesThisMachineWithoutAProxy(t *testing.T) {
 	for host, wantProxied := range map[string]bool{"": false, "0.0.0.0": false, "gateway.test": true} {
 		for _, command := range []string{"run job --wait 0 -- /bin/sh", "locks", "project list"} {
 			url := strings.Replace(server.URL, "127.0.0.1", host, 1)
-			r := call(t, settings{"HTTP_PROXY": proxy.URL, "LOCKS_URL": url, "LOCKS_KEY": "sk-key"}, "", strings.Fields(command)...)
+			r := harness.Call(t, harness.Settings{"HTTP_PROXY": proxy.URL, "LOCKS_URL": url, "LOCKS_KEY": "sk-key"}, "", strings.Fields(command)...)
 
 			if isProxied := proxied.Swap(0) > 0; isProxied != wantProxied {
-				t.Errorf("gateway %s at %s has used the proxy: %v; want %v: %s", command, url, isProxied, wantProxied, r.stderr)
+				t.Errorf("gateway %s at %s has used the proxy: %v; want %v: %s", command, url, isProxied, wantProxied, r.Stderr)
 			}
-			if !wantProxied && !strings.Contains(r.stderr, "Reached directly") {
-				t.Errorf("gateway %s at %s has printed %q, want the server's refusal", command, url, r.stderr)
+			if !wantProxied && !strings.Contains(r.Stderr, "Reached directly") {
+				t.Errorf("gateway %s at %s has printed %q, want the server's refusal", command, url, r.Stderr)
 			}
 		}
 	}
@@ -48,12 +50,12 @@ func TestAdminCommands_ReachThisMachineWithoutAProxy(t *testing.T) {
 	t.Parallel()
 	proxy, proxied := startRefusingProxy(t)
 
-	password := writeFile(t, "password", newSecret())
-	g := start(t, settings{"GATEWAY_ADMIN_PASSWORD_FILE": password})
-	port := g.admin[strings.LastIndex(g.admin, ":"):]
-	ask := func(host, command string) result {
-		environ := settings{"HTTP_PROXY": proxy.URL, "GATEWAY_ADMIN_ADDR": host + port, "GATEWAY_ADMIN_PASSWORD_FILE": password}
-		return call(t, environ, "", strings.Fields(command)...)
+	password := harness.WriteFile(t, "password", harness.NewSecret())
+	g := harness.Start(t, harness.Settings{"GATEWAY_ADMIN_PASSWORD_FILE": password})
+	port := g.AdminURL[strings.LastIndex(g.AdminURL, ":"):]
+	ask := func(host, command string) harness.Result {
+		environ := harness.Settings{"HTTP_PROXY": proxy.URL, "GATEWAY_ADMIN_ADDR": host + port, "GATEWAY_ADMIN_PASSWORD_FILE": password}
+		return harness.Call(t, environ, "", strings.Fields(command)...)
 	}
 
 	for host, commands := range map[string][]string{
@@ -63,11 +65,11 @@ func TestAdminCommands_ReachThisMachineWithoutAProxy(t *testing.T) {
 	} {
 		for _, command := range commands {
 			r := ask(host, command)
-			if sent := proxied.Swap(0); r.code != 0 || sent != 0 {
-				t.Errorf("gateway %s at %s: exit code %d, and %d requests at the proxy; want 0 and 0: %s", command, host+port, r.code, sent, r.stderr)
+			if sent := proxied.Swap(0); r.Code != 0 || sent != 0 {
+				t.Errorf("gateway %s at %s: exit code %d, and %d requests at the proxy; want 0 and 0: %s", command, host+port, r.Code, sent, r.Stderr)
 			}
 		}
 	}
 
-	ask("gateway.test", "status").wantError(t, "status 502") // the proxy's response
+	ask("gateway.test", "status").WantError(t, "status 502") // the proxy's response
 }

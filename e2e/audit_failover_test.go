@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -17,21 +19,21 @@ func TestAuditStrict_RenewalsPassHAProxyWhileAllLogsFail(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	project := uuid.New()
-	shared := settings{
-		"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_JWT_SECRET": newSecret(),
-		"GATEWAY_POLICY_FILE": unlimited(t, project), "GATEWAY_UPSTREAM": startSilentUpstream(t),
+	shared := harness.Settings{
+		"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_JWT_SECRET": harness.NewSecret(),
+		"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project), "GATEWAY_UPSTREAM": fixture.StartSilentAPI(t),
 	}
-	one, two := start(t, shared), start(t, shared)
+	one, two := harness.Start(t, shared), harness.Start(t, shared)
 
-	balancer := command(t, shared) // isn't started: it only makes the client
-	balancer.public = "http://" + startHAProxyWith(t, haproxyForStrict(t, one, two))
-	c, token := balancer.client(t, project), uuid.New()
-	c.acquire("held", token, 600).granted(http.StatusCreated)
+	balancer := harness.New(t, shared) // isn't started: it only makes the client
+	balancer.URL = "http://" + startHAProxyWith(t, haproxyForStrict(t, one, two))
+	c, token := balancer.Client(t, project), uuid.New()
+	c.Acquire("held", token, 600).Granted(http.StatusCreated)
 
 	resumeOne := stallAuditLog(t, one, project)
 	inARow := 0
 	testkit.Eventually(t, "the second gateway gets all requests", func() bool {
-		if inARow++; c.do(get("/")).status != http.StatusOK {
+		if inARow++; c.Do(harness.Get("/")).Status != http.StatusOK {
 			inARow = 0
 		}
 		return inARow == 4
@@ -39,45 +41,45 @@ func TestAuditStrict_RenewalsPassHAProxyWhileAllLogsFail(t *testing.T) {
 
 	resumeTwo := stallAuditLog(t, two, project)
 	testkit.Eventually(t, "haproxy has no gateway left", func() bool {
-		r := c.do(get("/"))
-		return r.status == http.StatusServiceUnavailable && r.header.Get(requestIDHeader) == ""
+		r := c.Do(harness.Get("/"))
+		return r.Status == http.StatusServiceUnavailable && r.Header.Get(harness.RequestIDHeader) == ""
 	})
 	for range 4 {
-		c.renew("held", token, 600).granted(http.StatusOK)
+		c.Renew("held", token, 600).Granted(http.StatusOK)
 	}
-	c.acquire("other", token, 600).want(http.StatusServiceUnavailable, "lock_service_unavailable")
-	c.release("held", token).want(http.StatusNoContent, "")
+	c.Acquire("other", token, 600).Want(http.StatusServiceUnavailable, "lock_service_unavailable")
+	c.Release("held", token).Want(http.StatusNoContent, "")
 
 	resumeOne()
 	resumeTwo()
-	testkit.Eventually(t, "requests are forwarded again", func() bool { return c.do(get("/")).status == http.StatusOK })
+	testkit.Eventually(t, "requests are forwarded again", func() bool { return c.Do(harness.Get("/")).Status == http.StatusOK })
 }
 
 func TestAuditStrict_RenewalsPassTheRegionalHAProxyWhileTheLogsAtHomeFail(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	filler := uuid.New()
-	strict := settings{"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_POLICY_FILE": unlimited(t, filler)}
+	strict := harness.Settings{"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_POLICY_FILE": fixture.Unlimited(t, filler)}
 	r := startRegions(t, strict, func(recipe string) string { return regionalForStrict(t, recipe) })
 	c, token := r.visitor(t), uuid.New()
-	c.acquire("held", token, 600).granted(http.StatusCreated)
+	c.Acquire("held", token, 600).Granted(http.StatusCreated)
 
 	stallAuditLog(t, r.home, filler)
 	testkit.Eventually(t, "haproxy has no gateway left at home", func() bool {
-		fenced := c.do(get("/").with("X-Volcano-Fence", "held=1"))
-		return fenced.status == http.StatusServiceUnavailable && fenced.header.Get(requestIDHeader) == ""
+		fenced := c.Do(harness.Get("/").With("X-Volcano-Fence", "held=1"))
+		return fenced.Status == http.StatusServiceUnavailable && fenced.Header.Get(harness.RequestIDHeader) == ""
 	})
-	c.renew("held", token, 600).granted(http.StatusOK)
+	c.Renew("held", token, 600).Granted(http.StatusOK)
 }
 
 // strictRecipes returns the path of a file with the manual's recipes for a strict log.
 func strictRecipes(t *testing.T) string {
-	return pageSection(t, "../docs/load-balancers.md", "With a strict audit log")
+	return fixture.PageSection(t, "../docs/load-balancers.md", "With a strict audit log")
 }
 
 // regionalForStrict changes the regional recipe as the manual says.
 func regionalForStrict(t *testing.T, recipe string) string {
-	page := contents(t, strictRecipes(t))
+	page := harness.ReadFile(t, strictRecipes(t))
 	rule := regexp.MustCompile(`use_backend running if locks \{.*\}`).FindString(page)
 	options := regexp.MustCompile(`(  option .*\n)+`)
 
@@ -87,14 +89,14 @@ func regionalForStrict(t *testing.T, recipe string) string {
 }
 
 // haproxyForStrict returns the recipe, and the backends that it adds to, for these gateways.
-func haproxyForStrict(t *testing.T, one, two *gateway) string {
-	before, backend, _ := strings.Cut(contents(t, productionPage), "default_backend gateways\n")
+func haproxyForStrict(t *testing.T, one, two *harness.Gateway) string {
+	before, backend, _ := strings.Cut(harness.ReadFile(t, "../docs/production.md"), "default_backend gateways\n")
 	rule := before[strings.LastIndex(before, "use_backend"):]
 	backend, _, _ = strings.Cut(backend, "END\n")
-	recipe := codeBlocks(t, strictRecipes(t), "haproxy")[0]
+	recipe := fixture.CodeBlocks(t, strictRecipes(t), "haproxy")[0]
 
-	server := func(g *gateway) string {
-		return strings.TrimPrefix(g.public, "http://") + " port " + g.admin[strings.LastIndex(g.admin, ":")+1:]
+	server := func(g *harness.Gateway) string {
+		return strings.TrimPrefix(g.URL, "http://") + " port " + g.AdminURL[strings.LastIndex(g.AdminURL, ":")+1:]
 	}
 	return strings.NewReplacer(
 		"gateways", "ready", // the listener has that name here
@@ -104,17 +106,17 @@ func haproxyForStrict(t *testing.T, one, two *gateway) string {
 }
 
 // stallAuditLog stops reading a gateway's audit log, and fills the pipe until the gateway is no longer ready.
-func stallAuditLog(t *testing.T, g *gateway, project uuid.UUID) (resume func()) {
-	g.stdout.stopReading()
-	resume = sync.OnceFunc(g.stdout.resumeReading)
+func stallAuditLog(t *testing.T, g *harness.Gateway, project uuid.UUID) (resume func()) {
+	g.Stdout.StopReading()
+	resume = sync.OnceFunc(g.Stdout.ResumeReading)
 	t.Cleanup(resume)
 
-	c := g.client(t, project)
+	c := g.Client(t, project)
 	for range unreadRequests {
-		c.read("filler").free()
+		c.Read("filler").Free()
 	}
 	testkit.Eventually(t, "the gateway isn't ready to forward", func() bool {
-		status, body := g.adminGet("/readyz/forwarding")
+		status, body := g.AdminGet("/readyz/forwarding")
 		return status == http.StatusServiceUnavailable && strings.Contains(body, "audit log")
 	})
 	return resume

@@ -13,6 +13,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -52,7 +53,7 @@ func TestAuditStrict_LogHasEveryRequestWithAnEffect(t *testing.T) {
 				o := newOffice(t, seed, isGuarded)
 				scene.play(o)
 
-				o.wantLines("a first line", func(line record) bool { return line.text("begins") != "" })
+				o.wantLines("a first line", func(line harness.Record) bool { return line.Text("begins") != "" })
 				if scene.isGraceful {
 					o.wantLines("its usual line", isUsualLine)
 				}
@@ -65,25 +66,25 @@ func TestShutdown_LosesNoAuditLine(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	o := newOffice(t, *auditSeed, false)
-	o.gateway.settings["GATEWAY_AUDIT_STRICT"] = "false"
-	o.gateway.settings["GATEWAY_AUDIT_FORWARDED"] = "all"
+	o.gateway.Settings["GATEWAY_AUDIT_STRICT"] = "false"
+	o.gateway.Settings["GATEWAY_AUDIT_FORWARDED"] = "all"
 
 	playShutdown(o)
 	o.wantLines("its usual line", isUsualLine)
 }
 
-func isUsualLine(line record) bool {
-	isEndEvent := line.text("operation") == "stream" || line.text("code") == "response_incomplete"
-	return line.text("operation") != "" && !isEndEvent
+func isUsualLine(line harness.Record) bool {
+	isEndEvent := line.Text("operation") == "stream" || line.Text("code") == "response_incomplete"
+	return line.Text("operation") != "" && !isEndEvent
 }
 
 // wantLines fails the test unless each request of the tally has exactly one line of a kind.
-func (o *office) wantLines(kind string, isOfKind func(record) bool) {
+func (o *office) wantLines(kind string, isOfKind func(harness.Record) bool) {
 	o.t.Helper()
 	lines := map[string]int{} // by request id
 	for text := range strings.Lines(o.log()) {
-		if line, err := parseRecord(text); err == nil && isOfKind(line) {
-			lines[line.text("request_id")]++
+		if line, err := harness.ParseRecord(text); err == nil && isOfKind(line) {
+			lines[line.Text("request_id")]++
 		}
 	}
 
@@ -104,12 +105,12 @@ func (o *office) wantLines(kind string, isOfKind func(record) bool) {
 func playCalm(o *office) {
 	o.open()
 	o.endClients()
-	o.gateway.stop()
+	o.gateway.Stop()
 }
 
 func playRotation(o *office) {
 	testkit.Program(o.t, "logrotate", "/usr/sbin")
-	config := writeFile(o.t, "logrotate.conf", logrotateExample(o.t, o.logPath))
+	config := harness.WriteFile(o.t, "logrotate.conf", logrotateExample(o.t, o.logPath))
 	o.open()
 
 	for range 3 {
@@ -118,18 +119,18 @@ func playRotation(o *office) {
 			o.t.Fatalf("logrotate: %v: %s", err, out)
 		}
 		if o.random.IntN(2) == 0 {
-			o.gateway.signal(syscall.SIGHUP)
+			o.gateway.Signal(syscall.SIGHUP)
 		}
 		o.goOn()
 	}
 
 	o.endClients()
-	o.gateway.stop()
+	o.gateway.Stop()
 }
 
 func playShutdown(o *office) {
 	o.open()
-	o.gateway.stop()
+	o.gateway.Stop()
 	o.endClients()
 
 	if got, want := strings.Count(o.log(), `"response_incomplete"`), o.count(apiStreams); got < want {
@@ -140,54 +141,53 @@ func playShutdown(o *office) {
 func playKill(o *office) {
 	o.open()
 	o.crash()
-	<-o.gateway.exited
+	o.gateway.Process.Wait()
 }
 
-// crash kills the gateway at once. Unlike gateway.kill, it doesn't wait for any line.
+// crash kills the gateway without waiting for any audit line, and ends the clients.
 func (o *office) crash() {
-	o.gateway.ended = true
-	o.gateway.signal(syscall.SIGKILL)
+	o.gateway.Crash()
 	o.endClients()
 }
 
 // playFullDisk limits the size of the process's files. The log begins with a hole, so that only it reaches the limit.
 func playFullDisk(o *office) {
 	o.logStart = 1 << 30
-	rewrite(o.t, o.logPath, "")
+	harness.Rewrite(o.t, o.logPath, "")
 	if err := os.Truncate(o.logPath, o.logStart); err != nil {
 		o.t.Fatal(err)
 	}
 	o.open()
 
 	size := uint64(o.logStart) + uint64(len(o.log())+20_000+o.random.IntN(10_000)) //nolint:gosec // both are positive
-	if err := unix.Prlimit(o.gateway.process.Pid, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: size, Max: size}, nil); err != nil {
+	if err := unix.Prlimit(o.gateway.Process.PID, unix.RLIMIT_FSIZE, &unix.Rlimit{Cur: size, Max: size}, nil); err != nil {
 		o.t.Fatal(err)
 	}
 	o.untilLogFails()
 
 	o.crash()
-	<-o.gateway.exited
+	o.gateway.Process.Wait()
 	playKill(o)
 }
 
 func playUnreadPipe(o *office) {
-	o.gateway.settings["GATEWAY_AUDIT_LOG"] = "stdout"
+	o.gateway.Settings["GATEWAY_AUDIT_LOG"] = "stdout"
 	o.open()
 
-	o.gateway.stdout.stopReading()
-	resume := sync.OnceFunc(o.gateway.stdout.resumeReading)
+	o.gateway.Stdout.StopReading()
+	resume := sync.OnceFunc(o.gateway.Stdout.ResumeReading)
 	defer resume()
 	o.untilLogFails()
 
 	o.crash()
 	resume() // for what is still in the pipe
-	<-o.gateway.exited
+	o.gateway.Process.Wait()
 }
 
 // untilLogFails waits until the gateway reports its log, and then lets the clients go on.
 func (o *office) untilLogFails() {
 	testkit.Eventually(o.t, "the gateway reports its audit log", func() bool {
-		_, body := o.gateway.adminGet("/readyz")
+		_, body := o.gateway.AdminGet("/readyz")
 		return strings.Contains(body, "the audit log can't be written")
 	})
 	o.goOn()

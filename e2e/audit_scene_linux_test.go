@@ -20,6 +20,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -28,7 +30,7 @@ import (
 type office struct {
 	t         *testing.T
 	random    *rand.Rand
-	gateway   *gateway
+	gateway   *harness.Gateway
 	isGuarded bool // true if the gateway is embedded in an app, whose guarded handler calls the API
 	logPath   string
 	logStart  int64 // where the lines begin in the file at logPath
@@ -53,40 +55,39 @@ const (
 func newOffice(t *testing.T, seed uint64, isGuarded bool) *office {
 	o := &office{
 		t: t, random: rand.New(rand.NewPCG(seed, 1)), isGuarded: isGuarded, logPath: filepath.Join(t.TempDir(), "audit.jsonl"),
-		http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64, ExpectContinueTimeout: maxWait}}, effects: map[string]string{},
+		http: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 64, ExpectContinueTimeout: harness.MaxWait}}, effects: map[string]string{},
 	}
 	api := httptest.NewServer(o)
 	t.Cleanup(api.Close)
 
 	project := uuid.New()
-	o.gateway = command(t, settings{
+	o.gateway = harness.New(t, harness.Settings{
 		"GATEWAY_AUDIT_STRICT": "true", "GATEWAY_AUDIT_LOG": o.logPath, "GATEWAY_AUDIT_FORWARDED": []string{"errors", "all"}[o.random.IntN(2)],
 		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_TIMEOUT": "10m", "GATEWAY_SHUTDOWN_TIMEOUT": "500ms",
 		"GATEWAY_REGISTRY": "bolt://" + filepath.Join(t.TempDir(), "registry.db"), "GATEWAY_REGISTRY_MANAGERS": project.String(),
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {locks_per_minute: 1000000}\nroutes: {/: {auth: required}, /open: {auth: off}}"),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "default: {locks_per_minute: 1000000}\nroutes: {/: {auth: required}, /open: {auth: off}}"),
 		guardedAPI:            api.URL,
-	}, "serve")
+	})
 
-	o.key = o.gateway.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project})
-	o.managersKey = o.gateway.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "signup", Permissions: []string{"registry.manage"}})
+	o.key = o.gateway.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project})
+	o.managersKey = o.gateway.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "signup", Permissions: []string{"registry.manage"}})
 	return o
 }
 
 // open starts the gateway and the clients, and waits until they have been at work for a while.
 func (o *office) open() {
-	cmd := process(o.t, o.gateway.settings, "serve")
 	if o.isGuarded {
-		asHost(cmd)
+		o.gateway.Run(asHost)
+	} else {
+		o.gateway.Run()
 	}
-	o.gateway.launch(cmd)
-	o.gateway.untilServing()
 
 	ctx, cancel := context.WithCancel(o.t.Context())
 	var clients sync.WaitGroup
 	o.endClients = func() { cancel(); clients.Wait() }
 	o.t.Cleanup(o.endClients)
 
-	url := o.gateway.public
+	url := o.gateway.URL
 	for range 8 {
 		w := worker{office: o, ctx: ctx, url: url, random: rand.New(rand.NewPCG(o.random.Uint64(), 1))}
 		clients.Go(w.work)
@@ -141,7 +142,7 @@ func (o *office) count(effect string) (n int) {
 // ServeHTTP is the API.
 func (o *office) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	do := r.Header.Get("X-Do")
-	o.note(r.Header.Get(requestIDHeader), do)
+	o.note(r.Header.Get(harness.RequestIDHeader), do)
 
 	switch do {
 	case apiHangs:
@@ -159,8 +160,8 @@ func (o *office) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 
 // log returns all that the gateway has written to its audit log, also into rotated files.
 func (o *office) log() string {
-	if o.gateway.settings["GATEWAY_AUDIT_LOG"] == "stdout" {
-		return o.gateway.stdout.String()
+	if o.gateway.Settings["GATEWAY_AUDIT_LOG"] == "stdout" {
+		return o.gateway.Stdout.String()
 	}
 
 	file, err := os.Open(o.logPath)
@@ -193,43 +194,44 @@ func (w worker) work() {
 	for w.ctx.Err() == nil {
 		switch w.random.IntN(8) {
 		case 0:
-			w.useLock("a waiting acquire", acquire("shared", uuid.New(), 5).with("Prefer", "wait=1"))
+			w.useLock("a waiting acquire", harness.Acquire("shared", uuid.New(), 5).With("Prefer", "wait=1"))
 		case 1:
-			w.useLock("an acquire", acquire(uuid.NewString(), uuid.New(), 60))
+			w.useLock("an acquire", harness.Acquire(uuid.NewString(), uuid.New(), 60))
 		case 2:
-			w.send("a registry call", putProject(uuid.New(), fmt.Sprint("customer-", w.random.Int64())).with(authorization, "Bearer "+w.managersKey))
+			signUp := fixture.PutProject(uuid.New(), fmt.Sprint("customer-", w.random.Int64()))
+			w.send("a registry call", signUp.With(harness.AuthorizationHeader, "Bearer "+w.managersKey))
 		case 3:
-			upload := request{method: http.MethodPost, path: "/orders", body: strings.Repeat("x", 1<<w.random.IntN(16))}
-			w.send("", upload.with("Expect", "100-continue").with("X-Do", "an upload"))
+			upload := harness.Request{Method: http.MethodPost, Path: "/orders", Body: strings.Repeat("x", 1<<w.random.IntN(16))}
+			w.send("", upload.With("Expect", "100-continue").With("X-Do", "an upload"))
 		case 4:
-			w.send("", get("/orders").with("X-Do", apiDawdles))
+			w.send("", harness.Get("/orders").With("X-Do", apiDawdles))
 		default:
-			w.send("", get("/orders").with("X-Do", "a plain request"))
+			w.send("", harness.Get("/orders").With("X-Do", "a plain request"))
 		}
 		time.Sleep(20 * time.Millisecond) // other long tests run meanwhile, and have deadlines
 	}
 }
 
 // useLock acquires a lock, sends a fenced request, and then releases the lock in one of two ways.
-func (w worker) useLock(effect string, take request) {
+func (w worker) useLock(effect string, take harness.Request) {
 	fence := w.send(effect, take)
 	if fence == "" {
 		return
 	}
 
-	key := strings.Split(take.path, "/")[2]
-	w.send("", get("/open").with("X-Volcano-Fence", key+"="+fence).with("X-Do", "a fenced request"))
+	key := strings.Split(take.Path, "/")[2]
+	w.send("", harness.Get("/open").With("X-Volcano-Fence", key+"="+fence).With("X-Do", "a fenced request"))
 	if w.random.IntN(2) == 0 {
-		w.send("a force release", forceRelease(key))
+		w.send("a force release", harness.ForceRelease(key))
 	} else {
-		w.send("", request{method: http.MethodDelete, path: take.path, header: take.header})
+		w.send("", harness.Request{Method: http.MethodDelete, Path: take.Path, Header: take.Header})
 	}
 }
 
 // send sends a request, and tallies its effect if it has one and succeeds. It returns the fencing token of a new lease.
-func (w worker) send(effect string, r request) (fence string) {
+func (w worker) send(effect string, r harness.Request) (fence string) {
 	id := uuid.NewString()
-	response, err := w.begin(r.with(requestIDHeader, id))
+	response, err := w.begin(r.With(harness.RequestIDHeader, id))
 	if err != nil { // the gateway has ended
 		return ""
 	}
@@ -248,19 +250,19 @@ func (w worker) send(effect string, r request) (fence string) {
 
 // stayInFlight sends a request that doesn't end, and reads nothing of its response's body.
 func (w worker) stayInFlight(do string) {
-	if response, err := w.begin(get("/orders").with("X-Do", do).with(requestIDHeader, uuid.NewString())); err == nil {
+	if response, err := w.begin(harness.Get("/orders").With("X-Do", do).With(harness.RequestIDHeader, uuid.NewString())); err == nil {
 		<-w.ctx.Done()
 		_ = response.Body.Close()
 	}
 }
 
-func (w worker) begin(r request) (*http.Response, error) {
-	out, err := http.NewRequestWithContext(w.ctx, r.method, w.url+r.path, strings.NewReader(r.body))
+func (w worker) begin(r harness.Request) (*http.Response, error) {
+	out, err := http.NewRequestWithContext(w.ctx, r.Method, w.url+r.Path, strings.NewReader(r.Body))
 	if err != nil {
 		return nil, fmt.Errorf("invalid request: %w", err)
 	}
 
-	out.Header.Set(authorization, "Bearer "+w.key)
-	maps.Copy(out.Header, r.header)
+	out.Header.Set(harness.AuthorizationHeader, "Bearer "+w.key)
+	maps.Copy(out.Header, r.Header)
 	return w.http.Do(out)
 }

@@ -4,6 +4,8 @@ import (
 	"os"
 	"syscall"
 	"testing"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // systemd gives a service a socket as its stdout, and that can't be opened by a path.
@@ -17,7 +19,7 @@ func TestAuditLog_PathOfAStreamWorksWithASocket(t *testing.T) {
 	t.Cleanup(func() { _, _ = journal.Close(), stream.Close() })
 
 	for _, path := range []string{"/dev/stdout", "/dev/stderr", "/proc/self/fd/1"} {
-		check := process(t, command(t, settings{"GATEWAY_AUDIT_LOG": path}).settings, "check")
+		check := harness.Command(t, harness.New(t, harness.Settings{"GATEWAY_AUDIT_LOG": path}).Settings, "check")
 		check.Stdout = stream
 		check.Stderr = stream
 		if err := check.Run(); err != nil {

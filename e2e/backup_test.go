@@ -10,12 +10,15 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // manualCommand returns the first command on a page of the manual that matches a pattern.
 func manualCommand(t *testing.T, page, pattern string) string {
 	t.Helper()
-	line := regexp.MustCompile(`(?m)^` + pattern + `$`).FindString(strings.Join(codeBlocks(t, "../docs/"+page, "sh"), ""))
+	line := regexp.MustCompile(`(?m)^` + pattern + `$`).FindString(strings.Join(fixture.CodeBlocks(t, "../docs/"+page, "sh"), ""))
 	if line == "" {
 		t.Fatalf("docs/%s has no command that matches %q", page, pattern)
 	}
@@ -24,27 +27,27 @@ func manualCommand(t *testing.T, page, pattern string) string {
 
 func TestBackup_DocumentedCommandsRestoreTheSameBill(t *testing.T) {
 	t.Parallel()
-	eachStoreKind(t, func(t *testing.T, newStore func(testing.TB) string) {
-		s := selling(t, publish(t, http.StatusOK, "a page"), "")
+	harness.EachStoreKind(t, func(t *testing.T, newStore func(testing.TB) string) {
+		s := fixture.Selling(t, fixture.StartStaticAPI(t, http.StatusOK, "a page"), "")
 		s["GATEWAY_STORE"] = newStore(t)
-		g := start(t, s)
+		g := harness.Start(t, s)
 		month := time.Now().UTC().Format("2006-01")
-		bill := func() string { return g.usageText(t, "--month", month, "--csv", "--allow-incomplete") }
+		bill := func() string { return fixture.UsageText(t, g, "--month", month, "--csv", "--allow-incomplete") }
 
 		for requests := range 3 {
-			c := g.client(t, uuid.New())
-			c.acquire("job", uuid.New(), 60).granted(http.StatusCreated)
+			c := g.Client(t, uuid.New())
+			c.Acquire("job", uuid.New(), 60).Granted(http.StatusCreated)
 			for range requests {
-				c.do(get("/page"))
+				c.Do(harness.Get("/page"))
 			}
 		}
-		untilUsageHas(t, g, 6) // three for locks, and three for the page
+		fixture.UntilUsageHas(t, g, 6) // three for locks, and three for the page
 		before := bill()
-		g.stop()
+		g.Stop()
 
 		// Keep only the files that the command names, as a script that uploads them would.
 		made, kept := t.TempDir(), t.TempDir()
-		said := runShell(t, "cd "+made+"\n"+manualCommand(t, "stores.md", "gateway .*# back up"), "GATEWAY_STORE="+s["GATEWAY_STORE"])
+		said := harness.RunShell(t, "cd "+made+"\n"+manualCommand(t, "stores.md", "gateway .*# back up"), "GATEWAY_STORE="+s["GATEWAY_STORE"])
 		files := regexp.MustCompile(`keep both: (\S+) and (\S+)`).FindStringSubmatch(said)
 		if files == nil {
 			t.Fatalf("the backup doesn't name its two files:\n%s", said)
@@ -55,9 +58,9 @@ func TestBackup_DocumentedCommandsRestoreTheSameBill(t *testing.T) {
 			}
 		}
 
-		g.settings["GATEWAY_STORE"] = newStore(t)
-		runShell(t, "cd "+kept+"\n"+manualCommand(t, "stores.md", "gateway .*# restore"), "GATEWAY_STORE="+g.settings["GATEWAY_STORE"])
-		g.run()
+		g.Settings["GATEWAY_STORE"] = newStore(t)
+		harness.RunShell(t, "cd "+kept+"\n"+manualCommand(t, "stores.md", "gateway .*# restore"), "GATEWAY_STORE="+g.Settings["GATEWAY_STORE"])
+		g.Run()
 		if after := bill(); after != before || strings.Count(before, month) != 3 {
 			t.Errorf("the bill for 3 projects was\n%s\nand after the restore it is\n%s", before, after)
 		}

@@ -18,7 +18,9 @@ import (
 
 	"github.com/google/uuid"
 
-	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/locks/slots"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
@@ -32,14 +34,14 @@ var balancers = map[string]func(t *testing.T, one, two string) string{
 	},
 	"nginx": func(t *testing.T, one, two string) string {
 		upstream := fmt.Sprintf("upstream gateways { server %s; server %s; }", one, two)
-		return startNginx(t, "location / { proxy_pass http://gateways; }", upstream).address
+		return fixture.StartNginx(t, "location / { proxy_pass http://gateways; }", upstream).Address
 	},
 }
 
 // startHAProxyWith starts haproxy with these lines after its listener's bind, and returns its address.
 func startHAProxyWith(t *testing.T, lines ...string) string {
 	address := redistest.FreeAddr(t)
-	config := writeFile(t, "haproxy.cfg", fmt.Sprintf(`
+	config := harness.WriteFile(t, "haproxy.cfg", fmt.Sprintf(`
 		defaults
 			mode http
 			maxconn 100
@@ -49,21 +51,21 @@ func startHAProxyWith(t *testing.T, lines ...string) string {
 		listen gateways
 			bind %s
 			%s`+"\n", address, strings.Join(lines, "\n")))
-	return startPeer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", config), address).address //nolint:gosec // our own arguments
+	return harness.StartServer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", config), address).Address //nolint:gosec // our own arguments
 }
 
 // eachBalancer runs a test behind each balancer. The client talks to one of the gateways directly.
-func eachBalancer(t *testing.T, store string, test func(t *testing.T, direct *client, url string)) {
+func eachBalancer(t *testing.T, store string, test func(t *testing.T, direct *harness.Client, url string)) {
 	project := uuid.New()
 	shared, _ := lineStores[store](t)
-	shared["GATEWAY_JWT_SECRET"] = newSecret()
-	shared["GATEWAY_POLICY_FILE"] = unlimited(t, project)
-	one, two := start(t, shared), start(t, shared)
+	shared["GATEWAY_JWT_SECRET"] = harness.NewSecret()
+	shared["GATEWAY_POLICY_FILE"] = fixture.Unlimited(t, project)
+	one, two := harness.Start(t, shared), harness.Start(t, shared)
 
 	for name, startBalancer := range balancers {
 		t.Run(store+"/"+name, func(t *testing.T) {
-			address := startBalancer(t, strings.TrimPrefix(one.public, "http://"), strings.TrimPrefix(two.public, "http://"))
-			test(t, one.client(t, project), "http://"+address)
+			address := startBalancer(t, strings.TrimPrefix(one.URL, "http://"), strings.TrimPrefix(two.URL, "http://"))
+			test(t, one.Client(t, project), "http://"+address)
 		})
 	}
 }
@@ -169,12 +171,12 @@ func (d *deadlineCallers) runInJavaScript(ctx context.Context, t *testing.T) {
 func TestBalancer_CallersWithADeadline(t *testing.T) {
 	testkit.Long(t)
 	for _, store := range []string{"redis", "postgres"} {
-		eachBalancer(t, store, func(t *testing.T, direct *client, url string) {
+		eachBalancer(t, store, func(t *testing.T, direct *harness.Client, url string) {
 			for _, count := range []int{0, 2} {
 				t.Run(fmt.Sprint(count, " slots"), func(t *testing.T) {
 					// A busy machine can stall for longer than the deadline, but is unlikely to do so in every round.
 					for range 3 {
-						callers := &deadlineCallers{url: url, credential: direct.credential, key: uuid.NewString(), slots: count}
+						callers := &deadlineCallers{url: url, credential: direct.Credential, key: uuid.NewString(), slots: count}
 						if callers.outlastSlowHolder(t, direct) {
 							return
 						}
@@ -187,10 +189,10 @@ func TestBalancer_CallersWithADeadline(t *testing.T) {
 }
 
 // outlastSlowHolder reports whether 95 % of each language's calls get the lock once a slow holder has released it.
-func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *client) bool {
+func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *harness.Client) bool {
 	slow, keys := uuid.New(), slots.RangeOf(d.key, d.slots).Keys()
 	for _, key := range keys {
-		direct.acquire(key, slow, 600).granted(http.StatusCreated)
+		direct.Acquire(key, slow, 600).Granted(http.StatusCreated)
 	}
 
 	d.calls = map[string][]deadlineCall{}
@@ -209,7 +211,7 @@ func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *client) bool {
 		return failed >= callersPerLanguage
 	})
 	for _, key := range keys {
-		direct.release(key, slow).want(http.StatusNoContent, "")
+		direct.Release(key, slow).Want(http.StatusNoContent, "")
 	}
 	released := time.Now()
 
@@ -230,15 +232,15 @@ func (d *deadlineCallers) outlastSlowHolder(t *testing.T, direct *client) bool {
 func TestBalancer_InterruptedCommandGetsNoLock(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	eachBalancer(t, "redis", func(t *testing.T, direct *client, url string) {
+	eachBalancer(t, "redis", func(t *testing.T, direct *harness.Client, url string) {
 		holder := uuid.New()
-		direct.acquire("deploy", holder, 600).granted(http.StatusCreated)
-		waiter := process(t, settings{"LOCKS_URL": url, "LOCKS_KEY": direct.credential},
+		direct.Acquire("deploy", holder, 600).Granted(http.StatusCreated)
+		waiter := harness.Command(t, harness.Settings{"LOCKS_URL": url, "LOCKS_KEY": direct.Credential},
 			"locks", "acquire", "deploy", "--ttl", "30m", "--wait", "1h", "--save", filepath.Join(t.TempDir(), "lease"))
 		if err := waiter.Start(); err != nil {
 			t.Fatal(err)
 		}
-		direct.untilWaiting("deploy", 1)
+		direct.UntilWaiting("deploy", 1)
 
 		if err := waiter.Process.Signal(syscall.SIGINT); err != nil {
 			t.Fatal(err)
@@ -246,23 +248,24 @@ func TestBalancer_InterruptedCommandGetsNoLock(t *testing.T) {
 		if waiter.Wait() == nil {
 			t.Error("the interrupted command has succeeded")
 		}
-		direct.release("deploy", holder).want(http.StatusNoContent, "")
-		direct.read("deploy").free()
+		direct.Release("deploy", holder).Want(http.StatusNoContent, "")
+		direct.Read("deploy").Free()
 	})
 }
 
 func TestWaiting_ClientLeavesAFrozenGateway(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	g := start(t, nil)
-	c, id := g.client(t, uuid.New()), uuid.NewString()
-	g.signal(syscall.SIGSTOP)
-	conn := connect(t, g)
+	g := harness.Start(t, nil)
+	c, id := g.Client(t, uuid.New()), uuid.NewString()
+	g.Signal(syscall.SIGSTOP)
+	conn := harness.Connect(t, g)
 	fmt.Fprintf(conn, "POST /locks/key/lease HTTP/1.1\r\nHost: gateway\r\nPrefer: wait=55\r\n%s: %s\r\n%s: Bearer %s\r\n%s: %s\r\n%s\r\n%s",
-		requestIDHeader, id, authorization, c.credential, lockTokenHeader, uuid.New(), lengthOf(ttlBody(600)), ttlBody(600))
-	hangUp(conn)
-	g.signal(syscall.SIGCONT)
+		harness.RequestIDHeader, id, harness.AuthorizationHeader, c.Credential, harness.LockTokenHeader, uuid.New(),
+		harness.LengthHeader(harness.TTLBody(600)), harness.TTLBody(600))
+	harness.HangUp(conn)
+	g.Signal(syscall.SIGCONT)
 
-	g.auditLines(t, id, 1)[0].wantMembers(t, record{"code": "lock_held"})
-	c.read("key").free()
+	g.AuditLines(t, id, 1)[0].WantFields(t, harness.Record{"code": "lock_held"})
+	c.Read("key").Free()
 }

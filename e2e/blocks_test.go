@@ -13,6 +13,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -22,59 +24,59 @@ const blocksLimit = 8000
 // have only one.
 func TestBlocks_LastGatewayAdmitsExactlyTheRest(t *testing.T) {
 	testkit.Long(t)
-	eachStoreURL(t, func(t *testing.T, url string) {
+	harness.EachStoreURL(t, func(t *testing.T, url string) {
 		shared := blocksSettings(t, url)
-		gateways := []*gateway{start(t, shared)}
+		gateways := []*harness.Gateway{harness.Start(t, shared)}
 		if isShared := !strings.HasPrefix(url, "bolt:"); isShared {
-			gateways = append(gateways, startPrevious(t, shared), start(t, shared), start(t, shared))
+			gateways = append(gateways, harness.StartPrevious(t, shared), harness.Start(t, shared), harness.Start(t, shared))
 		}
 
 		testkit.InOneMinute(t, func(inMinute testing.TB) { useUpQuota(inMinute, gateways) })
 	})
 }
 
-func blocksSettings(t *testing.T, store string) settings {
+func blocksSettings(t *testing.T, store string) harness.Settings {
 	policy := fmt.Sprintf("default: {requests_per_minute: %d, when_store_unavailable: refuse}", blocksLimit)
-	return settings{
-		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s",
-		"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy),
+	return harness.Settings{
+		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s",
+		"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
 	}
 }
 
 // useUpQuota sends some requests to all gateways, and then the rest to the first. It checks their sum.
-func useUpQuota(t testing.TB, gateways []*gateway) {
+func useUpQuota(t testing.TB, gateways []*harness.Gateway) {
 	project := uuid.New()
-	last := gateways[0].client(t, project)
-	last.do(get("/orders"))
+	last := gateways[0].Client(t, project)
+	last.Do(harness.Get("/orders"))
 
 	var admitted atomic.Int64
 	admitted.Add(1)
 	var all sync.WaitGroup
 	for _, g := range gateways {
-		c := g.client(t, project)
-		all.Go(func() { admitted.Add(sendMany(c, 300)) })
+		c := g.Client(t, project)
+		all.Go(func() { admitted.Add(sendMany(t, c, 300)) })
 	}
 	all.Wait()
 
 	time.Sleep(3 * time.Second)
 	rest := blocksLimit - admitted.Load()
-	if got := sendMany(last, rest+100); got != rest {
+	if got := sendMany(t, last, rest+100); got != rest {
 		t.Errorf("the last gateway has admitted %d requests, want %d", got, rest)
 	}
 }
 
 // sendMany sends requests on several connections, and returns how many were admitted.
-func sendMany(c *client, requests int64) int64 {
+func sendMany(t testing.TB, c *harness.Client, requests int64) int64 {
 	var sent, admitted atomic.Int64
 	var all sync.WaitGroup
 	for range 16 {
 		all.Go(func() {
 			for sent.Add(1) <= requests {
-				switch r, err := c.send(get("/orders")); {
-				case err == nil && r.status == http.StatusOK:
+				switch r, err := c.Send(harness.Get("/orders")); {
+				case err == nil && r.Status == http.StatusOK:
 					admitted.Add(1)
-				case err != nil || r.status != http.StatusTooManyRequests:
-					c.t.Errorf("%v, %v", r, err)
+				case err != nil || r.Status != http.StatusTooManyRequests:
+					t.Errorf("%v, %v", r, err)
 					return
 				}
 			}
@@ -86,28 +88,28 @@ func sendMany(c *client, requests int64) int64 {
 
 func TestBlocks_SpareTheStoreAndGoBackAtAStop(t *testing.T) {
 	t.Parallel()
-	shared := blocksSettings(t, startRedis(t).URL())
-	staying := start(t, shared)
+	shared := blocksSettings(t, harness.StartRedis(t).URL())
+	staying := harness.Start(t, shared)
 
 	testkit.Eventually(t, "a gateway has used a block, and has stopped in the same minute", func() bool {
 		const requests = 200
 		project := uuid.New()
-		stopping := start(t, shared)
-		reader := staying.client(t, project)
-		before := reader.do(get("/orders")).quota()
+		stopping := harness.Start(t, shared)
+		reader := staying.Client(t, project)
+		before := reader.Do(harness.Get("/orders")).Quota()
 
-		sendMany(stopping.client(t, project), requests)
-		_, metrics := stopping.adminGet("/metrics")
-		stopping.stop()
-		after := reader.do(get("/orders")).quota()
+		sendMany(t, stopping.Client(t, project), requests)
+		_, metrics := stopping.AdminGet("/metrics")
+		stopping.Stop()
+		after := reader.Do(harness.Get("/orders")).Quota()
 
 		if got := metricValue(t, metrics, `gateway_lease_decisions_total{operation="none",verdict="nothing"}`); got != requests {
 			t.Fatalf("the metric shows %d requests, want %d", got, requests)
 		}
-		if after.reset == before.reset && after.remaining != before.remaining-requests-1 {
+		if after.Reset == before.Reset && after.Remaining != before.Remaining-requests-1 {
 			t.Fatalf("%d requests have changed the quota from %+v to %+v", requests+1, before, after)
 		}
-		return after.reset == before.reset && metricValue(t, metrics, "gateway_store_decision_duration_seconds_count") < requests
+		return after.Reset == before.Reset && metricValue(t, metrics, "gateway_store_decision_duration_seconds_count") < requests
 	})
 }
 

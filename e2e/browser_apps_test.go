@@ -13,13 +13,15 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // browserAppPolicy returns the path of the manual's policy for a browser app, with another origin for that app.
 func browserAppPolicy(t *testing.T, origin string) string {
-	policy := codeBlocks(t, "../docs/browser-apps.md", "yaml")[0]
-	return writeFile(t, "policy.yaml", strings.Replace(policy, "https://app.example.com", origin, 1))
+	policy := fixture.CodeBlocks(t, "../docs/browser-apps.md", "yaml")[0]
+	return harness.WriteFile(t, "policy.yaml", strings.Replace(policy, "https://app.example.com", origin, 1))
 }
 
 // loginAPI is the API of testdata/login.html.
@@ -53,20 +55,20 @@ func (a *loginAPI) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // runLoginPage runs testdata/login.html against a new gateway. The page's origin is allowed if its host is 127.0.0.1.
-func runLoginPage(t *testing.T, host string) (browser, *gateway, *loginAPI) {
+func runLoginPage(t *testing.T, host string) (browser, *harness.Gateway, *loginAPI) {
 	site := httptest.NewServer(http.FileServer(http.Dir("testdata")))
 	t.Cleanup(site.Close)
-	g := command(t, settings{"GATEWAY_POLICY_FILE": browserAppPolicy(t, site.URL)}, "serve")
+	g := harness.New(t, harness.Settings{"GATEWAY_POLICY_FILE": browserAppPolicy(t, site.URL)})
 
 	user := auth.Grant{Kind: auth.AuthUser, Project: uuid.New(), UserID: uuid.NewString(), ExpiresAt: time.Now().Add(time.Hour)}
-	api := &loginAPI{token: g.mint(t, user)}
+	api := &loginAPI{token: g.Mint(t, user)}
 	upstream := httptest.NewServer(api)
 	t.Cleanup(upstream.Close)
-	g.settings["GATEWAY_UPSTREAM"] = upstream.URL
-	g.run()
+	g.Settings["GATEWAY_UPSTREAM"] = upstream.URL
+	g.Run()
 
 	b := openTab(t)
-	b.do(chromedp.Navigate(strings.Replace(site.URL, "127.0.0.1", host, 1) + "/login.html?api=" + g.public))
+	b.do(chromedp.Navigate(strings.Replace(site.URL, "127.0.0.1", host, 1) + "/login.html?api=" + g.URL))
 	b.untilDone()
 	if n := api.preflights.Load(); n > 0 {
 		t.Errorf("the API got %d preflights, want the gateway to answer all", n)
@@ -104,7 +106,7 @@ func TestBrowserApps_OtherPageReadsNothing(t *testing.T) {
 
 	// The page would see the same if the gateway were down.
 	testkit.Eventually(t, "the audit log has the errors that the page couldn't read", func() bool {
-		return hasAll(g.stdout.String(), []string{`"status":401`, `"status":403`, `"status":413`, `"status":429`})
+		return fixture.ContainsAll(g.Stdout.String(), []string{`"status":401`, `"status":403`, `"status":413`, `"status":429`})
 	})
 }
 
@@ -112,34 +114,34 @@ func TestBrowserApps_RequestIDExplainsEachRefusal(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(&loginAPI{})
 	t.Cleanup(api.Close)
-	shared := settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_UPSTREAM": api.URL, "GATEWAY_JWT_SECRET": newSecret()}
-	previous := startPrevious(t, shared)
+	shared := harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_UPSTREAM": api.URL, "GATEWAY_JWT_SECRET": harness.NewSecret()}
+	previous := harness.StartPrevious(t, shared)
 	shared["GATEWAY_POLICY_FILE"] = browserAppPolicy(t, "https://app.example.com")
-	g := start(t, shared)
+	g := harness.Start(t, shared)
 
-	c := g.clientWith(t, "")
-	upload := request{method: http.MethodPut, path: "/avatar", body: strings.Repeat("x", 1<<20+1)}
-	preflight := request{method: http.MethodOptions, path: "/files/7"}.
-		with("Origin", "https://other.example.com").with("Access-Control-Request-Method", "PUT")
+	c := g.ClientWith(t, "")
+	upload := harness.Request{Method: http.MethodPut, Path: "/avatar", Body: strings.Repeat("x", 1<<20+1)}
+	preflight := harness.Request{Method: http.MethodOptions, Path: "/files/7"}.
+		With("Origin", "https://other.example.com").With("Access-Control-Request-Method", "PUT")
 	refusals := []struct {
-		response
+		harness.Response
 		field string
 	}{
-		{c.overQuota(request{method: http.MethodPost, path: "/login"}), "ip_requests_per_minute"},
-		{c.do(upload).want(http.StatusRequestEntityTooLarge, "payload_too_large"), "max_body"},
-		{c.do(preflight).want(http.StatusForbidden, "forbidden"), "cors"},
+		{c.OverQuota(harness.Request{Method: http.MethodPost, Path: "/login"}), "ip_requests_per_minute"},
+		{c.Do(upload).Want(http.StatusRequestEntityTooLarge, "payload_too_large"), "max_body"},
+		{c.Do(preflight).Want(http.StatusForbidden, "forbidden"), "cors"},
 	}
 
 	for _, r := range refusals {
-		id := r.header.Get(requestIDHeader)
-		words := []string{fmt.Sprint(r.status), r.request.path, r.field}
+		id := r.Header.Get(harness.RequestIDHeader)
+		words := []string{fmt.Sprint(r.Status), r.Request.Path, r.field}
 
-		for name, reader := range map[string]*gateway{"this release": g, "the previous release": previous} {
-			reader.untilAdmin(t, "/requests/"+id, r.request.path)
-			if status, page := reader.adminGet("/requests/" + id); status != http.StatusOK || !hasAll(page, words) {
+		for name, reader := range map[string]*harness.Gateway{"this release": g, "the previous release": previous} {
+			reader.UntilAdmin(t, "/requests/"+id, r.Request.Path)
+			if status, page := reader.AdminGet("/requests/" + id); status != http.StatusOK || !fixture.ContainsAll(page, words) {
 				t.Errorf("the console of %s has status %d for %v, want 200 and %q:\n%s", name, status, r, words, page)
 			}
-			if got := call(t, nil, "", "audit", id, "--admin", reader.admin); got.code != 0 || !hasAll(got.stdout, words) {
+			if got := harness.Call(t, nil, "", "audit", id, "--admin", reader.AdminURL); got.Code != 0 || !fixture.ContainsAll(got.Stdout, words) {
 				t.Errorf("gateway audit asked %s about %v, and got %+v, want %q", name, r, got, words)
 			}
 		}

@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -19,7 +21,7 @@ var caches = map[string]func(t *testing.T, behind string) string{
 	"haproxy with process-vary": func(t *testing.T, behind string) string { return startCachingHAProxy(t, behind, "on") },
 	"nginx": func(t *testing.T, behind string) string {
 		location := fmt.Sprintf("location / { proxy_pass http://%s; proxy_cache responses; }", behind)
-		return startNginx(t, location, "proxy_cache_path cache keys_zone=responses:1m;").address
+		return fixture.StartNginx(t, location, "proxy_cache_path cache keys_zone=responses:1m;").Address
 	},
 }
 
@@ -42,31 +44,31 @@ func TestCaches_GiveACustomersResponseToNobodyElse(t *testing.T) {
 	t.Cleanup(api.Close)
 
 	const routes = "routes: {/public: {auth: off}, /rest: {auth: required, key_header: apikey}}"
-	g := start(t, settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", routes)})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", routes)})
 
 	for name, startCache := range caches {
 		t.Run(name, func(t *testing.T) {
-			cache := &gateway{public: "http://" + startCache(t, strings.TrimPrefix(g.public, "http://")), traffic: g.traffic}
-			visitor := cache.clientWith(t, "")
+			cache := g.Via("http://" + startCache(t, strings.TrimPrefix(g.URL, "http://")))
+			visitor := cache.ClientWith(t, "")
 			testkit.Eventually(t, "the cache keeps a public response", func() bool {
-				first := visitor.do(get("/public?cache=max-age%3D60"))
-				return first.status == http.StatusOK && visitor.do(first.request).body == first.body
+				first := visitor.Do(harness.Get("/public?cache=max-age%3D60"))
+				return first.Status == http.StatusOK && visitor.Do(first.Request).Body == first.Body
 			})
 
 			for _, c := range []struct{ header, prefix, target string }{
 				{"Apikey", "", "/rest?cache=max-age%3D60"},
 				{"Apikey", "", "/rest?cache=max-age%3D60&vary=Accept-Encoding&vary=Referer"},
-				{authorization, "Bearer ", "/rest?cache=private,max-age%3D60"}, // as the manual advises
+				{harness.AuthorizationHeader, "Bearer ", "/rest?cache=private,max-age%3D60"}, // as the manual advises
 			} {
 				for _, project := range []uuid.UUID{uuid.New(), uuid.New()} {
-					got := visitor.do(get(c.target).with(c.header, c.prefix+g.client(t, project).credential))
-					if !strings.HasSuffix(got.body, project.String()) {
-						t.Errorf("%s with a key of %s in %s: got %q", c.target, project, c.header, got.body)
+					got := visitor.Do(harness.Get(c.target).With(c.header, c.prefix+g.Client(t, project).Credential))
+					if !strings.HasSuffix(got.Body, project.String()) {
+						t.Errorf("%s with a key of %s in %s: got %q", c.target, project, c.header, got.Body)
 					}
 				}
 
-				if got := visitor.do(get(c.target)); got.status != http.StatusUnauthorized {
-					t.Errorf("%s without a key: got %d %q, want 401", c.target, got.status, got.body)
+				if got := visitor.Do(harness.Get(c.target)); got.Status != http.StatusUnauthorized {
+					t.Errorf("%s without a key: got %d %q, want 401", c.target, got.Status, got.Body)
 				}
 			}
 		})

@@ -10,34 +10,36 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 func TestCallerLimit_FloodSparesOtherUsers(t *testing.T) {
 	t.Parallel()
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
-	shared := settings{
-		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_UPSTREAM": api.URL,
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {requests_per_minute: 30, caller_requests_per_minute: 5}"),
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_UPSTREAM": api.URL,
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "default: {requests_per_minute: 30, caller_requests_per_minute: 5}"),
 	}
-	project, gateways := uuid.New(), []*gateway{start(t, shared), start(t, shared)}
-	user := func(g *gateway, id string) *client {
-		return g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.AuthUser, Project: project, UserID: id, ExpiresAt: time.Now().Add(time.Hour)}))
+	project, gateways := uuid.New(), []*harness.Gateway{harness.Start(t, shared), harness.Start(t, shared)}
+	user := func(g *harness.Gateway, id string) *harness.Client {
+		return g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.AuthUser, Project: project, UserID: id, ExpiresAt: time.Now().Add(time.Hour)}))
 	}
-	flooder := []*client{user(gateways[0], "flooder"), user(gateways[1], "flooder")}
+	flooder := []*harness.Client{user(gateways[0], "flooder"), user(gateways[1], "flooder")}
 	sent := map[int]int{} // by minute
 	for i := range 100 {
-		r := flooder[i%2].do(get("/orders"))
-		minute := r.number("X-RateLimit-Reset")
+		r := flooder[i%2].Do(harness.Get("/orders"))
+		minute := r.Number("X-RateLimit-Reset")
 		if sent[minute]++; sent[minute] > 5 {
-			r.want(http.StatusTooManyRequests, "rate_limited")
-		} else if r.status != http.StatusOK {
+			r.Want(http.StatusTooManyRequests, "rate_limited")
+		} else if r.Status != http.StatusOK {
 			t.Fatalf("request %d of the minute: %v", sent[minute], r)
 		}
 		if i%5 != 0 {
 			continue
 		}
-		if r := user(gateways[i%2], uuid.NewString()).do(get("/orders")); r.status != http.StatusOK {
+		if r := user(gateways[i%2], uuid.NewString()).Do(harness.Get("/orders")); r.Status != http.StatusOK {
 			t.Fatalf("another user: %v", r)
 		}
 	}
@@ -45,39 +47,42 @@ func TestCallerLimit_FloodSparesOtherUsers(t *testing.T) {
 
 func TestCallerDay_IsSharedAndSparesOthers(t *testing.T) {
 	t.Parallel()
-	eachStoreURL(t, func(t *testing.T, url string) {
-		shared := settings{
-			"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": url, "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"),
-			"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "default: {caller_requests_per_day: 5}\nroutes: {/pay: {billable: false}}"),
+	harness.EachStoreURL(t, func(t *testing.T, url string) {
+		shared := harness.Settings{
+			"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": url, "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
+			"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "default: {caller_requests_per_day: 5}\nroutes: {/pay: {billable: false}}"),
 		}
 		project := uuid.New()
-		gateways := []*gateway{start(t, shared)}
+		gateways := []*harness.Gateway{harness.Start(t, shared)}
 		if isShared := !strings.HasPrefix(url, "bolt:"); isShared {
-			gateways = append(gateways, start(t, shared))
+			gateways = append(gateways, harness.Start(t, shared))
 		}
-		visitor := func(i int) *client {
+		visitor := func(i int) *harness.Client {
 			g := gateways[i%len(gateways)]
-			return g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.Anon, Project: project}))
+			return g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.Anon, Project: project}))
 		}
 
 		sent := map[int]int{} // by the end of the day
 		for i := range 12 {
-			r := visitor(i).do(get("/orders"))
-			midnight := r.quota().reset
+			r := visitor(i).Do(harness.Get("/orders"))
+			midnight := r.Quota().Reset
 			sent[midnight]++
 			if sent[midnight] > 5 {
-				r.want(http.StatusTooManyRequests, "rate_limited").mentions("all 5 requests for this day")
-			} else if r.status != http.StatusOK || r.quota().remaining != 5-sent[midnight] || midnight%86400 != 0 {
-				t.Fatalf("request %d of the day: %v with %+v", sent[midnight], r, r.quota())
+				r.Want(http.StatusTooManyRequests, "rate_limited").Mentions("all 5 requests for this day")
+			} else if r.Status != http.StatusOK || r.Quota().Remaining != 5-sent[midnight] || midnight%86400 != 0 {
+				t.Fatalf("request %d of the day: %v with %+v", sent[midnight], r, r.Quota())
 			}
 		}
 
-		service := gateways[0].client(t, project)
-		for name, r := range map[string]response{"the page to pay": visitor(0).do(get("/pay")), "the service key": service.do(get("/orders"))} {
-			if r.status != http.StatusOK {
+		service := gateways[0].Client(t, project)
+		for name, r := range map[string]harness.Response{
+			"the page to pay": visitor(0).Do(harness.Get("/pay")),
+			"the service key": service.Do(harness.Get("/orders")),
+		} {
+			if r.Status != http.StatusOK {
 				t.Errorf("%s: %v", name, r)
 			}
 		}
-		service.acquire("key", uuid.New(), 60).granted(http.StatusCreated)
+		service.Acquire("key", uuid.New(), 60).Granted(http.StatusCreated)
 	})
 }

@@ -18,6 +18,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
@@ -25,12 +27,12 @@ import (
 
 // servedSerial returns the serial number of the certificate that a gateway serves for domain, or "" if a client would
 // refuse it. It connects from an address that is no load balancer's.
-func (g *gateway) servedSerial() string {
+func servedSerial(t *testing.T, g *harness.Gateway) string {
 	dialer := tls.Dialer{
-		NetDialer: &net.Dialer{Timeout: maxWait, LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 3, 1)}},
-		Config:    &tls.Config{RootCAs: g.roots, ServerName: domain},
+		NetDialer: &net.Dialer{Timeout: harness.MaxWait, LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 3, 1)}},
+		Config:    &tls.Config{RootCAs: g.Roots, ServerName: domain},
 	}
-	conn, err := dialer.DialContext(g.t.Context(), "tcp", strings.TrimPrefix(g.public, "https://"))
+	conn, err := dialer.DialContext(t.Context(), "tcp", strings.TrimPrefix(g.URL, "https://"))
 	if err != nil {
 		return ""
 	}
@@ -40,12 +42,12 @@ func (g *gateway) servedSerial() string {
 }
 
 // untilAllServe waits until the gateways serve one certificate, which isn't the old one, and returns its serial number.
-func untilAllServe(t *testing.T, old string, gateways ...*gateway) (serial string) {
+func untilAllServe(t *testing.T, old string, gateways ...*harness.Gateway) (serial string) {
 	t.Helper()
 	testkit.Eventually(t, "all gateways serve the same new certificate", func() bool {
-		serial = gateways[0].servedSerial()
+		serial = servedSerial(t, gateways[0])
 		for _, g := range gateways[1:] {
-			if g.servedSerial() != serial {
+			if servedSerial(t, g) != serial {
 				return false
 			}
 		}
@@ -55,9 +57,9 @@ func untilAllServe(t *testing.T, old string, gateways ...*gateway) (serial strin
 }
 
 // forDomain makes the client ask for domain, and open a connection for each request.
-func (c *client) forDomain() *client {
-	c.transport().TLSClientConfig.ServerName = domain
-	c.transport().DisableKeepAlives = true
+func forDomain(c *harness.Client) *harness.Client {
+	transportOf(c).TLSClientConfig.ServerName = domain
+	transportOf(c).DisableKeepAlives = true
 	return c
 }
 
@@ -65,36 +67,40 @@ func TestCertificates_FailedOrderIsAProblemUntilAnyGatewaySucceeds(t *testing.T)
 	t.Parallel()
 	port80 := redistest.FreeAddr(t)
 	authority := startPebble(t, port80, 90*24*time.Hour)
-	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_REDIRECT_ADDR": "127.0.0.1:0"}
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET":    harness.NewSecret(),
+		"GATEWAY_STORE":         pgtest.Start(t).URL(),
+		"GATEWAY_REDIRECT_ADDR": "127.0.0.1:0",
+	}
 
 	// No challenge reaches the first gateway.
-	first := command(t, shared, "serve")
+	first := harness.New(t, shared)
 	authority.use(first)
-	first.run()
+	first.Run()
 	testkit.Eventually(t, "the gateway reports the cause and the next attempt", func() bool {
-		_, notices := first.adminGet("/notices")
+		_, notices := first.AdminGet("/notices")
 		return strings.Contains(notices, "certificate_not_obtained") && strings.Contains(notices, "connection refused. The next attempt is at")
 	})
-	first.wantAdmin("/readyz", http.StatusOK, "can't be obtained")
-	first.wantAdmin("/readyz/forwarding", http.StatusOK, "")
+	first.WantAdmin("/readyz", http.StatusOK, "can't be obtained")
+	first.WantAdmin("/readyz/forwarding", http.StatusOK, "")
 
-	second := command(t, shared, "serve")
-	second.settings["GATEWAY_REDIRECT_ADDR"] = port80
-	second.settings["GATEWAY_HTTP2"] = "true"
+	second := harness.New(t, shared)
+	second.Settings["GATEWAY_REDIRECT_ADDR"] = port80
+	second.Settings["GATEWAY_HTTP2"] = "true"
 	authority.use(second)
-	second.run()
+	second.Run()
 	untilAllServe(t, "", second)
 
-	overHTTP2 := second.client(t, uuid.New()).forDomain()
-	overHTTP2.transport().Protocols = new(http.Protocols)
-	overHTTP2.transport().Protocols.SetHTTP2(true) // and no other protocol
-	overHTTP2.acquire("key", uuid.New(), 60).granted(http.StatusCreated)
+	overHTTP2 := forDomain(second.Client(t, uuid.New()))
+	transportOf(overHTTP2).Protocols = new(http.Protocols)
+	transportOf(overHTTP2).Protocols.SetHTTP2(true) // and no other protocol
+	overHTTP2.Acquire("key", uuid.New(), 60).Granted(http.StatusCreated)
 
 	untilAllServe(t, "", first, second)
-	first.client(t, uuid.New()).forDomain().acquire("key", uuid.New(), 60).granted(http.StatusCreated)
-	first.wantAdmin("/metrics", http.StatusOK, "gateway_certificate_not_after_timestamp_seconds ")
+	forDomain(first.Client(t, uuid.New())).Acquire("key", uuid.New(), 60).Granted(http.StatusCreated)
+	first.WantAdmin("/metrics", http.StatusOK, "gateway_certificate_not_after_timestamp_seconds ")
 	testkit.Eventually(t, "the problem ends", func() bool {
-		_, notices := first.adminGet("/notices")
+		_, notices := first.AdminGet("/notices")
 		return !strings.Contains(notices, "certificate")
 	})
 	authority.wantIssued("for two gateways", 1)
@@ -105,12 +111,12 @@ func TestCertificates_RenewalBehindABalancerFailsNoRequest(t *testing.T) {
 	t.Parallel()
 	e := newTCPEdge(t)
 	authority := startPebble(t, e.port80, 80*time.Second)
-	e.front.roots = authority.roots
-	e.startBalancer(writeFile(t, "haproxy.cfg", e.config))
+	e.front.Roots = authority.roots
+	e.startBalancer(harness.WriteFile(t, "haproxy.cfg", e.config))
 	for _, g := range e.gateways {
 		authority.use(g)
-		g.settings["GATEWAY_SHUTDOWN_DELAY"] = "0s"
-		g.run()
+		g.Settings["GATEWAY_SHUTDOWN_DELAY"] = "0s"
+		g.Run()
 	}
 
 	testkit.Eventually(t, "the balancer redirects", func() bool { return redirectOf(t, e.port80) == "308 https://"+domain+"/locks/key" })
@@ -118,14 +124,14 @@ func TestCertificates_RenewalBehindABalancerFailsNoRequest(t *testing.T) {
 	// The first order may fail before the balancer has noticed the gateways. A reload then ends the pause after that failure.
 	for _, g := range e.gateways {
 		testkit.Eventually(t, "each gateway has a certificate", func() bool {
-			g.signal(syscall.SIGHUP)
-			return g.servedSerial() != ""
+			g.Signal(syscall.SIGHUP)
+			return servedSerial(t, g) != ""
 		})
 	}
 	first := untilAllServe(t, "", e.gateways...)
 	authority.wantIssued("after the start of two gateways", 1)
 
-	stopWorker := holdAndCall(t, e.front.client(t, e.project).forDomain())
+	stopWorker := holdAndCall(t, forDomain(e.front.Client(t, e.project)))
 	time.Sleep(20 * time.Second) // so that the next wait is long enough for the renewal
 	renewed := untilAllServe(t, first, e.gateways...)
 	time.Sleep(time.Second) // a few more requests of the worker
@@ -135,9 +141,9 @@ func TestCertificates_RenewalBehindABalancerFailsNoRequest(t *testing.T) {
 	authority.kill()
 	e.store.Kill()
 	survivor := e.gateways[1]
-	survivor.kill()
-	survivor.run()
-	if got := survivor.servedSerial(); got != renewed {
+	survivor.Kill()
+	survivor.Run()
+	if got := servedSerial(t, survivor); got != renewed {
 		t.Errorf("after a restart without the store and the authority, the gateway serves the certificate %q, want %s", got, renewed)
 	}
 }
@@ -158,9 +164,9 @@ func TestCertificates_RenewAfterTheAuthorityHasForgottenTheAccount(t *testing.T)
 	t.Parallel()
 	port80 := redistest.FreeAddr(t)
 	authority := startPebble(t, port80, 45*time.Second)
-	g := command(t, settings{"GATEWAY_REDIRECT_ADDR": port80}, "serve")
+	g := harness.New(t, harness.Settings{"GATEWAY_REDIRECT_ADDR": port80})
 	authority.use(g)
-	g.run()
+	g.Run()
 	first := untilAllServe(t, "", g)
 
 	authority.kill()
@@ -172,10 +178,10 @@ func TestCertificates_RenewBehindACDNThatSendsEverythingToHTTPS(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	port80 := redistest.FreeAddr(t)
-	g := command(t, settings{
-		"GATEWAY_REDIRECT_ADDR": port80, "GATEWAY_HTTP2": "true", "GATEWAY_UPSTREAM": startSilentUpstream(t),
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "blocked_ips: [127.0.0.1]\nroutes: {/: {auth: required}}"),
-	}, "serve")
+	g := harness.New(t, harness.Settings{
+		"GATEWAY_REDIRECT_ADDR": port80, "GATEWAY_HTTP2": "true", "GATEWAY_UPSTREAM": fixture.StartSilentAPI(t),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "blocked_ips: [127.0.0.1]\nroutes: {/: {auth: required}}"),
+	})
 
 	// Pebble follows no redirect to another port, so the CDN forwards its requests.
 	var origin atomic.Pointer[url.URL]
@@ -191,10 +197,10 @@ func TestCertificates_RenewBehindACDNThatSendsEverythingToHTTPS(t *testing.T) {
 	authority := startPebble(t, cdn.Listener.Addr().String(), 30*time.Second)
 	transport.TLSClientConfig = &tls.Config{RootCAs: authority.roots, ServerName: domain}
 	authority.use(g)
-	g.run()
+	g.Run()
 	first := untilAllServe(t, "", g)
 
-	origin.Store(&url.URL{Scheme: "https", Host: strings.TrimPrefix(g.public, "https://")})
+	origin.Store(&url.URL{Scheme: "https", Host: strings.TrimPrefix(g.URL, "https://")})
 	untilAllServe(t, first, g)
 
 	// The policy still applies to every other request.
@@ -213,27 +219,27 @@ func TestCertificates_SwitchFromFilesFailsNoHandshake(t *testing.T) {
 	t.Parallel()
 	e := newTCPEdge(t)
 	for _, g := range e.gateways {
-		g.run()
+		g.Run()
 	}
 
 	// The balancer sends port 80 to the additional gateway.
-	additional := command(t, e.gateways[0].settings, "serve")
+	additional := harness.New(t, e.gateways[0].Settings)
 	redirects := redistest.FreeAddr(t)
-	maps.Copy(additional.settings, settings{
+	maps.Copy(additional.Settings, harness.Settings{
 		"GATEWAY_ADDR": "127.0.0.1:0", "GATEWAY_ADMIN_ADDR": "127.0.0.1:0", "GATEWAY_REDIRECT_ADDR": redirects, "GATEWAY_SHUTDOWN_DELAY": "0s",
 	})
-	server := codeBlocks(t, pageSection(t, "../docs/https.md", "Switch from certificate files"), "haproxy")[0]
-	withoutServers, _, _ := strings.Cut(e.config, "server one "+e.gateways[0].settings["GATEWAY_REDIRECT_ADDR"])
-	e.startBalancer(writeFile(t, "haproxy.cfg", withoutServers+strings.Replace(server, "10.0.1.3:8080", redirects, 1)+"\n"))
+	server := fixture.CodeBlocks(t, fixture.PageSection(t, "../docs/https.md", "Switch from certificate files"), "haproxy")[0]
+	withoutServers, _, _ := strings.Cut(e.config, "server one "+e.gateways[0].Settings["GATEWAY_REDIRECT_ADDR"])
+	e.startBalancer(harness.WriteFile(t, "haproxy.cfg", withoutServers+strings.Replace(server, "10.0.1.3:8080", redirects, 1)+"\n"))
 
-	worker := e.front.client(t, e.project).reconnectFrom("127.0.3.1")
-	worker.transport().TLSClientConfig.InsecureSkipVerify = true // the files are for another name than the new certificate
+	worker := reconnectFrom(t, e.front.Client(t, e.project), "127.0.3.1")
+	transportOf(worker).TLSClientConfig.InsecureSkipVerify = true // the files are for another name than the new certificate
 	stopWorker := holdAndCall(t, worker)
 
 	authority := startPebble(t, e.port80, 90*24*time.Hour)
 	authority.use(additional)
-	additional.run()
-	testkit.Eventually(t, "the additional gateway has its certificate", func() bool { return additional.hasLogged("INFO", "certificate loaded") })
+	additional.Run()
+	testkit.Eventually(t, "the additional gateway has its certificate", func() bool { return hasLogged(additional, "INFO", "certificate loaded") })
 
 	for _, g := range e.gateways {
 		authority.use(g) // from its next start on
@@ -241,7 +247,7 @@ func TestCertificates_SwitchFromFilesFailsNoHandshake(t *testing.T) {
 	e.restartWith(nil)
 	stopWorker()
 
-	additional.stop()
+	additional.Stop()
 	untilAllServe(t, "", e.gateways...)
 	authority.wantIssued("after the switch", 1)
 }

@@ -5,6 +5,8 @@ import (
 	"sync"
 
 	"github.com/chromedp/chromedp"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // chromium returns the browser that all tests share, because starting one takes seconds of CPU time.
@@ -14,7 +16,7 @@ var chromium = sync.OnceValues(func() (context.Context, error) {
 		chromedp.DisableGPU,
 		// Otherwise each window renders parts of its own user interface as web pages.
 		chromedp.Flag("disable-features", "Translate,InitialWebUI,PreloadTopChromeWebUI,WebUIOmniboxPopup,WebUIOmniboxAimPopup,WebUIOmniboxFullPopup"),
-		chromedp.WSURLReadTimeout(maxWait),
+		chromedp.WSURLReadTimeout(harness.MaxWait),
 	)
 	allocator, cancel := chromedp.NewExecAllocator(context.Background(), options...)
 	ctx, closeFirstTab := chromedp.NewContext(allocator)

@@ -15,6 +15,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -52,11 +54,11 @@ func (b browser) wantFocus(selector string) {
 
 func TestConsole_WorksWithAKeyboard(t *testing.T) {
 	t.Parallel()
-	store, project := startRedis(t).URL(), uuid.New()
+	store, project := harness.StartRedis(t).URL(), uuid.New()
 	inventUsage(t, store, 4, project)
-	g := start(t, settings{"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s", "GATEWAY_REDIS_RECOVERY": "0"})
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s", "GATEWAY_REDIS_RECOVERY": "0"})
 	b := openBrowser(t)
-	b.open(g.admin+"/projects/"+project.String(), "By hour")
+	b.open(g.AdminURL+"/projects/"+project.String(), "By hour")
 
 	b.press(kb.Tab, ".skip")
 	b.press(kb.Enter, "main")
@@ -78,19 +80,19 @@ func TestConsole_WorksWithAKeyboard(t *testing.T) {
 
 func TestConsole_LeavesSpaceBelowTheNoticesOnAPhone(t *testing.T) {
 	t.Parallel()
-	g := start(t, nil)
-	c := g.client(t, uuid.New())
+	g := harness.Start(t, nil)
+	c := g.Client(t, uuid.New())
 	for i := range 6 {
-		failJob(c, fmt.Sprint("export-of-all-invoices-and-credit-notes-", i))
+		failJob(t, c, fmt.Sprint("export-of-all-invoices-and-credit-notes-", i))
 	}
 	testkit.Eventually(t, "the overview has the jobs", func() bool {
-		_, page := g.adminGet("/")
+		_, page := g.AdminGet("/")
 		return strings.Count(page, "has failed") == 6
 	})
 
 	b := openBrowser(t)
 	b.resize(phoneWidth, phoneHeight, "light")
-	b.open(g.admin, "notes-0")
+	b.open(g.AdminURL, "notes-0")
 	if bottom := evaluate[float64](b, "document.querySelector('.tiles li').getBoundingClientRect().bottom"); bottom > phoneHeight*3/4 {
 		t.Errorf("the first figures end %.0f pixels from the top", bottom)
 	}
@@ -101,12 +103,13 @@ func TestConsole_LeavesSpaceBelowTheNoticesOnAPhone(t *testing.T) {
 }
 
 // failJob reports a failed run of a job.
-func failJob(c *client, name string) {
-	c.t.Helper()
+func failJob(t *testing.T, c *harness.Client, name string) {
+	t.Helper()
 	token := uuid.New()
 	failure := "failed; overdue=86400; started=" + time.Now().UTC().Format(time.RFC3339)
-	c.do(acquire(name, token, 60).with(jobHeader, "start; overdue=86400").with(holderHeader, "cron-1")).want(http.StatusCreated, "")
-	c.do(release(name, token).with(jobHeader, failure).with(holderHeader, "cron-1")).want(http.StatusNoContent, "")
+	c.Do(harness.Acquire(name, token, 60).With(fixture.JobHeader, "start; overdue=86400").With(harness.HolderHeader, "cron-1")).
+		Want(http.StatusCreated, "")
+	c.Do(harness.Release(name, token).With(fixture.JobHeader, failure).With(harness.HolderHeader, "cron-1")).Want(http.StatusNoContent, "")
 }
 
 // TestConsole_IsAccessible runs axe-core on every page, with a desktop's and a phone's width, in light and dark.
@@ -115,10 +118,10 @@ func TestConsole_IsAccessible(t *testing.T) {
 	t.Parallel()
 	admin, project, requestID := startTroubledGateway(t)
 	data := t.TempDir()
-	dev := command(t, settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""}, "dev", "--data", data)
-	dev.runDev(t, data)
+	dev := harness.New(t, harness.Settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""})
+	runDev(t, dev, data)
 	devAdmin := devConsole(dev)
-	axe := contents(t, "testdata/express/node_modules/axe-core/axe.min.js")
+	axe := harness.ReadFile(t, "testdata/express/node_modules/axe-core/axe.min.js")
 
 	for _, page := range []struct{ name, url, text, script string }{
 		{name: "overview", url: admin, text: "billing has hit"},
@@ -179,12 +182,12 @@ func (b browser) wantAccessible(view string) {
 func startTroubledGateway(t *testing.T) (adminURL, projectURL, requestID string) {
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
-	store, billing, former := startRedis(t).URL(), uuid.New(), uuid.New()
+	store, billing, former := harness.StartRedis(t).URL(), uuid.New(), uuid.New()
 	inventUsage(t, store, 60, billing, former)
-	inventTraffic(t, store, 300, madeUpWithStreams, billing, former)
-	g := start(t, settings{
+	fixture.InventTraffic(t, store, 300, madeUpWithStreams, billing, former)
+	g := harness.Start(t, harness.Settings{
 		"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "20s", "GATEWAY_REDIS_RECOVERY": "0", "GATEWAY_UPSTREAM": api.URL,
-		"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", `plans:
+		"GATEWAY_AUDIT_FORWARDED": "all", "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", `plans:
   free: {requests_per_minute: 60, requests_per_month: 2000}
   pro: {requests_per_minute: 600, requests_per_month: 600000}
 projects:
@@ -199,18 +202,18 @@ routes:
   /admin: {auth: {roles: [service_role], permissions: [admin]}}
 `)})
 
-	c := g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: billing, KeyID: "key_billing"}))
+	c := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: billing, KeyID: "key_billing"}))
 	ada := auth.Grant{Kind: auth.AuthUser, Project: billing, UserID: "ada", ExpiresAt: time.Now().Add(time.Hour)}
-	g.clientWith(t, g.mint(t, ada)).overQuota(get("/orders")) // axe-core checks a link only if it's shorter than the text beside it
-	failJob(c, "invoices")
-	failJob(c, "reminders")
-	c.do(acquire("backup.done", uuid.New(), 3600).with(holderHeader, "cron-1 pid 4702 backup.sh"))
-	held := c.do(acquire("nightly-report", uuid.New(), 3600).with(holderHeader, "cron-1 pid 4711 report.sh"))
-	refused := c.do(acquire("nightly-report", uuid.New(), 60).with(holderHeader, "cron-2"))
+	g.ClientWith(t, g.Mint(t, ada)).OverQuota(harness.Get("/orders")) // axe-core checks a link only if it's shorter than the text beside it
+	failJob(t, c, "invoices")
+	failJob(t, c, "reminders")
+	c.Do(harness.Acquire("backup.done", uuid.New(), 3600).With(harness.HolderHeader, "cron-1 pid 4702 backup.sh"))
+	held := c.Do(harness.Acquire("nightly-report", uuid.New(), 3600).With(harness.HolderHeader, "cron-1 pid 4711 report.sh"))
+	refused := c.Do(harness.Acquire("nightly-report", uuid.New(), 60).With(harness.HolderHeader, "cron-2"))
 
 	testkit.Eventually(t, "the records have the requests", func() bool {
-		_, events := g.adminGet("/audit?project=billing")
-		return strings.Contains(events, refused.header.Get(requestIDHeader))
+		_, events := g.AdminGet("/audit?project=billing")
+		return strings.Contains(events, refused.Header.Get(harness.RequestIDHeader))
 	})
-	return g.admin, g.admin + "/projects/" + billing.String(), held.header.Get(requestIDHeader)
+	return g.AdminURL, g.AdminURL + "/projects/" + billing.String(), held.Header.Get(harness.RequestIDHeader)
 }

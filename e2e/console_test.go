@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // browser is a tab of a Chromium.
@@ -29,7 +30,7 @@ func openTab(t *testing.T) browser {
 	if err != nil {
 		t.Fatalf("starting Chromium: %v", err)
 	}
-	limited, cancel := context.WithTimeout(shared, 5*maxWait)
+	limited, cancel := context.WithTimeout(shared, 5*harness.MaxWait)
 	t.Cleanup(cancel)
 	ctx, closeTab := chromedp.NewContext(limited, chromedp.WithNewBrowserContext())
 	t.Cleanup(closeTab)
@@ -102,7 +103,7 @@ func (b browser) disableScripts() {
 	}))
 }
 
-// waitFor waits until the main part of the page has a text.
+// waitForLock waits until the main part of the page has a text.
 func (b browser) waitFor(text string) {
 	b.t.Helper()
 	if _, err := chromedp.Run(b.ctx, chromedp.Poll[bool](`document.querySelector('main').innerText.includes('`+text+`')`)); err != nil {
@@ -124,15 +125,15 @@ func (b browser) wantStale(want bool, script string) {
 
 func TestConsole_ShowsAndFreesLock(t *testing.T) {
 	t.Parallel()
-	g := start(t, settings{"GATEWAY_ADMIN_PASSWORD_FILE": writeFile(t, "password", "sesame")})
+	g := harness.Start(t, harness.Settings{"GATEWAY_ADMIN_PASSWORD_FILE": harness.WriteFile(t, "password", "sesame")})
 	project := uuid.New()
-	key := g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_operator"})
-	c, b := g.clientWith(t, key), openBrowser(t)
-	b.open(strings.Replace(g.admin, "//", "//admin:sesame@", 1), "No locks are held")
+	key := g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_operator"})
+	c, b := g.ClientWith(t, key), openBrowser(t)
+	b.open(strings.Replace(g.AdminURL, "//", "//admin:sesame@", 1), "No locks are held")
 
 	const holder = `<img src=x onerror=alert(1)> <b>cron-1</b>`
-	l := c.do(acquire("nightly-report", uuid.New(), 3600).with(holderHeader, holder))
-	if l.status != http.StatusCreated {
+	l := c.Do(harness.Acquire("nightly-report", uuid.New(), 3600).With(harness.HolderHeader, holder))
+	if l.Status != http.StatusCreated {
 		t.Fatal(l)
 	}
 	b.waitFor("nightly-report") // the page refreshes itself
@@ -152,26 +153,26 @@ func TestConsole_ShowsAndFreesLock(t *testing.T) {
 		chromedp.WaitVisible(`.notice.good`),
 	)
 	b.wantText("The lease was freed with the key key_operator", "This lock is free", "freed by an operator")
-	if r := c.read("nightly-report"); r.body != `{"held":false}` {
-		t.Errorf("after freeing: %s", r.body)
+	if r := c.Read("nightly-report"); r.Body != `{"held":false}` {
+		t.Errorf("after freeing: %s", r.Body)
 	}
-	b.open(g.admin+"/projects/"+project.String(), "of 600 lock requests", "key_operator")
-	b.open(g.admin+"/requests/"+l.header.Get(requestIDHeader), "acquire", holder)
+	b.open(g.AdminURL+"/projects/"+project.String(), "of 600 lock requests", "key_operator")
+	b.open(g.AdminURL+"/requests/"+l.Header.Get(harness.RequestIDHeader), "acquire", holder)
 }
 
 // devConsole returns the URL of the console that gateway dev has printed.
-func devConsole(g *gateway) string {
-	return regexp.MustCompile(`Console +(http://[\d.:]+)`).FindStringSubmatch(g.stdout.String())[1]
+func devConsole(g *harness.Gateway) string {
+	return regexp.MustCompile(`Console +(http://[\d.:]+)`).FindStringSubmatch(g.Stdout.String())[1]
 }
 
 func TestConsole_ShowsHowToStart(t *testing.T) {
 	t.Parallel()
 	data := t.TempDir()
-	g := command(t, settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""}, "dev", "--data", data)
-	g.runDev(t, data)
+	g := harness.New(t, harness.Settings{"GATEWAY_JWT_SECRET": "", "GATEWAY_STORE": ""})
+	runDev(t, g, data)
 	b := openBrowser(t)
 	b.open(devConsole(g))
 	b.follow(`a[href="/start"]`)
 	b.do(chromedp.WaitVisible(`[data-copy]`))
-	b.wantText("export LOCKS_URL="+g.public, "export LOCKS_KEY=sk-")
+	b.wantText("export LOCKS_URL="+g.URL, "export LOCKS_KEY=sk-")
 }

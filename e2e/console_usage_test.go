@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -32,26 +33,26 @@ func TestConsole_AnswersTheDailyQuestions(t *testing.T) {
 	for i := range 999 {
 		policy = fmt.Appendf(policy, "  %s: {name: customer-%d}\n", uuid.New(), i)
 	}
-	serving := start(t, settings{
-		"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "20s", "GATEWAY_REDIS_RECOVERY": "0", "GATEWAY_UPSTREAM": api.URL,
-		"GATEWAY_PROXY_AUTH": "required", "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", string(policy)),
+	serving := harness.Start(t, harness.Settings{
+		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "20s", "GATEWAY_REDIS_RECOVERY": "0", "GATEWAY_UPSTREAM": api.URL,
+		"GATEWAY_PROXY_AUTH": "required", "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", string(policy)),
 	})
-	asked := start(t, serving.settings)
-	user := func(id string) *client {
-		return serving.clientWith(t, serving.mint(t, auth.Grant{Kind: auth.AuthUser, Project: shop, UserID: id, ExpiresAt: time.Now().Add(time.Hour)}))
+	asked := harness.Start(t, serving.Settings)
+	user := func(id string) *harness.Client {
+		return serving.ClientWith(t, serving.Mint(t, auth.Grant{Kind: auth.AuthUser, Project: shop, UserID: id, ExpiresAt: time.Now().Add(time.Hour)}))
 	}
 	const greedy = `<img src=x onerror=alert(1)><b>mallory</b>`
-	user(greedy).overQuota(get("/orders"))
-	victim := user("ada").overQuota(get("/orders/'&lt;7")).header.Get(requestIDHeader)
+	user(greedy).OverQuota(harness.Get("/orders"))
+	victim := user("ada").OverQuota(harness.Get("/orders/'&lt;7")).Header.Get(harness.RequestIDHeader)
 	testkit.Eventually(t, "the other gateway has the requests", func() bool {
-		_, callers := asked.adminGet("/usage?by=caller&project=the-shop")
-		_, events := asked.adminGet("/audit?request_id=" + victim)
+		_, callers := asked.AdminGet("/usage?by=caller&project=the-shop")
+		_, events := asked.AdminGet("/audit?request_id=" + victim)
 		return strings.Contains(callers, "ada") && strings.Contains(events, victim)
 	})
 
 	b := openBrowser(t)
 	b.disableScripts()
-	b.open(asked.admin, "the-shop has hit requests_per_minute")
+	b.open(asked.AdminURL, "the-shop has hit requests_per_minute")
 	b.find("the-shop", `#callers`)
 	b.wantText("Yesterday", "This month", "Hours at a limit")
 	b.do(chromedp.Click(`table a[href$="#callers"]`), chromedp.WaitVisible(`#callers a`))

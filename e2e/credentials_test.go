@@ -1,8 +1,6 @@
 package e2e
 
 import (
-	"crypto/ed25519"
-	"crypto/rand"
 	"encoding/base64"
 	"fmt"
 	"net/http"
@@ -14,19 +12,11 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 func encode(data []byte) string { return base64.RawURLEncoding.EncodeToString(data) }
-
-// newKey returns an Ed25519 key and a key set that contains it, with the id "e2e".
-func newKey(t testing.TB) (private ed25519.PrivateKey, keySet string) {
-	t.Helper()
-	public, private, err := ed25519.GenerateKey(rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-	return private, fmt.Sprintf(`{"keys":[{"kty":"OKP","crv":"Ed25519","kid":"e2e","x":%q}]}`, encode(public))
-}
 
 // sign signs claims for a service-role key, with key id "e2e".
 func sign(t testing.TB, method jwt.SigningMethod, key any, project uuid.UUID) string {
@@ -42,18 +32,22 @@ func sign(t testing.TB, method jwt.SigningMethod, key any, project uuid.UUID) st
 
 func TestCredentials(t *testing.T) {
 	t.Parallel()
-	key, keySet := newKey(t)
+	checkCredentials(t, harness.Start)
+}
+
+func checkCredentials(t *testing.T, start harness.Starter) {
+	key, keySet := fixture.NewKeySet(t)
 	project, suspended := uuid.New(), uuid.New()
-	g := start(t, settings{
-		"GATEWAY_JWKS_FILE": writeFile(t, "jwks.json", keySet),
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", fmt.Sprintf(
+	g := start(t, harness.Settings{
+		"GATEWAY_JWKS_FILE": harness.WriteFile(t, "jwks.json", keySet),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
 			"projects: {%s: {revoked_keys: [key_old]}, %s: {suspended: true}}", project, suspended)),
 	})
 	mint := func(grant auth.Grant) string {
 		if grant.Project == uuid.Nil && grant.Kind != auth.Platform {
 			grant.Project = project
 		}
-		return g.mint(t, grant)
+		return g.Mint(t, grant)
 	}
 	service, anon := mint(auth.Grant{Kind: auth.ServiceRole}), mint(auth.Grant{Kind: auth.Anon, Permissions: []string{"*"}})
 	now := time.Now()
@@ -78,23 +72,23 @@ func TestCredentials(t *testing.T) {
 		"no signature":                   {sign(t, jwt.SigningMethodNone, jwt.UnsafeAllowNoneSignatureType, project), 401, "alg"},
 		"public key as a secret":         {sign(t, jwt.SigningMethodHS256, []byte(keySet), project), 401, "kid"},
 		"text":                           {"let-me-in", 401, ""},
-		"none":                           {"", 401, authorization},
+		"none":                           {"", 401, harness.AuthorizationHeader},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := g.clientWith(t, c.credential).read("key")
+			r := g.ClientWith(t, c.credential).Read("key")
 			switch c.status {
 			case http.StatusOK:
-				r.free()
+				r.Free()
 			case http.StatusForbidden:
-				r.want(c.status, "forbidden").mentions(c.mentions).uncounted()
+				r.Want(c.status, "forbidden").Mentions(c.mentions).Uncounted()
 			case http.StatusUnauthorized:
-				r.want(c.status, "unauthorized").mentions(c.mentions).uncounted()
-				if got := r.header.Get("WWW-Authenticate"); got != "Bearer" {
+				r.Want(c.status, "unauthorized").Mentions(c.mentions).Uncounted()
+				if got := r.Header.Get("WWW-Authenticate"); got != "Bearer" {
 					t.Errorf("WWW-Authenticate is %q", got)
 				}
 			}
 		})
 	}
 	workload := mint(auth.Grant{Kind: auth.ServiceRole, UserID: "job-7"})
-	g.clientWith(t, workload).read("key").auditLine(t).wantMembers(t, record{"user_id": "job-7", "status": 200.0})
+	g.ClientWith(t, workload).Read("key").AuditLine(t).WantFields(t, harness.Record{"user_id": "job-7", "status": 200.0})
 }

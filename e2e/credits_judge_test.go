@@ -19,6 +19,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
@@ -34,19 +36,19 @@ var billsSeed = flag.Uint64("bills-seed", 1, "the seed from which TestCredits_Bi
 func TestCredits_BillEqualsTheTallyOfTheAPI(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
+	cases := harness.Together(t)
+	defer cases.Wait()
 
-	cases.run("bolt", func(t *testing.T) { // only one gateway can open the file, and no reply can get lost
-		judgeBills(t, 1, func() (string, *replyCutter) { return boltURL(t), &replyCutter{} })
+	cases.Run("bolt", func(t *testing.T) { // only one gateway can open the file, and no reply can get lost
+		judgeBills(t, 1, func() (string, *replyCutter) { return harness.BoltURL(t), &replyCutter{} })
 	})
-	cases.run("redis", func(t *testing.T) {
+	cases.Run("redis", func(t *testing.T) {
 		judgeBills(t, 2, func() (string, *replyCutter) {
-			cutter := startReplyCutter(t, startRedis(t).Addr)
+			cutter := startReplyCutter(t, harness.StartRedis(t).Addr)
 			return "redis://" + cutter.addr, cutter
 		})
 	})
-	cases.run("postgres", func(t *testing.T) {
+	cases.Run("postgres", func(t *testing.T) {
 		judgeBills(t, 2, func() (string, *replyCutter) {
 			server := pgtest.Start(t)
 			cutter := startReplyCutter(t, server.Addr)
@@ -54,13 +56,13 @@ func TestCredits_BillEqualsTheTallyOfTheAPI(t *testing.T) {
 		})
 	})
 
-	cases.run("a stop with open streams", judgeStop)
-	cases.run("a stop with a frozen rate limit store", judgeStopWithAFrozenRateLimitStore)
+	cases.Run("a stop with open streams", judgeStop)
+	cases.Run("a stop with a frozen rate limit store", judgeStopWithAFrozenRateLimitStore)
 
-	cases.run("quotas in a file", judgeQuotasInAFile)
-	cases.run("quotas in Redis", judgeQuotasInRedis)
-	cases.run("quotas after a kill", judgeQuotasAfterAKill)
-	cases.run("quotas in a rate limit store", judgeQuotasInARateLimitStore)
+	cases.Run("quotas in a file", judgeQuotasInAFile)
+	cases.Run("quotas in Redis", judgeQuotasInRedis)
+	cases.Run("quotas after a kill", judgeQuotasAfterAKill)
+	cases.Run("quotas in a rate limit store", judgeQuotasInARateLimitStore)
 }
 
 func judgeBills(t *testing.T, gateways int, newStore func() (string, *replyCutter)) {
@@ -73,13 +75,13 @@ func judgeBills(t *testing.T, gateways int, newStore func() (string, *replyCutte
 		play func()
 	}{
 		{"a restart", func() {
-			b.serve(first.stop)
-			first.run()
+			b.serve(first.Stop)
+			first.Run()
 		}},
 		{"lost replies", func() {
 			cutter.cutting.Store(true)
 			for more := true; more; more = cutter.addr != "" && cutter.cuts.Load() < 3 {
-				b.serve(func() { first.adminGet("/usage") }) // makes the gateway write its sums
+				b.serve(func() { first.AdminGet("/usage") }) // makes the gateway write its sums
 			}
 			cutter.cutting.Store(false)
 		}},
@@ -96,8 +98,8 @@ func judgeBills(t *testing.T, gateways int, newStore func() (string, *replyCutte
 	}
 
 	// This comes last, because every later bill may warn.
-	b.serve(first.kill)
-	first.run()
+	b.serve(first.Kill)
+	first.Run()
 	b.serve(func() {})
 	b.judge("a kill", true)
 }
@@ -107,7 +109,7 @@ type business struct {
 	t        *testing.T
 	random   *rand.Rand
 	routes   []pricedRoute
-	gateways []*gateway
+	gateways []*harness.Gateway
 	keys     []string
 
 	mu      sync.Mutex
@@ -140,15 +142,15 @@ func openBusiness(t *testing.T, store string, gateways int) *business {
 
 	api := httptest.NewServer(b)
 	t.Cleanup(api.Close)
-	s := settings{
-		"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy),
-		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_UPSTREAM_CAPACITY": "8", "GATEWAY_SHUTDOWN_TIMEOUT": "50s",
+	s := harness.Settings{
+		"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
+		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_UPSTREAM_CAPACITY": "8", "GATEWAY_SHUTDOWN_TIMEOUT": "50s",
 	}
 	for range gateways {
-		b.gateways = append(b.gateways, start(t, s))
+		b.gateways = append(b.gateways, harness.Start(t, s))
 	}
 	for _, project := range projects {
-		b.keys = append(b.keys, b.gateways[0].mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project}))
+		b.keys = append(b.keys, b.gateways[0].Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project}))
 	}
 	return b
 }
@@ -246,7 +248,7 @@ func (b *business) serve(event func()) {
 	const clients, requests = 12, 8
 	var all sync.WaitGroup
 	for i := range clients {
-		base := b.gateways[i%len(b.gateways)].public
+		base := b.gateways[i%len(b.gateways)].URL
 		random := rand.New(rand.NewPCG(b.random.Uint64(), 0))
 		all.Go(func() {
 			for range requests {
@@ -272,7 +274,7 @@ func (b *business) send(random *rand.Rand, base string) {
 	if random.IntN(2) == 0 {
 		query.Set("cost", oneOf(random, "0", "3", "2500", "many"))
 	}
-	patience := oneOf(random, maxWait, maxWait, time.Duration(random.Int64N(int64(500*time.Millisecond))))
+	patience := oneOf(random, harness.MaxWait, harness.MaxWait, time.Duration(random.Int64N(int64(500*time.Millisecond))))
 	method := oneOf(random, http.MethodGet, http.MethodHead, http.MethodPost, http.MethodPut)
 	body := strings.Repeat("x", map[string]int{http.MethodPost: 100, http.MethodPut: 200_000}[method])
 
@@ -280,7 +282,7 @@ func (b *business) send(random *rand.Rand, base string) {
 	defer cancel()
 	target := fmt.Sprintf("%s/%d?%s", base, random.IntN(len(b.routes)), query.Encode())
 	request, _ := http.NewRequestWithContext(ctx, method, target, strings.NewReader(body)) // the URL is valid
-	request.Header.Set(authorization, "Bearer "+oneOf(random, b.keys...))
+	request.Header.Set(harness.AuthorizationHeader, "Bearer "+oneOf(random, b.keys...))
 	request.Close = true
 
 	if response, err := http.DefaultClient.Do(request); err == nil { // what the client gets is no part of the verdict
@@ -292,14 +294,14 @@ func (b *business) send(random *rand.Rand, base string) {
 // moveTo moves the gateways to another store, as the manual says.
 func (b *business) moveTo(store string) {
 	for _, g := range b.gateways {
-		g.stop()
+		g.Stop()
 	}
-	if r := call(b.t, nil, "", "store", "copy", b.gateways[0].settings["GATEWAY_STORE"], store); r.code != 0 {
+	if r := harness.Call(b.t, nil, "", "store", "copy", b.gateways[0].Settings["GATEWAY_STORE"], store); r.Code != 0 {
 		b.t.Fatalf("store copy: %+v", r)
 	}
 	for _, g := range b.gateways {
-		g.settings["GATEWAY_STORE"] = store
-		g.run()
+		g.Settings["GATEWAY_STORE"] = store
+		g.Run()
 	}
 }
 
@@ -308,7 +310,7 @@ func (b *business) judge(after string, mayWarn bool) {
 	var tally map[uuid.UUID]int64
 	for _, g := range b.gateways {
 		for began := time.Now(); ; time.Sleep(time.Second) {
-			bill, warnings := g.creditsBilled(b.t)
+			bill, warnings := fixture.CreditsBilled(b.t, g)
 			var isIdle bool
 			b.update(func() {
 				tally = maps.Clone(b.tally)
@@ -327,7 +329,7 @@ func (b *business) judge(after string, mayWarn bool) {
 				b.t.Logf("after %s, the bill is %v, and the tally %v; warnings: %q", after, bill, tally, warnings)
 				break
 			}
-			if time.Since(began) > 2*maxWait { // a killed gateway is noticed after 70 seconds
+			if time.Since(began) > 2*harness.MaxWait { // a killed gateway is noticed after 70 seconds
 				b.t.Fatalf("after %s, the bill is %v with the warnings %q; want the API's tally %v", after, bill, warnings, tally)
 			}
 		}

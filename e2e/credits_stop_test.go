@@ -12,6 +12,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // This file has the part of the judge for bills in which the gateway stops while many streams are open.
@@ -40,26 +42,26 @@ var cutOffStreams = []cutOffStream{
 	{"/download", "the first bytes", 700, false},
 }
 
-func judgeStop(t *testing.T) { judgeStopWith(t, settings{}, func() {}) }
+func judgeStop(t *testing.T) { judgeStopWith(t, harness.Settings{}, func() {}) }
 
 func judgeStopWithAFrozenRateLimitStore(t *testing.T) {
-	redis := startRedis(t)
-	judgeStopWith(t, settings{"GATEWAY_RATE_LIMIT_STORE": redis.URL()}, func() { redis.Signal(t, syscall.SIGSTOP) })
+	redis := harness.StartRedis(t)
+	judgeStopWith(t, harness.Settings{"GATEWAY_RATE_LIMIT_STORE": redis.URL()}, func() { redis.Signal(t, syscall.SIGSTOP) })
 }
 
 // judgeStopWith checks that each stream has its bill and its end event, and that the usage has all of them, without a gap.
-func judgeStopWith(t *testing.T, s settings, beforeStop func()) {
+func judgeStopWith(t *testing.T, s harness.Settings, beforeStop func()) {
 	api := httptest.NewServer(http.HandlerFunc(serveCutOffStream))
 	t.Cleanup(api.Close)
 
 	s["GATEWAY_UPSTREAM"] = api.URL
-	s["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", stopPolicy)
+	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", stopPolicy)
 	s["GATEWAY_AUDIT_FORWARDED"] = "all"
 	s["GATEWAY_SHUTDOWN_TIMEOUT"] = "100ms"
-	g := start(t, s)
+	g := harness.Start(t, s)
 
 	project := uuid.New()
-	c := g.client(t, project)
+	c := g.Client(t, project)
 	open := map[string]cutOffStream{} // by request id
 	var tally int64
 	for i := range streamsAtTheStop {
@@ -69,12 +71,12 @@ func judgeStopWith(t *testing.T, s settings, beforeStop func()) {
 	}
 
 	beforeStop()
-	g.stop()
-	judgeCutOffEvents(t, g.stdout.lines(), open)
+	g.Stop()
+	judgeCutOffEvents(t, g.Stdout.Lines(), open)
 
-	delete(g.settings, "GATEWAY_RATE_LIMIT_STORE")
-	g.run()
-	if bill, warnings := g.creditsBilled(t); bill[project] != tally || len(warnings) > 0 {
+	delete(g.Settings, "GATEWAY_RATE_LIMIT_STORE")
+	g.Run()
+	if bill, warnings := fixture.CreditsBilled(t, g); bill[project] != tally || len(warnings) > 0 {
 		t.Errorf("after the stop, the bill is %d with the warnings %q, want %d without any", bill[project], warnings, tally)
 	}
 }
@@ -88,13 +90,13 @@ func serveCutOffStream(w http.ResponseWriter, r *http.Request) {
 }
 
 // beginCutOffStream waits until the client has all that the API sends, and returns the request's id.
-func beginCutOffStream(t *testing.T, c *client, kind int) string {
+func beginCutOffStream(t *testing.T, c *harness.Client, kind int) string {
 	stream := cutOffStreams[kind]
-	out, err := c.httpRequest(request{method: http.MethodPost, path: stream.path}.with("Kind", strconv.Itoa(kind)))
+	out, err := c.HTTPRequest(harness.Request{Method: http.MethodPost, Path: stream.path}.With("Kind", strconv.Itoa(kind)))
 	if err != nil {
 		t.Fatal(err)
 	}
-	in, err := c.http.Transport.RoundTrip(out) // without the client's timeout
+	in, err := c.HTTP.Transport.RoundTrip(out) // without the client's timeout
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,7 +105,7 @@ func beginCutOffStream(t *testing.T, c *client, kind int) string {
 	if _, err := io.CopyN(io.Discard, in.Body, int64(len(stream.sent))); err != nil || in.StatusCode != http.StatusOK {
 		t.Fatalf("a stream began with the status %d and the error %v, want 200", in.StatusCode, err)
 	}
-	return in.Header.Get(requestIDHeader)
+	return in.Header.Get(harness.RequestIDHeader)
 }
 
 func judgeCutOffEvents(t *testing.T, lines []string, open map[string]cutOffStream) {

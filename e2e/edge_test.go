@@ -13,6 +13,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -20,7 +22,7 @@ import (
 // the test ends.
 func flood(t *testing.T, from net.IP, address, text string) {
 	t.Helper()
-	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: from}, Timeout: maxWait}
+	dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: from}, Timeout: harness.MaxWait}
 	for range 200 {
 		conn, err := dialer.DialContext(t.Context(), "tcp", address)
 		if err != nil {
@@ -46,17 +48,14 @@ func TestConnections_OneClientCantTakeAllPlaces(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			g := command(t, settings{"GATEWAY_UPSTREAM": startSilentUpstream(t), "GATEWAY_SHUTDOWN_TIMEOUT": "1s"}, "serve")
-			cmd := process(t, g.settings)
-			cmd.Path, cmd.Args = "/bin/sh", []string{"sh", "-c", `ulimit -n 128 && exec "$0" serve`, binary}
-			g.launch(cmd)
-			g.untilServing()
-			flood(t, attacker, strings.TrimPrefix(g.public, "http://"), text)
-			flood(t, attacker, strings.TrimPrefix(g.admin, "http://"), text)
+			g := harness.New(t, harness.Settings{"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_SHUTDOWN_TIMEOUT": "1s"})
+			g.Run(harness.WithOpenFiles(128))
+			flood(t, attacker, strings.TrimPrefix(g.URL, "http://"), text)
+			flood(t, attacker, strings.TrimPrefix(g.AdminURL, "http://"), text)
 			for range 3 {
-				g.client(t, uuid.New()).read("key").free()
+				g.Client(t, uuid.New()).Read("key").Free()
 				http.DefaultClient.CloseIdleConnections()
-				g.wantAdmin("/readyz", http.StatusOK, "")
+				g.WantAdmin("/readyz", http.StatusOK, "")
 			}
 		})
 	}
@@ -66,36 +65,36 @@ func TestConnections_OneClientCantTakeAllPlaces(t *testing.T) {
 // last response was an error to a request with a body.
 func TestShutdown_ClosesManyConnectionsAtOnce(t *testing.T) {
 	t.Parallel()
-	g := start(t, settings{"GATEWAY_SHUTDOWN_TIMEOUT": "10m"})
+	g := harness.Start(t, harness.Settings{"GATEWAY_SHUTDOWN_TIMEOUT": "10m"})
 	for range 20 {
-		conn := connect(t, g)
+		conn := harness.Connect(t, g)
 		fmt.Fprint(conn, "POST /locks/key/lease HTTP/1.1\r\nHost: x\r\nContent-Length: 2\r\n\r\n{}")
-		if r, _, err := readResponse(bufio.NewReader(conn), false); err != nil || r.StatusCode != http.StatusUnauthorized {
+		if r, _, err := harness.ReadResponse(bufio.NewReader(conn), false); err != nil || r.StatusCode != http.StatusUnauthorized {
 			t.Fatalf("got %v, %v", r, err)
 		}
 	}
-	g.signal(syscall.SIGTERM)
-	g.wait()
+	g.Signal(syscall.SIGTERM)
+	g.Wait()
 }
 
 func TestShutdown_ServesDuringTheDelay(t *testing.T) {
 	t.Parallel()
-	g := start(t, settings{"GATEWAY_SHUTDOWN_DELAY": "10m"})
-	kept := g.client(t, uuid.New())
-	if r := kept.read("key"); r.header.Get("Connection") != "" {
-		t.Errorf("closes connections before the shutdown: %v", r.header)
+	g := harness.Start(t, harness.Settings{"GATEWAY_SHUTDOWN_DELAY": "10m"})
+	kept := g.Client(t, uuid.New())
+	if r := kept.Read("key"); r.Header.Get("Connection") != "" {
+		t.Errorf("closes connections before the shutdown: %v", r.Header)
 	}
-	g.signal(syscall.SIGTERM)
+	g.Signal(syscall.SIGTERM)
 	testkit.Eventually(t, "the gateway isn't ready", func() bool {
-		status, _ := g.adminGet("/readyz/forwarding")
+		status, _ := g.AdminGet("/readyz/forwarding")
 		return status == http.StatusServiceUnavailable
 	})
-	for _, c := range []*client{kept, g.client(t, uuid.New())} {
-		request, err := c.httpRequest(read("key"))
+	for _, c := range []*harness.Client{kept, g.Client(t, uuid.New())} {
+		request, err := c.HTTPRequest(harness.Read("key"))
 		if err != nil {
 			t.Fatal(err)
 		}
-		r, err := c.http.Do(request)
+		r, err := c.HTTP.Do(request)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -104,26 +103,26 @@ func TestShutdown_ServesDuringTheDelay(t *testing.T) {
 			t.Errorf("status %d, Connection: close %v", r.StatusCode, r.Close)
 		}
 	}
-	g.kill()
+	g.Kill()
 }
 
 // TestReadinessProbe_IgnoresTheStore checks the path that Kubernetes is told to check: if it failed with
 // the store, no gateway would be left in service.
 func TestReadinessProbe_IgnoresTheStore(t *testing.T) {
 	t.Parallel()
-	probe := regexp.MustCompile(`readinessProbe:\s+httpGet: \{path: ([^,]+),`).FindStringSubmatch(contents(t, "../deploy/kubernetes/gateway.yaml"))
+	probe := regexp.MustCompile(`readinessProbe:\s+httpGet: \{path: ([^,]+),`).FindStringSubmatch(harness.ReadFile(t, "../deploy/kubernetes/gateway.yaml"))
 	if probe == nil {
 		t.Fatal("the Deployment has no readiness probe")
 	}
-	redis := startRedis(t)
-	g := start(t, settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "1s", "GATEWAY_SHUTDOWN_DELAY": "10m"})
+	redis := harness.StartRedis(t)
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "1s", "GATEWAY_SHUTDOWN_DELAY": "10m"})
 	redis.Kill()
-	g.wantAdmin("/readyz", http.StatusServiceUnavailable, "")
-	g.wantAdmin(probe[1], http.StatusOK, "")
-	g.signal(syscall.SIGTERM)
+	g.WantAdmin("/readyz", http.StatusServiceUnavailable, "")
+	g.WantAdmin(probe[1], http.StatusOK, "")
+	g.Signal(syscall.SIGTERM)
 	testkit.Eventually(t, "the probe fails during the shutdown", func() bool {
-		status, _ := g.adminGet(probe[1])
+		status, _ := g.AdminGet(probe[1])
 		return status == http.StatusServiceUnavailable
 	})
-	g.kill()
+	g.Kill()
 }

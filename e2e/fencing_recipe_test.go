@@ -7,6 +7,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
@@ -16,7 +18,7 @@ type fencingRecipe struct{ alter, read, write, timeout string }
 
 func manualsFencingRecipe(t *testing.T) fencingRecipe {
 	t.Helper()
-	blocks := codeBlocks(t, "../docs/holding-a-lock.md", "sql")
+	blocks := fixture.CodeBlocks(t, "../docs/holding-a-lock.md", "sql")
 	if len(blocks) != 4 {
 		t.Fatalf("docs/holding-a-lock.md has the SQL %q, want a new column, a read, a write and a timeout", blocks)
 	}
@@ -115,7 +117,7 @@ func TestFencingRecipe_CopiesMatchTheManual(t *testing.T) {
 	t.Parallel()
 	recipe := manualsFencingRecipe(t)
 	for _, file := range []string{"../clients/go/doc.go", "../clients/js/README.md"} {
-		if text := contents(t, file); !strings.Contains(text, recipe.read) || !strings.Contains(text, recipe.write) {
+		if text := harness.ReadFile(t, file); !strings.Contains(text, recipe.read) || !strings.Contains(text, recipe.write) {
 			t.Errorf("%s lacks the manual's %q or %q", file, recipe.read, recipe.write)
 		}
 	}

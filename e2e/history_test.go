@@ -3,7 +3,6 @@ package e2e
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
 	"regexp"
 	"strconv"
 	"strings"
@@ -15,81 +14,63 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// startFailingAPI starts an upstream whose response to /cut breaks off. Other requests get a 500.
-func startFailingAPI(t *testing.T) *httptest.Server {
-	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Path != "/cut" {
-			w.WriteHeader(http.StatusInternalServerError)
-			return
-		}
-		_ = http.NewResponseController(w).Flush()
-		panic(http.ErrAbortHandler)
-	}))
-	t.Cleanup(api.Close)
-	return api
-}
-
-// untilDecided repeats a lock request while the store is unavailable.
-func (c *client) untilDecided(r request) (got response) {
-	c.t.Helper()
-	testkit.Eventually(c.t, "the store decides", func() bool {
-		got = c.do(r)
-		return got.status != http.StatusServiceUnavailable
-	})
-	return got
-}
-
 func TestHistory_OutlivesAnOutageAndAllGateways(t *testing.T) {
 	t.Parallel()
 	redis := redistest.Start(t)
-	shared := settings{
-		"GATEWAY_STORE": redis.URL(), "GATEWAY_REDIS_RECOVERY": "0", "GATEWAY_UPSTREAM": startFailingAPI(t).URL, "GATEWAY_JWT_SECRET": newSecret(),
+	shared := harness.Settings{
+		"GATEWAY_STORE":          redis.URL(),
+		"GATEWAY_REDIS_RECOVERY": "0",
+		"GATEWAY_UPSTREAM":       fixture.StartFailingAPI(t).URL,
+		"GATEWAY_JWT_SECRET":     harness.NewSecret(),
 	}
 	project, owner, retried := uuid.New(), uuid.New(), uuid.NewString()
-	var at [3]*client
+	var at [3]*harness.Client
 	for i := range at {
-		at[i] = start(t, shared).client(t, project)
+		at[i] = harness.Start(t, shared).Client(t, project)
 	}
 	statuses := map[string]int{}
-	note := func(r response) { statuses[r.header.Get(requestIDHeader)] = r.status }
-	note(at[0].do(acquire("report", owner, 600).with(holderHeader, "cron-1")))
+	note := func(r harness.Response) { statuses[r.Header.Get(harness.RequestIDHeader)] = r.Status }
+	note(at[0].Do(harness.Acquire("report", owner, 600).With(harness.HolderHeader, "cron-1")))
 
 	redis.Kill()
-	retry := acquire("import", uuid.New(), 600).with(requestIDHeader, retried).with(holderHeader, "importer-7")
+	retry := harness.Acquire("import", uuid.New(), 600).With(harness.RequestIDHeader, retried).With(harness.HolderHeader, "importer-7")
 	for _, c := range at {
-		c.do(retry).want(http.StatusServiceUnavailable, "lock_service_unavailable")
-		note(c.read("report"))
-		note(c.do(get("/orders")))
+		c.Do(retry).Want(http.StatusServiceUnavailable, "lock_service_unavailable")
+		note(c.Read("report"))
+		note(c.Do(harness.Get("/orders")))
 	}
 	redis.Restart(t)
-	note(at[1].untilDecided(release("report", owner)))
-	at[2].untilDecided(retry).granted(http.StatusCreated)
+	note(at[1].UntilDecided(harness.Release("report", owner)))
+	at[2].UntilDecided(retry).Granted(http.StatusCreated)
 	for _, c := range at {
 		testkit.Eventually(t, "the history is written", func() bool {
-			_, metrics := c.gateway.adminGet("/metrics")
+			_, metrics := c.Gateway.AdminGet("/metrics")
 			return strings.Contains(metrics, "\ngateway_audit_history_waiting_events 0\n")
 		})
-		note(c.do(get("/last")))
-		c.gateway.stop()
+		note(c.Do(harness.Get("/last")))
+		c.Gateway.Stop()
 	}
 
-	g, b := start(t, shared), openBrowser(t)
+	g, b := harness.Start(t, shared), openBrowser(t)
 	for id, status := range statuses {
-		if r := call(t, nil, "", "audit", id, "--json", "--admin", g.admin); !strings.Contains(r.stdout, fmt.Sprintf(`"status":%d`, status)) {
+		if r := harness.Call(t, nil, "", "audit", id, "--json", "--admin", g.AdminURL); !strings.Contains(r.Stdout, fmt.Sprintf(`"status":%d`, status)) {
 			t.Errorf("request %s had status %d: %+v", id, status, r)
 		}
-		b.open(g.admin+"/?q="+id, strconv.Itoa(status), "Gateway")
+		b.open(g.AdminURL+"/?q="+id, strconv.Itoa(status), "Gateway")
 	}
-	if r := call(t, nil, "", "audit", retried, "--admin", g.admin); !regexp.MustCompile(`^ARRIVED.*\n(.* 503 .*\n){3,}.* 201 .*importer-7\)\n$`).MatchString(r.stdout) {
+	r := harness.Call(t, nil, "", "audit", retried, "--admin", g.AdminURL)
+	if !regexp.MustCompile(`^ARRIVED.*\n(.* 503 .*\n){3,}.* 201 .*importer-7\)\n$`).MatchString(r.Stdout) {
 		t.Errorf("attempts: %+v", r)
 	}
-	b.open(g.admin, "importer-7")
-	b.open(g.admin+"/projects/"+project.String()+"/locks/report", "cron-1", ", released")
-	b.open(g.admin+"/requests/"+retried, "the store was unavailable")
+	b.open(g.AdminURL, "importer-7")
+	b.open(g.AdminURL+"/projects/"+project.String()+"/locks/report", "cron-1", ", released")
+	b.open(g.AdminURL+"/requests/"+retried, "the store was unavailable")
 	b.follow(`.card:not(.bad) a[href*="until"]`)
 	b.do(chromedp.WaitVisible(`.timeline`))
 	b.wantText("shows the history up to", "importer-7")
@@ -97,35 +78,39 @@ func TestHistory_OutlivesAnOutageAndAllGateways(t *testing.T) {
 
 func TestHistory_FrozenServerCostsNoLock(t *testing.T) {
 	t.Parallel()
-	redis, login := startRedis(t), settings{"GATEWAY_ADMIN_PASSWORD_FILE": writeFile(t, "password", "p@ss:word/1\r\n")}
+	redis, login := harness.StartRedis(t), harness.Settings{"GATEWAY_ADMIN_PASSWORD_FILE": harness.WriteFile(t, "password", "p@ss:word/1\r\n")}
 	redis.Signal(t, syscall.SIGSTOP)
-	g := start(t, settings{"GATEWAY_AUDIT_HISTORY": redis.URL(), "GATEWAY_ADMIN_PASSWORD_FILE": login["GATEWAY_ADMIN_PASSWORD_FILE"]})
-	c, search := g.client(t, uuid.New()), []string{"audit", "--since", "1h", "--admin", g.admin}
-	c.acquire("before", uuid.New(), 60).granted(http.StatusCreated)
-	call(t, nil, "", search...).wantError(t, "--password-file")
-	call(t, login, "", search...).wantError(t, "the audit history can't be read")
-	c.acquire("meanwhile", uuid.New(), 60).granted(http.StatusCreated)
-	g.wantAdmin("/readyz", http.StatusOK, "ok")
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_AUDIT_HISTORY":       redis.URL(),
+		"GATEWAY_ADMIN_PASSWORD_FILE": login["GATEWAY_ADMIN_PASSWORD_FILE"],
+	})
+	c, search := g.Client(t, uuid.New()), []string{"audit", "--since", "1h", "--admin", g.AdminURL}
+	c.Acquire("before", uuid.New(), 60).Granted(http.StatusCreated)
+	harness.Call(t, nil, "", search...).WantError(t, "--password-file")
+	harness.Call(t, login, "", search...).WantError(t, "the audit history can't be read")
+	c.Acquire("meanwhile", uuid.New(), 60).Granted(http.StatusCreated)
+	g.WantAdmin("/readyz", http.StatusOK, "ok")
 
 	redis.Signal(t, syscall.SIGCONT)
-	testkit.Eventually(t, "both events are found", func() bool { return strings.Count(call(t, login, "", search...).stdout, "acquire") == 2 })
+	testkit.Eventually(t, "both events are found", func() bool { return strings.Count(harness.Call(t, login, "", search...).Stdout, "acquire") == 2 })
 }
 
 func TestAudit_ForwardedRequests(t *testing.T) {
 	t.Parallel()
-	api := startFailingAPI(t)
-	g := start(t, settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_TRUSTED_PROXIES": "127.0.0.1/32"})
+	api := fixture.StartFailingAPI(t)
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_TRUSTED_PROXIES": "127.0.0.1/32"})
 	project := uuid.New()
-	user := g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.AuthUser, Project: project, UserID: "user-7", ExpiresAt: time.Now().Add(time.Hour)}))
-	user.do(get("/orders?token=secret").with("X-Request-Id", "lb-1").with("X-Forwarded-For", "192.0.2.7")).auditLine(t).wantMembers(t, record{
+	user := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.AuthUser, Project: project, UserID: "user-7", ExpiresAt: time.Now().Add(time.Hour)}))
+	user.Do(harness.Get("/orders?token=secret").With("X-Request-Id", "lb-1").With("X-Forwarded-For", "192.0.2.7")).AuditLine(t).WantFields(t, harness.Record{
 		"operation": "forward", "project_id": project.String(), "user_id": "user-7", "method": "GET", "path": "/orders", "status": 500.0,
 		"upstream": api.Listener.Addr().String(), "client": "192.0.2.7", "proxy_request_id": "lb-1",
 	})
-	g.client(t, project).do(get("/orders").with("X-Volcano-Fence", "report=1")).auditLine(t).wantMembers(t, record{"lock_key": "report", "code": "lease_ended"})
+	g.Client(t, project).Do(harness.Get("/orders").With("X-Volcano-Fence", "report=1")).
+		AuditLine(t).WantFields(t, harness.Record{"lock_key": "report", "code": "lease_ended"})
 
 	id := uuid.NewString()
-	if _, err := user.send(get("/cut").with(requestIDHeader, id)); err == nil {
+	if _, err := user.Send(harness.Get("/cut").With(harness.RequestIDHeader, id)); err == nil {
 		t.Error("the response is complete")
 	}
-	g.wantAdmin("/audit?request_id="+id, http.StatusOK, `"status":200,"code":"response_incomplete"`)
+	g.WantAdmin("/audit?request_id="+id, http.StatusOK, `"status":200,"code":"response_incomplete"`)
 }

@@ -16,6 +16,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -33,7 +35,7 @@ const maxOutage = 8 * time.Second
 
 // wantNoHolderLost lets all holders acquire a lock, then runs fault while they renew. They renew once
 // more after it, and release.
-func wantNoHolderLost(t *testing.T, c *client, fault func()) {
+func wantNoHolderLost(t *testing.T, c *harness.Client, fault func()) {
 	t.Helper()
 	for _, l := range holdersLost(t, c, fault) {
 		t.Error(l.err)
@@ -42,28 +44,28 @@ func wantNoHolderLost(t *testing.T, c *client, fault func()) {
 
 // wantOutageSurvived is wantNoHolderLost for an outage that returns as soon as the store is back. On a
 // busy machine, that can take longer than renewals wait. A gateway that's slow to notice has no excuse.
-func wantOutageSurvived(t *testing.T, g *gateway, outage func()) {
+func wantOutageSurvived(t *testing.T, g *harness.Gateway, outage func()) {
 	t.Helper()
 	var back time.Time
-	losses := holdersLost(t, g.client(t, uuid.New()), func() {
+	losses := holdersLost(t, g.Client(t, uuid.New()), func() {
 		outage()
 		back = time.Now()
 	})
 	for _, l := range losses {
-		waited := l.status == http.StatusServiceUnavailable && l.received.Sub(l.sent) > maxOutage
-		if !waited || back.Sub(l.sent) <= maxOutage {
-			t.Errorf("%v, sent %v before the store was back", l.err, back.Sub(l.sent))
+		waited := l.Status == http.StatusServiceUnavailable && l.Received.Sub(l.Sent) > maxOutage
+		if !waited || back.Sub(l.Sent) <= maxOutage {
+			t.Errorf("%v, sent %v before the store was back", l.err, back.Sub(l.Sent))
 		}
 	}
 }
 
 // lostLock is the request that made a holder abort its work.
 type lostLock struct {
-	response
+	harness.Response
 	err error
 }
 
-func holdersLost(t *testing.T, c *client, fault func()) []lostLock {
+func holdersLost(t *testing.T, c *harness.Client, fault func()) []lostLock {
 	t.Helper()
 	owners := acquireForHolders(t, c)
 	var over atomic.Bool
@@ -83,7 +85,7 @@ func holdersLost(t *testing.T, c *client, fault func()) []lostLock {
 
 // acquireForHolders returns each holder's lock token. They acquire at once: one by one, a busy machine could take longer
 // than the first lease lasts.
-func acquireForHolders(t *testing.T, c *client) []uuid.UUID {
+func acquireForHolders(t *testing.T, c *harness.Client) []uuid.UUID {
 	t.Helper()
 	owners := make([]uuid.UUID, holders)
 	statuses := make([]int, holders)
@@ -92,12 +94,12 @@ func acquireForHolders(t *testing.T, c *client) []uuid.UUID {
 		owners[i] = uuid.New()
 		all.Go(func() {
 			testkit.Await(true, func() bool {
-				got, err := c.send(acquire(holderKey(i), owners[i], holderTTL))
+				got, err := c.Send(harness.Acquire(holderKey(i), owners[i], holderTTL))
 				if err != nil {
 					t.Errorf("acquiring %s: %v", holderKey(i), err)
 				}
-				statuses[i] = got.status
-				return err != nil || got.status == http.StatusCreated
+				statuses[i] = got.Status
+				return err != nil || got.Status == http.StatusCreated
 			})
 		})
 	}
@@ -114,18 +116,18 @@ func acquireForHolders(t *testing.T, c *client) []uuid.UUID {
 func holderKey(i int) string { return fmt.Sprintf("holder-%d", i) }
 
 // hold renews a lock until the fault is over, then once more, and releases it.
-func hold(c *client, key string, owner uuid.UUID, over *atomic.Bool) lostLock {
-	expect := func(r request, status int) lostLock {
-		got, err := c.send(r)
-		return lostLock{got, cmp.Or(err, got.check(status, ""))}
+func hold(c *harness.Client, key string, owner uuid.UUID, over *atomic.Bool) lostLock {
+	expect := func(r harness.Request, status int) lostLock {
+		got, err := c.Send(r)
+		return lostLock{got, cmp.Or(err, got.Check(status, ""))}
 	}
 	for {
 		last := over.Load()
-		if l := expect(renew(key, owner, holderTTL), http.StatusOK); l.err != nil {
+		if l := expect(harness.Renew(key, owner, holderTTL), http.StatusOK); l.err != nil {
 			return l
 		}
 		if last {
-			return expect(release(key, owner), http.StatusNoContent)
+			return expect(harness.Release(key, owner), http.StatusNoContent)
 		}
 		time.Sleep(renewalPause)
 	}
@@ -133,8 +135,8 @@ func hold(c *client, key string, owner uuid.UUID, over *atomic.Bool) lostLock {
 
 func TestHolders_SurviveStoreOutages(t *testing.T) {
 	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
+	cases := harness.Together(t)
+	defer cases.Wait()
 	for name, fault := range map[string]func(*testing.T, *redistest.Server){
 		"frozen": func(t *testing.T, redis *redistest.Server) {
 			redis.Signal(t, syscall.SIGSTOP)
@@ -147,9 +149,9 @@ func TestHolders_SurviveStoreOutages(t *testing.T) {
 			redis.Restart(t)
 		},
 	} {
-		cases.run(name, func(t *testing.T) {
+		cases.Run(name, func(t *testing.T) {
 			redis := redistest.Start(t)
-			g := start(t, settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "2s"})
+			g := harness.Start(t, harness.Settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "2s"})
 			wantOutageSurvived(t, g, func() { fault(t, redis) })
 		})
 	}
@@ -158,7 +160,7 @@ func TestHolders_SurviveStoreOutages(t *testing.T) {
 func TestHolders_SurviveFailover(t *testing.T) {
 	t.Parallel()
 	redis := redistest.StartSentinels(t)
-	g := start(t, settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_REDIS_MODE": "sentinel", "GATEWAY_STORE_TIMEOUT": "2s"})
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_REDIS_MODE": "sentinel", "GATEWAY_STORE_TIMEOUT": "2s"})
 	primary, replica := redis.Primary.Client(t), redis.Replica.Client(t)
 	wantOutageSurvived(t, g, func() {
 		testkit.Eventually(t, "the replica has all leases", func() bool {
@@ -178,32 +180,32 @@ func TestHolders_SurviveFailover(t *testing.T) {
 func TestHolders_WaitingDoesntReviveLease(t *testing.T) {
 	t.Parallel()
 	redis, owner := redistest.Start(t), uuid.New()
-	c := start(t, settings{"GATEWAY_STORE": redis.URL()}).client(t, uuid.New())
-	l := c.acquire("key", owner, 5).granted(http.StatusCreated)
+	c := harness.Start(t, harness.Settings{"GATEWAY_STORE": redis.URL()}).Client(t, uuid.New())
+	l := c.Acquire("key", owner, 5).Granted(http.StatusCreated)
 	redis.Kill()
 	time.Sleep(time.Until(l.ExpiresAt.Add(-2 * time.Second)))
-	var late response
+	var late harness.Response
 	var err error
 	var renewing sync.WaitGroup
-	renewing.Go(func() { late, err = c.send(renew("key", owner, 60)) })
+	renewing.Go(func() { late, err = c.Send(harness.Renew("key", owner, 60)) })
 	time.Sleep(time.Until(l.ExpiresAt))
 	redis.Restart(t)
 	renewing.Wait()
 	if err != nil {
 		t.Fatal(err)
 	}
-	late.want(http.StatusConflict, "lock_ownership_lost")
+	late.Want(http.StatusConflict, "lock_ownership_lost")
 }
 
 // TestHolders_RepeatedRenewalCountsOnce loses the reply to a renewal, so the gateway repeats it.
 func TestHolders_RepeatedRenewalCountsOnce(t *testing.T) {
 	t.Parallel()
-	proxy, owner := redistest.StartProxy(t, startRedis(t).Addr), uuid.New()
-	c := start(t, settings{"GATEWAY_STORE": proxy.URL()}).client(t, uuid.New())
-	before := c.acquire("key", owner, 60).want(http.StatusCreated, "").quota()
+	proxy, owner := redistest.StartProxy(t, harness.StartRedis(t).Addr), uuid.New()
+	c := harness.Start(t, harness.Settings{"GATEWAY_STORE": proxy.URL()}).Client(t, uuid.New())
+	before := c.Acquire("key", owner, 60).Want(http.StatusCreated, "").Quota()
 	proxy.CutReply("extended")
-	after := c.renew("key", owner, 60).want(http.StatusOK, "").quota()
-	if after.limit != before.limit || after.reset == before.reset && after.remaining != before.remaining-1 {
+	after := c.Renew("key", owner, 60).Want(http.StatusOK, "").Quota()
+	if after.Limit != before.Limit || after.Reset == before.Reset && after.Remaining != before.Remaining-1 {
 		t.Errorf("the quota was %+v before the renewal and is %+v after it", before, after)
 	}
 }
@@ -212,18 +214,18 @@ func TestHolders_RepeatedRenewalCountsOnce(t *testing.T) {
 // the client opens each connection to one that accepts.
 func TestHolders_SurviveRollingRestart(t *testing.T) {
 	t.Parallel()
-	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL()}
-	var gateways []*gateway
+	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
+	var gateways []*harness.Gateway
 	var addresses []string
 	for range 2 {
 		address := redistest.FreeAddr(t) // the same after a restart
 		shared["GATEWAY_ADDR"] = address
-		gateways, addresses = append(gateways, start(t, shared)), append(addresses, address)
+		gateways, addresses = append(gateways, harness.Start(t, shared)), append(addresses, address)
 	}
-	balancer := command(t, shared) // never started
-	balancer.public = "http://balancer"
-	c := balancer.client(t, uuid.New())
-	c.http.Transport = &http.Transport{
+	balancer := harness.New(t, shared) // never started
+	balancer.URL = "http://balancer"
+	c := balancer.Client(t, uuid.New())
+	c.HTTP.Transport = &http.Transport{
 		DisableKeepAlives: true,
 		DialContext: func(ctx context.Context, network, _ string) (conn net.Conn, err error) {
 			for _, address := range addresses {
@@ -237,8 +239,8 @@ func TestHolders_SurviveRollingRestart(t *testing.T) {
 	wantNoHolderLost(t, c, func() {
 		for _, g := range gateways {
 			time.Sleep(renewalPause / 4) // for some renewals in between
-			g.stop()
-			g.run()
+			g.Stop()
+			g.Run()
 		}
 	})
 }
@@ -247,8 +249,8 @@ func TestHolders_SurviveRollingRestart(t *testing.T) {
 func TestHolders_SurviveExhaustedQuota(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
-	policy := lockQuota(project, 2*holders) + "    holder_reserve: 600\n"
-	c := start(t, settings{"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy)}).client(t, project)
+	policy := fixture.LockQuota(project, 2*holders) + "    holder_reserve: 600\n"
+	c := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy)}).Client(t, project)
 	var done atomic.Bool
 	var runaway sync.WaitGroup
 	wantNoHolderLost(t, c, func() {
@@ -256,7 +258,7 @@ func TestHolders_SurviveExhaustedQuota(t *testing.T) {
 		runaway.Go(func() {
 			once := sync.OnceFunc(func() { close(exhausted) })
 			for ; !done.Load(); time.Sleep(10 * time.Millisecond) {
-				if r, err := c.send(read("key")); err != nil || r.status == http.StatusTooManyRequests {
+				if r, err := c.Send(harness.Read("key")); err != nil || r.Status == http.StatusTooManyRequests {
 					once()
 					time.Sleep(100 * time.Millisecond) // there's nothing more to use up in this minute
 				}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -20,7 +22,7 @@ var nodeClients = []string{"http2", "fetch"}
 
 // postWithNode starts testdata/http2/post.mjs with these arguments. finish ends its input, and returns its outcomes.
 func postWithNode(t *testing.T, args ...string) (finish func() map[string]int) {
-	var stdout, stderr output
+	var stdout, stderr harness.Output
 	node := exec.CommandContext(t.Context(), testkit.Program(t, "node"), append([]string{"testdata/http2/post.mjs"}, args...)...) //nolint:gosec // our own arguments
 	node.Env = []string{"NODE_TLS_REJECT_UNAUTHORIZED=0"}
 	node.Stdout, node.Stderr = &stdout, &stderr
@@ -30,8 +32,8 @@ func postWithNode(t *testing.T, args ...string) (finish func() map[string]int) {
 	}
 
 	return func() (outcomes map[string]int) {
-		defer time.AfterFunc(maxWait, func() { _ = node.Process.Kill() }).Stop() // Node 20 can wait forever for a stream that was reset
-		_ = input.Close()                                                        // Wait reports what has gone wrong
+		defer time.AfterFunc(harness.MaxWait, func() { _ = node.Process.Kill() }).Stop() // Node 20 can wait forever for a stream that was reset
+		_ = input.Close()                                                                // Wait reports what has gone wrong
 		if err := errors.Join(node.Wait(), json.Unmarshal([]byte(stdout.String()), &outcomes)); err != nil {
 			t.Errorf("Node with %s: %v\n%s", args[0], err, &stderr)
 		}
@@ -45,16 +47,17 @@ func TestHTTP2_NodeGetsTheRefusalOfAnUpload(t *testing.T) {
 		w.WriteHeader(http.StatusTooManyRequests) // without reading the body, and without one of its own
 	}))
 	t.Cleanup(api.Close)
-	g := startHTTP2WithTLS(t, settings{
-		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "routes: {/: {auth: required}, /small: {auth: required, max_body: 1KB}}"),
+	g := fixture.StartHTTP2WithTLS(t, harness.Settings{
+		"GATEWAY_UPSTREAM":    api.URL,
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "routes: {/: {auth: required}, /small: {auth: required, max_body: 1KB}}"),
 	})
-	key := g.client(t, uuid.New()).credential
+	key := g.Client(t, uuid.New()).Credential
 
 	for _, client := range nodeClients {
 		for status, c := range map[string]struct{ path, key, bytes string }{
 			"401": {"/", "wrong", "2000000"}, "413": {"/small", key, "200000"}, "429": {"/", key, "2000000"},
 		} {
-			got := postWithNode(t, client, g.public+c.path, c.key, c.bytes, "2")()
+			got := postWithNode(t, client, g.URL+c.path, c.key, c.bytes, "2")()
 			if want := map[string]int{status: 8}; !maps.Equal(got, want) {
 				t.Errorf("uploads of %s bytes with Node's %s had the outcomes %v, want %v", c.bytes, client, got, want)
 			}
@@ -67,16 +70,16 @@ func TestHTTP2_RollingRestartLosesNoRequestOfNode(t *testing.T) {
 	t.Parallel()
 	e := newTCPEdge(t)
 	for _, g := range e.gateways {
-		g.settings["GATEWAY_HTTP2"] = "true"
-		g.run()
+		g.Settings["GATEWAY_HTTP2"] = "true"
+		g.Run()
 	}
-	e.startBalancer(writeFile(t, "haproxy.cfg", e.config))
+	e.startBalancer(harness.WriteFile(t, "haproxy.cfg", e.config))
 
-	worker := e.front.client(t, e.project).reconnectFrom("127.0.3.1")
+	worker := reconnectFrom(t, e.front.Client(t, e.project), "127.0.3.1")
 	stopWorker := holdAndCall(t, worker)
 	finishes := map[string]func() map[string]int{}
 	for _, client := range nodeClients {
-		finishes[client] = postWithNode(t, client, e.front.public+"/", worker.credential, "100")
+		finishes[client] = postWithNode(t, client, e.front.URL+"/", worker.Credential, "100")
 	}
 
 	e.restartWith(nil)

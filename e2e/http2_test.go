@@ -3,12 +3,6 @@ package e2e
 import (
 	"compress/gzip"
 	"context"
-	"crypto/ecdsa"
-	"crypto/elliptic"
-	"crypto/rand"
-	"crypto/x509"
-	"encoding/pem"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
@@ -16,13 +10,14 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/chromedp/cdproto/security"
 	"github.com/chromedp/chromedp"
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/e2e/lockapi"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
@@ -30,35 +25,49 @@ import (
 // TestOverHTTP2 runs the tests of the protocol again, with an HTTP/2 connection between their clients and the gateway.
 func TestOverHTTP2(t *testing.T) {
 	t.Parallel()
-	for name, test := range map[string]func(*testing.T){
-		"locks":           TestLocks,
-		"order of checks": TestRequest_IsCheckedInOrder,
-		"request id":      TestRequestID,
-		"quota":           TestQuota_WhichRequestsCount,
-		"waiting":         TestWaiting_Ends,
-		"audit":           TestAudit_OneLinePerRequest,
-		"fence":           TestProxy_FencedRequestNeedsItsLease,
+	for name, check := range map[string]func(*testing.T, harness.Starter){
+		"locks":           lockapi.CheckLocks,
+		"order of checks": lockapi.CheckValidationOrder,
+		"request id":      lockapi.CheckRequestID,
+		"quota":           lockapi.CheckQuota,
+		"waiting":         checkWaitingEnds,
+		"audit":           lockapi.CheckAuditLines,
+		"fence":           checkFencedRequest,
 	} {
-		t.Run(name, test)
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			check(t, startOverHTTP2)
+		})
 	}
 }
 
+// startOverHTTP2 starts a gateway whose clients reach it over HTTP/2.
+func startOverHTTP2(t testing.TB, given harness.Settings) *harness.Gateway {
+	t.Helper()
+	g := harness.New(t, given)
+	g.Settings["GATEWAY_HTTP2"] = "true"
+	g.Run()
+
+	g.URL = "http://" + h2test.Bridge(t, strings.TrimPrefix(g.URL, "http://"))
+	return g
+}
+
 // sendFrames sends a request without Content-Length, as Node does, and returns its stream.
-func (c *client) sendFrames(conn *h2test.Client, r request) uint32 {
-	fields := h2test.Head(r.method, r.path, "authorization", "Bearer "+c.credential)
-	for name, values := range r.header {
+func sendFrames(c *harness.Client, conn *h2test.Client, r harness.Request) uint32 {
+	fields := h2test.Head(r.Method, r.Path, "authorization", "Bearer "+c.Credential)
+	for name, values := range r.Header {
 		fields = append(fields, strings.ToLower(name), values[0])
 	}
 
 	id := conn.Open(fields, false)
-	conn.Send(id, r.body, true)
+	conn.Send(id, r.Body, true)
 	return id
 }
 
 func TestHTTP2_GatewayRefusesAndAuditsMalformedRequests(t *testing.T) {
 	t.Parallel()
-	g := start(t, settings{"GATEWAY_HTTP2": "true"})
-	conn := h2test.New(t, connect(t, g))
+	g := harness.Start(t, harness.Settings{"GATEWAY_HTTP2": "true"})
+	conn := h2test.New(t, harness.Connect(t, g))
 
 	for name, c := range map[string]struct {
 		fields []string
@@ -69,11 +78,11 @@ func TestHTTP2_GatewayRefusesAndAuditsMalformedRequests(t *testing.T) {
 		"large headers":       {h2test.Head("GET", "/locks/a", "cookie", strings.Repeat("a", 20<<10)), http.StatusRequestHeaderFieldsTooLarge},
 	} {
 		got := conn.Await(conn.Open(c.fields, true))
-		id := got.Header.Get(requestIDHeader)
+		id := got.Header.Get(harness.RequestIDHeader)
 		if got.Status != c.status || id == "" {
 			t.Fatalf("%s: got %+v, want the gateway's own %d", name, got, c.status)
 		}
-		g.auditLines(t, id, 1)[0].wantMembers(t, record{"status": float64(c.status)})
+		g.AuditLines(t, id, 1)[0].WantFields(t, harness.Record{"status": float64(c.status)})
 	}
 
 	if conn.Sync() {
@@ -83,14 +92,14 @@ func TestHTTP2_GatewayRefusesAndAuditsMalformedRequests(t *testing.T) {
 
 func TestHTTP2_UploadsThatFillTheMemoryCostNoLock(t *testing.T) {
 	t.Parallel()
-	g := start(t, settings{
+	g := harness.Start(t, harness.Settings{
 		"GATEWAY_HTTP2": "true", "GATEWAY_TRUSTED_PROXIES": "127.0.0.1/32",
-		"GATEWAY_UPSTREAM": startSilentUpstream(t), "GATEWAY_UPSTREAM_MAX_UPLOADS": "1", "GATEWAY_UPSTREAM_TIMEOUT": "10m",
+		"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_UPSTREAM_MAX_UPLOADS": "1", "GATEWAY_UPSTREAM_TIMEOUT": "10m",
 	})
-	holder, token := g.client(t, uuid.New()), uuid.New()
-	holder.acquire("key", token, 600).granted(http.StatusCreated)
+	holder, token := g.Client(t, uuid.New()), uuid.New()
+	holder.Acquire("key", token, 600).Granted(http.StatusCreated)
 
-	balancer := h2test.New(t, connect(t, g))
+	balancer := h2test.New(t, harness.Connect(t, g))
 	for i := range 550 { // 512 fit
 		balancer.Post("/upload", -1, "x-forwarded-for", fmt.Sprint("198.51.100.", i%250))
 	}
@@ -103,10 +112,10 @@ func TestHTTP2_UploadsThatFillTheMemoryCostNoLock(t *testing.T) {
 		return false
 	})
 
-	if got := balancer.Await(holder.sendFrames(balancer, renew("key", token, 600))); got.Status != http.StatusOK {
+	if got := balancer.Await(sendFrames(holder, balancer, harness.Renew("key", token, 600))); got.Status != http.StatusOK {
 		t.Errorf("a renewal on the same connection got %+v, want 200", got)
 	}
-	hangUp(balancer.Conn)
+	harness.HangUp(balancer.Conn)
 }
 
 func TestHTTP2_ResetStreamIsBilledInFullAndKeepsItsPermit(t *testing.T) {
@@ -124,23 +133,23 @@ func TestHTTP2_ResetStreamIsBilledInFullAndKeepsItsPermit(t *testing.T) {
 	}))
 	t.Cleanup(api.Close)
 
-	g := start(t, settings{"GATEWAY_HTTP2": "true", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml",
+	g := harness.Start(t, harness.Settings{"GATEWAY_HTTP2": "true", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml",
 		"compress: true\ndefault: {concurrent_requests: 1}\nroutes: {/: {auth: required, cost: 5, cost_field: total_tokens}}")})
 	project := uuid.New()
-	c, conn := g.client(t, project), h2test.New(t, connect(t, g))
-	chat := request{method: http.MethodPost, path: "/chat", body: "{}"}.with("Accept-Encoding", "gzip")
+	c, conn := g.Client(t, project), h2test.New(t, harness.Connect(t, g))
+	chat := harness.Request{Method: http.MethodPost, Path: "/chat", Body: "{}"}.With("Accept-Encoding", "gzip")
 
-	abandoned := c.sendFrames(conn, chat)
+	abandoned := sendFrames(c, conn, chat)
 	conn.AwaitPart(abandoned, func(r h2test.Response) bool { return r.Body != "" })
 	conn.Reset(abandoned)
-	if got := conn.Await(c.sendFrames(conn, chat)); got.Status != http.StatusTooManyRequests {
+	if got := conn.Await(sendFrames(c, conn, chat)); got.Status != http.StatusTooManyRequests {
 		t.Errorf("while the API works on the cancelled request, the next one got %+v, want 429", got)
 	}
 
 	close(mayEnd)
-	g.wantCredits(t, project, 42)
+	fixture.WantCredits(t, g, project, 42)
 
-	got := conn.Await(c.sendFrames(conn, chat))
+	got := conn.Await(sendFrames(c, conn, chat))
 	unpacked, err := gzip.NewReader(strings.NewReader(got.Body))
 	if err != nil {
 		t.Fatalf("the last request got %+v, want a body in gzip: %v", got, err)
@@ -148,38 +157,38 @@ func TestHTTP2_ResetStreamIsBilledInFullAndKeepsItsPermit(t *testing.T) {
 	if body, err := io.ReadAll(unpacked); string(body) != `{"text":"hello","total_tokens":42}` || err != nil {
 		t.Errorf("the last request got %q (error: %v), want the API's body", body, err)
 	}
-	g.wantCredits(t, project, 84)
+	fixture.WantCredits(t, g, project, 84)
 }
 
 func TestHTTP2_OnlyGatewayServesLocksOnNewConnectionsWhileItStops(t *testing.T) {
 	t.Parallel()
-	g := start(t, settings{
-		"GATEWAY_HTTP2": "true", "GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_SHUTDOWN_TIMEOUT": "10m",
-		"GATEWAY_UPSTREAM": startSilentUpstream(t), "GATEWAY_UPSTREAM_TIMEOUT": "10m",
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_HTTP2": "true", "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_SHUTDOWN_TIMEOUT": "10m",
+		"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_UPSTREAM_TIMEOUT": "10m",
 	})
-	holder, token := g.client(t, uuid.New()), uuid.New()
-	holder.acquire("key", token, 600).granted(http.StatusCreated)
+	holder, token := g.Client(t, uuid.New()), uuid.New()
+	holder.Acquire("key", token, 600).Granted(http.StatusCreated)
 
-	busy := h2test.New(t, connect(t, g))
+	busy := h2test.New(t, harness.Connect(t, g))
 	slow := busy.Get("/silent")
-	testkit.Eventually(t, "the slow request is forwarded", func() bool { return g.slotsUsed("request") == 1 })
-	g.signal(syscall.SIGTERM)
+	testkit.Eventually(t, "the slow request is forwarded", func() bool { return fixture.SlotsUsed(g, "request") == 1 })
+	g.Signal(syscall.SIGTERM)
 	testkit.Eventually(t, "new requests to the API are refused", func() bool {
-		r, _ := holder.send(get("/"))
-		return r.status == http.StatusServiceUnavailable
+		r, _ := holder.Send(harness.Get("/"))
+		return r.Status == http.StatusServiceUnavailable
 	})
 
 	for range 3 {
-		conn := h2test.New(t, connect(t, g))
+		conn := h2test.New(t, harness.Connect(t, g))
 		isEarly := conn.Sync()
-		got := conn.Await(holder.sendFrames(conn, renew("key", token, 600)))
+		got := conn.Await(sendFrames(holder, conn, harness.Renew("key", token, 600)))
 		if hasGoAway := conn.Sync(); got.Status != http.StatusOK || isEarly || !hasGoAway {
 			t.Errorf("a renewal got %+v, with GOAWAY before it: %t, and after it: %t; want 200, and GOAWAY with it", got, isEarly, hasGoAway)
 		}
 	}
 
 	busy.Reset(slow)
-	g.wait()
+	g.Wait()
 }
 
 func TestHTTP2_SevenTabsWithEventStreams(t *testing.T) {
@@ -204,7 +213,7 @@ func TestHTTP2_SevenTabsWithEventStreams(t *testing.T) {
 		}
 	}))
 	t.Cleanup(api.Close)
-	g := startHTTP2WithTLS(t, settings{"GATEWAY_UPSTREAM": api.URL})
+	g := fixture.StartHTTP2WithTLS(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL})
 
 	trustAnyCertificate := chromedp.Func(func(ctx context.Context, _ *chromedp.Target) error {
 		_, err := chromedp.Call(ctx, security.SetIgnoreCertificateErrors, security.SetIgnoreCertificateErrorsParams{Ignore: true})
@@ -216,47 +225,12 @@ func TestHTTP2_SevenTabsWithEventStreams(t *testing.T) {
 		ctx, closeTab := chromedp.NewContext(first.ctx) // in the same browser context, so the tabs share their connections
 		t.Cleanup(closeTab)
 		tab := browser{t, ctx, closeTab}
-		tab.do(trustAnyCertificate, chromedp.Navigate(g.public))
+		tab.do(trustAnyCertificate, chromedp.Navigate(g.URL))
 		tab.untilDone()
 		tab.wantText("h2 pong")
 	}
 
-	if open := g.slotsUsed("event_stream"); open != 7 {
+	if open := fixture.SlotsUsed(g, "event_stream"); open != 7 {
 		t.Errorf("%d event streams are open, want 7", open)
 	}
-}
-
-// browsersPair returns a certificate with an ECDSA key, because browsers don't accept the Ed25519 keys of certtest.
-func browsersPair(t *testing.T) certtest.Pair {
-	private, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
-	if err != nil {
-		t.Fatal(err)
-	}
-
-	template := &x509.Certificate{NotBefore: time.Now(), NotAfter: time.Now().AddDate(0, 3, 0), DNSNames: []string{"gateway.example"}}
-	certificate, certErr := x509.CreateCertificate(rand.Reader, template, template, private.Public(), private)
-	key, keyErr := x509.MarshalPKCS8PrivateKey(private)
-	if err := errors.Join(certErr, keyErr); err != nil {
-		t.Fatal(err)
-	}
-
-	return certtest.Pair{
-		Cert: string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})),
-		Key:  string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: key})),
-	}
-}
-
-// startHTTP2WithTLS starts a gateway that offers HTTP/2 over TLS.
-func startHTTP2WithTLS(t *testing.T, given settings) *gateway {
-	t.Helper()
-	pair := browsersPair(t)
-	given["GATEWAY_HTTP2"] = "true"
-	given["GATEWAY_TLS_CERT"] = writeFile(t, "tls.crt", pair.Cert)
-	given["GATEWAY_TLS_KEY"] = writeFile(t, "tls.key", pair.Key)
-
-	g := command(t, given, "serve")
-	g.roots = x509.NewCertPool()
-	g.roots.AppendCertsFromPEM([]byte(pair.Cert))
-	g.run()
-	return g
 }

@@ -12,6 +12,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -20,48 +22,54 @@ import (
 func TestLeaseLimit_StopsOnlyTheProjectThatReachesIt(t *testing.T) {
 	t.Parallel()
 	greedy, other, owner := uuid.New(), uuid.New(), uuid.New()
-	g := start(t, settings{
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", "projects:\n  "+greedy.String()+":\n    max_leases: 2\n"),
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", "projects:\n  "+greedy.String()+":\n    max_leases: 2\n"),
 	})
-	c := g.client(t, greedy)
-	c.acquire("a", owner, 300).granted(http.StatusCreated)
-	c.acquire("b", owner, 300).granted(http.StatusCreated)
-	c.acquire("c", owner, 300).want(http.StatusTooManyRequests, "lease_limit_reached")
-	c.read("c").free()
-	g.client(t, other).acquire("c", owner, 300).granted(http.StatusCreated)
+	c := g.Client(t, greedy)
+	c.Acquire("a", owner, 300).Granted(http.StatusCreated)
+	c.Acquire("b", owner, 300).Granted(http.StatusCreated)
+	c.Acquire("c", owner, 300).Want(http.StatusTooManyRequests, "lease_limit_reached")
+	c.Read("c").Free()
+	g.Client(t, other).Acquire("c", owner, 300).Granted(http.StatusCreated)
 
 	free := []string{"locks", "free-all", "--project", greedy.String()}
-	call(t, g.settings, "", free...).wantError(t, "in use by another process")
-	g.stop()
-	if r := call(t, g.settings, "", free...); r.code != 0 || !strings.Contains(r.stdout, "freed 2 locks") {
+	harness.Call(t, g.Settings, "", free...).WantError(t, "in use by another process")
+	g.Stop()
+	if r := harness.Call(t, g.Settings, "", free...); r.Code != 0 || !strings.Contains(r.Stdout, "freed 2 locks") {
 		t.Errorf("free-all: %+v", r)
 	}
-	missing := boltURL(t)
-	call(t, settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": missing}, "", free...).wantError(t, "GATEWAY_STORE", strings.TrimPrefix(missing, "bolt://"))
-	g.run()
-	g.client(t, greedy).acquire("c", owner, 300).granted(http.StatusCreated)
-	g.client(t, other).acquire("c", uuid.New(), 300).want(http.StatusConflict, "lock_held")
+	missing := harness.BoltURL(t)
+	harness.Call(t, harness.Settings{
+		"GATEWAY_JWT_SECRET": harness.NewSecret(),
+		"GATEWAY_STORE":      missing,
+	}, "", free...).WantError(t, "GATEWAY_STORE", strings.TrimPrefix(missing, "bolt://"))
+	g.Run()
+	g.Client(t, greedy).Acquire("c", owner, 300).Granted(http.StatusCreated)
+	g.Client(t, other).Acquire("c", uuid.New(), 300).Want(http.StatusConflict, "lock_held")
 }
 
 func TestHolderReserve_KeepsLocksOfAnExhaustedProject(t *testing.T) {
 	t.Parallel()
 	project, owner := uuid.New(), uuid.New()
-	g := start(t, settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", lockQuota(project, 20))})
-	c := g.client(t, project)
-	c.acquire("key", owner, 300).granted(http.StatusCreated)
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_STORE":       harness.StartRedis(t).URL(),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fixture.LockQuota(project, 20)),
+	})
+	c := g.Client(t, project)
+	c.Acquire("key", owner, 300).Granted(http.StatusCreated)
 	for range 100 { // a runaway worker; a new minute may begin meanwhile
-		c.do(read("key"))
-		c.do(renew("key", uuid.New(), 300))
+		c.Do(harness.Read("key"))
+		c.Do(harness.Renew("key", uuid.New(), 300))
 	}
-	c.do(renew("key", owner, 300)).granted(http.StatusOK)
-	c.do(release("key", owner)).want(http.StatusNoContent, "")
+	c.Do(harness.Renew("key", owner, 300)).Granted(http.StatusOK)
+	c.Do(harness.Release("key", owner)).Want(http.StatusNoContent, "")
 }
 
 func TestRedis_DamagedRecordAffectsItsProjectOnly(t *testing.T) {
 	t.Parallel()
-	redis, damaged, owner := startRedis(t), uuid.New(), uuid.New()
-	g := start(t, settings{"GATEWAY_STORE": redis.URL()})
-	bad, good := g.client(t, damaged), g.client(t, uuid.New())
+	redis, damaged, owner := harness.StartRedis(t), uuid.New(), uuid.New()
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": redis.URL()})
+	bad, good := g.Client(t, damaged), g.Client(t, uuid.New())
 	expires := time.Now().Add(time.Hour).UnixMilli()
 	err := redis.Client(t).HSet(t.Context(), "{"+damaged.String()+"}:lease:key",
 		"owner", owner.String(), "fence", 0, "expires", expires, "deadline", expires).Err()
@@ -69,17 +77,17 @@ func TestRedis_DamagedRecordAffectsItsProjectOnly(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 10 {
-		bad.do(renew("key", owner, 300)).want(http.StatusServiceUnavailable, "lock_service_unavailable")
-		good.acquire("key", owner, 300).granted(http.StatusCreated)
+		bad.Do(harness.Renew("key", owner, 300)).Want(http.StatusServiceUnavailable, "lock_service_unavailable")
+		good.Acquire("key", owner, 300).Granted(http.StatusCreated)
 	}
 }
 
 func TestCluster_FailedNodeAffectsItsProjectsOnly(t *testing.T) {
 	t.Parallel()
 	cluster := redistest.StartCluster(t, "--cluster-require-full-coverage", "no")
-	g := start(t, settings{"GATEWAY_STORE": cluster.URL(), "GATEWAY_REDIS_MODE": "cluster", "GATEWAY_STORE_TIMEOUT": "5s"})
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": cluster.URL(), "GATEWAY_REDIS_MODE": "cluster", "GATEWAY_STORE_TIMEOUT": "5s"})
 	slots := cluster.Nodes[0].Client(t)
-	clients := make([]*client, len(cluster.Nodes)) // one for each node
+	clients := make([]*harness.Client, len(cluster.Nodes)) // one for each node
 	for found := 0; found < len(clients); {
 		project := uuid.New()
 		slot, err := slots.ClusterKeySlot(context.Background(), "{"+project.String()+"}").Result()
@@ -87,8 +95,8 @@ func TestCluster_FailedNodeAffectsItsProjectsOnly(t *testing.T) {
 			t.Fatal(err)
 		}
 		if node := cluster.NodeOf(int(slot)); clients[node] == nil {
-			clients[node] = g.client(t, project)
-			clients[node].acquire("key", uuid.New(), 300).granted(http.StatusCreated)
+			clients[node] = g.Client(t, project)
+			clients[node].Acquire("key", uuid.New(), 300).Granted(http.StatusCreated)
 			found++
 		}
 	}
@@ -98,25 +106,25 @@ func TestCluster_FailedNodeAffectsItsProjectsOnly(t *testing.T) {
 	} {
 		failure()
 		for range 5 {
-			clients[2].do(read("key")).want(http.StatusServiceUnavailable, "lock_service_unavailable")
+			clients[2].Do(harness.Read("key")).Want(http.StatusServiceUnavailable, "lock_service_unavailable")
 			for _, c := range clients[:2] {
 				for range 10 {
-					c.do(read("key")).want(http.StatusOK, "")
+					c.Do(harness.Read("key")).Want(http.StatusOK, "")
 				}
 			}
 		}
-		g.wantAdmin("/readyz", http.StatusOK, "")
+		g.WantAdmin("/readyz", http.StatusOK, "")
 	}
 }
 
 func TestStoreFile_DamagedFailsAtStart(t *testing.T) {
 	t.Parallel()
-	g := start(t, nil)
-	g.client(t, uuid.New()).acquire("key", uuid.New(), 300).granted(http.StatusCreated)
-	g.stop()
-	path := strings.TrimPrefix(g.settings["GATEWAY_STORE"], "bolt://")
+	g := harness.Start(t, nil)
+	g.Client(t, uuid.New()).Acquire("key", uuid.New(), 300).Granted(http.StatusCreated)
+	g.Stop()
+	path := strings.TrimPrefix(g.Settings["GATEWAY_STORE"], "bolt://")
 	if err := os.Truncate(path, int64(4*os.Getpagesize())); err != nil {
 		t.Fatal(err)
 	}
-	call(t, g.settings, "", "serve").wantError(t, "GATEWAY_STORE", filepath.Base(path), "damaged", "backup")
+	harness.Call(t, g.Settings, "", "serve").WantError(t, "GATEWAY_STORE", filepath.Base(path), "damaged", "backup")
 }

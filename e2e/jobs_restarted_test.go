@@ -8,62 +8,55 @@ import (
 	"net/url"
 	"strings"
 	"sync/atomic"
-	"syscall"
 	"testing"
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// crash kills gateway run with all of its processes, as if its machine had died.
-func (r *lockedRun) crash() {
-	processes := append([]int{r.Process.Pid}, r.descendants()...)
-	freezeAll(r.t, processes) // so that none can report the death of another
-	signalAll(processes, syscall.SIGKILL)
-	<-r.exited
-}
-
 // startNightlyJob starts the job "job" as this worker, and waits until it runs.
-func startNightlyJob(t *testing.T, c *client, worker string) *lockedRun {
+func startNightlyJob(t *testing.T, c *harness.Client, worker string) *fixture.Run {
 	t.Helper()
-	r := startRun(t, c, "job", "--every", "24h", "--ttl", "10s", "--holder", worker, "--", "sh", "-c", "echo start; exec sleep 600")
-	r.untilPrinted("start")
+	r := fixture.StartRun(t, c, "job", "--every", "24h", "--ttl", "10s", "--holder", worker, "--", "sh", "-c", "echo start; exec sleep 600")
+	r.UntilPrinted("start")
 	return r
 }
 
 // untilLastDeathIs waits until the last failure of a project's only job is the death of this worker.
-func (g *gateway) untilLastDeathIs(t *testing.T, worker string) {
+func untilLastDeathIs(t *testing.T, g *harness.Gateway, worker string) {
 	t.Helper()
 	testkit.Eventually(t, "the death of "+worker+" is the last failure", func() bool {
-		rows, _ := g.jobs(t)
-		return len(rows) == 1 && rows[0].LastFailure != nil && rows[0].LastFailure.Worker == worker && rows[0].LastFailure.Reason == noResult
+		rows, _ := fixture.Jobs(t, g)
+		return len(rows) == 1 && rows[0].LastFailure != nil && rows[0].LastFailure.Worker == worker && rows[0].LastFailure.Reason == fixture.NoJobResult
 	})
 }
 
 func TestJobs_TwoDeathsMakeANoticeWhileTheJobRunsAgain(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL()}
-	first, second := start(t, shared), start(t, shared)
+	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
+	first, second := harness.Start(t, shared), harness.Start(t, shared)
 	project := uuid.New()
-	const notice = "has failed: " + noResult
+	const notice = "has failed: " + fixture.NoJobResult
 
-	startNightlyJob(t, first.client(t, project), "cron-1").crash()
-	restarted := startNightlyJob(t, second.client(t, project), "cron-2")
-	for _, g := range []*gateway{first, second} {
-		g.untilLastDeathIs(t, "cron-1")
-		if _, notices := g.adminGet("/notices"); strings.Contains(notices, notice) {
+	startNightlyJob(t, first.Client(t, project), "cron-1").Crash()
+	restarted := startNightlyJob(t, second.Client(t, project), "cron-2")
+	for _, g := range []*harness.Gateway{first, second} {
+		untilLastDeathIs(t, g, "cron-1")
+		if _, notices := g.AdminGet("/notices"); strings.Contains(notices, notice) {
 			t.Errorf("after one death, the notices are %s; want none about the job", notices)
 		}
 	}
 
-	restarted.crash()
-	startNightlyJob(t, first.client(t, project), "cron-3")
-	for _, g := range []*gateway{first, second} {
-		g.untilLastDeathIs(t, "cron-2")
-		g.wantJob(t, project, "running", noResult)
-		g.untilAdmin(t, "/notices", notice)
+	restarted.Crash()
+	startNightlyJob(t, first.Client(t, project), "cron-3")
+	for _, g := range []*harness.Gateway{first, second} {
+		untilLastDeathIs(t, g, "cron-2")
+		fixture.WantJob(t, g, project, "running", fixture.NoJobResult)
+		g.UntilAdmin(t, "/notices", notice)
 	}
 }
 
@@ -71,25 +64,27 @@ func TestJobs_WorkerDiesAfterARepeatedAcquire(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	project, owner := uuid.New(), uuid.New()
-	c := start(t, nil).client(t, project)
+	c := harness.Start(t, nil).Client(t, project)
 
 	// For the watcher, an acquire without the header is like one that the store has applied, but that got a 503.
-	c.acquire("job", owner, 5).granted(http.StatusCreated)
-	c.do(acquire("job", owner, 5).with(jobHeader, watchedStart)).want(http.StatusCreated, "")
+	c.Acquire("job", owner, 5).Granted(http.StatusCreated)
+	c.Do(harness.Acquire("job", owner, 5).With(fixture.JobHeader, fixture.WatchedJobStart)).Want(http.StatusCreated, "")
 
-	c.gateway.wantJob(t, project, "failed", noResult)
+	fixture.WantJob(t, c.Gateway, project, "failed", fixture.NoJobResult)
 }
 
 func TestJobs_KeyThatIsRevokedAtTheEndCostsNoRun(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
-	g := start(t, settings{"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", fmt.Sprintf("projects: {%s: {revoked_keys: [old]}}", project))})
-	c := g.client(t, project)
-	keyFile := writeFile(t, "key", c.credential)
-	revoked := writeFile(t, "revoked", g.keyOf(t, project, "old"))
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("projects: {%s: {revoked_keys: [old]}}", project)),
+	})
+	c := g.Client(t, project)
+	keyFile := harness.WriteFile(t, "key", c.Credential)
+	revoked := harness.WriteFile(t, "revoked", fixture.KeyOf(t, g, project, "old"))
 
 	// The job's last act is to swap its key for a revoked one. The key file gets a valid key after the second refusal.
-	target, err := url.Parse(g.public)
+	target, err := url.Parse(g.URL)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,26 +92,26 @@ func TestJobs_KeyThatIsRevokedAtTheEndCostsNoRun(t *testing.T) {
 	var refusals atomic.Int64
 	balancer.ModifyResponse = func(r *http.Response) error {
 		if r.StatusCode == http.StatusUnauthorized && refusals.Add(1) == 2 {
-			rewrite(t, keyFile, c.credential)
+			harness.Rewrite(t, keyFile, c.Credential)
 		}
 		return nil
 	}
 	server := httptest.NewServer(balancer)
 	defer server.Close()
 
-	environment := settings{"LOCKS_URL": server.URL, "LOCKS_KEY_FILE": keyFile, "PATH": c.locking()["PATH"]}
-	r := call(t, environment, "", "run", "job", "--every", "24h", "--", "cp", revoked, keyFile)
-	if r.code != 0 || refusals.Load() < 2 || strings.Contains(r.stderr, "couldn't be recorded") {
-		t.Errorf("exit code %d and %q after %d refusals, want a recorded success after 2", r.code, r.stderr, refusals.Load())
+	environment := harness.Settings{"LOCKS_URL": server.URL, "LOCKS_KEY_FILE": keyFile, "PATH": c.Environ()["PATH"]}
+	r := harness.Call(t, environment, "", "run", "job", "--every", "24h", "--", "cp", revoked, keyFile)
+	if r.Code != 0 || refusals.Load() < 2 || strings.Contains(r.Stderr, "couldn't be recorded") {
+		t.Errorf("exit code %d and %q after %d refusals, want a recorded success after 2", r.Code, r.Stderr, refusals.Load())
 	}
-	startRun(t, c, "job", "--every", "24h", "--", "false").wantExit(0, "nothing to do")
+	fixture.StartRun(t, c, "job", "--every", "24h", "--", "false").WantExit(0, "nothing to do")
 }
 
 func TestRun_WarnsOfATestEvenIfQuiet(t *testing.T) {
 	t.Parallel()
-	c := start(t, nil).client(t, uuid.New())
+	c := harness.Start(t, nil).Client(t, uuid.New())
 
-	r := startRun(t, c, "job", "--every", "24h", "--quiet", "--", "test", "-x", "/bin/sh")
-	r.wantExit(0, "gateway run: warning: ", "gateway run job --every 24h --quiet -- sh -c 'test ... && COMMAND'")
-	startRun(t, c, "key", "--", "[", "-x", "/missing", "]").wantExit(1, "sh -c '[ ... ] && COMMAND'")
+	r := fixture.StartRun(t, c, "job", "--every", "24h", "--quiet", "--", "test", "-x", "/bin/sh")
+	r.WantExit(0, "gateway run: warning: ", "gateway run job --every 24h --quiet -- sh -c 'test ... && COMMAND'")
+	fixture.StartRun(t, c, "key", "--", "[", "-x", "/missing", "]").WantExit(1, "sh -c '[ ... ] && COMMAND'")
 }

@@ -13,6 +13,8 @@ import (
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 const (
@@ -34,7 +36,7 @@ type batchJob struct {
 }
 
 // judgeCrowds checks that a small, a medium and a large crowd each keep most of their permits in use, and never have more.
-func judgeCrowds(t *testing.T, s settings, gateways int, leastUse float64) {
+func judgeCrowds(t *testing.T, s harness.Settings, gateways int, leastUse float64) {
 	random := rand.New(rand.NewPCG(*levelsSeed, uint64(len(t.Name()))))
 	jobs := map[string]*batchJob{}
 	policy := "routes: {/: {auth: required}}\nprojects:\n"
@@ -57,13 +59,13 @@ func judgeCrowds(t *testing.T, s settings, gateways int, leastUse float64) {
 		jobs[r.Header.Get("X-Volcano-Project-Id")].serve()
 	}))
 	t.Cleanup(api.Close)
-	s["GATEWAY_JWT_SECRET"] = newSecret()
+	s["GATEWAY_JWT_SECRET"] = harness.NewSecret()
 	s["GATEWAY_UPSTREAM"] = api.URL
-	s["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", policy)
+	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", policy)
 
-	var all []*gateway
+	var all []*harness.Gateway
 	for range gateways {
-		all = append(all, start(t, s))
+		all = append(all, harness.Start(t, s))
 	}
 
 	for _, pair := range pairs {
@@ -81,7 +83,7 @@ func judgeCrowds(t *testing.T, s settings, gateways int, leastUse float64) {
 }
 
 // compareJobs runs both jobs at once, and returns the crowd's responses as a share of the other's.
-func compareJobs(t *testing.T, gateways []*gateway, crowd, other *batchJob, enough float64) (share float64) {
+func compareJobs(t *testing.T, gateways []*harness.Gateway, crowd, other *batchJob, enough float64) (share float64) {
 	ctx, stop := context.WithCancel(t.Context())
 	var working sync.WaitGroup
 	defer working.Wait()
@@ -89,8 +91,8 @@ func compareJobs(t *testing.T, gateways []*gateway, crowd, other *batchJob, enou
 
 	for _, j := range []*batchJob{crowd, other} {
 		for i := range j.clients {
-			sender := gateways[i%len(gateways)].client(t, j.project)
-			working.Go(func() { j.work(ctx, sender) })
+			sender := gateways[i%len(gateways)].Client(t, j.project)
+			working.Go(func() { j.work(ctx, t, sender) })
 		}
 	}
 
@@ -117,12 +119,12 @@ func (j *batchJob) serve() {
 }
 
 // work is one client. Its pause after a refusal keeps any crowd below 2,000 refusals a second.
-func (j *batchJob) work(ctx context.Context, sender *client) {
+func (j *batchJob) work(ctx context.Context, t *testing.T, sender *harness.Client) {
 	for ctx.Err() == nil {
-		request, _ := sender.httpRequest(get("/job"))
-		response, err := sender.http.Do(request)
+		request, _ := sender.HTTPRequest(harness.Get("/job"))
+		response, err := sender.HTTP.Do(request)
 		if err != nil {
-			sender.t.Error(err)
+			t.Error(err)
 			return
 		}
 		_, _ = io.Copy(io.Discard, response.Body)
@@ -133,7 +135,7 @@ func (j *batchJob) work(ctx context.Context, sender *client) {
 		case http.StatusTooManyRequests:
 			time.Sleep(time.Duration(j.clients) * time.Second / 2000)
 		default:
-			sender.t.Errorf("a request got %d, want 200 or 429", response.StatusCode)
+			t.Errorf("a request got %d, want 200 or 429", response.StatusCode)
 			return
 		}
 	}

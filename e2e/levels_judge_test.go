@@ -16,6 +16,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
@@ -36,41 +38,45 @@ const (
 func TestLevels_AdmitTheirLimitAndNoMore(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	scenes := together(t)
-	defer scenes.wait()
+	scenes := harness.Together(t)
+	defer scenes.Wait()
 
-	scenes.run("a cluster", func(t *testing.T) {
-		m := openChatModel(t, settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"}, 2)
+	scenes.Run("a cluster", func(t *testing.T) {
+		m := openChatModel(t, harness.Settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"}, 2)
 		m.play(func() {})
 	})
-	scenes.run("the local store", func(t *testing.T) {
-		openChatModel(t, settings{"GATEWAY_STORE": boltURL(t)}, 1).play(func() {})
+	scenes.Run("the local store", func(t *testing.T) {
+		openChatModel(t, harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1).play(func() {})
 	})
-	scenes.run("a killed gateway", func(t *testing.T) {
-		m := openChatModel(t, settings{"GATEWAY_STORE": startRedis(t).URL()}, 2)
+	scenes.Run("a killed gateway", func(t *testing.T) {
+		m := openChatModel(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2)
 		m.play(m.killGateway)
 	})
-	scenes.run("Redis restarts", func(t *testing.T) {
+	scenes.Run("Redis restarts", func(t *testing.T) {
 		server := redistest.Start(t)
-		m := openChatModel(t, settings{"GATEWAY_STORE": server.URL()}, 2)
+		m := openChatModel(t, harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
 		m.play(m.failingRedis(server.Kill, func() { server.Restart(t) }))
 	})
-	scenes.run("Redis stalls", func(t *testing.T) {
-		server := startRedis(t)
-		m := openChatModel(t, settings{"GATEWAY_STORE": server.URL()}, 2)
+	scenes.Run("Redis stalls", func(t *testing.T) {
+		server := harness.StartRedis(t)
+		m := openChatModel(t, harness.Settings{"GATEWAY_STORE": server.URL()}, 2)
 		m.play(m.failingRedis(func() { server.Signal(t, syscall.SIGSTOP) }, func() { server.Signal(t, syscall.SIGCONT) }))
 	})
 
 	// Crowds cost CPU time, so they come one after another.
-	scenes.run("crowds", func(t *testing.T) {
-		t.Run("the local store", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": boltURL(t)}, 1, leastPermitUse) })
+	scenes.Run("crowds", func(t *testing.T) {
+		t.Run("the local store", func(t *testing.T) {
+			judgeCrowds(t, harness.Settings{"GATEWAY_STORE": harness.BoltURL(t)}, 1, leastPermitUse)
+		})
 		t.Run("PostgreSQL", func(t *testing.T) {
-			judgeCrowds(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1, leastPermitUse)
+			judgeCrowds(t, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}, 1, leastPermitUse)
 		})
 		t.Run("Redis, one gateway", func(t *testing.T) {
-			judgeCrowds(t, settings{"GATEWAY_STORE": startRedis(t).URL()}, 1, leastPermitUseOnRedis)
+			judgeCrowds(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 1, leastPermitUseOnRedis)
 		})
-		t.Run("Redis, two gateways", func(t *testing.T) { judgeCrowds(t, settings{"GATEWAY_STORE": startRedis(t).URL()}, 2, leastPermitUse) })
+		t.Run("Redis, two gateways", func(t *testing.T) {
+			judgeCrowds(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()}, 2, leastPermitUse)
+		})
 	})
 }
 
@@ -78,22 +84,22 @@ func TestLevels_AdmitTheirLimitAndNoMore(t *testing.T) {
 type chatModel struct {
 	t         *testing.T
 	random    *rand.Rand
-	gateways  []*gateway
+	gateways  []*harness.Gateway
 	byPermits *prompter // its concurrent_requests is what holds it back
 	byBucket  *prompter // its bucket is
 	bucket    int64     // the size of that
 	closed    chan struct{}
 
-	mu     sync.Mutex // also guards the prompters
-	killed *gateway   // may be nil
-	faults []timeSpan // times in which Redis was failing, or healing
+	mu     sync.Mutex       // also guards the prompters
+	killed *harness.Gateway // may be nil
+	faults []timeSpan       // times in which Redis was failing, or healing
 }
 
 // prompter is a customer of the model.
 type prompter struct {
 	project uuid.UUID
 	permits int
-	clients []*client
+	clients []*harness.Client
 
 	running  int
 	arrivals []arrival
@@ -107,7 +113,7 @@ type arrival struct {
 	tokens  int64
 }
 
-func openChatModel(t *testing.T, s settings, gateways int) *chatModel {
+func openChatModel(t *testing.T, s harness.Settings, gateways int) *chatModel {
 	m := &chatModel{t: t, random: rand.New(rand.NewPCG(*levelsSeed, uint64(len(t.Name())))), closed: make(chan struct{})}
 	m.byPermits = &prompter{project: uuid.New(), permits: 3 + m.random.IntN(3)}
 	m.byBucket = &prompter{project: uuid.New(), permits: bucketPermits}
@@ -115,9 +121,9 @@ func openChatModel(t *testing.T, s settings, gateways int) *chatModel {
 
 	api := httptest.NewServer(m)
 	t.Cleanup(api.Close)
-	s["GATEWAY_JWT_SECRET"] = newSecret()
+	s["GATEWAY_JWT_SECRET"] = harness.NewSecret()
 	s["GATEWAY_UPSTREAM"] = api.URL
-	s["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", fmt.Sprintf(`
+	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", fmt.Sprintf(`
 routes: {/: {auth: required, cost: %d, cost_field: total_tokens}}
 projects:
   %s: {concurrent_requests: %d}
@@ -125,10 +131,10 @@ projects:
 `, estimatedTokens, m.byPermits.project, m.byPermits.permits, m.byBucket.project, bucketPermits, m.bucket))
 
 	for range gateways {
-		g := start(t, s)
+		g := harness.Start(t, s)
 		m.gateways = append(m.gateways, g)
 		for _, p := range []*prompter{m.byPermits, m.byBucket} {
-			p.clients = append(p.clients, g.client(t, p.project))
+			p.clients = append(p.clients, g.Client(t, p.project))
 		}
 	}
 	return m
@@ -182,8 +188,8 @@ func (m *chatModel) prompt(p *prompter, random *rand.Rand, durations []time.Dura
 
 		c := oneOf(random, p.clients...)
 		path := fmt.Sprintf("/chat?tokens=%d&takes=%v", 1+random.IntN(mostTokens), oneOf(random, durations...))
-		request, _ := c.httpRequest(get(path))
-		response, err := c.http.Do(request)
+		request, _ := c.HTTPRequest(harness.Get(path))
+		response, err := c.HTTP.Do(request)
 		if err != nil { // the gateway was killed
 			continue
 		}
@@ -201,7 +207,7 @@ func (m *chatModel) prompt(p *prompter, random *rand.Rand, durations []time.Dura
 // killGateway kills the first gateway. The requests that it has cancel themselves at the API.
 func (m *chatModel) killGateway() {
 	m.update(func() { m.killed = m.gateways[0] })
-	m.gateways[0].kill()
+	m.gateways[0].Kill()
 }
 
 // failingRedis returns a fault that lasts for some seconds.
@@ -217,9 +223,9 @@ func (m *chatModel) failingRedis(fail, heal func()) func() {
 
 // play lets the customers work before and after a fault, and then judges what the API has seen.
 func (m *chatModel) play(fault func()) {
-	worker := m.gateways[len(m.gateways)-1].client(m.t, m.byPermits.project)
+	worker := m.gateways[len(m.gateways)-1].Client(m.t, m.byPermits.project)
 	token := uuid.New()
-	worker.acquire("job", token, 300).want(http.StatusCreated, "")
+	worker.Acquire("job", token, 300).Want(http.StatusCreated, "")
 
 	// The longest streams outlast a reservation.
 	short := []time.Duration{0, 200 * time.Millisecond, 500 * time.Millisecond}
@@ -252,7 +258,7 @@ func (m *chatModel) play(fault func()) {
 	})
 	stop()
 
-	worker.renew("job", token, 300).want(http.StatusOK, "")
+	worker.Renew("job", token, 300).Want(http.StatusOK, "")
 	m.judge(healed)
 }
 
@@ -270,7 +276,7 @@ func (m *chatModel) judge(healed time.Time) {
 	if m.killed == nil { // a killed gateway loses its last usage
 		want := fmt.Sprint(map[uuid.UUID]int64{m.byPermits.project: m.byPermits.tokens, m.byBucket.project: m.byBucket.tokens})
 		bill := func() string {
-			credits, _ := m.gateways[0].creditsBilled(m.t)
+			credits, _ := fixture.CreditsBilled(m.t, m.gateways[0])
 			return fmt.Sprint(credits)
 		}
 		if got := testkit.Await(want, bill); got != want {

@@ -2,11 +2,9 @@ package e2e
 
 import (
 	"bufio"
-	"fmt"
 	"io"
 	"net"
 	"net/http"
-	"net/http/httptest"
 	"strconv"
 	"strings"
 	"syscall"
@@ -16,45 +14,24 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
-)
-
-// startSilentUpstream starts an upstream that accepts WebSockets, reads every body, and responds to
-// everything but /silent.
-func startSilentUpstream(t *testing.T) (address string) {
-	t.Helper()
-	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		switch {
-		case r.URL.Path == "/silent":
-			<-r.Context().Done()
-		case r.Header.Get("Upgrade") == "":
-			_, _ = io.Copy(io.Discard, r.Body)
-		default:
-			testkit.ServeWebSocket(t, w)
-		}
-	}))
-	t.Cleanup(server.Close)
-	return server.URL
-}
-
-const (
-	webSocketRequest = "GET /chat HTTP/1.1\r\nHost: x\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n"
-	uploadRequest    = "POST / HTTP/1.1\r\nHost: x\r\nContent-Length: 100000\r\n\r\n"
 )
 
 // TestForwarding_SilentClients opens more slow uploads and idle WebSockets than there are slots.
 func TestForwarding_SilentClients(t *testing.T) {
 	t.Parallel()
 	const slots, connections, addresses = 50, 60, 4
-	g := start(t, settings{
-		"GATEWAY_UPSTREAM": startSilentUpstream(t), "GATEWAY_UPSTREAM_MAX_CONNS": strconv.Itoa(slots),
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_UPSTREAM": fixture.StartSilentAPI(t), "GATEWAY_UPSTREAM_MAX_CONNS": strconv.Itoa(slots),
 		"GATEWAY_UPSTREAM_MAX_UPLOADS": strconv.Itoa(slots), "GATEWAY_UPSTREAM_MAX_WEBSOCKETS": strconv.Itoa(slots),
 	})
 	var slow net.Conn // the first upload
 	for i := range connections {
 		dialer := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, byte(2+i%addresses))}}
-		for _, request := range []string{webSocketRequest + "\r\n", uploadRequest + "x"} {
-			conn, err := dialer.DialContext(t.Context(), "tcp", strings.TrimPrefix(g.public, "http://"))
+		for _, request := range []string{fixture.WebSocketRequest + "\r\n", fixture.UploadRequest + "x"} {
+			conn, err := dialer.DialContext(t.Context(), "tcp", strings.TrimPrefix(g.URL, "http://"))
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -68,11 +45,11 @@ func TestForwarding_SilentClients(t *testing.T) {
 		}
 	}
 	testkit.Eventually(t, "the silent clients have most slots", func() bool {
-		return g.slotsUsed("upload") > slots*3/4 && g.slotsUsed("websocket") > slots*3/4
+		return fixture.SlotsUsed(g, "upload") > slots*3/4 && fixture.SlotsUsed(g, "websocket") > slots*3/4
 	})
-	g.wantAdmin("/readyz/forwarding", http.StatusOK, "")
-	for _, request := range []string{"GET / HTTP/1.1\r\nHost: x\r\n\r\n", uploadRequest + strings.Repeat("x", 100_000), webSocketRequest + "\r\n"} {
-		conn := connect(t, g)
+	g.WantAdmin("/readyz/forwarding", http.StatusOK, "")
+	for _, request := range []string{"GET / HTTP/1.1\r\nHost: x\r\n\r\n", fixture.UploadRequest + strings.Repeat("x", 100_000), fixture.WebSocketRequest + "\r\n"} {
+		conn := harness.Connect(t, g)
 		if _, err := io.WriteString(conn, request); err != nil {
 			t.Fatal(err)
 		}
@@ -81,7 +58,7 @@ func TestForwarding_SilentClients(t *testing.T) {
 		}
 	}
 
-	if err := slow.SetDeadline(time.Now().Add(maxWait)); err != nil {
+	if err := slow.SetDeadline(time.Now().Add(harness.MaxWait)); err != nil {
 		t.Fatal(err)
 	}
 	go func() { // a byte now and then doesn't help
@@ -95,33 +72,25 @@ func TestForwarding_SilentClients(t *testing.T) {
 		t.Errorf("a slow upload got %v, %v", r, err)
 	}
 
-	g.untilAdmin(t, "/gateways", "no free slot for WebSockets") // those beyond the slots have timed out
-}
-
-// slotsUsed returns how many slots of a kind are in use.
-func (g *gateway) slotsUsed(kind string) (n int) {
-	_, metrics := g.adminGet("/metrics")
-	_, value, _ := strings.Cut(metrics, fmt.Sprintf("\ngateway_forward_slots_used{kind=%q} ", kind))
-	_, _ = fmt.Sscan(value, &n) // 0 if there is no such metric
-	return n
+	g.UntilAdmin(t, "/gateways", "no free slot for WebSockets") // those beyond the slots have timed out
 }
 
 func TestForwarding_WebSocketsEndWithKeyAndProcess(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
-	path := writeFile(t, "policy.yaml", lockQuota(project, 100))
-	g := start(t, settings{"GATEWAY_POLICY_FILE": path, "GATEWAY_UPSTREAM": startSilentUpstream(t)})
+	path := harness.WriteFile(t, "policy.yaml", fixture.LockQuota(project, 100))
+	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": path, "GATEWAY_UPSTREAM": fixture.StartSilentAPI(t)})
 	open := func(key string) *bufio.Reader {
-		return openWebSocket(t, g, g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: key}))
+		return openWebSocket(t, g, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: key}))
 	}
 	revoked, other := open("key_a"), open("key_b")
-	rewrite(t, path, lockQuota(project, 100)+"    revoked_keys: [key_a]\n")
+	harness.Rewrite(t, path, fixture.LockQuota(project, 100)+"    revoked_keys: [key_a]\n")
 	if got, err := io.ReadAll(revoked); err != nil || string(got) != "\x88\x0d\x03\xf0key revoked" {
 		t.Errorf("after the key was revoked: %q, %v", got, err)
 	}
-	g.signal(syscall.SIGTERM)
+	g.Signal(syscall.SIGTERM)
 	if got, err := io.ReadAll(other); err != nil || string(got) != "\x88\x1e\x03\xe9the gateway is shutting down" {
 		t.Errorf("at shutdown: %q, %v", got, err)
 	}
-	g.wait()
+	g.Wait()
 }

@@ -21,6 +21,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -28,38 +30,35 @@ import (
 // connected, the store and the admin listener must not suffer.
 func TestTooManyConnections(t *testing.T) {
 	t.Parallel()
-	server := startRedis(t)
-	g := command(t, settings{"GATEWAY_STORE": server.URL()}, "serve")
-	cmd := process(t, g.settings)
-	cmd.Path, cmd.Args = "/bin/sh", []string{"sh", "-c", `ulimit -n 128 && exec "$0" serve`, binary}
-	g.launch(cmd)
-	g.untilServing()
-	c, owner := g.client(t, uuid.New()), uuid.New()
-	c.acquire("key", owner, 300).granted(http.StatusCreated) // keeps its connection open
-	before := g.usage()
+	server := harness.StartRedis(t)
+	g := harness.New(t, harness.Settings{"GATEWAY_STORE": server.URL()})
+	g.Run(harness.WithOpenFiles(128))
+	c, owner := g.Client(t, uuid.New()), uuid.New()
+	c.Acquire("key", owner, 300).Granted(http.StatusCreated) // keeps its connection open
+	before := fixture.ResourcesOf(t, g)
 	connections := make([]net.Conn, 300)
 	for i := range connections {
-		connections[i] = connect(t, g)
+		connections[i] = harness.Connect(t, g)
 		if _, err := io.WriteString(connections[i], "GET /locks/key HTTP/1.1\r\n"); err != nil {
 			t.Fatal(err)
 		}
 	}
-	renew := func() response {
-		c.http.CloseIdleConnections() // the gateway may just be closing them, to make room
-		return c.renew("key", owner, 300)
+	renew := func() harness.Response {
+		c.HTTP.CloseIdleConnections() // the gateway may just be closing them, to make room
+		return c.Renew("key", owner, 300)
 	}
-	renew().granted(http.StatusOK)
+	renew().Granted(http.StatusOK)
 	if err := server.Client(t).ClientKillByFilter(t.Context(), "TYPE", "normal").Err(); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, "the gateway reconnects to its store", func() bool { return renew().status == http.StatusOK })
-	g.wantAdmin("/readyz", http.StatusOK, "")
+	testkit.Eventually(t, "the gateway reconnects to its store", func() bool { return renew().Status == http.StatusOK })
+	g.WantAdmin("/readyz", http.StatusOK, "")
 	for _, conn := range connections {
 		_ = conn.Close()
 	}
-	g.client(t, uuid.New()).read("key").free()
-	c.http.CloseIdleConnections()
-	g.wantUsage(t, before)
+	g.Client(t, uuid.New()).Read("key").Free()
+	c.HTTP.CloseIdleConnections()
+	fixture.WantResources(t, g, before)
 }
 
 // TestSlowClients keeps connections busy with a byte per second, and others without reading the
@@ -73,10 +72,10 @@ func TestSlowClients(t *testing.T) {
 	for name, c := range map[string]struct{ first, slowly string }{
 		"request line":        {"", s.request(acquireLine)},
 		"headers":             {strings.TrimSuffix(s.request(acquireLine), "\r\n"), strings.Repeat("X: y\r\n", 100)},
-		"body":                {s.request(acquireLine, lengthOf(body)), body},
-		"chunks":              {s.request(acquireLine, chunkedHeader), strings.Repeat("1\r\n \r\n", 100)},
-		"trailer":             {s.request(acquireLine, chunkedHeader) + "1\r\n \r\n0\r\nX: ", body},
-		"body of an error":    {s.anonymous(acquireLine, lengthOf(body)), body},
+		"body":                {s.request(acquireLine, harness.LengthHeader(body)), body},
+		"chunks":              {s.request(acquireLine, harness.ChunkedHeader), strings.Repeat("1\r\n \r\n", 100)},
+		"trailer":             {s.request(acquireLine, harness.ChunkedHeader) + "1\r\n \r\n0\r\nX: ", body},
+		"body of an error":    {s.anonymous(acquireLine, harness.LengthHeader(body)), body},
 		"next request":        {s.request(readLine) + "GET", s.request(" /locks/key HTTP/1.1")},
 		"TLS to a plain port": {"\x16\x03\x01", body},
 	} {
@@ -95,14 +94,14 @@ func TestSlowClients(t *testing.T) {
 			}
 		})
 	}
-	conn := connect(t, s.gateway) // slow, but in time
+	conn := harness.Connect(t, s.Gateway) // slow, but in time
 	for line := range strings.SplitAfterSeq(s.request(readLine), "\n") {
 		if _, err := io.WriteString(conn, line); err != nil {
 			t.Fatal(err)
 		}
 		time.Sleep(300 * time.Millisecond)
 	}
-	if r, body, err := readResponse(bufio.NewReader(conn), false); err != nil || r.StatusCode != http.StatusOK {
+	if r, body, err := harness.ReadResponse(bufio.NewReader(conn), false); err != nil || r.StatusCode != http.StatusOK {
 		t.Errorf("a request sent within two seconds: %v %s, %v", r, body, err)
 	}
 	clients.Wait()
@@ -112,7 +111,7 @@ func TestSlowClients(t *testing.T) {
 
 // sendSlowly returns an error unless the gateway closes the connection.
 func (s *target) sendSlowly(first, slowly string) error {
-	conn, err := dial(s.t, s.gateway)
+	conn, err := harness.Dial(s.t, s.Gateway)
 	if err != nil {
 		return err
 	}
@@ -139,7 +138,7 @@ func (s *target) sendWithoutReading(request string) error {
 			_ = syscall.SetsockoptInt(int(fd), syscall.SOL_SOCKET, syscall.SO_RCVBUF, 4<<10) // the test shows whether it worked
 		})
 	}}
-	conn, err := dialer.DialContext(s.t.Context(), "tcp", strings.TrimPrefix(s.public, "http://"))
+	conn, err := dialer.DialContext(s.t.Context(), "tcp", strings.TrimPrefix(s.URL, "http://"))
 	if err != nil {
 		return err
 	}
@@ -162,7 +161,7 @@ func (s *target) checkResponses(responses []byte, err error) error {
 		return fmt.Errorf("the response quotes the request: %q", responses)
 	}
 	for in := bufio.NewReader(bytes.NewReader(responses)); hasMore(in); {
-		r, body, err := readResponse(in, false)
+		r, body, err := harness.ReadResponse(in, false)
 		if err == nil {
 			err = checkRaw(r, body)
 		}
@@ -183,10 +182,11 @@ func TestClientsThatDisconnect(t *testing.T) {
 	t.Parallel()
 	s := newTarget(t)
 	for _, text := range []string{
-		s.request(readLine), s.request(readLine, lengthOf(ttlBody(60))) + ttlBody(60), s.request(readLine, chunkedHeader) + chunked(ttlBody(60)) + "\r\n",
+		s.request(readLine), s.request(readLine, harness.LengthHeader(harness.TTLBody(60))) + harness.TTLBody(60),
+		s.request(readLine, harness.ChunkedHeader) + chunked(harness.TTLBody(60)) + "\r\n",
 	} {
 		for range 50 {
-			conn := connect(t, s.gateway)
+			conn := harness.Connect(t, s.Gateway)
 			_, _ = io.WriteString(conn, text[:rand.IntN(len(text))]) // may fail if the gateway has closed
 			time.Sleep(rand.N(3 * time.Millisecond))
 			if err := errors.Join(conn.(*net.TCPConn).SetLinger(0), conn.Close()); err != nil { //nolint:errcheck // a TCP connection
@@ -233,7 +233,7 @@ func TestMutatedRequests(t *testing.T) {
 }
 
 func (s *target) sendAll(text string) error {
-	conn, err := dial(s.t, s.gateway)
+	conn, err := harness.Dial(s.t, s.Gateway)
 	if err != nil {
 		return err
 	}

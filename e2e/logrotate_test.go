@@ -15,13 +15,15 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 func TestAuditLog_IsOpenedAgainOnSIGHUP(t *testing.T) {
 	t.Parallel()
 	path := filepath.Join(t.TempDir(), "audit.jsonl")
-	g := start(t, settings{"GATEWAY_AUDIT_LOG": path})
+	g := harness.Start(t, harness.Settings{"GATEWAY_AUDIT_LOG": path})
 	if err := os.Rename(path, path+".1"); err != nil {
 		t.Fatal(err)
 	}
@@ -30,16 +32,16 @@ func TestAuditLog_IsOpenedAgainOnSIGHUP(t *testing.T) {
 	}
 
 	const problem = "the audit log can't be opened again"
-	g.signal(syscall.SIGHUP)
-	testkit.Eventually(t, "the failure is logged", func() bool { return g.hasLoggedError(problem) })
-	g.wantAdmin("/readyz", 200, problem)
+	g.Signal(syscall.SIGHUP)
+	testkit.Eventually(t, "the failure is logged", func() bool { return hasLoggedError(g, problem) })
+	g.WantAdmin("/readyz", 200, problem)
 
 	if err := os.Remove(path); err != nil {
 		t.Fatal(err)
 	}
-	g.signal(syscall.SIGHUP)
+	g.Signal(syscall.SIGHUP)
 	testkit.Eventually(t, "the problem has ended", func() bool {
-		_, body := g.adminGet("/readyz")
+		_, body := g.AdminGet("/readyz")
 		return !strings.Contains(body, problem)
 	})
 	if _, err := os.Stat(path); err != nil {
@@ -51,16 +53,16 @@ func TestAuditLog_LosesNoLineToLogrotate(t *testing.T) {
 	testkit.Long(t)
 	const rotations = 20
 	path := filepath.Join(t.TempDir(), "audit.jsonl")
-	config := writeFile(t, "logrotate.conf", logrotateExample(t, path))
+	config := harness.WriteFile(t, "logrotate.conf", logrotateExample(t, path))
 	project := uuid.New()
-	g := start(t, settings{
+	g := harness.Start(t, harness.Settings{
 		"GATEWAY_AUDIT_LOG": path, "GATEWAY_AUDIT_REQUIRED": "true",
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", lockQuota(project, 100_000_000)),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fixture.LockQuota(project, 100_000_000)),
 	})
 
 	var stops []func()
 	for range 4 {
-		stops = append(stops, readEvery(t, g.client(t, project), time.Millisecond))
+		stops = append(stops, readEvery(t, g.Client(t, project), time.Millisecond))
 	}
 	for i := range rotations {
 		testkit.Eventually(t, "the new file has lines", func() bool {
@@ -73,27 +75,27 @@ func TestAuditLog_LosesNoLineToLogrotate(t *testing.T) {
 			break
 		}
 		if i%2 == 0 { // as with a postrotate script
-			g.signal(syscall.SIGHUP)
+			g.Signal(syscall.SIGHUP)
 		}
 	}
 	for _, stop := range stops {
 		stop()
 	}
 
-	answered := g.traffic.takeAnswered()
-	g.stop()
+	answered := g.AnsweredIDs()
+	g.Stop()
 	files, _ := filepath.Glob(path + "*")
 	lines := map[string]int{} // by request id
 	for _, file := range files {
-		for _, line := range completeLines(uncompressed(t, file)) {
-			lines[auditedID(t, line)]++
+		for _, line := range harness.CompleteLines(uncompressed(t, file)) {
+			lines[harness.AuditedID(t, line)]++
 		}
 	}
 
 	t.Logf("%d requests, %d files", len(answered), len(files))
-	for _, a := range answered {
-		if lines[a.requestID] != 1 {
-			t.Fatalf("request %s has %d lines; %d of %d requests have any", a.requestID, lines[a.requestID], len(lines), len(answered))
+	for _, id := range answered {
+		if lines[id] != 1 {
+			t.Fatalf("request %s has %d lines; %d of %d requests have any", id, lines[id], len(lines), len(answered))
 		}
 	}
 	if len(files) < rotations {
@@ -116,16 +118,16 @@ func logrotateExample(t *testing.T, path string) string {
 	return strings.NewReplacer(
 		"/var/log/gateway/audit.jsonl", path,
 		"su _gateway _gateway", fmt.Sprintf("su %s %s", me.Username, group.Name),
-	).Replace(contents(t, "../deploy/debian/logrotate.conf"))
+	).Replace(harness.ReadFile(t, "../deploy/debian/logrotate.conf"))
 }
 
 func uncompressed(t *testing.T, path string) string {
 	t.Helper()
 	if filepath.Ext(path) != ".gz" {
-		return contents(t, path)
+		return harness.ReadFile(t, path)
 	}
 
-	reader, err := gzip.NewReader(strings.NewReader(contents(t, path)))
+	reader, err := gzip.NewReader(strings.NewReader(harness.ReadFile(t, path)))
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -7,27 +7,28 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
 func TestStoreCopy_HoldersKeepTheirLeases(t *testing.T) {
 	t.Parallel()
-	project, owner, from := uuid.New(), uuid.New(), boltURL(t)
-	g := start(t, settings{"GATEWAY_STORE": from})
-	held := g.client(t, project).acquire("job", owner, 600).granted(http.StatusCreated)
+	project, owner, from := uuid.New(), uuid.New(), harness.BoltURL(t)
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": from})
+	held := g.Client(t, project).Acquire("job", owner, 600).Granted(http.StatusCreated)
 	token := held.Token
-	call(t, nil, "", "store", "copy", from, boltURL(t)).wantError(t, "FROM", "in use by another process")
-	for _, to := range []string{startRedis(t).URL(), pgtest.Start(t).NewDatabase(t).URL(), boltURL(t)} {
-		g.stop()
-		r := call(t, settings{"NEW_STORE": to}, "", "store", "copy", from, "env:NEW_STORE")
-		if r.code != 0 || !strings.Contains(r.stdout, "(leases: 1, projects: 1)") {
+	harness.Call(t, nil, "", "store", "copy", from, harness.BoltURL(t)).WantError(t, "FROM", "in use by another process")
+	for _, to := range []string{harness.StartRedis(t).URL(), pgtest.Start(t).NewDatabase(t).URL(), harness.BoltURL(t)} {
+		g.Stop()
+		r := harness.Call(t, harness.Settings{"NEW_STORE": to}, "", "store", "copy", from, "env:NEW_STORE")
+		if r.Code != 0 || !strings.Contains(r.Stdout, "(leases: 1, projects: 1)") {
 			t.Fatalf("copying to %s: %+v", to, r)
 		}
-		g, from = start(t, settings{"GATEWAY_STORE": to}), to
-		c := g.client(t, project)
-		c.read("job").shows(held)
-		c.acquire("job", uuid.New(), 600).want(http.StatusConflict, "lock_held")
-		if held = c.renew("job", owner, 600).granted(http.StatusOK); held.Token != token {
+		g, from = harness.Start(t, harness.Settings{"GATEWAY_STORE": to}), to
+		c := g.Client(t, project)
+		c.Read("job").Shows(held)
+		c.Acquire("job", uuid.New(), 600).Want(http.StatusConflict, "lock_held")
+		if held = c.Renew("job", owner, 600).Granted(http.StatusOK); held.Token != token {
 			t.Fatalf("in %s the fencing token is %d, want %d", to, held.Token, token)
 		}
 	}

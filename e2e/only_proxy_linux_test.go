@@ -22,6 +22,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -35,10 +37,10 @@ const tcpSection = "Several machines, behind a TCP load balancer"
 type tcpEdge struct {
 	t        *testing.T
 	project  uuid.UUID
-	gateways []*gateway // not started yet
-	front    *gateway   // what clients see
-	config   string     // for haproxy
-	port80   string     // the balancer's address for plain HTTP
+	gateways []*harness.Gateway // not started yet
+	front    *harness.Gateway   // what clients see
+	config   string             // for haproxy
+	port80   string             // the balancer's address for plain HTTP
 	store    *redistest.Server
 }
 
@@ -48,16 +50,17 @@ func newTCPEdge(t *testing.T) *tcpEdge {
 	}))
 	t.Cleanup(api.Close)
 
-	e := &tcpEdge{t: t, project: uuid.New(), port80: redistest.FreeAddr(t), store: startRedis(t)}
+	e := &tcpEdge{t: t, project: uuid.New(), port80: redistest.FreeAddr(t), store: harness.StartRedis(t)}
 	pair := certtest.Valid(t)
-	shared := settings{
-		"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": e.store.URL(), "GATEWAY_UPSTREAM": api.URL,
-		"GATEWAY_TLS_CERT": writeFile(t, "tls.crt", pair.Cert), "GATEWAY_TLS_KEY": writeFile(t, "tls.key", pair.Key),
-		"GATEWAY_POLICY_FILE": unlimited(t, e.project),
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": e.store.URL(), "GATEWAY_UPSTREAM": api.URL,
+		"GATEWAY_TLS_CERT": harness.WriteFile(t, "tls.crt", pair.Cert), "GATEWAY_TLS_KEY": harness.WriteFile(t, "tls.key", pair.Key),
+		"GATEWAY_POLICY_FILE": fixture.Unlimited(t, e.project),
 	}
 	address := redistest.FreeAddr(t)
-	e.front = &gateway{t: t, settings: shared, public: "https://" + address, roots: x509.NewCertPool(), traffic: &traffic{}}
-	e.front.roots.AppendCertsFromPEM([]byte(pair.Cert))
+	e.front = harness.New(t, shared).Via("https://" + address)
+	e.front.Roots = x509.NewCertPool()
+	e.front.Roots.AppendCertsFromPEM([]byte(pair.Cert))
 
 	local := []string{":443", address, "bind :80", "bind " + e.port80, "maxconn 4000", "maxconn 100", "maxconn 500", "maxconn 10"}
 	for _, host := range []string{"10.0.1.1", "10.0.1.2"} {
@@ -66,9 +69,9 @@ func newTCPEdge(t *testing.T) *tcpEdge {
 		redirect := redistest.FreeAddr(t)
 		local = append(local, host+":8080", redirect)
 
-		g := command(t, onlyProxySettings(t, tcpSection, ":8443", public, ":9090", admin, ":8080", redirect, "10.0.0.0/28", "127.0.0.1"), "serve")
-		maps.Copy(g.settings, shared)
-		g.roots = e.front.roots
+		g := harness.New(t, onlyProxySettings(t, tcpSection, ":8443", public, ":9090", admin, ":8080", redirect, "10.0.0.0/28", "127.0.0.1"))
+		maps.Copy(g.Settings, shared)
+		g.Roots = e.front.Roots
 		e.gateways = append(e.gateways, g)
 	}
 	e.config = onlyProxyRecipe(t, tcpSection, "haproxy", local...)
@@ -79,14 +82,14 @@ func newTCPEdge(t *testing.T) *tcpEdge {
 func (e *tcpEdge) startBalancer(path string) *exec.Cmd {
 	haproxy := exec.CommandContext(e.t.Context(), testkit.Program(e.t, "haproxy", "/usr/sbin"), "-W", "-db", "-f", path) //nolint:gosec // our own arguments
 	haproxy.Cancel = func() error { return haproxy.Process.Signal(syscall.SIGTERM) }
-	startPeer(e.t, haproxy, strings.TrimPrefix(e.front.public, "https://"))
+	harness.StartServer(e.t, haproxy, strings.TrimPrefix(e.front.URL, "https://"))
 	return haproxy
 }
 
 // reconnectFrom makes the client open a connection from a loopback address for each request.
-func (c *client) reconnectFrom(ip string) *client {
-	c.from(net.ParseIP(ip)).transport().TLSClientConfig = &tls.Config{RootCAs: c.gateway.roots}
-	c.transport().DisableKeepAlives = true
+func reconnectFrom(t *testing.T, c *harness.Client, ip string) *harness.Client {
+	transportOf(connectFrom(t, c, net.ParseIP(ip))).TLSClientConfig = &tls.Config{RootCAs: c.Gateway.Roots}
+	transportOf(c).DisableKeepAlives = true
 	return c
 }
 
@@ -96,40 +99,40 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 	const blocked, office, worker = "127.0.1.7", "127.0.2.1", "127.0.3.1"
 	lists := onlyProxyRecipe(t, "Block and allow IP addresses", "yaml", "203.0.113.", "127.0.1.", "198.51.100.", "127.0.2.", "192.0.2.", "127.0.3.",
 		"6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11", e.project.String(), "routes:", "routes:\n  /: {auth: optional, ip_requests_per_minute: 3}")
-	rewrite(t, e.front.settings["GATEWAY_POLICY_FILE"], lists)
+	harness.Rewrite(t, e.front.Settings["GATEWAY_POLICY_FILE"], lists)
 	for _, g := range e.gateways {
-		g.settings["GATEWAY_SHUTDOWN_DELAY"] = "0s"
-		g.run()
+		g.Settings["GATEWAY_SHUTDOWN_DELAY"] = "0s"
+		g.Run()
 	}
-	e.startBalancer(writeFile(t, "haproxy.cfg", e.config))
-	visitor := func(ip string) *client { return e.front.clientWith(t, "").reconnectFrom(ip) }
+	e.startBalancer(harness.WriteFile(t, "haproxy.cfg", e.config))
+	visitor := func(ip string) *harness.Client { return reconnectFrom(t, e.front.ClientWith(t, ""), ip) }
 
 	// Each visitor has its own address and limit, and can't forge another.
 	for i := range 20 {
 		ip := fmt.Sprint("127.0.9.", 1+i)
-		if r := visitor(ip).do(get("/").with("X-Forwarded-For", office)); r.body != "https "+ip {
+		if r := visitor(ip).Do(harness.Get("/").With("X-Forwarded-For", office)); r.Body != "https "+ip {
 			t.Errorf("from %s: %v; want the API to get https and that address", ip, r)
 		}
 	}
-	visitor(blocked).do(get("/")).want(http.StatusForbidden, "forbidden").mentions(blocked)
-	visitor(worker).do(get("/admin")).want(http.StatusForbidden, "forbidden").mentions(worker)
-	visitor(office).do(get("/admin")).want(http.StatusUnauthorized, "unauthorized")
+	visitor(blocked).Do(harness.Get("/")).Want(http.StatusForbidden, "forbidden").Mentions(blocked)
+	visitor(worker).Do(harness.Get("/admin")).Want(http.StatusForbidden, "forbidden").Mentions(worker)
+	visitor(office).Do(harness.Get("/admin")).Want(http.StatusUnauthorized, "unauthorized")
 
 	// Only the balancer needs a header, and only at the public listener.
 	one := e.gateways[0]
-	one.client(t, e.project).reconnectFrom(worker).read("key").free()
-	if r, err := one.clientWith(t, "").send(get("/")); err == nil {
+	reconnectFrom(t, one.Client(t, e.project), worker).Read("key").Free()
+	if r, err := one.ClientWith(t, "").Send(harness.Get("/")); err == nil {
 		t.Errorf("from the balancer's address, without a header: %v; want a closed connection", r)
 	}
-	check := connect(t, &gateway{public: one.admin})
+	check := harness.Connect(t, one.Via(one.AdminURL))
 	_, _ = io.WriteString(check, "PROXY TCP4 127.0.0.9 127.0.0.1 1 2\r\nGET /readyz HTTP/1.1\r\nHost: localhost\r\n\r\n")
 	if line, err := bufio.NewReader(check).ReadString('\n'); !strings.Contains(line, " 200 ") {
 		t.Errorf("a health check with a header got %q, %v; want 200", line, err)
 	}
 
 	// A waiter that disconnects leaves the line.
-	holder, token := e.front.client(t, e.project).reconnectFrom(worker), uuid.New()
-	holder.acquire("key", token, 600).granted(http.StatusCreated)
+	holder, token := reconnectFrom(t, e.front.Client(t, e.project), worker), uuid.New()
+	holder.Acquire("key", token, 600).Granted(http.StatusCreated)
 	ctx, leave := context.WithCancel(t.Context())
 	startWaiter(ctx, t, holder)
 	leave()
@@ -137,19 +140,19 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 
 	// Blocking the address ends a wait, but not the lease.
 	status := startWaiter(t.Context(), t, holder)
-	rewrite(t, e.front.settings["GATEWAY_POLICY_FILE"], strings.Replace(lists, blocked, worker, 1))
+	harness.Rewrite(t, e.front.Settings["GATEWAY_POLICY_FILE"], strings.Replace(lists, blocked, worker, 1))
 	if got := <-status; got != http.StatusForbidden {
 		t.Errorf("a waiter whose address was blocked got %d, want 403", got)
 	}
 	for range e.gateways {
-		holder.renew("key", token, 600).granted(http.StatusOK)
+		holder.Renew("key", token, 600).Granted(http.StatusOK)
 	}
-	holder.release("key", token).want(http.StatusNoContent, "")
+	holder.Release("key", token).Want(http.StatusNoContent, "")
 }
 
 // startWaiter lets a request wait for the lock "key". The channel gets its status, or is closed if it gets none.
-func startWaiter(ctx context.Context, t *testing.T, c *client) <-chan int {
-	request, err := c.httpRequest(acquire("key", uuid.New(), 60).with("Prefer", "wait=55"))
+func startWaiter(ctx context.Context, t *testing.T, c *harness.Client) <-chan int {
+	request, err := c.HTTPRequest(harness.Acquire("key", uuid.New(), 60).With("Prefer", "wait=55"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -157,7 +160,7 @@ func startWaiter(ctx context.Context, t *testing.T, c *client) <-chan int {
 	status := make(chan int, 1)
 	go func() {
 		defer close(status)
-		if r, err := c.http.Do(request.WithContext(ctx)); err == nil {
+		if r, err := c.HTTP.Do(request.WithContext(ctx)); err == nil {
 			_ = r.Body.Close()
 			status <- r.StatusCode
 		}
@@ -166,71 +169,68 @@ func startWaiter(ctx context.Context, t *testing.T, c *client) <-chan int {
 	return status
 }
 
-func untilWaiting(t *testing.T, c *client, want bool) {
+func untilWaiting(t *testing.T, c *harness.Client, want bool) {
 	testkit.Eventually(t, fmt.Sprint("the lock has a waiter: ", want), func() bool {
-		return strings.Contains(c.read("key").want(http.StatusOK, "").body, `"waiting":1`) == want
+		return strings.Contains(c.Read("key").Want(http.StatusOK, "").Body, `"waiting":1`) == want
 	})
 }
 
 func TestOnlyProxy_SwitchingOverFailsNoRequest(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	previous, err := previousBinary()
-	if err != nil {
-		t.Fatal(err)
-	}
+	previous := harness.PreviousBinary(t)
 
 	e := newTCPEdge(t)
 	for _, g := range e.gateways {
-		g.program = previous
-		delete(g.settings, "GATEWAY_PROXY_PROTOCOL_FROM")
-		g.run()
+		g.Program = previous
+		delete(g.Settings, "GATEWAY_PROXY_PROTOCOL_FROM")
+		g.Run()
 	}
-	path := writeFile(t, "haproxy.cfg", strings.ReplaceAll(e.config, " send-proxy-v2", ""))
+	path := harness.WriteFile(t, "haproxy.cfg", strings.ReplaceAll(e.config, " send-proxy-v2", ""))
 	haproxy := e.startBalancer(path)
 
 	const ip = "127.0.3.1"
-	reconnecting, steady := e.front.client(t, e.project).reconnectFrom(ip), e.front.client(t, e.project)
+	reconnecting, steady := reconnectFrom(t, e.front.Client(t, e.project), ip), e.front.Client(t, e.project)
 	defer holdAndCall(t, reconnecting)()
 	defer holdAndCall(t, steady)()
 
-	e.restartWith(settings{"GATEWAY_PROXY_PROTOCOL_FROM": "127.0.0.1", "GATEWAY_PROXY_PROTOCOL_OPTIONAL": "true"})
-	if !e.gateways[0].hasLogged("WARN", "served a connection without a PROXY header") {
-		t.Errorf("the log doesn't name the peer without a header:\n%s", e.gateways[0].stderr)
+	e.restartWith(harness.Settings{"GATEWAY_PROXY_PROTOCOL_FROM": "127.0.0.1", "GATEWAY_PROXY_PROTOCOL_OPTIONAL": "true"})
+	if !hasLogged(e.gateways[0], "WARN", "served a connection without a PROXY header") {
+		t.Errorf("the log doesn't name the peer without a header:\n%s", e.gateways[0].Stderr)
 	}
 
-	rewrite(t, path, e.config)
+	harness.Rewrite(t, path, e.config)
 	if err := haproxy.Process.Signal(syscall.SIGUSR2); err != nil {
 		t.Fatal(err)
 	}
-	testkit.Eventually(t, "the API gets the client's address", func() bool { return reconnecting.do(get("/")).body == "https "+ip })
+	testkit.Eventually(t, "the API gets the client's address", func() bool { return reconnecting.Do(harness.Get("/")).Body == "https "+ip })
 
-	e.restartWith(settings{"GATEWAY_PROXY_PROTOCOL_OPTIONAL": "false"})
+	e.restartWith(harness.Settings{"GATEWAY_PROXY_PROTOCOL_OPTIONAL": "false"})
 }
 
 // restartWith replaces the gateways with the one under test. It waits for each until the balancer uses it.
-func (e *tcpEdge) restartWith(changes settings) {
+func (e *tcpEdge) restartWith(changes harness.Settings) {
 	for _, g := range e.gateways {
-		g.stop()
-		g.program = ""
-		maps.Copy(g.settings, changes)
-		g.run()
-		testkit.Eventually(e.t, "the gateway gets renewals", func() bool { return strings.Contains(g.stdout.String(), `"renew"`) })
+		g.Stop()
+		g.Program = harness.Binary()
+		maps.Copy(g.Settings, changes)
+		g.Run()
+		testkit.Eventually(e.t, "the gateway gets renewals", func() bool { return strings.Contains(g.Stdout.String(), `"renew"`) })
 	}
 }
 
 // holdAndCall renews a lock and calls the API until stop is called. It repeats no request, and fails the test if one fails.
-func holdAndCall(t *testing.T, c *client) (stop func()) {
+func holdAndCall(t *testing.T, c *harness.Client) (stop func()) {
 	key, token := uuid.NewString(), uuid.New()
-	c.acquire(key, token, 30).granted(http.StatusCreated)
+	c.Acquire(key, token, 30).Granted(http.StatusCreated)
 
 	var stopped atomic.Bool
 	var working sync.WaitGroup
 	working.Go(func() {
 		// With an odd number of requests, each kind reaches both gateways.
-		requests := []request{renew(key, token, 30), {method: http.MethodPost, path: "/", body: "text"}, read(key)}
+		requests := []harness.Request{harness.Renew(key, token, 30), {Method: http.MethodPost, Path: "/", Body: "text"}, harness.Read(key)}
 		for i := 0; !stopped.Load(); i++ {
-			if r, err := c.send(requests[i%len(requests)]); err != nil || r.status != http.StatusOK {
+			if r, err := c.Send(requests[i%len(requests)]); err != nil || r.Status != http.StatusOK {
 				t.Errorf("%v, %v; want 200", r, err)
 			}
 			time.Sleep(50 * time.Millisecond)

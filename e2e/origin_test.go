@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -24,21 +25,21 @@ func TestBrowser_CallsAPIFromAnotherOrigin(t *testing.T) {
 	t.Cleanup(api.Close)
 	t.Cleanup(site.Close)
 	limited := uuid.New()
-	g := start(t, settings{
+	g := harness.Start(t, harness.Settings{
 		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all",
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", fmt.Sprintf("routes: {/: {auth: {roles: [anon]}}}\nprojects: {%s: {requests_per_minute: 1}}", limited)),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("routes: {/: {auth: {roles: [anon]}}}\nprojects: {%s: {requests_per_minute: 1}}", limited)),
 	})
 	key := func(project uuid.UUID) []string {
-		credential := g.mint(t, auth.Grant{Kind: auth.Anon, Project: project})
-		g.traffic.addSecret(credential) // no log may have it
+		credential := g.Mint(t, auth.Grant{Kind: auth.Anon, Project: project})
+		g.AddSecret(credential) // no log may have it
 		return []string{credential}
 	}
 	b := openTab(t)
-	b.do(chromedp.Navigate(site.URL + "/app.html?" + url.Values{"api": {g.public}, "key": key(uuid.New()), "limited": key(limited)}.Encode()))
+	b.do(chromedp.Navigate(site.URL + "/app.html?" + url.Values{"api": {g.URL}, "key": key(uuid.New()), "limited": key(limited)}.Encode()))
 	b.untilDone()
 	b.wantText("call: anon", "without the API's consent: TypeError", "wrong token: 401 unauthorized, id of 36", "with cookies: 401",
 		"broken API: 502", "over the limit: 429, retry true, 0 left", "WebSocket: anon, refused", "events: anon, refused", "large cookies: 431")
-	if vary := g.clientWith(t, "not-a-credential").do(get("/")).header.Get("Vary"); vary != "Origin" {
+	if vary := g.ClientWith(t, "not-a-credential").Do(harness.Get("/")).Header.Get("Vary"); vary != "Origin" {
 		t.Errorf("Vary: %q", vary)
 	}
 }
@@ -46,7 +47,7 @@ func TestBrowser_CallsAPIFromAnotherOrigin(t *testing.T) {
 // untilDone waits until a page of testdata has run its script.
 func (b browser) untilDone() {
 	b.t.Helper()
-	testkit.Eventually(b.t, "the page is done", func() bool { // waitFor can still get the previous page, and fails then
+	testkit.Eventually(b.t, "the page is done", func() bool { // waitForLock can still get the previous page, and fails then
 		done, err := chromedp.Run(b.ctx, chromedp.Evaluate[bool](`document.body.innerText.includes('done')`))
 		return err == nil && done
 	})
@@ -54,12 +55,12 @@ func (b browser) untilDone() {
 
 func TestBrowser_FullCookiesFitWithLargerHeaderLimit(t *testing.T) {
 	t.Parallel()
-	c := start(t, settings{"GATEWAY_MAX_HEADER_BYTES": "32768"}).client(t, uuid.New())
-	cookies := func(n int) request {
-		return get("/").with("Cookie", strings.Repeat("c="+strings.Repeat("x", 4094)+";", n))
+	c := harness.Start(t, harness.Settings{"GATEWAY_MAX_HEADER_BYTES": "32768"}).Client(t, uuid.New())
+	cookies := func(n int) harness.Request {
+		return harness.Get("/").With("Cookie", strings.Repeat("c="+strings.Repeat("x", 4094)+";", n))
 	}
-	c.do(cookies(5)).want(404, "not_found")
-	c.do(cookies(8)).want(431, "headers_too_large").mentions("32768")
+	c.Do(cookies(5)).Want(404, "not_found")
+	c.Do(cookies(8)).Want(431, "headers_too_large").Mentions("32768")
 }
 
 // serveRole tells callers their role: in a body, an event or a WebSocket message.

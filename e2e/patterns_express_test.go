@@ -13,6 +13,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -62,19 +63,19 @@ func (s spelling) handlerAt(t *testing.T, address, credential string) string {
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer conn.Close()                            //nolint:errcheck // has responded
-	_ = conn.SetDeadline(time.Now().Add(maxWait)) // fails only if the connection is closed
+	defer conn.Close()                                    //nolint:errcheck // has responded
+	_ = conn.SetDeadline(time.Now().Add(harness.MaxWait)) // fails only if the connection is closed
 
 	header := s.header
 	if credential != "" {
 		header += "Authorization: Bearer " + credential + "\r\n"
 	}
 	if s.form != "" {
-		header += "Content-Type: application/x-www-form-urlencoded\r\n" + lengthOf(s.form)
+		header += "Content-Type: application/x-www-form-urlencoded\r\n" + harness.LengthHeader(s.form)
 	}
 	fmt.Fprintf(conn, "%s %s HTTP/1.1\r\nHost: api\r\n%s\r\n%s", s.method, s.target, header, s.form)
 
-	r, _, err := readResponse(bufio.NewReader(conn), s.method == http.MethodHead)
+	r, _, err := harness.ReadResponse(bufio.NewReader(conn), s.method == http.MethodHead)
 	if err != nil {
 		t.Fatalf("sent %q, and got no response: %v", s, err)
 	}
@@ -83,10 +84,10 @@ func (s spelling) handlerAt(t *testing.T, address, credential string) string {
 
 func TestPatterns_NoSpellingReachesForbiddenHandlerOfExpress(t *testing.T) {
 	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
+	cases := harness.Together(t)
+	defer cases.Wait()
 
-	cases.run("methods differ", func(t *testing.T) {
+	cases.Run("methods differ", func(t *testing.T) {
 		wantOnlyHandlers(t, "READS_BODY=", map[string][]string{"": {"show"}, "write": {"show", "update"}}, `
 routes:
   /: {auth: {roles: [service_role], permissions: [write]}, api_ignores_method_field: true}
@@ -96,7 +97,7 @@ routes:
   POST /videos/{id}/render/*: {auth: *admin}`)
 	})
 
-	cases.run("a form can name the method", func(t *testing.T) {
+	cases.Run("a form can name the method", func(t *testing.T) {
 		wantOnlyHandlers(t, "READS_BODY=1", map[string][]string{"read": {"show", "export"}}, `
 routes:
   /: {auth: {roles: [service_role], permissions: [read, write]}}
@@ -108,9 +109,12 @@ routes:
 // The empty permission stands for a caller without a credential.
 func wantOnlyHandlers(t *testing.T, expressEnv string, allowed map[string][]string, policy string) {
 	express := redistest.FreeAddr(t)
-	startExpressScript(t, "videos.js", &output{}, "ADDR="+express, expressEnv)
-	g := start(t, settings{"GATEWAY_UPSTREAM": "http://" + express, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy)})
-	address := strings.TrimPrefix(g.public, "http://")
+	startExpressScript(t, "videos.js", &harness.Output{}, "ADDR="+express, expressEnv)
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_UPSTREAM":    "http://" + express,
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
+	})
+	address := strings.TrimPrefix(g.URL, "http://")
 
 	direct := map[string]int{}
 	for _, s := range videoSpellings() {
@@ -122,7 +126,7 @@ func wantOnlyHandlers(t *testing.T, expressEnv string, allowed map[string][]stri
 		if direct[handler] < 10 {
 			t.Errorf("without the gateway, %d spellings reach the handler %q, want at least 10", direct[handler], handler)
 		}
-		if got := ordinary.handlerAt(t, address, g.client(t, uuid.New()).credential); got != handler {
+		if got := ordinary.handlerAt(t, address, g.Client(t, uuid.New()).Credential); got != handler {
 			t.Errorf("with all permissions, %q reached the handler %q, want %q", ordinary, got, handler)
 		}
 	}
@@ -130,7 +134,7 @@ func wantOnlyHandlers(t *testing.T, expressEnv string, allowed map[string][]stri
 	for permission, handlers := range allowed {
 		var key string
 		if permission != "" {
-			key = g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), Permissions: []string{permission}})
+			key = g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), Permissions: []string{permission}})
 		}
 
 		for handler, ordinary := range videoHandlers {

@@ -6,14 +6,16 @@ import (
 	"syscall"
 	"testing"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // These policies are well-formed. Only the table of routes, which also needs the settings, shows their mistakes.
 func TestPatterns_UnsoundPolicyIsRejectedEverywhere(t *testing.T) {
 	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
+	cases := harness.Together(t)
+	defer cases.Wait()
 
 	for name, c := range map[string]struct {
 		policy string
@@ -28,19 +30,19 @@ func TestPatterns_UnsoundPolicyIsRejectedEverywhere(t *testing.T) {
 			[]string{"POST /orders/*", "route /v1 (line 3)", "/v1/orders"},
 		},
 	} {
-		cases.run(name, func(t *testing.T) {
-			path := writeFile(t, "policy.yaml", "routes: {/: {auth: deny}}")
-			given := settings{"GATEWAY_UPSTREAM": startFailingAPI(t).URL, "GATEWAY_POLICY_FILE": path}
-			g := start(t, given)
+		cases.Run(name, func(t *testing.T) {
+			path := harness.WriteFile(t, "policy.yaml", "routes: {/: {auth: deny}}")
+			given := harness.Settings{"GATEWAY_UPSTREAM": fixture.StartFailingAPI(t).URL, "GATEWAY_POLICY_FILE": path}
+			g := harness.Start(t, given)
 
-			rewrite(t, path, c.policy)
-			g.signal(syscall.SIGHUP)
-			testkit.Eventually(t, "the reload's error names both routes", func() bool { return g.hasLogged("ERROR", c.words...) })
-			g.clientWith(t, "").do(get("/orders")).want(http.StatusForbidden, "forbidden") // the last good policy still applies
+			harness.Rewrite(t, path, c.policy)
+			g.Signal(syscall.SIGHUP)
+			testkit.Eventually(t, "the reload's error names both routes", func() bool { return hasLogged(g, "ERROR", c.words...) })
+			g.ClientWith(t, "").Do(harness.Get("/orders")).Want(http.StatusForbidden, "forbidden") // the last good policy still applies
 
 			for _, args := range [][]string{{"policy", "check", path}, {"check"}, {"serve"}} {
-				r := call(t, command(t, given).settings, "", args...)
-				if r.code != 1 || !hasAll(r.stderr, c.words) {
+				r := harness.Call(t, harness.New(t, given).Settings, "", args...)
+				if r.Code != 1 || !fixture.ContainsAll(r.Stderr, c.words) {
 					t.Errorf("gateway %s: got %+v, want exit code 1 and an error with %q", strings.Join(args, " "), r, c.words)
 				}
 			}

@@ -9,12 +9,14 @@ import (
 	"net/http"
 	"os/exec"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
 	"golang.org/x/net/dns/dnsmessage"
 
 	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -29,9 +31,9 @@ type pebble struct {
 	trusted             string // path of the certificate of its own listeners
 	config, nameServer  string
 
-	cmd   *exec.Cmd
-	log   *output
-	roots *x509.CertPool // of the certificates that it issues; each start adds one
+	server harness.Server
+	log    *harness.Output
+	roots  *x509.CertPool // of the certificates that it issues; each start adds one
 }
 
 // startPebble starts an authority that sends its challenges to an address.
@@ -40,28 +42,28 @@ func startPebble(t *testing.T, challenged string, lifetime time.Duration) *pebbl
 		t: t, address: redistest.FreeAddr(t), management: redistest.FreeAddr(t), tls: certtest.Valid(t),
 		nameServer: startNameServer(t), roots: x509.NewCertPool(),
 	}
-	p.trusted = writeFile(t, "pebble.crt", p.tls.Cert)
+	p.trusted = harness.WriteFile(t, "pebble.crt", p.tls.Cert)
 
 	_, port, _ := net.SplitHostPort(challenged)
-	p.config = writeFile(t, "pebble.json", fmt.Sprintf(`{"pebble": {
+	p.config = harness.WriteFile(t, "pebble.json", fmt.Sprintf(`{"pebble": {
 		"listenAddress": %q, "managementListenAddress": %q, "certificate": %q, "privateKey": %q, "httpPort": %s,
-		"certificateValidityPeriod": %d}}`, p.address, p.management, p.trusted, writeFile(t, "pebble.key", p.tls.Key), port, lifetime/time.Second))
+		"certificateValidityPeriod": %d}}`, p.address, p.management, p.trusted, harness.WriteFile(t, "pebble.key", p.tls.Key), port, lifetime/time.Second))
 	p.run()
 	return p
 }
 
 // run starts the process. It knows nothing of the accounts and certificates of an earlier one.
 func (p *pebble) run() {
-	p.log = &output{}
-	p.cmd = exec.CommandContext(p.t.Context(), testkit.Program(p.t, "pebble"), "-config", p.config, "-dnsserver", p.nameServer) //nolint:gosec // our own arguments
-	p.cmd.Env = []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_AUTHZREUSE=0"}
-	p.cmd.Stdout = p.log
-	p.cmd.Stderr = p.log
-	startPeer(p.t, p.cmd, p.address)
+	p.log = &harness.Output{}
+	cmd := exec.CommandContext(p.t.Context(), testkit.Program(p.t, "pebble"), "-config", p.config, "-dnsserver", p.nameServer) //nolint:gosec // our own arguments
+	cmd.Env = []string{"PEBBLE_VA_NOSLEEP=1", "PEBBLE_AUTHZREUSE=0"}
+	cmd.Stdout = p.log
+	cmd.Stderr = p.log
+	p.server = harness.StartServer(p.t, cmd, p.address)
 
 	own := x509.NewCertPool()
 	own.AppendCertsFromPEM([]byte(p.tls.Cert))
-	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: own}, DisableKeepAlives: true}, Timeout: maxWait}
+	client := &http.Client{Transport: &http.Transport{TLSClientConfig: &tls.Config{RootCAs: own}, DisableKeepAlives: true}, Timeout: harness.MaxWait}
 	testkit.Eventually(p.t, "Pebble shows its root certificate", func() bool {
 		response, err := client.Get("https://" + p.management + "/roots/0") //nolint:noctx // the client has a timeout
 		if err != nil {
@@ -75,19 +77,19 @@ func (p *pebble) run() {
 }
 
 func (p *pebble) kill() {
-	_ = p.cmd.Process.Kill()
-	_ = p.cmd.Wait() // reports the kill
+	p.server.Signal(syscall.SIGKILL)
+	p.server.Wait()
 }
 
 // use makes a gateway get its certificates from this authority, into a folder of its own.
-func (p *pebble) use(g *gateway) {
-	delete(g.settings, "GATEWAY_TLS_CERT")
-	delete(g.settings, "GATEWAY_TLS_KEY")
-	g.settings["GATEWAY_DOMAINS"] = domain
-	g.settings["GATEWAY_ACME_URL"] = "https://" + p.address + "/dir"
-	g.settings["GATEWAY_ACME_DIR"] = p.t.TempDir()
-	g.settings["SSL_CERT_FILE"] = p.trusted
-	g.roots = p.roots
+func (p *pebble) use(g *harness.Gateway) {
+	delete(g.Settings, "GATEWAY_TLS_CERT")
+	delete(g.Settings, "GATEWAY_TLS_KEY")
+	g.Settings["GATEWAY_DOMAINS"] = domain
+	g.Settings["GATEWAY_ACME_URL"] = "https://" + p.address + "/dir"
+	g.Settings["GATEWAY_ACME_DIR"] = p.t.TempDir()
+	g.Settings["SSL_CERT_FILE"] = p.trusted
+	g.Roots = p.roots
 }
 
 func (p *pebble) wantIssued(when string, want int) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
@@ -16,9 +17,9 @@ func TestPostgres_StatusNamesAProjectWhoseRowStaysLocked(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	db, project := pgtest.Start(t), uuid.New()
-	g := start(t, settings{"GATEWAY_STORE": db.URL(), "GATEWAY_STORE_TIMEOUT": "5s"})
-	blocked, other := g.client(t, project), g.client(t, uuid.New())
-	blocked.read("report").free()
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": db.URL(), "GATEWAY_STORE_TIMEOUT": "5s"})
+	blocked, other := g.Client(t, project), g.Client(t, uuid.New())
+	blocked.Read("report").Free()
 	lockRow := fmt.Sprintf("BEGIN; SELECT FROM gateway_locks.projects WHERE id = '%s' FOR UPDATE", project)
 	if _, err := db.Connect(t).Exec(t.Context(), lockRow); err != nil {
 		t.Fatal(err)
@@ -26,16 +27,16 @@ func TestPostgres_StatusNamesAProjectWhoseRowStaysLocked(t *testing.T) {
 
 	var notices string
 	testkit.Eventually(t, "status reports the locked row", func() bool {
-		blocked.read("report").want(http.StatusServiceUnavailable, "lock_service_unavailable")
-		other.read("report").free()
-		_, notices = g.adminGet("/notices")
+		blocked.Read("report").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
+		other.Read("report").Free()
+		_, notices = g.AdminGet("/notices")
 		return strings.Contains(notices, "project_row_locked")
 	})
 
 	if !strings.Contains(notices, project.String()) || strings.Contains(notices, "store_unavailable") {
 		t.Errorf("the notices are %s, want them to name %s, and no outage", notices, project)
 	}
-	if log := g.stderr.String(); !strings.Contains(log, "another session has locked a row") {
+	if log := g.Stderr.String(); !strings.Contains(log, "another session has locked a row") {
 		t.Errorf("the service log doesn't name the cause:\n%s", log)
 	}
 }

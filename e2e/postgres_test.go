@@ -10,6 +10,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
@@ -17,65 +19,69 @@ import (
 func TestPostgres_ServesTwoGateways(t *testing.T) {
 	t.Parallel()
 	db, project, owner := pgtest.Start(t), uuid.New(), uuid.New()
-	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": db.URL(), "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page")}
-	first, second := start(t, shared), start(t, shared)
-	first.traffic.addSecret(pgtest.Password)
-	holder, other := first.client(t, project), second.client(t, project)
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET": harness.NewSecret(),
+		"GATEWAY_STORE":      db.URL(),
+		"GATEWAY_UPSTREAM":   fixture.StartStaticAPI(t, http.StatusOK, "a page"),
+	}
+	first, second := harness.Start(t, shared), harness.Start(t, shared)
+	first.AddSecret(pgtest.Password)
+	holder, other := first.Client(t, project), second.Client(t, project)
 
-	held := holder.acquire("report", owner, 600).granted(http.StatusCreated)
-	fenced := get("/page").with("X-Volcano-Fence", fmt.Sprint("report=", held.Token))
-	if r := other.do(fenced); r.status != http.StatusOK {
+	held := holder.Acquire("report", owner, 600).Granted(http.StatusCreated)
+	fenced := harness.Get("/page").With("X-Volcano-Fence", fmt.Sprint("report=", held.Token))
+	if r := other.Do(fenced); r.Status != http.StatusOK {
 		t.Errorf("a fenced request: %v", r)
 	}
-	second.wantAdmin("/projects/"+project.String(), http.StatusOK, "report")
+	second.WantAdmin("/projects/"+project.String(), http.StatusOK, "report")
 
-	waited := make(chan response, 1)
+	waited := make(chan harness.Response, 1)
 	go func() {
-		r, _ := other.send(acquire("report", uuid.New(), 600).with("Prefer", "wait=55")) // an error leaves no status
+		r, _ := other.Send(harness.Acquire("report", uuid.New(), 600).With("Prefer", "wait=55")) // an error leaves no status
 		waited <- r
 	}()
 	db.Until(t, "SELECT FROM gateway_locks.leases WHERE awaited")
-	holder.release("report", owner).want(http.StatusNoContent, "")
-	(<-waited).granted(http.StatusCreated)
-	if r := holder.do(fenced); r.status != http.StatusPreconditionFailed {
+	holder.Release("report", owner).Want(http.StatusNoContent, "")
+	(<-waited).Granted(http.StatusCreated)
+	if r := holder.Do(fenced); r.Status != http.StatusPreconditionFailed {
 		t.Errorf("a fenced request after the release: %v", r)
 	}
 
-	call(t, first.settings, "", "locks", "free-all", "--project", project.String())
-	holder.read("report").free()
+	harness.Call(t, first.Settings, "", "locks", "free-all", "--project", project.String())
+	holder.Read("report").Free()
 
 	names := func(text string) []string {
 		return slices.Compact(slices.Sorted(slices.Values(regexp.MustCompile(`gateway_postgres_\w+`).FindAllString(text, -1))))
 	}
-	if _, metrics := first.adminGet("/metrics"); !slices.Equal(names(metrics), names(contents(t, "../docs/reference/metrics.md"))) {
+	if _, metrics := first.AdminGet("/metrics"); !slices.Equal(names(metrics), names(harness.ReadFile(t, "../docs/reference/metrics.md"))) {
 		t.Errorf("docs/reference/metrics.md doesn't list exactly %v", names(metrics))
 	}
 }
 
 func TestPostgres_CheckReportsAMissingStandby(t *testing.T) {
 	t.Parallel()
-	given := command(t, settings{"GATEWAY_STORE": pgtest.Start(t).URL()}).settings
-	r := call(t, given, "", "check")
-	if r.code != 0 || !strings.Contains(r.stdout, "may not survive a failover") || strings.Contains(r.stdout, pgtest.Password) || r.stderr != "" {
+	given := harness.New(t, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}).Settings
+	r := harness.Call(t, given, "", "check")
+	if r.Code != 0 || !strings.Contains(r.Stdout, "may not survive a failover") || strings.Contains(r.Stdout, pgtest.Password) || r.Stderr != "" {
 		t.Errorf("gateway check: %+v", r)
 	}
 	given["GATEWAY_POSTGRES_REQUIRE_STANDBY"] = "true"
-	call(t, given, "", "check").wantError(t, "GATEWAY_STORE", "synchronous_standby_names")
+	harness.Call(t, given, "", "check").WantError(t, "GATEWAY_STORE", "synchronous_standby_names")
 }
 
 // causePostgresProblems removes the standby from the configuration, and locks the row of the gateway's probe.
 func causePostgresProblems(t *testing.T, p *prometheus) {
 	db := pgtest.Start(t)
 	db.StartStandby(t)
-	g := start(t, settings{"GATEWAY_STORE": db.URL(), "GATEWAY_AUDIT_HISTORY": "memory"})
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": db.URL(), "GATEWAY_AUDIT_HISTORY": "memory"})
 	p.scrape(g)
 	db.WaitForStandby(t, false)
 	if _, err := db.Connect(t).Exec(t.Context(), "BEGIN; SELECT FROM gateway_locks.projects FOR UPDATE"); err != nil {
 		t.Fatal(err)
 	}
 	testkit.Eventually(t, "a probe has met the locked row", func() bool {
-		g.adminGet("/readyz")
-		_, text := g.adminGet("/metrics")
+		g.AdminGet("/readyz")
+		_, text := g.AdminGet("/metrics")
 		return !strings.Contains(text, "\ngateway_postgres_blocked_total 0") && strings.Contains(text, "\ngateway_postgres_synchronous 0")
 	})
 	p.scrape(g)
@@ -84,17 +90,20 @@ func causePostgresProblems(t *testing.T, p *prometheus) {
 // causeTimelineSetback starts a gateway on a promoted standby, and then leaves it only the former primary.
 func causeTimelineSetback(t *testing.T, p *prometheus) {
 	former := pgtest.Start(t)
-	call(t, command(t, settings{"GATEWAY_STORE": former.URL()}).settings, "", "check") // creates the tables on both
+	harness.Call(t, harness.New(t, harness.Settings{"GATEWAY_STORE": former.URL()}).Settings, "", "check") // creates the tables on both
 	promoted := former.StartStandby(t)
 	promoted.Promote(t)
 	former.WaitForStandby(t, false)
-	g := start(t, settings{"GATEWAY_STORE": former.URLAt(promoted.Addr, former.Addr) + "&connect_timeout=30", "GATEWAY_AUDIT_HISTORY": "memory"})
-	g.client(t, uuid.New()).read("key").free()
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_STORE":         former.URLAt(promoted.Addr, former.Addr) + "&connect_timeout=30",
+		"GATEWAY_AUDIT_HISTORY": "memory",
+	})
+	g.Client(t, uuid.New()).Read("key").Free()
 	p.scrape(g)
 	promoted.Kill()
 	testkit.Eventually(t, "the gateway is ready again, and has noticed", func() bool {
-		status, _ := g.adminGet("/readyz")
-		_, text := g.adminGet("/metrics")
+		status, _ := g.AdminGet("/readyz")
+		_, text := g.AdminGet("/metrics")
 		return status == http.StatusOK && strings.Contains(text, "\ngateway_postgres_timeline_setbacks_total 1") &&
 			strings.Contains(text, "\ngateway_store_up 1")
 	})

@@ -8,17 +8,18 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 func TestProblems_AreShownOnceEverywhere(t *testing.T) {
 	t.Parallel()
 	const problem = "store is unavailable, so lock requests get 503"
-	history, lost := startRedis(t), startRedis(t)
-	cut := start(t, settings{"GATEWAY_STORE": lost.URL(), "GATEWAY_AUDIT_HISTORY": history.URL()})
-	other := start(t, settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_AUDIT_HISTORY": history.URL()})
-	mentions := func(g *gateway, path string) int {
-		_, body := g.adminGet(path)
+	history, lost := harness.StartRedis(t), harness.StartRedis(t)
+	cut := harness.Start(t, harness.Settings{"GATEWAY_STORE": lost.URL(), "GATEWAY_AUDIT_HISTORY": history.URL()})
+	other := harness.Start(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_AUDIT_HISTORY": history.URL()})
+	mentions := func(g *harness.Gateway, path string) int {
+		_, body := g.AdminGet(path)
 		if path == "/gateways" { // its warnings repeat the title
 			return strings.Count(body, `"code":"store_unavailable"`)
 		}
@@ -29,20 +30,20 @@ func TestProblems_AreShownOnceEverywhere(t *testing.T) {
 	}
 
 	lost.Kill()
-	cut.client(t, uuid.New()).read("key").want(http.StatusServiceUnavailable, "lock_service_unavailable")
+	cut.Client(t, uuid.New()).Read("key").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
 	testkit.Eventually(t, "the other gateway knows", func() bool { return mentions(other, "/gateways") > 0 })
 	for _, place := range []struct {
-		g    *gateway
+		g    *harness.Gateway
 		path string
 	}{{cut, "/readyz"}, {cut, "/gateways"}, {cut, "/"}, {other, "/gateways"}, {other, "/"}, {other, "/status"}} {
 		if count := mentions(place.g, place.path); count != 1 {
-			t.Errorf("%s%s names the problem %d times", place.g.admin, place.path, count)
+			t.Errorf("%s%s names the problem %d times", place.g.AdminURL, place.path, count)
 		}
 	}
 
 	lost.Restart(t)
 	testkit.Eventually(t, "the problem has ended", func() bool {
-		_, page := other.adminGet("/")
+		_, page := other.AdminGet("/")
 		return strings.Contains(page, "All is well") && mentions(cut, "/readyz") == 0
 	})
 }
@@ -50,8 +51,8 @@ func TestProblems_AreShownOnceEverywhere(t *testing.T) {
 func TestCheck_WarnsAboutOpenAdminListenerLikeServe(t *testing.T) {
 	t.Parallel()
 	const warning = "isn't on loopback and has no password"
-	given := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": boltURL(t), "GATEWAY_ADMIN_ADDR": ":9090"}
-	if r := call(t, given, "", "check", "--strict"); r.code != 1 || !strings.Contains(r.stderr, warning) {
+	given := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.BoltURL(t), "GATEWAY_ADMIN_ADDR": ":9090"}
+	if r := harness.Call(t, given, "", "check", "--strict"); r.Code != 1 || !strings.Contains(r.Stderr, warning) {
 		t.Errorf("%+v", r)
 	}
 }

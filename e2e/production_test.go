@@ -1,200 +1,20 @@
 package e2e
 
 import (
-	"context"
-	"fmt"
-	"net"
-	"net/http"
-	"net/http/httptest"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
-	"syscall"
 	"testing"
-	"time"
 
-	"github.com/project-locks/gateway/internal/testkit/pgtest"
-	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
-
-const productionPage = "../docs/production.md"
-
-// codeBlocks returns a page's code blocks in a language.
-func codeBlocks(t *testing.T, page, language string) (blocks []string) {
-	for _, match := range regexp.MustCompile("(?s)```"+language+"\n(.*?)```").FindAllStringSubmatch(contents(t, page), -1) {
-		blocks = append(blocks, match[1])
-	}
-	return blocks
-}
-
-// pageSection returns the path of a file with one section of a page.
-func pageSection(t *testing.T, page, title string) string {
-	t.Helper()
-	_, section, found := strings.Cut(contents(t, page), "## "+title+"\n")
-	if !found {
-		t.Fatalf("%s has no section %q", page, title)
-	}
-
-	section, _, _ = strings.Cut(section, "\n## ")
-	return writeFile(t, "section.md", section)
-}
-
-// withFreePorts replaces each of these ports in a script with a free one.
-func withFreePorts(t *testing.T, script string, ports ...string) string {
-	for _, port := range ports {
-		_, free, _ := net.SplitHostPort(redistest.FreeAddr(t))
-		script = regexp.MustCompile(`\b`+port+`\b`).ReplaceAllString(script, free)
-	}
-	return script
-}
-
-// asAPerson has what a person does without being told, by the command after which they do it.
-var asAPerson = []string{
-	"gateway dev\n", "gateway dev & until [ -s gateway-data/env ]; do kill -0 $!; sleep 0.1; done; kill $!; wait $!\n",
-	"> redis.log &\n", "> redis.log &\nuntil grep -q 'Ready to accept' redis.log; do kill -0 $!; sleep 0.1; done\n",
-	"2> gateway-1.log &\n", "2> gateway-1.log & FIRST=$!\n",
-	"requests_per_month: 1000000\n", "requests_per_month: 1000000\n  0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22:\n    name: later\n",
-
-	// On a busy machine, haproxy would otherwise mark a slow gateway as down.
-	"timeout connect 5s\n", "timeout connect 5s\n  timeout check 20s\n",
-}
-
-// afterThePath checks what the page says about the result. The revoked key has to fail at both gateways. Then the
-// first one stops while a worker sends requests.
-const afterThePath = `
-status() { curl --silent --cacert cert.pem --output /dev/null --write-out '%{http_code} ' "$LOCKS_URL$1" -H "Authorization: Bearer $2"; }
-echo "worker's key: $(status /orders "$LOCKS_KEY")"
-until [ "$(status /orders "$API_KEY"; status /orders "$API_KEY")" = '401 401 ' ]; do sleep 0.3; done
-kill $FIRST
-while kill -0 $FIRST 2>/dev/null; do test "$(status /locks/demo "$LOCKS_KEY")" = '200 '; sleep 0.2; done
-wait $FIRST
-for i in 1 2; do test "$(status /locks/demo "$LOCKS_KEY")" = '200 '; done
-export GATEWAY_ADMIN_ADDR=127.0.0.1:9091
-until gateway usage --csv | grep shop; do sleep 0.3; done
-gateway audit --project shop --path /orders --status 200 --json
-`
-
-// afterTheRegistry registers a customer through the load balancer. It needs a manager's key in MANAGER_KEY.
-const afterTheRegistry = `
-manage() { SSL_CERT_FILE=cert.pem LOCKS_KEY=$MANAGER_KEY gateway "$@"; }
-manage project add acme plan=free
-test "$(status /orders/1 "$(manage key issue acme --permissions orders)")" = '200 '
-until gateway usage --month this --csv | grep ',acme,.*,free,1000,'; do sleep 0.3; done
-
-# A stranger has the manager's key. No spelling of the path may get it into the registry.
-ask() { curl --silent --cacert cert.pem --interface $1 --request-target "$2" $LOCKS_URL -H "Authorization: Bearer $MANAGER_KEY"; }
-ask 127.0.0.1 /registry/projects | grep acme
-for path in /registry/projects $LOCKS_URL/registry/projects /Registry/projects //registry/projects /%72egistry/projects \
-  /registry%2Fprojects /locks/../registry/projects; do
-  response=$(ask 127.0.0.2 $path)
-  test -n "$response" -a "${response/acme/}" = "$response"
-done
-`
-
-// TestProduction_PathOfTheManual runs all commands of docs/production.md in one shell, with other ports.
-func TestProduction_PathOfTheManual(t *testing.T) {
-	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
-
-	path := strings.Join(codeBlocks(t, productionPage, "sh"), "")
-	if !strings.HasSuffix(path, "\ngateway check --strict\n") {
-		t.Fatal("the path doesn't end with gateway check --strict")
-	}
-	path += afterThePath
-
-	cases.run("Redis alone", func(t *testing.T) { followProductionPath(t, path) })
-	cases.run("usage and registry in PostgreSQL", func(t *testing.T) {
-		followProductionPath(t, withPostgres(t, path, "GATEWAY_AUDIT_HISTORY"))
-	})
-	cases.run("everything in PostgreSQL", func(t *testing.T) {
-		followProductionPath(t, withPostgres(t, path, "GATEWAY_STORE"))
-	})
-}
-
-// withPostgres adds the steps of docs/postgres.md and docs/registry.md to the path. The registry and the given variable
-// both name the new database.
-func withPostgres(t *testing.T, path, variable string) string {
-	server := pgtest.Start(t)
-	server.Exec(t, "ALTER DATABASE postgres OWNER TO postgres; DROP USER gateway") // the page creates it
-
-	postgresURL := regexp.MustCompile(`postgres://\S+`)
-	setUp := pageSection(t, "../docs/postgres.md", "Setting it up")
-	database := strings.Replace(postgresURL.FindString(codeBlocks(t, setUp, "sh")[0]), "localhost:5432", server.Addr, 1)
-	create := fmt.Sprintf("psql -v ON_ERROR_STOP=1 postgres://postgres@%s <<'END'\n%sEND\n", server.Addr, codeBlocks(t, setUp, "sql")[0])
-
-	turnOn := codeBlocks(t, pageSection(t, "../docs/registry.md", "Turning it on"), "sh")
-	variables := variable + "=" + database + "\n" + postgresURL.ReplaceAllString(turnOn[0], database)
-	managerKey := "MANAGER_KEY=$(" + turnOn[1] + ")"
-
-	// The project that asAPerson adds to the policy is the manager.
-	path = strings.NewReplacer(
-		"source gateway.env; ", "source gateway.env\n"+variables,
-		"\nroutes:\n", "\nplans: {free: {requests_per_month: 1000}}\nroutes:\n",
-	).Replace(path)
-	return create + path + managerKey + afterTheRegistry
-}
-
-func followProductionPath(t *testing.T, script string) {
-	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		fmt.Fprintf(w, "the API got %s over %s\n", r.URL.Path, r.Header.Get("X-Forwarded-Proto")) //nolint:gosec // only curl reads it
-	}))
-	defer api.Close()
-
-	const defaults = "export GATEWAY_ADDR=127.0.0.1:8080 GATEWAY_ADMIN_ADDR=127.0.0.1:9090\n"
-	script = withFreePorts(t, defaults+strings.NewReplacer(asAPerson...).Replace(script), "6380", "8080", "9090", "8081", "9091", "8443")
-	out := runShell(t, strings.ReplaceAll(script, "http://127.0.0.1:3000", api.URL), "GATEWAY_STORE_TIMEOUT=20s")
-
-	for _, want := range []string{
-		"I hold the lock\n", "the API got /orders over https\n", `"code":"forbidden"`, "worker's key: 403",
-		"policy and keys are valid", "30 days", `"key_id":"shop-1"`,
-	} {
-		if !strings.Contains(out, want) {
-			t.Errorf("%q is missing in:\n%s", want, out)
-		}
-	}
-	if strings.Contains(out, "the API got /admin") {
-		t.Errorf("the policy has let /admin through:\n%s", out)
-	}
-}
-
-// runShell runs a script in an empty folder, until its first error, and then ends all processes that it has started.
-func runShell(t *testing.T, script string, environ ...string) string {
-	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 3*maxWait)
-	defer cancel()
-	// Not a pipe, which the processes in the background would keep open.
-	log, err := os.Create(filepath.Join(t.TempDir(), "output"))
-	if err != nil {
-		t.Fatal(err)
-	}
-	defer log.Close() //nolint:errcheck // only the shell writes
-	const showFailure = "trap 'echo \"failed: $BASH_COMMAND\"; tail *.log' ERR\n"
-	shell := exec.CommandContext(ctx, "bash", "-e", writeFile(t, "script", showFailure+script)) //nolint:gosec // our own page
-	shell.Dir = t.TempDir()
-	shell.Env = slices.Concat(environ, []string{exitAtOnce, "PATH=" + filepath.Dir(binary) + ":" + os.Getenv("PATH") + ":/usr/sbin"})
-	shell.Stdout = log
-	shell.Stderr = log
-	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // its own process group, and no terminal for an interactive shell to take over
-	if err := shell.Start(); err != nil {
-		t.Fatal(err)
-	}
-	began := time.Now()
-	err = shell.Wait()
-	_ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // the group may be empty
-	if err != nil {
-		t.Fatalf("after %v: %v\n%s", time.Since(began), err, contents(t, log.Name()))
-	}
-	return contents(t, log.Name())
-}
 
 func TestProduction_PrometheusAcceptsTheConfiguration(t *testing.T) {
 	t.Parallel()
-	config := writeFile(t, "prometheus.yml", strings.Join(codeBlocks(t, productionPage, "yaml"), ""))
-	rewrite(t, filepath.Join(filepath.Dir(config), "alerts.yaml"), contents(t, "../deploy/prometheus/alerts.yaml"))
+	config := harness.WriteFile(t, "prometheus.yml", strings.Join(fixture.CodeBlocks(t, "../docs/production.md", "yaml"), ""))
+	harness.Rewrite(t, filepath.Join(filepath.Dir(config), "alerts.yaml"), harness.ReadFile(t, "../deploy/prometheus/alerts.yaml"))
 	promtool, err := exec.LookPath("promtool")
 	if err != nil {
 		promtool = "../.tools/bin/promtool" // from make setup
@@ -209,9 +29,9 @@ func TestProduction_PrometheusAcceptsTheConfiguration(t *testing.T) {
 func TestProduction_RedisUserIsThatOfTheRedisPage(t *testing.T) {
 	t.Parallel()
 	rights := regexp.MustCompile(`(?m)^user gateway on >\S+ (~.*)$`)
-	there := rights.FindStringSubmatch(contents(t, "../docs/redis.md"))
-	for _, page := range []string{productionPage, locksOnlyPage} {
-		if here := rights.FindStringSubmatch(contents(t, page)); here == nil || there == nil || here[1] != there[1] {
+	there := rights.FindStringSubmatch(harness.ReadFile(t, "../docs/redis.md"))
+	for _, page := range []string{"../docs/production.md", "../docs/locks-only.md"} {
+		if here := rights.FindStringSubmatch(harness.ReadFile(t, page)); here == nil || there == nil || here[1] != there[1] {
 			t.Errorf("%s has %q, want %q", page, here, there)
 		}
 	}

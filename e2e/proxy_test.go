@@ -11,6 +11,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/e2e/lockapi"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -34,13 +36,13 @@ func startHijacking(t *testing.T, text string) (address string) {
 func TestProxy_CountsWebSocketOnce(t *testing.T) {
 	t.Parallel()
 	upstream := startHijacking(t, "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n")
-	g := start(t, settings{"GATEWAY_UPSTREAM": upstream})
-	r := g.clientWith(t, "").do(get("/chat").with("Connection", "Upgrade").with("Upgrade", "websocket"))
-	if r.status != http.StatusSwitchingProtocols {
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": upstream})
+	r := g.ClientWith(t, "").Do(harness.Get("/chat").With("Connection", "Upgrade").With("Upgrade", "websocket"))
+	if r.Status != http.StatusSwitchingProtocols {
 		t.Fatalf("got %v", r)
 	}
 	testkit.Eventually(t, "the WebSocket is counted", func() bool {
-		_, metrics := g.adminGet("/metrics")
+		_, metrics := g.AdminGet("/metrics")
 		return strings.Contains(metrics, `gateway_requests_total{code="none",operation="forward",status="101"} 1`)
 	})
 }
@@ -48,33 +50,37 @@ func TestProxy_CountsWebSocketOnce(t *testing.T) {
 // TestProxy_NeverLogsUpstreamData sends data after a response without a body. net/http would log it.
 func TestProxy_NeverLogsUpstreamData(t *testing.T) {
 	t.Parallel()
-	g := start(t, settings{"GATEWAY_UPSTREAM": startHijacking(t, "HTTP/1.1 204 No Content\r\n\r\nanother client's data")})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": startHijacking(t, "HTTP/1.1 204 No Content\r\n\r\nanother client's data")})
 	for range 3 {
-		g.clientWith(t, "").do(get("/"))
+		g.ClientWith(t, "").Do(harness.Get("/"))
 		time.Sleep(20 * time.Millisecond)
 	}
-	g.stop()
-	if log := g.stderr.String(); strings.Contains(log, "another client") {
+	g.Stop()
+	if log := g.Stderr.String(); strings.Contains(log, "another client") {
 		t.Errorf("the log quotes the data:\n%s", log)
 	}
 }
 
 func TestProxy_FencedRequestNeedsItsLease(t *testing.T) {
 	t.Parallel()
+	checkFencedRequest(t, harness.Start)
+}
+
+func checkFencedRequest(t *testing.T, start harness.Starter) {
 	received := make(chan http.Header, 1)
 	upstream := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { received <- r.Header }))
 	t.Cleanup(upstream.Close)
-	c, owner := start(t, settings{"GATEWAY_UPSTREAM": upstream.URL}).client(t, uuid.New()), uuid.New()
-	l := c.acquire("report", owner, 60).granted(http.StatusCreated)
+	c, owner := start(t, harness.Settings{"GATEWAY_UPSTREAM": upstream.URL}).Client(t, uuid.New()), uuid.New()
+	l := c.Acquire("report", owner, 60).Granted(http.StatusCreated)
 	fence := fmt.Sprintf("report=%d", l.Token)
-	save := request{method: http.MethodPost, path: "/reports/7"}.with("X-Volcano-Fence", fence)
+	save := harness.Request{Method: http.MethodPost, Path: "/reports/7"}.With("X-Volcano-Fence", fence)
 
-	c.do(save).want(http.StatusOK, "")
-	if header := <-received; header.Get("X-Volcano-Fence") != fence || header.Get("X-Volcano-Fence-Expires") != timestamp(l.ExpiresAt) {
+	c.Do(save).Want(http.StatusOK, "")
+	if header := <-received; header.Get("X-Volcano-Fence") != fence || header.Get("X-Volcano-Fence-Expires") != lockapi.Timestamp(l.ExpiresAt) {
 		t.Errorf("the upstream got %v, want the lease %+v", header, l)
 	}
-	c.release("report", owner).want(http.StatusNoContent, "")
-	c.do(save).want(http.StatusPreconditionFailed, "lease_ended")
+	c.Release("report", owner).Want(http.StatusNoContent, "")
+	c.Do(save).Want(http.StatusPreconditionFailed, "lease_ended")
 	if len(received) > 0 {
 		t.Error("the second request was forwarded")
 	}

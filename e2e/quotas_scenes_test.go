@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
@@ -16,24 +17,24 @@ import (
 var quotaFields = []string{"requests_per_day", "requests_per_month", "credits_per_day", "credits_per_month"}
 
 func judgeQuotasInAFile(t *testing.T) {
-	openFreeTier(t, 1, settings{}).playUsualScenes()
+	openFreeTier(t, 1, harness.Settings{}).playUsualScenes()
 }
 
 func judgeQuotasInRedis(t *testing.T) {
-	f := openFreeTier(t, 3, settings{"GATEWAY_STORE": startRedis(t).URL()})
+	f := openFreeTier(t, 3, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
 	f.addGuard()
 	f.playUsualScenes()
 }
 
 // judgeQuotasAfterAKill has gateways of its own, because it waits for the reservations to expire.
 func judgeQuotasAfterAKill(t *testing.T) {
-	f := openFreeTier(t, 2, settings{"GATEWAY_STORE": startRedis(t).URL()})
+	f := openFreeTier(t, 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
 	u := f.signUp("credits_per_month")[0]
 
 	fail := f.hold(u, 3)
-	f.gateways[0].kill()
+	f.gateways[0].Kill()
 	fail()
-	f.gateways[0].run()
+	f.gateways[0].Run()
 	f.wantExact("a gateway was killed with reservations", u)
 }
 
@@ -41,7 +42,7 @@ func judgeQuotasInARateLimitStore(t *testing.T) {
 	primary := redistest.Start(t, "--appendonly", "no", "--repl-diskless-sync-delay", "0")
 	replica := redistest.Start(t, "--appendonly", "no", "--replicaof", strings.Replace(primary.Addr, ":", " ", 1)).Client(t)
 	endpoint := redistest.StartProxy(t, primary.Addr)
-	f := openFreeTier(t, 2, settings{"GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_RATE_LIMIT_STORE": endpoint.URL()})
+	f := openFreeTier(t, 2, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL(), "GATEWAY_RATE_LIMIT_STORE": endpoint.URL()})
 	f.addGuard()
 
 	empty := func() {
@@ -63,7 +64,7 @@ func judgeQuotasInARateLimitStore(t *testing.T) {
 		endpoint.MoveTo(replica.Options().Addr)
 	})
 	for _, g := range f.gatewaysAndGuard() {
-		g.untilAdmin(t, "/metrics", "\ngateway_rate_limit_store_up 1")
+		g.UntilAdmin(t, "/metrics", "\ngateway_rate_limit_store_up 1")
 	}
 	f.wantExact("after a failover", f.signUp(quotaFields...)...)
 	f.judge("a failover of the rate limit store", false)
@@ -93,8 +94,8 @@ func (f *freeTier) rushAndUpgrade() {
 func (f *freeTier) countDown() {
 	for _, u := range f.signUp("requests_per_day", "credits_per_month") {
 		for range 20 {
-			got := oneOf(f.random, u.clients...).do(u.order(cheapRoute, "status=200")).want(http.StatusOK, "")
-			if left, want := int64(got.quota().remaining), u.quota-f.served(u); left != want {
+			got := oneOf(f.random, u.clients...).Do(u.order(cheapRoute, "status=200")).Want(http.StatusOK, "")
+			if left, want := int64(got.Quota().Remaining), u.quota-f.served(u); left != want {
 				f.t.Errorf("%v is told that %d remain, want %d", u, left, want)
 				break
 			}
@@ -107,7 +108,7 @@ func (f *freeTier) reserveEverything() {
 	u := f.signUp("credits_per_day")[0]
 	fail := f.hold(u, u.quota/f.routes[meteredRoute].cost)
 	for i, c := range u.clients {
-		if got := c.do(u.order(meteredRoute, "status=200")); !saysTryAgain(got) {
+		if got := c.Do(u.order(meteredRoute, "status=200")); !saysTryAgain(got) {
 			f.t.Errorf("while the credits are only reserved, gateway %d responds with %v; want 429 with Retry-After: 1", i, got)
 		}
 	}
@@ -133,7 +134,7 @@ func (f *freeTier) hold(u *freeUser, requests int64) (fail func()) {
 
 	var all sync.WaitGroup
 	for range requests {
-		all.Go(func() { _, _ = u.clients[0].send(u.order(meteredRoute, "hold&status=500")) }) // the gateway may get killed
+		all.Go(func() { _, _ = u.clients[0].Send(u.order(meteredRoute, "hold&status=500")) }) // the gateway may get killed
 	}
 	testkit.Eventually(f.t, "the API holds the requests", func() bool { return f.requestsOf(u) == requests })
 
@@ -146,7 +147,7 @@ func (f *freeTier) hold(u *freeUser, requests int64) (fail func()) {
 // spendAndShare uses some credits at each gateway, and waits until all know that from the stored usage.
 func (f *freeTier) spendAndShare(u *freeUser) {
 	for _, c := range u.clients {
-		c.do(u.order(meteredRoute, "status=200")).want(http.StatusOK, "")
+		c.Do(u.order(meteredRoute, "status=200")).Want(http.StatusOK, "")
 	}
 
 	// The response to a free request shows what the gateway itself knows.
@@ -154,7 +155,7 @@ func (f *freeTier) spendAndShare(u *freeUser) {
 	for _, c := range u.clients {
 		testkit.Eventually(f.t, "the gateway knows the usage of the others", func() bool {
 			time.Sleep(200 * time.Millisecond)
-			return strings.Contains(c.do(u.order(freeRoute, "status=200")).header.Get("RateLimit"), rest)
+			return strings.Contains(c.Do(u.order(freeRoute, "status=200")).Header.Get("RateLimit"), rest)
 		})
 	}
 }

@@ -3,8 +3,11 @@ package e2e
 import (
 	"bytes"
 	"compress/gzip"
+	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 const (
@@ -50,7 +53,7 @@ func (s *target) paths() (all []rawCase) {
 	add := func(status int, closed bool, paths ...string) {
 		for _, path := range paths {
 			for _, method := range []string{"DELETE ", "POST "} {
-				text := s.request(method+path+" HTTP/1.1", lengthOf(ttlBody(60))) + ttlBody(60)
+				text := s.request(method+path+" HTTP/1.1", harness.LengthHeader(harness.TTLBody(60))) + harness.TTLBody(60)
 				all = append(all, rawCase{method + path, text, []int{status}, closed})
 			}
 		}
@@ -79,14 +82,14 @@ func (s *target) headers() (all []rawCase) {
 	}
 	for name, header := range map[string]string{
 		"10,000 headers": strings.Repeat("a:\r\n", 10_000), "header of 1 MB": "X: " + strings.Repeat(s.marker, 1<<15) + "\r\n",
-		"credential of 1 MB": authorization + ": Bearer " + strings.Repeat("e", 1<<20) + "\r\n",
+		"credential of 1 MB": harness.AuthorizationHeader + ": Bearer " + strings.Repeat("e", 1<<20) + "\r\n",
 	} {
 		all = append(all, rawCase{name, s.request(releaseLine, header), []int{431}, true})
 	}
 	return append(all,
 		rejected("no host", releaseLine+"\r\n"+s.bearer()+s.token()+"\r\n"),
 		rawCase{"1 MB without a line break", strings.Repeat("x", 1<<20), []int{431}, true},
-		rawCase{"names in any case", "GET /locks/key HTTP/1.1\r\nhost: gateway\r\naUTHORIZATION: bEARER " + s.client.credential + "\r\n\r\n", []int{200}, false},
+		rawCase{"names in any case", "GET /locks/key HTTP/1.1\r\nhost: gateway\r\naUTHORIZATION: bEARER " + s.client.Credential + "\r\n\r\n", []int{200}, false},
 		rawCase{"headers that override method and path", s.request(readLine, "X-HTTP-Method-Override: DELETE\r\nX-Original-URL: /locks/other\r\n"), []int{200}, false},
 		rawCase{"HTTP/2 upgrade", s.request(readLine, "Connection: Upgrade, HTTP2-Settings\r\nUpgrade: h2c\r\nHTTP2-Settings: AAMAAABk\r\n"), []int{200}, false},
 	)
@@ -99,32 +102,32 @@ func (s *target) credentials() []rawCase {
 	}
 	return []rawCase{
 		invalid("credential twice", 401, s.bearer(), s.bearer(), s.token()),
-		invalid("credential twice in different case", 401, s.bearer(), strings.ToLower(authorization)+": Bearer "+s.marker+"\r\n", s.token()),
+		invalid("credential twice in different case", 401, s.bearer(), strings.ToLower(harness.AuthorizationHeader)+": Bearer "+s.marker+"\r\n", s.token()),
 		invalid("credential in another header", 401, "Proxy-"+s.bearer(), "X-"+s.bearer(), s.token()),
-		invalid("credential in a cookie", 401, "Cookie: "+authorization+"="+s.client.credential+"\r\n", s.token()),
+		invalid("credential in a cookie", 401, "Cookie: "+harness.AuthorizationHeader+"="+s.client.Credential+"\r\n", s.token()),
 		invalid("credential with a suffix", 401, strings.TrimSpace(s.bearer())+",\r\n", s.token()),
-		invalid("another scheme", 401, authorization+": Basic "+s.marker+"\r\n", s.token()),
-		invalid("unknown algorithm", 401, authorization+": Bearer "+encode([]byte(`{"alg":"`+s.marker+`"}`))+".e30.e30\r\n", s.token()),
+		invalid("another scheme", 401, harness.AuthorizationHeader+": Basic "+s.marker+"\r\n", s.token()),
+		invalid("unknown algorithm", 401, harness.AuthorizationHeader+": Bearer "+encode([]byte(`{"alg":"`+s.marker+`"}`))+".e30.e30\r\n", s.token()),
 		invalid("lock token twice", 400, s.bearer(), s.token(), s.token()),
 		invalid("lock token twice in different case", 400, s.bearer(), s.token(), strings.ToLower(s.token())),
-		invalid("lock token with underscores", 400, s.bearer(), strings.ReplaceAll(lockTokenHeader, "-", "_")+": "+s.owner.String()+"\r\n"),
-		invalid("invalid lock token", 400, s.bearer(), lockTokenHeader+": "+s.marker+"\r\n"),
-		invalid("request id twice", 400, s.bearer(), s.token(), requestIDHeader+": "+s.owner.String()+"\r\n", requestIDHeader+": "+s.owner.String()+"\r\n"),
+		invalid("lock token with underscores", 400, s.bearer(), strings.ReplaceAll(harness.LockTokenHeader, "-", "_")+": "+s.owner.String()+"\r\n"),
+		invalid("invalid lock token", 400, s.bearer(), harness.LockTokenHeader+": "+s.marker+"\r\n"),
+		invalid("request id twice", 400, s.bearer(), s.token(), harness.RequestIDHeader+": "+s.owner.String()+"\r\n", harness.RequestIDHeader+": "+s.owner.String()+"\r\n"),
 		rejected("folded lock token", s.anonymous(releaseLine, s.bearer(), strings.Replace(s.token(), " ", "\r\n ", 1))),
 	}
 }
 
 // smuggled is a request inside a body. It must never be executed.
 func (s *target) smuggled() string {
-	return s.request("POST /locks/smuggled/lease HTTP/1.1", lengthOf(ttlBody(60))) + ttlBody(60)
+	return s.request("POST /locks/smuggled/lease HTTP/1.1", harness.LengthHeader(harness.TTLBody(60))) + harness.TTLBody(60)
 }
 
 // framing are requests whose body could end in different places.
 func (s *target) framing() (all []rawCase) {
-	body := ttlBody(60)
+	body := harness.TTLBody(60)
 	for name, headers := range map[string]string{
-		"two lengths": lengthOf(body) + "Content-Length: 0\r\n", "same length twice": lengthOf(body) + lengthOf(body),
-		"length and chunked": lengthOf(body) + chunkedHeader, "chunked twice": chunkedHeader + chunkedHeader,
+		"two lengths": harness.LengthHeader(body) + "Content-Length: 0\r\n", "same length twice": harness.LengthHeader(body) + harness.LengthHeader(body),
+		"length and chunked": harness.LengthHeader(body) + harness.ChunkedHeader, "chunked twice": harness.ChunkedHeader + harness.ChunkedHeader,
 		"chunked in a list": "Transfer-Encoding: gzip, chunked\r\n", "unknown encoding": "Transfer-Encoding: " + s.marker + "\r\n",
 		"vertical tab before chunked": "Transfer-Encoding: \x0bchunked\r\n", "space before the colon": "Transfer-Encoding : chunked\r\n",
 		"length with a sign": "Content-Length: +18\r\n", "negative length": "Content-Length: -1\r\n", "hexadecimal length": "Content-Length: 0x12\r\n",
@@ -138,7 +141,7 @@ func (s *target) framing() (all []rawCase) {
 		"no chunk size": rest, "chunk size over 64 bits": "10000000000000012" + rest, "chunk size ends with a line feed": "12\n" + rest[2:],
 		"line feed in a chunk extension": "12;" + s.marker + "\n" + rest, "chunk too long": "11" + rest, "chunk too short": "13" + rest,
 	} {
-		all = append(all, rejected(name, s.request(acquireLine, chunkedHeader)+text+s.smuggled()))
+		all = append(all, rejected(name, s.request(acquireLine, harness.ChunkedHeader)+text+s.smuggled()))
 	}
 	return all
 }
@@ -146,11 +149,11 @@ func (s *target) framing() (all []rawCase) {
 // trailers try to add what the headers lack.
 func (s *target) trailers() []rawCase {
 	withTrailer := func(trailer string, headers ...string) string {
-		return s.anonymous(acquireLine, append(headers, chunkedHeader)...) + chunked(ttlBody(60)) + trailer + "\r\n"
+		return s.anonymous(acquireLine, append(headers, harness.ChunkedHeader)...) + chunked(harness.TTLBody(60)) + trailer + "\r\n"
 	}
 	return []rawCase{
 		{"lock token in a trailer", withTrailer(s.token(), s.bearer()), []int{400}, false},
-		{"lock token in an announced trailer", withTrailer(s.token(), s.bearer(), "Trailer: "+lockTokenHeader+"\r\n"), []int{400}, false},
+		{"lock token in an announced trailer", withTrailer(s.token(), s.bearer(), "Trailer: "+harness.LockTokenHeader+"\r\n"), []int{400}, false},
 		{"credential in a trailer", withTrailer(s.bearer(), s.token()), []int{401}, true},
 		rejected("invalid trailer", withTrailer(s.marker+"\r\n", s.bearer(), s.token())),
 		rejected("trailer of 64 KB", withTrailer("X: "+strings.Repeat("y", 64<<10)+"\r\n", s.bearer(), s.token())),
@@ -160,10 +163,10 @@ func (s *target) trailers() []rawCase {
 func (s *target) bodies() []rawCase {
 	var zipped bytes.Buffer
 	w := gzip.NewWriter(&zipped)
-	_, _ = w.Write([]byte(strings.Repeat(" ", 3<<20) + ttlBody(60))) // into memory
+	_, _ = w.Write([]byte(strings.Repeat(" ", 3<<20) + harness.TTLBody(60))) // into memory
 	_ = w.Close()
 	send := func(body string, headers ...string) string {
-		return s.request(acquireLine, append(headers, lengthOf(body))...) + body
+		return s.request(acquireLine, append(headers, harness.LengthHeader(body))...) + body
 	}
 	spaces := func(n int) string { return strings.Repeat(" ", n) }
 	const expect = "Expect: 100-continue\r\n"
@@ -175,14 +178,14 @@ func (s *target) bodies() []rawCase {
 		{"4 KB and a byte", send(spaces(4097)), []int{413}, false},
 		{"2 MB", send(spaces(2 << 20)), []int{413}, true},
 		{"8 EB announced", s.request(acquireLine, "Content-Length: 9223372036854775807\r\n") + spaces(1<<20), []int{413}, true},
-		{"2 MB in a chunk", s.request(acquireLine, chunkedHeader) + chunked(spaces(2<<20)) + "\r\n", []int{413}, true},
-		{"2 MB to nowhere", s.request("POST /nowhere HTTP/1.1", lengthOf(spaces(2<<20))) + spaces(2<<20), []int{404}, true},
-		{"100-continue", send(ttlBody(4), expect), []int{100, 400}, false},
+		{"2 MB in a chunk", s.request(acquireLine, harness.ChunkedHeader) + chunked(spaces(2<<20)) + "\r\n", []int{413}, true},
+		{"2 MB to nowhere", s.request("POST /nowhere HTTP/1.1", harness.LengthHeader(spaces(2<<20))) + spaces(2<<20), []int{404}, true},
+		{"100-continue", send(harness.TTLBody(4), expect), []int{100, 400}, false},
 		{"100-continue with 2 MB", send(spaces(2<<20), expect), []int{100, 413}, true},
-		{"body of a GET", s.request(readLine, lengthOf(s.smuggled())) + s.smuggled(), []int{200}, false},
-		{"chunked body of a GET", s.request(readLine, chunkedHeader) + chunked(s.smuggled()) + "\r\n", []int{200}, false},
-		{"body of a HEAD", s.request("HEAD /nowhere HTTP/1.1", lengthOf(s.smuggled())) + s.smuggled(), []int{404}, false},
-		{"body without a length", s.request(acquireLine) + ttlBody(60) + s.smuggled(), []int{400, 400}, true},
+		{"body of a GET", s.request(readLine, harness.LengthHeader(s.smuggled())) + s.smuggled(), []int{200}, false},
+		{"chunked body of a GET", s.request(readLine, harness.ChunkedHeader) + chunked(s.smuggled()) + "\r\n", []int{200}, false},
+		{"body of a HEAD", s.request("HEAD /nowhere HTTP/1.1", harness.LengthHeader(s.smuggled())) + s.smuggled(), []int{404}, false},
+		{"body without a length", s.request(acquireLine) + harness.TTLBody(60) + s.smuggled(), []int{400, 400}, true},
 	}
 }
 
@@ -194,6 +197,9 @@ func (s *target) pipelines() []rawCase {
 		{"nothing after a malformed request", good + "GET\r\n\r\n" + s.smuggled(), []int{200, 400}, true},
 		{"nothing after Connection: close", s.request(readLine, "Connection: close\r\n") + s.smuggled(), []int{200}, true},
 		{"nothing after HTTP/1.0", s.request("GET /locks/key HTTP/1.0") + s.smuggled(), []int{200}, true},
-		{"nothing after a body that is too large", s.request(acquireLine, chunkedHeader) + chunked(strings.Repeat(" ", 4097)) + "\r\n" + s.smuggled(), []int{413}, true},
+		{"nothing after a body that is too large", s.request(acquireLine, harness.ChunkedHeader) + chunked(strings.Repeat(" ", 4097)) + "\r\n" + s.smuggled(), []int{413}, true},
 	}
 }
+
+// chunked returns a chunked body without the final empty line, so that trailers can follow.
+func chunked(body string) string { return fmt.Sprintf("%x\r\n%s\r\n0\r\n", len(body), body) }

@@ -11,20 +11,26 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // exchange matches a request and its response in testdata/exchanges.txt.
 var exchange = regexp.MustCompile(`((?m:^>.*\n)+)((?m:^<.*\n)+)`)
 
-// TestRecordedExchanges sends requests of older clients again. The responses may have more headers than
-// the recorded ones, and more members in the body, but nothing may be missing or changed.
 func TestRecordedExchanges(t *testing.T) {
 	t.Parallel()
+	checkRecordedExchanges(t, harness.Start)
+}
+
+// checkRecordedExchanges sends requests of older clients again. The responses may have more headers than
+// the recorded ones, and more members in the body, but nothing may be missing or changed.
+func checkRecordedExchanges(t *testing.T, start harness.Starter) {
 	recorded, err := os.ReadFile("testdata/exchanges.txt")
 	if err != nil {
 		t.Fatal(err)
 	}
-	r := newReplay(t)
+	r := newReplay(t, start)
 	for _, match := range exchange.FindAllStringSubmatch(string(recorded), -1) {
 		request, want := withoutMarks(match[1]), withoutMarks(match[2])
 		got := r.send(t, request)
@@ -42,22 +48,25 @@ func TestRecordedExchanges(t *testing.T) {
 
 // replay sends recorded requests.
 type replay struct {
-	gateways    map[string]*gateway // by the host in the request
+	gateways    map[string]*harness.Gateway // by the host in the request
 	credentials *strings.Replacer
 }
 
-func newReplay(t *testing.T) replay {
+func newReplay(t *testing.T, start harness.Starter) replay {
 	t.Helper()
 	project, small := uuid.New(), uuid.New()
-	given := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", lockQuota(small, 1))}
+	given := harness.Settings{
+		"GATEWAY_JWT_SECRET":  harness.NewSecret(),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fixture.LockQuota(small, 1)),
+	}
 	g := start(t, given)
 	given["GATEWAY_STORE"] = "redis://127.0.0.1:1"
 	return replay{
-		map[string]*gateway{"gateway": g, "gateway-without-store": start(t, given)},
+		map[string]*harness.Gateway{"gateway": g, "gateway-without-store": start(t, given)},
 		strings.NewReplacer(
-			"<service key>", g.client(t, project).credential,
-			"<anon key>", g.mint(t, auth.Grant{Kind: auth.Anon, Project: project}),
-			"<service key over its quota>", g.client(t, small).credential,
+			"<service key>", g.Client(t, project).Credential,
+			"<anon key>", g.Mint(t, auth.Grant{Kind: auth.Anon, Project: project}),
+			"<service key over its quota>", g.Client(t, small).Credential,
 		),
 	}
 }
@@ -67,12 +76,12 @@ var hostLine = regexp.MustCompile(`(?im)^host: (.+)$`)
 // send returns the response without what's different each time.
 func (r replay) send(t *testing.T, request string) string {
 	t.Helper()
-	conn := connect(t, r.gateways[hostLine.FindStringSubmatch(request)[1]])
+	conn := harness.Connect(t, r.gateways[hostLine.FindStringSubmatch(request)[1]])
 	if _, err := io.WriteString(conn, strings.ReplaceAll(r.credentials.Replace(request), "\n", "\r\n")); err != nil {
 		t.Fatal(err)
 	}
 	var response strings.Builder
-	if _, _, err := readResponse(bufio.NewReader(io.TeeReader(conn, &response)), strings.HasPrefix(request, "HEAD")); err != nil {
+	if _, _, err := harness.ReadResponse(bufio.NewReader(io.TeeReader(conn, &response)), strings.HasPrefix(request, "HEAD")); err != nil {
 		t.Fatalf("%s: %v", request, err)
 	}
 	text := strings.ReplaceAll(response.String(), "\r\n", "\n")

@@ -12,93 +12,70 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// outage is a gateway whose Redis fails.
-type outage struct {
-	*gateway
-	redis *redistest.Server
-	*client
-	project uuid.UUID
-}
-
-func newOutage(t *testing.T, redis *redistest.Server) *outage {
-	t.Helper()
-	project := uuid.New()
-	g := start(t, settings{
-		"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "5s", "GATEWAY_REDIS_RECOVERY": "500ms", "GATEWAY_POLICY_FILE": unlimited(t, project),
-	})
-	return &outage{g, redis, g.client(t, project), project}
-}
-
-// refuses expects a 503 that says what became of the request, and a process that's healthy but not
+// wantUnavailable expects a 503 that says what became of the request, and a process that's healthy but not
 // ready.
-func (o *outage) refuses(r request, outcome string) {
-	o.gateway.t.Helper()
-	got := o.do(r).want(http.StatusServiceUnavailable, "lock_service_unavailable").uncounted()
-	if got.problem().Outcome != outcome {
-		o.gateway.t.Errorf("%v, want the outcome %s", got, outcome)
+func wantUnavailable(t *testing.T, o *fixture.Outage, r harness.Request, outcome string) {
+	t.Helper()
+	got := o.Do(r).Want(http.StatusServiceUnavailable, "lock_service_unavailable").Uncounted()
+	if got.Problem().Outcome != outcome {
+		t.Errorf("%v, want the outcome %s", got, outcome)
 	}
-	o.wantAdmin("/healthz", http.StatusOK, "")
-	o.wantAdmin("/readyz", http.StatusServiceUnavailable, "")
-	o.wantAdmin("/readyz/forwarding", http.StatusOK, "") // doesn't need the store
-}
-
-func (o *outage) recovers() {
-	o.gateway.t.Helper()
-	testkit.Eventually(o.gateway.t, "the gateway recovers", func() bool {
-		status, _ := o.adminGet("/readyz")
-		return status == http.StatusOK && o.read("recovered").status == http.StatusOK
-	})
+	o.WantAdmin("/healthz", http.StatusOK, "")
+	o.WantAdmin("/readyz", http.StatusServiceUnavailable, "")
+	o.WantAdmin("/readyz/forwarding", http.StatusOK, "") // doesn't need the store
 }
 
 func TestRedis_KilledAndRestarted(t *testing.T) {
 	t.Parallel()
-	o, owner := newOutage(t, redistest.Start(t)), uuid.New()
-	l := o.acquire("key", owner, 300).granted(http.StatusCreated)
-	o.redis.Kill()
-	for _, r := range []request{acquire("other", owner, 60), read("key"), forceRelease("key")} {
-		o.refuses(r, "not_applied")
+	o, owner := fixture.NewOutage(t, redistest.Start(t)), uuid.New()
+	l := o.Acquire("key", owner, 300).Granted(http.StatusCreated)
+	o.Redis.Kill()
+	for _, r := range []harness.Request{harness.Acquire("other", owner, 60), harness.Read("key"), harness.ForceRelease("key")} {
+		wantUnavailable(t, o, r, "not_applied")
 	}
-	o.redis.Restart(t)
-	o.recovers()
-	o.read("key").shows(l)
-	o.read("other").free()
+	o.Redis.Restart(t)
+	o.UntilRecovered(t)
+	o.Read("key").Shows(l)
+	o.Read("other").Free()
 
-	o.redis.RestartEmpty(t)
-	o.recovers()
-	o.read("key").shows(l)
-	if after := o.acquire("other", owner, 60).granted(http.StatusCreated); after.Token <= l.Token {
+	o.Redis.RestartEmpty(t)
+	o.UntilRecovered(t)
+	o.Read("key").Shows(l)
+	if after := o.Acquire("other", owner, 60).Granted(http.StatusCreated); after.Token <= l.Token {
 		t.Errorf("fencing token %d after the loss of all data, %d before", after.Token, l.Token)
 	}
 }
 
 func TestRedis_StartsAfterTheGateway(t *testing.T) {
 	t.Parallel()
-	redis := startRedis(t)
+	redis := harness.StartRedis(t)
 	redis.Kill()
-	o := newOutage(t, redis)
-	o.refuses(acquire("key", uuid.New(), 60), "not_applied")
+	o := fixture.NewOutage(t, redis)
+	wantUnavailable(t, o, harness.Acquire("key", uuid.New(), 60), "not_applied")
 	redis.Restart(t)
-	o.recovers()
-	o.acquire("key", uuid.New(), 60).granted(http.StatusCreated)
+	o.UntilRecovered(t)
+	o.Acquire("key", uuid.New(), 60).Granted(http.StatusCreated)
 }
 
 func TestRedis_ThatMayEvictLocksIsRejected(t *testing.T) {
 	t.Parallel()
 	const policy = "allkeys-lru"
-	o := newOutage(t, redistest.Start(t, "--maxmemory", "100mb", "--maxmemory-policy", policy))
-	testkit.Eventually(t, "the gateway has noticed", func() bool { return o.read("key").status == http.StatusServiceUnavailable })
-	o.refuses(acquire("key", uuid.New(), 60), "not_applied")
-	o.wantAdmin("/readyz", http.StatusServiceUnavailable, policy)
-	call(t, o.settings, "", "check").wantError(t, "GATEWAY_STORE", policy, "noeviction")
-	if err := o.redis.Client(t).ConfigSet(t.Context(), "maxmemory-policy", "noeviction").Err(); err != nil {
+	o := fixture.NewOutage(t, redistest.Start(t, "--maxmemory", "100mb", "--maxmemory-policy", policy))
+	testkit.Eventually(t, "the gateway has noticed", func() bool { return o.Read("key").Status == http.StatusServiceUnavailable })
+	wantUnavailable(t, o, harness.Acquire("key", uuid.New(), 60), "not_applied")
+	o.WantAdmin("/readyz", http.StatusServiceUnavailable, policy)
+	harness.Call(t, o.Settings, "", "check").WantError(t, "GATEWAY_STORE", policy, "noeviction")
+	if err := o.Redis.Client(t).ConfigSet(t.Context(), "maxmemory-policy", "noeviction").Err(); err != nil {
 		t.Fatal(err)
 	}
-	o.recovers()
-	if got := call(t, o.settings, "", "check").stdout; !strings.Contains(got, "leases survive a restart of Redis") {
+	o.UntilRecovered(t)
+	if got := harness.Call(t, o.Settings, "", "check").Stdout; !strings.Contains(got, "leases survive a restart of Redis") {
 		t.Errorf("gateway check printed %q", got)
 	}
 }
@@ -106,11 +83,11 @@ func TestRedis_ThatMayEvictLocksIsRejected(t *testing.T) {
 // TestRedis_SlowReply delays the reply until the new lease has expired.
 func TestRedis_SlowReply(t *testing.T) {
 	t.Parallel()
-	proxy := redistest.StartProxy(t, startRedis(t).Addr)
-	c := start(t, settings{"GATEWAY_STORE": proxy.URL()}).client(t, uuid.New())
-	c.read("key").free()
+	proxy := redistest.StartProxy(t, harness.StartRedis(t).Addr)
+	c := harness.Start(t, harness.Settings{"GATEWAY_STORE": proxy.URL()}).Client(t, uuid.New())
+	c.Read("key").Free()
 	proxy.DelayReply("granted", 5*time.Second+100*time.Millisecond)
-	if r := c.acquire("key", uuid.New(), 5).want(http.StatusServiceUnavailable, "lock_service_unavailable"); r.problem().Outcome != "unknown" {
+	if r := c.Acquire("key", uuid.New(), 5).Want(http.StatusServiceUnavailable, "lock_service_unavailable"); r.Problem().Outcome != "unknown" {
 		t.Errorf("%v, want the outcome unknown", r)
 	}
 }
@@ -119,16 +96,16 @@ func TestRedis_SlowReply(t *testing.T) {
 // They must get a 503 during the outage and be served after it, and each request may count only once.
 func TestRedis_OutageUnderLoad(t *testing.T) {
 	t.Parallel()
-	o := newOutage(t, redistest.Start(t))
-	o.read("key").free()
-	o.http.CloseIdleConnections()
-	before := o.usage()
-	l := &load{seen: map[quota]bool{}}
+	o := fixture.NewOutage(t, redistest.Start(t))
+	o.Read("key").Free()
+	o.HTTP.CloseIdleConnections()
+	before := fixture.ResourcesOf(t, o.Gateway)
+	l := &load{seen: map[harness.Quota]bool{}}
 	var clients sync.WaitGroup
 	for range 32 {
 		clients.Go(func() {
 			for !l.stopped.Load() {
-				if err := l.send(o.client); err != nil {
+				if err := l.send(o.Client); err != nil {
 					t.Error(err)
 					return
 				}
@@ -137,11 +114,11 @@ func TestRedis_OutageUnderLoad(t *testing.T) {
 	}
 	l.waitForServed(t)
 	for name, outage := range map[string]struct{ begin, end func() }{
-		"frozen": {func() { o.redis.Signal(t, syscall.SIGSTOP) }, func() { o.redis.Signal(t, syscall.SIGCONT) }},
-		"killed": {o.redis.Kill, func() { o.redis.Restart(t) }},
+		"frozen": {func() { o.Redis.Signal(t, syscall.SIGSTOP) }, func() { o.Redis.Signal(t, syscall.SIGCONT) }},
+		"killed": {o.Redis.Kill, func() { o.Redis.Restart(t) }},
 	} {
 		outage.begin()
-		testkit.Eventually(t, name+": requests are refused", func() bool { return o.read("key").status == http.StatusServiceUnavailable })
+		testkit.Eventually(t, name+": requests are refused", func() bool { return o.Read("key").Status == http.StatusServiceUnavailable })
 		served := l.served.Load()
 		refused := l.refused.Load()
 		testkit.Eventually(t, name+": more requests are refused", func() bool { return l.refused.Load() > refused+1000 })
@@ -149,13 +126,13 @@ func TestRedis_OutageUnderLoad(t *testing.T) {
 			t.Errorf("%s: %d requests succeeded", name, more)
 		}
 		outage.end()
-		o.recovers()
+		o.UntilRecovered(t)
 		l.waitForServed(t)
 	}
 	l.stopped.Store(true)
 	clients.Wait()
-	o.http.CloseIdleConnections()
-	o.wantUsage(t, before)
+	o.HTTP.CloseIdleConnections()
+	fixture.WantResources(t, o.Gateway, before)
 }
 
 type load struct {
@@ -163,7 +140,7 @@ type load struct {
 	served, refused atomic.Int64
 
 	mu   sync.Mutex
-	seen map[quota]bool
+	seen map[harness.Quota]bool
 }
 
 func (l *load) waitForServed(t *testing.T) {
@@ -173,23 +150,23 @@ func (l *load) waitForServed(t *testing.T) {
 }
 
 // send sends one request and checks its response.
-func (l *load) send(c *client) error {
+func (l *load) send(c *harness.Client) error {
 	key := uuid.NewString()
-	r, err := c.send(acquire(key, uuid.New(), 60))
+	r, err := c.Send(harness.Acquire(key, uuid.New(), 60))
 	if err != nil {
 		return err
 	}
-	if r.status == http.StatusServiceUnavailable {
+	if r.Status == http.StatusServiceUnavailable {
 		l.refused.Add(1)
 		time.Sleep(50 * time.Millisecond) // refusals are so fast that they'd use up all processors
-		return r.check(http.StatusServiceUnavailable, "lock_service_unavailable")
+		return r.Check(http.StatusServiceUnavailable, "lock_service_unavailable")
 	}
 	l.served.Add(1)
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if l.seen[r.quota()] {
-		return fmt.Errorf("%v: another request had the same quota %+v", r, r.quota())
+	if l.seen[r.Quota()] {
+		return fmt.Errorf("%v: another request had the same quota %+v", r, r.Quota())
 	}
-	l.seen[r.quota()] = true
-	return r.check(http.StatusCreated, "")
+	l.seen[r.Quota()] = true
+	return r.Check(http.StatusCreated, "")
 }

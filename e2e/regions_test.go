@@ -18,6 +18,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/certtest"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/internal/testkit/relay"
@@ -86,60 +88,68 @@ func (l *link) closeConnections() {
 
 // regions is a gateway at home, and one in another region behind the haproxy of the manual.
 type regions struct {
-	home    *gateway
-	front   *gateway // stands for the haproxy, for clients
-	link    *link    // between the haproxy and home
+	home    *harness.Gateway
+	front   *harness.Gateway // stands for the haproxy, for clients
+	link    *link            // between the haproxy and home
 	project uuid.UUID
 }
 
 // startRegions starts them with further settings at home. adapt changes the recipe for haproxy.
-func startRegions(t *testing.T, further settings, adapt func(recipe string) string) regions {
+func startRegions(t *testing.T, further harness.Settings, adapt func(recipe string) string) regions {
 	testkit.Program(t, "haproxy")
-	section := pageSection(t, regionsPage, "Locks from another region")
+	section := fixture.PageSection(t, regionsPage, "Locks from another region")
 	pair := certtest.Valid(t)
-	certificate := writeFile(t, "cert.pem", pair.Cert)
+	certificate := harness.WriteFile(t, "cert.pem", pair.Cert)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(pair.Cert))
 	store := pgtest.Start(t).URL()
-	secret := newSecret()
+	secret := harness.NewSecret()
 
-	atHome := settings{"GATEWAY_STORE": store, "GATEWAY_JWT_SECRET": secret, "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "home")}
-	local := strings.NewReplacer("/etc/gateway/home.pem", certificate, "/etc/gateway/home-key.pem", writeFile(t, "key.pem", pair.Key),
+	atHome := harness.Settings{
+		"GATEWAY_STORE":      store,
+		"GATEWAY_JWT_SECRET": secret,
+		"GATEWAY_UPSTREAM":   fixture.StartStaticAPI(t, http.StatusOK, "home"),
+	}
+	local := strings.NewReplacer("/etc/gateway/home.pem", certificate, "/etc/gateway/home-key.pem", harness.WriteFile(t, "key.pem", pair.Key),
 		"10.2.0.2", "127.0.0.1", "=4s", "=0s")
-	for line := range strings.FieldsSeq(local.Replace(codeBlocks(t, section, "sh")[0])) {
+	for line := range strings.FieldsSeq(local.Replace(fixture.CodeBlocks(t, section, "sh")[0])) {
 		name, value, _ := strings.Cut(line, "=")
 		atHome[name] = value
 	}
 	maps.Copy(atHome, further)
-	home := command(t, atHome, "serve")
-	home.roots = roots
-	home.run()
-	regional := start(t, settings{"GATEWAY_STORE": store, "GATEWAY_JWT_SECRET": secret, "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "regional")})
+	home := harness.New(t, atHome)
+	home.Roots = roots
+	home.Run()
+	regional := harness.Start(t, harness.Settings{
+		"GATEWAY_STORE":      store,
+		"GATEWAY_JWT_SECRET": secret,
+		"GATEWAY_UPSTREAM":   fixture.StartStaticAPI(t, http.StatusOK, "regional"),
+	})
 
 	// Each region has one gateway here, so the lines of the second ones are left out.
-	l := startLink(t, strings.TrimPrefix(home.public, "https://"))
+	l := startLink(t, strings.TrimPrefix(home.URL, "https://"))
 	address := redistest.FreeAddr(t)
-	adminPort := func(g *gateway) string { return " port " + g.admin[strings.LastIndex(g.admin, ":")+1:] }
+	adminPort := func(g *harness.Gateway) string { return " port " + g.AdminURL[strings.LastIndex(g.AdminURL, ":")+1:] }
 	config := strings.NewReplacer(
-		":443", address, "site.pem", writeFile(t, "site.pem", pair.Cert+pair.Key), "home-ca.pem", certificate,
+		":443", address, "site.pem", harness.WriteFile(t, "site.pem", pair.Cert+pair.Key), "home-ca.pem", certificate,
 		"10.1.0.11:8080 port 9090", l.address+adminPort(home),
-		"10.2.0.11:8080 port 9090", strings.TrimPrefix(regional.public, "http://")+adminPort(regional),
+		"10.2.0.11:8080 port 9090", strings.TrimPrefix(regional.URL, "http://")+adminPort(regional),
 		"timeout check 5s", "timeout check 20s", // for a busy machine
-	).Replace(regexp.MustCompile(`  server two .*\n`).ReplaceAllString(adapt(contents(t, "../deploy/haproxy/regional.cfg")), ""))
+	).Replace(regexp.MustCompile(`  server two .*\n`).ReplaceAllString(adapt(harness.ReadFile(t, "../deploy/haproxy/regional.cfg")), ""))
 	if strings.Contains(config, " 10.") {
 		t.Fatalf("the recipe has an address that this test doesn't replace:\n%s", config)
 	}
-	startPeer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", writeFile(t, "haproxy.cfg", config)), address) //nolint:gosec // our own arguments
+	harness.StartServer(t, exec.CommandContext(t.Context(), "haproxy", "-db", "-f", harness.WriteFile(t, "haproxy.cfg", config)), address) //nolint:gosec // our own arguments
 
-	front := &gateway{public: "https://" + address, roots: roots, settings: home.settings, traffic: home.traffic}
+	front := home.Via("https://" + address)
 	return regions{home: home, front: front, link: l, project: uuid.New()}
 }
 
 // visitor returns a new client in the other region. Its address isn't that of the haproxy.
-func (r regions) visitor(t *testing.T) *client {
-	c := r.front.client(t, r.project)
+func (r regions) visitor(t *testing.T) *harness.Client {
+	c := r.front.Client(t, r.project)
 	from := &net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}
-	c.http.Transport.(*http.Transport).DialContext = from.DialContext //nolint:errcheck // a panic fails the test
+	c.HTTP.Transport.(*http.Transport).DialContext = from.DialContext //nolint:errcheck // a panic fails the test
 	return c
 }
 
@@ -147,26 +157,26 @@ func TestRegions_HAProxyOfTheManualSendsLocksHome(t *testing.T) {
 	t.Parallel()
 	r := startRegions(t, nil, func(recipe string) string { return recipe })
 	owner := uuid.New()
-	wantAPI := func(q request, want string) {
+	wantAPI := func(q harness.Request, want string) {
 		t.Helper()
-		if got := r.visitor(t).do(q); got.status != http.StatusOK || got.body != want {
-			t.Errorf("%s with the headers %v got %v, want the API %q", q.path, q.header, got, want)
+		if got := r.visitor(t).Do(q); got.Status != http.StatusOK || got.Body != want {
+			t.Errorf("%s with the headers %v got %v, want the API %q", q.Path, q.Header, got, want)
 		}
 	}
 
 	// Only locks and fenced requests go home, which sees the visitor's address.
-	held := r.visitor(t).acquire("report", owner, 600).granted(http.StatusCreated)
-	wantAPI(get("/page").with("X-Volcano-Fence", fmt.Sprint("report=", held.Token)), "home")
-	wantAPI(get("/page"), "regional")
-	wantAPI(get("/doors/locks"), "regional")
+	held := r.visitor(t).Acquire("report", owner, 600).Granted(http.StatusCreated)
+	wantAPI(harness.Get("/page").With("X-Volcano-Fence", fmt.Sprint("report=", held.Token)), "home")
+	wantAPI(harness.Get("/page"), "regional")
+	wantAPI(harness.Get("/doors/locks"), "regional")
 	testkit.Eventually(t, "home's audit log has the visitor's address", func() bool {
-		return strings.Contains(r.home.stdout.String(), `"client":"127.0.0.2"`)
+		return strings.Contains(r.home.Stdout.String(), `"client":"127.0.0.2"`)
 	})
 
 	// New clients share the open connections. Each of haproxy's threads may open one, if another is just busy with it.
 	const clients = 12
 	for range clients {
-		r.visitor(t).renew("report", owner, 600).granted(http.StatusOK)
+		r.visitor(t).Renew("report", owner, 600).Granted(http.StatusOK)
 	}
 	before := r.link.opened()
 	if before > clients/2 {
@@ -175,20 +185,20 @@ func TestRegions_HAProxyOfTheManualSendsLocksHome(t *testing.T) {
 
 	// An idle connection that was closed is replaced.
 	r.link.closeConnections()
-	r.visitor(t).renew("report", owner, 600).granted(http.StatusOK)
+	r.visitor(t).Renew("report", owner, 600).Granted(http.StatusOK)
 	if r.link.opened() == before {
 		t.Error("the renewal didn't use a new connection to home")
 	}
 
 	// A waiter that is killed leaves the line.
-	operator := r.home.client(t, r.project)
-	isAwaited := func() bool { return strings.Contains(operator.read("report").body, `"waiting":1`) }
+	operator := r.home.Client(t, r.project)
+	isAwaited := func() bool { return strings.Contains(operator.Read("report").Body, `"waiting":1`) }
 	waiter := r.visitor(t)
-	waiting, err := waiter.httpRequest(acquire("report", uuid.New(), 600).with("Prefer", "wait=55"))
+	waiting, err := waiter.HTTPRequest(harness.Acquire("report", uuid.New(), 600).With("Prefer", "wait=55"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	conn, err := tls.Dial("tcp", waiting.URL.Host, &tls.Config{RootCAs: r.front.roots}) //nolint:noctx // connects at once
+	conn, err := tls.Dial("tcp", waiting.URL.Host, &tls.Config{RootCAs: r.front.Roots}) //nolint:noctx // connects at once
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -14,6 +14,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
@@ -21,20 +23,20 @@ import (
 
 // keepHolding lets a holder at each gateway renew a lock many times a second until the test ends. The first error fails
 // the test, because it would make a worker abort.
-func (f *registryFleet) keepHolding(key string) {
-	f.t.Helper()
+func keepHolding(t *testing.T, f *fixture.RegistryFleet, key string) {
+	t.Helper()
 	var over atomic.Bool
 	var holding sync.WaitGroup
-	for i, g := range f.gateways {
-		c := g.clientWith(f.t, key)
+	for i, g := range f.Gateways {
+		c := g.ClientWith(t, key)
 		owner := uuid.New()
-		c.acquire(holderKey(i), owner, holderTTL).granted(http.StatusCreated)
+		c.Acquire(holderKey(i), owner, holderTTL).Granted(http.StatusCreated)
 
 		holding.Go(func() {
 			for !over.Load() {
-				r, err := c.send(renew(holderKey(i), owner, holderTTL))
-				if err = cmp.Or(err, r.check(http.StatusOK, "")); err != nil && f.t.Context().Err() == nil {
-					f.t.Errorf("the holder at gateway %d has lost its lock: %v", i, err)
+				r, err := c.Send(harness.Renew(holderKey(i), owner, holderTTL))
+				if err = cmp.Or(err, r.Check(http.StatusOK, "")); err != nil && t.Context().Err() == nil {
+					t.Errorf("the holder at gateway %d has lost its lock: %v", i, err)
 					return
 				}
 				time.Sleep(50 * time.Millisecond)
@@ -42,25 +44,25 @@ func (f *registryFleet) keepHolding(key string) {
 		})
 	}
 
-	f.t.Cleanup(func() {
+	t.Cleanup(func() {
 		over.Store(true)
 		holding.Wait()
 	})
 }
 
-// wantDown waits until both gateways have noticed that the registry is unavailable, and checks what they do then.
-func (f *registryFleet) wantDown() {
-	f.t.Helper()
-	for _, g := range f.gateways {
-		g.untilAdmin(f.t, "/readyz", "registry")
-		g.wantAdmin("/readyz/forwarding", http.StatusOK, "")
+// wantRegistryDown waits until both gateways have noticed that the registry is unavailable, and checks what they do then.
+func wantRegistryDown(t *testing.T, f *fixture.RegistryFleet) {
+	t.Helper()
+	for _, g := range f.Gateways {
+		g.UntilAdmin(t, "/readyz", "registry")
+		g.WantAdmin("/readyz/forwarding", http.StatusOK, "")
 	}
 
 	unknownKey := issuedkey.New(issuedkey.ServicePrefix)
-	f.gateways[1].clientWith(f.t, unknownKey).read("report").want(http.StatusServiceUnavailable, "lock_service_unavailable")
-	refused := f.managerAt(f.gateways[0]).do(putProject(uuid.New(), "during-the-outage"))
-	if refused.want(http.StatusServiceUnavailable, "lock_service_unavailable").problem().Outcome != "not_applied" {
-		f.t.Errorf("%v, want the outcome not_applied", refused)
+	f.Gateways[1].ClientWith(t, unknownKey).Read("report").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
+	refused := f.ManagerAt(f.Gateways[0]).Do(fixture.PutProject(uuid.New(), "during-the-outage"))
+	if refused.Want(http.StatusServiceUnavailable, "lock_service_unavailable").Problem().Outcome != "not_applied" {
+		t.Errorf("%v, want the outcome not_applied", refused)
 	}
 }
 
@@ -74,67 +76,67 @@ func TestRegistry_DatabaseIsFrozen(t *testing.T) {
 	t.Parallel()
 	freeze := func(db *pgtest.Server) { db.Signal(t, syscall.SIGSTOP) }
 	resume := func(db *pgtest.Server) { db.Signal(t, syscall.SIGCONT) }
-	testOutage(t, settings{"GATEWAY_STORE_TIMEOUT": "5s"}, freeze, resume)
+	testOutage(t, harness.Settings{"GATEWAY_STORE_TIMEOUT": "5s"}, freeze, resume)
 }
 
-func testOutage(t *testing.T, given settings, begin, end func(*pgtest.Server)) {
+func testOutage(t *testing.T, given harness.Settings, begin, end func(*pgtest.Server)) {
 	f := startRegistryFleet(t, given)
-	acme := f.signUp("acme")
-	abuser := f.signUp("abuser")
-	leaked := f.signUp("leaked")
-	f.untilKeyGets(leaked.Key, http.StatusOK)
-	f.keepHolding(acme.Key)
+	acme := f.SignUp("acme")
+	abuser := f.SignUp("abuser")
+	leaked := f.SignUp("leaked")
+	f.UntilKeyGets(leaked.Key, http.StatusOK)
+	keepHolding(t, f, acme.Key)
 
-	begin(f.db)
-	f.wantDown()
-	f.gateways[1].untilAdmin(t, "/gateways", `"registry_change":6`)
+	begin(f.DB)
+	wantRegistryDown(t, f)
+	f.Gateways[1].UntilAdmin(t, "/gateways", `"registry_change":6`)
 
 	// The file can still shut out a project or a key.
-	rewrite(t, f.policy, fmt.Sprintf("%s  %s: {suspended: fully}\n  %s: {revoked_keys: [%s]}\n", fleetPolicy, abuser.Project, leaked.Project, leaked.KeyID))
-	f.untilKeyGets(abuser.Key, http.StatusForbidden)
-	f.untilKeyGets(leaked.Key, http.StatusUnauthorized)
+	harness.Rewrite(t, f.Policy, fmt.Sprintf("%s  %s: {suspended: fully}\n  %s: {revoked_keys: [%s]}\n", fleetPolicy, abuser.Project, leaked.Project, leaked.KeyID))
+	f.UntilKeyGets(abuser.Key, http.StatusForbidden)
+	f.UntilKeyGets(leaked.Key, http.StatusUnauthorized)
 
 	// A gateway that starts now serves only the file's projects.
-	late := start(t, f.gateways[0].settings)
-	late.wantAdmin("/readyz", http.StatusServiceUnavailable, "registry")
-	late.wantAdmin("/readyz/forwarding", http.StatusServiceUnavailable, "")
-	late.client(t, staffProject).read("report").free()
-	for _, c := range []*client{late.clientWith(t, acme.Key), late.client(t, acme.Project)} {
-		c.read("report").want(http.StatusServiceUnavailable, "lock_service_unavailable")
+	late := harness.Start(t, f.Gateways[0].Settings)
+	late.WantAdmin("/readyz", http.StatusServiceUnavailable, "registry")
+	late.WantAdmin("/readyz/forwarding", http.StatusServiceUnavailable, "")
+	late.Client(t, staffProject).Read("report").Free()
+	for _, c := range []*harness.Client{late.ClientWith(t, acme.Key), late.Client(t, acme.Project)} {
+		c.Read("report").Want(http.StatusServiceUnavailable, "lock_service_unavailable")
 	}
 
-	end(f.db)
-	late.untilAdmin(t, "/readyz", "")
-	late.clientWith(t, acme.Key).read("report").free()
-	f.untilNoProblem()
-	f.gateways[1].clientWith(t, f.signUp("afterwards").Key).read("report").free()
+	end(f.DB)
+	late.UntilAdmin(t, "/readyz", "")
+	late.ClientWith(t, acme.Key).Read("report").Free()
+	f.UntilNoProblem()
+	f.Gateways[1].ClientWith(t, f.SignUp("afterwards").Key).Read("report").Free()
 }
 
 func TestRegistry_IsRestored(t *testing.T) {
 	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
+	cases := harness.Together(t)
+	defer cases.Wait()
 
 	// The commands of the manual restore in one transaction.
-	cases.run("as in the manual", func(t *testing.T) {
-		testRestore(t, func(_ *registryFleet, shell func(string)) {
+	cases.Run("as in the manual", func(t *testing.T) {
+		testRestore(t, func(_ *fixture.RegistryFleet, shell func(string)) {
 			shell(despiteDeadlocks(manualCommand(t, "postgres.md", "pg_restore .*")))
 		})
 	})
 
 	// Without a transaction, gateways see each intermediate state of the restore.
-	cases.run("step by step", func(t *testing.T) {
-		testRestore(t, func(f *registryFleet, shell func(string)) {
+	cases.Run("step by step", func(t *testing.T) {
+		testRestore(t, func(f *fixture.RegistryFleet, shell func(string)) {
 			restore := func(section string) {
 				shell(`pg_restore --section ` + section + ` --file - registry.dump | psql --set ON_ERROR_STOP=1 "$GATEWAY_REGISTRY"`)
 			}
 
 			shell(despiteDeadlocks(`psql --command 'DROP SCHEMA gateway_registry CASCADE' "$GATEWAY_REGISTRY"`))
-			f.wantDown()
+			wantRegistryDown(t, f)
 			restore("pre-data")
-			f.wantDown()
+			wantRegistryDown(t, f)
 			restore("data")
-			f.signUp("before-the-primary-key")
+			f.SignUp("before-the-primary-key")
 			restore("post-data")
 		})
 	})
@@ -145,49 +147,49 @@ func despiteDeadlocks(command string) string {
 	return "until " + command + " 2> errors.log; do grep 'deadlock detected' errors.log; done"
 }
 
-func testRestore(t *testing.T, restore func(f *registryFleet, shell func(command string))) {
+func testRestore(t *testing.T, restore func(f *fixture.RegistryFleet, shell func(command string))) {
 	f := startRegistryFleet(t, nil)
 	dump := filepath.Join(t.TempDir(), "registry.dump")
 	shell := func(command string) {
 		t.Helper()
-		runShell(t, "set -o pipefail\n"+strings.ReplaceAll(command, "registry.dump", dump), "GATEWAY_REGISTRY="+f.db.URL())
+		harness.RunShell(t, "set -o pipefail\n"+strings.ReplaceAll(command, "registry.dump", dump), "GATEWAY_REGISTRY="+f.DB.URL())
 	}
 
-	acme := f.signUp("acme")
-	revoked := f.signUp("revoked")
-	suspended := f.signUp("suspended")
-	removed := f.signUp("removed")
-	f.keepHolding(acme.Key)
+	acme := f.SignUp("acme")
+	revoked := f.SignUp("revoked")
+	suspended := f.SignUp("suspended")
+	removed := f.SignUp("removed")
+	keepHolding(t, f, acme.Key)
 	shell(manualCommand(t, "postgres.md", "pg_dump .*"))
 
-	f.change(http.MethodDelete, revoked.keyPath(), "")
-	f.change(http.MethodPatch, registryPath(suspended.Project), `{"suspended":"fully"}`)
-	f.change(http.MethodDelete, registryPath(removed.Project), "")
-	newer := f.signUp("newer")
-	f.untilKeyGets(newer.Key, http.StatusOK)
+	f.Change(http.MethodDelete, revoked.KeyPath(), "")
+	f.Change(http.MethodPatch, fixture.RegistryPath(suspended.Project), `{"suspended":"fully"}`)
+	f.Change(http.MethodDelete, fixture.RegistryPath(removed.Project), "")
+	newer := f.SignUp("newer")
+	f.UntilKeyGets(newer.Key, http.StatusOK)
 
 	restore(f, shell)
 
 	// The gateways follow the restored database, and log the changes that were lost.
-	f.untilKeyGets(newer.Key, http.StatusUnauthorized)
-	for _, back := range []signedUp{revoked, suspended, removed} {
-		f.untilKeyGets(back.Key, http.StatusOK)
+	f.UntilKeyGets(newer.Key, http.StatusUnauthorized)
+	for _, back := range []fixture.Customer{revoked, suspended, removed} {
+		f.UntilKeyGets(back.Key, http.StatusOK)
 	}
-	for _, g := range f.gateways {
+	for _, g := range f.Gateways {
 		for _, words := range [][]string{
 			{"revo", revoked.Project.String(), revoked.KeyID}, {"suspen", suspended.Project.String()}, {"remov", removed.Project.String()},
 		} {
-			testkit.Eventually(t, fmt.Sprint("the log names the loss ", words), func() bool { return g.hasLogged("", words...) })
+			testkit.Eventually(t, fmt.Sprint("the log names the loss ", words), func() bool { return hasLogged(g, "", words...) })
 		}
 	}
 
-	f.change(http.MethodDelete, revoked.keyPath(), "")
-	f.untilKeyGets(revoked.Key, http.StatusUnauthorized)
-	f.untilKeyGets(f.signUp("newer").Key, http.StatusOK)
+	f.Change(http.MethodDelete, revoked.KeyPath(), "")
+	f.UntilKeyGets(revoked.Key, http.StatusUnauthorized)
+	f.UntilKeyGets(f.SignUp("newer").Key, http.StatusOK)
 
-	for _, g := range f.gateways {
-		g.untilAdmin(t, "/readyz", "lacks confirmed changes")
+	for _, g := range f.Gateways {
+		g.UntilAdmin(t, "/readyz", "lacks confirmed changes")
 	}
-	f.change(http.MethodPost, "/registry/accept", "")
-	f.untilNoProblem()
+	f.Change(http.MethodPost, "/registry/accept", "")
+	f.UntilNoProblem()
 }

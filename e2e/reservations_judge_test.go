@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -44,17 +45,17 @@ const (
 type workshop struct {
 	t         *testing.T
 	random    *rand.Rand
-	settings  settings
+	settings  harness.Settings
 	durations []time.Duration // what a costly request may take
-	gateways  []*gateway
+	gateways  []*harness.Gateway
 	customers []*jobCustomer
 
 	closed  chan struct{} // closing it stops the customers, and ends their requests
 	working sync.WaitGroup
 
-	mu     sync.Mutex // also guards the customers
-	killed *gateway   // may be nil
-	faults []timeSpan // times in which Redis was failing, or healing
+	mu     sync.Mutex       // also guards the customers
+	killed *harness.Gateway // may be nil
+	faults []timeSpan       // times in which Redis was failing, or healing
 }
 
 type timeSpan struct{ from, until time.Time }
@@ -69,13 +70,13 @@ func (s timeSpan) has(at time.Time) bool { return !at.Before(s.from) && !at.Afte
 type jobCustomer struct {
 	project uuid.UUID
 	quota   int64
-	clients []*client
+	clients []*harness.Client
 	isQuiet bool // true if it sends no cheap requests, so that none is admitted while its costly ones run
 
 	billed    int64
-	atAPI     int64              // price of the requests that the API is working on
-	underWay  map[*gateway]int64 // price of the requests that the customer is waiting for
-	finished  int64              // price of all requests that it has stopped waiting for
+	atAPI     int64                      // price of the requests that the API is working on
+	underWay  map[*harness.Gateway]int64 // price of the requests that the customer is waiting for
+	finished  int64                      // price of all requests that it has stopped waiting for
 	overspent []overspending
 
 	hasHadAll    bool          // true once it was rightly refused
@@ -90,7 +91,7 @@ type overspending struct {
 	billed  int64 // what was billed by then
 }
 
-func openWorkshop(t *testing.T, s settings) *workshop {
+func openWorkshop(t *testing.T, s harness.Settings) *workshop {
 	w := &workshop{
 		t: t, random: rand.New(rand.NewPCG(*reservationsSeed, uint64(len(t.Name())))), settings: s, closed: make(chan struct{}),
 		durations: []time.Duration{0, 2 * time.Second, 8 * time.Second, 20 * time.Second},
@@ -102,24 +103,24 @@ func openWorkshop(t *testing.T, s settings) *workshop {
 		"  /costly: {auth: required, cost: %d, timeout: 10m}\nprojects:\n", cheapPrice, costlyPrice)
 	for _, rateLimit := range []string{"", ", requests_per_minute: 100000"} {
 		// The cheap requests never take as much as the half of a costly one.
-		c := &jobCustomer{project: uuid.New(), quota: (5+w.random.Int64N(3))*costlyPrice + costlyPrice/2, underWay: map[*gateway]int64{}}
+		c := &jobCustomer{project: uuid.New(), quota: (5+w.random.Int64N(3))*costlyPrice + costlyPrice/2, underWay: map[*harness.Gateway]int64{}}
 		w.customers = append(w.customers, c)
 		policy += fmt.Sprintf("  %s: {credits_per_month: %d%s}\n", c.project, c.quota, rateLimit)
 	}
 
-	s["GATEWAY_JWT_SECRET"] = newSecret()
+	s["GATEWAY_JWT_SECRET"] = harness.NewSecret()
 	s["GATEWAY_UPSTREAM"] = api.URL
-	s["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", policy)
-	w.add(start(t, s))
-	w.add(start(t, s))
+	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", policy)
+	w.add(harness.Start(t, s))
+	w.add(harness.Start(t, s))
 	return w
 }
 
-func (w *workshop) add(g *gateway) {
+func (w *workshop) add(g *harness.Gateway) {
 	w.gateways = append(w.gateways, g)
 	for _, c := range w.customers {
-		client := g.client(w.t, c.project)
-		client.http.Timeout = 0
+		client := g.Client(w.t, c.project)
+		client.HTTP.Timeout = 0
 		c.clients = append(c.clients, client)
 	}
 }
@@ -164,7 +165,7 @@ func (w *workshop) ServeHTTP(response http.ResponseWriter, r *http.Request) {
 
 // job is a request, and the gateway that gets it.
 type job struct {
-	client *client
+	client *harness.Client
 	price  int64
 	takes  time.Duration
 	fails  bool
@@ -174,7 +175,7 @@ type job struct {
 func (w *workshop) drawJob(c *jobCustomer, random *rand.Rand, price int64) job {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	running := slices.DeleteFunc(slices.Clone(c.clients), func(client *client) bool { return client.gateway == w.killed })
+	running := slices.DeleteFunc(slices.Clone(c.clients), func(client *harness.Client) bool { return client.Gateway == w.killed })
 	return job{client: oneOf(random, running...), price: price}
 }
 
@@ -187,22 +188,22 @@ func (w *workshop) send(c *jobCustomer, j job) int {
 
 	var finishedBefore int64
 	w.update(func() {
-		c.underWay[j.client.gateway] += j.price
+		c.underWay[j.client.Gateway] += j.price
 		finishedBefore = c.finished
 	})
-	got, _ := j.client.send(get(path))
+	got, _ := j.client.Send(harness.Get(path))
 
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	c.underWay[j.client.gateway] -= j.price
-	isRefused := got.status == http.StatusTooManyRequests || got.status == http.StatusPaymentRequired
+	c.underWay[j.client.Gateway] -= j.price
+	isRefused := got.Status == http.StatusTooManyRequests || got.Status == http.StatusPaymentRequired
 	if isRefused && j.price == costlyPrice && c.finished-finishedBefore < costlyPrice { // otherwise the moment of the refusal matters
 		c.noteRefusal()
 	}
 	if !isRefused {
 		c.finished += j.price
 	}
-	return got.status
+	return got.Status
 }
 
 // noteRefusal judges the refusal of a costly request. A series of wrong ones ends only with a right one, because a customer
@@ -290,7 +291,7 @@ func (w *workshop) killGateway() {
 	victim := w.gateways[0]
 	w.until("the first gateway has costly requests", func(c *jobCustomer) bool { return c.underWay[victim] >= costlyPrice })
 	w.update(func() { w.killed = victim })
-	victim.kill()
+	victim.Kill()
 }
 
 // failRedis runs a fault that returns once Redis is back.
@@ -304,12 +305,12 @@ func (w *workshop) failRedis(fault func()) {
 func (w *workshop) excuses() []timeSpan { return slices.Concat(w.faults, suspensionsOf(w.gateways)) }
 
 // suspensionsOf returns the times in which a gateway had suspended its totals, or was healing from that.
-func suspensionsOf(gateways []*gateway) (spans []timeSpan) {
+func suspensionsOf(gateways []*harness.Gateway) (spans []timeSpan) {
 	for _, g := range gateways {
-		for _, line := range g.stderr.lines() {
-			r, _ := parseRecord(line)
-			if lasts, err := time.ParseDuration(r.text("suspended_for")); err == nil {
-				began, _ := time.Parse(time.RFC3339Nano, r.text("time"))
+		for _, line := range g.Stderr.Lines() {
+			r, _ := harness.ParseRecord(line)
+			if lasts, err := time.ParseDuration(r.Text("suspended_for")); err == nil {
+				began, _ := time.Parse(time.RFC3339Nano, r.Text("time"))
 				spans = append(spans, timeSpan{began, began.Add(lasts + healingTime)})
 			}
 		}
@@ -376,7 +377,7 @@ func (w *workshop) useUp() {
 }
 
 func (w *workshop) untilUsedUp(c *jobCustomer, random *rand.Rand, price int64) {
-	for began := time.Now(); time.Since(began) < maxWait; time.Sleep(time.Millisecond) {
+	for began := time.Now(); time.Since(began) < harness.MaxWait; time.Sleep(time.Millisecond) {
 		switch w.send(c, w.drawJob(c, random, price)) {
 		case http.StatusPaymentRequired:
 			return

@@ -19,6 +19,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -33,10 +35,10 @@ type balancer struct {
 // backend has the addresses of a gateway, which change with every restart.
 type backend struct{ public, admin string }
 
-func (b *balancer) set(i int, g *gateway) {
+func (b *balancer) set(i int, g *harness.Gateway) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.gateways[i] = backend{strings.TrimPrefix(g.public, "http://"), g.admin}
+	b.gateways[i] = backend{strings.TrimPrefix(g.URL, "http://"), g.AdminURL}
 }
 
 // dial connects to the next gateway that is ready.
@@ -66,12 +68,12 @@ func (b *balancer) dial(ctx context.Context, network, _ string) (net.Conn, error
 // load balancer use locks and the API.
 func TestRollingRestart_NoRequestFails(t *testing.T) {
 	t.Parallel()
-	project, secret := uuid.New(), newSecret()
-	shared := settings{
-		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_UPSTREAM": startSilentUpstream(t),
-		"GATEWAY_POLICY_FILE": unlimited(t, project), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1", "GATEWAY_SHUTDOWN_DELAY": "5s",
+	project, secret := uuid.New(), harness.NewSecret()
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET": secret, "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_UPSTREAM": fixture.StartSilentAPI(t),
+		"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1", "GATEWAY_SHUTDOWN_DELAY": "5s",
 	}
-	gateways := []*gateway{start(t, shared), start(t, shared)}
+	gateways := []*harness.Gateway{harness.Start(t, shared), harness.Start(t, shared)}
 	b := &balancer{gateways: make([]backend, len(gateways))}
 	for i, g := range gateways {
 		b.set(i, g)
@@ -90,19 +92,19 @@ func TestRollingRestart_NoRequestFails(t *testing.T) {
 	})
 	t.Cleanup(front.Close)
 
-	clients := &gateway{t: t, settings: shared, public: front.URL, traffic: &traffic{}}
+	clients := harness.New(t, shared).Via(front.URL)
 	var stop atomic.Bool
 	var served atomic.Int64
 	var workers sync.WaitGroup
 	for range 8 {
-		c := clients.client(t, project)
+		c := clients.Client(t, project)
 		workers.Go(func() {
 			for ; !stop.Load(); time.Sleep(rand.N(400 * time.Millisecond)) {
 				key, owner := uuid.NewString(), uuid.New()
-				for _, r := range []request{
-					acquire(key, owner, 60), renew(key, owner, 60), {method: http.MethodPost, path: "/page", body: "text"}, release(key, owner),
+				for _, r := range []harness.Request{
+					harness.Acquire(key, owner, 60), harness.Renew(key, owner, 60), {Method: http.MethodPost, Path: "/page", Body: "text"}, harness.Release(key, owner),
 				} {
-					if got, err := c.send(r); err != nil || got.status >= http.StatusBadRequest {
+					if got, err := c.Send(r); err != nil || got.Status >= http.StatusBadRequest {
 						t.Errorf("%v, %v", got, err)
 					}
 					served.Add(1)
@@ -116,15 +118,15 @@ func TestRollingRestart_NoRequestFails(t *testing.T) {
 	}
 	for i, g := range gateways {
 		more()
-		g.signal(syscall.SIGTERM)
+		g.Signal(syscall.SIGTERM)
 		testkit.Eventually(t, "the gateway isn't ready", func() bool {
-			status, _ := g.adminGet("/readyz/forwarding")
+			status, _ := g.AdminGet("/readyz/forwarding")
 			return status != http.StatusOK
 		})
 		transport.CloseIdleConnections() // or the gateway would close them, maybe just when a request arrives
-		g.wait()
+		g.Wait()
 		more()
-		g.run()
+		g.Run()
 		b.set(i, g)
 	}
 	more()
@@ -132,9 +134,9 @@ func TestRollingRestart_NoRequestFails(t *testing.T) {
 	workers.Wait()
 	t.Logf("%d requests", served.Load())
 	for _, g := range gateways {
-		g.signal(syscall.SIGTERM) // their delays pass at the same time
+		g.Signal(syscall.SIGTERM) // their delays pass at the same time
 	}
 	for _, g := range gateways {
-		g.wait()
+		g.Wait()
 	}
 }

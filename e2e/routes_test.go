@@ -19,6 +19,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -26,15 +27,15 @@ import (
 // expressServer is a process that runs a script of testdata/express.
 type expressServer struct {
 	cmd    *exec.Cmd
-	stderr output
+	stderr harness.Output
 }
 
-func startExpress(t *testing.T, address string, orders *output) *expressServer {
+func startExpress(t *testing.T, address string, orders *harness.Output) *expressServer {
 	t.Helper()
 	return startExpressScript(t, "server.js", orders, "ADDR="+address)
 }
 
-func startExpressScript(t *testing.T, script string, stdout *output, env ...string) *expressServer {
+func startExpressScript(t *testing.T, script string, stdout *harness.Output, env ...string) *expressServer {
 	t.Helper()
 	s := &expressServer{cmd: exec.CommandContext(t.Context(), testkit.Program(t, "node"), "testdata/express/"+script)} //nolint:gosec // our own arguments
 	s.cmd.Env = append(os.Environ(), env...)
@@ -97,8 +98,8 @@ func getVerbatim(t *testing.T, address, target string) string {
 func TestRoutes_NoSpellingReachesProtectedPathOfExpress(t *testing.T) {
 	t.Parallel()
 	express := redistest.FreeAddr(t)
-	startExpress(t, express, &output{})
-	g := start(t, settings{"GATEWAY_UPSTREAM": "http://" + express, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml",
+	startExpress(t, express, &harness.Output{})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": "http://" + express, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml",
 		"routes: {/admin: {auth: service_role}, /public: {auth: off}, /public/reports: {auth: required}, /v1: {strip_prefix: true}}")})
 	var sent, direct, forwarded int
 	for before := range strings.FieldsSeq(`/ // /./ /v1/ /public/../ /public/%2e%2e/ http://api/`) {
@@ -108,7 +109,7 @@ func TestRoutes_NoSpellingReachesProtectedPathOfExpress(t *testing.T) {
 				if sent++; getVerbatim(t, express, target) == "protected" {
 					direct++
 				}
-				switch getVerbatim(t, strings.TrimPrefix(g.public, "http://"), target) {
+				switch getVerbatim(t, strings.TrimPrefix(g.URL, "http://"), target) {
 				case "protected":
 					t.Errorf("%s is served without a credential", target)
 				case "{}":
@@ -118,36 +119,36 @@ func TestRoutes_NoSpellingReachesProtectedPathOfExpress(t *testing.T) {
 		}
 	}
 	t.Logf("of %d spellings, Express takes %d for a protected path; %d harmless ones were forwarded", sent, direct, forwarded)
-	if direct < 20 || forwarded == 0 || g.client(t, uuid.New()).do(get("/admin")).body != "protected" {
+	if direct < 20 || forwarded == 0 || g.Client(t, uuid.New()).Do(harness.Get("/admin")).Body != "protected" {
 		t.Error("the requests don't reach Express' handlers")
 	}
 }
 
 func TestRoutes_RestartsAndReloadsLoseNoRequest(t *testing.T) {
 	t.Parallel()
-	addresses, orders := [2]string{redistest.FreeAddr(t), redistest.FreeAddr(t)}, [2]output{}
+	addresses, orders := [2]string{redistest.FreeAddr(t), redistest.FreeAddr(t)}, [2]harness.Output{}
 	servers := [2]*expressServer{startExpress(t, addresses[0], &orders[0]), startExpress(t, addresses[1], &orders[1])}
 	routes := func(version int) string {
 		return fmt.Sprintf("routes: {/orders: {upstream: &both ['http://%s', 'http://%s']}, /v%d: {upstream: *both}}", addresses[0], addresses[1], version)
 	}
-	path := writeFile(t, "policy.yaml", routes(0))
-	g := start(t, settings{"GATEWAY_POLICY_FILE": path, "GATEWAY_UPSTREAM_IDLE_TIMEOUT": "1s"})
-	c := g.client(t, uuid.New())
+	path := harness.WriteFile(t, "policy.yaml", routes(0))
+	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": path, "GATEWAY_UPSTREAM_IDLE_TIMEOUT": "1s"})
+	c := g.Client(t, uuid.New())
 
 	var pause sync.RWMutex
 	stopOrdering := orderContinuously(t, c, &pause)
 	defer stopOrdering()
 
 	untilUsed := func(i int) {
-		before := len(orders[i].lines())
-		testkit.Eventually(t, "the instance gets orders", func() bool { return len(orders[i].lines()) > before+100 })
+		before := len(orders[i].Lines())
+		testkit.Eventually(t, "the instance gets orders", func() bool { return len(orders[i].Lines()) > before+100 })
 	}
 	for i := range servers {
 		untilUsed(i)
 		servers[i].stop(t, &pause)
-		rewrite(t, path, routes(i+1))
-		g.signal(syscall.SIGHUP)
-		testkit.Eventually(t, "the new route works", func() bool { return c.do(get("/v"+strconv.Itoa(i+1))).status == http.StatusOK })
+		harness.Rewrite(t, path, routes(i+1))
+		g.Signal(syscall.SIGHUP)
+		testkit.Eventually(t, "the new route works", func() bool { return c.Do(harness.Get("/v"+strconv.Itoa(i+1))).Status == http.StatusOK })
 		servers[i] = startExpress(t, addresses[i], &orders[i])
 	}
 	untilUsed(1)
@@ -164,7 +165,7 @@ func TestRoutes_RestartsAndReloadsLoseNoRequest(t *testing.T) {
 
 // orderContinuously posts numbered orders until stop is called, and fails the test if one fails. No order is in progress
 // while pause is locked.
-func orderContinuously(t *testing.T, c *client, pause *sync.RWMutex) (stop func() (sent int)) {
+func orderContinuously(t *testing.T, c *harness.Client, pause *sync.RWMutex) (stop func() (sent int)) {
 	var stopped atomic.Bool
 	var last atomic.Int32
 	var workers sync.WaitGroup
@@ -172,9 +173,9 @@ func orderContinuously(t *testing.T, c *client, pause *sync.RWMutex) (stop func(
 		workers.Go(func() {
 			for ; !stopped.Load(); time.Sleep(10 * time.Millisecond) {
 				pause.RLock()
-				r, err := c.send(request{method: http.MethodPost, path: fmt.Sprint("/orders/", last.Add(1)), body: "{}"})
+				r, err := c.Send(harness.Request{Method: http.MethodPost, Path: fmt.Sprint("/orders/", last.Add(1)), Body: "{}"})
 				pause.RUnlock()
-				if err != nil || r.status != http.StatusOK {
+				if err != nil || r.Status != http.StatusOK {
 					t.Errorf("%v, %v", r, err)
 				}
 			}

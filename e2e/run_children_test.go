@@ -1,69 +1,59 @@
 package e2e
 
 import (
-	"strconv"
-	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // stubbornChild prints its process id, and works for a minute unless it's killed.
 const stubbornChild = `trap '' TERM; echo $$; exec sleep 60`
-
-// child returns the process id that the command has printed.
-func (r *lockedRun) child() int {
-	r.t.Helper()
-	r.untilPrinted("\n")
-	id, err := strconv.Atoi(strings.TrimSpace(r.stdout.String()))
-	if err != nil {
-		r.t.Fatal(err)
-	}
-	return id
-}
 
 // Once its parent is gone, a child with a session of its own looks like a daemon. It keeps the pipes of
 // gateway run open, so the run only ends in time if the child does.
 func TestRun_EndsChildWithItsOwnSession(t *testing.T) {
 	t.Parallel()
 	const sampled = 5 * time.Second // gateway run looks at the processes once a second, unless the machine is busy
-	shared := start(t, nil)
+	shared := harness.Start(t, nil)
 	for name, row := range map[string]struct {
 		flag, script string
-		harm         func(*lockedRun, *client)
+		harm         func(*fixture.Run, *harness.Client)
 		code         int
 	}{
 		"timeout":                      {"--timeout=6s", stubbornChild, nil, 124},
 		"timeout, orphan of the child": {"--timeout=6s", `(sh -c "trap '' TERM; echo \$\$; exec sleep 60" &); sleep 60`, nil, 124},
-		"lost lock": {"--ttl=9s", stubbornChild, func(r *lockedRun, c *client) {
-			call(r.t, c.locking(), "", "locks", "free", "--yes", "key")
+		"lost lock": {"--ttl=9s", stubbornChild, func(r *fixture.Run, c *harness.Client) {
+			harness.Call(r.T, c.Environ(), "", "locks", "free", "--yes", "key")
 		}, 123},
-		"gateway run is killed": {"--quiet", stubbornChild, func(r *lockedRun, _ *client) { r.send(syscall.SIGKILL) }, -1},
-		"holder is killed": {"--quiet", stubbornChild, func(r *lockedRun, _ *client) {
+		"gateway run is killed": {"--quiet", stubbornChild, func(r *fixture.Run, _ *harness.Client) { r.Signal(syscall.SIGKILL) }, -1},
+		"holder is killed": {"--quiet", stubbornChild, func(r *fixture.Run, _ *harness.Client) {
 			time.Sleep(sampled)
-			signalAll(r.descendants()[:1], syscall.SIGKILL)
+			fixture.SignalAll(r.Descendants()[:1], syscall.SIGKILL)
 		}, 125},
-		"command is killed": {"--quiet", stubbornChild, func(r *lockedRun, _ *client) {
+		"command is killed": {"--quiet", stubbornChild, func(r *fixture.Run, _ *harness.Client) {
 			time.Sleep(sampled)
-			signalAll(r.descendants()[1:2], syscall.SIGKILL)
+			fixture.SignalAll(r.Descendants()[1:2], syscall.SIGKILL)
 		}, 128 + 9},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			c := shared.client(t, uuid.New())
-			r := startRun(t, c, "key", row.flag, "--grace=200ms", "--", "setsid", "-f", "--wait", "sh", "-c", row.script)
-			child := r.child()
+			c := shared.Client(t, uuid.New())
+			r := fixture.StartRun(t, c, "key", row.flag, "--grace=200ms", "--", "setsid", "-f", "--wait", "sh", "-c", row.script)
+			child := r.Child()
 			if row.harm != nil {
 				row.harm(r, c)
 			}
 			select {
-			case <-r.exited:
-				r.wantExit(row.code)
+			case <-r.Exited():
+				r.WantExit(row.code)
 			case <-time.After(30 * time.Second):
 				_ = syscall.Kill(child, syscall.SIGKILL)
-				t.Errorf("the child goes on: %s", &r.stderr)
+				t.Errorf("the child goes on: %s", &r.Stderr)
 			}
 		})
 	}
@@ -71,7 +61,7 @@ func TestRun_EndsChildWithItsOwnSession(t *testing.T) {
 
 func TestRun_LetsDaemonGoOn(t *testing.T) {
 	t.Parallel()
-	c := start(t, nil).client(t, uuid.New())
+	c := harness.Start(t, nil).Client(t, uuid.New())
 	for _, row := range []struct {
 		flag, script string
 		code         int
@@ -79,18 +69,18 @@ func TestRun_LetsDaemonGoOn(t *testing.T) {
 		{"--timeout=30s", `setsid sh -c "$0" & sleep 0.5`, 0},
 		{"--timeout=6s", `setsid -f sh -c "$0"; sleep 60`, 124},
 	} {
-		r := startRun(t, c, "key", row.flag, "--", "sh", "-c", row.script, `echo $$; exec sleep 60 >/dev/null 2>&1`)
-		daemon := r.child()
-		r.wantExit(row.code)
+		r := fixture.StartRun(t, c, "key", row.flag, "--", "sh", "-c", row.script, `echo $$; exec sleep 60 >/dev/null 2>&1`)
+		daemon := r.Child()
+		r.WantExit(row.code)
 		untilAsleep(t, daemon)
 		_ = syscall.Kill(daemon, syscall.SIGKILL)
 	}
-	c.read("key").free()
+	c.Read("key").Free()
 }
 
 func TestRun_NamesHelperThatCausedTheTimeout(t *testing.T) {
 	t.Parallel()
-	c := start(t, nil).client(t, uuid.New())
-	startRun(t, c, "key", "--quiet", "--timeout=6s", "--", "sh", "-c", "sleep 30 & exit 0").
-		wantExit(124, `the command has exited with 0, but left a helper process ("sleep", pid `)
+	c := harness.Start(t, nil).Client(t, uuid.New())
+	fixture.StartRun(t, c, "key", "--quiet", "--timeout=6s", "--", "sh", "-c", "sleep 30 & exit 0").
+		WantExit(124, `the command has exited with 0, but left a helper process ("sleep", pid `)
 }

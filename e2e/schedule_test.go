@@ -11,6 +11,8 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -43,25 +45,25 @@ func TestSchedule(t *testing.T) {
 	const folder = "../e2e/testdata/schedule"
 	programs := []string{
 		"gateway run job --once ${ONCE}s -- sh " + folder + "/job.sh",
-		buildExample(t, folder+"/main.go"),
+		fixture.BuildExample(t, folder+"/main.go"),
 		"node " + folder + "/main.mjs",
 	}
 
-	cases := together(t)
-	defer cases.wait()
+	cases := harness.Together(t)
+	defer cases.Wait()
 	for i := range timetables {
 		first := i * len(scheduleRounds)
 		last := first + len(scheduleRounds) // the first round again, which has to run after the one that is skipped
-		cases.run(fmt.Sprintf("rounds %d to %d", first, last), func(t *testing.T) { playRounds(t, programs, first, last) })
+		cases.Run(fmt.Sprintf("rounds %d to %d", first, last), func(t *testing.T) { playRounds(t, programs, first, last) })
 	}
 }
 
 func playRounds(t *testing.T, programs []string, first, last int) {
-	g := start(t, settings{"GATEWAY_ADDR": redistest.FreeAddr(t)})
-	c := g.client(t, uuid.New())
-	log := writeFile(t, "log", "")
+	g := harness.Start(t, harness.Settings{"GATEWAY_ADDR": redistest.FreeAddr(t)})
+	c := g.Client(t, uuid.New())
+	log := harness.WriteFile(t, "log", "")
 	drift := rand.New(rand.NewPCG(1, uint64(first))) //nolint:gosec // it isn't negative
-	workers := map[string]*example{}                 // those that may still be running
+	workers := map[string]*fixture.Example{}         // those that may still be running
 	mayRepeat := map[int]bool{}                      // the rounds whose restart has kept a worker waiting beyond the period
 
 	for n := first; n <= last; n++ {
@@ -71,7 +73,7 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 			time.Sleep(time.Duration(drift.IntN(900)) * time.Millisecond)
 			worker := (n + i) % len(programs)
 			run := fmt.Sprintf("%d/%d", n, worker)
-			workers[run] = startExample(t, c, "",
+			workers[run] = fixture.StartExample(t, c, "",
 				fmt.Sprintf("export RUN=%s ONCE=%d TAKES=%d; exec %s >>%s", run, scheduleOnce, round.takes, programs[worker], log))
 			if i == 0 && round.takes > 0 {
 				startedRun(t, log, n) // otherwise, the client that starts fastest would get most runs
@@ -79,18 +81,18 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 		}
 		switch {
 		case round.sigterm:
-			workers[startedRun(t, log, n)].send(syscall.SIGTERM)
+			workers[startedRun(t, log, n)].Signal(syscall.SIGTERM)
 		case round.restart:
-			g.kill()
+			g.Kill()
 			time.Sleep(3 * time.Second) // the job ends meanwhile
-			g.run()
+			g.Run()
 		}
 
 		// The next round begins when this run's period is over, however late the run has started.
 		left := scheduleOnce + 1
 		if !round.overruns {
 			for _, worker := range workers {
-				worker.wantSuccess()
+				worker.WantSuccess()
 			}
 			clear(workers)
 			left -= round.takes
@@ -100,15 +102,15 @@ func playRounds(t *testing.T, programs []string, first, last int) {
 		}
 		time.Sleep(time.Duration(left) * time.Second)
 	}
-	checkSchedule(t, contents(t, log), first, last, mayRepeat)
+	checkSchedule(t, harness.ReadFile(t, log), first, last, mayRepeat)
 }
 
 // startedRun waits until the job of a round has started, and returns the name of that run.
 func startedRun(t *testing.T, log string, round int) string {
 	t.Helper()
 	line := regexp.MustCompile(fmt.Sprintf(`start (%d/\d)`, round))
-	testkit.Eventually(t, "the job starts", func() bool { return line.MatchString(contents(t, log)) })
-	return line.FindStringSubmatch(contents(t, log))[1]
+	testkit.Eventually(t, "the job starts", func() bool { return line.MatchString(harness.ReadFile(t, log)) })
+	return line.FindStringSubmatch(harness.ReadFile(t, log))[1]
 }
 
 func checkSchedule(t *testing.T, log string, first, last int, mayRepeat map[int]bool) {

@@ -18,6 +18,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/internal/records/lists"
@@ -36,9 +38,9 @@ func TestConsoleScreenshots(t *testing.T) {
 	billing, search := uuid.MustParse("6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11"), uuid.MustParse("0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22")
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusInternalServerError) }))
 	t.Cleanup(api.Close)
-	store := startRedis(t).URL()
+	store := harness.StartRedis(t).URL()
 	busyHour := inventUsage(t, store, 63*24, billing, search)
-	g := start(t, settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", `plans:
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", `plans:
   pro: {requests_per_minute: 60, requests_per_month: 750000}
 projects:
   `+billing.String()+`:
@@ -50,34 +52,34 @@ routes:
   /health: {auth: "off"}
   /admin: {auth: {roles: [service_role], permissions: [admin]}}
 `)})
-	worker := func(project uuid.UUID, id string) *client {
-		return g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: id}))
+	worker := func(project uuid.UUID, id string) *harness.Client {
+		return g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: id}))
 	}
 	cron, web, indexer := worker(billing, "key_cron"), worker(billing, "key_web"), worker(search, "key_indexer")
-	take := func(c *client, lock, holder string, ttl int) uuid.UUID {
+	take := func(c *harness.Client, lock, holder string, ttl int) uuid.UUID {
 		token := uuid.New()
-		c.do(acquire(lock, token, ttl).with(holderHeader, holder))
+		c.Do(harness.Acquire(lock, token, ttl).With(harness.HolderHeader, holder))
 		return token
 	}
-	failJob(cron, "send-invoices")
+	failJob(t, cron, "send-invoices")
 	take(web, "import:customers", "importer-7 pid 91", 5400)
 	index := take(indexer, "reindex", "search-2 pid 77 reindex.py", 30)
 	b := openBrowser(t) // now, because starting it takes a while
 	first := take(cron, "nightly-report", "cron-1 pid 4711 report.sh", 15)
-	elsewhere, retried := start(t, g.settings).clientWith(t, cron.credential), uuid.NewString()
+	elsewhere, retried := harness.Start(t, g.Settings).ClientWith(t, cron.Credential), uuid.NewString()
 	for second := range 50 {
 		switch {
 		case second < 20 && second%5 == 4:
-			cron.renew("nightly-report", first, 15)
+			cron.Renew("nightly-report", first, 15)
 		case second == 20:
 			next := uuid.New()
-			retry := acquire("nightly-report", next, 30).with(holderHeader, "cron-2 pid 1822 report.sh").with(requestIDHeader, retried)
-			cron.do(retry)
-			elsewhere.release("nightly-report", first)
-			elsewhere.do(retry)
+			retry := harness.Acquire("nightly-report", next, 30).With(harness.HolderHeader, "cron-2 pid 1822 report.sh").With(harness.RequestIDHeader, retried)
+			cron.Do(retry)
+			elsewhere.Release("nightly-report", first)
+			elsewhere.Do(retry)
 			first = next
 		case second > 20 && second%10 == 0:
-			cron.renew("nightly-report", first, 30)
+			cron.Renew("nightly-report", first, 30)
 		}
 		if second == 12 {
 			take(web, "migrate:2026-12", "deploy-1 pid 310 migrate", 60) // is never renewed
@@ -86,32 +88,32 @@ routes:
 			take(web, "nightly-report", "web-3", 30)
 		}
 		if second%10 == 9 {
-			indexer.renew("reindex", index, 30)
+			indexer.Renew("reindex", index, 30)
 		}
 		time.Sleep(time.Second) // what the pictures show
 	}
-	cron.renew("nightly-report", first, 30)
+	cron.Renew("nightly-report", first, 30)
 	for _, holder := range []string{"cron-3 pid 207 report.sh", "cron-1 pid 4790 report.sh"} {
-		waiting := acquire("nightly-report", uuid.New(), 30).with(holderHeader, holder)
-		cron.do(waiting.with("Prefer", "wait=1")) // its refusal tells the history the waiter's name
-		go func() { _, _ = cron.send(waiting.with("Prefer", "wait=20")) }()
+		waiting := harness.Acquire("nightly-report", uuid.New(), 30).With(harness.HolderHeader, holder)
+		cron.Do(waiting.With("Prefer", "wait=1")) // its refusal tells the history the waiter's name
+		go func() { _, _ = cron.Send(waiting.With("Prefer", "wait=20")) }()
 	}
 	time.Sleep(time.Second)
 	for order := range 21 {
-		indexer.do(get(fmt.Sprintf("/v2/orders/%d/invoice", 1000+order)))
+		indexer.Do(harness.Get(fmt.Sprintf("/v2/orders/%d/invoice", 1000+order)))
 	}
-	indexer.do(get("/v2/search"))
+	indexer.Do(harness.Get("/v2/search"))
 	take(cron, "backup.done", "cron-1 pid 4702 backup.sh", 72_000)
 	project := "/projects/" + billing.String()
-	b.take("../docs/images/console-lock.png", g.admin+project+"/locks/nightly-report", 1280, 870, "light")
-	b.take("../docs/images/console.png", g.admin, 1280, 1060, "light")
-	b.take("../docs/images/console-project.png", g.admin+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1292, "light")
-	b.take("../docs/images/console-phone.png", g.admin, 390, 844, "dark")
+	b.take("../docs/images/console-lock.png", g.AdminURL+project+"/locks/nightly-report", 1280, 870, "light")
+	b.take("../docs/images/console.png", g.AdminURL, 1280, 1060, "light")
+	b.take("../docs/images/console-project.png", g.AdminURL+project+"?period="+busyHour.Format("2006-01-02T15"), 1280, 1292, "light")
+	b.take("../docs/images/console-phone.png", g.AdminURL, 390, 844, "dark")
 
-	store = startRedis(t).URL()
-	inventTraffic(t, store, 9000, madeUpWithStreams, billing, search) // the page reads that many even on a busy machine
-	g = start(t, settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all"})
-	b.take("../docs/images/console-traffic.png", g.admin+"/traffic", 1280, 1110, "light")
+	store = harness.StartRedis(t).URL()
+	fixture.InventTraffic(t, store, 9000, madeUpWithStreams, billing, search) // the page reads that many even on a busy machine
+	g = harness.Start(t, harness.Settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_AUDIT_FORWARDED": "all"})
+	b.take("../docs/images/console-traffic.png", g.AdminURL+"/traffic", 1280, 1110, "light")
 
 	takeRejectedRequest(t, b, billing)
 }
@@ -120,14 +122,14 @@ routes:
 func takeRejectedRequest(t *testing.T, b browser, project uuid.UUID) {
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
-	policy := writeFile(t, "policy.yaml", "projects:\n  "+project.String()+":\n    name: billing\n    requests_per_minute: 2\n")
-	g := start(t, settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required", "GATEWAY_POLICY_FILE": policy})
-	web := g.clientWith(t, g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_web"}))
+	policy := harness.WriteFile(t, "policy.yaml", "projects:\n  "+project.String()+":\n    name: billing\n    requests_per_minute: 2\n")
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required", "GATEWAY_POLICY_FILE": policy})
+	web := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_web"}))
 
 	for range 5 { // enough even if a new minute begins
 		id := uuid.NewString()
-		if web.do(get("/orders").with(requestIDHeader, id)).status == http.StatusTooManyRequests {
-			b.take("../docs/images/console-request.png", g.admin+"/requests/"+id, 1280, 642, "light")
+		if web.Do(harness.Get("/orders").With(harness.RequestIDHeader, id)).Status == http.StatusTooManyRequests {
+			b.take("../docs/images/console-request.png", g.AdminURL+"/requests/"+id, 1280, 642, "light")
 			return
 		}
 	}

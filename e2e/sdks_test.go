@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -23,17 +24,17 @@ type sdk struct {
 	t       *testing.T
 	cmd     *exec.Cmd
 	stdin   io.WriteCloser
-	printed output
+	printed harness.Output
 }
 
 // startSDK waits until a client from npm is ready to call the gateway.
-func startSDK(t *testing.T, g *gateway, name string) *sdk {
+func startSDK(t *testing.T, g *harness.Gateway, name string) *sdk {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*maxWait)
+	ctx, cancel := context.WithTimeout(t.Context(), 2*harness.MaxWait)
 	t.Cleanup(cancel)
 
 	s := &sdk{t: t, cmd: exec.CommandContext(ctx, "node", "testdata/express/sdk.js", name)} //nolint:gosec // our own arguments
-	s.cmd.Env = append(os.Environ(), "API_URL="+g.public+"/v1")
+	s.cmd.Env = append(os.Environ(), "API_URL="+g.URL+"/v1")
 	s.cmd.Stdout = &s.printed
 	s.cmd.Stderr = os.Stderr
 	s.stdin, _ = s.cmd.StdinPipe() // if this fails, so does Start
@@ -80,14 +81,14 @@ func TestSDKs_OpenAIGetsAWholeAnswerOverTheExpiry(t *testing.T) {
 	}))
 	t.Cleanup(model.Close)
 
-	g := start(t, settings{"GATEWAY_UPSTREAM": model.URL, "GATEWAY_PROXY_AUTH": "required"})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": model.URL, "GATEWAY_PROXY_AUTH": "required"})
 	openai := startSDK(t, g, "openai")
-	token := g.mint(t, auth.Grant{Kind: auth.AuthUser, Project: uuid.New(), ExpiresAt: time.Now().Add(10 * time.Second)})
+	token := g.Mint(t, auth.Grant{Kind: auth.AuthUser, Project: uuid.New(), ExpiresAt: time.Now().Add(10 * time.Second)})
 	openai.call(token)
 	openai.untilPrinted("before")
 
 	// A subscription ends at the first check after the expiry, and that check sees the answer first.
-	if got := g.clientWith(t, token).do(get("/v1/events")); got.status != http.StatusOK {
+	if got := g.ClientWith(t, token).Do(harness.Get("/v1/events")); got.Status != http.StatusOK {
 		t.Fatalf("the subscription got %v, want 200", got)
 	}
 	setExpired()
@@ -102,11 +103,11 @@ func TestSDKs_FailWhenTheMonthIsUsedUp(t *testing.T) {
 
 	usual, with402 := uuid.New(), uuid.New()
 	policy := fmt.Sprintf("default: {requests_per_month: 1}\nprojects: {%s: {used_up_status: 402}}", with402)
-	g := start(t, settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policy)})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy)})
 	usedUpKey := func(project uuid.UUID) string {
-		c := g.client(t, project)
-		c.do(get("/")).want(http.StatusOK, "")
-		return c.credential
+		c := g.Client(t, project)
+		c.Do(harness.Get("/")).Want(http.StatusOK, "")
+		return c.Credential
 	}
 	keys := map[string]string{"429": usedUpKey(usual), "402": usedUpKey(with402)}
 
@@ -116,10 +117,10 @@ func TestSDKs_FailWhenTheMonthIsUsedUp(t *testing.T) {
 		client.want("failed: " + c.status)
 	}
 
-	ctx, cancel := context.WithTimeout(t.Context(), maxWait)
+	ctx, cancel := context.WithTimeout(t.Context(), harness.MaxWait)
 	defer cancel()
 	curl := exec.CommandContext(ctx, "curl", "--disable", "--silent", "--noproxy", "*", "--retry", "3", //nolint:gosec // our own arguments
-		"--header", "Authorization: Bearer "+keys["402"], g.public+"/v1/models")
+		"--header", "Authorization: Bearer "+keys["402"], g.URL+"/v1/models")
 	if body, err := curl.Output(); err != nil || strings.Count(string(body), `"quota_used_up"`) != 1 {
 		t.Errorf("curl --retry printed %q and ended with %v, want one refusal", body, err)
 	}

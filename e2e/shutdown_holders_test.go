@@ -13,12 +13,14 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // slowGateway has a forwarded request in flight, which ends when the test calls respond.
 type slowGateway struct {
-	*gateway
+	*harness.Gateway
+	t         *testing.T
 	respond   func()
 	status    chan int     // the status of that request; 0 if it got no response
 	forwarded atomic.Int64 // number of requests that have reached the API
@@ -26,7 +28,7 @@ type slowGateway struct {
 
 func startSlowGateway(t *testing.T, store, shutdownTimeout string) *slowGateway {
 	mayRespond := make(chan struct{})
-	g := &slowGateway{respond: sync.OnceFunc(func() { close(mayRespond) }), status: make(chan int, 1)}
+	g := &slowGateway{t: t, respond: sync.OnceFunc(func() { close(mayRespond) }), status: make(chan int, 1)}
 	api := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		g.forwarded.Add(1)
 		if r.URL.Path == "/slow" {
@@ -35,15 +37,15 @@ func startSlowGateway(t *testing.T, store, shutdownTimeout string) *slowGateway 
 	}))
 	t.Cleanup(api.Close)
 
-	g.gateway = start(t, settings{
+	g.Gateway = harness.Start(t, harness.Settings{
 		"GATEWAY_STORE": store, "GATEWAY_SHUTDOWN_TIMEOUT": shutdownTimeout, "GATEWAY_UPSTREAM": api.URL, "GATEWAY_UPSTREAM_TIMEOUT": "10m",
 	})
 	t.Cleanup(g.respond)
 
-	c := g.client(t, uuid.New())
+	c := g.Client(t, uuid.New())
 	go func() {
-		r, _ := c.send(get("/slow"))
-		g.status <- r.status
+		r, _ := c.Send(harness.Get("/slow"))
+		g.status <- r.Status
 	}()
 	testkit.Eventually(t, "the API has the slow request", func() bool { return g.forwarded.Load() == 1 })
 	return g
@@ -52,10 +54,10 @@ func startSlowGateway(t *testing.T, store, shutdownTimeout string) *slowGateway 
 // untilDraining waits until the gateway serves only locks.
 func (g *slowGateway) untilDraining() {
 	g.t.Helper()
-	c := g.client(g.t, uuid.New())
+	c := g.Client(g.t, uuid.New())
 	testkit.Eventually(g.t, "new requests to the API are refused", func() bool {
-		r, _ := c.send(get("/"))
-		return r.status == http.StatusServiceUnavailable
+		r, _ := c.Send(harness.Get("/"))
+		return r.Status == http.StatusServiceUnavailable
 	})
 }
 
@@ -63,9 +65,9 @@ func (g *slowGateway) untilDraining() {
 func (g *slowGateway) untilPortIsClosed() {
 	g.t.Helper()
 	testkit.Eventually(g.t, "the gateway refuses connections", func() bool {
-		conn, err := dial(g.t, g.gateway)
+		conn, err := harness.Dial(g.t, g.Gateway)
 		if err == nil {
-			hangUp(conn)
+			harness.HangUp(conn)
 		}
 		return errors.Is(err, syscall.ECONNREFUSED)
 	})
@@ -74,7 +76,7 @@ func (g *slowGateway) untilPortIsClosed() {
 // wantEnd waits for the process to exit, and checks what the slow request got.
 func (g *slowGateway) wantEnd(status int) {
 	g.t.Helper()
-	g.wait()
+	g.Wait()
 	if got := <-g.status; got != status {
 		g.t.Errorf("the slow request got the status %d, want %d", got, status)
 	}
@@ -82,7 +84,7 @@ func (g *slowGateway) wantEnd(status int) {
 
 func TestShutdown_OnlyGatewayServesLocksUntilForwardedRequestsEnd(t *testing.T) {
 	t.Parallel()
-	for name, store := range map[string]string{"local": boltURL(t), "Redis": startRedis(t).URL()} {
+	for name, store := range map[string]string{"local": harness.BoltURL(t), "Redis": harness.StartRedis(t).URL()} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			testOnlyGatewayServesLocks(t, startSlowGateway(t, store, "10m"))
@@ -92,10 +94,10 @@ func TestShutdown_OnlyGatewayServesLocksUntilForwardedRequestsEnd(t *testing.T) 
 
 func testOnlyGatewayServesLocks(t *testing.T, g *slowGateway) {
 	project, token := uuid.New(), uuid.New()
-	g.client(t, project).acquire("held", token, 600).granted(http.StatusCreated)
+	g.Client(t, project).Acquire("held", token, 600).Granted(http.StatusCreated)
 
 	// This request is admitted, but hasn't reached the API yet.
-	upload := connect(t, g.gateway)
+	upload := harness.Connect(t, g.Gateway)
 	exchange := func(text, want string) {
 		t.Helper()
 		_, _ = io.WriteString(upload, text) // if this fails, so does the read
@@ -106,20 +108,20 @@ func testOnlyGatewayServesLocks(t *testing.T, g *slowGateway) {
 	}
 	exchange("POST / HTTP/1.1\r\nHost: api\r\nExpect: 100-continue\r\nContent-Length: 4\r\n\r\n", "HTTP/1.1 100")
 
-	g.signal(syscall.SIGTERM)
+	g.Signal(syscall.SIGTERM)
 	g.untilDraining()
 	exchange("body", "HTTP/1.1 200")
-	hangUp(upload)
+	harness.HangUp(upload)
 
-	c := g.client(t, project)
+	c := g.Client(t, project)
 	before := g.forwarded.Load()
-	refused := c.do(get("/"))
-	if p := refused.problem(); p.Code != "shutting_down" || p.Outcome != "not_applied" || g.forwarded.Load() > before {
+	refused := c.Do(harness.Get("/"))
+	if p := refused.Problem(); p.Code != "shutting_down" || p.Outcome != "not_applied" || g.forwarded.Load() > before {
 		t.Errorf("a new request got %v, and the API got %d; want shutting_down and not_applied, and none", refused, g.forwarded.Load()-before)
 	}
-	c.renew("held", token, 600).granted(http.StatusOK)
-	c.release("held", token).want(http.StatusNoContent, "")
-	c.acquire("next", token, 600).granted(http.StatusCreated)
+	c.Renew("held", token, 600).Granted(http.StatusOK)
+	c.Release("held", token).Want(http.StatusNoContent, "")
+	c.Acquire("next", token, 600).Granted(http.StatusCreated)
 
 	g.respond()
 	g.wantEnd(http.StatusOK)
@@ -127,10 +129,10 @@ func testOnlyGatewayServesLocks(t *testing.T, g *slowGateway) {
 
 func TestShutdown_OnlyGatewayKeepsToTheTimeout(t *testing.T) {
 	t.Parallel()
-	g := startSlowGateway(t, boltURL(t), "1s")
-	g.client(t, uuid.New()).acquire("held", uuid.New(), 600).granted(http.StatusCreated)
+	g := startSlowGateway(t, harness.BoltURL(t), "1s")
+	g.Client(t, uuid.New()).Acquire("held", uuid.New(), 600).Granted(http.StatusCreated)
 
-	g.signal(syscall.SIGTERM)
+	g.Signal(syscall.SIGTERM)
 	g.wantEnd(http.StatusBadGateway)
 }
 
@@ -139,31 +141,31 @@ func TestShutdown_OtherGatewaysCloseTheirPort(t *testing.T) {
 	t.Parallel()
 	startHolding := func(t *testing.T, store string) *slowGateway {
 		g := startSlowGateway(t, store, "10m")
-		g.client(t, uuid.New()).acquire("held", uuid.New(), 600).granted(http.StatusCreated)
+		g.Client(t, uuid.New()).Acquire("held", uuid.New(), 600).Granted(http.StatusCreated)
 		return g
 	}
 
 	for name, stop := range map[string]func(*testing.T) *slowGateway{
 		"without holders": func(t *testing.T) *slowGateway {
-			g := startSlowGateway(t, boltURL(t), "10m")
-			g.client(t, uuid.New()).renew("free", uuid.New(), 600).want(http.StatusConflict, "lock_ownership_lost")
-			g.signal(syscall.SIGTERM)
+			g := startSlowGateway(t, harness.BoltURL(t), "10m")
+			g.Client(t, uuid.New()).Renew("free", uuid.New(), 600).Want(http.StatusConflict, "lock_ownership_lost")
+			g.Signal(syscall.SIGTERM)
 			return g
 		},
 		"when another one appears": func(t *testing.T) *slowGateway {
-			store := startRedis(t).URL()
+			store := harness.StartRedis(t).URL()
 			g := startHolding(t, store)
-			g.signal(syscall.SIGTERM)
+			g.Signal(syscall.SIGTERM)
 			g.untilDraining()
-			start(t, settings{"GATEWAY_STORE": store})
+			harness.Start(t, harness.Settings{"GATEWAY_STORE": store})
 			return g
 		},
 		"if the list can't be read": func(t *testing.T) *slowGateway {
-			redis := startRedis(t)
+			redis := harness.StartRedis(t)
 			g := startHolding(t, redis.URL())
 			redis.Signal(t, syscall.SIGSTOP)
 			defer redis.Signal(t, syscall.SIGCONT)
-			g.signal(syscall.SIGTERM)
+			g.Signal(syscall.SIGTERM)
 			g.untilPortIsClosed()
 			return g
 		},

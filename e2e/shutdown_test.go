@@ -11,34 +11,36 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 func TestShutdown_FinishesRequestsInFlight(t *testing.T) {
 	t.Parallel()
 	const requests = 20
-	redis := startRedis(t)
-	g := start(t, settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_SHUTDOWN_TIMEOUT": "1m"})
-	c := g.client(t, uuid.New())
-	c.read("key").free()
-	before := g.usage().goroutines
+	redis := harness.StartRedis(t)
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_SHUTDOWN_TIMEOUT": "1m"})
+	c := g.Client(t, uuid.New())
+	c.Read("key").Free()
+	before := fixture.ResourcesOf(t, g).Goroutines
 	redis.Signal(t, syscall.SIGSTOP) // requests now stay in flight
-	responses, errs := make([]response, requests), make([]error, requests)
+	responses, errs := make([]harness.Response, requests), make([]error, requests)
 	var all sync.WaitGroup
 	for i := range responses {
-		all.Go(func() { responses[i], errs[i] = c.send(acquire(uuid.NewString(), uuid.New(), 60)) })
+		all.Go(func() { responses[i], errs[i] = c.Send(harness.Acquire(uuid.NewString(), uuid.New(), 60)) })
 	}
-	testkit.Eventually(t, "all connections are open", func() bool { return g.usage().goroutines >= before+requests-1 })
+	testkit.Eventually(t, "all connections are open", func() bool { return fixture.ResourcesOf(t, g).Goroutines >= before+requests-1 })
 	time.Sleep(time.Second) // their requests must arrive, too
-	g.signal(syscall.SIGTERM)
+	g.Signal(syscall.SIGTERM)
 	testkit.Eventually(t, "new connections are refused", func() bool {
-		conn, err := dial(t, g)
+		conn, err := harness.Dial(t, g)
 		if err == nil {
 			_ = conn.Close()
 		}
 		return errors.Is(err, syscall.ECONNREFUSED)
 	})
-	g.wantAdmin("/readyz", http.StatusServiceUnavailable, "shutting down")
+	g.WantAdmin("/readyz", http.StatusServiceUnavailable, "shutting down")
 	redis.Signal(t, syscall.SIGCONT)
 	all.Wait()
 	for i, r := range responses {
@@ -46,24 +48,24 @@ func TestShutdown_FinishesRequestsInFlight(t *testing.T) {
 			t.Errorf("a request was cut off: %v", errs[i])
 			continue
 		}
-		r.granted(http.StatusCreated)
+		r.Granted(http.StatusCreated)
 	}
-	g.wait()
+	g.Wait()
 }
 
 // TestShutdown_TimesOut stops a gateway that would wait 30 seconds for its store.
 func TestShutdown_TimesOut(t *testing.T) {
 	t.Parallel()
-	redis := startRedis(t)
-	g := start(t, settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_SHUTDOWN_TIMEOUT": "1s"})
-	c := g.client(t, uuid.New())
-	c.read("key").free()
+	redis := harness.StartRedis(t)
+	g := harness.Start(t, harness.Settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_STORE_TIMEOUT": "30s", "GATEWAY_SHUTDOWN_TIMEOUT": "1s"})
+	c := g.Client(t, uuid.New())
+	c.Read("key").Free()
 	redis.Signal(t, syscall.SIGSTOP)
 	var sending sync.WaitGroup
-	sending.Go(func() { _, _ = c.send(acquire("key", uuid.New(), 60)) }) // its response doesn't matter
-	time.Sleep(time.Second / 2)                                          // for the request to arrive
+	sending.Go(func() { _, _ = c.Send(harness.Acquire("key", uuid.New(), 60)) }) // its response doesn't matter
+	time.Sleep(time.Second / 2)                                                  // for the request to arrive
 	began := time.Now()
-	g.stop()
+	g.Stop()
 	if took := time.Since(began); took > 25*time.Second {
 		t.Errorf("the shutdown took %v", took)
 	}
@@ -74,16 +76,16 @@ func TestShutdown_TimesOut(t *testing.T) {
 func TestShutdown_IgnoresIdleConnections(t *testing.T) {
 	t.Parallel()
 	for _, signal := range []syscall.Signal{syscall.SIGTERM, syscall.SIGINT} {
-		g := start(t, settings{"GATEWAY_SHUTDOWN_TIMEOUT": "10m"})
-		g.client(t, uuid.New()).read("key").free() // keeps its connection open
+		g := harness.Start(t, harness.Settings{"GATEWAY_SHUTDOWN_TIMEOUT": "10m"})
+		g.Client(t, uuid.New()).Read("key").Free() // keeps its connection open
 		for _, text := range []string{"", "POST /locks/key/lease HTTP/1.1\r\nHost: gateway\r\n"} {
-			if _, err := io.WriteString(connect(t, g), text); err != nil {
+			if _, err := io.WriteString(harness.Connect(t, g), text); err != nil {
 				t.Fatal(err)
 			}
 		}
 		time.Sleep(100 * time.Millisecond) // for the data to arrive
-		g.signal(signal)
-		g.wait()
+		g.Signal(signal)
+		g.Wait()
 	}
 }
 
@@ -92,23 +94,23 @@ func TestShutdown_IgnoresIdleConnections(t *testing.T) {
 func TestShutdown_RespondsToEveryDecision(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
-	g := start(t, settings{"GATEWAY_POLICY_FILE": unlimited(t, project)})
-	c := g.client(t, project)
+	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project)})
+	c := g.Client(t, project)
 	var mu sync.Mutex
 	answered := map[string]bool{}
 	var all sync.WaitGroup
 	for range 16 {
 		all.Go(func() {
 			for {
-				r, err := c.send(acquire(uuid.NewString(), uuid.New(), 60))
+				r, err := c.Send(harness.Acquire(uuid.NewString(), uuid.New(), 60))
 				if err != nil {
 					return // stopped
 				}
-				if err := r.check(http.StatusCreated, ""); err != nil {
+				if err := r.Check(http.StatusCreated, ""); err != nil {
 					t.Error(err)
 				}
 				mu.Lock()
-				answered[r.header.Get(requestIDHeader)] = true
+				answered[r.Header.Get(harness.RequestIDHeader)] = true
 				mu.Unlock()
 			}
 		})
@@ -118,11 +120,11 @@ func TestShutdown_RespondsToEveryDecision(t *testing.T) {
 		defer mu.Unlock()
 		return len(answered) >= 100
 	})
-	g.signal(syscall.SIGTERM)
+	g.Signal(syscall.SIGTERM)
 	all.Wait()
-	g.wait()
-	for _, line := range g.stdout.lines() {
-		if !answered[auditedID(t, line)] {
+	g.Wait()
+	for _, line := range g.Stdout.Lines() {
+		if !answered[harness.AuditedID(t, line)] {
 			t.Errorf("decided without a response: %s", line)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
@@ -19,20 +20,20 @@ type restartingAPI struct {
 	t         *testing.T
 	address   string
 	server    *httptest.Server
-	gateways  []*gateway
-	customers []*client
+	gateways  []*harness.Gateway
+	customers []*harness.Client
 }
 
 func startRestartingAPI(t *testing.T) *restartingAPI {
 	a := &restartingAPI{t: t, address: redistest.FreeAddr(t)}
 	a.listen()
 
-	first := start(t, settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_UPSTREAM": "http://" + a.address})
-	a.gateways = []*gateway{first, start(t, first.settings)}
+	first := harness.Start(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_UPSTREAM": "http://" + a.address})
+	a.gateways = []*harness.Gateway{first, harness.Start(t, first.Settings)}
 	for range 3 {
 		project := uuid.New()
 		for _, g := range a.gateways {
-			a.customers = append(a.customers, g.client(t, project))
+			a.customers = append(a.customers, g.Client(t, project))
 		}
 	}
 	return a
@@ -44,7 +45,7 @@ func (a *restartingAPI) listen() {
 		a.t.Fatal(err)
 	}
 
-	api := &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), ReadHeaderTimeout: maxWait}
+	api := &http.Server{Handler: http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}), ReadHeaderTimeout: harness.MaxWait}
 	a.server = &httptest.Server{Listener: listener, Config: api}
 	a.server.Start()
 	a.t.Cleanup(a.server.Close)
@@ -54,9 +55,9 @@ func (a *restartingAPI) listen() {
 func (a *restartingAPI) serve(d time.Duration) (critical []health.Notice) {
 	for end := time.Now().Add(d); time.Now().Before(end) && len(critical) == 0; time.Sleep(min(time.Second, time.Until(end))) {
 		for _, c := range a.customers {
-			c.do(get("/page"))
+			c.Do(harness.Get("/page"))
 		}
-		critical = a.gateways[0].notices(health.Critical)
+		critical = a.gateways[0].Notices(health.Critical)
 	}
 	return critical
 }
@@ -94,7 +95,7 @@ func TestStatus_FindsAnAPIThatKeepsCrashing(t *testing.T) {
 	began := time.Now()
 	for range 7 {
 		if critical := api.restart(22*time.Second, 8*time.Second); len(critical) > 0 {
-			if !api.gateways[0].says(health.Critical, "the API couldn't be reached") {
+			if !hasNotice(api.gateways[0], health.Critical, "the API couldn't be reached") {
 				t.Errorf("got %+v, want a notice about the API", critical)
 			}
 			t.Logf("critical after %.0f s", time.Since(began).Seconds())

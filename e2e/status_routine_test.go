@@ -14,38 +14,23 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
-// notices returns the gateway's notices of one severity.
-func (g *gateway) notices(severity health.Severity) (found []health.Notice) {
-	g.t.Helper()
-	_, body := g.adminGet("/notices")
-	var all []health.Notice
-	if err := json.Unmarshal([]byte(body), &all); err != nil {
-		g.t.Fatalf("/notices: %v in %s", err, body)
-	}
-
-	for _, n := range all {
-		if n.Severity == severity {
-			found = append(found, n)
-		}
-	}
-	return found
-}
-
-// says reports whether a notice of this severity has a text.
-func (g *gateway) says(severity health.Severity, text string) bool {
-	return strings.Contains(fmt.Sprint(g.notices(severity)), text)
+// hasNotice reports whether a notice of this severity has a text.
+func hasNotice(g *harness.Gateway, severity health.Severity, text string) bool {
+	return strings.Contains(fmt.Sprint(g.Notices(severity)), text)
 }
 
 func TestStatus_SeesWhatBrowsersOnAnotherOriginGet(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
+	cases := harness.Together(t)
+	defer cases.Wait()
 
 	for name, c := range map[string]struct {
 		preflight int // status of a preflight during the outage
@@ -54,7 +39,7 @@ func TestStatus_SeesWhatBrowsersOnAnotherOriginGet(t *testing.T) {
 		"only preflights work": {http.StatusNoContent, "for the only active project, mostly because the API responded with 500"},
 		"preflights fail too":  {http.StatusServiceUnavailable, "anonymous requests to GATEWAY_UPSTREAM fail"},
 	} {
-		cases.run(name, func(t *testing.T) {
+		cases.Run(name, func(t *testing.T) {
 			var isBroken atomic.Bool
 			var served atomic.Int64
 			api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -72,23 +57,23 @@ func TestStatus_SeesWhatBrowsersOnAnotherOriginGet(t *testing.T) {
 			}))
 			t.Cleanup(api.Close)
 
-			g := start(t, settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required"})
-			key := g.mint(t, auth.Grant{Kind: auth.Anon, Project: uuid.New()})
+			g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required"})
+			key := g.Mint(t, auth.Grant{Kind: auth.Anon, Project: uuid.New()})
 			site := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 				fmt.Fprintf(w, `<!doctype html><script>setInterval(() => fetch(%q, {headers: {Authorization: "Bearer %s"}}).catch(() => {}), 500)</script>`,
-					g.public+"/orders", key)
+					g.URL+"/orders", key)
 			}))
 			t.Cleanup(site.Close)
 
 			openTab(t).do(chromedp.Navigate(site.URL))
 			testkit.Eventually(t, "the page is served", func() bool { return served.Load() >= 40 })
-			if critical := g.notices(health.Critical); len(critical) > 0 {
+			if critical := g.Notices(health.Critical); len(critical) > 0 {
 				t.Fatalf("while the page is served: got %+v, want nothing critical", critical)
 			}
 
 			isBroken.Store(true)
 			began := time.Now()
-			untilAlarm(t, "status is critical", func() bool { return g.says(health.Critical, c.want) })
+			untilAlarm(t, "status is critical", func() bool { return hasNotice(g, health.Critical, c.want) })
 			t.Logf("critical after %.0f s", time.Since(began).Seconds())
 		})
 	}
@@ -97,41 +82,44 @@ func TestStatus_SeesWhatBrowsersOnAnotherOriginGet(t *testing.T) {
 func TestStatus_DaysRoutineRaisesNothingThatLasts(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	redis := startRedis(t)
-	first := start(t, settings{"GATEWAY_STORE": redis.URL(), "GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page")})
-	second := start(t, first.settings)
+	redis := harness.StartRedis(t)
+	first := harness.Start(t, harness.Settings{
+		"GATEWAY_STORE":    redis.URL(),
+		"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
+	})
+	second := harness.Start(t, first.Settings)
 	projects := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
 
 	// serve sends each customer's requests for a while, and expects calm.
-	serve := func(during string, d time.Duration, gateways ...*gateway) {
+	serve := func(during string, d time.Duration, gateways ...*harness.Gateway) {
 		t.Helper()
 		for began := time.Now(); time.Since(began) < d; time.Sleep(time.Second) {
 			for _, g := range gateways {
 				for _, project := range projects {
-					g.client(t, project).do(get("/page"))
+					g.Client(t, project).Do(harness.Get("/page"))
 				}
 			}
-			if critical := first.notices(health.Critical); len(critical) > 0 {
+			if critical := first.Notices(health.Critical); len(critical) > 0 {
 				t.Fatalf("%s: got %+v, want nothing critical", during, critical)
 			}
 		}
 	}
 
 	serve("at the start", 5*time.Second, first, second)
-	for _, g := range []*gateway{first, second} {
-		g.stop()
-		g.run()
+	for _, g := range []*harness.Gateway{first, second} {
+		g.Stop()
+		g.Run()
 		serve("during a rolling restart", 10*time.Second, first, second)
 	}
 
 	// The killed gateway's last report is made older, instead of waiting for minutes.
-	second.kill()
+	second.Kill()
 	ageReports := func(by time.Duration) {
 		const list = "{audit}{lists}:gateways"
 		client := redis.Client(t)
 		for field, value := range client.HGetAll(t.Context(), list).Val() {
 			var row map[string]any
-			if json.Unmarshal([]byte(value), &row) == nil && strings.HasSuffix(fmt.Sprint(row["name"]), fmt.Sprint("-", second.process.Pid)) {
+			if json.Unmarshal([]byte(value), &row) == nil && strings.HasSuffix(fmt.Sprint(row["name"]), fmt.Sprint("-", second.Process.PID)) {
 				row["reported_at"] = time.Now().Add(-by)
 				aged, _ := json.Marshal(row)
 				client.HSet(t.Context(), list, field, aged)
@@ -140,12 +128,12 @@ func TestStatus_DaysRoutineRaisesNothingThatLasts(t *testing.T) {
 	}
 
 	ageReports(2 * time.Minute)
-	if !first.says(health.Critical, "has stopped reporting") {
-		t.Errorf("two minutes after a gateway was killed: got %+v, want it to be critical", first.notices(health.Critical))
+	if !hasNotice(first, health.Critical, "has stopped reporting") {
+		t.Errorf("two minutes after a gateway was killed: got %+v, want it to be critical", first.Notices(health.Critical))
 	}
 	ageReports(6 * time.Minute)
-	if !first.says(health.Warning, "has stopped reporting") {
-		t.Errorf("six minutes after a gateway was killed: got the warnings %+v, want one about it", first.notices(health.Warning))
+	if !hasNotice(first, health.Warning, "has stopped reporting") {
+		t.Errorf("six minutes after a gateway was killed: got the warnings %+v, want one about it", first.Notices(health.Warning))
 	}
 
 	serve("after a gateway was killed", 10*time.Second, first)
@@ -156,23 +144,27 @@ func TestStatus_PrintsOneNoticeForOneOutage(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	database := pgtest.Start(t)
-	g, _ := startShopGateway(t, settings{"GATEWAY_STORE": database.URL(), "GATEWAY_REGISTRY": database.URL(), "GATEWAY_STORE_TIMEOUT": "2s"})
-	customer := g.client(t, uuid.MustParse(g.settings["GATEWAY_REGISTRY_MANAGERS"]))
+	g, _ := fixture.StartShopGateway(t, harness.Settings{
+		"GATEWAY_STORE":         database.URL(),
+		"GATEWAY_REGISTRY":      database.URL(),
+		"GATEWAY_STORE_TIMEOUT": "2s",
+	})
+	customer := g.Client(t, uuid.MustParse(g.Settings["GATEWAY_REGISTRY_MANAGERS"]))
 
 	database.Kill()
 	testkit.Eventually(t, "all parts have noticed", func() bool {
-		customer.read("key")
+		customer.Read("key")
 		time.Sleep(time.Second)
-		_, body := g.adminGet("/readyz")
-		return hasAll(body, []string{"the registry can't be read", "usage can't be written", "the audit history can't be written"})
+		_, body := g.AdminGet("/readyz")
+		return fixture.ContainsAll(body, []string{"the registry can't be read", "usage can't be written", "the audit history can't be written"})
 	})
 
-	r := call(t, nil, "", "status", "--admin", g.admin)
+	r := harness.Call(t, nil, "", "status", "--admin", g.AdminURL)
 	parts := []string{"critical  The store is unavailable", "the registry, usage, the audit history", "Meanwhile:", "docs/outages.md#when-the-store-is-down"}
-	notices, _, hasHint := strings.Cut(r.stdout, "To see which endpoints")
-	if r.code != 1 || strings.Count(notices, "\n") != 5 || strings.Contains(notices, "?") || !hasAll(notices, parts) || !hasHint {
+	notices, _, hasHint := strings.Cut(r.Stdout, "To see which endpoints")
+	if r.Code != 1 || strings.Count(notices, "\n") != 5 || strings.Contains(notices, "?") || !fixture.ContainsAll(notices, parts) || !hasHint {
 		t.Errorf("gateway status without its database: got %+v; want the exit code 1, one title and four lines with %q, and the hint", r, parts)
 	}
-	t.Log(r.stdout)
-	g.kill() // it would wait for the store
+	t.Log(r.Stdout)
+	g.Kill() // it would wait for the store
 }

@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"syscall"
@@ -15,6 +14,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -40,16 +41,16 @@ func untilAlarm(t *testing.T, what string, hasAlarm func() bool) {
 
 func causeShutOut(t *testing.T, p *prometheus) {
 	project := uuid.New()
-	path := writeFile(t, "policy.yaml", listing(project))
-	g := start(t, settings{"GATEWAY_POLICY_FILE": path})
-	c := g.client(t, project)
-	c.read("key").free()
+	path := harness.WriteFile(t, "policy.yaml", listing(project))
+	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": path})
+	c := g.Client(t, project)
+	c.Read("key").Free()
 
-	rewrite(t, path, listing(uuid.New()))
-	g.signal(syscall.SIGHUP)
+	harness.Rewrite(t, path, listing(uuid.New()))
+	g.Signal(syscall.SIGHUP)
 	untilAlarm(t, "the only customer counts as shut out", func() bool {
-		c.read("key")
-		_, text := g.adminGet("/metrics")
+		c.Read("key")
+		_, text := g.AdminGet("/metrics")
 		return strings.Contains(text, "\ngateway_projects_shut_out 1")
 	})
 	p.scrape(g)
@@ -64,29 +65,29 @@ func causeFailingRoute(t *testing.T, p *prometheus) {
 	}))
 	t.Cleanup(api.Close)
 
-	g := start(t, settings{"GATEWAY_UPSTREAM": api.URL})
-	key := g.mint(t, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New()})
+	g := harness.Start(t, harness.Settings{"GATEWAY_UPSTREAM": api.URL})
+	key := g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: uuid.New()})
 	sent := 0
 	untilAlarm(t, "the route counts as failing", func() bool {
 		sent++
 		ctx, cancel := context.WithCancel(t.Context())
 		leave.Store(&cancel)
-		request, _ := http.NewRequestWithContext(ctx, http.MethodGet, g.public+"/orders", nil)
+		request, _ := http.NewRequestWithContext(ctx, http.MethodGet, g.URL+"/orders", nil)
 		request.Header.Set("Authorization", "Bearer "+key)
 		if response, err := http.DefaultClient.Do(request); err == nil {
 			_ = response.Body.Close()
 			t.Fatalf("got the status %d from an API that hangs", response.StatusCode)
 		}
 
-		_, text := g.adminGet("/metrics")
+		_, text := g.AdminGet("/metrics")
 		return strings.Contains(text, "\ngateway_routes_failing 1")
 	})
 
 	testkit.Eventually(t, "all requests count as 499", func() bool {
-		_, text := g.adminGet("/metrics")
+		_, text := g.AdminGet("/metrics")
 		return strings.Contains(text, fmt.Sprintf(`{code="client_left",operation="forward",status="499"} %d`, sent))
 	})
-	if audited := g.stdout.String(); !strings.Contains(audited, `"status":499,"code":"client_left"`) {
+	if audited := g.Stdout.String(); !strings.Contains(audited, `"status":499,"code":"client_left"`) {
 		t.Errorf("after the clients have left: got no line with 499 client_left in the audit log:\n%s", audited)
 	}
 	p.scrape(g)
@@ -101,31 +102,35 @@ func TestStatus_ShowsFailingRoutesAndRefusedCustomersAtBothGateways(t *testing.T
 	t.Cleanup(api.Close)
 
 	projects := []uuid.UUID{uuid.New(), uuid.New(), uuid.New(), uuid.New()}
-	path := writeFile(t, "policy.yaml", listing(projects...))
-	busy := start(t, settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": path})
-	idle := start(t, busy.settings)
+	path := harness.WriteFile(t, "policy.yaml", listing(projects...))
+	busy := harness.Start(t, harness.Settings{
+		"GATEWAY_STORE":       harness.StartRedis(t).URL(),
+		"GATEWAY_UPSTREAM":    api.URL,
+		"GATEWAY_POLICY_FILE": path,
+	})
+	idle := harness.Start(t, busy.Settings)
 
-	var customers []*client
+	var customers []*harness.Client
 	for _, project := range projects {
-		customers = append(customers, busy.client(t, project))
+		customers = append(customers, busy.Client(t, project))
 	}
 
 	// until sends each customer's requests until both gateways show these texts, and exit with this code.
 	until := func(code int, texts ...string) {
 		t.Helper()
-		for _, g := range []*gateway{busy, idle} {
+		for _, g := range []*harness.Gateway{busy, idle} {
 			for began := time.Now(); ; time.Sleep(time.Second) {
 				for _, c := range customers {
-					c.do(get("/page"))
+					c.Do(harness.Get("/page"))
 				}
 
-				r := call(t, nil, "", "status", "--admin", g.admin)
-				_, page := g.adminGet("/")
-				if r.code == code && hasAll(r.stdout, texts) && hasAll(page, texts) {
+				r := harness.Call(t, nil, "", "status", "--admin", g.AdminURL)
+				_, page := g.AdminGet("/")
+				if r.Code == code && fixture.ContainsAll(r.Stdout, texts) && fixture.ContainsAll(page, texts) {
 					break
 				}
 				if time.Since(began) > 3*time.Minute {
-					t.Fatalf("gateway status at %s: got %+v; want the exit code %d, and %q there and in the overview", g.admin, r, code, texts)
+					t.Fatalf("gateway status at %s: got %+v; want the exit code %d, and %q there and in the overview", g.AdminURL, r, code, texts)
 				}
 			}
 		}
@@ -136,18 +141,14 @@ func TestStatus_ShowsFailingRoutesAndRefusedCustomersAtBothGateways(t *testing.T
 	apiStatus.Store(http.StatusInternalServerError)
 	until(1, "Most requests to GATEWAY_UPSTREAM fail", "responded with 500")
 
-	rewrite(t, path, listing(projects[0]))
+	harness.Rewrite(t, path, listing(projects[0]))
 	until(1, "Most requests to GATEWAY_UPSTREAM fail", "Most customers are refused", "3 of 4 projects")
-	busy.wantAdmin("/readyz", http.StatusOK, "most customers are refused")
-	if !strings.Contains(busy.stderr.String(), `"shut_out":3`) {
-		t.Errorf("the log doesn't say that the reload has shut out 3 projects:\n%s", busy.stderr)
+	busy.WantAdmin("/readyz", http.StatusOK, "most customers are refused")
+	if !strings.Contains(busy.Stderr.String(), `"shut_out":3`) {
+		t.Errorf("the log doesn't say that the reload has shut out 3 projects:\n%s", busy.Stderr)
 	}
 
 	apiStatus.Store(http.StatusOK)
-	rewrite(t, path, listing(projects...))
+	harness.Rewrite(t, path, listing(projects...))
 	until(0) // both problems are critical, and the failures are still too recent for "All is well"
-}
-
-func hasAll(text string, parts []string) bool {
-	return !slices.ContainsFunc(parts, func(part string) bool { return !strings.Contains(text, part) })
 }

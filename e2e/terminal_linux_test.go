@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 	"golang.org/x/sys/unix"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -20,10 +21,10 @@ type terminal struct {
 	t      *testing.T
 	shell  *exec.Cmd
 	master *os.File
-	screen output
+	screen harness.Output
 }
 
-func openTerminal(t *testing.T, s settings) *terminal {
+func openTerminal(t *testing.T, s harness.Settings) *terminal {
 	t.Helper()
 	master, err := os.OpenFile("/dev/ptmx", os.O_RDWR, 0)
 	if err != nil {
@@ -43,7 +44,7 @@ func openTerminal(t *testing.T, s settings) *terminal {
 	defer slave.Close() //nolint:errcheck // the shell has it
 	shell := exec.CommandContext(t.Context(), "sh", "-i")
 	shell.Dir = t.TempDir()
-	shell.Env = []string{exitAtOnce}
+	shell.Env = []string{harness.ExitAtOnce}
 	for name, value := range s {
 		shell.Env = append(shell.Env, name+"="+value)
 	}
@@ -74,10 +75,10 @@ func (term *terminal) enter(text, until string) {
 
 func TestRun_CommandUsesTheTerminal(t *testing.T) {
 	t.Parallel()
-	c := start(t, nil).client(t, uuid.New())
-	script := writeFile(t, "script.sh", `"$1" run key -- sh -c 'echo started $0; read x; echo got $x' $2; echo "exit code $?"`)
-	run := fmt.Sprintf("bash %s %s ", script, binary)
-	term := openTerminal(t, c.locking())
+	c := harness.Start(t, nil).Client(t, uuid.New())
+	script := harness.WriteFile(t, "script.sh", `"$1" run key -- sh -c 'echo started $0; read x; echo got $x' $2; echo "exit code $?"`)
+	run := fmt.Sprintf("bash %s %s ", script, harness.Binary())
+	term := openTerminal(t, c.Environ())
 	term.enter(run+"A\n", "started A")
 	term.enter("text\n", "got text")
 	term.enter("", "exit code 0")
@@ -105,8 +106,8 @@ func TestRun_CommandUsesTheTerminal(t *testing.T) {
 // has called gateway run.
 func TestRun_ExitCode130WithoutCtrlC(t *testing.T) {
 	t.Parallel()
-	term := openTerminal(t, start(t, nil).client(t, uuid.New()).locking())
-	term.enter("exec "+binary+" run key -- sh -c 'echo started; exit 130'\n", "started\r\n")
+	term := openTerminal(t, harness.Start(t, nil).Client(t, uuid.New()).Environ())
+	term.enter("exec "+harness.Binary()+" run key -- sh -c 'echo started; exit 130'\n", "started\r\n")
 	if _ = term.shell.Wait(); term.shell.ProcessState.ExitCode() != 130 {
 		t.Errorf("gateway run ended with %v:\n%s", term.shell.ProcessState, &term.screen)
 	}

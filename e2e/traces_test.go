@@ -15,6 +15,8 @@ import (
 	collector "go.opentelemetry.io/proto/otlp/collector/trace/v1"
 	trace "go.opentelemetry.io/proto/otlp/trace/v1"
 	"google.golang.org/protobuf/proto"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // TestTraces checks that a request and its store decision are spans in the client's trace, that they
@@ -42,15 +44,15 @@ func TestTraces(t *testing.T) {
 	}))
 	t.Cleanup(server.Close)
 	const traceID, parentID = "4bf92f3577b34da6a3ce929d0e0e4736", "00f067aa0ba902b7"
-	g := start(t, settings{"OTEL_EXPORTER_OTLP_ENDPOINT": server.URL, "OTEL_BSP_SCHEDULE_DELAY": "600000"})
+	g := harness.Start(t, harness.Settings{"OTEL_EXPORTER_OTLP_ENDPOINT": server.URL, "OTEL_BSP_SCHEDULE_DELAY": "600000"})
 	id := uuid.NewString()
-	c := g.client(t, uuid.New())
-	c.do(acquire("private-key", uuid.New(), 60).with(requestIDHeader, id).
-		with("Traceparent", "00-"+traceID+"-"+parentID+"-01")).granted(http.StatusCreated)
+	c := g.Client(t, uuid.New())
+	c.Do(harness.Acquire("private-key", uuid.New(), 60).With(harness.RequestIDHeader, id).
+		With("Traceparent", "00-"+traceID+"-"+parentID+"-01")).Granted(http.StatusCreated)
 
 	// A span ends after its response. The next request on the connection has to wait for that, but the shutdown doesn't.
-	c.do(read("key").with("Authorization", "Bearer wrong")).want(http.StatusUnauthorized, "unauthorized")
-	g.stop()
+	c.Do(harness.Read("key").With("Authorization", "Bearer wrong")).Want(http.StatusUnauthorized, "unauthorized")
+	g.Stop()
 
 	mu.Lock()
 	defer mu.Unlock()
@@ -62,7 +64,7 @@ func TestTraces(t *testing.T) {
 		t.Errorf("the decision isn't a part of the request: %v, %v", decision, request)
 	}
 	text := request.String() + decision.String()
-	if secret := g.traffic.findSecret(text); secret != "" || strings.Contains(text, "private-key") {
+	if secret := g.FindSecret(text); secret != "" || strings.Contains(text, "private-key") {
 		t.Errorf("the spans contain the secret %q or the lock key: %s", secret, text)
 	}
 	for _, value := range []string{id, "acquire", "granted"} {
@@ -86,11 +88,11 @@ func TestTraces_HeadersThatTheAPIGets(t *testing.T) {
 		"baggage":      `trace true, same true, state ["a=1" "b=2"]`,
 		"none":         `trace false, same false, state []`,
 	} {
-		g := start(t, settings{
+		g := harness.Start(t, harness.Settings{
 			"GATEWAY_UPSTREAM": api.URL, "OTEL_PROPAGATORS": propagators,
 			"OTEL_EXPORTER_OTLP_ENDPOINT": api.URL, "OTEL_TRACES_SAMPLER": "always_off",
 		})
-		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, g.public, nil) // the URL is valid
+		request, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, g.URL, nil) // the URL is valid
 		request.Header = http.Header{"Traceparent": {parent}, "Tracestate": {"a=1", "b=2"}}
 		response, err := http.DefaultClient.Do(request)
 		if err != nil {
@@ -106,9 +108,9 @@ func TestTraces_HeadersThatTheAPIGets(t *testing.T) {
 
 func TestTraces_WithoutCollector(t *testing.T) {
 	t.Parallel()
-	g := start(t, settings{"OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:1", "OTEL_BSP_SCHEDULE_DELAY": "20"})
-	c := g.client(t, uuid.New())
+	g := harness.Start(t, harness.Settings{"OTEL_EXPORTER_OTLP_ENDPOINT": "http://127.0.0.1:1", "OTEL_BSP_SCHEDULE_DELAY": "20"})
+	c := g.Client(t, uuid.New())
 	for range 100 {
-		c.read("key").free()
+		c.Read("key").Free()
 	}
 }

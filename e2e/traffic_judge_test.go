@@ -18,6 +18,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -32,7 +34,7 @@ func TestTraffic_EqualsTheTallyOfClientsAndAPI(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
 	random := rand.New(rand.NewPCG(*trafficSeed, 1))
-	s := openShop(t, newProjects(6), [3]string{})
+	s := openShop(t, fixture.NewProjects(6), [3]string{})
 
 	all := s.play(s.drawBadDay(random))
 	time.Sleep(settling)
@@ -45,13 +47,6 @@ func TestTraffic_EqualsTheTallyOfClientsAndAPI(t *testing.T) {
 		})
 		s.judgeReport(source, args, all)
 	}
-}
-
-func newProjects(n int) (ids []uuid.UUID) {
-	for range n {
-		ids = append(ids, uuid.New())
-	}
-	return ids
 }
 
 // drawBadDay returns ordinary requests, mixed with failures, clients that leave, and each kind of flood.
@@ -91,8 +86,8 @@ func (s *shop) drawBadDay(random *rand.Rand) (visits []visit) {
 // sources returns the arguments with which a report reads the history, and those for the log files.
 func (s *shop) sources() map[string][]string {
 	return map[string][]string{
-		"the history": {"--admin", s.gateways[0].admin},
-		"the files":   {s.gateways[0].settings["GATEWAY_AUDIT_LOG"], s.gateways[1].settings["GATEWAY_AUDIT_LOG"]},
+		"the history": {"--admin", s.gateways[0].AdminURL},
+		"the files":   {s.gateways[0].Settings["GATEWAY_AUDIT_LOG"], s.gateways[1].Settings["GATEWAY_AUDIT_LOG"]},
 	}
 }
 
@@ -131,10 +126,10 @@ func (r *trafficRow) equals(got trafficRow) bool {
 	return hasFailures && got.Requests == r.Requests && got.Status4xx == r.Status4xx && got.Status5xx == r.Status5xx && got.BrokeOff == r.BrokeOff
 }
 
-func (s *shop) report(source []string, flags ...string) (map[string]trafficRow, result) {
-	r := call(s.t, nil, "", slices.Concat([]string{"traffic", "--json"}, source, flags)...)
+func (s *shop) report(source []string, flags ...string) (map[string]trafficRow, harness.Result) {
+	r := harness.Call(s.t, nil, "", slices.Concat([]string{"traffic", "--json"}, source, flags)...)
 	rows := map[string]trafficRow{}
-	for line := range strings.Lines(r.stdout) {
+	for line := range strings.Lines(r.Stdout) {
 		var row trafficRow
 		if err := json.Unmarshal([]byte(line), &row); err != nil {
 			s.t.Fatalf("gateway traffic %s printed %q: %v", flags, line, err)
@@ -198,7 +193,7 @@ func (s *shop) judgeReport(source string, args []string, all []seen) {
 	// A filter gives the whole row, or a warning.
 	for name, want := range byEndpoint {
 		got, r := s.report(args, "--endpoint", name)
-		if !want.equals(got[name]) && !strings.Contains(r.stderr, "warning: ") {
+		if !want.equals(got[name]) && !strings.Contains(r.Stderr, "warning: ") {
 			t.Errorf("%s has %+v for %s, without a warning; the clients saw %+v", source, got[name], name, want)
 		}
 		if name == "GET /v2/search" && (!want.equals(got[name]) || got[name].P50 < 0.98*float64(slowDelay.Milliseconds())) {
@@ -208,10 +203,10 @@ func (s *shop) judgeReport(source string, args []string, all []seen) {
 
 	// Only the history samples requests that were sent.
 	byInstance, r := s.report(args, "--by", "upstream")
-	isSampled := source == "the history" && strings.HasPrefix(r.stderr, "warning: The history has no details of")
+	isSampled := source == "the history" && strings.HasPrefix(r.Stderr, "warning: The history has no details of")
 	for instance, want := range s.atAPI {
 		if got := byInstance[instance].Requests; got > want || (got < want && !isSampled) {
-			t.Errorf("%s has %d requests for the instance %s, which saw %d. It says: %s", source, got, instance, want, r.stderr)
+			t.Errorf("%s has %d requests for the instance %s, which saw %d. It says: %s", source, got, instance, want, r.Stderr)
 		}
 	}
 }
@@ -227,7 +222,7 @@ func (s *shop) judgeMetrics(all []seen) {
 	series := regexp.MustCompile(`(?m)^gateway_(?:route_requests_total\{.*route="(.*)",status="(\d+)"|upstream_requests_total\{.*upstream="(.*)")\} (\d+)$`)
 	got := map[string]int64{}
 	for _, g := range s.gateways {
-		_, text := g.adminGet("/metrics")
+		_, text := g.AdminGet("/metrics")
 		for _, m := range series.FindAllStringSubmatch(text, -1) {
 			n, _ := strconv.ParseInt(m[4], 10, 64)
 			got[cmp.Or(m[3], m[1]+" "+m[2])] += n
@@ -259,7 +254,7 @@ func TestTraffic_TriesALimitAsTheLimitRefuses(t *testing.T) {
 		inPolicy[i] = fmt.Sprintf("%s: %d", l.field, l.n)
 	}
 
-	customers := newProjects(4)
+	customers := fixture.NewProjects(4)
 	open, limited := openShop(t, customers, [3]string{}), openShop(t, customers, inPolicy)
 	visits := open.drawOrdinaryDay(random)
 
@@ -289,9 +284,9 @@ func TestTraffic_TriesALimitAsTheLimitRefuses(t *testing.T) {
 
 			// The history only samples visitors, so it may fail instead.
 			mayFail := source == "the history" && l.field == "ip_requests_per_minute"
-			admitsIt := mayFail && r.code == 1 && strings.Contains(r.stderr, "The log files have them")
-			if says := fmt.Sprintf("would have refused %d of", want); !strings.Contains(r.stderr, says) && !admitsIt {
-				t.Errorf("%s has refused %d requests, but %s says: %s%s", inPolicy[i], want, source, r.stderr, r.stdout)
+			admitsIt := mayFail && r.Code == 1 && strings.Contains(r.Stderr, "The log files have them")
+			if says := fmt.Sprintf("would have refused %d of", want); !strings.Contains(r.Stderr, says) && !admitsIt {
+				t.Errorf("%s has refused %d requests, but %s says: %s%s", inPolicy[i], want, source, r.Stderr, r.Stdout)
 			}
 		}
 	}

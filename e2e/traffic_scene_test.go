@@ -19,12 +19,13 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // shop is an API with two instances behind two gateways. Each request tells the API what to do with it.
 type shop struct {
 	t         *testing.T
-	gateways  []*gateway
+	gateways  []*harness.Gateway
 	customers []uuid.UUID // the first half has the plan a, and the others b
 
 	hanging sync.Map // for each request that is to hang, a channel that the API closes when it has arrived
@@ -56,14 +57,14 @@ func openShop(t *testing.T, customers []uuid.UUID, limits [3]string) *shop {
 		projects = append(projects, fmt.Sprintf("%s: {plan: %c}", id, 'a'+2*i/len(customers)))
 	}
 
-	shared := settings{
-		"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_AUDIT_FORWARDED": "all",
+	shared := harness.Settings{
+		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_AUDIT_FORWARDED": "all",
 		"GATEWAY_UPSTREAM": strings.Join(instances, ","), "GATEWAY_TRUSTED_PROXIES": "127.0.0.1",
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", fmt.Sprintf(shopPolicy, limits[0], limits[1], limits[2], strings.Join(projects, ", "))),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(shopPolicy, limits[0], limits[1], limits[2], strings.Join(projects, ", "))),
 	}
 	for range 2 {
 		shared["GATEWAY_AUDIT_LOG"] = filepath.Join(t.TempDir(), "audit.log")
-		s.gateways = append(s.gateways, start(t, shared))
+		s.gateways = append(s.gateways, harness.Start(t, shared))
 	}
 	return s
 }
@@ -89,7 +90,7 @@ func (s *shop) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Length", "100000")
 		_ = http.NewResponseController(w).Flush()
 	case doHang:
-		arrived, _ := s.hanging.Load(r.Header.Get(requestIDHeader))
+		arrived, _ := s.hanging.Load(r.Header.Get(harness.RequestIDHeader))
 		close(arrived.(chan struct{})) //nolint:errcheck // the map has nothing else
 		<-r.Context().Done()
 	default:
@@ -162,7 +163,7 @@ func (s *shop) play(visits []visit) []seen {
 
 func (s *shop) send(v visit) (status int, err error) {
 	g := s.gateways[v.gateway]
-	conn, err := dial(s.t, g)
+	conn, err := harness.Dial(s.t, g)
 	if err != nil {
 		return 0, err
 	}
@@ -171,12 +172,13 @@ func (s *shop) send(v visit) (status int, err error) {
 	method, _, _ := strings.Cut(v.endpoint, " ")
 	id, arrived := uuid.NewString(), make(chan struct{})
 	s.hanging.Store(id, arrived)
-	head := fmt.Sprintf("%s %s HTTP/1.1\r\nHost: shop\r\n%s: %s\r\nX-Forwarded-For: %s\r\nX-Do: %s\r\n", method, v.path, requestIDHeader, id, v.address, v.do)
+	head := fmt.Sprintf("%s %s HTTP/1.1\r\nHost: shop\r\n%s: %s\r\nX-Forwarded-For: %s\r\nX-Do: %s\r\n",
+		method, v.path, harness.RequestIDHeader, id, v.address, v.do)
 	switch {
 	case v.wrongKey:
 		head += "Authorization: Bearer sk-wrong\r\n"
 	case v.grant.Kind != "":
-		head += "Authorization: Bearer " + g.mint(s.t, v.grant) + "\r\n"
+		head += "Authorization: Bearer " + g.Mint(s.t, v.grant) + "\r\n"
 	}
 	if _, err := io.WriteString(conn, head+"\r\n"); err != nil {
 		return 0, err
@@ -185,7 +187,7 @@ func (s *shop) send(v visit) (status int, err error) {
 	if v.do == doHang {
 		select {
 		case <-arrived:
-		case <-time.After(maxWait):
+		case <-time.After(harness.MaxWait):
 			return 0, io.ErrNoProgress
 		}
 		time.Sleep(v.patience)

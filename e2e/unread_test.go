@@ -10,43 +10,40 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // unreadRequests log at least twice what fits into a pipe: 64 KiB, with 240 bytes for the shortest line.
 const unreadRequests = 600
 
-// stopReading stops reading an output. The pipe behind it fills, and then blocks the gateway's writes.
-func (o *output) stopReading() { o.mu.Lock() }
-
-func (o *output) resumeReading() { o.mu.Unlock() }
-
 // TestLogs_NobodyReads would hang if a request waited for a log.
 func TestLogs_NobodyReads(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
-	g := start(t, settings{"GATEWAY_POLICY_FILE": unlimited(t, project), "GATEWAY_UPSTREAM": "http://127.0.0.1:1"})
-	c := g.client(t, project)
-	g.stdout.stopReading()
-	g.stderr.stopReading()
+	g := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project), "GATEWAY_UPSTREAM": "http://127.0.0.1:1"})
+	c := g.Client(t, project)
+	g.Stdout.StopReading()
+	g.Stderr.StopReading()
 	for i := range unreadRequests {
 		if i%4 == 0 { // they cost much more, and the others have audit lines too
-			c.acquire(uuid.NewString(), uuid.New(), 60).granted(http.StatusCreated)
+			c.Acquire(uuid.NewString(), uuid.New(), 60).Granted(http.StatusCreated)
 		}
-		c.do(get("/")).want(http.StatusBadGateway, "upstream_unavailable") // the service log has its cause
+		c.Do(harness.Get("/")).Want(http.StatusBadGateway, "upstream_unavailable") // the service log has its cause
 	}
 
 	// The failing route may be a problem too, so look only for this one.
 	const stuck = "the audit log can't be written"
 	isStuck := func() bool {
-		_, body := g.adminGet("/readyz")
+		_, body := g.AdminGet("/readyz")
 		return strings.Contains(body, stuck)
 	}
 	testkit.Eventually(t, "the audit log is stuck", isStuck)
-	g.wantAdmin("/readyz", http.StatusOK, stuck)
+	g.WantAdmin("/readyz", http.StatusOK, stuck)
 
-	g.stderr.resumeReading()
-	g.stdout.resumeReading() // no line is lost: stop checks it
+	g.Stderr.ResumeReading()
+	g.Stdout.ResumeReading() // no line is lost: stop checks it
 	testkit.Eventually(t, "the audit log has recovered", func() bool { return !isStuck() })
 }
 
@@ -54,19 +51,19 @@ func TestLogs_NobodyReads(t *testing.T) {
 func TestLogs_NobodyReadsAtShutdown(t *testing.T) {
 	t.Parallel()
 	project := uuid.New()
-	g := start(t, settings{
-		"GATEWAY_POLICY_FILE": unlimited(t, project), "GATEWAY_SHUTDOWN_TIMEOUT": "1s",
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project), "GATEWAY_SHUTDOWN_TIMEOUT": "1s",
 		"GATEWAY_AUDIT_LOG": "stdout", // stop doesn't look for the lost lines
 	})
-	c := g.client(t, project)
-	g.stdout.stopReading()
+	c := g.Client(t, project)
+	g.Stdout.StopReading()
 	for range unreadRequests {
-		c.read("key").free()
+		c.Read("key").Free()
 	}
-	g.signal(syscall.SIGTERM)
-	testkit.Eventually(t, "the process has ended", func() bool { return g.process.Signal(syscall.Signal(0)) != nil })
-	g.stdout.resumeReading()
-	g.wait()
+	g.Signal(syscall.SIGTERM)
+	testkit.Eventually(t, "the process has ended", func() bool { return syscall.Kill(g.Process.PID, 0) != nil })
+	g.Stdout.ResumeReading()
+	g.Wait()
 }
 
 func TestAudit_Required(t *testing.T) {
@@ -82,31 +79,31 @@ func TestAudit_Required(t *testing.T) {
 func testAuditRequired(t *testing.T, log string) {
 	t.Helper()
 	project := uuid.New()
-	g := start(t, settings{
-		"GATEWAY_POLICY_FILE": unlimited(t, project), "GATEWAY_AUDIT_REQUIRED": "true", "GATEWAY_AUDIT_LOG": log,
+	g := harness.Start(t, harness.Settings{
+		"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project), "GATEWAY_AUDIT_REQUIRED": "true", "GATEWAY_AUDIT_LOG": log,
 	})
-	c := g.client(t, project)
-	out := map[string]*output{"stdout": g.stdout, "stderr": g.stderr}[log]
-	out.stopReading()
-	var refused response
+	c := g.Client(t, project)
+	out := map[string]*harness.Output{"stdout": g.Stdout, "stderr": g.Stderr}[log]
+	out.StopReading()
+	var refused harness.Response
 	key := ""
 	testkit.Eventually(t, "a lock request is refused", func() bool {
 		for range 5 {
-			c.read("filler") // its line fills the pipe, and needs no write to the store
+			c.Read("filler") // its line fills the pipe, and needs no write to the store
 		}
 		key = uuid.NewString()
-		refused = c.acquire(key, uuid.New(), 60)
-		return refused.status != http.StatusCreated
+		refused = c.Acquire(key, uuid.New(), 60)
+		return refused.Status != http.StatusCreated
 	})
-	refused.want(http.StatusServiceUnavailable, "lock_service_unavailable")
-	g.wantAdmin("/readyz", http.StatusServiceUnavailable, "audit log")
-	g.wantAdmin("/readyz/forwarding", http.StatusOK, "")
-	out.resumeReading()
+	refused.Want(http.StatusServiceUnavailable, "lock_service_unavailable")
+	g.WantAdmin("/readyz", http.StatusServiceUnavailable, "audit log")
+	g.WantAdmin("/readyz/forwarding", http.StatusOK, "")
+	out.ResumeReading()
 	testkit.Eventually(t, "the gateway is ready again", func() bool {
-		status, _ := g.adminGet("/readyz")
+		status, _ := g.AdminGet("/readyz")
 		return status == http.StatusOK
 	})
-	c.read(key).free()
+	c.Read(key).Free()
 }
 
 // TestAudit_FloodWithoutCredential would write 350 bytes for each request.
@@ -114,16 +111,16 @@ func TestAudit_FloodWithoutCredential(t *testing.T) {
 	t.Parallel()
 	const requests = 2000
 	path := filepath.Join(t.TempDir(), "audit.log")
-	g := start(t, settings{"GATEWAY_AUDIT_LOG": path})
-	c, started := g.clientWith(t, "sk-invalid"), time.Now()
+	g := harness.Start(t, harness.Settings{"GATEWAY_AUDIT_LOG": path})
+	c, started := g.ClientWith(t, "sk-invalid"), time.Now()
 	for range requests {
-		c.read("key").want(http.StatusUnauthorized, "unauthorized")
+		c.Read("key").Want(http.StatusUnauthorized, "unauthorized")
 	}
 	periods := 2 + int(time.Since(started)/(10*time.Second)) // at most
-	g.stop()
+	g.Stop()
 	lines, counted := 0, 0
-	for _, line := range completeLines(contents(t, path)) {
-		if n := summarizedRequests(line); n > 0 {
+	for _, line := range harness.CompleteLines(harness.ReadFile(t, path)) {
+		if n := harness.SummarizedRequests(line); n > 0 {
 			counted += n
 		} else {
 			lines++

@@ -1,7 +1,6 @@
 package e2e
 
 import (
-	"encoding/json"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -16,7 +15,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/admin/usageapi"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	meter "github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
@@ -85,14 +85,14 @@ func (f writerFunc) Write(p []byte) (int, error) { return f(p) }
 func TestUsageScenario_EqualsWhatClientsCounted(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
-	cases := together(t)
-	defer cases.wait()
-	cases.run("redis", func(t *testing.T) {
+	cases := harness.Together(t)
+	defer cases.Wait()
+	cases.Run("redis", func(t *testing.T) {
 		server := redistest.Start(t)
 		cutter := startReplyCutter(t, server.Addr)
 		countThroughFaults(t, "redis://"+cutter.addr, cutter, server.Kill, func() { server.Restart(t) })
 	})
-	cases.run("postgres", func(t *testing.T) {
+	cases.Run("postgres", func(t *testing.T) {
 		server := pgtest.Start(t)
 		cutter := startReplyCutter(t, server.Addr)
 		countThroughFaults(t, server.URLAt(cutter.addr), cutter, server.Kill, func() { server.Restart(t) })
@@ -105,17 +105,17 @@ type countingClients struct {
 	counts map[uuid.UUID]*meter.Counts
 }
 
-func (c *countingClients) start(t *testing.T, g *gateway) (stop func()) {
-	clients := map[uuid.UUID]*client{}
+func (c *countingClients) start(t *testing.T, g *harness.Gateway) (stop func()) {
+	clients := map[uuid.UUID]*harness.Client{}
 	for project := range c.counts {
-		clients[project] = g.client(t, project)
+		clients[project] = g.Client(t, project)
 	}
 	var stopped atomic.Bool
 	var running sync.WaitGroup
 	for project, client := range clients {
 		running.Go(func() {
 			for i := 0; !stopped.Load(); i++ {
-				got, err := client.send([]request{get("/ok"), get("/ok"), get("/fail"), read("key")}[i%4])
+				got, err := client.Send([]harness.Request{harness.Get("/ok"), harness.Get("/ok"), harness.Get("/fail"), harness.Read("key")}[i%4])
 				if err != nil {
 					t.Error(err)
 					return
@@ -131,19 +131,19 @@ func (c *countingClients) start(t *testing.T, g *gateway) (stop func()) {
 	}
 }
 
-func (c *countingClients) count(project uuid.UUID, got response) {
+func (c *countingClients) count(project uuid.UUID, got harness.Response) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	counts := c.counts[project]
-	isLimited := got.status == http.StatusTooManyRequests
-	switch isLock := strings.HasPrefix(got.request.path, "/locks"); {
+	isLimited := got.Status == http.StatusTooManyRequests
+	switch isLock := strings.HasPrefix(got.Request.Path, "/locks"); {
 	case isLock && isLimited:
 		counts.LockLimited++
 	case isLock:
 		counts.LockRequests++
 	case isLimited:
 		counts.Limited++
-	case got.status >= 500:
+	case got.Status >= 500:
 		counts.Failed++
 		counts.Requests++
 	default:
@@ -160,22 +160,22 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 	t.Cleanup(api.Close)
 	limited := uuid.New()
 	clients := countingClients{counts: map[uuid.UUID]*meter.Counts{limited: {}, uuid.New(): {}, uuid.New(): {}}}
-	s := settings{
+	s := harness.Settings{
 		"GATEWAY_STORE": store, "GATEWAY_STORE_TIMEOUT": "2s", "GATEWAY_UPSTREAM": api.URL, "GATEWAY_PROXY_AUTH": "required",
-		"GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", fmt.Sprintf("projects: {%s: {requests_per_minute: 500, locks_per_minute: 100}}", limited)),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf("projects: {%s: {requests_per_minute: 500, locks_per_minute: 100}}", limited)),
 
 		"GATEWAY_SHUTDOWN_TIMEOUT": "50s", // a gateway that stops has to outlast the outage, also on a busy machine
 	}
-	gateways := []*gateway{start(t, s), start(t, s), start(t, s)}
+	gateways := []*harness.Gateway{harness.Start(t, s), harness.Start(t, s), harness.Start(t, s)}
 	var stops []func()
 	for _, g := range gateways {
 		stops = append(stops, clients.start(t, g))
 	}
 	restartGateway := func(i int) {
 		stops[i]()
-		gateways[i].stop()
-		t.Logf("gateway %d has stopped:\n%s", i, gateways[i].stderr) // it says if sums were left unwritten
-		gateways[i].run()
+		gateways[i].Stop()
+		t.Logf("gateway %d has stopped:\n%s", i, gateways[i].Stderr) // it says if sums were left unwritten
+		gateways[i].Run()
 		stops[i] = clients.start(t, gateways[i])
 	}
 	restartInTurn := func() {
@@ -207,12 +207,12 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 		t.Logf("the clients counted %+v", *counts)
 		sent += counts.All()
 	}
-	untilUsageHas(t, gateways[0], sent)
+	fixture.UntilUsageHas(t, gateways[0], sent)
 
 	for _, g := range gateways {
 		for _, by := range []string{"project", "day", "hour", "caller"} {
 			for project, want := range clients.counts {
-				if got := g.usageTotal(t, "--since", "1d", "--by", by, "--project", project.String()); got != *want {
+				if got := fixture.UsageTotal(t, g, "--since", "1d", "--by", by, "--project", project.String()); got != *want {
 					t.Errorf("by %s: usage is %+v, but the clients counted %+v", by, got, *want)
 				}
 			}
@@ -221,34 +221,4 @@ func countThroughFaults(t *testing.T, store string, cutter *replyCutter, kill, r
 	if t.Logf("%d replies were cut off", cutter.cuts.Load()); cutter.cuts.Load() == 0 {
 		t.Error("no reply was cut off")
 	}
-}
-
-// untilUsageHas waits until all gateways have written their sums. The caller reports if they never do.
-func untilUsageHas(t *testing.T, g *gateway, requests int64) {
-	t.Helper()
-	for range maxWait / time.Second {
-		r := call(t, nil, "", "usage", "--admin", g.admin) // until then, it may say that sums still wait
-		if !strings.Contains(r.stderr, "still wait") && g.usageTotal(t, "--since", "2d").All() >= requests {
-			return
-		}
-		time.Sleep(time.Second)
-	}
-}
-
-func (g *gateway) usageRows(t *testing.T, args ...string) (rows []usageapi.Row) {
-	t.Helper()
-	if err := json.Unmarshal([]byte(g.usageText(t, append(args, "--json")...)), &rows); err != nil {
-		t.Fatal(err)
-	}
-	return rows
-}
-
-func (g *gateway) usageTotal(t *testing.T, args ...string) (total meter.Counts) {
-	t.Helper()
-	for _, row := range g.usageRows(t, args...) {
-		for i, n := range row.Fields() {
-			*total.Fields()[i] += *n
-		}
-	}
-	return total
 }

@@ -16,52 +16,59 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
-// TestWaiting_Ends has a client wait at one gateway for a lock that was acquired at another.
 func TestWaiting_Ends(t *testing.T) {
 	t.Parallel()
+	checkWaitingEnds(t, harness.Start)
+}
+
+// checkWaitingEnds has a client wait at one gateway for a lock that was acquired at another.
+func checkWaitingEnds(t *testing.T, start harness.Starter) {
 	for name, c := range map[string]struct {
-		end        func(release func(), conn net.Conn, g *gateway)
+		end        func(release func(), conn net.Conn, g *harness.Gateway)
 		status     int
 		retryAfter string
 	}{
-		"the lock is released":   {func(release func(), _ net.Conn, _ *gateway) { release() }, 201, ""},
-		"the gateway shuts down": {func(_ func(), _ net.Conn, g *gateway) { g.signal(syscall.SIGTERM) }, 409, "1"},
-		"the client disconnects": {func(_ func(), conn net.Conn, _ *gateway) { hangUp(conn) }, 409, ""},
+		"the lock is released":   {func(release func(), _ net.Conn, _ *harness.Gateway) { release() }, 201, ""},
+		"the gateway shuts down": {func(_ func(), _ net.Conn, g *harness.Gateway) { g.Signal(syscall.SIGTERM) }, 409, "1"},
+		"the client disconnects": {func(_ func(), conn net.Conn, _ *harness.Gateway) { harness.HangUp(conn) }, 409, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL()}
+			shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
 			g, owner, id := start(t, shared), uuid.New(), uuid.NewString()
-			other := start(t, shared).client(t, uuid.New())
-			other.acquire("key", owner, 600).granted(http.StatusCreated)
+			other := start(t, shared).Client(t, uuid.New())
+			other.Acquire("key", owner, 600).Granted(http.StatusCreated)
 
-			conn := connect(t, g)
+			conn := harness.Connect(t, g)
 			fmt.Fprintf(conn, "POST /locks/key/lease HTTP/1.1\r\nHost: gateway\r\nPrefer: wait=55\r\n%s: Bearer %s\r\n%s: %s\r\n%s: %s\r\n%s\r\n%s",
-				authorization, other.credential, requestIDHeader, id, lockTokenHeader, uuid.New(), lengthOf(ttlBody(60)), ttlBody(60))
+				harness.AuthorizationHeader, other.Credential, harness.RequestIDHeader, id, harness.LockTokenHeader, uuid.New(),
+				harness.LengthHeader(harness.TTLBody(60)), harness.TTLBody(60))
 			refused := regexp.MustCompile(`{operation="acquire",verdict="lock_held"} [1-9]`)
 			testkit.Eventually(t, "the client is waiting", func() bool {
-				_, metrics := g.adminGet("/metrics")
+				_, metrics := g.AdminGet("/metrics")
 				return refused.MatchString(metrics)
 			})
-			release := sync.OnceFunc(func() { other.release("key", owner).want(http.StatusNoContent, "") })
+			release := sync.OnceFunc(func() { other.Release("key", owner).Want(http.StatusNoContent, "") })
 			c.end(release, conn, g)
 
-			line := g.auditLines(t, id, 1)[0]
-			line.wantMembers(t, record{"status": float64(c.status)})
+			line := g.AuditLines(t, id, 1)[0]
+			line.WantFields(t, harness.Record{"status": float64(c.status)})
 			if took, ok := line["duration_ms"].(float64); !ok || took >= 55_000 {
 				t.Errorf("the request took %v ms, want it to end before its 55 seconds are up", line["duration_ms"])
 			}
-			if r, _, err := readResponse(bufio.NewReader(conn), false); err == nil && r.Header.Get("Retry-After") != c.retryAfter {
+			if r, _, err := harness.ReadResponse(bufio.NewReader(conn), false); err == nil && r.Header.Get("Retry-After") != c.retryAfter {
 				t.Errorf("Retry-After is %q, want %q", r.Header.Get("Retry-After"), c.retryAfter)
 			}
 
 			// An earlier release could overtake an attempt that was on its way to the store when the client left.
 			release()
-			if r, want := other.read("key"), c.status == http.StatusCreated; strings.Contains(r.body, `"held":true`) != want {
-				t.Errorf("after the first owner's release, the lock is %s, want held: %t", r.body, want)
+			if r, want := other.Read("key"), c.status == http.StatusCreated; strings.Contains(r.Body, `"held":true`) != want {
+				t.Errorf("after the first owner's release, the lock is %s, want held: %t", r.Body, want)
 			}
 		})
 	}
@@ -73,18 +80,22 @@ func TestWaiting_EveryClientGetsTheLockOnce(t *testing.T) {
 	t.Parallel()
 	const waiting = 500
 	project := uuid.New()
-	shared := settings{"GATEWAY_JWT_SECRET": newSecret(), "GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_POLICY_FILE": unlimited(t, project)}
-	var gateways []*gateway
-	var clients []*client
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET":  harness.NewSecret(),
+		"GATEWAY_STORE":       harness.StartRedis(t).URL(),
+		"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project),
+	}
+	var gateways []*harness.Gateway
+	var clients []*harness.Client
 	for range 3 {
-		g := start(t, shared)
-		gateways, clients = append(gateways, g), append(clients, g.client(t, project))
+		g := harness.Start(t, shared)
+		gateways, clients = append(gateways, g), append(clients, g.Client(t, project))
 	}
 	for _, c := range clients {
-		c.http.Timeout += maxWait // each request may wait for nearly as long
+		c.HTTP.Timeout += harness.MaxWait // each request may wait for nearly as long
 	}
 	first := uuid.New()
-	clients[0].acquire("key", first, 600).granted(http.StatusCreated)
+	clients[0].Acquire("key", first, 600).Granted(http.StatusCreated)
 
 	var mu sync.Mutex
 	var tokens []int64
@@ -95,27 +106,27 @@ func TestWaiting_EveryClientGetsTheLockOnce(t *testing.T) {
 		all.Go(func() {
 			c, owner := clients[i%len(clients)], uuid.New()
 			for {
-				r, err := c.send(acquire("key", owner, 60).with("Prefer", "wait=50"))
+				r, err := c.Send(harness.Acquire("key", owner, 60).With("Prefer", "wait=50"))
 				if err != nil {
 					t.Error(err)
 					return
 				}
-				if r.status == http.StatusConflict {
+				if r.Status == http.StatusConflict {
 					continue
 				}
-				l := r.granted(http.StatusCreated)
+				l := r.Granted(http.StatusCreated)
 				mu.Lock()
 				tokens, handedOver = append(tokens, l.Token), append(handedOver, time.Since(released))
 				released = time.Now()
 				mu.Unlock()
-				c.release("key", owner).want(http.StatusNoContent, "")
+				c.Release("key", owner).Want(http.StatusNoContent, "")
 				return
 			}
 		})
 	}
 	time.Sleep(time.Second) // most of them are waiting by now; the others are welcome too
 	released = time.Now()
-	clients[0].release("key", first).want(http.StatusNoContent, "")
+	clients[0].Release("key", first).Want(http.StatusNoContent, "")
 	all.Wait()
 
 	if len(tokens) != waiting || !slices.IsSorted(tokens) {
@@ -123,7 +134,7 @@ func TestWaiting_EveryClientGetsTheLockOnce(t *testing.T) {
 	}
 	attempts := 0
 	for _, g := range gateways {
-		_, metrics := g.adminGet("/metrics")
+		_, metrics := g.AdminGet("/metrics")
 		for _, match := range regexp.MustCompile(`(?m)^gateway_lease_decisions_total\{operation="acquire",.*\} (\d+)$`).FindAllStringSubmatch(metrics, -1) {
 			n, _ := strconv.Atoi(match[1])
 			attempts += n

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"slices"
 	"time"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
 )
 
 // This file judges rate limits by what clients saw. All servers run on this machine, so a request was counted between the
@@ -24,12 +26,12 @@ func (r rateRule) String() string {
 
 // sighting is a response that a client of the project got.
 type sighting struct {
-	response
+	harness.Response
 	user string // empty for a service-role key
 }
 
 func (r rateRule) counts(s sighting) bool {
-	hasPath := r.paths == nil || slices.Contains(r.paths, s.request.path)
+	hasPath := r.paths == nil || slices.Contains(r.paths, s.Request.Path)
 	return hasPath && (!r.perCaller || s.user != "")
 }
 
@@ -39,14 +41,14 @@ func (r rateRule) admittedIn(start time.Time, s sighting, all []sighting) (surel
 	end := start.Add(r.period)
 	for _, other := range all {
 		sharesCount := r.counts(other) && (!r.perCaller || other.user == s.user)
-		if other.status != http.StatusOK || !sharesCount {
+		if other.Status != http.StatusOK || !sharesCount {
 			continue
 		}
 
-		if !other.sent.Before(start) && other.received.Before(end) {
+		if !other.Sent.Before(start) && other.Received.Before(end) {
 			surely++
 		}
-		if other.sent.Before(end) && !other.received.Before(start) && other.sent.Before(s.received) {
+		if other.Sent.Before(end) && !other.Received.Before(start) && other.Sent.Before(s.Received) {
 			maybeBefore++
 		}
 	}
@@ -58,12 +60,12 @@ func judgeRates(rules []rateRule, all []sighting) error {
 	for _, s := range all {
 		applied := slices.DeleteFunc(slices.Clone(rules), func(r rateRule) bool { return !r.counts(s) })
 		judge := judgeRateRefusal
-		if s.status == http.StatusOK {
+		if s.Status == http.StatusOK {
 			judge = judgeRateAdmission
 		}
 
 		if err := judge(applied, s, all); err != nil {
-			return fmt.Errorf("the user %q sent at %s, and got %v: %w", s.user, s.sent.Format(time.StampMicro), s.response, err)
+			return fmt.Errorf("the user %q sent at %s, and got %v: %w", s.user, s.Sent.Format(time.StampMicro), s.Response, err)
 		}
 	}
 	return nil
@@ -71,7 +73,7 @@ func judgeRates(rules []rateRule, all []sighting) error {
 
 func judgeRateAdmission(rules []rateRule, s sighting, all []sighting) error {
 	for _, rule := range rules {
-		if admitted, _ := rule.admittedIn(s.sent.Truncate(rule.period), s, all); admitted > rule.most {
+		if admitted, _ := rule.admittedIn(s.Sent.Truncate(rule.period), s, all); admitted > rule.most {
 			return fmt.Errorf("its window has admitted %d requests, want at most %v", admitted, rule)
 		}
 	}
@@ -80,18 +82,18 @@ func judgeRateAdmission(rules []rateRule, s sighting, all []sighting) error {
 
 // judgeRateRefusal wants a full window, and a Retry-After that leads to that window's end.
 func judgeRateRefusal(rules []rateRule, s sighting, all []sighting) error {
-	if err := s.check(http.StatusTooManyRequests, "rate_limited"); err != nil {
+	if err := s.Check(http.StatusTooManyRequests, "rate_limited"); err != nil {
 		return err
 	}
 
-	wait := time.Duration(s.number("Retry-After")) * time.Second
-	if wait > time.Minute && s.header.Get("X-Should-Retry") != "false" {
+	wait := time.Duration(s.Number("Retry-After")) * time.Second
+	if wait > time.Minute && s.Header.Get("X-Should-Retry") != "false" {
 		return fmt.Errorf("it has to wait for %s, but lacks X-Should-Retry: false", wait)
 	}
 
 	var fullUntil []time.Time
 	for _, rule := range rules {
-		for start := s.sent.Truncate(rule.period); start.Before(s.received); start = start.Add(rule.period) {
+		for start := s.Sent.Truncate(rule.period); start.Before(s.Received); start = start.Add(rule.period) {
 			if _, admitted := rule.admittedIn(start, s, all); admitted >= rule.most {
 				fullUntil = append(fullUntil, start.Add(rule.period))
 			}
@@ -104,7 +106,7 @@ func judgeRateRefusal(rules []rateRule, s sighting, all []sighting) error {
 	// The wait is rounded up, and a gateway that remembers a refusal can only estimate the store's clock.
 	const slack = 2 * time.Second
 	isAwaited := func(end time.Time) bool {
-		return !s.received.Add(wait+time.Second/2).Before(end) && s.sent.Add(wait-slack).Before(end)
+		return !s.Received.Add(wait+time.Second/2).Before(end) && s.Sent.Add(wait-slack).Before(end)
 	}
 	if !slices.ContainsFunc(fullUntil, isAwaited) {
 		return fmt.Errorf("it has to wait for %s, but its full windows end at %v", wait, fullUntil)

@@ -15,7 +15,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -82,8 +83,8 @@ func drawPlan(random *rand.Rand) drawnPlan {
 }
 
 // send lets two users and two workers send requests at the same time, each through any gateway. One worker has a fence.
-func (p drawnPlan) send(t *testing.T, gateways []*gateway) []sighting {
-	held := gateways[0].client(t, p.project).acquire("report", uuid.New(), 600).granted(http.StatusCreated)
+func (p drawnPlan) send(t *testing.T, gateways []*harness.Gateway) []sighting {
+	held := gateways[0].Client(t, p.project).Acquire("report", uuid.New(), 600).Granted(http.StatusCreated)
 	senders := []struct {
 		user  string
 		fence []string
@@ -98,7 +99,7 @@ func (p drawnPlan) send(t *testing.T, gateways []*gateway) []sighting {
 		running.Go(func() {
 			for range 45 {
 				path := []string{"/", "/a", "/b", "/c"}[random.IntN(4)]
-				got, err := clients[random.IntN(len(clients))].send(get(path).with("X-Volcano-Fence", sender.fence...))
+				got, err := clients[random.IntN(len(clients))].Send(harness.Get(path).With("X-Volcano-Fence", sender.fence...))
 				if err != nil {
 					t.Error(err)
 					return
@@ -115,36 +116,38 @@ func (p drawnPlan) send(t *testing.T, gateways []*gateway) []sighting {
 }
 
 // clientsOfUser returns a client for each gateway. Without a user, they have a service-role key.
-func clientsOfUser(t *testing.T, gateways []*gateway, project uuid.UUID, user string) (clients []*client) {
+func clientsOfUser(t *testing.T, gateways []*harness.Gateway, project uuid.UUID, user string) (clients []*harness.Client) {
 	grant := auth.Grant{Kind: auth.ServiceRole, Project: project}
 	if user != "" {
 		grant = auth.Grant{Kind: auth.AuthUser, Project: project, UserID: user, ExpiresAt: time.Now().Add(time.Hour)}
 	}
 
 	for _, g := range gateways {
-		clients = append(clients, g.clientWith(t, g.mint(t, grant)))
+		clients = append(clients, g.ClientWith(t, g.Mint(t, grant)))
 	}
 	return clients
 }
 
 func TestWindows_AdmitTheirLimitAndNoMore(t *testing.T) {
 	t.Parallel()
-	stores := together(t)
-	defer stores.wait()
+	stores := harness.Together(t)
+	defer stores.Wait()
 
-	stores.run("local", func(t *testing.T) { judgeDrawnPlans(t, 1, settings{}) })
-	stores.run("redis", func(t *testing.T) { judgeDrawnPlans(t, 2, settings{"GATEWAY_STORE": startRedis(t).URL()}) })
-	stores.run("postgres", func(t *testing.T) { judgeDrawnPlans(t, 2, settings{"GATEWAY_STORE": pgtest.Start(t).URL()}) })
-	stores.run("cluster", func(t *testing.T) {
-		judgeDrawnPlans(t, 2, settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"})
+	stores.Run("local", func(t *testing.T) { judgeDrawnPlans(t, 1, harness.Settings{}) })
+	stores.Run("redis", func(t *testing.T) {
+		judgeDrawnPlans(t, 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL()})
 	})
-	stores.run("rate limit store", func(t *testing.T) {
-		judgeDrawnPlans(t, 2, settings{"GATEWAY_STORE": startRedis(t).URL(), "GATEWAY_RATE_LIMIT_STORE": startRedis(t).URL()})
+	stores.Run("postgres", func(t *testing.T) { judgeDrawnPlans(t, 2, harness.Settings{"GATEWAY_STORE": pgtest.Start(t).URL()}) })
+	stores.Run("cluster", func(t *testing.T) {
+		judgeDrawnPlans(t, 2, harness.Settings{"GATEWAY_STORE": redistest.StartCluster(t).URL(), "GATEWAY_REDIS_MODE": "cluster"})
+	})
+	stores.Run("rate limit store", func(t *testing.T) {
+		judgeDrawnPlans(t, 2, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_RATE_LIMIT_STORE": harness.StartRedis(t).URL()})
 	})
 }
 
 // judgeDrawnPlans starts some gateways with random plans, and judges the traffic of each plan's project.
-func judgeDrawnPlans(t *testing.T, count int, shared settings) {
+func judgeDrawnPlans(t *testing.T, count int, shared harness.Settings) {
 	random := rand.New(rand.NewPCG(*windowsSeed, 0))
 	plans := make([]drawnPlan, 6)
 	planLines, projectLines := "plans:\n", "projects:\n"
@@ -154,29 +157,29 @@ func judgeDrawnPlans(t *testing.T, count int, shared settings) {
 		projectLines += fmt.Sprintf("  %s: {plan: p%d}\n", plans[i].project, i)
 	}
 
-	shared["GATEWAY_JWT_SECRET"] = newSecret()
-	shared["GATEWAY_UPSTREAM"] = publish(t, http.StatusOK, "a page")
-	shared["GATEWAY_POLICY_FILE"] = writeFile(t, "policy.yaml", windowRoutes+planLines+projectLines)
-	gateways := make([]*gateway, count)
+	shared["GATEWAY_JWT_SECRET"] = harness.NewSecret()
+	shared["GATEWAY_UPSTREAM"] = fixture.StartStaticAPI(t, http.StatusOK, "a page")
+	shared["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", windowRoutes+planLines+projectLines)
+	gateways := make([]*harness.Gateway, count)
 	for i := range gateways {
-		gateways[i] = start(t, shared)
+		gateways[i] = harness.Start(t, shared)
 	}
 
 	seen := make([][]sighting, len(plans))
-	projects := together(t)
+	projects := harness.Together(t)
 	for i, plan := range plans {
-		projects.run(fmt.Sprint("plan ", i), func(t *testing.T) {
+		projects.Run(fmt.Sprint("plan ", i), func(t *testing.T) {
 			seen[i] = plan.send(t, gateways)
 			if err := judgeRates(plan.rules, seen[i]); err != nil {
 				t.Errorf("with -windows-seed=%d and the plan %s, %v", *windowsSeed, plan.text, err)
 			}
 		})
 	}
-	projects.wait()
+	projects.Wait()
 
 	statuses := map[int]int{}
 	for _, s := range slices.Concat(seen...) {
-		statuses[s.status]++
+		statuses[s.Status]++
 	}
 	t.Logf("responses by status: %v", statuses)
 	if statuses[http.StatusTooManyRequests] == 0 {
@@ -186,11 +189,11 @@ func judgeDrawnPlans(t *testing.T, count int, shared settings) {
 
 func TestWindows_ExamplesOfTheManualHold(t *testing.T) {
 	t.Parallel()
-	post := func(path string) request { return request{method: http.MethodPost, path: path} }
+	post := func(path string) harness.Request { return harness.Request{Method: http.MethodPost, Path: path} }
 	const quarter = 15 * time.Minute
 
 	type step struct {
-		request
+		harness.Request
 		listed string // a part of RateLimit-Policy
 	}
 	for api, c := range map[string]struct {
@@ -199,61 +202,41 @@ func TestWindows_ExamplesOfTheManualHold(t *testing.T) {
 	}{
 		"GitHub": {
 			[]rateRule{{most: 5000, period: time.Hour, paths: []string{"/user"}}, {most: 30, period: time.Minute, paths: []string{"/search/issues"}}},
-			[]step{{get("/search/issues"), `"route";q=30;w=60`}, {get("/user"), `"route-hour";q=5000;w=3600`}},
+			[]step{{harness.Get("/search/issues"), `"route";q=30;w=60`}, {harness.Get("/user"), `"route-hour";q=5000;w=3600`}},
 		},
 		"Strava": {
 			[]rateRule{{most: 200, period: quarter}},
-			[]step{{get("/athlete"), `"requests-15m";q=200;w=900`}, {post("/uploads"), `"day";q=2000;w=86400`}},
+			[]step{{harness.Get("/athlete"), `"requests-15m";q=200;w=900`}, {post("/uploads"), `"day";q=2000;w=86400`}},
 		},
 		"Stripe": {
 			[]rateRule{{most: 100, period: time.Second, paths: []string{"/v1/charges"}}, {most: 100, period: time.Second, paths: []string{"/v1/balance"}}},
-			[]step{{post("/v1/charges"), `"group-writes-second";q=100;w=1`}, {get("/v1/balance"), `"group-reads-second";q=100;w=1`}},
+			[]step{{post("/v1/charges"), `"group-writes-second";q=100;w=1`}, {harness.Get("/v1/balance"), `"group-reads-second";q=100;w=1`}},
 		},
 	} {
-		policies := codeBlocks(t, "../docs/policy.md", "yaml")
+		policies := fixture.CodeBlocks(t, "../docs/policy.md", "yaml")
 		i := slices.IndexFunc(policies, func(text string) bool { return strings.HasPrefix(text, "# "+api) })
 		if i < 0 {
 			t.Fatalf("docs/policy.md has no policy that begins with # %s", api)
 		}
-		g := start(t, settings{"GATEWAY_UPSTREAM": publish(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": writeFile(t, "policy.yaml", policies[i])})
-		customer := g.client(t, uuid.New())
+		g := harness.Start(t, harness.Settings{
+			"GATEWAY_UPSTREAM":    fixture.StartStaticAPI(t, http.StatusOK, "a page"),
+			"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policies[i]),
+		})
+		customer := g.Client(t, uuid.New())
 
 		var seen []sighting
 		for _, step := range c.steps {
 			first := len(seen)
 			for range 150 {
-				seen = append(seen, sighting{response: customer.do(step.request)})
+				seen = append(seen, sighting{Response: customer.Do(step.Request)})
 			}
-			if got := seen[first].header.Get("RateLimit-Policy"); !strings.Contains(got, step.listed) {
-				t.Errorf("%s: %s has the RateLimit-Policy %s, want %s in it", api, step.path, got, step.listed)
+			if got := seen[first].Header.Get("RateLimit-Policy"); !strings.Contains(got, step.listed) {
+				t.Errorf("%s: %s has the RateLimit-Policy %s, want %s in it", api, step.Path, got, step.listed)
 			}
 		}
 
 		if err := judgeRates(c.rules, seen); err != nil {
 			t.Errorf("%s: %v", api, err)
-		}
-	}
-}
-
-// The last release enforces a window that this one has registered, and keeps it when it changes the project.
-func TestPreviousRelease_KeepsARegisteredWindow(t *testing.T) {
-	t.Parallel()
-	database := pgtest.Start(t).URL()
-	f, shared := newEmptyFleet(t, database, database)
-	shared["GATEWAY_UPSTREAM"] = publish(t, http.StatusOK, "a page")
-	previous, current := startPrevious(t, shared), start(t, shared)
-
-	f.gateways = [2]*gateway{current, previous}
-	acme := f.signUp("acme")
-	f.change(http.MethodPatch, registryPath(acme.Project), `{"requests_per_hour":5000}`)
-	f.gateways = [2]*gateway{previous, current}
-	f.change(http.MethodPatch, registryPath(acme.Project), `{"requests_per_minute":4000}`)
-
-	const want = `"requests";q=4000;w=60, "requests-hour";q=5000;w=3600`
-	for _, g := range f.gateways {
-		customer := g.clientWith(t, acme.Key)
-		if got := testkit.Await(want, func() string { return customer.do(get("/orders")).header.Get("RateLimit-Policy") }); got != want {
-			t.Errorf("RateLimit-Policy is %s, want %s", got, want)
 		}
 	}
 }

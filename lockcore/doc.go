@@ -72,5 +72,5 @@
 //     are equal. The permissions that the manual gives the Redis and PostgreSQL users have to
 //     stay sufficient.
 //  3. Carry it through a recovery (package ledger and restore.lua) and through gateway store copy.
-//  4. Test it beside the last release, with startPrevious in e2e.
+//  4. Test it beside the last release, with harness.StartPrevious in e2e/upgrade.
 package lockcore

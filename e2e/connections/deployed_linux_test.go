@@ -67,8 +67,10 @@ func restartDuringDownload(d *deployment) {
 	defer download.Body.Close() //nolint:errcheck // the shutdown has cut it off
 
 	g := d.gateways[0]
-	must(d.t, g.cmd.Process.Signal(syscall.SIGTERM))
-	must(d.t, g.cmd.Wait())
+	g.process.Signal(syscall.SIGTERM)
+	if code := g.process.Wait(); code != 0 {
+		d.t.Fatalf("the gateway shut down with exit code %d, want 0", code)
+	}
 	g.start(d.t)
 }
 

@@ -1,7 +1,6 @@
 package connections
 
 import (
-	"crypto/rand"
 	"crypto/tls"
 	"fmt"
 	"maps"
@@ -19,6 +18,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -48,17 +48,17 @@ type deployment struct {
 // deployedGateway is a gateway that keeps its addresses across restarts.
 type deployedGateway struct {
 	binary         string
-	environ        []string
+	settings       harness.Settings
 	openFiles      int // its ulimit -n; 0 for that of the test
 	address, admin string
 	link           *redistest.Proxy // its own way to Redis
-	cmd            *exec.Cmd
+	process        *harness.Process
 	log            *testkit.Log
 }
 
 // newDeployment starts a Redis, without gateways.
 func newDeployment(t *testing.T) *deployment {
-	secret := rand.Text() + rand.Text()
+	secret := harness.NewSecret()
 	key, err := auth.Mint([]byte(secret), auth.Grant{Kind: auth.ServiceRole, Project: uuid.New(), IssuedAt: time.Now()})
 	must(t, err)
 	return &deployment{t: t, key: key, secret: secret, redis: redistest.Start(t).Addr, client: oneShot}
@@ -67,10 +67,10 @@ func newDeployment(t *testing.T) *deployment {
 // addGateway adds a gateway that isn't started yet.
 func (d *deployment) addGateway(binary, upstream string) *deployedGateway {
 	g := &deployedGateway{binary: binary, address: freeAddress(d.t), admin: freeAddress(d.t), link: redistest.StartProxy(d.t, d.redis)}
-	g.environ = []string{
-		"GATEWAY_ADDR=" + g.address, "GATEWAY_ADMIN_ADDR=" + g.admin, "GATEWAY_STORE=" + g.link.URL(),
-		"GATEWAY_JWT_SECRET=" + d.secret, "GATEWAY_UPSTREAM=" + upstream,
-		"GATEWAY_SHUTDOWN_TIMEOUT=18s", // from the fault until after gateway run would stop its command
+	g.settings = harness.Settings{
+		"GATEWAY_ADDR": g.address, "GATEWAY_ADMIN_ADDR": g.admin, "GATEWAY_STORE": g.link.URL(),
+		"GATEWAY_JWT_SECRET": d.secret, "GATEWAY_UPSTREAM": upstream,
+		"GATEWAY_SHUTDOWN_TIMEOUT": "18s", // from the fault until after gateway run would stop its command
 	}
 	d.gateways = append(d.gateways, g)
 	return g
@@ -111,14 +111,11 @@ func (d *deployment) serveAPI(w http.ResponseWriter, r *http.Request) {
 }
 
 func (g *deployedGateway) start(t *testing.T) {
-	command := []string{g.binary, "serve"}
+	cmd := harness.CommandOf(t, g.binary, g.settings, "serve")
 	if g.openFiles > 0 {
-		command = []string{"sh", "-c", fmt.Sprintf(`ulimit -n %d && exec "$0" serve`, g.openFiles), g.binary}
+		harness.WithOpenFiles(g.openFiles)(cmd)
 	}
-
-	g.cmd = exec.CommandContext(t.Context(), command[0], command[1:]...) //nolint:gosec // the program under test
-	g.cmd.Env = g.environ
-	g.log = startServer(t, g.cmd, "http://"+g.admin+"/readyz", http.StatusOK)
+	g.process, g.log = startServer(t, cmd, "http://"+g.admin+"/readyz", http.StatusOK)
 }
 
 // startHAProxy runs the recipe of the checkout's manual, and returns its address.
@@ -139,29 +136,28 @@ func (d *deployment) startHAProxy(balancer recipe) string {
 		"127.0.0.1:8000", address, "127.0.0.1:8080 port 9090", server(d.gateways[0]), "127.0.0.1:8081 port 9091", server(d.gateways[1]),
 	).Replace(config)
 
-	cmd := exec.CommandContext(d.t.Context(), testkit.Program(d.t, "haproxy"), "-db", "-f", writeFile(d.t, []byte(config))) //nolint:gosec // our own arguments
+	cmd := exec.CommandContext(d.t.Context(), testkit.Program(d.t, "haproxy"), "-db", "-f", harness.WriteFile(d.t, "haproxy.cfg", config)) //nolint:gosec // our own arguments
 	startServer(d.t, cmd, "http://"+address+"/locks", http.StatusUnauthorized)
 	return address
 }
 
-// startServer starts a process that ends with the test, and waits until a URL gives a status. It returns the process's log,
-// and shows it if the test fails.
-func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) *testkit.Log {
+// startServer starts a process that ends with the test, and waits until a URL gives a status. It also returns the
+// process's log, and shows it if the test fails.
+func startServer(t *testing.T, cmd *exec.Cmd, url string, status int) (*harness.Process, *testkit.Log) {
 	log := &testkit.Log{}
 	cmd.Stderr = log
-	must(t, cmd.Start())
 	t.Cleanup(func() {
-		_ = cmd.Wait() // the end of the test's context has killed it, unless the scene has stopped it
 		if t.Failed() {
 			t.Logf("the log of %s:\n%s", cmd.Path, log)
 		}
 	})
 
+	process := harness.StartProcess(t, cmd)
 	testkit.Eventually(t, fmt.Sprint(url, " gives ", status), func() bool {
 		response, err := oneShot.Get(url) //nolint:noctx // the client has a timeout
 		return err == nil && response.Body.Close() == nil && response.StatusCode == status
 	})
-	return log
+	return process, log
 }
 
 const oneShotTimeout = 15 * time.Second

@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/wait"
 )
 
@@ -93,14 +94,14 @@ func (n *network) useTLS() {
 	}
 
 	encoded := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: certificate})
-	n.certificateFile = writeFile(n.t, encoded)
+	n.certificateFile = harness.WriteFile(n.t, "tls.crt", string(encoded))
 	n.environ = append(n.environ, "SSL_CERT_FILE="+n.certificateFile, "SSL_CERT_DIR="+n.t.TempDir(), "NODE_EXTRA_CA_CERTS="+n.certificateFile)
 	n.trust = &tls.Config{RootCAs: x509.NewCertPool(), ServerName: host}
 	n.trust.RootCAs.AppendCertsFromPEM(encoded)
 
 	private, err := x509.MarshalPKCS8PrivateKey(key)
 	must(n.t, err)
-	n.keyFile = writeFile(n.t, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private}))
+	n.keyFile = harness.WriteFile(n.t, "tls.key", string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: private})))
 }
 
 // listen serves connections until the test ends, and returns the address.

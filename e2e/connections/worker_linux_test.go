@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -56,7 +57,7 @@ func buildPrograms(t *testing.T) []program {
 	resolver := testdata + "/resolver.go"
 	overlay, err := json.Marshal(map[string]any{"Replace": map[string]string{root + "/cmd/gateway/resolver.go": resolver}})
 	must(t, err)
-	gateway := build(t, root, "-overlay", writeFile(t, overlay), "./cmd/gateway")
+	gateway := build(t, root, "-overlay", harness.WriteFile(t, "overlay.json", string(overlay)), "./cmd/gateway")
 
 	nodePath, err := exec.LookPath("../../clients/js/node_modules/.bin/node") // it's there if the system's is too old
 	if err != nil {
@@ -87,12 +88,6 @@ func build(t *testing.T, root string, args ...string) string {
 	if out, err := exec.CommandContext(t.Context(), "go", args...).CombinedOutput(); err != nil { //nolint:gosec // our own arguments
 		t.Fatalf("go %v: %v\n%s", args, err, out)
 	}
-	return path
-}
-
-func writeFile(t *testing.T, content []byte) string {
-	path := filepath.Join(t.TempDir(), "file")
-	must(t, os.WriteFile(path, content, 0o600))
 	return path
 }
 

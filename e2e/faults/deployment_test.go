@@ -1,15 +1,11 @@
 package faults
 
 import (
-	"crypto/rand"
 	"flag"
 	"fmt"
 	"maps"
-	"net"
 	"os"
-	"os/exec"
 	"path/filepath"
-	"strings"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -17,7 +13,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
@@ -55,12 +51,11 @@ type deployment struct {
 
 // deploy starts a store and its gateways. They end with the test.
 func deploy(t *testing.T, s setup, protected bool) *deployment {
-	policy := filepath.Join(t.TempDir(), "policy.yaml")
-	must(t, os.WriteFile(policy, fmt.Appendf(nil,
+	policy := harness.WriteFile(t, "policy.yaml", fmt.Sprintf(
 		"default: {locks_per_minute: %d}\nprojects: {%s: {locks_per_minute: 1000000}, %s: {locks_per_minute: 1000000}}\n",
-		quota, mainProject, otherProject), 0o600))
+		quota, mainProject, otherProject))
 	d := &deployment{confirmed: s.confirmed, protected: protected, gateways: make([]*gateway, 3), evidence: evidenceFolder(t)}
-	d.settings = map[string]string{"GATEWAY_JWT_SECRET": rand.Text() + rand.Text(), "GATEWAY_POLICY_FILE": policy}
+	d.settings = map[string]string{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_POLICY_FILE": policy}
 	s.start(t, d)
 	if d.redis != nil {
 		d.protectRedis()
@@ -68,7 +63,7 @@ func deploy(t *testing.T, s setup, protected bool) *deployment {
 	for i := range d.gateways {
 		log, err := os.Create(filepath.Join(d.evidence, fmt.Sprintf("gateway-%d.log", i)))
 		must(t, err)
-		g := &gateway{t: t, binary: *binary, address: redistest.FreeAddr(t), admin: redistest.FreeAddr(t), settings: d.settings, log: log}
+		g := &gateway{t: t, binary: harness.Binary(), address: redistest.FreeAddr(t), admin: redistest.FreeAddr(t), settings: d.settings, log: log}
 		if d.stores != nil {
 			g.settings = maps.Clone(d.settings)
 			g.settings["GATEWAY_STORE"] = d.stores[i]
@@ -102,7 +97,7 @@ func (r *round) longestProbing() time.Duration {
 }
 
 func startLocal(t *testing.T, d *deployment) {
-	d.settings["GATEWAY_STORE"] = "bolt://" + filepath.Join(t.TempDir(), "locks.db")
+	d.settings["GATEWAY_STORE"] = harness.BoltURL(t)
 	d.gateways = d.gateways[:1]
 }
 
@@ -114,9 +109,8 @@ type gateway struct {
 	admin    string // address of the admin listener
 	settings map[string]string
 	log      *os.File
-	cmd      *exec.Cmd
-	exited   chan struct{} // closed when the process has exited
-	stopped  time.Time     // when it last did
+	running  *harness.Process
+	stopped  time.Time // when a fault last stopped it
 
 	process atomic.Pointer[process] // the latest one; clients may read it while a fault restarts the gateway
 }
@@ -127,53 +121,38 @@ type process struct {
 	started time.Time
 }
 
+// start runs the gateway with its default timeouts. Its log goes to a file, because a run can take hours.
 func (g *gateway) start() {
-	g.cmd = exec.CommandContext(g.t.Context(), g.binary, "serve") //nolint:gosec // the program under test
-	g.cmd.Stderr, g.cmd.Env = g.log, []string{"GATEWAY_ADDR=" + g.address, "GATEWAY_ADMIN_ADDR=" + g.admin}
-	for name, value := range g.settings {
-		g.cmd.Env = append(g.cmd.Env, name+"="+value)
-	}
-	must(g.t, g.cmd.Start())
+	settings := harness.Settings{"GATEWAY_ADDR": g.address, "GATEWAY_ADMIN_ADDR": g.admin}
+	maps.Copy(settings, g.settings)
+	cmd := harness.CommandOf(g.t, g.binary, settings, "serve")
+	cmd.Stderr = g.log
+
+	// Clients need the new name as soon as they can connect.
+	g.running = harness.StartProcess(g.t, cmd)
 	host, _ := os.Hostname()
-	g.process.Store(&process{name: fmt.Sprint(host, "-", g.cmd.Process.Pid), started: time.Now()})
-	g.exited = make(chan struct{})
-	go func() {
-		_ = g.cmd.Wait() // stop checks the exit code
-		close(g.exited)
-	}()
-	testkit.Eventually(g.t, "the gateway listens", func() bool {
-		select {
-		case <-g.exited:
-			g.t.Fatalf("the gateway didn't start: see %s", g.log.Name())
-		default:
-		}
-		conn, err := new(net.Dialer).DialContext(g.t.Context(), "tcp", g.address)
-		return err == nil && conn.Close() == nil
-	})
+	g.process.Store(&process{name: fmt.Sprint(host, "-", g.running.PID), started: time.Now()})
+	g.running.UntilListening(g.address)
 }
 
 func (g *gateway) signal(signal syscall.Signal) {
-	must(g.t, g.cmd.Process.Signal(signal))
-	testkit.AwaitFreeze(g.t, g.cmd.Process.Pid, signal)
+	if g.running.HasExited() {
+		g.t.Fatalf("the gateway has exited by itself: see %s", g.log.Name())
+	}
+	g.running.Signal(signal)
 }
 
 func (g *gateway) stop(signal syscall.Signal) {
 	g.signal(signal)
-	<-g.exited
+	code := g.running.Wait()
 	g.stopped = time.Now()
-	if !g.cmd.ProcessState.Success() && signal != syscall.SIGKILL {
-		g.t.Errorf("the gateway didn't shut down cleanly: %v", g.cmd.ProcessState)
+	if code != 0 && signal != syscall.SIGKILL {
+		g.t.Errorf("the gateway shut down with exit code %d, want 0", code)
 	}
 }
 
 func (g *gateway) close() {
-	<-g.exited // the end of the test's context has killed it
+	g.running.Wait() // the end of the test has killed it
 	must(g.t, g.log.Close())
-	log, err := os.ReadFile(g.log.Name())
-	must(g.t, err)
-	for _, alarm := range []string{"DATA RACE", "panic"} {
-		if strings.Contains(string(log), alarm) {
-			g.t.Errorf("%s in the gateway:\n%s", alarm, log)
-		}
-	}
+	harness.WantNoCrash(g.t, harness.ReadFile(g.t, g.log.Name()))
 }

@@ -1,14 +1,13 @@
 package faults
 
 import (
-	"crypto/rand"
-	"os/exec"
 	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/e2e/internal/history"
 	"github.com/project-locks/gateway/internal/testkit/shardtest"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
@@ -94,8 +93,7 @@ func TestCheck_WarnsWhereRecoveryIsBlind(t *testing.T) {
 		"several shards behind one address": {Shards: []string{server(), server()}},
 		"scripts can't read master_replid":  {Shards: []string{server()}, NoInfoInScripts: true},
 	} {
-		check := exec.CommandContext(t.Context(), *binary, "check") //nolint:gosec // the program under test
-		check.Env = []string{"GATEWAY_STORE=redis://" + proxy.Start(t), "GATEWAY_STORE_TIMEOUT=20s", "GATEWAY_JWT_SECRET=" + rand.Text() + rand.Text()}
+		check := harness.Command(t, harness.New(t, harness.Settings{"GATEWAY_STORE": "redis://" + proxy.Start(t)}).Settings, "check")
 		out, err := check.CombinedOutput()
 		isWarning := func(line string) bool { return strings.HasPrefix(line, "warning: ") && strings.Contains(line, warning) }
 		if err != nil || !slices.ContainsFunc(strings.Split(string(out), "\n"), isWarning) || strings.Contains(string(out), "is put back if") {

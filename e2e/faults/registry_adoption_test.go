@@ -16,6 +16,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/e2e/internal/harness"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 )
 
@@ -160,7 +161,7 @@ func (r *registryRound) command(limit time.Duration, environ []string, stdin str
 	ctx, cancel := context.WithTimeout(r.t.Context(), limit)
 	defer cancel()
 
-	cmd := exec.CommandContext(ctx, *binary, args...) //nolint:gosec // the program under test
+	cmd := exec.CommandContext(ctx, harness.Binary(), args...) //nolint:gosec // the program under test
 	cmd.Env = environ
 	cmd.Stdin = strings.NewReader(stdin)
 	out, err := cmd.CombinedOutput()

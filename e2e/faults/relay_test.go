@@ -23,7 +23,7 @@ func distant(t *testing.T, server string, roundTrip time.Duration) (address stri
 	program, err := os.Executable()
 	must(t, err)
 	cmd := exec.CommandContext(t.Context(), program, "-test.run=^TestRelayProcess$", //nolint:gosec // this program
-		"-gateway="+*binary, "-relay-to="+server, "-relay-round-trip="+roundTrip.String())
+		"-relay-to="+server, "-relay-round-trip="+roundTrip.String())
 	_, err = cmd.StdinPipe() // closed when this process ends, even if it's killed
 	must(t, err)
 	out, err := cmd.StdoutPipe()

@@ -1,0 +1,109 @@
+package bench
+
+import (
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/records/history"
+	meter "github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/records/usage/usagetest"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/relay"
+	"github.com/project-locks/gateway/lockcore/store/redisstore"
+)
+
+// TestScale_QuotasWithARemoteRedis starts a gateway 80 ms from a Redis that has today's usage of many customers. Every tenth
+// has exhausted its quota. Each customer then calls once, beginning before the gateway has loaded all quotas.
+func TestScale_QuotasWithARemoteRedis(t *testing.T) {
+	testkit.Long(t)
+	const quota = 1000
+	customers := sized(500, 100_000)
+	perSecond := sized(100, 1000)
+	length := time.Duration(customers/perSecond) * time.Second
+	isExhausted := func(customer int) bool { return customer%10 == 0 }
+	testkit.AvoidMidnight(length + 2*harness.MaxWait)
+
+	redis := harness.StartRedis(t)
+	g := harness.New(t, harness.Settings{
+		"GATEWAY_STORE":    "redis://" + relay.Distant(t, redis.Addr, 80*time.Millisecond),
+		"GATEWAY_UPSTREAM": "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address,
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", fmt.Sprintf(`
+default: {requests_per_day: %d, when_usage_unavailable: refuse, locks_per_minute: 100000}
+routes: {/: {auth: required, cost: 1}}`, quota)),
+	})
+
+	var keys []string
+	today := meter.Batch{Writer: rand.Text(), Hour: meter.Hour.At(time.Now()), Finest: meter.Day}
+	for i := range customers {
+		e := usagetest.Requests(uuid.New(), 1)
+		if isExhausted(i) {
+			e.Requests = quota
+		}
+		e.Credits = e.Requests
+		today.Entries = append(today.Entries, e)
+		keys = append(keys, "Bearer "+g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: e.Project, KeyID: "key"}))
+	}
+	storage := usageIn(t, redis.URL())
+	usagetest.AddAll(t, storage, today)
+	before := storedToday(t, storage)
+
+	g.Run()
+	c := newLoadClient(t, server{address: strings.TrimPrefix(g.URL, "http://")})
+	var firstFailure sync.Once
+	locks := timeWithLocks(t, g.Client(t, uuid.New()), func() {
+		steadily(perSecond, length, func(i int) {
+			err := c.send(harness.Get("/").With(harness.AuthorizationHeader, keys[i]), harness.MaxWait)
+			isRight := err == nil
+			if isExhausted(i) {
+				isRight = strings.Contains(fmt.Sprint(err), fmt.Sprint("status ", http.StatusTooManyRequests))
+			}
+			if !isRight {
+				firstFailure.Do(func() { t.Errorf("customer %d got the error %v, want 429 for every tenth, and otherwise none", i, err) })
+			}
+		})
+	})
+
+	ended := time.Now()
+	if got := testkit.Await(int64(customers), func() int64 { return storedToday(t, storage) - before }); got != int64(customers) {
+		t.Errorf("usage has %d new requests, want all %d", got, customers)
+	}
+	t.Logf("%d customers: %s; usage was complete %v later; the gateway used %.0f MiB",
+		customers, locks, time.Since(ended).Round(time.Second), peakMemory(t, g))
+}
+
+func usageIn(t *testing.T, redisURL string) meter.Storage {
+	t.Helper()
+	opened, err := redisstore.Config{URL: redisURL}.OpenHistory(audit.Retention{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = opened.Close() })
+	return history.RowsBeside(opened).Usage
+}
+
+// storedToday returns the number of today's requests to the API, including the refused ones.
+func storedToday(t *testing.T, s meter.Storage) int64 {
+	t.Helper()
+	periods, err := s.Periods(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	for _, p := range periods {
+		if p.Period == meter.Day.At(time.Now()) {
+			return p.Requests + p.Limited
+		}
+	}
+	return 0
+}

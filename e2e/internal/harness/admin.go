@@ -1,0 +1,70 @@
+package harness
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// AdminGet gets a path of the admin listener. Status 0 means that there was no response.
+func (g *Gateway) AdminGet(path string) (status int, body string) {
+	ctx, cancel := context.WithTimeout(context.Background(), MaxWait)
+	defer cancel()
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, g.AdminURL+path, nil)
+	if err != nil {
+		return 0, err.Error()
+	}
+	request.Header.Set("Accept-Encoding", "identity") // with the race detector, compressing is very slow
+
+	r, err := http.DefaultClient.Do(request)
+	if err != nil {
+		return 0, err.Error()
+	}
+	defer r.Body.Close() //nolint:errcheck // read to its end
+	text, err := io.ReadAll(r.Body)
+	if err != nil {
+		return 0, err.Error()
+	}
+	return r.StatusCode, string(text)
+}
+
+// WantAdmin fails the test unless a path of the admin listener has this status, and words in its body.
+func (g *Gateway) WantAdmin(path string, status int, words string) {
+	g.t.Helper()
+	if got, body := g.AdminGet(path); got != status || !strings.Contains(body, words) {
+		g.t.Errorf("%s: %d %s, want %d and %q", path, got, body, status, words)
+	}
+}
+
+// UntilAdmin waits until a path of the admin listener responds with 200, and these words.
+func (g *Gateway) UntilAdmin(t *testing.T, path, words string) {
+	t.Helper()
+	testkit.Eventually(t, fmt.Sprintf("%s responds with 200 and %q", path, words), func() bool {
+		got, body := g.AdminGet(path)
+		return got == http.StatusOK && strings.Contains(body, words)
+	})
+}
+
+// Notices returns the gateway's notices of one severity.
+func (g *Gateway) Notices(severity health.Severity) (found []health.Notice) {
+	g.t.Helper()
+	_, body := g.AdminGet("/notices")
+	var all []health.Notice
+	if err := json.Unmarshal([]byte(body), &all); err != nil {
+		g.t.Fatalf("/notices: %v in %s", err, body)
+	}
+
+	for _, n := range all {
+		if n.Severity == severity {
+			found = append(found, n)
+		}
+	}
+	return found
+}

@@ -1,0 +1,117 @@
+package harness
+
+import (
+	"archive/zip"
+	"bytes"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"runtime/debug"
+	"slices"
+	"strconv"
+	"sync"
+	"syscall"
+	"testing"
+)
+
+// previousRelease is the commit whose gateways may share a store with this one.
+const previousRelease = "4aff86e2"
+
+var binary string // set by Suite.Run
+
+// Binary returns the path of the gateway under test. It's alone in its folder, which can therefore be added to PATH.
+func Binary() string { return binary }
+
+// Build compiles a program in a folder, and writes it to path. It uses the flags of the tests, so that packages come from
+// their build cache.
+func Build(dir, program, path string) error {
+	info, ok := debug.ReadBuildInfo()
+	withRace := ok && slices.Contains(info.Settings, debug.BuildSetting{Key: "-race", Value: "true"})
+
+	// Linking is much faster without debug information.
+	return runTool("go", "build", "-C", dir, "-race="+strconv.FormatBool(withRace), "-ldflags=-w", "-o", path, program)
+}
+
+func buildLikeTests(path string) error { return Build(RepoPath("."), "./cmd/gateway", path) }
+
+// BuildLikeRelease is a [Suite.Build] for tests that measure memory or CPU time.
+func BuildLikeRelease(path string) error {
+	return runTool("make", "-C", RepoPath("."), "build", "OUTPUT="+path)
+}
+
+// PreviousBinary returns the path of the previous release. The first call builds it from git's history, unless an earlier
+// run has done so.
+func PreviousBinary(t testing.TB) string {
+	t.Helper()
+	path, err := previousBinary()
+	if err != nil {
+		t.Fatalf("building the gateway of commit %s: %v", previousRelease, err)
+	}
+	return path
+}
+
+var previousBinary = sync.OnceValues(func() (string, error) {
+	path := RepoPath(".tools/bin/gateway-" + previousRelease)
+
+	// Several suites need it at the same time. The lock keeps them from all compiling it.
+	lock, err := os.Open(RepoPath("e2e"))
+	if err != nil {
+		return "", err
+	}
+	defer lock.Close() //nolint:errcheck // nothing was written
+	if err := syscall.Flock(int(lock.Fd()), syscall.LOCK_EX); err != nil {
+		return "", err
+	}
+
+	if _, err := os.Stat(path); err == nil {
+		return path, nil
+	}
+	return path, buildCommit(previousRelease, path)
+})
+
+// buildCommit builds the gateway of a commit as it was released.
+func buildCommit(commit, path string) error {
+	source, err := os.MkdirTemp("", "gateway-"+commit+"-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(source) //nolint:errcheck // a temporary folder
+	if err := checkOut(commit, source); err != nil {
+		return err
+	}
+
+	// Renaming it last guarantees that the file is complete.
+	unfinished := fmt.Sprint(path, ".", os.Getpid())
+	if err := runTool("make", "-C", source, "build", "VERSION="+commit, "OUTPUT="+unfinished); err != nil {
+		return err
+	}
+	return os.Rename(unfinished, path)
+}
+
+// checkOut writes the files of a commit into a folder.
+func checkOut(commit, dir string) error {
+	var stderr bytes.Buffer
+	git := exec.CommandContext(context.Background(), "git", "-C", RepoPath("."), "archive", "--format=zip", "-0", commit) //nolint:gosec // our own arguments
+	git.Stderr = &stderr
+	archive, err := git.Output()
+	if err != nil {
+		return fmt.Errorf("git can't read that commit here: run the tests in a full clone, or run `git fetch --unshallow` (%w: %s)",
+			err, bytes.TrimSpace(stderr.Bytes()))
+	}
+
+	files, err := zip.NewReader(bytes.NewReader(archive), int64(len(archive)))
+	if err != nil {
+		return err
+	}
+	return os.CopyFS(dir, files)
+}
+
+// runTool runs a program. If it fails, the error contains its output.
+func runTool(name string, args ...string) error {
+	cmd := exec.CommandContext(context.Background(), name, args...) //nolint:gosec // our own arguments
+	if out, err := cmd.CombinedOutput(); err != nil {
+		return fmt.Errorf("%s: %w\n%s", cmd, err, out)
+	}
+	return nil
+}

@@ -1,0 +1,109 @@
+package harness
+
+import (
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// ExitAtOnce is an environment variable. Without it, the race detector delays the exit by a second.
+const ExitAtOnce = "GORACE=atexit_sleep_ms=0"
+
+// Command returns a command of the gateway under test. It runs in an empty folder, with the settings as its whole environment.
+func Command(t testing.TB, s Settings, args ...string) *exec.Cmd {
+	return CommandOf(t, Binary(), s, args...)
+}
+
+// CommandOf is like Command, for the gateway at another path.
+func CommandOf(t testing.TB, program string, s Settings, args ...string) *exec.Cmd {
+	if s["GATEWAY_DOMAINS"] != "" && s["GATEWAY_ACME_URL"] == "" {
+		t.Fatal("a test with GATEWAY_DOMAINS has to set GATEWAY_ACME_URL, because the default is a public authority: use startPebble")
+	}
+
+	cmd := exec.CommandContext(context.Background(), program, args...) //nolint:gosec // the program under test
+	cmd.Dir = t.TempDir()
+	cmd.Env = []string{ExitAtOnce}
+	for name, value := range s {
+		cmd.Env = append(cmd.Env, name+"="+value)
+	}
+	return cmd
+}
+
+// WithOpenFiles returns an option for [Gateway.Run] that limits the number of file descriptors.
+func WithOpenFiles(limit int) func(*exec.Cmd) {
+	return func(cmd *exec.Cmd) {
+		script := fmt.Sprintf(`ulimit -n %d && exec "$0" "$@"`, limit)
+		cmd.Args = append([]string{"sh", "-c", script, cmd.Path}, cmd.Args[1:]...)
+		cmd.Path = "/bin/sh"
+	}
+}
+
+// Result is the exit code and the output of a finished command.
+type Result struct {
+	Code           int
+	Stdout, Stderr string
+}
+
+// Call runs a command of the binary that ends by itself.
+func Call(t testing.TB, s Settings, stdin string, args ...string) Result {
+	t.Helper()
+	var stdout, stderr Output
+	cmd := Command(t, s, args...)
+	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &stdout, &stderr
+
+	code := spawn(t, cmd).Wait()
+	return Result{code, stdout.String(), stderr.String()}
+}
+
+// WantError fails the test unless the command failed with an error message that has all these words.
+func (r Result) WantError(t *testing.T, words ...string) {
+	t.Helper()
+	if r.Code != 1 || strings.Contains(r.Stderr, "goroutine ") {
+		t.Errorf("exit code %d, want 1 and an error message: %s", r.Code, r.Stderr)
+	}
+	for _, word := range words {
+		if !strings.Contains(r.Stderr, word) {
+			t.Errorf("the error doesn't contain %q: %s", word, r.Stderr)
+		}
+	}
+}
+
+// RunShell runs a script in an empty folder, until its first error, and then ends all processes that it has started.
+func RunShell(t *testing.T, script string, environ ...string) string {
+	t.Helper()
+	ctx, cancel := context.WithTimeout(t.Context(), 3*MaxWait)
+	defer cancel()
+
+	// Not a pipe, which the processes in the background would keep open.
+	log, err := os.Create(filepath.Join(t.TempDir(), "output"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer log.Close() //nolint:errcheck // only the shell writes
+
+	const showFailure = "trap 'echo \"failed: $BASH_COMMAND\"; tail *.log' ERR\n"
+	shell := exec.CommandContext(ctx, "bash", "-e", WriteFile(t, "script", showFailure+script)) //nolint:gosec // our own page
+	shell.Dir = t.TempDir()
+	shell.Env = slices.Concat(environ, []string{ExitAtOnce, "PATH=" + filepath.Dir(Binary()) + ":" + os.Getenv("PATH") + ":/usr/sbin"})
+	shell.Stdout = log
+	shell.Stderr = log
+	shell.SysProcAttr = &syscall.SysProcAttr{Setsid: true} // its own process group, and no terminal for an interactive shell to take over
+	if err := shell.Start(); err != nil {
+		t.Fatal(err)
+	}
+
+	began := time.Now()
+	err = shell.Wait()
+	_ = syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // the group may be empty
+	if err != nil {
+		t.Fatalf("after %v: %v\n%s", time.Since(began), err, ReadFile(t, log.Name()))
+	}
+	return ReadFile(t, log.Name())
+}

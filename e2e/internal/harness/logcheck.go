@@ -1,0 +1,190 @@
+package harness
+
+import (
+	"encoding/json"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+)
+
+// AddSecret names a text that must not appear in the logs. Clients add their credentials and lock tokens themselves.
+func (g *Gateway) AddSecret(secret string) { g.traffic.addSecret(secret) }
+
+// FindSecret returns one of the gateway's secrets that a text contains, or "".
+func (g *Gateway) FindSecret(text string) string { return g.traffic.findSecret(text) }
+
+// AnsweredIDs returns the ids of the lock requests to which the running process has responded.
+func (g *Gateway) AnsweredIDs() (ids []string) {
+	for _, a := range g.traffic.answeredSoFar() {
+		ids = append(ids, a.requestID)
+	}
+	return ids
+}
+
+// WantNoCrash fails the test if a service log shows a data race, a panic or a stack trace.
+func WantNoCrash(t testing.TB, log string) {
+	t.Helper()
+	for _, alarm := range []string{"DATA RACE", "panic", "goroutine "} {
+		if strings.Contains(log, alarm) {
+			t.Errorf("%s in the gateway:\n%s", alarm, log)
+		}
+	}
+}
+
+// checkLogs checks everything the process wrote: no data race, no panic, no secret, one JSON object
+// per line, and an audit line for every lock request that got a response. A kill may cost the lines
+// of the last moment.
+func (g *Gateway) checkLogs() {
+	g.t.Helper()
+	stdout, stderr := g.Stdout.String(), g.Stderr.String()
+	WantNoCrash(g.t, stderr)
+	if g.isDev {
+		return // `gateway dev` prints text, and a key
+	}
+
+	for _, line := range CompleteLines(stderr) {
+		if !json.Valid([]byte(line)) {
+			g.t.Errorf("the service log has a line that isn't JSON: %s", line)
+		}
+	}
+	for _, id := range g.unaudited(g.traffic.takeAnswered()) {
+		g.t.Errorf("request %s got a response, but has no audit line", id)
+	}
+	if secret := g.traffic.findSecret(stdout + stderr); secret != "" {
+		g.t.Errorf("the secret %q is in the logs:\n%s%s", secret, stdout, stderr)
+	}
+}
+
+// unaudited returns the ids of the requests that lack an audit line, but for those of the last second before a kill.
+func (g *Gateway) unaudited(answered []answer) (ids []string) {
+	g.t.Helper()
+	if g.isDev {
+		return nil
+	}
+	audited, summarized := map[string]bool{}, 0
+	for _, line := range CompleteLines(g.Stdout.String()) {
+		if n := SummarizedRequests(line); n > 0 {
+			summarized += n
+		} else {
+			audited[AuditedID(g.t, line)] = true
+		}
+	}
+
+	for _, a := range answered {
+		isCutShort := !g.killed.IsZero() && g.killed.Sub(a.at) < time.Second
+		if g.Settings["GATEWAY_AUDIT_LOG"] != "" || audited[a.requestID] || isCutShort {
+			continue
+		}
+		if summarized--; summarized < 0 {
+			ids = append(ids, a.requestID)
+		}
+	}
+	return ids
+}
+
+// SummarizedRequests returns the number of requests that an audit line summarizes, or 0 if it is about
+// one request.
+func SummarizedRequests(line string) int {
+	if !strings.Contains(line, `"requests"`) {
+		return 0 // most lines, which needn't be parsed twice
+	}
+	r, _ := ParseRecord(line)
+	n, _ := r["requests"].(float64)
+	return int(n)
+}
+
+// traffic records what clients have sent and received, to check the logs against it.
+type traffic struct {
+	mu       sync.Mutex
+	secrets  map[string]bool    // credentials and signing secrets
+	tokens   map[uuid.UUID]bool // lock tokens
+	answered []answer           // to lock requests since the last start
+}
+
+// answer is a response.
+type answer struct {
+	requestID string
+	at        time.Time
+}
+
+// addSecret adds a credential or a signing secret.
+func (tr *traffic) addSecret(text string) {
+	const shortest = 16 // a shorter text could appear anywhere
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	if tr.secrets == nil {
+		tr.secrets = map[string]bool{}
+	}
+	if len(text) >= shortest {
+		tr.secrets[text] = true
+	}
+	// Logs may show the rest of a token, but never the signature that makes it valid.
+	if parts := strings.Split(text, "."); len(parts) == 3 && len(parts[2]) >= shortest {
+		tr.secrets[parts[2]] = true
+	}
+}
+
+func (tr *traffic) addToken(token string) {
+	id, err := uuid.Parse(token)
+	if err != nil || id == uuid.Nil {
+		return // not a lock token
+	}
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	if tr.tokens == nil {
+		tr.tokens = map[uuid.UUID]bool{}
+	}
+	tr.tokens[id] = true
+}
+
+func (tr *traffic) addAnswered(requestID string) {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	tr.answered = append(tr.answered, answer{requestID, time.Now()})
+}
+
+func (tr *traffic) answeredSoFar() []answer {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	return slices.Clone(tr.answered)
+}
+
+func (tr *traffic) takeAnswered() (all []answer) {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	all, tr.answered = tr.answered, nil
+	return all
+}
+
+// findSecret returns the first secret in a text, or "".
+func (tr *traffic) findSecret(text string) string {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	for secret := range tr.secrets {
+		if strings.Contains(text, secret) {
+			return secret
+		}
+	}
+	// With the race detector, a regular expression would take seconds for a long log.
+	const digits = 32
+	text = strings.ReplaceAll(text, "-", "")
+	inARow := 0
+	for i := range len(text) {
+		if inARow++; !isHexDigit(text[i]) {
+			inARow = 0
+		}
+		if inARow < digits {
+			continue
+		}
+		if id := uuid.MustParse(text[i+1-digits : i+1]); tr.tokens[id] {
+			return id.String()
+		}
+	}
+	return ""
+}
+
+func isHexDigit(c byte) bool { return strings.IndexByte("0123456789abcdefABCDEF", c) >= 0 }

@@ -1,0 +1,40 @@
+package harness
+
+import (
+	"maps"
+	"path/filepath"
+	"slices"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// BoltURL returns the URL of an empty local store.
+func BoltURL(t testing.TB) string { return "bolt://" + filepath.Join(t.TempDir(), "locks.db") }
+
+// StartRedis starts a Redis that writes nothing to disk.
+func StartRedis(t testing.TB) *redistest.Server { return redistest.Start(t, "--appendonly", "no") }
+
+// EachStore runs a test on a gateway with each kind of store, in parallel.
+func EachStore(t *testing.T, test func(t *testing.T, g *Gateway)) {
+	EachStoreURL(t, func(t *testing.T, url string) { test(t, Start(t, Settings{"GATEWAY_STORE": url})) })
+}
+
+// EachStoreURL runs a test with an empty store of each kind, in parallel.
+func EachStoreURL(t *testing.T, test func(t *testing.T, url string)) {
+	EachStoreKind(t, func(t *testing.T, newStore func(testing.TB) string) { test(t, newStore(t)) })
+}
+
+// EachStoreKind is EachStoreURL for a test that needs several stores of a kind. newStore returns the URL of an empty one.
+func EachStoreKind(t *testing.T, test func(t *testing.T, newStore func(testing.TB) string)) {
+	stores := map[string]func(testing.TB) string{
+		"bolt": BoltURL, "redis": func(t testing.TB) string { return StartRedis(t).URL() },
+		"postgres": func(t testing.TB) string { return pgtest.Start(t).URL() },
+	}
+	cases := Together(t)
+	defer cases.Wait()
+	for _, kind := range slices.Sorted(maps.Keys(stores)) {
+		cases.Run(kind, func(t *testing.T) { test(t, stores[kind]) })
+	}
+}

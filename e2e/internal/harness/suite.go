@@ -1,0 +1,93 @@
+package harness
+
+import (
+	"cmp"
+	"flag"
+	"log"
+	"math"
+	"os"
+	"os/signal"
+	"path/filepath"
+	"runtime"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+)
+
+// MaxWait limits everything that should take moments. It's generous, because only a failing test waits that long.
+const MaxWait = time.Minute
+
+// Share is the fraction of -parallel that a suite may use.
+type Share float64
+
+// Go applies -parallel to each package. These suites run concurrently, so they divide it between them. Otherwise they would
+// start three times as many servers, and miss their deadlines.
+const (
+	MainShare    Share = 1 - ManualShare - UpgradeShare
+	ManualShare  Share = 0.17
+	UpgradeShare Share = 0.08
+)
+
+// Suite says how the tests of a package run.
+type Suite struct {
+	Share Share // 0 means all of -parallel
+
+	// Build writes the gateway under test to a path. By default, it's built like the tests, with or without the race detector.
+	Build func(path string) error
+}
+
+// Run builds the gateway, and runs the tests. Call it from TestMain.
+func (s Suite) Run(m *testing.M) {
+	flag.Parse()
+	setParallel(cmp.Or(s.Share, 1))
+	passSignalsOn()
+
+	if err := s.buildAndRun(m); err != nil {
+		log.Fatalf("building the gateway: %v", err)
+	}
+}
+
+func (s Suite) buildAndRun(m *testing.M) error {
+	dir, err := os.MkdirTemp("", "gateway-e2e-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir) //nolint:errcheck // a temporary folder
+
+	if s.Build == nil {
+		s.Build = buildLikeTests
+	}
+	binary = filepath.Join(dir, "gateway")
+	if err := s.Build(binary); err != nil {
+		return err
+	}
+
+	m.Run() // package testing exits with its result when TestMain returns
+	return nil
+}
+
+// setParallel reduces -parallel to a share. Without that flag, the total is several tests per processor, because they
+// mostly wait for timeouts and leases.
+func setParallel(share Share) {
+	const name = "test.parallel"
+	total := max(32, 6*runtime.GOMAXPROCS(0))
+	flag.Visit(func(f *flag.Flag) {
+		if f.Name == name {
+			total, _ = strconv.Atoi(f.Value.String()) // it's an integer flag
+		}
+	})
+
+	own := int(math.Round(float64(total) * float64(share)))
+	_ = flag.Set(name, strconv.Itoa(max(1, own))) // package testing defines it
+}
+
+// passSignalsOn lets the processes that tests start get signals that this one ignores, as it does in the background
+// of a script or under nohup. A signal that has a handler isn't ignored after exec.
+func passSignalsOn() {
+	for _, s := range []os.Signal{syscall.SIGINT, syscall.SIGHUP} {
+		if signal.Ignored(s) {
+			signal.Notify(make(chan os.Signal, 1), s)
+		}
+	}
+}

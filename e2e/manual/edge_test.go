@@ -1,0 +1,26 @@
+package manual
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
+)
+
+func TestEdge_PoliciesOfTheManualAreSound(t *testing.T) {
+	t.Parallel()
+	policies := fixture.CodeBlocks(t, "../../docs/edge.md", "yaml")
+	open := []string{"none", "/webhooks", "GET /posts/*"}
+	if len(policies) != len(open) {
+		t.Fatalf("the page has %d policies, want %d", len(policies), len(open))
+	}
+
+	for i, text := range policies {
+		path := harness.WriteFile(t, "policy.yaml", text)
+		r := harness.Call(t, harness.Settings{"GATEWAY_UPSTREAM": "http://127.0.0.1:3000"}, "", "policy", "check", "--strict", path)
+		if r.Code != 0 || !strings.HasSuffix(r.Stdout, "public paths: "+open[i]+"\n") {
+			t.Errorf("checked the page's policy %d, and got %+v, want a valid one that opens %s", i+1, r, open[i])
+		}
+	}
+}

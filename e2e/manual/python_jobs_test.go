@@ -1,0 +1,219 @@
+package manual
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// pythonJob is a program for one turn of the job "import". Its work saves a line of its input, and lasts until that ends.
+const pythonJob = `
+import sys
+from locks import every
+
+def work(lease):
+    print("saved", input(), flush=True)
+    if sys.stdin.read():
+        raise KeyError("s3cret")
+
+print(every("import", 3600, work))
+`
+
+func TestPython_StandbyTakesOverAFailedJob(t *testing.T) {
+	t.Parallel()
+	project := uuid.New()
+	c := harness.Start(t, harness.Settings{"GATEWAY_POLICY_FILE": fixture.Unlimited(t, project)}).Client(t, project)
+	failing := runPythonAs(t, c, pythonJob)
+	failing.save("first")
+	second := runPythonAs(t, c, pythonJob)
+	c.UntilWaiting("import", 1)
+	third := runPythonAs(t, c, pythonJob)
+	c.UntilWaiting("import", 2)
+
+	failing.wantStopped("KeyError")
+	second.save("second")
+	second.wantOutput("saved second\nTrue\n")
+	third.wantOutput("False\n")
+
+	fixture.WantJob(t, c.Gateway, project, "ok", "KeyError")
+	fixture.StartRun(t, c, "import", "--every", "1h", "--", "false").WantExit(0, "nothing to do")
+}
+
+func TestPython_SkipsATurnThatTheCommandHasDone(t *testing.T) {
+	t.Parallel()
+	c := harness.Start(t, nil).Client(t, uuid.New())
+	fixture.StartRun(t, c, "import", "--every", "1h", "--", "true").WantExit(0)
+
+	runPythonAs(t, c, pythonJob).wantOutput("False\n")
+	c.Read("import").Free()
+}
+
+func TestPython_LeavesTheTurnToAWorkerThatIsStillRunningIt(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	c := harness.Start(t, nil).Client(t, uuid.New())
+
+	// A call waits for 10 seconds, and a turn lasts for 15. So the second call finds the holder of an earlier turn.
+	runPythonAs(t, c, pythonIsPatient+`
+import contextvars, time
+from locks import NotAcquired, every, hold
+
+elsewhere = contextvars.Context().run
+with hold("import", ttl=300):
+    print(elsewhere(every, "import", 30, print))
+    time.sleep(7)
+    try:
+        elsewhere(every, "import", 30, print)
+    except NotAcquired as error:
+        print(error.response.status)
+`).wantOutput("False\n409\n")
+}
+
+func TestPython_RepeatsAReportUntilTheKeyIsReplaced(t *testing.T) {
+	t.Parallel()
+	c := harness.Start(t, nil).Client(t, uuid.New())
+	keyFile := harness.WriteFile(t, "key", c.Credential)
+	w := runPython(t, pythonJob, "LOCKS_URL="+c.Gateway.URL, "LOCKS_KEY=", "LOCKS_KEY_FILE="+keyFile)
+	w.save("first")
+
+	harness.Rewrite(t, keyFile, "sk-refused")
+	_ = w.stdin.Close()
+	testkit.Eventually(t, "the report is refused", func() bool { return strings.Contains(w.stderr.String(), "DELETE got 401") })
+	harness.Rewrite(t, keyFile, c.Credential)
+
+	w.wantOutput("saved first\nTrue\n")
+	runPythonAs(t, c, pythonJob).wantOutput("False\n")
+}
+
+func TestPython_TakesTheLockAgainToReportASuccess(t *testing.T) {
+	t.Parallel()
+	c := harness.Start(t, nil).Client(t, uuid.New())
+	runPythonAs(t, c, `
+import os, urllib.request
+from locks import every
+
+def free_the_lock(lease):
+    headers = {"Authorization": "Bearer " + os.environ["LOCKS_KEY"]}
+    urllib.request.urlopen(urllib.request.Request(os.environ["LOCKS_URL"] + "/locks/import", None, headers, method="DELETE"))
+
+print(every("import", 3600, free_the_lock))
+`).wantOutput("True\n")
+
+	runPythonAs(t, c, pythonJob).wantOutput("False\n")
+}
+
+func TestPython_CoroutineIsNoSuccessfulRun(t *testing.T) {
+	t.Parallel()
+	project := uuid.New()
+	c := harness.Start(t, nil).Client(t, project)
+
+	runPythonAs(t, c, "from locks import every\nasync def work(lease): pass\nevery('import', 3600, work)").wantStopped("TypeError")
+
+	fixture.WantJob(t, c.Gateway, project, "failed", "TypeError")
+}
+
+func TestPython_JobHasItsOwnOverdueAndTTL(t *testing.T) {
+	t.Parallel()
+	c := harness.Start(t, nil).Client(t, uuid.New())
+	w := runPythonAs(t, c, strings.Replace(pythonJob, "3600, work", "24 * 3600, work, overdue=4 * 24 * 3600, ttl=3600", 1))
+	w.save("first")
+	if left := time.Until(readImportLock(c).ExpiresAt); left < 50*time.Minute {
+		t.Errorf("the lease lasts %v, want about an hour", left)
+	}
+	w.wantOutput("saved first\nTrue\n")
+
+	testkit.Eventually(t, "the job is overdue in four days", func() bool {
+		rows, _ := fixture.Jobs(t, c.Gateway)
+		return len(rows) == 1 && time.Until(rows[0].OverdueAt).Round(time.Hour) == 4*24*time.Hour
+	})
+}
+
+func TestPython_ManualsLoopJoinsATurnOnlyInItsFirstSixth(t *testing.T) {
+	t.Parallel()
+	c := harness.Start(t, nil).Client(t, uuid.New())
+
+	// The wall clock stands still, and the loop's first sleep ends the program.
+	const clock = `
+import os, time
+time.time = lambda: 7200 + %d
+time.sleep = lambda seconds: (print("sleeping", seconds, flush=True), os._exit(0))
+`
+	loop := manualsPython(t, "def schedule") + "threading.Event().wait()"
+	runPythonAs(t, c, fmt.Sprintf(clock, 601)+loop).wantOutput("sleeping 2999\n")
+	runPythonAs(t, c, fmt.Sprintf(clock, 599)+loop).wantOutput("sending the digests\nsleeping 3001\n")
+}
+
+func TestPython_FourProcessesRunAJobOnceInEachTurn(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	shared := harness.Settings{"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL()}
+	gateways := []*harness.Gateway{harness.Start(t, shared), harness.Start(t, shared)}
+	project := uuid.New()
+
+	// This is the manual's program, with the shortest interval in which a standby outlasts a dead worker's lease. The
+	// first process to find the file "die" is killed in the middle of its work. The work takes some seconds, because a death
+	// isn't recorded if the next run has a result at once.
+	die := filepath.Join(t.TempDir(), "die")
+	program := manualsPython(t, "def schedule")
+	program = strings.NewReplacer("3600", "45", `print("sending the digests", flush=True)`, fmt.Sprintf(`import os
+    if os.path.exists(%[1]q):
+        os.remove(%[1]q)
+        os.kill(os.getpid(), 9)
+    print("turn", int(time.time() + 1) // 45, flush=True)
+    time.sleep(3)`, die)).Replace(program) + "import sys; sys.stdin.read()"
+
+	// All workers sleep first. One that joined a turn some seconds after another would warn that it's late.
+	testkit.Eventually(t, "the first sixth of a turn is over", func() bool { return time.Now().Unix()%45/10 == 1 })
+
+	var workers []*pythonWorker
+	for i := range 4 {
+		workers = append(workers, runPythonAs(t, gateways[i%2].Client(t, project), program))
+	}
+	runs := func() (turns map[string]int) {
+		turns = map[string]int{}
+		for _, w := range workers {
+			for line := range strings.Lines(w.stdout.String()) {
+				turns[line]++
+			}
+		}
+		return turns
+	}
+
+	for turn := 1; turn <= 3; turn++ {
+		testkit.Eventually(t, fmt.Sprint("turn ", turn, " is run"), func() bool { return len(runs()) == turn })
+		if turn == 1 {
+			harness.Rewrite(t, die, "")
+
+			// Wait in two steps: the next run is 56 seconds away, and Eventually gives up after 60.
+			testkit.Eventually(t, "a worker dies", func() bool {
+				_, err := os.Stat(die)
+				return os.IsNotExist(err)
+			})
+		}
+	}
+	fixture.WantJob(t, gateways[0], project, "ok", fixture.NoJobResult)
+
+	killed := 0
+	for _, w := range workers {
+		if w.finish() != nil {
+			killed++
+		}
+		if said := w.stderr.String(); said != "" {
+			t.Errorf("a worker said %q, want nothing", said)
+		}
+	}
+	for turn, count := range runs() {
+		if count != 1 || killed != 1 {
+			t.Errorf("%q was run %d times and %d processes were killed, want 1 and 1", turn, count, killed)
+		}
+	}
+}

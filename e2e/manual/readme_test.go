@@ -1,0 +1,133 @@
+package manual
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+// makeRun starts what make run does. The log may not exist yet, so grep needs -s. Otherwise its error message would end
+// up in the output that the tests check.
+const makeRun = `gateway dev > dev.log 2>&1 &
+until grep -qs 'gateway run demo' dev.log; do kill -0 $!; sleep 0.1; done
+`
+
+// afterMakeRun starts it in a data folder from before the registry.
+const afterMakeRun = `
+mkdir -m 700 gateway-data
+(umask 077; openssl rand -hex 26 > gateway-data/secret; echo 'export LOCKS_KEY=sk-of-an-earlier-start' > gateway-data/env)
+` + makeRun
+
+func TestReadme_LockAPI(t *testing.T) {
+	t.Parallel()
+	section := readmeSection(t, "The lock API")
+	inEachShell(t, func(t *testing.T, paste func(string) string) {
+		wantShownOutput(t, runReadme(t, paste(commandsOf(t, section))), section)
+	})
+}
+
+func TestLockAPI_RequestsOfTheManual(t *testing.T) {
+	t.Parallel()
+	section := fixture.PageSection(t, "../../docs/reference/lock-api.md", "Requests")
+	inEachShell(t, func(t *testing.T, paste func(string) string) {
+		wantShownOutput(t, runReadme(t, paste("source gateway-data/env\n"+commandsOf(t, section))), section)
+	})
+}
+
+func TestReadme_AWorkerFreezes(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	section := readmeSection(t, "A worker freezes")
+	examples, err := filepath.Abs("../../examples")
+	if err != nil {
+		t.Fatal(err)
+	}
+
+	// The script builds its API, so it needs Go's cache.
+	const asInACheckout = "source gateway-data/env; ln -s %q examples; export HOME=%q GOCACHE=%q\n"
+	script := fmt.Sprintf(asInACheckout, examples, os.Getenv("HOME"), os.Getenv("GOCACHE")) + fixture.CodeBlocks(t, section, "sh")[0]
+	wantShownOutput(t, runReadme(t, script), section)
+}
+
+// wantShownOutput compares an output with the one in sections, apart from times, fencing tokens and what they leave out.
+func wantShownOutput(t *testing.T, got string, sections ...string) {
+	t.Helper()
+	var blocks []string
+	for _, section := range sections {
+		blocks = append(blocks, fixture.CodeBlocks(t, section, "text")...)
+	}
+	shown := strings.Join(blocks, "")
+
+	pattern := regexp.MustCompile(`\d{4}-\d\d-[^"]*|\d{16}|…`).ReplaceAllString(regexp.QuoteMeta(shown), ".*")
+	pattern = regexp.MustCompile(`Retry-After: \d+`).ReplaceAllString(pattern, `Retry-After: \d+`)
+	if !regexp.MustCompile("^" + pattern + "$").MatchString(strings.ReplaceAll(got, "\r", "")) {
+		t.Errorf("the commands printed\n%swant what the page shows:\n%s", got, shown)
+	}
+}
+
+func TestScheduledJobs_CrontabOfTheManual(t *testing.T) {
+	t.Parallel()
+	_, job, _ := strings.Cut(fixture.CodeBlocks(t, "../../docs/scheduled-jobs.md", "sh")[0], "0 2 * * *")
+
+	const report = `printf '#!/bin/sh\necho reported\n' > report.sh; chmod +x report.sh` + "\n"
+	got := runReadme(t, "source gateway-data/env\n"+report+job+job)
+
+	if strings.Count(got, "reported\n") != 1 {
+		t.Errorf("ran the crontab's line for two machines, and got\n%swant reported, once", got)
+	}
+}
+
+func TestReadme_APolicyAQuotaAndAnAuditEvent(t *testing.T) {
+	t.Parallel()
+	edge, lookup := readmeSection(t, "The edge tier"), readmeSection(t, "Find a request by its id")
+	script := strings.Replace(commandsOf(t, edge)+commandsOf(t, lookup), "make run\n", makeRun, 1)
+
+	// The limit is for one clock hour, so both requests have to be in the same one.
+	const notAtTheEndOfAnHour = "until [ $(date -u +%M%S) -lt 5945 ]; do sleep 1; done\n"
+	script = strings.Replace(script, "\nget -H", "\n"+notAtTheEndOfAnHour+"get -H", 1)
+
+	const stop = "kill $!; wait $!; rm dev.log; mkdir docs\n"
+	inEachShell(t, func(t *testing.T, paste func(string) string) {
+		wantShownOutput(t, runReadme(t, stop+paste(withFreePorts(t, script, "3000"))), edge, lookup)
+	})
+}
+
+func readmeSection(t *testing.T, title string) string {
+	t.Helper()
+	return fixture.PageSection(t, "../../README.md", title)
+}
+
+// commandsOf returns all shell commands of a page or section.
+func commandsOf(t *testing.T, page string) string {
+	t.Helper()
+	return strings.Join(fixture.CodeBlocks(t, page, "sh"), "")
+}
+
+// inEachShell runs a test for bash, and for the interactive zsh of a Mac, in which # starts no comment. The function
+// paste returns a script for RunShell that passes commands to that shell.
+func inEachShell(t *testing.T, test func(t *testing.T, paste func(commands string) string)) {
+	t.Helper()
+	t.Run("bash", func(t *testing.T) {
+		test(t, func(commands string) string { return commands })
+	})
+
+	t.Run("zsh", func(t *testing.T) {
+		// These options keep prompts out of the output, and background jobs in the process group that RunShell ends.
+		const start = "PS1= PS2= %q -f -i -e +o zle +o promptsp +o monitor +o bgnice < %q\n"
+		zsh := testkit.Program(t, "zsh")
+		test(t, func(commands string) string { return fmt.Sprintf(start, zsh, harness.WriteFile(t, "pasted", commands)) })
+	})
+}
+
+// runReadme runs a script beside a new gateway for development, and returns its output.
+func runReadme(t *testing.T, script string) string {
+	t.Helper()
+	return harness.RunShell(t, afterMakeRun+script, "GATEWAY_ADDR=127.0.0.1:0", "GATEWAY_ADMIN_ADDR=127.0.0.1:0", "GATEWAY_STORE_TIMEOUT=20s")
+}

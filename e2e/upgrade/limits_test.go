@@ -1,0 +1,141 @@
+package upgrade
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/testkit/pgtest"
+)
+
+// TestPreviousRelease_SharesARateLimitStore uses what 0.11.0 added: the rate limit store, the strict log and a route's timeout.
+func TestPreviousRelease_SharesARateLimitStore(t *testing.T) {
+	t.Parallel()
+	const policy = `
+default: {requests_per_minute: 5, routes: {/export: {requests_per_minute: 2}}}
+routes: {/: {auth: required}, /export: {auth: required, timeout: 2m}}`
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_RATE_LIMIT_STORE": harness.StartRedis(t).URL(), "GATEWAY_AUDIT_STRICT": "true",
+		"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
+	}
+
+	// Each has a local file for its locks, so only the rate limit store can add up their requests.
+	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
+	for path, want := range map[string][]int{"/export": {200, 200, 429, 429}, "/page": {200, 200, 200, 200, 200, 429, 429}} {
+		if got := statusesInTurn(t, gateways, path, len(want)); !slices.Equal(got, want) {
+			t.Errorf("requests for %s at each release in turn got %v, want %v", path, got, want)
+		}
+	}
+
+	// After a rollback, the previous release has to find a request in this one's log.
+	previous, current := gateways[0], gateways[1]
+	id := current.Client(t, uuid.New()).Do(harness.Get("/page")).Header.Get(harness.RequestIDHeader)
+	current.Kill()
+
+	search := harness.CommandOf(t, previous.Program, nil, "audit", id, "--json", "--file", harness.WriteFile(t, "audit.jsonl", current.Stdout.String()))
+	if printed, err := search.CombinedOutput(); err != nil || !strings.Contains(string(printed), `"path":"/page"`) {
+		t.Errorf("%s: %v, and it printed %q; want the request", search, err, printed)
+	}
+}
+
+// TestPreviousRelease_SharesWindowsAndSmallQuotas uses what 0.12.0 added: limits for any period, groups, and exact quotas.
+func TestPreviousRelease_SharesWindowsAndSmallQuotas(t *testing.T) {
+	t.Parallel()
+	const policy = `
+default: {requests_per_day: 5, routes: {heavy: {requests_per_hour: 2}}}
+routes: {/: {auth: required}, /export: {auth: required, limit_groups: heavy}}`
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"), "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
+	}
+
+	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
+	for path, want := range map[string][]int{"/export": {200, 200, 429, 429}, "/page": {200, 200, 200, 200, 200, 429, 429}} {
+		if got := statusesInTurn(t, gateways, path, len(want)); !slices.Equal(got, want) {
+			t.Errorf("requests for %s at each release in turn got %v, want %v", path, got, want)
+		}
+	}
+}
+
+// TestPreviousRelease_SharesPermitsAndBuckets uses what 0.13.0 added: limits on concurrent requests, and token buckets.
+func TestPreviousRelease_SharesPermitsAndBuckets(t *testing.T) {
+	t.Parallel()
+	arrived, proceed := make(chan struct{}), make(chan struct{})
+	api := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/slow/first" {
+			arrived <- struct{}{}
+			<-proceed
+		}
+	}))
+	t.Cleanup(api.Close)
+
+	const policy = `
+default: {routes: {/slow: {concurrent_requests: 1}, /chat: {credits_per_12h: 4}}}
+routes: {/: {auth: deny}, /slow: {auth: required}, /chat: {auth: required, cost: 2}}`
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
+	}
+	gateways := []*harness.Gateway{harness.StartPrevious(t, shared), harness.Start(t, shared)}
+
+	want := []int{200, 200, 429, 429}
+	if got := statusesInTurn(t, gateways, "/chat", len(want)); !slices.Equal(got, want) {
+		t.Errorf("requests for /chat at each release in turn got %v, want %v", got, want)
+	}
+
+	for i, holder := range gateways {
+		project := uuid.New()
+		var first sync.WaitGroup
+		first.Go(func() { holder.Client(t, project).Do(harness.Get("/slow/first")) })
+		<-arrived
+
+		if got := gateways[1-i].Client(t, project).Do(harness.Get("/slow/second")); got.Status != http.StatusTooManyRequests {
+			t.Errorf("while a request at the other release has the only permit, got %v, want 429", got)
+		}
+		proceed <- struct{}{}
+		first.Wait()
+	}
+}
+
+// statusesInTurn sends the requests of a new project to each gateway in turn, all within one minute.
+func statusesInTurn(t *testing.T, gateways []*harness.Gateway, path string, requests int) (statuses []int) {
+	testkit.InOneMinute(t, func(testing.TB) {
+		statuses = nil
+		project := uuid.New()
+		for i := range requests {
+			statuses = append(statuses, gateways[i%len(gateways)].Client(t, project).Do(harness.Get(path)).Status)
+		}
+	})
+	return statuses
+}
+
+// The last release enforces a window that this one has registered, and keeps it when it changes the project.
+func TestPreviousRelease_KeepsARegisteredWindow(t *testing.T) {
+	t.Parallel()
+	database := pgtest.Start(t).URL()
+	f, shared := fixture.NewEmptyFleet(t, database, database)
+	shared["GATEWAY_UPSTREAM"] = fixture.StartStaticAPI(t, http.StatusOK, "a page")
+	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
+
+	f.Gateways = [2]*harness.Gateway{current, previous}
+	acme := f.SignUp("acme")
+	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_hour":5000}`)
+	f.Gateways = [2]*harness.Gateway{previous, current}
+	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_minute":4000}`)
+
+	const want = `"requests";q=4000;w=60, "requests-hour";q=5000;w=3600`
+	for _, g := range f.Gateways {
+		customer := g.ClientWith(t, acme.Key)
+		if got := testkit.Await(want, func() string { return customer.Do(harness.Get("/orders")).Header.Get("RateLimit-Policy") }); got != want {
+			t.Errorf("RateLimit-Policy is %s, want %s", got, want)
+		}
+	}
+}

@@ -1,0 +1,86 @@
+package upgrade
+
+import (
+	"path/filepath"
+	"reflect"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/e2e/internal/harness"
+)
+
+// releasedLogs returns the absolute paths of the audit logs that released gateways have written.
+func releasedLogs(t *testing.T) []string {
+	t.Helper()
+	pattern, _ := filepath.Abs("../testdata/released/*/audit.jsonl") // if this fails, nothing matches
+	logs, err := filepath.Glob(pattern)
+	if len(logs) == 0 {
+		t.Fatalf("no release has an audit log: %v", err)
+	}
+	return logs
+}
+
+func TestReleased_LogIsReadWhole(t *testing.T) {
+	t.Parallel()
+	for _, log := range releasedLogs(t) {
+		// Only a search for its id shows a first line of the strict log, which answers.txt covers.
+		isFirstLine := func(line string) bool { return strings.Contains(line, `"begins":`) }
+		events := slices.DeleteFunc(harness.CompleteLines(harness.ReadFile(t, log)), isFirstLine)
+		wantAnswerForLog(t, "audit --json --all --since 2020-01-01", log, strings.Join(events, "\n"))
+	}
+}
+
+func TestReleased_LogGivesTheSameAnswers(t *testing.T) {
+	t.Parallel()
+	for _, log := range releasedLogs(t) {
+		paragraphs := strings.Split(harness.ReadFile(t, filepath.Join(filepath.Dir(log), "answers.txt")), "\n\n")
+		for _, paragraph := range paragraphs[1:] { // the first is a comment
+			args, rows, _ := strings.Cut(paragraph, "\n")
+			wantAnswerForLog(t, args, log, rows)
+		}
+	}
+}
+
+// wantAnswerForLog checks that a command prints these lines of JSON for a log, in any order. They may have further members.
+func wantAnswerForLog(t *testing.T, args, log, want string) {
+	t.Helper()
+	r := harness.Call(t, nil, "", append(strings.Fields(args), "--file", log)...)
+	if r.Code != 0 {
+		t.Fatalf("gateway %s for %s: exit code %d: %s", args, log, r.Code, r.Stderr)
+	}
+
+	printed := parseAnswer(t, r.Stdout)
+	for _, row := range parseAnswer(t, want) {
+		i := slices.IndexFunc(printed, func(line harness.Record) bool { return isPartOf(row, line) })
+		if i < 0 {
+			t.Fatalf("gateway %s for %s printed\n%swant a line with %v", args, log, r.Stdout, row)
+		}
+		printed = slices.Delete(printed, i, i+1)
+	}
+	if len(printed) > 0 {
+		t.Errorf("gateway %s for %s printed lines that the release didn't: %v", args, log, printed)
+	}
+}
+
+func parseAnswer(t *testing.T, text string) (rows []harness.Record) {
+	t.Helper()
+	for line := range strings.Lines(text) {
+		row, err := harness.ParseRecord(line)
+		if err != nil {
+			t.Fatalf("%q isn't a JSON object: %v", line, err)
+		}
+		rows = append(rows, row)
+	}
+	return rows
+}
+
+// isPartOf reports whether other has all fields of r, with the same values.
+func isPartOf(r, other harness.Record) bool {
+	for name, value := range r {
+		if got, ok := other[name]; !ok || !reflect.DeepEqual(got, value) {
+			return false
+		}
+	}
+	return true
+}

@@ -1,0 +1,90 @@
+package upgrade
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/e2e/internal/fixture"
+	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/testkit"
+)
+
+func TestStatus_PreviousReleaseAndThisOneShowEachOthersProblemsOnce(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	broken := fixture.StartStaticAPI(t, http.StatusInternalServerError, "")
+	policy := "routes: {/search: {}, /billing: {}, /orders: {}}\n" +
+		"issuers: {login: {audience: api, project_claim: tid, jwks_url: '" + broken + "'}}\n"
+	store := harness.StartRedis(t).URL()
+	given := func() harness.Settings {
+		return harness.Settings{"GATEWAY_STORE": store, "GATEWAY_UPSTREAM": broken, "GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy)}
+	}
+	old, current := harness.StartPrevious(t, given()), harness.Start(t, given())
+	project := uuid.New()
+
+	// until keeps calling failing routes, until gateway status at a gateway names each of these texts once.
+	failing := map[*harness.Gateway][]string{current: {"/search", "/billing"}}
+	until := func(asked *harness.Gateway, texts ...string) {
+		t.Helper()
+		for began := time.Now(); ; time.Sleep(time.Second) {
+			for g, paths := range failing {
+				// With few requests, only all routes together would have enough failures, which is a further problem.
+				for _, path := range slices.Repeat(paths, 10) {
+					g.Client(t, project).Do(harness.Get(path))
+				}
+			}
+
+			r := harness.Call(t, nil, "", "status", "--admin", asked.AdminURL)
+			if !slices.ContainsFunc(texts, func(text string) bool { return strings.Count(r.Stdout, text) != 1 }) {
+				t.Logf("gateway status at %s:\n%s", asked.AdminURL, r.Stdout)
+				return
+			}
+			if time.Since(began) > 2*time.Minute {
+				t.Fatalf("gateway status at %s: got %+v, want each of %q once", asked.AdminURL, r, texts)
+			}
+		}
+	}
+
+	// Both have the issuer's problem. Only the old one refuses its policy, and routes fail only at the current one.
+	harness.Rewrite(t, old.Settings["GATEWAY_POLICY_FILE"], "a mistake")
+	old.Signal(syscall.SIGHUP)
+	texts := []string{"The keys of issuer login can't be read", "GATEWAY_POLICY_FILE was refused", "/search fail for", "/billing fail for"}
+	until(old, texts...)
+
+	failing[old] = []string{"/search", "/orders"}
+	until(current, append(texts, "/orders fail for")...)
+
+	var got []string
+	for _, n := range current.Notices(health.Critical) {
+		got = append(got, fmt.Sprintf("%s %s, only at one: %v", n.Code, n.Subject, strings.Contains(n.Cause, "(at ")))
+	}
+	for _, want := range []string{
+		"keys_unreadable issuer login, only at one: false",
+		"route_failing /search, only at one: false",
+		"route_failing /billing, only at one: true",
+		"route_failing /orders, only at one: true",
+	} {
+		if !slices.Contains(got, want) || len(got) != 5 {
+			t.Errorf("got the critical notices %q; want five, with %q", got, want)
+		}
+	}
+
+	var rows []fleet.Gateway
+	_, body := current.AdminGet("/gateways")
+	hasRefusedPolicy := func(g fleet.Gateway) bool {
+		return slices.ContainsFunc(g.Problems, func(p health.Problem) bool { return p.Code == "policy_refused" })
+	}
+	if err := json.Unmarshal([]byte(body), &rows); err != nil || !slices.ContainsFunc(rows, hasRefusedPolicy) {
+		t.Errorf("/gateways: got %s, want the code policy_refused in the old gateway's row", body)
+	}
+}
