@@ -22,16 +22,17 @@ func TestRouteTimeout_CountsAgainstAnInstanceUnlessItIsShort(t *testing.T) {
 		"the longest at its upstream": {"/a: {upstream: BOTH, timeout: 20s}, /b: {upstream: BOTH, auth: deny}", upstream.Failing},
 	} {
 		for fault, accepts := range map[string]bool{"no response": true, "no connection": false} {
-			synctest.Test(t, func(t *testing.T) {
+			test := func(t *testing.T) {
 				p := newProxyWithRoutes(t, strings.ReplaceAll(c.routes, "BOTH", `["http://127.0.0.1:1", "http://127.0.0.1:2"]`))
 				for range 6 { // the instances take turns, and three failures are enough
 					timeOutAt(p, "127.0.0.1:1", accepts)
 				}
 
 				if got := p.Instances()[0].State; got != c.want {
-					t.Errorf("%s, and a timeout that is %s: the instance is %s, want %s", fault, name, got, c.want)
+					t.Errorf("after three timeouts, the instance is %s, want %s", got, c.want)
 				}
-			})
+			}
+			t.Run(name+", "+fault, func(t *testing.T) { synctest.Test(t, test) })
 		}
 	}
 }
