@@ -123,8 +123,8 @@ func TestStreams_SayWhatTheyLack(t *testing.T) {
 	cut := ended("/chat", eventcode.ByPolicy, 9)
 	for want, r := range map[string]*Report{
 		"filtered fields: 40 streams": build(Question{Filter: audit.Query{PathPrefix: "/chat"}}, Source{}, cut, endedFlood(40)),
-		"older than 0.13.0":          build(Question{}, Source{LacksEndEvents: true}, cut),
-		"only the recorded streams":  build(Question{}, Source{Omits: "Successes aren't recorded."}, cut),
+		"older than 0.13.0":           build(Question{}, Source{LacksEndEvents: true}, cut),
+		"only the recorded streams":   build(Question{}, Source{Omits: "Successes aren't recorded."}, cut),
 	} {
 		if said := fmt.Sprint(r.Lacks, r.Table(OrderRequests, 1).Streams.Note); !strings.Contains(said, want) {
 			t.Errorf("the report says %s, want %q", said, want)
