@@ -64,5 +64,5 @@ func TestConsole_AnswersTheDailyQuestions(t *testing.T) {
 	b.do(chromedp.Click(`aside a[href="/status"]`), chromedp.WaitVisible(`#live-gateways`))
 	b.wantText("All 2 reporting gateways have the same policy")
 	b.do(chromedp.Click(`aside a[href="/routes"]`), chromedp.WaitVisible(`#live-routes`))
-	b.wantText("any credential of a project", api.URL)
+	b.wantText("any project credential", api.URL)
 }

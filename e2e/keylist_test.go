@@ -59,7 +59,7 @@ func TestKeyList_SurvivesARestartAndACopy(t *testing.T) {
 		if unused := fixture.KeyList(t, g, "--unused", "30d", "--json"); !strings.HasPrefix(unused, "[] ") {
 			t.Errorf("unused keys: %s", unused)
 		}
-		g.WantAdmin("/projects/"+project.String(), http.StatusOK, "revoked, still being sent")
+		g.WantAdmin("/projects/"+project.String(), http.StatusOK, "revoked, still tried")
 	})
 }
 
@@ -79,7 +79,7 @@ func TestKeyList_NamesKeysThatExpire(t *testing.T) {
 		"key_id":     "too-old",
 	})
 
-	if table := fixture.KeyList(t, g); !strings.Contains(table, "expired, still being sent") {
+	if table := fixture.KeyList(t, g); !strings.Contains(table, "expired, still tried") {
 		t.Errorf("key list lacks the attempt with the expired key: %s", table)
 	}
 	if table := fixture.KeyList(t, g, "--expiring", "30d"); !strings.Contains(table, "next-week") || strings.Contains(table, "too-old") {

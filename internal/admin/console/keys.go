@@ -52,7 +52,7 @@ func (k *IssuedKey) addUse(row keys.Row) {
 	k.LastUsed = row.LastUsed
 	wasRefused := row.StillTried || (row.LastUsed != nil && !k.Revoked && !k.IsLive(*row.LastUsed))
 	if wasRefused && row.IsInUse(time.Now()) && k.Status != "ok" {
-		k.Status += ", still being sent"
+		k.Status += ", still tried"
 	}
 }
 

@@ -27,7 +27,7 @@ func TestProject_ListsEachKeyOnce(t *testing.T) {
 	}
 
 	path := projectPath(f.project)
-	f.wantOrder(path, "Issued keys", ">"+issued.ID+"<", "3 h", "revoked, still being sent", "Other keys that were used", ">signed<")
+	f.wantOrder(path, "Issued keys", ">"+issued.ID+"<", "3 h", "revoked, still tried", "Other keys that were used", ">signed<")
 	if count := strings.Count(f.do(http.MethodGet, path, "").Body.String(), "key="+issued.ID); count != 1 {
 		t.Errorf("an issued key that was used is listed %d times, want once", count)
 	}

@@ -33,7 +33,7 @@ func timingOf(e *audit.Entry) Timing {
 		return t
 	}
 
-	t.Note += " The overhead includes the store."
+	t.Note += " Overhead includes time spent in the store."
 	total := float64(overhead) + e.QueueMS + e.UpstreamMS
 	var x float64
 	add := func(part Series, ms float64) {

@@ -91,7 +91,7 @@ func inOne(all []health.Problem, hasRefusals bool) health.Problem {
 
 // hitLimit returns the problem of a project that had requests refused.
 func (s *Status) hitLimit(row usage.Row, shares []usage.Share) health.Problem {
-	details := display.Number(row.Refusals()) + " refused in this hour and the last."
+	details := display.Number(row.Refusals()) + " refused since the start of the previous hour."
 	if len(shares) > 0 {
 		details += " It has used " + describeShares(shares) + "."
 	}

@@ -181,7 +181,7 @@ func (r *Route) credentials() string {
 	case len(a.roles) == 0:
 		return "nobody"
 	case r.Auth == configs.ProxyAuthRequired:
-		return "any credential of a project"
+		return "any project credential"
 	case r.Requirement == nil:
 		return "any service-role key"
 	}

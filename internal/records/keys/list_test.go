@@ -92,7 +92,7 @@ func TestList_ShowsAtOnceThatAnExpiredKeyIsTried(t *testing.T) {
 
 		use(r, expiring)
 		pass(tick)
-		c.want("k: expired, still being sent")
+		c.want("k: expired, still tried")
 	})
 }
 
@@ -138,7 +138,7 @@ func TestList_ShowsTheShortenedExpiryOfAnIssuedKey(t *testing.T) {
 		issued.ExpiresAt = time.Now()
 		use(r, issued)
 		pass(tick)
-		c.want(issued.KeyID + ": expired, still being sent")
+		c.want(issued.KeyID + ": expired, still tried")
 	})
 }
 

@@ -205,7 +205,7 @@ func TestRecorder_ShowsTheLastUseOfAllGateways(t *testing.T) {
 
 		a.Note(key(shop, "k"), true, time.Now())
 		pass(tick)
-		c.want("k: revoked, still being sent")
+		c.want("k: revoked, still tried")
 
 		c.setPolicy("projects: {" + shop.String() + ": {name: shop}}")
 		c.want("k: ok")

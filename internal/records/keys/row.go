@@ -68,7 +68,7 @@ func (r Row) State(now time.Time) string {
 	var notes []string
 	switch {
 	case r.StillTried && r.IsInUse(now):
-		notes = append(notes, "revoked, still being sent")
+		notes = append(notes, "revoked, still tried")
 	case r.Revoked:
 		notes = append(notes, "revoked")
 	}
@@ -77,7 +77,7 @@ func (r Row) State(now time.Time) string {
 	}
 	switch {
 	case r.isExpired(*r.LastUsed) && r.IsInUse(now):
-		notes = append(notes, "expired, still being sent")
+		notes = append(notes, "expired, still tried")
 	case r.isExpired(now):
 		notes = append(notes, "expired")
 	}

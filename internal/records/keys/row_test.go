@@ -13,7 +13,7 @@ func TestRow_IsStillTriedForSevenDays(t *testing.T) {
 		"revoked": {LastUsed: &tried, Revoked: true, StillTried: true},
 		"expired": {LastUsed: &tried, ExpiresAt: new(tried.Add(-time.Hour))},
 	} {
-		for age, want := range map[time.Duration]string{week - time.Second: state + ", still being sent", week: state} {
+		for age, want := range map[time.Duration]string{week - time.Second: state + ", still tried", week: state} {
 			if got := row.State(tried.Add(age)); got != want {
 				t.Errorf("%v after the last attempt: got the state %q, want %q", age, got, want)
 			}
