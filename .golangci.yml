@@ -149,7 +149,7 @@ linters:
         text: net\.Listen must not be called
       # Tests use fake secrets and insecure random numbers, and write files.
       - linters: [gosec]
-        path: _test\.go|e2e/internal/(harness|fixture)/
+        path: _test\.go
         text: G101|G404|G703
       # False positives: test helpers close the body before they return the response.
       - linters: [bodyclose]

@@ -192,11 +192,17 @@ func TestFaults_NameExistingTests(t *testing.T) {
 	t.Parallel()
 	exists := map[string]bool{}
 	repository := os.DirFS("..")
-	declared := regexp.MustCompile(`(?m)^func (\w+)\(`)
-	err := fs.WalkDir(repository, ".", func(path string, _ fs.DirEntry, err error) error {
-		if err != nil || !strings.HasSuffix(path, "_test.go") && !strings.Contains(path, "storetest/") {
+	declared := regexp.MustCompile(`\nfunc (\w+)\(`)
+	hasTests := regexp.MustCompile(`_test\.go$|(storetest|lockapi)/.*\.go$`)
+
+	err := fs.WalkDir(repository, ".", func(path string, entry fs.DirEntry, err error) error {
+		if err == nil && (entry.Name() == "node_modules" || entry.Name() == ".git") && entry.IsDir() {
+			return fs.SkipDir
+		}
+		if err != nil || !hasTests.MatchString(path) {
 			return err
 		}
+
 		source, err := fs.ReadFile(repository, path)
 		for _, name := range declared.FindAllStringSubmatch(string(source), -1) {
 			exists[name[1]] = true

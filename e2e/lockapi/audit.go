@@ -20,6 +20,7 @@ func CheckAuditLines(t *testing.T, start harness.Starter) {
 	g := start(t, nil)
 	c := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: project, KeyID: "key_7"}))
 	anon := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.Anon, Project: project, KeyID: "key_8"}))
+
 	for _, row := range []struct {
 		client *harness.Client
 		send   harness.Request
@@ -60,6 +61,7 @@ func CheckAuditLines(t *testing.T, start harness.Starter) {
 		}
 		line.WantFields(t, row.want)
 		line.WantFields(t, harness.Record{"client": "127.0.0.1"})
+
 		at, err := time.Parse(time.RFC3339Nano, line.Text("time"))
 		took, ok := line["duration_ms"].(float64)
 		if err != nil || at.Before(r.Sent) || at.After(r.Received) || !ok || took < 0 || line.Text("gateway") == "" {
@@ -73,6 +75,7 @@ func CheckAuditLines(t *testing.T, start harness.Starter) {
 			line.WantFields(t, harness.Record{"fencing_token": float64(l.Token), "expires_at": Timestamp(l.ExpiresAt)})
 		}
 	}
+
 	c.Do(harness.Get("/locks/key/nowhere")).Want(404, "not_found")
 	lines := len(g.Stdout.Lines())
 	g.Stop()

@@ -118,6 +118,7 @@ func testTakeover(t *testing.T, g *harness.Gateway) {
 	expired := c.Acquire("expired", before, 5).Granted(201)
 	time.Sleep(time.Until(expired.ExpiresAt.Add(time.Second + 10*time.Millisecond)))
 	c.Read("expired").Free()
+
 	takeover := c.Acquire("expired", after, 60)
 	l := takeover.Granted(201)
 	if l.Token <= expired.Token {
@@ -126,6 +127,7 @@ func testTakeover(t *testing.T, g *harness.Gateway) {
 	if line := takeover.AuditLine(t); line["taken_over"] != true {
 		t.Errorf("the audit line shows no takeover: %v", line)
 	}
+
 	c.Renew("expired", before, 60).Want(409, "lock_ownership_lost")
 	c.Release("expired", before).Want(409, "lock_ownership_lost")
 	c.Read("expired").Shows(l)
@@ -149,6 +151,7 @@ func CheckValidationOrder(t *testing.T, start harness.Starter) {
 	c.Do(r).Want(403, "forbidden").Mentions("anon key").Uncounted()
 	r = r.With(harness.AuthorizationHeader, "Bearer "+c.Credential)
 	c.Do(r).Want(400, "invalid_request").Mentions("key").Quota()
+
 	r.Path = "/locks/key/lease"
 	c.Do(r).Want(400, "invalid_request").Mentions(harness.LockTokenHeader).Quota()
 	r = r.With(harness.LockTokenHeader, uuid.NewString())
@@ -172,9 +175,11 @@ func CheckRequestID(t *testing.T, start harness.Starter) {
 			t.Errorf("%v has the request id %s, want %s", got, got.Header.Get(harness.RequestIDHeader), id)
 		}
 	}
+
 	if first, second := c.Read("key").Header.Get(harness.RequestIDHeader), c.Read("key").Header.Get(harness.RequestIDHeader); first == second {
 		t.Errorf("two requests got the id %s", first)
 	}
+
 	for name, values := range map[string][]string{
 		"text": {"request-7"}, "empty": {""}, "twice": {id, id}, "braces": {"{" + id + "}"}, "URN": {"urn:uuid:" + id},
 		"without dashes": {strings.ReplaceAll(id, "-", "")}, "too short": {id[1:]}, "JSON": {`x"} {"request_id":"forged`},

@@ -19,6 +19,7 @@ func CheckQuota(t *testing.T, start harness.Starter) {
 	anon := g.ClientWith(t, g.Mint(t, auth.Grant{Kind: auth.Anon, Project: project}))
 	repeated := harness.Read("key").With(harness.RequestIDHeader, uuid.NewString())
 	last := c.Read("key").Quota()
+
 	for _, row := range []struct {
 		client *harness.Client
 		send   harness.Request
@@ -44,8 +45,13 @@ func CheckQuota(t *testing.T, start harness.Starter) {
 		if !row.counts {
 			continue
 		}
+
 		q := r.Quota()
-		if q.Reset == last.Reset && q.Remaining != last.Remaining-1 || q.Reset != last.Reset && q.Remaining != limit-1 {
+		want := last.Remaining - 1
+		if q.Reset != last.Reset { // a new minute has begun
+			want = limit - 1
+		}
+		if q.Remaining != want {
 			t.Errorf("%v has the quota %+v, after %+v", r, q, last)
 		}
 		last = q

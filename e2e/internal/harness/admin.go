@@ -21,7 +21,7 @@ func (g *Gateway) AdminGet(path string) (status int, body string) {
 	if err != nil {
 		return 0, err.Error()
 	}
-	request.Header.Set("Accept-Encoding", "identity") // with the race detector, compressing is very slow
+	request.Header.Set("Accept-Encoding", "identity") // compressing is very slow with the race detector
 
 	r, err := http.DefaultClient.Do(request)
 	if err != nil {

@@ -109,7 +109,9 @@ func (c *Client) Send(r Request) (Response, error) {
 
 	body, err := io.ReadAll(in.Body)
 	got.Received = time.Now()
-	got.Status, got.Header, got.Body = in.StatusCode, in.Header, string(body)
+	got.Status = in.StatusCode
+	got.Header = in.Header
+	got.Body = string(body)
 	if strings.HasPrefix(r.Path, "/locks") && got.Status != http.StatusNotFound {
 		c.Gateway.traffic.addAnswered(got.Header.Get(RequestIDHeader))
 	}
@@ -123,7 +125,7 @@ func (c *Client) HTTPRequest(r Request) (*http.Request, error) {
 		return nil, err
 	}
 	out.URL = &url.URL{Scheme: out.URL.Scheme, Host: out.URL.Host, Opaque: r.Path}
-	if strings.HasPrefix(r.Path, "//") { // as an opaque URL it would be sent with a scheme
+	if strings.HasPrefix(r.Path, "//") { // an opaque URL would be sent with a scheme
 		out.URL.Opaque, out.URL.Path = "", r.Path
 	}
 

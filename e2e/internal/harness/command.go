@@ -56,7 +56,9 @@ func Call(t testing.TB, s Settings, stdin string, args ...string) Result {
 	t.Helper()
 	var stdout, stderr Output
 	cmd := Command(t, s, args...)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = strings.NewReader(stdin), &stdout, &stderr
+	cmd.Stdin = strings.NewReader(stdin)
+	cmd.Stdout = &stdout
+	cmd.Stderr = &stderr
 
 	code := spawn(t, cmd).Wait()
 	return Result{code, stdout.String(), stderr.String()}

@@ -111,8 +111,10 @@ func (g *Gateway) RunDev(dataFolder string) {
 
 func (g *Gateway) launch(cmd *exec.Cmd) {
 	g.t.Helper()
-	g.Stdout, g.Stderr = &Output{}, &Output{}
-	cmd.Stdout, cmd.Stderr = g.Stdout, g.Stderr
+	g.Stdout = &Output{}
+	g.Stderr = &Output{}
+	cmd.Stdout = g.Stdout
+	cmd.Stderr = g.Stderr
 
 	g.Process = spawn(g.t, cmd)
 	g.needsStop = true

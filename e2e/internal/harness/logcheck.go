@@ -102,7 +102,7 @@ type traffic struct {
 	mu       sync.Mutex
 	secrets  map[string]bool    // credentials and signing secrets
 	tokens   map[uuid.UUID]bool // lock tokens
-	answered []answer           // to lock requests since the last start
+	answered []answer           // responses to lock requests since the last start
 }
 
 // answer is a response.
@@ -156,7 +156,8 @@ func (tr *traffic) answeredSoFar() []answer {
 func (tr *traffic) takeAnswered() (all []answer) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	all, tr.answered = tr.answered, nil
+	all = tr.answered
+	tr.answered = nil
 	return all
 }
 
@@ -169,6 +170,7 @@ func (tr *traffic) findSecret(text string) string {
 			return secret
 		}
 	}
+
 	// With the race detector, a regular expression would take seconds for a long log.
 	const digits = 32
 	text = strings.ReplaceAll(text, "-", "")

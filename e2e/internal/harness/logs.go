@@ -87,6 +87,7 @@ func (g *Gateway) AuditLines(t testing.TB, requestID string, want int) (found []
 		}
 		return len(found) >= want
 	})
+
 	if len(found) != want {
 		t.Errorf("%d audit lines, want %d: %v", len(found), want, found)
 	}
