@@ -67,7 +67,7 @@ func TestExplain_SuggestsAClientCertificateOnlyWithTLS(t *testing.T) {
 
 func TestPing_NamesAWrongModeOrMaster(t *testing.T) {
 	t.Parallel()
-	servers := redistest.StartSentinels(t)
+	servers := startSteadySentinels(t)
 	for _, c := range []Config{
 		{URL: servers.Primary.URL(), Mode: Cluster},
 		{URL: servers.Primary.URL() + "?master_name=locks", Mode: Sentinel},

@@ -34,7 +34,7 @@ func TestHistory(t *testing.T) {
 			server := redistest.Start(t, strings.Fields("--appendonly no --"+string(user))...)
 			return Config{URL: "redis://gateway:PASSWORD@" + server.Addr}
 		},
-		"sentinel": func(t *testing.T) Config { return Config{URL: redistest.StartSentinels(t).URL(), Mode: Sentinel} },
+		"sentinel": func(t *testing.T) Config { return Config{URL: startSteadySentinels(t).URL(), Mode: Sentinel} },
 		"cluster":  func(t *testing.T) Config { return Config{URL: redistest.StartCluster(t).URL(), Mode: Cluster} },
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -61,7 +61,7 @@ func TestRateLimits_WriteNothingButCounts(t *testing.T) {
 
 func TestRateLimits_PingNamesWhatToChangeInTheURL(t *testing.T) {
 	t.Parallel()
-	servers := redistest.StartSentinels(t)
+	servers := startSteadySentinels(t)
 	cluster := redistest.StartCluster(t)
 	oneNode, _, _ := strings.Cut(cluster.URL(), "?")
 

@@ -123,14 +123,12 @@ func TestRecovery_AfterEviction(t *testing.T) {
 
 func TestRecovery_AfterSentinelFailover(t *testing.T) {
 	t.Parallel()
-	servers := redistest.StartSentinels(t)
+	servers := startSteadySentinels(t)
 	a, b := openPaused(t, servers.URL(), Sentinel), openPaused(t, servers.URL(), Sentinel)
-	for _, sentinel := range servers.Watch { // they skip a replica that has been cut off for ten times as long
-		do(t, sentinel, "sentinel set locks down-after-milliseconds 1500")
-	}
 	holdBack(t, servers.Replica)
 	all := hundredHolders(t, a, b)
 	servers.Primary.Kill()
+	setDownAfter(t, servers, 1500*time.Millisecond) // they skip a replica that has been cut off for ten times as long
 	all.survive(t, servers.Replica, a, b)
 }
 

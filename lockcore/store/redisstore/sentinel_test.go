@@ -2,6 +2,7 @@ package redisstore
 
 import (
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"regexp"
@@ -18,9 +19,24 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
+// startSteadySentinels starts sentinels that don't fail over when a busy machine delays the primary.
+func startSteadySentinels(t *testing.T) *redistest.Sentinels {
+	t.Helper()
+	servers := redistest.StartSentinels(t)
+	setDownAfter(t, servers, 30*time.Second)
+	return servers
+}
+
+func setDownAfter(t *testing.T, servers *redistest.Sentinels, silence time.Duration) {
+	t.Helper()
+	for _, sentinel := range servers.Watch {
+		do(t, sentinel, fmt.Sprint("sentinel set locks down-after-milliseconds ", silence.Milliseconds()))
+	}
+}
+
 func TestSentinel_FailedLoginNamesItsOption(t *testing.T) {
 	t.Parallel()
-	servers := redistest.StartSentinels(t)
+	servers := startSteadySentinels(t)
 	for _, sentinel := range servers.Watch {
 		do(t, sentinel, "acl setuser default >right")
 	}
@@ -44,11 +60,12 @@ func TestSentinel_FailsOver(t *testing.T) {
 	} {
 		t.Run("primary "+name, func(t *testing.T) {
 			t.Parallel()
-			servers := redistest.StartSentinels(t)
+			servers := startSteadySentinels(t)
 			s := openWith(t, servers.URL(), Sentinel, test.timeout) // real clock: the replica may lack the last token
 			load := startLoad(t, newCaller(t, s), newCaller(t, s))
 			load.settle(t)
 			test.fail(t, servers.Primary)
+			setDownAfter(t, servers, 500*time.Millisecond)
 			load.waitForFailure(t)
 			waitForPrimary(t, servers.Replica)
 			load.settle(t)
@@ -74,7 +91,7 @@ func TestSentinel_NotNeededOncePrimaryIsKnown(t *testing.T) {
 	} {
 		t.Run("sentinels "+name, func(t *testing.T) {
 			t.Parallel()
-			servers := redistest.StartSentinels(t)
+			servers := startSteadySentinels(t)
 			client := servers.Primary.Client(t)
 			connected := newCaller(t, openStill(t, servers.URL(), Sentinel, timeout))
 			connected.mustDecide(lockcore.Acquire, "key")
@@ -103,7 +120,7 @@ func TestSentinel_NotNeededOncePrimaryIsKnown(t *testing.T) {
 // If a dial ends earlier, the next one starts with the frozen sentinel again.
 func TestSentinel_OneDialGetsPastAFrozenOne(t *testing.T) {
 	t.Parallel()
-	servers := redistest.StartSentinels(t)
+	servers := startSteadySentinels(t)
 	url := servers.Watch[0].URL() + "?master_name=locks" // it names the others
 	s := openAt(t, Config{URL: url, Mode: Sentinel, Recovery: NoRecovery}, shortTimeout, io.Discard)
 	newCaller(t, s).recovers()
@@ -117,10 +134,7 @@ func TestSentinel_UpgradeRecipeLosesNothing(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../../docs/redis.md")
 	must(t, err)
-	servers := redistest.StartSentinels(t)
-	for _, sentinel := range servers.Watch { // no failover of their own on a busy machine
-		do(t, sentinel, "sentinel set locks down-after-milliseconds 30000")
-	}
+	servers := startSteadySentinels(t)
 	s := openAt(t, Config{URL: servers.URL(), Mode: Sentinel, Recovery: NoRecovery}, timeout, io.Discard)
 	all, promoted := hundredHolders(t, s), servers.Replica.Client(t)
 	do(t, servers.Primary, "set caught-up yes")

@@ -43,6 +43,13 @@ func StartSentinels(t testing.TB) *Sentinels {
 	for _, watch := range s.Watch {
 		watch.until(t, "can fail over", canFailOver)
 	}
+
+	// This comes last, because a busy machine could otherwise cause a failover while the servers start.
+	for _, watch := range s.Watch {
+		watch.until(t, "fails over quickly", func(ctx context.Context, client *redis.Client) error {
+			return client.Do(ctx, "sentinel", "set", masterName, "down-after-milliseconds", 500).Err()
+		})
+	}
 	return s
 }
 
@@ -53,7 +60,6 @@ func (s *Sentinels) config(addrs []string, self int) string {
 	lines := []string{
 		"sentinel myid " + id(self),
 		"sentinel monitor " + masterName + " " + address(s.Primary.Addr) + " 2",
-		"sentinel down-after-milliseconds " + masterName + " 500",
 		"sentinel failover-timeout " + masterName + " 5000",
 		"sentinel known-replica " + masterName + " " + address(s.Replica.Addr),
 	}
