@@ -53,7 +53,10 @@ func TestConnections_OneClientCantTakeAllPlaces(t *testing.T) {
 			flood(t, attacker, strings.TrimPrefix(g.URL, "http://"), text)
 			flood(t, attacker, strings.TrimPrefix(g.AdminURL, "http://"), text)
 			for range 3 {
-				g.Client(t, uuid.New()).Read("key").Free()
+				r := g.Client(t, uuid.New()).Read("key")
+				r.Free()
+				r.AuditLine(t) // on a busy machine, the short shutdown could end before it is written
+
 				http.DefaultClient.CloseIdleConnections()
 				g.WantAdmin("/readyz", http.StatusOK, "")
 			}
