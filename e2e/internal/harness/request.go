@@ -10,7 +10,7 @@ import (
 // The headers of a lock request.
 const (
 	AuthorizationHeader = "Authorization"
-	LockTokenHeader     = "X-Volcano-Lock-Token"
+	LockTokenHeader     = "X-Volcano-Lock-Token" //nolint:gosec // only the name of a header
 	HolderHeader        = "X-Volcano-Lock-Holder"
 	RequestIDHeader     = "X-Volcano-Request-Id"
 )
