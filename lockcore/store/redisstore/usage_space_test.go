@@ -43,7 +43,7 @@ func TestUsage_OldDaysAreEvictedBeforeLocksFail(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := t.Context()
-			client := redistest.Start(t, "--appendonly", "no").Client(t)
+			client := redistest.Start(t, "--appendonly", "no").Client(t).WithTimeout(time.Minute) // allocating 200 MB can take seconds
 			now := time.Now().UTC()
 			day := func(age int) usage.Period { return usage.Day.At(now.AddDate(0, 0, -age)) }
 
