@@ -14,6 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // browser is a tab of a Chromium.
@@ -55,7 +56,7 @@ func openBrowser(t *testing.T) browser {
 	}()
 	t.Cleanup(func() {
 		b.closeTab()
-		<-done
+		testkit.Receive(t, done, "the browser to close its tab")
 	})
 	return b
 }

@@ -46,7 +46,7 @@ func keepHolding(t *testing.T, f *fixture.RegistryFleet, key string) {
 
 	t.Cleanup(func() {
 		over.Store(true)
-		holding.Wait()
+		testkit.Wait(t, holding.Wait, "the holders to stop")
 	})
 }
 

@@ -376,9 +376,17 @@ func (w *workshop) useUp() {
 	}
 }
 
+// untilUsedUp sends requests until one gets 402. A busy machine may need minutes for hundreds of them, so the time limit
+// starts again with each request that the quota has covered.
 func (w *workshop) untilUsedUp(c *jobCustomer, random *rand.Rand, price int64) {
 	for began := time.Now(); time.Since(began) < harness.MaxWait; time.Sleep(time.Millisecond) {
 		switch w.send(c, w.drawJob(c, random, price)) {
+		case http.StatusOK:
+			w.update(func() {
+				if c.billed <= c.quota {
+					began = time.Now()
+				}
+			})
 		case http.StatusPaymentRequired:
 			return
 		case http.StatusTooManyRequests:

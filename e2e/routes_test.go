@@ -44,7 +44,7 @@ func startExpressScript(t *testing.T, script string, stdout *harness.Output, env
 	if err := s.cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = s.cmd.Wait() }) // stop or the context has ended it
+	t.Cleanup(func() { testkit.AwaitExit(t, s.cmd) }) // stop or the context has ended it
 
 	testkit.Eventually(t, "Express has started", func() bool { return s.stderr.String() != "" })
 	if !strings.Contains(s.stderr.String(), "listening") {

@@ -57,7 +57,7 @@ func openTerminal(t *testing.T, s harness.Settings) *terminal {
 	go func() { _, _ = io.Copy(&term.screen, master) }()
 	t.Cleanup(func() {
 		_ = master.Close() // hangs up
-		_ = shell.Wait()
+		testkit.AwaitExit(t, shell)
 	})
 	return term
 }

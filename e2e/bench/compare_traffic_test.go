@@ -16,6 +16,7 @@ import (
 
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 const (
@@ -128,7 +129,7 @@ func compareTrafficLocks(t *testing.T) {
 func renewWithoutPause(t *testing.T, c loadClient, key string) *atomic.Int64 {
 	var renewals atomic.Int64
 	var holders sync.WaitGroup
-	t.Cleanup(holders.Wait)
+	t.Cleanup(func() { testkit.Wait(t, holders.Wait, "the holders to stop") })
 
 	for i := range lockClients {
 		name, owner := fmt.Sprint("job-", i), uuid.New()

@@ -20,6 +20,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/wait"
 )
 
@@ -128,7 +129,7 @@ func (n *network) follow(states []state, zero time.Time) {
 	n.enter(states[0])
 
 	var later sync.WaitGroup
-	n.t.Cleanup(later.Wait)
+	n.t.Cleanup(func() { testkit.Wait(n.t, later.Wait, "the delayed changes to end") })
 	later.Go(func() {
 		for _, s := range states[1:] {
 			if wait.Sleep(n.t.Context(), seconds(s.from)-time.Since(zero)) {

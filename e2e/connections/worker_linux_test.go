@@ -134,7 +134,7 @@ func (p program) start(t *testing.T, s scene, n *network, key string) *worker {
 	}()
 
 	t.Cleanup(func() {
-		<-w.exited
+		testkit.Receive(t, w.exited, "the worker to exit")
 		_ = stdout.Close()
 	})
 	return w

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/relay"
 )
 
@@ -30,7 +31,7 @@ func distant(t *testing.T, server string, roundTrip time.Duration) (address stri
 	must(t, err)
 
 	must(t, cmd.Start())
-	t.Cleanup(func() { _ = cmd.Wait() }) // the end of the test's context has killed it
+	t.Cleanup(func() { testkit.AwaitExit(t, cmd) }) // the end of the test's context has killed it
 
 	_, err = fmt.Fscanln(out, &address)
 	must(t, err)

@@ -51,7 +51,7 @@ func startModelWrapper(t *testing.T, args ...string) string {
 	if err := node.Start(); err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = node.Wait() }) // the context has ended it
+	t.Cleanup(func() { testkit.AwaitExit(t, node) }) // the context has ended it
 
 	testkit.Eventually(t, "the wrapper has started", func() bool { return strings.HasSuffix(out.String(), "\n") })
 	url, isListening := strings.CutPrefix(strings.TrimSpace(out.String()), "listening on ")

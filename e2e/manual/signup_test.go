@@ -28,7 +28,7 @@ type shopper struct {
 func startShop(t *testing.T, program string, manager *harness.Client) string {
 	t.Helper()
 	shop := fixture.StartExample(t, manager, "", "ADDR=127.0.0.1:0 exec "+program)
-	t.Cleanup(func() { _ = shop.Wait() }) // the end of the test kills it
+	t.Cleanup(func() { testkit.AwaitExit(t, shop.Cmd) }) // the end of the test kills it
 	shop.UntilPrinted("open http://", 1)
 	return regexp.MustCompile(`http://\S+`).FindString(shop.Out.String())
 }

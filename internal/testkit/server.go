@@ -29,3 +29,9 @@ func StartServer(t testing.TB, cmd *exec.Cmd, lastSignal syscall.Signal) <-chan 
 	}
 	return exited
 }
+
+// AwaitExit waits for a process that has been told to end, and ignores its exit status.
+func AwaitExit(t testing.TB, cmd *exec.Cmd) {
+	t.Helper()
+	Wait(t, func() { _ = cmd.Wait() }, cmd.Path+" to exit")
+}

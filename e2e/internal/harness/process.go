@@ -29,7 +29,7 @@ func StartProcess(t testing.TB, cmd *exec.Cmd) *Process {
 	p := spawn(t, cmd)
 
 	context.AfterFunc(t.Context(), func() { _ = cmd.Cancel() }) // the context ends before any cleanup
-	t.Cleanup(func() { <-p.exited })
+	t.Cleanup(func() { testkit.Receive(t, p.exited, cmd.Path+" to exit") })
 	return p
 }
 
