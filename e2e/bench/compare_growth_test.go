@@ -60,7 +60,7 @@ func TestComparePauses(t *testing.T) {
 	}
 	costs := measureSteadily(t, loads, 1000, time.Minute)
 
-	printRow("CPU time at 1,000 requests a second", "gateway", "Redis", "requests per Redis core")
+	printRow("CPU time at 1,000 requests a second", "gateway", "Redis", "per Redis core")
 	for i, title := range []string{"a customer calls every second", "every ten seconds"} {
 		cost := costs[i]
 		printRow(title, fmt.Sprintf("%.0f µs", cost.gateway), fmt.Sprintf("%.0f µs", cost.redis), fmt.Sprintf("%.0f/s", 1e6/cost.redis))
