@@ -414,7 +414,7 @@ func (r *registryRound) look(gateway int) revocations.Look {
 // minutes, and would excuse everything.
 func (r *registryRound) isAboutKilled(n health.Notice) bool {
 	isNamed := func(g *gateway) bool { return strings.Contains(n.Title+n.Text, g.process.Load().name) }
-	return strings.Contains(n.Title, "silent") && !slices.ContainsFunc(r.gateways, isNamed)
+	return n.Code == health.GatewaySilent.Code && !slices.ContainsFunc(r.gateways, isNamed)
 }
 
 // untilAllRefused waits until every gateway has all endings so far.
