@@ -1,7 +1,6 @@
 package command
 
 import (
-	"bytes"
 	"crypto/ed25519"
 	"encoding/base64"
 	"fmt"
@@ -136,7 +135,7 @@ func TestCheck_KeyURL(t *testing.T) {
 func TestKeyInspect_KeyURL(t *testing.T) {
 	server := newKeyServer(t)
 	credential := server.publish(t, "key")
-	var out bytes.Buffer
+	var out testkit.Log
 	err := process{
 		environ: map[string]string{"GATEWAY_JWKS_URL": server.URL}, stdin: strings.NewReader(credential), stdout: &out, stderr: io.Discard,
 	}.command(t.Context(), []string{"key", "inspect"})

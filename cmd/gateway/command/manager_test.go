@@ -17,6 +17,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // outcome is what a command has printed, and its error.
@@ -37,7 +38,8 @@ type terminal struct {
 }
 
 func (s terminal) run(args ...string) outcome {
-	var stdout, stderr bytes.Buffer
+	var stdout bytes.Buffer
+	var stderr testkit.Log // a command may point the default logger at it, which running gateways use too
 	err := process{environ: s.environ, stdin: strings.NewReader(s.stdin), stdout: &stdout, stderr: &stderr}.command(s.t.Context(), args)
 	return outcome{stdout.String(), stderr.String(), err}
 }

@@ -1,7 +1,6 @@
 package command
 
 import (
-	"bytes"
 	"context"
 	"fmt"
 	"os"
@@ -11,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/internal/registry/changes/changestest"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 
@@ -33,7 +33,7 @@ func withStorage(t testing.TB, url string, use func(changes.Storage)) {
 // runRegistryCommand returns all that gateway registry prints, followed by its error.
 func runRegistryCommand(t *testing.T, environ map[string]string, args ...string) (output string, ok bool) {
 	t.Helper()
-	var out bytes.Buffer
+	var out testkit.Log
 	err := process{stdout: &out, stderr: &out, environ: environ}.command(t.Context(), append([]string{"registry"}, args...))
 	if err != nil {
 		fmt.Fprint(&out, err)
