@@ -126,7 +126,8 @@ func (c *Client) HTTPRequest(r Request) (*http.Request, error) {
 	}
 	out.URL = &url.URL{Scheme: out.URL.Scheme, Host: out.URL.Host, Opaque: r.Path}
 	if strings.HasPrefix(r.Path, "//") { // an opaque URL would be sent with a scheme
-		out.URL.Opaque, out.URL.Path = "", r.Path
+		out.URL.Opaque = ""
+		out.URL.Path = r.Path
 	}
 
 	if c.Credential != "" {
