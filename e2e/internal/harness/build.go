@@ -16,7 +16,7 @@ import (
 )
 
 // previousRelease is the commit whose gateways may share a store with this one.
-const previousRelease = "4aff86e2"
+const previousRelease = "7e5c0088"
 
 var binary string // set by Suite.Run
 
