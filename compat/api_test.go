@@ -1,8 +1,9 @@
 // Package compat checks that programs written for a release still compile, and that every new exported name is
 // a decision. It's a module of its own, so that the gateway doesn't depend on the tools for that.
 //
-// testdata has the exported API of each release, and testdata/added the names that no release has yet. To add a
-// release, check it out into another folder, run the following, and remove its names from testdata/added:
+// testdata has the Go API of the last release, which includes that of the earlier ones, and the JavaScript names of each
+// release. testdata/added has the names that no release has yet. To record a release, check it out into another folder,
+// run the following, and remove its names from testdata/added:
 //
 //	go test -run TestReleases -record=NAME -source=FOLDER
 package compat
@@ -34,20 +35,21 @@ var (
 
 func TestReleases_KeepTheirAPI(t *testing.T) {
 	current := loadSource(t)
-	if *record != "" {
-		save(t, filepath.Join("testdata", *record+".zip"), current)
-		return
-	}
-	for _, file := range releases(t, ".zip") {
-		// Changes that a later release has already made, and types behind an alias, which apidiff reports if
-		// they're in another package.
-		accepted := readLines(t, strings.TrimSuffix(file, ".zip")+".txt")
+	files := releases(t, ".zip")
+	for _, file := range files {
 		for _, change := range apidiff.ModuleChanges(loadRelease(t, file), current).Changes {
-			message := strings.ReplaceAll(change.Message, module+"/", "")
-			if !change.Compatible && !slices.Contains(accepted, message) {
-				t.Errorf("%s: %s", file, message)
+			if !change.Compatible {
+				t.Errorf("%s: %s", file, strings.ReplaceAll(change.Message, module+"/", ""))
 			}
 		}
+	}
+
+	// A snapshot may replace the last one only if it has kept all of that API.
+	if *record != "" && !t.Failed() {
+		for _, file := range files {
+			must(t, os.Remove(file))
+		}
+		save(t, filepath.Join("testdata", *record+".zip"), current)
 	}
 }
 
