@@ -54,13 +54,6 @@ func startLoginSite(t *testing.T) *loginSite {
 	return s
 }
 
-// connectFrom makes a client connect from a loopback address.
-func connectFrom(t *testing.T, c *harness.Client, address net.IP) *harness.Client {
-	c.HTTP.Transport = &http.Transport{DialContext: (&net.Dialer{LocalAddr: &net.TCPAddr{IP: address}}).DialContext}
-	t.Cleanup(c.HTTP.CloseIdleConnections)
-	return c
-}
-
 // flood lets the first addresses of 127.0.NETWORK.0/24 exceed their limits. Each of 8 workers calls between after
 // each address.
 func (s *loginSite) flood(network, addresses byte, between func()) {
@@ -84,7 +77,7 @@ func (s *loginSite) flood(network, addresses byte, between func()) {
 
 // guessPasswords sends more logins than two gateways allow in two minutes. Each claims to come from another address.
 func (s *loginSite) guessPasswords(address net.IP) (admitted int64) {
-	c := connectFrom(s.t, s.balancer.ClientWith(s.t, ""), address)
+	c := s.balancer.ClientWith(s.t, "").From(address)
 	defer c.HTTP.CloseIdleConnections()
 
 	firstMinute := time.Now().Unix() / 60
@@ -122,7 +115,7 @@ func TestAddressLimit_FloodCostsNoLockAndNeedsNoStore(t *testing.T) {
 	s := startLoginSite(t)
 
 	// The holder shares its address with a part of the flood.
-	holder, owner := connectFrom(t, s.balancer.Client(t, s.project), net.IPv4(127, 0, 1, 1)), uuid.New()
+	holder, owner := s.balancer.Client(t, s.project).From(net.IPv4(127, 0, 1, 1)), uuid.New()
 	held := holder.Acquire("report", owner, 600).Granted(http.StatusCreated)
 	known := append(s.storedKeys(), "{"+s.project.String()+"}:quota") // the holder's own count may just have expired
 

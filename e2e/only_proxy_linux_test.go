@@ -88,7 +88,7 @@ func (e *tcpEdge) startBalancer(path string) *exec.Cmd {
 
 // reconnectFrom makes the client open a connection from a loopback address for each request.
 func reconnectFrom(t *testing.T, c *harness.Client, ip string) *harness.Client {
-	transportOf(connectFrom(t, c, net.ParseIP(ip))).TLSClientConfig = &tls.Config{RootCAs: c.Gateway.Roots}
+	transportOf(c.From(net.ParseIP(ip))).TLSClientConfig = &tls.Config{RootCAs: c.Gateway.Roots}
 	transportOf(c).DisableKeepAlives = true
 	return c
 }

@@ -3,6 +3,7 @@ package bench
 import (
 	"crypto/rand"
 	"fmt"
+	"net"
 	"net/http"
 	"strings"
 	"sync"
@@ -60,8 +61,12 @@ routes: {/: {auth: required, cost: 1}}`, quota)),
 
 	g.Run()
 	c := newLoadClient(t, server{address: strings.TrimPrefix(g.URL, "http://")})
+
+	// The customers can fill their address's share of the connections, and the gateway then closes that address's idle ones.
+	worker := g.Client(t, uuid.New()).From(net.IPv4(127, 0, 0, 2))
+
 	var firstFailure sync.Once
-	locks := timeWithLocks(t, g.Client(t, uuid.New()), func() {
+	locks := timeWithLocks(t, worker, func() {
 		steadily(perSecond, length, func(i int) {
 			err := c.send(harness.Get("/").With(harness.AuthorizationHeader, keys[i]), harness.MaxWait)
 			isRight := err == nil

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"net"
 	"net/http"
 	"net/url"
 	"os"
@@ -37,6 +38,14 @@ func (g *Gateway) ClientWith(t testing.TB, credential string) *Client {
 	transport := &http.Transport{MaxIdleConnsPerHost: 64, TLSClientConfig: &tls.Config{RootCAs: g.Roots}}
 	t.Cleanup(transport.CloseIdleConnections)
 	return &Client{t: t, Gateway: g, Credential: credential, HTTP: &http.Client{Transport: transport, Timeout: MaxWait}}
+}
+
+// From makes the client connect from a loopback address, without TLS. It returns the client.
+func (c *Client) From(address net.IP) *Client {
+	dialer := &net.Dialer{LocalAddr: &net.TCPAddr{IP: address}}
+	c.HTTP.Transport = &http.Transport{DialContext: dialer.DialContext}
+	c.t.Cleanup(c.HTTP.CloseIdleConnections)
+	return c
 }
 
 // Mint signs a credential with the gateway's secret.
