@@ -7,43 +7,65 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/wait"
 )
 
-// stuckUsage never finishes a read of all projects. With isFrozen, it finishes no read at all.
-type stuckUsage struct {
+// slowUsage never finishes a read of all projects, and takes a while for other reads.
+type slowUsage struct {
 	usage.Storage
-	isFrozen bool
+	delay time.Duration
 }
 
-func (s stuckUsage) Read(ctx context.Context, selection usage.Selection, visit func(usage.Period, usage.Entry)) error {
-	if selection.Projects == nil || s.isFrozen {
+func (s slowUsage) Read(ctx context.Context, selection usage.Selection, visit func(usage.Period, usage.Entry)) error {
+	if selection.Projects == nil {
 		<-ctx.Done()
 	}
-	time.Sleep(time.Millisecond)
+	if !wait.Sleep(ctx, s.delay) {
+		return ctx.Err()
+	}
 	return s.Storage.Read(ctx, selection, visit)
 }
 
 func TestQuota_AppliesBeforeAllBalancesAreLoaded(t *testing.T) {
+	const (
+		exhausted = "requests_per_day: 1"
+		strict    = "requests_per_day: 2, when_usage_unavailable: refuse"
+
+		fast, slow, frozen     = time.Millisecond, 6 * time.Second, time.Hour
+		usualWait, readTimeout = 2 * time.Second, 10 * time.Second
+	)
 	for _, c := range []struct {
-		limits   string
-		isFrozen bool
-		want     int
+		limits    string
+		read      time.Duration
+		isCrowded bool
+		want      int
+		after     time.Duration
 	}{
-		{"requests_per_day: 1", false, http.StatusTooManyRequests},
-		{"requests_per_day: 2, when_usage_unavailable: refuse", false, http.StatusOK},
-		{"requests_per_day: 1", true, http.StatusOK},
-		{"requests_per_day: 2, when_usage_unavailable: refuse", true, http.StatusServiceUnavailable},
+		{limits: exhausted, read: fast, want: http.StatusTooManyRequests, after: fast},
+		{limits: exhausted, read: frozen, want: http.StatusOK, after: usualWait},
+		{limits: strict, read: slow, want: http.StatusOK, after: slow},
+		{limits: strict, read: frozen, want: http.StatusServiceUnavailable, after: readTimeout},
+		{limits: strict, read: fast, isCrowded: true, want: http.StatusOK, after: fast},
+		{limits: strict, read: slow, isCrowded: true, want: http.StatusServiceUnavailable, after: usualWait},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newLimited(t, "routes: {/: {auth: required}}\ndefault: {"+c.limits+"}")
 			request := call{sender: "service 192.0.2.1", path: "/"}
 			g.send(request)
 
-			g.storage = stuckUsage{g.storage, c.isFrozen}
+			g.storage = slowUsage{g.storage, c.read}
 			g.sleep(time.Minute) // restarts the meter
-			if got := g.send(request); got.status != c.want {
-				t.Errorf("%+v: after one request and a restart, the status is %d (%s), want %d", c, got.status, got.text, c.want)
+			if c.isCrowded {
+				request.conn = lastPlace()
+				clientconn.BeginRequest(request.conn)
+			}
+
+			began := time.Now()
+			if got := g.send(request); got.status != c.want || time.Since(began) != c.after {
+				t.Errorf("%+v: the first request after a restart got %d (%s) after %v, want %d after %v",
+					c, got.status, got.text, time.Since(began), c.want, c.after)
 			}
 		})
 	}

@@ -106,7 +106,7 @@ func (r request) obstacle(limit Limit, c counts) Reason {
 		return ""
 	case takes && r.upstreams > 1 && c.Used > usable-lastEighth:
 		return KeptForUpstreams
-	case r.step == queuing && limit != Descriptors && c.Used > c.Size*3/4:
+	case r.step == queuing && limit != Descriptors && c.isCrowded():
 		return QueueFull
 	}
 	return ""

@@ -20,6 +20,7 @@ const (
 	stalePause = 500 * time.Millisecond
 
 	defaultLoadTimeout = 2 * time.Second
+	patientLoadTimeout = 2 * callTimeout // a request's read may be queued behind another
 	projectsPerRead    = 500
 )
 
@@ -70,7 +71,15 @@ func (m *Meter) readDirectly(ctx context.Context, projects []uuid.UUID, why occa
 
 // Load makes sure that a project's Balance includes its stored usage, or returns an error. It waits only before the
 // first scan has succeeded, for at most Config.LoadTimeout, and not while reads fail.
-func (m *Meter) Load(project uuid.UUID) error {
+func (m *Meter) Load(project uuid.UUID) error { return m.load(project, m.config.LoadTimeout) }
+
+// LoadPatiently is Load for a request that would be rejected after an error. It waits long enough for a new gateway to
+// connect to a remote server.
+func (m *Meter) LoadPatiently(project uuid.UUID) error {
+	return m.load(project, max(m.config.LoadTimeout, patientLoadTimeout))
+}
+
+func (m *Meter) load(project uuid.UUID, timeout time.Duration) error {
 	if m.isScanned.Load() {
 		return nil
 	}
@@ -83,10 +92,10 @@ func (m *Meter) Load(project uuid.UUID) error {
 	select {
 	case <-done:
 	case <-m.stopped:
-	case <-time.After(m.config.LoadTimeout):
+	case <-time.After(timeout):
 		m.slowLoadWarning.Do(func() {
 			m.config.Logger.Warn("usage is read too slowly, so quotas may not be enforced until it's loaded; check its server, or raise GATEWAY_STORE_TIMEOUT",
-				"waited", m.config.LoadTimeout.String())
+				"waited", timeout.String())
 		})
 	}
 
