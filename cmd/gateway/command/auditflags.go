@@ -42,14 +42,11 @@ func (p process) parseAudit(args []string) (auditFlags, error) {
 		return f, err
 	}
 	if err := f.readArguments(arguments); err != nil {
-		fmt.Fprintf(p.stderr, "%s: %s\n", flags.Name(), plain(err.Error()))
-		return f, cli.ErrUsage
+		return f, cli.Misuse(flags, err)
 	}
 
 	if err := f.check(flags); err != nil {
-		fmt.Fprintf(flags.Output(), "%s: %v\n", flags.Name(), err)
-		flags.Usage()
-		return f, cli.ErrUsage
+		return f, cli.Misuse(flags, err)
 	}
 
 	if f.all {

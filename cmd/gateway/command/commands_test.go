@@ -36,11 +36,11 @@ func TestCommand_SuggestsTheClosestOne(t *testing.T) {
 	} {
 		var stderr bytes.Buffer
 		err := process{stderr: &stderr}.command(t.Context(), strings.Fields(args))
-		if !errors.Is(err, cli.ErrUsage) || !strings.HasPrefix(stderr.String(), "unknown command ") {
+		if !errors.Is(err, cli.ErrUsage) || !strings.Contains(stderr.String(), ": unknown command ") {
 			t.Errorf("gateway %s: got %v, %q", args, err, stderr.String())
 		}
 		_, got, _ := strings.Cut(stderr.String(), "did you mean gateway ")
-		if got = strings.TrimSuffix(got, "?\n"); got != want {
+		if got, _, _ = strings.Cut(got, "?\n"); got != want {
 			t.Errorf("gateway %s: suggested %q, want %q", args, got, want)
 		}
 	}

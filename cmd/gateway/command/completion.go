@@ -12,13 +12,12 @@ import (
 func (p process) completion(_ context.Context, args []string) error {
 	flags := p.flags("completion")
 	if err := flags.Parse(args); err != nil {
-		return cli.FlagError(err)
+		return cli.Misuse(flags, err)
 	}
 
 	script, found := cli.Completions[flags.Arg(0)]
 	if !found || flags.NArg() != 1 {
-		fmt.Fprintln(p.stderr, "gateway completion needs one argument: bash, zsh or fish; to use it now: source <(gateway completion bash)")
-		return cli.ErrUsage
+		return cli.Misusef(flags, "specify one shell: bash, zsh or fish; to use it now: source <(gateway completion bash)")
 	}
 
 	_, err := fmt.Fprint(p.stdout, script)

@@ -100,15 +100,23 @@ func TestHelp_ShowsEachFlagWithTwoDashesAndItsWholeText(t *testing.T) {
 	}
 }
 
-// A script that captures stdout must not take the help for a result, such as a key.
-func TestHelp_GoesToStderrAfterAnError(t *testing.T) {
-	for _, args := range []string{
-		"key create --wrong", "key issue", "locks show", "serve now", "store copy one", "usage --json --csv", "audit --json --csv",
-	} {
-		var stdout, stderr bytes.Buffer
-		err := process{stdout: &stdout, stderr: &stderr}.command(t.Context(), strings.Fields(args))
-		if !errors.Is(err, cli.ErrUsage) || stdout.Len() > 0 || !strings.Contains(stderr.String(), "\nExample:\n") {
-			t.Errorf("gateway %s: error %v, stdout %q, stderr %q; want a usage error, and the help only on stderr", args, err, &stdout, &stderr)
+func TestUsageError_IsOneLineAndAPointerToTheHelp(t *testing.T) {
+	mistakes := map[string][]string{
+		"key": {"destroy"}, "key issue": {""}, "key inspect": {"a"}, "locks show": {""}, "locks acquire": {"a"}, "serve": {"now"},
+		"store copy": {"one"}, "completion": {"csh"}, "usage": {"--json --csv"}, "audit": {"--json --csv"}, "traffic": {"--by color"},
+	}
+	for name := range helpTexts(t) {
+		mistakes[name] = append(mistakes[name], "--wrong", "--wrong\x1b[2J")
+	}
+	delete(mistakes, "run") // it would start another process
+
+	for name, all := range mistakes {
+		want := regexp.MustCompile(`^gateway ` + name + `: [ -~]+\nFor help, run: gateway ` + name + ` -h\n$`)
+		for _, args := range all {
+			got := terminal{t: t}.run(strings.Fields(name + " " + args)...)
+			if !errors.Is(got.err, cli.ErrUsage) || got.stdout != "" || !want.MatchString(got.stderr) {
+				t.Errorf("gateway %s %q:\n%s\nwant a usage error, no stdout, and stderr like %s", name, args, got, want)
+			}
 		}
 	}
 }

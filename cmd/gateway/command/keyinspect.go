@@ -41,14 +41,12 @@ func (p process) keyInspect(ctx context.Context, args []string) error {
 	flags := p.flags("key inspect")
 	data := flags.String("data", "", "verify with the secret and the registry that gateway dev created in this folder")
 	if err := flags.Parse(args); err != nil {
-		return cli.FlagError(err)
+		return cli.Misuse(flags, err)
 	}
 
 	// An argument is most likely the credential. An adopted key can't be recognized and masked, so none is quoted.
 	if flags.NArg() > 0 {
-		fmt.Fprintf(flags.Output(), "%s: unexpected argument: pass the credential on stdin\n", flags.Name())
-		flags.Usage()
-		return cli.ErrUsage
+		return cli.Misusef(flags, "unexpected argument: pass the credential on stdin")
 	}
 
 	settings, err := p.keySettings(*data)

@@ -43,9 +43,10 @@ func (p process) hold(ctx context.Context, args []string) error {
 	}
 
 	options, err := p.parseRun(args[0], args[1:])
-	if errors.Is(err, cli.ErrUsage) {
-		return cli.ExitCode(run.ExitFailed)
-	} else if err != nil {
+	if misuse, ok := errors.AsType[*cli.UsageError](err); ok {
+		misuse.Code = run.ExitFailed // the usual code could be mistaken for the command's own
+	}
+	if err != nil {
 		return err
 	}
 
@@ -102,8 +103,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 	}
 
 	if err := cmp.Or(checkNotZero(flags, o), o.Check()); err != nil {
-		fmt.Fprintf(p.stderr, "gateway run: %v\n", err)
-		return o, cli.ErrUsage
+		return o, cli.Misuse(flags, err)
 	}
 	if warning := o.CorrectOverdue(); warning != "" {
 		fmt.Fprintf(p.stderr, "gateway run: warning: %s\n", warning)

@@ -79,8 +79,8 @@ func TestRun_ExplainsInvalidArguments(t *testing.T) {
 		strings.Repeat("n", 124) + " --once 1h -- true": "--once: use a name of up to 123 characters",
 	} {
 		var stderr bytes.Buffer
-		_, err := process{stderr: &stderr}.parseRun("4711", strings.Fields(args))
-		if !errors.Is(err, cli.ErrUsage) || !strings.Contains(stderr.String(), want) {
+		err := process{stderr: &stderr}.command(t.Context(), strings.Fields("hold 4711 "+args))
+		if !errors.Is(err, cli.ExitCode(run.ExitFailed)) || !strings.Contains(stderr.String(), want) {
 			t.Errorf("%q: got %v and %q, want %q", args, err, stderr.String(), want)
 		}
 	}

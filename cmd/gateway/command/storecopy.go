@@ -94,7 +94,7 @@ func parseTwoURLs(flags *flag.FlagSet, args []string, what string) (from, to str
 	var urls []string
 	for {
 		if err := flags.Parse(args); err != nil {
-			return "", "", cli.FlagError(err)
+			return "", "", cli.Misuse(flags, err)
 		}
 		if flags.NArg() == 0 {
 			break
@@ -104,9 +104,7 @@ func parseTwoURLs(flags *flag.FlagSet, args []string, what string) (from, to str
 	}
 
 	if len(urls) != 2 {
-		fmt.Fprintf(flags.Output(), "%s: specify %s, or by env:VARIABLE\n", flags.Name(), what)
-		flags.Usage()
-		return "", "", cli.ErrUsage
+		return "", "", cli.Misusef(flags, "specify %s, or by env:VARIABLE", what)
 	}
 	return urls[0], urls[1], nil
 }

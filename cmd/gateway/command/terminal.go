@@ -3,7 +3,6 @@ package command
 import (
 	"bufio"
 	"fmt"
-	"strings"
 	"unicode"
 	"unicode/utf16"
 
@@ -11,14 +10,7 @@ import (
 )
 
 // plain replaces characters that could change the terminal's state.
-func plain(text string) string {
-	return strings.Map(func(r rune) rune {
-		if spelling.IsPrint(r) {
-			return r
-		}
-		return '?'
-	}, text)
-}
+func plain(text string) string { return spelling.Printable(text) }
 
 // writePrintableJSON escapes the unprintable characters that JSON allows in strings, since a terminal may act on them.
 func writePrintableJSON(out *bufio.Writer, text string) {

@@ -69,10 +69,8 @@ func (p process) parseTraffic(args []string) (f trafficFlags, err error) {
 	}
 	f.files = append(f.files, arguments...)
 
-	// The error has the right values, so the whole help would only hide it.
 	if err := cmp.Or(f.readChoices(choices), f.check(flags)); err != nil {
-		fmt.Fprintf(p.stderr, "%s: %s\n", flags.Name(), plain(err.Error()))
-		return f, cli.ErrUsage
+		return f, cli.Misuse(flags, err)
 	}
 
 	if f.all || f.asJSON || f.asCSV {

@@ -136,9 +136,7 @@ func (p process) parseUsage(args []string, now time.Time) (usageFlags, error) {
 		err = errors.New("use either --strict or --allow-incomplete")
 	}
 	if err != nil {
-		fmt.Fprintf(flags.Output(), "%s: %v\n", flags.Name(), err)
-		flags.Usage()
-		return f, cli.ErrUsage
+		return f, cli.Misuse(flags, err)
 	}
 
 	f.asked = q

@@ -1,4 +1,4 @@
-// Package mask hides the credentials that clients put into paths and user agents.
+// Package mask hides the credentials that clients put into paths and user agents, and users into command lines.
 package mask
 
 import (
@@ -7,6 +7,9 @@ import (
 
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 )
+
+// Placeholder is the text that replaces a credential.
+const Placeholder = "[token]"
 
 const (
 	object = `e(?:y[AJ]|w[k0o])`    // the start of a JSON object in base64: "{", then a quote or white space
@@ -34,7 +37,7 @@ func Tokens(path string) string {
 	if !mayHaveToken(path) {
 		return path
 	}
-	return token.ReplaceAllLiteralString(path, "[token]")
+	return token.ReplaceAllLiteralString(path, Placeholder)
 }
 
 // TokensInStart is like Tokens, for the start of a longer text. It also replaces a token that goes on after the end.
@@ -42,7 +45,7 @@ func TokensInStart(start string) string {
 	if !mayHaveToken(start) {
 		return start
 	}
-	return unfinished.ReplaceAllLiteralString(Tokens(start), "[token]")
+	return unfinished.ReplaceAllLiteralString(Tokens(start), Placeholder)
 }
 
 // mayHaveToken spares most texts the regular expression, which takes microseconds. A word like "preview" or "survey"

@@ -13,6 +13,16 @@ import (
 // scripts need within a word. Terminals act on none of them.
 func IsPrint(c rune) bool { return unicode.IsGraphic(c) || isJoiner(c) }
 
+// Printable replaces each character that [IsPrint] rejects with a question mark.
+func Printable(text string) string {
+	return strings.Map(func(r rune) rune {
+		if IsPrint(r) {
+			return r
+		}
+		return '?'
+	}, text)
+}
+
 // Unprintable names the first character of a text that [IsPrint] refuses, like "the invisible character U+00AD". It returns
 // "" if there is none.
 func Unprintable(text string) string {

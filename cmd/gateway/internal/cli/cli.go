@@ -5,14 +5,13 @@ package cli
 import (
 	"cmp"
 	"context"
+	"errors"
 	"flag"
 	"fmt"
 	"io"
 	"slices"
 	"strconv"
 	"strings"
-
-	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
 // Program is a command-line program with several commands.
@@ -42,8 +41,17 @@ func (c ExitCode) Error() string { return "exit code " + strconv.Itoa(int(c)) }
 // ErrUsage means that the command line is invalid.
 const ErrUsage ExitCode = 2
 
-// Run runs the command that is named at the start of args.
+// Run runs the command that is named at the start of args. It prints a [UsageError], and returns its exit code instead.
 func (p Program) Run(ctx context.Context, args []string) error {
+	err := p.dispatch(ctx, args)
+	if misuse, ok := errors.AsType[*UsageError](err); ok {
+		p.printMisuse(misuse)
+		return misuse.Code
+	}
+	return err
+}
+
+func (p Program) dispatch(ctx context.Context, args []string) error {
 	if len(args) == 0 {
 		fmt.Fprint(p.Stderr, p.usage())
 		return ErrUsage
@@ -62,9 +70,8 @@ func (p Program) Run(ctx context.Context, args []string) error {
 
 	// No command matches. The first word may still name a group of commands, such as "key".
 	group := p.usageOf(args[0])
-	help := cmp.Or(group, p.usage())
 	if slices.Contains([]string{"help", "-h", "--help"}, args[len(args)-1]) {
-		_, err := fmt.Fprint(p.Stdout, help)
+		_, err := fmt.Fprint(p.Stdout, cmp.Or(group, p.usage()))
 		return err
 	}
 
@@ -73,13 +80,23 @@ func (p Program) Run(ctx context.Context, args []string) error {
 		return ErrUsage
 	}
 
-	fmt.Fprintf(p.Stderr, "unknown command %.100q", mask.Tokens(strings.Join(args, " ")))
-	if name := p.closestCommand(args); name != "" {
-		fmt.Fprintf(p.Stderr, ": did you mean gateway %s?\n", name)
-	} else {
-		fmt.Fprintf(p.Stderr, "\n\n%s", help)
+	return p.unknownCommand(args)
+}
+
+// unknownCommand quotes only the words that can name a command, because later ones may be secret.
+func (p Program) unknownCommand(args []string) error {
+	command := "gateway"
+	unknown := args[0]
+	if p.usageOf(args[0]) != "" {
+		command += " " + args[0]
+		unknown = args[1]
 	}
-	return ErrUsage
+
+	problem := fmt.Errorf("unknown command %q", unknown)
+	if name := p.closestCommand(args); name != "" {
+		problem = fmt.Errorf("%w: did you mean gateway %s?", problem, name)
+	}
+	return &UsageError{Code: ErrUsage, command: command, problem: problem}
 }
 
 // find returns the command with the longest name that args start with, and the arguments after that name.

@@ -1,25 +1,19 @@
 package cli
 
 import (
-	"errors"
 	"flag"
-	"fmt"
 	"math"
 	"slices"
 	"strings"
-
-	"github.com/project-locks/gateway/internal/credential/mask"
 )
 
 // Parse parses the flags of a command that takes no arguments.
 func Parse(set *flag.FlagSet, args []string) error {
 	if err := set.Parse(args); err != nil {
-		return FlagError(err)
+		return Misuse(set, err)
 	}
 	if set.NArg() > 0 {
-		fmt.Fprintf(set.Output(), "%s: unexpected argument %q\n", set.Name(), mask.Tokens(set.Arg(0)))
-		set.Usage()
-		return ErrUsage
+		return Misusef(set, "unexpected argument %q", set.Arg(0))
 	}
 	return nil
 }
@@ -33,16 +27,14 @@ func ParseArgument(set *flag.FlagSet, args []string, what string) (argument stri
 // ParseArgumentOr is like [ParseArgument], but the argument is optional if there is a fallback.
 func ParseArgumentOr(set *flag.FlagSet, args []string, what, fallback string) (argument string, err error) {
 	if err := set.Parse(args); err != nil {
-		return "", FlagError(err)
+		return "", Misuse(set, err)
 	}
 
 	if set.NArg() == 0 && fallback != "" {
 		return fallback, nil
 	}
 	if set.NArg() == 0 {
-		fmt.Fprintf(set.Output(), "%s: the %s is missing\n", set.Name(), what)
-		set.Usage()
-		return "", ErrUsage
+		return "", Misusef(set, "the %s is missing", what)
 	}
 	argument = set.Arg(0)
 	return argument, Parse(set, set.Args()[1:])
@@ -57,7 +49,7 @@ const AnyMore = math.MaxInt
 func ParseArguments(set *flag.FlagSet, args []string, optional int, required ...string) (arguments []string, err error) {
 	for len(args) > 0 {
 		if err := set.Parse(args); err != nil {
-			return nil, FlagError(err)
+			return nil, Misuse(set, err)
 		}
 
 		rest := set.Args()
@@ -75,22 +67,11 @@ func ParseArguments(set *flag.FlagSet, args []string, optional int, required ...
 
 	switch {
 	case len(arguments) < len(required):
-		fmt.Fprintf(set.Output(), "%s: the %s is missing\n", set.Name(), required[len(arguments)])
+		return nil, Misusef(set, "the %s is missing", required[len(arguments)])
 	case len(arguments)-len(required) > optional:
-		fmt.Fprintf(set.Output(), "%s: unexpected argument %q\n", set.Name(), arguments[len(required)+optional])
+		return nil, Misusef(set, "unexpected argument %q", arguments[len(required)+optional])
 	case slices.Contains(arguments, ""):
-		fmt.Fprintf(set.Output(), "%s: an argument is empty\n", set.Name())
-	default:
-		return arguments, nil
+		return nil, Misusef(set, "an argument is empty")
 	}
-	set.Usage()
-	return nil, ErrUsage
-}
-
-// FlagError turns an error of the flag package, which has already printed it, into ErrUsage. It keeps flag.ErrHelp.
-func FlagError(err error) error {
-	if errors.Is(err, flag.ErrHelp) {
-		return err
-	}
-	return ErrUsage
+	return arguments, nil
 }
