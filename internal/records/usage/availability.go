@@ -39,7 +39,7 @@ func (o *readOutcomes) failure() error { return cmp.Or(o.scanErr, o.directErr) }
 func (m *Meter) Unavailable() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err := cmp.Or(m.writes.lasting(), m.reads.lasting()); err != nil {
+	if err := cmp.Or(m.writes.lasting(), m.reader.outcomes.lasting()); err != nil {
 		return fmt.Errorf("usage is unavailable: %w", err)
 	}
 	return nil
@@ -54,13 +54,13 @@ func (m *Meter) AwaitBalances(longest time.Duration) {
 	}
 
 	select {
-	case <-m.tried:
+	case <-m.reader.tried:
 	case <-time.After(left):
 	}
 }
 
-func (m *Meter) noteScan(ctx context.Context, err error) {
-	m.reportRead(ctx, err, func(o *readOutcomes) {
+func (br *balanceReader) noteScan(ctx context.Context, err error) {
+	br.reportRead(ctx, err, func(o *readOutcomes) {
 		o.scanErr = err
 		if err == nil { // there may be nothing left to read directly
 			o.directErr = nil
@@ -68,34 +68,34 @@ func (m *Meter) noteScan(ctx context.Context, err error) {
 	})
 }
 
-func (m *Meter) noteDirectRead(ctx context.Context, err error) {
-	m.reportRead(ctx, err, func(o *readOutcomes) { o.directErr = err })
+func (br *balanceReader) noteDirectRead(ctx context.Context, err error) {
+	br.reportRead(ctx, err, func(o *readOutcomes) { o.directErr = err })
 }
 
 // reportRead notes the result of a read, and logs the start and the end of an outage. note stores it under its kind.
-func (m *Meter) reportRead(ctx context.Context, err error, note func(*readOutcomes)) {
+func (br *balanceReader) reportRead(ctx context.Context, err error, note func(*readOutcomes)) {
 	if ctx.Err() != nil { // the Meter is closing
 		return
 	}
 
-	m.mu.Lock()
-	before := m.reads.failure()
-	note(&m.reads)
-	after := m.reads.failure()
+	br.mu.Lock()
+	before := br.outcomes.failure()
+	note(&br.outcomes)
+	after := br.outcomes.failure()
 
-	m.reads.err = err
+	br.outcomes.err = err
 	if err == nil {
-		m.reads.succeeded = time.Now()
+		br.outcomes.succeeded = time.Now()
 	} else if before == nil {
-		m.reads.failingSince = time.Now()
+		br.outcomes.failingSince = time.Now()
 	}
-	m.mu.Unlock()
+	br.mu.Unlock()
 
 	switch {
 	case after != nil && before == nil:
-		m.config.Logger.Warn("usage can't be read, so daily and monthly quotas may be exceeded", "error", after)
+		br.config.Logger.Warn("usage can't be read, so daily and monthly quotas may be exceeded", "error", after)
 	case after == nil && before != nil:
-		m.config.Logger.Info("usage is read again")
+		br.config.Logger.Info("usage is read again")
 	}
 }
 
@@ -105,8 +105,8 @@ func (m *Meter) ReadErr() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	err := m.reads.failure()
-	if err == nil || m.writes.err != nil || time.Since(m.reads.failingSince) < tolerance {
+	err := m.reader.outcomes.failure()
+	if err == nil || m.writes.err != nil || time.Since(m.reader.outcomes.failingSince) < tolerance {
 		return nil
 	}
 	return fmt.Errorf("quotas can't be loaded: %w", err)

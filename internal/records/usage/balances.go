@@ -115,6 +115,16 @@ func (all balances) spend(project uuid.UUID, spent Amount, at time.Time) {
 	b.ThisMonth = b.ThisMonth.plus(spent)
 }
 
+// Load makes sure that a project's Balance includes its stored usage, or returns an error. It waits only before the
+// first scan has succeeded, for at most Config.LoadTimeout, and not while reads fail.
+func (m *Meter) Load(project uuid.UUID) error { return m.reader.load(project, m.config.LoadTimeout) }
+
+// LoadPatiently is Load for a request that would be rejected after an error. It waits long enough for a new gateway to
+// connect to a remote server.
+func (m *Meter) LoadPatiently(project uuid.UUID) error {
+	return m.reader.load(project, max(m.config.LoadTimeout, patientLoadTimeout))
+}
+
 // Balance returns what a project has used or reserved, without waiting for the Storage. It includes this gateway's
 // requests at once, and those of other gateways after a few seconds. While the Storage can't be read, it uses the last
 // known sums of the other gateways.
@@ -126,15 +136,8 @@ func (m *Meter) Balance(project uuid.UUID, billingDay int) Balance {
 
 func (m *Meter) balance(project uuid.UUID, billingDay int) Balance {
 	now := time.Now() // read under the lock, so that a balance never goes back to yesterday
-	b := m.balances.of(project, billingDay, now)
 
-	// If the balance is out of date, wake the background goroutine to read it. This request doesn't wait for that.
-	if !b.wanted && now.Sub(b.read) > staleAge {
-		m.stale.add(project)
-	}
-	b.wanted = true
-
-	current := b.Balance
+	current := m.reader.use(project, billingDay, now)
 	current.Reserved = m.reserved[project]
 	current.Today = current.Today.plus(current.Reserved)
 	current.ThisMonth = current.ThisMonth.plus(current.Reserved)

@@ -26,7 +26,7 @@ const (
 
 var errNotLoaded = errors.New("the project's usage wasn't read in time")
 
-// readQueue collects projects whose balances are then read together. Meter.mu guards it.
+// readQueue collects projects whose balances are then read together. balanceReader.mu guards it.
 type readQueue struct {
 	wake     signal
 	projects map[uuid.UUID]struct{}
@@ -44,79 +44,70 @@ func (q *readQueue) add(project uuid.UUID) (done <-chan struct{}) {
 }
 
 // keepReading reads the projects of a queue until ctx ends, with a pause after each round.
-func (m *Meter) keepReading(ctx context.Context, q *readQueue, pause time.Duration) {
+func (br *balanceReader) keepReading(ctx context.Context, q *readQueue, pause time.Duration) {
 	for q.wake.await(ctx) {
-		m.mu.Lock()
+		br.mu.Lock()
 		taken := *q
 		q.projects = nil
-		m.mu.Unlock()
+		br.mu.Unlock()
 
-		m.readDirectly(ctx, slices.Collect(maps.Keys(taken.projects)), forRequest)
+		br.readDirectly(ctx, slices.Collect(maps.Keys(taken.projects)), forRequest)
 		close(taken.done)
 		wait.Sleep(ctx, pause)
 	}
 }
 
 // readDirectly reads the balances of some projects. After an error they stay wanted, so the next tick tries again.
-func (m *Meter) readDirectly(ctx context.Context, projects []uuid.UUID, why occasion) {
+func (br *balanceReader) readDirectly(ctx context.Context, projects []uuid.UUID, why occasion) {
 	for some := range slices.Chunk(projects, projectsPerRead) {
-		r := m.beginRead(why)
-		_, err := m.readBalances(ctx, r, Selection{Periods: []Period{r.day, Month.At(r.began)}, Projects: some}, some)
-		m.noteDirectRead(ctx, err)
+		r := br.beginRead(why)
+		_, err := br.readBalances(ctx, r, Selection{Periods: []Period{r.day, Month.At(r.began)}, Projects: some}, some)
+		br.noteDirectRead(ctx, err)
 		if err != nil {
 			return
 		}
 	}
 }
 
-// Load makes sure that a project's Balance includes its stored usage, or returns an error. It waits only before the
-// first scan has succeeded, for at most Config.LoadTimeout, and not while reads fail.
-func (m *Meter) Load(project uuid.UUID) error { return m.load(project, m.config.LoadTimeout) }
-
-// LoadPatiently is Load for a request that would be rejected after an error. It waits long enough for a new gateway to
-// connect to a remote server.
-func (m *Meter) LoadPatiently(project uuid.UUID) error {
-	return m.load(project, max(m.config.LoadTimeout, patientLoadTimeout))
-}
-
-func (m *Meter) load(project uuid.UUID, timeout time.Duration) error {
-	if m.isScanned.Load() {
+// load waits for the first read of a balance; see Meter.Load.
+func (br *balanceReader) load(project uuid.UUID, timeout time.Duration) error {
+	if br.isScanned.Load() {
 		return nil
 	}
 
-	done, err := m.askFor(project)
+	done, err := br.askFor(project)
 	if done == nil {
 		return err
 	}
 
 	select {
 	case <-done:
-	case <-m.stopped:
+	case <-br.stopped:
 	case <-time.After(timeout):
-		m.slowLoadWarning.Do(func() {
-			m.config.Logger.Warn("usage is read too slowly, so quotas may not be enforced until it's loaded; check its server, or raise GATEWAY_STORE_TIMEOUT",
+		br.slowLoadWarning.Do(func() {
+			br.config.Logger.Warn("usage is read too slowly, so quotas may not be enforced until it's loaded; check its server, or raise GATEWAY_STORE_TIMEOUT",
 				"waited", timeout.String())
 		})
 	}
 
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.balances[project].isLoaded() {
+	br.mu.Lock()
+	defer br.mu.Unlock()
+	if br.balances[project].isLoaded() {
 		return nil
 	}
-	return cmp.Or(m.reads.directErr, errNotLoaded)
+	return cmp.Or(br.outcomes.directErr, errNotLoaded)
 }
 
 // askFor queues the first read of a balance. done is nil if there is nothing to wait for.
-func (m *Meter) askFor(project uuid.UUID) (done <-chan struct{}, err error) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (br *balanceReader) askFor(project uuid.UUID) (done <-chan struct{}, err error) {
+	br.mu.Lock()
+	defer br.mu.Unlock()
 
 	switch {
-	case m.balances[project].isLoaded():
+	case br.balances[project].isLoaded():
 		return nil, nil
-	case m.reads.directErr != nil:
-		return nil, m.reads.directErr
+	case br.outcomes.directErr != nil:
+		return nil, br.outcomes.directErr
 	}
-	return m.awaited.add(project), nil
+	return br.awaited.add(project), nil
 }

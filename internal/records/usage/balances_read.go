@@ -51,14 +51,14 @@ type readStart struct {
 	isUrgent bool // true if requests depend on it now
 }
 
-func (m *Meter) beginRead(why occasion) readStart {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (br *balanceReader) beginRead(why occasion) readStart {
+	br.mu.Lock()
+	defer br.mu.Unlock()
 
-	m.lastRead++
+	br.lastRead++
 	now := time.Now()
-	isUrgent := why == forRequest || !m.isScanned.Load()
-	return readStart{why: why, number: m.lastRead, began: now, day: Day.At(now), isUrgent: isUrgent}
+	isUrgent := why == forRequest || !br.isScanned.Load()
+	return readStart{why: why, number: br.lastRead, began: now, day: Day.At(now), isUrgent: isUrgent}
 }
 
 // pacer returns a pacer for one step of the read. An urgent read doesn't pause.
@@ -77,13 +77,13 @@ type billedProject struct {
 
 // readBalances sets the balances of the projects that a selection finds, and of those in also. The selection's first
 // two periods are today and this calendar month. It returns what it has read of those.
-func (m *Meter) readBalances(ctx context.Context, r readStart, s Selection, also []uuid.UUID) (map[uuid.UUID]storedAmounts, error) {
+func (br *balanceReader) readBalances(ctx context.Context, r readStart, s Selection, also []uuid.UUID) (map[uuid.UUID]storedAmounts, error) {
 	stored := make(map[uuid.UUID]storedAmounts, len(also))
 	for _, project := range also {
 		stored[project] = storedAmounts{}
 	}
 
-	err := m.readPages(ctx, r.pacer(), s, func(p Period, e Entry) {
+	err := br.readPages(ctx, r.pacer(), s, func(p Period, e Entry) {
 		amounts := stored[e.Project]
 		switch p {
 		case r.day:
@@ -100,12 +100,12 @@ func (m *Meter) readBalances(ctx context.Context, r readStart, s Selection, also
 	var due []billedProject // the projects whose earlier days have to be read
 	pace := r.pacer()
 	for project, amounts := range stored {
-		allowed := m.config.Allowed(project)
+		allowed := br.config.Allowed(project)
 		found := reading{readStart: r, storedAmounts: amounts, billingDay: allowed.BillingDay, hasMonth: allowed.BillingDay <= 1}
 
 		// Keep a balance only for projects that have a limit, or that were asked for by name.
 		if allowed.Any() || r.why != byScan {
-			if needsDays := m.setBalance(project, found); needsDays {
+			if needsDays := br.setBalance(project, found); needsDays {
 				due = append(due, billedProject{project, allowed.BillingDay})
 			}
 		}
@@ -115,7 +115,7 @@ func (m *Meter) readBalances(ctx context.Context, r readStart, s Selection, also
 	// Projects with the same billing day need the same days.
 	slices.SortFunc(due, func(a, b billedProject) int { return cmp.Compare(a.billingDay, b.billingDay) })
 	for projects := range slices.Chunk(due, projectsPerDaysRead) {
-		if err := m.readDays(ctx, m.beginRead(r.why), projects); err != nil {
+		if err := br.readDays(ctx, br.beginRead(r.why), projects); err != nil {
 			return nil, err
 		}
 		pace.rest(ctx)
@@ -124,7 +124,7 @@ func (m *Meter) readBalances(ctx context.Context, r readStart, s Selection, also
 }
 
 // readDays sets the balances of projects from all days of their months, in one call.
-func (m *Meter) readDays(ctx context.Context, r readStart, projects []billedProject) error {
+func (br *balanceReader) readDays(ctx context.Context, r readStart, projects []billedProject) error {
 	var s Selection
 	monthStarts := make(map[uuid.UUID]time.Time, len(projects))
 	first := r.began
@@ -138,7 +138,7 @@ func (m *Meter) readDays(ctx context.Context, r readStart, projects []billedProj
 	}
 
 	stored := make(map[uuid.UUID]storedAmounts, len(projects))
-	err := m.readPages(ctx, r.pacer(), s, func(day Period, e Entry) {
+	err := br.readPages(ctx, r.pacer(), s, func(day Period, e Entry) {
 		amounts := stored[e.Project]
 		if day == r.day {
 			amounts.today = e.amount()
@@ -153,14 +153,14 @@ func (m *Meter) readDays(ctx context.Context, r readStart, projects []billedProj
 	}
 
 	for _, p := range projects {
-		m.setBalance(p.id, reading{readStart: r, storedAmounts: stored[p.id], billingDay: p.billingDay, hasMonth: true})
+		br.setBalance(p.id, reading{readStart: r, storedAmounts: stored[p.id], billingDay: p.billingDay, hasMonth: true})
 	}
 	return nil
 }
 
 // readPages is Storage.Read, with a time limit and a pause for each page. The whole read has no limit, because its
 // duration grows with the number of projects.
-func (m *Meter) readPages(ctx context.Context, pace pacer, s Selection, visit func(Period, Entry)) error {
+func (br *balanceReader) readPages(ctx context.Context, pace pacer, s Selection, visit func(Period, Entry)) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	timeout := time.AfterFunc(callTimeout, func() { cancel(errStalled) })
@@ -170,7 +170,7 @@ func (m *Meter) readPages(ctx context.Context, pace pacer, s Selection, visit fu
 		timeout.Reset(callTimeout)
 		pace.rest(ctx)
 	}
-	if err := m.config.Storage.Read(ctx, s, visit); err != nil {
+	if err := br.config.Storage.Read(ctx, s, visit); err != nil {
 		return cmp.Or(context.Cause(ctx), err)
 	}
 	return nil
@@ -186,25 +186,25 @@ type reading struct {
 
 // setBalance sets a balance to the stored sums, plus the sums that this gateway hasn't queued for writing yet. It
 // reports whether the earlier days of its month have to be read.
-func (m *Meter) setBalance(project uuid.UUID, r reading) (needsDays bool) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (br *balanceReader) setBalance(project uuid.UUID, r reading) (needsDays bool) {
+	br.mu.Lock()
+	defer br.mu.Unlock()
 
 	now := time.Now()
-	b := m.balances.of(project, r.billingDay, now)
+	b := br.balances.of(project, r.billingDay, now)
 	if b.Day != r.day { // the day has changed since the read
 		return false
 	}
 
-	today := r.today.plus(m.open.spent(project, b.Day.Start(), now))
+	today := r.today.plus(br.unqueued(project, b.Day.Start(), now))
 	month := b.ThisMonth.minus(b.Today).plus(today)
 	if r.hasMonth {
-		month = r.month.plus(m.open.spent(project, b.Month.Start, now))
+		month = r.month.plus(br.unqueued(project, b.Month.Start, now))
 		b.daysDue = nextDaysRead(now)
 	}
 
 	// A reading may lack whatever was written or read since it began. It's never too high, so it can still raise the balance.
-	mayBeOutdated := m.writeEnded >= r.number || b.setAt >= r.number
+	mayBeOutdated := br.writeEnded >= r.number || b.setAt >= r.number
 	if mayBeOutdated {
 		today = today.atLeast(b.Today)
 		month = month.atLeast(b.ThisMonth)
@@ -216,7 +216,7 @@ func (m *Meter) setBalance(project uuid.UUID, r reading) (needsDays bool) {
 	b.Today = today
 	b.ThisMonth = month
 	b.read = later(b.read, r.began)
-	b.setAt = m.lastRead
+	b.setAt = br.lastRead
 	return !now.Before(b.daysDue)
 }
 

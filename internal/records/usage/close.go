@@ -61,9 +61,9 @@ func (m *Meter) setUnconfirmed(entries []queued) {
 
 	m.unconfirmed = entries
 	if len(entries) > 0 {
-		m.writeEnded = stillWriting
-	} else if m.writeEnded == stillWriting {
-		m.writeEnded = m.lastRead
+		m.reader.beginWrite()
+	} else {
+		m.reader.endWrite()
 	}
 }
 

@@ -22,7 +22,7 @@ func (s Share) Ratio() float64 { return float64(s.Used) / float64(s.Allowed) }
 
 // NearLimits returns the shares of 80 % or more, the highest first. It does no I/O.
 func (m *Meter) NearLimits() (near []Share) {
-	projects, copies := m.copyBalances()
+	projects, copies := m.reader.copyBalances()
 	for i, project := range projects {
 		b := &copies[i]
 		allowed := m.config.Allowed(project)
@@ -47,13 +47,13 @@ func (m *Meter) NearLimits() (near []Share) {
 }
 
 // copyBalances returns slices, because requests wait meanwhile, and a map would take much longer to fill.
-func (m *Meter) copyBalances() (projects []uuid.UUID, copies []balance) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
+func (br *balanceReader) copyBalances() (projects []uuid.UUID, copies []balance) {
+	br.mu.Lock()
+	defer br.mu.Unlock()
 
-	projects = make([]uuid.UUID, 0, len(m.balances))
-	copies = make([]balance, 0, len(m.balances))
-	for project, b := range m.balances {
+	projects = make([]uuid.UUID, 0, len(br.balances))
+	copies = make([]balance, 0, len(br.balances))
+	for project, b := range br.balances {
 		projects = append(projects, project)
 		copies = append(copies, *b)
 	}
