@@ -68,7 +68,9 @@ func testSessionGetsNoSecondTurn(t *testing.T, db pgtest.Database) {
 	end := leaveOpen(t, db, "UPDATE projects SET leases = leases")
 
 	// The gateway meets the session in one project, and a whole turn passes.
-	g.decideUnblocked(t.Context(), []*store.Call{newCall(first)})
+	ctx, cancel := context.WithTimeout(t.Context(), g.timeout) // every transaction needs a deadline
+	defer cancel()
+	g.decideUnblocked(ctx, []*store.Call{newCall(first)})
 	for _, id := range g.holders.firstSeen.Keys() {
 		g.holders.firstSeen.Add(id, time.Now().Add(-g.longestTurn()))
 	}
