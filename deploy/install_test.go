@@ -38,3 +38,14 @@ func TestInstall_WithoutAptSaysWhatToInstall(t *testing.T) {
 		}
 	}
 }
+
+func TestWithServers_WithoutMicromambaFailsOnlyInCI(t *testing.T) {
+	for ci, fails := range map[string]bool{"": false, "true": true} {
+		script := exec.CommandContext(t.Context(), "../.ci/with-servers", "postgresql=18", "false")
+		script.Env = []string{"PATH=" + t.TempDir(), "CI=" + ci}
+
+		if out, err := script.CombinedOutput(); (err != nil) != fails || !strings.HasPrefix(string(out), "Not run: ") {
+			t.Errorf(`with CI=%s: got %v and %q; want "Not run", and a failure: %t`, ci, err, out, fails)
+		}
+	}
+}
