@@ -26,6 +26,7 @@ func (b browser) find(text, next string) {
 // takes at most three steps.
 func TestConsole_AnswersTheDailyQuestions(t *testing.T) {
 	t.Parallel()
+	testkit.AvoidMidnight(time.Minute)
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
 	shop := uuid.New()

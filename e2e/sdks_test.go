@@ -98,6 +98,7 @@ func TestSDKs_OpenAIGetsAWholeAnswerOverTheExpiry(t *testing.T) {
 func TestSDKs_FailWhenTheMonthIsUsedUp(t *testing.T) {
 	testkit.Long(t)
 	t.Parallel()
+	testkit.AvoidMidnight(3 * time.Minute)
 	api := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) {}))
 	t.Cleanup(api.Close)
 

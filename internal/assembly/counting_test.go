@@ -4,15 +4,18 @@ import (
 	"net/http"
 	"strconv"
 	"testing"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 func TestGuard_GatewaysShareWindowsAndSmallQuotas(t *testing.T) {
 	t.Parallel()
+	testkit.AvoidEndOf(12*time.Hour, time.Minute)
 	locks, counts := redistest.Start(t), redistest.Start(t)
 	for _, rateLimitStore := range []string{"", counts.URL()} {
 		for _, limits := range []string{"requests_per_12h: 5, requests_per_minute: 1000000", "requests_per_month: 5"} {

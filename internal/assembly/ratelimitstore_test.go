@@ -127,6 +127,7 @@ func (r regional) wantCritical(codes ...string) {
 
 func TestRateLimitStore_EachRegionAllowsTheLimitAndAllShareTheLocks(t *testing.T) {
 	t.Parallel()
+	testkit.AvoidMidnight(time.Minute)
 	locks, east, west := redistest.Start(t), redistest.Start(t), redistest.Start(t)
 	project := uuid.New()
 	in := func(counts *redistest.Server) regional {

@@ -64,6 +64,7 @@ func TestNew_NeedsTheRegistryOfTheSettings(t *testing.T) {
 
 func TestRegistry_GuardAppliesAProjectsOwnMonth(t *testing.T) {
 	t.Parallel()
+	testkit.AvoidMidnight(time.Minute)
 	h := newManagedHost(t)
 	project := "/registry/projects/" + uuid.NewString()
 	h.call(201, "PUT "+project, `{"name": "acme", "plan": "free", "requests_per_month": 2, "billing_day": 17}`)

@@ -29,8 +29,11 @@ func InOneMinute(t testing.TB, play func(t testing.TB)) {
 }
 
 // AvoidMidnight waits for the next day in UTC if a test of this length wouldn't end today. A new day refills quotas.
-func AvoidMidnight(length time.Duration) {
-	if left := leftOf(24 * time.Hour); left < length {
+func AvoidMidnight(length time.Duration) { AvoidEndOf(24*time.Hour, length) }
+
+// AvoidEndOf is AvoidMidnight for the windows of another period.
+func AvoidEndOf(period, length time.Duration) {
+	if left := leftOf(period); left < length {
 		time.Sleep(left)
 	}
 }

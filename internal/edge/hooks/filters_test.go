@@ -13,6 +13,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/gofiber/fiber/v2"
 	"github.com/google/uuid"
@@ -109,6 +110,7 @@ func TestFilters_SeeWhatTheAPIWouldGet(t *testing.T) {
 
 func TestFilters_RefusalsAreAuditedAndFree(t *testing.T) {
 	t.Parallel()
+	testkit.AvoidMidnight(time.Minute)
 	all := filters{
 		"pass":  doing(func(c *fiber.Ctx) { c.Set("X-Frame-Options", "DENY") }),
 		"error": func(*fiber.Ctx) error { return fmt.Errorf("private: %w", fiber.NewError(403, "Only from the office.")) },
