@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -212,4 +213,68 @@ func TestIssuers_ChangesReachCachedTokens(t *testing.T) {
 		issuers.Refresh()
 		expect("")
 	})
+}
+
+func TestIssuers_ReplaceTheKeysIfTheirSourceChanges(t *testing.T) {
+	folder := t.TempDir()
+	for _, alg := range []string{"EdDSA", "ES256"} {
+		if err := os.WriteFile(filepath.Join(folder, alg), setOf(t, alg), 0o600); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	synctest.Test(t, func(t *testing.T) {
+		i := &issuer{handler: func(w http.ResponseWriter, r *http.Request) { _, _ = w.Write(setOf(t, r.URL.Path[1:])) }}
+		v, issuers := i.trust(t)
+		for _, step := range []struct{ url, file, trusted, dropped string }{
+			{"https://keys.test/EdDSA", "", "EdDSA", "ES256"},
+			{"https://keys.test/ES256", "", "ES256", "EdDSA"},
+			{"", filepath.Join(folder, "EdDSA"), "EdDSA", "ES256"},
+			{"", filepath.Join(folder, "ES256"), "ES256", "EdDSA"},
+		} {
+			listed := usersOf(login)
+			listed.JWKSURL = step.url
+			listed.JWKSFile = step.file
+			setIssuers(t, issuers, listed)
+
+			t.Log("with the keys of", step.url+step.file)
+			synctest.Wait()
+			accepted(t, v, signers()[step.trusted].sign(t, "key-"+step.trusted, userOf(login)))
+			refused(t, v, signers()[step.dropped].sign(t, "key-"+step.dropped, userOf(login)), "has no key")
+		}
+
+		pass(time.Hour)
+		i.expectFetches(t, 4) // each URL at its start and for the dropped key, but not after it was replaced
+	})
+}
+
+func TestIssuers_KeepFollowingTheirKeysAfterAnEdit(t *testing.T) {
+	broken := usersOf("broken")
+	broken.JWKSFile = filepath.Join(t.TempDir(), "missing.json")
+
+	for name, c := range map[string]struct {
+		added   []auth.Issuer
+		problem string
+	}{
+		"another issuer":     {[]auth.Issuer{usersOf("https://other.test")}, "<nil>"},
+		"a missing key file": {[]auth.Issuer{usersOf("https://other.test"), broken}, "jwks_file"},
+		"a duplicate":        {[]auth.Issuer{usersOf(login)}, "listed twice"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				i := &issuer{handler: provider(login, setOf(t, "EdDSA"))}
+				v, issuers := i.trust(t, usersOf(login))
+				token := signers()["EdDSA"].sign(t, "key-EdDSA", userOf(login))
+
+				if err := issuers.Set(append([]auth.Issuer{usersOf(login)}, c.added...)); !strings.Contains(fmt.Sprint(err), c.problem) {
+					t.Errorf("the edit has the error %v, want %s", err, c.problem)
+				}
+				accepted(t, v, token)
+
+				i.respond(provider(login, setOf(t, "ES256")))
+				pass(time.Hour)
+				refused(t, v, token, "has no key")
+			})
+		})
+	}
 }

@@ -354,6 +354,7 @@ func TestKeyURL_ConfiguredKeysComeFirst(t *testing.T) {
 		v := newVerifier(t, withURL(i.open(t)), withSet(jwks(t, jwk(t, ours.public, "same"), jwk(t, ours.public, ""))))
 		accepted(t, v, ours.sign(t, "same", serviceWith()))
 		refused(t, v, theirs.sign(t, "same", serviceWith()), "signature is invalid")
+		i.expectFetches(t, 1) // no published key could replace that one
 		accepted(t, v, theirs.sign(t, "other", serviceWith()))
 		accepted(t, v, ours.sign(t, "", serviceWith())) // keys without an id are all tried
 		accepted(t, v, theirs.sign(t, "", serviceWith()))
@@ -396,7 +397,9 @@ func TestKeyURL_SkipsUnusableEntries(t *testing.T) {
 func TestKeyURL_IsUnavailableBeforeTheFirstSet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		i := &issuer{handler: unavailable}
-		v := newVerifier(t, withURL(i.open(t)))
+		v := newVerifier(t, withURL(i.open(t)), withSet(jwks(t, jwk(t, publicKey("EdDSA"), ""))))
+		accepted(t, v, signers()["EdDSA"].sign(t, "", serviceWith())) // a configured key needs no URL
+		expectUnavailable(t, v, signers()["ES256"].sign(t, "", serviceWith()), true)
 		expectUnavailable(t, v, tokenOf(t, "ES256"), true)
 		expectUnavailable(t, v, tokenOf(t, "HS256"), false)
 		i.publish(t, "ES256")

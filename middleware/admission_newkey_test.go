@@ -4,6 +4,7 @@ import (
 	"encoding/base64"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -12,14 +13,13 @@ import (
 	"time"
 
 	"github.com/google/uuid"
-	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
 // withStaleKeySet returns credentials whose key set could be fetched only once, so that any other key may be new.
-func withStaleKeySet(t *testing.T) *auth.Cache {
+func withStaleKeySet(t *testing.T, now func() time.Time) *auth.Cache {
 	var fetches atomic.Int64
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		if fetches.Add(1) > 1 {
@@ -35,7 +35,7 @@ func withStaleKeySet(t *testing.T) *auth.Cache {
 	}
 	t.Cleanup(func() { _ = keys.Close() })
 
-	verifier, err := auth.NewVerifier(auth.Config{KeyURL: keys, Now: time.Now})
+	verifier, err := auth.NewVerifier(auth.Config{KeyURL: keys, Now: now})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -46,30 +46,57 @@ func withStaleKeySet(t *testing.T) *auth.Cache {
 	return cache
 }
 
-func TestNewKey_MadeUpRenewalsCantTakeTheListenersLastPlaces(t *testing.T) {
+func withUnknownKey(claims string) string {
 	encode := func(s string) string { return base64.RawURLEncoding.EncodeToString([]byte(s)) }
-	token := encode(`{"alg":"EdDSA","kid":"made-up"}`) + "." + encode("{}") + "." + encode(strings.Repeat("x", 64))
+	return encode(`{"alg":"EdDSA","kid":"made-up"}`) + "." + encode(claims) + "." + encode(strings.Repeat("x", 64))
+}
 
-	f := newFixture(t, released)
-	f.locks.Credentials = withStaleKeySet(t)
+func TestNewKey_OnlySoManyRenewalsWaitForIt(t *testing.T) {
+	var attempts atomic.Int64
+	credentials := withStaleKeySet(t, func() time.Time {
+		if attempts.Add(1) > 1000 {
+			return time.Now().AddDate(1, 0, 0) // expires the token, because a busy loop would stop the test's clock for ever
+		}
+		return time.Now()
+	})
 	testkit.Eventually(t, "the token's key may be new", func() bool {
-		_, err := f.locks.Credentials.Verify([]byte(token))
+		_, err := credentials.Verify([]byte(withUnknownKey("{}")))
 		refusal, _ := errors.AsType[*auth.Refusal](err)
 		return refusal != nil && refusal.NewKey
 	})
-	f.locks.awaitingKeys.Store(maxAwaitingKeys / 8)
 
-	c := &fasthttp.RequestCtx{}
-	c.Init2(lastPlace(), nil, false)
-	c.Request.Header.SetMethod(http.MethodPatch)
-	c.Request.Header.SetRequestURI("/locks/a/lease")
-	c.Request.Header.Set("Authorization", "Bearer "+token)
-	c.Request.Header.Set(HeaderLockToken, uuid.NewString())
+	closed := closableConn{pipe(), &closableSocket{}}
+	closed.socket.closed.Store(true)
 
-	began := time.Now()
-	f.app.Handler() // prepares the routes
-	f.app.Server().Handler(c)
-	if status, took := c.Response.StatusCode(), time.Since(began); status != http.StatusServiceUnavailable || took >= renewPatience {
-		t.Errorf("a further renewal with an unknown key got %d after %v, want 503 without a wait", status, took)
+	for name, c := range map[string]struct {
+		method   string
+		conn     net.Conn
+		others   int64         // renewals that are already waiting
+		lifetime time.Duration // of the token
+		status   int
+		after    time.Duration
+	}{
+		"the last renewal that may wait":  {"PATCH", pipe(), maxAwaitingKeys - 1, time.Hour, 503, renewPatience},
+		"one renewal too many":            {"PATCH", pipe(), maxAwaitingKeys, time.Hour, 503, 0},
+		"the first at a full listener":    {"PATCH", lastPlace(), 0, time.Hour, 503, renewPatience},
+		"one too many at a full listener": {"PATCH", lastPlace(), max(1, maxAwaitingKeys/8), time.Hour, 503, 0},
+		"a client that has disconnected":  {"PATCH", closed, 0, time.Hour, 503, 0},
+		"a token that expires meanwhile":  {"PATCH", pipe(), 0, time.Second, 401, time.Second},
+		"an acquire":                      {"POST", pipe(), 0, time.Hour, 503, 0},
+	} {
+		testWaiting(t, func(t *testing.T, w *waitingTest) {
+			w.key = withUnknownKey(fmt.Sprintf(`{"exp":%d}`, time.Now().Add(c.lifetime).Unix()))
+			w.locks.Credentials = credentials
+			w.locks.Patience = NewPatience(nil, 1)
+			w.locks.awaitingKeys.Store(c.others)
+			attempts.Store(0)
+
+			if got := <-w.send(c.conn, c.method, uuid.New(), ""); got.status != c.status || got.after != c.after {
+				t.Errorf("%s: got %v in %d attempts, want %d after %v", name, got, attempts.Load(), c.status, c.after)
+			}
+			if got := w.locks.awaitingKeys.Load(); got != c.others {
+				t.Errorf("%s: afterwards, %d renewals count as waiting, want %d", name, got, c.others)
+			}
+		})
 	}
 }

@@ -227,6 +227,32 @@ func TestLine_OneWaitCountsOnce(t *testing.T) {
 	}
 }
 
+// The store takes 0 for a request's last poll, and Redis's script can't parse a negative time.
+func TestLine_PollsReportTheTimeThatIsLeft(t *testing.T) {
+	for delay, want := range map[time.Duration]string{
+		time.Second - heartbeat - time.Microsecond: "[1s 1ms 0s]",
+		time.Second + 5*time.Millisecond:           "[1s 0s]",
+	} {
+		testWaiting(t, func(t *testing.T, w *waitingTest) {
+			w.locks.StoreTimeout = time.Minute
+			<-w.acquire(uuid.New(), "")
+
+			var left []time.Duration
+			w.intercept(func(_ *ratelimit.Charge, command lockcore.Command) error {
+				left = append(left, command.Poll.Left)
+				if len(left) == 1 {
+					time.Sleep(delay)
+				}
+				return nil
+			})
+
+			if got := <-w.acquire(uuid.New(), "wait=1"); got.status != 409 || fmt.Sprint(left) != want {
+				t.Errorf("if the first poll takes %v: got %v after polls with %v left, want 409 after %s", delay, got, left, want)
+			}
+		})
+	}
+}
+
 func TestSlots_Requests(t *testing.T) {
 	long := strings.Repeat("k", MaxKey-len(".slot-9"))
 	testBothStores(t, func(t *testing.T, w *waitingTest) {

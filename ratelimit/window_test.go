@@ -47,8 +47,16 @@ func TestRetryAfter_ReachesTheNextWindow(t *testing.T) {
 	}
 }
 
-func TestRemaining_IsNeverNegative(t *testing.T) {
-	if got := (ratelimit.Result{Limit: 20, Used: 30}).Remaining(); got != 0 {
-		t.Errorf("remaining %d, want 0", got)
+func TestRemaining_IsWhatIsLeftOfTheLimit(t *testing.T) {
+	for used, want := range map[int64]int64{0: 20, 19: 1, 20: 0, 30: 0} {
+		if got := (ratelimit.Result{Limit: 20, Used: used}).Remaining(); got != want {
+			t.Errorf("after %d of 20 requests, %d remain, want %d", used, got, want)
+		}
+	}
+}
+
+func TestCeilSeconds_IsAtLeastOne(t *testing.T) {
+	if got := ratelimit.CeilSeconds(0); got != 1 {
+		t.Errorf("a wait that is over has the Retry-After %d, want 1", got)
 	}
 }

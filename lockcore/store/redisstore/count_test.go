@@ -126,6 +126,20 @@ func TestCount_FullServerAddsNoCallerToAWindow(t *testing.T) {
 	expect(storetest.Me, 2, 0)
 }
 
+func TestCount_KeepsFewerCallersOnlyBeyondAnHour(t *testing.T) {
+	t.Parallel()
+	client := redistest.Start(t).Client(t)
+	script := ratelimit.Script + ratelimit.LimitsScript + "return max_callers(ARGV[1] + 0)"
+
+	for period, want := range map[time.Duration]int64{time.Hour: 100_000, 72 * time.Minute: 10_000} {
+		inLua, err := client.Eval(t.Context(), script, nil, period.Microseconds()).Int64()
+		must(t, err)
+		if inGo := (ratelimit.Limit{Period: period}).MaxCallers(); inLua != want || inGo != want {
+			t.Errorf("a window of %v counts %d callers in Lua and %d in Go, want %d", period, inLua, inGo, want)
+		}
+	}
+}
+
 func TestReleasedScripts_KeepTheirFunctions(t *testing.T) {
 	t.Parallel()
 	const own = `
@@ -137,5 +151,35 @@ func TestReleasedScripts_KeepTheirFunctions(t *testing.T) {
 
 	if got, err := redistest.Start(t).Client(t).Eval(t.Context(), script, nil).Text(); got != "6 3 5" {
 		t.Errorf("the counts of the project, the caller and its day are %q, want 6 3 5; error %v", got, err)
+	}
+}
+
+func TestReleasedScripts_KeepTheirLimits(t *testing.T) {
+	t.Parallel()
+	client := redistest.Start(t).Client(t)
+	const before = `
+		local day, caller = {limit = 9, used = 0, callers = 1}, {limit = 9, used = 0, callers = 1}
+		local window = {start = 0, count = 0, reserve = 0}
+	`
+	const after = `
+		local _, admitted, used, today = take_day(day, caller, window, 9, 0)
+		return table.concat({tostring(admitted), window.count, used, today}, ' ')`
+
+	for change, want := range map[string]string{
+		"window.count = 9":                         "false 9 0 0",
+		"caller.used = 9":                          "false 0 9 0",
+		"day.used = 9":                             "false 0 0 9",
+		"caller.limit = 0":                         "true 1 0 1",
+		"day.limit = 0":                            "true 1 1 0",
+		"caller.callers = 100000":                  "true 1 0 1",
+		"caller.callers = 100000; caller.used = 1": "true 1 2 1",
+		"day.callers = 10000":                      "true 1 1 0",
+		"day.full = true":                          "true 1 1 0",
+		"day.full = true; day.used = 1":            "true 1 1 2",
+	} {
+		script := ratelimit.Script + ratelimit.ForwardedScript + before + change + after //nolint:staticcheck // as a program for 0.11.0 would
+		if got, err := client.Eval(t.Context(), script, nil).Text(); got != want {
+			t.Errorf("with %s, the admission and the counts of project, caller and day are %q, want %q; error %v", change, got, want, err)
+		}
 	}
 }

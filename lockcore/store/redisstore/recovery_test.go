@@ -140,6 +140,13 @@ func TestRecovery_InCluster(t *testing.T) {
 		t.Run(name, func(t *testing.T) { test(t, openPaused(t, c.URL(), Cluster), openPaused(t, c.URL(), Cluster)) })
 	}
 	t.Run("confirmation follows redirects", func(t *testing.T) { testClusterConfirmation(t, c) })
+	run("only the first request of a project needs a check", func(t *testing.T, a, b *Store) {
+		project := newWorker(c.callerAt(t, a, 1).project).acquires(t, a).Project
+		want := b.recovery.watch(c.Nodes[1].Addr).latest.Load().id
+		if got, err := c.client.Get(t.Context(), hashTag(project)+":epoch").Int64(); got != want {
+			t.Errorf("after its first request, the project has the epoch %d, want its node's %d; error %v", got, want, err)
+		}
+	})
 	run("moving slots is no loss", func(t *testing.T, a, b *Store) {
 		all := append(hundredHolders(t, a, b), newWorker(c.callerAt(t, a, 1).project).acquires(t, a))
 		c.BeginMove(t, c.slot(t, all[100].Project), c.Nodes[1], c.Nodes[2]).End(t)

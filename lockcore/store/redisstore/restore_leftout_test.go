@@ -99,6 +99,32 @@ func TestRestore_LeavesOutReleasesIfOthersHaveTakenTheMemory(t *testing.T) {
 	wantOmitted("after the memory was taken", 1)
 }
 
+func TestRestore_BoundsTheMemoryOfReleases(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no")
+	client := server.Client(t)
+	batch := []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)}
+
+	sent := tally{releaseBytes: hiddenReleasesSize}
+	expect := func(when string, want releaseCeiling) {
+		t.Helper()
+		if got := sent.addReleases(t.Context(), client, batch); got != want {
+			t.Errorf("%s, the ceiling for releases is %d, want %d", when, got, want)
+		}
+	}
+
+	expect("without a limit", allReleases)
+	do(t, server, "config set maxmemory 100000000")
+	expect("with free memory", 85_000_000)
+	do(t, server, "config set maxmemory 1000")
+	expect("in a full Redis", noReleases)
+
+	do(t, server, "acl setuser default -info")
+	sent.releaseBytes = hiddenReleasesSize - sizeOfReleases(batch)
+	expect("for the last batch that a hidden limit allows", allReleases)
+	expect("for the batch after it", noReleases)
+}
+
 // slowGateway is a scene in which one gateway puts back its leases only after the other has left out its releases.
 type slowGateway struct {
 	server          *redistest.Server

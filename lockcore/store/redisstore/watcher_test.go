@@ -1,0 +1,83 @@
+package redisstore
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// manualWatcher returns a watcher that checks only when the test calls it. It has seen the server once.
+func manualWatcher(t *testing.T, server *redistest.Server, pause time.Duration) *watcher {
+	t.Helper()
+	w := &watcher{recovery: newRecovery(openStore(t, server.URL()), pause), ctx: t.Context()}
+	must(t, w.check())
+	return w
+}
+
+func TestWatcher_RestsOnlyAfterARecentCheck(t *testing.T) {
+	for name, c := range map[string]struct {
+		last  *epoch
+		rests bool
+	}{
+		"a recent check":   {&epoch{dials: 2, received: time.Now()}, true},
+		"an old check":     {&epoch{dials: 2, received: time.Now().Add(-idleInterval)}, false},
+		"a new connection": {&epoch{dials: 1, received: time.Now()}, false},
+		"a failed check":   {nil, false},
+	} {
+		w := &watcher{recovery: &recovery{store: &Store{}}}
+		w.dials.Store(2)
+		w.trusted.Store(c.last)
+
+		if got := w.canRest(); got != c.rests {
+			t.Errorf("after %s, an idle gateway skips its check: %t, want %t", name, got, c.rests)
+		}
+	}
+}
+
+func TestWatcher_NeverShortensThePause(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	w := manualWatcher(t, server, time.Hour)
+	do(t, server, "flushall")
+	must(t, w.check())
+
+	before := w.latest.Load()
+	must(t, w.confirmEpoch(before, restoreHold))
+	if after := w.latest.Load(); after.pausedUntil != before.pausedUntil {
+		t.Errorf("a further batch has moved the end of a long pause by %d µs, want it unchanged", after.pausedUntil-before.pausedUntil)
+	}
+}
+
+func TestWatcher_StartsOverIfDataIsLostBetweenBatches(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	w := manualWatcher(t, server, time.Hour)
+	project := uuid.New()
+
+	const leases = restoreBatch + 1
+	lease := ledger.Version{Owner: uuid.New(), Fence: 1, Expires: time.Now().Add(time.Hour).UnixMilli()}
+	for range leases {
+		origin := ledger.Origin{Epoch: w.latest.Load().id, Ticket: w.recovery.ledger.Ticket()}
+		w.recovery.ledger.Acknowledge(origin, ledger.Change{Lock: newWorker(project).LockID, Version: lease})
+	}
+
+	do(t, server, "flushall")
+	client, err := w.readEpoch(0)
+	must(t, err)
+
+	do(t, server, "flushall")
+	if err := w.restore(client); !errors.Is(err, store.ErrRecovering) || w.failure.Load() != nil {
+		t.Errorf("after a second loss, the restore ends with %v and reports %+v; want %q and no report", err, w.failure.Load(), store.ErrRecovering)
+	}
+
+	must(t, w.check())
+	if got := client.ZCard(t.Context(), hashTag(project)+":leases").Val(); got != leases || w.restoring.Load() {
+		t.Errorf("after the next check, %d of %d leases are back, and requests are refused: %t", got, leases, w.restoring.Load())
+	}
+}
