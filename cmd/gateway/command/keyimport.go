@@ -58,14 +58,14 @@ func (p process) planImport(ctx context.Context, path string) (*keyimport.Plan, 
 		return nil, err
 	}
 
-	rows, err := p.readKeys(path)
+	file, err := p.readKeys(path)
 	inFile, _ := errors.AsType[keyimport.Mistakes](err)
-	if err != nil && len(rows) == 0 {
+	if err != nil && len(file.Rows) == 0 {
 		return nil, err
 	}
 
 	// The good rows may conflict with the registry. One run names both kinds of mistake.
-	plan, err := keyimport.NewPlan(ctx, client, rows)
+	plan, err := keyimport.NewPlan(ctx, client, file)
 	conflicts, _ := errors.AsType[keyimport.Mistakes](err)
 	if all := slices.Concat(inFile, conflicts); len(all) > 0 {
 		return nil, all
@@ -73,7 +73,7 @@ func (p process) planImport(ctx context.Context, path string) (*keyimport.Plan, 
 	return plan, err
 }
 
-func (p process) readKeys(path string) ([]keyimport.Row, error) {
+func (p process) readKeys(path string) (keyimport.File, error) {
 	if path == "-" {
 		endOnSignals()
 		return keyimport.Read(p.stdin)
@@ -81,7 +81,7 @@ func (p process) readKeys(path string) ([]keyimport.Row, error) {
 
 	file, err := os.Open(path)
 	if err != nil {
-		return nil, fmt.Errorf("the file can't be opened: %w", errors.Unwrap(err)) // without its name, which may be a key
+		return keyimport.File{}, fmt.Errorf("the file can't be opened: %w", errors.Unwrap(err)) // without its name, which may be a key
 	}
 	defer file.Close() //nolint:errcheck // only read
 	return keyimport.Read(file)

@@ -29,6 +29,8 @@ func TestKeyImport_MakesOnlyTheNeededChanges(t *testing.T) {
 		"acme,$1,free,locks.manage,,f", "acme,$2,free,locks.manage,,f", "acme,$3,free,locks.manage,2100-01-01,f",
 		"initech,$4,free,,,f", exampleProject+",$5,,,,f", "former,$6,,,,t", "acme,$1,free,locks.manage,,f")
 
+	s.withFile("Keys", "", "$9", "project,key,expires_at", "acme,$1,31 Jan 2100").
+		succeeds("key import --dry-run -", "1 to adopt", "note: rows above the header are skipped (lines 1, 3) note:", "UTC (line 5)")
 	first.succeeds("key import --dry-run -", "projects: 2 to create keys: 5 to adopt, 0 to change, 0 to end, 1 to leave", "dry run")
 	if n := s.countChanges(); n != 1 {
 		t.Errorf("after a dry run, the registry has %d changes, want only the first", n)

@@ -19,6 +19,7 @@ const (
 	staysEnded     note = "keys that were revoked or have expired in the registry stay that way"
 	keepsExpiry    note = "keys keep their expiry, because it can't be extended"
 	keepsPlan      note = "registered projects keep their plan; gateway project set changes it"
+	skipsTitles    note = "rows above the header are skipped"
 	inUTC          note = "times without a zone are in UTC"
 )
 

@@ -44,7 +44,7 @@ type planner struct {
 }
 
 // NewPlan reads the registry, and compares the rows with it. It changes nothing. Its error may be a [Mistakes].
-func NewPlan(ctx context.Context, client *manager.Client, rows []Row) (*Plan, error) {
+func NewPlan(ctx context.Context, client *manager.Client, file File) (*Plan, error) {
 	registered, err := readRegistered(ctx, client)
 	if err != nil {
 		return nil, err
@@ -54,9 +54,13 @@ func NewPlan(ctx context.Context, client *manager.Client, rows []Row) (*Plan, er
 		Plan: Plan{client: client, notes: map[note][]int{}}, registered: registered, now: time.Now(),
 		byKey: map[string]step{}, byName: map[string]*Row{}, byProject: map[uuid.UUID]*Row{},
 	}
+	if len(file.titleLines) > 0 {
+		p.notes[skipsTitles] = file.titleLines
+	}
+
 	var mistakes Mistakes
-	for i := range rows {
-		mistakes.add(rows[i].line, p.add(&rows[i]))
+	for i := range file.Rows {
+		mistakes.add(file.Rows[i].line, p.add(&file.Rows[i]))
 	}
 	p.checkLimits(&mistakes)
 

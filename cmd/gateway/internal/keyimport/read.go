@@ -29,43 +29,54 @@ const (
 
 var columns = []string{projectColumn, keyColumn, hashColumn, planColumn, labelColumn, roleColumn, permissionsColumn, expiryColumn, revokedColumn}
 
+// File is the content of a CSV file.
+type File struct {
+	Rows       []Row
+	titleLines []int // the lines above the header that were skipped
+}
+
 // Read parses a file. If its error is a [Mistakes], it returns the good rows too, so that all mistakes can be named at once.
-func Read(file io.Reader) ([]Row, error) {
-	data, err := io.ReadAll(io.LimitReader(file, maxFile+1))
+func Read(from io.Reader) (File, error) {
+	data, err := io.ReadAll(io.LimitReader(from, maxFile+1))
 	if err != nil {
-		return nil, err
+		return File{}, err
 	}
 	if len(data) > maxFile {
-		return nil, fmt.Errorf("the file is larger than %d MiB; split it", maxFile>>20)
+		return File{}, fmt.Errorf("the file is larger than %d MiB; split it", maxFile>>20)
 	}
 
 	text := input.Text(data)
 	if line, err := input.CheckText(text); err != nil {
-		return nil, Mistakes{{line, err}}
+		return File{}, Mistakes{{line, err}}
 	}
 
 	records, err := readRecords(string(text))
 	if err != nil {
-		return nil, err
+		return File{}, err
 	}
 	if len(records) == 0 {
-		return nil, errors.New("the file is empty; it needs a header like project,key and a row for each key")
+		return File{}, errors.New("the file is empty; it needs a header like project,key and a row for each key")
 	}
 
-	header, err := parseHeader(records[0].cells)
+	titles, table := cutTitles(records)
+	header, err := parseHeader(table[0].cells)
 	if err != nil {
-		return nil, Mistakes{{records[0].line, err}}
+		return File{}, Mistakes{{table[0].line, err}}
 	}
-	return parseRows(header, records[1:])
+
+	var file File
+	for _, title := range titles {
+		file.titleLines = append(file.titleLines, title.line)
+	}
+	file.Rows, err = parseRows(header, table[1:])
+	return file, err
 }
 
 // parseHeader returns the name of each column. That is empty for the unused columns that spreadsheets save.
 func parseHeader(cells []string) ([]string, error) {
 	header := make([]string, len(cells))
 	for i, cell := range cells {
-		if known := slices.IndexFunc(columns, func(name string) bool { return foldName(name) == foldName(cell) }); known >= 0 {
-			header[i] = columns[known]
-		}
+		header[i] = columnNamed(cell)
 	}
 	if strings.Join(header, "") == "" {
 		return nil, errors.New("this isn't a header; begin the file with the names of its columns, like project,key")
@@ -87,6 +98,17 @@ func parseHeader(cells []string) ([]string, error) {
 		return nil, errors.New("the header needs either the column key or the column sha256")
 	}
 	return header, nil
+}
+
+// columnNamed returns the column that a cell of the header stands for, or "".
+func columnNamed(cell string) string {
+	folded := foldName(cell)
+	for _, name := range columns {
+		if foldName(name) == folded {
+			return name
+		}
+	}
+	return ""
 }
 
 var betweenWords = strings.NewReplacer("_", "", "-", "", " ", "")

@@ -16,7 +16,8 @@ const key = "0123456789abcdef-key"
 
 // read reads a file in which KEY stands for a key, and returns its rows without their line numbers.
 func read(file string) ([]Row, error) {
-	rows, err := Read(strings.NewReader(strings.ReplaceAll(file, "KEY", key)))
+	parsed, err := Read(strings.NewReader(strings.ReplaceAll(file, "KEY", key)))
+	rows := parsed.Rows
 	for i := range rows {
 		rows[i].line = 0
 	}
@@ -36,6 +37,9 @@ func TestRead_GivesOneResultForAllSpellings(t *testing.T) {
 	for name, file := range map[string]string{
 		"UTF-16":           wide,
 		"a spreadsheet":    "\ufeffsep=;\r\n;;;;;\r\n;Project;Key;Permissions;Expires At;REVOKED;\r\n\r\n;Mu\u0308ller;KEY;a,b;2100/01/31 11:00 UTC;FALSE;\r\n;;;;;",
+		"titles":           "Keys; all of them,,,,\n,,,,\n,\"by project, key\nand date\",,,\nKEY\n" + clean,
+		"a title's comma":  "Keys, January\nproject;key;permissions;expires_at\nMüller;KEY;a,b;31.01.2100 11:00 UTC\n",
+		"a tall title":     "\"All\nkeys\"\t\t\t\nproject\tkey\tpermissions\texpires_at\n\"Müller\"\tKEY\ta b\t31 Jan 2100 11:00Z\n",
 		"tabs":             "revoked\tproject\tkey\tpermissions\texpires_at\n\tMüller\tKEY\ta b\t2100-01-31 11:00:00Z",
 		"padding":          " project , key , permissions, expires_at, revoked\n Müller , KEY , \"a, b\", 2100-01-31T11:00:00Z , no \n",
 		"PostgreSQL":       "project|sha256|permissions|expires_at|revoked\nMüller|" + hash + "|{a,b}|2100-01-31 12:00:00.000123+01|f\n",
@@ -61,6 +65,11 @@ func TestRead_NamesTheLineButNotTheKey(t *testing.T) {
 		"project,key\nM\xfcller,KEY\n":  "line 2: byte 0xFC is not UTF-8",
 		"project,key\n\n\"acme,KEY\n\n": "line 3: a quote",
 
+		"Keys\nacme,KEY\n":             "line 1: this isn't a header",
+		"acme,KEY\nproject,key\n":      "line 1: this isn't a header",
+		"Keys\nproject,key,revokd\n":   `line 2: column 3 ("revokd") is unknown`,
+		"Keys\nproject,key\nFormer,\n": "line 3: the key is missing",
+
 		"project,key,revoked\nacme,KEY\n": "line 2: the row ends before the column revoked",
 		"project,key\nacme,inc,KEY\n":     "line 2: cell 3 has no column",
 		"project,key\nNULL,KEY\n":         "line 2: the project is missing",
@@ -78,8 +87,8 @@ func TestRead_NamesTheLineButNotTheKey(t *testing.T) {
 		"project,key,label\nacme,KEY,was KEY\n":         "line 2: the column label has the key",
 		"project,key,role\nacme,KEY,admin\n":            "line 2: The field role must be",
 		"project,key,permissions\nacme,KEY,a;b\n":       "line 2: permissions must be a list",
-		"project,key,expires_at\nacme,KEY,01/02/2100\n": "line 2: expires_at must begin with the year",
-		"project,key,expires_at\nacme,KEY,30d\n":        "line 2: expires_at must begin with the year",
+		"project,key,expires_at\nacme,KEY,01/02/2100\n": "line 2: expires_at is ambiguous",
+		"project,key,expires_at\nacme,KEY,30d\n":        "line 2: expires_at must be a valid date",
 		"project,key,expires_at\nacme,KEY,1970-01-01\n": "line 2: expires_at is so early",
 		"project,key,revoked\nacme,KEY,2026-01-01\n":    "line 2: revoked must be",
 
@@ -98,10 +107,12 @@ func TestRead_NamesTheLineButNotTheKey(t *testing.T) {
 }
 
 func TestRead_LosesNoRowBetweenTwoQuotes(t *testing.T) {
-	for _, last := range []string{`27"`, `the "last" one`} {
-		rows, err := read("project\tkey\tlabel\trevoked\na\tKEY1\t\"old\t1\nb\tKEY2\t\t1\nc\tKEY3\t" + last + "\t1\n")
-		if err != nil || len(rows) != 3 || *rows[2].adoption.Label != last {
-			t.Errorf("with the label %s: got %d rows and %v, want 3 rows with their labels", last, len(rows), err)
+	for _, title := range []string{"", "Keys\n"} {
+		for _, last := range []string{`27"`, `the "last" one`} {
+			rows, err := read(title + "project\tkey\tlabel\trevoked\na\tKEY1\t\"old\t1\nb\tKEY2\t\t1\nc\tKEY3\t" + last + "\t1\n")
+			if err != nil || len(rows) != 3 || *rows[2].adoption.Label != last {
+				t.Errorf("with the title %q and the label %s: got %d rows and %v, want 3 rows with their labels", title, last, len(rows), err)
+			}
 		}
 	}
 }

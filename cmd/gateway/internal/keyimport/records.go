@@ -17,22 +17,14 @@ type record struct {
 	cells []string
 }
 
-var (
-	// separatorHint matches the first line with which a file tells Excel its separator.
-	separatorHint = regexp.MustCompile(`^"?(?i:sep)=."?[,;\t]*\n`)
-
-	// firstSeparator matches up to the end of the header's first name.
-	firstSeparator = regexp.MustCompile(`\w[^,;\t|\n]*([,;\t|])`)
-)
+// separatorHint matches the first line with which a file tells Excel its separator.
+var separatorHint = regexp.MustCompile(`^"?(?i:sep)=."?[,;\t]*\n`)
 
 // readRecords splits a file into cells. With tabs or bars, it may come from a database's shell, which treats a quote like any
 // other character. LazyQuotes of package csv isn't a way to read that, because it can swallow rows.
 func readRecords(text string) ([]record, error) {
 	text = separatorHint.ReplaceAllString(text, "\n")
-	separator := ","
-	if match := firstSeparator.FindStringSubmatch(text); match != nil {
-		separator = match[1]
-	}
+	separator := findSeparator(text)
 
 	records, err := splitCSV(text, separator)
 	mayBePlain := separator == "\t" || separator == "|"
@@ -42,8 +34,11 @@ func readRecords(text string) ([]record, error) {
 
 	// Two stray quotes can be valid CSV by chance, with all rows between them in one cell.
 	plain := splitPlainly(text, separator)
-	isRagged := slices.ContainsFunc(plain, func(r record) bool { return len(r.cells) != len(plain[0].cells) })
-	swallowsRows := !isRagged && slices.ContainsFunc(records, record.spansLines)
+	_, plainTable := cutTitles(plain)
+	_, csvTable := cutTitles(records)
+
+	isRagged := slices.ContainsFunc(plainTable, func(r record) bool { return len(r.cells) != len(plainTable[0].cells) })
+	swallowsRows := !isRagged && slices.ContainsFunc(csvTable, record.spansLines)
 	if err != nil || swallowsRows {
 		return plain, nil //nolint:nilerr // the error only shows that the file isn't CSV
 	}

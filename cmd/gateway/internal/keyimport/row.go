@@ -18,7 +18,6 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/registry"
-	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // Row is one key of the file. It has only the key's hash.
@@ -70,7 +69,7 @@ func parseRow(c cells) (r Row, err error) {
 	if r.adoption, err = c.adoption(hash); err != nil {
 		return r, err
 	}
-	r.lacksZone = !r.adoption.ExpiresAt.IsZero() && withoutZone.MatchString(c.get(expiryColumn))
+	r.lacksZone = !r.adoption.ExpiresAt.IsZero() && !hasZone(c.get(expiryColumn))
 
 	if err := cmp.Or(c.checkSecret(hash, r.inner), checkProject(r.project)); err != nil {
 		return r, err
@@ -181,30 +180,6 @@ func (c cells) adoption(hash issuedkey.Hash) (a manager.Adoption, err error) {
 
 	a.ExpiresAt, err = parseExpiry(c.get(expiryColumn))
 	return a, err
-}
-
-var (
-	startsAsDate = regexp.MustCompile(`^\d{4}-\d\d-\d\d`)
-	withoutZone  = regexp.MustCompile(`^[\d/-]{10}([T ][\d:.,]+)?$`)
-)
-
-// parseExpiry returns the zero time for a key that never expires.
-func parseExpiry(text string) (time.Time, error) {
-	if text == "" || strings.EqualFold(text, "infinity") {
-		return time.Time{}, nil
-	}
-
-	// A date has to begin with its year, so slashes leave no doubt about the order. The registry stores whole milliseconds.
-	text = strings.ReplaceAll(text, "/", "-")
-	at, err := input.ParseTime(text, time.Time{})
-	at = at.UTC().Truncate(time.Millisecond)
-	switch {
-	case err != nil || !startsAsDate.MatchString(text) || at.Year() > 9999:
-		return time.Time{}, errors.New("expires_at must begin with the year, like 2030-01-31 or 2030-01-31 12:00:00+01, or be empty")
-	case at.Year() <= 1970:
-		return time.Time{}, errors.New("expires_at is so early that it may mean never; leave it empty for that, or use the column revoked")
-	}
-	return at, nil
 }
 
 func parseRevoked(text string) (bool, error) {
