@@ -36,6 +36,14 @@ func TestIssuer_NamesTheHolderAndTheAuditLine(t *testing.T) {
 	wantTexts(t, g.audit.String(), `"issuer":"ci"`, `"code":"unauthorized","reason":"Not accepted: the credential is for another audience (aud)."`)
 }
 
+func TestKeyInspect_ShowsASubjectThatNoRuleMatches(t *testing.T) {
+	server := newKeyServer(t)
+	file := writePolicy(t, "issuers: {ci: {jwks_url: '"+server.URL+"', audience: locks, subjects: other, project: "+exampleProject+"}}")
+
+	s := terminal{t: t, environ: map[string]string{"GATEWAY_POLICY_FILE": file}, stdin: server.publish(t, "first")}
+	s.fails("key inspect", `"valid": false`, "not among the subjects", `"claimed_subject": "job"`)
+}
+
 func TestIssuer_UnknownKeyIsARefusalToRetry(t *testing.T) {
 	server := newKeyServer(t)
 	g, _ := startWithIssuer(t, server, "locks")

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/golang-jwt/jwt/v5"
+
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs"
@@ -33,6 +35,9 @@ type inspection struct {
 
 	// RegistryUnseen is true if the registry couldn't be read. It may have revoked the key, or suspended the project.
 	RegistryUnseen bool `json:"registry_unseen,omitempty"`
+
+	// ClaimedSubject is the sub claim of an issuer's token that was refused, for comparing with the issuer's rules. It may be forged.
+	ClaimedSubject string `json:"claimed_subject,omitempty"`
 }
 
 // keyInspect is gateway key inspect. It reads a credential from stdin, prints what it allows as JSON, and exits with 1
@@ -115,9 +120,20 @@ func inspect(settings configs.Settings, projects known, credential string) (insp
 		fetchingAgain := refusal.NewKey && time.Since(start) < longestInspection
 		mayChange := refusal.Unavailable && (fetching || fetchingAgain)
 		if !mayChange {
-			return inspection{Reason: refusal.Reason}, nil
+			return inspection{Reason: refusal.Reason, ClaimedSubject: claimedSubject(refusal, credential)}, nil
 		}
 	}
+}
+
+// claimedSubject returns the subject of a refused token, or "" unless the policy lists its issuer.
+func claimedSubject(refusal *auth.Refusal, token string) string {
+	claims := jwt.MapClaims{}
+	if _, _, err := jwt.NewParser().ParseUnverified(token, claims); err != nil || refusal.Issuer == "" {
+		return ""
+	}
+
+	subject, _ := claims["sub"].(string)
+	return plain(subject)
 }
 
 // inspectKey looks an issued or adopted key up. Without the registry, that is an error and not a refusal, so that a leaked
