@@ -33,11 +33,13 @@ func TestCheck_WarnsIfLimitsCanBeSkippedByAccident(t *testing.T) {
 
 	file := writePolicy(t, "default: {requests_per_minute: 5}")
 	s := checking(t, map[string]string{"GATEWAY_UPSTREAM": api.URL, "GATEWAY_POLICY_FILE": file})
-	s.fails("check --strict", "paths without a route: a client can avoid all limits")
-	s.with("GATEWAY_PROXY_AUTH", "optional").succeeds("check --strict")
+	for _, command := range []string{"check --strict", "policy check --strict"} {
+		s.fails(command, "paths without a route: a client can avoid all limits")
+		s.with("GATEWAY_PROXY_AUTH", "optional").succeeds(command)
+	}
 
 	// Keys are revoked through this command, in a shell that may lack the service's variables.
-	s.succeeds("policy check --strict " + file)
+	s.with("GATEWAY_UPSTREAM", "").succeeds("policy check --strict")
 }
 
 func TestCheck_SaysWhichRequestsAreAudited(t *testing.T) {
