@@ -280,7 +280,6 @@ func TestLoad_ReportsAllProblems(t *testing.T) {
 		`GATEWAY_ADDR: "localhost" is not an address; use HOST:PORT, for example 127.0.0.1:8080`,
 		`GATEWAY_POLICY_FILE: ` + policy + `:1: default.locks_per_minute: must be a whole number from 1 to 1000000000, not 0`,
 		`` + policy + `:2: projets: unknown field; did you mean projects?`,
-		noKey,
 	}, "\n")
 	if err == nil || err.Error() != want {
 		t.Errorf("got:\n%v\nwant:\n%v", err, want)

@@ -25,6 +25,7 @@ func TestRoutes_Requirements(t *testing.T) {
 	wantErrors(t, map[string]string{
 		route + "":                                  "3: not nothing",
 		route + "requirement":                       "3: must be off",
+		route + "false":                             `3: write "off" in quotes`,
 		route + "[anon]":                            "3: a mapping like {roles",
 		route + "{}":                                "3: roles is missing",
 		route + "{permissions: [a]}":                "3: roles is missing",
