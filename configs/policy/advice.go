@@ -117,7 +117,7 @@ func notANumber(n *yaml.Node, highest int64) string {
 	problem := fmt.Sprintf("must be a whole number from 1 to %d, not %s", highest, describe(n))
 	switch lower := strings.ToLower(n.Value); {
 	case slices.Contains([]string{"unlimited", "none", "off", "false", "inf", ".inf", "infinite", "-1"}, lower):
-		return problem + "; to lift a limit, use the maximum"
+		return problem + "; to lift a limit, write unlimited"
 	case len(lower) > 1 && lower[0] == '0' && strings.Trim(lower, "0123456789") == "":
 		return problem + "; write it without leading zeros"
 	}

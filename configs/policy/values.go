@@ -12,6 +12,7 @@ import (
 	"github.com/google/uuid"
 	"go.yaml.in/yaml/v4"
 
+	"github.com/project-locks/gateway/internal/setup/explained"
 	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
@@ -29,8 +30,12 @@ func wholeNumber(n *yaml.Node) (number int64, ok bool) {
 	return number, err == nil && isScalar(n, "!!int") && strconv.FormatInt(number, 10) == n.Value
 }
 
-// number parses a whole number from 1 to highest.
+// number parses a limit: a whole number from 1 to highest, or the word unlimited, which means highest.
 func (p *parser) number(n *yaml.Node, highest int64) int64 {
+	if isScalar(n, "!!str") && n.Value == explained.Unlimited {
+		return highest
+	}
+
 	limit, isNumber := wholeNumber(n)
 	if !isNumber || limit < 1 || limit > highest {
 		p.errorf(n.Line, "%s", notANumber(n, highest))
@@ -51,7 +56,7 @@ func (p *parser) reserve(n *yaml.Node) int64 {
 func (p *parser) credits(n *yaml.Node) int64 {
 	if number, isNumber := wholeNumber(n); isNumber && number == 0 {
 		p.errorf(n.Line, "must be at least 1; to sell a plan without credits, allow only the other plans on each route that has a cost, "+
-			"as in auth: {roles: [service_role], plans: [pro]}; to lift the limit, write %d", int64(maxPerPeriod))
+			"as in auth: {roles: [service_role], plans: [pro]}; to lift the limit, write unlimited")
 		return 0
 	}
 	return p.number(n, maxPerPeriod)

@@ -113,6 +113,12 @@ func TestPolicySchema_AgreesWithTheParserAtTheEdges(t *testing.T) {
 		"routes: {/: {cost: 1, cost_field: a + 0*b}}": false,
 		"routes: {/: {cost: 1, cost_field: [a, b]}}":  false,
 
+		"default: {requests_per_15m: unlimited, credits_per_month: unlimited}":   true,
+		"routes: {/: {}}\ndefault: {routes: {/: {requests_per_day: unlimited}}}": true,
+		inProject + "{max_leases: unlimited}}":                                   true,
+		"default: {billing_day: unlimited}":                                      false,
+		"routes: {/: {cost: unlimited}}":                                         false,
+
 		"plan: {}":                            false,
 		"default: {request_per_day: 5}":       false,
 		"default: {credits_per_month: 0}":     false,

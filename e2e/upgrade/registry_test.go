@@ -28,6 +28,7 @@ func TestPreviousRelease_SharesARegistry(t *testing.T) {
 
 	f.Gateways = [2]*harness.Gateway{current, previous}
 	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"name":"株式会社\u3000acme"}`)
+	f.Change(http.MethodPatch, fixture.RegistryPath(acme.Project), `{"requests_per_day":"unlimited"}`) // 0.15.0 can read only the number
 	endKeys(t, f, "new")
 	wantPaying(t, f, "株式会社\u3000acme", acme)
 	f.UntilNoProblem()

@@ -140,6 +140,19 @@ func TestPatch_ChecksOnlyWhatWasSent(t *testing.T) {
 	})
 }
 
+func TestCalls_StoreUnlimitedAsItsNumber(t *testing.T) {
+	inBubble(t, func(t *testing.T, db *table) {
+		g := start(t, db, plans)
+		g.must(g.create(acme, `{"credits_per_month": "unlimited", "holder_reserve": "unlimited"}`))
+		g.must(g.patch(acme, `{"requests_per_hour": "\u0075nlimited"}`))
+
+		const want = `{"credits_per_month":1000000000000,"holder_reserve":1000000000,"requests_per_hour":1000000000,"suspended":false}`
+		if got := string(db.dump()[1].State); got != want {
+			t.Errorf("the calls stored %s, want %s", got, want)
+		}
+	})
+}
+
 func TestKeys_AreLimitedAndEndedOnesForgotten(t *testing.T) {
 	inBubble(t, func(t *testing.T, db *table) {
 		g := start(t, db, plans)

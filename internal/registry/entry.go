@@ -13,6 +13,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // The values of [Entry.Suspended].
@@ -201,8 +202,11 @@ func parseLimit(name string, value json.RawMessage) (json.RawMessage, error) {
 	}
 
 	var word string
-	if json.Unmarshal(value, &word) == nil {
-		return json.Marshal(word)
+	switch isWord := json.Unmarshal(value, &word) == nil; {
+	case !isWord:
+		return value, nil
+	case word == explained.Unlimited: // 0.15.0 can't read an entry with this word
+		return json.Marshal(limitname.Of(name).Highest())
 	}
-	return value, nil
+	return json.Marshal(word)
 }

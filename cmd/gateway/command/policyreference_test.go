@@ -51,7 +51,7 @@ var places = []place{{
 }, {
 	title: "Limits", ref: "#/definitions/plan",
 	intro: "Under `default`, `plans.NAME` or `projects.UUID`. **Each field is inherited separately**: a project inherits it from its plan, and a plan\n" +
-		"from `default`. To lift an inherited limit, set it to its maximum.",
+		"from `default`. To lift an inherited limit, write `unlimited`, which means its maximum.",
 	guides: []string{
 		"policy.md#any-period requests_per_second requests_per_minute requests_per_hour [caller_]{requests,credits}_per_PERIOD",
 		"policy.md#concurrent-requests concurrent_requests caller_concurrent_requests",

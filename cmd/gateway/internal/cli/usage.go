@@ -12,7 +12,7 @@ import (
 type UsageError struct {
 	Code ExitCode // ErrUsage, unless the command has exit codes of its own
 
-	command string // for example "gateway audit"
+	command string // the full name, like "gateway audit"
 	problem error
 }
 
