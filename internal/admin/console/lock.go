@@ -12,6 +12,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/records/tenure"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/middleware"
@@ -98,17 +99,18 @@ func (c *Console) readLock(ctx context.Context, project uuid.UUID, key string, u
 	ev := data.readEvents(ctx, audit.Position{})
 	now := time.Now()
 	if err == nil {
-		ev.current = &data.Lease
+		ev.Current = &data.Lease.Result
+		ev.ReadAt = d.At
 		now = d.At
 	}
 
 	// The events of the current lease give its TTL, and the first of them shows who holds it.
-	for _, e := range ev.events {
+	for _, e := range ev.Events {
 		if data.Lease.learnTTL(e) && data.By == nil {
 			data.By = e
 		}
 	}
-	data.nameWaiters(ctx, ev.events)
+	data.nameWaiters(ctx, ev.Events)
 	data.showPast(ev, now)
 	return data
 }
@@ -130,7 +132,7 @@ func (c *Console) readSlots(ctx context.Context, project uuid.UUID, key string) 
 
 // readEvents reads the lock's latest events before a position. It reads each class of events separately, so that a flood
 // of refusals doesn't hide who held the lock.
-func (data *lockData) readEvents(ctx context.Context, before audit.Position) evidence {
+func (data *lockData) readEvents(ctx context.Context, before audit.Position) tenure.Evidence {
 	h := data.History
 	find := func(limit int, classes ...audit.Class) audit.Page {
 		return h.find(ctx, audit.Query{ProjectID: data.Project.ID.String(), LockKey: data.Key, Classes: classes, Before: before, Limit: limit})
@@ -142,22 +144,22 @@ func (data *lockData) readEvents(ctx context.Context, before audit.Position) evi
 	h.readCoverage(ctx)
 
 	data.Partial = !renewals.Next.IsZero() || !others.Next.IsZero()
-	return evidence{
-		events:        audit.Query{}.Select(slices.Concat(ownership.Entries, renewals.Entries, others.Entries)).Entries,
-		releasesSince: h.completeSince(audit.Ownership, ownership),
-		renewalsSince: h.completeSince(audit.Renewal, renewals),
+	return tenure.Evidence{
+		Events:        audit.Query{}.Select(slices.Concat(ownership.Entries, renewals.Entries, others.Entries)).Entries,
+		ReleasesSince: h.completeSince(audit.Ownership, ownership),
+		RenewalsSince: h.completeSince(audit.Renewal, renewals),
 	}
 }
 
 // showPast fills in the timeline up to end, the refused clients and the latest requests.
-func (data *lockData) showPast(ev evidence, end time.Time) {
-	data.Timeline = newTimeline(ev.tenures(), ev.events, end)
-	data.Refused = refusedClients(ev.events, data.Line)
+func (data *lockData) showPast(ev tenure.Evidence, end time.Time) {
+	data.Timeline = newTimeline(ev.Tenures(), ev.Events, end)
+	data.Refused = refusedClients(ev.Events, data.Line)
 
-	older := max(0, len(ev.events)-maxEvents)
+	older := max(0, len(ev.Events)-maxEvents)
 	if older > 0 {
-		data.Older = new(ev.events[older-1].End())
+		data.Older = new(ev.Events[older-1].End())
 	}
-	data.Events = slices.Clone(ev.events[older:])
+	data.Events = slices.Clone(ev.Events[older:])
 	slices.Reverse(data.Events)
 }

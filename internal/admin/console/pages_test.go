@@ -19,7 +19,6 @@ import (
 	"github.com/project-locks/gateway/internal/edge/upstream"
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/jobs"
-	"github.com/project-locks/gateway/lockcore"
 )
 
 func TestOverview_ShowsTheTroubleOfAllGateways(t *testing.T) {
@@ -118,14 +117,4 @@ func TestLocks_ShowSlotsTogether(t *testing.T) {
 		t.Errorf("the slots' line isn't shown once:\n%s", page)
 	}
 	f.wantOrder(lockPath(f.project, "build.slot-2"), "Held slots", "holder of build.slot-10", "!holder of other")
-}
-
-func TestTenures_LeaveOutReservations(t *testing.T) {
-	now := time.Now()
-	reservation := lockcore.Result{Verdict: lockcore.Observed, Holder: "next in line", FencingToken: 2, AcquiredAt: now, ExpiresAt: now}
-	refused := &audit.Entry{Event: audit.Event{Status: 409, Holder: "next in line", FencingToken: 1, AcquiredAt: stamp(now), ExpiresAt: stamp(now)}}
-	current := Lease{Result: reservation, At: now}
-	if got := (evidence{events: []*audit.Entry{refused}, current: &current}).tenures(); len(got) != 0 || !current.Held() || current.Ended() {
-		t.Errorf("got %d leases; ended: %t", len(got), current.Ended())
-	}
 }

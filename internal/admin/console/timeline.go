@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/tenure"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -26,7 +27,7 @@ type Timeline struct {
 
 // Bar is a lease in a Timeline.
 type Bar struct {
-	Tenure
+	tenure.Tenure
 	X, Width float64
 	Ticks    []float64 // positions of the renewals
 }
@@ -42,7 +43,7 @@ func (t Timeline) Latest() []Bar {
 }
 
 // newTimeline lays out the latest leases up to now, and the refusals among the events. all has the oldest lease first.
-func newTimeline(all []*Tenure, events []*audit.Entry, now time.Time) Timeline {
+func newTimeline(all []*tenure.Tenure, events []*audit.Entry, now time.Time) Timeline {
 	all = all[max(0, len(all)-maxTenures):]
 	past := shortestTimeline
 	if len(all) > 0 {
@@ -50,13 +51,13 @@ func newTimeline(all []*Tenure, events []*audit.Entry, now time.Time) Timeline {
 	}
 
 	t := Timeline{Start: now.Add(-past), End: now}
-	for _, tenure := range all {
-		end := tenure.End
-		if tenure.Ending == NotEnded {
+	for _, lease := range all {
+		end := lease.End
+		if lease.Ending == tenure.NotEnded {
 			end = now
 		}
-		x := min(t.position(tenure.Start), 100-thinnestBar)
-		t.Bars = append(t.Bars, Bar{Tenure: *tenure, X: x, Width: max(t.position(end)-x, thinnestBar), Ticks: t.ticks(tenure.Renewals)})
+		x := min(t.position(lease.Start), 100-thinnestBar)
+		t.Bars = append(t.Bars, Bar{Tenure: *lease, X: x, Width: max(t.position(end)-x, thinnestBar), Ticks: t.ticks(lease.Renewals)})
 	}
 
 	var refused []time.Time

@@ -1,4 +1,9 @@
-package console
+// Package tenure works out from a lock's audit events who held it when, and how each lease ended.
+//
+// The events are incomplete: the history evicts renewals, and neither gateway locks free-all nor a loss of the store's
+// data leaves an event. Their times are on the clocks of several gateways, while a lease's times are on the store's. So
+// the package states only what the events prove, and otherwise says that it can't tell.
+package tenure
 
 import (
 	"cmp"
@@ -39,23 +44,24 @@ type Tenure struct {
 	expiresAt time.Time // latest known expiry
 }
 
-// evidence is what's known about one lock.
-type evidence struct {
-	events  []*audit.Entry // the oldest first
-	current *Lease         // the lock's state in the store; nil if the store wasn't read
+// Evidence is what's known about one lock.
+type Evidence struct {
+	Events  []*audit.Entry   // the oldest first
+	Current *lockcore.Result // the lock's state in the store; nil if the store wasn't read
+	ReadAt  time.Time        // the store's time of Current
 
-	// The events include every release since releasesSince, and every renewal since renewalsSince.
-	releasesSince, renewalsSince time.Time
+	// The events include every release since ReleasesSince, and every renewal since RenewalsSince.
+	ReleasesSince, RenewalsSince time.Time
 }
 
-// tenures returns the leases, the oldest first. Fencing tokens order them, because gateways' clocks differ.
-func (ev evidence) tenures() []*Tenure {
+// Tenures returns the leases, the oldest first. Fencing tokens order them, because gateways' clocks differ.
+func (ev Evidence) Tenures() []*Tenure {
 	byFence := map[int64]*Tenure{}
-	if l := ev.current; l != nil && l.Held() && !l.Reserved() {
+	if l := ev.Current; l != nil && l.Held() && !l.Reserved() {
 		byFence[l.FencingToken] = &Tenure{Fence: l.FencingToken, Holder: l.Holder, Start: l.AcquiredAt}
 	}
 
-	for _, e := range ev.events {
+	for _, e := range ev.Events {
 		if e.FencingToken == 0 || e.Operation == audit.Forward { // a forwarded request may end long after the lease that fenced it
 			continue
 		}
@@ -107,11 +113,11 @@ func (t *Tenure) observe(e *audit.Entry) {
 }
 
 // conclude sets the end of a lease for which no release is recorded. next is the following lease, or nil.
-func (ev evidence) conclude(t, next *Tenure) {
+func (ev Evidence) conclude(t, next *Tenure) {
 	switch how := ev.ending(t, next); how {
 	case Expired, TakenOver:
 		t.finish(t.expiresAt, how)
-		t.OrLater = t.expiresAt.Before(ev.renewalsSince)
+		t.OrLater = t.expiresAt.Before(ev.RenewalsSince)
 	case Unknown, Unseen:
 		t.finish(t.lastSeen, how)
 		t.OrLater = true
@@ -120,19 +126,19 @@ func (ev evidence) conclude(t, next *Tenure) {
 }
 
 // ending infers how a lease without a recorded release has ended.
-func (ev evidence) ending(t, next *Tenure) Ending {
+func (ev Evidence) ending(t, next *Tenure) Ending {
 	var endedBy time.Time // a moment at which the lease is known to be over
 	switch {
 	case next != nil:
 		endedBy = next.Start
-	case ev.current == nil:
+	case ev.Current == nil:
 		return Unseen
-	case ev.current.FencingToken == t.Fence:
+	case ev.Current.FencingToken == t.Fence:
 		return NotEnded
-	case t.Start.After(ev.current.At): // the lease began after the store was read
+	case t.Start.After(ev.ReadAt): // the lease began after the store was read
 		return NotEnded
 	default:
-		endedBy = ev.current.At
+		endedBy = ev.ReadAt
 	}
 
 	// The store reports a takeover only if the next acquire comes soon after the expiry. Only for such an acquire does
@@ -154,12 +160,12 @@ func (ev evidence) ending(t, next *Tenure) Ending {
 }
 
 // mayBeReleased reports whether the lease may have had a release that no event confirms.
-func (ev evidence) mayBeReleased(t *Tenure) bool {
-	if t.lastSeen.Before(ev.releasesSince) {
+func (ev Evidence) mayBeReleased(t *Tenure) bool {
+	if t.lastSeen.Before(ev.ReleasesSince) {
 		return true
 	}
 
-	return slices.ContainsFunc(ev.events, func(e *audit.Entry) bool {
+	return slices.ContainsFunc(ev.Events, func(e *audit.Entry) bool {
 		isRelease := e.Operation == lockcore.Release.String() || e.Operation == lockcore.ForceRelease.String()
 		mayHaveSucceeded := e.OK() || e.Outcome == "unknown"
 		namesNoLease := e.FencingToken == 0
