@@ -42,7 +42,7 @@ func (l Locks) serveRegistry(c *fiber.Ctx) error {
 	if err != nil {
 		return err
 	}
-	if err := l.Audit.check(); err != nil {
+	if err := l.Audit.check(r); err != nil {
 		return err
 	}
 	r.permitted = true

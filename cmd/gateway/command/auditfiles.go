@@ -33,7 +33,8 @@ func (p process) auditFiles(ctx context.Context, f auditFlags) error {
 	}
 
 	search.trim()
-	matches := &idMatches{eventPrinter: printer, id: query.ID}
+	lost := &lostLeases{eventPrinter: printer}
+	matches := &idMatches{eventPrinter: lost, id: query.ID}
 	for _, e := range search.found {
 		matches.print(e)
 	}
@@ -46,6 +47,7 @@ func (p process) auditFiles(ctx context.Context, f auditFlags) error {
 		explainEventLimit(notes, len(search.found))
 	}
 	read.explain(notes, f, query)
+	p.explainLostLeases(ctx, notes, f, lost)
 	return nil
 }
 

@@ -36,7 +36,7 @@ func TestRequestLog_ShowsEachRequestInOneLine(t *testing.T) {
 12:00:09  read     demo  200  127.0.0.1  held by cron-2 for 30s more
 12:00:09  release  demo  204  cron-2
 12:00:09  read     nightly-report  200  127.0.0.1  free
-12:00:09  read     demo            401  127.0.0.1  refused: invalid key
+12:00:09  read     demo            401  127.0.0.1  refused: the credential isn't a known key, and is neither a JSON Web Token nor a platform token
 `
 	if got != want {
 		t.Errorf("got\n%s, want\n%s", got, want)
@@ -50,7 +50,7 @@ func TestRequestLog_ColorsAndEscapes(t *testing.T) {
 		`{"summary":"51 more requests"}` + "\n")); err != nil {
 		t.Fatal(err)
 	}
-	want := "  renew  a?[2J  \x1b[31m503\x1b[0m  ::1  failed: the store was unavailable\n"
+	want := "  renew  a?[2J  \x1b[31m503\x1b[0m  ::1  failed: the store was unavailable or full\n"
 	if !bytes.Contains(out.Bytes(), []byte(want)) || !bytes.Contains(out.Bytes(), []byte("\x1b[0m  51 more requests\n")) {
 		t.Errorf("got %q, want %q", out.String(), want)
 	}

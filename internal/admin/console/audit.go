@@ -18,13 +18,14 @@ const (
 )
 
 type auditData struct {
-	Form    Form
-	Invalid error
-	History *History
-	Events  []EventRow // the latest first
-	Older   string     // path of the page with older events; empty if there are none
-	Omitted Omitted
-	Command string // command line that exports all events of this search
+	Form     Form
+	Invalid  error
+	History  *History
+	Events   []EventRow // the latest first
+	Older    string     // path of the page with older events; empty if there are none
+	Omitted  Omitted
+	Coverage string
+	Command  string // command line that exports all events of this search
 }
 
 // audit serves the search form of the audit history, with a page of the events that match.
@@ -47,6 +48,7 @@ func (c *Console) audit(w http.ResponseWriter, r *http.Request) {
 	data.History.readCoverage(r.Context())
 	data.Events = c.eventRows(page.Entries)
 	data.Omitted = c.omitted(q, page, data.History.coverageText())
+	data.Coverage = data.History.coverageFor(q, page)
 	data.Command = exportCommand(filters)
 
 	if !page.Next.IsZero() {

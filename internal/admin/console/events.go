@@ -72,6 +72,20 @@ func (h *History) coverageText() string {
 	return h.Coverage.String()
 }
 
+// coverageFor returns the part of coverageText that could change the answer to a query.
+func (h *History) coverageFor(q audit.Query, found audit.Page) string {
+	if h.Problem != nil {
+		return ""
+	}
+	return h.Coverage.For(q, found)
+}
+
+// lockEvents is a tenure.Source. It relies on readCoverage.
+func (h *History) lockEvents(ctx context.Context, q audit.Query) (page audit.Page, isComplete bool, err error) {
+	page = h.find(ctx, q)
+	return page, h.Shared && h.Coverage.Incomplete(q, page) == "", h.Problem
+}
+
 // completeSince returns the time since which a search result has every event of a class, as far as the gateways know.
 func (h *History) completeSince(class audit.Class, page audit.Page) time.Time {
 	if !h.Shared || h.Problem != nil || h.archive.Err() != nil {

@@ -121,6 +121,8 @@ var classNames = []struct {
 // onlyMemory tells a report that the history isn't shared, also in the response of 0.9.0. So don't reword it.
 const onlyMemory = "It's only this gateway's memory, so other gateways may know more."
 
+const inMemory = "The history is only in this gateway's memory; to search all gateways, set GATEWAY_AUDIT_HISTORY=store."
+
 const noLosses = "No gateway has reported dropped events."
 
 // ExpiredFor returns the time before which a query's events were removed for their age. It returns the zero time if the
@@ -165,6 +167,18 @@ func (c Coverage) Incomplete(q audit.Query, page audit.Page) string {
 		since = page.Entries[0].Time.Add(-retrySpan) // other attempts of the request can't be older
 	}
 	return c.losses(since, q.Classes)
+}
+
+// For returns as much of the coverage as could change the answer to a query. Once a request is found by its own id, that
+// is only why some of its attempts may be missing.
+func (c Coverage) For(q audit.Query, page audit.Page) string {
+	switch {
+	case !HasOwnID(page.Entries, cmp.Or(q.RequestID, q.ID)):
+		return c.String()
+	case !c.Shared:
+		return inMemory
+	}
+	return c.Incomplete(q, page)
 }
 
 // losses returns a sentence for each kind of loss after since. If classes is empty, all classes count.

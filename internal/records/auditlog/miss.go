@@ -1,10 +1,16 @@
 package auditlog
 
-import "strings"
+import (
+	"regexp"
+	"strings"
+
+	"github.com/google/uuid"
+)
 
 // Miss has what is known about a search of the history that didn't find an id. The fields are texts, because that is
 // what the command gets from a gateway of any release.
 type Miss struct {
+	ID       string // the text that was searched for
 	Omitted  string // the sentences of Search.Omitted
 	Coverage string // Coverage.String; may be empty
 	Searched string // a sentence that says which kinds of id were searched
@@ -12,6 +18,9 @@ type Miss struct {
 
 // Causes returns the possible causes, the likeliest first. There is always more than one.
 func (m Miss) Causes() (causes []string) {
+	if isPartOfID(m.ID) {
+		causes = append(causes, PartOfID)
+	}
 	if setting := settingIn(m.Omitted); setting != "" {
 		causes = append(causes, setting)
 	}
@@ -21,7 +30,7 @@ func (m Miss) Causes() (causes []string) {
 
 	coverage, isInMemory := strings.CutSuffix(m.Coverage, onlyMemory)
 	if isInMemory {
-		causes = append(causes, "The history is only in this gateway's memory; to search all gateways, set GATEWAY_AUDIT_HISTORY=store.")
+		causes = append(causes, inMemory)
 	}
 
 	const inLog = "The request may be only in the log: try gateway audit ID --file FILE. "
@@ -31,3 +40,8 @@ func (m Miss) Causes() (causes []string) {
 		m.Searched,
 	)
 }
+
+var uuidPart = regexp.MustCompile(`(?i)^[0-9a-f-]{6,35}(…|\.\.\.)?$`)
+
+// isPartOfID reports whether a text looks like a piece of a UUID or of a trace id.
+func isPartOfID(text string) bool { return uuidPart.MatchString(text) && uuid.Validate(text) != nil }

@@ -19,7 +19,7 @@ func TestParseQuery_FiltersOfForwardedRequests(t *testing.T) {
 	})
 	for filter, want := range map[string]string{
 		"operation=forward": "true", "operation=renew": "false", "operation=get": "one of forward, stream, registry, acquire",
-		"class=forwarded": "true", "class=renewal": "filter by operation", "longer_than=1ms": "false",
+		"class=forwarded": "true", "class=renewal,ownership": "false", "class=gap": "must be forwarded", "longer_than=1ms": "false",
 		"route=GET /orders/*": "true", "route=/orders": "false", "route=orders": "the name of a route",
 		"endpoint=GET /orders/{id}": "true", "endpoint=GET /orders": "false", "endpoint=(none)": "a row of gateway traffic",
 		"plan=pro": "true", "plan=free": "false",

@@ -37,3 +37,29 @@ func TestResult_NamesTheGroupOrTheRouteOfALimit(t *testing.T) {
 		}
 	}
 }
+
+func TestResult_NamesTheCauseOnce(t *testing.T) {
+	const unavailable = "lock_service_unavailable"
+	for want, e := range map[string]audit.Event{
+		"refused: this key was revoked":      {Code: "unauthorized", Reason: "Not accepted: this key was revoked."},
+		"refused: a credential is missing":   {Code: "unauthorized", Reason: "A credential is missing."},
+		"refused: this project is suspended": {Code: "forbidden", Reason: "This project is suspended."},
+		"invalid request (No path.)":         {Code: "invalid_request", Reason: "No path."},
+
+		"failed: the store was unavailable or full":                  {Code: unavailable},
+		"failed: the kid is unknown":                                 {Code: unavailable, Reason: "Not verified: the kid is unknown. Try again."},
+		"failed: the audit log is required, and couldn't be written": {Code: unavailable, Operation: audit.Registry, Reason: eventcode.NoAuditLog},
+
+		"refused: too late to extend its lease":             {Code: "lock_ownership_lost", Operation: "acquire"},
+		"refused: another owner has the lock":               {Code: "lock_held", FencingToken: 1},
+		"refused: the lock is reserved for the next waiter": {Code: "lock_held", FencingToken: 1, Holder: "next in line"},
+
+		"failed: the upstream timed out": {Code: "upstream_timeout", Upstream: "api:80"},
+
+		"failed: not sent to the API, because too many requests or streams were in progress": {Code: "upstream_timeout", QueueMS: 9},
+	} {
+		if got := Result(audit.NewEntry(e)); got != want {
+			t.Errorf("the result of %s is %q, want %q", audit.NewEntry(e).Line, got, want)
+		}
+	}
+}

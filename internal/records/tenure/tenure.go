@@ -42,6 +42,10 @@ type Tenure struct {
 
 	lastSeen  time.Time // end of the latest request that saw the lease
 	expiresAt time.Time // latest known expiry
+
+	owner     string       // fingerprint of the lock token; empty if only others' requests have seen the lease
+	extension *audit.Entry // the acquire or renewal that the store has decided last; may be nil
+	release   *audit.Entry // the release or force release; may be nil
 }
 
 // Evidence is what's known about one lock.
@@ -65,7 +69,7 @@ func (ev Evidence) Tenures() []*Tenure {
 		if e.FencingToken == 0 || e.Operation == audit.Forward { // a forwarded request may end long after the lease that fenced it
 			continue
 		}
-		if isReservation(e) {
+		if IsReservation(e) {
 			continue
 		}
 		if byFence[e.FencingToken] == nil {
@@ -87,8 +91,8 @@ func (ev Evidence) Tenures() []*Tenure {
 	return all
 }
 
-// isReservation reports whether a request found its lock kept for the next waiter, which has no holder yet.
-func isReservation(e *audit.Entry) bool {
+// IsReservation reports whether a request found its lock kept for the next waiter, which has no holder yet.
+func IsReservation(e *audit.Entry) bool {
 	return lockcore.Result{Holder: e.Holder, AcquiredAt: e.AcquiredAt.Time(), ExpiresAt: e.ExpiresAt.Time()}.Reserved()
 }
 
@@ -100,6 +104,10 @@ func (t *Tenure) observe(e *audit.Entry) {
 		t.expiresAt = e.ExpiresAt.Time()
 	}
 
+	if e.Extends() || e.Ends() {
+		t.observeChange(e)
+	}
+
 	switch {
 	case e.Ends() && e.Operation == lockcore.Release.String():
 		t.finish(e.End(), Released)
@@ -109,6 +117,20 @@ func (t *Tenure) observe(e *audit.Entry) {
 		t.Acquire = e
 	case e.Extends():
 		t.Renewals = append(t.Renewals, e.End())
+	}
+}
+
+// observeChange notes a request that has extended or ended the lease.
+func (t *Tenure) observeChange(e *audit.Entry) {
+	t.owner = cmp.Or(t.owner, e.Owner) // a force release has none
+	if e.Ends() {
+		t.release = e
+		return
+	}
+
+	decided, _ := decidedAt(e)
+	if latest, _ := decidedAt(cmp.Or(t.extension, e)); !decided.Before(latest) {
+		t.extension = e
 	}
 }
 

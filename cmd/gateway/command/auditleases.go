@@ -1,0 +1,113 @@
+package command
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/records/tenure"
+	"github.com/project-locks/gateway/internal/text/shell"
+)
+
+// lostLeases passes events on to a printer, and notes the requests that have got lock_ownership_lost.
+type lostLeases struct {
+	eventPrinter
+	refusals tenure.Refusals
+	printed  int
+}
+
+func (l *lostLeases) print(e *audit.Entry) {
+	l.eventPrinter.print(e)
+	l.refusals.Add(e)
+	l.printed++
+}
+
+// explainLostLeases says how each lease has ended, if a person has asked for one request.
+func (p process) explainLostLeases(ctx context.Context, notes io.Writer, f auditFlags, lost *lostLeases) {
+	if f.isForProgram() || !f.isForOneRequest() {
+		return
+	}
+
+	for _, refusal := range lost.refusals {
+		source := auditlog.LockEvents{Admin: f.question.Admin}.Find
+		if len(f.files) > 0 {
+			source = p.lockEventsInFiles(f.files, tenure.Scope(refusal))
+		}
+
+		fmt.Fprintln(notes)
+		if lost.printed > 1 {
+			fmt.Fprintf(notes, "For the request at %s:\n", refusal.Time.UTC().Format("15:04:05.000"))
+		}
+		fmt.Fprintln(notes, plain(tenure.Explain(ctx, source, refusal)))
+		fmt.Fprintln(notes, "The lock's timeline:", f.timelineCommand(refusal))
+	}
+}
+
+// lockEventsInFiles reads the files again, and returns a source with their latest events in a scope. It's never complete,
+// because other gateways have their own logs.
+func (p process) lockEventsInFiles(paths []string, scope audit.Query) tenure.Source {
+	search := fileSearch{limit: eventsInMemory}
+	err := p.readAgain(paths, func(e *audit.Entry) error {
+		mayChangeLease := e.Extends() || e.Ends() || e.Outcome != ""
+		if !mayChangeLease || !scope.Matches(e) {
+			return nil
+		}
+		return search.add(withOwnLine(e))
+	})
+	search.trim()
+
+	return func(_ context.Context, q audit.Query) (audit.Page, bool, error) {
+		page := q.Select(search.found)
+		if page.Next.IsZero() && search.hasMore {
+			page.Next = search.found[0].Position()
+		}
+		return page, false, err
+	}
+}
+
+// readAgain is readEventFiles without its warnings, which the first pass has printed.
+func (p process) readAgain(paths []string, found func(*audit.Entry) error) error {
+	if slices.ContainsFunc(paths, isPipe) {
+		return errors.New("a pipe can be read only once; save the log to a file")
+	}
+
+	for _, path := range paths {
+		if _, err := p.readEventFile(path, found); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func isPipe(path string) bool {
+	info, err := os.Stat(path)
+	return path == "-" || (err == nil && !info.Mode().IsRegular())
+}
+
+// timelineCommand returns the command that lists a lock's events up to a request, from the same source.
+func (f auditFlags) timelineCommand(e *audit.Entry) string {
+	until := e.End().Add(time.Second).UTC().Format(time.RFC3339)
+	words := []string{"gateway", "audit", "--project", e.ProjectID, "--lock", e.LockKey, "--until", until}
+
+	for _, path := range f.files {
+		words = append(words, "--file", path)
+	}
+	if admin := f.question.Admin; admin != nil && f.admin.address != "" {
+		words = append(words, "--admin", admin.Scheme+"://"+admin.Host+admin.EscapedPath()) // without the password
+	}
+	if isFile(f.admin.passwordFile) {
+		words = append(words, "--password-file", f.admin.passwordFile)
+	}
+
+	for i, word := range words {
+		words[i] = shell.Quote(plain(word))
+	}
+	return strings.Join(words, " ")
+}

@@ -1,0 +1,57 @@
+package command
+
+import (
+	"errors"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/adminapi"
+	"github.com/project-locks/gateway/internal/records/auditlog"
+)
+
+func TestAuditCommand_SaysHowALeaseEnded(t *testing.T) {
+	events := []audit.Event{
+		{RequestID: uuid.NewString(), Operation: "acquire", Status: 201, Owner: "o", FencingToken: 1, ExpiresAt: "2026-12-17T03:00:00.000Z"},
+		{RequestID: uuid.NewString(), Operation: "force_release", Status: 204, KeyID: "night\x1bshift", FencingToken: 1, ExpiresAt: "2026-12-17T03:00:00.000Z"},
+		{RequestID: ticketID, Operation: "renew", Status: 409, Owner: "o", Code: "lock_ownership_lost"},
+	}
+	archive := auditlog.InMemory()
+	for i := range events {
+		events[i].Time = time.Date(2026, 12, 17, 2, i, 0, 0, time.UTC)
+		events[i].ProjectID = exampleProject
+		events[i].LockKey = "build"
+		archive.Add(audit.NewEntry(events[i]))
+	}
+
+	withoutClasses := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { // like 0.15.0
+		if r.URL.Query().Has("class") {
+			adminapi.RefuseQuery(w, errors.New("class must be forwarded; for other events, filter by operation"))
+			return
+		}
+		archive.ServeHTTP(w, r)
+	})
+	withPassword := strings.Replace(auditAt(t, archive), "//", "//admin:sesame@", 1)
+
+	s := terminal{t: t}
+	for _, command := range []string{withPassword, auditAt(t, withoutClasses), "audit" + fileFlagFor(t, events...)} {
+		// None of these sources has the events of other gateways.
+		out := s.succeeds(command+ticketID, "force-released at 02:01:00 by the key night?shift", "may be missing")
+		if strings.Contains(out, "sesame") {
+			t.Errorf("%s prints the password:\n%s", command, out)
+		}
+
+		_, timeline, _ := strings.Cut(out, "The lock's timeline: gateway ")
+		s.succeeds(timeline, events[0].RequestID, events[1].RequestID, ticketID)
+
+		for _, format := range []string{" --json", " --csv"} {
+			if got := s.run(strings.Fields(command + ticketID + format)...); strings.Contains(got.stdout+got.stderr, "timeline") {
+				t.Errorf("%s%s: want only the event, but got\n%s", command, format, got)
+			}
+		}
+	}
+}

@@ -1,0 +1,67 @@
+package tenure
+
+import (
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+const (
+	// maxSkew is how far a gateway's clock is assumed to be from the store's at most, if no event compares the two.
+	maxSkew = 5 * time.Second
+	// sampleLife is how long a comparison of two clocks is trusted, because they drift.
+	sampleLife = 10 * time.Minute
+	// maxDrift is how much two clocks may drift apart in a second.
+	maxDrift = 100 * time.Microsecond
+)
+
+// clocks are a lock's events, as a means to compare clocks: an acquire or a renewal has both its gateway's time and the
+// store's.
+type clocks []*audit.Entry
+
+// period is when a request was in progress, on the store's clock.
+type period struct {
+	start, end time.Time
+	tolerance  time.Duration // how far both may be off
+}
+
+// periodOf converts a request's times, using the most precise comparison of its gateway's clock with the store's.
+func (c clocks) periodOf(e *audit.Entry) period {
+	best := period{e.Time, e.End(), maxSkew}
+	for _, sample := range c {
+		age := sample.Time.Sub(e.Time).Abs()
+		if sample.Gateway != e.Gateway || age > sampleLife {
+			continue
+		}
+
+		// The store has decided at some moment during the sample, and has rounded its time to milliseconds.
+		half := sample.End().Sub(sample.Time) / 2
+		tolerance := half + time.Millisecond + age/time.Second*maxDrift
+		if decided, isExact := decidedAt(sample); isExact && tolerance < best.tolerance {
+			offset := decided.Sub(sample.Time.Add(half))
+			best = period{e.Time.Add(offset), e.End().Add(offset), tolerance}
+		}
+	}
+	return best
+}
+
+// isBefore reports whether one request had certainly ended when another one arrived.
+func (c clocks) isBefore(first, second *audit.Entry) bool {
+	if first.Gateway == second.Gateway {
+		return first.End().Before(second.Time)
+	}
+
+	a, b := c.periodOf(first), c.periodOf(second)
+	return b.start.Sub(a.end) > a.tolerance+b.tolerance
+}
+
+// decidedAt returns the store's time of a successful acquire or renewal. For other requests, and if the lease's deadline
+// has cut the TTL short, it returns the gateway's time.
+func decidedAt(e *audit.Entry) (at time.Time, isExact bool) {
+	expiry := e.ExpiresAt.Time()
+	if !e.Extends() || expiry.Sub(e.AcquiredAt.Time()) >= lockcore.MaxLifetime {
+		return e.End(), false
+	}
+	return expiry.Add(-e.TTL()), true
+}

@@ -1,0 +1,208 @@
+package tenure
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+const (
+	maxRefusals = 3       // refusals that are explained for one id
+	maxEvents   = 1000    // events that one query returns
+	maxScan     = 100_000 // events that one query reads
+
+	// lookAhead is how far the search goes past a refusal. An earlier request can have a later event, if its response
+	// was slow or its gateway's clock is ahead.
+	lookAhead = 2 * maxSkew
+)
+
+// Source returns one page of events. isComplete is false if events between the query's Since and Until may be missing.
+type Source func(context.Context, audit.Query) (page audit.Page, isComplete bool, err error)
+
+// Refusals are the requests with lock_ownership_lost that are worth explaining: the latest attempt of the last few owners.
+type Refusals []*audit.Entry
+
+// Add considers an event. Events have to come in order, the oldest first.
+func (r *Refusals) Add(e *audit.Entry) {
+	if e.Code != lockcore.OwnershipLost.String() || e.Owner == "" {
+		return
+	}
+
+	all := slices.DeleteFunc(*r, func(earlier *audit.Entry) bool {
+		return earlier.Owner == e.Owner && earlier.LockKey == e.LockKey && earlier.ProjectID == e.ProjectID
+	})
+	all = append(all, e)
+	*r = all[max(0, len(all)-maxRefusals):]
+}
+
+// Scope returns a query that matches every event that [Explain] may ask for.
+func Scope(refusal *audit.Entry) audit.Query {
+	base, _ := slots.Split(refusal.LockKey)
+	return audit.Query{ProjectID: refusal.ProjectID, LockPrefix: base, Until: refusal.End().Add(lookAhead)}
+}
+
+// Explain says how the lease behind one of the [Refusals] has ended. The text contains names that clients have chosen.
+func Explain(ctx context.Context, source Source, refusal *audit.Entry) string {
+	l := loss{source: source, refusal: refusal}
+	text, err := l.explain(ctx)
+	if err != nil {
+		return "The lock's events can't be searched for the end of the lease: " + strings.TrimSuffix(err.Error(), ".") + "."
+	}
+	return text
+}
+
+func (l *loss) explain(ctx context.Context) (string, error) {
+	if err := l.readLeases(ctx); err != nil {
+		return "", err
+	}
+
+	own := l.ownLeases()
+	if len(own) == 0 {
+		acquire, err := l.findOtherSlot(ctx)
+		return l.withoutLease(acquire), err
+	}
+
+	// A client may reuse its lock token, so only the order of the requests shows which lease it meant.
+	l.lease = own[len(own)-1]
+	needsProof := len(own) > 1 || l.lease.Start.After(l.refusal.Time)
+	if needsProof && !l.beganBeforeRefusal(l.lease) {
+		return l.unknownOrder(), nil
+	}
+
+	if err := l.readDoubts(ctx); err != nil {
+		return "", err
+	}
+	return l.text(), nil
+}
+
+// loss is what is known about one refusal.
+type loss struct {
+	source  Source
+	refusal *audit.Entry
+
+	leases []*Tenure // the lock's leases, the oldest first
+	clocks clocks
+	readTo time.Time // the time at which a limit has ended the search; zero if it has read everything
+
+	lease       *Tenure      // the lease that the refused request was for
+	hasGaps     bool         // true if events after that lease's last one may be missing
+	unconfirmed *audit.Entry // a request since then that has failed, but may have been applied; may be nil
+}
+
+func (l *loss) query(classes ...audit.Class) audit.Query {
+	return audit.Query{
+		ProjectID: l.refusal.ProjectID, LockKey: l.refusal.LockKey, Classes: classes,
+		Until: Scope(l.refusal).Until, Limit: maxEvents, MaxScan: maxScan,
+	}
+}
+
+// readLeases reads each class separately, so that the next owner's renewals can't hide a release.
+func (l *loss) readLeases(ctx context.Context) error {
+	var events []*audit.Entry
+	for _, class := range []audit.Class{audit.Ownership, audit.Renewal} {
+		page, _, err := l.source(ctx, l.query(class))
+		if err != nil {
+			return err
+		}
+
+		events = append(events, page.Entries...)
+		if end := time.Unix(0, page.Next.UnixNano); !page.Next.IsZero() && end.After(l.readTo) {
+			l.readTo = end
+		}
+	}
+
+	l.clocks = audit.Query{}.Select(events).Entries
+	l.leases = Evidence{Events: l.clocks}.Tenures()
+	return nil
+}
+
+// ownLeases returns the leases of the refused lock token, except those that certainly began after the refusal.
+func (l *loss) ownLeases() []*Tenure {
+	own := slices.DeleteFunc(slices.Clone(l.leases), func(t *Tenure) bool { return t.owner != l.refusal.Owner })
+	for len(own) > 0 && l.beganAfterRefusal(own[len(own)-1]) {
+		own = own[:len(own)-1]
+	}
+	return own
+}
+
+func (l *loss) beganBeforeRefusal(t *Tenure) bool {
+	refused := l.clocks.periodOf(l.refusal)
+	return refused.start.Sub(t.Start) > refused.tolerance || (t.Acquire != nil && l.clocks.isBefore(t.Acquire, l.refusal))
+}
+
+func (l *loss) beganAfterRefusal(t *Tenure) bool {
+	refused := l.clocks.periodOf(l.refusal)
+	return t.Start.Sub(refused.end) > refused.tolerance || l.followsRefusal(t.Acquire)
+}
+
+func (l *loss) followsRefusal(e *audit.Entry) bool {
+	return e != nil && l.clocks.isBefore(l.refusal, e)
+}
+
+// findOtherSlot returns the lock token's latest acquire of another slot of the same lock, or nil. A client that ignores
+// the Location header renews the wrong key.
+func (l *loss) findOtherSlot(ctx context.Context) (*audit.Entry, error) {
+	base, _ := slots.Split(l.refusal.LockKey)
+	q := l.query(audit.Ownership)
+	q.LockKey = ""
+	q.LockPrefix = slots.Prefix(base)
+
+	page, _, err := l.source(ctx, q)
+	for _, e := range slices.Backward(page.Entries) {
+		isOwnAcquire := e.Owner == l.refusal.Owner && e.Extends()
+		if isOwnAcquire && e.LockKey != l.refusal.LockKey && !l.followsRefusal(e) {
+			return e, err
+		}
+	}
+	return nil, err
+}
+
+// readDoubts finds out whether anything may have happened to the lease, or its lock token, after its last event.
+func (l *loss) readDoubts(ctx context.Context) error {
+	last := l.lastEvent()
+	q := l.query(audit.Ownership, audit.Renewal, audit.Unchanged) // a gap in any of them matters
+	q.Status = http.StatusServiceUnavailable
+	q.Since = last.Time.Add(-maxSkew)
+
+	failures, isComplete, err := l.source(ctx, q)
+	l.hasGaps = !isComplete || !failures.Next.IsZero() || l.readTo.After(last.Time)
+
+	for _, e := range slices.Backward(failures.Entries) {
+		if l.mayHaveApplied(e) && !l.clocks.isBefore(e, last) && !l.followsRefusal(e) {
+			l.unconfirmed = e
+			break
+		}
+	}
+	return err
+}
+
+// mayHaveApplied reports whether a failed request may have changed what the refused lock token owns.
+func (l *loss) mayHaveApplied(e *audit.Entry) bool {
+	isOwn := e.Owner == l.refusal.Owner
+	switch {
+	case e.Outcome != "unknown":
+		return false
+	case l.lease.release != nil:
+		return isOwn && e.Operation == lockcore.Acquire.String()
+	}
+	return isOwn || e.Operation == lockcore.ForceRelease.String()
+}
+
+// lastEvent returns the request that has the lease's last recorded expiry.
+func (l *loss) lastEvent() *audit.Entry { return cmp.Or(l.lease.release, l.lease.extension) }
+
+// next returns the lease that has followed the lost one by the time of the refusal, or nil.
+func (l *loss) next() *Tenure {
+	later := l.leases[slices.Index(l.leases, l.lease)+1:]
+	if len(later) == 0 || l.beganAfterRefusal(later[0]) {
+		return nil
+	}
+	return later[0]
+}

@@ -1,0 +1,164 @@
+package tenure
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+const (
+	outlasted     = "The owner still had the lease after this request, so the events don't show why it was refused."
+	nothingLater  = "no later renewal or release is recorded"
+	silentEndings = "A lease can end without an event, through gateway locks free-all or a loss of the store's data."
+)
+
+// precision is the unit to which the texts round durations.
+const precision = 100 * time.Millisecond
+
+func (l *loss) text() string {
+	sentences := []string{l.ending(), l.doubt(), l.successor()}
+	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+}
+
+func (l *loss) ending() string {
+	release := l.lease.release
+	expiry := l.clock(l.expiry())
+	isLate := l.isLate(l.refusal)
+	next := l.next()
+
+	switch {
+	case l.followsRefusal(l.lease.extension), l.followsRefusal(release) && !isLate:
+		return outlasted
+	case release != nil && isLate && l.isLate(release): // clients usually release after a refused renewal
+		return l.arrival() + " " + l.released()
+	case release != nil:
+		return l.released()
+	case l.doubt() != "":
+		return fmt.Sprintf("The events don't show how the lease ended. Its last recorded expiry is %s.", expiry)
+	case next != nil && next.Start.Before(l.expiry()):
+		return fmt.Sprintf("The lease ended before its expiry at %s; %s. %s", expiry, nothingLater, silentEndings)
+	case !isLate:
+		return fmt.Sprintf("%s No release is recorded. %s", l.arrival(), silentEndings)
+	case next == nil && l.clocks.periodOf(l.refusal).start.Before(l.expiry()):
+		return l.arrival()
+	}
+	return fmt.Sprintf("The lease was due to expire at %s; %s.", expiry, nothingLater)
+}
+
+func (l *loss) expiry() time.Time { return l.lastEvent().ExpiresAt.Time() }
+
+// isLate reports whether a request lasted into the lease's margin, or came after it.
+func (l *loss) isLate(e *audit.Entry) bool {
+	return l.expiry().Sub(l.clocks.periodOf(e).end) <= lockcore.Margin
+}
+
+// arrival says when the refused request came, relative to the expiry.
+func (l *loss) arrival() string {
+	refused := l.clocks.periodOf(l.refusal)
+	left := l.expiry().Sub(refused.start)
+
+	opening := "The"
+	if refused.tolerance > precision {
+		opening = "By its gateway's clock, the"
+		left = l.expiry().Sub(l.refusal.Time)
+	}
+	arrived := fmt.Sprintf("%s %s arrived %s", opening, noun(l.refusal), about(left.Abs()))
+	expiry := "the expiry at " + l.clock(l.expiry())
+	took := refused.end.Sub(refused.start)
+
+	switch {
+	case left <= 0:
+		return fmt.Sprintf("%s after %s.", arrived, expiry)
+	case left <= lockcore.Margin && l.refusal.Operation != lockcore.Release.String(): // the margin doesn't affect a release
+		return fmt.Sprintf("%s before %s, within the one-second margin.", arrived, expiry)
+	case left-took <= lockcore.Margin && took >= precision:
+		return fmt.Sprintf("%s before %s, but took %s.", arrived, expiry, about(took))
+	}
+	return fmt.Sprintf("%s before %s.", arrived, expiry)
+}
+
+func (l *loss) released() string {
+	e := l.lease.release
+	at := l.clock(e.End())
+
+	switch {
+	case l.lease.Ending == Freed && e.KeyID == "":
+		return fmt.Sprintf("The lease was force-released at %s from %s (request %s).", at, e.Client, e.RequestID)
+	case l.lease.Ending == Freed:
+		return fmt.Sprintf("The lease was force-released at %s by the key %s (request %s).", at, e.KeyID, e.RequestID)
+	case l.clocks.isBefore(e, l.refusal):
+		return fmt.Sprintf("The owner had released the lease at %s.", at)
+	}
+	return fmt.Sprintf("The owner released the lease at %s.", at)
+}
+
+// doubt says why the lease's last event may not be the whole story. It's "" if there is no known reason.
+func (l *loss) doubt() string {
+	switch e := l.unconfirmed; {
+	case e != nil:
+		return fmt.Sprintf("The %s at %s failed, but may have been applied (request %s).", noun(e), l.clock(e.Time), e.RequestID)
+	case l.hasGaps && l.lease.release != nil:
+		return "If the lock token was used again, that lease may be missing."
+	case l.hasGaps:
+		return "Later renewals or a release may be missing."
+	}
+	return ""
+}
+
+func (l *loss) successor() string {
+	next := l.next()
+	if next == nil {
+		return ""
+	}
+	return fmt.Sprintf("%s acquired the lock at %s.", cmp.Or(next.Holder, "Another owner"), l.clock(next.Start))
+}
+
+func (l *loss) unknownOrder() string {
+	return fmt.Sprintf("This lock token acquired the lock at %s, but the events don't show whether that was before or after this request.",
+		l.clock(l.lease.Start))
+}
+
+// withoutLease is the text for a lock token without a known lease. otherSlot may be nil.
+func (l *loss) withoutLease(otherSlot *audit.Entry) string {
+	const none = "No earlier lease of this lock is recorded for this lock token"
+	switch {
+	case otherSlot != nil:
+		return fmt.Sprintf("%s. It acquired the slot %s at %s, which has to be renewed and released under that name.",
+			none, otherSlot.LockKey, l.clock(otherSlot.AcquiredAt.Time()))
+	case !l.readTo.IsZero():
+		return fmt.Sprintf("%s since %s. Older events weren't searched.", none, l.clock(l.readTo))
+	}
+	return none + ". The token or the lock's name may be wrong, or the lease's events may be missing."
+}
+
+// clock formats a time in UTC, with its date unless that is the day of the refusal.
+func (l *loss) clock(t time.Time) string {
+	if t.UTC().Format(time.DateOnly) == l.refusal.Time.UTC().Format(time.DateOnly) {
+		return t.UTC().Format(time.TimeOnly)
+	}
+	return t.UTC().Format(time.DateTime)
+}
+
+func noun(e *audit.Entry) string {
+	if e.Operation == lockcore.Renew.String() {
+		return "renewal"
+	}
+	return strings.ReplaceAll(e.Operation, "_", " ")
+}
+
+func about(d time.Duration) string {
+	switch {
+	case d < precision:
+		return "less than 0.1 s"
+	case d < 2*time.Minute:
+		return fmt.Sprintf("about %.1f s", d.Seconds())
+	case d < 2*time.Hour:
+		return fmt.Sprintf("about %.0f min", d.Minutes())
+	}
+	return fmt.Sprintf("about %.0f h", d.Hours())
+}
