@@ -1,7 +1,10 @@
 package configs
 
 import (
+	"crypto/tls"
+	"encoding/pem"
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 
@@ -18,6 +21,47 @@ func TestRedis_ReadsTLSFilesAsSaved(t *testing.T) {
 		if err != nil || s.RedisTLS.RootCAs == nil || len(s.RedisTLS.Certificates) != 1 {
 			t.Errorf("%v: no authority or certificate: %v", form, err)
 		}
+	}
+}
+
+func TestRedis_NewConnectionsGetTheCurrentCertificate(t *testing.T) {
+	log := testkit.CaptureLog(t)
+	first, renewed := certtest.Valid(t), certtest.Valid(t)
+	path := file(t, "pair.pem", first.Cert+first.Key)
+	s, err := Load(environ("GATEWAY_STORE", "rediss://a:1", "GATEWAY_REDIS_TLS_CERT", path, "GATEWAY_REDIS_TLS_KEY", path))
+	if err != nil {
+		t.Fatal(err)
+	}
+	request := &tls.CertificateRequestInfo{Version: tls.VersionTLS13, SignatureSchemes: []tls.SignatureScheme{tls.Ed25519}}
+
+	for _, step := range []struct {
+		name, content, want string
+		warnings            int
+	}{
+		{"half renewed", renewed.Cert + first.Key, first.Cert, 1},
+		{"still half renewed", renewed.Cert + first.Key, first.Cert, 1},
+		{"renewed", renewed.Cert + renewed.Key, renewed.Cert, 1},
+		{"emptied", "", renewed.Cert, 2},
+	} {
+		if err := os.WriteFile(path, []byte(step.content), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		pair, err := s.RedisTLS.GetClientCertificate(request)
+		if err != nil || pair.Leaf == nil {
+			t.Fatalf("%s: got no certificate: %v", step.name, err)
+		}
+
+		if got := pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: pair.Leaf.Raw}); string(got) != step.want {
+			t.Errorf("%s: got\n%swant\n%s", step.name, got, step.want)
+		}
+		if got := log.Count("the last good pair"); got != step.warnings {
+			t.Errorf("%s: got %d warnings so far, want %d", step.name, got, step.warnings)
+		}
+	}
+
+	request.AcceptableCAs = [][]byte{[]byte("another CA")}
+	if pair, err := s.RedisTLS.GetClientCertificate(request); err != nil || pair.Leaf != nil {
+		t.Errorf("a server that trusts another CA got a certificate, or the error %v; want neither", err)
 	}
 }
 
