@@ -11,6 +11,7 @@ import (
 	"cmp"
 	"crypto/tls"
 	"log/slog"
+	"runtime"
 	"sync/atomic"
 	"time"
 
@@ -33,7 +34,9 @@ type Config struct {
 }
 
 // Open returns a client. It doesn't connect, so the server may still be down. Errors never quote the URL.
-func Open(c Config) (redis.UniversalClient, error) {
+func Open(c Config) (redis.UniversalClient, error) { return openOn(runtime.GOOS, c) }
+
+func openOn(system string, c Config) (redis.UniversalClient, error) {
 	o, ignored, err := parseURL(c.URL, c.Mode)
 	if err != nil {
 		return nil, err
@@ -69,6 +72,14 @@ func Open(c Config) (redis.UniversalClient, error) {
 	o.DisableIdentity = true
 	o.MaintNotificationsConfig = &maintnotifications.Config{Mode: maintnotifications.ModeDisabled}
 
+	addHooks := func(node redis.UniversalClient, timeouts *atomic.Uint64) {
+		if system == "windows" {
+			node.AddHook(precheck{c.PoolSize}) // before silence, so that it wraps that hook's connections
+		}
+		node.AddHook(&silence{timeouts})
+		node.AddHook(refusals{})
+	}
+
 	client := redis.NewUniversalClient(o)
 	if cluster, ok := client.(*redis.ClusterClient); ok {
 		cluster.OnNewNode(func(node *redis.Client) {
@@ -79,9 +90,4 @@ func Open(c Config) (redis.UniversalClient, error) {
 		addHooks(client, cmp.Or(c.Timeouts, new(atomic.Uint64)))
 	}
 	return client, nil
-}
-
-func addHooks(node redis.UniversalClient, timeouts *atomic.Uint64) {
-	node.AddHook(&silence{timeouts})
-	node.AddHook(refusals{})
 }

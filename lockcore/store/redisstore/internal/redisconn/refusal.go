@@ -12,7 +12,7 @@ import (
 // ErrProtectedMode means that Redis accepts only clients on its own machine. It replaces Redis's message, which has
 // 1,000 characters.
 var ErrProtectedMode = errors.New("DENIED Redis is running in protected mode, where it accepts only local connections: " +
-	"give its default user a password, or turn that user off and set protected-mode to no")
+	"give its default user a password, or write user default off ~* &* +@all and set protected-mode to no")
 
 // refusals is a hook that reports why a server has refused a connection. The server sends the reason and closes the
 // connection. go-redis would take that as the reply of an old server that doesn't know HELLO, go on, and fail with

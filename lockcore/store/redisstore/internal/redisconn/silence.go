@@ -43,7 +43,7 @@ func (s *silence) DialHook(next redis.DialHook) redis.DialHook {
 }
 
 // pooledConn is a connection that go-redis drops from its pool once any connection to the node has timed out. go-redis
-// calls SyscallConn to check a connection before it uses it.
+// calls SyscallConn to check a connection before it uses it. On Windows, precheck does.
 type pooledConn struct {
 	net.Conn
 	raw      syscall.Conn
