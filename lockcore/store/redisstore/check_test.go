@@ -132,7 +132,7 @@ func TestDurability(t *testing.T) {
 	do(t, server, "config set appendfsync everysec")
 	says(Config{Recovery: NoRecovery}, "unless appendfsync is always", "a failover can lose", "recovery is off")
 	do(t, server, "config set appendonly no")
-	says(Config{MinReplicas: 1}, "set appendonly to yes", "survive a failover", "add a spare replica")
+	says(Config{MinReplicas: 1}, "set appendonly to yes, first with CONFIG SET", "survive a failover", "add a spare replica")
 }
 
 func TestDurability_WarnsOfAPauseThatATimeoutCanOutlast(t *testing.T) {

@@ -29,8 +29,8 @@ const channelWarning = "the channel " + releasesChannel + " doesn't work, so cli
 // releases tells this gateway about locks that were released, at any gateway, while a request waited for them. If it
 // misses a release, waiting requests notice that within a second.
 //
-// With recovery, it also tells the gateway which leases operators have ended. Without recovery, it doesn't connect
-// until the first request waits.
+// With recovery, it also tells the gateway which leases operators have ended, and which were shortened. Without
+// recovery, it doesn't connect until the first request waits.
 type releases struct {
 	released   func(project uuid.UUID, key string)                           // store.Options.Released
 	reserved   func(project uuid.UUID, key, waiter string)                   // store.Options.Reserved; may be nil
@@ -104,7 +104,7 @@ func subscribe(ctx context.Context, messages *redis.PubSub) error {
 
 // deliver passes on a message from the channel. commit.lua sends "<lease key>" for a release, and "<lease key>
 // <waiter>" for a line.Notice. write.lua sends "freed <database> <fencing token> <expiry> <lease key>" for a lease that
-// an operator has ended.
+// an operator has ended, and for the predecessors of a lease that was shortened.
 func (r *releases) deliver(message string) {
 	rest, isFreed := strings.CutPrefix(message, "freed ")
 	if !isFreed {

@@ -30,7 +30,16 @@ if #ended > 0 then
   if #locks > 0 then unindex(unpack(locks)) end
 end
 
-for i = 1, #changed do write_lease(changed[i]) end
+for i = 1, #changed do
+  local lease = changed[i]
+  write_lease(lease)
+
+  -- A gateway or a snapshot may still have the longer lease, so whichever gateway serves the release has to remember it
+  -- for as long. They all learn that time from a message that 0.15.0 understands too: the lock's earlier leases have ended.
+  if lease.shortened_from and guarded then
+    announce_freed(ARGV[3], {key = lease.key, fence = format('%d', lease.fence - 1), expires = lease.shortened_from})
+  end
+end
 for i = 1, #ended do
   local lease = ended[i]
   if lease.forced and guarded then announce_freed(ARGV[3], lease) end

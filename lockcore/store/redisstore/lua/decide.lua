@@ -139,6 +139,7 @@ for i = 1, (#ARGV - 5) / 7 do
   elseif verdict == 'extended' then
     lease.key = key
     lease.awaited = old.awaited
+    if lease.expires < old.expires then lease.shortened_from = old.expires end
     changed[#changed + 1] = lease
   elseif is_first_waiter and reported and not old.awaited then
     old.awaited = true -- so that its release is announced

@@ -46,7 +46,8 @@ local function mark_released(lease)
   redis.call('SET', lease.key, '00000000-0000-0000-0000-000000000000 ' .. lease.fence .. ' 0 0 ', 'EX', LATEST_RESTORE)
 end
 
--- announce_freed tells all gateways that an operator has ended a lease. All databases of a server share the channel.
+-- announce_freed tells all gateways that a lock's leases up to this one have ended, which they remember until its expiry.
+-- All databases of a server share the channel.
 local function announce_freed(database, lease)
   redis.pcall('PUBLISH', 'locks:released', format('freed %s %s %d %s', database, lease.fence, lease.expires, lease.key))
 end

@@ -60,7 +60,7 @@ func (s *Sentinels) config(addrs []string, self int) string {
 	lines := []string{
 		"sentinel myid " + id(self),
 		"sentinel monitor " + masterName + " " + address(s.Primary.Addr) + " 2",
-		"sentinel failover-timeout " + masterName + " 5000",
+		"sentinel failover-timeout " + masterName + " 2000",
 		"sentinel known-replica " + masterName + " " + address(s.Replica.Addr),
 	}
 

@@ -12,8 +12,8 @@ import (
 )
 
 // TestModel_GatewaysThatSeeDifferentEpochs runs three gateways against a primary that restarts and loses data. Replies
-// are late, gateways miss epochs, and the primary forgets some of its past. After each recovery, every acknowledged
-// lease has to be there, and no lease whose release was acknowledged.
+// are late, leases are shortened, gateways miss epochs, and the primary forgets some of its past. After each recovery,
+// every acknowledged lease has to be there, and no lease whose release was acknowledged.
 func TestModel_GatewaysThatSeeDifferentEpochs(t *testing.T) {
 	for seed := range uint64(500) {
 		w := &world{t: t, seed: seed, random: rand.New(rand.NewPCG(seed, 0)), now: second, ending: map[int64]bool{}, released: map[int64]bool{}}
@@ -56,8 +56,9 @@ type world struct {
 	gateways []*gateway
 
 	// What clients know. Fencing tokens are unique.
-	leases           []Change
+	leases           []reply
 	ending, released map[int64]bool // a release was sent, or acknowledged
+	shortenings      []reply        // all that were sent
 }
 
 func (w *world) step() {
@@ -83,7 +84,7 @@ func (w *world) save() {
 
 func (w *world) isHeld(v Version) bool { return !v.IsRelease() && !hasEnded(v.Expires, w.now) }
 
-// decide acquires a free lock, or renews or releases a lease.
+// decide acquires a free lock, or extends, shortens or releases a lease.
 func (w *world) decide(g *gateway) {
 	w.save()
 	key := []string{"a", "b", "c", "d"}[w.random.IntN(4)]
@@ -92,6 +93,8 @@ func (w *world) decide(g *gateway) {
 	case !w.isHeld(v):
 		v = Version{Owner: uuid.UUID{1}, Fence: w.now, Expires: w.now/1000 + []int64{5000, 600_000}[w.random.IntN(2)]}
 		w.records[key] = v
+	case w.random.IntN(3) == 0 && v.Expires > w.now/1000+shortTTL:
+		v = w.shorten(key, v)
 	case w.random.IntN(2) == 0:
 		v.Expires += 1000
 		w.records[key] = v
@@ -101,6 +104,30 @@ func (w *world) decide(g *gateway) {
 		delete(w.records, key)
 	}
 	g.replies = append(g.replies, reply{Origin{g.Ticket(), w.epoch.ID, w.now}, Change{store.LockID{Key: key}, v}})
+}
+
+const shortTTL = 3000 // in milliseconds
+
+// shorten renews a lease with a shorter TTL, and tells all gateways, as commit.lua does.
+func (w *world) shorten(key string, v Version) Version {
+	for _, g := range w.gateways {
+		g.Overhear(Change{store.LockID{Key: key}, Version{Fence: v.Fence - 1, Expires: v.Expires}})
+	}
+
+	v.Expires = w.now/1000 + shortTTL
+	w.records[key] = v
+	w.shortenings = append(w.shortenings, reply{Origin{At: w.now}, Change{Version: v}})
+	return v
+}
+
+// promised returns what a client can rely on: a later request may have shortened the lease, even without a reply.
+func (w *world) promised(r reply) Change {
+	for _, later := range w.shortenings {
+		if later.Fence == r.Fence && later.At > r.At {
+			r.Expires = min(r.Expires, later.Expires)
+		}
+	}
+	return r.Change
 }
 
 func (w *world) deliver(g *gateway) {
@@ -115,7 +142,7 @@ func (w *world) deliver(g *gateway) {
 	case r.IsRelease():
 		w.released[r.Fence] = true
 	default:
-		w.leases = append(w.leases, r.Change)
+		w.leases = append(w.leases, r)
 	}
 }
 
@@ -192,7 +219,8 @@ func (w *world) restart() {
 }
 
 func (w *world) judge() {
-	for _, l := range w.leases {
+	for _, r := range w.leases {
+		l := w.promised(r)
 		found := w.records[l.Lock.Key]
 		isThere := found.Fence == l.Fence && !found.IsRelease() && found.Expires >= l.Expires
 		if w.isHeld(l.Version) && !w.ending[l.Fence] && !isThere {

@@ -1,0 +1,207 @@
+package redisstore
+
+import (
+	"errors"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/redis/go-redis/v9"
+
+	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore"
+	"github.com/project-locks/gateway/lockcore/store"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
+)
+
+// restartWithDefault restarts a server with these rules for its user default, and reports whether it has skipped
+// commands. Redis 7 and Valkey 9.1 replay transactions with that user's permissions, but Redis 8.8 doesn't.
+func restartWithDefault(t *testing.T, server *redistest.Server, rules string) (hasSkipped bool) {
+	t.Helper()
+	server.Launch(t, strings.Fields("--user admin on nopass ~* +@all --user default "+rules)...)
+	admin := redis.NewClient(&redis.Options{Addr: server.Addr, Username: "admin", Password: "any"})
+	defer admin.Close() //nolint:errcheck // nothing to lose
+	testkit.Eventually(t, "Redis has loaded its data", func() bool { return admin.DBSize(t.Context()).Err() == nil })
+
+	must(t, admin.ACLSetUser(t.Context(), "default", "on", "nopass", "~*", "&*", "+@all").Err()) // the other helpers use it
+	return admin.InfoMap(t.Context()).Item("Stats", "unexpected_error_replies") != "0"
+}
+
+// rewriteRecordAlone writes the primary's record outside a transaction, as a check of 0.15.0 does.
+func rewriteRecordAlone(t *testing.T, server *redistest.Server) {
+	t.Helper()
+	const script = `return redis.call('SET', KEYS[1], redis.call('GET', KEYS[1]))`
+	must(t, server.Client(t).Eval(t.Context(), script, []string{onlyPrimaryKey}).Err())
+}
+
+// beginTrustingEpoch does what 0.15.0 does after a restart: it begins an epoch in which everything up to the last check
+// counts as intact. Its pause is already over.
+func beginTrustingEpoch(t *testing.T, server *redistest.Server) {
+	t.Helper()
+	const script = `local previous, checked = string.match(redis.call('GET', KEYS[1]), '^(%d+) %d+ %d+ %d+ (%d+)')
+		local id, now = string.match(redis.call('INFO'), 'master_replid:(%w+)'), checked + 1
+		return redis.call('SET', KEYS[1], string.format('%d %d %s %s %d restart %s 0', now, now, previous, checked, now, id))`
+	must(t, server.Client(t).Eval(t.Context(), script, []string{onlyPrimaryKey}).Err())
+}
+
+func TestRestart_SkippedTransactionsLeaveNoSecondOwner(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ olderHasChecked, olderComesFirst, countIsHidden bool }{
+		"only this release":             {},
+		"Redis doesn't say so":          {countIsHidden: true},
+		"0.15.0 has written the record": {olderHasChecked: true},
+		"0.15.0 sees the restart first": {olderHasChecked: true, olderComesFirst: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server := redistest.Start(t)
+			proxy := redistest.StartProxy(t, server.Addr)
+			log := &testkit.Log{}
+			s := openAt(t, Config{URL: proxy.URL(), Recovery: time.Hour}, timeout, log)
+			held := holders{newWorker(uuid.New()).acquires(t, s)}
+			settle(t, s)
+			proxy.Stop()
+
+			if c.olderHasChecked {
+				rewriteRecordAlone(t, server)
+			}
+			isReported := restartWithDefault(t, server, "off") && !c.countIsHidden
+			if c.countIsHidden {
+				do(t, server, "config resetstat")
+			}
+			if c.olderComesFirst {
+				beginTrustingEpoch(t, server)
+			}
+
+			proxy.Resume(t)
+			settle(t, s)
+			held.survive(t, server, s)
+
+			must(t, ping(s))
+			if hasWarned := log.Count("skipped commands", "~* &* +@all") == 1; hasWarned != isReported {
+				t.Errorf("the log names the cause: %t, want %t:\n%s", hasWarned, isReported, log)
+			}
+			risks, err := newHistoryKeys(server.Client(t)).UsageRisks(t.Context())
+			if err != nil || (len(risks) == 1) != isReported {
+				t.Errorf("the risks for usage are %q, %v; want one: %t", risks, err, isReported)
+			}
+			if count := s.Recoveries().Count; count != 1 {
+				t.Errorf("one restart has caused %d recoveries, want 1", count)
+			}
+		})
+	}
+}
+
+func TestRestart_SkippedRecordDoesNotLookLikeANewServer(t *testing.T) {
+	t.Parallel()
+	server, proxy, old, other := startCutOff(t)
+	w := newWorker(uuid.New()).acquires(t, old)
+	must(t, other.Close())
+	proxy.Stop()
+
+	restartWithDefault(t, server, "off")
+	w.rival().fails(t, openPaused(t, server.URL(), Single), lockcore.Acquire, store.ErrRecovering)
+}
+
+func TestRestart_DisabledUserWithPermissionsLosesNothing(t *testing.T) {
+	t.Parallel()
+	server, _, a, b := startCutOff(t)
+	held := holders{newWorker(uuid.New()).acquires(t, a)}
+	released := newWorker(uuid.New()).acquires(t, a).gets(t, b, lockcore.Release, lockcore.Released)
+	must(t, b.Close())
+	settle(t, a)
+
+	hasSkipped := restartWithDefault(t, server, "off ~* &* +@all")
+	held.survive(t, server, a)
+	released.rival().acquires(t, a)
+	if restored := a.Recoveries().Restored; hasSkipped || restored > 0 {
+		t.Errorf("Redis has skipped commands: %t, and %d leases were restored; want neither", hasSkipped, restored)
+	}
+}
+
+func TestRestart_GatewayThatHasSeenRedisDownPauses(t *testing.T) {
+	t.Parallel()
+	check := func(s *Store) error { return checkAll(t.Context(), s) }
+	for name, c := range map[string]struct {
+		contact         func(*Store) error
+		otherComesFirst bool
+	}{
+		"a probe has failed":             {contact: ping},
+		"a check has failed":             {contact: check},
+		"a newer gateway is there first": {contact: ping, otherComesFirst: true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server := redistest.Start(t)
+			proxy := redistest.StartProxy(t, server.Addr)
+			old := openPaused(t, proxy.URL(), Single)
+			w := newWorker(uuid.New()).acquires(t, old)
+			proxy.Stop()
+			server.Kill()
+
+			log := &testkit.Log{}
+			fresh := openAt(t, Config{URL: server.URL(), Recovery: time.Hour}, timeout, log)
+			if c.contact(fresh) == nil {
+				t.Fatal("a killed Redis has responded")
+			}
+			server.RestartEmpty(t)
+			if c.otherComesFirst {
+				openPaused(t, server.URL(), Single)
+			}
+
+			// So far, this could be a first installation.
+			settle(t, fresh)
+			w.rival().fails(t, fresh, lockcore.Acquire, store.ErrRecovering)
+			if count := fresh.Recoveries().Count; count > 0 || log.Count("lost data") > 0 {
+				t.Errorf("the new gateway reports %d recoveries, want no sign of lost data:\n%s", count, log)
+			}
+
+			proxy.Resume(t)
+			endPause(t, server, old)
+			holders{w}.keepTheirLeases(t, fresh)
+		})
+	}
+}
+
+func TestRestart_ClusterThatIsDownCountsToo(t *testing.T) {
+	t.Parallel()
+	config := Config{URL: "redis://" + redistest.FreeAddr(t), Mode: Cluster}
+
+	probing := openAt(t, config, timeout, io.Discard)
+	if err := ping(probing); !probing.wasDown.Load() {
+		t.Errorf("after a probe with the error %v, the gateway hasn't noted that Redis is down", err)
+	}
+
+	deciding := openAt(t, config, timeout, io.Discard)
+	if _, err := newWorker(uuid.New()).try(deciding, lockcore.Acquire); !errors.Is(err, store.ErrNotApplied) {
+		t.Errorf("an acquire got %v, want %q", err, store.ErrNotApplied)
+	}
+	testkit.Eventually(t, "a gateway without probes notes that Redis is down", deciding.wasDown.Load)
+}
+
+// gateway locks release shortens a lease before it releases it, and a load balancer may send each step elsewhere.
+func TestRestart_ShortenedAndReleasedLeaseStaysFree(t *testing.T) {
+	t.Parallel()
+	server, granting, shortening := startPair(t)
+	releasing := openPaused(t, server.URL(), Single)
+	waitForSubscribers(t, server, 3)
+
+	released := newWorker(uuid.New()).acquires(t, granting)
+	held := newWorker(uuid.New()).acquires(t, granting)
+	for _, w := range []*worker{released, held} {
+		renewal := w.call(lockcore.Renew)
+		renewal.Command.TTL = 2 * time.Minute
+		decide(t, shortening, renewal.Charge, renewal.Command)
+	}
+	released.gets(t, releasing, lockcore.Release, lockcore.Released)
+	testkit.Eventually(t, "the gateway hears of both renewals", func() bool { return releasing.Recoveries().Remembered == 2 })
+
+	releasing.recovery.ledger.Sweep(time.Now().Add(3 * time.Minute).UnixMicro())
+	server.RestartEmpty(t)
+	endPause(t, server, granting, shortening, releasing)
+
+	released.rival().acquires(t, granting)
+	held.gets(t, releasing, lockcore.Renew, lockcore.Extended)
+}
