@@ -10,7 +10,6 @@ import (
 	"os"
 	"slices"
 	"strconv"
-	"time"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/job"
@@ -99,7 +98,7 @@ func (p process) parseRun(supervisor string, args []string) (o run.Options, err 
 		o.TTL = o.DefaultTTL() // the default depends on --every and --grace, which are known only now
 	}
 	if !isSet(flags, "grace") {
-		o.Grace = min(10*time.Second, o.TTL/6) // short enough that a failed renewal is retried before the command is stopped
+		o.Grace = o.DefaultGrace()
 	}
 
 	if err := cmp.Or(checkNotZero(flags, o), o.Check()); err != nil {

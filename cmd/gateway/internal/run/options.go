@@ -47,6 +47,18 @@ func (o Options) DefaultTTL() time.Duration {
 	return max(forStandby, 3*o.Grace)
 }
 
+// DefaultGrace returns the grace period to use if --grace isn't given. It's short enough that a failed renewal is retried
+// before the command is stopped.
+func (o Options) DefaultGrace() time.Duration { return min(10*time.Second, o.TTL/6) }
+
+// survivableOutage returns how long the command keeps running in an outage that begins just as a renewal is due.
+func (o Options) survivableOutage() time.Duration {
+	const margin = time.Second // how much earlier a lease ends in the client than at the gateway
+
+	latestRenewal := min(o.TTL/3, time.Minute) * 11 / 10 // the client adds up to 10% of jitter
+	return (o.TTL - latestRenewal - margin - o.Grace).Truncate(100 * time.Millisecond)
+}
+
 // CorrectOverdue adds Every to an Overdue that is shorter than Every, and returns a warning if it did. Overdue counts
 // from the last success, so such a value would make the job overdue before each scheduled run. The user must have meant
 // the time after a missed run.
