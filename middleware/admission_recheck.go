@@ -17,6 +17,10 @@ const notAdmitted = "route no longer admits the caller"
 var errCallerChanged = Unauthorized("Not accepted: the credential or its route changed while the request waited; " +
 	"the request was not sent. Try again.")
 
+// slowAdmission is the time in admission after which a request's caller is checked again. The wait for a project's usage can
+// last longer than a revocation may take.
+const slowAdmission = time.Second
+
 // Readmit checks the caller of an admitted request again, after a wait. If the caller has lost its access, it returns the
 // error that a new request would get. As with a response in progress, an expiry or a partial suspension doesn't count.
 func (a *Admission) Readmit(c *fasthttp.RequestCtx, r *Record, route policy.Route) error {

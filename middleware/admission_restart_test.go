@@ -2,11 +2,17 @@ package middleware
 
 import (
 	"context"
+	"fmt"
 	"net/http"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
 
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/wait"
@@ -69,4 +75,29 @@ func TestQuota_AppliesBeforeAllBalancesAreLoaded(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestQuota_CallerIsCheckedAgainAfterALongWaitForUsage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newLimited(t, "routes: {/: {auth: required}}\ndefault: {requests_per_day: 2, when_usage_unavailable: refuse}")
+		g.keys["service"] = mint(t, secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.Max, KeyID: "k"})
+		g.storage = slowUsage{g.storage, 6 * time.Second}
+		g.sleep(time.Minute) // restarts the meter
+
+		revoking, err := policy.Parse("policy.yaml", fmt.Appendf(nil, "projects: {%s: {revoked_keys: [k]}}", uuid.Max))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var current atomic.Pointer[policy.Policy]
+		current.Store(g.policy)
+		g.admission.Policy = current.Load
+		time.AfterFunc(time.Second, func() { current.Store(revoking) })
+
+		if got := g.send(call{sender: "service 192.0.2.1", path: "/"}); got.status != http.StatusUnauthorized {
+			t.Errorf("a request whose key was revoked while it waited got %d, want 401", got.status)
+		}
+		if got := g.meter.Balance(uuid.Max, 0).Today.Requests; got != 0 {
+			t.Errorf("the project's balance has %d requests, want none", got)
+		}
+	})
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/lockcore/store"
 )
 
 // The request was counted for the old project, so it would get past the limits of the new one.
@@ -78,4 +79,17 @@ func TestAfterAWait_PreflightIsAnsweredIfItsRouteGotCORS(t *testing.T) {
 	if got := g.forwarded.Load(); got != 0 {
 		t.Errorf("the upstream got %d requests, want none", got)
 	}
+}
+
+func TestAfterAWait_RouteThatWasClosedDuringAdmissionForwardsNothing(t *testing.T) {
+	t.Parallel()
+	g := startGateway(t, startUpstream(t, serveEvents))
+	g.setPolicy("default: {requests_per_minute: 10}")
+	g.store.decide = func() (store.Decision, error) {
+		g.setPolicy("routes: {/closed: {auth: deny}}")
+		return store.Decision{}, store.ErrDown
+	}
+
+	key := "Authorization: Bearer " + newCredential(t, auth.Grant{Kind: auth.ServiceRole})
+	g.get("/closed", key).want(t, "a request whose route was closed while it was counted", "403")
 }
