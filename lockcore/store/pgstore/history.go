@@ -4,11 +4,13 @@ import (
 	"cmp"
 	"context"
 	"embed"
+	"fmt"
 	"io/fs"
 	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"golang.org/x/sync/semaphore"
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/locks/storeerr"
@@ -17,9 +19,13 @@ import (
 )
 
 const (
-	historyConnections = 2
-	historyTimeout     = 4 * time.Second
-	recordOverhead     = 105 // bytes of a row and its index entry
+	// Usage needs two connections, so that a scan doesn't delay its other calls. It can't take the third, so the history and
+	// the lists keep working while its tables are locked.
+	usageConnections   = 2
+	historyConnections = usageConnections + 1
+
+	historyTimeout = 4 * time.Second
+	recordOverhead = 105 // bytes of a row and its index entry
 )
 
 // historySettings apply to each transaction of the history. Its commits don't wait for a standby, so that events about
@@ -69,12 +75,22 @@ type historyTables struct {
 	readOnly     bool         // the tables are only read, so they aren't migrated
 	migrated     atomic.Bool  // the tables are up to date; reset after an error, so that a dropped schema is created again
 	locksRefused *atomic.Bool // a lock request has failed for lack of space since the history last checked
+
+	preparing  *semaphore.Weighted // held while the tables are prepared
+	usageCalls *semaphore.Weighted // one unit for each connection that usage may take
+}
+
+func newHistoryTables(db *postgres.DB, readOnly bool) *historyTables {
+	files, _ := fs.Sub(historyMigrations, "history") // the name is valid
+	return &historyTables{
+		db: db, schema: postgres.NewSchema("gateway_audit", files), readOnly: readOnly, locksRefused: &atomic.Bool{},
+		preparing: semaphore.NewWeighted(1), usageCalls: semaphore.NewWeighted(usageConnections),
+	}
 }
 
 func openHistoryTables(url string) (*historyTables, error) {
-	files, _ := fs.Sub(historyMigrations, "history") // the name is valid
 	db, err := postgres.Open(url, historyConnections, historyTimeout)
-	return &historyTables{db: db, schema: postgres.NewSchema("gateway_audit", files), locksRefused: &atomic.Bool{}}, err
+	return newHistoryTables(db, false), err
 }
 
 // send runs the statements that queue adds, as one transaction.
@@ -100,12 +116,23 @@ func (h *historyTables) send(ctx context.Context, queue func(*pgx.Batch)) error 
 	return wrapIfFull(err)
 }
 
-// prepare migrates the tables, and creates the index again if Clear has dropped it.
+// prepare migrates the tables, and creates the index again if Clear has dropped it. That takes many round trips, so
+// concurrent callers share one success.
 func (h *historyTables) prepare(ctx context.Context) error {
+	if err := h.preparing.Acquire(ctx, 1); err != nil {
+		return fmt.Errorf("waiting for PostgreSQL to prepare the tables: %w", err)
+	}
+	defer h.preparing.Release(1)
+	if h.migrated.Load() {
+		return nil
+	}
+
 	if err := h.schema.Migrate(ctx, h.db); err != nil {
 		return err
 	}
-	return h.exec(ctx, restoreIndex)
+	err := h.exec(ctx, restoreIndex)
+	h.migrated.Store(err == nil)
+	return err
 }
 
 func (h *historyTables) Segments(ctx context.Context) (segments []history.Segment, err error) {

@@ -3,7 +3,6 @@ package pgstore
 import (
 	"context"
 	"errors"
-	"sync/atomic"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -29,7 +28,7 @@ func (s source) openHistory(r audit.Retention) (audit.History, error) {
 	if err != nil {
 		return nil, err
 	}
-	return history.New(&historyTables{db: db, readOnly: true, locksRefused: &atomic.Bool{}}, r), nil
+	return history.New(newHistoryTables(db, true), r), nil
 }
 
 // read runs statements that only read, for a copy to another store. Operators often move because their database is full

@@ -3,6 +3,7 @@ package pgstore
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"log/slog"
 	"time"
 
@@ -32,6 +33,15 @@ func (h *historyTables) Shed(ctx context.Context, _ *slog.Logger) (removed bool,
 // usageTables implements usage.Storage. The functions that it calls are in history/migrations/usage.
 type usageTables struct{ tables *historyTables }
 
+// send is historyTables.send, within the connections that usage may take.
+func (u usageTables) send(ctx context.Context, queue func(*pgx.Batch)) error {
+	if err := u.tables.usageCalls.Acquire(ctx, 1); err != nil {
+		return fmt.Errorf("no connection to PostgreSQL, because earlier calls for usage haven't finished: %w", err)
+	}
+	defer u.tables.usageCalls.Release(1)
+	return u.tables.send(ctx, queue)
+}
+
 // usageRecord is an entry, or one of its callers, as add_usage reads it.
 type usageRecord struct {
 	Number  int64     `json:"number"` // number of the entry, from 1 for each writer
@@ -58,7 +68,7 @@ func (u usageTables) Add(ctx context.Context, batch usage.Batch) (position int64
 	callersJSON, _ := json.Marshal(callers)
 	units, starts := splitPeriods(batch.Periods())
 
-	err = u.tables.send(ctx, func(b *pgx.Batch) {
+	err = u.send(ctx, func(b *pgx.Batch) {
 		b.Queue(`SELECT gateway_audit.add_usage_with_credits($1, $2, $3, $4, $5, $6, $7, $8)`,
 			batch.Writer, batch.After, usage.WriterAge, usage.OpenCallers, units, starts, entriesJSON, callersJSON).
 			QueryRow(func(row pgx.Row) error { return row.Scan(&position) })
@@ -89,7 +99,7 @@ func (u usageTables) Periods(ctx context.Context) (all []usage.Summary, err erro
 		start time.Time
 		s     usage.Summary
 	)
-	err = u.tables.send(ctx, func(b *pgx.Batch) {
+	err = u.send(ctx, func(b *pgx.Batch) {
 		query := b.Queue(`SELECT period, start, requests, failed, limited, lock_requests, lock_limited, bytes, open FROM gateway_audit.usage_periods`)
 		eachRow(query, withNumbers(s.Fields(), &unit, &start), func() {
 			s.Period = unit.At(start)
@@ -124,7 +134,7 @@ const (
 		LATERAL (SELECT * FROM gateway_audit.usage WHERE period = p.period AND start = p.start AND project_id = w.id OFFSET 0) u`
 )
 
-// Read reads the selected entries. For all projects, it reads one period at a time, so that the history can use the
+// Read reads the selected entries. For all projects, it reads one period at a time, so that other calls can use the
 // connection in between.
 func (u usageTables) Read(ctx context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
 	units, starts := splitPeriods(s.Periods)
@@ -165,7 +175,7 @@ func (u usageTables) read(ctx context.Context, visit func(usage.Period, usage.En
 		callers string
 		e       usage.Entry
 	)
-	return u.tables.send(ctx, func(b *pgx.Batch) {
+	return u.send(ctx, func(b *pgx.Batch) {
 		eachRow(b.Queue(sql, args...), withNumbers(e.Fields(), &unit, &start, (*[16]byte)(&e.Project), &callers), func() {
 			e.Callers = usage.ParseCallers(callers)
 			visit(unit.At(start), e)
@@ -174,7 +184,7 @@ func (u usageTables) read(ctx context.Context, visit func(usage.Period, usage.En
 }
 
 func (u usageTables) Compact(ctx context.Context, hour usage.Period) error {
-	return u.tables.send(ctx, func(b *pgx.Batch) {
+	return u.send(ctx, func(b *pgx.Batch) {
 		b.Queue(`SELECT gateway_audit.lock_usage()`)
 		b.Queue(`UPDATE gateway_audit.usage_periods SET open = 0, bytes = bytes - gateway_audit.trim_callers($1,
 				ARRAY(SELECT project_id FROM gateway_audit.usage_hours WHERE start = $1), $2)
@@ -183,7 +193,7 @@ func (u usageTables) Compact(ctx context.Context, hour usage.Period) error {
 }
 
 func (u usageTables) Remove(ctx context.Context, p usage.Period) error {
-	return u.tables.send(ctx, func(b *pgx.Batch) {
+	return u.send(ctx, func(b *pgx.Batch) {
 		b.Queue(`SELECT gateway_audit.lock_usage()`)
 		b.Queue(`DELETE FROM gateway_audit.usage_periods WHERE period = $1 AND start = $2`, p.Unit, p.Start())
 		b.Queue(`DELETE FROM gateway_audit.usage WHERE period = $1 AND start = $2`, p.Unit, p.Start())

@@ -1,8 +1,10 @@
 package pgstore
 
 import (
+	"context"
 	"crypto/rand"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -24,6 +26,55 @@ func TestUsage_OnlyHoursGiveWay(t *testing.T) {
 	usagetest.FillPastAndPresent(t, tables.Usage())
 	usagetest.WantAfterShedding(t, tables.Usage(), tables.Shed, usage.Day, usage.Day, usage.Month, usage.Month)
 	server.Until(t, "SELECT pg_relation_size('gateway_audit.usage_hours') + pg_relation_size('gateway_audit.usage_callers') = 0")
+}
+
+func TestUsage_LockedTableLeavesAConnectionForTheHistory(t *testing.T) {
+	t.Parallel()
+	server := pgtest.Start(t)
+	tables, err := openHistoryTables(server.URL())
+	must(t, err)
+	defer tables.db.Close()
+	must(t, tables.SetNote(t.Context(), "note", "before"))
+
+	_, err = server.Connect(t).Exec(t.Context(), "BEGIN; LOCK gateway_audit.usage_periods")
+	must(t, err)
+
+	var reads sync.WaitGroup
+	defer reads.Wait()
+	for range 2 * historyConnections {
+		ctx, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		reads.Go(func() { _, _ = tables.Usage().Periods(ctx) })
+	}
+	server.Until(t, "SELECT count(*) >= 2 FROM pg_locks WHERE NOT granted")
+
+	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
+	defer cancel()
+	if err := tables.SetNote(ctx, "note", "during"); err != nil {
+		t.Errorf("while reads of usage wait for their table, a write of the history got the error %v, want none", err)
+	}
+}
+
+func TestUsage_ConcurrentFirstCallsShareOneMigrationCheck(t *testing.T) {
+	t.Parallel()
+	tables, err := openHistoryTables(pgtest.Start(t).URL())
+	must(t, err)
+	defer tables.db.Close()
+
+	const callers, toPrepare = 6, 2
+	var reads sync.WaitGroup
+	for range callers {
+		reads.Go(func() {
+			if _, err := tables.Usage().Periods(t.Context()); err != nil {
+				t.Error(err)
+			}
+		})
+	}
+	reads.Wait()
+
+	if got := tables.db.Stat().AcquireCount(); got != callers+toPrepare {
+		t.Errorf("%d concurrent reads took %d transactions, want one each, and %d to prepare the tables", callers, got, toPrepare)
+	}
 }
 
 func TestUsage_MonthIsExactOrSaysSo(t *testing.T) {
@@ -112,7 +163,7 @@ func TestUsage_TablesOf060(t *testing.T) {
 
 	_, err = backup.Exec(t.Context(), `BEGIN; LOCK gateway_audit.usage IN ACCESS SHARE MODE`)
 	must(t, err)
-	source := &historyTables{db: tables.db, readOnly: true}
+	source := newHistoryTables(tables.db, true)
 	wantSums("a source without the columns", source, 2, 0)
 	entry.Credits = 5
 	if err := add(tables); postgres.Code(err) != postgres.LockTimeout {
