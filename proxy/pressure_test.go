@@ -136,3 +136,32 @@ func TestPressure_HungUpstreamLeavesSpaceForAnother(t *testing.T) {
 	g.do(webSocketRequest).wantUnsent(t, "a request for the hung upstream in the last eighth")
 	g.get("/other").want(t, "a request for the other upstream", "")
 }
+
+func TestPressure_UpstreamGetsMoreThanItsMinimumWhileAnotherHangs(t *testing.T) {
+	t.Parallel()
+	g := startHungGateway(t)
+	g.setPolicy("routes: {/: {upstream: %q}, /hung: {upstream: 'http://%s'}}", startUpstream(t, serveEvents), g.proxy.Instances()[0].Host)
+	for range 3 { // the minimum is one
+		g.openEvents("POST", "Accept: text/event-stream")
+	}
+
+	g.fillTo(24, requestText("GET /hung"))
+	g.get("/").want(t, "a request for the working upstream in the last eighth", "")
+}
+
+func TestPressure_ClientBehindAProxyLeavesSubscriptionsForOthers(t *testing.T) {
+	t.Parallel()
+	listener := clientconn.Limit(listen(t).Listener, 32) // for 21 subscriptions
+	listener.Trusted = configs.Networks{netip.MustParsePrefix("127.0.0.1/32")}
+	g := startGatewayOn(t, listener, startUpstream(t, serveEvents), func(s *configs.Settings) { s.TrustedProxies = listener.Trusted })
+
+	const greedy = "X-Forwarded-For: 192.0.2.1"
+	for i := range 16 {
+		g.openEvents("GET", greedy+"\r\nAccept: "+[]string{"text/event-stream", "*/*"}[i%2])
+	}
+	g.get("/", greedy, "Accept: text/event-stream").wantUnsent(t, "a subscription beyond the client's share")
+	g.get("/events", greedy).want(t, "an unannounced one", "502")
+
+	g.get("/", greedy).want(t, "the client's ordinary request", "")
+	g.openEvents("GET", "X-Forwarded-For: 192.0.2.2\r\nAccept: text/event-stream")
+}

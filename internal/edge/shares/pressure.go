@@ -20,6 +20,9 @@ type Pressure struct {
 	Listener Space
 	Address  Space      // the share of Client
 	Client   netip.Addr // zero for a peer that may use the whole listener
+
+	// Subscriber is the client for which such a peer asks for a subscription. It's zero for other requests, or if it's unknown.
+	Subscriber netip.Addr
 }
 
 // IsReserved reports whether only the part for locks is left. Then only renewals and releases may wait.

@@ -29,6 +29,7 @@ type Reason string
 const (
 	Full                 Reason = "forwarded requests use all the connections that they may"
 	TooManySubscriptions Reason = "WebSockets and subscriptions use all the connections that they may"
+	KeptForClients       Reason = "the remaining WebSockets and subscriptions are kept for other clients"
 	KeptForUpstreams     Reason = "the remaining connections are kept for each upstream's minimum"
 	QueueFull            Reason = "too few connections are left to queue a request"
 )
@@ -55,20 +56,39 @@ type request struct {
 	step           step
 	isSubscription bool // true for a WebSocket too, but not for a streamed answer
 	upstreams      int  // number of upstreams that the gateway has
+	ofSubscriber   int  // subscriptions of the Pressure's Subscriber, including this one; 0 without a Subscriber
 }
 
 // counts is the state of one limit. The request that asks is included.
 type counts struct {
 	Space
-	own int // all subscriptions if the request is one; otherwise its upstream's requests, without subscriptions
+	own  int // all subscriptions if the request is one; otherwise its upstream's requests, without subscriptions
+	kept int // what the other upstreams have left of their minimums; only needed in the last eighth
 }
+
+// usable returns how much of a limit's space forwarded requests may use.
+func (l Limit) usable(s Space) int {
+	if l == Descriptors { // the descriptors that locks need aren't included
+		return s.Size
+	}
+	return s.unreserved()
+}
+
+// minimum returns how many requests each upstream can always have.
+func (l Limit) minimum(s Space, upstreams int) int { return max(1, l.usable(s)/8/upstreams) }
+
+// isInLastEighth reports whether over seven eighths of the usable space are used.
+func (l Limit) isInLastEighth(s Space) bool { return s.Used > l.usable(s)-l.usable(s)/8 }
 
 // decide is the rule that divides the connections. For each limit, it promises, in this order:
 //
 //  1. Forwarded requests, running or queued, never take the part that is kept for locks.
-//  2. Subscriptions take at most three quarters of what forwarded requests may use, because they can stay for days.
+//  2. Subscriptions take at most three quarters of what forwarded requests may use, because they can stay for days. One
+//     client behind a trusted proxy gets three quarters of the subscriptions that the others leave.
 //  3. Each upstream has a minimum of requests that may run or queue: an equal part of the last eighth of what forwarded
-//     requests may use. With several upstreams, nothing else is forwarded in that eighth, so any number of them can hang.
+//     requests may use. Unused minimums are kept free, so any number of upstreams can hang.
+//  4. A minimum isn't a maximum. In the last eighth, an upstream gets more while it has at most seven times as many as are
+//     spare. So one that hangs stops first, and leaves connections for those that have fewer.
 //
 // Beyond its upstream's minimum, a request may queue only in the first three quarters of the listener.
 func decide(r request, all *[Limits]counts) Verdict {
@@ -90,21 +110,24 @@ func (r request) obstacle(limit Limit, c counts) Reason {
 		return ""
 	}
 
-	usable := c.Size // the descriptors that locks need aren't included
-	if limit != Descriptors {
-		usable = c.unreserved()
-	}
-	lastEighth := usable / 8
-	isGuaranteed := !r.isSubscription && c.own <= max(1, lastEighth/r.upstreams)
+	usable := limit.usable(c.Space)
+	maxSubscriptions := usable / 4 * 3
+	isGuaranteed := !r.isSubscription && c.own <= limit.minimum(c.Space, r.upstreams)
+
+	isContended := r.upstreams > 1 && limit.isInLastEighth(c.Space)
+	spare := usable - c.Used - c.kept
+	isModest := !r.isSubscription && c.own <= 7*spare
 
 	switch takes := r.takesFrom(limit); {
 	case takes && c.Used > usable:
 		return Full
-	case r.isSubscription && c.own > usable/4*3:
+	case r.isSubscription && c.own > maxSubscriptions:
 		return TooManySubscriptions
+	case r.ofSubscriber > 0 && !isWithinShare(r.ofSubscriber-1, maxSubscriptions-(c.own-1)):
+		return KeptForClients
 	case isGuaranteed:
 		return ""
-	case takes && r.upstreams > 1 && c.Used > usable-lastEighth:
+	case takes && isContended && !isModest:
 		return KeptForUpstreams
 	case r.step == queuing && limit != Descriptors && c.isCrowded():
 		return QueueFull

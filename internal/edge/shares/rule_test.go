@@ -29,8 +29,9 @@ func (l *limit) space() shares.Space { return shares.Space{Size: l.size, Used: l
 type request struct {
 	entry            shares.Entry
 	upstream, client int
-	group            int      // its upstream, or subscribers
-	holds            []*limit // the limits of which it has a connection
+	subscriber       netip.Addr // the client that the load balancer reports, if any
+	group            int        // its upstream, or subscribers
+	holds            []*limit   // the limits of which it has a connection
 }
 
 func (r *request) count(change int) {
@@ -46,7 +47,7 @@ type scene struct {
 	random *rand.Rand
 
 	tally     *shares.Tally
-	upstreams []shares.Group
+	upstreams []*shares.Group
 
 	listener, descriptors *limit
 	addresses             [3]*limit
@@ -54,7 +55,11 @@ type scene struct {
 }
 
 func newScene(t *testing.T, files, upstreams int) *scene {
-	s := &scene{T: t, upstreams: make([]shares.Group, upstreams)}
+	s := &scene{T: t}
+	for range upstreams {
+		s.upstreams = append(s.upstreams, &shares.Group{})
+	}
+
 	ofListener := func(name string, size int) *limit {
 		return &limit{name: name, size: size, usable: size - (size+15)/16, byGroup: map[int]int{}}
 	}
@@ -71,11 +76,11 @@ func newScene(t *testing.T, files, upstreams int) *scene {
 }
 
 func (s *scene) upstreamOf(r *request) shares.Upstream {
-	return shares.Upstream{Group: &s.upstreams[r.upstream], Among: len(s.upstreams)}
+	return shares.Upstream{Group: s.upstreams[r.upstream], Among: s.upstreams}
 }
 
 func (s *scene) pressureOn(r *request) shares.Pressure {
-	p := shares.Pressure{Listener: s.listener.space()}
+	p := shares.Pressure{Listener: s.listener.space(), Subscriber: r.subscriber}
 	if r.client != 0 {
 		p.Client = netip.MustParseAddr(fmt.Sprint("192.0.2.", r.client))
 		p.Address = s.addresses[r.client].space()
@@ -163,9 +168,34 @@ func (s *scene) judgeRejection(r *request, got shares.Verdict, wanted shares.Act
 	if own, minimum := l.byGroup[r.group], l.usable/8/len(s.upstreams); own <= minimum {
 		s.Fatalf("request number %d of upstream %d got %+v, want a minimum of %d of %s", own, r.upstream, got, minimum, l.name)
 	}
+	if own, spare := l.byGroup[r.group], s.spare(l); wanted == shares.Run && own <= 7*spare {
+		s.Fatalf("request number %d of upstream %d got %+v, want one of the %d that are spare of %s", own, r.upstream, got, spare, l.name)
+	}
 	if len(s.upstreams) == 1 && wanted == shares.Run && l.used <= l.usable {
 		s.Fatalf("the only upstream got %+v at %d of %s, want it to get %d", got, l.used, l.name, l.usable)
 	}
+}
+
+// spare returns how many of a limit's connections would be free if every upstream used its minimum.
+func (s *scene) spare(l *limit) int {
+	spare := l.usable - l.byGroup[subscribers]
+	for upstream := range s.upstreams {
+		spare -= max(l.byGroup[upstream], l.usable/8/len(s.upstreams))
+	}
+	return spare
+}
+
+// fill sends up to most copies of a request, which stay open. It returns how many fit.
+func (s *scene) fill(like request, most int) int {
+	for sent := range most {
+		r := like
+		fits := s.arrive(&r, true)
+		s.keepIf(&r, fits)
+		if !fits {
+			return sent
+		}
+	}
+	return most
 }
 
 // surge plays traffic that mostly has one client, one upstream and one kind, and is enough to fill the listener.
@@ -228,29 +258,53 @@ func TestRule_LimitsOfTheManual(t *testing.T) {
 		{65536, 0, 11520, 15360}, {65536, 1, 8640, 11520},
 	} {
 		s := newScene(t, c.files, 1)
-		fill := func(group int) int {
-			for fits := true; fits; {
-				r := &request{client: c.client, group: group}
-				fits = s.arrive(r, true)
-				s.keepIf(r, fits)
-			}
-			return len(s.open)
+		subscriptions := s.fill(request{client: c.client, group: subscribers}, c.files)
+		all := subscriptions + s.fill(request{client: c.client}, c.files)
+		if subscriptions != c.subscriptions || all != c.all {
+			t.Errorf("%d subscriptions fit, and %d requests including those; want %+v", subscriptions, all, c)
+		}
+	}
+}
+
+func TestRule_HungUpstreamsLeaveSpaceBeyondAMinimum(t *testing.T) {
+	const files = 1024
+	for _, c := range []struct{ upstreams, hung, streams, subscriptions int }{
+		{2, 1, 30, 0}, {2, 1, 150, 0}, {2, 1, 30, 264}, {3, 1, 120, 0}, {3, 2, 30, 0}, {8, 1, 45, 0},
+	} {
+		s := newScene(t, files, c.upstreams)
+		s.fill(request{group: subscribers}, c.subscriptions)
+		s.fill(request{}, c.streams)
+		for i := range files {
+			hung := 1 + i%c.hung
+			s.fill(request{upstream: hung, group: hung}, 1)
 		}
 
-		if subscriptions, all := fill(subscribers), fill(0); subscriptions != c.subscriptions || all != c.all {
-			t.Errorf("%d subscriptions fit, and %d requests including those; want %+v", subscriptions, all, c)
+		if s.fill(request{}, 1) == 0 {
+			t.Errorf("%+v: the working upstream's next request was rejected, want it to run alongside its streams", c)
+		}
+	}
+}
+
+func TestRule_ClientsBehindAProxyShareTheSubscriptions(t *testing.T) {
+	const files = 4096 // for 1,272 subscriptions
+	s := newScene(t, files, 1)
+	for i, want := range []int{954, 239, 60} {
+		client := netip.MustParseAddr(fmt.Sprint("198.51.100.", i))
+		if got := s.fill(request{group: subscribers, subscriber: client}, files); got != want {
+			t.Errorf("client %d got %d subscriptions, want %d, which is three quarters of what was left", i+1, got, want)
 		}
 	}
 }
 
 func TestTally_RequestCountsAtItsCurrentUpstream(t *testing.T) {
 	tally := shares.NewTally(16)
-	old := shares.Upstream{Group: &shares.Group{}, Among: 2}
-	current := shares.Upstream{Group: &shares.Group{}, Among: 2}
+	both := []*shares.Group{{}, {}}
+	old := shares.Upstream{Group: both[0], Among: both}
+	current := shares.Upstream{Group: both[1], Among: both}
 	moved, _ := tally.Enter(old, false, shares.Pressure{})
 	moved.Send(current)
 
-	scarce := shares.Pressure{Listener: shares.Space{Size: 32, Used: 29}} // each has a minimum of one
+	scarce := shares.Pressure{Listener: shares.Space{Size: 32, Used: 30}} // each has a minimum of one
 	_, atOld := tally.Enter(old, false, scarce)
 	_, atCurrent := tally.Enter(current, false, scarce)
 	if atOld.Action != shares.Run || atCurrent.Reason != shares.KeptForUpstreams {

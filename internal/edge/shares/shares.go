@@ -1,5 +1,6 @@
 // Package shares divides a limited number of slots among clients, so that no client can take them all. It also has the
 // rule that divides the connections among locks, subscriptions and upstreams. rule.go has its promises, and [Tally] applies it.
+// waits.go has the limits for all other requests that wait.
 package shares
 
 // Shares counts the slots that each client uses. A client gets another slot only while it has fewer than three times
@@ -16,7 +17,12 @@ func New[Client comparable](limit int) Shares[Client] {
 }
 
 // Allows reports whether the client may have another slot.
-func (s *Shares[Client]) Allows(client Client) bool { return s.Clients[client] < 3*(s.Limit-s.Used) }
+func (s *Shares[Client]) Allows(client Client) bool {
+	return isWithinShare(s.Clients[client], s.Limit-s.Used)
+}
+
+// isWithinShare reports whether a client that has some slots may take one of the free ones.
+func isWithinShare(has, free int) bool { return has < 3*free }
 
 // Take takes a slot if the client may have one, and reports whether it did.
 func (s *Shares[Client]) Take(client Client) bool {

@@ -26,10 +26,33 @@ type Group struct {
 	byClient map[netip.Addr]int
 }
 
+// usedOf returns how many of a limit's connections the group has.
+func (g *Group) usedOf(limit Limit, client netip.Addr) int {
+	switch limit {
+	case Descriptors:
+		return g.running
+	case Address:
+		return g.byClient[client]
+	case Listener:
+	}
+	return g.all
+}
+
 // Upstream is where a request goes. A reload can change that between two of its steps.
 type Upstream struct {
 	Group *Group
-	Among int // number of upstreams, including this one
+	Among []*Group // all upstreams, including this one
+}
+
+// keptForOthers returns what the other upstreams have left of their minimums.
+func (u Upstream) keptForOthers(limit Limit, s Space, client netip.Addr) (kept int) {
+	minimum := limit.minimum(s, len(u.Among))
+	for _, other := range u.Among {
+		if other != u.Group {
+			kept += max(0, minimum-other.usedOf(limit, client))
+		}
+	}
+	return kept
 }
 
 // Entry is one request in a [Tally]. Only one goroutine at a time may use it. After a rejection, only Leave may be called.
@@ -43,18 +66,18 @@ type Entry struct {
 // Enter decides whether a new request may keep its place in the listener for as long as its upstream takes.
 func (t *Tally) Enter(to Upstream, isSubscription bool, p Pressure) (Entry, Verdict) {
 	e := Entry{tally: t, client: p.Client}
-	verdict := e.ask(request{arriving, isSubscription, to.Among}, to.Group, p)
+	verdict := e.ask(arriving, isSubscription, to, p)
 	return e, verdict
 }
 
 // Queue decides whether the request may wait for a slot.
 func (e *Entry) Queue(to Upstream, p Pressure) Verdict {
-	return e.ask(request{queuing, e.isSubscription(), to.Among}, to.Group, p)
+	return e.ask(queuing, e.isSubscription(), to, p)
 }
 
 // Send decides whether the request may have a connection to its upstream. Call it only once.
 func (e *Entry) Send(to Upstream) Verdict {
-	return e.ask(request{sending, e.isSubscription(), to.Among}, to.Group, Pressure{})
+	return e.ask(sending, e.isSubscription(), to, Pressure{})
 }
 
 // Subscribe decides whether a request that was sent may stay open as a subscription.
@@ -62,7 +85,7 @@ func (e *Entry) Subscribe(to Upstream, p Pressure) Verdict {
 	if e.isSubscription() {
 		return Verdict{Action: Run}
 	}
-	return e.ask(request{subscribing, true, to.Among}, to.Group, p)
+	return e.ask(subscribing, true, to, p)
 }
 
 // IsCounted reports whether the request has entered, and has neither left nor lost its place.
@@ -82,41 +105,62 @@ func (e *Entry) Leave() {
 func (e *Entry) isSubscription() bool { return e.group == &e.tally.subscriptions }
 
 // ask counts the request as if it had taken its step, and then applies the rule.
-func (e *Entry) ask(r request, upstream *Group, p Pressure) Verdict {
+func (e *Entry) ask(next step, isSubscription bool, to Upstream, p Pressure) Verdict {
 	t := e.tally
 	t.mu.Lock()
 	defer t.mu.Unlock()
 
-	if r.isSubscription {
+	r := request{step: next, isSubscription: isSubscription, upstreams: len(to.Among)}
+	switch {
+	case !isSubscription:
+		e.moveTo(to.Group)
+	case p.Subscriber.IsValid():
+		e.moveTo(nil) // the client can't change while it's counted
+		e.client = p.Subscriber
 		e.moveTo(&t.subscriptions)
-	} else {
-		e.moveTo(upstream)
+		r.ofSubscriber = t.subscriptions.byClient[e.client]
+	default:
+		e.moveTo(&t.subscriptions)
 	}
 	if r.step == sending {
 		e.isRunning = true
 		e.countRunning(1)
 	}
 
-	all := [Limits]counts{
-		Listener:    {p.Listener, e.group.all},
-		Descriptors: {Space{t.descriptors, t.running}, e.group.running},
-	}
-	if r.isSubscription { // so that one too many is rejected on arrival, before it counts against a quota
-		all[Descriptors].own = e.group.all
-	}
-	if p.Client.IsValid() {
-		all[Address] = counts{p.Address, e.group.byClient[e.client]}
-	}
-
+	all := e.counts(to, p)
 	verdict := decide(r, &all)
 	switch {
 	case verdict.Action != Reject:
 	case r.step == subscribing: // it still has its connection
-		e.moveTo(upstream)
+		e.moveTo(to.Group)
 	default: // the next request must not be rejected because of this one
 		e.moveTo(nil)
 	}
 	return verdict
+}
+
+// counts returns the state of each limit, for a request that is counted.
+func (e *Entry) counts(to Upstream, p Pressure) (all [Limits]counts) {
+	all[Listener].Space = p.Listener
+	all[Descriptors].Space = Space{e.tally.descriptors, e.tally.running}
+	all[Address].Space = p.Address
+
+	for limit := range Limit(Limits) {
+		c := &all[limit]
+		if c.Size == 0 {
+			continue
+		}
+
+		c.own = e.group.usedOf(limit, e.client)
+		if limit.isInLastEighth(c.Space) {
+			c.kept = to.keptForOthers(limit, c.Space, e.client)
+		}
+	}
+
+	if e.isSubscription() { // so that one too many is rejected on arrival, before it counts against a quota
+		all[Descriptors].own = e.group.all
+	}
+	return all
 }
 
 // moveTo counts the request in another group, or in none.
