@@ -1,6 +1,7 @@
 package upgrade
 
 import (
+	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"slices"
@@ -103,6 +104,39 @@ routes: {/: {auth: deny}, /slow: {auth: required}, /chat: {auth: required, cost:
 		proceed <- struct{}{}
 		first.Wait()
 	}
+}
+
+// TestPreviousRelease_SharesARaisedReserve uses what 0.15.0 added: a holders' reserve that grows with locks_per_minute.
+func TestPreviousRelease_SharesARaisedReserve(t *testing.T) {
+	t.Parallel()
+	const limit = 610 // just above the smallest default reserve
+	shared := harness.Settings{
+		"GATEWAY_JWT_SECRET":    harness.NewSecret(),
+		"GATEWAY_STORE":         harness.StartRedis(t).URL(),
+		"GATEWAY_STORE_TIMEOUT": "30s",
+		"GATEWAY_POLICY_FILE":   harness.WriteFile(t, "policy.yaml", fmt.Sprintf("default: {locks_per_minute: %d}", limit)),
+	}
+	previous, current := harness.StartPrevious(t, shared), harness.Start(t, shared)
+
+	testkit.InOneMinute(t, func(t testing.TB) {
+		project, owner := uuid.New(), uuid.New()
+		clients := []*harness.Client{previous.Client(t, project), current.Client(t, project)}
+
+		const locks = 20 // one lease gets only a share of the reserve
+		for i := range locks {
+			clients[0].Acquire(fmt.Sprint("report-", i), owner, 600).Granted(http.StatusCreated)
+		}
+
+		const renewals = 2*limit - locks // the rest of the limit, and the whole reserve
+		for i := range renewals {
+			if got := clients[i%2].Renew(fmt.Sprint("report-", i%locks), owner, 600); got.Status != http.StatusOK {
+				t.Fatalf("renewal %d of %d, at each release in turn: got %v, want 200", i+1, renewals, got)
+			}
+		}
+		for _, c := range clients {
+			c.Renew("report-0", owner, 600).Want(http.StatusTooManyRequests, "lock_rate_limited")
+		}
+	})
 }
 
 // statusesInTurn sends the requests of a new project to each gateway in turn, all within one minute.

@@ -84,6 +84,10 @@ func shareALease(t *testing.T, first, second *harness.Gateway) {
 	}
 	a.Read("report").Shows(renewed)
 
+	renewalByPost := harness.Acquire("report", owner, 1200).With("X-HTTP-Method-Override", http.MethodPatch)
+	renewed = a.Do(renewalByPost).Granted(http.StatusOK)
+	b.Read("report").Shows(renewed)
+
 	fenced := harness.Get("/page").With("X-Volcano-Fence", fmt.Sprint("report=", held.Token))
 	if r := b.Do(fenced); r.Status != http.StatusOK {
 		t.Errorf("a fenced request: %v", r)
@@ -91,6 +95,7 @@ func shareALease(t *testing.T, first, second *harness.Gateway) {
 	b.Release("report", owner).Want(http.StatusNoContent, "")
 	a.Read("report").Free()
 	a.Do(fenced).Want(http.StatusPreconditionFailed, "lease_ended")
+	a.Do(renewalByPost).Want(http.StatusConflict, "lock_ownership_lost")
 }
 
 // handOverALock releases a lock at the first gateway while a request waits for it at the second.
