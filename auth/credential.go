@@ -3,9 +3,7 @@ package auth
 import (
 	"bytes"
 	"cmp"
-	"crypto/sha256"
 	"errors"
-	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -259,7 +257,7 @@ func (v *Verifier) usesOldSecret(token string) bool {
 // the secrets without revealing them.
 func (v *Verifier) SecretFingerprints() (all []string) {
 	for _, secret := range (*v.configured.Load())[keyName{algorithm: hs256}] {
-		all = append(all, fmt.Sprintf("%.4x", sha256.Sum256(append([]byte("fingerprint of "), secret.([]byte)...)))) //nolint:errcheck,forcetypeassert // addSecret has added it
+		all = append(all, fingerprint(secret))
 	}
 	return all
 }

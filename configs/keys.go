@@ -41,44 +41,72 @@ func (s Settings) FollowKeys(use func(secrets [][]byte, jwks []byte) error) (*re
 	return s.FollowKeysWith(slog.Default(), use)
 }
 
-// FollowKeysWith is [Settings.FollowKeys] with a logger. It logs only those warnings about the files that aren't in
-// s.Warnings already.
+// FollowKeysWith is [Settings.FollowKeys] with a logger. It logs only those warnings about the files that are new, and
+// counts those in s.Warnings as known.
 func (s Settings) FollowKeysWith(log *slog.Logger, use func(secrets [][]byte, jwks []byte) error) (*reload.Files, error) {
+	return s.FollowKeySettings(log, func(next Settings) error { return use(next.SecretBytes(), next.JWKS.Bytes()) })
+}
+
+// FollowKeySettings is [Settings.FollowKeysWith] for callers that need the warnings too. It passes a copy of s whose
+// Secrets, JWKS and Warnings are up to date.
+func (s Settings) FollowKeySettings(log *slog.Logger, use func(Settings) error) (*reload.Files, error) {
 	paths := slices.DeleteFunc([]string{s.JWTSecretFile, s.JWKSFile}, func(path string) bool { return path == "" })
 	if len(paths) == 0 {
 		return nil, nil
 	}
 
+	current := keyVersion{Settings: s}
 	return reload.Follow(log, "keys", paths, func(contents [][]byte) error {
-		// contents is in the order of paths: the secret file first, and the key set last.
-		var p problems
-		var err error
-		if s.JWTSecretFile != "" {
-			if s.Secrets, err = p.parseSecretFile(contents[0]); err != nil {
-				return fmt.Errorf("GATEWAY_JWT_SECRET_FILE: %w", err)
-			}
+		next, err := current.next(contents)
+		if err != nil {
+			return err
 		}
-		if s.JWKSFile != "" {
-			if s.JWKS, err = parseKeySet(contents[len(contents)-1]); err != nil {
-				return fmt.Errorf("GATEWAY_JWKS_FILE: %w", err)
-			}
-		}
-		if s.signsWithUpstreamSecret() {
-			return errSignsWithUpstreamSecret
-		}
-
-		if err := use(s.SecretBytes(), s.JWKS.Bytes()); err != nil {
+		if err := use(next.Settings); err != nil {
 			return err
 		}
 
-		log.Info("keys loaded", "files", paths, "secrets", len(s.Secrets))
-		for _, warning := range p.warnings {
-			if !slices.Contains(s.Warnings, warning) {
+		log.Info("keys loaded", "files", paths, "secrets", len(next.Secrets))
+		for _, warning := range next.Warnings {
+			if !slices.Contains(current.Warnings, warning) {
 				log.Warn("check the settings", "warning", warning)
 			}
 		}
+		current = next
 		return nil
 	})
+}
+
+// keyVersion is the settings with one version of the key files.
+type keyVersion struct {
+	Settings
+	joined map[string]bool // the lines of the secret file for which keepJoined has kept a secret
+}
+
+// next returns the version that follows v. contents has the secret file first, and the key set last.
+func (v keyVersion) next(contents [][]byte) (keyVersion, error) {
+	if v.JWTSecretFile != "" {
+		isOutdated := func(warning string) bool { return strings.HasPrefix(warning, linePrefix) }
+		p := problems{warnings: slices.DeleteFunc(slices.Clone(v.Warnings), isOutdated)}
+
+		inFile, err := p.parseSecretFile(contents[0])
+		if err != nil {
+			return v, fmt.Errorf("GATEWAY_JWT_SECRET_FILE: %w", err)
+		}
+		v.Secrets, v.joined = p.keepJoined(v, contents[0], inFile)
+		v.Warnings = p.warnings
+	}
+
+	if v.JWKSFile != "" {
+		var err error
+		if v.JWKS, err = parseKeySet(contents[len(contents)-1]); err != nil {
+			return v, fmt.Errorf("GATEWAY_JWKS_FILE: %w", err)
+		}
+	}
+
+	if v.signsWithUpstreamSecret() {
+		return v, errSignsWithUpstreamSecret
+	}
+	return v, nil
 }
 
 // SecretBytes returns Secrets as [auth.Config] takes them.

@@ -2,6 +2,7 @@ package assembly
 
 import (
 	"bytes"
+	"fmt"
 	"log/slog"
 	"reflect"
 	"slices"
@@ -54,6 +55,25 @@ func logPolicyChange(log *slog.Logger, before, after *policy.Policy) {
 		log.Warn("the new policy blocks all projects that it doesn't list; they aren't in these counts", details...)
 	default:
 		log.Info("projects in the new policy", details...)
+	}
+}
+
+// logRestoredKeys warns about the revoked keys that a new version of the policy file accepts again, as after a rollback.
+// Both versions have to include the registered projects, because a revocation may have moved into the registry.
+func logRestoredKeys(log *slog.Logger, before, after *policy.Policy) {
+	var restored []string
+	for _, id := range before.IDs() {
+		project := after.Project(id)
+		for _, key := range before.Project(id).RevokedIDs() { // those never have a pasted key
+			if !project.Denied && !project.Revoked(key) {
+				restored = append(restored, fmt.Sprintf("%s: %.200s", projectLabel(before, after, id), key))
+			}
+		}
+	}
+
+	if len(restored) > 0 {
+		log.Warn("the new policy makes revoked keys work again; if that is a mistake, add them back to revoked_keys",
+			"count", len(restored), "keys", firstChanges(restored))
 	}
 }
 

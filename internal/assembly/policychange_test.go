@@ -130,3 +130,21 @@ func TestPolicyChange_ListsTwentyOfEachKind(t *testing.T) {
 		t.Errorf("after 30 changes of limits and 30 of routes: logged %q, want 20 of each, and a note after each list", got)
 	}
 }
+
+func TestPolicyChange_WarnsAboutKeysThatWorkAgain(t *testing.T) {
+	before := parseShort(t, "projects: {#1: {revoked_keys: [kept, leaked]}}")
+
+	for after, want := range map[string]int{
+		"projects: {#1: {revoked_keys: [kept]}}": 1,
+		"{}":                                     1,
+		"projects: {#1: {revoked_keys: [leaked, kept, new]}}": 0,
+		"projects: {#1: {suspended: fully}}":                  0,
+		"unlisted_projects: deny":                             0,
+	} {
+		var log testkit.Log
+		logRestoredKeys(slog.New(slog.NewTextHandler(&log, nil)), before, parseShort(t, after))
+		if log.Count("level=WARN", idPrefix+"1: leaked") != want {
+			t.Errorf("after a change to %q: logged %q, want %d warnings with the key's id", after, log.String(), want)
+		}
+	}
+}

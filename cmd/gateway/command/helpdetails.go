@@ -104,6 +104,9 @@ Fields of --json:
   revoked, still_tried
       Whether the policy or the registry revokes the key, and whether its last
       request came after that.
+  revocation_unconfirmed
+      Present if only the policy file revokes the key, and the gateways' files
+      have different revocations. The key may work at another gateway.
   project_denied
       Present if the policy blocks its project, so that the key gets 403. The
       table says "project blocked".

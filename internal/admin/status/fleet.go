@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
@@ -65,7 +64,7 @@ func (f Fleet) reported() (found []finding) {
 			problems = append(problems, issuer.Problem())
 		}
 		for _, warning := range g.SettingWarnings() {
-			problems = append(problems, health.SettingWarning.About(warning, ""))
+			problems = append(problems, health.SettingWarning.About(health.CurrentWording(warning), ""))
 		}
 		found = append(found, at(g.Name, problems)...)
 	}
@@ -78,15 +77,8 @@ func problemOf(instance fleet.Instance) health.Problem {
 	return problem
 }
 
-// differences returns findings for differing policies and versions, and for gateways that have stopped reporting.
-func (f Fleet) differences() (found []finding) {
-	if len(f.Policies) > 1 {
-		found = append(found, finding{Problem: health.PoliciesDiffer.New(strings.Join(f.Policies, ", "))})
-	}
-	if len(f.Versions) > 1 {
-		found = append(found, finding{Problem: health.VersionsDiffer.New(strings.Join(f.Versions, ", "))})
-	}
-
+// silences returns a finding for each gateway that has stopped reporting.
+func (f Fleet) silences() (found []finding) {
 	// One name can have several rows, as after crashes in a container. The latest comes first, so it decides.
 	silent := slices.DeleteFunc(slices.Clone(f.Gateways), func(g fleet.Gateway) bool { return !g.Silent })
 	slices.SortStableFunc(silent, func(a, b fleet.Gateway) int { return b.Reported.Compare(a.Reported) })

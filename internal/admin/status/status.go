@@ -124,7 +124,10 @@ func (s *Status) Read(ctx context.Context) Report {
 		health.KeyListUnread.Of(keysErr),
 	))
 
-	found := slices.Concat(all.reported(), unread, all.differences(), s.recoveries(), s.troubledJobs(), largeUsage(size), expired, atLimit)
+	found := slices.Concat(
+		all.reported(), unread, all.differences(), all.silences(),
+		s.recoveries(), s.troubledJobs(), largeUsage(size), expired, atLimit,
+	)
 	s.noteLiftedLimits(found, all.Gateways)
 	s.explainShortage(found, all.Gateways, size)
 	return Report{Notices: shortened(notices(withoutConsequences(found), all.Reporting)), Fleet: all}

@@ -1,6 +1,7 @@
 package keys
 
 import (
+	"context"
 	"encoding/json"
 	"net/http"
 	"net/http/httptest"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/auth"
+	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 )
 
@@ -34,6 +36,33 @@ projects:
 
 		c.want("blog-1: expired | acme-1: ok | acme_1: revoked, but never used | " +
 			"blog-1: revoked, but never used in this project; used by blog | pasted: revoked, but never used")
+	})
+}
+
+func TestList_ConfirmsOnlyTheRegistrysRevocationsWhileFilesDiffer(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newCluster(t)
+		c.setPolicy("projects: {" + shop.String() + ": {revoked_keys: [registered]}}")
+		registered := c.policy.Load()
+		c.setPolicy("projects: {" + shop.String() + ": {revoked_keys: [registered, leaked, unused]}}")
+
+		r := c.start()
+		r.config.RevocationsDiffer = func(context.Context) (bool, error) { return true, nil }
+		r.config.Registered = func() *policy.Policy { return registered }
+		for _, id := range []string{"good", "leaked", "registered"} {
+			use(r, key(shop, id))
+		}
+
+		list, err := r.List(t.Context())
+		var states []string
+		for _, row := range list.Rows {
+			states = append(states, row.State(time.Now()))
+		}
+
+		const want = "ok | revocation unconfirmed | revoked | revocation unconfirmed, never used"
+		if got := strings.Join(states, " | "); err != nil || got != want || !list.Rows[1].Revoked || len(list.Lacks()) != 1 {
+			t.Errorf("got %s from %+v, %v; want %s, with Revoked still set, and a warning", got, list, err, want)
+		}
 	})
 }
 

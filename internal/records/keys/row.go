@@ -14,6 +14,9 @@ import (
 // RecentUse is how long a revoked or expired key is called "still tried" after its last request.
 const RecentUse = 7 * 24 * time.Hour
 
+// unconfirmed is the state of a key that may still work. It avoids the word "revoked", which scripts look for.
+const unconfirmed = "revocation unconfirmed"
+
 // Row describes a key as of its last use, or a revoked id that its project hasn't used. It's an element of /keys.
 type Row struct {
 	Project
@@ -29,6 +32,8 @@ type Row struct {
 	UsedBy      []Project  `json:"used_by,omitempty"` // for an unused id, some other projects that have a key with this id
 
 	Denied bool `json:"project_denied,omitempty"` // the project is fully suspended or unlisted, so the key gets 403
+
+	Unconfirmed bool `json:"revocation_unconfirmed,omitempty"` // it's revoked at this gateway, but may work at another
 }
 
 // Project is a project with its name in the policy, which may be empty.
@@ -67,6 +72,8 @@ func (r Row) State(now time.Time) string {
 
 	var notes []string
 	switch {
+	case r.Unconfirmed:
+		notes = append(notes, unconfirmed)
 	case r.StillTried && r.IsInUse(now):
 		notes = append(notes, "revoked, still tried")
 	case r.Revoked:
@@ -95,15 +102,19 @@ func (r Row) IsInUse(now time.Time) bool {
 func (r Row) isExpired(at time.Time) bool { return r.ExpiresAt != nil && !at.Before(*r.ExpiresAt) }
 
 func (r Row) stateWithoutUse() string {
+	state := "revoked, but never used"
+	if r.Unconfirmed {
+		state = unconfirmed + ", never used"
+	}
 	if len(r.UsedBy) == 0 {
-		return "revoked, but never used"
+		return state
 	}
 
 	var others []string
 	for _, project := range r.UsedBy {
 		others = append(others, project.Label())
 	}
-	return "revoked, but never used in this project; used by " + strings.Join(others, ", ")
+	return state + " in this project; used by " + strings.Join(others, ", ")
 }
 
 // sortRows orders rows by project and id. That puts a misspelled id near the right one.

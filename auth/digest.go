@@ -1,0 +1,46 @@
+package auth
+
+import (
+	"crypto/sha256"
+	"crypto/x509"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/golang-jwt/jwt/v5"
+)
+
+// KeysDigest returns a short hash of the secrets, the configured key set, and the issuers' key files. The order and
+// formatting of the keys don't affect it. Neither do key sets from URLs, which each Verifier fetches at its own time.
+// It reveals no more about a secret than [Verifier.SecretFingerprints].
+func (v *Verifier) KeysDigest() string {
+	lines := v.configured.Load().describe("")
+	for name, issuer := range v.issuers.current().byName {
+		if issuer.JWKSFile != "" {
+			lines = append(lines, issuer.keys.current().describe(name)...)
+		}
+	}
+
+	slices.Sort(lines)
+	return fmt.Sprintf("%.6x", sha256.Sum256([]byte(strings.Join(slices.Compact(lines), ""))))
+}
+
+// describe returns a line for each key. Gateways of different releases compare their digests, so the format must not change.
+func (r keyring) describe(issuer string) (lines []string) {
+	for name, keys := range r {
+		for _, key := range keys {
+			lines = append(lines, fmt.Sprintf("%x %x %s %s\n", issuer, name.id, name.algorithm, fingerprint(key)))
+		}
+	}
+	return lines
+}
+
+// fingerprint identifies a secret or a public key.
+func fingerprint(key jwt.VerificationKey) string {
+	if secret, isSecret := key.([]byte); isSecret {
+		return fmt.Sprintf("%.4x", sha256.Sum256(append([]byte("fingerprint of "), secret...)))
+	}
+
+	der, _ := x509.MarshalPKIXPublicKey(key) // it fails only for a key that can't verify anything
+	return fmt.Sprintf("%x", sha256.Sum256(der))
+}

@@ -1,0 +1,116 @@
+package configs
+
+import (
+	"crypto/ed25519"
+	"crypto/x509"
+	"encoding/base64"
+	"log/slog"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/project-locks/gateway/internal/setup/badsecret"
+)
+
+func TestSecret_IsCriticalIfItIsAPublicKey(t *testing.T) {
+	key := ed25519.NewKeyFromSeed([]byte(random[:ed25519.SeedSize]))
+	publicDER, _ := x509.MarshalPKIXPublicKey(key.Public())
+	privateDER, _ := x509.MarshalPKCS8PrivateKey(key)
+	public := base64.StdEncoding.EncodeToString(publicDER)
+	private := base64.StdEncoding.EncodeToString(privateDER)
+
+	pem := func(kind, body string) string {
+		return "-----BEGIN " + kind + "-----\n" + body + "\n-----END " + kind + "-----\n"
+	}
+	const jwk = `{"kty": "OKP", "crv": "Ed25519", "x": "` + random + `"}`
+
+	for text, want := range map[string]int{
+		jwk:                              1,
+		`'{"keys":[` + jwk + `]}'`:       1,
+		strconv.Quote(jwk):               1,
+		strings.ReplaceAll(jwk, `"`, ""): 1,
+		base64.StdEncoding.EncodeToString([]byte(jwk)): 1,
+
+		public: 1,
+		random + "\n" + pem("PUBLIC KEY", public):                  1,
+		pem("CERTIFICATE", random):                                 1,
+		pem("PRIVATE KEY", private) + pem("PUBLIC KEY", public):    1, // each line is a secret
+		`{"key":` + strconv.Quote(pem("PUBLIC KEY", public)) + "}": 1,
+
+		pem("PRIVATE KEY", private):                                 0,
+		strings.Replace(jwk, "{", `{"d":"`+random+`",`, 1):          0,
+		`{"keys":[` + jwk + `,{"kty":"oct","k":"` + random + `"}]}`: 0,
+	} {
+		places := []map[string]string{secretFile(t, text)}
+		if !strings.Contains(text, "\n") {
+			places = append(places, environ("GATEWAY_JWT_SECRET", text))
+		}
+
+		for _, variables := range places {
+			s, err := Load(variables)
+			if problems, _ := badsecret.Problems(s.Warnings); err != nil || len(problems) != want {
+				t.Errorf("%q in %v: got the problems %v and the error %v, want %d problems", text, variables, problems, err, want)
+			}
+		}
+	}
+
+	refuse(t, secretFile(t, pem("PUBLIC KEY", public+"\nIDAQAB")), "an issuer's jwks_file")
+}
+
+func TestSecret_GetsAWarningIfItIsAReference(t *testing.T) {
+	accept(t, environ("GATEWAY_JWT_SECRET", "/run/secrets/gateway-jwt-secret.txt"), "looks like a path")
+	accept(t, secretFile(t, "vault:secret/data/production/gateway#jwt"), "line 1: this looks like a path")
+}
+
+func TestFollowKeys_KeepsASecretThatAnotherWasAppendedTo(t *testing.T) {
+	// A capital letter stands for a secret, and s for a text that is one byte too short.
+	expand := strings.NewReplacer(
+		"A", strings.Repeat("a", 32), "B", strings.Repeat("b", 32), "C", strings.Repeat("c", 32), "s", strings.Repeat("s", 31),
+	).Replace
+
+	for name, c := range map[string]struct {
+		versions []string
+		want     string
+		problems int
+	}{
+		"appended":               {[]string{"A", "AB\n"}, "A AB", 1},
+		"appended twice":         {[]string{"A", "AB", "ABC"}, "A AB ABC", 1},
+		"with quotes":            {[]string{"'A'", "'A'B"}, "'A' A 'A'B", 1},
+		"with a byte order mark": {[]string{"\ufeffA", "\ufeffAB"}, "\ufeffA A \ufeffAB AB", 1},
+		"another one is removed": {[]string{"C\nA", "AB"}, "A AB", 1},
+		"a later change":         {[]string{"A", "AB", "C\nAB"}, "C A AB", 1},
+		"after a refused file":   {[]string{"A", "s", "AB"}, "A AB", 1},
+
+		"split":                   {[]string{"A", "AB", "A\nB"}, "A B", 0},
+		"replaced":                {[]string{"A", "AB", "C"}, "C", 0},
+		"too short for a secret":  {[]string{"A", "As"}, "As", 0},
+		"the line isn't new":      {[]string{"A\nAB", "AB"}, "AB", 0},
+		"it was removed earlier":  {[]string{"A", "C", "AB"}, "AB", 0},
+		"added back, and removed": {[]string{"A", "AB", "A\nAB", "AB"}, "AB", 0},
+	} {
+		s, err := Load(secretFile(t, expand(c.versions[0])))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var current Settings
+		files, err := s.FollowKeySettings(slog.New(slog.DiscardHandler), func(next Settings) error {
+			current = next
+			return nil
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+
+		for _, version := range c.versions[1:] {
+			write(t, s.JWTSecretFile, expand(version))
+			files.Reload()
+		}
+		_ = files.Close()
+
+		problems, _ := badsecret.Problems(current.Warnings)
+		if got := secretTexts(current); !slices.Equal(got, strings.Fields(expand(c.want))) || len(problems) != c.problems {
+			t.Errorf("%s: after %q, got the secrets %q and the problems %v, want %q and %d", name, c.versions, got, problems, c.want, c.problems)
+		}
+	}
+}

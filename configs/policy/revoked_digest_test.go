@@ -1,0 +1,36 @@
+package policy
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestRevocationsDigest_CoversOnlyRevokedKeysAndSuspensions(t *testing.T) {
+	digestOf := func(projects string) string {
+		return parse(t, "projects: {"+strings.ReplaceAll(projects, "#", "00000000-0000-4000-8000-00000000000")+"}").RevocationsDigest()
+	}
+
+	const base = "#1: {revoked_keys: [a, b]}, #2: {suspended: partly}"
+	const released = "3e8628b7a12a" // other releases compute the same
+	for projects, wantSame := range map[string]bool{
+		base: true,
+		"#2: {suspended: true}, #1: {revoked_keys: [b, a, a], max_leases: 1}": true,
+		base + ", #3: {suspended: false, allowed_ips: 10.0.0.0/8}":            true,
+
+		"#1: {revoked_keys: [a]}, #2: {suspended: partly}":                       false,
+		"#1: {revoked_keys: ['a b']}, #2: {suspended: partly}":                   false,
+		"#3: {revoked_keys: [a, b]}, #2: {suspended: partly}":                    false,
+		"#1: {revoked_keys: [a, b]}, #2: {suspended: fully}":                     false,
+		"#1: {revoked_keys: [a, b]}, #2: {}":                                     false,
+		"#1: {revoked_keys: [a, b], suspended: partly}, #2: {suspended: partly}": false,
+	} {
+		if got := digestOf(projects); (got == released) != wantSame {
+			t.Errorf("%s: got the digest %s; should it be %s: %t", projects, got, released, wantSame)
+		}
+	}
+
+	var withoutFile *Policy
+	if got, want := withoutFile.RevocationsDigest(), digestOf("#1: {revoked_keys: []}"); got != want {
+		t.Errorf("without a file: got the digest %q, want %q, as for an empty list", got, want)
+	}
+}

@@ -1,0 +1,93 @@
+package status
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/fleet"
+)
+
+const (
+	// rolloutTime is how long the revocations may differ before that is critical. In Kubernetes, a changed ConfigMap can
+	// take over a minute to reach a pod.
+	rolloutTime = 3 * time.Minute
+
+	maxListed = 10 // maximum number of sides in a notice, and of gateways on each side
+)
+
+// upTo0120 matches the versions 0.12.0 and older.
+var upTo0120 = regexp.MustCompile(`^v?0\.(\d|1[0-2])\.`)
+
+const adviceFor0120 = "0.12.0 and older reject limits like concurrent_requests in the policy file, and silently ignore them in the registry."
+
+// differences returns a finding for each thing that the reporting gateways should have in common, but don't.
+func (f Fleet) differences() (found []finding) {
+	revocations := f.sides(func(g fleet.Gateway) string { return g.RevocationsDigest }, withLoadTime)
+	if len(revocations) > 1 {
+		isOverdue := slices.ContainsFunc(f.Gateways, hasOverdueDifference)
+		found = append(found, finding{Problem: health.RevocationsDiffer.New(joinFirst(revocations, "; ")), canWait: !isOverdue})
+	}
+
+	keys := f.sides(func(g fleet.Gateway) string { return g.KeysDigest }, nameOf)
+	if len(keys) > 1 {
+		found = append(found, finding{Problem: health.SigningKeysDiffer.New(joinFirst(keys, "; "))})
+	}
+
+	policies := f.sides(func(g fleet.Gateway) string { return cmp.Or(g.PolicyVersion, "no policy file") }, nameOf)
+	if len(policies) > 1 {
+		found = append(found, finding{Problem: health.PoliciesDiffer.New(joinFirst(policies, "; "))})
+	}
+
+	if len(f.Versions) > 1 {
+		problem := health.VersionsDiffer.New(strings.Join(f.Versions, ", "))
+		if slices.ContainsFunc(f.Versions, upTo0120.MatchString) {
+			problem.Advice = health.Sentences(problem.WhatToDo(), adviceFor0120)
+		}
+		found = append(found, finding{Problem: problem})
+	}
+	return found
+}
+
+func hasOverdueDifference(g fleet.Gateway) bool {
+	return !g.Silent && g.RevocationsDifferSince != nil && time.Since(*g.RevocationsDifferSince) >= rolloutTime
+}
+
+// sides groups the reporting gateways by a value, and describes each group, like "3f2a at a, b". It leaves out gateways
+// without the value: those of 0.15.0 report no digests.
+func (f Fleet) sides(valueOf, label func(fleet.Gateway) string) (sides []string) {
+	var values []string
+	members := map[string][]string{}
+	for _, g := range f.Gateways {
+		if value := valueOf(g); !g.Silent && value != "" {
+			values = appendNew(values, value)
+			members[value] = append(members[value], label(g))
+		}
+	}
+
+	for _, value := range values {
+		sides = append(sides, value+" at "+joinFirst(members[value], ", "))
+	}
+	return sides
+}
+
+func nameOf(g fleet.Gateway) string { return g.Name }
+
+func withLoadTime(g fleet.Gateway) string {
+	if g.PolicyLoaded.IsZero() {
+		return g.Name + " (no policy file)"
+	}
+	return fmt.Sprintf("%s (policy loaded %s UTC)", g.Name, g.PolicyLoaded.UTC().Format(time.DateTime))
+}
+
+// joinFirst joins up to maxListed texts, and counts the rest.
+func joinFirst(texts []string, separator string) string {
+	if more := len(texts) - maxListed; more > 0 {
+		texts = append(texts[:maxListed:maxListed], fmt.Sprintf("and %d more", more))
+	}
+	return strings.Join(texts, separator)
+}

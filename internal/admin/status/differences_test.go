@@ -1,0 +1,69 @@
+package status
+
+import (
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/records/fleet"
+	"github.com/project-locks/gateway/internal/records/history"
+)
+
+func TestNotices_ListTheSidesOfADifference(t *testing.T) {
+	noted := func(name, digest string, ago time.Duration) fleet.Gateway {
+		return fleet.Gateway{Name: name, RevocationsDigest: digest, RevocationsDifferSince: new(time.Now().Add(-ago))}
+	}
+	a := fleet.Gateway{Name: "a", RevocationsDigest: "new", KeysDigest: "k1", PolicyLoaded: time.Date(2026, 7, 1, 9, 30, 0, 0, time.UTC)}
+	silent := noted("gone", "older", time.Hour)
+	silent.Silent = true
+
+	for name, c := range map[string]struct {
+		gateways []fleet.Gateway
+		want     []string
+	}{
+		"revocations, before any note": {
+			[]fleet.Gateway{a, {Name: "b", RevocationsDigest: "old"}},
+			[]string{"warning revocations_differ|new at a (policy loaded 2026-07-01 09:30:00 UTC); old at b (no policy file)"},
+		},
+		"during a rollout": {[]fleet.Gateway{a, noted("b", "old", 150*time.Second)}, []string{"warning revocations_differ"}},
+		"the oldest note counts": {
+			[]fleet.Gateway{noted("b", "old", time.Second), noted("c", "new", 3*time.Minute)}, []string{"critical revocations_differ"},
+		},
+		"agreement, with a note left": {[]fleet.Gateway{a, noted("b", "new", time.Hour)}, nil},
+		"0.15.0":                      {[]fleet.Gateway{a, {Name: "b"}}, nil},
+		"silent gateway": {
+			[]fleet.Gateway{a, noted("b", "old", time.Second), silent}, []string{"warning gateway_silent", "warning revocations_differ|!gone"},
+		},
+
+		"signing keys": {
+			[]fleet.Gateway{a, {Name: "b", KeysDigest: "k2"}, {Name: "c", KeysDigest: "k1"}},
+			[]string{"warning signing_keys_differ|k1 at a, c; k2 at b"},
+		},
+		"policies of many": {
+			append(slices.Repeat([]fleet.Gateway{{Name: "b", PolicyVersion: "v1"}}, 12), a),
+			[]string{"warning policies_differ|v1 at b, b|and 2 more; no policy file at a"},
+		},
+
+		"upgrade from 0.14.0": {[]fleet.Gateway{{Version: "0.14.0"}, {Version: "0.16.0"}}, []string{"warning versions_differ|Finish|!0.12.0"}},
+		"upgrade from 0.12.0": {
+			[]fleet.Gateway{{Version: "0.12.0-dev.gd85769e"}, {Version: "0.16.0"}}, []string{"warning versions_differ|Finish|concurrent_requests"},
+		},
+	} {
+		t.Run(name, func(t *testing.T) { scene{gateways: c.gateways}.want(t, c.want...) })
+	}
+}
+
+func TestNotices_RecognizeBothReleasedTextsAboutUncountedCallers(t *testing.T) {
+	const of0140 = "limits per caller don't apply to new callers, because a project has too many, or the store that counts them " +
+		"is short of space; the service log names the projects. Give the store more memory, or limit the whole project too"
+	of0150 := strings.Replace(of0140, "names", "lists", 1)
+
+	scene{
+		gateways: []fleet.Gateway{
+			{Name: "a", Warnings: []string{of0140}}, {Name: "b", Warnings: []string{of0150}}, {Name: "c", Warnings: []string{health.CallersUncounted}},
+		},
+		usageSize: history.UsageSize{Bytes: 40 << 20, Limit: 100 << 20},
+	}.want(t, "warning setting_warning|Usage takes|!(at ")
+}

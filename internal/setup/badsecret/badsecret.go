@@ -1,0 +1,36 @@
+// Package badsecret recognizes signing secrets that aren't what the operator meant, and has the warnings about them.
+// Such a secret still applies, because keys may have been signed with it.
+package badsecret
+
+import (
+	"strings"
+
+	"github.com/project-locks/gateway/internal/health"
+)
+
+// PublicKeyAdvice says where a public key belongs.
+const PublicKeyAdvice = `put a JWK into GATEWAY_JWKS_FILE, as {"keys":[…]}, and PEM into an issuer's jwks_file`
+
+// The warnings. Each follows the place of the secret and a colon.
+const (
+	PublicKey = "this is a public key, but its text is used as the secret, so anyone who has it can sign keys; remove it, and " +
+		PublicKeyAdvice
+	Reference = "this looks like a path, a URL or a reference to a vault, but its text is used as the secret, and is easy to guess; " +
+		"write the secret itself, or put a path into GATEWAY_JWT_SECRET_FILE or a URL into GATEWAY_JWKS_URL, and replace all keys"
+	Joined = "a new secret was appended to an old one without a line break; the old secret works until a restart, " +
+		"so split or replace the line"
+)
+
+// Problems turns the critical warnings about the settings into problems, and returns the other warnings too.
+func Problems(warnings []string) (problems []health.Problem, others []string) {
+	for _, warning := range warnings {
+		if place, found := strings.CutSuffix(warning, ": "+PublicKey); found {
+			problems = append(problems, health.SecretPublic.New(place))
+		} else if place, found := strings.CutSuffix(warning, ": "+Joined); found {
+			problems = append(problems, health.SecretsJoined.New(place))
+		} else {
+			others = append(others, warning)
+		}
+	}
+	return problems, others
+}
