@@ -154,6 +154,24 @@ func TestRotation_OlderFetchProvesNothing(t *testing.T) {
 	})
 }
 
+func TestRotation_OlderFetchCanBringTheKey(t *testing.T) {
+	rotate(t, func(r *rotation) {
+		r.serve(500*time.Millisecond, "new")
+		r.refresh()
+		synctest.Wait()
+		r.expect("new", inAnHour, admitted)
+	})
+}
+
+func TestRotation_ExpiredTokenOfAKnownKeyNamesItsOwner(t *testing.T) {
+	rotate(t, func(r *rotation) {
+		_, err := r.v.Verify(r.token(signers()["EdDSA"], "old", hasExpired))
+		if refusal, _ := errors.AsType[*auth.Refusal](err); refusal == nil || refusal.Expired == nil {
+			r.t.Errorf("got %#v, want a refusal with the token's owner", err)
+		}
+	})
+}
+
 func TestRotation_FailedFetchProvesNothing(t *testing.T) {
 	rotate(t, func(r *rotation) {
 		r.respond(unavailable)
@@ -161,6 +179,10 @@ func TestRotation_FailedFetchProvesNothing(t *testing.T) {
 		pass(time.Minute)
 		r.expect("new", inAnHour, retry)
 		r.expect("old", inAnHour, admitted)
+
+		pass(10 * time.Minute) // by now, the regular retries are far apart
+		r.serve(0, "new")
+		r.expect("new", inAnHour, admitted)
 	})
 }
 

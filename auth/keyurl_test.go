@@ -1,6 +1,7 @@
 package auth_test
 
 import (
+	"crypto/ed25519"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -358,6 +359,11 @@ func TestKeyURL_ConfiguredKeysComeFirst(t *testing.T) {
 		accepted(t, v, theirs.sign(t, "other", serviceWith()))
 		accepted(t, v, ours.sign(t, "", serviceWith())) // keys without an id are all tried
 		accepted(t, v, theirs.sign(t, "", serviceWith()))
+
+		// A configured key without an id doesn't hide the rotation of a published one.
+		next := ed25519.NewKeyFromSeed([]byte(strings.Repeat("n", ed25519.SeedSize)))
+		i.respond(text(jwks(t, jwk(t, next.Public(), ""))))
+		accepted(t, v, signer{method: ours.method, private: next}.sign(t, "", serviceWith()))
 	})
 }
 

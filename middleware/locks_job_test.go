@@ -1,7 +1,9 @@
 package middleware
 
 import (
+	"bytes"
 	"context"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
@@ -10,6 +12,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/gofiber/fiber/v2"
 	"github.com/google/uuid"
 	"github.com/valyala/fasthttp"
 
@@ -23,6 +26,10 @@ func TestJobHeader_IsRead(t *testing.T) {
 		"start":              {event: jobStart},
 		" start ;overdue=60": {event: jobStart, overdue: time.Minute},
 		"failed; started=2026-12-17T02:00:04.12Z": {event: jobFailed, started: started},
+		"failed; started=2026-12-17T02:00:04.12Z; ago=0; overdue=34560000": {
+			event: jobFailed, started: started, overdue: 400 * 24 * time.Hour,
+		},
+		"failed; started=2026-12-17T02:00:04.12Z; ago=86400": {event: jobFailed, started: started, ago: maxAgo},
 		"succeeded; ago=1.25; period=5; started=2026-12-17T02:00:04.120Z": {
 			event: jobSucceeded, period: 5 * time.Second, ago: 1250 * time.Millisecond, started: started,
 		},
@@ -47,6 +54,8 @@ func TestJobHeader_MistakesAreNamed(t *testing.T) {
 		"failed; period=60" + run:     "no parameters but",
 		"failed":                      "started as a time",
 		"failed; ago=-1" + run:        "ago in seconds",
+		"start; overdue=34560001":     "overdue in whole seconds",
+		"failed; ago=soon" + run:      "ago in seconds",
 		"failed; ago=NaN" + run:       "ago in seconds",
 		"failed; ago=86401" + run:     "ago in seconds",
 
@@ -58,6 +67,88 @@ func TestJobHeader_MistakesAreNamed(t *testing.T) {
 		}
 		if _, err := parseJobHeader(values, jobStart, jobSucceeded, jobFailed); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%q: got %v, want %q", text, err, want)
+		}
+	}
+}
+
+func TestJob_RequestsAreChecked(t *testing.T) {
+	const run = "; started=2026-12-17T02:00:04Z"
+	const failure, success = "failed" + run, "succeeded; period=60" + run
+	longest := strings.Repeat("k", MaxKey-len(".done"))
+	app := fiber.New()
+
+	for name, c := range map[string]struct {
+		op               lockcore.Op
+		slots            int
+		key, job, holder string
+
+		isMarked        bool
+		reason, problem string
+	}{
+		"the longest key":      {op: lockcore.Acquire, job: "start", key: longest, isMarked: true},
+		"a longer key":         {op: lockcore.Acquire, job: "start", key: longest + "k", problem: "up to 123 characters"},
+		"slots":                {op: lockcore.Acquire, job: "start", slots: 1, problem: "can't have slots"},
+		"both, without a job":  {op: lockcore.Acquire, key: longest + "k", slots: 1},
+		"an acquire's success": {op: lockcore.Acquire, job: success, problem: "begin with start"},
+		"a release's start":    {op: lockcore.Release, job: "start", problem: "begin with succeeded or failed"},
+		"a renewal's mistake":  {op: lockcore.Renew, job: "nonsense"},
+		"a success":            {op: lockcore.Release, job: success, isMarked: true},
+		"a failure":            {op: lockcore.Release, job: failure, reason: "exit code 3"},
+		"an invalid worker":    {op: lockcore.Release, job: success, holder: "é", problem: HeaderHolder},
+	} {
+		request := app.AcquireCtx(&fasthttp.RequestCtx{})
+		for header, value := range map[string]string{headerJob: c.job, HeaderHolder: c.holder, headerJobReason: "exit code 3"} {
+			if value != "" {
+				request.Request().Header.Set(header, value)
+			}
+		}
+		command := lockcore.Command{Op: c.op, Key: c.key, Slots: c.slots}
+
+		job, err := parseJob(request, &command)
+		if (err != nil) != (c.problem != "") || !strings.Contains(fmt.Sprint(err), c.problem) {
+			t.Errorf("%s: got the error %v, want %q", name, err, c.problem)
+		}
+		if command.Job.Marked != c.isMarked || job.reason != c.reason {
+			t.Errorf("%s: uses the mark: %t, with the reason %q; want %t and %q", name, command.Job.Marked, job.reason, c.isMarked, c.reason)
+		}
+	}
+}
+
+func TestJobToken_IsOnlyForAReportWithoutALockToken(t *testing.T) {
+	for _, c := range []struct {
+		op      lockcore.Op
+		headers []string // besides the job's token; each has its name as its value
+		want    string
+	}{
+		{lockcore.Release, []string{headerJob}, headerJobToken},
+		{lockcore.Release, []string{headerJob, HeaderLockToken}, HeaderLockToken},
+		{lockcore.Release, nil, ""},
+		{lockcore.Acquire, []string{headerJob}, ""},
+	} {
+		var header fasthttp.RequestHeader
+		for _, name := range append(c.headers, headerJobToken) {
+			header.Set(name, name)
+		}
+		if got := string(bytes.Join(lockTokens(&header, c.op), nil)); got != c.want {
+			t.Errorf("%v with %v takes its token from %q, want %q", c.op, c.headers, got, c.want)
+		}
+	}
+}
+
+func TestJob_StandbyBeginsNoRunIfAnotherWorkerHasSucceeded(t *testing.T) {
+	done := lockcore.Result{Verdict: lockcore.Observed, ExpiresAt: time.Now()}
+	for name, c := range map[string]struct {
+		waited time.Duration
+		mark   lockcore.Result
+		begins bool
+	}{
+		"a mark after a wait":   {time.Second, done, false},
+		"a mark without a wait": {0, done, true},
+		"no mark after a wait":  {time.Second, lockcore.Result{Verdict: lockcore.Observed}, true},
+	} {
+		d := store.Decision{Lease: lockcore.Result{Verdict: lockcore.Granted}, Mark: c.mark}
+		if got := beginsRun(&Record{waited: c.waited}, d); got != c.begins {
+			t.Errorf("%s: a run begins: %t, want %t", name, got, c.begins)
 		}
 	}
 }
@@ -112,6 +203,37 @@ func TestJob_RunIsCertainOnlyIfThereIsNoMark(t *testing.T) {
 		hasTimes := watcher.At.Equal(acquired) && watcher.ExpiresAt.Equal(expiry)
 		if hasLease := hasTimes && watcher.Holder == "cron-1" && watcher.Owner == "0123456789abcdef"; hasLease != c.begins {
 			t.Errorf("%s: the watcher was told %+v; want the lease: %v", name, watcher.JobNews, c.begins)
+		}
+	}
+}
+
+func TestJob_EndedRunIsReportedOnce(t *testing.T) {
+	now := time.Date(2026, 12, 17, 2, 0, 4, 0, time.UTC)
+	for name, c := range map[string]struct {
+		event string
+		took  time.Duration // according to the worker's clock
+		mark  lockcore.Verdict
+		want  string
+	}{
+		"a success":             {jobSucceeded, time.Second, lockcore.Granted, `cron-1 ran for 1s; audited as "succeeded"; confirmed: true`},
+		"its repeated report":   {jobSucceeded, time.Second, lockcore.Observed, `cron-1 ran for 1s; audited as ""; confirmed: true`},
+		"a failure":             {jobFailed, time.Second, lockcore.Observed, `cron-1 ran for 1s; audited as "failed"; confirmed: false`},
+		"a start after the end": {jobFailed, -time.Hour, lockcore.Observed, `cron-1 ran for 0s; audited as "failed"; confirmed: false`},
+	} {
+		r := &Record{job: jobRequest{jobHeader: jobHeader{event: c.event, started: now.Add(-c.took)}}}
+		request := &fasthttp.RequestCtx{}
+		request.SetUserValue(recordKey{}, r)
+		command := lockcore.Command{Op: lockcore.Release, Key: "job"}
+		r.job.nameWorker(&command, "cron-1")
+
+		news := &lastNews{}
+		stored := lockcore.Result{Verdict: c.mark, Holder: command.Holder, AcquiredAt: now, ExpiresAt: now.Add(time.Hour)}
+		Locks{Jobs: news}.noteJob(request, uuid.New(), command, store.Decision{At: now, Mark: stored})
+
+		isConfirmed := len(request.Response.Header.Peek(headerJobRecorded)) > 0
+		got := fmt.Sprintf("%s ran for %v; audited as %q; confirmed: %t", news.Worker, news.EndedAt.Sub(news.StartedAt), r.jobResult, isConfirmed)
+		if got != c.want {
+			t.Errorf("%s:\ngot  %s\nwant %s", name, got, c.want)
 		}
 	}
 }

@@ -227,6 +227,23 @@ func TestLine_OneWaitCountsOnce(t *testing.T) {
 	}
 }
 
+// An older gateway announces only the release of a lease that First has flagged.
+func TestLine_OldestFlagsTheLeaseOnceItHasATicket(t *testing.T) {
+	testWaiting(t, func(t *testing.T, w *waitingTest) {
+		<-w.acquire(uuid.New(), "")
+		var flags []bool
+		w.intercept(func(_ *ratelimit.Charge, command lockcore.Command) error {
+			flags = append(flags, command.Waiting == lockcore.First)
+			return nil
+		})
+
+		<-w.acquire(uuid.New(), "wait=1")
+		if got, want := fmt.Sprint(flags), "[false true true]"; got != want {
+			t.Errorf("the polls flag the lease: %s, want %s", got, want)
+		}
+	})
+}
+
 // The store takes 0 for a request's last poll, and Redis's script can't parse a negative time.
 func TestLine_PollsReportTheTimeThatIsLeft(t *testing.T) {
 	for delay, want := range map[time.Duration]string{
