@@ -63,7 +63,8 @@ a registry is a local file, stop its gateway first.
 `
 
 const keyImportDetails = `
-The file has a row for each key. Its first line lists the columns:
+The file has a row for each key. Its header, which may follow title rows of one
+cell each, lists the columns:
   project      required: a UUID or a name. A new project's UUID is derived from
                its name (UUIDv5, URL namespace), so a later import finds the
                project even after a rename
@@ -75,8 +76,9 @@ The file has a row for each key. Its first line lists the columns:
   role         service_role (default) or anon
   permissions  a list with commas or spaces, or a PostgreSQL or JSON array; by
                default, a key has none
-  expires_at   a date or time like 2030-01-31 12:00:00+01. Without a zone it's
-               in UTC, and a date means 00:00. Empty means never
+  expires_at   a date or time like 2030-01-31 12:00:00+01, 31 Jan 2030 or
+               31.01.2030, but not an ambiguous one like 01/02/2030. Without a
+               zone it's in UTC, and a date means 00:00. Empty means never
   revoked      true, t, yes or 1; or false (default), f, no or 0
 
 Any other column is an error, because it might say that a key is inactive. If
