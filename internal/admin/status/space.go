@@ -25,12 +25,15 @@ func (s *Status) usageSize(ctx context.Context) (history.UsageSize, error) {
 	return size, nil
 }
 
-// largeUsage returns a finding if usage may fill Redis.
+// largeUsage returns a finding if usage may fill Redis, or may be evicted from it.
 func largeUsage(size history.UsageSize) []finding {
-	if !size.IsLarge() {
-		return nil
+	switch {
+	case size.IsLarge():
+		return []finding{{Problem: health.UsageLarge.New(size.String())}}
+	case size.MayLoseDays:
+		return []finding{{Problem: health.UsageEvictable.New(size.String())}}
 	}
-	return []finding{{Problem: health.UsageLarge.New(size.String())}}
+	return nil
 }
 
 // explainShortage adds the size of the usage, and the remedies, to the findings for which that size is a main cause.

@@ -16,6 +16,7 @@ func TestNotices_SayWhenUsageFillsRedis(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		usage, spare int64 // MiB, of 100
+		mayLoseDays  bool
 		elsewhere    bool
 		gateway      fleet.Gateway
 		want         []string
@@ -23,6 +24,7 @@ func TestNotices_SayWhenUsageFillsRedis(t *testing.T) {
 		"under half": {usage: 49, spare: 20},
 		"half":       {usage: 50, spare: 20, want: []string{"warning usage_large|50 MiB|Raise maxmemory|PostgreSQL"}},
 
+		"days may be evicted": {usage: 6, mayLoseDays: true, want: []string{"warning usage_evictable|6 MiB|Raise maxmemory|PostgreSQL"}},
 		"history has stopped": {usage: 40, gateway: with(health.HistoryUnwritten), want: []string{"critical history_unwritable" + explained}},
 		"usage has stopped":   {usage: 40, gateway: with(health.UsageUnwritten), want: []string{"critical usage_unwritable|Don't restart" + explained}},
 		"store is full":       {usage: 40, gateway: with(health.StoreFull), want: []string{"critical store_full" + explained}},
@@ -37,7 +39,7 @@ func TestNotices_SayWhenUsageFillsRedis(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			size := history.UsageSize{Bytes: c.usage << 20, Spare: c.spare << 20, Limit: 100 << 20}
+			size := history.UsageSize{Bytes: c.usage << 20, Spare: c.spare << 20, Limit: 100 << 20, MayLoseDays: c.mayLoseDays}
 			scene{gateways: []fleet.Gateway{c.gateway}, usageSize: size, usageElsewhere: c.elsewhere}.want(t, c.want...)
 		})
 	}

@@ -13,12 +13,14 @@ type UsageSizer interface {
 	UsageSize(ctx context.Context) (UsageSize, error)
 }
 
-// UsageSize says how much of a Redis's memory the usage takes. All values are bytes.
+// UsageSize says how much of a Redis's memory the usage takes. All numbers are bytes.
 type UsageSize struct {
 	Bytes int64 // size of all hours, days and months
 	Limit int64 // the server's maxmemory
 	Used  int64 // memory in use, which can exceed a Limit that was lowered
 	Spare int64 // space that is left for the history; may be negative
+
+	MayLoseDays bool // true if the server is nearly full, and usage is large enough for its days to be evicted
 }
 
 // UsageSizeBeside returns the size of the usage beside a history, or the zero value if its Storage isn't a UsageSizer.

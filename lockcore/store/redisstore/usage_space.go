@@ -18,6 +18,10 @@ import (
 const (
 	sizeSamples = 20 // fields of a hash from which Redis works out its size
 
+	// Above this share of maxmemory, status warns that days may be evicted. It's below fullPercent, so that the warning comes
+	// first, and stays after an eviction.
+	nearlyFullPercent = 90
+
 	freeingTime  = time.Second // longest wait for Redis to free the memory of deleted keys
 	freeingPause = 10 * time.Millisecond
 )
@@ -57,7 +61,10 @@ func (h historyKeys) UsageSize(ctx context.Context) (history.UsageSize, error) {
 	for _, p := range periods {
 		size.Bytes += p.Bytes
 	}
-	if size.IsSignificant() { // otherwise the estimate will do, which saves hundreds of commands
+
+	// This uses the estimate, because ShedDays does.
+	size.MayLoseDays = m.spare(nearlyFullPercent) < 0 && size.Bytes > m.limit/100*daysPercent
+	if size.IsSignificant() || size.MayLoseDays { // otherwise the estimate will do, which saves hundreds of commands
 		_, size.Bytes, err = h.measure(ctx, periods)
 	}
 	return size, err
@@ -101,18 +108,43 @@ func sizeOfPeriod(p usage.Summary, replies []*redis.IntCmd) (bytes int64, err er
 	return bytes, nil
 }
 
-// evictOldDays deletes the fewest [usage.OldDays] that bring Redis below fullPercent, oldest first. If all of them
-// together wouldn't be enough, it deletes none.
-func (h historyKeys) evictOldDays(ctx context.Context, log *slog.Logger) (removed bool, err error) {
+// evictableDays returns the [usage.OldDays] that can be deleted while usage takes over daysPercent, with their measured sizes.
+// Without that floor, other data that grows slowly would push out every old day, for almost no space.
+func (h historyKeys) evictableDays(ctx context.Context) (days []usage.Summary, bytes int64, err error) {
 	serverTime, err := h.client.Time(ctx).Result()
 	if err != nil {
-		return false, err
+		return nil, 0, err
 	}
-	days, err := usage.OldDays(ctx, h.Usage(), serverTime)
+	old, err := usage.OldDays(ctx, h.Usage(), serverTime)
+	if err != nil || len(old) == 0 {
+		return nil, 0, err
+	}
+	sizes, _, err := h.measure(ctx, old)
 	if err != nil {
-		return false, err
+		return nil, 0, err
 	}
-	sizes, evictable, err := h.measure(ctx, days)
+
+	// The total is read last, so that another gateway's evictions can only shorten the list.
+	total, err := h.UsageSize(ctx)
+	if err != nil || !total.MayLoseDays {
+		return nil, 0, err
+	}
+
+	for i, day := range old {
+		if total.Bytes-bytes <= total.Limit/100*daysPercent {
+			break
+		}
+		day.Bytes = sizes[i]
+		days = append(days, day)
+		bytes += day.Bytes
+	}
+	return days, bytes, nil
+}
+
+// evictOldDays deletes the fewest evictable days that bring Redis below fullPercent, oldest first. If all of them
+// together wouldn't be enough, it deletes none.
+func (h historyKeys) evictOldDays(ctx context.Context, log *slog.Logger) (removed bool, err error) {
+	days, evictable, err := h.evictableDays(ctx)
 	if err != nil {
 		return false, err
 	}
@@ -120,7 +152,7 @@ func (h historyKeys) evictOldDays(ctx context.Context, log *slog.Logger) (remove
 	var evicted []usage.Period
 	defer func() { usage.LogRemovedDays(log, evicted) }()
 
-	for i, day := range days {
+	for _, day := range days {
 		result, err := h.evictDay(ctx, day.Period, evictable)
 		if err != nil {
 			return len(evicted) > 0, fmt.Errorf("evicting the usage of %s: %w", day.Start().Format(time.DateOnly), err)
@@ -133,7 +165,7 @@ func (h historyKeys) evictOldDays(ctx context.Context, log *slog.Logger) (remove
 			evicted = append(evicted, day.Period)
 		case dayGone:
 		}
-		evictable -= sizes[i]
+		evictable -= day.Bytes
 	}
 	return len(evicted) > 0, nil
 }

@@ -29,17 +29,21 @@ func TestUsage_OldDaysAreEvictedBeforeLocksFail(t *testing.T) {
 
 	for name, c := range map[string]struct {
 		excess   float64 // memory above 95%, in days of usage
+		limit    float64 // maxmemory, in days of usage
+		months   int     // monthly totals, each as large as a day
 		hasHour  bool
 		forbid   string // a rule for the Redis user
 		gateways int
 		want     []int // ages of the days that stay
 	}{
-		"below the mark":         {excess: -0.5, gateways: 1, want: ages},
-		"hours are first":        {excess: 0.5, gateways: 1, hasHour: true, want: ages},
-		"only as many as needed": {excess: 1.5, gateways: 1, want: ages[2:]},
-		"several gateways":       {excess: 0.5, gateways: 4, want: ages[1:]},
-		"old days aren't enough": {excess: 3.3, gateways: 1, want: ages},
-		"without MEMORY USAGE":   {excess: 0.5, gateways: 1, forbid: "-memory", want: ages[1:]},
+		"below the mark":               {excess: -0.5, limit: 20, gateways: 1, want: ages},
+		"hours are first":              {excess: 0.5, limit: 20, gateways: 1, hasHour: true, want: ages},
+		"only as many as needed":       {excess: 1.5, limit: 35, gateways: 1, want: ages[2:]},
+		"several gateways":             {excess: 0.5, limit: 20, gateways: 4, want: ages[1:]},
+		"old days aren't enough":       {excess: 3.3, limit: 70, months: 3, gateways: 1, want: ages},
+		"usage is below 5%":            {excess: 0.5, limit: 100, gateways: 1, want: ages},
+		"usage gets below 5% too soon": {excess: 2.3, limit: 55, gateways: 1, want: ages},
+		"without MEMORY USAGE":         {excess: 0.5, limit: 20, gateways: 1, forbid: "-memory", want: ages[1:]},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx := t.Context()
@@ -47,8 +51,9 @@ func TestUsage_OldDaysAreEvictedBeforeLocksFail(t *testing.T) {
 			now := time.Now().UTC()
 			day := func(age int) usage.Period { return usage.Day.At(now.AddDate(0, 0, -age)) }
 
-			// With this much other data, Redis stays below 100%, so the last resort doesn't apply.
-			must(t, client.SetRange(ctx, "other data", int64(max(0, c.excess)*(64<<20)), "x").Err())
+			for i := range c.months {
+				fillPeriod(t, client, usage.Month.At(now.AddDate(0, 0, -31*i)))
+			}
 			if c.hasHour {
 				fillPeriod(t, client, usage.Hour.At(now))
 			}
@@ -61,7 +66,12 @@ func TestUsage_OldDaysAreEvictedBeforeLocksFail(t *testing.T) {
 				fillPeriod(t, client, day(age))
 			}
 			used := usedMemory(t, client)
-			mark := used - int64(c.excess*float64(used-before))/int64(len(ages))
+			perDay := float64(used-before) / float64(len(ages))
+
+			// Other data fills the rest. Redis stays below 100%, so the last resort doesn't apply.
+			const fill = `for i = 1, ARGV[1] do redis.call('SETRANGE', 'other ' .. i, 2^20 - 64, 'x') end return 0`
+			must(t, client.Eval(ctx, fill, nil, (int64((0.95*c.limit+c.excess)*perDay)-used)>>20).Err())
+			mark := usedMemory(t, client) - int64(c.excess*perDay)
 			must(t, client.ConfigSet(ctx, "maxmemory", fmt.Sprint(mark*100/95)).Err())
 
 			var log testkit.Log
@@ -76,8 +86,11 @@ func TestUsage_OldDaysAreEvictedBeforeLocksFail(t *testing.T) {
 			gateways.Wait()
 
 			left := slices.DeleteFunc(slices.Clone(ages), func(age int) bool { return client.Exists(ctx, sumsKey(day(age))).Val() == 0 })
-			if listed := client.HKeys(ctx, periodsKey).Val(); !slices.Equal(left, c.want) || len(listed) != len(left) {
+			if listed := client.HKeys(ctx, periodsKey).Val(); !slices.Equal(left, c.want) || len(listed) != len(left)+c.months {
 				t.Errorf("days of the ages %v are left, and %v are listed; want the ages %v", left, listed, c.want)
+			}
+			if size, err := newHistoryKeys(client).UsageSize(ctx); err != nil || (len(left) < len(ages) && !size.MayLoseDays) {
+				t.Errorf("after the eviction, status gets %#v and the error %v, want MayLoseDays", size, err)
 			}
 			if want := min(1, len(ages)-len(c.want)); log.Count("days of usage were deleted") != want {
 				t.Errorf("got this log, want %d lines about deleted days:\n%s", want, &log)
@@ -95,8 +108,8 @@ func TestUsageSize_IsWhatRedisReports(t *testing.T) {
 	taken := usedMemory(t, client) - before
 
 	size, err := newHistoryKeys(client).UsageSize(t.Context())
-	if err != nil || size.Limit != 8<<20 || size.Bytes < taken*8/10 || size.Bytes > taken*11/10 {
-		t.Errorf("got %#v and error %v, want about %d bytes of 8 MiB", size, err, taken)
+	if err != nil || size.MayLoseDays || size.Limit != 8<<20 || size.Bytes < taken*8/10 || size.Bytes > taken*11/10 {
+		t.Errorf("got %#v and error %v, want about %d bytes of 8 MiB, and no days at risk", size, err, taken)
 	}
 
 	must(t, client.SetRange(t.Context(), "other data", 32<<20, "x").Err())
