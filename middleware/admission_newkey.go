@@ -7,13 +7,14 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/shares"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/lockcore"
 )
 
 // maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the limit of [Patience],
 // because anyone can fill these places by sending tokens with made-up key ids.
-var maxAwaitingKeys = int64(clientconn.UnknownKeyLimit())
+var maxAwaitingKeys = int64(shares.ForUnknownKeys(clientconn.PublicLimit()))
 
 // keyPause is the time between two attempts to verify a token. They are cheap: no signature is checked while the key is
 // unknown.

@@ -11,10 +11,11 @@ import (
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/credential/reason"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/shares"
 )
 
 // maxWaitingKeys limits how many requests may wait for a read because their key is unknown.
-var maxWaitingKeys = clientconn.UnknownKeyLimit()
+var maxWaitingKeys = shares.ForUnknownKeys(clientconn.PublicLimit())
 
 // ErrNotAKey is the error of Verify for a credential that isn't the registry's to check, like a signed one.
 var ErrNotAKey = errors.New("the credential is neither an issued nor an adopted key")

@@ -35,10 +35,6 @@ func maxDismissed(limit int) int { return limit / 16 }
 // half of the process's file descriptors for everything else.
 func PublicLimit() int { return allDescriptors().public() }
 
-// UnknownKeyLimit returns how many requests may wait for one source of keys. Anyone can send an unknown key, so these
-// get only a small part of the public listener.
-func UnknownKeyLimit() int { return max(1, min(256, PublicLimit()/8)) }
-
 // AdminLimit returns the connection limit of the admin listener, which is enough for monitoring.
 func AdminLimit() int { return allDescriptors().admin() }
 
