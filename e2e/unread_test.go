@@ -104,6 +104,7 @@ func testAuditRequired(t *testing.T, log string) {
 		return status == http.StatusOK
 	})
 	c.Read(key).Free()
+	g.WantAdmin("/requests/"+refused.Header.Get(harness.RequestIDHeader), http.StatusOK, "failed: the audit log is required")
 }
 
 // TestAudit_FloodWithoutCredential would write 350 bytes for each request.
