@@ -131,6 +131,43 @@ func TestEpochScript_Lineage(t *testing.T) {
 	}
 }
 
+// The script runs at the time 100, and a pause lasts 30. In the records, ID stands for the server's replication id.
+func TestEpochScript_PausesOnlyAfterALoss(t *testing.T) {
+	t.Parallel()
+	client := redistest.Start(t).Client(t)
+	withID := strings.NewReplacer("ID", client.InfoMap(t.Context(), "replication").Item("Replication", "master_replid")).Replace
+	script := "local function clock() return 0, 100 end\n" + epochSource
+	const usual, foreign = "10 40 0 0 50 empty ID 0", "20 50 0 0 60 empty other 0"
+
+	for name, c := range map[string]struct {
+		stored, known string
+		moved, wrote  bool
+		hold          int
+		want          string
+	}{
+		"nothing has changed":               {stored: usual, known: usual, want: usual},
+		"the gateway has written":           {stored: usual, known: usual, wrote: true, want: "10 40 0 0 100 empty ID 0"},
+		"a further batch":                   {stored: usual, known: usual, hold: 5, want: "10 105 0 0 100 empty ID 0"},
+		"a further batch in a longer pause": {stored: "90 120 0 0 90 empty ID 0", hold: 5, want: "90 120 0 0 100 empty ID 0"},
+		"older data":                        {stored: usual, known: "10 40 0 0 51 empty ID 0", want: "100 130 0 0 100 rollback ID 0"},
+		"a clock that went back":            {stored: "10 40 0 0 101 empty ID 0", want: "100 130 10 101 100 rollback ID 0"},
+		"evictions":                         {stored: "10 40 0 0 50 empty ID 7", want: "100 130 0 0 100 eviction ID 0"},
+		"a new gateway came first":          {stored: "90 0 0 0 90 new ID 0", known: usual, want: "90 130 0 0 100 empty ID 0"},
+		"a slot with another node's record": {stored: foreign, known: usual, moved: true, want: usual},
+		"a slot with a later epoch":         {stored: usual, known: foreign, moved: true, want: usual},
+		"a move and a restart":              {known: foreign, moved: true, want: "100 130 0 0 100 restart ID 0"},
+		"a move and evictions":              {known: "10 40 0 0 50 empty ID 7", moved: true, want: "100 130 0 0 100 restart ID 0"},
+	} {
+		keys := epochKeys(uuid.New())
+		must(t, client.Set(t.Context(), keys[0], withID(c.stored), 0).Err())
+		must(t, client.Eval(t.Context(), script, keys, withID(c.known), c.moved, 30, c.hold, c.wrote, 0).Err())
+
+		if got, want := client.Get(t.Context(), keys[0]).Val(), withID(c.want); got != want {
+			t.Errorf("%s: the record is %q, want %q", name, got, want)
+		}
+	}
+}
+
 func TestIdle_OnlyWithoutRequestsAndLeases(t *testing.T) {
 	t.Parallel()
 	s := openPaused(t, redistest.Start(t).URL(), Single)

@@ -114,6 +114,8 @@ func TestRestore_BoundsTheMemoryOfReleases(t *testing.T) {
 	}
 
 	expect("without a limit", allReleases)
+
+	sent.releaseBytes = 0
 	do(t, server, "config set maxmemory 100000000")
 	expect("with free memory", 85_000_000)
 	do(t, server, "config set maxmemory 1000")
@@ -123,6 +125,17 @@ func TestRestore_BoundsTheMemoryOfReleases(t *testing.T) {
 	sent.releaseBytes = hiddenReleasesSize - sizeOfReleases(batch)
 	expect("for the last batch that a hidden limit allows", allReleases)
 	expect("for the batch after it", noReleases)
+}
+
+func TestReleaseCeiling_LeavesSpaceForTheReleases(t *testing.T) {
+	lease := ledger.Due{Change: ledger.Change{Version: ledger.Version{Owner: uuid.Max}}}
+	batch := []ledger.Due{lease, releaseOf(store.LockID{Key: "key"})}
+
+	for ceiling, want := range map[releaseCeiling]int64{allReleases: -1, noReleases: 0, 1000: 1000 - releaseSize - 3} {
+		if got := ceiling.before(batch); got != want {
+			t.Errorf("with a ceiling of %d, Redis may use %d bytes before the batch, want %d", ceiling, got, want)
+		}
+	}
 }
 
 // slowGateway is a scene in which one gateway puts back its leases only after the other has left out its releases.

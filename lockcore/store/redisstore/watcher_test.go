@@ -12,14 +12,6 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
-// manualWatcher returns a watcher that checks only when the test calls it. It has seen the server once.
-func manualWatcher(t *testing.T, server *redistest.Server, pause time.Duration) *watcher {
-	t.Helper()
-	w := &watcher{recovery: newRecovery(openStore(t, server.URL()), pause), ctx: t.Context()}
-	must(t, w.check())
-	return w
-}
-
 func TestWatcher_RestsOnlyAfterARecentCheck(t *testing.T) {
 	for name, c := range map[string]struct {
 		last  *epoch
@@ -40,24 +32,11 @@ func TestWatcher_RestsOnlyAfterARecentCheck(t *testing.T) {
 	}
 }
 
-func TestWatcher_NeverShortensThePause(t *testing.T) {
-	t.Parallel()
-	server := redistest.Start(t)
-	w := manualWatcher(t, server, time.Hour)
-	do(t, server, "flushall")
-	must(t, w.check())
-
-	before := w.latest.Load()
-	must(t, w.confirmEpoch(before, restoreHold))
-	if after := w.latest.Load(); after.pausedUntil != before.pausedUntil {
-		t.Errorf("a further batch has moved the end of a long pause by %d µs, want it unchanged", after.pausedUntil-before.pausedUntil)
-	}
-}
-
 func TestWatcher_StartsOverIfDataIsLostBetweenBatches(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
-	w := manualWatcher(t, server, time.Hour)
+	w := &watcher{recovery: newRecovery(openStore(t, server.URL()), time.Hour), ctx: t.Context()} // only the test runs it
+	must(t, w.check())
 	project := uuid.New()
 
 	const leases = restoreBatch + 1
