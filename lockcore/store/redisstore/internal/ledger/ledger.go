@@ -108,6 +108,12 @@ func (l *Ledger) add(lock store.LockID, e entry) {
 		return
 	}
 
+	// A late reply can win by its expiry. It then stands for the later write too, or a shorter version from between
+	// the two could replace it, or count as intact.
+	if e.Fence == old.Fence && e.epoch == old.epoch {
+		e.at = max(e.at, old.at)
+	}
+
 	e.earlier = max(old.earlier, old.Expires)
 	e.shared = old.shared || e.skipsVersions(old)
 	e.Holder = l.share(e.Holder)

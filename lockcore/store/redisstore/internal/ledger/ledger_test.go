@@ -92,6 +92,16 @@ func TestAcknowledge_KeepsTheNewestVersion(t *testing.T) {
 	}
 }
 
+func TestAcknowledge_LateRepliesCannotShortenTheLastRenewal(t *testing.T) {
+	l := newLedger(1)
+	l.Acknowledge(at(30), lease("a", 5, 40))
+	l.Acknowledge(at(10), lease("a", 5, 60))
+	l.Acknowledge(at(20), lease("a", 5, 30))
+
+	l.Review("", Epoch{2, map[int64]int64{1: 25}}, 0) // the primary has only the shortest version
+	wantDue(t, l, 0, "a 5 until 60")
+}
+
 func TestAcknowledge_KeepsTheTimeOfTheLaterOfTwoEqualRenewals(t *testing.T) {
 	l := newLedger(1)
 	l.Acknowledge(at(20), lease("a", 5, 60))
