@@ -13,6 +13,9 @@ import (
 // stays the same value until the file changes.
 func (r *Registry) Policy() *policy.Policy { return r.fileView().combined }
 
+// PolicyVersion returns a comparable value that differs after each change of what Policy shows.
+func (r *Registry) PolicyVersion() any { return [2]any{r.config.File(), r.lastChange()} }
+
 // View returns the registered projects, for a version of the file that isn't the current one.
 func (r *Registry) View() policy.Registry { return registered{r} }
 

@@ -83,6 +83,10 @@ func (br *balanceReader) reportRead(ctx context.Context, err error, note func(*r
 	note(&br.outcomes)
 	after := br.outcomes.failure()
 
+	if err != nil { // the balances that weren't read may never appear in the ChangeLog
+		br.requireScan()
+	}
+
 	br.outcomes.err = err
 	if err == nil {
 		br.outcomes.succeeded = time.Now()

@@ -43,8 +43,8 @@ type balance struct {
 	billingDay int        // day on which its month begins, from 1 to 31
 	read       time.Time  // start of the last read from the Storage
 	setAt      readNumber // stamp of the moment at which a read last set it
-	wanted     bool       // a request has asked for the balance since then
 	daysDue    time.Time  // time of the next read of the month's earlier days; a calendar month needs none
+	daysRead   readNumber // number of the last read of those days; 0 if it found less than the balance has
 }
 
 // isLoaded reports whether the balance exists, and its whole month has been read.
@@ -72,6 +72,20 @@ func (b *balance) advance(billingDay int, now time.Time) {
 
 	if billingDay != b.billingDay { // the month has other days now, so the balance is out of date
 		*b = balance{Balance: b.Balance, billingDay: billingDay}
+	}
+}
+
+// earlierDays returns what was spent in the month before today.
+func (b *balance) earlierDays() Amount { return b.ThisMonth.minus(b.Today) }
+
+// projectSet holds at most maxBalances projects, and ignores more.
+type projectSet map[uuid.UUID]bool
+
+func (s projectSet) isFull() bool { return len(s) >= maxBalances }
+
+func (s projectSet) add(project uuid.UUID) {
+	if !s.isFull() {
+		s[project] = true
 	}
 }
 

@@ -51,22 +51,24 @@ func (br *balanceReader) keepReading(ctx context.Context, q *readQueue, pause ti
 		q.projects = nil
 		br.mu.Unlock()
 
-		br.readDirectly(ctx, slices.Collect(maps.Keys(taken.projects)), forRequest)
+		_ = br.readDirectly(ctx, slices.Collect(maps.Keys(taken.projects)), forRequest)
 		close(taken.done)
 		wait.Sleep(ctx, pause)
 	}
 }
 
-// readDirectly reads the balances of some projects. After an error they stay wanted, so the next tick tries again.
-func (br *balanceReader) readDirectly(ctx context.Context, projects []uuid.UUID, why occasion) {
+// readDirectly reads the balances of some projects, and reports the outcome. After an error they stay wanted, so the next
+// tick tries again.
+func (br *balanceReader) readDirectly(ctx context.Context, projects []uuid.UUID, why occasion) error {
 	for some := range slices.Chunk(projects, projectsPerRead) {
 		r := br.beginRead(why)
 		_, err := br.readBalances(ctx, r, Selection{Periods: []Period{r.day, Month.At(r.began)}, Projects: some}, some)
 		br.noteDirectRead(ctx, err)
 		if err != nil {
-			return
+			return err
 		}
 	}
+	return nil
 }
 
 // load waits for the first read of a balance; see Meter.Load.

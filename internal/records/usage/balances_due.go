@@ -9,9 +9,9 @@ import (
 // This file decides what has to be read after a tick. It has no I/O, clock or lock.
 
 const (
-	// All balances are read at each tick, so that even a gateway without requests knows who has used up a quota. Each
-	// projectsPerTick projects add one tick to that interval, up to idleLoadInterval. That longest interval also
-	// applies if no gateway has had a request for quietTime.
+	// Unless a ChangeLog keeps them current, all balances are read at each tick, so that even a gateway without requests
+	// knows who has used up a quota. Each projectsPerTick projects add one tick to that interval, up to idleLoadInterval.
+	// That longest interval also applies if no gateway has had a request for quietTime.
 	projectsPerTick  = 10_000
 	idleLoadInterval = time.Minute
 	quietTime        = 10 * time.Minute
@@ -29,10 +29,10 @@ type scanSchedule struct {
 }
 
 // note schedules the next scan, given the result of the one that started at began.
-func (s *scanSchedule) note(began time.Time, stored map[uuid.UUID]storedAmounts) {
+func (s *scanSchedule) note(began time.Time, stored map[uuid.UUID]Totals) {
 	var total Amount
-	for _, amounts := range stored {
-		total = total.plus(amounts.month)
+	for _, totals := range stored {
+		total = total.plus(totals.Month)
 	}
 	if total != s.total || s.changed.IsZero() {
 		s.total = total
@@ -46,12 +46,37 @@ func (s *scanSchedule) note(began time.Time, stored map[uuid.UUID]storedAmounts)
 	s.next = began.Add(interval - writeInterval/2) // a little early, because ticks aren't exact
 }
 
+// coverage says how far a scan and the ChangeLog since then account for the stored usage. Without a ChangeLog, it's never
+// complete.
+type coverage struct {
+	until time.Time // start of the last read of the log
+	day   Period    // the day of that log
+
+	from     readNumber // first read since whose start the log has all changes of today and this calendar month
+	daysFrom readNumber // first read since whose start the earlier days and the last month haven't changed
+
+	scanned          readNumber // the last scan that has succeeded
+	scannedLastMonth readNumber // the last of those that included the last month
+}
+
+// isComplete reports whether the loaded balances include all writes before c.until.
+func (c coverage) isComplete(now time.Time) bool { return c.day == Day.At(now) && c.scanned >= c.from }
+
+// needsDays reports whether the earlier days of a balance's billing month have to be read.
+func (c coverage) needsDays(b *balance, why occasion, now time.Time) bool {
+	if why == byLog { // a change of those days causes a scan
+		return !b.isLoaded()
+	}
+	return !now.Before(b.daysDue) || b.daysRead < c.daysFrom
+}
+
 // task is what has to be done about all balances.
 type task int
 
 const (
-	noTask    task = iota
-	forgetAll      // no project has a quota
+	noTask       task = iota
+	forgetAll         // no project has a quota
+	reviewLimits      // read the projects that have got their first quota, or another billing day
 	scanThisMonth
 	// A project with a billing day may have used up its month before the 1st, and have no usage since. Last month's
 	// sums name such projects. Once one has a balance, that keeps being read.
@@ -63,17 +88,26 @@ type situation struct {
 	now            time.Time
 	hasLimits      bool
 	hasBillingDays bool
+	hasNewPolicy   bool // the policy has changed since the last review
+	coverage       coverage
 }
 
 // due returns what has to be read now.
 func (s scanSchedule) due(in situation) task {
+	lacksLastMonth := in.hasBillingDays && in.coverage.scannedLastMonth < in.coverage.daysFrom
+	wantsLastMonth := lacksLastMonth || (in.hasBillingDays && !in.now.Before(s.nextLastMonth))
+	needsScan := lacksLastMonth || !in.coverage.isComplete(in.now)
+	isScanDue := needsScan && !in.now.Before(s.next)
+
 	switch {
 	case !in.hasLimits:
 		return forgetAll
-	case in.now.Before(s.next):
-		return noTask
-	case in.hasBillingDays && !in.now.Before(s.nextLastMonth):
+	case isScanDue && wantsLastMonth:
 		return scanBothMonths
+	case isScanDue:
+		return scanThisMonth
+	case in.hasNewPolicy:
+		return reviewLimits
 	}
-	return scanThisMonth
+	return noTask
 }

@@ -23,17 +23,17 @@ const (
 
 var errStalled = fmt.Errorf("the store has sent nothing for %v", callTimeout)
 
-// storedAmounts is what the Storage has of a project, for today and for a month.
-type storedAmounts struct{ today, month Amount }
-
 // occasion says why balances are read.
 type occasion int
 
 const (
 	byScan     occasion = iota
-	afterTick           // requests have used them since their last read
+	byLog               // the ChangeLog has their new sums
+	afterTick           // requests have used them since their last read, or their limits have changed
 	forRequest          // a request has found them missing or stale
 )
+
+func (o occasion) isByName() bool { return o == afterTick || o == forRequest }
 
 // readNumber orders events exactly, which a clock can't. Reads are numbered as they begin, and an event is stamped with the
 // latest number. So it has happened after a read began if its stamp is at least that read's number.
@@ -77,35 +77,39 @@ type billedProject struct {
 
 // readBalances sets the balances of the projects that a selection finds, and of those in also. The selection's first
 // two periods are today and this calendar month. It returns what it has read of those.
-func (br *balanceReader) readBalances(ctx context.Context, r readStart, s Selection, also []uuid.UUID) (map[uuid.UUID]storedAmounts, error) {
-	stored := make(map[uuid.UUID]storedAmounts, len(also))
+func (br *balanceReader) readBalances(ctx context.Context, r readStart, s Selection, also []uuid.UUID) (map[uuid.UUID]Totals, error) {
+	stored := make(map[uuid.UUID]Totals, len(also))
 	for _, project := range also {
-		stored[project] = storedAmounts{}
+		stored[project] = Totals{}
 	}
 
 	err := br.readPages(ctx, r.pacer(), s, func(p Period, e Entry) {
-		amounts := stored[e.Project]
+		totals := stored[e.Project]
 		switch p {
 		case r.day:
-			amounts.today = e.amount()
+			totals.Day = e.amount()
 		case s.Periods[1]:
-			amounts.month = e.amount()
+			totals.Month = e.amount()
 		}
-		stored[e.Project] = amounts
+		stored[e.Project] = totals
 	})
 	if err != nil {
 		return nil, err
 	}
+	return stored, br.setBalances(ctx, r, stored)
+}
 
+// setBalances sets balances from the totals of today and this calendar month. It reads the earlier days that they need.
+func (br *balanceReader) setBalances(ctx context.Context, r readStart, stored map[uuid.UUID]Totals) error {
 	var due []billedProject // the projects whose earlier days have to be read
 	pace := r.pacer()
-	for project, amounts := range stored {
+	for project, totals := range stored {
 		allowed := br.config.Allowed(project)
-		found := reading{readStart: r, storedAmounts: amounts, billingDay: allowed.BillingDay, hasMonth: allowed.BillingDay <= 1}
+		next := reading{readStart: r, found: totals, billingDay: allowed.BillingDay, hasMonth: allowed.BillingDay <= 1}
 
-		// Keep a balance only for projects that have a limit, or that were asked for by name.
-		if allowed.Any() || r.why != byScan {
-			if needsDays := br.setBalance(project, found); needsDays {
+		// Create a balance only for projects that have a limit, or that were asked for by name.
+		if allowed.Any() || r.why.isByName() || !br.skip(project) {
+			if needsDays := br.setBalance(project, next); needsDays {
 				due = append(due, billedProject{project, allowed.BillingDay})
 			}
 		}
@@ -116,11 +120,11 @@ func (br *balanceReader) readBalances(ctx context.Context, r readStart, s Select
 	slices.SortFunc(due, func(a, b billedProject) int { return cmp.Compare(a.billingDay, b.billingDay) })
 	for projects := range slices.Chunk(due, projectsPerDaysRead) {
 		if err := br.readDays(ctx, br.beginRead(r.why), projects); err != nil {
-			return nil, err
+			return err
 		}
 		pace.rest(ctx)
 	}
-	return stored, nil
+	return nil
 }
 
 // readDays sets the balances of projects from all days of their months, in one call.
@@ -137,23 +141,23 @@ func (br *balanceReader) readDays(ctx context.Context, r readStart, projects []b
 		s.Periods = append(s.Periods, day)
 	}
 
-	stored := make(map[uuid.UUID]storedAmounts, len(projects))
+	stored := make(map[uuid.UUID]Totals, len(projects))
 	err := br.readPages(ctx, r.pacer(), s, func(day Period, e Entry) {
-		amounts := stored[e.Project]
+		totals := stored[e.Project]
 		if day == r.day {
-			amounts.today = e.amount()
+			totals.Day = e.amount()
 		}
 		if !day.Start().Before(monthStarts[e.Project]) {
-			amounts.month = amounts.month.plus(e.amount())
+			totals.Month = totals.Month.plus(e.amount())
 		}
-		stored[e.Project] = amounts
+		stored[e.Project] = totals
 	})
 	if err != nil {
 		return err
 	}
 
 	for _, p := range projects {
-		br.setBalance(p.id, reading{readStart: r, storedAmounts: stored[p.id], billingDay: p.billingDay, hasMonth: true})
+		br.setBalance(p.id, reading{readStart: r, found: stored[p.id], billingDay: p.billingDay, hasMonth: true})
 	}
 	return nil
 }
@@ -179,9 +183,9 @@ func (br *balanceReader) readPages(ctx context.Context, pace pacer, s Selection,
 // reading is what was read from the Storage for one balance.
 type reading struct {
 	readStart
-	storedAmounts
+	found      Totals
 	billingDay int
-	hasMonth   bool // true if month has the project's own month; otherwise the balance keeps its earlier days
+	hasMonth   bool // true if Month is the project's own month; otherwise the balance keeps its earlier days
 }
 
 // setBalance sets a balance to the stored sums, plus the sums that this gateway hasn't queued for writing yet. It
@@ -196,28 +200,55 @@ func (br *balanceReader) setBalance(project uuid.UUID, r reading) (needsDays boo
 		return false
 	}
 
-	today := r.today.plus(br.unqueued(project, b.Day.Start(), now))
-	month := b.ThisMonth.minus(b.Today).plus(today)
+	r.found.Day = r.found.Day.plus(br.unqueued(project, b.Day.Start(), now))
 	if r.hasMonth {
-		month = r.month.plus(br.unqueued(project, b.Month.Start, now))
+		r.found.Month = r.found.Month.plus(br.unqueued(project, b.Month.Start, now))
 		b.daysDue = nextDaysRead(now)
+		b.daysRead = r.number
+	} else {
+		r.found.Month = b.earlierDays().plus(r.found.Day)
 	}
 
 	// A reading may lack whatever was written or read since it began. It's never too high, so it can still raise the balance.
 	mayBeOutdated := br.writeEnded >= r.number || b.setAt >= r.number
 	if mayBeOutdated {
-		today = today.atLeast(b.Today)
-		month = month.atLeast(b.ThisMonth)
+		b.raiseTo(r.found)
+	} else {
+		b.Today = r.found.Day
+		b.ThisMonth = r.found.Month
 	}
+	b.read = later(b.read, r.began)
+	b.setAt = br.lastRead
+	delete(br.skipped, project)
+
 	if !mayBeOutdated || r.why == afterTick { // otherwise it's read again once the next write has ended
-		b.wanted = false
+		delete(br.wanted, project)
+	}
+	if br.log != nil && r.found != (Totals{b.Today, b.ThisMonth}) {
+		br.doubted.add(project)
+	} else if r.why.isByName() {
+		delete(br.doubted, project)
+	}
+	return !r.hasMonth && br.coverage.needsDays(b, r.why, now)
+}
+
+// raiseTo raises a balance to at least some totals.
+func (b *balance) raiseTo(found Totals) {
+	today := b.Today.atLeast(found.Day)
+	month := b.ThisMonth.atLeast(found.Month)
+
+	// Later readings have only today, and rely on the earlier days of a billing month. So raise those separately.
+	if b.billingDay > 1 {
+		foundDays := found.Month.minus(found.Day)
+		days := b.earlierDays().atLeast(foundDays)
+		month = days.plus(today)
+		if days != foundDays {
+			b.daysRead = 0
+		}
 	}
 
 	b.Today = today
 	b.ThisMonth = month
-	b.read = later(b.read, r.began)
-	b.setAt = br.lastRead
-	return !now.Before(b.daysDue)
 }
 
 // nextDaysRead returns when the earlier days of a month have to be read again, after a read at now. That is also soon

@@ -15,14 +15,15 @@ type unqueuedFunc func(project uuid.UUID, since, now time.Time) Amount
 // balanceReader keeps the balances up to date with the Storage. The package comment has its rules.
 type balanceReader struct {
 	config   Config
+	log      ChangeLog    // nil if the Storage has none
 	unqueued unqueuedFunc // called with mu held
 
-	ticked, scanDue, scanOver signal
-	tried                     chan struct{} // closed after the first attempt to scan
-	markTried                 func()
-	stopped                   chan struct{}
-	isScanned                 atomic.Bool // true once a scan has loaded all balances
-	slowLoadWarning           sync.Once
+	ticked, followDue, scanDue, scanOver signal
+	tried                                chan struct{} // closed after the first attempt to scan
+	markTried                            func()
+	stopped                              chan struct{}
+	isScanned                            atomic.Bool // true once a scan has loaded all balances
+	slowLoadWarning                      sync.Once
 
 	schedule scanSchedule // used only by the goroutine that scans
 
@@ -32,17 +33,27 @@ type balanceReader struct {
 	outcomes   readOutcomes
 	stale      readQueue  // balances that requests have found out of date
 	awaited    readQueue  // balances that requests are waiting for
+	wanted     projectSet // balances that requests have used since their last read
 	lastRead   readNumber // number of the latest read
 	writeEnded readNumber // stamp of the end of the last write of sums
+
+	// mu guards these too. They matter only with a ChangeLog, because otherwise the next scan is never far away.
+	coverage coverage
+	doubted  projectSet // balances that a read wasn't allowed to lower
+	skipped  projectSet // projects with usage that got no balance, because they had no quota
+	policy   any        // version of the policy after the last read of the log
+	reviewed any        // version of the policy at the last review
 }
 
 func newBalanceReader(c Config, mu *sync.Mutex, unqueued unqueuedFunc) *balanceReader {
 	br := &balanceReader{
-		config: c, unqueued: unqueued, mu: mu, balances: balances{},
-		ticked: newSignal(), scanDue: newSignal(), scanOver: newSignal(),
+		config: c, unqueued: unqueued, mu: mu,
+		balances: balances{}, wanted: projectSet{}, doubted: projectSet{}, skipped: projectSet{},
+		ticked: newSignal(), followDue: newSignal(), scanDue: newSignal(), scanOver: newSignal(),
 		tried: make(chan struct{}), stopped: make(chan struct{}),
 		stale: readQueue{wake: newSignal()}, awaited: readQueue{wake: newSignal()},
 	}
+	br.log, _ = c.Storage.(ChangeLog)
 	br.markTried = sync.OnceFunc(func() { close(br.tried) })
 	return br
 }
@@ -52,6 +63,7 @@ func (br *balanceReader) run(ctx context.Context) {
 	defer close(br.stopped)
 
 	var jobs sync.WaitGroup
+	jobs.Go(func() { br.keepFollowing(ctx) })
 	jobs.Go(func() { br.keepScanning(ctx) })
 	jobs.Go(func() { br.refreshAfterTicks(ctx) })
 	jobs.Go(func() { br.keepReading(ctx, &br.stale, stalePause) })
@@ -60,32 +72,43 @@ func (br *balanceReader) run(ctx context.Context) {
 }
 
 // start begins the first scan.
-func (br *balanceReader) start() { br.scanDue.send() }
+func (br *balanceReader) start() { br.followDue.send() }
 
-// refresh begins the reads that follow a tick.
-func (br *balanceReader) refresh() { br.ticked.send() }
+// refresh begins the reads that follow a tick: the log, then a scan if one is due, and then the balances in use.
+func (br *balanceReader) refresh() {
+	br.scanOver.clear()
+	br.followDue.send()
+	br.ticked.send()
+}
 
-// refreshAfterTicks starts a scan after each tick, and reads the balances in use that the scan hasn't refreshed in time.
+// refreshAfterTicks reads the balances in use that neither the log nor a scan has refreshed in time.
 func (br *balanceReader) refreshAfterTicks(ctx context.Context) {
 	for br.ticked.await(ctx) {
-		br.scanOver.clear()
-		br.scanDue.send()
-
 		limited, cancel := context.WithTimeout(ctx, shortScan)
 		br.scanOver.await(limited)
 		cancel()
 
-		br.readDirectly(ctx, br.projectsWhose(func(b *balance) bool { return b.wanted }), afterTick)
+		_ = br.readDirectly(ctx, br.members(br.wanted), afterTick)
 	}
 }
 
 // use returns a project's balance for a request, and has it refreshed in the background. The caller holds mu.
 func (br *balanceReader) use(project uuid.UUID, billingDay int, now time.Time) Balance {
-	b := br.balances.of(project, billingDay, now)
-	if !b.wanted && now.Sub(b.read) > staleAge {
+	b := br.balances[project]
+	if b != nil && b.billingDay == max(1, billingDay) && br.wanted[project] { // an earlier request has asked for the read
+		b.advance(billingDay, now)
+		return b.Balance
+	}
+	b = br.balances.of(project, billingDay, now)
+
+	current := b.read
+	if b.isLoaded() && br.coverage.isComplete(now) && !br.doubted[project] {
+		current = later(current, br.coverage.until)
+	}
+	if now.Sub(current) > staleAge {
 		br.stale.add(project)
 	}
-	b.wanted = true
+	br.wanted.add(project)
 	return b.Balance
 }
 

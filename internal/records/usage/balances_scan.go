@@ -17,6 +17,8 @@ func (br *balanceReader) keepScanning(ctx context.Context) {
 			br.forgetBalances()
 		case scanThisMonth, scanBothMonths:
 			br.noteScan(ctx, br.scan(ctx, next == scanBothMonths))
+		case reviewLimits:
+			br.review(ctx)
 		case noTask:
 		}
 
@@ -26,20 +28,29 @@ func (br *balanceReader) keepScanning(ctx context.Context) {
 }
 
 func (br *balanceReader) situation() situation {
-	return situation{now: time.Now(), hasLimits: br.config.HasLimits(), hasBillingDays: br.config.HasBillingDays()}
+	in := situation{now: time.Now(), hasLimits: br.config.HasLimits(), hasBillingDays: br.config.HasBillingDays()}
+
+	br.mu.Lock()
+	defer br.mu.Unlock()
+	in.coverage = br.coverage
+	in.hasNewPolicy = br.policy != br.reviewed
+	return in
 }
 
 // scan reads the balances of all projects that have a limit, and usage in their current month.
 func (br *balanceReader) scan(ctx context.Context, withLastMonth bool) error {
+	br.mu.Lock()
+	clear(br.doubted) // the scan reads them too
+	br.mu.Unlock()
+
 	r := br.beginRead(byScan)
 	month := Month.At(r.began)
 	selection := Selection{Periods: []Period{r.day, month}}
 	if withLastMonth {
 		selection.Periods = append(selection.Periods, Month.At(month.Start().Add(-time.Hour)))
 	}
-	known := br.projectsWhose(func(b *balance) bool { return b.billingDay > 1 })
 
-	stored, err := br.readBalances(ctx, r, selection, known)
+	stored, err := br.readBalances(ctx, r, selection, br.projectsWithUsage(r.began))
 	if err != nil {
 		return err
 	}
@@ -48,11 +59,28 @@ func (br *balanceReader) scan(ctx context.Context, withLastMonth bool) error {
 	}
 
 	br.schedule.note(r.began, stored)
+
+	br.mu.Lock()
+	defer br.mu.Unlock()
+	br.coverage.scanned = r.number
 	if withLastMonth {
+		br.coverage.scannedLastMonth = r.number
 		br.schedule.nextLastMonth = r.began.Add(daysInterval)
 	}
 	br.isScanned.Store(true)
 	return nil
+}
+
+// projectsWithUsage returns the projects that a scan has to set even if this calendar month has no sums for them: their
+// month may have begun earlier, or the store may have lost their usage.
+func (br *balanceReader) projectsWithUsage(now time.Time) (projects []uuid.UUID) {
+	for project, b := range br.copies() {
+		hasUsage := b.ThisMonth != Amount{} && now.Before(b.Month.End)
+		if hasUsage || b.billingDay > 1 {
+			projects = append(projects, project)
+		}
+	}
+	return projects
 }
 
 // forgetBalances is for a policy without limits per day or month.
@@ -63,17 +91,9 @@ func (br *balanceReader) forgetBalances() {
 	br.mu.Lock()
 	defer br.mu.Unlock()
 	clear(br.balances)
+	clear(br.wanted)
+	clear(br.doubted)
+	clear(br.skipped)
 	br.outcomes = readOutcomes{}
-}
-
-// projectsWhose returns the projects whose balance matches.
-func (br *balanceReader) projectsWhose(matches func(*balance) bool) (projects []uuid.UUID) {
-	br.mu.Lock()
-	defer br.mu.Unlock()
-	for project, b := range br.balances {
-		if matches(b) {
-			projects = append(projects, project)
-		}
-	}
-	return projects
+	br.requireFullScan()
 }

@@ -20,11 +20,14 @@ type Share struct {
 // Ratio returns the fraction of the limit that is used. It's 1 when the limit is reached.
 func (s Share) Ratio() float64 { return float64(s.Used) / float64(s.Allowed) }
 
-// NearLimits returns the shares of 80 % or more, the highest first. It does no I/O.
+// NearLimits returns the shares of 80 % or more, the highest first. It does no I/O, and requests don't wait for it.
 func (m *Meter) NearLimits() (near []Share) {
-	projects, copies := m.reader.copyBalances()
-	for i, project := range projects {
-		b := &copies[i]
+	found := map[uuid.UUID]bool{}
+	for project, b := range m.reader.copies() {
+		if found[project] { // it was evicted and read again meanwhile
+			continue
+		}
+
 		allowed := m.config.Allowed(project)
 		b.advance(allowed.BillingDay, time.Now())
 
@@ -36,6 +39,7 @@ func (m *Meter) NearLimits() (near []Share) {
 		} {
 			if s.Allowed > 0 && s.Ratio() >= nearLimit {
 				near = append(near, s)
+				found[project] = true
 			}
 		}
 	}
@@ -44,18 +48,4 @@ func (m *Meter) NearLimits() (near []Share) {
 		return cmp.Or(cmp.Compare(b.Ratio(), a.Ratio()), compareIDs(a.Project, b.Project), cmp.Compare(a.Limit, b.Limit))
 	})
 	return near
-}
-
-// copyBalances returns slices, because requests wait meanwhile, and a map would take much longer to fill.
-func (br *balanceReader) copyBalances() (projects []uuid.UUID, copies []balance) {
-	br.mu.Lock()
-	defer br.mu.Unlock()
-
-	projects = make([]uuid.UUID, 0, len(br.balances))
-	copies = make([]balance, 0, len(br.balances))
-	for project, b := range br.balances {
-		projects = append(projects, project)
-		copies = append(copies, *b)
-	}
-	return projects, copies
 }

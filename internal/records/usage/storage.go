@@ -47,6 +47,8 @@ type Batch struct {
 	Finest  Unit // the entries are added to the period of this unit, and to the longer ones
 	Only    bool // if true, they aren't added to the longer ones
 	Entries []Entry
+
+	IsLogged bool // if true, a ChangeLog logs the write; the batch has to be for both a day and its month
 }
 
 // Periods returns the periods that the entries are added to, the longest first.

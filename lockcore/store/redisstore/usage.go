@@ -31,7 +31,7 @@ const (
 var (
 	//go:embed lua/usage_add.lua
 	addUsageSource string
-	addUsage       = redis.NewScript(addUsageSource)
+	addUsage       = redis.NewScript(usageLogSource + addUsageSource)
 	//go:embed lua/usage_compact.lua
 	compactUsageSource string
 	compactUsage       = redis.NewScript(compactUsageSource)
@@ -98,6 +98,9 @@ func addKeys(b usage.Batch) []string {
 	keys := []string{usagePrefix + "writers", usagePrefix + "writers:seen", periodsKey, usageCallersKey(b.Hour)}
 	for _, p := range b.Periods() {
 		keys = append(keys, sumsKey(p))
+	}
+	if b.IsLogged {
+		keys = append(keys, changesKey(usage.Day.At(b.Hour.Start())))
 	}
 	return keys
 }

@@ -79,7 +79,7 @@ func (d *deployment) links() (all []*link) {
 
 func (d *deployment) start() *gateway {
 	l := d.link()
-	config := usage.Config{Storage: l, Lists: l, Logger: slog.New(slog.DiscardHandler)}
+	config := usage.Config{Storage: l.storage(), Lists: l, Logger: slog.New(slog.DiscardHandler)}
 	if d.hasLimits {
 		config.HasLimits = func() bool { return true }
 		config.HasBillingDays = config.HasLimits

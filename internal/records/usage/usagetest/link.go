@@ -5,6 +5,7 @@ import (
 	"errors"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/records/usage"
@@ -49,15 +50,39 @@ type link struct {
 	cut     atomic.Bool
 	lossy   atomic.Bool // every third reply to a write is lost
 	writes  atomic.Int64
+	reads   atomic.Int64 // number of reads of sums, without those of the log
+
+	latency time.Duration // time for each direction
+	isOld   bool          // like 0.15.0, the gateway neither writes nor reads the log of changes
 }
 
 func (l *link) place() usage.Place { return usage.Place{Usage: l, Lists: l} }
+
+// storage returns the link, as a usage.ChangeLog if its server is one.
+func (l *link) storage() usage.Storage {
+	if log, ok := l.to.Usage.(usage.ChangeLog); ok && !l.isOld {
+		return linkWithLog{l, log}
+	}
+	return l
+}
+
+type linkWithLog struct {
+	*link
+	log usage.ChangeLog
+}
+
+func (l linkWithLog) Changes(_ context.Context, day usage.Period, since usage.Cursor) (usage.Changes, error) {
+	return call(l.link, func(ctx context.Context) (usage.Changes, error) { return l.log.Changes(ctx, day, since) })
+}
 
 func call[T any](l *link, do func(context.Context) (T, error)) (result T, err error) {
 	if l.cut.Load() {
 		return result, errCut
 	}
+
+	time.Sleep(l.latency)
 	l.outside.run(func() { result, err = do(context.Background()) })
+	time.Sleep(l.latency)
 	return result, err
 }
 
@@ -71,12 +96,14 @@ func write[T any](l *link, do func(context.Context) (T, error)) (T, error) {
 }
 
 func (l *link) Add(_ context.Context, b usage.Batch) (int64, error) {
+	b.IsLogged = b.IsLogged && !l.isOld
 	return write(l, func(ctx context.Context) (int64, error) { return l.to.Usage.Add(ctx, b) })
 }
 
 func (l *link) Periods(context.Context) ([]usage.Summary, error) { return call(l, l.to.Usage.Periods) }
 
 func (l *link) Read(_ context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
+	l.reads.Add(1)
 	s.OnPage = nil // it uses the bubble's timers
 	_, err := call(l, func(ctx context.Context) (any, error) { return nil, l.to.Usage.Read(ctx, s, visit) })
 	return err

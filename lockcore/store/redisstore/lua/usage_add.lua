@@ -10,12 +10,15 @@
 --                                        the requests that it may have sent before, its kind and its id
 --       5... {audit}{usage}:<period>     hash: project -> its numbers, and credits:<project> -> its credits, if any.
 --                                        The month, perhaps the day, perhaps the hour; a copy names only one of them
+--       last, if the write is logged: {audit}{usage}:changes:<day>
 -- ARGV  1 writer  2 number of its entries before these  3 seconds to remember a writer  4 callers of a project
 --       5... project, numbers, callers and credits of each entry; the last two may be empty
--- Returns how many of the writer's entries were added so far.
+-- Returns how many of the writer's entries were added so far. It needs usage_log.lua.
 
-local field_bytes = 150 -- of a field with its value and its bucket
-local work_limit = 600  -- callers and entries in one call: lock requests wait meanwhile
+local work_limit = 600 -- callers and entries in one call: lock requests wait meanwhile
+
+local log = string.find(KEYS[#KEYS], ':changes:', 1, true) and KEYS[#KEYS]
+local last_period = log and #KEYS - 1 or #KEYS
 
 local after, max_callers = tonumber(ARGV[2]), tonumber(ARGV[4])
 local count = (#ARGV - 4) / 4
@@ -116,10 +119,43 @@ local function merge_callers(stored_text, added_text)
   return table.concat(lines, '\n'), #names
 end
 
+-- spent_in returns the requests and credits of projects in a period, as texts. known has the fields that were just written.
+local function spent_in(key, projects, known)
+  local unknown = {}
+  for _, project in ipairs(projects) do
+    if not known['credits:' .. project] then
+      unknown[#unknown + 1] = 'credits:' .. project
+    end
+  end
+  if #unknown > 0 then
+    for i, credits in ipairs(redis.call('HMGET', key, unpack(unknown))) do
+      known[unknown[i]] = credits or '0 '
+    end
+  end
+
+  local spent = {}
+  for i, project in ipairs(projects) do
+    spent[i] = string.match(known[project], '^%d+ ') .. string.match(known['credits:' .. project], '^%d+ ')
+  end
+  return spent
+end
+
+local function log_write(projects, month, day, entries)
+  local in_month = spent_in(KEYS[5], projects, month.fields)
+  local in_day = spent_in(KEYS[6], projects, day.fields)
+
+  local lines = {}
+  for i, project in ipairs(projects) do
+    lines[i] = in_month[i] .. in_day[i] .. project
+  end
+  append_record(log, day.entries - entries, day.entries, lines)
+end
+
 -- Work out everything before the first write. A full Redis refuses that one, and permits all after it.
-local has_hour = #KEYS == 7
+local has_hour = last_period == 7
 local changed, added = {}, {} -- the fields to change in each period, and what to add to each
 local taken, new_callers, caller_bytes, work = 0, {}, 0, 0
+local logged = {} -- the projects that have called the API
 local total = { 0, 0, 0, 0, 0 }
 for i = 5 + 4 * (position - after), #ARGV, 4 do
   taken = taken + 1
@@ -135,6 +171,11 @@ for i = 5 + 4 * (position - after), #ARGV, 4 do
     changed[#changed + 1] = 'credits:' .. ARGV[i]
     added[#changed] = read_entry(ARGV[i + 3], 3)
     work = work + 10
+  end
+
+  local has_called_api = entry.numbers[1] ~= '0' or entry.numbers[3] ~= '0' or ARGV[i + 3] ~= ''
+  if has_called_api then
+    logged[#logged + 1] = ARGV[i]
   end
 
   if has_hour and ARGV[i + 2] ~= '' then
@@ -165,11 +206,15 @@ end
 if #new_callers > 0 then
   redis.call('HSET', KEYS[4], unpack(new_callers))
 end
-for k = 5, #KEYS do
+
+local written = {} -- the new fields of each period, and its number of entries
+for k = 5, last_period do
+  local by_name = {}
   local bytes, fields = k == 7 and caller_bytes or 0, {}
   for i, stored in ipairs(redis.call('HMGET', KEYS[k], unpack(changed))) do
     fields[2 * i - 1] = changed[i]
     fields[2 * i] = add_sums(stored, added[i])
+    by_name[changed[i]] = fields[2 * i]
     bytes = bytes + (stored and 0 or field_bytes)
   end
   redis.call('HSET', KEYS[k], unpack(fields))
@@ -179,5 +224,10 @@ for k = 5, #KEYS do
   total[6] = math.max(bytes, -summary[6]) -- shorter callers may have replaced others
   total[7] = taken
   redis.call('HSET', KEYS[3], period, table.concat(add(summary, total, 7), ' '))
+  written[k] = { fields = by_name, entries = tonumber(summary[7]) }
+end
+
+if log then
+  pcall(log_write, logged, written[5], written[6], taken) -- if it fails, readers find the chain broken, and scan
 end
 return position

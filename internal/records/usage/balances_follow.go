@@ -1,0 +1,97 @@
+package usage
+
+import (
+	"context"
+	"time"
+)
+
+// keepFollowing reads the ChangeLog after each tick, until ctx ends. Only then does it allow a scan, because a scan counts
+// only if the log has all changes since its start.
+func (br *balanceReader) keepFollowing(ctx context.Context) {
+	var cursor Cursor
+	for br.followDue.await(ctx) {
+		if br.log != nil && br.config.HasLimits() {
+			cursor = br.follow(ctx, cursor)
+			br.notePolicy()
+		}
+		br.scanDue.send()
+	}
+}
+
+// follow applies the changes since a cursor, and returns the next cursor.
+func (br *balanceReader) follow(ctx context.Context, since Cursor) Cursor {
+	r := br.beginRead(byLog)
+	limited, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+
+	changes, err := br.log.Changes(limited, r.day, since)
+	if err == nil {
+		err = br.setBalances(ctx, r, changes.Totals)
+	}
+	if err != nil {
+		// This isn't an outage unless the other reads fail too, and then they report it.
+		br.config.Logger.Debug("the latest changes of usage can't be read, so all usage is read instead", "error", err)
+		br.mu.Lock()
+		defer br.mu.Unlock()
+		br.requireScan()
+		return since
+	}
+
+	if isComplete := br.extendCoverage(r, since, changes); isComplete {
+		br.narrowWanted()
+	}
+	return changes.Next
+}
+
+// extendCoverage notes a read of the log, and reports whether the coverage is complete.
+func (br *balanceReader) extendCoverage(r readStart, since Cursor, changes Changes) (isComplete bool) {
+	br.mu.Lock()
+	defer br.mu.Unlock()
+
+	switch {
+	case changes.Next.Day != since.Day:
+		clear(br.skipped) // the scan finds those that still have usage
+		br.requireFullScan()
+	case changes.Next.EarlierDays != since.EarlierDays:
+		br.requireFullScan()
+	case !changes.IsComplete:
+		br.requireScan()
+	}
+	br.coverage.day = r.day
+	br.coverage.until = r.began
+
+	now := time.Now()
+	if !br.coverage.isComplete(now) {
+		return false
+	}
+	br.outcomes.succeeded = now
+	return true
+}
+
+// narrowWanted leaves only those balances to be read directly that the log can't set right.
+func (br *balanceReader) narrowWanted() {
+	for _, project := range br.members(br.wanted) {
+		br.mu.Lock()
+		if br.balances[project].isLoaded() {
+			delete(br.wanted, project)
+		}
+		br.mu.Unlock()
+	}
+
+	for _, project := range br.members(br.doubted) {
+		br.mu.Lock()
+		if br.writeEnded != stillWriting { // otherwise this read couldn't lower the balance either
+			br.wanted.add(project)
+		}
+		br.mu.Unlock()
+	}
+}
+
+// requireScan notes that the balances may lack a change, until a scan that begins later has succeeded. The caller holds mu.
+func (br *balanceReader) requireScan() { br.coverage.from = br.lastRead + 1 }
+
+// requireFullScan is requireScan for a change that may also affect the earlier days of billing months.
+func (br *balanceReader) requireFullScan() {
+	br.requireScan()
+	br.coverage.daysFrom = br.coverage.from
+}

@@ -1,0 +1,74 @@
+package usage
+
+import (
+	"context"
+
+	"github.com/google/uuid"
+)
+
+// A new quota or billing day changes a balance without any write, so the ChangeLog doesn't show it. This file finds such
+// projects in memory, after each change of the policy. Requests don't wait for that.
+
+// skip reports whether a project without a quota can be left out of a read. If so, the next review considers it.
+func (br *balanceReader) skip(project uuid.UUID) bool {
+	if br.log == nil {
+		return true
+	}
+
+	br.mu.Lock()
+	defer br.mu.Unlock()
+	if br.balances[project] != nil { // its quota may return
+		return false
+	}
+	br.skipped.add(project)
+	return true
+}
+
+// notePolicy makes a review due if the policy has changed. It runs between two reads of the log, so that no such read
+// still applies the old policy during the review.
+func (br *balanceReader) notePolicy() {
+	version := br.config.PolicyVersion()
+
+	br.mu.Lock()
+	defer br.mu.Unlock()
+	br.policy = version
+}
+
+// review reads the projects that have got their first quota, or another billing day.
+func (br *balanceReader) review(ctx context.Context) {
+	br.mu.Lock()
+	br.reviewed = br.policy
+	mayMissSome := br.skipped.isFull()
+	br.mu.Unlock()
+
+	changed := br.changedProjects(ctx)
+	if !mayMissSome && len(changed) <= projectsPerTick { // a scan reads many projects in fewer round trips
+		if err := br.readDirectly(ctx, changed, afterTick); err == nil {
+			return
+		}
+	}
+
+	br.mu.Lock()
+	defer br.mu.Unlock()
+	br.requireScan()
+	br.coverage.scannedLastMonth = 0 // some of them may have no usage in this calendar month
+	br.scanDue.send()
+}
+
+func (br *balanceReader) changedProjects(ctx context.Context) (changed []uuid.UUID) {
+	pace := newPacer()
+	for project, b := range br.copies() {
+		if max(1, br.config.Allowed(project).BillingDay) != b.billingDay {
+			changed = append(changed, project)
+		}
+		pace.rest(ctx)
+	}
+
+	for _, project := range br.members(br.skipped) {
+		if br.config.Allowed(project).Any() {
+			changed = append(changed, project)
+		}
+		pace.rest(ctx)
+	}
+	return changed
+}

@@ -1,0 +1,119 @@
+package redisstore
+
+import (
+	"context"
+	_ "embed"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/google/uuid"
+	"github.com/redis/go-redis/v9"
+
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+const (
+	recordsPerRead = 200 // a reply then has at most about 300 KB
+	earlierDays    = 30  // most days of a billing month before today
+)
+
+var (
+	//go:embed lua/usage_log.lua
+	usageLogSource string
+	//go:embed lua/usage_changes.lua
+	readChangesSource string
+	readChanges       = redis.NewScript(usageLogSource + readChangesSource)
+)
+
+var _ usage.ChangeLog = usageKeys{}
+
+func changesKey(day usage.Period) string { return usagePrefix + "changes:" + day.String() }
+
+// Changes implements usage.ChangeLog. usage_log.lua describes the records, and how they prove that none is missing.
+func (u usageKeys) Changes(ctx context.Context, day usage.Period, since usage.Cursor) (usage.Changes, error) {
+	totals := map[uuid.UUID]usage.Totals{}
+	for reached := since; ; {
+		current, records, err := u.readRecords(ctx, day, reached.Record)
+		if err != nil {
+			return usage.Changes{}, err
+		}
+
+		for _, record := range records {
+			id, ok := applyRecord(record, reached.Record, totals)
+			if !ok {
+				return usage.Changes{Next: current}, nil
+			}
+			reached.Record = id
+		}
+
+		if reached == current {
+			return usage.Changes{Next: current, IsComplete: true, Totals: totals}, nil
+		}
+		if len(records) < recordsPerRead {
+			return usage.Changes{Next: current}, nil
+		}
+	}
+}
+
+// readRecords runs usage_changes.lua.
+func (u usageKeys) readRecords(ctx context.Context, day usage.Period, after int64) (current usage.Cursor, records []string, err error) {
+	month := usage.Month.At(day.Start())
+	lastMonth := usage.Month.At(month.Start().Add(-time.Hour))
+	args := []any{after, recordsPerRead, month.String(), day.String(), lastMonth.String()}
+	for i := range earlierDays {
+		args = append(args, usage.Day.At(day.Start().AddDate(0, 0, -1-i)).String())
+	}
+
+	keys := []string{periodsKey, sumsKey(month), sumsKey(day), changesKey(day)}
+	reply, err := readChanges.Run(ctx, u.client, keys, args...).StringSlice()
+	if err != nil {
+		return current, nil, err
+	}
+
+	current = usage.Cursor{Day: day, Unlogged: reply[1], EarlierDays: reply[2]}
+	current.Record, err = strconv.ParseInt(reply[0], 10, 64)
+	return current, reply[3:], err
+}
+
+// applyRecord puts the sums of a record into totals, and returns its id. It reports false if the record is damaged, or
+// doesn't directly follow the one with the id after.
+func applyRecord(record string, after int64, totals map[uuid.UUID]usage.Totals) (id int64, ok bool) {
+	head, lines, _ := strings.Cut(record, "\n")
+	var previous, entries, projects int64
+	if _, ok := cutNumbers(head, &id, &previous, &entries, &projects); !ok || previous != after {
+		return 0, false
+	}
+
+	for line := range strings.Lines(lines) {
+		var t usage.Totals
+		rest, ok := cutNumbers(line, &t.Month.Requests, &t.Month.Credits, &t.Day.Requests, &t.Day.Credits)
+		project, err := uuid.Parse(strings.TrimSuffix(rest, "\n"))
+		if !ok || err != nil {
+			return 0, false
+		}
+		totals[project] = t
+		projects--
+	}
+	return id, projects == 0
+}
+
+// cutNumbers is like usage.ParseNumbers, but reports false if a number is missing or invalid.
+func cutNumbers(text string, numbers ...*int64) (rest string, ok bool) {
+	for _, n := range numbers {
+		digits, after, _ := strings.Cut(text, " ")
+		value, err := strconv.ParseInt(digits, 10, 64)
+		if err != nil || value < 0 {
+			return "", false
+		}
+		*n = value
+		text = after
+	}
+	return text, true
+}
+
+// dropChanges frees the memory of the log, whose readers then scan. Yesterday's log still exists just after midnight.
+func (u usageKeys) dropChanges(ctx context.Context) error {
+	now := time.Now()
+	return u.client.Del(ctx, changesKey(usage.Day.At(now)), changesKey(usage.Day.At(now.Add(-time.Hour)))).Err()
+}
