@@ -59,6 +59,7 @@ func (b countingBench) start(path string, delay time.Duration, given harness.Set
 
 	s := startMeasured(b.t, path, given)
 	s.storePID = pidOf(b.t, redis)
+	s.store = redis
 	return s
 }
 

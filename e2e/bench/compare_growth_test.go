@@ -4,15 +4,23 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
+	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	meter "github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/records/usage/usagetest"
 )
 
-// TestCompareGrowth prints what a request costs with 100,000 customers, and with 1,000. It measures for two minutes, because
-// some background work runs only once a minute.
+// TestCompareGrowth prints what a gateway costs with 100,000 customers, and with 1,000. It measures requests for two minutes,
+// because some background work runs only once a minute.
 func TestCompareGrowth(t *testing.T) {
 	if !*compare {
 		t.Skip("takes minutes; run it with make compare")
@@ -29,17 +37,89 @@ func TestCompareGrowth(t *testing.T) {
 			loads = append(loads, b.newSteadyLoad(path, some, func(int) harness.Request { return anyCustomer(some) }))
 		}
 	})
-	costs := measureSteadily(t, loads, 150, 2*time.Minute)
 
-	printRow("CPU time at 150 requests a second", "100,000 projects", "1,000 projects")
-	printPair := func(title string, many, few float64) {
-		printRow(title, fmt.Sprintf("%.0f µs (%.2f)", many, many/few), fmt.Sprintf("%.0f µs", few))
+	printPairs := func(title, format string, value func(load int) float64) {
+		printRow(title, "100,000 projects", "1,000 projects")
+		for i, name := range names {
+			many, few := value(2*i), value(2*i+1)
+			printRow(name, fmt.Sprintf(format+" (%.2f)", many, many/few), fmt.Sprintf(format, few))
+		}
 	}
+	printCosts := func(who string) {
+		costs := measureSteadily(t, loads, 150, 2*time.Minute)
+		printPairs("CPU time at 150 requests a second, "+who, "%.0f µs", func(i int) float64 { return costs[i].gateway })
+		printPairs("Redis's CPU time", "%.0f µs", func(i int) float64 { return costs[i].redis })
+	}
+
+	printCosts("all call")
+	for i := range loads {
+		loads[i].request = func(int) harness.Request { return anyCustomer(keys[:1000]) }
+	}
+	printCosts("1,000 call")
+
+	b.printLateRefusals(names, loads)
+	traffic := idleTraffic(t, loads)
+	printPairs("an idle gateway's traffic to Redis", "%.1f KB/s", func(i int) float64 { return traffic[i] / 1000 })
+}
+
+// printLateRefusals stores usage that exhausts a customer's quota, as another gateway would up to 5 seconds after the
+// requests. It prints how many such customers are still served 10 seconds later.
+func (b countingBench) printLateRefusals(names []string, loads []steadyLoad) {
+	const customers = 55 // one for each second between two scans
+	issuer := harness.New(b.t, b.shared)
+	var stores []meter.Storage
+	for _, l := range loads {
+		stores = append(stores, usageIn(b.t, l.server.store.URL()))
+	}
+
+	served := make([]atomic.Int64, len(loads))
+	steadily(len(loads), customers*time.Second, func(n int) {
+		i := n % len(loads)
+		e := usagetest.Requests(uuid.New(), 1)
+		e.Credits = 1e9
+		storeUsage(b.t, stores[i], time.Now(), e)
+		time.Sleep(10 * time.Second)
+
+		key := "Bearer " + issuer.Mint(b.t, auth.Grant{Kind: auth.ServiceRole, Project: e.Project})
+		if err := loads[i].client.send(anyCustomer([]string{key}), harness.MaxWait); err == nil {
+			served[i].Add(1)
+		} else if !strings.Contains(err.Error(), "status 429") {
+			b.t.Error(err)
+		}
+	})
+
+	printRow(fmt.Sprint("served 15 s later, of ", customers, " exhausted customers"), "100,000 projects", "1,000 projects")
 	for i, name := range names {
-		many, few := costs[2*i], costs[2*i+1]
-		printPair(name, many.gateway, few.gateway)
-		printPair("its Redis", many.redis, few.redis)
+		printRow(name, served[2*i].Load(), served[2*i+1].Load())
 	}
+}
+
+// idleTraffic returns the bytes per second that each gateway's Redis receives and sends.
+func idleTraffic(t *testing.T, loads []steadyLoad) (perSecond []float64) {
+	const length = 55 * time.Second // the time between two scans of 100,000 projects
+	bytesSoFar := func(l steadyLoad) (sum float64) {
+		stats := l.server.store.Client(t).InfoMap(t.Context(), "stats")
+		for _, field := range []string{"total_net_input_bytes", "total_net_output_bytes"} {
+			n, err := strconv.ParseFloat(stats.Item("Stats", field), 64)
+			if err != nil {
+				t.Fatal(err)
+			}
+			sum += n
+		}
+		return sum
+	}
+
+	time.Sleep(70 * time.Second) // until the last usage is confirmed, and the list of keys is trimmed
+	var before []float64
+	for _, l := range loads {
+		before = append(before, bytesSoFar(l))
+	}
+
+	time.Sleep(length)
+	for i, l := range loads {
+		perSecond = append(perSecond, (bytesSoFar(l)-before[i])/length.Seconds())
+	}
+	return perSecond
 }
 
 // TestComparePauses prints what a request costs if its customer then pauses for so long that the settlement needs a call of

@@ -46,7 +46,8 @@ type server struct {
 	address string
 	pid     int
 
-	storePID int // of its Redis; 0 if that isn't measured
+	storePID int               // of its Redis; 0 if that isn't measured
+	store    *redistest.Server // its Redis, if a countingBench has started it
 }
 
 var kibibyte = strings.Repeat("x", 1024)

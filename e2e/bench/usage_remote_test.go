@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -85,6 +86,94 @@ routes: {/: {auth: required, cost: 1}}`, quota)),
 	}
 	t.Logf("%d customers: %s; usage was complete %v later; the gateway used %.0f MiB",
 		customers, locks, time.Since(ended).Round(time.Second), peakMemory(t, g))
+}
+
+// TestScale_NewQuotasWithARemoteRedis gives many customers their first quota, and then other billing days, while they call.
+// Three more customers never call. Each has used 90% of the quota on one of the last days, so each step adds one alert.
+func TestScale_NewQuotasWithARemoteRedis(t *testing.T) {
+	testkit.Long(t)
+	testkit.AvoidMidnight(sized(2*time.Minute, 10*time.Minute))
+	daysAgo := func(days int) time.Time { return time.Now().UTC().AddDate(0, 0, -days) }
+
+	const routes = "routes: {/: {auth: required}}\n"
+	redis := harness.StartRedis(t)
+	fleet, s := fixture.NewEmptyFleet(t, "redis://"+relay.Distant(t, redis.Addr, 80*time.Millisecond), harness.BoltURL(t))
+	s["GATEWAY_UPSTREAM"] = "http://" + fixture.StartNginx(t, "location / { return 204; }", "").Address
+	s["GATEWAY_POLICY_FILE"] = harness.WriteFile(t, "policy.yaml", routes)
+	g := harness.New(t, s)
+	fleet.Gateways[0] = g
+
+	var keys []string
+	var entries []meter.Entry
+	for range sized(500, 100_000) {
+		e := usagetest.Requests(uuid.New(), 1)
+		entries = append(entries, e)
+		keys = append(keys, "Bearer "+g.Mint(t, auth.Grant{Kind: auth.ServiceRole, Project: e.Project, KeyID: "key"}))
+	}
+	storage := usageIn(t, redis.URL())
+	storeUsage(t, storage, time.Now(), entries...)
+	quiet := []uuid.UUID{uuid.New(), uuid.New(), uuid.New()}
+	for days, project := range quiet {
+		storeUsage(t, storage, daysAgo(days), usagetest.Requests(project, 900))
+	}
+
+	g.Run()
+	defer keepCalling(t, g, keys, sized(20, 200))()
+	setDefault := func(billingDay int) {
+		limits := fmt.Sprintf("default: {requests_per_month: 1000, billing_day: %d, when_usage_unavailable: refuse}", billingDay)
+		harness.Rewrite(t, s["GATEWAY_POLICY_FILE"], routes+limits)
+	}
+
+	setDefault(daysAgo(0).Day())
+	untilNearLimits(t, g, "a first quota", 1)
+	setDefault(daysAgo(1).Day())
+	untilNearLimits(t, g, "a billing day from the file", 2)
+	fleet.Change(http.MethodPut, fixture.RegistryPath(quiet[2]), fmt.Sprintf(`{"name":"acme","billing_day":%d}`, daysAgo(2).Day()))
+	untilNearLimits(t, g, "a billing day from the registry", 3)
+}
+
+// keepCalling sends requests of random customers, all of which have to succeed.
+func keepCalling(t *testing.T, g *harness.Gateway, keys []string, perSecond int) (stop func()) {
+	c := newLoadClient(t, server{address: strings.TrimPrefix(g.URL, "http://")})
+	var isOver atomic.Bool
+	var firstFailure sync.Once
+	var calling sync.WaitGroup
+	calling.Go(func() {
+		for !isOver.Load() {
+			steadily(perSecond, time.Second, func(int) {
+				if err := c.send(anyCustomer(keys), harness.MaxWait); err != nil {
+					firstFailure.Do(func() { t.Error(err) })
+				}
+			})
+		}
+	})
+
+	return func() {
+		isOver.Store(true)
+		calling.Wait()
+	}
+}
+
+// untilNearLimits waits for a number of projects in the metric of the 80% alert. It allows time for several scans.
+func untilNearLimits(t *testing.T, g *harness.Gateway, after string, want int) {
+	t.Helper()
+	for began := time.Now(); ; time.Sleep(time.Second) {
+		_, metrics := g.AdminGet("/metrics")
+		got := strings.Count(metrics, "gateway_project_usage_ratio{")
+		if got == want {
+			t.Logf("after %s, the metric took %v", after, time.Since(began).Round(time.Second))
+			return
+		}
+		if time.Since(began) > sized(harness.MaxWait, 4*harness.MaxWait) {
+			t.Fatalf("after %s, %d projects are near their quota, want %d", after, got, want)
+		}
+	}
+}
+
+// storeUsage writes usage as a gateway does.
+func storeUsage(t *testing.T, to meter.Storage, at time.Time, entries ...meter.Entry) {
+	t.Helper()
+	usagetest.AddAll(t, to, meter.Batch{Writer: rand.Text(), Hour: meter.Hour.At(at), Finest: meter.Day, Entries: entries, IsLogged: true})
 }
 
 func usageIn(t *testing.T, redisURL string) meter.Storage {
