@@ -89,6 +89,19 @@ func TestFollow_LowersABalanceThatABusyScanCouldNot(t *testing.T) {
 	})
 }
 
+func TestFollow_EndsTheProblemOfAFailedRead(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		s.useElsewhere(4)
+		m, _ := s.follower(tenADay)
+		m.reader.noteDirectRead(t.Context(), errAway)
+
+		sleep(2 * scanTime)
+		if err := m.ReadErr(); err != nil {
+			t.Errorf("a minute after one failed read, an idle gateway reports %q, want no problem", err)
+		}
+	})
+}
+
 func TestReview_LoadsFirstQuotasWithoutARequest(t *testing.T) {
 	for name, c := range map[string]struct {
 		projects  int
@@ -120,6 +133,20 @@ func TestReview_LoadsFirstQuotasWithoutARequest(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestFollow_KeepsABalanceCurrentWhileItsQuotaIsLifted(t *testing.T) {
+	inBubble(t, func(t *testing.T, s *server) {
+		s.useElsewhere(4)
+		m, log := s.follower(tenADay)
+		log.allowed.Store(&Allowed{})
+		s.useElsewhere(6)
+		log.hasGap.Store(true)
+		sleep(2 * scanTime)
+
+		log.allowed.Store(&tenADay)
+		wantToday(t, "right after the quota has returned", m, 10)
+	})
 }
 
 func TestBalance_OutdatedReadKeepsTheEarlierDaysOfABillingMonth(t *testing.T) {
