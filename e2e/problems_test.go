@@ -17,7 +17,9 @@ func TestProblems_AreShownOnceEverywhere(t *testing.T) {
 	const problem = "store is unavailable, so lock requests get 503"
 	history, lost := harness.StartRedis(t), harness.StartRedis(t)
 	cut := harness.Start(t, harness.Settings{"GATEWAY_STORE": lost.URL(), "GATEWAY_AUDIT_HISTORY": history.URL()})
-	other := harness.Start(t, harness.Settings{"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_AUDIT_HISTORY": history.URL()})
+	other := harness.Start(t, harness.Settings{
+		"GATEWAY_STORE": harness.StartRedis(t).URL(), "GATEWAY_AUDIT_HISTORY": history.URL(), "GATEWAY_JWT_SECRET": cut.Settings["GATEWAY_JWT_SECRET"],
+	})
 	mentions := func(g *harness.Gateway, path string) int {
 		_, body := g.AdminGet(path)
 		if path == "/gateways" { // its warnings repeat the title
