@@ -74,7 +74,8 @@ func TestDay_LeavesMemoryToLeases(t *testing.T) {
 func TestDay_CountsNewCallersWhileAReplicaStalls(t *testing.T) {
 	t.Parallel()
 	const limit = 16 << 20
-	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", strconv.Itoa(limit))
+	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", strconv.Itoa(limit),
+		"--repl-backlog-size", "1mb") // the backlog does count, and Valkey's default is 10 MB
 	s := openStore(t, server.URL())
 	client := server.Client(t)
 
