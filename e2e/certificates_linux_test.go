@@ -232,7 +232,7 @@ func TestCertificates_SwitchFromFilesFailsNoHandshake(t *testing.T) {
 	withoutServers, _, _ := strings.Cut(e.config, "server one "+e.gateways[0].Settings["GATEWAY_REDIRECT_ADDR"])
 	e.startBalancer(harness.WriteFile(t, "haproxy.cfg", withoutServers+strings.Replace(server, "10.0.1.3:8080", redirects, 1)+"\n"))
 
-	worker := reconnectFrom(t, e.front.Client(t, e.project), "127.0.3.1")
+	worker := reconnectFrom(e.front.Client(t, e.project), "127.0.3.1")
 	transportOf(worker).TLSClientConfig.InsecureSkipVerify = true // the files are for another name than the new certificate
 	stopWorker := holdAndCall(t, worker)
 

@@ -75,7 +75,7 @@ func TestHTTP2_RollingRestartLosesNoRequestOfNode(t *testing.T) {
 	}
 	e.startBalancer(harness.WriteFile(t, "haproxy.cfg", e.config))
 
-	worker := reconnectFrom(t, e.front.Client(t, e.project), "127.0.3.1")
+	worker := reconnectFrom(e.front.Client(t, e.project), "127.0.3.1")
 	stopWorker := holdAndCall(t, worker)
 	finishes := map[string]func() map[string]int{}
 	for _, client := range nodeClients {

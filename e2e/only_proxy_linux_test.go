@@ -87,7 +87,7 @@ func (e *tcpEdge) startBalancer(path string) *exec.Cmd {
 }
 
 // reconnectFrom makes the client open a connection from a loopback address for each request.
-func reconnectFrom(t *testing.T, c *harness.Client, ip string) *harness.Client {
+func reconnectFrom(c *harness.Client, ip string) *harness.Client {
 	transportOf(c.From(net.ParseIP(ip))).TLSClientConfig = &tls.Config{RootCAs: c.Gateway.Roots}
 	transportOf(c).DisableKeepAlives = true
 	return c
@@ -105,7 +105,7 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 		g.Run()
 	}
 	e.startBalancer(harness.WriteFile(t, "haproxy.cfg", e.config))
-	visitor := func(ip string) *harness.Client { return reconnectFrom(t, e.front.ClientWith(t, ""), ip) }
+	visitor := func(ip string) *harness.Client { return reconnectFrom(e.front.ClientWith(t, ""), ip) }
 
 	// Each visitor has its own address and limit, and can't forge another.
 	for i := range 20 {
@@ -120,7 +120,7 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 
 	// Only the balancer needs a header, and only at the public listener.
 	one := e.gateways[0]
-	reconnectFrom(t, one.Client(t, e.project), worker).Read("key").Free()
+	reconnectFrom(one.Client(t, e.project), worker).Read("key").Free()
 	if r, err := one.ClientWith(t, "").Send(harness.Get("/")); err == nil {
 		t.Errorf("from the balancer's address, without a header: %v; want a closed connection", r)
 	}
@@ -131,7 +131,7 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 	}
 
 	// A waiter that disconnects leaves the line.
-	holder, token := reconnectFrom(t, e.front.Client(t, e.project), worker), uuid.New()
+	holder, token := reconnectFrom(e.front.Client(t, e.project), worker), uuid.New()
 	holder.Acquire("key", token, 600).Granted(http.StatusCreated)
 	ctx, leave := context.WithCancel(t.Context())
 	startWaiter(ctx, t, holder)
@@ -190,7 +190,7 @@ func TestOnlyProxy_SwitchingOverFailsNoRequest(t *testing.T) {
 	haproxy := e.startBalancer(path)
 
 	const ip = "127.0.3.1"
-	reconnecting, steady := reconnectFrom(t, e.front.Client(t, e.project), ip), e.front.Client(t, e.project)
+	reconnecting, steady := reconnectFrom(e.front.Client(t, e.project), ip), e.front.Client(t, e.project)
 	defer holdAndCall(t, reconnecting)()
 	defer holdAndCall(t, steady)()
 
