@@ -58,6 +58,17 @@ func TestSecret_IsCriticalIfItIsAPublicKey(t *testing.T) {
 	refuse(t, secretFile(t, pem("PUBLIC KEY", public+"\nIDAQAB")), "an issuer's jwks_file")
 }
 
+func TestSecret_ExplainsAPublicKeyThatBeginsLikeAComment(t *testing.T) {
+	const pem = `-----BEGIN PUBLIC KEY-----\n` + random + `\n-----END PUBLIC KEY-----`
+
+	refuse(t, environ("GATEWAY_JWT_SECRET", pem), badsecret.PublicKeyAdvice)
+	refuse(t, environ("GATEWAY_JWT_SECRET", strings.ReplaceAll(pem, `\n`, "\n")), badsecret.PublicKeyAdvice)
+	refuse(t, secretFile(t, pem), badsecret.PublicKeyAdvice)
+
+	accept(t, environ("GATEWAY_JWT_SECRET", pem, "GATEWAY_JWKS_URL", "http://127.0.0.1/jwks.json"), badsecret.PublicKeyAdvice)
+	accept(t, secretFile(t, random+"\n"+pem), badsecret.PublicKeyAdvice)
+}
+
 func TestSecret_GetsAWarningIfItIsAReference(t *testing.T) {
 	accept(t, environ("GATEWAY_JWT_SECRET", "/run/secrets/gateway-jwt-secret.txt"), "looks like a path")
 	accept(t, secretFile(t, "vault:secret/data/production/gateway#jwt"), "line 1: this looks like a path")

@@ -30,7 +30,13 @@ func (p *problems) checkKeys(s *Settings) bool {
 }
 
 func (p *problems) missingKeys() {
-	p.add("GATEWAY_JWT_SECRET", "missing, and there is no other key to verify credentials with; set it to the output of: %s "+
+	const name = "GATEWAY_JWT_SECRET"
+	if slices.Contains(p.warnings, name+": "+notASecret) { // it's set, so "missing" would mislead
+		p.add(name, notASecret)
+		return
+	}
+
+	p.add(name, "missing, and there is no other key to verify credentials with; set it to the output of: %s "+
 		"(or set GATEWAY_JWT_SECRET_FILE, GATEWAY_JWKS_FILE or GATEWAY_JWKS_URL, or run gateway dev, which creates a secret)", generator)
 }
 

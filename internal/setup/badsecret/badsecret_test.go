@@ -10,7 +10,7 @@ func TestRandomSecrets_AreNotMistaken(t *testing.T) {
 	const letters = lower + "ABCDEFGHIJKLMNOPQRSTUVWXYZ"
 
 	for alphabet, starts := range map[string][]string{
-		letters + "+/":           {"", "/", "//", "MI", "eyJ"},
+		letters + "+/":           {"", "/", "//", "abc/", "MI", "eyJ"},
 		letters + "-_":           {""},
 		lower + "!@#$%^&*(-_=+)": {"", "@"},
 		letters + "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~": {"", "/", "./", "{", `C:\`},
@@ -32,6 +32,9 @@ func TestIsReference(t *testing.T) {
 	for text, want := range map[string]bool{
 		"/run/secrets/gateway_jwt_secret":                       true,
 		"/run/secrets/gateway/production/jwt":                   true,
+		"/var/run/secrets/gateway/jwtSecretV2File":              true,
+		"config/secrets/gateway-jwt-secret.txt":                 true,
+		"production/api-gateway/jwt-secret":                     true,
 		"@/keys/gateway/jwtSecret.txt":                          true,
 		"~/.config/gateway/JWT_SECRET":                          true,
 		"../../deploy/production/jwt-secret":                    true,
@@ -47,6 +50,7 @@ func TestIsReference(t *testing.T) {
 
 		"/etc/Zm9yIHRlc3RzIG9ubHkgMDEyMzQ1Njc4OQ": false,
 		"/x7k2m9q4w8e1r5t/Y3U6I0O2P4A8S1D":        false,
+		"correct/horse/battery/staple/2026":       false,
 		"correct-horse-battery-staple-2026":       false,
 	} {
 		if got := IsReference(text); got != want {

@@ -3,7 +3,7 @@ package badsecret
 import "regexp"
 
 const (
-	pathStart = `(@?(~|\.\.?)?/|[A-Za-z]:[\\/]+|secrets?/|projects/)`
+	pathStart = `(@?(~|\.\.?)?/|[A-Za-z]:[\\/]+|[a-z]{3,}/)`
 	word      = `([a-z\d]+|[A-Z\d]+|([A-Z]?[a-z]{3,})+\d*)` // random text changes its case more often
 )
 
@@ -13,7 +13,7 @@ var (
 	onlyBase64  = regexp.MustCompile(`^[A-Za-z\d+/]+$`)
 
 	url   = regexp.MustCompile(`^(https?://|[a-z][a-z\d+-]+://[\w ./-]+([:@?#][\w./:@?#&=%-]+)?$)|"jwks?_ur[il]\\?"`)
-	vault = regexp.MustCompile(`^(arn:aws|vault:|(file|ssm):/[\w./-]+$|(secret|keyvault)ref:|@Microsoft\.KeyVault\(|<path:)`)
+	vault = regexp.MustCompile(`^((/var)?/run/secrets/|arn:aws|vault:|(file|ssm):/[\w./-]+$|(secret|keyvault)ref:|@Microsoft\.KeyVault\(|<path:)`)
 )
 
 // IsReference reports whether a text says where a secret is, as a path, a URL, or a reference that a vault's tool
