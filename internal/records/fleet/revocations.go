@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// RevocationsDiffer reports whether another gateway's policy file has other revocations than this one's.
+// RevocationsDiffer reports whether the revocations in another gateway's policy file differ from this one's.
 func (f *Fleet) RevocationsDiffer(ctx context.Context) (bool, error) {
 	others, err := f.others(ctx)
 	return revocationsDiffer(f.config.Describe().RevocationsDigest, others), err
@@ -19,7 +19,7 @@ func revocationsDiffer(own string, others []Gateway) bool {
 	})
 }
 
-// noteDifference remembers when this gateway first saw that the revocations differ, until they agree again. A further
+// noteDifference remembers when this gateway first saw that the revocations differ, until they agree again. Another
 // change doesn't restart that time, or frequent changes would hide a gateway that gets none of them.
 func (f *Fleet) noteDifference(others []Gateway) {
 	if revocationsDiffer(f.config.Describe().RevocationsDigest, others) {
