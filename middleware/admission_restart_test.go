@@ -14,7 +14,9 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/edge/socket"
 	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/wait"
 )
 
@@ -42,10 +44,16 @@ func TestQuota_AppliesBeforeAllBalancesAreLoaded(t *testing.T) {
 		fast, slow, frozen     = time.Millisecond, 6 * time.Second, time.Hour
 		usualWait, readTimeout = 2 * time.Second, 10 * time.Second
 	)
+
+	client, closed := connect(t)
+	_ = client.Close()
+	testkit.Eventually(t, "the client has disconnected", func() bool { return socket.PeerClosed(closed) })
+
 	for _, c := range []struct {
 		limits    string
 		read      time.Duration
 		isCrowded bool
+		isClosed  bool // true if the client has closed at least its sending side
 		want      int
 		after     time.Duration
 	}{
@@ -55,6 +63,8 @@ func TestQuota_AppliesBeforeAllBalancesAreLoaded(t *testing.T) {
 		{limits: strict, read: frozen, want: http.StatusServiceUnavailable, after: readTimeout},
 		{limits: strict, read: fast, isCrowded: true, want: http.StatusOK, after: fast},
 		{limits: strict, read: slow, isCrowded: true, want: http.StatusServiceUnavailable, after: usualWait},
+		{limits: strict, read: fast, isClosed: true, want: http.StatusOK, after: fast},
+		{limits: strict, read: slow, isClosed: true, want: http.StatusServiceUnavailable, after: slow},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			g := newLimited(t, "routes: {/: {auth: required}}\ndefault: {"+c.limits+"}")
@@ -66,6 +76,9 @@ func TestQuota_AppliesBeforeAllBalancesAreLoaded(t *testing.T) {
 			if c.isCrowded {
 				request.conn = lastPlace()
 				clientconn.BeginRequest(request.conn)
+			}
+			if c.isClosed {
+				request.conn = closed
 			}
 
 			began := time.Now()
@@ -98,6 +111,26 @@ func TestQuota_CallerIsCheckedAgainAfterALongWaitForUsage(t *testing.T) {
 		}
 		if got := g.meter.Balance(uuid.Max, 0).Today.Requests; got != 0 {
 			t.Errorf("the project's balance has %d requests, want none", got)
+		}
+	})
+}
+
+// A guard calls its handler right after Admit, so nothing that can wait may follow the fence.
+func TestAdmit_FenceIsCheckedAfterTheCallersSecondCheck(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		g := newLimited(t, "routes: {/: {auth: required}}")
+		slowCheck := func() *policy.Policy {
+			time.Sleep(time.Second) // like a wait for a key set
+			g.counts.fencingToken++
+			return g.policy
+		}
+		g.counts.onCall = func() {
+			time.Sleep(slowAdmission)
+			g.admission.Policy = slowCheck
+		}
+
+		if got := g.send(call{sender: "service 192.0.2.1", path: "/", isFenced: true}); got.status != errFenceEnded.Status {
+			t.Errorf("a request whose lease ended while its caller was checked again got %d, want %d", got.status, errFenceEnded.Status)
 		}
 	})
 }

@@ -134,9 +134,11 @@ func (all balances) spend(project uuid.UUID, spent Amount, at time.Time) {
 func (m *Meter) Load(project uuid.UUID) error { return m.reader.load(project, m.config.LoadTimeout) }
 
 // LoadPatiently is Load for a request that would be rejected after an error. It waits long enough for a new gateway to
-// connect to a remote server.
-func (m *Meter) LoadPatiently(project uuid.UUID) error {
-	return m.reader.load(project, max(m.config.LoadTimeout, patientLoadTimeout))
+// connect to a remote server. isLate reports whether Load would have timed out.
+func (m *Meter) LoadPatiently(project uuid.UUID) (isLate bool, err error) {
+	began := time.Now()
+	err = m.reader.load(project, max(m.config.LoadTimeout, patientLoadTimeout))
+	return time.Since(began) > m.config.LoadTimeout, err
 }
 
 // Balance returns what a project has used or reserved, without waiting for the Storage. It includes this gateway's
