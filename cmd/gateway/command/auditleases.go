@@ -16,7 +16,7 @@ import (
 	"github.com/project-locks/gateway/internal/text/shell"
 )
 
-// lostLeases passes events on to a printer, and notes the requests that have got lock_ownership_lost.
+// lostLeases passes events on to a printer, and notes the requests that got lock_ownership_lost.
 type lostLeases struct {
 	eventPrinter
 	refusals tenure.Refusals
@@ -29,7 +29,7 @@ func (l *lostLeases) print(e *audit.Entry) {
 	l.printed++
 }
 
-// explainLostLeases says how each lease has ended, if a person has asked for one request.
+// explainLostLeases says how each lease ended, if a person asked for one request.
 func (p process) explainLostLeases(ctx context.Context, notes io.Writer, f auditFlags, lost *lostLeases) {
 	if f.isForProgram() || !f.isForOneRequest() {
 		return

@@ -16,8 +16,7 @@ const (
 	maxDrift = 100 * time.Microsecond
 )
 
-// clocks are a lock's events, as a means to compare clocks: an acquire or a renewal has both its gateway's time and the
-// store's.
+// clocks compares gateways' clocks with the store's, using a lock's events: an acquire or a renewal has both times.
 type clocks []*audit.Entry
 
 // period is when a request was in progress, on the store's clock.
@@ -35,7 +34,7 @@ func (c clocks) periodOf(e *audit.Entry) period {
 			continue
 		}
 
-		// The store has decided at some moment during the sample, and has rounded its time to milliseconds.
+		// The store decided at some moment during the sample, and rounded its time to milliseconds.
 		half := sample.End().Sub(sample.Time) / 2
 		tolerance := half + time.Millisecond + age/time.Second*maxDrift
 		if decided, isExact := decidedAt(sample); isExact && tolerance < best.tolerance {

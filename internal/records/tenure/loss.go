@@ -48,7 +48,7 @@ func Scope(refusal *audit.Entry) audit.Query {
 	return audit.Query{ProjectID: refusal.ProjectID, LockPrefix: base, Until: refusal.End().Add(lookAhead)}
 }
 
-// Explain says how the lease behind one of the [Refusals] has ended. The text contains names that clients have chosen.
+// Explain says how the lease behind one of the [Refusals] ended. The text contains names that clients have chosen.
 func Explain(ctx context.Context, source Source, refusal *audit.Entry) string {
 	l := loss{source: source, refusal: refusal}
 	text, err := l.explain(ctx)
@@ -89,7 +89,7 @@ type loss struct {
 
 	leases []*Tenure // the lock's leases, the oldest first
 	clocks clocks
-	readTo time.Time // the time at which a limit has ended the search; zero if it has read everything
+	readTo time.Time // the time at which a limit ended the search; zero if it read everything
 
 	lease       *Tenure      // the lease that the refused request was for
 	hasGaps     bool         // true if events after that lease's last one may be missing
@@ -198,7 +198,7 @@ func (l *loss) mayHaveApplied(e *audit.Entry) bool {
 // lastEvent returns the request that has the lease's last recorded expiry.
 func (l *loss) lastEvent() *audit.Entry { return cmp.Or(l.lease.release, l.lease.extension) }
 
-// next returns the lease that has followed the lost one by the time of the refusal, or nil.
+// next returns the lease that had followed the lost one by the time of the refusal, or nil.
 func (l *loss) next() *Tenure {
 	later := l.leases[slices.Index(l.leases, l.lease)+1:]
 	if len(later) == 0 || l.beganAfterRefusal(later[0]) {

@@ -22,7 +22,7 @@ type Ending string
 const (
 	NotEnded  Ending = ""
 	Released  Ending = "released"
-	Expired   Ending = "expired without a recorded release"
+	Expired   Ending = "due to expire; no release is recorded" // it may have ended earlier, without an event
 	TakenOver Ending = "expired, taken over"
 	Freed     Ending = "freed by an operator"
 	Unknown   Ending = "ended; the history doesn't say how"
@@ -175,7 +175,7 @@ func (ev Evidence) ending(t, next *Tenure) Ending {
 		return TakenOver
 	case followedSoon && t.Acquire != nil && t.Acquire.Owner != next.Acquire.Owner: // no takeover was reported, so it didn't expire
 		return Unknown
-	case ev.mayBeReleased(t):
+	case ev.mayBeReleased(t), ev.wasLostEarly(t):
 		return Unknown
 	}
 	return Expired
@@ -193,6 +193,18 @@ func (ev Evidence) mayBeReleased(t *Tenure) bool {
 		namesNoLease := e.FencingToken == 0
 		isDuringLease := e.Time.After(t.Start) && e.Time.Before(t.expiresAt)
 		return isRelease && mayHaveSucceeded && namesNoLease && isDuringLease
+	})
+}
+
+// wasLostEarly reports whether the lease's owner was refused while the lease should still have been renewable.
+func (ev Evidence) wasLostEarly(t *Tenure) bool {
+	return slices.ContainsFunc(ev.Events, func(e *audit.Entry) bool {
+		if e.Code != lockcore.OwnershipLost.String() || e.Owner != t.owner {
+			return false
+		}
+
+		refused := clocks(ev.Events).periodOf(e)
+		return refused.start.After(t.Start) && t.expiresAt.Sub(refused.end) > lockcore.Margin+refused.tolerance
 	})
 }
 

@@ -92,3 +92,21 @@ func TestTenures_LeaveOutReservations(t *testing.T) {
 		t.Errorf("got %d leases for two reservations, want none", len(got))
 	}
 }
+
+func TestTenures_OwnersEarlyRefusalRulesOutAnExpiry(t *testing.T) {
+	for script, want := range map[string]Ending{
+		"free-all, 10 renew w1":                  Unknown,
+		"10 renew w2":                            Expired,
+		"29.6 renew w1":                          Expired,
+		"behind, 29.6 renew w1":                  Expired,
+		"1 release w1, 2 renew w1, 3 acquire w1": Expired,
+	} {
+		s := scene{gateway: "exact", skews: map[string]time.Duration{"behind": -3 * time.Second}}
+		s.play("0 acquire w1, " + script)
+
+		all := Evidence{Events: s.events, Current: &lockcore.Result{}, ReadAt: s.events[0].Time.Add(time.Hour)}.Tenures()
+		if got := all[len(all)-1].Ending; got != want {
+			t.Errorf("after an acquire by w1 and %q, the last lease's ending is %q, want %q", script, got, want)
+		}
+	}
+}
