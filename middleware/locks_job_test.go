@@ -285,3 +285,44 @@ func TestJob_RunEndsNoLaterIfItsReportWaitsForTheStore(t *testing.T) {
 		}
 	})
 }
+
+// oneJob is a JobWatcher with one project's job "report".
+type oneJob struct {
+	JobWatcher
+	project     uuid.UUID
+	err         error
+	isForgotten bool
+}
+
+func (w *oneJob) Forget(_ context.Context, project uuid.UUID, name string) (bool, error) {
+	w.isForgotten = w.err == nil && project == w.project && name == "report"
+	return w.isForgotten, w.err
+}
+
+func TestJob_IsForgottenOnlyByAValidAndCountedRequest(t *testing.T) {
+	for name, c := range map[string]struct {
+		key               string
+		storeErr, listErr error
+		want              int
+	}{
+		"a watched job":   {key: "report", want: http.StatusNoContent},
+		"another job":     {key: "backup", want: http.StatusNotFound},
+		"an invalid name": {key: "a%20b", want: http.StatusBadRequest},
+		"a failing store": {key: "report", storeErr: store.ErrNotApplied, want: http.StatusServiceUnavailable},
+		"a failing list":  {key: "report", listErr: io.EOF, want: http.StatusServiceUnavailable},
+	} {
+		f := newFixture(t, func() (store.Decision, error) { return store.Decision{At: time.Now()}, c.storeErr })
+		job := &oneJob{project: f.project, err: c.listErr}
+		f.locks.Jobs = job
+		f.app = NewApp(Observer{Requests: f.requests}, nil)
+		f.locks.AddRoutes(f.app)
+
+		response, _ := f.send(http.MethodDelete, "/locks/"+c.key+"/job", "")
+
+		wantForgotten := c.want == http.StatusNoContent
+		if response.StatusCode != c.want || job.isForgotten != wantForgotten || len(f.store.commands) != 1 {
+			t.Errorf("%s: got %d, forgotten: %t, and %d store calls; want %d, %t and 1",
+				name, response.StatusCode, job.isForgotten, len(f.store.commands), c.want, wantForgotten)
+		}
+	}
+}
