@@ -14,7 +14,7 @@ import (
 )
 
 const (
-	evictionSample = 16         // number of entries from which evict picks one
+	evictionSample = 16         // number of entries from which leastNeeded picks one
 	sweepInterval  = 10_000_000 // time between two sweeps, in microseconds
 )
 
@@ -82,10 +82,19 @@ func (l *Ledger) Acknowledge(r Origin, changes ...Change) bool {
 	return true
 }
 
-// Overhear remembers a release that another gateway has acknowledged.
+// Overhear remembers a release that another gateway has acknowledged. It never evicts a lease for that, because every
+// gateway hears of these releases, however many there are.
 func (l *Ledger) Overhear(release Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
+
+	if l.entries[release.Lock] == nil && len(l.entries) >= l.limit {
+		lock, isLease := l.leastNeeded(l.sweptAt)
+		if isLease {
+			return
+		}
+		delete(l.entries, lock)
+	}
 	l.add(release.Lock, entry{Version: release.Version})
 }
 
@@ -130,23 +139,29 @@ func (l *Ledger) share(holder string) string {
 	return *recent
 }
 
-// evict drops one of a few random entries. It prefers a release or a lease that has ended, because forgetting a release
-// at worst keeps a lock taken for too long. Otherwise it drops the oldest lease, which has most likely been renewed or
-// released at another gateway.
 func (l *Ledger) evict(now int64) {
+	lock, isLease := l.leastNeeded(now)
+	delete(l.entries, lock)
+	if isLease {
+		l.forgotten++
+	}
+}
+
+// leastNeeded picks one of a few random entries. It prefers a release or a lease that has ended, because forgetting a
+// release at worst keeps a lock taken for too long. Otherwise it picks the oldest lease, which has most likely been
+// renewed or released at another gateway.
+func (l *Ledger) leastNeeded(now int64) (_ store.LockID, isLease bool) {
 	sample := make([]store.LockID, 0, evictionSample)
 	for lock, e := range l.entries {
 		if !e.isLease(now) {
-			delete(l.entries, lock)
-			return
+			return lock, false
 		}
 		if sample = append(sample, lock); len(sample) == evictionSample {
 			break
 		}
 	}
 
-	delete(l.entries, slices.MinFunc(sample, func(a, b store.LockID) int { return cmp.Compare(l.entries[a].at, l.entries[b].at) }))
-	l.forgotten++
+	return slices.MinFunc(sample, func(a, b store.LockID) int { return cmp.Compare(l.entries[a].at, l.entries[b].at) }), true
 }
 
 // Sweep drops the entries whose leases have all ended at now, in microseconds. It does nothing if it has run recently.

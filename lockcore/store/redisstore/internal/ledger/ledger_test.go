@@ -246,7 +246,7 @@ func TestRestored(t *testing.T) {
 		"lost again":         {after: func(l *Ledger) { l.Review("", Epoch{3, map[int64]int64{2: 20}}, 0) }, want: "a 5 until 60"},
 		"reviewed meanwhile": {before: func(l *Ledger) { l.Review("", Epoch{ID: 3}, 0) }, want: "a 5 until 60"},
 		"freed meanwhile":    {before: func(l *Ledger) { l.Overhear(release("a", 5, 60)) }, want: "a released 5"},
-		"evicted meanwhile":  {before: func(l *Ledger) { l.Overhear(release("b", 6, 60)) }, want: ""},
+		"evicted meanwhile":  {before: func(l *Ledger) { l.Acknowledge(Origin{Ticket: l.Ticket(), Epoch: 2}, release("b", 6, 60)) }, want: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger(1)
@@ -298,6 +298,17 @@ func TestLimit_DropsWhatMattersLeast(t *testing.T) {
 		l.Acknowledge(at(8*second), lease("d", 1, 60))
 		wantKeys(t, l, 1, "a", "c", "d")
 	}
+}
+
+func TestLimit_OverheardReleaseEvictsNoLease(t *testing.T) {
+	l := newLedger(2)
+	l.Acknowledge(at(1), lease("a", 1, 60), lease("b", 1, 60))
+	l.Overhear(release("c", 1, 60))
+	wantKeys(t, l, 0, "a", "b")
+
+	l.Overhear(release("b", 1, 60))
+	l.Overhear(release("d", 1, 60))
+	wantKeys(t, l, 0, "a", "d")
 }
 
 // A scan of all entries would drop the oldest every time, and hold up every request.
