@@ -230,11 +230,13 @@ func TestChanges_NeedOnlyThePermissionsOfTheManual(t *testing.T) {
 	u.write(1)
 	u.wantComplete("with the manual's user", true)
 
-	// A user who may not trim the log must still write usage, and must not make the log grow.
-	must(t, server.Client(t).ACLSetUser(t.Context(), "gateway", "-zremrangebyrank").Err())
-	u.write(5)
-	if records := client.ZCard(t.Context(), changesKey(u.day)).Val(); records > 2 {
-		t.Errorf("a log that can't be trimmed has grown from 2 records to %d", records)
+	// A user who may not trim or expire the log must still write usage, and must not make the log grow.
+	for _, denied := range []string{"-zremrangebyrank", "-expire"} {
+		must(t, server.Client(t).ACLSetUser(t.Context(), "gateway", "+@write", denied).Err())
+		u.write(5)
+		if records := client.ZCard(t.Context(), changesKey(u.day)).Val(); records > 2 {
+			t.Errorf("with %s, the log has grown from 2 records to %d", denied, records)
+		}
 	}
 }
 

@@ -28,7 +28,6 @@ if last_entries ~= day_entries then
   last_id = append_record(log, day_entries, day_entries, {})
 elseif redis.call('TTL', log) < unused_seconds / 2 then
   trim_log(log, last_id, microseconds())
-  redis.call('EXPIRE', log, unused_seconds)
 end
 
 local records = {}

@@ -35,11 +35,13 @@ local function last_record(log)
   return 0, nil
 end
 
--- trim_log keeps the last record however old it is, so that the chain continues after a quiet time.
+-- trim_log evicts old records, and renews the log's TTL. It keeps the last record however old it is, so that the chain
+-- continues after a quiet time.
 local function trim_log(log, last_id, now)
   local too_old = math.min(last_id - 1, now - record_seconds * 1000000)
   redis.call('ZREMRANGEBYSCORE', log, '-inf', string.format('%.0f', too_old))
   redis.call('ZREMRANGEBYRANK', log, 0, -most_records) -- leaves space for one more
+  redis.call('EXPIRE', log, unused_seconds)
 end
 
 -- append_record returns the id of the new record.
@@ -48,11 +50,11 @@ local function append_record(log, entries_before, entries_after, lines)
   local previous = last_entries == entries_before and last_id or 0
   local now = microseconds()
   local id = math.max(now, last_id + 1)
-  trim_log(log, last_id, now) -- first, so that a log that can't be trimmed doesn't grow
+  trim_log(log, last_id, now) -- first, so that a log that can't be trimmed or expired doesn't grow
 
   local head = string.format('%.0f %.0f %d %d\n', id, previous, entries_after, #lines)
   redis.call('ZADD', log, string.format('%.0f', id), head .. table.concat(lines, '\n'))
-  redis.call('EXPIRE', log, unused_seconds)
+  redis.call('EXPIRE', log, unused_seconds) -- the log may be new
   return id
 end
 
