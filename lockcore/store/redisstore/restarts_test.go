@@ -165,12 +165,21 @@ func TestRestart_GatewayThatHasSeenRedisDownPauses(t *testing.T) {
 	}
 }
 
+// A gateway that has run for long meets a new primary when a cluster gets another shard.
+func TestRestart_OldOutageDoesNotPauseANewPrimary(t *testing.T) {
+	t.Parallel()
+	s := openAt(t, Config{URL: redistest.Start(t).URL(), Recovery: time.Hour}, timeout, io.Discard)
+	s.outage.seen.Store(new(time.Now().Add(-recentOutage)))
+
+	newWorker(uuid.New()).acquires(t, s)
+}
+
 func TestRestart_ClusterThatIsDownCountsToo(t *testing.T) {
 	t.Parallel()
 	config := Config{URL: "redis://" + redistest.FreeAddr(t), Mode: Cluster}
 
 	probing := openAt(t, config, timeout, io.Discard)
-	if err := ping(probing); !probing.wasDown.Load() {
+	if err := ping(probing); !probing.outage.isRecent() {
 		t.Errorf("after a probe with the error %v, the gateway hasn't noted that Redis is down", err)
 	}
 
@@ -178,7 +187,7 @@ func TestRestart_ClusterThatIsDownCountsToo(t *testing.T) {
 	if _, err := newWorker(uuid.New()).try(deciding, lockcore.Acquire); !errors.Is(err, store.ErrNotApplied) {
 		t.Errorf("an acquire got %v, want %q", err, store.ErrNotApplied)
 	}
-	testkit.Eventually(t, "a gateway without probes notes that Redis is down", deciding.wasDown.Load)
+	testkit.Eventually(t, "a gateway without probes notes that Redis is down", deciding.outage.isRecent)
 }
 
 // gateway locks release shortens a lease before it releases it, and a load balancer may send each step elsewhere.
