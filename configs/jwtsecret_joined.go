@@ -28,7 +28,8 @@ func (p *problems) keepJoined(last keyVersion, data []byte, inFile []Secret) (se
 		}
 
 		if kept := swallowedBy(line.literal, vanished); len(kept) > 0 {
-			texts = slices.Insert(texts, position, kept...) // in front, so that the secret that signs stays the same
+			// The old secret goes in front, so that the one that signs stays the same.
+			texts = slices.Insert(texts, position, kept...)
 			joined[line.literal] = true
 			p.warn(line.place(), badsecret.Joined)
 		}
