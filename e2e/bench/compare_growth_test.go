@@ -27,14 +27,17 @@ func TestCompareGrowth(t *testing.T) {
 	}
 	needTools(t, "nginx")
 	b := newCountingBench(t)
-	keys := b.newKeys(100_000)
+	keys, used := b.newCustomersWithUsage(100_000)
+	regulars := keys[:1000]
 
 	var names []string
-	var loads []steadyLoad
+	var loads []steadyLoad // for each binary, one with all customers, and one with only the regulars
 	eachBinary(func(name, path string) {
 		names = append(names, name)
-		for _, some := range [][]string{keys, keys[:1000]} {
-			loads = append(loads, b.newSteadyLoad(path, some, func(int) harness.Request { return anyCustomer(some) }))
+		for _, customers := range []int{len(keys), len(regulars)} {
+			l := b.newSteadyLoad(path, regulars, func(int) harness.Request { return anyCustomer(regulars) })
+			storeUsage(t, usageIn(t, l.server.store.URL()), time.Now(), used[:customers]...)
+			loads = append(loads, l)
 		}
 	})
 
@@ -51,15 +54,31 @@ func TestCompareGrowth(t *testing.T) {
 		printPairs("Redis's CPU time", "%.0f µs", func(i int) float64 { return costs[i].redis })
 	}
 
-	printCosts("all call")
-	for i := range loads {
-		loads[i].request = func(int) harness.Request { return anyCustomer(keys[:1000]) }
-	}
 	printCosts("1,000 call")
 
 	b.printLateRefusals(names, loads)
 	traffic := idleTraffic(t, loads)
 	printPairs("an idle gateway's traffic to Redis", "%.1f KB/s", func(i int) float64 { return traffic[i] / 1000 })
+
+	// This comes last, because the counts of so many callers take minutes to expire.
+	for i := range names {
+		many := &loads[2*i]
+		many.useKeys(t, keys)
+		many.request = func(int) harness.Request { return anyCustomer(keys) }
+	}
+	printCosts("all call")
+}
+
+// newCustomersWithUsage returns a key for each of some new projects, and the usage of one request.
+func (b countingBench) newCustomersWithUsage(projects int) (keys []string, used []meter.Entry) {
+	issuer := harness.New(b.t, b.shared)
+	for range projects {
+		e := usagetest.Requests(uuid.New(), 1)
+		e.Credits = 1
+		used = append(used, e)
+		keys = append(keys, "Bearer "+issuer.Mint(b.t, auth.Grant{Kind: auth.ServiceRole, Project: e.Project, KeyID: uuid.NewString()}))
+	}
+	return keys, used
 }
 
 // printLateRefusals stores usage that exhausts a customer's quota, as another gateway would up to 5 seconds after the
@@ -157,20 +176,24 @@ type steadyLoad struct {
 func (b countingBench) newSteadyLoad(path string, keys []string, next func(int) harness.Request) steadyLoad {
 	s := b.startWithUsualPlan(copyOfBinary(b.t, path))
 	l := steadyLoad{server: s, client: newLoadClient(b.t, s), request: next}
+	l.useKeys(b.t, keys)
+	return l
+}
 
+// useKeys sends one request with each key.
+func (l steadyLoad) useKeys(t *testing.T, keys []string) {
 	var senders sync.WaitGroup
 	for some := range slices.Chunk(keys, len(keys)/10) {
 		senders.Go(func() {
 			for _, key := range some {
 				if err := l.client.send(harness.Get("/").With(harness.AuthorizationHeader, key), harness.MaxWait); err != nil {
-					b.t.Error(err)
+					t.Error(err)
 					return
 				}
 			}
 		})
 	}
 	senders.Wait()
-	return l
 }
 
 // cpuCost is CPU time in microseconds.
