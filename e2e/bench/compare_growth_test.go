@@ -107,7 +107,7 @@ func (b countingBench) printLateRefusals(names []string, loads []steadyLoad) {
 		}
 	})
 
-	printRow(fmt.Sprint("served 15 s later, of ", customers, " exhausted customers"), "100,000 projects", "1,000 projects")
+	printRow(fmt.Sprint("served 10 s later, of ", customers, " exhausted customers"), "100,000 projects", "1,000 projects")
 	for i, name := range names {
 		printRow(name, served[2*i].Load(), served[2*i+1].Load())
 	}
