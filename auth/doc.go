@@ -1,5 +1,7 @@
-// Package auth authenticates credentials: it turns one into a [Principal], or
-// returns a [Refusal] with the reason. It also mints credentials.
+// Package auth verifies and creates the gateway's credentials, for programs that issue or check
+// them. Create a [Verifier] with [NewVerifier], and call [Verifier.Verify], which returns a
+// [Principal], or a [*Refusal] with the reason. [NewCache] avoids repeated signature checks, and
+// [Mint] signs a new credential. Verify doesn't check whether a key is revoked.
 //
 // A credential is what a client sends after "Authorization: Bearer". Most are
 // JSON Web Tokens (JWT): a header, a payload with claims, and a signature.

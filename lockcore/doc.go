@@ -1,5 +1,6 @@
-// Package lockcore implements leases: what acquire, renew, release, read and
-// force release do to a lock.
+// Package lockcore implements the lease state machine, for authors of stores: [Step] applies an
+// acquire, renew, release, read or force release to a lock's [State]. It does no I/O. To hold a
+// lock from a Go program, use [github.com/project-locks/gateway/clients/go].
 //
 // A lock is a key within a project. Acquiring it creates a lease that belongs to a
 // secret lock token, the owner, until it expires. The owner can renew the lease or
@@ -10,8 +11,9 @@
 // resource that remembers the highest one can reject late writes.
 //
 // [Step] is the whole rule: a pure function of state, command and time. It knows
-// nothing about HTTP, Redis or quotas. The local store calls it; Redis runs the same
-// rule in lease.lua. Both must pass the cases in testdata/step.json.
+// nothing about HTTP, Redis or quotas. The stores for a local file and PostgreSQL call
+// it, and Redis runs the same rule in lease.lua. Both versions must pass the cases in
+// testdata/step.json.
 //
 // # Phases
 //
@@ -59,18 +61,4 @@
 // exactly, until the year 2255.
 //
 // E and D are whole milliseconds, so clients see their exact values.
-//
-// # Adding a field to a lease
-//
-// Don't append it to the stored lease. In Redis, a released gateway reads everything after the
-// fourth space as the holder, and in the local file it takes a longer record for a corrupt one.
-//
-//  1. Add a scalar field to [Lease], which has to stay comparable. Add cases to step.json, then
-//     change step.go and lease.lua.
-//  2. Store it in a new key, bucket and table, together with the lease's fencing token. An older
-//     gateway replaces a lease without touching that record, so it counts only while the tokens
-//     are equal. The permissions that the manual gives the Redis and PostgreSQL users have to
-//     stay sufficient.
-//  3. Carry it through a recovery (package ledger and restore.lua) and through gateway store copy.
-//  4. Test it beside the last release, with harness.StartPrevious in e2e/upgrade.
 package lockcore

@@ -1,4 +1,12 @@
-// Command gateway serves locks over HTTP, and can forward all other requests to an API.
+// Command gateway is a reverse proxy that adds distributed locks, per-project quotas and an audit
+// log to an API.
+//
+//	gateway dev      start with a local store, and show what to try
+//	gateway check    check the GATEWAY_* environment variables and the policy file
+//	gateway serve    start with those settings
+//	gateway -h       list all commands
+//
+// The commands are implemented in [github.com/project-locks/gateway/cmd/gateway/command].
 package main
 
 import (

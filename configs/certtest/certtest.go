@@ -1,4 +1,4 @@
-// Package certtest creates certificates for tests.
+// Package certtest creates TLS certificates for tests. Call [Valid], or [New] to choose the expiry.
 package certtest
 
 import (

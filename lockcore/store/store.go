@@ -1,4 +1,5 @@
-// Package store defines Store, the interface of a lock store.
+// Package store defines [Store], for authors of lock stores. An application only has to choose one,
+// with At of package boltstore, redisstore or pgstore.
 //
 // For each request a store applies two rules in one transaction: ratelimit.Take
 // counts the request, then lockcore.Step runs its command. Package boltstore keeps

@@ -1,6 +1,6 @@
-// Package storetest tests stores: Run is the conformance suite for every store,
-// and StepCases and TakeCases are the cases that both the Go and the Lua version
-// of a rule must pass.
+// Package storetest is the conformance suite for authors of stores: call [Run] from a test.
+// [StepCases] and [TakeCases] are the cases that both the Go and the Lua version of a rule must
+// pass.
 package storetest
 
 import (
