@@ -53,13 +53,25 @@ func TestCORS_GatewayDecides(t *testing.T) {
 		r := g.do(requestText(c.request, "Origin: "+c.origin, "Access-Control-Request-Method: PUT", "Access-Control-Request-Headers: x-a"))
 		get := func(name string) string { return strings.Join(r.Header.Values("Access-Control-"+name), "|") }
 
-		isRight := r.StatusCode == c.status && get("Allow-Origin") == c.allowed && r.Header.Get("Vary") == c.vary
-		isRight = isRight && (get("Allow-Credentials") == "true") == (c.allowed == ours) && (get("Expose-Headers") == "") == (c.exposed == "")
-		for name := range strings.FieldsSeq(c.exposed) {
-			isRight = isRight && strings.Contains(get("Expose-Headers"), name)
+		check := func(what string, got, want any) {
+			t.Helper()
+			if got != want {
+				t.Errorf("%s from the origin %q: %s is %#v, want %#v", c.request, c.origin, what, got, want)
+			}
 		}
-		if !isRight {
-			t.Errorf("want %+v, but got %d with %v", c, r.StatusCode, r.Header)
+		check("the status", r.StatusCode, c.status)
+		check("Allow-Origin", get("Allow-Origin"), c.allowed)
+		check("Vary", r.Header.Get("Vary"), c.vary)
+		check("Allow-Credentials", get("Allow-Credentials") == "true", c.allowed == ours)
+
+		exposed := get("Expose-Headers")
+		if c.exposed == "" {
+			check("Expose-Headers", exposed, "")
+		}
+		for name := range strings.FieldsSeq(c.exposed) {
+			if !strings.Contains(exposed, name) {
+				t.Errorf("%s from the origin %q exposes %q, want %s among them", c.request, c.origin, exposed, name)
+			}
 		}
 
 		answer := get("Allow-Methods") + " " + get("Allow-Headers") + " " + get("Max-Age") + r.Header.Get("RateLimit")

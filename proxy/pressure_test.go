@@ -14,7 +14,15 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// hungGateway has a listener with 32 places, and an upstream that never responds.
+// The size of the tests' listener, and the thresholds that package shares derives from it.
+const (
+	listenerSize     = 32
+	maxWithQueuing   = listenerSize * 3 / 4   // beyond this, a request can't wait for a slot
+	maxForwarded     = listenerSize * 15 / 16 // the rest is reserved for locks
+	beforeLastEighth = maxForwarded - maxForwarded/8
+)
+
+// hungGateway has a small listener, and an upstream that never responds.
 type hungGateway struct {
 	*gateway
 	arrived atomic.Int64 // number of requests that the upstream has got
@@ -29,7 +37,7 @@ func startHungGateway(t *testing.T, options ...func(*configs.Settings)) *hungGat
 		<-t.Context().Done()
 	})
 
-	listener := clientconn.Limit(listen(t).Listener, 32)
+	listener := clientconn.Limit(listen(t).Listener, listenerSize)
 	listener.Trusted = configs.Networks{netip.MustParsePrefix("127.0.0.1/32")}
 	g.gateway = startGatewayOn(t, listener, upstream, options...)
 	return g
@@ -70,7 +78,7 @@ func TestPressure_CrowdedListenerGivesAFreeSlotOr504(t *testing.T) {
 		"capacity": withCapacityOfOne,
 	} {
 		g := startHungGateway(t, option)
-		g.fillTo(24, requestText("GET /"))
+		g.fillTo(maxWithQueuing, requestText("GET /"))
 		g.get("/").wantUnsent(t, "a request beyond three quarters")
 		g.wantFailed(kind, 1)
 		if got := strings.Join(g.proxy.Warnings(), "; "); !strings.Contains(got, "too few connections for clients") {
@@ -78,7 +86,7 @@ func TestPressure_CrowdedListenerGivesAFreeSlotOr504(t *testing.T) {
 		}
 
 		if kind == "request" {
-			g.fillTo(25, webSocketRequest) // its kind has a free slot
+			g.fillTo(maxWithQueuing+1, webSocketRequest) // its kind has a free slot
 		}
 	}
 }
@@ -92,7 +100,7 @@ func TestPressure_NothingIsForwardedInTheLastSixteenth(t *testing.T) {
 	continued.write(requestText("POST /", "Expect: 100-continue", "Content-Length: 1"))
 	readHead(continued.r)
 
-	g.fillTo(30, requestText("GET /"))
+	g.fillTo(maxForwarded, requestText("GET /"))
 	continued.write("x")
 	continued.read(http.MethodPost).wantUnsent(t, "a request that was admitted before its body")
 	g.get("/").wantUnsent(t, "a new request")
@@ -105,13 +113,20 @@ func TestPressure_NothingIsForwardedInTheLastSixteenth(t *testing.T) {
 
 func TestPressure_SubscriptionsLeaveSpaceForOtherRequests(t *testing.T) {
 	t.Parallel()
-	g := startGatewayOn(t, clientconn.Limit(listen(t).Listener, 64), startUpstream(t, serveEvents))
-	for range 40 { // these must not stay counted
+	const (
+		size             = 64
+		addressShare     = size * 3 / 4
+		mayForward       = addressShare * 15 / 16
+		maxSubscriptions = mayForward / 4 * 3
+	)
+
+	g := startGatewayOn(t, clientconn.Limit(listen(t).Listener, size), startUpstream(t, serveEvents))
+	for range maxSubscriptions + 1 { // these must not stay counted
 		g.get("/events", "Accept: text/event-stream", "Authorization: Bearer wrong", "Connection: close").want(t, "a wrong credential", "401")
 		g.get("/", "Accept: text/event-stream", "Connection: close").want(t, "a subscription that ends", "")
 	}
 
-	for i := range 33 { // three quarters of what one address may forward
+	for i := range maxSubscriptions {
 		g.openEvents("GET", []string{"Accept: text/event-stream", "Accept: */*"}[i%2])
 	}
 	g.wantShortage("all subscriptions fit", "")
@@ -131,8 +146,8 @@ func TestPressure_HungUpstreamLeavesSpaceForAnother(t *testing.T) {
 	g := startHungGateway(t, func(s *configs.Settings) { s.UpstreamMaxConns = 1 })
 	g.setPolicy("routes: {/: {auth: optional}, /other: {upstream: %q}}", startUpstream(t, func(http.ResponseWriter, *http.Request) {}))
 
-	g.fillTo(24, requestText("GET /"))
-	g.fillTo(27, webSocketRequest)
+	g.fillTo(maxWithQueuing, requestText("GET /"))
+	g.fillTo(beforeLastEighth, webSocketRequest)
 	g.do(webSocketRequest).wantUnsent(t, "a request for the hung upstream in the last eighth")
 	g.get("/other").want(t, "a request for the other upstream", "")
 }
@@ -141,22 +156,29 @@ func TestPressure_UpstreamGetsMoreThanItsMinimumWhileAnotherHangs(t *testing.T) 
 	t.Parallel()
 	g := startHungGateway(t)
 	g.setPolicy("routes: {/: {upstream: %q}, /hung: {upstream: 'http://%s'}}", startUpstream(t, serveEvents), g.proxy.Instances()[0].Host)
-	for range 3 { // the minimum is one
+
+	const streams = 3 // more than the upstream's minimum of one
+	for range streams {
 		g.openEvents("POST", "Accept: text/event-stream")
 	}
 
-	g.fillTo(24, requestText("GET /hung"))
+	g.fillTo(beforeLastEighth-streams, requestText("GET /hung"))
 	g.get("/").want(t, "a request for the working upstream in the last eighth", "")
 }
 
 func TestPressure_ClientBehindAProxyLeavesSubscriptionsForOthers(t *testing.T) {
 	t.Parallel()
-	listener := clientconn.Limit(listen(t).Listener, 32) // for 21 subscriptions
+	const (
+		maxSubscriptions = maxForwarded / 4 * 3
+		clientShare      = maxSubscriptions - maxSubscriptions/4
+	)
+
+	listener := clientconn.Limit(listen(t).Listener, listenerSize)
 	listener.Trusted = configs.Networks{netip.MustParsePrefix("127.0.0.1/32")}
 	g := startGatewayOn(t, listener, startUpstream(t, serveEvents), func(s *configs.Settings) { s.TrustedProxies = listener.Trusted })
 
 	const greedy = "X-Forwarded-For: 192.0.2.1"
-	for i := range 16 {
+	for i := range clientShare {
 		g.openEvents("GET", greedy+"\r\nAccept: "+[]string{"text/event-stream", "*/*"}[i%2])
 	}
 	g.get("/", greedy, "Accept: text/event-stream").wantUnsent(t, "a subscription beyond the client's share")

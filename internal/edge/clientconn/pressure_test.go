@@ -23,8 +23,8 @@ func TestPressure_RisesWithTheBusyPlaces(t *testing.T) {
 		places  int
 		last    int // the last request before the part for locks
 	}{
-		"of the listener":        {everyone, 64, 60},
-		"of one address's share": {nil, 48, 45},
+		"of the listener":        {everyone, 64, 64 * 15 / 16},
+		"of one address's share": {nil, 64 * 3 / 4, 64 * 3 / 4 * 15 / 16},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			l := Limit(&fakeListener{}, 64)
