@@ -39,7 +39,7 @@ func (o *readOutcomes) failure() error { return cmp.Or(o.scanErr, o.directErr) }
 func (m *Meter) Unavailable() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if err := cmp.Or(m.writes.lasting(), m.reader.outcomes.lasting()); err != nil {
+	if err := cmp.Or(m.writes.lasting(), m.reader.outage()); err != nil {
 		return fmt.Errorf("usage is unavailable: %w", err)
 	}
 	return nil
@@ -54,9 +54,24 @@ func (m *Meter) AwaitBalances(longest time.Duration) {
 	}
 
 	select {
-	case <-m.reader.tried:
+	case <-m.reader.firstScanTried():
 	case <-time.After(left):
 	}
+}
+
+// firstScanTried returns a channel that is closed after the first scan, even if that fails.
+func (br *balanceReader) firstScanTried() <-chan struct{} { return br.tried }
+
+// outage returns an error if no read of either kind has succeeded for a while. The caller holds mu.
+func (br *balanceReader) outage() error { return br.outcomes.lasting() }
+
+// lastingFailure returns an error if scans or direct reads have been failing for a while, even if
+// the other kind succeeds. The caller holds mu.
+func (br *balanceReader) lastingFailure() error {
+	if time.Since(br.outcomes.failingSince) < tolerance {
+		return nil
+	}
+	return br.outcomes.failure()
 }
 
 func (br *balanceReader) noteScan(ctx context.Context, err error) {
@@ -109,8 +124,8 @@ func (m *Meter) ReadErr() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
-	err := m.reader.outcomes.failure()
-	if err == nil || m.writes.err != nil || time.Since(m.reader.outcomes.failingSince) < tolerance {
+	err := m.reader.lastingFailure()
+	if err == nil || m.writes.err != nil {
 		return nil
 	}
 	return fmt.Errorf("quotas can't be loaded: %w", err)
