@@ -16,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/ratestore"
+	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/boltstore"
 	"github.com/project-locks/gateway/lockcore/store/pgstore"
@@ -34,7 +35,7 @@ func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 
 		s, err := openLocks(settings, options)
 		if err != nil {
-			return nil, fmt.Errorf("GATEWAY_STORE: %w", err)
+			return nil, &input.SettingError{Name: "GATEWAY_STORE", Err: err}
 		}
 		return s, nil
 	}
@@ -63,7 +64,7 @@ func RateLimits(settings configs.Settings) store.Opener {
 func Registry(settings configs.Settings) (io.Closer, error) {
 	registry, err := openRegistry(settings, false)
 	if err != nil {
-		return nil, fmt.Errorf("GATEWAY_REGISTRY: %w", err)
+		return nil, &input.SettingError{Name: "GATEWAY_REGISTRY", Err: err}
 	}
 	return registry, nil
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/setup/input"
 )
 
 // registryCopyTimeout is far more than a copy takes. It ends one whose database has frozen, or lacks its standby.
@@ -112,5 +113,5 @@ func blameArgument(name string, err error) error {
 	if err == nil {
 		return nil
 	}
-	return fmt.Errorf("%s: %s", name, strings.ReplaceAll(err.Error(), "GATEWAY_REGISTRY: ", ""))
+	return fmt.Errorf("%s: %w", name, input.WithoutSetting(err, "GATEWAY_REGISTRY"))
 }

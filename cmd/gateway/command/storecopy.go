@@ -13,6 +13,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/storecopy"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/setup/input"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -160,5 +161,5 @@ func appliesTo(scheme, setting string) bool {
 
 // blame rewrites an error about GATEWAY_STORE so that it names the argument, FROM or TO, instead.
 func (s *copySide) blame(err error) error {
-	return fmt.Errorf("%s: %s", s.name, strings.ReplaceAll(err.Error(), "GATEWAY_STORE: ", ""))
+	return fmt.Errorf("%s: %w", s.name, input.WithoutSetting(err, "GATEWAY_STORE"))
 }
