@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/google/uuid"
@@ -91,11 +92,22 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 			return a, fmt.Errorf("attempts at other gateways may be missing: %s", a.Incomplete)
 		}
 		if !a.More || a.Events >= q.Limit {
+			if lacksLockForm(query, header) {
+				a.Omitted = strings.TrimSpace(a.Omitted + " " + onlyOneLockForm)
+			}
 			return a, nil
 		}
 
 		parameters.Set("cursor", header.Get(headerCursor))
 	}
+}
+
+const onlyOneLockForm = "This gateway is too old to search for both the real and the masked name of the lock, so events may be missing; " +
+	"ask an upgraded one."
+
+// lacksLockForm reports whether a gateway has searched for only one form of a lock's name, as 0.16.0 and before do.
+func lacksLockForm(q audit.Query, response http.Header) bool {
+	return hasTwoLockForms(q) && response.Get(headerLockForms) == ""
 }
 
 func readAnswer(header http.Header, events int) Answer {

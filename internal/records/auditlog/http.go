@@ -12,6 +12,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/records/adminapi"
 )
 
@@ -24,6 +25,7 @@ const (
 	headerExpired    = "X-Audit-Expired"     // Coverage.ExpiredFor; only on the last page
 	headerOmitted    = "X-Audit-Omitted"     // see Search.Omitted
 	headerIncomplete = "X-Audit-Incomplete"  // why events may be missing
+	headerLockForms  = "X-Audit-Lock-Forms"  // "both" if the lock was searched by its real and its masked name
 )
 
 const searchTimeout = 5 * time.Second
@@ -87,6 +89,10 @@ func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, he
 		header.Set(headerOmitted, strings.Join(omitted, " "))
 	}
 
+	if hasTwoLockForms(q) {
+		header.Set(headerLockForms, "both")
+	}
+
 	coverage, err := s.Archive.Coverage(ctx)
 	if err != nil {
 		return err
@@ -110,3 +116,5 @@ func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, he
 	}
 	return nil
 }
+
+func hasTwoLockForms(q audit.Query) bool { return mask.HasTwoForms(cmp.Or(q.LockKey, q.LockPrefix)) }

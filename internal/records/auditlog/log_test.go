@@ -1,13 +1,17 @@
 package auditlog
 
 import (
+	"errors"
 	"io"
 	"net/http"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 
@@ -67,5 +71,20 @@ func TestArchive_DelaysOnlySuccessfulForwardedRequests(t *testing.T) {
 				}
 			}
 		})
+	}
+}
+
+func TestLog_MasksKeysInNames(t *testing.T) {
+	out := &testkit.Log{}
+	l := New(out, Config{Keep: func(e *audit.Entry) { _, _ = out.Write(e.Line) }})
+	name := "sync:" + issuedkey.New("sk-")
+	event := audit.Event{LockKey: name, Holder: name, Requester: name, Method: name}
+
+	l.Add(event)
+	if err := errors.Join(l.Begin(event), l.Close(t.Context())); err != nil {
+		t.Fatal(err)
+	}
+	if got := out.String(); strings.Count(got, mask.Name(name)) != 3*4 || strings.Contains(got, issuedkey.Marker) {
+		t.Errorf("want four masked names each in the history, the log and the first line, but got\n%s", got)
 	}
 }

@@ -27,7 +27,8 @@ type search struct {
 	ids     []string    // the forms of the query's ID
 	texts   [][]byte    // texts that every wanted line contains
 	oneOf   [][]byte    // texts of which every wanted line contains one
-	end     int64       // latest possible end of a wanted event, in Unix microseconds
+	lock    maskedLock
+	end     int64 // latest possible end of a wanted event, in Unix microseconds
 
 	segments               []Segment // segments that are still to be read, the latest first
 	blocks                 []block   // blocks that are still to be read, the latest first
@@ -75,7 +76,8 @@ func (s *search) run(ctx context.Context, q audit.Query) (audit.Page, error) {
 
 func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
 	s := &search{storage: storage, query: q, texts: wantedTexts(q), segmentStep: 2, blockStep: 4}
-	s.keys = []int64{termKey(q.ProjectID, q.LockKey)}
+	s.keys = lockKeys(q)
+	s.lock = maskedLockOf(q)
 	s.ids = requestid.Forms(q.ID)
 	s.oneOf = statusTexts(q)
 	s.end = latestEnd(q)
@@ -221,7 +223,7 @@ func (s *search) decode(blocks []byte) error {
 		if otherID || !containsAll(line, s.texts) || !containsAny(line, s.oneOf) { // comparing bytes is much faster than parsing the line
 			continue
 		}
-		if s.query.ID != "" && !mayHaveID(line, s.ids) {
+		if s.lock.rulesOut(line) || (s.query.ID != "" && !mayHaveID(line, s.ids)) {
 			continue
 		}
 

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/text/jsonline"
 )
 
@@ -14,7 +15,7 @@ import (
 // for their text is much faster than parsing each line.
 func wantedTexts(q audit.Query) (texts [][]byte) {
 	starts := []string{
-		q.ProxyRequestID, q.UserID, q.LockKey, q.LockPrefix, q.PathPrefix, q.KeyID, q.ProjectID,
+		q.ProxyRequestID, q.UserID, mask.CommonStart(q.LockKey), mask.CommonStart(q.LockPrefix), q.PathPrefix, q.KeyID, q.ProjectID,
 		q.Client, q.Upstream, q.Plan, q.Route, q.Operation,
 	}
 	for _, start := range starts {
@@ -22,7 +23,7 @@ func wantedTexts(q audit.Query) (texts [][]byte) {
 			start = start[:end]
 		}
 		if start != "" {
-			texts = append(texts, bytes.TrimSuffix(jsonline.Encode(start), []byte("\"\n")))
+			texts = append(texts, startText(start))
 		}
 	}
 	if q.Status != 0 {
@@ -30,6 +31,9 @@ func wantedTexts(q audit.Query) (texts [][]byte) {
 	}
 	return texts
 }
+
+// startText returns the JSON of a string that begins like this.
+func startText(start string) []byte { return bytes.TrimSuffix(jsonline.Encode(start), []byte("\"\n")) }
 
 // statusTexts returns texts of which the line of each matching event contains one.
 func statusTexts(q audit.Query) (texts [][]byte) {

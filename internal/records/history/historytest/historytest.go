@@ -14,6 +14,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/records/history"
 )
 
@@ -47,12 +49,17 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 	start := time.Now().Add(-time.Hour)
 	projects := []string{Project, uuid.NewString()}
 	classes := []audit.Class{audit.Ownership, audit.Renewal, audit.Unchanged, audit.Forwarded}
+	keyed := "sync:" + issuedkey.New("sk-")
+	keyedNames := []string{keyed, mask.Name(keyed), mask.Name("sync:" + issuedkey.New("sk-"))}
 
 	all := make([]*audit.Entry, 900)
 	for i := range all {
 		e := Event(classes[max(0, random.IntN(8)-4)], start.Add(time.Duration(i%300+random.IntN(20))*time.Second))
 		e.ProjectID = projects[random.IntN(2)]
 		e.LockKey = []string{"a", "ab", "<\"\x00é"}[random.IntN(3)]
+		if i%10 == 0 {
+			e.LockKey = keyedNames[i/300] // each writer has one form, like gateways of different releases
+		}
 		e.UserID = []string{"u", "u2", "<\"é"}[random.IntN(3)]
 		e.Path = []string{"/a", "/a/<\"", "/b"}[random.IntN(3)]
 		e.ProxyRequestID = strconv.Itoa(i)
@@ -72,6 +79,9 @@ func findsLikeScan(t *testing.T, keeper audit.Keeper) {
 		{ProjectID: Project, LockKey: "a", Limit: 17},
 		{ProjectID: Project, LockKey: "<\"\x00é", Classes: classes[:2]},
 		{ProjectID: Project, LockKey: "ab", Since: start.Add(290 * time.Second), Limit: 1},
+		{ProjectID: Project, LockKey: keyed, Limit: 17},
+		{ProjectID: Project, LockKey: mask.Name(keyed)},
+		{ProjectID: Project, LockPrefix: keyed},
 		{RequestID: all[7].RequestID},
 		{ProxyRequestID: "7"},
 		{ID: "7"},
