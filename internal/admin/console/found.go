@@ -8,6 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/text/spelling"
@@ -89,7 +90,7 @@ func (c *Console) findKeys(ctx context.Context, text string) KeyTable {
 
 func (c *Console) findJobs(ctx context.Context, text string) jobsData {
 	return c.readJobs(ctx, uuid.Nil, maxFound, func(all []jobs.Row) []jobs.Row {
-		return matching(all, text, func(row jobs.Row) string { return row.Name })
+		return matching(all, mask.Name(text), func(row jobs.Row) string { return mask.Name(row.Name) })
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/admin/internal/display"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 )
@@ -57,7 +58,7 @@ func (c *Console) readLockList(ctx context.Context, search string, from int) loc
 	// Contended locks and exact matches are read by name, because they may not be among the first locks of their project.
 	recent := audit.Query{Classes: []audit.Class{audit.Unchanged}, Since: time.Now().Add(-contention), Limit: maxRefusals}
 	refused := refusedByLock(h.find(ctx, recent).Entries)
-	wanted := mostRefused(refused, search)
+	wanted := mostRefused(refused, mask.Name(search))
 	if data.Elsewhere {
 		exact, err := c.findEverywhere(ctx, search, stored.ids[:stored.holding])
 		wanted = append(wanted, exact[:min(len(exact), maxRows)]...)
@@ -160,11 +161,16 @@ func compareBool(a, b bool) int {
 
 // read reads one lock. It returns no row if the lock is free.
 func (c *Console) read(ctx context.Context, id store.LockID) []Row {
-	d, err := c.ask(ctx, id.Project, lockcore.Command{Op: lockcore.Read, Key: id.Key})
+	key, err := c.realName(ctx, id.Project, id.Key)
+	if err != nil || key == "" {
+		return nil
+	}
+
+	d, err := c.ask(ctx, id.Project, lockcore.Command{Op: lockcore.Read, Key: key})
 	if err != nil || !d.Lease.Held() {
 		return nil
 	}
-	return []Row{{Project: c.named(id.Project), Key: id.Key, Lease: Lease{Result: d.Lease, At: d.At}}}
+	return []Row{{Project: c.named(id.Project), Key: key, Lease: Lease{Result: d.Lease, At: d.At}}}
 }
 
 // mostRefused returns the locks with the most refused requests, among those whose names start with prefix.
@@ -177,5 +183,5 @@ func mostRefused(refused map[store.LockID]int, prefix string) []store.LockID {
 }
 
 func lockPath(project uuid.UUID, key string) string {
-	return display.ProjectPath(project) + "/locks/" + url.PathEscape(key)
+	return display.ProjectPath(project) + "/locks/" + url.PathEscape(mask.Name(key))
 }
