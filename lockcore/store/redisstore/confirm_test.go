@@ -18,8 +18,13 @@ import (
 // unconfirmed expects that no replica confirms an operation, and ends its wait.
 func (w *worker) unconfirmed(t *testing.T, s *Store, op lockcore.Op, primary *redistest.Server) {
 	t.Helper()
+	wantUnconfirmed(t, s, w.call(op), primary)
+}
+
+func wantUnconfirmed(t *testing.T, s *Store, call *store.Call, primary *redistest.Server) {
+	t.Helper()
 	result, client := make(chan error, 1), primary.Client(t)
-	go func() { _, err := w.try(s, op); result <- err }()
+	go func() { _, err := s.Decide(t.Context(), call.Charge, call.Command); result <- err }()
 	testkit.Eventually(t, "the operation ends", func() bool {
 		for _, waiting := range waitingClient.FindAllStringSubmatch(client.ClientList(t.Context()).Val(), -1) {
 			must(t, client.Do(t.Context(), "client", "unblock", waiting[1]).Err())
@@ -27,7 +32,7 @@ func (w *worker) unconfirmed(t *testing.T, s *Store, op lockcore.Op, primary *re
 		return len(result) == 1
 	})
 	if err := <-result; !errors.Is(err, errUnconfirmed) {
-		t.Fatalf("%v: %v, want %q", op, err, errUnconfirmed)
+		t.Fatalf("%v: %v, want %q", call.Command.Op, err, errUnconfirmed)
 	}
 }
 
@@ -54,6 +59,51 @@ func TestConfirmation_SurvivesFailoverWithoutTheGateway(t *testing.T) {
 	primary.Kill()
 	do(t, replica, "replicaof no one")
 	all.survive(t, replica, openPaused(t, replica.URL(), Single))
+}
+
+// On a replaced primary, a rival gets a higher fencing token than the owner has on the new one.
+func TestConfirmation_WritesToAReplacedPrimaryEndNoLease(t *testing.T) {
+	t.Parallel()
+	replaced := redistest.Start(t)
+	promoted := startReplica(t, replaced)
+	address := redistest.StartProxy(t, replaced.Addr)
+	stale := openAt(t, Config{URL: address.URL(), MinReplicas: 1, Recovery: time.Hour}, timeout, io.Discard)
+	project := newWorker(uuid.New()).acquires(t, stale).Project
+	waitForSubscribers(t, replaced, 1)
+
+	do(t, promoted, "replicaof no one")
+	current := openPaused(t, promoted.URL(), Single)
+	endPause(t, promoted, current)
+
+	owners := map[string]*worker{}
+	for name, change := range map[string]func(*lockcore.Command){
+		"shorter acquire": func(c *lockcore.Command) { c.TTL /= 2 },
+		"shorter renewal": func(c *lockcore.Command) { c.Op, c.TTL = lockcore.Renew, c.TTL/2 },
+		"longer renewal":  func(c *lockcore.Command) { c.Op, c.TTL = lockcore.Renew, c.TTL*2 },
+		"release":         func(c *lockcore.Command) { c.Op = lockcore.Release },
+		"end of a job": func(c *lockcore.Command) {
+			c.Op = lockcore.Release
+			c.Job = lockcore.Job{Marked: true, Period: time.Hour}
+		},
+	} {
+		owners[name] = newWorker(project).acquires(t, current)
+		call := owners[name].rival().call(lockcore.Acquire)
+		wantUnconfirmed(t, stale, call, replaced)
+		change(&call.Command)
+		wantUnconfirmed(t, stale, call, replaced)
+	}
+	testkit.Eventually(t, "the gateway remembers its own lease and both shortened ones", func() bool { return stale.Recoveries().Remembered >= 3 })
+
+	address.Stop()
+	address.MoveTo(promoted.Addr)
+	address.Resume(t)
+	endPause(t, promoted, stale)
+
+	for name, owner := range owners {
+		if got, err := owner.rival().try(current, lockcore.Acquire); got.Verdict != lockcore.LockHeld || got.FencingToken != owner.lease.FencingToken {
+			t.Errorf("after a rival's unconfirmed %s, an acquire got %+v, %v; want the lock held with the token %d", name, got, err, owner.lease.FencingToken)
+		}
+	}
 }
 
 func TestConfirmation_DoesNotHoldUpCounting(t *testing.T) {

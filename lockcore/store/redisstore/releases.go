@@ -104,7 +104,7 @@ func subscribe(ctx context.Context, messages *redis.PubSub) error {
 
 // deliver passes on a message from the channel. commit.lua sends "<lease key>" for a release, and "<lease key>
 // <waiter>" for a line.Notice. write.lua sends "freed <database> <fencing token> <expiry> <lease key>" for a lease that
-// an operator has ended, and for the predecessors of a lease that was shortened.
+// an operator has ended, and with the token 1, which ends no lease, for the former expiry of a shortened one.
 func (r *releases) deliver(message string) {
 	rest, isFreed := strings.CutPrefix(message, "freed ")
 	if !isFreed {

@@ -48,6 +48,9 @@ end
 
 -- announce_freed tells all gateways that a lock's leases up to this one have ended, which they remember until its expiry.
 -- All databases of a server share the channel.
+--
+-- The message doesn't wait for replicas, and even a replaced primary sends it. So pass a real fencing token only if an
+-- operator has asked to free the lock.
 local function announce_freed(database, lease)
   redis.pcall('PUBLISH', 'locks:released', format('freed %s %s %d %s', database, lease.fence, lease.expires, lease.key))
 end

@@ -111,7 +111,7 @@ const shortTTL = 3000 // in milliseconds
 // shorten renews a lease with a shorter TTL, and tells all gateways, as commit.lua does.
 func (w *world) shorten(key string, v Version) Version {
 	for _, g := range w.gateways {
-		g.Overhear(Change{store.LockID{Key: key}, Version{Fence: v.Fence - 1, Expires: v.Expires}})
+		g.Overhear(Change{store.LockID{Key: key}, Version{Fence: 1, Expires: v.Expires}})
 	}
 
 	v.Expires = w.now/1000 + shortTTL
