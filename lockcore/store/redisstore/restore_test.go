@@ -84,6 +84,22 @@ func TestRecovery_SaysWhileLeasesCantBePutBack(t *testing.T) {
 	}
 }
 
+func TestRecovery_DisabledCommandIsNoOutage(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t, "--appendonly", "no")
+	s := openPaused(t, server.URL(), Single)
+	holder := newWorker(uuid.New()).acquires(t, s)
+
+	// With these scripts loaded, only putting the lease back needs EVAL.
+	server.Launch(t, "--rename-command", "eval", "hidden-eval")
+	client := server.Client(t)
+	must(t, epochScript.Load(t.Context(), client).Err())
+	must(t, client.ScriptLoad(t.Context(), s.script.Load().code.source).Err())
+
+	testkit.Eventually(t, "the failure is reported", func() bool { return strings.Contains(s.Recoveries().Failure, "unknown command") })
+	holder.fails(t, s, lockcore.Renew, store.ErrIsolated)
+}
+
 func TestRecovery_SaysWhileReleasesCantBePutBack(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)

@@ -32,6 +32,26 @@ func TestWatcher_RestsOnlyAfterARecentCheck(t *testing.T) {
 	}
 }
 
+// An idle gateway looks for a cluster's new primary only while one is unchecked.
+func TestWatcher_FailedCheckLeavesItsPrimaryUnchecked(t *testing.T) {
+	t.Parallel()
+	server := redistest.Start(t)
+	s := openStore(t, server.URL())
+	if !s.recovery.anyUnchecked() {
+		t.Error("before the first check, anyUnchecked is false, want true")
+	}
+
+	settle(t, s)
+	if s.recovery.anyUnchecked() {
+		t.Error("after a successful check, anyUnchecked is true, want false")
+	}
+
+	server.Kill()
+	if err := checkAll(t.Context(), s); !s.recovery.anyUnchecked() {
+		t.Errorf("after a check with the error %v, anyUnchecked is false, want true", err)
+	}
+}
+
 func TestWatcher_StartsOverIfDataIsLostBetweenBatches(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t)
