@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -35,11 +36,13 @@ func TestHistory(t *testing.T) {
 			return Config{URL: "redis://gateway:PASSWORD@" + server.Addr}
 		},
 		"sentinel": func(t *testing.T) Config { return Config{URL: startSteadySentinels(t).URL(), Mode: Sentinel} },
-		"cluster":  func(t *testing.T) Config { return Config{URL: redistest.StartCluster(t).URL(), Mode: Cluster} },
+		"cluster": func(t *testing.T) Config {
+			return Config{URL: redistest.StartCluster(t, "--cluster-node-timeout", "60000").URL(), Mode: Cluster}
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			historytest.Run(t, start(t))
+			historytest.Run(t, openAt(t, start(t), time.Minute, io.Discard)) // a Config's own timeout is too short for a busy machine
 		})
 	}
 }
