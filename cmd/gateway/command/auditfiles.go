@@ -16,7 +16,7 @@ import (
 // auditFiles is gateway audit with --file. It reads the files once, because stdin can't be read again.
 func (p process) auditFiles(ctx context.Context, f auditFlags) error {
 	names := p.namesForFiles(ctx, f.admin)
-	printer, notes := f.output(p, func() projectNames { return names })
+	printer, notes := f.output(ctx, p, func() projectNames { return names })
 
 	query, err := fileQuery(f.question, names)
 	if err != nil {
@@ -38,7 +38,7 @@ func (p process) auditFiles(ctx context.Context, f auditFlags) error {
 	for _, e := range search.found {
 		matches.print(e)
 	}
-	if err := matches.flush(); err != nil {
+	if err := matches.close(); err != nil {
 		return err
 	}
 
@@ -168,7 +168,7 @@ func (p process) printAllFromFiles(f auditFlags, query audit.Query, printer even
 		return nil
 	})
 
-	if err = cmp.Or(err, printer.flush()); err == nil {
+	if err = cmp.Or(err, printer.close()); err == nil {
 		read.explain(p.stderr, f, query)
 	}
 	p.warnIncomplete(overlapWarnings(&copies))

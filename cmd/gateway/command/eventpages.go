@@ -67,7 +67,7 @@ func (p *eventPages) print(to eventPrinter) error {
 			to.print(e)
 		}
 	}
-	return to.flush()
+	return to.close()
 }
 
 func (p *eventPages) printSpan(to eventPrinter, s span) error {

@@ -1,18 +1,16 @@
 package command
 
 import (
-	"bufio"
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/url"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/records/keys"
 )
 
@@ -52,9 +50,16 @@ func (p process) keyList(ctx context.Context, args []string) error {
 }
 
 func printKeys(out io.Writer, rows []keys.Row) error {
-	buffered := bufio.NewWriter(out)
-	table := tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "PROJECT\tKEY ID\tROLE\tPERMISSIONS\tEXPIRES (UTC)\tFIRST USED\tLAST USED\tSTATE")
+	t := table.New(out, []table.Column{
+		{Heading: "PROJECT"},
+		{Heading: "KEY ID"},
+		{Heading: "ROLE", Priority: table.Optional},
+		{Heading: "PERMISSIONS", Priority: table.Optional},
+		{Heading: "EXPIRES (UTC)"},
+		{Heading: "FIRST USED", Priority: table.Detail},
+		{Heading: "LAST USED"},
+		{Heading: "STATE"},
+	})
 
 	for _, r := range rows {
 		expires := keyTime(r.ExpiresAt)
@@ -66,9 +71,9 @@ func printKeys(out io.Writer, rows []keys.Row) error {
 			r.Label(), r.KeyID, string(r.Role), strings.Join(r.Permissions, ","),
 			expires, keyTime(r.FirstUsed), keyTime(r.LastUsed), r.State(time.Now()),
 		}
-		printCells(table, cells)
+		t.Add(cells...)
 	}
-	return errors.Join(table.Flush(), buffered.Flush())
+	return t.Close()
 }
 
 func keyTime(t *time.Time) string {

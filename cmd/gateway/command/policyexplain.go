@@ -10,11 +10,11 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/google/uuid"
 
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
@@ -60,71 +60,71 @@ func (p process) policyExplain(ctx context.Context, args []string) error {
 		return err
 	}
 
-	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
+	out := table.NewText(p.stdout)
 	var from *sender
 	if isSet(flags, "credential") {
 		if from, err = p.identify(projects, *credential, file, *data); err != nil {
 			return err
 		}
-		from.describe(table)
+		from.describe(out)
 		id = cmp.Or(id, from.Project)
 	}
 
 	lists := newIPCheck(ip, read, id, from)
 	if *path != "" {
-		if err := p.explainPath(table, read, input.Clean(*path), from, lists); err != nil {
+		if err := p.explainPath(out, read, input.Clean(*path), from, lists); err != nil {
 			return err
 		}
 	} else if ip.IsValid() {
-		lists.explain(table, nil)
-		fmt.Fprint(table, "To check a route's allowed_ips too, add --path.\n\n")
+		lists.explain(out, nil)
+		fmt.Fprint(out, "To check a route's allowed_ips too, add --path.\n\n")
 	}
 
-	explainProject(table, read, id)
-	return table.Flush()
+	explainProject(out, read, id, limitFormat{table.IsTerminal(p.stdout)})
+	return out.Flush()
 }
 
 // explainProject prints a project's limits, and where each is set. uuid.Nil stands for any project that isn't listed.
-func explainProject(table io.Writer, read *policy.Policy, id uuid.UUID) {
+func explainProject(out io.Writer, read *policy.Policy, id uuid.UUID, limits limitFormat) {
 	project := read.Project(id)
 	switch {
 	case project.Removed:
-		fmt.Fprintf(table, "Project %s\n  gets 403, because it was removed from the registry\n", describeProject(read, id))
+		fmt.Fprintf(out, "Project %s\n  gets 403, because it was removed from the registry\n", describeProject(read, id))
 		return
 	case project.Registered:
-		fmt.Fprintln(table, strings.TrimSpace(fmt.Sprintf("Registered project %s %s", id, plain(project.Name))))
+		fmt.Fprintln(out, strings.TrimSpace(fmt.Sprintf("Registered project %s %s", id, plain(project.Name))))
 	case project.Listed():
-		fmt.Fprintln(table, strings.TrimSpace(fmt.Sprintf("Project %s %s", id, project.Name)))
+		fmt.Fprintln(out, strings.TrimSpace(fmt.Sprintf("Project %s %s", id, project.Name)))
 	case id == uuid.Nil:
-		fmt.Fprintln(table, "Any project that isn't listed")
+		fmt.Fprintln(out, "Any project that isn't listed")
 	default:
-		fmt.Fprintf(table, "Project %s isn't listed\n", id)
+		fmt.Fprintf(out, "Project %s isn't listed\n", id)
 	}
 
 	if !project.Listed() && read.DeniesUnlisted() {
-		fmt.Fprintln(table, "  gets 403, because unlisted_projects is deny")
+		fmt.Fprintln(out, "  gets 403, because unlisted_projects is deny")
 		return
 	}
 	if project.Suspended {
-		fmt.Fprintf(table, "  suspended\t%s\tproject\n", project.Suspension)
+		fmt.Fprintf(out, "  suspended\t%s\tproject\n", project.Suspension)
 	}
 	if project.AllowedIPs != nil {
-		fmt.Fprintf(table, "  allowed_ips\t%s\tproject\n", project.AllowedIPs)
+		fmt.Fprintf(out, "  allowed_ips\t%s\tproject\n", project.AllowedIPs)
 	}
 	if project.Plan != "" {
-		fmt.Fprintf(table, "  plan\t%s\tproject\n", plain(project.Plan))
+		fmt.Fprintf(out, "  plan\t%s\tproject\n", plain(project.Plan))
 	}
 
 	for _, limit := range read.Explain(id) {
-		fmt.Fprintf(table, "  %s\t%s\t%s\n", limit.Field, limit.Value, limit.Source)
+		fmt.Fprintf(out, "  %s\t%s\t%s\n", limit.Field, limits.value(limit.Field, limit.Value), limit.Source)
 	}
 	for _, limit := range read.ExplainRouteLimits(project.Plan) {
-		fmt.Fprintf(table, "  %s\t%s\t%s\n", limit.Label(), limit.Value, limit.Source)
+		fmt.Fprintf(out, "  %s\t%s\t%s\n", limit.Label(), limits.value(limit.Field, limit.Value), limit.Source)
 	}
 
 	if project.BillingDay > 1 {
 		month := usage.BillingMonth(project.BillingDay, time.Now())
-		fmt.Fprintf(table, "Its billing month began on %s, and the next begins on %s, at midnight UTC.\n",
+		fmt.Fprintf(out, "Its billing month began on %s, and the next begins on %s, at midnight UTC.\n",
 			month.Start.Format(time.DateOnly), month.End.Format(time.DateOnly))
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
-	"text/tabwriter"
 
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/fixedheaders"
 	"github.com/project-locks/gateway/internal/edge/routing"
@@ -30,39 +30,39 @@ func (p process) summarize(settings configs.Settings) error {
 		}
 	}
 
-	table := tabwriter.NewWriter(p.stdout, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(table, "valid policy for %d projects\n", read.Projects())
-	fmt.Fprintf(table, "projects: %s\nplans: %s\nissuers: %s\n", listed(projects), listed(read.Plans()), listed(issuers))
+	out := table.NewText(p.stdout)
+	fmt.Fprintf(out, "valid policy for %d projects\n", read.Projects())
+	fmt.Fprintf(out, "projects: %s\nplans: %s\nissuers: %s\n", listed(projects), listed(read.Plans()), listed(issuers))
 	if read.DeniesUnlisted() {
-		fmt.Fprintln(table, "unlisted projects: denied")
+		fmt.Fprintln(out, "unlisted projects: denied")
 	}
 	if read.SendsPlan() {
-		fmt.Fprintln(table, "the API gets each project's plan")
+		fmt.Fprintln(out, "the API gets each project's plan")
 	}
 	if read.SendsRealIP() {
-		fmt.Fprintln(table, "the API gets each client's address in X-Real-IP")
+		fmt.Fprintln(out, "the API gets each client's address in X-Real-IP")
 	}
 	if read.Compresses() {
-		fmt.Fprintln(table, "the API's responses are compressed with gzip")
+		fmt.Fprintln(out, "the API's responses are compressed with gzip")
 	}
 	if headers := fixedheaders.Describe(read); headers != "" {
-		fmt.Fprintln(table, "response headers:", headers)
+		fmt.Fprintln(out, "response headers:", headers)
 	}
 	if read.ResetsInSeconds() {
-		fmt.Fprintln(table, "X-RateLimit-Reset is in seconds, except for locks")
+		fmt.Fprintln(out, "X-RateLimit-Reset is in seconds, except for locks")
 	}
 	if read.NestsErrors() {
-		fmt.Fprintln(table, "errors are nested, except for locks and the registry")
+		fmt.Fprintln(out, "errors are nested, except for locks and the registry")
 	}
-	summarizeIPLists(table, read)
-	summarizeRoutes(table, routing.New(settings, read).Routes())
-	p.own.printFilters(table, read)
-	return table.Flush()
+	summarizeIPLists(out, read)
+	summarizeRoutes(out, routing.New(settings, read).Routes())
+	p.own.printFilters(out, read)
+	return out.Flush()
 }
 
 // summarizeRoutes prints who each route admits, and then all paths that need no credential.
-func summarizeRoutes(table io.Writer, routes []*routing.Route) {
-	fmt.Fprintln(table, "routes:")
+func summarizeRoutes(out io.Writer, routes []*routing.Route) {
+	fmt.Fprintln(out, "routes:")
 
 	for i, r := range routes {
 		name := r.Prefix
@@ -112,14 +112,14 @@ func summarizeRoutes(table io.Writer, routes []*routing.Route) {
 		}
 
 		if i < maxSummarized {
-			fmt.Fprintf(table, "  %s\t%s\t%s\n", name, source, r.Admits())
+			fmt.Fprintf(out, "  %s\t%s\t%s\n", name, source, r.Admits())
 		}
 	}
 
 	if more := len(routes) - maxSummarized; more > 0 {
-		fmt.Fprintf(table, "  and %d more\n", more)
+		fmt.Fprintf(out, "  and %d more\n", more)
 	}
-	printOpenPaths(table, routes)
+	printOpenPaths(out, routes)
 }
 
 // listed joins names with commas, and shortens a long list.

@@ -157,7 +157,8 @@ func (p process) changeProject(ctx context.Context, text, done string, fields ma
 // reportProject prints a project's whole entry after a change, so that a mistake is noticed. It adds the gateway's
 // warnings, because the policy file may still suspend the project.
 func (p process) reportProject(done string, project manager.Project) {
-	fmt.Fprintf(p.stderr, "%s project %s: %s\n", done, project.ID, plain(project.Members.Without("project_id", "warnings").String()))
+	entry := limitFormat{p.stderrIsTerminal}.members(project.Members.Without("project_id", "warnings"))
+	fmt.Fprintf(p.stderr, "%s project %s: %s\n", done, project.ID, plain(entry.String()))
 	p.warnIncomplete(project.Warnings)
 }
 

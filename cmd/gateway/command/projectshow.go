@@ -9,7 +9,6 @@ import (
 	"io"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/google/uuid"
@@ -17,6 +16,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
@@ -51,7 +51,7 @@ func (p process) projectShow(ctx context.Context, args []string) error {
 	if *asJSON {
 		return printProjectJSON(p.stdout, project, keys)
 	}
-	return errors.Join(printProject(p.stdout, project), printIssuedKeys(p.stdout, keys))
+	return errors.Join(printProject(p.stdout, project), printLimits(p.stdout, project), printIssuedKeys(p.stdout, keys))
 }
 
 func printProjectJSON(out io.Writer, project manager.Project, keys []manager.Key) (err error) {
@@ -71,37 +71,39 @@ func printProject(out io.Writer, project manager.Project) error {
 		used = fmt.Sprintf("%d today, %d this month", project.Usage.Today, project.Usage.ThisMonth)
 	}
 
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	printCells(table, []string{"project", project.ID.String()})
-	printCells(table, []string{"name", project.Name})
-	printCells(table, []string{"plan", project.Plan})
-	printCells(table, []string{"suspended", cmp.Or(project.Members.Text("suspended"), "no")})
-	printCells(table, []string{"requests", used})
+	record := table.NewText(out)
+	record.Field("project", project.ID.String())
+	record.Field("name", project.Name)
+	record.Field("plan", project.Plan)
+	record.Field("suspended", cmp.Or(project.Members.Text("suspended"), "no"))
+	record.Field("requests", used)
 	if u := project.Usage; u != nil && !u.MonthEndsAt.IsZero() {
-		printCells(table, []string{"credits", fmt.Sprintf("%d today, %d this month", u.CreditsToday, u.CreditsThisMonth)})
-		printCells(table, []string{"month ends", u.MonthEndsAt.UTC().Format("2006-01-02 15:04 UTC")})
+		record.Field("credits", fmt.Sprintf("%d today, %d this month", u.CreditsToday, u.CreditsThisMonth))
+		record.Field("month ends", u.MonthEndsAt.UTC().Format("2006-01-02 15:04 UTC"))
 	}
-
-	printLimits(table, project)
-	return table.Flush()
+	return record.Flush()
 }
 
-func printLimits(table *tabwriter.Writer, project manager.Project) {
-	fmt.Fprintln(table, "\nLIMIT\tVALUE\tFROM")
+func printLimits(out io.Writer, project manager.Project) error {
+	fmt.Fprintln(out)
+	t := table.New(out, []table.Column{{Heading: "LIMIT"}, {Heading: "VALUE"}, {Heading: "FROM"}})
+	limits := limitFormat{table.IsTerminal(out)}
+
 	own := project.OwnLimits()
 	for _, name := range project.Limits.Names() {
 		source := cmp.Or(project.LimitSources[name], "inherited") // a gateway of 0.7.0 doesn't say from where
 		if own[name] != nil {
 			source = explained.ByProject
 		}
-		printCells(table, []string{name, cmp.Or(project.Limits.Text(name), explained.Unlimited), source})
+		t.Add(name, cmp.Or(limits.value(name, project.Limits.Text(name)), explained.Unlimited), source)
 	}
 
 	for _, limit := range project.RouteLimits {
 		for _, field := range limit.Without("route", "source").Names() {
-			printCells(table, []string{explained.Label(field, limit.Text("route")), limit.Text(field), limit.Text("source")})
+			t.Add(explained.Label(field, limit.Text("route")), limits.value(field, limit.Text(field)), limit.Text("source"))
 		}
 	}
+	return t.Close()
 }
 
 func printIssuedKeys(out io.Writer, keys []manager.Key) error {
@@ -110,8 +112,17 @@ func printIssuedKeys(out io.Writer, keys []manager.Key) error {
 		return err
 	}
 
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "\nKEY ID\tLABEL\tLAST FOUR\tROLE\tPERMISSIONS\tEXPIRES (UTC)\tSTATE")
+	fmt.Fprintln(out)
+	t := table.New(out, []table.Column{
+		{Heading: "KEY ID"},
+		{Heading: "LABEL", Priority: table.UnlessEmpty},
+		{Heading: "LAST FOUR", Priority: table.Optional},
+		{Heading: "ROLE", Priority: table.Detail},
+		{Heading: "PERMISSIONS", Priority: table.Optional},
+		{Heading: "EXPIRES (UTC)"},
+		{Heading: "STATE"},
+	})
+
 	for _, key := range keys {
 		expires := ""
 		if !key.ExpiresAt.IsZero() {
@@ -119,9 +130,9 @@ func printIssuedKeys(out io.Writer, keys []manager.Key) error {
 		} else if !key.Signed {
 			expires = "never"
 		}
-		printCells(table, []string{key.ID, key.Label, key.LastFour, string(key.Role), strings.Join(key.Permissions, ","), expires, keyState(key)})
+		t.Add(key.ID, key.Label, key.LastFour, string(key.Role), strings.Join(key.Permissions, ","), expires, keyState(key))
 	}
-	return table.Flush()
+	return t.Close()
 }
 
 func keyState(key manager.Key) string {
@@ -149,10 +160,19 @@ func (p process) projectList(ctx context.Context, args []string) error {
 		return err
 	}
 
+	limits := limitFormat{table.IsTerminal(p.stdout)}
 	list := pagedList[manager.Project]{
-		out: p.stdout, asJSON: *asJSON, header: "PROJECT\tNAME\tPLAN\tSUSPENDED\tOWN LIMITS",
+		out: p.stdout, asJSON: *asJSON,
+		table: table.New(p.stdout, []table.Column{
+			{Heading: "PROJECT"},
+			{Heading: "NAME"},
+			{Heading: "PLAN", Priority: table.UnlessEmpty},
+			{Heading: "SUSPENDED", Priority: table.UnlessEmpty},
+			{Heading: "OWN LIMITS", Priority: table.UnlessEmpty},
+		}),
 		row: func(project manager.Project) (manager.Members, []string) {
-			cells := []string{project.ID.String(), project.Name, project.Plan, project.Members.Text("suspended"), project.OwnLimits().String()}
+			own := limits.members(project.OwnLimits())
+			cells := []string{project.ID.String(), project.Name, project.Plan, project.Members.Text("suspended"), own.String()}
 			return project.Members, cells
 		},
 	}
@@ -183,10 +203,19 @@ func (p process) projectChanges(ctx context.Context, args []string) error {
 		return err
 	}
 
+	limits := limitFormat{table.IsTerminal(p.stdout)}
 	list := pagedList[manager.Change]{
-		out: p.stdout, asJSON: *asJSON, header: "NUMBER\tTIME (UTC)\tBY\tPROJECT\tKEY ID\tNEW STATE",
+		out: p.stdout, asJSON: *asJSON,
+		table: table.New(p.stdout, []table.Column{
+			{Heading: "NUMBER"},
+			{Heading: "TIME (UTC)"},
+			{Heading: "BY"},
+			{Heading: "PROJECT", Priority: requiredIf(id == uuid.Nil)},
+			{Heading: "KEY ID", Priority: table.UnlessEmpty},
+			{Heading: "NEW STATE", NoLabel: true},
+		}),
 		row: func(c manager.Change) (manager.Members, []string) {
-			state := c.State.Without("project_id", "key_id").String()
+			state := limits.members(c.State).Without("project_id", "key_id").String()
 			return c.Members, []string{strconv.FormatInt(c.Number, 10), c.Time.UTC().Format(time.DateTime), c.By, c.Project.String(), c.KeyID, state}
 		},
 	}
@@ -197,32 +226,28 @@ func (p process) projectChanges(ctx context.Context, args []string) error {
 type pagedList[T any] struct {
 	out     io.Writer
 	asJSON  bool
-	header  string
+	table   *table.Table
 	row     func(T) (object manager.Members, cells []string)
 	printed int // number of entries so far
 }
 
 func (l *pagedList[T]) print(page []T) error {
-	table := tabwriter.NewWriter(l.out, 0, 0, 2, ' ', 0)
-	if !l.asJSON && l.printed == 0 && len(page) > 0 {
-		fmt.Fprintln(table, l.header)
-	}
-
 	for _, entry := range page {
 		object, cells := l.row(entry)
 		if !l.asJSON {
-			printCells(table, cells)
+			l.table.Add(cells...)
 		} else if err := printJSONLine(l.out, object); err != nil {
 			return err
 		}
 	}
 
 	l.printed += len(page)
-	return table.Flush()
+	return l.table.Flush()
 }
 
 // end takes the result of reading the pages, and returns that of the command. It prints none in place of an empty table.
 func (l *pagedList[T]) end(err error, none string) error {
+	err = cmp.Or(err, l.table.Close())
 	switch {
 	case err != nil && l.printed > 0:
 		return fmt.Errorf("the list is incomplete: %w", err)

@@ -6,31 +6,32 @@ import (
 	"io"
 	"strings"
 
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/report"
 	"github.com/project-locks/gateway/internal/text/numbertext"
 )
 
 // printStreams prints the second table of a report, with the streams that have ended.
-func printStreams(out io.Writer, by report.By, t report.Table, names func() projectNames) error {
+func printStreams(out io.Writer, by report.By, order report.Order, t report.Table, names func() projectNames) error {
 	fmt.Fprintf(out, "\nEnded streams. %s\n", t.Streams.Note)
 
 	shows := t.Shows
 	total := &t.Total.Streams
 	return printColumns(out, []column[report.Row]{
-		{true, strings.ToUpper(string(by)), func(r report.Row) string { return rowName(r.Label, by == report.ByProject, names) }},
-		{shows.Project, "PROJECT", func(r report.Row) string { return names().label(r.ProjectID) }},
-		{true, "STREAMS", func(r report.Row) string { return numbertext.Count(r.Streams.Count) }},
-		{true, "ENDED BY API", func(r report.Row) string { return numbertext.Count(r.Streams.ByAPI) }},
-		{true, "CLIENT CLOSED", func(r report.Row) string { return numbertext.Count(r.Streams.ByClient) }},
-		{true, "CUT BY POLICY", func(r report.Row) string { return numbertext.Count(r.Streams.ByPolicy) }},
-		{total.ByShutdown > 0, "BY SHUTDOWN", func(r report.Row) string { return numbertext.Count(r.Streams.ByShutdown) }},
-		{shows.Times, "FIRST BYTE P95", func(r report.Row) string { return r.Streams.FirstByteP95.String() }},
-		{shows.Times, "TOTAL P50", func(r report.Row) string { return r.Streams.P50.String() }},
-		{shows.Times, "TOTAL P95", func(r report.Row) string { return r.Streams.P95.String() }},
-		{shows.Times, "TIME SHARE", func(r report.Row) string { return r.Streams.TimeShare.String() }},
-		{shows.Times, "SENT", func(r report.Row) string { return report.Bytes(r.Streams.Sent) }},
-		{total.Received > 0, "RECEIVED", func(r report.Row) string { return report.Bytes(r.Streams.Received) }},
+		{true, strings.ToUpper(string(by)), table.Required, func(r report.Row) string { return rowName(r.Label, by == report.ByProject, names) }},
+		{shows.Project, "PROJECT", table.Required, func(r report.Row) string { return names().label(r.ProjectID) }},
+		{true, "STREAMS", table.Required, func(r report.Row) string { return numbertext.Count(r.Streams.Count) }},
+		{true, "ENDED BY API", table.Optional, func(r report.Row) string { return numbertext.Count(r.Streams.ByAPI) }},
+		{true, "CLIENT CLOSED", table.Optional, func(r report.Row) string { return numbertext.Count(r.Streams.ByClient) }},
+		{true, "CUT BY POLICY", table.UnlessEmpty, func(r report.Row) string { return numbertext.Count(r.Streams.ByPolicy) }},
+		{total.ByShutdown > 0, "BY SHUTDOWN", table.Optional, func(r report.Row) string { return numbertext.Count(r.Streams.ByShutdown) }},
+		{shows.Times, "FIRST BYTE P95", table.Optional, func(r report.Row) string { return r.Streams.FirstByteP95.String() }},
+		{shows.Times, "TOTAL P50", table.Detail, func(r report.Row) string { return r.Streams.P50.String() }},
+		{shows.Times, "TOTAL P95", requiredIf(order == report.OrderP95), func(r report.Row) string { return r.Streams.P95.String() }},
+		{shows.Times, "TIME SHARE", requiredIf(order != report.OrderP95), func(r report.Row) string { return r.Streams.TimeShare.String() }},
+		{shows.Times, "SENT", table.Detail, func(r report.Row) string { return report.Bytes(r.Streams.Sent) }},
+		{total.Received > 0, "RECEIVED", table.Detail, func(r report.Row) string { return report.Bytes(r.Streams.Received) }},
 	}, withSums(t.Streams.Rows, t.Streams.Rest, t.Total))
 }
 

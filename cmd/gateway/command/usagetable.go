@@ -1,13 +1,14 @@
 package command
 
 import (
-	"bufio"
-	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
-	"text/tabwriter"
 
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
 	"github.com/project-locks/gateway/internal/edge/limitname"
 )
@@ -15,28 +16,79 @@ import (
 // limitsInWords rewrites the cell limits_hit for people. Usage counts all rate limits under two names, and a project may have neither.
 var limitsInWords = strings.NewReplacer(limitname.CallerPerMinute, "caller rate limit", limitname.RequestsPerMinute, "rate limit", " ", ", ")
 
-func printUsageTable(out io.Writer, q usageapi.Query, rows []usageapi.Row) error {
-	buffered := bufio.NewWriter(out)
-	table := tabwriter.NewWriter(buffered, 0, 0, 2, ' ', 0)
+func printUsageTable(out, notes io.Writer, q usageapi.Query, rows []usageapi.Row) error {
+	columns := usageColumns(q, rows, table.IsTerminal(out))
+	declared := make([]table.Column, len(columns))
+	for i, column := range columns {
+		declared[i] = table.Column{Heading: strings.ToUpper(strings.ReplaceAll(column.Name, "_", " ")), Priority: usagePriority(column, rows)}
+	}
+
+	t := table.New(out, declared)
+	for _, row := range rows {
+		t.Add(columns.Cells(row)...)
+	}
+	if len(rows) > 1 {
+		t.AddWithBlanks(totalCells(columns, rows)...)
+	}
+	err := t.Close()
+
+	if t.Shows("LIMITS HIT") && slices.ContainsFunc(rows, hasHitRateLimit) {
+		fmt.Fprintln(notes, "note: To see which rate limit was hit, run gateway audit --status 429.")
+	}
+	return err
+}
+
+func usageColumns(q usageapi.Query, rows []usageapi.Row, isForTerminal bool) usageapi.Columns {
 	columns := usageapi.ColumnsOf(q, "2006-01-02 15:04")
+	limits := limitFormat{isForTerminal}
 
 	for i, column := range columns {
-		if column.Name == "limits_hit" {
+		switch column.Name {
+		case "limits_hit":
 			columns[i].Cell = func(row usageapi.Row) string { return limitsInWords.Replace(column.Cell(row)) }
+		case limitname.RequestsPerMonth, limitname.CreditsPerMonth:
+			columns[i].Cell = func(row usageapi.Row) string { return limits.value(column.Name, column.Cell(row)) }
 		}
 	}
+	if !isForTerminal {
+		return columns
+	}
 
-	heading := strings.Join(columns.Names(), "\t")
-	fmt.Fprintln(table, strings.ToUpper(strings.ReplaceAll(heading, "_", " ")))
+	// The first two columns are the project's id and name. A terminal has space for only one of them before the figures.
+	return slices.Concat(usageapi.Columns{projectColumn(rows)}, columns[2:], columns[:1])
+}
 
+// projectColumn returns a column with each project's name, or with its id if the name doesn't identify it.
+func projectColumn(rows []usageapi.Row) usageapi.Column {
+	owners := map[string]uuid.UUID{}
+	isShared := map[string]bool{}
 	for _, row := range rows {
-		printCells(table, columns.Cells(row))
+		if owner, ok := owners[row.ProjectName]; ok && owner != row.ProjectID {
+			isShared[row.ProjectName] = true
+		}
+		owners[row.ProjectName] = row.ProjectID
 	}
 
-	if len(rows) > 1 {
-		fmt.Fprintln(table, strings.Join(totalCells(columns, rows), "\t"))
+	return usageapi.Column{Name: "project", Cell: func(row usageapi.Row) string {
+		switch {
+		case row.ProjectName == "":
+			return row.ProjectID.String()
+		case isShared[row.ProjectName]:
+			return withRemark(row.ProjectID.String(), row.ProjectName)
+		}
+		return row.ProjectName
+	}}
+}
+
+func usagePriority(column usageapi.Column, rows []usageapi.Row) table.Priority {
+	marksEstimates := column.Name == "estimate" && slices.ContainsFunc(rows, isEstimate)
+	switch {
+	case column.IsOptional && !marksEstimates:
+		return table.Optional
+	case column.IsCount:
+		return table.UnlessEmpty
 	}
-	return errors.Join(table.Flush(), buffered.Flush())
+	return table.Required
 }
 
 // totalCells returns the last line of the table, so that the days of a month needn't be added up by hand.
@@ -64,3 +116,5 @@ func totalCells(columns usageapi.Columns, rows []usageapi.Row) []string {
 func hasHitRateLimit(row usageapi.Row) bool {
 	return row.LimitsHit[limitname.RequestsPerMinute] > 0 || row.LimitsHit[limitname.CallerPerMinute] > 0
 }
+
+func isEstimate(row usageapi.Row) bool { return row.Estimate }

@@ -9,10 +9,11 @@ import (
 	"io"
 	"iter"
 	"slices"
-	"text/tabwriter"
+	"strconv"
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
 	"github.com/project-locks/gateway/internal/locks/mark"
 	"github.com/project-locks/gateway/internal/locks/slots"
@@ -89,24 +90,30 @@ func bySlot(a, b locks.Lock) int {
 func PrintTable(out io.Writer, held []locks.Lock) error { return printTable(out, held, nil) }
 
 func printTable(out io.Writer, held, marks []locks.Lock) error {
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	if len(held) == 0 {
-		fmt.Fprintln(table, "No locks are held.")
-	} else {
-		fmt.Fprintln(table, "LOCK\tHOLDER\tHELD FOR\tENDS IN\tFENCING TOKEN\tWAITING")
-	}
+	t := table.New(out, []table.Column{
+		{Heading: "LOCK"},
+		{Heading: "HOLDER"},
+		{Heading: "HELD FOR"},
+		{Heading: "ENDS IN"},
+		{Heading: "FENCING TOKEN", Priority: table.Optional},
+		{Heading: "WAITING", Priority: table.UnlessEmpty},
+	})
 
 	slices.SortStableFunc(held, bySlot)
 	for _, lock := range held {
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%d\t%d\n", lock.Key, lock.Holder,
-			timetext.Short(time.Since(lock.AcquiredAt)), timetext.Short(time.Until(lock.ExpiresAt)), lock.FencingToken, lock.Waiting)
+		t.AddWithBlanks(lock.Key, lock.Holder, timetext.Short(time.Since(lock.AcquiredAt)), timetext.Short(time.Until(lock.ExpiresAt)),
+			strconv.FormatInt(lock.FencingToken, 10), fmt.Sprint(lock.Waiting))
 	}
 
+	below := table.NewText(out)
+	if len(held) == 0 {
+		fmt.Fprintln(below, "No locks are held.")
+	}
 	if len(marks) > 0 {
-		fmt.Fprintln(table)
+		fmt.Fprintln(below)
 	}
 	for _, lock := range marks {
-		fmt.Fprintf(table, "%s\t%s\n", lock.Key, Summary(lock))
+		below.Field(lock.Key, Summary(lock))
 	}
-	return table.Flush()
+	return cmp.Or(t.Close(), below.Flush())
 }

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	locks "github.com/project-locks/gateway/clients/go"
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/wait"
 )
 
@@ -32,7 +33,9 @@ func (v View) Watch(ctx context.Context, client *locks.Client, out, stderr io.Wr
 		if !v.JSON {
 			page.WriteString(clearScreen)
 		}
-		switch err := v.print(&page, p.pace(ctx, client.List(ctx, v.Prefix))); {
+
+		sized := table.Sized{Writer: &page, Width: table.Width(out)} // the window may have been resized
+		switch err := v.print(sized, p.pace(ctx, client.List(ctx, v.Prefix))); {
 		case err == nil:
 			shown = true
 			if _, err := page.WriteTo(out); err != nil {

@@ -1,0 +1,32 @@
+package command
+
+import (
+	"encoding/json"
+	"maps"
+	"strconv"
+
+	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
+	"github.com/project-locks/gateway/internal/setup/explained"
+)
+
+// limitFormat formats the values of limits. A lifted limit is stored as its highest number. Scripts get that number, and
+// people get the word that they wrote.
+type limitFormat struct{ isForTerminal bool }
+
+func (f limitFormat) value(field, value string) string {
+	if f.isForTerminal && explained.IsLifted(field, value) {
+		return explained.Unlimited
+	}
+	return value
+}
+
+// members returns a copy of an object, with its limits formatted.
+func (f limitFormat) members(object manager.Members) manager.Members {
+	formatted := maps.Clone(object)
+	for field, value := range object {
+		if text := f.value(field, string(value)); text != string(value) {
+			formatted[field] = json.RawMessage(strconv.Quote(text))
+		}
+	}
+	return formatted
+}

@@ -1,0 +1,15 @@
+//go:build !linux
+
+package harness
+
+import (
+	"os"
+	"testing"
+)
+
+// OpenTerminal skips the test, because each system opens pseudo-terminals in its own way.
+func OpenTerminal(t testing.TB, _ uint16) (screen, device *os.File) {
+	t.Helper()
+	t.Skip("the tests can open a pseudo-terminal only on Linux")
+	return nil, nil
+}
