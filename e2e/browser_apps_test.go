@@ -20,7 +20,7 @@ import (
 
 // browserAppPolicy returns the path of the manual's policy for a browser app, with another origin for that app.
 func browserAppPolicy(t *testing.T, origin string) string {
-	policy := fixture.CodeBlocks(t, "../docs/browser-apps.md", "yaml")[0]
+	policy := fixture.CodeBlocks(t, "../docs/cors.md", "yaml")[0]
 	return harness.WriteFile(t, "policy.yaml", strings.Replace(policy, "https://app.example.com", origin, 1))
 }
 

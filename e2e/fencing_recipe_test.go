@@ -18,9 +18,9 @@ type fencingRecipe struct{ alter, read, write, timeout string }
 
 func manualsFencingRecipe(t *testing.T) fencingRecipe {
 	t.Helper()
-	blocks := fixture.CodeBlocks(t, "../docs/holding-a-lock.md", "sql")
+	blocks := fixture.CodeBlocks(t, "../docs/locks.md", "sql")
 	if len(blocks) != 4 {
-		t.Fatalf("docs/holding-a-lock.md has the SQL %q, want a new column, a read, a write and a timeout", blocks)
+		t.Fatalf("docs/locks.md has the SQL %q, want a new column, a read, a write and a timeout", blocks)
 	}
 	return fencingRecipe{blocks[0], blocks[1], blocks[2], blocks[3]}
 }
