@@ -97,8 +97,11 @@ func TestOnlyProxy_BehindATCPBalancer(t *testing.T) {
 	t.Parallel()
 	e := newTCPEdge(t)
 	const blocked, office, worker = "127.0.1.7", "127.0.2.1", "127.0.3.1"
-	lists := onlyProxyRecipe(t, "Block and allow IP addresses", "yaml", "203.0.113.", "127.0.1.", "198.51.100.", "127.0.2.", "192.0.2.", "127.0.3.",
-		"6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11", e.project.String(), "routes:", "routes:\n  /: {auth: optional, ip_requests_per_minute: 3}")
+	section := fixture.PageSection(t, "../docs/blocking.md", "Block and allow IP addresses")
+	lists := strings.NewReplacer(
+		"203.0.113.", "127.0.1.", "198.51.100.", "127.0.2.", "192.0.2.", "127.0.3.",
+		"6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11", e.project.String(), "routes:", "routes:\n  /: {auth: optional, ip_requests_per_minute: 3}",
+	).Replace(fixture.CodeBlocks(t, section, "yaml")[0])
 	harness.Rewrite(t, e.front.Settings["GATEWAY_POLICY_FILE"], lists)
 	for _, g := range e.gateways {
 		g.Settings["GATEWAY_SHUTDOWN_DELAY"] = "0s"

@@ -213,14 +213,9 @@ func TestWindows_ExamplesOfTheManualHold(t *testing.T) {
 			[]step{{post("/v1/charges"), `"group-writes-second";q=100;w=1`}, {harness.Get("/v1/balance"), `"group-reads-second";q=100;w=1`}},
 		},
 	} {
-		policies := fixture.CodeBlocks(t, "../docs/policy.md", "yaml")
-		i := slices.IndexFunc(policies, func(text string) bool { return strings.HasPrefix(text, "# "+api) })
-		if i < 0 {
-			t.Fatalf("docs/policy.md has no policy that begins with # %s", api)
-		}
 		g := harness.Start(t, harness.Settings{
 			"GATEWAY_UPSTREAM":    fixture.StartStaticAPI(t, http.StatusOK, "a page"),
-			"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policies[i]),
+			"GATEWAY_POLICY_FILE": harness.RepoPath("examples/rate-limits/" + strings.ToLower(api) + ".yaml"),
 		})
 		customer := g.Client(t, uuid.New())
 

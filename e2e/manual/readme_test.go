@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -56,25 +55,9 @@ func TestReadme_AWorkerFreezes(t *testing.T) {
 	wantShownOutput(t, runReadme(t, script), section)
 }
 
-// wantShownOutput compares an output with the one in sections, apart from times, fencing tokens and what they leave out.
-func wantShownOutput(t *testing.T, got string, sections ...string) {
-	t.Helper()
-	var blocks []string
-	for _, section := range sections {
-		blocks = append(blocks, fixture.CodeBlocks(t, section, "text")...)
-	}
-	shown := strings.Join(blocks, "")
-
-	pattern := regexp.MustCompile(`\d{4}-\d\d-[^"]*|\d{16}|…`).ReplaceAllString(regexp.QuoteMeta(shown), ".*")
-	pattern = regexp.MustCompile(`Retry-After: \d+`).ReplaceAllString(pattern, `Retry-After: \d+`)
-	if !regexp.MustCompile("^" + pattern + "$").MatchString(strings.ReplaceAll(got, "\r", "")) {
-		t.Errorf("the commands printed\n%swant what the page shows:\n%s", got, shown)
-	}
-}
-
 func TestScheduledJobs_CrontabOfTheManual(t *testing.T) {
 	t.Parallel()
-	_, job, _ := strings.Cut(fixture.CodeBlocks(t, "../../docs/scheduled-jobs.md", "sh")[0], "0 2 * * *")
+	_, job, _ := strings.Cut(commandsOf(t, guideSection(t, "scheduled-jobs.md", "Schedule it")), "0 2 * * *")
 
 	const report = `printf '#!/bin/sh\necho reported\n' > report.sh; chmod +x report.sh` + "\n"
 	got := runReadme(t, "source gateway-data/env\n"+report+job+job)
@@ -87,7 +70,7 @@ func TestScheduledJobs_CrontabOfTheManual(t *testing.T) {
 func TestReadme_APolicyAQuotaAndAnAuditEvent(t *testing.T) {
 	t.Parallel()
 	edge, lookup := readmeSection(t, "The edge tier"), readmeSection(t, "Find a request by its id")
-	script := strings.Replace(commandsOf(t, edge)+commandsOf(t, lookup), "make run\n", makeRun, 1)
+	script := strings.Replace(commandsOf(t, edge)+reportsOnATerminal(t, commandsOf(t, lookup)), "make run\n", makeRun, 1)
 
 	// The limit is for one clock hour, so both requests have to be in the same one.
 	const notAtTheEndOfAnHour = "until [ $(date -u +%M%S) -lt 5945 ]; do sleep 1; done\n"

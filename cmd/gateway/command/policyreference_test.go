@@ -43,7 +43,7 @@ var places = []place{{
 	intro: "All top-level fields are optional.",
 	guides: []string{
 		"quotas.md#which-limits-apply default", "plans.md plans", "policy.md projects", "edge.md#routes routes", "issuers.md issuers",
-		"blocking.md#suspend-a-project unlisted_projects", "blocking.md#block-and-allow-ip-addresses blocked_ips",
+		"blocking.md#unlisted-projects unlisted_projects", "blocking.md#block-and-allow-ip-addresses blocked_ips",
 		"plans.md#features-by-plan send_plan", "responses.md rate_limit_reset", "responses.md#errors-in-sdks error_format",
 		"responses.md#fixed-headers response_headers", "responses.md#compression compress",
 		"forwarding.md#headers-that-the-upstream-gets send_real_ip", "edge.md#routes x-…",
@@ -51,7 +51,9 @@ var places = []place{{
 }, {
 	title: "Limits", ref: "#/definitions/plan",
 	intro: "Under `default`, `plans.NAME` or `projects.UUID`. **Each field is inherited separately**: a project inherits it from its plan, and a plan\n" +
-		"from `default`. To lift an inherited limit, write `unlimited`, which means its maximum.",
+		"from `default`. To lift an inherited limit, write `unlimited`, in the file or with `gateway project set`.\n\n" +
+		"`unlimited` means the limit's maximum, and pipes, JSON and the registry show that number. It's just a very high limit, so the store still counts\n" +
+		"`requests_per_minute`, and `when_store_unavailable` still applies. To avoid that, set the limit in each plan that needs it, instead of in `default`.",
 	guides: []string{
 		"quotas.md#rate-limits requests_per_second requests_per_minute requests_per_hour [caller_]{requests,credits}_per_PERIOD",
 		"quotas.md#concurrent-requests concurrent_requests caller_concurrent_requests",
