@@ -157,3 +157,10 @@ func TestReleasedLevels_OpenWhole(t *testing.T) {
 		t.Run(release, func(t *testing.T) { released.WantLevels(t, release, openRelease(t, release)) })
 	}
 }
+
+func TestReleasedUsageChanges_OpenWhole(t *testing.T) {
+	t.Parallel()
+	for _, release := range released.Since(released.FirstWithChanges) {
+		t.Run(release, func(t *testing.T) { released.WantChanges(t, release, openRelease(t, release)) })
+	}
+}

@@ -1,0 +1,49 @@
+package released
+
+import (
+	"maps"
+	"slices"
+	"testing"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/records/usage"
+)
+
+// WantChanges checks that the log of usage changes is complete after the record in NAME.records.json, and that it has the
+// same totals as the release's answer at /usage.
+func WantChanges(t *testing.T, name string, keeper audit.Keeper) {
+	t.Helper()
+	r := readRecords(t, name)
+	want := map[uuid.UUID]usage.Totals{}
+	for _, row := range r.Usage {
+		if slices.Contains(r.Changes.Projects, row.ProjectID) {
+			amount := usage.Amount{Requests: row.Requests, Credits: sumsOf(row).Credits}
+			want[row.ProjectID] = usage.Totals{Day: amount, Month: amount}
+		}
+	}
+	if len(want) == 0 {
+		t.Fatalf("%s.records.json has no changes", name)
+	}
+
+	storage := history.RowsBeside(historytest.Open(t, keeper, audit.Retention{Age: longEnough})).Usage
+	log, ok := storage.(usage.ChangeLog)
+	if !ok {
+		t.Fatalf("%T has no log of changes", storage)
+	}
+
+	// The release logged every write, so the cursor at that record differs from the latest only in its id.
+	day := usage.Day.At(r.Usage[0].Time)
+	latest, err := log.Changes(t.Context(), day, usage.Cursor{})
+	must(t, err)
+	since := latest.Next
+	since.Record = r.Changes.After
+
+	got, err := log.Changes(t.Context(), day, since)
+	if err != nil || !got.IsComplete || !maps.Equal(got.Totals, want) {
+		t.Errorf("the changes after record %d are %+v, %v; want them complete, with the totals %+v", since.Record, got, err, want)
+	}
+}
