@@ -88,3 +88,30 @@ func TestStatus_PreviousReleaseAndThisOneShowEachOthersProblemsOnce(t *testing.T
 		t.Errorf("/gateways: got %s, want the code policy_refused in the old gateway's row", body)
 	}
 }
+
+// If two releases had different digests for the same files, status would report a missed revocation during every upgrade.
+func TestStatus_PreviousReleaseHasTheSameDigests(t *testing.T) {
+	t.Parallel()
+	_, publicKeys := fixture.NewKeySet(t)
+	policy := fmt.Sprintf("projects: {%s: {revoked_keys: [leaked]}, %s: {suspended: fully}}", uuid.New(), uuid.New())
+	previous := harness.StartPrevious(t, harness.Settings{
+		"GATEWAY_STORE":       harness.StartRedis(t).URL(),
+		"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", policy),
+		"GATEWAY_JWKS_FILE":   harness.WriteFile(t, "jwks.json", publicKeys),
+	})
+	current := harness.Start(t, previous.Settings)
+
+	var rows []fleet.Gateway
+	testkit.Eventually(t, "both gateways are listed", func() bool {
+		_, body := current.AdminGet("/gateways")
+		rows = nil
+		return json.Unmarshal([]byte(body), &rows) == nil && len(rows) == 2
+	})
+
+	if a, b := rows[0].RevocationsDigest, rows[1].RevocationsDigest; a == "" || a != b {
+		t.Errorf("the digests of the revocations are %q and %q, want the same one", a, b)
+	}
+	if a, b := rows[0].KeysDigest, rows[1].KeysDigest; a == "" || a != b {
+		t.Errorf("the digests of the signing keys are %q and %q, want the same one", a, b)
+	}
+}

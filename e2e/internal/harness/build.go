@@ -16,7 +16,7 @@ import (
 )
 
 // previousRelease is the commit whose gateways may share a store with this one.
-const previousRelease = "7e5c0088"
+const previousRelease = "9aa1d19f"
 
 var binary string // set by Suite.Run
 
