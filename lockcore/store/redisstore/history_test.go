@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"os"
 	"regexp"
 	"slices"
@@ -22,6 +21,15 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/relay"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
+
+// longTimeoutKeeper opens histories with enough time for a busy machine, both for a round trip and for Close.
+type longTimeoutKeeper struct{ config Config }
+
+func (k longTimeoutKeeper) OpenHistory(r audit.Retention) (audit.History, error) {
+	h, err := k.config.openHistory(r, time.Minute)
+	history.SetStoreTimeout(h, time.Minute)
+	return h, err
+}
 
 func TestHistory(t *testing.T) {
 	t.Parallel()
@@ -42,7 +50,7 @@ func TestHistory(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			historytest.Run(t, openAt(t, start(t), time.Minute, io.Discard)) // a Config's own timeout is too short for a busy machine
+			historytest.Run(t, longTimeoutKeeper{start(t)})
 		})
 	}
 }
