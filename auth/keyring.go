@@ -7,6 +7,8 @@ import (
 	"slices"
 
 	"github.com/golang-jwt/jwt/v5"
+
+	"github.com/project-locks/gateway/internal/text/numbertext"
 )
 
 // MinSecretBytes is the minimum length of an HS256 secret.
@@ -81,7 +83,7 @@ func newKeyring(secrets [][]byte, jwks []byte) (keyring, error) {
 
 func (r keyring) addSecret(name keyName, secret []byte) error {
 	if len(secret) < MinSecretBytes {
-		return fmt.Errorf("%d bytes are too short; %s needs at least %d", len(secret), hs256, MinSecretBytes)
+		return fmt.Errorf("the secret has only %s; %s needs at least %d", numbertext.Quantity(int64(len(secret)), "byte"), hs256, MinSecretBytes)
 	}
 	return r.add(name, bytes.Clone(secret))
 }

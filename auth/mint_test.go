@@ -104,7 +104,7 @@ func TestMint_RejectsInvalidGrants(t *testing.T) {
 		change func(*auth.Grant)
 		want   string
 	}{
-		"short secret":                {secret[:31], func(*auth.Grant) {}, "31 bytes are too short"},
+		"short secret":                {secret[:31], func(*auth.Grant) {}, "the secret has only 31 bytes"},
 		"no kind":                     {secret, func(g *auth.Grant) { g.Kind = "" }, "role must be"},
 		"unknown kind":                {secret, func(g *auth.Grant) { g.Kind = "admin" }, "role must be"},
 		"auth user without project":   {secret, func(g *auth.Grant) { g.Project = uuid.Nil }, "no project"},

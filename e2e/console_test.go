@@ -153,7 +153,7 @@ func TestConsole_ShowsAndFreesLock(t *testing.T) {
 		chromedp.Click(`#free .danger`),
 		chromedp.WaitVisible(`.notice.good`),
 	)
-	b.wantText("The lease was freed with the key key_operator", "This lock is free", "freed by an operator")
+	b.wantText("The lease was freed by key_operator", "This lock is free", "freed by an operator")
 	if r := c.Read("nightly-report"); r.Body != `{"held":false}` {
 		t.Errorf("after freeing: %s", r.Body)
 	}

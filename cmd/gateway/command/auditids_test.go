@@ -91,7 +91,7 @@ func TestAuditCommand_MissPointsToTheStrictLog(t *testing.T) {
 	s := terminal{t: t}
 
 	for _, id := range []string{"import-8", "import-7"} { // the second may be another customer's
-		s.succeeds(auditAt(t, search)+id, "that succeed are in the audit log", "reaches back to", "--file")
+		s.succeeds(auditAt(t, search)+id, "that succeed are in the audit log", "history begins at", "--file")
 	}
 }
 

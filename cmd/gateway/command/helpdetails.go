@@ -47,6 +47,14 @@ tables. It skips a local store that is in use, and never contacts a certificate
 authority.
 `
 
+const needsRegistry = `
+It needs a registry. With only a policy file, see gateway policy explain.
+`
+
+const keyNeedsRegistry = `
+It needs a registry. For keys without one, see docs/keys.md.
+`
+
 const projectAddDetails = `
 A FIELD is plan, billing_day, or a limit like requests_per_minute. The command
 fails if another project has the name. With --id, it's idempotent.

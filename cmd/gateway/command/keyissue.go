@@ -47,7 +47,7 @@ func (p process) keyIssue(ctx context.Context, args []string) error {
 	}
 
 	if _, err := fmt.Fprintln(p.stdout, key.Secret); err != nil {
-		return fmt.Errorf("the key %s was issued, but can't be printed, so revoke it: %w", key.ID, err)
+		return fmt.Errorf("%s was issued, but can't be printed, so revoke it: %w", key.ID, err)
 	}
 	fmt.Fprintf(p.stderr, "Issued %s with the id %s for project %s. It has %s. %s It can't be shown again.\n",
 		key.Role.Describe(), plain(key.ID), plain(name), describePermissions(key.Permissions), describeExpiry(key.ExpiresAt, now))
@@ -156,7 +156,7 @@ func checkNotAdopted(ctx context.Context, client *manager.Client, project uuid.U
 
 // describeRevocation says what has become of a key. end is the expiry that --in has asked for.
 func describeRevocation(key manager.Key, end, now time.Time) string {
-	subject := "The key " + plain(key.ID)
+	subject := plain(key.ID)
 	switch {
 	case key.Signed:
 		return subject + " is revoked. To see whether a signed key with this id was ever used, run gateway key list."

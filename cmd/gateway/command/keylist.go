@@ -16,7 +16,6 @@ import (
 
 // keyList is gateway key list. It prints the keys on stdout, and notes about what the list lacks on stderr.
 func (p process) keyList(ctx context.Context, args []string) error {
-	p.unqueueStderr()
 	flags := p.flags("key list")
 	query := url.Values{}
 	admin := addAdminFlags(flags)

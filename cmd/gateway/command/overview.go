@@ -15,7 +15,7 @@ Work under a lock, with LOCKS_URL and LOCKS_KEY:
   locks acquire|renew|release  hold a lock across the steps of a pipeline
   jobs forget                  stop watching a job that was retired
 
-Manage customers, with LOCKS_URL and a manager's key in LOCKS_KEY:
+Manage customers in a registry, with LOCKS_URL and a manager's LOCKS_KEY:
   project add|set|remove       register a customer; change or remove it
   project suspend|resume       block or unblock its requests
   project show|list|changes    show one customer, all, or who changed what

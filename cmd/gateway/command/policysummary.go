@@ -31,7 +31,7 @@ func (p process) summarize(settings configs.Settings) error {
 	}
 
 	out := table.NewText(p.stdout)
-	fmt.Fprintf(out, "valid policy for %d projects\n", read.Projects())
+	fmt.Fprintf(out, "valid policy for %d %s\n", read.Projects(), numbertext.Plural(read.Projects(), "project"))
 	fmt.Fprintf(out, "projects: %s\nplans: %s\nissuers: %s\n", listed(projects), listed(read.Plans()), listed(issuers))
 	if read.DeniesUnlisted() {
 		fmt.Fprintln(out, "unlisted projects: denied")

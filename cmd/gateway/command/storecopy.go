@@ -28,7 +28,6 @@ type copySide struct {
 
 // storeCopy is gateway store copy. It copies the leases and fencing counters first, and then usage, jobs and keys.
 func (p process) storeCopy(ctx context.Context, args []string) (err error) {
-	p.unqueueStderr()
 	from := &copySide{name: "FROM", open: openExistingStore}
 	to := &copySide{name: "TO", open: openStore}
 	if err := parseCopy(p.flags("store copy"), args, from, to); err != nil {

@@ -143,7 +143,7 @@ func (p *pastState) apply(change registry.Change) string {
 func (p *pastState) applyKey(key registry.Key) string {
 	switch {
 	case key.Signed:
-		return "Revoked the signed key " + key.ID
+		return "Revoked " + key.ID + ", a signed key"
 	case key.Revoked:
 		delete(p.keys, key.ID)
 		return "Revoked " + key.ID

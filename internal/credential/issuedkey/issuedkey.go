@@ -16,6 +16,7 @@ import (
 	"encoding/hex"
 	"hash/crc32"
 	"regexp"
+	"strings"
 )
 
 // Marker follows the prefix of every issued key.
@@ -100,6 +101,14 @@ func HashOf(key []byte) Hash { return sha256.Sum256(key) }
 func (h Hash) ID() string { return "key_" + hex.EncodeToString(h[:8]) }
 
 var idPattern = regexp.MustCompile(`^key_[0-9a-f]{16}$`)
+
+// Mention names any key in a sentence, by its id. Generated ids begin with "key_", so they need no further word.
+func Mention(id string) string {
+	if strings.HasPrefix(id, "key_") {
+		return id
+	}
+	return "the key " + id
+}
 
 // IsID reports whether a key id has the form that [Hash.ID] returns.
 func IsID(id string) bool { return idPattern.MatchString(id) }

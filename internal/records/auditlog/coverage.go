@@ -123,6 +123,7 @@ const onlyMemory = "It's only this gateway's memory, so other gateways may know 
 
 const inMemory = "The history is only in this gateway's memory; to search all gateways, set GATEWAY_AUDIT_HISTORY=store."
 
+// noLosses ends the coverage from a gateway of 0.16.0 or before, if that knows of no loss.
 const noLosses = "No gateway has reported dropped events."
 
 // ExpiredFor returns the time before which a query's events were removed for their age. It returns the zero time if the
@@ -135,24 +136,28 @@ func (c Coverage) ExpiredFor(q audit.Query) time.Time {
 	return time.Time{}
 }
 
-// String describes the coverage in a few sentences.
+// String says when the history begins, and what it has lost since.
 func (c Coverage) String() string {
-	var parts []string
-	for _, kind := range classNames {
-		if since, ok := c.Reach[kind.class]; ok {
-			parts = append(parts, timeText(since)+" for "+kind.name)
-		}
-	}
-
 	reach := "The history is empty."
-	if len(parts) > 0 {
-		reach = "The history reaches back to " + strings.Join(parts, ", ") + "."
+	if start := c.start(); !start.IsZero() {
+		reach = "The history begins at " + formatTime(start, "15:04") + "."
 	}
 
 	if !c.Shared {
 		return reach + " " + onlyMemory
 	}
-	return reach + " " + cmp.Or(c.losses(time.Time{}, nil), noLosses)
+	return strings.TrimSpace(reach + " " + c.losses(time.Time{}, nil))
+}
+
+// start returns the time of the oldest event, or the zero time. It holds for every class that hasn't had events removed
+// early: if the first event of such a class is later, there were none before it.
+func (c Coverage) start() (start time.Time) {
+	for _, kind := range classNames {
+		if since, ok := c.Reach[kind.class]; ok && (start.IsZero() || since.Before(start)) {
+			start = since
+		}
+	}
+	return start
 }
 
 // Incomplete says why a page may lack events that match its query. It returns "" if no loss is known in the period
@@ -185,24 +190,40 @@ func (c Coverage) For(q audit.Query, page audit.Page) string {
 func (c Coverage) losses(since time.Time, classes []audit.Class) string {
 	var sentences []string
 	if c.Dropped > 0 && c.lastGap.After(since) {
-		sentences = append(sentences, fmt.Sprintf("At least %d events were dropped before %s; the audit log has them.", c.Dropped, timeText(c.lastGap)))
+		sentences = append(sentences, c.droppedText())
 	}
 	if len(c.silent) > 0 && c.silent[0].Due.After(since) {
 		sentences = append(sentences, silenceText(c.silent))
 	}
 
-	var removed []string
+	if removed := c.removals(since, classes); removed != "" {
+		sentences = append(sentences, "To stay within its size or age limit, the history has deleted "+removed+".")
+	}
+	return strings.Join(sentences, " ")
+}
+
+func (c Coverage) droppedText() string {
+	if c.Dropped == 1 {
+		return fmt.Sprintf("At least 1 event was dropped before %s; the audit log has it.", timeText(c.lastGap))
+	}
+	return fmt.Sprintf("At least %d events were dropped before %s; the audit log has them.", c.Dropped, timeText(c.lastGap))
+}
+
+// removals lists the classes that had events after since removed early, like "renewals up to 10:04:05 UTC".
+func (c Coverage) removals(since time.Time, classes []audit.Class) string {
+	var parts, times []string
 	for _, kind := range classNames {
 		wanted := len(classes) == 0 || slices.Contains(classes, kind.class)
 		if last, ok := c.removed[kind.class]; ok && wanted && last.After(since) {
-			removed = append(removed, kind.name+" up to "+timeText(last))
+			parts = append(parts, kind.name+" up to "+timeText(last))
+			times = append(times, timeText(last))
 		}
 	}
-	if len(removed) > 0 {
-		sentences = append(sentences, "These were removed early, for lack of space or by a gateway that keeps less: "+strings.Join(removed, ", ")+".")
-	}
 
-	return strings.Join(sentences, " ")
+	if len(parts) == len(classNames) && slices.Min(times) == slices.Max(times) {
+		return "all events up to " + times[0]
+	}
+	return strings.Join(parts, ", ")
 }
 
 func silenceText(silent []history.Silence) string {
@@ -214,4 +235,10 @@ func silenceText(silent []history.Silence) string {
 	return text + "."
 }
 
-func timeText(t time.Time) string { return t.UTC().Format(time.RFC3339) }
+func timeText(t time.Time) string { return formatTime(t, time.TimeOnly) }
+
+// formatTime formats a time of day in UTC, with its date unless that is today.
+func formatTime(t time.Time, layout string) string {
+	today := time.Now().UTC().Format(time.DateOnly + " ")
+	return strings.TrimPrefix(t.UTC().Format(time.DateOnly+" "+layout+" UTC"), today)
+}

@@ -34,10 +34,10 @@ func TestCoverage_NamesEachLossInItsTime(t *testing.T) {
 		for want, losses := range map[string]history.Losses{
 			"At least 3 events were dropped": {Unreported: 3},
 			"Gateway host-7 has crashed":     {Silent: []history.Silence{{Gateway: "host-7", Due: now}}},
-			"renewals up to 2000-01-01":      {Removed: map[audit.Class]time.Time{audit.Renewal: now}},
+			"renewals up to 00:00:00 UTC":    {Removed: map[audit.Class]time.Time{audit.Renewal: now}},
 		} {
 			c, err := share(t, &lossy{losses: losses}, io.Discard).Coverage(t.Context())
-			if err != nil || !strings.Contains(c.String(), want) || strings.Contains(c.String(), "No gateway") {
+			if err != nil || !strings.Contains(c.String(), want) {
 				t.Errorf("got %q, %v; want %q", c, err, want)
 			}
 			later := []*audit.Entry{audit.NewEntry(historytest.Event(audit.Renewal, now.Add(time.Hour)))}
@@ -60,6 +60,25 @@ func TestCoverage_NamesEachLossInItsTime(t *testing.T) {
 	})
 }
 
+func TestCoverage_HasOneStartUnlessEventsWereDeleted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		at := func(hour time.Duration) time.Time { return time.Now().Add(hour * time.Hour) } // the clock starts at midnight
+		c := Coverage{Shared: true, Reach: map[audit.Class]time.Time{audit.Ownership: at(1), audit.Forwarded: at(3)}}
+		check := func(text string, reach time.Time) {
+			t.Helper()
+			if got := c.ReachFor(audit.Query{}); c.String() != text || !got.Equal(reach) {
+				t.Errorf("the coverage is %q, and complete from %v; want %q and %v", c, got, text, reach)
+			}
+		}
+		check("The history begins at 01:00 UTC.", at(1))
+
+		c.Reach[audit.Renewal] = at(-1)
+		c.removed = map[audit.Class]time.Time{audit.Forwarded: at(2)}
+		check("The history begins at 1999-12-31 23:00 UTC. "+
+			"To stay within its size or age limit, the history has deleted forwarded requests up to 02:00:00 UTC.", at(3))
+	})
+}
+
 func TestReadTraffic_WarnsOfLossesButNotOfANewHistory(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		now := time.Now()
@@ -71,7 +90,7 @@ func TestReadTraffic_WarnsOfLossesButNotOfANewHistory(t *testing.T) {
 			"a new history":           {history.Losses{Cutoff: hourAgo}, ""},
 			"removed for their age":   {history.Losses{Cutoff: hourAgo, Expired: []audit.Class{audit.Forwarded}}, "because of their age"},
 			"removed before the span": {history.Losses{Cutoff: now.AddDate(0, 0, -7), Expired: []audit.Class{audit.Forwarded}}, ""},
-			"removed for space":       {history.Losses{Removed: map[audit.Class]time.Time{audit.Forwarded: hourAgo}}, "removed early"},
+			"removed for space":       {history.Losses{Removed: map[audit.Class]time.Time{audit.Forwarded: hourAgo}}, "has deleted forwarded requests"},
 			"only locks were removed": {history.Losses{Removed: map[audit.Class]time.Time{audit.Renewal: hourAgo}}, ""},
 			"dropped":                 {history.Losses{Unreported: 3}, "3 events were dropped"},
 		} {

@@ -112,7 +112,7 @@ func (s Search) describe(ctx context.Context, q audit.Query, page audit.Page, he
 		header.Set(headerReach, reach.UTC().Format(time.RFC3339))
 	}
 	if expired := coverage.ExpiredFor(q); !expired.IsZero() {
-		header.Set(headerExpired, timeText(expired))
+		header.Set(headerExpired, expired.UTC().Format(time.RFC3339))
 	}
 	return nil
 }

@@ -111,7 +111,7 @@ func countText(n int64, mayBeMore bool) string {
 func lengthText(d time.Duration) string {
 	seconds := int64((d + time.Second - 1) / time.Second)
 	if seconds > 60 && seconds%60 == 0 {
-		return quantity(seconds/60, "minute")
+		return numbertext.Quantity(seconds/60, "minute")
 	}
-	return quantity(seconds, "second")
+	return numbertext.Quantity(seconds, "second")
 }

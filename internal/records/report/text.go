@@ -112,14 +112,6 @@ func Bytes(n int64) string {
 	return numbertext.Count(int64(math.Round(size))) + " " + units[0]
 }
 
-// quantity returns a count with its noun, like "1 request" or "1,200 requests".
-func quantity(n int64, noun string) string {
-	if n == 1 {
-		return "1 " + noun
-	}
-	return numbertext.Count(n) + " " + noun + "s"
-}
-
 // spanText returns a text like "from 04:51 to 05:06 UTC". It has dates unless both times are of today.
 func spanText(first, last, now time.Time) string {
 	layout := "15:04"

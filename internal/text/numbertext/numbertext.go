@@ -16,6 +16,17 @@ func Count(n int64) string {
 	return digits
 }
 
+// Quantity returns a count with its noun, like "1 request" or "1,200 requests".
+func Quantity(n int64, noun string) string { return Count(n) + " " + Plural(n, noun) }
+
+// Plural returns a regular noun in the form that follows a count.
+func Plural[N int | int64](n N, noun string) string {
+	if n == 1 {
+		return noun
+	}
+	return noun + "s"
+}
+
 // Duration formats a duration as a user would type it: 25h, not 25h0m0s.
 func Duration(d time.Duration) string {
 	text := d.String()

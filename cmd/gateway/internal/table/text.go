@@ -25,7 +25,7 @@ type Text struct {
 // NewText returns a Text. It prints nothing before Flush.
 func NewText(out io.Writer) *Text { return &Text{out: out} }
 
-// Write implements io.Writer. Text that may contain a tab or a line break belongs into Field instead.
+// Write implements io.Writer. Text that may contain a tab or a line break belongs in Field instead.
 func (t *Text) Write(text []byte) (int, error) { return t.written.Write(text) }
 
 // Field adds a line with a name and a value. Both are made safe for a terminal, and an empty value becomes a dash.
