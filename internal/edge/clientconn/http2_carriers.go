@@ -2,6 +2,7 @@ package clientconn
 
 import (
 	"crypto/tls"
+	"sync/atomic"
 	"time"
 
 	"github.com/project-locks/gateway/internal/edge/h2"
@@ -22,6 +23,8 @@ type carrier struct {
 	conn      *Conn
 	secure    *tls.ConnectionState // nil without TLS
 	isSurplus bool                 // true if it counts even while it has streams; see isCrowded
+
+	writingSince atomic.Int64 // the clock() at which its current write began; 0 if there is none
 
 	// The listener's mutex guards these.
 	protocol *h2.Conn // nil during the TLS handshake

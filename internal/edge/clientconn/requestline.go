@@ -120,3 +120,12 @@ type tlsConn struct {
 
 // Read implements net.Conn.
 func (c *tlsConn) Read(p []byte) (int, error) { return c.read(c.Conn, p) }
+
+// Close implements net.Conn. After a failed write, it skips TLS's closing alert, which would wait five more seconds for a client
+// that doesn't read.
+func (c *tlsConn) Close() error {
+	if client, ok := socket.Unwrap[*Conn](c); ok && client.writeFailed.Load() {
+		return client.Close()
+	}
+	return c.Conn.Close()
+}
