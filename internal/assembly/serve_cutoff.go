@@ -16,6 +16,7 @@ const (
 	cutOffTime    = 500 * time.Millisecond // time for all requests to end
 	maxCutOffTime = 5 * time.Second        // the same for those with a bill or an end event, while they become fewer
 	cutOffPause   = 10 * time.Millisecond  // time between two checks
+	cutOffStall   = cutOffTime / 2         // time for which an HTTP/2 connection may accept no data
 )
 
 // cutOff cancels the forwarded requests, and waits until they're billed and audited.
@@ -35,7 +36,7 @@ func (g *Gateway) cutOff(clients *clientconn.Listener) {
 
 	// A request that was already waiting for the store at the cut-off needs up to the store's timeout.
 	awaitFewer(ctx, max(cutOffTime, g.settings.StoreTimeout), func() int {
-		g.proxy.Cancel()
+		g.cancelForwarded(clients)
 		return g.unrecorded()
 	})
 	g.cutOffEnd.Store(new(time.Now()))
@@ -49,7 +50,7 @@ func (g *Gateway) awaitConnections(ctx context.Context, clients *clientconn.List
 
 	for {
 		if g.proxy != nil {
-			g.proxy.Cancel() // again each time, because a request that was still being admitted may have begun its exchange
+			g.cancelForwarded(clients) // again each time, because a request that was still being admitted may have begun its exchange
 		}
 		if open, _ := clients.Stats(); open == 0 || !wait.Sleep(ctx, cutOffPause) {
 			break
@@ -59,6 +60,13 @@ func (g *Gateway) awaitConnections(ctx context.Context, clients *clientconn.List
 	if g.proxy != nil {
 		g.proxy.Drain(ctx) // an exchange can outlast its connection
 	}
+}
+
+// cancelForwarded cancels the forwarded requests. Those on a stalled HTTP/2 connection can end only with that connection. It's
+// reset afterwards, so that their end events name the shutdown and not the client.
+func (g *Gateway) cancelForwarded(clients *clientconn.Listener) {
+	g.proxy.Cancel()
+	clients.ResetStalledHTTP2(cutOffStall)
 }
 
 // unrecorded returns the number of charges and end events that are still to come.
