@@ -14,6 +14,10 @@
 //
 //	make faults ONLY=connections/hung-api
 //
+// In those of stalled_linux_test.go, GATEWAY_SEND_TIMEOUT is ten minutes, and customers who stop reading fill a larger listener:
+//
+//	make faults ONLY=connections/stalled-readers
+//
 // A fix for one scene has often broken another, so run all of them after a change to a client's connections:
 //
 //	make faults ONLY=connections

@@ -61,7 +61,7 @@ func TestConnections_SelectedScenes(t *testing.T) {
 	// Any other pattern may be meant for the faults of the stores.
 	played := playAll(t, *only, drawHungScenes(newRandom(t), allHungScenes))
 	if played == 0 && strings.Contains(*only, "connections/") {
-		t.Errorf("no scene matches %q: scenes_linux_test.go, deployed_linux_test.go and hung_linux_test.go have their names", *only)
+		t.Errorf("no scene matches %q: the files scenes_, deployed_, hung_ and stalled_linux_test.go have their names", *only)
 	}
 }
 
@@ -93,6 +93,7 @@ func playAll(t *testing.T, pattern string, hung []hungScene) (played int) {
 
 	plays.Wait() // the other scenes start whole gateways, which would delay these workers
 	played += playDeployed(t, selected, programs)
+	played += playStalled(t, selected, programs)
 	return played + playHung(t, hung, selected, programs)
 }
 
