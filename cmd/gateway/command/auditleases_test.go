@@ -10,11 +10,14 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/credential/issuedkey"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/records/adminapi"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 )
 
-func TestAuditCommand_SaysHowALeaseEnded(t *testing.T) {
+// forcedRelease returns an acquire, a force release and a refused renewal, with one name of the lock for each.
+func forcedRelease(names ...string) ([]audit.Event, *auditlog.Archive) {
 	events := []audit.Event{
 		{RequestID: uuid.NewString(), Operation: "acquire", Status: 201, Owner: "o", FencingToken: 1, ExpiresAt: "2026-12-17T03:00:00.000Z"},
 		{RequestID: uuid.NewString(), Operation: "force_release", Status: 204, KeyID: "night\x1bshift", FencingToken: 1, ExpiresAt: "2026-12-17T03:00:00.000Z"},
@@ -24,10 +27,14 @@ func TestAuditCommand_SaysHowALeaseEnded(t *testing.T) {
 	for i := range events {
 		events[i].Time = time.Date(2026, 12, 17, 2, i, 0, 0, time.UTC)
 		events[i].ProjectID = exampleProject
-		events[i].LockKey = "build"
+		events[i].LockKey = names[i]
 		archive.Add(audit.NewEntry(events[i]))
 	}
+	return events, archive
+}
 
+func TestAuditCommand_SaysHowALeaseEnded(t *testing.T) {
+	events, archive := forcedRelease("build", "build", "build")
 	withoutClasses := http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) { // like 0.15.0
 		if r.URL.Query().Has("class") {
 			adminapi.RefuseQuery(w, errors.New("class must be forwarded; for other events, filter by operation"))
@@ -54,4 +61,23 @@ func TestAuditCommand_SaysHowALeaseEnded(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestAuditCommand_FindsBothFormsOfANameWithAKey(t *testing.T) {
+	name := "sync:" + issuedkey.New("sk-")
+	events, archive := forcedRelease(name, name, mask.Name(name)) // the first two are from 0.16.0
+
+	s := terminal{t: t}
+	for _, command := range []string{auditAt(t, archive), "audit" + fileFlagFor(t, events...)} {
+		out := s.succeeds(command+ticketID, "force-released at 02:01:00")
+		for _, lock := range []string{name, mask.Name(name), name + "*", mask.Name(name) + "*"} {
+			out += s.succeeds(command+"--project "+exampleProject+" --lock "+lock, events[0].RequestID, ticketID)
+		}
+		if strings.Contains(out, issuedkey.Marker) {
+			t.Errorf("%s prints the key:\n%s", command, out)
+		}
+	}
+
+	oneForm := http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { adminapi.Respond(w, http.StatusOK, []any{}) }) // like 0.16.0
+	s.succeeds(auditAt(t, oneForm)+"--project "+exampleProject+" --lock "+name, "too old to search for both")
 }

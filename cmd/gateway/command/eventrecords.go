@@ -24,7 +24,7 @@ type eventRecords struct {
 }
 
 func (r *eventRecords) print(e *audit.Entry) {
-	r.events = append(r.events, e)
+	r.events = append(r.events, withMaskedNames(e))
 	r.isList = r.isList || len(r.events) > maxRecords
 	if !r.isList {
 		return
