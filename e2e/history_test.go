@@ -106,7 +106,7 @@ func TestAudit_ForwardedRequests(t *testing.T) {
 		"upstream": api.Listener.Addr().String(), "client": "192.0.2.7", "proxy_request_id": "lb-1",
 	})
 	g.Client(t, project).Do(harness.Get("/orders").With("X-Volcano-Fence", "report=1")).
-		AuditLine(t).WantFields(t, harness.Record{"lock_key": "report", "code": "lease_ended"})
+		AuditLine(t).WantFields(t, harness.Record{"lock_key": "report", "code": "lease_ended", "reason": "the request sent 1"})
 
 	id := uuid.NewString()
 	if _, err := user.Send(harness.Get("/cut").With(harness.RequestIDHeader, id)); err == nil {

@@ -18,6 +18,7 @@ func wantedTexts(q audit.Query) (texts [][]byte) {
 		q.ProxyRequestID, q.UserID, mask.CommonStart(q.LockKey), mask.CommonStart(q.LockPrefix), q.PathPrefix, q.KeyID, q.ProjectID,
 		q.Client, q.Upstream, q.Plan, q.Route, q.Operation,
 	}
+
 	for _, start := range starts {
 		if end := strings.IndexFunc(start, jsonline.HidesLine); end >= 0 { // 0.11.0 didn't escape these, so lines differ from here on
 			start = start[:end]
