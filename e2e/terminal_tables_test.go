@@ -23,7 +23,7 @@ func TestCommands_FitTheTerminal(t *testing.T) {
 	fleet, settings := fixture.NewEmptyFleet(t, harness.BoltURL(t), harness.BoltURL(t))
 	policy := harness.WriteFile(t, "policy.yaml", "default: {requests_per_month: unlimited}\nroutes: {"+longPath+": {auth: required}}")
 	settings["GATEWAY_POLICY_FILE"] = policy
-	settings["GATEWAY_UPSTREAM"] = "http://" + fixture.StartStaticAPI(t, http.StatusOK, "ok")
+	settings["GATEWAY_UPSTREAM"] = fixture.StartStaticAPI(t, http.StatusOK, "ok")
 	settings["GATEWAY_AUDIT_FORWARDED"] = "all"
 	g := harness.Start(t, settings)
 	fleet.Gateways = [2]*harness.Gateway{g, g}

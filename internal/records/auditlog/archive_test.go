@@ -104,7 +104,7 @@ func TestArchive_WritesEventsOfAnOutageLater(t *testing.T) {
 		}
 		got := ask(t, other, "request_id="+late.RequestID)
 		if got.Body.String() != "[\n]\n" || got.Header().Get(headerDropped) != "1" ||
-			!strings.Contains(got.Header().Get(headerCoverage), "At least 1 event was dropped before 00:01:10 UTC") {
+			!strings.Contains(got.Header().Get(headerCoverage), "The history begins at 00:00 UTC. At least 1 event was dropped") {
 			t.Errorf("the dropped event: %s %v", got.Body, got.Header())
 		}
 	})
