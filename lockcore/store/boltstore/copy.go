@@ -68,7 +68,7 @@ func (s *Store) Import(_ context.Context, part store.Snapshot) error {
 
 		// Update the counts in memory last, because a rollback after an error above wouldn't undo that.
 		for id, lease := range merged.Leases {
-			s.held.set(id.Project, id.Key, lease)
+			s.leaseCounts.set(id.Project, id.Key, lease)
 		}
 		return true, nil
 	})

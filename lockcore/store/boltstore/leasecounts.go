@@ -9,9 +9,9 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// held counts the leases of each project. It's kept in memory, and only used within
+// leaseCounts has the number of leases of each project. It's kept in memory, and only used within
 // write transactions, so it needs no mutex.
-type held map[uuid.UUID]*leases
+type leaseCounts map[uuid.UUID]*leases
 
 // leases are the leases of one project. queue is a heap whose first entry ends first.
 type leases struct {
@@ -26,11 +26,11 @@ type entry struct {
 }
 
 // set records the lease of a lock. The zero Lease removes it.
-func (h held) set(project uuid.UUID, key string, lease lockcore.Lease) {
-	l := h[project]
+func (c leaseCounts) set(project uuid.UUID, key string, lease lockcore.Lease) {
+	l := c[project]
 	if l == nil {
 		l = &leases{byKey: map[string]*entry{}}
-		h[project] = l
+		c[project] = l
 	}
 
 	e := l.byKey[key]
@@ -46,13 +46,13 @@ func (h held) set(project uuid.UUID, key string, lease lockcore.Lease) {
 	}
 
 	if len(l.queue) == 0 {
-		delete(h, project)
+		delete(c, project)
 	}
 }
 
 // count returns the number of leases that haven't ended at now.
-func (h held) count(project uuid.UUID, now time.Time) int64 {
-	l := h[project]
+func (c leaseCounts) count(project uuid.UUID, now time.Time) int64 {
+	l := c[project]
 	if l == nil {
 		return 0
 	}
@@ -75,7 +75,7 @@ func (l *leases) Swap(i, j int) {
 }
 
 func (l *leases) Push(x any) {
-	e := x.(*entry) //nolint:errcheck,forcetypeassert // held.set pushes only entries
+	e := x.(*entry) //nolint:errcheck,forcetypeassert // leaseCounts.set pushes only entries
 	e.index = len(l.queue)
 	l.queue = append(l.queue, e)
 	l.byKey[e.key] = e

@@ -84,7 +84,7 @@ func (s *Store) sweep(position []byte) (next []byte, removed int, err error) {
 			if err := leases.Delete(k); err != nil {
 				return true, err
 			}
-			s.held.set(uuid.UUID(k[:16]), string(k[16:]), lockcore.Lease{})
+			s.leaseCounts.set(uuid.UUID(k[:16]), string(k[16:]), lockcore.Lease{})
 		}
 		return len(expired) > 0 || s.mustSaveEnd(last, now), nil
 	})

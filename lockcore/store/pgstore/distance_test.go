@@ -71,8 +71,8 @@ func testSessionGetsNoSecondTurn(t *testing.T, db pgtest.Database) {
 	ctx, cancel := context.WithTimeout(t.Context(), g.timeout) // every transaction needs a deadline
 	defer cancel()
 	g.decideUnblocked(ctx, []*store.Call{newCall(first)})
-	for _, id := range g.holders.firstSeen.Keys() {
-		g.holders.firstSeen.Add(id, time.Now().Add(-g.longestTurn()))
+	for _, id := range g.blockers.firstSeen.Keys() {
+		g.blockers.firstSeen.Add(id, time.Now().Add(-g.longestTurn()))
 	}
 
 	// The session doesn't get the turn lane again, even in another project.
@@ -242,18 +242,18 @@ func TestRowFailures_AreAProblemWhileTheyLast(t *testing.T) {
 
 func TestRowFailures_MakeOneProblemForEachCause(t *testing.T) {
 	s := &pgStore{failures: newRowFailures()}
-	fail := func(project uuid.UUID, command lockcore.Command, by holder) {
+	fail := func(project uuid.UUID, command lockcore.Command, by blocker) {
 		s.failures.add(project, health.RowBusy, time.Now().Add(-shortestSeries))
 		for range fewestFailures {
 			_ = s.failOnRow(project, command, by, errBlocked)
 		}
 	}
 	for range namedProjects + 2 {
-		fail(uuid.New(), acquire("key", me), holder{isSession: true})
+		fail(uuid.New(), acquire("key", me), blocker{isSession: true})
 	}
 	busy := uuid.New()
-	fail(busy, acquire("key", me), holder{})
-	fail(uuid.New(), lockcore.Command{}, holder{}) // forwarded requests don't count
+	fail(busy, acquire("key", me), blocker{})
+	fail(uuid.New(), lockcore.Command{}, blocker{}) // forwarded requests don't count
 
 	details := map[*health.Kind]string{}
 	for _, problem := range s.Problems() {

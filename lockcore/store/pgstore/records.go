@@ -57,7 +57,7 @@ type records struct {
 	now      time.Time
 	waited   time.Duration               // how long it took to get the locks
 	projects map[uuid.UUID]*project      // the projects that the transaction has locked
-	skipped  map[uuid.UUID]transactionID // the projects whose rows it has skipped, and the holder of each
+	skipped  map[uuid.UUID]transactionID // the projects whose rows it has skipped, and what blocks each
 	leases   table[store.LockID, lease]
 	lines    table[store.LockID, lineRow]
 	callers  table[callerID, ratelimit.Window]

@@ -15,7 +15,7 @@ import (
 var errLateReply = fmt.Errorf("%w (%w): Redis may have lost data since it replied", store.ErrUnknown, store.ErrIsolated)
 
 // remember adds the changes that the attempts have made to the ledger, before their callers get the results.
-func (r *recovery) remember(attempts []*attempt, sent ledger.Ticket) {
+func (r *recovery) remember(attempts []*attempt, sent ledger.Generation) {
 	var buffer [2]ledger.Change
 	for _, a := range attempts {
 		if !a.guarded || a.failure != nil {
@@ -24,7 +24,7 @@ func (r *recovery) remember(attempts []*attempt, sent ledger.Ticket) {
 
 		for _, call := range a.calls {
 			changes := appendChanges(buffer[:0], call)
-			origin := ledger.Origin{Ticket: sent, Epoch: a.epoch, At: call.Decision.At.UnixMicro()}
+			origin := ledger.Origin{Generation: sent, Epoch: a.epoch, At: call.Decision.At.UnixMicro()}
 			if len(changes) > 0 && !r.ledger.Acknowledge(origin, changes...) {
 				call.Decision = store.Decision{}
 				call.Err = errLateReply

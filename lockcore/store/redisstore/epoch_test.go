@@ -172,18 +172,18 @@ func TestIdle_OnlyWithoutRequestsAndLeases(t *testing.T) {
 	t.Parallel()
 	s := openPaused(t, redistest.Start(t).URL(), Single)
 	w := s.recovery.watch("")
-	rests := func() bool { settle(t, s); return w.canRest() }
+	skipsCheck := func() bool { settle(t, s); return w.canSkipCheck() }
 	longAgo := func() { s.activity.last.Store(new(time.Now().Add(-idleAfter))) }
-	testkit.Eventually(t, "it rests after a probe", rests)
+	testkit.Eventually(t, "it skips its check after a probe", skipsCheck)
 	worker := newWorker(uuid.New()).gets(t, s, lockcore.Read, lockcore.Observed)
-	if s.activity.last.Store(new(s.activity.last.Load().Add(time.Hour))); rests() { // however slow the machine is
-		t.Error("it rests right after a request")
+	if s.activity.last.Store(new(s.activity.last.Load().Add(time.Hour))); skipsCheck() { // however slow the machine is
+		t.Error("it skips its check right after a request")
 	}
 	longAgo()
-	testkit.Eventually(t, "it rests again", rests)
+	testkit.Eventually(t, "it skips its check again", skipsCheck)
 	worker.acquires(t, s)
-	if longAgo(); rests() {
-		t.Error("it rests although it has a lease to protect")
+	if longAgo(); skipsCheck() {
+		t.Error("it skips its check although it has a lease to protect")
 	}
 }
 

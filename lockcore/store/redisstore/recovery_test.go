@@ -287,7 +287,7 @@ func TestRecovery_ReplyFromBeforeItIsUnknown(t *testing.T) {
 	server, a, _ := startPair(t)
 	w := newWorker(uuid.New()).acquires(t, a)
 	call := w.call(lockcore.Acquire)
-	late, sent := a.group([]*store.Call{call}), a.recovery.ledger.Ticket()
+	late, sent := a.group([]*store.Call{call}), a.recovery.ledger.Generation()
 	testkit.Eventually(t, "the lock is granted", func() bool { a.send(t.Context(), a.client, late); return call.Err == nil })
 	do(t, server, "flushall")
 	settle(t, a)

@@ -35,11 +35,11 @@ const (
 // tally counts the results of restore.lua.
 type tally struct {
 	sent, restored, conflicts uint64
-	freed                     uint64       // leases that a release has ended
-	omitted                   uint64       // releases for which Redis had no memory
-	leftOut                   []ledger.Due // those releases, until the watcher takes them
-	releaseBytes              int64        // size of the releases that were sent so far
-	deadline                  int64        // Redis ignores the changes at or after this time, in microseconds; 0 means no deadline
+	freed                     uint64             // leases that a release has ended
+	omitted                   uint64             // releases for which Redis had no memory
+	leftOut                   []ledger.DueChange // those releases, until the watcher takes them
+	releaseBytes              int64              // size of the releases that were sent so far
+	deadline                  int64              // Redis ignores the changes at or after this time, in microseconds; 0 means no deadline
 }
 
 // restore puts back the changes that the primary may have lost.
@@ -99,7 +99,7 @@ func isolateRefusal(err error) error {
 // byUrgency sorts leases before releases, because a missing lease can give its lock a second owner. A missing release
 // at worst keeps a lock taken until its lease would have ended. Leases are sorted by project. Releases start with those
 // whose lease another gateway is likely to put back, and then with the one whose lease would have lasted longest.
-func byUrgency(a, b ledger.Due) int {
+func byUrgency(a, b ledger.DueChange) int {
 	switch {
 	case a.IsRelease() && b.IsRelease():
 		if a.IsShared() != b.IsShared() {
@@ -116,12 +116,12 @@ func byUrgency(a, b ledger.Due) int {
 
 // putBack sends changes, normally in one round trip. If a project's slot is moving, its changes stay due in the ledger,
 // so that the watcher of the slot's primary tries again.
-func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, t *tally) error {
+func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.DueChange, t *tally) error {
 	ctx, cancel := context.WithTimeout(w.ctx, w.recovery.store.timeout)
 	defer cancel()
 	ceiling := t.addReleases(ctx, server, changes)
 
-	groups := map[uuid.UUID][]ledger.Due{}
+	groups := map[uuid.UUID][]ledger.DueChange{}
 	for _, c := range changes {
 		groups[c.Lock.Project] = append(groups[c.Lock.Project], c)
 	}
@@ -162,7 +162,7 @@ func (w *watcher) putBack(server *redis.Client, e *epoch, changes []ledger.Due, 
 }
 
 // restoreArguments returns the keys and arguments of restore.lua for some changes of one project.
-func restoreArguments(e *epoch, changes []ledger.Due, ceiling releaseCeiling, deadline int64) (keys []string, args []any) {
+func restoreArguments(e *epoch, changes []ledger.DueChange, ceiling releaseCeiling, deadline int64) (keys []string, args []any) {
 	locks := make([]string, len(changes))
 	args = []any{e.id, ceiling.before(changes)}
 	for i, c := range changes {
@@ -179,7 +179,7 @@ func restoreArguments(e *epoch, changes []ledger.Due, ceiling releaseCeiling, de
 // add counts the reply of restore.lua to some changes.
 //
 //nolint:gosec // counts aren't negative
-func (t *tally) add(changes []ledger.Due, reply []int64) {
+func (t *tally) add(changes []ledger.DueChange, reply []int64) {
 	t.sent += uint64(len(changes))
 	t.restored += uint64(reply[1])
 	t.conflicts += uint64(reply[2])
@@ -190,8 +190,8 @@ func (t *tally) add(changes []ledger.Due, reply []int64) {
 	}
 }
 
-// setback says why a restore has failed.
-type setback struct {
+// restoreFailure says why a restore has failed.
+type restoreFailure struct {
 	cause       string
 	lacksLeases bool // false if only releases are due
 }
@@ -203,7 +203,7 @@ func (w *watcher) noteOutcome(err error, e *epoch) {
 		return
 	}
 
-	isLease := func(c ledger.Due) bool { return !c.IsRelease() }
+	isLease := func(c ledger.DueChange) bool { return !c.IsRelease() }
 	_, isRefusal := errors.AsType[redis.Error](err)
 	lacksLeases := err != nil && slices.ContainsFunc(w.recovery.ledger.Due(w.addr, e.now), isLease)
 	if !isRefusal && !lacksLeases {
@@ -211,7 +211,7 @@ func (w *watcher) noteOutcome(err error, e *epoch) {
 		return
 	}
 
-	switch before := w.failure.Swap(&setback{err.Error(), lacksLeases}); {
+	switch before := w.failure.Swap(&restoreFailure{err.Error(), lacksLeases}); {
 	case before != nil && before.lacksLeases == lacksLeases: // it's logged already
 	case lacksLeases:
 		w.log().Error("leases can't be put back into Redis, so their locks can get a second owner: run gateway check", "error", err)

@@ -25,7 +25,7 @@ const (
 )
 
 // before returns how much Redis may use before the releases among these changes are written.
-func (c releaseCeiling) before(changes []ledger.Due) int64 {
+func (c releaseCeiling) before(changes []ledger.DueChange) int64 {
 	if c == allReleases {
 		return int64(c)
 	}
@@ -33,7 +33,7 @@ func (c releaseCeiling) before(changes []ledger.Due) int64 {
 }
 
 // addReleases adds the size of a batch's releases to t.releaseBytes, and returns their ceiling.
-func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.Due) releaseCeiling {
+func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []ledger.DueChange) releaseCeiling {
 	size := sizeOfReleases(batch)
 	if size == 0 {
 		return allReleases
@@ -50,7 +50,7 @@ func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []l
 	}
 }
 
-func sizeOfReleases(changes []ledger.Due) (size int64) {
+func sizeOfReleases(changes []ledger.DueChange) (size int64) {
 	for _, c := range changes {
 		if c.IsRelease() {
 			size += releaseSize + int64(len(c.Lock.Key))

@@ -12,7 +12,7 @@ import (
 // mostRepeated is the largest number of releases that one check sends again, because renewals may wait for that check.
 const mostRepeated = 10 * restoreBatch
 
-// leftOut has the releases for which Redis had no memory. Another gateway may still put back their leases, and those
+// leftOutReleases has the releases for which Redis had no memory. Another gateway may still put back their leases, and those
 // locks would be held by no client. So the watcher sends these releases again at each check. One that finds its lease
 // deletes it, which needs no memory.
 //
@@ -21,15 +21,15 @@ const mostRepeated = 10 * restoreBatch
 //
 // It wouldn't do to write all releases of other gateways' leases, regardless of memory. If those gateways have stopped,
 // no lease comes, and the releases alone would fill Redis, or make it evict leases.
-type leftOut struct {
-	releases    []ledger.Due // the next ones to send come first
+type leftOutReleases struct {
+	releases    []ledger.DueChange // the next ones to send come first
 	epoch       int64
 	pausedUntil int64 // end of the pause at the last check, in microseconds
 }
 
 // follow drops the releases, unless e shows that the pause has lasted since the last check. A late gateway can extend a
 // pause that is already over.
-func (l *leftOut) follow(e *epoch) {
+func (l *leftOutReleases) follow(e *epoch) {
 	if e.id != l.epoch || e.now >= min(l.pausedUntil, e.pausedUntil) {
 		l.releases = nil
 	}

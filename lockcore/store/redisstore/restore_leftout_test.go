@@ -79,11 +79,11 @@ func TestRestore_LeavesOutReleasesIfOthersHaveTakenTheMemory(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no", "--maxmemory", "20mb")
 	client := server.Client(t)
-	ceiling := new(tally).addReleases(t.Context(), client, []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)})
+	ceiling := new(tally).addReleases(t.Context(), client, []ledger.DueChange{releaseOf(newWorker(uuid.New()).LockID)})
 
 	wantOmitted := func(when string, want uint64) {
 		t.Helper()
-		changes := []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)}
+		changes := []ledger.DueChange{releaseOf(newWorker(uuid.New()).LockID)}
 		keys, args := restoreArguments(&epoch{}, changes, ceiling, 0)
 		reply, err := client.Eval(t.Context(), restoreSource, keys, args...).Int64Slice()
 		must(t, err)
@@ -103,7 +103,7 @@ func TestRestore_BoundsTheMemoryOfReleases(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no")
 	client := server.Client(t)
-	batch := []ledger.Due{releaseOf(newWorker(uuid.New()).LockID)}
+	batch := []ledger.DueChange{releaseOf(newWorker(uuid.New()).LockID)}
 
 	sent := tally{releaseBytes: hiddenReleasesSize}
 	expect := func(when string, want releaseCeiling) {
@@ -128,8 +128,8 @@ func TestRestore_BoundsTheMemoryOfReleases(t *testing.T) {
 }
 
 func TestReleaseCeiling_LeavesSpaceForTheReleases(t *testing.T) {
-	lease := ledger.Due{Change: ledger.Change{Version: ledger.Version{Owner: uuid.Max}}}
-	batch := []ledger.Due{lease, releaseOf(store.LockID{Key: "key"})}
+	lease := ledger.DueChange{Change: ledger.Change{Version: ledger.Version{Owner: uuid.Max}}}
+	batch := []ledger.DueChange{lease, releaseOf(store.LockID{Key: "key"})}
 
 	for ceiling, want := range map[releaseCeiling]int64{allReleases: -1, noReleases: 0, 1000: 1000 - releaseSize - 3} {
 		if got := ceiling.before(batch); got != want {
@@ -207,7 +207,7 @@ func TestRecovery_SendsNoReleaseAgainAfterThePause(t *testing.T) {
 	delayed := releaseOf(w.LockID)
 	delayed.Fence = w.lease.FencingToken
 	e := watcher.latest.Load()
-	must(t, watcher.putBack(g.server.Client(t), e, []ledger.Due{delayed}, &tally{deadline: e.pausedUntil}))
+	must(t, watcher.putBack(g.server.Client(t), e, []ledger.DueChange{delayed}, &tally{deadline: e.pausedUntil}))
 
 	settle(t, g.releasing)
 	holders{w}.keepTheirLeases(t, g.releasing)
@@ -224,9 +224,9 @@ func TestLeftOut_IsDroppedUnlessThePauseHasLasted(t *testing.T) {
 		"it may have begun again":   {&epoch{id: 1, now: 11, pausedUntil: 20}, false},
 		"another epoch has started": {&epoch{id: 8, now: 9, pausedUntil: 20}, false},
 	} {
-		var l leftOut
+		var l leftOutReleases
 		l.follow(&epoch{id: 1, now: 5, pausedUntil: 10})
-		l.releases = make([]ledger.Due, 1)
+		l.releases = make([]ledger.DueChange, 1)
 
 		l.follow(c.next)
 		if kept := len(l.releases) > 0; kept != c.kept {

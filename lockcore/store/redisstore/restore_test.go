@@ -27,7 +27,7 @@ func TestRecovery_ReleasesDontFillASmallRedis(t *testing.T) {
 	ends := time.Now().Add(30 * time.Minute).UnixMilli()
 	for i := range 20_000 { // about 6 MB
 		lock := store.LockID{Project: longest.Project, Key: fmt.Sprintf("%0100d", i)}
-		releasing.recovery.ledger.Overhear(ledger.Change{Lock: lock, Version: ledger.Version{Fence: 1, Expires: ends}})
+		releasing.recovery.ledger.NoteRemoteRelease(ledger.Change{Lock: lock, Version: ledger.Version{Fence: 1, Expires: ends}})
 	}
 
 	do(t, server, "flushall")
@@ -38,8 +38,8 @@ func TestRecovery_ReleasesDontFillASmallRedis(t *testing.T) {
 }
 
 func TestRecovery_PutsLeasesBackFirst(t *testing.T) {
-	lease := ledger.Due{Change: ledger.Change{Lock: store.LockID{Project: uuid.Max}, Version: ledger.Version{Owner: uuid.Max}}}
-	release := ledger.Due{Change: ledger.Change{Version: ledger.Version{Expires: 1}}}
+	lease := ledger.DueChange{Change: ledger.Change{Lock: store.LockID{Project: uuid.Max}, Version: ledger.Version{Owner: uuid.Max}}}
+	release := ledger.DueChange{Change: ledger.Change{Version: ledger.Version{Expires: 1}}}
 	if byUrgency(lease, release) >= 0 || byUrgency(release, lease) <= 0 {
 		t.Error("a release comes before a lease")
 	}
@@ -154,7 +154,7 @@ func TestRecovery_NeedsNoPermissionToLoadScriptsInACluster(t *testing.T) {
 
 	// A node doesn't keep the script of a command that it redirects. Only one of these projects is on this node.
 	here := newWorker(c.callerAt(t, s, 0).project)
-	changes := []ledger.Due{releaseOf(here.LockID)}
+	changes := []ledger.DueChange{releaseOf(here.LockID)}
 	for range 100 {
 		changes = append(changes, releaseOf(newWorker(c.callerAt(t, s, 2).project).LockID))
 	}
@@ -166,6 +166,6 @@ func TestRecovery_NeedsNoPermissionToLoadScriptsInACluster(t *testing.T) {
 	}
 }
 
-func releaseOf(lock store.LockID) ledger.Due {
-	return ledger.Due{Change: ledger.Change{Lock: lock, Version: ledger.Version{Fence: 1}}}
+func releaseOf(lock store.LockID) ledger.DueChange {
+	return ledger.DueChange{Change: ledger.Change{Lock: lock, Version: ledger.Version{Fence: 1}}}
 }

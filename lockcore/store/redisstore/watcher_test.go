@@ -14,8 +14,8 @@ import (
 
 func TestWatcher_RestsOnlyAfterARecentCheck(t *testing.T) {
 	for name, c := range map[string]struct {
-		last  *epoch
-		rests bool
+		last       *epoch
+		skipsCheck bool
 	}{
 		"a recent check":   {&epoch{dials: 2, received: time.Now()}, true},
 		"an old check":     {&epoch{dials: 2, received: time.Now().Add(-idleInterval)}, false},
@@ -26,8 +26,8 @@ func TestWatcher_RestsOnlyAfterARecentCheck(t *testing.T) {
 		w.dials.Store(2)
 		w.trusted.Store(c.last)
 
-		if got := w.canRest(); got != c.rests {
-			t.Errorf("after %s, an idle gateway skips its check: %t, want %t", name, got, c.rests)
+		if got := w.canSkipCheck(); got != c.skipsCheck {
+			t.Errorf("after %s, an idle gateway skips its check: %t, want %t", name, got, c.skipsCheck)
 		}
 	}
 }
@@ -62,7 +62,7 @@ func TestWatcher_StartsOverIfDataIsLostBetweenBatches(t *testing.T) {
 	const leases = restoreBatch + 1
 	lease := ledger.Version{Owner: uuid.New(), Fence: 1, Expires: time.Now().Add(time.Hour).UnixMilli()}
 	for range leases {
-		origin := ledger.Origin{Epoch: w.latest.Load().id, Ticket: w.recovery.ledger.Ticket()}
+		origin := ledger.Origin{Epoch: w.latest.Load().id, Generation: w.recovery.ledger.Generation()}
 		w.recovery.ledger.Acknowledge(origin, ledger.Change{Lock: newWorker(project).LockID, Version: lease})
 	}
 

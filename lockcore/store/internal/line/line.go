@@ -32,21 +32,21 @@ type gateway struct {
 // place is one waiter's entry in a line.
 type place struct {
 	waiter      string // fingerprint of the lock token
-	state       state
+	state       pollState
 	until       int64 // end of the poll
 	ticket      int64 // time of the waiter's first arrival, in microseconds
 	gateway     uint32
 	first, last uint8 // range of slots that the waiter can use; both 0 in the line of a plain lock
 }
 
-// state says how the last poll of a place has ended.
-type state uint8
+// pollState says how the last poll of a place has ended.
+type pollState uint8
 
 const (
-	unfinished state = iota // the poll is still running, or was cut off
-	finished                // the poll has timed out
-	earnedFree              // the poll was long, so the next one isn't counted against the quota
-	ended                   // a release of its lock token has ended the whole wait
+	unfinished pollState = iota // the poll is still running, or was cut off
+	finished                    // the poll has timed out
+	earnedFree                  // the poll was long, so the next one isn't counted against the quota
+	ended                       // a release of its lock token has ended the whole wait
 )
 
 func (p *place) canUse(slot int) bool { return int(p.first) <= slot && slot <= int(p.last) }
@@ -127,8 +127,8 @@ func (l *line) see(g gateway) {
 	}
 }
 
-// dealer assigns slots to present places, in one pass over the line. Its method next must be called with rising slots.
-type dealer struct {
+// slotAssigner assigns slots to present places, in one pass over the line. Its method next must be called with rising slots.
+type slotAssigner struct {
 	line    *line
 	ms      int64
 	visited int   // number of places that it has looked at
@@ -136,25 +136,25 @@ type dealer struct {
 }
 
 // next returns the index of the first present place that can use the slot and wasn't given an earlier slot, or -1.
-func (d *dealer) next(slot int) int {
-	places := d.line.places
+func (a *slotAssigner) next(slot int) int {
+	places := a.line.places
 	// Places that were skipped for a lower slot come first, because they are further ahead in the line.
-	for n, i := range d.passed {
+	for n, i := range a.passed {
 		if places[i].canUse(slot) {
-			d.passed = slices.Delete(d.passed, n, n+1)
+			a.passed = slices.Delete(a.passed, n, n+1)
 			return i
 		}
 	}
 
-	for d.visited < len(places) {
-		i := d.visited
-		d.visited++
+	for a.visited < len(places) {
+		i := a.visited
+		a.visited++
 		switch p := &places[i]; {
-		case !d.line.isPresent(p, d.ms):
+		case !a.line.isPresent(p, a.ms):
 		case p.canUse(slot):
 			return i
 		case slot < int(p.first):
-			d.passed = append(d.passed, i)
+			a.passed = append(a.passed, i)
 		}
 	}
 	return -1

@@ -46,7 +46,7 @@ func decode(record string) line {
 		rest := b[i+waiterSize:]
 		p := place{
 			waiter:  record[i : i+waiterSize],
-			state:   state(rest[0]),
+			state:   pollState(rest[0]),
 			until:   readNumber(rest[1:]),
 			ticket:  readNumber(rest[9:]),
 			gateway: binary.BigEndian.Uint32(rest[17:]),

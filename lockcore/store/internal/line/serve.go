@@ -198,7 +198,7 @@ func (v *visit) pick() (int, lockcore.Waiting) {
 
 	// Deal the free locks to the waiters in the order of the line. The caller gets the first one that isn't dealt to a
 	// waiter in front of it.
-	inFront := dealer{line: &v.line, ms: v.ms}
+	inFront := slotAssigner{line: &v.line, ms: v.ms}
 	soonest := 0
 	for i, lease := range v.Leases {
 		if lease.ExpiresAt.Before(v.Leases[soonest].ExpiresAt) {
@@ -396,7 +396,7 @@ func (v *visit) heartbeat(keepsPlace bool) gateway {
 // reserveFreeLocks reserves each free lock for the first present place that can use it. That place becomes absent, so a
 // waiter that doesn't take its lock delays the others only once.
 func (v *visit) reserveFreeLocks() {
-	waiters := dealer{line: &v.line, ms: v.ms}
+	waiters := slotAssigner{line: &v.line, ms: v.ms}
 	for i, lease := range v.Leases {
 		if !isFree(lease, v.now) {
 			continue

@@ -12,7 +12,7 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/relay"
 )
 
-func TestLend(t *testing.T) {
+func TestCheckout(t *testing.T) {
 	t.Parallel()
 	server := pgtest.Start(t)
 	near := server.URL()

@@ -29,13 +29,13 @@ func limitEachStep(c *pgconn.Config, usual, forLast time.Duration) {
 			return nil, os.ErrDeadlineExceeded
 		}
 
-		patience := forLast
+		timeout := forLast
 		if addresses.hasAnotherLeft(address) {
-			patience = usual
+			timeout = usual
 		}
 
-		conn, err := (&net.Dialer{Timeout: patience}).DialContext(ctx, network, address)
-		dialed := &connecting{Conn: conn, address: address, patience: patience, timedOut: os.IsTimeout(err)}
+		conn, err := (&net.Dialer{Timeout: timeout}).DialContext(ctx, network, address)
+		dialed := &dialedConn{Conn: conn, address: address, timeout: timeout, timedOut: os.IsTimeout(err)}
 		addresses.noteDial(dialed)
 		if err != nil {
 			return nil, err
@@ -44,22 +44,22 @@ func limitEachStep(c *pgconn.Config, usual, forLast time.Duration) {
 	}
 }
 
-// connecting is a connection whose reads have a timeout until it's established.
-type connecting struct {
+// dialedConn is a connection whose reads have a timeout until it's established.
+type dialedConn struct {
 	net.Conn // nil if dialing has failed
 	address  string
-	patience time.Duration // time limit for each read until the connection is established
+	timeout  time.Duration // time limit for each read until the connection is established
 
 	mu          sync.Mutex // pgx may read in the background
 	established bool
 	timedOut    bool
 }
 
-func (c *connecting) Read(p []byte) (int, error) {
+func (c *dialedConn) Read(p []byte) (int, error) {
 	c.mu.Lock()
 	limited := !c.established
 	if limited {
-		_ = c.SetReadDeadline(time.Now().Add(c.patience)) // fails only if Read does
+		_ = c.SetReadDeadline(time.Now().Add(c.timeout)) // fails only if Read does
 	}
 	c.mu.Unlock()
 
@@ -73,9 +73,9 @@ func (c *connecting) Read(p []byte) (int, error) {
 }
 
 // NetConn lets package socket reach the connection.
-func (c *connecting) NetConn() net.Conn { return c.Conn }
+func (c *dialedConn) NetConn() net.Conn { return c.Conn }
 
-func (c *connecting) hasTimedOut() bool {
+func (c *dialedConn) hasTimedOut() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.timedOut
@@ -84,7 +84,7 @@ func (c *connecting) hasTimedOut() bool {
 // establish removes the timeout that a connection's reads have while it connects. From now on, the context of each call
 // limits them.
 func establish(conn *pgconn.PgConn) error {
-	c, _ := socket.Unwrap[*connecting](conn.Conn()) // limitEachStep has wrapped every connection
+	c, _ := socket.Unwrap[*dialedConn](conn.Conn()) // limitEachStep has wrapped every connection
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.established = true

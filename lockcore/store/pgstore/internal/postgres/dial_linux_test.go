@@ -73,14 +73,14 @@ func timeLimits(t *testing.T, db *DB) string {
 func noteLimits(dial pgconn.DialFunc, limits *[]string) pgconn.DialFunc {
 	return func(ctx context.Context, network, address string) (net.Conn, error) {
 		conn, err := dial(ctx, network, address)
-		c, isAccepted := conn.(*connecting)
+		c, isAccepted := conn.(*dialedConn)
 		switch {
 		case !isAccepted:
 		case strings.HasPrefix(address, hostsOnLoopback["silent"]):
-			*limits = append(*limits, fmt.Sprint("silent ", c.patience))
-			c.patience = 0 // so that the test doesn't wait
+			*limits = append(*limits, fmt.Sprint("silent ", c.timeout))
+			c.timeout = 0 // so that the test doesn't wait
 		default:
-			*limits = append(*limits, fmt.Sprint("live ", c.patience))
+			*limits = append(*limits, fmt.Sprint("live ", c.timeout))
 		}
 		return conn, err
 	}

@@ -32,9 +32,9 @@ type Ledger struct {
 	forgotten uint64       // see Stats.Forgotten
 	sweptAt   int64        // time of the last sweep, in microseconds
 
-	reviews Ticket                  // number of reviews so far
-	latest  map[string]review       // the last review of each primary
-	due     map[store.LockID]Ticket // the locks that may have to be put back, each with the review that found it
+	reviews Generation                  // number of reviews so far
+	latest  map[string]review           // the last review of each primary
+	due     map[store.LockID]Generation // the locks that may have to be put back, each with the review that found it
 }
 
 // New returns a ledger for up to limit locks. primaryOf names the primary that has a project now. The ledger
@@ -42,15 +42,15 @@ type Ledger struct {
 func New(limit int, primaryOf func(project uuid.UUID) string) *Ledger {
 	return &Ledger{
 		limit: limit, primaryOf: primaryOf, seed: maphash.MakeSeed(),
-		entries: map[store.LockID]*entry{}, latest: map[string]review{}, due: map[store.LockID]Ticket{},
+		entries: map[store.LockID]*entry{}, latest: map[string]review{}, due: map[store.LockID]Generation{},
 	}
 }
 
-// Ticket is the number of reviews at some moment. Taken before a command is sent, it shows which reviews came later.
-type Ticket uint64
+// Generation is the number of reviews at some moment. Read before a command is sent, it shows which reviews came later.
+type Generation uint64
 
-// Ticket returns the ticket for commands that are about to be sent.
-func (l *Ledger) Ticket() Ticket {
+// Generation returns the generation for commands that are about to be sent.
+func (l *Ledger) Generation() Generation {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.reviews
@@ -58,9 +58,9 @@ func (l *Ledger) Ticket() Ticket {
 
 // Origin says when a primary ran a command.
 type Origin struct {
-	Ticket Ticket // ticket that was taken before the command was sent
-	Epoch  int64  // epoch in which the command ran
-	At     int64  // time in microseconds on the primary's clock
+	Generation Generation // the generation just before the command was sent
+	Epoch      int64      // epoch in which the command ran
+	At         int64      // time in microseconds on the primary's clock
 }
 
 // Acknowledge remembers the changes that one command has made. If the reply came after the review that should have put
@@ -82,9 +82,9 @@ func (l *Ledger) Acknowledge(r Origin, changes ...Change) bool {
 	return true
 }
 
-// Overhear remembers a release that another gateway has acknowledged. It never evicts a lease for that, because every
+// NoteRemoteRelease remembers a release that another gateway has acknowledged. It never evicts a lease for that, because every
 // gateway hears of these releases, however many there are.
-func (l *Ledger) Overhear(release Change) {
+func (l *Ledger) NoteRemoteRelease(release Change) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 

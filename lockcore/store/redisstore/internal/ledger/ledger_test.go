@@ -37,7 +37,7 @@ func release(key string, fence, expires int64) Change {
 // at returns the receipt of a command in epoch 1.
 func at(microseconds int64) Origin { return Origin{Epoch: 1, At: microseconds} }
 
-func wantDue(t *testing.T, l *Ledger, now int64, want string) []Due {
+func wantDue(t *testing.T, l *Ledger, now int64, want string) []DueChange {
 	t.Helper()
 	due := l.Due("", now)
 	var got []string
@@ -124,10 +124,10 @@ func TestAcknowledge_RefusesALateReply(t *testing.T) {
 		"another primary lost data in the time": {"other", Epoch{ID: 2}, true, true},
 	} {
 		l, r := newLedger(2), at(1)
-		r.Ticket = l.Ticket()
+		r.Generation = l.Generation()
 		l.Review(c.primary, c.epoch, 0)
 		if !c.sentBefore {
-			r.Ticket = l.Ticket()
+			r.Generation = l.Generation()
 		}
 		got := l.Acknowledge(r, release("job", 5, 60), lease("job.done", 6, 60))
 		if size := l.Stats().Size; got != c.want || size != map[bool]int{true: 2}[c.want] {
@@ -245,8 +245,8 @@ func TestRestored(t *testing.T) {
 		"kept in next epoch": {after: func(l *Ledger) { l.Review("", Epoch{3, map[int64]int64{2: 21}}, 0) }, want: ""},
 		"lost again":         {after: func(l *Ledger) { l.Review("", Epoch{3, map[int64]int64{2: 20}}, 0) }, want: "a 5 until 60"},
 		"reviewed meanwhile": {before: func(l *Ledger) { l.Review("", Epoch{ID: 3}, 0) }, want: "a 5 until 60"},
-		"freed meanwhile":    {before: func(l *Ledger) { l.Overhear(release("a", 5, 60)) }, want: "a released 5"},
-		"evicted meanwhile":  {before: func(l *Ledger) { l.Acknowledge(Origin{Ticket: l.Ticket(), Epoch: 2}, release("b", 6, 60)) }, want: ""},
+		"freed meanwhile":    {before: func(l *Ledger) { l.NoteRemoteRelease(release("a", 5, 60)) }, want: "a released 5"},
+		"evicted meanwhile":  {before: func(l *Ledger) { l.Acknowledge(Origin{Generation: l.Generation(), Epoch: 2}, release("b", 6, 60)) }, want: ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger(1)
@@ -300,14 +300,14 @@ func TestLimit_DropsWhatMattersLeast(t *testing.T) {
 	}
 }
 
-func TestLimit_OverheardReleaseEvictsNoLease(t *testing.T) {
+func TestLimit_RemoteReleaseEvictsNoLease(t *testing.T) {
 	l := newLedger(2)
 	l.Acknowledge(at(1), lease("a", 1, 60), lease("b", 1, 60))
-	l.Overhear(release("c", 1, 60))
+	l.NoteRemoteRelease(release("c", 1, 60))
 	wantKeys(t, l, 0, "a", "b")
 
-	l.Overhear(release("b", 1, 60))
-	l.Overhear(release("d", 1, 60))
+	l.NoteRemoteRelease(release("b", 1, 60))
+	l.NoteRemoteRelease(release("d", 1, 60))
 	wantKeys(t, l, 0, "a", "d")
 }
 

@@ -103,7 +103,7 @@ func (w *world) decide(g *gateway) {
 		w.ending[v.Fence] = true
 		delete(w.records, key)
 	}
-	g.replies = append(g.replies, reply{Origin{g.Ticket(), w.epoch.ID, w.now}, Change{store.LockID{Key: key}, v}})
+	g.replies = append(g.replies, reply{Origin{g.Generation(), w.epoch.ID, w.now}, Change{store.LockID{Key: key}, v}})
 }
 
 const shortTTL = 3000 // in milliseconds
@@ -111,7 +111,7 @@ const shortTTL = 3000 // in milliseconds
 // shorten renews a lease with a shorter TTL, and tells all gateways, as commit.lua does.
 func (w *world) shorten(key string, v Version) Version {
 	for _, g := range w.gateways {
-		g.Overhear(Change{store.LockID{Key: key}, Version{Fence: 1, Expires: v.Expires}})
+		g.NoteRemoteRelease(Change{store.LockID{Key: key}, Version{Fence: 1, Expires: v.Expires}})
 	}
 
 	v.Expires = w.now/1000 + shortTTL

@@ -12,7 +12,7 @@ type Epoch struct {
 
 type review struct {
 	Epoch
-	ticket Ticket // the first ticket that was handed out after this review
+	generation Generation // the generation that began with this review
 }
 
 // Review notes that a primary is in a new epoch, and may have lost data before it. It reports whether any lease has to
@@ -52,7 +52,7 @@ func (l *Ledger) Review(primary string, epoch Epoch, now int64) (anyLease bool) 
 func (l *Ledger) isLate(project uuid.UUID, r Origin) bool {
 	last := l.latest[l.primaryOf(project)]
 	_, isSuccessor := last.Intact[r.Epoch]
-	isNew := last.ticket > r.Ticket && last.ID != r.Epoch
+	isNew := last.generation > r.Generation && last.ID != r.Epoch
 	return isSuccessor || isNew
 }
 
@@ -63,20 +63,20 @@ func (l *Ledger) Retire(primary string) {
 	delete(l.latest, primary)
 }
 
-// Due is a change that has to be put back.
-type Due struct {
+// DueChange is a change that has to be put back.
+type DueChange struct {
 	Change
 	entry  entry // the entry that the change was made from
-	review Ticket
+	review Generation
 }
 
 // IsShared reports whether another gateway is known to remember a lease of the lock. It's only a hint: false doesn't
 // rule that out.
-func (d *Due) IsShared() bool { return d.entry.shared }
+func (d *DueChange) IsShared() bool { return d.entry.shared }
 
 // Due returns what has to be put back at a primary at now, in microseconds. It returns each change
 // again until Restored has been called with it.
-func (l *Ledger) Due(primary string, now int64) (all []Due) {
+func (l *Ledger) Due(primary string, now int64) (all []DueChange) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
@@ -86,7 +86,7 @@ func (l *Ledger) Due(primary string, now int64) (all []Due) {
 		}
 		if e := l.entries[lock]; e != nil {
 			if version, needed := e.toPutBack(now); needed {
-				all = append(all, Due{Change{lock, version}, *e, review})
+				all = append(all, DueChange{Change{lock, version}, *e, review})
 				continue
 			}
 		}
@@ -97,7 +97,7 @@ func (l *Ledger) Due(primary string, now int64) (all []Due) {
 
 // Restored notes that a primary got some changes in an epoch, at a time in microseconds. A lock that has changed or was
 // reviewed meanwhile stays due.
-func (l *Ledger) Restored(changes []Due, epoch, at int64) {
+func (l *Ledger) Restored(changes []DueChange, epoch, at int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 

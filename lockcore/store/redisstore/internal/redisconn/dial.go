@@ -39,5 +39,5 @@ func (c plainConn) SyscallConn() (syscall.RawConn, error) {
 	if raw, ok := c.Conn.(syscall.Conn); ok && socket.Readable(c.Conn) {
 		return raw.SyscallConn()
 	}
-	return quiet{}, nil
+	return opaqueConn{}, nil
 }

@@ -49,7 +49,7 @@ func TestPlainConn_ShowsItsSocketOnlyIfThereIsSomethingToFind(t *testing.T) {
 		isHidden := func() bool {
 			raw, err := client.(syscall.Conn).SyscallConn() //nolint:errcheck,forcetypeassert // go-redis checks no other connections
 			must(t, err)
-			return raw == quiet{}
+			return raw == opaqueConn{}
 		}
 		if !isHidden() {
 			t.Error("an idle connection shows its socket, want it hidden")

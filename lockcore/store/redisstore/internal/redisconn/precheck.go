@@ -75,7 +75,7 @@ type precheckedConn struct {
 func (c *precheckedConn) SetWriteDeadline(deadline time.Time) error {
 	// A new connection isn't checked, because the server may have sent its reason for a refusal.
 	if c.wasUsed {
-		if raw, err := c.raw.SyscallConn(); err != nil || raw != (quiet{}) {
+		if raw, err := c.raw.SyscallConn(); err != nil || raw != (opaqueConn{}) {
 			return errUnsent
 		}
 	}

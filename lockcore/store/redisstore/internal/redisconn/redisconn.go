@@ -76,7 +76,7 @@ func openOn(system string, c Config) (redis.UniversalClient, error) {
 		if system == "windows" {
 			node.AddHook(precheck{c.PoolSize}) // before silence, so that it wraps that hook's connections
 		}
-		node.AddHook(&silence{timeouts})
+		node.AddHook(&dropIdleHook{timeouts})
 		node.AddHook(refusals{})
 	}
 
