@@ -15,9 +15,11 @@ import (
 
 // hostProxies caches which proxies the host trusts. It's filled by the first request, because a handler can't see
 // its app before that.
-type hostProxies struct{ last atomic.Pointer[hostTrust] }
+type hostProxies struct {
+	last atomic.Pointer[hostTrustedProxies]
+}
 
-type hostTrust struct {
+type hostTrustedProxies struct {
 	app      *fiber.App
 	networks configs.Networks // the host's and the gateway's trusted proxies; nil if the host lists none
 	header   string           // header in which the host's proxies report the client
@@ -52,9 +54,9 @@ func (p *hostProxies) resolveClient(app *fiber.App, c *fasthttp.RequestCtx, own 
 
 // trustOf reads the trusted proxies from the host's Fiber configuration. If the host lists any, it adds own, the
 // proxies of GATEWAY_TRUSTED_PROXIES.
-func trustOf(app *fiber.App, own configs.Networks) *hostTrust {
+func trustOf(app *fiber.App, own configs.Networks) *hostTrustedProxies {
 	config := app.Config()
-	trust := &hostTrust{app: app, header: cmp.Or(config.ProxyHeader, fiber.HeaderXForwardedFor)}
+	trust := &hostTrustedProxies{app: app, header: cmp.Or(config.ProxyHeader, fiber.HeaderXForwardedFor)}
 
 	// Without EnableTrustedProxyCheck, Fiber trusts every peer. Any client could then choose its address, so the
 	// gateway takes over no proxies from such a host.

@@ -55,7 +55,7 @@ func refuseForwarded(c *fasthttp.RequestCtx, err error) {
 
 	r := RecordOf(c)
 	r.setHookError(byHook)
-	r.ballot.isByFindCredential = hooks.Of(c).Search().HasStopped
+	r.trafficInfo.isByFindCredential = hooks.Of(c).Search().HasStopped
 }
 
 func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, CodeInternal) }
@@ -64,6 +64,6 @@ func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, CodeInterna
 func (r *Record) setHookError(byHook *hooks.Error) {
 	r.Code = codeOf(byHook)
 	r.reason = ellipsis.Cut(mask.Tokens(byHook.Reason), maxAuditedReason)
-	r.ballot.errorText = cmp.Or(byHook.Summary, byHook.Text)
-	r.ballot.isByHook = true
+	r.trafficInfo.errorText = cmp.Or(byHook.Summary, byHook.Text)
+	r.trafficInfo.isByHook = true
 }

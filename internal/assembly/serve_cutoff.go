@@ -24,9 +24,9 @@ func (g *Gateway) cutOff(clients *clientconn.Listener) {
 	ctx, cancel := context.WithTimeout(context.Background(), maxCutOffTime)
 	defer cancel()
 
-	g.keeper.Hurry()
-	if g.rateLimits.keeper != nil {
-		g.rateLimits.keeper.Hurry()
+	g.tracker.StopWaiting()
+	if g.rateLimits.tracker != nil {
+		g.rateLimits.tracker.StopWaiting()
 	}
 
 	g.awaitConnections(ctx, clients)

@@ -1,7 +1,7 @@
 // Package reservations keeps what requests in progress have reserved in a store's totals.
 //
 // It promises that a reservation lasts as long as its request, and returns within about ten seconds after its gateway has
-// lost it. If the renewals fall behind, [Keeper.HasLapsed] says so.
+// lost it. If the renewals fall behind, [Tracker.HasLapsed] says so.
 //
 // # Small quotas per day and month
 //
@@ -37,8 +37,8 @@
 // # The life of a reservation
 //
 //  1. The call that admits a request also reserves its [Share] of each total, for totalrules.ReservationLifetime.
-//     [Keeper.Keep] then takes the shares over, even if that call has failed.
-//  2. Every three seconds, the [Keeper] renews all of a project's reservations that are over a second old (renew.go). A renewal
+//     [Tracker.Keep] then takes the shares over, even if that call has failed.
+//  2. Every three seconds, the [Tracker] renews all of a project's reservations that are over a second old (renew.go). A renewal
 //     ends the old reservation and makes a new one, so it also restores one that the store has lost.
 //  3. [Reservation.Settle] replaces the reservation with what the request has used (settle.go).
 //  4. A settlement that only confirms its reservation, far from the end of the quota, waits for the next call for its total
@@ -63,6 +63,6 @@
 //
 // # Totals never cost a lock
 //
-// While the store of the locks is slow, the Keeper suspends its totals (speed.go): it sends none, and each gateway decides
+// While the store of the locks is slow, the Tracker suspends its totals (latency.go): it sends none, and each gateway decides
 // by its own figures. Rate limits are still counted in the store, and settlements wait for the end of the suspension.
 package reservations

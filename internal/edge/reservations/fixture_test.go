@@ -76,10 +76,10 @@ func (s *fakeStore) take() []sentCall {
 	return calls
 }
 
-// fixture is a Keeper on a fake clock. It starts at a full second, and the project's turns come 3, 6 and 9 seconds later.
+// fixture is a Tracker on a fake clock. It starts at a full second, and the project's turns come 3, 6 and 9 seconds later.
 type fixture struct {
 	*testing.T
-	keeper  *Keeper
+	tracker *Tracker
 	store   *fakeStore
 	project uuid.UUID
 	start   time.Time
@@ -88,11 +88,11 @@ type fixture struct {
 func inBubble(t *testing.T, hasLocks bool, test func(*fixture)) {
 	synctest.Test(t, func(t *testing.T) {
 		f := &fixture{T: t, store: &fakeStore{}, start: time.Now()}
-		f.keeper = NewKeeper(f.store, timeout)
+		f.tracker = NewTracker(f.store, timeout)
 		if hasLocks {
-			f.keeper = NewKeeperBesideLocks(f.store, f.store, store.Options{Timeout: timeout, Logger: slog.New(slog.DiscardHandler)})
+			f.tracker = NewTrackerBesideLocks(f.store, f.store, store.Options{Timeout: timeout, Logger: slog.New(slog.DiscardHandler)})
 		}
-		defer func() { _ = f.keeper.Close() }()
+		defer func() { _ = f.tracker.Close() }()
 
 		for i := 0; nextRenewal(f.project, f.start).Sub(f.start) <= renewalInterval-sweepPause; i++ {
 			f.project = uuid.UUID{byte(i), byte(i >> 8)}
@@ -124,13 +124,13 @@ func (f *fixture) keep(shares ...Share) *Reservation {
 	for i := range shares {
 		shares[i].Until = totalrules.ReservedUntil(time.Now())
 	}
-	return f.keeper.Keep(f.project, shares, floor(70), time.Now())
+	return f.tracker.Keep(f.project, shares, floor(70), time.Now())
 }
 
 // admit makes the call that admits a request.
 func (f *fixture) admit(limit int64, share Share) error {
 	charge := ratelimit.Charge{Project: f.project, Limit: limit, Totals: &ratelimit.Totals{Quotas: []ratelimit.Total{share.Total}}}
-	_, err := f.keeper.Decide(f.Context(), charge, lockcore.Command{})
+	_, err := f.tracker.Decide(f.Context(), charge, lockcore.Command{})
 	return err
 }
 

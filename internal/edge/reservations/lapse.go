@@ -12,21 +12,21 @@ import (
 // safeAge is how long the store keeps every reservation. It rounds the expiry down to a second.
 const safeAge = totalrules.ReservationLifetime - time.Second
 
-// HasLapsed reports whether a reservation was renewed or settled too late in the last two minutes. k may be nil.
-func (k *Keeper) HasLapsed() bool {
-	if k == nil {
+// HasLapsed reports whether a reservation was renewed or settled too late in the last two minutes. tr may be nil.
+func (tr *Tracker) HasLapsed() bool {
+	if tr == nil {
 		return false
 	}
 
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	return time.Since(k.lapsedAt) < memory
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	return time.Since(tr.lapsedAt) < memory
 }
 
 // noteAgeLocked is called after each renewal, and before a settlement: a request can end while its renewal still waits.
 func (r *Reservation) noteAgeLocked() {
 	wasInStore := slices.ContainsFunc(r.shares, func(share Share) bool { return share.Until != 0 })
 	if wasInStore && time.Since(r.askedAt) > safeAge {
-		r.keeper.lapsedAt = time.Now()
+		r.tracker.lapsedAt = time.Now()
 	}
 }

@@ -19,22 +19,22 @@ const (
 	memory = 2 * time.Minute
 )
 
-// speeds has the speed of each part of a store. Otherwise the fast calls to other shards would hide a slow one.
-type speeds struct {
+// latencyMonitors has a monitor for each part of a store. Otherwise the fast calls to other shards would hide a slow one.
+type latencyMonitors struct {
 	split   store.Split // nil if the store has only one part
 	options store.Options
 
 	mu    sync.Mutex
-	parts map[store.Store]*speed
+	parts map[store.Store]*latencyMonitor
 }
 
-func newSpeeds(opened store.Store, o store.Options) *speeds {
+func newLatencyMonitors(opened store.Store, o store.Options) *latencyMonitors {
 	split, _ := opened.(store.Split)
-	return &speeds{split: split, options: o, parts: map[store.Store]*speed{}}
+	return &latencyMonitors{split: split, options: o, parts: map[store.Store]*latencyMonitor{}}
 }
 
-// of returns the speed of the part that has a project. It returns nil if all is nil.
-func (all *speeds) of(project uuid.UUID) *speed {
+// of returns the monitor of the part that has a project. It returns nil if all is nil.
+func (all *latencyMonitors) of(project uuid.UUID) *latencyMonitor {
 	if all == nil {
 		return nil
 	}
@@ -46,37 +46,37 @@ func (all *speeds) of(project uuid.UUID) *speed {
 
 	all.mu.Lock()
 	defer all.mu.Unlock()
-	s := all.parts[part]
-	if s == nil {
-		s = &speed{margin: all.options.Timeout / 16, log: all.options.Logger}
-		all.parts[part] = s
+	m := all.parts[part]
+	if m == nil {
+		m = &latencyMonitor{margin: all.options.Timeout / 16, log: all.options.Logger}
+		all.parts[part] = m
 	}
-	return s
+	return m
 }
 
 // IsSuspended reports whether a project's totals are suspended now.
-func (k *Keeper) IsSuspended(project uuid.UUID) bool {
-	return k.speeds.of(project).isSuspended(time.Now())
+func (tr *Tracker) IsSuspended(project uuid.UUID) bool {
+	return tr.latencies.of(project).isSuspended(time.Now())
 }
 
 // HasSuspended reports whether totals are suspended, or were in the last two minutes.
-func (k *Keeper) HasSuspended() bool {
-	if k.speeds == nil {
+func (tr *Tracker) HasSuspended() bool {
+	if tr.latencies == nil {
 		return false
 	}
 
-	k.speeds.mu.Lock()
-	defer k.speeds.mu.Unlock()
-	for _, s := range k.speeds.parts {
-		if s.isSuspended(time.Now().Add(-memory)) {
+	tr.latencies.mu.Lock()
+	defer tr.latencies.mu.Unlock()
+	for _, m := range tr.latencies.parts {
+		if m.isSuspended(time.Now().Add(-memory)) {
 			return true
 		}
 	}
 	return false
 }
 
-// speed notices when a store has become slow. A nil speed never does.
-type speed struct {
+// latencyMonitor notices when a store has become slow. A nil monitor never does.
+type latencyMonitor struct {
 	margin time.Duration // what a call may take beyond five times the fastest one
 	log    *slog.Logger
 
@@ -89,63 +89,63 @@ type speed struct {
 	suspendedUntil time.Time
 }
 
-func (s *speed) isSuspended(now time.Time) bool {
-	if s == nil {
+func (m *latencyMonitor) isSuspended(now time.Time) bool {
+	if m == nil {
 		return false
 	}
 
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	return now.Before(s.suspendedUntil)
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return now.Before(m.suspendedUntil)
 }
 
 // note takes the result of a call with totals that has just returned.
-func (s *speed) note(sent time.Time, err error) {
-	if s == nil {
+func (m *latencyMonitor) note(sent time.Time, err error) {
+	if m == nil {
 		return
 	}
 
 	took := time.Since(sent)
-	if suspension := s.update(sent, took, err == nil); suspension > 0 {
-		s.log.Warn("the store is slow: to protect the locks, this gateway decides about small quotas, concurrent requests and "+
+	if suspension := m.update(sent, took, err == nil); suspension > 0 {
+		m.log.Warn("the store is slow: to protect the locks, this gateway decides about small quotas, concurrent requests and "+
 			"token buckets of credits by itself for a while; GATEWAY_RATE_LIMIT_STORE would avoid that",
 			"suspended_for", suspension.String(), "call_took", took.Round(time.Millisecond).String())
 	}
 }
 
 // update returns the length of the suspension that a call begins, or 0.
-func (s *speed) update(sent time.Time, took time.Duration, succeeded bool) time.Duration {
-	s.mu.Lock()
-	defer s.mu.Unlock()
+func (m *latencyMonitor) update(sent time.Time, took time.Duration, succeeded bool) time.Duration {
+	m.mu.Lock()
+	defer m.mu.Unlock()
 
 	now := sent.Add(took)
-	hasMoved := !s.slowSince.IsZero() && now.Sub(s.slowSince) >= memory // a failover can change the store's distance
-	isFastest := !s.isMeasured || hasMoved || took < s.fastest
+	hasMoved := !m.slowSince.IsZero() && now.Sub(m.slowSince) >= memory // a failover can change the store's distance
+	isFastest := !m.isMeasured || hasMoved || took < m.fastest
 	if succeeded && isFastest {
-		s.fastest = took
-		s.isMeasured = true
+		m.fastest = took
+		m.isMeasured = true
 	}
 
 	// One stall delays all calls that are under way. So the store is slow only if a call that was sent after that is slow too.
-	isSlow := took > 5*s.fastest+s.margin
+	isSlow := took > 5*m.fastest+m.margin
 	switch {
-	case !isSlow && !succeeded: // a refusal by the circuit breaker says nothing about the store's speed
+	case !isSlow && !succeeded: // a refusal by the circuit breaker says nothing about the store's latency
 	case !isSlow:
-		s.slowSince = time.Time{}
-	case s.slowSince.IsZero():
-		s.slowSince = now
-	case !sent.Before(s.slowSince) && !sent.Before(s.suspendedUntil):
-		return s.suspend(now)
+		m.slowSince = time.Time{}
+	case m.slowSince.IsZero():
+		m.slowSince = now
+	case !sent.Before(m.slowSince) && !sent.Before(m.suspendedUntil):
+		return m.suspend(now)
 	}
 	return 0
 }
 
-func (s *speed) suspend(now time.Time) time.Duration {
-	s.suspension = min(2*s.suspension, longestSuspension)
-	if now.Sub(s.suspendedUntil) > memory {
-		s.suspension = firstSuspension
+func (m *latencyMonitor) suspend(now time.Time) time.Duration {
+	m.suspension = min(2*m.suspension, longestSuspension)
+	if now.Sub(m.suspendedUntil) > memory {
+		m.suspension = firstSuspension
 	}
 
-	s.suspendedUntil = now.Add(s.suspension)
-	return s.suspension
+	m.suspendedUntil = now.Add(m.suspension)
+	return m.suspension
 }

@@ -29,7 +29,7 @@ func (f *fixture) call(times ...time.Duration) {
 // awaitEnd waits for the end of the current suspension, and returns how long that took.
 func (f *fixture) awaitEnd() time.Duration {
 	began := time.Now()
-	for f.keeper.speeds.of(f.project).isSuspended(time.Now()) {
+	for f.tracker.latencies.of(f.project).isSuspended(time.Now()) {
 		time.Sleep(time.Second)
 	}
 	return time.Since(began)
@@ -49,7 +49,7 @@ func TestSuspension_TakesTwoSlowCallsInARow(t *testing.T) {
 	} {
 		inBubble(t, c.hasLocks, func(f *fixture) {
 			f.call(c.times...)
-			if got := f.keeper.HasSuspended(); got != c.suspends {
+			if got := f.tracker.HasSuspended(); got != c.suspends {
 				f.Errorf("%s: suspended: %t, want %t", name, got, c.suspends)
 			}
 		})
@@ -68,7 +68,7 @@ func TestSuspension_DoesNotFollowOneStall(t *testing.T) {
 		}
 		calls.Wait()
 
-		if f.keeper.HasSuspended() {
+		if f.tracker.HasSuspended() {
 			f.Error("ten calls that were slow together have suspended the totals")
 		}
 	})
@@ -80,7 +80,7 @@ func TestSuspension_IgnoresCallsThatFailAtOnce(t *testing.T) {
 		f.store.respond(0, store.ErrDown)
 		_ = f.admit(0, credits(1))
 		f.call(slow, slow)
-		if f.keeper.HasSuspended() {
+		if f.tracker.HasSuspended() {
 			f.Fatal("a refusal by the circuit breaker has passed for the fastest call")
 		}
 
@@ -88,7 +88,7 @@ func TestSuspension_IgnoresCallsThatFailAtOnce(t *testing.T) {
 		f.store.respond(0, store.ErrDown)
 		_ = f.admit(0, credits(1))
 		f.call(slow)
-		if !f.keeper.HasSuspended() {
+		if !f.tracker.HasSuspended() {
 			f.Error("a refusal by the circuit breaker has ended a series of slow calls")
 		}
 	})
@@ -129,7 +129,7 @@ func TestSuspension_DoublesWhileTheSlownessReturns(t *testing.T) {
 		var got []time.Duration
 		for _, pause := range []time.Duration{0, 0, time.Minute, 0, 0, 0, memory + time.Second} {
 			time.Sleep(pause)
-			if isWarned := f.keeper.HasSuspended(); pause > 0 && isWarned != (pause < memory) {
+			if isWarned := f.tracker.HasSuspended(); pause > 0 && isWarned != (pause < memory) {
 				f.Errorf("%v after a suspension, HasSuspended returns %t", pause, isWarned)
 			}
 
@@ -172,7 +172,7 @@ func (s *twoShards) Part(project uuid.UUID) store.Store {
 }
 
 func TestSuspension_AppliesToOneShard(t *testing.T) {
-	all := newSpeeds(&twoShards{}, store.Options{Timeout: timeout, Logger: slog.New(slog.DiscardHandler)})
+	all := newLatencyMonitors(&twoShards{}, store.Options{Timeout: timeout, Logger: slog.New(slog.DiscardHandler)})
 	now := time.Now()
 	for _, takes := range []time.Duration{fast, slow, slow} {
 		all.of(uuid.Max).update(now, takes, true)

@@ -57,11 +57,11 @@ func TestPermit_DelaysAResponseOnlyBriefly(t *testing.T) {
 		credits int64
 		want    time.Duration
 	}{
-		"a permit":                {[]Share{permit()}, 5, levelsPatience},
-		"a bucket":                {[]Share{bucket()}, 9, levelsPatience},
+		"a permit":                {[]Share{permit()}, 5, levelsTimeout},
+		"a bucket":                {[]Share{bucket()}, 9, levelsTimeout},
 		"a bucket that was right": {[]Share{bucket()}, 5, 0},
-		"a quota's refund":        {[]Share{permit(), credits(5)}, 3, levelsPatience},
-		"a quota's excess":        {[]Share{permit(), credits(5)}, 9, levelsPatience},
+		"a quota's refund":        {[]Share{permit(), credits(5)}, 3, levelsTimeout},
+		"a quota's excess":        {[]Share{permit(), credits(5)}, 9, levelsTimeout},
 		"only a quota":            {[]Share{credits(5)}, 9, time.Second},
 	} {
 		inBubble(t, false, func(f *fixture) {
@@ -126,7 +126,7 @@ func TestBucket_IsCorrectedAfterAnOutageThatIsShortForItsPeriod(t *testing.T) {
 
 			f.store.respond(0, store.ErrDown)
 			charged.Settle(f.Context(), 1, false)
-			f.keeper.Keep(f.project, []Share{share}, nil, time.Now()).Settle(f.Context(), 50, false)
+			f.tracker.Keep(f.project, []Share{share}, nil, time.Now()).Settle(f.Context(), 50, false)
 			time.Sleep(c.outage + time.Millisecond)
 			f.store.take()
 

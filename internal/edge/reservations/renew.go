@@ -28,7 +28,7 @@ func nextRenewal(project uuid.UUID, now time.Time) time.Time {
 }
 
 // renewIfDueLocked starts the renewal of a project's reservations, if it's the project's turn.
-func (k *Keeper) renewIfDueLocked(p *project, now time.Time) {
+func (tr *Tracker) renewIfDueLocked(p *project, now time.Time) {
 	if p.isRenewing || now.Before(p.renewAt) {
 		return
 	}
@@ -45,13 +45,13 @@ func (k *Keeper) renewIfDueLocked(p *project, now time.Time) {
 	}
 
 	p.isRenewing = true
-	k.background.Go(func() {
+	tr.background.Go(func() {
 		for isOpen := true; isOpen && len(due) > 0; {
-			isOpen = k.renewalCalls.do(k.closing, func() { due = k.renewSome(p.id, due) })
+			isOpen = tr.renewalCalls.do(tr.closing, func() { due = tr.renewSome(p.id, due) })
 		}
 
-		k.mu.Lock()
-		defer k.mu.Unlock()
+		tr.mu.Lock()
+		defer tr.mu.Unlock()
 		p.isRenewing = false
 	})
 }
@@ -59,36 +59,36 @@ func (k *Keeper) renewIfDueLocked(p *project, now time.Time) {
 // renewal is one call that renews reservations.
 type renewal struct {
 	call
-	parts []renewed
+	parts []renewalEntry
 	done  chan struct{}
 }
 
-// renewed is one reservation in a renewal.
-type renewed struct {
+// renewalEntry is one reservation in a renewal.
+type renewalEntry struct {
 	*Reservation
 	remaining []Share // the shares that the call renews; it settles the others
 }
 
 // renewSome renews as many reservations as fit into one call, and returns the others.
-func (k *Keeper) renewSome(project uuid.UUID, due []*Reservation) (rest []*Reservation) {
+func (tr *Tracker) renewSome(project uuid.UUID, due []*Reservation) (rest []*Reservation) {
 	n := renewal{done: make(chan struct{})}
-	rest = k.beginRenewal(&n, due)
+	rest = tr.beginRenewal(&n, due)
 
 	var d store.Decision
 	var err error
 	askedAt := time.Now()
 	if len(n.totals) > 0 {
-		d, err = k.send(context.Background(), project, &n.call)
+		d, err = tr.send(context.Background(), project, &n.call)
 	}
 
-	k.endRenewal(&n, askedAt, d.At, err)
+	tr.endRenewal(&n, askedAt, d.At, err)
 	return rest
 }
 
-func (k *Keeper) beginRenewal(n *renewal, due []*Reservation) (rest []*Reservation) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.isClosed {
+func (tr *Tracker) beginRenewal(n *renewal, due []*Reservation) (rest []*Reservation) {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	if tr.isClosed {
 		return nil
 	}
 
@@ -119,7 +119,7 @@ func (n *renewal) hasSpaceFor(shares []Share) bool {
 //
 // A request that has been sent is usage already. Its share is settled instead, because restoring it would count it twice.
 func (n *renewal) addLocked(r *Reservation) {
-	part := renewed{Reservation: r}
+	part := renewalEntry{Reservation: r}
 	for _, share := range r.shares {
 		position := n.include(share.Total, r.usage)
 		end := ratelimit.End{Position: position, Until: share.Until, Amount: share.Total.Amount}
@@ -139,15 +139,15 @@ func (n *renewal) addLocked(r *Reservation) {
 }
 
 // endRenewal notes the result of a renewal, and lets the settlements go on that have waited for it. at is the store's time.
-func (k *Keeper) endRenewal(n *renewal, askedAt, at time.Time, err error) {
+func (tr *Tracker) endRenewal(n *renewal, askedAt, at time.Time, err error) {
 	// If the outcome is unknown, so is the end of the reservations. They're left to expire, and the next renewal makes new ones.
 	var until int64
 	if err == nil {
 		until = totalrules.ReservedUntil(at)
 	}
 
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
 	defer close(n.done)
 
 	for _, part := range n.parts {

@@ -29,14 +29,14 @@ func (s *Share) isBucket() bool { return totalrules.IsLevel(&s.Total) && s.Unit 
 
 // Usage knows what a project has used.
 type Usage interface {
-	// Floor returns the current value for a total's Floor. It must not call the Keeper.
+	// Floor returns the current value for a total's Floor. It must not call the Tracker.
 	Floor(ratelimit.Total) int64
 }
 
 // Reservation has the shares of one request. It's renewed until it's settled, so its owner has to call Settle however the
 // request ends.
 type Reservation struct {
-	keeper  *Keeper
+	tracker *Tracker
 	project uuid.UUID
 	usage   Usage // may be nil
 	isSent  atomic.Bool
@@ -45,7 +45,7 @@ type Reservation struct {
 	// the Amount.
 	buckets []Share
 
-	// The Keeper's mutex guards these fields.
+	// The Tracker's mutex guards these fields.
 	shares  []Share
 	askedAt time.Time     // just before the store was last asked to make or renew the reservation
 	renewal chan struct{} // closed when the renewal that is under way has returned; nil without one
@@ -53,8 +53,8 @@ type Reservation struct {
 
 // Keep renews a request's shares until they're settled. askedAt is a time just before the store was asked to reserve them.
 // The Reservation owns the slice.
-func (k *Keeper) Keep(project uuid.UUID, shares []Share, usage Usage, askedAt time.Time) *Reservation {
-	r := &Reservation{keeper: k, project: project, usage: usage, shares: shares[:0], askedAt: askedAt}
+func (tr *Tracker) Keep(project uuid.UUID, shares []Share, usage Usage, askedAt time.Time) *Reservation {
+	r := &Reservation{tracker: tr, project: project, usage: usage, shares: shares[:0], askedAt: askedAt}
 	for i := range shares {
 		if shares[i].isBucket() {
 			r.buckets = append(r.buckets, shares[i])
@@ -66,10 +66,10 @@ func (k *Keeper) Keep(project uuid.UUID, shares []Share, usage Usage, askedAt ti
 		return r
 	}
 
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if !k.isClosed {
-		k.projectLocked(project).open[r] = struct{}{}
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	if !tr.isClosed {
+		tr.projectLocked(project).open[r] = struct{}{}
 	}
 	return r
 }
@@ -80,7 +80,7 @@ func (r *Reservation) MarkSent() { r.isSent.Store(true) }
 // setSharesLocked replaces the shares. With the last one, the renewals end.
 func (r *Reservation) setSharesLocked(shares []Share) {
 	r.shares = shares
-	if p := r.keeper.projects[r.project]; p != nil && len(shares) == 0 {
+	if p := r.tracker.projects[r.project]; p != nil && len(shares) == 0 {
 		delete(p.open, r)
 	}
 }

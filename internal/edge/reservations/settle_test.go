@@ -24,10 +24,10 @@ func TestSettle_IsSentAtOnceUnlessItOnlyConfirms(t *testing.T) {
 		r.Settle(f.Context(), 5, false)
 		f.want("near the end of one quota", "0s requests: end 1@10 used 1, floor 70 credits: end 5@10 used 0, floor 70, add 5")
 
-		f.keeper.Keep(f.project, []Share{credits(5)}, nil, time.Now()).Settle(f.Context(), 5, false)
+		f.tracker.Keep(f.project, []Share{credits(5)}, nil, time.Now()).Settle(f.Context(), 5, false)
 		f.want("a request that the store has failed to reserve", "0s credits: add 5")
 
-		f.keeper.Keep(f.project, []Share{credits(5)}, nil, time.Now()).Settle(f.Context(), 0, false)
+		f.tracker.Keep(f.project, []Share{credits(5)}, nil, time.Now()).Settle(f.Context(), 0, false)
 		f.want("the same, with a free response")
 	})
 }
@@ -109,10 +109,10 @@ func TestWaiting_IsBounded(t *testing.T) {
 		f.sleepUntil(60)
 		f.want("a store that stays down until the reservations have expired")
 
-		f.keeper.mu.Lock()
-		defer f.keeper.mu.Unlock()
-		if f.keeper.waiting != 0 {
-			f.Errorf("%d settlements still count as waiting, want none", f.keeper.waiting)
+		f.tracker.mu.Lock()
+		defer f.tracker.mu.Unlock()
+		if f.tracker.waiting != 0 {
+			f.Errorf("%d settlements still count as waiting, want none", f.tracker.waiting)
 		}
 	})
 }

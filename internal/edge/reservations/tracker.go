@@ -28,16 +28,16 @@ const (
 
 var errSuspended = fmt.Errorf("%w: the store is slow, so its totals are suspended", store.ErrNotApplied)
 
-// Keeper wraps a store that applies ratelimit.Totals. Put it behind the store.DenyCache: a cached refusal would drop the
+// Tracker wraps a store that applies ratelimit.Totals. Put it behind the store.DenyCache: a cached refusal would drop the
 // settlements that travel with a call, and would pass for the fastest call.
-type Keeper struct {
+type Tracker struct {
 	store.Store
-	timeout time.Duration // time limit for one call
-	speeds  *speeds       // nil if the store has no locks to protect
+	timeout   time.Duration    // time limit for one call
+	latencies *latencyMonitors // nil if the store has no locks to protect
 
 	renewalCalls, settlementCalls semaphore
 	closing                       chan struct{}
-	isHurried                     atomic.Bool // see Hurry
+	hasStoppedWaiting             atomic.Bool // see StopWaiting
 	background                    sync.WaitGroup
 
 	mu       sync.Mutex // also guards all projects and reservations
@@ -61,122 +61,122 @@ type project struct {
 	isSending bool
 }
 
-// NewKeeper wraps a store that has no locks. Closing the Keeper also closes the store.
-func NewKeeper(s store.Store, timeout time.Duration) *Keeper {
-	return &Keeper{
+// NewTracker wraps a store that has no locks. Closing the Tracker also closes the store.
+func NewTracker(s store.Store, timeout time.Duration) *Tracker {
+	return &Tracker{
 		Store: s, timeout: timeout, projects: map[uuid.UUID]*project{}, closing: make(chan struct{}),
 		renewalCalls: make(semaphore, maxRenewalCalls), settlementCalls: make(semaphore, maxSettlementCalls),
 	}
 }
 
-// NewKeeperBesideLocks is NewKeeper for the store of the locks, whose totals are suspended while it's slow. opened is that
+// NewTrackerBesideLocks is NewTracker for the store of the locks, whose totals are suspended while it's slow. opened is that
 // store without its wrappers, and was opened with the options.
-func NewKeeperBesideLocks(s, opened store.Store, o store.Options) *Keeper {
-	k := NewKeeper(s, o.Timeout)
-	k.speeds = newSpeeds(opened, o)
-	return k
+func NewTrackerBesideLocks(s, opened store.Store, o store.Options) *Tracker {
+	tr := NewTracker(s, o.Timeout)
+	tr.latencies = newLatencyMonitors(opened, o)
+	return tr
 }
 
 // Decide implements store.Store. During a suspension, it leaves a charge's totals out, so the result has none. If nothing
 // else is left of the charge, the error is a store.ErrNotApplied.
-func (k *Keeper) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
+func (tr *Tracker) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	if charge.Totals == nil {
-		return k.Store.Decide(ctx, charge, command)
+		return tr.Store.Decide(ctx, charge, command)
 	}
 
 	sent := time.Now()
-	speed := k.speeds.of(charge.Project)
-	if speed.isSuspended(sent) {
+	latency := tr.latencies.of(charge.Project)
+	if latency.isSuspended(sent) {
 		charge.Totals = nil
 		if !charge.HasWindows() {
 			return store.Decision{}, errSuspended
 		}
-		return k.Store.Decide(ctx, charge, command)
+		return tr.Store.Decide(ctx, charge, command)
 	}
 
-	carried := k.takeWaiting(charge.Project, charge.Totals)
+	carried := tr.takeWaiting(charge.Project, charge.Totals)
 	charge.Totals = withSettlements(charge.Totals, carried)
-	d, err := k.Store.Decide(ctx, charge, command)
-	speed.note(sent, err)
+	d, err := tr.Store.Decide(ctx, charge, command)
+	latency.note(sent, err)
 
 	if errors.Is(err, store.ErrNotApplied) {
-		k.postpone(charge.Project, carried)
+		tr.postpone(charge.Project, carried)
 	}
 	return d, err
 }
 
 // send makes a call that renews or settles. The circuit breaker logs a failure. ctx carries the trace, if there is one.
-func (k *Keeper) send(ctx context.Context, project uuid.UUID, c *call) (store.Decision, error) {
+func (tr *Tracker) send(ctx context.Context, project uuid.UUID, c *call) (store.Decision, error) {
 	if ctx == context.Background() {
-		ctx = deadline.At(time.Now().Add(k.timeout)) // lets the store do the work in this goroutine
+		ctx = deadline.At(time.Now().Add(tr.timeout)) // lets the store do the work in this goroutine
 	} else {
 		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(ctx, k.timeout)
+		ctx, cancel = context.WithTimeout(ctx, tr.timeout)
 		defer cancel()
 	}
 
 	totals := &ratelimit.Totals{Quotas: c.totals, Ends: c.ends, Settles: true}
 	charge := ratelimit.Charge{Project: project, Counter: ratelimit.Requests, Totals: totals}
-	return k.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp})
+	return tr.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp})
 }
 
 // projectLocked returns a project's entry, which lasts until a sweep finds it empty.
-func (k *Keeper) projectLocked(id uuid.UUID) *project {
-	if p := k.projects[id]; p != nil {
+func (tr *Tracker) projectLocked(id uuid.UUID) *project {
+	if p := tr.projects[id]; p != nil {
 		return p
 	}
 
 	p := &project{id: id, open: map[*Reservation]struct{}{}, renewAt: nextRenewal(id, time.Now())}
-	k.projects[id] = p
-	if k.sweeper == nil {
-		k.sweeper = time.AfterFunc(sweepPause, k.sweep)
+	tr.projects[id] = p
+	if tr.sweeper == nil {
+		tr.sweeper = time.AfterFunc(sweepPause, tr.sweep)
 	}
 	return p
 }
 
 // sweep starts the renewals and settlements that are due.
-func (k *Keeper) sweep() {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.isClosed {
+func (tr *Tracker) sweep() {
+	tr.mu.Lock()
+	defer tr.mu.Unlock()
+	if tr.isClosed {
 		return
 	}
 
 	now := time.Now()
-	for id, p := range k.projects {
-		k.renewIfDueLocked(p, now)
-		k.sendIfDueLocked(p, now)
+	for id, p := range tr.projects {
+		tr.renewIfDueLocked(p, now)
+		tr.sendIfDueLocked(p, now)
 
 		isEmpty := len(p.open) == 0 && len(p.waiting) == 0
 		if isEmpty && !p.isRenewing && !p.isSending {
-			delete(k.projects, id)
+			delete(tr.projects, id)
 		}
 	}
 
-	if len(k.projects) == 0 {
-		k.sweeper = nil
+	if len(tr.projects) == 0 {
+		tr.sweeper = nil
 		return
 	}
-	k.sweeper.Reset(sweepPause)
+	tr.sweeper.Reset(sweepPause)
 }
 
-// Hurry is for a stop that cuts requests off. From now on, their last settlements don't wait for the store: a request is
-// billed and audited only after its settlement, and the gateway is about to write its last usage.
-func (k *Keeper) Hurry() { k.isHurried.Store(true) }
+// StopWaiting is for a shutdown that cuts requests off. From now on, their last settlements don't wait for the store: a
+// request is billed and audited only after its settlement, and the gateway is about to write its last usage.
+func (tr *Tracker) StopWaiting() { tr.hasStoppedWaiting.Store(true) }
 
 // Close ends all renewals, sends the waiting settlements, and then closes the store.
-func (k *Keeper) Close() error {
-	k.mu.Lock()
-	wasClosed := k.isClosed
-	k.isClosed = true
-	k.mu.Unlock()
+func (tr *Tracker) Close() error {
+	tr.mu.Lock()
+	wasClosed := tr.isClosed
+	tr.isClosed = true
+	tr.mu.Unlock()
 
 	if !wasClosed {
-		close(k.closing)
-		k.background.Wait()
-		k.sendAllWaiting()
+		close(tr.closing)
+		tr.background.Wait()
+		tr.sendAllWaiting()
 	}
-	return k.Store.Close()
+	return tr.Store.Close()
 }
 
 // semaphore bounds a number of calls by its capacity.

@@ -44,18 +44,18 @@ func TestLevelCounts_BoundTheBucketsOfAProjectsCallers(t *testing.T) {
 	})
 }
 
-func TestWaitingRoom_IsBoundedForAllCountsTogether(t *testing.T) {
-	var room waitingRoom
+func TestPermitWaiters_AreBoundedForAllCountsTogether(t *testing.T) {
+	var waiters permitWaiters
 	for i := range maxWaiting {
-		room.enter(levelKey{id: uuid.UUID{byte(i)}})
+		waiters.enter(levelKey{id: uuid.UUID{byte(i)}})
 	}
 
 	other := levelKey{project: uuid.Max}
-	if room.enter(other) {
+	if waiters.enter(other) {
 		t.Errorf("a request may wait although %d others do", maxWaiting)
 	}
-	room.leave(levelKey{})
-	if !room.enter(other) || len(room.byCount) != maxWaiting {
-		t.Errorf("after one has left, a request may not wait, or the room knows %d counts instead of %d", len(room.byCount), maxWaiting)
+	waiters.leave(levelKey{})
+	if !waiters.enter(other) || len(waiters.byCount) != maxWaiting {
+		t.Errorf("after one has left, a request may not wait, or there are waiters for %d counts instead of %d", len(waiters.byCount), maxWaiting)
 	}
 }

@@ -10,17 +10,17 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/storetest"
 )
 
-func TestLiftedLimits_WarnForEachProjectAndDayUpToALimit(t *testing.T) {
-	var lifted liftedLimits
+func TestUnenforcedLimits_WarnForEachProjectAndDayUpToALimit(t *testing.T) {
+	var unenforced unenforcedLimits
 	for day := range 2 {
 		var log testkit.Log
-		for project := range maxLiftedLimits + 5 {
+		for project := range maxUnenforcedLimits + 5 {
 			id := uuid.UUID{byte(project), byte(project >> 8)}
-			lifted.note(slog.New(slog.NewTextHandler(&log, nil)), id, &limit{Limit: callerDay}, storetest.T.AddDate(0, 0, day))
+			unenforced.note(slog.New(slog.NewTextHandler(&log, nil)), id, &limit{Limit: callerDay}, storetest.T.AddDate(0, 0, day))
 		}
 
-		if named, last := log.Count("project_id="), log.Count("additional projects"); named != maxLiftedLimits || last != 1 {
-			t.Errorf("day %d: %d warnings and %d notes about the rest, want %d and 1", day, named, last, maxLiftedLimits)
+		if named, last := log.Count("project_id="), log.Count("additional projects"); named != maxUnenforcedLimits || last != 1 {
+			t.Errorf("day %d: %d warnings and %d notes about the rest, want %d and 1", day, named, last, maxUnenforcedLimits)
 		}
 	}
 }
