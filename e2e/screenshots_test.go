@@ -140,7 +140,7 @@ func takeRejectedRequest(t *testing.T, b browser, project uuid.UUID) {
 func inventUsage(t *testing.T, redisURL string, hours int, projects ...uuid.UUID) (busyHour time.Time) {
 	rows := history.RowsBeside(historytest.Open(t, redisstore.Config{URL: redisURL}, audit.Retention{}))
 	// With the store's lists, this meter would record that counting began just now.
-	m := meter.Start(meter.Config{Storage: rows.Usage, Lists: lists.InMemory(), Room: rows.UsageRoom})
+	m := meter.Start(meter.Config{Storage: rows.Usage, Lists: lists.InMemory(), SpaceLimits: rows.UsageSpace})
 	defer m.Close(t.Context())
 	add := func(n int, r meter.Request) {
 		for range n {

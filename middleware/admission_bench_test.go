@@ -60,7 +60,7 @@ func benchmarkAdmit(b *testing.B, policyText string) {
 	key, err := auth.Mint(secret, auth.Grant{Kind: auth.ServiceRole, Project: uuid.Max, KeyID: "shop", IssuedAt: time.Now()})
 	must(err)
 
-	meter := usage.Start(usage.Config{Storage: usage.InMemory(), Allowed: func(uuid.UUID) usage.Allowed { return usage.Allowed{} }})
+	meter := usage.Start(usage.Config{Storage: usage.InMemory(), Allowed: func(uuid.UUID) usage.Allowance { return usage.Allowance{} }})
 	defer meter.Close(b.Context())
 	a := &Admission{
 		Credentials: credentials, Policy: func() *policy.Policy { return p }, Usage: meter,

@@ -73,9 +73,9 @@ func (p process) fetch(ctx context.Context, admin *adminFlags, route adminRoute,
 }
 
 // warnIncomplete prints what a response says that it lacks.
-func (p process) warnIncomplete(lacks []string) {
-	for _, lack := range lacks {
-		fmt.Fprintln(p.stderr, "warning:", plain(lack))
+func (p process) warnIncomplete(caveats []string) {
+	for _, caveat := range caveats {
+		fmt.Fprintln(p.stderr, "warning:", plain(caveat))
 	}
 }
 

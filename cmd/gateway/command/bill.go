@@ -35,13 +35,13 @@ func checkLastMonth(now time.Time) error {
 // hasEnded reports whether the period that was asked for had ended when the command began.
 func (f usageFlags) hasEnded() bool { return !f.asked.Until.IsZero() && !f.asked.Until.After(f.began) }
 
-// lacks returns the reasons why a response may be too low.
-func (f usageFlags) lacks(header http.Header) []string {
-	lacks := header.Values(usageapi.HeaderIncomplete)
+// caveats returns the reasons why a response may be too low.
+func (f usageFlags) caveats(header http.Header) []string {
+	caveats := header.Values(usageapi.HeaderIncomplete)
 	if _, until := covered(header); f.hasEnded() && until.Before(f.asked.Until.Truncate(time.Second)) {
-		lacks = append(lacks, "By the gateway's clock, the period hasn't ended yet.")
+		caveats = append(caveats, "By the gateway's clock, the period hasn't ended yet.")
 	}
-	return lacks
+	return caveats
 }
 
 // checkExact returns the error of --strict, unless a response has all usage of exactly the span that was asked for.
@@ -54,7 +54,7 @@ func (f usageFlags) checkExact(header http.Header) error {
 	case coversMore(header, f.asked.Query):
 		return errors.New("--strict: the time range was widened to whole hours or days, so this is more than was asked for; " +
 			"give --since and --until as dates in UTC")
-	case len(f.lacks(header)) > 0:
+	case len(f.caveats(header)) > 0:
 		return errors.New("--strict: usage may be missing, as the warnings above say")
 	}
 	return nil
@@ -71,7 +71,7 @@ func (f usageFlags) fetchSettled(ctx context.Context, fetch func(*[]usageapi.Row
 		header, err := fetch(&rows)
 
 		isSettling := f.hasEnded() && endsWithAnHour && time.Since(until) < settlingTime
-		if err != nil || !isSettling || len(f.lacks(header)) == 0 {
+		if err != nil || !isSettling || len(f.caveats(header)) == 0 {
 			return rows, header, err
 		}
 		if !wait.Sleep(ctx, settlingPause) {

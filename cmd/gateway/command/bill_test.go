@@ -137,7 +137,7 @@ func TestUsageCommand_WaitsForAPeriodThatHasJustEnded(t *testing.T) {
 			})
 
 			end := time.Since(midnight)
-			if warnings := f.lacks(header); err != nil || end != c.wantEnd || (len(warnings) > 0) != c.wantsWarnings {
+			if warnings := f.caveats(header); err != nil || end != c.wantEnd || (len(warnings) > 0) != c.wantsWarnings {
 				t.Errorf("%s: ended after %v with %q and %v; want %v, and warnings: %v", name, end, warnings, err, c.wantEnd, c.wantsWarnings)
 			}
 		})

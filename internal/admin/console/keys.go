@@ -15,7 +15,7 @@ type KeyTable struct {
 	Rows    []KeyRow
 	More    int       // number of keys that aren't shown
 	Since   time.Time // keys that weren't used since then are missing
-	Lacks   []string  // other reasons why keys may be missing
+	Caveats []string  // other reasons why keys may be missing
 	Problem error     // why the list can't be read
 }
 
@@ -59,7 +59,7 @@ func (k *IssuedKey) addUse(row keys.Row) {
 // keyTable returns the first keys of a list, up to a limit.
 func (c *Console) keyTable(list keys.List, limit int) KeyTable {
 	shown := min(len(list.Rows), limit)
-	table := KeyTable{More: len(list.Rows) - shown, Since: list.Since.UTC(), Lacks: list.Lacks()}
+	table := KeyTable{More: len(list.Rows) - shown, Since: list.Since.UTC(), Caveats: list.Caveats()}
 	for _, row := range list.Rows[:shown] {
 		table.Rows = append(table.Rows, KeyRow{Row: row, In: c.named(row.ProjectID), Status: row.State(time.Now())})
 	}

@@ -139,7 +139,7 @@ func (c *Console) addPolicies(ctx context.Context, data *projectsData) {
 			row.readOwnMonth(ctx, ownMonths, own, project.Limits)
 		}
 	}
-	data.Usage.addLacks(ownMonths.Lacks)
+	data.Usage.addCaveats(ownMonths.Caveats)
 }
 
 // readOwnMonth compares the quotas with the project's own month. The other columns keep the calendar month, so that

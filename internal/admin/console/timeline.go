@@ -9,10 +9,10 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// A timeline covers the latest maxTenures leases, and at least shortestTimeline.
+// A timeline covers the latest maxPeriods leases, and at least shortestTimeline.
 const (
 	shortestTimeline = 10 * time.Second
-	maxTenures       = 12
+	maxPeriods       = 12
 )
 
 // thinnestBar is the minimum width of a Bar, in percent. It keeps short leases visible.
@@ -27,7 +27,7 @@ type Timeline struct {
 
 // Bar is a lease in a Timeline.
 type Bar struct {
-	tenure.Tenure
+	tenure.Period
 	X, Width float64
 	Ticks    []float64 // positions of the renewals
 }
@@ -43,8 +43,8 @@ func (t Timeline) Latest() []Bar {
 }
 
 // newTimeline lays out the latest leases up to now, and the refusals among the events. all has the oldest lease first.
-func newTimeline(all []*tenure.Tenure, events []*audit.Entry, now time.Time) Timeline {
-	all = all[max(0, len(all)-maxTenures):]
+func newTimeline(all []*tenure.Period, events []*audit.Entry, now time.Time) Timeline {
+	all = all[max(0, len(all)-maxPeriods):]
 	past := shortestTimeline
 	if len(all) > 0 {
 		past = max(past, now.Sub(all[0].Start))
@@ -57,7 +57,7 @@ func newTimeline(all []*tenure.Tenure, events []*audit.Entry, now time.Time) Tim
 			end = now
 		}
 		x := min(t.position(lease.Start), 100-thinnestBar)
-		t.Bars = append(t.Bars, Bar{Tenure: *lease, X: x, Width: max(t.position(end)-x, thinnestBar), Ticks: t.ticks(lease.Renewals)})
+		t.Bars = append(t.Bars, Bar{Period: *lease, X: x, Width: max(t.position(end)-x, thinnestBar), Ticks: t.ticks(lease.Renewals)})
 	}
 
 	var refused []time.Time

@@ -53,7 +53,7 @@ func (c *Console) showTrial(data *trafficData, v view, a *answer) {
 		return
 	}
 
-	data.Lacks = a.outcome.Lacks
+	data.Caveats = a.outcome.Caveats
 	data.Heading = a.outcome.Totals(time.Now())
 	all := a.outcome.Rows
 	if len(all) == 0 {

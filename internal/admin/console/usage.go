@@ -22,7 +22,7 @@ var trafficSeries = []Series{{"used", "forwarded"}, {"failed", "failed at the AP
 // Usage is what one page knows about usage: what it couldn't read, and what the sums lack.
 type Usage struct {
 	Problem error
-	Lacks   []string
+	Caveats []string
 	Began   time.Time // when counting began, if a read has reached further back; only the sums that this changes say so
 
 	console  *Console
@@ -44,14 +44,14 @@ func (u *Usage) read(ctx context.Context, q usage.Query) []usage.Row {
 	u.Problem = err
 
 	u.Began = cmp.Or(answer.Began, u.Began)
-	u.addLacks(answer.LacksSinceBegan())
+	u.addCaveats(answer.CaveatsSinceBegan())
 	return answer.Rows
 }
 
-func (u *Usage) addLacks(lacks []string) {
-	for _, lack := range lacks {
-		if !slices.Contains(u.Lacks, lack) {
-			u.Lacks = append(u.Lacks, lack)
+func (u *Usage) addCaveats(caveats []string) {
+	for _, caveat := range caveats {
+		if !slices.Contains(u.Caveats, caveat) {
+			u.Caveats = append(u.Caveats, caveat)
 		}
 	}
 }

@@ -13,12 +13,12 @@ import (
 // Archive keeps events for searching: the latest ones of this gateway in memory, and all in a shared history,
 // if there is one.
 type Archive struct {
-	recent *recent
+	recent *recentEntries
 	writer *writer // nil without a history
 }
 
 // InMemory returns an Archive without a history. It needn't be closed.
-func InMemory() *Archive { return &Archive{recent: newRecent(recentEvents, recentBytes)} }
+func InMemory() *Archive { return &Archive{recent: newRecentEntries(recentEvents, recentBytes)} }
 
 // Shared returns an Archive that writes to history. Closing the Archive closes the history.
 func Shared(history audit.History, gateway string, log *slog.Logger) *Archive {

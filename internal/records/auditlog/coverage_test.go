@@ -104,7 +104,7 @@ func TestReadTraffic_WarnsOfLossesButNotOfANewHistory(t *testing.T) {
 }
 
 func TestCoverage_NamesWhatMemoryHasDropped(t *testing.T) {
-	a := &Archive{recent: newRecent(1, recentBytes)}
+	a := &Archive{recent: newRecentEntries(1, recentBytes)}
 	for _, want := range []bool{false, true} {
 		add(a, audit.Renewal)
 		c, _ := a.Coverage(t.Context())

@@ -123,7 +123,7 @@ func TestFlood_KnownKeyGetsMoreLinesButNoMoreEvents(t *testing.T) {
 	const sent = quotaEvents + 450
 	for name, c := range map[string]struct {
 		projects int
-		least    Place
+		least    Destination
 		lines    int
 	}{
 		"one project":               {1, Nowhere, quotaEvents},

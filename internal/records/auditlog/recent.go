@@ -14,8 +14,8 @@ const (
 	recentBytes  = 16 << 20 // total size of their lines
 )
 
-// recent has the latest entries, bounded by number and size.
-type recent struct {
+// recentEntries has the latest entries, bounded by number and size.
+type recentEntries struct {
 	maxEntries, maxBytes int
 
 	mu      sync.Mutex
@@ -24,10 +24,12 @@ type recent struct {
 	dropped time.Time // end time of the latest entry that was dropped
 }
 
-func newRecent(entries, bytes int) *recent { return &recent{maxEntries: entries, maxBytes: bytes} }
+func newRecentEntries(entries, bytes int) *recentEntries {
+	return &recentEntries{maxEntries: entries, maxBytes: bytes}
+}
 
 // add adds an entry, and drops the oldest ones if necessary.
-func (r *recent) add(e *audit.Entry) {
+func (r *recentEntries) add(e *audit.Entry) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	for len(r.entries) > 0 && (len(r.entries) == r.maxEntries || r.bytes+len(e.Line) > r.maxBytes) {
@@ -42,13 +44,13 @@ func (r *recent) add(e *audit.Entry) {
 }
 
 // snapshot copies the list but not the entries, so add never waits for a search.
-func (r *recent) snapshot() []*audit.Entry {
+func (r *recentEntries) snapshot() []*audit.Entry {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.entries)
 }
 
-func (r *recent) lastDropped() time.Time {
+func (r *recentEntries) lastDropped() time.Time {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.dropped

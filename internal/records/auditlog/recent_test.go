@@ -14,7 +14,7 @@ func TestRecent_IsBounded(t *testing.T) {
 		"an oversized line":       {[]int{50, 200}, []int{200}},
 		"after an oversized line": {[]int{200, 49, 51}, []int{49, 51}},
 	} {
-		r := newRecent(3, 100)
+		r := newRecentEntries(3, 100)
 		for _, size := range c.added {
 			r.add(&audit.Entry{Line: make([]byte, size)})
 		}

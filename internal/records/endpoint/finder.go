@@ -19,9 +19,9 @@ type Finder[R any] struct {
 	root         node[R]
 	rows, places int // numbers of rows and of nodes in the tree
 
-	doubtful   map[doubt]*R // requests of the fourth step whose endpoint didn't exist when they came
-	unknown    *R           // such requests that got no place in doubtful, and those without a path
-	gaveUpSome bool         // true if doubtful was full
+	doubtful   map[doubtfulRequest]*R // requests of the fourth step whose endpoint didn't exist when they came
+	unknown    *R                     // such requests that got no place in doubtful, and those without a path
+	gaveUpSome bool                   // true if doubtful was full
 }
 
 // node is a path, and the place for the segment after it.
@@ -37,15 +37,15 @@ type methodRow[R any] struct {
 	row    *R
 }
 
-// doubt is a doubtful request after the first two steps.
-type doubt struct {
+// doubtfulRequest is a doubtful request after the first two steps.
+type doubtfulRequest struct {
 	method string
 	path   path
 }
 
 // NewFinder returns a Finder with space for maxRows endpoints. It calls merge when two rows turn out to be one endpoint.
 func NewFinder[R any](maxRows int, merge func(into, from *R)) *Finder[R] {
-	return &Finder[R]{merge: merge, maxRows: maxRows, doubtful: map[doubt]*R{}}
+	return &Finder[R]{merge: merge, maxRows: maxRows, doubtful: map[doubtfulRequest]*R{}}
 }
 
 // Row returns the row for a request, or nil if there is no space for another. The row is valid until the next call.
@@ -151,7 +151,7 @@ func (f *Finder[R]) mergeNames(n *node[R]) {
 
 // doubtfulRow returns a row that waits until all endpoints are known.
 func (f *Finder[R]) doubtfulRow(method string, p *path) *R {
-	if row := f.doubtful[doubt{method, *p}]; row != nil {
+	if row := f.doubtful[doubtfulRequest{method, *p}]; row != nil {
 		return row
 	}
 	if len(f.doubtful) >= maxDoubtful {
@@ -163,7 +163,7 @@ func (f *Finder[R]) doubtfulRow(method string, p *path) *R {
 		p.all[i] = s.clone()
 	}
 	row := new(R)
-	f.doubtful[doubt{strings.Clone(method), *p}] = row
+	f.doubtful[doubtfulRequest{strings.Clone(method), *p}] = row
 	return row
 }
 

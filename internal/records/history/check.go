@@ -24,7 +24,7 @@ func (h *History) Check(ctx context.Context) (retention string, err error) {
 	if err != nil {
 		return "", err
 	}
-	space, err := h.storage.Room(ctx)
+	space, err := h.storage.FreeSpace(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -55,12 +55,12 @@ func (h *History) explainNoSpace(ctx context.Context) error {
 
 // CheckUsage reads and writes the usage beside the history, and returns warnings about its server.
 func (h *History) CheckUsage(ctx context.Context) (risks []string, err error) {
-	if assessor, ok := h.storage.(Assessor); ok {
-		if risks, err = assessor.UsageRisks(ctx); err != nil {
+	if reporter, ok := h.storage.(RiskReporter); ok {
+		if risks, err = reporter.UsageRisks(ctx); err != nil {
 			return nil, err
 		}
 	}
-	return risks, usage.Check(ctx, RowsBeside(h).UsagePlace())
+	return risks, usage.Check(ctx, RowsBeside(h).UsageLocation())
 }
 
 // tryWrites writes, reads and removes a segment and a note. The segment has expired already, so that a gateway

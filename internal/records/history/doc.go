@@ -7,16 +7,16 @@
 // A segment is a set of records, each with an integer key; several may have the same key. In format 1:
 //
 //	key                                  value
-//	> 0: end of the last event, in µs    a block: up to 32 audit lines, compressed with zstd
-//	< 0: hash of a term                  the blocks with that term; for each, its key and its span in µs, as varints
+//	> 0: end of the last event, in µs    a chunk: up to 32 audit lines, compressed with zstd
+//	< 0: hash of a term                  the chunks with that term; for each, its key and its span in µs, as varints
 //
-// A segment that starts under load is packed. It has the same blocks, but its index records are grouped:
+// A segment that starts under load is packed. It has the same chunks, but its index records are grouped:
 //
 //	-1024 to -1: 10 bits of the hashes   for each term: 32 more bits, the length of its value as a varint, and the value
 //
 // The terms of an event are each of its ids, its lock, its project, and the empty term. A search reads
-// one key in each segment, and then the blocks that it names. Collisions only cost time, because the
-// events of a block are compared with the query.
+// one key in each segment, and then the chunks that it names. Collisions only cost time, because the
+// events of a chunk are compared with the query.
 //
 // Beside the segments, gateways keep a few notes, which older gateways ignore:
 //

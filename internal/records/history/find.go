@@ -17,7 +17,7 @@ import (
 // maxReads is the maximum number of addresses in one call to the storage.
 const maxReads = 256
 
-// search is the state of one call of Find. Segments and blocks overlap in time, so it reads them in the order of their
+// search is the state of one call of Find. Segments and chunks overlap in time, so it reads them in the order of their
 // latest events, until the rest is too old for the page. Each step reads more than the one before, because a busy lock
 // fills a page from one segment, while a quiet one needs them all.
 type search struct {
@@ -31,9 +31,9 @@ type search struct {
 	end     int64 // latest possible end of a wanted event, in Unix microseconds
 
 	segments               []Segment // segments that are still to be read, the latest first
-	blocks                 []block   // blocks that are still to be read, the latest first
-	segmentStep, blockStep int       // number of segments and of blocks that the next step reads
-	scanned                int       // number of events in the blocks read so far
+	chunks                 []chunk   // chunks that are still to be read, the latest first
+	segmentStep, chunkStep int       // number of segments and of chunks that the next step reads
+	scanned                int       // number of events in the chunks read so far
 	found                  []*audit.Entry
 }
 
@@ -56,13 +56,13 @@ func (h *History) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
 
 // run returns the page for the query that newSearch was given.
 func (s *search) run(ctx context.Context, q audit.Query) (audit.Page, error) {
-	for s.prune(); len(s.segments)+len(s.blocks) > 0; s.prune() {
+	for s.prune(); len(s.segments)+len(s.chunks) > 0; s.prune() {
 		if page, ok := s.endEarly(q); ok {
 			return page, nil
 		}
 
-		read := s.readBlocks
-		segmentIsNext := len(s.blocks) == 0 || (len(s.segments) > 0 && s.segments[0].Last > s.blocks[0].Key)
+		read := s.readChunks
+		segmentIsNext := len(s.chunks) == 0 || (len(s.segments) > 0 && s.segments[0].Last > s.chunks[0].Key)
 		if segmentIsNext {
 			read = s.readIndexes
 		}
@@ -75,7 +75,7 @@ func (s *search) run(ctx context.Context, q audit.Query) (audit.Page, error) {
 }
 
 func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
-	s := &search{storage: storage, query: q, texts: wantedTexts(q), segmentStep: 2, blockStep: 4}
+	s := &search{storage: storage, query: q, texts: wantedTexts(q), segmentStep: 2, chunkStep: 4}
 	s.keys = lockKeys(q)
 	s.lock = maskedLockOf(q)
 	s.ids = requestid.Forms(q.ID)
@@ -93,7 +93,7 @@ func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
 	return s
 }
 
-// lookUp makes the search read the blocks that the index has for these ids.
+// lookUp makes the search read the chunks that the index has for these ids.
 func (s *search) lookUp(ids ...string) {
 	s.keys = nil
 	for _, id := range ids {
@@ -125,8 +125,8 @@ func (s *search) endEarly(q audit.Query) (page audit.Page, ok bool) {
 	if len(s.segments) > 0 {
 		unread = s.segments[0].Last
 	}
-	if len(s.blocks) > 0 {
-		unread = max(unread, s.blocks[0].Key)
+	if len(s.chunks) > 0 {
+		unread = max(unread, s.chunks[0].Key)
 	}
 	if unread+1 >= s.end {
 		return page, false // the next page would start where this one did
@@ -139,7 +139,7 @@ func (s *search) endEarly(q audit.Query) (page audit.Page, ok bool) {
 	return page, true
 }
 
-// prune drops the segments and blocks that can't have an event for the page.
+// prune drops the segments and chunks that can't have an event for the page.
 func (s *search) prune() {
 	since := s.query.Since
 	if len(s.found) > 0 && len(s.found) == s.query.Limit { // the page is full, so only later events can still get onto it
@@ -148,10 +148,10 @@ func (s *search) prune() {
 
 	outside := func(first, last int64) bool { return last < since.UnixMicro() || first > s.end }
 	s.segments = slices.DeleteFunc(s.segments, func(s Segment) bool { return outside(s.First, s.Last) })
-	s.blocks = slices.DeleteFunc(s.blocks, func(b block) bool { return outside(b.first, b.Key) })
+	s.chunks = slices.DeleteFunc(s.chunks, func(c chunk) bool { return outside(c.first, c.Key) })
 }
 
-// readIndexes looks up the search's keys in the next segments, and queues the blocks that their indexes name.
+// readIndexes looks up the search's keys in the next segments, and queues the chunks that their indexes name.
 func (s *search) readIndexes(ctx context.Context) error {
 	segments := take(&s.segments, &s.segmentStep)
 	for _, key := range s.keys {
@@ -174,21 +174,21 @@ func (s *search) readIndex(ctx context.Context, segments []Segment, key int64) e
 	}
 
 	for i, segment := range segments {
-		blocks, ok := segment.decodeIndex(key, values[i])
+		chunks, ok := segment.decodeIndex(key, values[i])
 		if !ok {
 			return fmt.Errorf("%w in the index of segment %s", errDamaged, segment.Name)
 		}
-		s.blocks = append(s.blocks, blocks...)
+		s.chunks = append(s.chunks, chunks...)
 	}
-	slices.SortFunc(s.blocks, func(a, b block) int { return cmp.Compare(b.Key, a.Key) })
+	slices.SortFunc(s.chunks, func(a, c chunk) int { return cmp.Compare(c.Key, a.Key) })
 	return nil
 }
 
-// readBlocks reads the next blocks, and keeps the latest of the matching events found so far.
-func (s *search) readBlocks(ctx context.Context) error {
+// readChunks reads the next chunks, and keeps the latest of the matching events found so far.
+func (s *search) readChunks(ctx context.Context) error {
 	var addresses []Address
-	for _, b := range take(&s.blocks, &s.blockStep) {
-		addresses = append(addresses, b.Address)
+	for _, c := range take(&s.chunks, &s.chunkStep) {
+		addresses = append(addresses, c.Address)
 	}
 
 	values, err := s.storage.Read(ctx, addresses)
@@ -209,9 +209,9 @@ func (s *search) readBlocks(ctx context.Context) error {
 	return nil
 }
 
-// decode collects the events of compressed blocks that match the query.
-func (s *search) decode(blocks []byte) error {
-	lines, err := decompressor().DecodeAll(blocks, nil)
+// decode collects the events of compressed chunks that match the query.
+func (s *search) decode(chunks []byte) error {
+	lines, err := decompressor().DecodeAll(chunks, nil)
 	if err != nil {
 		return err
 	}

@@ -16,11 +16,11 @@ import (
 )
 
 const (
-	blockEvents  = 32       // maximum number of events in a block
-	maxBlockSize = 16 << 20 // bytes after decompression
+	chunkEvents  = 32       // maximum number of events in a chunk
+	maxChunkSize = 16 << 20 // bytes after decompression
 )
 
-// dictionary is the zstd dictionary. It makes even a block of one event small. It's part of the format, so it must
+// dictionary is the zstd dictionary. It makes even a chunk of one event small. It's part of the format, so it must
 // never change.
 const dictionary = `"user_id":"","operation":"forward","method":"GET","path":"/","route":"","upstream":"","status":409,"code":"lock_held",` +
 	`"requested_by":"","operation":"release","status":204,"operation":"renew","status":200,` +
@@ -36,7 +36,7 @@ var (
 		return e
 	})
 	decompressor = sync.OnceValue(func() *zstd.Decoder {
-		d, _ := zstd.NewReader(nil, zstd.WithDecoderDictRaw(1, []byte(dictionary)), zstd.WithDecoderMaxMemory(maxBlockSize))
+		d, _ := zstd.NewReader(nil, zstd.WithDecoderDictRaw(1, []byte(dictionary)), zstd.WithDecoderMaxMemory(maxChunkSize))
 		return d
 	})
 )
@@ -44,15 +44,15 @@ var (
 // errDamaged means that stored data isn't what a gateway wrote.
 var errDamaged = errors.New("it has a damaged record")
 
-// encode returns the records for these entries: first their blocks, and then their index, sorted by key.
+// encode returns the records for these entries: first their chunks, and then their index, sorted by key.
 func encode(entries []*audit.Entry, packed bool) (records []Record) {
 	index := make(map[int64][]byte, 2*len(entries))
 	var lines, compressed []byte
 	var keys []int64
-	for block := range slices.Chunk(entries, blockEvents) {
+	for chunk := range slices.Chunk(entries, chunkEvents) {
 		lines = lines[:0]
 		keys = keys[:0]
-		for _, e := range block {
+		for _, e := range chunk {
 			lines = append(lines, e.Line...)
 			keys = append(keys, termKey(e.ProjectID, e.LockKey), termKey(e.ProjectID, ""))
 			for _, id := range e.IDs() {
@@ -62,11 +62,11 @@ func encode(entries []*audit.Entry, packed bool) (records []Record) {
 			}
 		}
 
-		first, last := timesOf(block)
+		first, last := timesOf(chunk)
 		compressed = compressor().EncodeAll(lines, compressed[:0])
 		records = append(records, Record{last, slices.Clone(compressed)})
 
-		// Index the block under each of its keys. An index entry is the end of the block's last event, and the block's
+		// Index the chunk under each of its keys. An index entry is the end of the chunk's last event, and the chunk's
 		// span.
 		posting := binary.AppendVarint(binary.AppendVarint(nil, last), last-first)
 		keys = append(keys, termKey("", ""))
@@ -108,8 +108,8 @@ func termKey(scope, name string) int64 {
 // requestKey returns the index key of an id of any kind.
 func requestKey(id string) int64 { return termKey("request", requestid.Canonical(id)) }
 
-// block is what the index says about a block. Its Key is the end of its last event.
-type block struct {
+// chunk is what the index says about a chunk. Its Key is the end of its last event.
+type chunk struct {
 	Address
 	first int64 // end of its first event
 }
@@ -122,8 +122,8 @@ func (s Segment) indexAddress(key int64) Address {
 	return Address{s.Name, key}
 }
 
-// decodeIndex returns the blocks that an index key refers to. value is what was read at the key's indexAddress.
-func (s Segment) decodeIndex(key int64, value []byte) (blocks []block, ok bool) {
+// decodeIndex returns the chunks that an index key refers to. value is what was read at the key's indexAddress.
+func (s Segment) decodeIndex(key int64, value []byte) (chunks []chunk, ok bool) {
 	if s.isPacked() {
 		_, tag := bucketOf(key)
 		if value, ok = unpack(value, tag); !ok {
@@ -137,8 +137,8 @@ func (s Segment) decodeIndex(key int64, value []byte) (blocks []block, ok bool) 
 		if n <= 0 || m <= 0 {
 			return nil, false
 		}
-		blocks = append(blocks, block{Address{s.Name, last}, last - span})
+		chunks = append(chunks, chunk{Address{s.Name, last}, last - span})
 		value = value[n+m:]
 	}
-	return blocks, true
+	return chunks, true
 }

@@ -107,7 +107,7 @@ func (h *History) write(ctx context.Context, entries []*audit.Entry, notes map[s
 
 		n := limits.fitting(entries, large)
 		for class, part := range byClass(entries[:n]) {
-			if latest := latestOf(kept, class); limits.isComplete(latest, large) {
+			if latest := latestOf(kept, class); limits.needsNewSegment(latest, large) {
 				err = h.addAfter(ctx, latest, segmentName(class, latest.number()+1, large), part)
 			} else {
 				err = h.add(ctx, latest.Name, part)

@@ -28,7 +28,7 @@ func (h *History) findByID(ctx context.Context, q audit.Query, segments []Segmen
 		return audit.Page{}, err
 	}
 
-	// The index names only blocks with the id, so this search needs no limit on what it reads.
+	// The index names only chunks with the id, so this search needs no limit on what it reads.
 	unlimited := q
 	unlimited.MaxScan = 0
 	index := newSearch(h.storage, unlimited, segments)

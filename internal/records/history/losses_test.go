@@ -51,9 +51,9 @@ func TestLosses_GatewayFallsSilent(t *testing.T) {
 		}
 		reader, stopped, unwritten := start(0), start(1), start(1)
 		start(0) // is idle, and then crashes
-		s.room.Full = true
+		s.space.Full = true
 		_ = unwritten.Append(t.Context(), historytest.Entries(audit.Ownership, 1))
-		s.room.Full = false
+		s.space.Full = false
 		if err := errors.Join(stopped.Close(), unwritten.Close()); err != nil {
 			t.Fatal(err)
 		}

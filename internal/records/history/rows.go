@@ -34,14 +34,14 @@ func OpenToRead(keeper audit.Keeper) (audit.History, error) {
 
 // Rows gives access to the usage and the lists that are stored beside a history.
 type Rows struct {
-	Usage     usage.Storage
-	UsageRoom func() usage.Room // returns the space for usage, as of the history's last write
-	Lists     lists.Storage
-	Shared    bool // false if the rows are only in this gateway's memory
+	Usage      usage.Storage
+	UsageSpace func() usage.SpaceLimits // returns the space for usage, as of the history's last write
+	Lists      lists.Storage
+	Shared     bool // false if the rows are only in this gateway's memory
 }
 
-// UsagePlace returns the two storages that package usage needs.
-func (r Rows) UsagePlace() usage.Place { return usage.Place{Usage: r.Usage, Lists: r.Lists} }
+// UsageLocation returns the two storages that package usage needs.
+func (r Rows) UsageLocation() usage.Location { return usage.Location{Usage: r.Usage, Lists: r.Lists} }
 
 // The space for usage, in bytes: the minimum for hourly sums on a server, and the sizes for hours and days in memory.
 const (
@@ -54,22 +54,22 @@ const (
 func RowsBeside(of audit.History) Rows {
 	if h, ok := of.(*History); ok {
 		if host, ok := h.storage.(Host); ok {
-			return Rows{Usage: host.Usage(), UsageRoom: h.usageSpace.get, Lists: host.Lists(), Shared: true}
+			return Rows{Usage: host.Usage(), UsageSpace: h.usageSpace.get, Lists: host.Lists(), Shared: true}
 		}
 	}
-	space := usage.Room{HourBytes: memoryHourBytes, DayBytes: memoryDayBytes}
-	return Rows{Usage: usage.InMemory(), UsageRoom: func() usage.Room { return space }, Lists: lists.InMemory()}
+	space := usage.SpaceLimits{HourBytes: memoryHourBytes, DayBytes: memoryDayBytes}
+	return Rows{Usage: usage.InMemory(), UsageSpace: func() usage.SpaceLimits { return space }, Lists: lists.InMemory()}
 }
 
 // usageSpace passes on to package usage what the history learns about its server's space. Usage can't ask the Storage
 // itself, because that reports each sign of a shortage only once.
 type usageSpace struct {
 	mu        sync.Mutex
-	space     usage.Room
+	space     usage.SpaceLimits
 	evictedAt time.Time // last time that usage was evicted
 }
 
-func (u *usageSpace) get() usage.Room {
+func (u *usageSpace) get() usage.SpaceLimits {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 
@@ -80,9 +80,9 @@ func (u *usageSpace) get() usage.Room {
 
 // set works out the space for usage from the history's allowed size and its used bytes. The hourly sums get half as
 // much as the history.
-func (u *usageSpace) set(server Room, size, used int64) {
+func (u *usageSpace) set(server FreeSpace, size, used int64) {
 	// Usage is short of space only if even an empty history would leave less than smallestSize.
-	space := usage.Room{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, leastHourBytes)}
+	space := usage.SpaceLimits{Short: used+server.Spare < smallestSize, HourBytes: max(size/2, leastHourBytes)}
 
 	u.mu.Lock()
 	defer u.mu.Unlock()

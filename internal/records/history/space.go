@@ -66,7 +66,7 @@ func (s *shortage) limit(size int64) int64 {
 
 // allowedSize returns how many bytes the history may have now, or an ErrFull.
 func (h *History) allowedSize(ctx context.Context, segments []Segment, notes map[string]string) (int64, error) {
-	space, err := h.storage.Room(ctx)
+	space, err := h.storage.FreeSpace(ctx)
 	if err != nil {
 		return 0, err
 	}
@@ -87,7 +87,7 @@ func (h *History) allowedSize(ctx context.Context, segments []Segment, notes map
 }
 
 // size returns how many bytes the history may have while the server has enough space.
-func (h *History) size(space Room, segments []Segment, notes map[string]string) int64 {
+func (h *History) size(space FreeSpace, segments []Segment, notes map[string]string) int64 {
 	if h.retention.Size != 0 {
 		return h.retention.Size
 	}
@@ -170,13 +170,13 @@ func (h *History) shrink(ctx context.Context, segments []Segment) error {
 // evictUsage deletes some usage. Usage is worth more than the history, so this is only called once the history is
 // empty.
 func (h *History) evictUsage(ctx context.Context) error {
-	shedder, ok := h.storage.(Shedder)
+	evictor, ok := h.storage.(UsageEvictor)
 	if !ok || time.Since(h.shortage.began) < evictionDelay {
 		return nil
 	}
 
 	h.usageSpace.noteEviction()
-	_, err := shedder.Shed(ctx, cmp.Or(h.log.Load(), slog.Default()))
+	_, err := evictor.EvictUsage(ctx, cmp.Or(h.log.Load(), slog.Default()))
 	return err
 }
 
@@ -184,11 +184,11 @@ func (h *History) evictUsage(ctx context.Context) error {
 // only briefly, since both grow back. So if daily usage has nearly filled the server, the shortage would return and
 // cost locks every few minutes.
 func (h *History) evictDays(ctx context.Context) error {
-	shedder, ok := h.storage.(DayShedder)
+	evictor, ok := h.storage.(DayEvictor)
 	if !ok {
 		return nil
 	}
 
-	_, err := shedder.ShedDays(ctx, cmp.Or(h.log.Load(), slog.Default()))
+	_, err := evictor.EvictDays(ctx, cmp.Or(h.log.Load(), slog.Default()))
 	return err
 }

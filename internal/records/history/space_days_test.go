@@ -11,14 +11,14 @@ import (
 	"github.com/project-locks/gateway/internal/records/history"
 )
 
-// serverWithDays is a server on which deleting days of usage makes room.
+// serverWithDays is a server on which deleting days of usage frees space.
 type serverWithDays struct {
 	*server
-	daySheds int
+	dayEvictions int
 }
 
-func (s *serverWithDays) ShedDays(context.Context, *slog.Logger) (bool, error) {
-	s.daySheds++
+func (s *serverWithDays) EvictDays(context.Context, *slog.Logger) (bool, error) {
+	s.dayEvictions++
 	return true, nil
 }
 
@@ -27,7 +27,7 @@ func (s *serverWithDays) ShedDays(context.Context, *slog.Logger) (bool, error) {
 func TestShortage_ThatKeepsReturningCostsDays(t *testing.T) {
 	for name, c := range map[string]struct {
 		size, spare int64
-		want        []int // calls of ShedDays so far, after each shortage
+		want        []int // calls of EvictDays so far, after each shortage
 	}{
 		"default history": {4 << 20, history.Unlimited, []int{0, 1, 2}},
 		"small history":   {1 << 20, history.Unlimited, []int{0, 1, 2}},
@@ -36,20 +36,20 @@ func TestShortage_ThatKeepsReturningCostsDays(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &serverWithDays{server: newServer(c.size)}
-			s.room.Spare = c.spare
+			s.space.Spare = c.spare
 			h := history.New(s, audit.Retention{})
 
 			for i, want := range c.want {
 				s.fill(t, h, audit.Renewal)
-				s.room.Full = true
+				s.space.Full = true
 				for range 2 { // one shortage can have several signs
 					_ = h.Append(t.Context(), nil)
 				}
-				s.room.Full = false
+				s.space.Full = false
 				time.Sleep(2 * time.Minute)
 
-				if s.daySheds != want {
-					t.Errorf("%s, shortage %d: days gave way %d times, want %d", name, i+1, s.daySheds, want)
+				if s.dayEvictions != want {
+					t.Errorf("%s, shortage %d: days gave way %d times, want %d", name, i+1, s.dayEvictions, want)
 				}
 			}
 		})

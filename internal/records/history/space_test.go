@@ -16,20 +16,20 @@ import (
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 )
 
-// server is a storage that keeps no records, and whose room tests can set.
+// server is a storage that keeps no records, and whose free space tests can set.
 type server struct {
-	segments map[string]history.Segment
-	notes    map[string]string
-	room     history.Room
-	sheds    int
-	removal  error
+	segments  map[string]history.Segment
+	notes     map[string]string
+	space     history.FreeSpace
+	evictions int
+	removal   error
 }
 
 func newServer(defaultSize int64) *server {
 	return &server{
 		segments: map[string]history.Segment{},
 		notes:    map[string]string{},
-		room:     history.Room{Spare: history.Unlimited, DefaultSize: defaultSize},
+		space:    history.FreeSpace{Spare: history.Unlimited, DefaultSize: defaultSize},
 	}
 }
 
@@ -62,13 +62,13 @@ func (s *server) SetNote(_ context.Context, name, text string) error {
 	return nil
 }
 
-func (s *server) Shed(context.Context, *slog.Logger) (bool, error) {
-	s.sheds++
+func (s *server) EvictUsage(context.Context, *slog.Logger) (bool, error) {
+	s.evictions++
 	return true, nil
 }
 
-func (s *server) Notes(context.Context) (map[string]string, error) { return maps.Clone(s.notes), nil }
-func (s *server) Room(context.Context) (history.Room, error)       { return s.room, nil }
+func (s *server) Notes(context.Context) (map[string]string, error)     { return maps.Clone(s.notes), nil }
+func (s *server) FreeSpace(context.Context) (history.FreeSpace, error) { return s.space, nil }
 func (*server) Read(context.Context, []history.Address) ([][]byte, error) {
 	return nil, errors.ErrUnsupported
 }
@@ -105,7 +105,7 @@ func TestSize_OfAnOlderHistoryIsKept(t *testing.T) {
 			s := newServer(8 << 20)
 			before := s.fill(t, history.New(s, audit.Retention{}), class)
 			clear(s.notes) // the older release had none
-			s.room.DefaultSize = 1 << 20
+			s.space.DefaultSize = 1 << 20
 
 			if historytest.Append(t, history.New(s, audit.Retention{})); s.size() != before {
 				t.Errorf("%s: the upgrade has cut %d bytes to %d", class, before, s.size())
@@ -127,7 +127,7 @@ func TestShortage_HistoryGivesWayBeforeUsage(t *testing.T) {
 		h := history.New(s, audit.Retention{})
 		before := s.fill(t, h, audit.Renewal)
 
-		s.room.Full = true
+		s.space.Full = true
 		if err := h.Append(t.Context(), nil); !errors.Is(err, history.ErrFull) || !strings.Contains(err.Error(), "keeps at most") {
 			t.Errorf("at the first sign: %v", err)
 		}
@@ -136,17 +136,17 @@ func TestShortage_HistoryGivesWayBeforeUsage(t *testing.T) {
 			time.Sleep(time.Second / 4)
 			_ = h.Append(t.Context(), nil)
 		}
-		if s.size() != 0 || s.sheds != 0 {
-			t.Errorf("after 3 s of signs: %d bytes, and usage gave way %d times", s.size(), s.sheds)
+		if s.size() != 0 || s.evictions != 0 {
+			t.Errorf("after 3 s of signs: %d bytes, and usage gave way %d times", s.size(), s.evictions)
 		}
 		time.Sleep(3 * time.Second)
-		if _ = h.Append(t.Context(), nil); s.sheds != 1 {
-			t.Errorf("usage gave way %d times, want once for each further sign", s.sheds)
+		if _ = h.Append(t.Context(), nil); s.evictions != 1 {
+			t.Errorf("usage gave way %d times, want once for each further sign", s.evictions)
 		}
 
-		s.room.Full = false
+		s.space.Full = false
 		if h.Append(t.Context(), historytest.Entries(audit.Renewal, 1)) == nil {
-			t.Error("the history takes the room back at once")
+			t.Error("the history takes the space back at once")
 		}
 		time.Sleep(time.Minute)
 		wantAbout(t, "afterwards", s.fill(t, h, audit.Renewal), before/2)
@@ -156,20 +156,20 @@ func TestShortage_HistoryGivesWayBeforeUsage(t *testing.T) {
 func TestShortage_LeavesNoCeilingIfTheLimitIsKnown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(8 << 20)
-		s.room.Spare = 1 << 30
+		s.space.Spare = 1 << 30
 		h := history.New(s, audit.Retention{})
 		before := s.fill(t, h, audit.Renewal)
-		s.room.Full = true
-		s.room.Spare = -1 << 30
+		s.space.Full = true
+		s.space.Spare = -1 << 30
 		for range 30 {
 			time.Sleep(time.Second / 4)
 			_ = h.Append(t.Context(), nil)
 		}
-		if s.size() != 0 || s.sheds == 0 {
-			t.Errorf("%d bytes, and usage gave way %d times", s.size(), s.sheds)
+		if s.size() != 0 || s.evictions == 0 {
+			t.Errorf("%d bytes, and usage gave way %d times", s.size(), s.evictions)
 		}
-		s.room.Full = false
-		s.room.Spare = 1 << 30
+		s.space.Full = false
+		s.space.Spare = 1 << 30
 		wantAbout(t, "afterwards", s.fill(t, h, audit.Renewal), before)
 	})
 }

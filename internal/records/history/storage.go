@@ -33,8 +33,8 @@ type Storage interface {
 	// SetNote stores a note. An empty text removes it.
 	SetNote(ctx context.Context, name, text string) error
 
-	// Room reports how much space the server has for the history.
-	Room(ctx context.Context) (Room, error)
+	// FreeSpace reports how much space the server has for the history.
+	FreeSpace(ctx context.Context) (FreeSpace, error)
 
 	Close() error
 }
@@ -42,8 +42,8 @@ type Storage interface {
 // ErrFull is wrapped by the errors of a Storage whose server has refused a write for lack of space.
 var ErrFull = errors.New("the server is out of space")
 
-// Room is what a Storage knows about the free space on its server.
-type Room struct {
+// FreeSpace is what a Storage knows about the free space on its server.
+type FreeSpace struct {
 	// Spare is how many more bytes the history can take without putting locks at risk, or Unlimited.
 	// If it's negative, the history has to shrink by that much.
 	Spare int64
@@ -62,27 +62,27 @@ type Clearer interface {
 // Exclusive is a Storage that only one gateway can use at a time.
 type Exclusive interface{ Exclusive() }
 
-// Shedder is a Storage that can evict usage, which is worth more than the history, but less than locks.
-type Shedder interface {
-	// Shed deletes the least valuable part of the usage, and reports whether there was any. It's called when the
+// UsageEvictor is a Storage that can evict usage, which is worth more than the history, but less than locks.
+type UsageEvictor interface {
+	// EvictUsage deletes the least valuable part of the usage, and reports whether there was any. It's called when the
 	// history is empty and the server is still short of space, so it has to work in a full database.
-	Shed(ctx context.Context, log *slog.Logger) (removed bool, err error)
+	EvictUsage(ctx context.Context, log *slog.Logger) (removed bool, err error)
 }
 
-// DayShedder is a Storage in which deleting days of usage frees space.
-type DayShedder interface {
-	// ShedDays deletes the days of the oldest past month if that's worthwhile, and reports whether it did. It has to
+// DayEvictor is a Storage in which deleting days of usage frees space.
+type DayEvictor interface {
+	// EvictDays deletes the days of the oldest past month if that's worthwhile, and reports whether it did. It has to
 	// work in a full database.
-	ShedDays(ctx context.Context, log *slog.Logger) (removed bool, err error)
+	EvictDays(ctx context.Context, log *slog.Logger) (removed bool, err error)
 }
 
-// Assessor is a Storage whose server may be set up in a way that loses usage.
-type Assessor interface {
+// RiskReporter is a Storage whose server may be set up in a way that loses usage.
+type RiskReporter interface {
 	// UsageRisks returns a warning for each such setting.
 	UsageRisks(ctx context.Context) ([]string, error)
 }
 
-// Unlimited is the value of Room.Spare for a Storage that knows of no limit.
+// Unlimited is the value of FreeSpace.Spare for a Storage that knows of no limit.
 const Unlimited = math.MaxInt64 / 2
 
 // Record is an element of a segment.

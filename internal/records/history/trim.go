@@ -34,8 +34,8 @@ func (l limits) segmentSize() int64 {
 	return max(min(l.size/parts, usualSegmentSize), l.size/maxSegments)
 }
 
-// isComplete reports whether a batch needs a new segment instead of s. s is zero if the class has no segment yet.
-func (l limits) isComplete(s Segment, large bool) bool {
+// needsNewSegment reports whether a batch needs a new segment instead of s. s is zero if the class has no segment yet.
+func (l limits) needsNewSegment(s Segment, large bool) bool {
 	needsPacked := large && !s.isPacked()
 	isFull := s.Size >= l.segmentSize()
 	isOld := l.now.Sub(time.UnixMicro(s.First)) >= l.age/parts

@@ -69,7 +69,7 @@ type Outcome int
 const (
 	Applied  Outcome = iota
 	Outdated         // the row has another value
-	NoRoom           // the group or the list is full
+	NoSpace          // the group or the list is full
 )
 
 const (
@@ -95,7 +95,7 @@ func Merge(ctx context.Context, s Storage, list string, perGroup int, keys []Key
 			if err != nil {
 				return refused, err
 			}
-			refused = append(refused, byOutcome[NoRoom]...)
+			refused = append(refused, byOutcome[NoSpace]...)
 			open = byOutcome[Outdated] // try again with the rows that another gateway has changed
 		}
 	}

@@ -12,15 +12,15 @@ func InMemory() Storage { return In(kv.InMemory()) }
 
 // In returns a Storage that keeps its lists in db. The bucket "list:NAME" holds the rows. The bucket "list:NAME:sizes"
 // holds the number of rows in each group, and under the key "/" the number in the whole list.
-func In(db kv.DB) Storage { return local{db} }
+func In(db kv.DB) Storage { return localStorage{db} }
 
-type local struct{ db kv.DB }
+type localStorage struct{ db kv.DB }
 
 const wholeList = "/"
 
 func bucketOf(list string) string { return "list:" + list }
 
-func (l local) Rows(_ context.Context, list, group string) (rows []Row, err error) {
+func (l localStorage) Rows(_ context.Context, list, group string) (rows []Row, err error) {
 	err = l.db.View(func(tx kv.Tx) {
 		tx.Each(bucketOf(list), func(text, value string) {
 			if key := ParseKey(text); group == "" || key.Group == group {
@@ -31,7 +31,7 @@ func (l local) Rows(_ context.Context, list, group string) (rows []Row, err erro
 	return rows, err
 }
 
-func (l local) Get(_ context.Context, list string, keys []Key) ([][]byte, error) {
+func (l localStorage) Get(_ context.Context, list string, keys []Key) ([][]byte, error) {
 	values := make([][]byte, len(keys))
 	return values, l.db.View(func(tx kv.Tx) {
 		for i, key := range keys {
@@ -42,7 +42,7 @@ func (l local) Get(_ context.Context, list string, keys []Key) ([][]byte, error)
 	})
 }
 
-func (l local) Swap(_ context.Context, list string, perGroup int, changes []Change) ([]Outcome, error) {
+func (l localStorage) Swap(_ context.Context, list string, perGroup int, changes []Change) ([]Outcome, error) {
 	outcomes := make([]Outcome, len(changes))
 	return outcomes, l.db.Update(func(tx kv.Tx) {
 		for i, change := range changes {
@@ -59,7 +59,7 @@ func swap(tx kv.Tx, bucket string, perGroup int, c Change) Outcome {
 		return Outdated
 	case len(c.Old) == 0:
 		if sizeOf(tx, sizes, c.Group) >= perGroup || sizeOf(tx, sizes, wholeList) >= MaxRows {
-			return NoRoom
+			return NoSpace
 		}
 		resize(tx, sizes, c.Group, +1)
 	case len(c.New) == 0:
@@ -86,6 +86,6 @@ func resize(tx kv.Tx, sizes, group string, by int) {
 	}
 }
 
-func (l local) Put(_ context.Context, list string, row Row) error {
+func (l localStorage) Put(_ context.Context, list string, row Row) error {
 	return l.db.Update(func(tx kv.Tx) { tx.Put(bucketOf(list), row.String(), string(row.Value)) })
 }

@@ -20,7 +20,7 @@ func (s slowSink) Write(p []byte) (int, error) {
 func TestQueue_KeepsTheErrorOfAWriteThatItRetries(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
-		out.room.Store(0)
+		out.space.Store(0)
 		close(out.reading)
 		q := New("log", slowSink{out}, slog.New(slog.DiscardHandler))
 		_, _ = q.Write([]byte("line\n"))
@@ -30,7 +30,7 @@ func TestQueue_KeepsTheErrorOfAWriteThatItRetries(t *testing.T) {
 			t.Errorf("after %v of failed writes, the error is %q, want theirs", stuckAfter, got)
 		}
 
-		out.room.Store(100)
+		out.space.Store(100)
 		if err := q.Close(t.Context()); err != nil || q.Err() != nil {
 			t.Errorf("with space on the disk, Close gave %v and Err %v, want no errors", err, q.Err())
 		}

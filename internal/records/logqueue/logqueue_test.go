@@ -21,12 +21,12 @@ type sink struct {
 	reading chan struct{}
 	writes  int
 	largest int
-	room    atomic.Int64
+	space   atomic.Int64
 }
 
 func newSink() *sink {
 	s := &sink{reading: make(chan struct{})}
-	s.room.Store(1 << 40)
+	s.space.Store(1 << 40)
 	return s
 }
 
@@ -34,8 +34,8 @@ func (s *sink) Write(p []byte) (int, error) {
 	<-s.reading
 	s.writes++
 	s.largest = max(s.largest, len(p))
-	n, _ := s.Buffer.Write(p[:min(len(p), int(s.room.Load()))])
-	if s.room.Add(-int64(n)); n < len(p) {
+	n, _ := s.Buffer.Write(p[:min(len(p), int(s.space.Load()))])
+	if s.space.Add(-int64(n)); n < len(p) {
 		return n, errors.New("disk full")
 	}
 	return n, nil
@@ -102,7 +102,7 @@ func TestQueue_NobodyReads(t *testing.T) {
 func TestQueue_TornLineIsWrittenAgain(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
-		out.room.Store(12)
+		out.space.Store(12)
 		close(out.reading)
 		q := New("log", out, nil)
 		for _, line := range []string{"{\"line\":1}\n", "{\"line\":2}\n", "{\"line\":3}\n"} {
@@ -112,7 +112,7 @@ func TestQueue_TornLineIsWrittenAgain(t *testing.T) {
 		if q.Err() == nil {
 			t.Error("a full disk is no error")
 		}
-		out.room.Store(100)
+		out.space.Store(100)
 		time.Sleep(retryAfter)
 		if err := q.Close(t.Context()); err != nil {
 			t.Error(err)

@@ -34,11 +34,11 @@ func TestWriteAndWait_OutlastsAShortFailure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		out := newSink()
 		close(out.reading)
-		out.room.Store(2)
+		out.space.Store(2)
 		q := New("log", out, slog.New(slog.DiscardHandler))
 		defer q.Close(t.Context()) //nolint:errcheck // everything is written by then
 
-		time.AfterFunc(retryAfter/2, func() { out.room.Store(100) })
+		time.AfterFunc(retryAfter/2, func() { out.space.Store(100) })
 		if err := q.WriteAndWait([]byte("line\n")); err != nil || out.String() != "li\nline\n" {
 			t.Errorf("it returned %v while the log had %q; want no error, and the whole line", err, out.String())
 		}

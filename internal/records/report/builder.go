@@ -159,7 +159,7 @@ func (b *Builder) Report(source Source) *Report {
 	}
 
 	r := &Report{
-		By: b.question.By, Lacks: b.lacks(source, found.UnknownIsVague),
+		By: b.question.By, Caveats: b.caveats(source, found.UnknownIsVague),
 		rows: b.rows, minutes: b.minutes, start: cmp.Or(source.ReadBackTo, b.question.Filter.Since), end: source.End,
 		isCut:        !source.ReadBackTo.IsZero(),
 		hasSuccesses: b.reading.omits(source) == "", isOfOneStatus: b.question.Filter.Status != 0,
@@ -176,13 +176,13 @@ func (b *Builder) Report(source Source) *Report {
 	}
 
 	if source.LacksEndEvents && r.total.streams != nil { // only a newer gateway can have recorded that stream
-		r.Lacks = append(r.Lacks, "This gateway is older than 0.13.0, so only interrupted streams are included. Ask a newer gateway.")
+		r.Caveats = append(r.Caveats, "This gateway is older than 0.13.0, so only interrupted streams are included. Ask a newer gateway.")
 	}
 	return r
 }
 
-// lacks returns a sentence for each way in which the report is incomplete, the gravest first.
-func (b *Builder) lacks(source Source, unknownIsVague bool) (all []string) {
+// caveats returns a sentence for each way in which the report is incomplete, the gravest first.
+func (b *Builder) caveats(source Source, unknownIsVague bool) (all []string) {
 	addIf := func(applies bool, format string, args ...any) {
 		if applies {
 			all = append(all, fmt.Sprintf(format, args...))

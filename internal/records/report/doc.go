@@ -2,7 +2,7 @@
 // is busy, slow or failing. A [Trial] says whom a limit would have refused. Both take events in any order, from any
 // source, and store nothing.
 //
-// The promise: every count equals what the clients and the API saw, or the result's Lacks say what is missing.
+// The promise: every count equals what the clients and the API saw, or the result's Caveats say what is missing.
 //
 // Three words are used throughout:
 //

@@ -59,8 +59,8 @@ func (f *Failures) addSummary(e *audit.Event) {
 	}
 }
 
-// Searched describes the events that a Failures was given.
-type Searched struct {
+// SearchedEvents describes the events that a Failures was given.
+type SearchedEvents struct {
 	Span           time.Duration // they're those of this time before now
 	IsIncomplete   bool          // true if some of them may be missing
 	IsOfOneGateway bool
@@ -68,7 +68,7 @@ type Searched struct {
 
 // Sentence returns a text like "In the last 5 minutes, 148 requests failed; 140 of them were POST /pay.", or "" if only a few
 // have failed. Afterwards, the Failures can't be used.
-func (f *Failures) Sentence(s Searched) string {
+func (f *Failures) Sentence(s SearchedEvents) string {
 	if f.total < fewestFailures {
 		return ""
 	}

@@ -51,7 +51,7 @@ func TestFailures_SayOnlyWhatIsTrue(t *testing.T) {
 			f.Add(entry(e))
 		}
 
-		if got := f.Sentence(Searched{Span: 5 * time.Minute}); strings.TrimPrefix(got, "In the last 5 minutes, ") != c.want {
+		if got := f.Sentence(SearchedEvents{Span: 5 * time.Minute}); strings.TrimPrefix(got, "In the last 5 minutes, ") != c.want {
 			t.Errorf("%s: got %q, want it to end with %q", name, got, c.want)
 		}
 	}

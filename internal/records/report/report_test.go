@@ -64,7 +64,7 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 		source   Source
 		events   []audit.Event
 		rows     string
-		lacks    string // a part of the first sentence; empty if there must be none
+		caveats  string // a part of the first sentence; empty if there must be none
 	}{
 		"failures": {
 			Question{By: ByEndpoint}, Source{},
@@ -145,8 +145,8 @@ func TestReport_CountsEachKindOfEvent(t *testing.T) {
 		if got := counted(r); got != c.rows {
 			t.Errorf("%s: got the rows %q, want %q", name, got, c.rows)
 		}
-		if (len(r.Lacks) == 0) != (c.lacks == "") || (c.lacks != "" && !strings.Contains(r.Lacks[0], c.lacks)) {
-			t.Errorf("%s: the report says that it lacks %q, want %q", name, r.Lacks, c.lacks)
+		if (len(r.Caveats) == 0) != (c.caveats == "") || (c.caveats != "" && !strings.Contains(r.Caveats[0], c.caveats)) {
+			t.Errorf("%s: the report says that it lacks %q, want %q", name, r.Caveats, c.caveats)
 		}
 	}
 }

@@ -48,8 +48,8 @@ func TestStreams_NeverCountAsRequests(t *testing.T) {
 
 			wantTotal, gotTotal := want.Table(OrderRequests, 1).Total, got.Table(OrderRequests, 1).Total
 			gotTotal.Streams = wantTotal.Streams
-			if gotTotal != wantTotal || !slices.Equal(got.Lacks, want.Lacks) {
-				t.Errorf("%s by %s: end events change the total to %+v, lacking %q; want %+v, lacking %q", name, by, gotTotal, got.Lacks, wantTotal, want.Lacks)
+			if gotTotal != wantTotal || !slices.Equal(got.Caveats, want.Caveats) {
+				t.Errorf("%s by %s: end events change the total to %+v, lacking %q; want %+v, lacking %q", name, by, gotTotal, got.Caveats, wantTotal, want.Caveats)
 			}
 		}
 
@@ -62,7 +62,7 @@ func TestStreams_NeverCountAsRequests(t *testing.T) {
 	for range fewestFailures {
 		failures.Add(entry(failedStream))
 	}
-	if sentence := failures.Sentence(Searched{}); sentence != "" {
+	if sentence := failures.Sentence(SearchedEvents{}); sentence != "" {
 		t.Errorf("end events count as failed requests: %s", sentence)
 	}
 }
@@ -126,7 +126,7 @@ func TestStreams_SayWhatTheyLack(t *testing.T) {
 		"older than 0.13.0":           build(Question{}, Source{LacksEndEvents: true}, cut),
 		"only the recorded streams":   build(Question{}, Source{Omits: "Successes aren't recorded."}, cut),
 	} {
-		if said := fmt.Sprint(r.Lacks, r.Table(OrderRequests, 1).Streams.Note); !strings.Contains(said, want) {
+		if said := fmt.Sprint(r.Caveats, r.Table(OrderRequests, 1).Streams.Note); !strings.Contains(said, want) {
 			t.Errorf("the report says %s, want %q", said, want)
 		}
 	}

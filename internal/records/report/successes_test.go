@@ -33,18 +33,18 @@ func TestReport_WarnsIfFilesBeginOrEndWithOnlyErrors(t *testing.T) {
 		"files of last week": {Source{IsFiles: true, MissesSpan: true}, audit.Query{Since: start.AddDate(0, 0, 7)}, []audit.Event{at(0, 500)}, nil},
 	} {
 		question := Question{By: ByStatus, Filter: c.filter}
-		lacks := build(question, c.source, c.events...).Lacks
-		isMissing := func(part string) bool { return !strings.Contains(strings.Join(lacks, ""), part) }
-		if len(lacks) != min(1, len(c.want)) || slices.ContainsFunc(c.want, isMissing) {
-			t.Errorf("%s: the report says that it lacks %q, want %q", name, lacks, c.want)
+		caveats := build(question, c.source, c.events...).Caveats
+		isMissing := func(part string) bool { return !strings.Contains(strings.Join(caveats, ""), part) }
+		if len(caveats) != min(1, len(c.want)) || slices.ContainsFunc(c.want, isMissing) {
+			t.Errorf("%s: the report says that it lacks %q, want %q", name, caveats, c.want)
 		}
 
 		trial := NewTrial(question, Limit{Field: "requests_per_minute", Number: 1})
 		for _, e := range c.events {
 			trial.Add(entry(e))
 		}
-		if outcome, err := trial.Outcome(c.source); err != nil || !slices.Equal(outcome.Lacks, lacks) {
-			t.Errorf("%s: the trial gave %+v and the error %v, want the report's warnings %q", name, outcome, err, lacks)
+		if outcome, err := trial.Outcome(c.source); err != nil || !slices.Equal(outcome.Caveats, caveats) {
+			t.Errorf("%s: the trial gave %+v and the error %v, want the report's warnings %q", name, outcome, err, caveats)
 		}
 	}
 }

@@ -108,8 +108,8 @@ func TestTrial(t *testing.T) {
 			for _, r := range o.Rows {
 				rows = append(rows, fmt.Sprintf("%s %d/%d/%d/%d", r.Name, r.Requests, r.Peak, r.WouldRefuse, r.WindowsOver))
 			}
-			for _, lack := range o.Lacks {
-				said += "warning: " + lack
+			for _, caveat := range o.Caveats {
+				said += "warning: " + caveat
 			}
 		}
 

@@ -29,8 +29,8 @@ const (
 	Unseen    Ending = "no end was recorded by then"
 )
 
-// Tenure is the time in which one lease held a lock.
-type Tenure struct {
+// Period is the time in which one lease held a lock.
+type Period struct {
 	Fence    int64
 	Holder   string
 	Acquire  *audit.Entry // nil if the history doesn't have it
@@ -58,11 +58,11 @@ type Evidence struct {
 	ReleasesSince, RenewalsSince time.Time
 }
 
-// Tenures returns the leases, the oldest first. Fencing tokens order them, because gateways' clocks differ.
-func (ev Evidence) Tenures() []*Tenure {
-	byFence := map[int64]*Tenure{}
+// Periods returns the leases, the oldest first. Fencing tokens order them, because gateways' clocks differ.
+func (ev Evidence) Periods() []*Period {
+	byFence := map[int64]*Period{}
 	if l := ev.Current; l != nil && l.Held() && !l.Reserved() {
-		byFence[l.FencingToken] = &Tenure{Fence: l.FencingToken, Holder: l.Holder, Start: l.AcquiredAt}
+		byFence[l.FencingToken] = &Period{Fence: l.FencingToken, Holder: l.Holder, Start: l.AcquiredAt}
 	}
 
 	for _, e := range ev.Events {
@@ -73,20 +73,20 @@ func (ev Evidence) Tenures() []*Tenure {
 			continue
 		}
 		if byFence[e.FencingToken] == nil {
-			byFence[e.FencingToken] = &Tenure{Fence: e.FencingToken, Start: e.AcquiredAt.Time()}
+			byFence[e.FencingToken] = &Period{Fence: e.FencingToken, Start: e.AcquiredAt.Time()}
 		}
 		byFence[e.FencingToken].observe(e)
 	}
 
-	all := slices.SortedFunc(maps.Values(byFence), func(a, b *Tenure) int { return cmp.Compare(a.Fence, b.Fence) })
+	all := slices.SortedFunc(maps.Values(byFence), func(a, b *Period) int { return cmp.Compare(a.Fence, b.Fence) })
 
 	// For each lease without a recorded end, infer the end from the lease that followed it.
-	var next *Tenure
-	for _, t := range slices.Backward(all) {
-		if t.Ending == NotEnded {
-			ev.conclude(t, next)
+	var next *Period
+	for _, p := range slices.Backward(all) {
+		if p.Ending == NotEnded {
+			ev.conclude(p, next)
 		}
-		next = t
+		next = p
 	}
 	return all
 }
@@ -97,67 +97,67 @@ func IsReservation(e *audit.Entry) bool {
 }
 
 // observe adds what an event says about the lease.
-func (t *Tenure) observe(e *audit.Entry) {
-	t.Holder = e.Holder
-	t.lastSeen = e.End()
-	if e.Extends() || e.ExpiresAt.Time().After(t.expiresAt) { // a slow request may show an outdated expiry
-		t.expiresAt = e.ExpiresAt.Time()
+func (p *Period) observe(e *audit.Entry) {
+	p.Holder = e.Holder
+	p.lastSeen = e.End()
+	if e.Extends() || e.ExpiresAt.Time().After(p.expiresAt) { // a slow request may show an outdated expiry
+		p.expiresAt = e.ExpiresAt.Time()
 	}
 
 	if e.Extends() || e.Ends() {
-		t.observeChange(e)
+		p.observeChange(e)
 	}
 
 	switch {
 	case e.Ends() && e.Operation == lockcore.Release.String():
-		t.finish(e.End(), Released)
+		p.finish(e.End(), Released)
 	case e.Ends():
-		t.finish(e.End(), Freed)
+		p.finish(e.End(), Freed)
 	case e.Class() == audit.Ownership:
-		t.Acquire = e
+		p.Acquire = e
 	case e.Extends():
-		t.Renewals = append(t.Renewals, e.End())
+		p.Renewals = append(p.Renewals, e.End())
 	}
 }
 
 // observeChange notes a request that has extended or ended the lease.
-func (t *Tenure) observeChange(e *audit.Entry) {
-	t.owner = cmp.Or(t.owner, e.Owner) // a force release has none
+func (p *Period) observeChange(e *audit.Entry) {
+	p.owner = cmp.Or(p.owner, e.Owner) // a force release has none
 	if e.Ends() {
-		t.release = e
+		p.release = e
 		return
 	}
 
 	decided, _ := decidedAt(e)
-	if latest, _ := decidedAt(cmp.Or(t.extension, e)); !decided.Before(latest) {
-		t.extension = e
+	if latest, _ := decidedAt(cmp.Or(p.extension, e)); !decided.Before(latest) {
+		p.extension = e
 	}
 }
 
 // conclude sets the end of a lease for which no release is recorded. next is the following lease, or nil.
-func (ev Evidence) conclude(t, next *Tenure) {
-	switch how := ev.ending(t, next); how {
+func (ev Evidence) conclude(p, next *Period) {
+	switch how := ev.ending(p, next); how {
 	case Expired, TakenOver:
-		t.finish(t.expiresAt, how)
-		t.OrLater = t.expiresAt.Before(ev.RenewalsSince)
+		p.finish(p.expiresAt, how)
+		p.OrLater = p.expiresAt.Before(ev.RenewalsSince)
 	case Unknown, Unseen:
-		t.finish(t.lastSeen, how)
-		t.OrLater = true
+		p.finish(p.lastSeen, how)
+		p.OrLater = true
 	case NotEnded, Released, Freed:
 	}
 }
 
 // ending infers how a lease without a recorded release has ended.
-func (ev Evidence) ending(t, next *Tenure) Ending {
+func (ev Evidence) ending(p, next *Period) Ending {
 	var endedBy time.Time // a moment at which the lease is known to be over
 	switch {
 	case next != nil:
 		endedBy = next.Start
 	case ev.Current == nil:
 		return Unseen
-	case ev.Current.FencingToken == t.Fence:
+	case ev.Current.FencingToken == p.Fence:
 		return NotEnded
-	case t.Start.After(ev.ReadAt): // the lease began after the store was read
+	case p.Start.After(ev.ReadAt): // the lease began after the store was read
 		return NotEnded
 	default:
 		endedBy = ev.ReadAt
@@ -165,25 +165,25 @@ func (ev Evidence) ending(t, next *Tenure) Ending {
 
 	// The store reports a takeover only if the next acquire comes soon after the expiry. Only for such an acquire does
 	// a missing report mean anything.
-	takeoverEnd := t.expiresAt.Add(lockcore.Grace + lockcore.TakeoverWindow)
+	takeoverEnd := p.expiresAt.Add(lockcore.Grace + lockcore.TakeoverWindow)
 	followedSoon := next != nil && next.Acquire != nil && endedBy.Before(takeoverEnd)
 
 	switch {
-	case endedBy.Before(t.expiresAt): // it was over before its expiry
+	case endedBy.Before(p.expiresAt): // it was over before its expiry
 		return Unknown
 	case followedSoon && next.Acquire.TakenOver:
 		return TakenOver
-	case followedSoon && t.Acquire != nil && t.Acquire.Owner != next.Acquire.Owner: // no takeover was reported, so it didn't expire
+	case followedSoon && p.Acquire != nil && p.Acquire.Owner != next.Acquire.Owner: // no takeover was reported, so it didn't expire
 		return Unknown
-	case ev.mayBeReleased(t), ev.wasLostEarly(t):
+	case ev.mayBeReleased(p), ev.wasLostEarly(p):
 		return Unknown
 	}
 	return Expired
 }
 
 // mayBeReleased reports whether the lease may have had a release that no event confirms.
-func (ev Evidence) mayBeReleased(t *Tenure) bool {
-	if t.lastSeen.Before(ev.ReleasesSince) {
+func (ev Evidence) mayBeReleased(p *Period) bool {
+	if p.lastSeen.Before(ev.ReleasesSince) {
 		return true
 	}
 
@@ -191,27 +191,27 @@ func (ev Evidence) mayBeReleased(t *Tenure) bool {
 		isRelease := e.Operation == lockcore.Release.String() || e.Operation == lockcore.ForceRelease.String()
 		mayHaveSucceeded := e.OK() || e.Outcome == "unknown"
 		namesNoLease := e.FencingToken == 0
-		isDuringLease := e.Time.After(t.Start) && e.Time.Before(t.expiresAt)
+		isDuringLease := e.Time.After(p.Start) && e.Time.Before(p.expiresAt)
 		return isRelease && mayHaveSucceeded && namesNoLease && isDuringLease
 	})
 }
 
 // wasLostEarly reports whether the lease's owner was refused while the lease should still have been renewable.
-func (ev Evidence) wasLostEarly(t *Tenure) bool {
+func (ev Evidence) wasLostEarly(p *Period) bool {
 	return slices.ContainsFunc(ev.Events, func(e *audit.Entry) bool {
-		if e.Code != lockcore.OwnershipLost.String() || e.Owner != t.owner {
+		if e.Code != lockcore.OwnershipLost.String() || e.Owner != p.owner {
 			return false
 		}
 
-		refused := clocks(ev.Events).periodOf(e)
-		return refused.start.After(t.Start) && t.expiresAt.Sub(refused.end) > lockcore.Margin+refused.tolerance
+		refused := clocks(ev.Events).timeOf(e)
+		return refused.start.After(p.Start) && p.expiresAt.Sub(refused.end) > lockcore.Margin+refused.tolerance
 	})
 }
 
-func (t *Tenure) finish(at time.Time, how Ending) {
-	t.End = at
-	t.Ending = how
-	if t.End.Before(t.Start) { // possible because the end is on a gateway's clock, and the start on the store's
-		t.End = t.Start
+func (p *Period) finish(at time.Time, how Ending) {
+	p.End = at
+	p.Ending = how
+	if p.End.Before(p.Start) { // possible because the end is on a gateway's clock, and the start on the store's
+		p.End = p.Start
 	}
 }

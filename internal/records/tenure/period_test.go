@@ -10,7 +10,7 @@ import (
 
 func stamp(t time.Time) audit.Timestamp { return audit.Timestamp(t.Format(time.RFC3339Nano)) }
 
-func TestTenures(t *testing.T) {
+func TestPeriods(t *testing.T) {
 	start := time.Date(2026, 12, 17, 2, 0, 0, 0, time.UTC)
 	at := func(seconds int) time.Time { return start.Add(time.Duration(seconds) * time.Second) }
 	acquire := func(second int, fence int64) audit.Event {
@@ -70,7 +70,7 @@ func TestTenures(t *testing.T) {
 					ev.ReleasesSince = e.Time
 				}
 			}
-			got := ev.Tenures()
+			got := ev.Periods()
 			if len(got) != len(c.want) {
 				t.Fatalf("got %+v", got)
 			}
@@ -84,16 +84,16 @@ func TestTenures(t *testing.T) {
 	}
 }
 
-func TestTenures_LeaveOutReservations(t *testing.T) {
+func TestPeriods_LeaveOutReservations(t *testing.T) {
 	now := time.Now()
 	reservation := lockcore.Result{Verdict: lockcore.Observed, Holder: "next in line", FencingToken: 2, AcquiredAt: now, ExpiresAt: now}
 	refused := &audit.Entry{Event: audit.Event{Status: 409, Holder: "next in line", FencingToken: 1, AcquiredAt: stamp(now), ExpiresAt: stamp(now)}}
-	if got := (Evidence{Events: []*audit.Entry{refused}, Current: &reservation, ReadAt: now}).Tenures(); len(got) != 0 {
+	if got := (Evidence{Events: []*audit.Entry{refused}, Current: &reservation, ReadAt: now}).Periods(); len(got) != 0 {
 		t.Errorf("got %d leases for two reservations, want none", len(got))
 	}
 }
 
-func TestTenures_OwnersEarlyRefusalRulesOutAnExpiry(t *testing.T) {
+func TestPeriods_OwnersEarlyRefusalRulesOutAnExpiry(t *testing.T) {
 	for script, want := range map[string]Ending{
 		"free-all, 10 renew w1":                  Unknown,
 		"10 renew w2":                            Expired,
@@ -104,7 +104,7 @@ func TestTenures_OwnersEarlyRefusalRulesOutAnExpiry(t *testing.T) {
 		s := scene{gateway: "exact", skews: map[string]time.Duration{"behind": -3 * time.Second}}
 		s.play("0 acquire w1, " + script)
 
-		all := Evidence{Events: s.events, Current: &lockcore.Result{}, ReadAt: s.events[0].Time.Add(time.Hour)}.Tenures()
+		all := Evidence{Events: s.events, Current: &lockcore.Result{}, ReadAt: s.events[0].Time.Add(time.Hour)}.Periods()
 		if got := all[len(all)-1].Ending; got != want {
 			t.Errorf("after an acquire by w1 and %q, the last lease's ending is %q, want %q", script, got, want)
 		}

@@ -11,28 +11,28 @@ import (
 // behind the requests even when all calls succeed.
 const tolerance = 10 * time.Second
 
-// outcomes tracks whether the reads, or the writes, of a Meter succeed.
-type outcomes struct {
+// availability tracks whether the reads, or the writes, of a Meter succeed.
+type availability struct {
 	err       error     // result of the last call
 	succeeded time.Time // time of the last success
 }
 
 // lasting returns the last error, unless there was a success a short time ago.
-func (o outcomes) lasting() error {
-	if time.Since(o.succeeded) < tolerance {
+func (a availability) lasting() error {
+	if time.Since(a.succeeded) < tolerance {
 		return nil
 	}
-	return o.err
+	return a.err
 }
 
-// readOutcomes also tracks the two kinds of read separately, because scans may keep failing while short reads succeed.
-type readOutcomes struct {
-	outcomes
+// readAvailability also tracks the two kinds of read separately, because scans may keep failing while short reads succeed.
+type readAvailability struct {
+	availability
 	scanErr, directErr error
 	failingSince       time.Time // start of the latest series of failures
 }
 
-func (o *readOutcomes) failure() error { return cmp.Or(o.scanErr, o.directErr) }
+func (a *readAvailability) failure() error { return cmp.Or(a.scanErr, a.directErr) }
 
 // Unavailable returns an error while limits per day and month can't be enforced, because usage can't be read or
 // written.
@@ -63,50 +63,50 @@ func (m *Meter) AwaitBalances(longest time.Duration) {
 func (br *balanceReader) firstScanTried() <-chan struct{} { return br.tried }
 
 // outage returns an error if no read of either kind has succeeded for a while. The caller holds mu.
-func (br *balanceReader) outage() error { return br.outcomes.lasting() }
+func (br *balanceReader) outage() error { return br.availability.lasting() }
 
 // lastingFailure returns an error if scans or direct reads have been failing for a while, even if
 // the other kind succeeds. The caller holds mu.
 func (br *balanceReader) lastingFailure() error {
-	if time.Since(br.outcomes.failingSince) < tolerance {
+	if time.Since(br.availability.failingSince) < tolerance {
 		return nil
 	}
-	return br.outcomes.failure()
+	return br.availability.failure()
 }
 
 func (br *balanceReader) noteScan(ctx context.Context, err error) {
-	br.reportRead(ctx, err, func(o *readOutcomes) {
-		o.scanErr = err
+	br.reportRead(ctx, err, func(a *readAvailability) {
+		a.scanErr = err
 		if err == nil { // there may be nothing left to read directly
-			o.directErr = nil
+			a.directErr = nil
 		}
 	})
 }
 
 func (br *balanceReader) noteDirectRead(ctx context.Context, err error) {
-	br.reportRead(ctx, err, func(o *readOutcomes) { o.directErr = err })
+	br.reportRead(ctx, err, func(a *readAvailability) { a.directErr = err })
 }
 
 // reportRead notes the result of a read, and logs the start and the end of an outage. note stores it under its kind.
-func (br *balanceReader) reportRead(ctx context.Context, err error, note func(*readOutcomes)) {
+func (br *balanceReader) reportRead(ctx context.Context, err error, note func(*readAvailability)) {
 	if ctx.Err() != nil { // the Meter is closing
 		return
 	}
 
 	br.mu.Lock()
-	before := br.outcomes.failure()
-	note(&br.outcomes)
-	after := br.outcomes.failure()
+	before := br.availability.failure()
+	note(&br.availability)
+	after := br.availability.failure()
 
 	if err != nil { // the balances that weren't read may never appear in the ChangeLog
 		br.requireScan()
 	}
 
-	br.outcomes.err = err
+	br.availability.err = err
 	if err == nil {
-		br.outcomes.succeeded = time.Now()
+		br.availability.succeeded = time.Now()
 	} else if before == nil {
-		br.outcomes.failingSince = time.Now()
+		br.availability.failingSince = time.Now()
 	}
 	br.mu.Unlock()
 

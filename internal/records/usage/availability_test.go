@@ -34,7 +34,7 @@ func TestAwaitBalances_WaitsForTheFirstReadOrItsTimeLimit(t *testing.T) {
 			start := time.Now()
 			m := Start(Config{
 				Storage:   slowReads{InMemory(), c.delay},
-				HasLimits: func() bool { return c.hasLimits }, Allowed: func(uuid.UUID) Allowed { return Allowed{} },
+				HasLimits: func() bool { return c.hasLimits }, Allowed: func(uuid.UUID) Allowance { return Allowance{} },
 			})
 			defer m.Close(t.Context())
 

@@ -63,7 +63,7 @@ type coverage struct {
 func (c coverage) isComplete(now time.Time) bool { return c.day == Day.At(now) && c.scanned >= c.from }
 
 // needsDays reports whether the earlier days of a balance's billing month have to be read.
-func (c coverage) needsDays(b *balance, why occasion, now time.Time) bool {
+func (c coverage) needsDays(b *balance, why readReason, now time.Time) bool {
 	if why == byLog { // a change of those days causes a scan
 		return !b.isLoaded()
 	}
@@ -83,8 +83,8 @@ const (
 	scanBothMonths
 )
 
-// situation is what the next task depends on, apart from the schedule.
-type situation struct {
+// scheduleInput is what the next task depends on, apart from the schedule.
+type scheduleInput struct {
 	now            time.Time
 	hasLimits      bool
 	hasBillingDays bool
@@ -93,7 +93,7 @@ type situation struct {
 }
 
 // due returns what has to be read now.
-func (s scanSchedule) due(in situation) task {
+func (s scanSchedule) due(in scheduleInput) task {
 	lacksLastMonth := in.hasBillingDays && in.coverage.scannedLastMonth < in.coverage.daysFrom
 	wantsLastMonth := lacksLastMonth || (in.hasBillingDays && !in.now.Before(s.nextLastMonth))
 	needsScan := lacksLastMonth || !in.coverage.isComplete(in.now)

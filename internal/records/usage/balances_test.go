@@ -11,7 +11,7 @@ import (
 func TestBalance_FollowsAllGateways(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		time.Sleep(time.Until(at("2000-01-30 22:50")))
-		s.allowed = Allowed{PerDay: Amount{Requests: 10}, PerMonth: Amount{Requests: 20}}
+		s.allowed = Allowance{PerDay: Amount{Requests: 10}, PerMonth: Amount{Requests: 20}}
 		a, b := s.gateway(), s.gateway()
 		want := func(when string, m *Meter, today, thisMonth int64) {
 			t.Helper()
@@ -77,7 +77,7 @@ func (s *server) pause(until string) {
 
 func TestBalance_FollowsTheBillingDay(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
-		s.allowed = Allowed{PerMonth: Amount{Credits: 100}, BillingDay: 31}
+		s.allowed = Allowance{PerMonth: Amount{Credits: 100}, BillingDay: 31}
 		s.pause("2000-01-30 23:59")
 		charge(s.gateway(), 1000)
 		s.pause("2000-01-31 00:00")
@@ -119,7 +119,7 @@ func TestBalance_FollowsTheBillingDay(t *testing.T) {
 
 func TestBalance_FollowsANewBillingDay(t *testing.T) {
 	inBubble(t, func(_ *testing.T, s *server) {
-		s.allowed = Allowed{PerMonth: Amount{Credits: 100}}
+		s.allowed = Allowance{PerMonth: Amount{Credits: 100}}
 		s.pause("2000-01-20 12:00")
 		charge(s.gateway(), 1)
 		s.pause("2000-02-05 12:00")

@@ -10,18 +10,18 @@ import (
 
 const maxGapsShown = 5
 
-// lacksWithin returns sentences about usage in a plan's time that never reached the Storage, or was lost there. The
+// caveatsWithin returns sentences about usage in a plan's time that never reached the Storage, or was lost there. The
 // state must have been read before the rows. Otherwise a heartbeat could confirm sums that the rows don't have yet.
 // lower has the temporary gaps that were found in stored.
-func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods, lower []gap, now time.Time) (lacks []string, err error) {
+func (m *Meter) caveatsWithin(ctx context.Context, p plan, s state, stored periods, lower []gap, now time.Time) (caveats []string, err error) {
 	switch began := stored.began(s.origin, now); {
 	case m.config.Private:
-		lacks = append(lacks, "Usage is kept in memory, so this is only what this gateway has served since "+timeText(m.started)+".")
+		caveats = append(caveats, "Usage is kept in memory, so this is only what this gateway has served since "+timeText(m.started)+".")
 	case p.since.Before(began):
-		lacks = append(lacks, beganText(began))
+		caveats = append(caveats, beganText(began))
 	}
 	if s.Unfinished {
-		lacks = append(lacks, "A copy into this store hasn't finished; if it was interrupted, run gateway store copy again.")
+		caveats = append(caveats, "A copy into this store hasn't finished; if it was interrupted, run gateway store copy again.")
 	}
 
 	all, err := m.allGaps(ctx, s, p.until, now)
@@ -32,12 +32,12 @@ func (m *Meter) lacksWithin(ctx context.Context, p plan, s state, stored periods
 	all = append(all, lower...)
 	all = joinOverlapping(slices.DeleteFunc(all, func(g gap) bool { return !g.overlaps(p.since, p.until) }))
 	for _, g := range all[:min(len(all), maxGapsShown)] {
-		lacks = append(lacks, g.String())
+		caveats = append(caveats, g.String())
 	}
 	if len(all) > maxGapsShown {
-		lacks = append(lacks, "Not listed: "+numbertext.Quantity(int64(len(all)-maxGapsShown), "later gap")+".")
+		caveats = append(caveats, "Not listed: "+numbertext.Quantity(int64(len(all)-maxGapsShown), "later gap")+".")
 	}
-	return lacks, nil
+	return caveats, nil
 }
 
 func beganText(began time.Time) string {
@@ -53,7 +53,7 @@ func (m *Meter) allGaps(ctx context.Context, s state, until, now time.Time) ([]g
 	}
 	all = append(all, own...)
 
-	for _, b := range s.beats {
+	for _, b := range s.heartbeats {
 		if g, found := b.gap(until, now); found {
 			all = append(all, g)
 		}

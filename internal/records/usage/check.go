@@ -13,17 +13,17 @@ import (
 
 // Check tests that usage can be read and written, without storing a count or the start of counting. It writes zeros to
 // an hour in 1970 and removes them. That hour has expired, so a gateway removes it if this process can't.
-func Check(ctx context.Context, p Place) error {
-	if _, err := readSide(ctx, p); err != nil {
+func Check(ctx context.Context, loc Location) error {
+	if _, err := readSide(ctx, loc); err != nil {
 		return err
 	}
 
 	hour := Hour.At(time.Unix(0, 0))
-	if err := addOnly(ctx, p.Usage, hour, []Entry{{Project: uuid.Max}}); err != nil {
+	if err := addOnly(ctx, loc.Usage, hour, []Entry{{Project: uuid.Max}}); err != nil {
 		return err
 	}
-	_, err := readSums(ctx, p.Usage, hour)
-	return errors.Join(err, p.Usage.Remove(ctx, hour))
+	_, err := readSums(ctx, loc.Usage, hour)
+	return errors.Join(err, loc.Usage.Remove(ctx, hour))
 }
 
 // RunningOnlyIn returns the names of the running gateways that write their usage to other, and not to own. The two may
@@ -38,9 +38,9 @@ func RunningOnlyIn(ctx context.Context, other, own lists.Storage) (names []strin
 		return nil, err
 	}
 
-	for _, b := range there.beats {
+	for _, b := range there.heartbeats {
 		isRunning := !b.Complete && b.Ended.IsZero() && time.Since(b.Reported) <= silentAge
-		isHere := slices.ContainsFunc(here.beats, func(h storedBeat) bool { return h.row.Key == b.row.Key && !h.Reported.Before(b.Reported) })
+		isHere := slices.ContainsFunc(here.heartbeats, func(h storedHeartbeat) bool { return h.row.Key == b.row.Key && !h.Reported.Before(b.Reported) })
 		if isRunning && !isHere {
 			names = append(names, b.Gateway)
 		}

@@ -27,7 +27,7 @@ func TestRunningOnlyIn_NamesGatewaysThatStillWriteThere(t *testing.T) {
 		want("if both are the same server", s.lists)
 
 		s.copyTo(own)
-		sleep(beatInterval)
+		sleep(heartbeatInterval)
 		want("if it runs on after a copy", own.lists, "g3")
 	})
 }

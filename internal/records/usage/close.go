@@ -32,7 +32,7 @@ func (m *Meter) Close(ctx context.Context) {
 
 // finish writes the last sums, and retries until ctx ends. If they still aren't written then, it logs them.
 func (m *Meter) finish(ctx context.Context) {
-	if !m.pulse.sent && !m.hasUnwritten() { // there are no sums, and no heartbeat that would have to be completed
+	if !m.heartbeatState.sent && !m.hasUnwritten() { // there are no sums, and no heartbeat that would have to be completed
 		return
 	}
 
@@ -55,7 +55,7 @@ func (m *Meter) finish(ctx context.Context) {
 
 // setUnconfirmed keeps a copy of the queue's waiting entries, so that Close can log them even while a stuck write holds
 // the queue. It also tells reads of balances whether a write is in progress.
-func (m *Meter) setUnconfirmed(entries []queued) {
+func (m *Meter) setUnconfirmed(entries []queuedEntry) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 
@@ -82,11 +82,11 @@ func (m *Meter) noteUnconfirmed() {
 }
 
 // logUnwritten logs the entries that wait in the queue, and the open sums.
-func (m *Meter) logUnwritten(waiting []queued, err error) {
+func (m *Meter) logUnwritten(waiting []queuedEntry, err error) {
 	unwritten := slices.Concat(waiting, m.takeOpen().entries())
 
 	// Entries with only callers don't affect a bill.
-	unwritten = slices.DeleteFunc(unwritten, func(e queued) bool { return e.Counts == Counts{} && e.Credits == 0 })
+	unwritten = slices.DeleteFunc(unwritten, func(e queuedEntry) bool { return e.Counts == Counts{} && e.Credits == 0 })
 	if len(unwritten) == 0 {
 		m.config.Logger.Warn("the store wasn't told that this gateway's usage is written, so reports will say that some may be missing", "error", err)
 		return
@@ -110,11 +110,11 @@ func (m *Meter) writeLast(ctx context.Context) error {
 	last := m.heartbeat(err)
 	last.Ended = last.Reported
 	last.Complete = err == nil
-	return cmp.Or(err, m.beat(ctx, last))
+	return cmp.Or(err, m.sendHeartbeat(ctx, last))
 }
 
 // logSums logs the sums, so that the operator can correct a bill.
-func (m *Meter) logSums(sums []queued) {
+func (m *Meter) logSums(sums []queuedEntry) {
 	for _, e := range sums {
 		m.config.Logger.Warn("usage that may be missing", "project_id", e.Project.String(), "hour", e.hour.Start(),
 			"requests", e.Requests, "failed", e.Failed, "limited", e.Limited, "lock_requests", e.LockRequests, "lock_limited", e.LockLimited,

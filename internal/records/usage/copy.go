@@ -22,8 +22,8 @@ var (
 	ErrUnreadable = errors.New("the source's usage can't be read")
 )
 
-// Place is where usage is kept.
-type Place struct {
+// Location is where usage is kept.
+type Location struct {
 	Usage Storage
 	Lists lists.Storage
 }
@@ -31,7 +31,7 @@ type Place struct {
 // Copy raises each count of each day and month in the target to at least its value in the source. So a second copy
 // adds only what is new, and so does a copy back. The source's gaps are copied too. Copy returns a sentence for each
 // further gap that the copy itself causes.
-func Copy(ctx context.Context, from, to Place) (lacks []string, err error) {
+func Copy(ctx context.Context, from, to Location) (caveats []string, err error) {
 	source, err := readSide(ctx, from)
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrUnreadable, err)
@@ -72,20 +72,20 @@ func Copy(ctx context.Context, from, to Place) (lacks []string, err error) {
 	}
 
 	for _, g := range between {
-		lacks = append(lacks, g.String())
+		caveats = append(caveats, g.String())
 	}
-	return lacks, changeOrigin(ctx, to.Lists, func(o *origin) { o.Unfinished = source.Unfinished })
+	return caveats, changeOrigin(ctx, to.Lists, func(o *origin) { o.Unfinished = source.Unfinished })
 }
 
 // copyHeartbeats copies the heartbeats of gateways that haven't written everything. It adds one that records when the
 // source was last used.
-func copyHeartbeats(ctx context.Context, source, target side) error {
+func copyHeartbeats(ctx context.Context, source, target copySide) error {
 	lastUse := lists.Key{Group: heartbeats, Name: rand.Text()}
 	values := map[lists.Key][]byte{lastUse: encode(heartbeat{Reported: source.used, Written: source.used, Complete: true})}
 	keys := []lists.Key{lastUse}
 
 	_, apart := countedApart(source, target)
-	for _, b := range source.beats {
+	for _, b := range source.heartbeats {
 		// The source may be a backup of the target, taken while this heartbeat's gateway ran. The target then has the
 		// later news of that gateway, so the backup's heartbeat would report a gap that may not exist.
 		targetKnows := !apart && b.Ended.IsZero() && target.used.After(b.Reported)
@@ -107,7 +107,7 @@ func copyHeartbeats(ctx context.Context, source, target side) error {
 
 // copyMonth raises each day separately, because the target's month may still include usage that its days have lost.
 // Then it raises the month to the sum of its days, and to the source's total.
-func copyMonth(ctx context.Context, source, target side, month Period) error {
+func copyMonth(ctx context.Context, source, target copySide, month Period) error {
 	for _, day := range source.stored.within(Day, month.Start(), month.End()) {
 		wanted, err := readSums(ctx, source.Usage, day.Period)
 		if err != nil {

@@ -6,9 +6,9 @@ import (
 	"time"
 )
 
-// side is the state of the source or the target before a copy.
-type side struct {
-	Place
+// copySide is the state of the source or the target before a copy.
+type copySide struct {
+	Location
 	state
 	stored periods
 	gaps   []gap
@@ -17,22 +17,22 @@ type side struct {
 }
 
 // readSide reads the state of a store, and works out when its counting began and when a gateway last used it.
-func readSide(ctx context.Context, p Place) (s side, err error) {
-	s.Place = p
-	if s.state, err = readState(ctx, p.Lists); err != nil {
+func readSide(ctx context.Context, loc Location) (s copySide, err error) {
+	s.Location = loc
+	if s.state, err = readState(ctx, loc.Lists); err != nil {
 		return s, err
 	}
-	if s.stored, err = readPeriods(ctx, p.Usage); err != nil {
+	if s.stored, err = readPeriods(ctx, loc.Usage); err != nil {
 		return s, err
 	}
-	if s.gaps, err = readGaps(ctx, p.Lists); err != nil {
+	if s.gaps, err = readGaps(ctx, loc.Lists); err != nil {
 		return s, err
 	}
 
 	s.began = s.stored.began(s.origin, time.Now())
 	s.used = s.Began
-	if len(s.beats) > 0 {
-		s.used = s.beats[0].Reported
+	if len(s.heartbeats) > 0 {
+		s.used = s.heartbeats[0].Reported
 	}
 	for _, unit := range []Unit{Hour, Day, Month} { // older gateways write no heartbeat, so also check the latest sums
 		if all := s.stored[unit]; len(all) > 0 {
@@ -45,10 +45,10 @@ func readSide(ctx context.Context, p Place) (s side, err error) {
 	return s, nil
 }
 
-func (s side) isEmpty() bool { return s.used.IsZero() }
+func (s copySide) isEmpty() bool { return s.used.IsZero() }
 
 // gapsBetween returns the gaps that a copy causes: times whose usage may be missing although neither side has a gap.
-func gapsBetween(source, target side) (found []gap) {
+func gapsBetween(source, target copySide) (found []gap) {
 	// uncounted adds a gap for a time in which neither side counted, unless it's short enough to be the move itself.
 	uncounted := func(from, until time.Time) {
 		if until.Sub(from) > longestMove {
@@ -74,7 +74,7 @@ func gapsBetween(source, target side) (found []gap) {
 }
 
 // countedApart reports whether each side may have usage that the other lacks, and since when.
-func countedApart(source, target side) (since time.Time, apart bool) {
+func countedApart(source, target copySide) (since time.Time, apart bool) {
 	isRepeat := target.SourceUsed.Equal(source.used) // the source hasn't been used since it was last copied to this target
 	switch {
 	case target.isEmpty() || isRepeat:

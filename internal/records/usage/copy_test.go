@@ -17,7 +17,7 @@ func newServer(t *testing.T) *server {
 
 func (s *server) copyTo(to *server) {
 	s.t.Helper()
-	if _, err := Copy(s.t.Context(), Place{s, s.lists}, Place{to, to.lists}); err != nil {
+	if _, err := Copy(s.t.Context(), Location{s, s.lists}, Location{to, to.lists}); err != nil {
 		s.t.Fatal(err)
 	}
 }
@@ -65,9 +65,9 @@ func TestCopy_AddsOnlyWhatIsNew(t *testing.T) {
 func TestCopy_SaysWhatTheTargetLacks(t *testing.T) {
 	const day = 24 * time.Hour
 	for name, c := range map[string]struct {
-		before func(from, to *server) // from has 10 requests
-		want   int64
-		lacks  string
+		before  func(from, to *server) // from has 10 requests
+		want    int64
+		caveats string
 	}{
 		"a move": {func(*server, *server) { time.Sleep(longestMove) }, 10, ""},
 		"a move back": {func(from, to *server) {
@@ -119,7 +119,7 @@ func TestCopy_SaysWhatTheTargetLacks(t *testing.T) {
 				for range 2 {
 					from.copyTo(to)
 				}
-				wantRequests(t, to.gateway(), Query{}, c.want, c.lacks)
+				wantRequests(t, to.gateway(), Query{}, c.want, c.caveats)
 			})
 		})
 	}
@@ -130,7 +130,7 @@ func TestCopy_InterruptedSaysSo(t *testing.T) {
 		to := newServer(t)
 		from.serve(10)
 		to.full = true
-		if _, err := Copy(context.Background(), Place{from, from.lists}, Place{to, to.lists}); !errors.Is(err, errAway) {
+		if _, err := Copy(context.Background(), Location{from, from.lists}, Location{to, to.lists}); !errors.Is(err, errAway) {
 			t.Fatal(err)
 		}
 		m := to.gateway()

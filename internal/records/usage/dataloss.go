@@ -20,8 +20,8 @@ func (m *Meter) periods(ctx context.Context) (stored periods, lower []gap, err e
 	return m.comparePeriods(ctx, keepWritten)
 }
 
-// comparePeriods is like periods. patience is the time that lower totals get to recover.
-func (m *Meter) comparePeriods(ctx context.Context, patience time.Duration) (stored periods, lower []gap, err error) {
+// comparePeriods is like periods. grace is the time that lower totals get to recover.
+func (m *Meter) comparePeriods(ctx context.Context, grace time.Duration) (stored periods, lower []gap, err error) {
 	before := m.baseline.Load() // load it before the read, so that it can't be newer than what is read
 	if stored, err = readPeriods(ctx, m.config.Storage); err != nil {
 		return nil, nil, err
@@ -32,7 +32,7 @@ func (m *Meter) comparePeriods(ctx context.Context, patience time.Duration) (sto
 	if len(lower) > 0 {
 		since := cmp.Or(before.lowerSince, now)
 		isRecent := now.Sub(Day.At(lower[0].From).End()) < endedAge // gateways won't write an earlier day again
-		if isRecent && now.Sub(since) < patience {
+		if isRecent && now.Sub(since) < grace {
 			m.baseline.Store(&baseline{before.periods, since})
 			return stored, lower, nil
 		}
@@ -48,14 +48,14 @@ func (m *Meter) comparePeriods(ctx context.Context, patience time.Duration) (sto
 }
 
 // recheckLower reads the periods again if their totals were lower than the baseline at the last read.
-func (m *Meter) recheckLower(ctx context.Context, patience time.Duration) error {
+func (m *Meter) recheckLower(ctx context.Context, grace time.Duration) error {
 	if m.baseline.Load().lowerSince.IsZero() {
 		return nil
 	}
 
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
-	if _, _, err := m.comparePeriods(ctx, patience); err != nil {
+	if _, _, err := m.comparePeriods(ctx, grace); err != nil {
 		return err
 	}
 	return m.storeGaps(ctx)

@@ -15,15 +15,15 @@ const (
 	stateList  = "usage_state"
 	heartbeats = "gateway" // group of the heartbeats' rows
 
-	beatInterval = 30 * time.Second
-	silentAge    = 2*beatInterval + 10*time.Second
+	heartbeatInterval = 30 * time.Second
+	silentAge         = 2*heartbeatInterval + 10*time.Second
 	// A gateway that is silent for this long is taken to have ended. If its gap stayed open, every later month would warn.
 	endedAge = time.Hour
 
 	maxUnfinished = 200 // maximum number of incomplete heartbeats; older ones are turned into gaps
 )
 
-var errBeatRefused = errors.New("the store hasn't accepted this gateway's heartbeat")
+var errHeartbeatRefused = errors.New("the store hasn't accepted this gateway's heartbeat")
 
 // heartbeat says up to when a gateway's usage is stored. A gateway stores a heartbeat before its first sums, so that
 // a crash at any later time leaves a trace.
@@ -57,8 +57,8 @@ func (h heartbeat) gap(until, now time.Time) (g gap, found bool) {
 	return g, g.Cause != ""
 }
 
-// pulse is what a Meter remembers about its own heartbeat.
-type pulse struct {
+// heartbeatState is what a Meter remembers about its own heartbeat.
+type heartbeatState struct {
 	key       lists.Key
 	sent      bool      // a heartbeat was sent, so the store may have one
 	confirmed heartbeat // the last heartbeat that the store has accepted
@@ -68,10 +68,10 @@ type pulse struct {
 
 // isDue reports whether the next heartbeat has to be stored. The first one in a new hour is due at once, because
 // answers about the previous hour are incomplete until then.
-func (p *pulse) isDue(next heartbeat) bool {
-	last := p.confirmed
-	isOld := next.Reported.Sub(last.Reported) > beatInterval-writeInterval/2
-	return !p.known || isOld || next.Failing != last.Failing || Hour.At(next.Written) != Hour.At(last.Written)
+func (hs *heartbeatState) isDue(next heartbeat) bool {
+	last := hs.confirmed
+	isOld := next.Reported.Sub(last.Reported) > heartbeatInterval-writeInterval/2
+	return !hs.known || isOld || next.Failing != last.Failing || Hour.At(next.Written) != Hour.At(last.Written)
 }
 
 // heartbeat returns this gateway's current heartbeat. result is the error of the last write.
@@ -81,27 +81,27 @@ func (m *Meter) heartbeat(result error) heartbeat {
 	return heartbeat{Gateway: m.config.Gateway, Reported: time.Now().UTC(), Written: m.written.UTC(), Failing: result != nil}
 }
 
-// beat stores a heartbeat, but only if the row still has the value that this gateway knows. Another value can mean
+// sendHeartbeat stores a heartbeat, but only if the row still has the value that this gateway knows. Another value can mean
 // that the store has gone back in time, and checkStore has to see that before it's overwritten.
-func (m *Meter) beat(ctx context.Context, h heartbeat) error {
+func (m *Meter) sendHeartbeat(ctx context.Context, h heartbeat) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 
-	p := &m.pulse
-	change := lists.Change{Key: p.key, Old: p.stored, New: encode(h)}
-	p.sent = true
-	p.known = false
+	hs := &m.heartbeatState
+	change := lists.Change{Key: hs.key, Old: hs.stored, New: encode(h)}
+	hs.sent = true
+	hs.known = false
 	outcomes, err := m.config.Lists.Swap(ctx, stateList, lists.MaxRows, []lists.Change{change})
 	if err != nil {
 		return err
 	}
 	if outcomes[0] != lists.Applied {
-		return errBeatRefused
+		return errHeartbeatRefused
 	}
 
-	p.confirmed = h
-	p.stored = change.New
-	p.known = true
+	hs.confirmed = h
+	hs.stored = change.New
+	hs.known = true
 	return nil
 }
 
@@ -111,8 +111,8 @@ func (m *Meter) checkStore(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, callTimeout)
 	defer cancel()
 
-	p := &m.pulse
-	values, err := m.config.Lists.Get(ctx, stateList, []lists.Key{originKey, p.key})
+	hs := &m.heartbeatState
+	values, err := m.config.Lists.Get(ctx, stateList, []lists.Key{originKey, hs.key})
 	if err != nil {
 		return err
 	}
@@ -125,13 +125,13 @@ func (m *Meter) checkStore(ctx context.Context) error {
 	// Join anew if the store has an older heartbeat of this gateway than it had confirmed, or lacks the origin or the
 	// heartbeat. A loss shorter than keepWritten needs no gap, because the queue writes those entries again.
 	stored := decode[heartbeat](values[1])
-	wentBack := p.confirmed.Reported.Sub(stored.Reported) > keepWritten
+	wentBack := hs.confirmed.Reported.Sub(stored.Reported) > keepWritten
 	if wentBack || found.Began.IsZero() || values[1] == nil {
 		return m.join(ctx, found, values[1])
 	}
 
-	p.stored = values[1]
-	p.known = true
+	hs.stored = values[1]
+	hs.known = true
 	return nil
 }
 
@@ -147,7 +147,7 @@ func (m *Meter) join(ctx context.Context, found origin, row []byte) error {
 	now := time.Now()
 	began := stored.began(found, now)
 	// If the store had confirmed a heartbeat of this gateway before, it has lost data since.
-	if wasThere := !m.pulse.confirmed.Reported.IsZero(); wasThere {
+	if wasThere := !m.heartbeatState.confirmed.Reported.IsZero(); wasThere {
 		from := decode[heartbeat](row).Written.Add(-keepWritten)
 		if row == nil { // the store is empty, or a snapshot from before this gateway started
 			from = stored.lastBefore(m.started, found.Began)
@@ -162,8 +162,8 @@ func (m *Meter) join(ctx context.Context, found origin, row []byte) error {
 	if err := begin(ctx, m.config.Lists, began); err != nil {
 		return err
 	}
-	m.pulse.stored = row
-	return m.beat(ctx, m.heartbeat(nil))
+	m.heartbeatState.stored = row
+	return m.sendHeartbeat(ctx, m.heartbeat(nil))
 }
 
 // dropDoubtful drops the entries that could count twice if they were sent again. That's possible after a copy, which
@@ -189,10 +189,10 @@ func (m *Meter) dropDoubtful(ctx context.Context, copied time.Time) error {
 // state is the content of the state list.
 type state struct {
 	origin
-	beats []storedBeat // the latest first
+	heartbeats []storedHeartbeat // the latest first
 }
 
-type storedBeat struct {
+type storedHeartbeat struct {
 	heartbeat
 	row lists.Row
 }
@@ -204,10 +204,10 @@ func readState(ctx context.Context, in lists.Storage) (s state, err error) {
 		case row.Key == originKey:
 			s.origin = decode[origin](row.Value)
 		case row.Group == heartbeats:
-			s.beats = append(s.beats, storedBeat{decode[heartbeat](row.Value), row})
+			s.heartbeats = append(s.heartbeats, storedHeartbeat{decode[heartbeat](row.Value), row})
 		}
 	}
-	slices.SortFunc(s.beats, func(a, b storedBeat) int { return b.Reported.Compare(a.Reported) })
+	slices.SortFunc(s.heartbeats, func(a, b storedHeartbeat) int { return b.Reported.Compare(a.Reported) })
 	return s, err
 }
 
@@ -222,9 +222,9 @@ func (m *Meter) sweepHeartbeats(ctx context.Context, oldest time.Time) error {
 	now := time.Now().UTC()
 	var changes []lists.Change
 	unfinished := 0
-	for i, b := range s.beats {
+	for i, b := range s.heartbeats {
 		showsLastUse := b.Complete && i == 0 // a copy needs to know until when the store was used
-		if b.row.Key == m.pulse.key || now.Sub(b.Reported) <= silentAge || showsLastUse {
+		if b.row.Key == m.heartbeatState.key || now.Sub(b.Reported) <= silentAge || showsLastUse {
 			continue
 		}
 		if !b.Complete {

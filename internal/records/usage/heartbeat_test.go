@@ -15,7 +15,7 @@ func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {
 	inBubble(t, func(t *testing.T, s *server) {
 		crashed := s.gateway()
 		admit(crashed, billing, ada, 3)
-		sleep(beatInterval + time.Second)
+		sleep(heartbeatInterval + time.Second)
 		admit(crashed, billing, ada, 1)
 		s.forget(crashed)
 
@@ -28,9 +28,9 @@ func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {
 		fill(t, s, at("2000-02-01 00:00"), at("2001-03-01 00:00"), 10*24*time.Hour)
 		january := Query{Until: at("2000-02-01 00:00")}
 		for _, step := range []struct {
-			at    string
-			want  int64
-			lacks string
+			at      string
+			want    int64
+			caveats string
 		}{
 			{"2000-01-08 00:00", 3, "Gateway g1 has crashed, or stopped before its last write, so its usage from 2000-01-01 00:00:30 UTC to 2000-01-01 01:00"},
 			{"2001-02-20 00:00", 3, "Gateway g1 has crashed"},
@@ -38,7 +38,7 @@ func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {
 			time.Sleep(time.Until(at(step.at)))
 			m = s.gateway()
 			sleep(writeInterval)
-			wantRequests(t, m, january, step.want, step.lacks)
+			wantRequests(t, m, january, step.want, step.caveats)
 			m.Close(t.Context())
 			s.forget(m)
 		}
@@ -48,8 +48,8 @@ func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {
 		wantRequests(t, m, Query{Since: at("2000-02-01 00:00")}, 40, "")
 		fill(t, s, time.Now(), time.Now().Add(time.Hour), time.Hour)
 		sleep(2 * silentAge)
-		if left, err := readState(t.Context(), s.lists); err != nil || len(left.beats) > 2 {
-			t.Errorf("after the month has expired, there are the heartbeats %+v; error %v", left.beats, err)
+		if left, err := readState(t.Context(), s.lists); err != nil || len(left.heartbeats) > 2 {
+			t.Errorf("after the month has expired, there are the heartbeats %+v; error %v", left.heartbeats, err)
 		}
 	})
 }
@@ -112,7 +112,7 @@ func TestHeartbeat_IdleGatewayNoticesASnapshot(t *testing.T) {
 				for _, row := range snapshot {
 					_ = s.lists.Put(t.Context(), stateList, row)
 				}
-				sleep(beatInterval)
+				sleep(heartbeatInterval)
 				idle.Close(t.Context())
 				s.forget(idle)
 				wantRequests(t, s.gateway(), Query{}, 1, "the store has lost it")
@@ -132,8 +132,8 @@ func TestHeartbeat_CrashLoopLeavesFewRows(t *testing.T) {
 		sleep(writeInterval)
 
 		wantRequests(t, m, Query{}, 0, "A gateway has crashed, or stopped before its last write, so its usage from 2000-01-01 00:00:00 UTC")
-		if left, err := readState(t.Context(), s.lists); err != nil || len(left.beats) != maxUnfinished+1 {
-			t.Errorf("%d heartbeats; error %v", len(left.beats), err)
+		if left, err := readState(t.Context(), s.lists); err != nil || len(left.heartbeats) != maxUnfinished+1 {
+			t.Errorf("%d heartbeats; error %v", len(left.heartbeats), err)
 		}
 	})
 }
@@ -170,13 +170,13 @@ func TestGaps_BeyondTheLimitAreJoined(t *testing.T) {
 
 func TestRead_SaysWhenCountingBegan(t *testing.T) {
 	for name, c := range map[string]struct {
-		before func(*testing.T, *server)
-		want   int64
-		lacks  string
+		before  func(*testing.T, *server)
+		want    int64
+		caveats string
 	}{
 		"a new store": {func(*testing.T, *server) {}, 0, "Counting began at 2000-01-20 12:30:00 UTC"},
 		"after a check": {func(t *testing.T, s *server) {
-			if err := Check(t.Context(), Place{s, s.lists}); err != nil {
+			if err := Check(t.Context(), Location{s, s.lists}); err != nil {
 				t.Fatal(err)
 			}
 		}, 0, "Counting began at 2000-01-20 12:30:00 UTC"},
@@ -195,7 +195,7 @@ func TestRead_SaysWhenCountingBegan(t *testing.T) {
 				s.gateway().Close(t.Context())
 				time.Sleep(time.Hour)
 				m := s.gateway()
-				wantRequests(t, m, Query{}, c.want, c.lacks)
+				wantRequests(t, m, Query{}, c.want, c.caveats)
 				wantRequests(t, m, Query{Since: at("2000-01-20 13:00")}, 0, "")
 			})
 		})
@@ -209,7 +209,7 @@ func TestRead_NoticesSumsThatAreDeleted(t *testing.T) {
 		m := s.gateway()
 
 		month := Month.At(newYear)
-		db := s.storage.(local).db //nolint:errcheck,forcetypeassert // InMemory returns one
+		db := s.storage.(localStorage).db //nolint:errcheck,forcetypeassert // InMemory returns one
 		_ = db.Update(func(tx kv.Tx) { tx.Drop(sumsBucket(month)) })
 		wantRequests(t, m, Query{}, 0, "The rows don't add up to the stored totals")
 		wantRequests(t, m, Query{Project: billing, Verify: true}, 0, "The rows don't add up to the stored totals")

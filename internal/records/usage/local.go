@@ -14,9 +14,9 @@ import (
 func InMemory() Storage { return In(kv.InMemory()) }
 
 // In returns a Storage that keeps usage in db. Its buckets have the same layout and texts as the hashes in Redis.
-func In(db kv.DB) Storage { return local{db} }
+func In(db kv.DB) Storage { return localStorage{db} }
 
-type local struct{ db kv.DB }
+type localStorage struct{ db kv.DB }
 
 const (
 	writersBucket = "usage:writers" // writer → its position, and the time of its last write in Unix seconds
@@ -28,7 +28,7 @@ const (
 func sumsBucket(p Period) string       { return "usage:" + p.String() }            // project → Sums; also see CreditsPrefix
 func callersBucket(hour Period) string { return "usage:callers:" + hour.String() } // project → callers
 
-func (l local) Add(_ context.Context, b Batch) (position int64, err error) {
+func (l localStorage) Add(_ context.Context, b Batch) (position int64, err error) {
 	err = l.db.Update(func(tx kv.Tx) {
 		now := time.Now().Unix()
 		ParseNumbers(tx.Get(writersBucket, b.Writer), []*int64{&position})
@@ -121,7 +121,7 @@ func changeCallers(tx kv.Tx, hour Period, project string, change func([]CallerCo
 	return int64(len(after) - len(before))
 }
 
-func (l local) Periods(context.Context) (all []Summary, err error) {
+func (l localStorage) Periods(context.Context) (all []Summary, err error) {
 	err = l.db.View(func(tx kv.Tx) {
 		tx.Each(periodsBucket, func(name, text string) {
 			if s, ok := ParseSummary(name, text); ok {
@@ -132,7 +132,7 @@ func (l local) Periods(context.Context) (all []Summary, err error) {
 	return all, err
 }
 
-func (l local) Read(ctx context.Context, s Selection, visit func(Period, Entry)) error {
+func (l localStorage) Read(ctx context.Context, s Selection, visit func(Period, Entry)) error {
 	for _, p := range s.Periods {
 		if err := ctx.Err(); err != nil {
 			return err
@@ -168,7 +168,7 @@ func readPeriod(tx kv.Tx, p Period, s Selection, visit func(Period, Entry)) {
 	}
 }
 
-func (l local) Compact(_ context.Context, hour Period) error {
+func (l localStorage) Compact(_ context.Context, hour Period) error {
 	return l.db.Update(func(tx kv.Tx) {
 		text := tx.Get(periodsBucket, hour.String())
 		if text == "" {
@@ -189,7 +189,7 @@ func (l local) Compact(_ context.Context, hour Period) error {
 	})
 }
 
-func (l local) Remove(_ context.Context, p Period) error {
+func (l localStorage) Remove(_ context.Context, p Period) error {
 	return l.db.Update(func(tx kv.Tx) {
 		tx.Drop(sumsBucket(p))
 		tx.Drop(callersBucket(p))

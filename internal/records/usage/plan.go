@@ -10,7 +10,7 @@ import (
 type plan struct {
 	periods      []Summary // the earliest first
 	since, until time.Time
-	lacks        []string
+	caveats      []string
 }
 
 // plan fills in a query's default times, and chooses the stored periods that answer it.
@@ -143,9 +143,9 @@ func (p *plan) noteMissing(stored periods, u Unit, since, until time.Time) {
 }
 
 // note adds a sentence about what is missing, once.
-func (p *plan) note(lack string) {
-	if !slices.Contains(p.lacks, lack) {
-		p.lacks = append(p.lacks, lack)
+func (p *plan) note(caveat string) {
+	if !slices.Contains(p.caveats, caveat) {
+		p.caveats = append(p.caveats, caveat)
 	}
 }
 

@@ -32,13 +32,13 @@ type Query struct {
 type Answer struct {
 	Rows         []Row // periods without usage have no row
 	Since, Until time.Time
-	Lacks        []string  // sentences that say what is missing
-	Began        time.Time // when counting began, if one of Lacks is about that; otherwise zero
+	Caveats      []string  // sentences that say what is missing
+	Began        time.Time // when counting began, if one of Caveats is about that; otherwise zero
 }
 
-// LacksSinceBegan returns Lacks without the sentence about Began.
-func (a Answer) LacksSinceBegan() []string {
-	return slices.DeleteFunc(slices.Clone(a.Lacks), func(lack string) bool { return lack == beganText(a.Began) })
+// CaveatsSinceBegan returns Caveats without the sentence about Began.
+func (a Answer) CaveatsSinceBegan() []string {
+	return slices.DeleteFunc(slices.Clone(a.Caveats), func(caveat string) bool { return caveat == beganText(a.Began) })
 }
 
 // Row is an element of an Answer.

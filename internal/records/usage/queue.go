@@ -32,7 +32,7 @@ var errNoProgress = errors.New("the store has added none of the totals")
 type queue struct {
 	writer     string
 	base       int64 // number of the writer's entries before the first one here
-	entries    []queued
+	entries    []queuedEntry
 	written    int // number of entries that the store has confirmed
 	sent       int // number of entries that the store may have received
 	portion    int // number of entries that the store has added of the last batch; 0 if it has added all
@@ -40,13 +40,13 @@ type queue struct {
 	hourStarts []hourStart // positions at which the writer's hours begin, to tell from when a store has lost entries
 }
 
-type queued struct {
+type queuedEntry struct {
 	hour Period
 	Entry
 	writtenAt time.Time
 }
 
-func (q queued) size() int { return 1 + len(q.Callers) }
+func (q queuedEntry) size() int { return 1 + len(q.Callers) }
 
 // hourStart is the position of a writer's first entry for an hour.
 type hourStart struct {
@@ -54,10 +54,10 @@ type hourStart struct {
 	hour     Period
 }
 
-func (q *queue) waiting() []queued { return q.entries[q.written:] }
+func (q *queue) waiting() []queuedEntry { return q.entries[q.written:] }
 
 // push adds entries to the queue. No earlier entries may be waiting.
-func (q *queue) push(entries []queued, now time.Time) {
+func (q *queue) push(entries []queuedEntry, now time.Time) {
 	if len(entries) == 0 {
 		return
 	}
@@ -139,7 +139,7 @@ func (q *queue) write(ctx context.Context, s Storage, b Batch) (lostFrom time.Ti
 
 // dropUnconfirmed drops the entries that were sent, but that the store doesn't confirm now. If there are any, it
 // returns the start of their first hour, and those of them that the queue still had.
-func (q *queue) dropUnconfirmed(ctx context.Context, s Storage) (lostFrom time.Time, dropped []queued, err error) {
+func (q *queue) dropUnconfirmed(ctx context.Context, s Storage) (lostFrom time.Time, dropped []queuedEntry, err error) {
 	if q.sent == 0 {
 		return lostFrom, nil, nil
 	}
@@ -162,7 +162,7 @@ func (q *queue) dropUnconfirmed(ctx context.Context, s Storage) (lostFrom time.T
 	return lostFrom, dropped, nil
 }
 
-func byHour(a, b queued) int { return cmp.Compare(a.hour.start, b.hour.start) }
+func byHour(a, b queuedEntry) int { return cmp.Compare(a.hour.start, b.hour.start) }
 
 // forget drops the written entries that are too old or too many.
 func (q *queue) forget(now time.Time) {

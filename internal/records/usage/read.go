@@ -32,8 +32,8 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 	}
 
 	// Replace this gateway's stored heartbeat with the current one, which includes the flush.
-	s.beats = slices.DeleteFunc(s.beats, func(b storedBeat) bool { return b.row.Key == m.pulse.key })
-	s.beats = append(s.beats, storedBeat{heartbeat: own})
+	s.heartbeats = slices.DeleteFunc(s.heartbeats, func(b storedHeartbeat) bool { return b.row.Key == m.heartbeatState.key })
+	s.heartbeats = append(s.heartbeats, storedHeartbeat{heartbeat: own})
 
 	stored, lower, err := m.periods(ctx)
 	if err != nil {
@@ -46,7 +46,7 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 		return Answer{}, err
 	}
 
-	lacks, err := m.lacksWithin(ctx, p, s, stored, lower, now)
+	caveats, err := m.caveatsWithin(ctx, p, s, stored, lower, now)
 	if err != nil {
 		return Answer{}, unreadable(err)
 	}
@@ -56,11 +56,11 @@ func (m *Meter) Read(ctx context.Context, q Query) (Answer, error) {
 		return Answer{}, unreadable(err)
 	}
 	if isShort {
-		lacks = append(lacks, "The rows don't add up to the stored totals: the store has evicted or deleted some counts.")
+		caveats = append(caveats, "The rows don't add up to the stored totals: the store has evicted or deleted some counts.")
 	}
 
-	answer := Answer{Rows: rows, Since: p.since, Until: p.until, Lacks: slices.Concat(p.lacks, lacks)}
-	if began := stored.began(s.origin, now); slices.Contains(lacks, beganText(began)) {
+	answer := Answer{Rows: rows, Since: p.since, Until: p.until, Caveats: slices.Concat(p.caveats, caveats)}
+	if began := stored.began(s.origin, now); slices.Contains(caveats, beganText(began)) {
 		answer.Began = began
 	}
 	return answer, nil

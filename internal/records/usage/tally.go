@@ -113,7 +113,7 @@ func (t *tally) add(r Request) bool {
 		return true
 	}
 
-	if counts := t.placeOf(key, r.Caller, open); counts != nil {
+	if counts := t.countsOf(key, r.Caller, open); counts != nil {
 		counts.Add(sums.Counts)
 	} else {
 		open.Unlisted++
@@ -121,9 +121,9 @@ func (t *tally) add(r Request) bool {
 	return true
 }
 
-// placeOf returns the counts of a caller, which it adds if it's new. It returns nil if the tally has too many callers.
+// countsOf returns the counts of a caller, which it adds if it's new. It returns nil if the tally has too many callers.
 // open is the project's sums.
-func (t *tally) placeOf(key projectHour, caller Caller, open *Sums) *CallerCounts {
+func (t *tally) countsOf(key projectHour, caller Caller, open *Sums) *CallerCounts {
 	group := &t.groups[groupOf(key.project)]
 	list := group.lists[key]
 	if list != nil {
@@ -191,8 +191,8 @@ func (t *tally) spent(project uuid.UUID, since, now time.Time) (total Amount) {
 }
 
 // entries returns the sums with their callers, in the order of their hours. The tally can't be used afterwards.
-func (t *tally) entries() []queued {
-	all := make([]queued, 0, len(t.sums)+t.lists())
+func (t *tally) entries() []queuedEntry {
+	all := make([]queuedEntry, 0, len(t.sums)+t.lists())
 	for _, group := range t.groups {
 		for key, list := range group.lists {
 			e := Entry{Project: key.project}
@@ -206,12 +206,12 @@ func (t *tally) entries() []queued {
 			for _, c := range list.callers {
 				e.Callers = append(e.Callers, CallerCounts{Caller: c.Caller, Counts: c.Counts})
 			}
-			all = append(all, queued{hour: Period{Hour, key.hour}, Entry: e})
+			all = append(all, queuedEntry{hour: Period{Hour, key.hour}, Entry: e})
 		}
 	}
 
 	for key, sums := range t.sums {
-		all = append(all, queued{hour: Period{Hour, key.hour}, Entry: Entry{Project: key.project, Sums: *sums}})
+		all = append(all, queuedEntry{hour: Period{Hour, key.hour}, Entry: Entry{Project: key.project, Sums: *sums}})
 	}
 
 	slices.SortFunc(all, byHour)

@@ -29,8 +29,8 @@ func (r records) checkGaps(t *testing.T, stored lists.Storage) {
 		defer meter.Close(t.Context())
 
 		answer, err := meter.Read(t.Context(), usage.Query{})
-		if err != nil || !slices.Equal(answer.Lacks, r.Gaps.Lacks) {
-			t.Errorf("this month's usage lacks %q, %v; want %q", answer.Lacks, err, r.Gaps.Lacks)
+		if err != nil || !slices.Equal(answer.Caveats, r.Gaps.Lacks) {
+			t.Errorf("this month's usage lacks %q, %v; want %q", answer.Caveats, err, r.Gaps.Lacks)
 		}
 	})
 }

@@ -225,18 +225,18 @@ func (f *historyFile) SetNote(_ context.Context, name, text string) error {
 	})
 }
 
-// Room implements history.Storage. It never asks the history to shrink: a bbolt file doesn't get smaller, so deleting
+// FreeSpace implements history.Storage. It never asks the history to shrink: a bbolt file doesn't get smaller, so deleting
 // events wouldn't free disk space.
-func (f *historyFile) Room(context.Context) (history.Room, error) {
-	room := history.Room{DefaultSize: historySize}
+func (f *historyFile) FreeSpace(context.Context) (history.FreeSpace, error) {
+	space := history.FreeSpace{DefaultSize: historySize}
 	err := f.run((*bbolt.DB).View, func(tx *bbolt.Tx) error {
 		stats := tx.DB().Stats()
 
 		// The history can grow into the free disk space beyond diskReserve, and reuse the free pages of its file.
-		room.Spare = max(0, freeDisk(f.path)-diskReserve) + int64(stats.FreePageN+stats.PendingPageN)*int64(os.Getpagesize())
+		space.Spare = max(0, freeDisk(f.path)-diskReserve) + int64(stats.FreePageN+stats.PendingPageN)*int64(os.Getpagesize())
 		return nil
 	})
-	return room, err
+	return space, err
 }
 
 // Exclusive implements history.Exclusive: bbolt locks its file.

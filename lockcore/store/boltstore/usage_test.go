@@ -74,8 +74,8 @@ func faultyFile(t *testing.T) usagetest.Server {
 	}
 
 	return usagetest.Server{
-		Place: usage.Place{Usage: usage.In(file), Lists: lists.In(file)},
-		Empty: func() { replaceWith(nil) },
+		Location: usage.Location{Usage: usage.In(file), Lists: lists.In(file)},
+		Empty:    func() { replaceWith(nil) },
 		Snapshot: func() func() {
 			saved := allRows()
 			return func() { replaceWith(saved) }

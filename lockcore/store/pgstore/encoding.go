@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	_ history.Assessor = (*historyTables)(nil)
-	_ changes.Warner   = (*registryTable)(nil)
+	_ history.RiskReporter = (*historyTables)(nil)
+	_ changes.Warner       = (*registryTable)(nil)
 )
 
 const selectEncoding = "SELECT current_setting('server_encoding')"
@@ -27,7 +27,7 @@ func encodingWarnings(encoding, texts, move string) []string {
 		"create a database with ENCODING 'UTF8', and move there with %s", encoding, texts, move)}
 }
 
-// UsageRisks implements history.Assessor.
+// UsageRisks implements history.RiskReporter.
 func (h *historyTables) UsageRisks(ctx context.Context) ([]string, error) {
 	var encoding string
 	err := h.db.With(ctx, func(conn *pgx.Conn) error { return conn.QueryRow(ctx, selectEncoding).Scan(&encoding) })

@@ -24,7 +24,7 @@ func TestUsage_OnlyHoursGiveWay(t *testing.T) {
 	must(t, err)
 	defer tables.db.Close()
 	usagetest.FillPastAndPresent(t, tables.Usage())
-	usagetest.WantAfterShedding(t, tables.Usage(), tables.Shed, usage.Day, usage.Day, usage.Month, usage.Month)
+	usagetest.WantAfterEviction(t, tables.Usage(), tables.EvictUsage, usage.Day, usage.Day, usage.Month, usage.Month)
 	server.Until(t, "SELECT pg_relation_size('gateway_audit.usage_hours') + pg_relation_size('gateway_audit.usage_callers') = 0")
 }
 
@@ -109,8 +109,8 @@ func faultyServer(t *testing.T, db pgtest.Database) usagetest.Server {
 	forEachTable("CREATE TABLE saved_NAME (LIKE gateway_audit.NAME)")
 
 	return usagetest.Server{
-		Place: usage.Place{Usage: tables.Usage(), Lists: tables.Lists()},
-		Empty: func() { forEachTable("DELETE FROM gateway_audit.NAME") },
+		Location: usage.Location{Usage: tables.Usage(), Lists: tables.Lists()},
+		Empty:    func() { forEachTable("DELETE FROM gateway_audit.NAME") },
 		Snapshot: func() func() {
 			forEachTable("DELETE FROM saved_NAME; INSERT INTO saved_NAME TABLE gateway_audit.NAME")
 			return func() {

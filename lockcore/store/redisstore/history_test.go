@@ -116,31 +116,31 @@ func BenchmarkHistory(b *testing.B) {
 	})
 }
 
-func TestRoom_WhereRedisHidesItsLimit(t *testing.T) {
+func TestFreeSpace_WhereRedisHidesItsLimit(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no", "--user", "blind", "on", "nopass", "~*", "+@all", "-info")
 	client := server.Client(t)
-	room := func(keys historyKeys) history.Room {
+	space := func(keys historyKeys) history.FreeSpace {
 		t.Helper()
-		found, err := keys.Room(t.Context())
+		found, err := keys.FreeSpace(t.Context())
 		if err != nil {
 			t.Fatal(err)
 		}
 		return found
 	}
-	if got := room(newHistoryKeys(client)); got.DefaultSize != historySize {
+	if got := space(newHistoryKeys(client)); got.DefaultSize != historySize {
 		t.Errorf("maxmemory 0 isn't hidden: %+v", got)
 	}
 	blind := redis.NewClient(&redis.Options{Addr: server.Addr, Username: "blind", Password: "any"})
 	defer blind.Close() //nolint:errcheck // only read
-	if got := room(newHistoryKeys(blind)); got.DefaultSize != hiddenHistorySize {
+	if got := space(newHistoryKeys(blind)); got.DefaultSize != hiddenHistorySize {
 		t.Errorf("without INFO: %+v", got)
 	}
 
 	hiding := redis.NewClient(&redis.Options{Addr: relay.HideLimit(t, server.Addr)})
 	defer hiding.Close() //nolint:errcheck // only read
 	keys := newHistoryKeys(hiding)
-	if got := room(keys); got.DefaultSize != hiddenHistorySize || got.Full {
+	if got := space(keys); got.DefaultSize != hiddenHistorySize || got.Full {
 		t.Errorf("without maxmemory: %+v", got)
 	}
 	client.Set(t.Context(), "lease", 1, time.Hour)
@@ -149,7 +149,7 @@ func TestRoom_WhereRedisHidesItsLimit(t *testing.T) {
 	if err := keys.SetNote(t.Context(), "a", "b"); !errors.Is(err, history.ErrFull) {
 		t.Errorf("a write that is refused: %v", err)
 	}
-	if !room(keys).Full || room(keys).Full {
+	if !space(keys).Full || space(keys).Full {
 		t.Error("an eviction is one sign")
 	}
 }

@@ -36,9 +36,9 @@ const (
 )
 
 var (
-	_ history.Shedder    = historyKeys{}
-	_ history.DayShedder = historyKeys{}
-	_ history.Assessor   = historyKeys{}
+	_ history.UsageEvictor = historyKeys{}
+	_ history.DayEvictor   = historyKeys{}
+	_ history.RiskReporter = historyKeys{}
 )
 
 // info returns the INFO of the history's server. The result is empty if the server doesn't allow INFO.
@@ -66,26 +66,26 @@ func (h historyKeys) memory(ctx context.Context) (m memory, evicted bool, err er
 	return memoryOf(found), h.evictions.haveRisen(found["Server"]["run_id"], found["Stats"]["evicted_keys"]), nil
 }
 
-// Room implements history.Storage.
-func (h historyKeys) Room(ctx context.Context) (history.Room, error) {
+// FreeSpace implements history.Storage.
+func (h historyKeys) FreeSpace(ctx context.Context) (history.FreeSpace, error) {
 	m, evicted, err := h.memory(ctx)
 	switch {
 	case err != nil:
-		return history.Room{}, err
+		return history.FreeSpace{}, err
 	case m.isUnlimited():
-		return history.Room{Spare: history.Unlimited, DefaultSize: historySize}, nil
+		return history.FreeSpace{Spare: history.Unlimited, DefaultSize: historySize}, nil
 	case !m.isKnown():
-		return history.Room{Spare: history.Unlimited, Full: evicted, DefaultSize: hiddenHistorySize}, nil
+		return history.FreeSpace{Spare: history.Unlimited, Full: evicted, DefaultSize: hiddenHistorySize}, nil
 	}
-	return history.Room{Spare: m.spare(historyPercent), Full: m.spare(fullPercent) < 0, DefaultSize: historySize}, nil
+	return history.FreeSpace{Spare: m.spare(historyPercent), Full: m.spare(fullPercent) < 0, DefaultSize: historySize}, nil
 }
 
-// Shed implements history.Shedder. It deletes the log of changes and hourly usage first, then old days, and recent days
-// as a last resort.
-func (h historyKeys) Shed(ctx context.Context, log *slog.Logger) (bool, error) {
+// EvictUsage implements history.UsageEvictor. It deletes the log of changes and hourly usage first, then old days, and
+// recent days as a last resort.
+func (h historyKeys) EvictUsage(ctx context.Context, log *slog.Logger) (bool, error) {
 	_ = usageKeys{h.client}.dropChanges(ctx) // it also shrinks by itself, and an outage fails the next step too
 
-	if removed, err := usage.ShedHours(ctx, h.Usage()); removed || err != nil {
+	if removed, err := usage.EvictHours(ctx, h.Usage()); removed || err != nil {
 		return removed, err
 	}
 
@@ -95,19 +95,19 @@ func (h historyKeys) Shed(ctx context.Context, log *slog.Logger) (bool, error) {
 	}
 
 	// Locks depend on the last resort, so an error above must not prevent it.
-	removed, lastErr := h.ShedDays(ctx, log)
+	removed, lastErr := h.EvictDays(ctx, log)
 	return removed, cmp.Or(lastErr, err)
 }
 
-// ShedDays implements history.DayShedder. The days may not have been billed yet, so they're only deleted when Redis
+// EvictDays implements history.DayEvictor. The days may not have been billed yet, so they're only deleted when Redis
 // refuses writes or evicts keys.
-func (h historyKeys) ShedDays(ctx context.Context, log *slog.Logger) (bool, error) {
+func (h historyKeys) EvictDays(ctx context.Context, log *slog.Logger) (bool, error) {
 	m, _, err := h.memory(ctx)
 	if err != nil || m.isUnlimited() {
 		return false, err
 	}
 
-	// If the server hides its limit, ShedDays is only called after it has refused a write or evicted a key.
+	// If the server hides its limit, EvictDays is only called after it has refused a write or evicted a key.
 	refuses := !m.isKnown() || m.used > m.limit
 	if !refuses && !h.evictions.areRecent() {
 		return false, nil
@@ -119,10 +119,10 @@ func (h historyKeys) ShedDays(ctx context.Context, log *slog.Logger) (bool, erro
 	if !m.isKnown() {
 		size = max(m.used, smallestMemory)
 	}
-	return usage.ShedDays(ctx, h.Usage(), size/100*daysPercent, log)
+	return usage.EvictDays(ctx, h.Usage(), size/100*daysPercent, log)
 }
 
-// UsageRisks implements history.Assessor.
+// UsageRisks implements history.RiskReporter.
 func (h historyKeys) UsageRisks(ctx context.Context) (risks []string, err error) {
 	found, err := h.info(ctx)
 	if policy := found["Memory"]["maxmemory_policy"]; policy != "" && policy != "noeviction" {

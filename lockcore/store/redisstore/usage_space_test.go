@@ -78,7 +78,7 @@ func TestUsage_OldDaysAreEvictedBeforeLocksFail(t *testing.T) {
 			var gateways sync.WaitGroup
 			for range c.gateways {
 				gateways.Go(func() {
-					if _, err := newHistoryKeys(client).Shed(ctx, slog.New(slog.NewTextHandler(&log, nil))); err != nil {
+					if _, err := newHistoryKeys(client).EvictUsage(ctx, slog.New(slog.NewTextHandler(&log, nil))); err != nil {
 						t.Error(err)
 					}
 				})

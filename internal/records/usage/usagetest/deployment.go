@@ -68,7 +68,7 @@ func (d *deployment) wait(pause time.Duration) {
 	synctest.Wait()
 }
 
-func (d *deployment) link() *link { return &link{outside: d.outside, to: d.servers[0].Place} }
+func (d *deployment) link() *link { return &link{outside: d.outside, to: d.servers[0].Location} }
 
 func (d *deployment) links() (all []*link) {
 	for _, g := range d.gateways {
@@ -83,8 +83,8 @@ func (d *deployment) start() *gateway {
 	if d.hasLimits {
 		config.HasLimits = func() bool { return true }
 		config.HasBillingDays = config.HasLimits
-		config.Allowed = func(project uuid.UUID) usage.Allowed {
-			return usage.Allowed{PerMonth: usage.Amount{Credits: 1}, BillingDay: billingDays[project]}
+		config.Allowed = func(project uuid.UUID) usage.Allowance {
+			return usage.Allowance{PerMonth: usage.Amount{Credits: 1}, BillingDay: billingDays[project]}
 		}
 	}
 
@@ -133,7 +133,7 @@ func (d *deployment) move() {
 	d.outside.run(d.servers[0].Empty)
 }
 
-func (d *deployment) copy(from, to usage.Place) {
+func (d *deployment) copy(from, to usage.Location) {
 	if _, err := usage.Copy(d.t.Context(), from, to); !errors.Is(err, usage.ErrNoUsage) {
 		d.must(err)
 	}
@@ -160,12 +160,12 @@ func (d *deployment) checkBill(project uuid.UUID, within time.Time, harmless boo
 	}
 
 	isTooHigh := billed.Requests > served.Requests || billed.Credits > served.Credits
-	warns := len(answer.Lacks) > 0
+	warns := len(answer.Caveats) > 0
 	if isTooHigh || (billed != served && !warns) {
-		d.t.Errorf("at %s, the bill for %v has %+v of %+v, and lacks %q", time.Now().UTC(), month, billed, served, answer.Lacks)
+		d.t.Errorf("at %s, the bill for %v has %+v of %+v, and lacks %q", time.Now().UTC(), month, billed, served, answer.Caveats)
 	}
 	if harmless && warns {
-		d.t.Errorf("at %s, the bill for %v lacks %q, although nothing was lost", time.Now().UTC(), month, answer.Lacks)
+		d.t.Errorf("at %s, the bill for %v lacks %q, although nothing was lost", time.Now().UTC(), month, answer.Caveats)
 	}
 
 	if balance := d.gateways[1].Balance(project, billingDays[project]); balance.Month == month && balance.ThisMonth != billed {

@@ -23,14 +23,14 @@ func FillPastAndPresent(t *testing.T, s usage.Storage) {
 	}
 }
 
-// WantAfterShedding calls shed, which evicts usage, until it removes nothing more. It then checks the units of the
+// WantAfterEviction calls evict until it removes nothing more. It then checks the units of the
 // periods that are left, sorted by name.
-func WantAfterShedding(t *testing.T, s usage.Storage, shed func(context.Context, *slog.Logger) (bool, error), want ...usage.Unit) {
+func WantAfterEviction(t *testing.T, s usage.Storage, evict func(context.Context, *slog.Logger) (bool, error), want ...usage.Unit) {
 	t.Helper()
 
 	for removed := true; removed; {
 		var err error
-		if removed, err = shed(t.Context(), slog.New(slog.DiscardHandler)); err != nil {
+		if removed, err = evict(t.Context(), slog.New(slog.DiscardHandler)); err != nil {
 			t.Fatal(err)
 		}
 	}

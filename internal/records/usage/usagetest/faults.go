@@ -13,7 +13,7 @@ import (
 
 // Server is a real server, with functions that cause its faults.
 type Server struct {
-	usage.Place
+	usage.Location
 	Empty    func()
 	Snapshot func() (restore func())
 	SetFull  func(bool)
@@ -140,7 +140,7 @@ func (d *deployment) moveWithCopy() {
 	d.stopAll()
 	from := d.link()
 	d.move()
-	d.copy(from.place(), d.link().place())
+	d.copy(from.location(), d.link().location())
 	d.startAll()
 }
 
@@ -150,7 +150,7 @@ func (d *deployment) restoreOverItself() {
 	d.serve(d.upTo(time.Minute))
 	d.stopAll()
 	d.must(d.link().Remove(d.t.Context(), usage.Day.At(earlierDay)))
-	d.copy(backup, d.link().place())
+	d.copy(backup, d.link().location())
 	d.startAll()
 }
 
@@ -198,7 +198,7 @@ func (d *deployment) moveWithoutCopy() {
 	d.startAll()
 	if d.oneIn(2) {
 		d.serve(d.upTo(3 * time.Minute))
-		d.copy(from.place(), d.link().place())
+		d.copy(from.location(), d.link().location())
 	}
 }
 
@@ -215,18 +215,18 @@ func (d *deployment) restoreBackup() {
 		if d.oneIn(2) {
 			d.wait(d.upTo(time.Minute))
 		}
-		d.copy(backup, d.link().place())
+		d.copy(backup, d.link().location())
 	})
 }
 
 // backUp copies the usage to memory. Half of the time, it stops the gateways for that, as the manual says.
-func (d *deployment) backUp() usage.Place {
+func (d *deployment) backUp() usage.Location {
 	if d.oneIn(2) {
 		d.stopAll()
 		defer d.startAll()
 	}
-	backup := usage.Place{Usage: usage.InMemory(), Lists: lists.InMemory()}
-	d.copy(d.link().place(), backup)
+	backup := usage.Location{Usage: usage.InMemory(), Lists: lists.InMemory()}
+	d.copy(d.link().location(), backup)
 	return backup
 }
 

@@ -173,13 +173,13 @@ func (f *following) startWith(l *link) *gateway {
 		HasBillingDays: func() bool {
 			return slices.ContainsFunc(slices.Collect(maps.Values(*f.policy.Load())), func(day int) bool { return day > 0 })
 		},
-		Allowed: func(project uuid.UUID) usage.Allowed {
+		Allowed: func(project uuid.UUID) usage.Allowance {
 			billingDay, hasQuota := (*f.policy.Load())[project]
 			if !hasQuota {
-				return usage.Allowed{}
+				return usage.Allowance{}
 			}
 			one := usage.Amount{Requests: 1, Credits: 1}
-			return usage.Allowed{PerDay: one, PerMonth: one, BillingDay: billingDay}
+			return usage.Allowance{PerDay: one, PerMonth: one, BillingDay: billingDay}
 		},
 	})
 	synctest.Wait()

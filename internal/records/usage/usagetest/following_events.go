@@ -92,14 +92,14 @@ func (f *following) returnToSnapshot() {
 }
 
 func (f *following) copyIn() {
-	source := usage.Place{Usage: usage.InMemory(), Lists: lists.InMemory()}
+	source := usage.Location{Usage: usage.InMemory(), Lists: lists.InMemory()}
 	for range customers {
 		f.store(source.Usage, f.someEarlierDay())
 	}
 	if f.oneIn(2) {
 		f.store(source.Usage, time.Now())
 	}
-	f.copy(source, f.link().place())
+	f.copy(source, f.link().location())
 }
 
 // passMidnight ends with a late write for the day that has ended.

@@ -46,7 +46,7 @@ type link struct {
 	lists.Storage
 
 	outside *outside
-	to      usage.Place
+	to      usage.Location
 	cut     atomic.Bool
 	lossy   atomic.Bool // every third reply to a write is lost
 	writes  atomic.Int64
@@ -56,7 +56,7 @@ type link struct {
 	isOld   bool          // like 0.15.0, the gateway neither writes nor reads the log of changes
 }
 
-func (l *link) place() usage.Place { return usage.Place{Usage: l, Lists: l} }
+func (l *link) location() usage.Location { return usage.Location{Usage: l, Lists: l} }
 
 // storage returns the link, as a usage.ChangeLog if its server is one.
 func (l *link) storage() usage.Storage {
