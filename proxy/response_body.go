@@ -10,9 +10,9 @@ import (
 	"github.com/project-locks/gateway/internal/records/eventcode"
 )
 
-// body is a response's body as it arrives from the upstream, without its framing. Only a body that is read after the
+// responseBody is a response's body as it arrives from the upstream, without its framing. Only a body that is read after the
 // handler has returned needs one.
-type body struct {
+type responseBody struct {
 	x    *exchange
 	from io.Reader
 	left int64 // bytes still to come; negative if the length is unknown
@@ -28,7 +28,7 @@ type body struct {
 // openBody prepares x.body for reading.
 func (x *exchange) openBody() {
 	r := &x.response
-	x.body = body{x: x, left: r.length}
+	x.body = responseBody{x: x, left: r.length}
 
 	switch {
 	case r.chunked:
@@ -43,7 +43,7 @@ func (x *exchange) openBody() {
 
 // Read returns the next part. It settles the request before it returns the last one, so that the client's next request
 // finds its permit free, and its credits counted.
-func (b *body) Read(part []byte) (int, error) {
+func (b *responseBody) Read(part []byte) (int, error) {
 	n, err := b.from.Read(part)
 	b.x.searchCost(part[:n])
 

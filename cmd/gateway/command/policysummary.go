@@ -89,7 +89,7 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 		if len(r.LimitGroups) > 0 {
 			source += ", groups [" + strings.Join(r.LimitGroups, ", ") + "]"
 		}
-		if limit := r.IPRequestsPerMinute.Value; limit > 0 && r.AdmitsStrangers() {
+		if limit := r.IPRequestsPerMinute.Value; limit > 0 && r.AdmitsUnauthenticated() {
 			source += fmt.Sprintf(", %d per minute per IP address", limit)
 		}
 		if size := r.MaxBody.Value; size > 0 {

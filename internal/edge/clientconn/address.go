@@ -61,9 +61,9 @@ func appendReported(hops []netip.Addr, lines [][]byte, trusted configs.Networks)
 	return hops
 }
 
-// Believes reports whether the gateway accepts X-Forwarded-For, -Proto or -Host from a trusted proxy. It does, unless
+// TrustsHeader reports whether the gateway accepts X-Forwarded-For, -Proto or -Host from a trusted proxy. It does, unless
 // GATEWAY_TRUSTED_HEADERS lists that header with a minus in front.
-func Believes(trustedHeaders []string, header string) bool {
+func TrustsHeader(trustedHeaders []string, header string) bool {
 	return !slices.ContainsFunc(trustedHeaders, func(name string) bool {
 		bare, hasMinus := strings.CutPrefix(name, "-")
 		return hasMinus && strings.EqualFold(bare, header)

@@ -8,11 +8,11 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// placement is the result of an attempt to count a stream as a connection.
-type placement int
+// countResult is the result of an attempt to count a stream as a connection.
+type countResult int
 
 const (
-	placed placement = iota
+	counted countResult = iota
 	refused
 	listenerIsFull
 )
@@ -23,8 +23,8 @@ func (l *Listener) admitStream(ctx context.Context, c *Conn) bool {
 	if ctx.Err() != nil { // the client has cancelled the request already
 		return false
 	}
-	if result := l.placeStream(c); result != listenerIsFull {
-		return result == placed
+	if result := l.countStream(c); result != listenerIsFull {
+		return result == counted
 	}
 
 	weight := waitingWeight(c)
@@ -36,8 +36,8 @@ func (l *Listener) admitStream(ctx context.Context, c *Conn) bool {
 	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
 	defer cancel()
 	for wait.Sleep(ctx, acceptPause) {
-		if result := l.placeStream(c); result != listenerIsFull {
-			return result == placed
+		if result := l.countStream(c); result != listenerIsFull {
+			return result == counted
 		}
 	}
 	return false
@@ -54,37 +54,37 @@ func (l *Listener) addWaiting(weight int) int {
 	return l.http2.waitingWeight
 }
 
-// placeStream counts a stream as a connection, if there is space for it.
-func (l *Listener) placeStream(c *Conn) placement {
+// countStream counts a stream as a connection, if there is space for it.
+func (l *Listener) countStream(c *Conn) countResult {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 
-	k := c.carriedBy
-	if k.isClosed {
+	h := c.parent
+	if h.isClosed {
 		return refused
 	}
 
-	// This comes first, so that making space neither evicts the carrier, nor counts it again.
-	k.streams++
-	k.conn.setIdleSince(isHandling)
+	// This comes first, so that making space neither evicts the parent, nor counts it again.
+	h.streams++
+	h.conn.setIdleSince(isHandling)
 
-	// The first stream takes the place of its carrier, unless that was dismissed.
-	if _, isCounted := l.open[k.conn]; isCounted && !k.isSurplus {
-		l.remove(k.conn)
-	} else if result := l.makeSpaceForStream(c.client); result != placed {
-		l.endStream(k)
+	// The first stream counts instead of its parent, unless that is closing.
+	if _, isCounted := l.open[h.conn]; isCounted && !h.isSurplus {
+		l.remove(h.conn)
+	} else if result := l.makeSpaceForStream(c.client); result != counted {
+		l.endStream(h)
 		return result
 	}
 
-	k.conn.idleSince.Store(isHandling) // takes back a dismissal, because GOAWAY has promised a response for this stream
-	_, carrierCounts := l.open[k.conn]
-	k.conn.setBusy(carrierCounts)
+	h.conn.idleSince.Store(isHandling) // cancels closeGracefully, because GOAWAY has promised a response for this stream
+	_, isParentCounted := l.open[h.conn]
+	h.conn.setBusy(isParentCounted)
 
 	l.add(c)
-	return placed
+	return counted
 }
 
-func (l *Listener) makeSpaceForStream(client netip.Addr) placement {
+func (l *Listener) makeSpaceForStream(client netip.Addr) countResult {
 	for l.openOf(client) >= l.share() {
 		if !l.evictUnlessTried(client, &l.http2.triedShare) {
 			l.warn(client)
@@ -97,7 +97,7 @@ func (l *Listener) makeSpaceForStream(client netip.Addr) placement {
 			return listenerIsFull
 		}
 	}
-	return placed
+	return counted
 }
 
 // evictUnlessTried is evictIdle, unless that has just failed. Streams are cheap to open, and the search is slow.
@@ -114,15 +114,15 @@ func (l *Listener) evictUnlessTried(client netip.Addr, failedAt *int64) bool {
 	return false
 }
 
-// endStream notes that a stream no longer counts. After its last one, the carrier counts again, as an idle connection.
-func (l *Listener) endStream(k *carrier) {
-	k.streams--
-	if k.streams > 0 || k.isClosed {
+// endStream notes that a stream no longer counts. After its last one, the parent counts again, as an idle connection.
+func (l *Listener) endStream(h *http2Conn) {
+	h.streams--
+	if h.streams > 0 || h.isClosed {
 		return
 	}
 
-	isDismissed := !k.conn.setIdleSince(clock())
-	if _, isCounted := l.open[k.conn]; !isCounted && !isDismissed {
-		l.add(k.conn)
+	isGoingAway := !h.conn.setIdleSince(clock())
+	if _, isCounted := l.open[h.conn]; !isCounted && !isGoingAway {
+		l.add(h.conn)
 	}
 }

@@ -82,7 +82,7 @@ func (s *http2Server) wantForgotten() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
 		h := &s.http2
-		return len(s.open)+len(s.clients)+len(h.carriers)+len(h.clientCarriers)+h.dismissed+h.waitingWeight+h.uploads.Used == 0 &&
+		return len(s.open)+len(s.clients)+len(h.conns)+len(h.clientConns)+h.closing+h.waitingWeight+h.uploads.Used == 0 &&
 			s.busy.Load() == 0
 	})
 }
@@ -214,7 +214,7 @@ func TestHTTP2_OneAddressGetsItOn64Connections(t *testing.T) {
 	plain := startHTTP2(t, 1000, proxied)
 	balanced := startHTTP2(t, 1000, trusted)
 	var first *tls.Conn
-	for range maxClientCarriers {
+	for range maxClientHTTP2Conns {
 		secure.handshake("http/1.1") // doesn't count
 		first, _ = secure.handshake("h2")
 		h2test.New(t, first) // without a preface, a busy machine would see it time out
@@ -311,7 +311,7 @@ func TestHTTP2_StrangersCantShutOutAHolder(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := startHTTP2(t, 64, proxied)
 			holder := s.connectFrom("192.0.2.1")
-			s.hold(holder, 1) // so its next stream needs a place of its own
+			s.hold(holder, 1) // so its next stream counts as another connection
 
 			for i := range 3 {
 				stranger := s.connectFrom(fmt.Sprint("198.51.100.", i), h2test.NoWindow)

@@ -21,15 +21,15 @@ func (d descriptors) redirect() int { return max(1, min(1024, d.public()/8)) }
 func (d descriptors) spare() int { return 32 + int(d)/32 }
 
 func (d descriptors) upstreams(hasRedirects bool) int {
-	left := int(d) - d.public() - maxDismissed(d.public()) - d.admin() - d.spare()
+	left := int(d) - d.public() - maxClosing(d.public()) - d.admin() - d.spare()
 	if hasRedirects {
 		left -= d.redirect()
 	}
 	return max(1, left)
 }
 
-// maxDismissed is how many evicted HTTP/2 connections may still be open, beyond a listener's limit.
-func maxDismissed(limit int) int { return limit / 16 }
+// maxClosing is how many evicted HTTP/2 connections may still be open, beyond a listener's limit.
+func maxClosing(limit int) int { return limit / 16 }
 
 // PublicLimit returns the connection limit of the public listener. Each connection takes about 40 KB. The limit leaves
 // half of the process's file descriptors for everything else.

@@ -5,7 +5,7 @@ import "testing"
 func TestDescriptors_UpstreamsLeaveEnoughForEverythingElse(t *testing.T) {
 	const storesAndLogs = 32
 	for all := descriptors(128); all <= 1<<20; all += all / 4 {
-		listeners := all.public() + maxDismissed(all.public()) + all.admin()
+		listeners := all.public() + maxClosing(all.public()) + all.admin()
 		for hasRedirects, listeners := range map[bool]int{false: listeners, true: listeners + all.redirect()} {
 			if left := int(all) - listeners - all.upstreams(hasRedirects); left < storesAndLogs {
 				t.Errorf("of %d descriptors, full listeners and upstreams leave %d (redirects: %t), want at least %d",

@@ -181,7 +181,7 @@ func TestLimit_FinishedResponseIsSparedBriefly(t *testing.T) {
 	}
 }
 
-func TestLimit_OneClientCantTakeAllPlaces(t *testing.T) {
+func TestLimit_OneClientCantTakeAllConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		log := testkit.CaptureLog(t)
 		const greedy, other = "2001:db8::1", "192.0.2.2"
@@ -212,7 +212,7 @@ func TestLimit_ClientWithManyConnectionsLosesThemFirst(t *testing.T) {
 	})
 }
 
-func TestLimit_TrustedProxiesMayUseAllPlaces(t *testing.T) {
+func TestLimit_TrustedProxiesMayUseAllConnections(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := Limit(&fakeListener{}, 4)
 		l.Trusted = configs.Networks{netip.MustParsePrefix("192.0.2.0/24")}

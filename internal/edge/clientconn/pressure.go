@@ -12,8 +12,8 @@ import (
 // the connection's request is being handled. An app's own listener is never under pressure.
 //
 // A connection or an HTTP/2 stream is busy while its request is being handled, which includes every wait, a streamed
-// response and an open WebSocket. The listener can evict all others, so it accepts a holder as long as some of its places
-// aren't busy.
+// response and an open WebSocket. The listener can evict all others, so it accepts a holder as long as the busy ones
+// don't fill it.
 //
 // The client's share matters because workers can have the address of the API's customers: behind a NAT, or a load balancer
 // that wasn't declared.
@@ -25,14 +25,14 @@ func PressureOn(conn net.Conn) shares.Pressure {
 
 	l := c.listener
 	pressure := shares.Pressure{Listener: shares.Space{Size: l.limit, Used: int(l.busy.Load())}}
-	if c.places == nil {
+	if c.counts == nil {
 		return pressure
 	}
 
-	share := shares.Space{Size: l.share(), Used: int(c.places.busy.Load())}
+	share := shares.Space{Size: l.share(), Used: int(c.counts.busy.Load())}
 	if c.stream != nil { // a load balancer can open only so many streams, alongside its WebSockets and other HTTP/1.1 requests
-		others := share.Used - int(c.places.busyStreams.Load())
-		share.Size = min(share.Size, others+maxClientCarriers*clientStreams)
+		others := share.Used - int(c.counts.busyStreams.Load())
+		share.Size = min(share.Size, others+maxClientHTTP2Conns*clientStreams)
 	}
 
 	pressure.Client = c.client
@@ -40,8 +40,8 @@ func PressureOn(conn net.Conn) shares.Pressure {
 	return pressure
 }
 
-// clientPlaces counts the connections and streams of a client that isn't trusted.
-type clientPlaces struct {
+// clientCounts counts the connections and streams of a client that isn't trusted.
+type clientCounts struct {
 	open        int // guarded by the listener's mutex
 	busy        atomic.Int64
 	busyStreams atomic.Int64 // how many of the busy ones are HTTP/2 streams
@@ -59,12 +59,12 @@ func (c *Conn) setBusy(isBusy bool) {
 	}
 
 	c.listener.busy.Add(change)
-	if c.places == nil {
+	if c.counts == nil {
 		return
 	}
 
-	c.places.busy.Add(change)
+	c.counts.busy.Add(change)
 	if c.stream != nil {
-		c.places.busyStreams.Add(change)
+		c.counts.busyStreams.Add(change)
 	}
 }

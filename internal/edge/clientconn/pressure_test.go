@@ -16,12 +16,12 @@ import (
 	"github.com/project-locks/gateway/internal/testkit/h2test"
 )
 
-func TestPressure_RisesWithTheBusyPlaces(t *testing.T) {
+func TestPressure_RisesWithTheBusyConnections(t *testing.T) {
 	everyone := configs.Networks{netip.MustParsePrefix("0.0.0.0/0")}
 	for name, c := range map[string]struct {
-		trusted configs.Networks
-		places  int
-		last    int // the last request before the part for locks
+		trusted     configs.Networks
+		connections int
+		last        int // the last request before the part for locks
 	}{
 		"of the listener":        {everyone, 64, 64 * 15 / 16},
 		"of one address's share": {nil, 64 * 3 / 4, 64 * 3 / 4 * 15 / 16},
@@ -31,7 +31,7 @@ func TestPressure_RisesWithTheBusyPlaces(t *testing.T) {
 			l.Trusted = c.trusted
 
 			last := 0
-			for i, conn := range acceptAll(t, l, c.places) {
+			for i, conn := range acceptAll(t, l, c.connections) {
 				BeginRequest(conn)
 				if !PressureOn(conn).IsReserved() {
 					last = i + 1
@@ -112,12 +112,12 @@ func TestPressure_AddressHasOnlySoManyStreams(t *testing.T) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for stream := range s.open {
-		stream.places.busy.Add(maxClientCarriers*clientStreams - 2)
+		stream.counts.busy.Add(maxClientHTTP2Conns*clientStreams - 2)
 		if got := PressureOn(stream); got.IsReserved() {
 			t.Errorf("next to many HTTP/1.1 requests, an address's only stream gets %+v, want space", got)
 		}
 
-		stream.places.busyStreams.Add(maxClientCarriers*clientStreams - 2)
+		stream.counts.busyStreams.Add(maxClientHTTP2Conns*clientStreams - 2)
 		if got := PressureOn(stream); !got.IsReserved() {
 			t.Errorf("an address can open only one further stream, and gets %+v, want only the part for locks left", got)
 		}

@@ -21,7 +21,7 @@ const DefaultSendTimeout = 30 * time.Second
 // get more than DefaultSendTimeout. Stalled streams can use up its flow control window, which blocks other clients' renewals.
 func IsShared(c net.Conn) bool {
 	client, ok := socket.Unwrap[*Conn](c)
-	return ok && client.carriedBy != nil && client.carriedBy.isShared()
+	return ok && client.parent != nil && client.parent.isShared()
 }
 
 // HasTimedOut reports whether a connection, or the one that carries a stream, has ended because its client accepted no data.
@@ -51,7 +51,7 @@ func HasStalled(c net.Conn, timeout time.Duration) bool {
 		return false
 	}
 
-	isWriteStalled := client.carrier != nil && client.carrier.stalledFor() >= timeout
+	isWriteStalled := client.http2Conn != nil && client.http2Conn.stalledFor() >= timeout
 	return isWriteStalled || socket.UnreadFor(client.Conn) >= timeout
 }
 
@@ -68,9 +68,9 @@ func ResetStalled(c net.Conn) {
 func (l *Listener) ResetStalledHTTP2(timeout time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for k := range l.http2.carriers {
-		if k.stalledFor() >= timeout {
-			ResetStalled(k.conn)
+	for h := range l.http2.conns {
+		if h.stalledFor() >= timeout {
+			ResetStalled(h.conn)
 		}
 	}
 }
@@ -78,38 +78,38 @@ func (l *Listener) ResetStalledHTTP2(timeout time.Duration) {
 // wholeConn returns the Conn that c is or wraps. For a stream, it returns the connection that carries it.
 func wholeConn(c net.Conn) (*Conn, bool) {
 	client, ok := socket.Unwrap[*Conn](c)
-	if ok && client.carriedBy != nil {
-		return client.carriedBy.conn, true
+	if ok && client.parent != nil {
+		return client.parent.conn, true
 	}
 	return client, ok
 }
 
-func (k *carrier) isShared() bool { return !k.conn.client.IsValid() }
+func (h *http2Conn) isShared() bool { return !h.conn.client.IsValid() }
 
-func (k *carrier) sendTimeout() time.Duration {
-	if k.isShared() {
+func (h *http2Conn) sendTimeout() time.Duration {
+	if h.isShared() {
 		return DefaultSendTimeout
 	}
-	return k.conn.listener.SendTimeout
+	return h.conn.listener.SendTimeout
 }
 
-// write writes to the carrier's socket. It notes a timeout, because x/net doesn't tell the streams why their connection has ended.
-func (k *carrier) write(p []byte) (int, error) {
-	k.writingSince.Store(clock())
-	defer k.writingSince.Store(0)
+// write writes to the parent's socket. It notes a timeout, because x/net doesn't tell the streams why their connection has ended.
+func (h *http2Conn) write(p []byte) (int, error) {
+	h.writingSince.Store(clock())
+	defer h.writingSince.Store(0)
 
-	n, err := k.conn.Conn.Write(p)
-	isRetried := n > 0 && k.secure == nil // x/net continues a partial write, but TLS can't
+	n, err := h.conn.Conn.Write(p)
+	isRetried := n > 0 && h.secure == nil // x/net continues a partial write, but TLS can't
 	if errors.Is(err, os.ErrDeadlineExceeded) && !isRetried {
 		// x/net sets its deadline a little before the write. A much shorter wait was interrupted for another reason.
-		k.conn.hasTimedOut.CompareAndSwap(false, k.stalledFor() > k.sendTimeout()*9/10)
+		h.conn.hasTimedOut.CompareAndSwap(false, h.stalledFor() > h.sendTimeout()*9/10)
 	}
 	return n, err
 }
 
 // stalledFor returns how long the current write has waited, or 0 if there is none.
-func (k *carrier) stalledFor() time.Duration {
-	since := k.writingSince.Load()
+func (h *http2Conn) stalledFor() time.Duration {
+	since := h.writingSince.Load()
 	if since == 0 {
 		return 0
 	}

@@ -26,10 +26,10 @@ func TestHasTimedOut_AfterAFailedWriteOfHTTP2(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			_, server := net.Pipe()
 			conn := &Conn{Conn: server, client: c.client, listener: &Listener{SendTimeout: setting}}
-			conn.carrier = &carrier{conn: conn}
+			conn.http2Conn = &http2Conn{conn: conn}
 			failWrite(t, conn, c.waits)
 
-			if got := HasTimedOut(&Conn{carriedBy: conn.carrier}); got != c.want {
+			if got := HasTimedOut(&Conn{parent: conn.http2Conn}); got != c.want {
 				t.Errorf("after %s, a stream has timed out: %t, want %t", name, got, c.want)
 			}
 		})

@@ -42,17 +42,17 @@ func (t *patternTree) below(segment string) *patternTree {
 	return t.children[name]
 }
 
-// arrival is a way in which an upstream might read a path as that of a node's patterns, or as one below it.
-type arrival struct {
+// pathMatch is a way in which an upstream might read a path as that of a node's patterns, or as one below it.
+type pathMatch struct {
 	node       *patternTree
 	endsHere   bool // false if the path goes on
 	dropSuffix bool // true if the upstream has to take the end of the last name for a format, as in render.json
 }
 
 // route returns the node's pattern that a request with this method would belong to, or nil.
-func (a arrival) route(method string) (best *Route) {
-	for _, r := range a.node.patterns {
-		matches := r.key.Takes(method) && (a.endsHere || !r.key.IsExact)
+func (m pathMatch) route(method string) (best *Route) {
+	for _, r := range m.node.patterns {
+		matches := r.key.Takes(method) && (m.endsHere || !r.key.IsExact)
 		if matches && (best == nil || r.key.Beats(&best.key)) {
 			best = r
 		}
@@ -63,11 +63,11 @@ func (a arrival) route(method string) (best *Route) {
 // maxVisits bounds the work for one path. Ordinary paths need a few visits for each segment.
 const maxVisits = 2048
 
-// appendArrivals appends all arrivals that the steps can lead to. Like Tree.follows, it tracks the nodes that can have
+// appendMatches appends all matches that the steps can lead to. Like Tree.follows, it tracks the nodes that can have
 // been reached, so it needn't list the readings, whose number doubles with each optional step. ok is false if even that
 // is too much work.
-func (t *patternTree) appendArrivals(all []arrival, steps []step) (_ []arrival, ok bool) {
-	all = t.arrive(all, markEnds(steps), len(steps) > 0)
+func (t *patternTree) appendMatches(all []pathMatch, steps []step) (_ []pathMatch, ok bool) {
+	all = t.appendOwnMatches(all, markEnds(steps), len(steps) > 0)
 
 	visits := 0
 	reached := append(make([]*patternTree, 0, 32), t)
@@ -87,13 +87,13 @@ func (t *patternTree) appendArrivals(all []arrival, steps []step) (_ []arrival, 
 				if next == nil {
 					continue
 				}
-				all = next.arrive(all, s.mayEnd, i < len(steps)-1)
+				all = next.appendOwnMatches(all, s.mayEnd, i < len(steps)-1)
 				if !slices.Contains(reached[kept:], next) {
 					reached = append(reached, next)
 				}
 			}
 			if s.mayEnd {
-				all = node.arriveWithoutSuffix(all, s.name)
+				all = node.appendMatchesWithoutSuffix(all, s.name)
 			}
 		}
 		reached = slices.Delete(reached, 0, kept)
@@ -112,19 +112,19 @@ func (t *patternTree) child(name string) *patternTree {
 // mayHave reports whether a name is short enough to be that of a child. A letter that folds to ASCII has up to three bytes.
 func (t *patternTree) mayHave(name string) bool { return len(name) <= 3*t.longest }
 
-// arrive appends the arrivals at t of a path that may end there, or go on, or both.
-func (t *patternTree) arrive(all []arrival, mayEnd, mayGoOn bool) []arrival {
+// appendOwnMatches appends the matches at t of a path that may end there, or go on, or both.
+func (t *patternTree) appendOwnMatches(all []pathMatch, mayEnd, mayGoOn bool) []pathMatch {
 	if mayEnd {
-		all = appendNew(all, arrival{node: t, endsHere: true})
+		all = appendNew(all, pathMatch{node: t, endsHere: true})
 	}
 	if mayGoOn {
-		all = appendNew(all, arrival{node: t})
+		all = appendNew(all, pathMatch{node: t})
 	}
 	return all
 }
 
-// arriveWithoutSuffix appends the arrivals of a path that ends before one of the dots in its last name, which follows t.
-func (t *patternTree) arriveWithoutSuffix(all []arrival, name string) []arrival {
+// appendMatchesWithoutSuffix appends the matches of a path that ends before one of the dots in its last name, which follows t.
+func (t *patternTree) appendMatchesWithoutSuffix(all []pathMatch, name string) []pathMatch {
 	for i := 0; i < len(name) && t.mayHave(name[:i]); i++ {
 		if name[i] != '.' {
 			continue
@@ -134,14 +134,14 @@ func (t *patternTree) arriveWithoutSuffix(all []arrival, name string) []arrival 
 		if i > 0 {
 			end = t.child(name[:i])
 		}
-		all = appendNew(all, arrival{node: end, endsHere: true, dropSuffix: true})
+		all = appendNew(all, pathMatch{node: end, endsHere: true, dropSuffix: true})
 	}
 	return all
 }
 
-func appendNew(all []arrival, a arrival) []arrival {
-	if a.node == nil || len(a.node.patterns) == 0 || slices.Contains(all, a) {
+func appendNew(all []pathMatch, m pathMatch) []pathMatch {
+	if m.node == nil || len(m.node.patterns) == 0 || slices.Contains(all, m) {
 		return all
 	}
-	return append(all, a)
+	return append(all, m)
 }

@@ -43,7 +43,7 @@ plans:
 			{Method: "DELETE", Path: "/A"},
 		} {
 			_, err := table.Match(&request)
-			if _, isRefused := errors.AsType[*StricterError](err); isRefused != c.isRefused {
+			if _, isRefused := errors.AsType[*StricterRouteError](err); isRefused != c.isRefused {
 				t.Errorf("with %+v, the request %+v gets the error %v; want it refused: %t", c, request, err, c.isRefused)
 			}
 		}

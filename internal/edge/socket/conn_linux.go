@@ -16,16 +16,16 @@ import (
 //
 //   - Its system calls never block, so it doesn't tell Go's scheduler about them.
 //   - Moving a deadline to a later time costs nothing until the earlier one has passed.
-//   - [Conn.Ask] waits until the response has arrived, which saves a read that would find nothing.
+//   - [Conn.SendAndWait] waits until the response has arrived, which saves a read that would find nothing.
 //
 // Setting a deadline may return nil on a closed connection. The next read or write returns the error.
 type Conn struct {
 	net.Conn // hides methods of *net.TCPConn, like ReadFrom, that would ignore postponed deadlines
 
-	raw      rawConn
-	in, out  direction
-	question question
-	attempt  func(fd uintptr) bool // the method value c.ask, stored so that it's allocated only once
+	raw       rawConn
+	in, out   direction
+	sendState sendState
+	attempt   func(fd uintptr) bool // the method value c.trySend, stored so that it's allocated only once
 }
 
 // New returns a Conn for c if that is a TCP connection, and c itself otherwise.
@@ -42,7 +42,7 @@ func New(c net.Conn) net.Conn {
 	s.out = direction{call: unix.SYS_SENDTO, whenReady: raw.Write, arm: tcp.SetWriteDeadline}
 	s.in.attempt = s.in.try
 	s.out.attempt = s.out.try
-	s.attempt = s.ask
+	s.attempt = s.trySend
 	return s
 }
 
@@ -91,58 +91,58 @@ func (c *Conn) wrap(op string, err error) error {
 	return err
 }
 
-// Ask writes a request, and waits until a response arrives. If quiet is true, it first checks that the other side has
+// SendAndWait writes a request, and waits until a response arrives. If quiet is true, it first checks that the other side has
 // neither closed the connection nor sent anything. If that check fails, it sends nothing and returns ErrNotQuiet.
-// It notifies the witness as soon as it has written any byte.
-func (c *Conn) Ask(request []byte, quiet bool, witness Witness) (int, error) {
-	q := &c.question
-	*q = question{request: request, quiet: quiet, witness: witness}
+// It notifies the observer as soon as it has written any byte.
+func (c *Conn) SendAndWait(request []byte, quiet bool, observer SendObserver) (int, error) {
+	s := &c.sendState
+	*s = sendState{request: request, quiet: quiet, observer: observer}
 	err := c.in.wait(c.attempt)
-	q.request = nil
-	q.witness = nil
-	if q.asked {
-		err = q.err // drop an error from waiting for the response, because the next read returns it again
+	s.request = nil
+	s.observer = nil
+	if s.hasTried {
+		err = s.err // drop an error from waiting for the response, because the next read returns it again
 	}
-	return q.n, err
+	return s.n, err
 }
 
-// question is the state of a call of Ask.
-type question struct {
-	request []byte
-	quiet   bool
-	witness Witness
-	asked   bool  // true once ask has tried to send the request
-	n       int   // bytes written
-	err     error // error of the check or the write
+// sendState is the state of a call of SendAndWait.
+type sendState struct {
+	request  []byte
+	quiet    bool
+	observer SendObserver
+	hasTried bool  // true once trySend has tried to send the request
+	n        int   // bytes written
+	err      error // error of the check or the write
 }
 
-// ask is called twice. The first call comes when Go has begun to watch the socket, and sends the request. The second
+// trySend is called twice. The first call comes when Go has begun to watch the socket, and sends the request. The second
 // comes when the response has arrived. It reports whether the wait is over.
-func (c *Conn) ask(fd uintptr) bool {
-	q := &c.question
-	if q.asked {
+func (c *Conn) trySend(fd uintptr) bool {
+	s := &c.sendState
+	if s.hasTried {
 		return true
 	}
-	q.asked = true
+	s.hasTried = true
 
 	unread := poll(fd, readable)
-	if unread && q.quiet {
-		q.err = ErrNotQuiet
+	if unread && s.quiet {
+		s.err = ErrNotQuiet
 		return true
 	}
 
-	if q.n, _ = transfer(unix.SYS_SENDTO, fd, q.request); q.n != len(q.request) { // usually the socket's buffer takes all of it
-		q.n = max(q.n, 0)
-		n, err := c.Write(q.request[q.n:]) // waits for space in the buffer, or returns the error
-		q.n += n
-		q.err = err
+	if s.n, _ = transfer(unix.SYS_SENDTO, fd, s.request); s.n != len(s.request) { // usually the socket's buffer takes all of it
+		s.n = max(s.n, 0)
+		n, err := c.Write(s.request[s.n:]) // waits for space in the buffer, or returns the error
+		s.n += n
+		s.err = err
 	}
-	if q.n > 0 {
-		q.witness.MarkSent()
+	if s.n > 0 {
+		s.observer.MarkSent()
 	}
 
 	// Don't wait after an error, or if there was something to read even before the request was sent.
-	return unread || q.err != nil
+	return unread || s.err != nil
 }
 
 // SetDeadline implements net.Conn.

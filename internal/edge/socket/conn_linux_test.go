@@ -82,7 +82,7 @@ type sentCount int
 
 func (n *sentCount) MarkSent() { *n++ }
 
-func TestConn_Ask(t *testing.T) {
+func TestConn_SendAndWait(t *testing.T) {
 	var sent sentCount
 	c, peer := connect(t)
 	go func() {
@@ -90,17 +90,17 @@ func TestConn_Ask(t *testing.T) {
 		_, _ = io.ReadFull(peer, request)
 		_, _ = peer.Write(request)
 	}()
-	if n, err := c.Ask([]byte("abc"), true, &sent); n != 3 || err != nil || !Readable(c) {
+	if n, err := c.SendAndWait([]byte("abc"), true, &sent); n != 3 || err != nil || !Readable(c) {
 		t.Errorf("got %d, %v, and a response: %v", n, err, Readable(c))
 	}
-	if n, err := c.Ask([]byte("abc"), true, &sent); n != 0 || !errors.Is(err, ErrNotQuiet) {
+	if n, err := c.SendAndWait([]byte("abc"), true, &sent); n != 0 || !errors.Is(err, ErrNotQuiet) {
 		t.Errorf("with unread data: %d, %v", n, err)
 	}
-	if n, err := c.Ask([]byte("abc"), false, &sent); n != 3 || err != nil { // doesn't wait for more
+	if n, err := c.SendAndWait([]byte("abc"), false, &sent); n != 3 || err != nil { // doesn't wait for more
 		t.Errorf("with unread data that doesn't matter: %d, %v", n, err)
 	}
 	_ = c.Close()
-	if n, err := c.Ask([]byte("abc"), true, &sent); n != 0 || !errors.Is(err, net.ErrClosed) {
+	if n, err := c.SendAndWait([]byte("abc"), true, &sent); n != 0 || !errors.Is(err, net.ErrClosed) {
 		t.Errorf("closed: %d, %v", n, err)
 	}
 	if sent != 2 {

@@ -21,8 +21,8 @@ const (
 
 func (i *instance) isFailing() bool { return i.failures >= failingAt }
 
-// isResting reports whether the instance is failing, and its next test request isn't due yet.
-func (i *instance) isResting() bool { return i.isFailing() && time.Now().Before(i.nextProbe) }
+// isBackingOff reports whether the instance is failing, and its next test request isn't due yet.
+func (i *instance) isBackingOff() bool { return i.isFailing() && time.Now().Before(i.nextProbe) }
 
 // count updates an instance's count of failures: a failure raises it, and a success lowers it.
 func (p *Pool) count(i *instance, outcome Outcome) {

@@ -46,14 +46,14 @@ func (f *finder) trust() {
 func (f *finder) forwardedHeaders() {
 	for _, header := range forwardedHeaders {
 		isListed := slices.ContainsFunc(f.TrustedHeaders, func(name string) bool { return strings.EqualFold(name, header.name) })
-		if !isListed && clientconn.Believes(f.TrustedHeaders, header.name) {
+		if !isListed && clientconn.TrustsHeader(f.TrustedHeaders, header.name) {
 			f.warnAboutHeaders(fmt.Sprintf("%s is missing, but the gateway trusts it, so a visitor may be able to %s; "+
 				"add %[1]s if the proxy sets it, and otherwise -%[1]s", header.name, header.gain))
 		}
 	}
 
 	limitsCallers := f.setsLimit(func(l limitname.Limit) bool { return l.Owner == limitname.Caller || l.Owner == limitname.Address })
-	if limitsCallers && !clientconn.Believes(f.TrustedHeaders, "X-Forwarded-For") {
+	if limitsCallers && !clientconn.TrustsHeader(f.TrustedHeaders, "X-Forwarded-For") {
 		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller or IP address; " +
 			"configure the proxy to set X-Forwarded-For, and remove the minus")
 	}

@@ -74,8 +74,8 @@ func (r *riskyRange) widen(more ages, now time.Time) {
 	r.widenedAt = now
 }
 
-// commonRange is the upstream's risky range. It's learned from clients that had no queue of their own.
-type commonRange struct {
+// sharedRiskyRange is the upstream's risky range. It's learned from clients that had no queue of their own.
+type sharedRiskyRange struct {
 	riskyRange
 
 	first       netip.Addr // the client whose wasted slot began the range
@@ -83,14 +83,16 @@ type commonRange struct {
 }
 
 // widenFor widens the range, because a slot of this client was wasted.
-func (c *commonRange) widenFor(client netip.Addr, more ages, now time.Time) {
-	if c.at(now).areEmpty() {
-		*c = commonRange{first: client}
+func (r *sharedRiskyRange) widenFor(client netip.Addr, more ages, now time.Time) {
+	if r.at(now).areEmpty() {
+		*r = sharedRiskyRange{first: client}
 	}
-	if client != c.first {
-		c.isConfirmed = true
+	if client != r.first {
+		r.isConfirmed = true
 	}
-	c.widen(more, now)
+	r.widen(more, now)
 }
 
-func (c *commonRange) appliesTo(client netip.Addr) bool { return c.isConfirmed || client == c.first }
+func (r *sharedRiskyRange) appliesTo(client netip.Addr) bool {
+	return r.isConfirmed || client == r.first
+}

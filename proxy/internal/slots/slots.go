@@ -17,7 +17,7 @@ type Slots struct {
 	rotation list.List             // the same queues, in the order of their turns
 	waiting  int                   // number of requests in all queues
 	recent   recentSlots
-	common   commonRange
+	common   sharedRiskyRange
 }
 
 // New returns limit free slots.
