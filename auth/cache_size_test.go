@@ -36,7 +36,7 @@ func TestCache_IsBoundedInBytes(t *testing.T) {
 		"expired ones":            {Principal{ExpiresAt: time.Unix(1, 0)}, 1000, 1, 0, 1},
 	} {
 		c := emptyCache(t)
-		result := &verified{Principal: test.principal, sets: c.verifier.keySets()}
+		result := &verifiedPrincipal{Principal: test.principal, sets: c.verifier.keySets()}
 		for i := range test.added * test.times {
 			c.entries.Add(keyOf(i%test.added), result)
 		}

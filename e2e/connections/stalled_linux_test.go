@@ -14,16 +14,16 @@ import (
 const (
 	// stalledOpenFiles is the gateway's ulimit -n in these scenes. With hungOpenFiles, the descriptors for upstreams would run out
 	// while most of the listener is still free.
-	stalledOpenFiles = 2048
-	stalledPlaces    = stalledOpenFiles / 2
+	stalledOpenFiles    = 2048
+	stalledListenerSize = stalledOpenFiles / 2
 
-	stalledRequests = stalledPlaces * 3 / 2 // number of requests that come fast
-	leastStalled    = stalledPlaces * 2 / 3 // a little less than forwarded requests may have of one address's share
+	stalledRequests = stalledListenerSize * 3 / 2 // number of requests that come fast
+	leastStalled    = stalledListenerSize * 2 / 3 // a little less than forwarded requests may have of one address's share
 
 	stalledTime = clientconn.DefaultSendTimeout + 5*time.Second
 )
 
-// stalledScenes have GATEWAY_SEND_TIMEOUT=10m, and more customers who stop reading than the listener has places.
+// stalledScenes have GATEWAY_SEND_TIMEOUT=10m, and more customers who stop reading than the listener can hold.
 var stalledScenes = []hungScene{
 	{protocol: plainHTTP1},
 	{protocol: secureHTTP1, sharesAddress: true},
@@ -64,7 +64,7 @@ func (s hungScene) playStalled(t *testing.T, programs []program) {
 	renewImpatiently(time.Now())
 	time.Sleep(time.Until(end))
 
-	t.Logf("%d readers are stalled and %d were refused, with %d places in the listener", c.stalled.Load(), c.refused.Load(), stalledPlaces)
+	t.Logf("%d readers are stalled and %d were refused, with a listener for %d connections", c.stalled.Load(), c.refused.Load(), stalledListenerSize)
 	if got := c.stalled.Load(); got < leastStalled {
 		t.Errorf("%d readers are stalled, want at least %d", got, leastStalled)
 	}

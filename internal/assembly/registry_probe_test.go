@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 )
 
-func TestNeedsScout_UnlessTheReceiptsAreInRedis(t *testing.T) {
+func TestNeedsProbe_UnlessTheReceiptsAreInRedis(t *testing.T) {
 	t.Parallel()
 	const postgres, redis, file = configs.SchemePostgres, configs.SchemeRedis, configs.SchemeBolt
 
@@ -27,7 +27,7 @@ func TestNeedsScout_UnlessTheReceiptsAreInRedis(t *testing.T) {
 		settings.Store.Scheme = c.store
 		settings.AuditHistory.URL.Scheme = c.history
 
-		if got := needsScout(settings, !c.inMemory); got != c.want {
+		if got := needsProbe(settings, !c.inMemory); got != c.want {
 			t.Errorf("%+v: got %t", c, got)
 		}
 	}

@@ -72,12 +72,12 @@ func (g *Gateway) cancelForwarded(clients *clientconn.Listener) {
 // unrecorded returns the number of charges and end events that are still to come.
 func (g *Gateway) unrecorded() int { return g.records.Usage.Unbilled() + g.proxy.OpenStreams() }
 
-// awaitFewer waits until count returns 0, it hasn't fallen for the time of patience, or ctx ends.
-func awaitFewer(ctx context.Context, patience time.Duration, count func() int) {
+// awaitFewer waits until count returns 0, it hasn't fallen for stallTimeout, or ctx ends.
+func awaitFewer(ctx context.Context, stallTimeout time.Duration, count func() int) {
 	fewest := count()
 	fellAt := time.Now()
 
-	for fewest > 0 && time.Since(fellAt) < patience && wait.Sleep(ctx, cutOffPause) {
+	for fewest > 0 && time.Since(fellAt) < stallTimeout && wait.Sleep(ctx, cutOffPause) {
 		if left := count(); left < fewest {
 			fewest = left
 			fellAt = time.Now()

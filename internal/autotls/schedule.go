@@ -7,8 +7,8 @@ import (
 )
 
 const (
-	mergeInterval = time.Minute
-	storePatience = time.Minute // time without the store, after which a gateway orders by itself
+	mergeInterval    = time.Minute
+	storeOutageGrace = time.Minute // time without the store, after which a gateway orders by itself
 
 	orderHold     = 2 * time.Minute // also how long a gateway that crashes during an order stops the others
 	successHold   = time.Hour       // stops a loop if a clock is wrong, or the authority wants every certificate replaced

@@ -20,14 +20,14 @@ type Sized[K comparable, V any] interface {
 // Each Add also evicts a few of the oldest entries if isObsolete reports true for them, so short-lived values don't fill
 // the cache.
 func NewSized[K comparable, V any](maxBytes int, bytesOf func(V) int, isObsolete func(V) bool) Sized[K, V] {
-	c := &sized[K, V]{freeBytes: maxBytes, bytesOf: bytesOf, isObsolete: isObsolete}
+	c := &sizedCache[K, V]{freeBytes: maxBytes, bytesOf: bytesOf, isObsolete: isObsolete}
 	c.entries, _ = simplelru.NewLRU(math.MaxInt, func(_ K, value V) { c.freeBytes += bytesOf(value) }) // the size is valid
 	return c
 }
 
 const obsoletePerAdd = 2 // more than one, so that the cache can shrink
 
-type sized[K comparable, V any] struct {
+type sizedCache[K comparable, V any] struct {
 	bytesOf    func(V) int
 	isObsolete func(V) bool
 
@@ -36,7 +36,7 @@ type sized[K comparable, V any] struct {
 	freeBytes int
 }
 
-func (c *sized[K, V]) Add(key K, value V) {
+func (c *sizedCache[K, V]) Add(key K, value V) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 
@@ -54,19 +54,19 @@ func (c *sized[K, V]) Add(key K, value V) {
 	}
 }
 
-func (c *sized[K, V]) Get(key K) (value V, ok bool) {
+func (c *sizedCache[K, V]) Get(key K) (value V, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	return c.entries.Get(key)
 }
 
-func (c *sized[K, V]) Remove(key K) {
+func (c *sizedCache[K, V]) Remove(key K) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.entries.Remove(key)
 }
 
-func (c *sized[K, V]) Purge() {
+func (c *sizedCache[K, V]) Purge() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.entries.Purge()

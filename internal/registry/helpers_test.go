@@ -86,8 +86,8 @@ func (l *link) Read(_ context.Context, q changes.Query, visit func(changes.Chang
 	switch {
 	case q.Follows:
 		which = changes.Readers
-	case q.Scouts:
-		which = changes.Scout
+	case q.Probes:
+		which = changes.Prober
 	}
 	if l.refusesLogins.Load() && l.open[which].Load() == nil {
 		return errNoLogin
@@ -95,7 +95,7 @@ func (l *link) Read(_ context.Context, q changes.Query, visit func(changes.Chang
 
 	server := l.connect(which)
 	if q.Needs.Number > 0 && !slices.ContainsFunc(server.dump(), func(c changes.Change) bool { return c.Position == q.Needs }) {
-		return changes.ErrLacks
+		return changes.ErrMissingChange
 	}
 	if q.Commits && server.isFormer.Load() {
 		return errNoStandby

@@ -62,7 +62,7 @@ func (r *Registry) readPage(ctx context.Context) (hasMore bool, err error) {
 
 	last := r.state.last
 	hasLast := last.Number == 0
-	var page []decoded
+	var page []decodedChange
 	err = r.storage.Read(ctx, changes.Query{From: last.Number, Limit: 1 + changesPerRead, Follows: true}, func(change changes.Change) error {
 		if change.Position == last {
 			hasLast = true

@@ -42,11 +42,11 @@ type Registry struct {
 
 	first changes.Position // tells this registry from others; only the goroutine that reads uses it
 
-	file     atomic.Pointer[fileView]
-	fileMu   sync.Mutex    // held while file is replaced
-	writing  chan struct{} // has an element while a call writes
-	follower *follower     // nil for a Registry from Load
-	keeper   *keeper       // nil until KeepReceipts
+	file          atomic.Pointer[fileView]
+	fileMu        sync.Mutex     // held while file is replaced
+	writing       chan struct{}  // has an element while a call writes
+	follower      *follower      // nil for a Registry from Load
+	receiptKeeper *receiptKeeper // nil until KeepReceipts
 }
 
 func newRegistry(storage changes.Storage, config Config) *Registry {
@@ -84,12 +84,12 @@ func (r *Registry) Reserve(projects []uuid.UUID) {
 
 // Status describes a Registry.
 type Status struct {
-	Loaded   bool  // true once the registry has been read
-	Up       bool  // true if the last read has succeeded
-	Lacks    bool  // true if the registry lacks confirmed changes
-	Change   int64 // number of the last change that has been read
-	Projects int   // number of projects, without the removed ones
-	Keys     int   // number of issued and adopted keys in memory
+	Loaded       bool  // true once the registry has been read
+	Up           bool  // true if the last read has succeeded
+	LacksChanges bool  // true if the registry lacks confirmed changes
+	Change       int64 // number of the last change that has been read
+	Projects     int   // number of projects, without the removed ones
+	Keys         int   // number of issued and adopted keys in memory
 }
 
 // Status describes the Registry, which may be nil.
@@ -101,7 +101,7 @@ func (r *Registry) Status() Status {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 	return Status{
-		Loaded: r.loaded, Up: r.loaded && r.failure == nil, Lacks: len(r.missing) > 0,
+		Loaded: r.loaded, Up: r.loaded && r.failure == nil, LacksChanges: len(r.missing) > 0,
 		Change: r.state.last.Number, Projects: len(r.state.ids), Keys: len(r.state.keys) + len(r.state.adopted),
 	}
 }

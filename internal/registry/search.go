@@ -22,12 +22,12 @@ func (r *Registry) lastForSearch(ctx context.Context) (changes.Position, error) 
 //
 // Only the follower checks its server. The searchers' connections may lead to a former primary, which lacks the latest
 // changes, or has some that were never confirmed. So a search returns only what the follower has seen too.
-func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Duration) ([]decoded, error) {
+func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Duration) ([]decodedChange, error) {
 	limited, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 
 	found, err := r.readAll(limited, q)
-	if errors.Is(err, changes.ErrLacks) {
+	if errors.Is(err, changes.ErrMissingChange) {
 		r.storage.Reconnect(changes.Searchers)
 	}
 	if err != nil && limited.Err() == nil && r.follower != nil { // a search that was too slow would hold the follower up
@@ -37,11 +37,11 @@ func (r *Registry) search(ctx context.Context, q changes.Query, timeout time.Dur
 		return nil, fmt.Errorf("the registry can't be read: %w", err)
 	}
 
-	return slices.DeleteFunc(found, func(change decoded) bool { return change.Number > q.Needs.Number }), nil
+	return slices.DeleteFunc(found, func(change decodedChange) bool { return change.Number > q.Needs.Number }), nil
 }
 
 // searchAsFollower borrows the follower's connection. Searches take turns, so that the follower waits for one at most.
-func (r *Registry) searchAsFollower(ctx context.Context, q changes.Query) ([]decoded, error) {
+func (r *Registry) searchAsFollower(ctx context.Context, q changes.Query) ([]decodedChange, error) {
 	select {
 	case r.follower.lent <- struct{}{}:
 		defer func() { <-r.follower.lent }()
@@ -57,7 +57,7 @@ func (r *Registry) searchAsFollower(ctx context.Context, q changes.Query) ([]dec
 	return r.readAll(ctx, q)
 }
 
-func (r *Registry) readAll(ctx context.Context, q changes.Query) (found []decoded, err error) {
+func (r *Registry) readAll(ctx context.Context, q changes.Query) (found []decodedChange, err error) {
 	err = r.storage.Read(ctx, q, func(change changes.Change) error {
 		d, err := decode(change)
 		found = append(found, d)

@@ -61,9 +61,9 @@ func TestSearch_WorksWhileLoginsAreRefused(t *testing.T) {
 
 		g.link.refusesLogins.Store(true)
 		s.second.link.refusesLogins.Store(true)
-		time.Sleep(3 * scoutInterval)
+		time.Sleep(3 * probeInterval)
 		if g.link.open[changes.Searchers].Load() == nil {
-			t.Error("the scout has closed the searchers' connections")
+			t.Error("the prober has closed the searchers' connections")
 		}
 		s.second.wantHistory("at a gateway that has never searched", s.db, "")
 	})

@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// scoutInterval leaves a gateway time to move within the ten seconds that a revocation may take.
-const scoutInterval = 5 * time.Second
+// probeInterval leaves a gateway time to move within the ten seconds that a revocation may take.
+const probeInterval = 5 * time.Second
 
 var errOtherRegistry = errors.New("its database now has another registry, whose first change differs; " +
 	"correct the database or GATEWAY_REGISTRY, or restart the gateway if it's meant to use that registry")
@@ -67,10 +67,10 @@ func (r *Registry) confirmRestore(ctx context.Context) (isRestored bool, err err
 	return true, nil
 }
 
-// scout looks for a newer server until ctx ends: see [ReceiptsConfig.Scouts]. It has a connection of its
+// probe looks for a newer server until ctx ends: see [ReceiptsConfig.Probes]. It has a connection of its
 // own for that. If the follower got a new one without evidence, it could end up at a former primary.
-func (r *Registry) scout(ctx context.Context) {
-	for wait.Sleep(ctx, scoutInterval) {
+func (r *Registry) probe(ctx context.Context) {
+	for wait.Sleep(ctx, probeInterval) {
 		if r.hasNewerServer(ctx) {
 			r.storage.Reconnect(changes.Readers)
 		}
@@ -82,20 +82,20 @@ func (r *Registry) scout(ctx context.Context) {
 func (r *Registry) hasNewerServer(ctx context.Context) bool {
 	next := r.Status().Change + 1
 	hasNext := func(commits bool) bool {
-		found, err := r.positions(ctx, changes.Query{Numbers: []int64{next}, Scouts: true, Commits: commits})
+		found, err := r.positions(ctx, changes.Query{Numbers: []int64{next}, Probes: true, Commits: commits})
 		return err == nil && len(found) > 0
 	}
 
-	r.storage.Reconnect(changes.Scout)
+	r.storage.Reconnect(changes.Prober)
 	if !hasNext(false) || r.CatchUp(ctx) != nil || r.Status().Change >= next {
 		return false
 	}
 	return hasNext(true)
 }
 
-// reunite is called when an append has found another end of the table than the follower does, so that the two use
+// reconnectLagging is called when an append has found another end of the table than the follower does, so that the two use
 // different servers. It connects the one again that has less, and returns the error for the call.
-func (r *Registry) reunite(appendErr error) error {
+func (r *Registry) reconnectLagging(appendErr error) error {
 	if errors.Is(appendErr, changes.ErrOlder) {
 		r.storage.Reconnect(changes.Writer)
 	} else {

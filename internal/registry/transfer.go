@@ -17,39 +17,39 @@ import (
 	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
-// Imported says what Import has done with the projects of the file.
-type Imported struct {
+// ImportResult says what Import has done with the projects of the file.
+type ImportResult struct {
 	Added       []uuid.UUID
-	Existing    []uuid.UUID // the registry had them already; they got only the file's revocations and its suspension
-	Skipped     []Skipped   // they have to stay in the file
-	Revocations int         // number of revocations that were added
+	Existing    []uuid.UUID      // the registry had them already; they got only the file's revocations and its suspension
+	Skipped     []SkippedProject // they have to stay in the file
+	Revocations int              // number of revocations that were added
 }
 
-// Skipped is a project that Import has left out.
-type Skipped struct {
+// SkippedProject is a project that Import has left out.
+type SkippedProject struct {
 	Project uuid.UUID
 	Why     string // a phrase like "it's a manager"
 }
 
 // Import copies the projects of the file and their revocations, all or none. Repeating it changes nothing.
-func (r *Registry) Import(ctx context.Context) (result Imported, err error) {
+func (r *Registry) Import(ctx context.Context) (result ImportResult, err error) {
 	err = r.write(ctx, Author{RequestID: uuid.NewString(), KeyID: "gateway registry import"}, func(d *draft) error {
 		i := importer{draft: d, newNames: nameIndex{}}
 		var mistakes []error
 		for _, id := range d.file.file.IDs() {
 			if why := r.whyNotImported(d, id); why != "" {
-				i.Skipped = append(i.Skipped, Skipped{id, why})
+				i.Skipped = append(i.Skipped, SkippedProject{id, why})
 			} else if err := i.add(id); err != nil && len(mistakes) < maxFindings {
 				line := d.file.file.Project(id).Line
 				mistakes = append(mistakes, errors.New(d.file.file.Warning(line, "projects."+id.String(), err.Error())))
 			}
 		}
 
-		result = i.Imported
+		result = i.ImportResult
 		return errors.Join(mistakes...)
 	})
 	if err != nil {
-		return Imported{}, err
+		return ImportResult{}, err
 	}
 	return result, nil
 }
@@ -72,7 +72,7 @@ func (r *Registry) whyNotImported(d *draft, id uuid.UUID) string {
 
 type importer struct {
 	*draft
-	Imported
+	ImportResult
 	newNames nameIndex // the added projects
 }
 

@@ -17,13 +17,13 @@ func (r *Registry) Policy() *policy.Policy { return r.fileView().combined }
 func (r *Registry) PolicyVersion() any { return [2]any{r.config.File(), r.lastChange()} }
 
 // View returns the registered projects, for a version of the file that isn't the current one.
-func (r *Registry) View() policy.Registry { return registered{r} }
+func (r *Registry) View() policy.Registry { return policyView{r} }
 
 // fileView is what the Registry derives from one version of the policy file.
 type fileView struct {
 	file     *policy.Policy
 	combined *policy.Policy
-	named    func() named
+	named    func() namedProjects
 }
 
 func (r *Registry) fileView() *fileView {
@@ -38,7 +38,7 @@ func (r *Registry) fileView() *fileView {
 		return view
 	}
 
-	view := &fileView{file: file, combined: file.WithRegistry(r.View()), named: sync.OnceValue(func() named { return namedIn(file) })}
+	view := &fileView{file: file, combined: file.WithRegistry(r.View()), named: sync.OnceValue(func() namedProjects { return namedIn(file) })}
 	r.file.Store(view)
 	return view
 }
@@ -50,16 +50,16 @@ func (v *fileView) isEnoughFor(id uuid.UUID) bool {
 	return v.named().privileged[id] || (entry.Listed() && !entry.HasOnlyAllowedIPs)
 }
 
-// named says which projects a policy file names.
-type named struct {
+// namedProjects says which projects a policy file names.
+type namedProjects struct {
 	listed     []uuid.UUID        // the projects with an entry, in order
 	privileged map[uuid.UUID]bool // the projects in a route or an issuer
 	projects   map[uuid.UUID]bool // both of the above
 	names      nameIndex          // the listed projects
 }
 
-func namedIn(file *policy.Policy) named {
-	n := named{privileged: map[uuid.UUID]bool{}, projects: map[uuid.UUID]bool{}, names: nameIndex{}}
+func namedIn(file *policy.Policy) namedProjects {
+	n := namedProjects{privileged: map[uuid.UUID]bool{}, projects: map[uuid.UUID]bool{}, names: nameIndex{}}
 	for _, id := range file.IDs() {
 		if project := file.Project(id); project.Listed() {
 			n.listed = append(n.listed, id)
@@ -87,12 +87,12 @@ func namedIn(file *policy.Policy) named {
 	return n
 }
 
-// registered shows the state to the policy.
-type registered struct{ r *Registry }
+// policyView shows the state to the policy.
+type policyView struct{ r *Registry }
 
-var _ policy.Registry = registered{}
+var _ policy.Registry = policyView{}
 
-func (v registered) Registration(id uuid.UUID) *policy.Registration {
+func (v policyView) Registration(id uuid.UUID) *policy.Registration {
 	v.r.mu.RLock()
 	defer v.r.mu.RUnlock()
 	if p := v.r.state.projects[id]; p != nil {
@@ -101,13 +101,13 @@ func (v registered) Registration(id uuid.UUID) *policy.Registration {
 	return nil
 }
 
-func (v registered) IDs() []uuid.UUID {
+func (v policyView) IDs() []uuid.UUID {
 	v.r.mu.RLock()
 	defer v.r.mu.RUnlock()
 	return slices.Clone(v.r.state.ids)
 }
 
-func (v registered) Sets(field string) bool {
+func (v policyView) Sets(field string) bool {
 	v.r.mu.RLock()
 	defer v.r.mu.RUnlock()
 	return v.r.state.fields[field] > 0

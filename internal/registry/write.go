@@ -59,8 +59,8 @@ func (r *Registry) write(ctx context.Context, author Author, decide func(*draft)
 	}
 
 	// The change holds without its receipt too, so a failing store only delays the call.
-	if r.keeper != nil {
-		_ = r.keeper.await(ctx, receiptWait)
+	if r.receiptKeeper != nil {
+		_ = r.receiptKeeper.await(ctx, receiptWait)
 	}
 	return nil
 }
@@ -71,16 +71,16 @@ func (r *Registry) writeInTurn(ctx context.Context, author Author, decide func(*
 	}
 
 	// The calls of one gateway take turns, because of several at once only one could succeed.
-	patience, cancel := context.WithTimeout(ctx, max(leastWriteWait, r.config.Timeout))
+	limited, cancel := context.WithTimeout(ctx, max(leastWriteWait, r.config.Timeout))
 	defer cancel()
 	select {
 	case r.writing <- struct{}{}:
 		defer func() { <-r.writing }()
-	case <-patience.Done():
+	case <-limited.Done():
 		return errBusy
 	}
 
-	for patience.Err() == nil {
+	for limited.Err() == nil {
 		last, err := r.attempt(ctx, author, decide)
 		if !errors.Is(err, changes.ErrBehind) {
 			return err
@@ -90,7 +90,7 @@ func (r *Registry) writeInTurn(ctx context.Context, author Author, decide func(*
 			return notApplied(err)
 		}
 		if r.lastChange() == last { // another attempt would fail in the same way
-			err = r.reunite(err)
+			err = r.reconnectLagging(err)
 			r.noteWrite(err)
 			return err
 		}

@@ -35,5 +35,5 @@ func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
 		to <- prometheus.MustNewConstMetric(allFailing, prometheus.GaugeValue, float64(failing))
 	})
 	// List the descriptions explicitly. A first collection wouldn't show them if the policy has no issuer yet.
-	return &shared{Collector: collect, descriptions: []*prometheus.Desc{keys, fetches, failures, successful, lastSuccess, allFailing}}
+	return &sharedCollector{Collector: collect, descriptions: []*prometheus.Desc{keys, fetches, failures, successful, lastSuccess, allFailing}}
 }

@@ -52,21 +52,21 @@ func Share(metrics prometheus.Collector, with prometheus.Registerer) (remove fun
 		metrics.Describe(described)
 	}()
 
-	s := &shared{Collector: metrics}
+	s := &sharedCollector{Collector: metrics}
 	for description := range described {
 		s.descriptions = append(s.descriptions, description)
 	}
 	return func() { with.Unregister(s) }, with.Register(s)
 }
 
-// shared is a collector with fixed descriptions. A registry identifies a collector by them, so they must not change.
-type shared struct {
+// sharedCollector is a collector with fixed descriptions. A registry identifies a collector by them, so they must not change.
+type sharedCollector struct {
 	prometheus.Collector
 	descriptions []*prometheus.Desc
 }
 
 // Describe implements prometheus.Collector.
-func (s *shared) Describe(to chan<- *prometheus.Desc) {
+func (s *sharedCollector) Describe(to chan<- *prometheus.Desc) {
 	for _, description := range s.descriptions {
 		to <- description
 	}

@@ -50,7 +50,7 @@ func (r *reloadable) reload(routes string) {
 
 // succeed counts a request that an instance has answered with 200.
 func (r *reloadable) succeed(route, instance string) {
-	r.Count(&Forwarded{
+	r.Count(&ForwardedRequest{
 		Route: route, Status: 200, Code: None, Duration: 3 * time.Second,
 		Instance: instance, UpstreamTime: 2 * time.Second, Overhead: time.Second, HasOverhead: true,
 	})
@@ -96,8 +96,8 @@ func TestRoutes_CountsByRouteAndInstance(t *testing.T) {
 	r.succeed("/a", "one:81")
 	r.succeed("/a", "two")
 	r.succeed("GET /a/{id}", "two")
-	r.Count(&Forwarded{Status: 502, Code: "upstream_unavailable", Duration: 5 * time.Second, UpstreamTime: 4 * time.Second})
-	r.Count(&Forwarded{Route: "/a", Status: 504, Code: "upstream_timeout", Duration: 30 * time.Second}) // it got no slot
+	r.Count(&ForwardedRequest{Status: 502, Code: "upstream_unavailable", Duration: 5 * time.Second, UpstreamTime: 4 * time.Second})
+	r.Count(&ForwardedRequest{Route: "/a", Status: 504, Code: "upstream_timeout", Duration: 30 * time.Second}) // it got no slot
 
 	r.want("gateway_route_requests_total", series{
 		"none /a 200": 2, "none GET /a/{id} 200": 1, "upstream_unavailable none 502": 1, "upstream_timeout /a 504": 1,
@@ -110,7 +110,7 @@ func TestRoutes_CountsByRouteAndInstance(t *testing.T) {
 
 func TestRoutes_CountsRefusalsWithoutTheirTimes(t *testing.T) {
 	r := newReloadable(t, `/a: {upstream: "http://one"}`)
-	r.Count(&Forwarded{
+	r.Count(&ForwardedRequest{
 		Route: "/a", Status: 408, Code: "request_timeout", IsRefusal: true, Duration: 31 * time.Second,
 		Instance: "one", UpstreamTime: 30 * time.Second, Overhead: time.Second, HasOverhead: true,
 	})
@@ -125,7 +125,7 @@ func TestRoutes_CountsRefusalsWithoutTheirTimes(t *testing.T) {
 // Prometheus reports a quantile beyond the last bucket as that bucket's bound, so slower requests would all look alike.
 func TestRoutes_HistogramsReachTenMinutes(t *testing.T) {
 	r := newReloadable(t, "/a: {upstream: http://one}")
-	r.Count(&Forwarded{Route: "/a", Status: 200, Code: None, Duration: 65 * time.Second, Instance: "one", UpstreamTime: 65 * time.Second})
+	r.Count(&ForwardedRequest{Route: "/a", Status: 200, Code: None, Duration: 65 * time.Second, Instance: "one", UpstreamTime: 65 * time.Second})
 
 	scrape := httptest.NewRecorder()
 	Handler(slog.Default(), prometheus.NewRegistry(), r.registry).ServeHTTP(scrape, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", nil))

@@ -64,7 +64,7 @@ type filesRead struct {
 // searchFiles calls found with each event that a search prints. The first lines of unfinished requests come last, and
 // only for people: a program expects a status in each row.
 func (p process) searchFiles(f auditFlags, q audit.Query, found func(*audit.Entry) error) (read filesRead, err error) {
-	unfinished := logfile.NewUnfinished()
+	unfinished := logfile.NewUnfinishedRequests()
 	read.covered, err = p.readEventFiles(f.files, func(e *audit.Entry) error {
 		unfinished.Add(&e.Event)
 		if !isWanted(q, e) {

@@ -19,7 +19,7 @@ func (p Program) printFilters(out io.Writer, from *policy.Policy) {
 	}
 
 	label := "filters"
-	if p.isStock() {
+	if p.hasNoHooks() {
 		label = "filters that your Go program needs, and gateway serve lacks"
 	}
 	if slices.Sort(names); len(names) > 0 {
@@ -32,7 +32,7 @@ func (p Program) printFilters(out io.Writer, from *policy.Policy) {
 //
 // A filter that no route names is fine here, because a program is rolled out before the policy that uses it.
 func (p Program) missingFilters(settings configs.Settings) []string {
-	if p.isStock() {
+	if p.hasNoHooks() {
 		return nil
 	}
 	return ineffective.MissingFilters(settings, settings.Policy, slices.Collect(maps.Keys(p.Filters)))

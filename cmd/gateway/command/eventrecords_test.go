@@ -13,7 +13,7 @@ import (
 func recordsOf(t *testing.T, events ...audit.Event) string {
 	t.Helper()
 	var screen strings.Builder
-	out := table.Sized{Writer: &screen, Width: 80}
+	out := table.SizedWriter{Writer: &screen, Width: 80}
 	records := &eventRecords{
 		out:         out,
 		explainLoss: func(*audit.Entry) string { return "The lease was freed." },

@@ -89,7 +89,7 @@ func (p process) keyInspect(ctx context.Context, args []string) error {
 
 // inspect verifies a credential as a gateway with these settings would. An invalid credential isn't an error: the
 // result says why it was refused.
-func inspect(settings configs.Settings, projects known, credential string) (inspection, error) {
+func inspect(settings configs.Settings, projects knownProjects, credential string) (inspection, error) {
 	if projects.registry.Checks([]byte(credential)) {
 		return inspectKey(projects, []byte(credential))
 	}
@@ -138,7 +138,7 @@ func claimedSubject(refusal *auth.Refusal, token string) string {
 
 // inspectKey looks an issued or adopted key up. Without the registry, that is an error and not a refusal, so that a leaked
 // key isn't taken for a dead one.
-func inspectKey(projects known, key []byte) (inspection, error) {
+func inspectKey(projects knownProjects, key []byte) (inspection, error) {
 	id := issuedkey.HashOf(key).ID()
 	switch {
 	case issuedkey.Is(key) && !issuedkey.IsWhole(key):
@@ -160,7 +160,7 @@ func inspectKey(projects known, key []byte) (inspection, error) {
 }
 
 // adoptionDoubts returns a warning if a credential may be an adopted key, but the registry doesn't have it, or wasn't read.
-func adoptionDoubts(projects known, credential []byte) []string {
+func adoptionDoubts(projects knownProjects, credential []byte) []string {
 	if issuedkey.FormOf(credential) != issuedkey.Adoptable || projects.registry.Checks(credential) {
 		return nil
 	}

@@ -24,7 +24,7 @@ type sender struct {
 // identify verifies a credential as a gateway would whose policy is in file. If credential is "-", the credential is
 // read from stdin instead. data is the value of --data: the folder with the secret of gateway dev, or "" to use the
 // secret that the environment names.
-func (p process) identify(projects known, credential, file, data string) (*sender, error) {
+func (p process) identify(projects knownProjects, credential, file, data string) (*sender, error) {
 	p.environ = maps.Clone(p.environ)
 	p.environ["GATEWAY_POLICY_FILE"] = file
 	settings, err := p.keySettings(data)

@@ -17,20 +17,20 @@ import (
 // registryTimeout limits the time that a command takes to read the whole registry.
 const registryTimeout = 30 * time.Second
 
-// known is what a command knows about projects: the policy file, and the registry if there is one.
-type known struct {
+// knownProjects is what a command knows about projects: the policy file, and the registry if there is one.
+type knownProjects struct {
 	policy   *policy.Policy     // has the registered projects too, unless unseen is set
 	registry *registry.Registry // nil if none is set, or it can't be read
 	unseen   error              // why the registry can't be read
 }
 
 // readKnown adds the registry that the settings name to their policy. It creates no file or table.
-func readKnown(ctx context.Context, settings configs.Settings) known {
+func readKnown(ctx context.Context, settings configs.Settings) knownProjects {
 	return readKnownWith(ctx, settings, func() (changes.Storage, error) { return openRegistryReader(settings.Registry) })
 }
 
-func readKnownWith(ctx context.Context, settings configs.Settings, open func() (changes.Storage, error)) known {
-	k := known{policy: settings.Policy}
+func readKnownWith(ctx context.Context, settings configs.Settings, open func() (changes.Storage, error)) knownProjects {
+	k := knownProjects{policy: settings.Policy}
 	if settings.Registry.Scheme == "" {
 		return k
 	}
@@ -57,13 +57,13 @@ func readKnownWith(ctx context.Context, settings configs.Settings, open func() (
 }
 
 // knownWith is like readKnown, for a command that reads a policy file by itself, and may lack the gateway's other settings.
-func (p process) knownWith(ctx context.Context, file *policy.Policy) (known, error) {
+func (p process) knownWith(ctx context.Context, file *policy.Policy) (knownProjects, error) {
 	settings, err := configs.LoadStore(map[string]string{
 		"GATEWAY_REGISTRY":          p.environ["GATEWAY_REGISTRY"],
 		"GATEWAY_REGISTRY_MANAGERS": p.environ["GATEWAY_REGISTRY_MANAGERS"],
 	})
 	if err != nil {
-		return known{}, err
+		return knownProjects{}, err
 	}
 
 	settings.Policy = file
@@ -71,7 +71,7 @@ func (p process) knownWith(ctx context.Context, file *policy.Policy) (known, err
 }
 
 // gaps returns a warning if the registry can't be read.
-func (k known) gaps() []string {
+func (k knownProjects) gaps() []string {
 	if k.unseen == nil {
 		return nil
 	}
@@ -79,7 +79,7 @@ func (k known) gaps() []string {
 }
 
 // findings returns the places where the policy file doesn't fit the registry, such as a plan that it has dropped.
-func (k known) findings() (warnings []string) {
+func (k knownProjects) findings() (warnings []string) {
 	for _, problem := range k.registry.Problems() {
 		warnings = append(warnings, problem.String())
 	}
@@ -87,4 +87,6 @@ func (k known) findings() (warnings []string) {
 }
 
 // warnings returns the warnings about the policy file, by itself and together with the registry.
-func (k known) warnings() []string { return slices.Concat(k.policy.Warnings(), k.gaps(), k.findings()) }
+func (k knownProjects) warnings() []string {
+	return slices.Concat(k.policy.Warnings(), k.gaps(), k.findings())
+}

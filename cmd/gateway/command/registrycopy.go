@@ -26,7 +26,7 @@ func (p process) registryCopy(ctx context.Context, args []string) (err error) {
 
 	from, fromErr := p.registrySettings(fromURL)
 	to, toErr := p.registrySettings(toURL)
-	if err := errors.Join(blameArgument("FROM", fromErr), blameArgument("TO", toErr)); err != nil {
+	if err := errors.Join(nameArgumentInError("FROM", fromErr), nameArgumentInError("TO", toErr)); err != nil {
 		return err
 	}
 	if string(from.Registry.Bytes()) == string(to.Registry.Bytes()) && from.Registry.Path == to.Registry.Path {
@@ -38,21 +38,21 @@ func (p process) registryCopy(ctx context.Context, args []string) (err error) {
 
 	source, err := openRegistryReader(from.Registry)
 	if err != nil {
-		return blameArgument("FROM", err)
+		return nameArgumentInError("FROM", err)
 	}
 	defer func() { err = errors.Join(err, source.Close()) }()
 
 	// A mistyped source looks empty, and must not leave an empty target that a gateway would accept.
 	switch found, err := hasChangesFrom(ctx, source, 1); {
 	case err != nil:
-		return blameArgument("FROM", err)
+		return nameArgumentInError("FROM", err)
 	case !found:
 		return fmt.Errorf("FROM: there is no registry with changes at %s; check the URL", from.Registry)
 	}
 
 	target, err := openRegistryWriter(to)
 	if err != nil {
-		return blameArgument("TO", err)
+		return nameArgumentInError("TO", err)
 	}
 	defer func() { err = errors.Join(err, target.Close()) }()
 
@@ -109,8 +109,8 @@ func (p process) registrySettings(argument string) (configs.Settings, error) {
 	return settings, err
 }
 
-// blameArgument rewrites an error about GATEWAY_REGISTRY so that it names an argument instead. err may be nil.
-func blameArgument(name string, err error) error {
+// nameArgumentInError rewrites an error about GATEWAY_REGISTRY so that it names an argument instead. err may be nil.
+func nameArgumentInError(name string, err error) error {
 	if err == nil {
 		return nil
 	}

@@ -59,7 +59,7 @@ func (p process) registryImport(ctx context.Context, args []string) (err error) 
 	return err
 }
 
-func describeImport(imported registry.Imported, path string) string {
+func describeImport(imported registry.ImportResult, path string) string {
 	var text strings.Builder
 	fmt.Fprintf(&text, "imported %s (projects: %d, revocations: %d)\n", path, len(imported.Added), imported.Revocations)
 	if n := len(imported.Existing); n > 0 {

@@ -45,7 +45,7 @@ func (p process) storeCopy(ctx context.Context, args []string) (err error) {
 	for _, side := range []*copySide{from, to} {
 		s, failed := side.open(side.settings)
 		if failed != nil {
-			return side.blame(failed)
+			return side.nameInError(failed)
 		}
 		defer func() { err = errors.Join(err, s.Close()) }()
 		side.store = s
@@ -140,7 +140,7 @@ func (s *copySide) load(p process) (err error) {
 	environ["GATEWAY_REDIS_MODE"] = cmp.Or(s.redisMode, environ["GATEWAY_REDIS_MODE"], "single")
 
 	if s.settings, err = p.loadStore(environ); err != nil {
-		return s.blame(err)
+		return s.nameInError(err)
 	}
 	return nil
 }
@@ -158,7 +158,7 @@ func appliesTo(scheme, setting string) bool {
 	return true
 }
 
-// blame rewrites an error about GATEWAY_STORE so that it names the argument, FROM or TO, instead.
-func (s *copySide) blame(err error) error {
+// nameInError rewrites an error about GATEWAY_STORE so that it names the argument, FROM or TO, instead.
+func (s *copySide) nameInError(err error) error {
 	return fmt.Errorf("%s: %w", s.name, input.WithoutSetting(err, "GATEWAY_STORE"))
 }

@@ -31,7 +31,7 @@ func TestUsageTable_NarrowTerminalKeepsIdentityAndEstimates(t *testing.T) {
 	byCaller := usageapi.Query{Query: usage.Query{By: usage.ByCaller}}
 
 	var screen strings.Builder
-	if err := printUsageTable(table.Sized{Writer: &screen, Width: 20}, io.Discard, byCaller, rows); err != nil {
+	if err := printUsageTable(table.SizedWriter{Writer: &screen, Width: 20}, io.Discard, byCaller, rows); err != nil {
 		t.Fatal(err)
 	}
 	wantTexts(t, screen.String(), rows[0].ProjectID.String(), rows[1].ProjectID.String(), rows[2].ProjectID.String(), "estimate: true")

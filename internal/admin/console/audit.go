@@ -23,7 +23,7 @@ type auditData struct {
 	History  *History
 	Events   []EventRow // the latest first
 	Older    string     // path of the page with older events; empty if there are none
-	Omitted  Omitted
+	Omitted  OmittedRequests
 	Coverage string
 	Command  string // command line that exports all events of this search
 }

@@ -17,8 +17,8 @@ import (
 // maxFound is how many projects, keys and jobs a search shows. Each kind has this limit.
 const maxFound = 10
 
-// Found is what a search has found besides locks.
-type Found struct {
+// SearchResults has what a search has found besides locks.
+type SearchResults struct {
 	Projects []Project
 	Keys     KeyTable
 	Jobs     jobsData
@@ -29,13 +29,13 @@ type Found struct {
 type foundRequests struct {
 	Rows    []EventRow
 	More    bool // true if the history may have others
-	Omitted Omitted
+	Omitted OmittedRequests
 	Problem error // why the history can't be read
 }
 
 // findByName returns the projects, keys and jobs whose name or id contains a text, in any letter case, and the
 // requests that have the text as an id.
-func (c *Console) findByName(ctx context.Context, text string) (found Found) {
+func (c *Console) findByName(ctx context.Context, text string) (found SearchResults) {
 	if text == "" {
 		return found
 	}

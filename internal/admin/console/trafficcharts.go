@@ -31,7 +31,7 @@ var (
 type plot struct {
 	view   view
 	steps  []report.Step
-	unread *Unread // nil if the report has its whole span; it has no width yet
+	unread *UnreadArea // nil if the report has its whole span; it has no width yet
 }
 
 // charts draws the requests by their result and, if the report has times, their durations.
@@ -70,7 +70,7 @@ func (p plot) chart(label string, series []Series, values func(*report.Step) []i
 	columns := append(make([]Column, space), stepColumns(p.view, p.steps, values)...)
 	chart := newChart(label, series, columns, 0, "")
 	if p.unread != nil {
-		chart.Unread = &Unread{Width: chart.Bars[space].X, Text: p.unread.Text, Link: p.unread.Link}
+		chart.Unread = &UnreadArea{Width: chart.Bars[space].X, Text: p.unread.Text, Link: p.unread.Link}
 	}
 	return chart
 }

@@ -93,7 +93,7 @@ func (h *http2Conn) sendTimeout() time.Duration {
 	return h.conn.listener.SendTimeout
 }
 
-// write writes to the parent's socket. It notes a timeout, because x/net doesn't tell the streams why their connection has ended.
+// write writes to the socket. It notes a timeout, because x/net doesn't tell the streams why their connection has ended.
 func (h *http2Conn) write(p []byte) (int, error) {
 	h.writingSince.Store(clock())
 	defer h.writingSince.Store(0)

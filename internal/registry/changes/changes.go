@@ -41,17 +41,17 @@ type Query struct {
 
 	Limit int // largest number of changes; 0 means no limit
 
-	// Needs makes the read fail with ErrLacks unless the table has this change. The zero Position needs nothing, and is the
-	// only one that can be combined with Latest.
+	// Needs makes the read fail with ErrMissingChange unless the table has this change. The zero Position needs nothing, and
+	// is the only one that can be combined with Latest.
 	Needs Position
 
 	// Follows marks a read that keeps a gateway up to date. It never waits for the other reads, which may be slow.
 	Follows bool
 
-	// Scouts marks a read that looks for a newer server. It has a connection of its own, because that is replaced often.
-	Scouts bool
+	// Probes marks a read that looks for a newer server. It has a connection of its own, because that is replaced often.
+	Probes bool
 
-	// Numbers selects the changes with these numbers, in any order. If it isn't empty, only Follows, Scouts and Commits may
+	// Numbers selects the changes with these numbers, in any order. If it isn't empty, only Follows, Probes and Commits may
 	// be set.
 	Numbers []int64
 
@@ -66,13 +66,13 @@ type Connections int
 // The connections, by their use.
 const (
 	Readers   Connections = iota // for the reads with Query.Follows, and the searchers too
-	Searchers                    // for the reads with neither Query.Follows nor Query.Scouts
-	Scout                        // for the reads with Query.Scouts
+	Searchers                    // for the reads with neither Query.Follows nor Query.Probes
+	Prober                       // for the reads with Query.Probes
 	Writer                       // for Append
 )
 
-// ErrLacks is the error of a read whose server doesn't have [Query.Needs]. Nothing was visited.
-var ErrLacks = errors.New("its server is missing the last change; if that is a former primary, stop it")
+// ErrMissingChange is the error of a read whose server doesn't have [Query.Needs]. Nothing was visited.
+var ErrMissingChange = errors.New("its server is missing the last change; if that is a former primary, stop it")
 
 // Errors of [Storage.Append]. After any other error, the changes may be stored or not.
 var (

@@ -46,7 +46,7 @@ func checkReceipts(t *testing.T, rows lists.Storage) {
 	r, stop := follow(emptyRegistry{}, rows)
 	defer stop()
 
-	testkit.Eventually(t, "the release's receipts show that an empty registry lacks changes", func() bool { return r.Status().Lacks })
+	testkit.Eventually(t, "the release's receipts show that an empty registry lacks changes", func() bool { return r.Status().LacksChanges })
 }
 
 // WantNoLoss checks that a registry has the changes of the release's receipts. The loss that a manager has accepted stays

@@ -13,23 +13,23 @@ import (
 
 // At returns a context that ends at the given time. It can't be canceled, and has no values. Its timer starts only when
 // something waits for it.
-func At(end time.Time) context.Context { return &fixed{end: end} }
+func At(end time.Time) context.Context { return &fixedContext{end: end} }
 
 // Outlasts reports whether ctx is certain not to end within d. That's known only of a context from [At]: one that is
 // derived from it can be canceled.
 func Outlasts(ctx context.Context, d time.Duration) bool {
-	f, ok := ctx.(*fixed)
+	f, ok := ctx.(*fixedContext)
 	return ok && time.Until(f.end) > d
 }
 
-type fixed struct {
+type fixedContext struct {
 	end time.Time
 
 	start sync.Once
 	timed context.Context // has the timer; read it through withTimer
 }
 
-func (f *fixed) withTimer() context.Context {
+func (f *fixedContext) withTimer() context.Context {
 	f.start.Do(func() {
 		ctx, cancel := context.WithDeadline(context.Background(), f.end) //nolint:gosec // only its timer ends it
 		_ = cancel
@@ -38,20 +38,20 @@ func (f *fixed) withTimer() context.Context {
 	return f.timed
 }
 
-func (f *fixed) Deadline() (time.Time, bool) { return f.end, true }
+func (f *fixedContext) Deadline() (time.Time, bool) { return f.end, true }
 
-func (f *fixed) Done() <-chan struct{} { return f.withTimer().Done() }
+func (f *fixedContext) Done() <-chan struct{} { return f.withTimer().Done() }
 
-func (f *fixed) Err() error {
+func (f *fixedContext) Err() error {
 	if time.Now().Before(f.end) {
 		return nil
 	}
 	return f.withTimer().Err()
 }
 
-func (*fixed) Value(any) any { return nil }
+func (*fixedContext) Value(any) any { return nil }
 
 // AfterFunc is for package context. Without it, each context that is derived from this one would need a goroutine.
-func (f *fixed) AfterFunc(call func()) (stop func() bool) {
+func (f *fixedContext) AfterFunc(call func()) (stop func() bool) {
 	return context.AfterFunc(f.withTimer(), call)
 }

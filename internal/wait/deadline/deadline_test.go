@@ -36,7 +36,7 @@ func TestAt_EndsOnTime(t *testing.T) {
 
 func TestAt_NeedsNoTimerUntilItEnds(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		ctx := &fixed{end: time.Now().Add(time.Second)}
+		ctx := &fixedContext{end: time.Now().Add(time.Second)}
 		_, _ = ctx.Deadline()
 		_ = ctx.Value("key")
 		if err := ctx.Err(); err != nil || ctx.timed != nil {

@@ -135,7 +135,7 @@ func selectChanges(tx *bbolt.Tx, q changes.Query) (selected []changes.Change, er
 	return selected, nil
 }
 
-// checkNeeded returns changes.ErrLacks unless the bucket has a change. It has the zero Position.
+// checkNeeded returns changes.ErrMissingChange unless the bucket has a change. It has the zero Position.
 func checkNeeded(bucket *bbolt.Bucket, needed changes.Position) error {
 	if needed.Number == 0 {
 		return nil
@@ -143,7 +143,7 @@ func checkNeeded(bucket *bbolt.Bucket, needed changes.Position) error {
 
 	found, err := changesWithNumbers(bucket, []int64{needed.Number})
 	if err == nil && (len(found) == 0 || found[0].Position != needed) {
-		return changes.ErrLacks
+		return changes.ErrMissingChange
 	}
 	return err
 }

@@ -34,11 +34,11 @@ func TestRegistry_ConnectsAgainOnlyOnEvidence(t *testing.T) {
 
 	name.MoveTo(current.Addr)
 	wantChanges("after the name has moved", 1, 1)
-	s.Reconnect(changes.Scout)
-	if got := len(changestest.Read(t, s, changes.Query{Scouts: true})); got != 2 {
-		t.Errorf("the scout finds %d changes, want the 2 of the new server", got)
+	s.Reconnect(changes.Prober)
+	if got := len(changestest.Read(t, s, changes.Query{Probes: true})); got != 2 {
+		t.Errorf("the prober finds %d changes, want the 2 of the new server", got)
 	}
-	wantChanges("after connecting the scout again", 1, 1)
+	wantChanges("after connecting the prober again", 1, 1)
 	s.Reconnect(changes.Searchers)
 	wantChanges("after connecting the searchers again", 1, 2)
 	s.Reconnect(changes.Readers)

@@ -26,7 +26,7 @@ var endSignals = []syscall.Signal{syscall.SIGINT, syscall.SIGTERM, syscall.SIGHU
 // Holder runs a command for a supervisor.
 type Holder struct {
 	interrupt context.CancelCauseFunc
-	family    *family
+	tree      *processTree
 
 	mu          sync.Mutex
 	terminal    *terminal
@@ -42,7 +42,7 @@ type Holder struct {
 // also ends, with an [Interrupted] as its cause, if a signal arrives while no command is running.
 func Attach(ctx context.Context, supervisor int) (*Holder, context.Context) {
 	attached, interrupt := context.WithCancelCause(context.WithoutCancel(ctx))
-	h := &Holder{interrupt: interrupt, family: newFamily(), terminal: openTerminal(supervisor)}
+	h := &Holder{interrupt: interrupt, tree: newProcessTree(), terminal: openTerminal(supervisor)}
 
 	debug.SetTraceback("crash") // ends this process with a signal, so that the supervisor notices a crash
 	rename(holderName)
@@ -137,7 +137,7 @@ func (h *Holder) Start(ctx context.Context, args, environ []string) (<-chan int,
 func (h *Holder) wait(command int) (exitCode int) {
 	ended := make(chan struct{})
 	defer close(ended)
-	go h.family.sample(os.Getpid(), ended)
+	go h.tree.sample(os.Getpid(), ended)
 
 	for {
 		var status syscall.WaitStatus
@@ -186,7 +186,7 @@ func (h *Holder) ended(status syscall.WaitStatus) {
 
 	if status.Signaled() {
 		if !h.signaled { // the signal came from elsewhere, so only the samples show which orphans were the command's
-			h.family.keepSampled()
+			h.tree.keepSampled()
 		}
 		h.signaled = true
 		signalAll(h.strays(), status.Signal())
@@ -208,11 +208,11 @@ func (h *Holder) signal(s syscall.Signal) {
 }
 
 // strays returns the command's processes that have left its process group. Once the command was signaled, strays also
-// calls family.keep for all its processes, because the signal may turn them into orphans.
+// calls processTree.keep for all its processes, because the signal may turn them into orphans.
 func (h *Holder) strays() []process {
-	members := h.family.members()
+	members := h.tree.members()
 	if h.signaled {
-		h.family.keep(members)
+		h.tree.keep(members)
 	}
 	return slices.DeleteFunc(members, func(p process) bool { return p.group == h.command })
 }
@@ -248,7 +248,7 @@ func (h *Holder) Kill() {
 
 // Leftover names a process that the command has started, like `"sleep", pid 4711`. It's empty if none is known.
 func (h *Holder) Leftover() string {
-	if members := h.family.members(); len(members) > 0 {
+	if members := h.tree.members(); len(members) > 0 {
 		return fmt.Sprintf("%q, pid %d", members[0].name, members[0].id)
 	}
 	return ""

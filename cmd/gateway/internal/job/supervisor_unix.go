@@ -50,7 +50,7 @@ func Supervise(args []string) (exitCode int, err error) {
 	}()
 
 	// Keep track of the command's processes, to be able to kill them if the holder is killed.
-	command := newFamily()
+	command := newProcessTree()
 	ended := make(chan struct{})
 	go command.sample(holder.Process.Pid, ended)
 	status := wait(holder.Process.Pid)
@@ -94,7 +94,7 @@ func wait(holder int) (status syscall.WaitStatus) {
 }
 
 // killRest kills what the command has started. The command itself was killed with the holder.
-func killRest(command *family) {
+func killRest(command *processTree) {
 	command.keepSampled()
 	for range 100 { // repeat, since the processes may start new ones while they're being killed
 		left := command.members()

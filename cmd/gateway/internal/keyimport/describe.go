@@ -47,7 +47,7 @@ func (p *Plan) Notes() (notes []string) {
 func (p *Plan) Lacking() []string { return slices.Sorted(slices.Values(p.lacking)) }
 
 // describe returns the arguments with which gateway key revoke ends a key, and then its project's name.
-func (r *registered) describe(key *manager.Key) string {
+func (r *registryState) describe(key *manager.Key) string {
 	line := key.Project.String() + " " + key.ID
 	if project := r.projects[key.Project]; project != nil && project.Name != "" {
 		line += " " + project.Name

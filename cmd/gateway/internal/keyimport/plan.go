@@ -35,7 +35,7 @@ type step struct {
 // planner has what is needed only while a plan is made.
 type planner struct {
 	Plan
-	registered *registered
+	registered *registryState
 	now        time.Time
 
 	byKey     map[string]step    // the first row with each key id
@@ -45,7 +45,7 @@ type planner struct {
 
 // NewPlan reads the registry, and compares the rows with it. It changes nothing. Its error may be a [Mistakes].
 func NewPlan(ctx context.Context, client *manager.Client, file File) (*Plan, error) {
-	registered, err := readRegistered(ctx, client)
+	registered, err := readRegistryState(ctx, client)
 	if err != nil {
 		return nil, err
 	}

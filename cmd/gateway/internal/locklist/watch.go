@@ -34,7 +34,7 @@ func (v View) Watch(ctx context.Context, client *locks.Client, out, stderr io.Wr
 			page.WriteString(clearScreen)
 		}
 
-		sized := table.Sized{Writer: &page, Width: table.Width(out)} // the window may have been resized
+		sized := table.SizedWriter{Writer: &page, Width: table.Width(out)} // the window may have been resized
 		switch err := v.print(sized, p.pace(ctx, client.List(ctx, v.Prefix))); {
 		case err == nil:
 			shown = true

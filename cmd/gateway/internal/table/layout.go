@@ -11,25 +11,25 @@ const (
 	belowIndent = 4 // spaces before the cells below a row
 )
 
-// place says where a terminal shows a column.
-type place int
+// placement says where a terminal shows a column.
+type placement int
 
 const (
-	leftOut place = iota
+	leftOut placement = iota
 	inRow
 	belowRow
 )
 
 // layout says how a batch of rows fits a terminal.
 type layout struct {
-	width   int
-	columns []Column
-	widths  []int
-	places  []place
+	width      int
+	columns    []Column
+	widths     []int
+	placements []placement
 }
 
 func newLayout(columns []Column, rows [][]string, width int) layout {
-	l := layout{width: width, columns: columns, places: make([]place, len(columns))}
+	l := layout{width: width, columns: columns, placements: make([]placement, len(columns))}
 	widthUpTo := func(i, limit int) int { return max(textWidth(columns[i].Heading), widestCell(rows, i, limit)) }
 
 	var priorities []Priority
@@ -47,20 +47,20 @@ func newLayout(columns []Column, rows [][]string, width int) layout {
 
 // placeColumns gives out the space by priority, and returns what is left.
 func (l layout) placeColumns(priorities []Priority) (free int) {
-	l.places[0] = inRow
+	l.placements[0] = inRow
 	free = l.width - l.widths[0]
 
 	for priority := Required; priority <= empty; priority++ {
 		for i := 1; i < len(l.columns); i++ {
 			fits := gap+l.widths[i] <= free
-			followsMoved := slices.Contains(l.places[:i], belowRow) // required cells are read in their order
+			followsMoved := slices.Contains(l.placements[:i], belowRow) // required cells are read in their order
 
 			switch {
 			case priorities[i] != priority:
 			case priority == Required && (!fits || followsMoved):
-				l.places[i] = belowRow
+				l.placements[i] = belowRow
 			case fits:
-				l.places[i] = inRow
+				l.placements[i] = inRow
 				free -= gap + l.widths[i]
 			}
 		}
@@ -97,7 +97,7 @@ func (l layout) inRow(row []string) string {
 	c := cursor{width: l.width}
 	offset := 0
 	for i, cell := range row {
-		if l.places[i] == inRow {
+		if l.placements[i] == inRow {
 			c.addAt(cell, offset)
 			offset += l.widths[i] + gap
 		}
@@ -109,7 +109,7 @@ func (l layout) inRow(row []string) string {
 func (l layout) belowRow(row []string) string {
 	c := cursor{width: l.width}
 	for i, cell := range row {
-		if l.places[i] == belowRow && !isBlank(cell) {
+		if l.placements[i] == belowRow && !isBlank(cell) {
 			c.add(l.columns[i].label()+cell, gap, belowIndent)
 		}
 	}

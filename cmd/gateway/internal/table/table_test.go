@@ -13,7 +13,7 @@ import (
 
 func printed(t rapid.TB, width int, columns []Column, batches ...[][]string) string {
 	var out strings.Builder
-	table := New(Sized{&out, width}, columns)
+	table := New(SizedWriter{&out, width}, columns)
 
 	var err error
 	for _, rows := range batches {
@@ -105,7 +105,7 @@ func TestTable_ReturnsWriteErrors(t *testing.T) {
 
 func TestText_WrapsValuesInTheirColumn(t *testing.T) {
 	var out strings.Builder
-	text := NewText(Sized{&out, 40})
+	text := NewText(SizedWriter{&out, 40})
 	fmt.Fprintln(text, "Refused\x1b.")
 	text.Field("  client", "127.0.0.1 (Mozilla/5.0 on some\tsystem)")
 	text.Field("  id", "bdd21d72-1277-4343-be32-284ad6709201")
@@ -139,7 +139,7 @@ func TestTerminal_FitsAndLosesNothing(t *testing.T) {
 		})
 
 		var out strings.Builder
-		text := NewText(Sized{&out, width})
+		text := NewText(SizedWriter{&out, width})
 		for _, row := range rows {
 			fmt.Fprintln(text, strings.Join(row, "\t"))
 		}

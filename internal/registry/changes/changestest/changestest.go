@@ -131,7 +131,7 @@ func queries(t *testing.T, writer, reader changes.Storage) {
 		{changes.Query{Project: globex, Needs: list[6].Position}, []int64{3, 4}},
 		{changes.Query{Numbers: []int64{0, 2, 2, 7, 8}}, []int64{2, 7}},
 		{changes.Query{Numbers: []int64{1}, Follows: true, Commits: true}, []int64{1}},
-		{changes.Query{Numbers: []int64{7}, Scouts: true}, []int64{7}},
+		{changes.Query{Numbers: []int64{7}, Probes: true}, []int64{7}},
 		{changes.Query{Latest: true}, []int64{3, 4, 5, 6, 7}},
 		{changes.Query{Latest: true, Project: acme, From: 6}, []int64{6, 7}},
 		{changes.Query{Latest: true, NoKeys: true}, []int64{3, 5}},
@@ -160,8 +160,8 @@ func readChecksNeededChange(t *testing.T, writer, reader changes.Storage) {
 			visits++
 			return nil
 		})
-		if !errors.Is(err, changes.ErrLacks) || visits > 0 {
-			t.Errorf("a read that needs %v gave %v after %d visits, want ErrLacks and none", lacked, err, visits)
+		if !errors.Is(err, changes.ErrMissingChange) || visits > 0 {
+			t.Errorf("a read that needs %v gave %v after %d visits, want ErrMissingChange and none", lacked, err, visits)
 		}
 	}
 }
