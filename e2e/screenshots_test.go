@@ -20,10 +20,10 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	meter "github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/internal/records/lists"
-	meter "github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 

@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/creditbucket"
 	"github.com/project-locks/gateway/internal/edge/totalrules"
+	"github.com/project-locks/gateway/internal/quota/creditbucket"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"

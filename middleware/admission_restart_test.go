@@ -15,7 +15,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/socket"
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/wait"
 )

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
@@ -66,21 +66,21 @@ func (l Limits) explain(source string) []Explanation {
 	}
 
 	all := []Explanation{
-		{limitname.LocksPerMinute, number(l.LocksPerMinute), source},
+		{limitdef.LocksPerMinute, number(l.LocksPerMinute), source},
 		{"holder_reserve", number(l.HolderReserve), source},
-		{limitname.MaxLeases, number(l.MaxLeases), source},
-		{limitname.RequestsPerMinute, number(l.RequestsPerMinute), source},
-		{limitname.CallerPerMinute, number(l.CallerRequestsPerMinute), source},
+		{limitdef.MaxLeases, number(l.MaxLeases), source},
+		{limitdef.RequestsPerMinute, number(l.RequestsPerMinute), source},
+		{limitdef.CallerPerMinute, number(l.CallerRequestsPerMinute), source},
 		{"when_store_unavailable", string(l.WhenUnavailable), source},
-		{limitname.RequestsPerDay, number(l.RequestsPerDay), source},
-		{limitname.RequestsPerMonth, number(l.RequestsPerMonth), source},
-		{limitname.CallerPerDay, number(l.CallerRequestsPerDay), source},
+		{limitdef.RequestsPerDay, number(l.RequestsPerDay), source},
+		{limitdef.RequestsPerMonth, number(l.RequestsPerMonth), source},
+		{limitdef.CallerPerDay, number(l.CallerRequestsPerDay), source},
 		{"when_usage_unavailable", string(l.WhenUsageUnavailable), source},
 		{"used_up_status", number(int64(l.UsedUpStatus)), source},
-		{limitname.CreditsPerDay, number(l.CreditsPerDay), source},
-		{limitname.CreditsPerMonth, number(l.CreditsPerMonth), source},
+		{limitdef.CreditsPerDay, number(l.CreditsPerDay), source},
+		{limitdef.CreditsPerMonth, number(l.CreditsPerMonth), source},
 		{"billing_day", number(int64(l.BillingDay)), source},
-		{limitname.Burst, number(l.Burst), source},
+		{limitdef.Burst, number(l.Burst), source},
 	}
 	for _, w := range l.windows.appendTo(nil) {
 		all = append(all, w.explain(source))

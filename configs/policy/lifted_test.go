@@ -5,13 +5,13 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
 func TestUnlimited_MeansTheMaximumOfEveryLimit(t *testing.T) {
-	isOfPlans := func(l limitname.Limit) bool { return l.Owner == limitname.Project || l.Owner == limitname.Caller }
+	isOfPlans := func(l limitdef.Limit) bool { return l.Owner == limitdef.Project || l.Owner == limitdef.Caller }
 
-	for _, name := range append(limitname.Names(isOfPlans), "holder_reserve") {
+	for _, name := range append(limitdef.Names(isOfPlans), "holder_reserve") {
 		field, isOnRoute := strings.CutPrefix(name, "route_")
 		limits := "{" + field + ": unlimited}"
 		if isOnRoute {

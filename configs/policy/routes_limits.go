@@ -4,7 +4,7 @@ import (
 	"slices"
 	"strconv"
 
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
@@ -55,7 +55,7 @@ func (s *scope) inherit() (hasWindows bool) {
 // isRouteMinute reports whether w is a route's requests_per_minute. That is parsed and inherited like a window, but the
 // stores keep its count where older gateways expect it.
 func (w Window) isRouteMinute() bool {
-	return w.AuditName() == limitname.RoutePerMinute && !w.IsOfGroup()
+	return w.AuditName() == limitdef.RoutePerMinute && !w.IsOfGroup()
 }
 
 // RequestsPerMinute returns how many requests a project on this plan may send to the route in a minute, or 0 if the
@@ -102,7 +102,7 @@ func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
 // route's prefix.
 func (p *Policy) ExplainRoutes(plan string) (limits []Explanation) {
 	for _, limit := range p.ExplainRouteLimits(plan) {
-		if limit.Field == limitname.RequestsPerMinute && !explained.IsGroup(limit.Scope) {
+		if limit.Field == limitdef.RequestsPerMinute && !explained.IsGroup(limit.Scope) {
 			limits = append(limits, Explanation{limit.Scope, limit.Value, limit.Source})
 		}
 	}

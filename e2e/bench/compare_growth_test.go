@@ -15,8 +15,8 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/internal/harness"
-	meter "github.com/project-locks/gateway/internal/records/usage"
-	"github.com/project-locks/gateway/internal/records/usage/usagetest"
+	meter "github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
 )
 
 // TestCompareGrowth prints what a gateway costs with 100,000 customers, and with 1,000. It measures requests for two minutes,

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 

@@ -13,12 +13,12 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/health/traffic"
+	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/records/auditlog"
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/lists"
-	"github.com/project-locks/gateway/internal/records/usage"
 	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/middleware"
 )

@@ -4,7 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
-	"github.com/project-locks/gateway/internal/edge/costrule"
+	"github.com/project-locks/gateway/internal/quota/costrule"
 )
 
 func newEstimatesMetric(metrics promauto.Factory) *prometheus.CounterVec {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/admin/usageapi"
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/wait"
 )
 

@@ -9,7 +9,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/testkit/refpage"
 )
 
@@ -20,7 +20,7 @@ var patternNames = map[string]string{"^x-": "x-…", periodPattern(): "[caller_]
 func periodPattern() string {
 	numbered := regexp.MustCompile(`^requests_per_(\d+)([smh])$`)
 	byUnit := map[string][]string{}
-	for _, field := range limitname.Names(limitname.Limit.IsProjectWindow) {
+	for _, field := range limitdef.Names(limitdef.Limit.IsProjectWindow) {
 		if match := numbered.FindStringSubmatch(field); match != nil {
 			number, unit := match[1], match[2]
 			byUnit[unit] = append(byUnit[unit], number)

@@ -10,11 +10,11 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
 // limitsInWords rewrites the cell limits_hit for people. Usage counts all rate limits under two names, and a project may have neither.
-var limitsInWords = strings.NewReplacer(limitname.CallerPerMinute, "caller rate limit", limitname.RequestsPerMinute, "rate limit", " ", ", ")
+var limitsInWords = strings.NewReplacer(limitdef.CallerPerMinute, "caller rate limit", limitdef.RequestsPerMinute, "rate limit", " ", ", ")
 
 func printUsageTable(out, notes io.Writer, q usageapi.Query, rows []usageapi.Row) error {
 	columns := usageColumns(q, rows, table.IsTerminal(out))
@@ -46,7 +46,7 @@ func usageColumns(q usageapi.Query, rows []usageapi.Row, isForTerminal bool) usa
 		switch column.Name {
 		case "limits_hit":
 			columns[i].Cell = func(row usageapi.Row) string { return limitsInWords.Replace(column.Cell(row)) }
-		case limitname.RequestsPerMonth, limitname.CreditsPerMonth:
+		case limitdef.RequestsPerMonth, limitdef.CreditsPerMonth:
 			columns[i].Cell = func(row usageapi.Row) string { return limits.value(column.Name, column.Cell(row)) }
 		}
 	}
@@ -114,7 +114,7 @@ func totalCells(columns usageapi.Columns, rows []usageapi.Row) []string {
 }
 
 func hasHitRateLimit(row usageapi.Row) bool {
-	return row.LimitsHit[limitname.RequestsPerMinute] > 0 || row.LimitsHit[limitname.CallerPerMinute] > 0
+	return row.LimitsHit[limitdef.RequestsPerMinute] > 0 || row.LimitsHit[limitdef.CallerPerMinute] > 0
 }
 
 func isEstimate(row usageapi.Row) bool { return row.Estimate }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/admin/usageapi"
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
 func TestUsageTable_DoesNotGuessTheRateLimitsPeriod(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/internal/display"
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/setup/convert"
 	"github.com/project-locks/gateway/internal/setup/explained"
 )
@@ -18,10 +18,10 @@ type LimitSummary struct{ Requests, Locks []string }
 
 func summarizeLimits(p *policy.Policy, project uuid.UUID) (summary LimitSummary) {
 	for _, explanation := range p.Explain(project) {
-		limit := limitname.Of(explanation.Field)
+		limit := limitdef.Of(explanation.Field)
 		value := amount(explanation)
-		isDetail := limit.Name == limitname.Burst || (limit.Name == limitname.MaxLeases && explanation.Source == explained.BuiltIn)
-		if limit.Owner != limitname.Project || isDetail || value == convert.Unlimited {
+		isDetail := limit.Name == limitdef.Burst || (limit.Name == limitdef.MaxLeases && explanation.Source == explained.BuiltIn)
+		if limit.Owner != limitdef.Project || isDetail || value == convert.Unlimited {
 			continue
 		}
 
@@ -36,12 +36,12 @@ func summarizeLimits(p *policy.Policy, project uuid.UUID) (summary LimitSummary)
 }
 
 // unitText returns the words that follow a limit's number.
-func unitText(limit limitname.Limit) string {
+func unitText(limit limitdef.Limit) string {
 	_, period, hasPeriod := strings.Cut(limit.Name, "_per_")
 	switch {
 	case !hasPeriod:
 		return "at a time"
-	case limit.Unit == limitname.Credits:
+	case limit.Unit == limitdef.Credits:
 		return "credits per " + period
 	}
 	return "per " + period

@@ -8,7 +8,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -83,5 +83,5 @@ func minuteChart(minutes []Minute, quota Quota) Chart {
 	}
 
 	series := []Series{{"locks", "used"}, {"refused", "over the quota"}}
-	return newChart("Lock requests per minute in the last hour", series, columns, quota.Limit, limitname.LocksPerMinute)
+	return newChart("Lock requests per minute in the last hour", series, columns, quota.Limit, limitdef.LocksPerMinute)
 }

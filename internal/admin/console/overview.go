@@ -9,7 +9,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/admin/status"
 	"github.com/project-locks/gateway/internal/health"
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
 // overviewLocks is how many locks the overview shows.

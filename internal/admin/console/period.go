@@ -3,7 +3,7 @@ package console
 import (
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
 // hourLayout is the format of an hour in a page's URL. Days use time.DateOnly.

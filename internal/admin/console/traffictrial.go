@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/records/report"
 )
 
@@ -30,7 +30,7 @@ func (v view) trialForm() *TrialForm {
 // trialFields returns the limits that the form offers. The URL can name one with any other period.
 func (v view) trialFields() []string {
 	fields := slices.Clone(report.LimitFields)
-	for _, field := range []string{limitname.RequestsPerDay, limitname.CallerPerDay, v.get("try")} {
+	for _, field := range []string{limitdef.RequestsPerDay, limitdef.CallerPerDay, v.get("try")} {
 		if report.CanTry(field, v.has("route")) && !slices.Contains(fields, field) {
 			fields = append(fields, field)
 		}

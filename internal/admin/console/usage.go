@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
 const (

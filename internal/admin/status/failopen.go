@@ -6,8 +6,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/health"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/records/fleet"
 )
 
@@ -39,7 +39,7 @@ func failsOpen(p *policy.Policy) bool {
 	limitsRoutes := map[string]bool{}
 	for _, plan := range append(p.Plans(), "") {
 		limitsRoutes[plan] = slices.ContainsFunc(p.ExplainRouteLimits(plan), func(limit policy.RouteExplanation) bool {
-			return !limitname.OnRoute(limit.Field).IsLevel()
+			return !limitdef.OnRoute(limit.Field).IsLevel()
 		})
 	}
 
@@ -47,7 +47,7 @@ func failsOpen(p *policy.Policy) bool {
 		project := p.Project(id)
 		isLimited := project.RequestsPerMinute > 0 || project.CallerRequestsPerMinute > 0 || project.CallerRequestsPerDay > 0
 		hasFixedWindow := slices.ContainsFunc(project.AppendWindows(nil, nil), func(w policy.Window) bool {
-			return !limitname.Of(w.Field()).IsLevel()
+			return !limitdef.Of(w.Field()).IsLevel()
 		})
 		return project.WhenUnavailable == policy.Allow && (isLimited || hasFixedWindow || limitsRoutes[project.Plan])
 	})

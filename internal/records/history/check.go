@@ -9,7 +9,7 @@ import (
 	"strconv"
 
 	"github.com/project-locks/gateway/internal/health"
-	"github.com/project-locks/gateway/internal/records/usage"
+	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 

@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/records/lists"
-	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // RowsSuffix follows the path of a local store in the name of the file that has its usage and lists.

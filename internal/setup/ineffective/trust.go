@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/internal/edge/clientconn"
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
 // forwardedHeaders lists the headers that the gateway believes from a trusted proxy even if
@@ -52,7 +52,7 @@ func (f *finder) forwardedHeaders() {
 		}
 	}
 
-	limitsCallers := f.setsLimit(func(l limitname.Limit) bool { return l.Owner == limitname.Caller || l.Owner == limitname.Address })
+	limitsCallers := f.setsLimit(func(l limitdef.Limit) bool { return l.Owner == limitdef.Caller || l.Owner == limitdef.Address })
 	if limitsCallers && !clientconn.TrustsHeader(f.TrustedHeaders, "X-Forwarded-For") {
 		f.warnAboutHeaders("has -X-Forwarded-For, so all visitors have the proxy's address, and share one limit per caller or IP address; " +
 			"configure the proxy to set X-Forwarded-For, and remove the minus")

@@ -5,8 +5,8 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/limitname"
 	"github.com/project-locks/gateway/internal/edge/routing"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
@@ -14,7 +14,7 @@ import (
 // default of GATEWAY_PROXY_AUTH allows that. It takes the routes that forward requests.
 func (f *finder) openByDefault(routes []*routing.Route) {
 	isDefault := f.ProxyAuthUnset && f.ProxyAuth == configs.ProxyAuthOptional
-	if !isDefault || !f.setsLimit(limitname.Limit.IsForAPI) {
+	if !isDefault || !f.setsLimit(limitdef.Limit.IsForAPI) {
 		return
 	}
 
@@ -43,7 +43,7 @@ func (f *finder) besideLimitedRoot(routes []*routing.Route) {
 		return
 	}
 
-	var plans [][]limitname.Limit // the limits on all routes, for each plan that limits /
+	var plans [][]limitdef.Limit // the limits on all routes, for each plan that limits /
 	for _, plan := range append(f.policy.Plans(), "") {
 		limitsRoot := func(l policy.RouteExplanation) bool { return routes[root].IsLimitedAs(l.Scope) }
 		if slices.ContainsFunc(f.policy.ExplainRouteLimits(plan), limitsRoot) {
@@ -53,8 +53,8 @@ func (f *finder) besideLimitedRoot(routes []*routing.Route) {
 
 	before := len(f.warnings)
 	for _, r := range routes {
-		countsRoute := func(l limitname.Limit) bool { return counts(l, r) }
-		missesRoute := func(limits []limitname.Limit) bool { return !slices.ContainsFunc(limits, countsRoute) }
+		countsRoute := func(l limitdef.Limit) bool { return counts(l, r) }
+		missesRoute := func(limits []limitdef.Limit) bool { return !slices.ContainsFunc(limits, countsRoute) }
 		if authenticates(r) && !r.IsLimited() && slices.ContainsFunc(plans, missesRoute) {
 			f.warnings = append(f.warnings, f.policy.Warning(r.Line, "routes."+r.Prefix,
 				"has no limit, because the limits and limit_groups of / aren't inherited; put both routes into one group with "+
@@ -65,10 +65,10 @@ func (f *finder) besideLimitedRoot(routes []*routing.Route) {
 }
 
 // limitsOnAllRoutes returns the limits that a plan has for a project's or a caller's requests to the whole API.
-func (f *finder) limitsOnAllRoutes(plan string) (limits []limitname.Limit) {
+func (f *finder) limitsOnAllRoutes(plan string) (limits []limitdef.Limit) {
 	for _, e := range f.policy.ExplainPlan(plan) {
-		limit := limitname.Of(e.Field)
-		if limit.IsForAPI() && limit.Name != limitname.Burst && e.Value != explained.Unlimited {
+		limit := limitdef.Of(e.Field)
+		if limit.IsForAPI() && limit.Name != limitdef.Burst && e.Value != explained.Unlimited {
 			limits = append(limits, limit)
 		}
 	}
@@ -76,8 +76,8 @@ func (f *finder) limitsOnAllRoutes(plan string) (limits []limitname.Limit) {
 }
 
 // counts reports whether a limit on all routes takes anything for the requests of a route.
-func counts(l limitname.Limit, r *routing.Route) bool {
-	isFree := l.Unit == limitname.Credits && r.Cost == 0
-	isUnbilled := l.Period >= limitname.Day && r.Unbilled
+func counts(l limitdef.Limit, r *routing.Route) bool {
+	isFree := l.Unit == limitdef.Credits && r.Cost == 0
+	isUnbilled := l.Period >= limitdef.Day && r.Unbilled
 	return !isFree && !isUnbilled
 }

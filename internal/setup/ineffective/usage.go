@@ -2,12 +2,12 @@ package ineffective
 
 import (
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/limitname"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
 // UsageInMemory returns the warnings about a policy for a gateway that keeps usage in its memory.
 func UsageInMemory(p *policy.Policy) (warnings []string) {
-	for _, name := range limitname.OnUsage {
+	for _, name := range limitdef.OnUsage {
 		if p.Sets(name) {
 			warnings = append(warnings, p.Warning(p.Line(name), name, "each gateway counts separately, and a restart refills the quota, "+
 				"because usage is kept in memory; keep the audit history in the store, or in Redis or PostgreSQL (GATEWAY_AUDIT_HISTORY)"))

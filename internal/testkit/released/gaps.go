@@ -6,8 +6,8 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/records/lists"
-	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // checkGaps checks that an answer about usage names the same gaps as the release did. A gap depends on the time of

@@ -5,9 +5,9 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/records/kv"
 	"github.com/project-locks/gateway/internal/records/lists"
-	"github.com/project-locks/gateway/internal/records/usage"
 )
 
 // Lists implements history.Host.

@@ -8,10 +8,10 @@ import (
 
 	"go.etcd.io/bbolt"
 
+	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
 	"github.com/project-locks/gateway/internal/records/kv"
 	"github.com/project-locks/gateway/internal/records/lists"
-	"github.com/project-locks/gateway/internal/records/usage"
-	"github.com/project-locks/gateway/internal/records/usage/usagetest"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 

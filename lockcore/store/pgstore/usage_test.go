@@ -10,8 +10,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/records/usage"
-	"github.com/project-locks/gateway/internal/records/usage/usagetest"
+	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 	"github.com/project-locks/gateway/lockcore/store/pgstore/internal/postgres"

@@ -4,9 +4,9 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
 	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/lists/liststest"
-	"github.com/project-locks/gateway/internal/records/usage/usagetest"
 )
 
 // runRows tests the usage and the lists that are stored beside the history.

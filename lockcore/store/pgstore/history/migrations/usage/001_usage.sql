@@ -1,4 +1,4 @@
--- What each project has used. Package internal/records/usage describes it.
+-- What each project has used. Package internal/quota/usage describes it.
 
 CREATE TABLE gateway_audit.usage (
     period        text COLLATE "C", -- hour, day or month

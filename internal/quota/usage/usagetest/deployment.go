@@ -1,0 +1,174 @@
+package usagetest
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"math/rand/v2"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/quota/usage"
+)
+
+const shutdownTimeout = 10 * time.Second
+
+var (
+	projects    = []uuid.UUID{{1}, {2}, {3}}
+	billingDays = map[uuid.UUID]int{{1}: 1, {2}: 31, {3}: 15}
+)
+
+// deployment is two gateways on a real server, in a synctest bubble. It counts what they have served and charged.
+type deployment struct {
+	t         *testing.T
+	random    *rand.Rand
+	outside   *outside
+	servers   [2]Server // the first is in use
+	gateways  []*gateway
+	served    []usage.Request
+	hasLimits bool // true if new gateways keep balances, which takes many more calls
+}
+
+type gateway struct {
+	*usage.Meter
+	link *link
+}
+
+func (g *gateway) stop() {
+	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
+	defer cancel()
+	g.Close(ctx)
+}
+
+func (g *gateway) kill() {
+	g.link.cut.Store(true)
+	ctx, cancel := context.WithCancel(context.Background())
+	cancel()
+	g.Close(ctx)
+}
+
+func (d *deployment) must(err error) {
+	d.t.Helper()
+	if err != nil {
+		d.t.Fatal(err)
+	}
+}
+
+func (d *deployment) oneIn(n int) bool { return d.random.IntN(n) == 0 }
+
+func (d *deployment) upTo(limit time.Duration) time.Duration {
+	return time.Second + time.Duration(d.random.Int64N(int64(limit)))
+}
+
+func (d *deployment) wait(pause time.Duration) {
+	time.Sleep(pause)
+	synctest.Wait()
+}
+
+func (d *deployment) link() *link { return &link{outside: d.outside, to: d.servers[0].Location} }
+
+func (d *deployment) links() (all []*link) {
+	for _, g := range d.gateways {
+		all = append(all, g.link)
+	}
+	return all
+}
+
+func (d *deployment) start() *gateway {
+	l := d.link()
+	config := usage.Config{Storage: l.storage(), Lists: l, Logger: slog.New(slog.DiscardHandler)}
+	if d.hasLimits {
+		config.HasLimits = func() bool { return true }
+		config.HasBillingDays = config.HasLimits
+		config.Allowed = func(project uuid.UUID) usage.Allowance {
+			return usage.Allowance{PerMonth: usage.Amount{Credits: 1}, BillingDay: billingDays[project]}
+		}
+	}
+
+	g := &gateway{usage.Start(config), l}
+	synctest.Wait()
+	return g
+}
+
+func (d *deployment) startAll() { d.gateways = []*gateway{d.start(), d.start()} }
+func (d *deployment) stopAll()  { d.endAll((*gateway).stop) }
+func (d *deployment) killAll()  { d.endAll((*gateway).kill) }
+
+func (d *deployment) endAll(end func(*gateway)) {
+	for _, g := range d.gateways {
+		end(g)
+	}
+	d.gateways = nil
+}
+
+// serve sends a few requests over a period of time. Its last step always sends one to each gateway. Charges are drawn
+// by themselves, because a response may begin long after its request, so that a write has nothing but credits.
+func (d *deployment) serve(length time.Duration) {
+	const steps = 4
+	for step := range steps {
+		d.wait(length / steps)
+		for _, g := range d.gateways {
+			if step < steps-1 && d.oneIn(3) {
+				continue
+			}
+			r := usage.Request{Time: time.Now(), Project: projects[d.random.IntN(len(projects))], Caller: usage.Caller{Kind: usage.User, ID: "ada"}}
+			if d.oneIn(2) {
+				r.Outcome = usage.Charged
+				r.Credits = 1 + d.random.Int64N(1e9)
+			}
+			g.Add(r)
+			d.served = append(d.served, r)
+		}
+	}
+}
+
+func (d *deployment) setFull(full bool) { d.outside.run(func() { d.servers[0].SetFull(full) }) }
+
+// move switches to the other server, and empties that.
+func (d *deployment) move() {
+	d.servers[0], d.servers[1] = d.servers[1], d.servers[0]
+	d.outside.run(d.servers[0].Empty)
+}
+
+func (d *deployment) copy(from, to usage.Location) {
+	if _, err := usage.Copy(d.t.Context(), from, to); !errors.Is(err, usage.ErrNoUsage) {
+		d.must(err)
+	}
+}
+
+// checkBill compares a project's bill for its month that contains a time with what was served.
+func (d *deployment) checkBill(project uuid.UUID, within time.Time, harmless bool) {
+	month := usage.BillingMonth(billingDays[project], within)
+	var served, billed usage.Amount
+	for _, r := range d.served {
+		if r.Project != project || r.Time.Before(month.Start) || !r.Time.Before(month.End) {
+			continue
+		}
+		if r.Outcome == usage.Admitted {
+			served.Requests++
+		}
+		served.Credits += r.Credits
+	}
+
+	answer, err := d.gateways[0].Read(d.t.Context(), usage.Query{Since: month.Start, Until: month.End, Project: project, Verify: true})
+	d.must(err)
+	for _, row := range answer.Rows {
+		billed = usage.Amount{Requests: row.Requests, Credits: row.Credits}
+	}
+
+	isTooHigh := billed.Requests > served.Requests || billed.Credits > served.Credits
+	warns := len(answer.Caveats) > 0
+	if isTooHigh || (billed != served && !warns) {
+		d.t.Errorf("at %s, the bill for %v has %+v of %+v, and lacks %q", time.Now().UTC(), month, billed, served, answer.Caveats)
+	}
+	if harmless && warns {
+		d.t.Errorf("at %s, the bill for %v lacks %q, although nothing was lost", time.Now().UTC(), month, answer.Caveats)
+	}
+
+	if balance := d.gateways[1].Balance(project, billingDays[project]); balance.Month == month && balance.ThisMonth != billed {
+		d.t.Errorf("at %s, the limits count %+v for %v, but the bill has %+v", time.Now().UTC(), balance.ThisMonth, month, billed)
+	}
+}

@@ -1,0 +1,47 @@
+package usagetest
+
+import (
+	"context"
+	"crypto/rand"
+	"log/slog"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/quota/usage"
+)
+
+// FillPastAndPresent adds a request with its caller to an hour of a past month, and to the next hour.
+func FillPastAndPresent(t *testing.T, s usage.Storage) {
+	t.Helper()
+	e := Requests(uuid.New(), 1)
+	e.Callers = []usage.CallerCounts{user("ada", 1)}
+	for _, at := range []time.Time{time.Now().AddDate(0, -2, 0), time.Now().Add(time.Hour)} {
+		AddAll(t, s, usage.Batch{Writer: rand.Text(), Hour: usage.Hour.At(at), Finest: usage.Hour, Entries: []usage.Entry{e}})
+	}
+}
+
+// WantAfterEviction calls evict until it removes nothing more. It then checks the units of the
+// periods that are left, sorted by name.
+func WantAfterEviction(t *testing.T, s usage.Storage, evict func(context.Context, *slog.Logger) (bool, error), want ...usage.Unit) {
+	t.Helper()
+
+	for removed := true; removed; {
+		var err error
+		if removed, err = evict(t.Context(), slog.New(slog.DiscardHandler)); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	periods, err := s.Periods(t.Context())
+	var left []usage.Unit
+	for _, p := range periods {
+		left = append(left, p.Unit)
+	}
+	slices.Sort(left)
+	if err != nil || !slices.Equal(left, want) {
+		t.Errorf("left: %v, want %v; error %v", left, want, err)
+	}
+}

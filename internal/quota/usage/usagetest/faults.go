@@ -1,0 +1,246 @@
+package usagetest
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/records/lists"
+)
+
+// Server is a real server, with functions that cause its faults.
+type Server struct {
+	usage.Location
+	Empty    func()
+	Snapshot func() (restore func())
+	SetFull  func(bool)
+}
+
+// events are what can happen to a deployment, in any order. Each leaves it with running gateways and a working store.
+var events = []struct {
+	name     string
+	harmless bool // the event loses nothing, so no answer may warn afterwards
+	happen   func(*deployment)
+}{
+	{"a rolling restart", true, (*deployment).restartInTurn},
+	{"a short outage", true, (*deployment).shortOutage},
+	{"lost replies", true, (*deployment).loseReplies},
+	{"a store that is full for a while", true, (*deployment).fullForAWhile},
+	{"a move with store copy", true, (*deployment).moveWithCopy},
+	{"a backup that is restored over its own store", true, (*deployment).restoreOverItself},
+	{"a killed gateway", false, (*deployment).killOne},
+	{"a gateway that stops while it's cut off", false, (*deployment).stopCutOff},
+	{"a gateway that stops while the store is full", false, (*deployment).stopWhileFull},
+	{"an emptied store", false, (*deployment).emptyStore},
+	{"an old snapshot", false, (*deployment).restoreSnapshot},
+	{"a moved history", false, (*deployment).moveWithoutCopy},
+	{"a restored backup", false, (*deployment).restoreBackup},
+}
+
+// RunFaults applies random events, and checks that a project's bill is never too high, and is either exact or reported
+// as incomplete. After harmless events, it must be exact and have no warning. A round has one sequence of events that
+// starts with each kind. RunFaults empties the servers.
+func RunFaults(t *testing.T, servers [2]Server, rounds int) {
+	outside, stop := startOutside()
+	defer stop()
+
+	for seed := range rounds * len(events) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			servers[0].Empty()
+			synctest.Test(t, func(t *testing.T) {
+				random := rand.New(rand.NewPCG(uint64(seed), 1)) //nolint:gosec // repeatable
+				d := &deployment{t: t, random: random, outside: outside, servers: servers}
+				defer d.killAll()
+				d.live(seed % len(events))
+			})
+		})
+	}
+}
+
+// earlierDay is a day with usage, in the month whose end the events surround.
+var earlierDay = time.Date(2000, time.February, 9, 0, 0, 0, 0, time.UTC)
+
+func (d *deployment) live(first int) {
+	// The bubble's clock starts on January 1, 2000, when counting begins. The events happen when a month ends: on
+	// February 29 for billing day 31, or on March 1 for the calendar.
+	monthEnd := time.Date(2000, time.February, 29+d.random.IntN(2), 0, 0, 0, 0, time.UTC)
+	for _, until := range []time.Time{earlierDay, monthEnd.Add(-d.upTo(10 * time.Minute))} {
+		d.startAll()
+		d.serve(time.Minute)
+		d.stopAll()
+		time.Sleep(time.Until(until))
+	}
+	d.startAll()
+
+	harmless := true
+	for next, more := first, true; more; next, more = d.random.IntN(len(events)), d.oneIn(2) {
+		d.serve(d.upTo(time.Minute))
+		d.t.Log(time.Now().UTC(), events[next].name)
+		events[next].happen(d)
+		harmless = harmless && events[next].harmless
+	}
+	d.serve(d.upTo(time.Minute))
+
+	// Ask new gateways, which have seen none of the events.
+	d.hasLimits = true
+	for _, pause := range []time.Duration{90 * time.Second, 7 * 24 * time.Hour} {
+		d.stopAll()
+		time.Sleep(pause)
+		d.startAll()
+		d.wait(6 * time.Second)
+		for _, project := range projects {
+			d.checkBill(project, monthEnd.Add(-time.Hour), harmless)
+			d.checkBill(project, time.Now(), harmless)
+		}
+	}
+}
+
+func (d *deployment) restartInTurn() {
+	for i := range d.gateways {
+		d.gateways[i].stop()
+		d.gateways[i] = d.start()
+		d.serve(d.upTo(20 * time.Second))
+	}
+}
+
+// shortOutage also restarts a gateway, which has to wait for the store.
+func (d *deployment) shortOutage() {
+	links := d.links()
+	setCut := func(cut bool) {
+		for _, l := range links {
+			l.cut.Store(cut)
+		}
+	}
+
+	setCut(true)
+	d.serve(d.upTo(3 * time.Minute))
+	time.AfterFunc(shutdownTimeout/2, func() { setCut(false) })
+	d.gateways[0].stop()
+	d.gateways[0] = d.start()
+}
+
+func (d *deployment) loseReplies() {
+	for _, l := range d.links() {
+		l.lossy.Store(true)
+	}
+	d.serve(d.upTo(time.Minute))
+	d.restartInTurn()
+}
+
+func (d *deployment) fullForAWhile() {
+	d.setFull(true)
+	d.serve(d.upTo(3 * time.Minute))
+	d.setFull(false)
+}
+
+func (d *deployment) moveWithCopy() {
+	d.stopAll()
+	from := d.link()
+	d.move()
+	d.copy(from.location(), d.link().location())
+	d.startAll()
+}
+
+// restoreOverItself removes a day between the backup and the restore, as a full Redis would.
+func (d *deployment) restoreOverItself() {
+	backup := d.backUp()
+	d.serve(d.upTo(time.Minute))
+	d.stopAll()
+	d.must(d.link().Remove(d.t.Context(), usage.Day.At(earlierDay)))
+	d.copy(backup, d.link().location())
+	d.startAll()
+}
+
+func (d *deployment) killOne() {
+	d.gateways[0].kill()
+	d.gateways[0] = d.start()
+}
+
+func (d *deployment) stopCutOff() {
+	d.gateways[0].link.cut.Store(true)
+	d.serve(d.upTo(10 * time.Minute))
+	d.gateways[0].stop()
+	d.gateways[0] = d.start()
+}
+
+func (d *deployment) stopWhileFull() {
+	d.setFull(true)
+	d.serve(d.upTo(time.Minute))
+	d.gateways[0].stop()
+	d.setFull(false)
+	d.gateways[0] = d.start()
+}
+
+func (d *deployment) emptyStore() {
+	d.serve(d.upTo(3 * time.Minute))
+	d.somehowDuring(func() { d.outside.run(d.servers[0].Empty) })
+}
+
+// restoreSnapshot restores a snapshot that may be older than the running gateways.
+func (d *deployment) restoreSnapshot() {
+	var restore func()
+	d.outside.run(func() { restore = d.servers[0].Snapshot() })
+	if d.oneIn(2) {
+		d.restartInTurn()
+	}
+	d.serve(2*time.Minute + d.upTo(3*time.Minute))
+	d.somehowDuring(func() { d.outside.run(restore) })
+}
+
+// moveWithoutCopy moves to an empty server. Half of the time, it copies the usage later.
+func (d *deployment) moveWithoutCopy() {
+	d.stopAll()
+	from := d.link()
+	d.move()
+	d.startAll()
+	if d.oneIn(2) {
+		d.serve(d.upTo(3 * time.Minute))
+		d.copy(from.location(), d.link().location())
+	}
+}
+
+func (d *deployment) restoreBackup() {
+	backup := d.backUp()
+	d.serve(d.upTo(3 * time.Minute))
+	d.stopAll()
+	time.Sleep(time.Hour) // a more recent backup would be taken for a move
+	d.startAll()
+	d.serve(d.upTo(time.Minute))
+
+	d.somehowDuring(func() {
+		d.outside.run(d.servers[0].Empty)
+		if d.oneIn(2) {
+			d.wait(d.upTo(time.Minute))
+		}
+		d.copy(backup, d.link().location())
+	})
+}
+
+// backUp copies the usage to memory. Half of the time, it stops the gateways for that, as the manual says.
+func (d *deployment) backUp() usage.Location {
+	if d.oneIn(2) {
+		d.stopAll()
+		defer d.startAll()
+	}
+	backup := usage.Location{Usage: usage.InMemory(), Lists: lists.InMemory()}
+	d.copy(d.link().location(), backup)
+	return backup
+}
+
+// somehowDuring lets a fault happen while the gateways run, are stopped, or have been killed.
+func (d *deployment) somehowDuring(fault func()) {
+	switch d.random.IntN(3) {
+	case 0:
+		fault()
+		return
+	case 1:
+		d.stopAll()
+	default:
+		d.killAll()
+	}
+	fault()
+	d.startAll()
+}

@@ -1,0 +1,187 @@
+package usagetest
+
+import (
+	"fmt"
+	"log/slog"
+	"maps"
+	"math/rand/v2"
+	"slices"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/google/uuid"
+
+	"github.com/project-locks/gateway/internal/quota/usage"
+)
+
+// LogServer is a Server whose Storage is a usage.ChangeLog.
+type LogServer struct {
+	Server
+	Overflow func(day usage.Period) // evicts all records but the last
+	Damage   func(day usage.Period)
+}
+
+const (
+	customers    = 12
+	promisedLag  = 11 * time.Second // two ticks, without latency
+	recoveryTime = 30 * time.Second // also allows for lost writes to be repeated, a scan, and direct reads
+)
+
+var followingEvents = []struct {
+	name   string
+	happen func(*following)
+}{
+	{"a gateway of 0.15.0", (*following).serveWithOldGateway},
+	{"an overflowing log", func(f *following) { f.harmLog(f.server.Overflow) }},
+	{"a damaged log", func(f *following) { f.harmLog(f.server.Damage) }},
+	{"a return to a snapshot", (*following).returnToSnapshot},
+	{"a flush", func(f *following) { f.outside.run(f.server.Empty) }},
+	{"a store copy", (*following).copyIn},
+	{"an evicted day", func(f *following) { f.must(f.link().Remove(f.t.Context(), usage.Day.At(f.someEarlierDay()))) }},
+	{"midnight", (*following).passMidnight},
+	{"other quotas and billing days", (*following).changePolicy},
+	{"a time without quotas", (*following).suspendQuotas},
+	{"a full store", (*following).fullForAWhile},
+	{"an outage", (*following).cutOne},
+}
+
+// RunFollowing applies random events to gateways that follow the log. After each, their balances must equal those of a
+// fresh scan, even for projects that have sent them no request. In the end, the log alone must keep them equal.
+// A round has one sequence of events that starts with each kind. RunFollowing empties the server.
+func RunFollowing(t *testing.T, server LogServer, rounds int) {
+	outside, stop := startOutside()
+	defer stop()
+
+	for seed := range rounds * len(followingEvents) {
+		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
+			server.Empty()
+			synctest.Test(t, func(t *testing.T) {
+				random := rand.New(rand.NewPCG(uint64(seed), 2)) //nolint:gosec // repeatable
+				d := &deployment{t: t, random: random, outside: outside, servers: [2]Server{server.Server}}
+				defer d.stopAll()
+				(&following{deployment: d, server: server}).live(seed % len(followingEvents))
+			})
+		})
+	}
+}
+
+// following is a deployment whose policy changes.
+type following struct {
+	*deployment
+	server   LogServer
+	policy   atomic.Pointer[quotas]
+	midnight time.Time
+}
+
+// quotas has the billing day of each project that has a quota.
+type quotas map[uuid.UUID]int
+
+func (f *following) live(first int) {
+	f.midnight = time.Date(2000, time.February, 28+f.random.IntN(4), 0, 0, 0, 0, time.UTC)
+	time.Sleep(time.Until(f.midnight.Add(-f.upTo(2*time.Minute) - time.Minute)))
+	for range 2 * customers {
+		f.store(f.link(), f.someEarlierDay())
+	}
+
+	// With latency, reads overlap each other and the writes.
+	f.changePolicy()
+	remote := f.link()
+	remote.latency = time.Duration(f.random.IntN(400)) * time.Millisecond
+	f.gateways = []*gateway{f.startWith(f.link()), f.startWith(remote)}
+
+	for next, more := first, true; more; next, more = f.random.IntN(len(followingEvents)), !f.oneIn(3) {
+		event := followingEvents[next]
+		f.t.Log(time.Now().UTC(), event.name)
+		f.serve(f.upTo(20 * time.Second))
+		event.happen(f)
+		if f.oneIn(2) {
+			f.serve(f.upTo(20 * time.Second))
+		}
+		f.settle()
+		f.compare("after "+event.name, f.gateways)
+	}
+	f.checkLogSuffices()
+}
+
+// settle waits for the gateways to recover. If midnight is near, it waits for their recovery from that too.
+func (f *following) settle() {
+	f.wait(recoveryTime)
+	if time.Until(f.midnight).Abs() < recoveryTime {
+		f.wait(2 * recoveryTime)
+	}
+}
+
+// checkLogSuffices lets a gateway without quotas serve all projects twice. The first time gives each of them a balance.
+func (f *following) checkLogSuffices() {
+	l := f.link()
+	other := &gateway{usage.Start(usage.Config{Storage: l.storage(), Lists: l, Logger: slog.New(slog.DiscardHandler)}), l}
+	defer other.stop()
+
+	follower := f.gateways[0]
+	var reads int64
+	for range 2 {
+		reads = follower.link.reads.Load()
+		for i := range byte(customers) {
+			other.Add(usage.Request{Time: time.Now(), Project: uuid.UUID{1 + i}})
+		}
+		f.wait(promisedLag)
+		f.compare("after requests to another gateway", f.gateways[:1])
+	}
+
+	for project, billingDay := range *f.policy.Load() {
+		follower.Balance(project, billingDay)
+	}
+	f.wait(promisedLag / 2)
+	if more := follower.link.reads.Load() - reads; more > 0 {
+		f.t.Errorf("with a complete log, the gateway has read sums %d times, want 0", more)
+	}
+}
+
+// compare uses NearLimits, which causes no read. All quotas are 1, so it has every number of every balance.
+func (f *following) compare(when string, followers []*gateway) {
+	fresh := f.startOld()
+	defer fresh.stop()
+
+	want := fresh.NearLimits()
+	for i, g := range followers {
+		if got := g.NearLimits(); !slices.Equal(got, want) {
+			f.t.Fatalf("%s, gateway %d has the balances\n%v\nwhere a fresh scan has\n%v", when, i, without(got, want), without(want, got))
+		}
+		if err := g.Unavailable(); err != nil {
+			f.t.Errorf("%s, gateway %d reports %q, want no error", when, i, err)
+		}
+	}
+}
+
+func without(all, others []usage.Share) []usage.Share {
+	return slices.DeleteFunc(slices.Clone(all), func(s usage.Share) bool { return slices.Contains(others, s) })
+}
+
+func (f *following) startOld() *gateway {
+	l := f.link()
+	l.isOld = true
+	return f.startWith(l)
+}
+
+func (f *following) startWith(l *link) *gateway {
+	meter := usage.Start(usage.Config{
+		Storage: l.storage(), Lists: l, Logger: slog.New(slog.DiscardHandler),
+		PolicyVersion: func() any { return f.policy.Load() },
+		HasLimits:     func() bool { return len(*f.policy.Load()) > 0 },
+		HasBillingDays: func() bool {
+			return slices.ContainsFunc(slices.Collect(maps.Values(*f.policy.Load())), func(day int) bool { return day > 0 })
+		},
+		Allowed: func(project uuid.UUID) usage.Allowance {
+			billingDay, hasQuota := (*f.policy.Load())[project]
+			if !hasQuota {
+				return usage.Allowance{}
+			}
+			one := usage.Amount{Requests: 1, Credits: 1}
+			return usage.Allowance{PerDay: one, PerMonth: one, BillingDay: billingDay}
+		},
+	})
+	synctest.Wait()
+	return &gateway{meter, l}
+}
