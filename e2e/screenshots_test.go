@@ -20,9 +20,9 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/e2e/internal/fixture"
 	"github.com/project-locks/gateway/e2e/internal/harness"
+	"github.com/project-locks/gateway/internal/audit/history"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	meter "github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/history"
-	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )

@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/records/streamend"
+	"github.com/project-locks/gateway/internal/audit/streamend"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 

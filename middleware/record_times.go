@@ -5,7 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
 // SetTimes records where a forwarded request has spent its time. queue is its wait for a slot, and upstream the time

@@ -15,7 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
 // script is what a seed draws: who sends what, and what goes wrong.

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
 // verdict is what the customers' responses demand of the gateway's status.

@@ -1,6 +1,6 @@
 package proxy
 
-import "github.com/project-locks/gateway/internal/records/requestid"
+import "github.com/project-locks/gateway/internal/audit/requestid"
 
 // normalizedIDHeader is the normalized name of X-Request-Id.
 const normalizedIDHeader = "xrequestid"

@@ -7,7 +7,7 @@ import (
 	"io"
 	"net/http/httputil"
 
-	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
 // responseBody is a response's body as it arrives from the upstream, without its framing. Only a body that is read after the

@@ -15,7 +15,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/records/streamend"
+	"github.com/project-locks/gateway/internal/audit/streamend"
 )
 
 // reloadable is a Routes whose policy a test can replace.

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
-	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/audit/auditlog"
 )
 
 // auditFlags is the command line of gateway audit.

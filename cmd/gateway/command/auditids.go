@@ -10,8 +10,8 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/auditlog"
-	"github.com/project-locks/gateway/internal/records/requestid"
+	"github.com/project-locks/gateway/internal/audit/auditlog"
+	"github.com/project-locks/gateway/internal/audit/requestid"
 )
 
 // idMatches passes events on to a printer, and notes which of their ids has matched.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/locks/storeerr"
-	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/lists"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/lockcore/store"

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/locks/storeerr"
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 

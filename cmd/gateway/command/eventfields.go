@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/auditlog"
-	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/audit/auditlog"
+	"github.com/project-locks/gateway/internal/audit/report"
 )
 
 // eventOutcome returns an event's result as a sentence.

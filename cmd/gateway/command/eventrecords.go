@@ -7,7 +7,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
-	"github.com/project-locks/gateway/internal/records/tenure"
+	"github.com/project-locks/gateway/internal/audit/ownership"
 )
 
 // maxRecords is the number of events above which a list is easier to read.
@@ -91,7 +91,7 @@ func withoutAnsweredFirstLines(events []*audit.Entry) []*audit.Entry {
 
 // lossesToExplain returns the refusals that a list would explain, and also the first one, because people read that first.
 func lossesToExplain(events []*audit.Entry) []*audit.Entry {
-	var first, latest tenure.Refusals
+	var first, latest ownership.Refusals
 	for _, e := range events {
 		if len(first) == 0 {
 			first.Add(e)

@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 )
 
 func TestFirstLine_IsShownButIsNoTraffic(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"slices"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/locks/storeerr"
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/history"
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
 	"github.com/project-locks/gateway/internal/records/lists"

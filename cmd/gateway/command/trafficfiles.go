@@ -5,7 +5,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/logfile"
-	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/audit/report"
 )
 
 func (p process) trafficInFiles(ctx context.Context, f trafficFlags) (trafficEvents, error) {

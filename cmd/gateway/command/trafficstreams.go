@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
+	"github.com/project-locks/gateway/internal/audit/report"
 	"github.com/project-locks/gateway/internal/records/fleet"
-	"github.com/project-locks/gateway/internal/records/report"
 	"github.com/project-locks/gateway/internal/text/numbertext"
 )
 

@@ -5,9 +5,9 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/internal/records/fleet"
-	"github.com/project-locks/gateway/internal/records/history/historytest"
 )
 
 // newStreamScene is a trafficScene whose history also has the end of the slow request's stream, 9 s after its arrival.

@@ -7,7 +7,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 )
 
 func TestTrafficCommand_ShowsACustomersErrorsOnce(t *testing.T) {

@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
-	"github.com/project-locks/gateway/internal/records/requestid"
+	"github.com/project-locks/gateway/internal/audit/requestid"
 )
 
 // matches returns the number of things that a search has found. All events with the id count as one, because they share a page.

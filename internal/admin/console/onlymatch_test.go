@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
-	"github.com/project-locks/gateway/internal/records/auditlog"
+	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/records/jobs"
 )
 

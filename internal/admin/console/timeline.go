@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/tenure"
+	"github.com/project-locks/gateway/internal/audit/ownership"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -27,7 +27,7 @@ type Timeline struct {
 
 // Bar is a lease in a Timeline.
 type Bar struct {
-	tenure.Period
+	ownership.Period
 	X, Width float64
 	Ticks    []float64 // positions of the renewals
 }
@@ -43,7 +43,7 @@ func (t Timeline) Latest() []Bar {
 }
 
 // newTimeline lays out the latest leases up to now, and the refusals among the events. all has the oldest lease first.
-func newTimeline(all []*tenure.Period, events []*audit.Entry, now time.Time) Timeline {
+func newTimeline(all []*ownership.Period, events []*audit.Entry, now time.Time) Timeline {
 	all = all[max(0, len(all)-maxPeriods):]
 	past := shortestTimeline
 	if len(all) > 0 {
@@ -53,7 +53,7 @@ func newTimeline(all []*tenure.Period, events []*audit.Entry, now time.Time) Tim
 	t := Timeline{Start: now.Add(-past), End: now}
 	for _, lease := range all {
 		end := lease.End
-		if lease.Ending == tenure.NotEnded {
+		if lease.Ending == ownership.NotEnded {
 			end = now
 		}
 		x := min(t.position(lease.Start), 100-thinnestBar)

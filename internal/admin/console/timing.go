@@ -2,8 +2,8 @@ package console
 
 import (
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/eventcode"
-	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
+	"github.com/project-locks/gateway/internal/audit/report"
 )
 
 // Timing says where a request has spent its time.

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/admin/internal/display"
-	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/audit/report"
 )
 
 const (

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/records/auditlog"
-	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/audit/auditlog"
+	"github.com/project-locks/gateway/internal/audit/report"
 )
 
 // Controls are the links and the form that change the view of the page Traffic.

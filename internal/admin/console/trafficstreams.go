@@ -3,7 +3,7 @@ package console
 import (
 	"slices"
 
-	"github.com/project-locks/gateway/internal/records/report"
+	"github.com/project-locks/gateway/internal/audit/report"
 )
 
 // StreamTable is the second table of the page Traffic, with the streams that have ended.

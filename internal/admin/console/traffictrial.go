@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/project-locks/gateway/internal/audit/report"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
-	"github.com/project-locks/gateway/internal/records/report"
 )
 
 // TrialForm is the form that tries a limit.

@@ -14,8 +14,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/history/historytest"
 	"github.com/project-locks/gateway/middleware"
 )
 

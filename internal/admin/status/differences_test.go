@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/health"
 	"github.com/project-locks/gateway/internal/records/fleet"
-	"github.com/project-locks/gateway/internal/records/history"
 )
 
 func TestNotices_ListTheSidesOfADifference(t *testing.T) {

@@ -8,9 +8,9 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/history"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/history"
-	"github.com/project-locks/gateway/internal/records/history/historytest"
 )
 
 // WantChanges checks that the log of usage changes is complete after the record in NAME.records.json, and that it has the

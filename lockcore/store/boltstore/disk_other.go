@@ -2,7 +2,7 @@
 
 package boltstore
 
-import "github.com/project-locks/gateway/internal/records/history"
+import "github.com/project-locks/gateway/internal/audit/history"
 
 // freeDisk doesn't know the free space on this system.
 func freeDisk(string) int64 { return history.Unlimited }

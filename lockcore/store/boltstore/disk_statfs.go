@@ -5,7 +5,7 @@ package boltstore
 import (
 	"syscall"
 
-	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/audit/history"
 )
 
 // freeDisk returns the free bytes on the disk of a file.

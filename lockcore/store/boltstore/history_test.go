@@ -11,8 +11,8 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/history"
-	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/audit/history"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 )
 
 func newKeeper(t *testing.T) *Store {

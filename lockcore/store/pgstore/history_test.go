@@ -3,8 +3,8 @@ package pgstore
 import (
 	"testing"
 
-	"github.com/project-locks/gateway/internal/records/history"
-	"github.com/project-locks/gateway/internal/records/history/historytest"
+	"github.com/project-locks/gateway/internal/audit/history"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
 )
 

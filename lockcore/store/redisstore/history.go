@@ -12,7 +12,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/history"
+	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )
 

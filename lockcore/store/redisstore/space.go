@@ -12,8 +12,8 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
+	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/history"
 )
 
 // Default sizes of the history, in bytes. The second is for a Redis that hides its memory limit. Such a Redis may have

@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/eventcode"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
 var start = time.Date(2026, 12, 17, 2, 0, 0, 0, time.UTC)

@@ -1,4 +1,4 @@
--- The audit history. Package internal/records/history describes segments and their records.
+-- The audit history. Package internal/audit/history describes segments and their records.
 
 CREATE TABLE gateway_audit.segments (
     name     text COLLATE "C" PRIMARY KEY,

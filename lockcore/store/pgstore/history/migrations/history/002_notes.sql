@@ -1,4 +1,4 @@
--- Package internal/records/history describes the notes.
+-- Package internal/audit/history describes the notes.
 CREATE TABLE gateway_audit.notes (
     name text PRIMARY KEY,
     text text NOT NULL

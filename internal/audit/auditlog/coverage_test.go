@@ -1,0 +1,131 @@
+package auditlog
+
+import (
+	"context"
+	"io"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/history"
+	"github.com/project-locks/gateway/internal/audit/history/historytest"
+)
+
+// lossy is a history that reports losses, and counts its writes.
+type lossy struct {
+	freezable
+	losses history.Losses
+	writes atomic.Int64
+}
+
+func (h *lossy) Losses(context.Context) (history.Losses, error) { return h.losses, nil }
+
+func (h *lossy) Append(ctx context.Context, entries []*audit.Entry) error {
+	h.writes.Add(1)
+	return h.freezable.Append(ctx, entries)
+}
+
+func TestCoverage_NamesEachLossInItsTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		now := time.Now()
+		for want, losses := range map[string]history.Losses{
+			"At least 3 events were dropped": {Unreported: 3},
+			"Gateway host-7 has crashed":     {Silent: []history.Silence{{Gateway: "host-7", Due: now}}},
+			"renewals up to 00:00:00 UTC":    {Removed: map[audit.Class]time.Time{audit.Renewal: now}},
+		} {
+			c, err := share(t, &lossy{losses: losses}, io.Discard).Coverage(t.Context())
+			if err != nil || !strings.Contains(c.String(), want) {
+				t.Errorf("got %q, %v; want %q", c, err, want)
+			}
+			later := []*audit.Entry{audit.NewEntry(historytest.Event(audit.Renewal, now.Add(time.Hour)))}
+			for name, search := range map[string]struct {
+				query      audit.Query
+				page       audit.Page
+				incomplete bool
+			}{
+				"an id that isn't found": {audit.Query{RequestID: "id"}, audit.Page{}, true},
+				"an id of a later time":  {audit.Query{RequestID: "id"}, audit.Page{Entries: later}, false},
+				"since before":           {audit.Query{Since: now.Add(-time.Second)}, audit.Page{Entries: later}, true},
+				"since after":            {audit.Query{Since: now.Add(time.Second)}, audit.Page{}, false},
+				"a full, later page":     {audit.Query{}, audit.Page{Entries: later, Next: later[0].Position()}, false},
+			} {
+				if got := c.Incomplete(search.query, search.page); strings.Contains(got, want) != search.incomplete {
+					t.Errorf("%s, %s: got %q", want, name, got)
+				}
+			}
+		}
+	})
+}
+
+func TestCoverage_HasOneStartUnlessEventsWereDeleted(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		at := func(hour time.Duration) time.Time { return time.Now().Add(hour * time.Hour) } // the clock starts at midnight
+		c := Coverage{Shared: true, Reach: map[audit.Class]time.Time{audit.Ownership: at(1), audit.Forwarded: at(3)}}
+		check := func(text string, reach time.Time) {
+			t.Helper()
+			if got := c.ReachFor(audit.Query{}); c.String() != text || !got.Equal(reach) {
+				t.Errorf("the coverage is %q, and complete from %v; want %q and %v", c, got, text, reach)
+			}
+		}
+		check("The history begins at 01:00 UTC.", at(1))
+
+		c.Reach[audit.Renewal] = at(-1)
+		c.removed = map[audit.Class]time.Time{audit.Forwarded: at(2)}
+		check("The history begins at 1999-12-31 23:00 UTC. "+
+			"To stay within its size or age limit, the history has deleted forwarded requests up to 02:00:00 UTC.", at(3))
+	})
+}
+
+func TestReadTraffic_WarnsOfLossesButNotOfANewHistory(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		now := time.Now()
+		hourAgo := now.Add(-time.Hour)
+		for name, c := range map[string]struct {
+			losses history.Losses
+			want   string // empty for no warning
+		}{
+			"a new history":           {history.Losses{Cutoff: hourAgo}, ""},
+			"removed for their age":   {history.Losses{Cutoff: hourAgo, Expired: []audit.Class{audit.Forwarded}}, "because of their age"},
+			"removed before the span": {history.Losses{Cutoff: now.AddDate(0, 0, -7), Expired: []audit.Class{audit.Forwarded}}, ""},
+			"removed for space":       {history.Losses{Removed: map[audit.Class]time.Time{audit.Forwarded: hourAgo}}, "has deleted forwarded requests"},
+			"only locks were removed": {history.Losses{Removed: map[audit.Class]time.Time{audit.Renewal: hourAgo}}, ""},
+			"dropped":                 {history.Losses{Unreported: 3}, "3 events were dropped"},
+		} {
+			search := Search{Archive: share(t, &lossy{losses: c.losses}, io.Discard)}
+			source, err := search.ReadTraffic(t.Context(), audit.Query{Since: now.Add(-2 * time.Hour)}, time.Second, func(*audit.Entry) {})
+			if got := strings.Join(source.Losses, " "); err != nil || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+				t.Errorf("%s: got %q and the error %v, want %q", name, got, err, c.want)
+			}
+		}
+	})
+}
+
+func TestCoverage_NamesWhatMemoryHasDropped(t *testing.T) {
+	a := &Archive{recent: newRecentEntries(1, recentBytes)}
+	for _, want := range []bool{false, true} {
+		add(a, audit.Renewal)
+		c, _ := a.Coverage(t.Context())
+		if got := c.Incomplete(audit.Query{}, audit.Page{}); (got != "") != want {
+			t.Errorf("got %q, want a loss: %t", got, want)
+		}
+	}
+}
+
+func TestWriter_SeldomWritesWhileIdle(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		h := &lossy{}
+		a := share(t, h, io.Discard)
+		time.Sleep(time.Hour - time.Second)
+		if got := h.writes.Swap(0); got != 12 {
+			t.Errorf("%d writes in an idle hour, want 12", got)
+		}
+		add(a, audit.Ownership)
+		time.Sleep(5 * time.Second)
+		if got := h.writes.Load(); got != 3 {
+			t.Errorf("%d writes, want the event's and two more, for the room of its lease", got)
+		}
+	})
+}

@@ -1,0 +1,81 @@
+package auditlog
+
+import (
+	"context"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/audit/report"
+)
+
+// FailureSpan is how far back RecentFailures reads, unless it reaches one of its limits.
+const FailureSpan = 5 * time.Minute
+
+// The limits of RecentFailures. The history reads in steps, so a page has up to half as many events again as failureScan, and
+// all pages together have about 100,000.
+const (
+	failurePages = 5
+	failureScan  = 16_000
+	maxFailures  = 5000 // events with one of the report.FailureStatuses
+	failureTime  = time.Second
+)
+
+// RecentFailures returns a sentence about the forwarded requests that have failed lately, or "" if they're only a few. It
+// leaves out routes with alarm: false.
+func (s Search) RecentFailures(ctx context.Context) (string, error) {
+	if s.Forwarded == "" || s.Forwarded == configs.AuditOff {
+		return "", nil
+	}
+
+	withoutAlarm := map[string]bool{}
+	for _, route := range s.Policy.Routes() {
+		if route.NoAlarm {
+			withoutAlarm[route.Prefix] = true
+		}
+	}
+	failures := report.NewFailures(withoutAlarm)
+
+	now := time.Now()
+	q := audit.Query{Classes: []audit.Class{audit.Forwarded}, AnyStatus: report.FailureStatuses, Since: now.Add(-FailureSpan), Until: now}
+	next, err := s.readFailures(ctx, q, failures.Add)
+	if err != nil {
+		return "", err
+	}
+	if !next.IsZero() {
+		q.Since = time.Unix(0, next.UnixNano)
+	}
+
+	coverage, err := s.Archive.Coverage(ctx)
+	if err != nil {
+		return "", err
+	}
+	isIncomplete := coverage.Incomplete(q, audit.Page{}) != "" || !coverage.ExpiredFor(q).IsZero()
+	return failures.Sentence(report.SearchedEvents{Span: now.Sub(q.Since), IsIncomplete: isIncomplete, IsOfOneGateway: !coverage.Shared}), nil
+}
+
+// readFailures calls add with the latest events of a query. If it stops at a limit, it returns where.
+func (s Search) readFailures(ctx context.Context, q audit.Query, add func(*audit.Entry)) (next audit.Position, err error) {
+	q.Limit = maxFailures
+	q.MaxScan = failureScan
+	deadline := time.Now().Add(failureTime)
+
+	for range failurePages {
+		began := time.Now()
+		page, err := s.Archive.Find(ctx, q)
+		if err != nil {
+			return next, err
+		}
+		for _, e := range page.Entries {
+			add(e)
+		}
+
+		q.Before = page.Next
+		q.Limit -= len(page.Entries)
+		hasTimeForAnother := time.Since(began) < time.Until(deadline)
+		if page.Next.IsZero() || q.Limit == 0 || !hasTimeForAnother {
+			break
+		}
+	}
+	return q.Before, nil
+}

@@ -1,0 +1,247 @@
+package history
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/requestid"
+)
+
+// maxReads is the maximum number of addresses in one call to the storage.
+const maxReads = 256
+
+// search is the state of one call of Find. Segments and chunks overlap in time, so it reads them in the order of their
+// latest events, until the rest is too old for the page. Each step reads more than the one before, because a busy lock
+// fills a page from one segment, while a quiet one needs them all.
+type search struct {
+	storage Storage
+	query   audit.Query // the query with a limit of one more, to learn whether there's another page
+	keys    []int64     // index keys to look up
+	ids     []string    // the forms of the query's ID
+	texts   [][]byte    // texts that every wanted line contains
+	oneOf   [][]byte    // texts of which every wanted line contains one
+	lock    maskedLock
+	end     int64 // latest possible end of a wanted event, in Unix microseconds
+
+	segments               []Segment // segments that are still to be read, the latest first
+	chunks                 []chunk   // chunks that are still to be read, the latest first
+	segmentStep, chunkStep int       // number of segments and of chunks that the next step reads
+	scanned                int       // number of events in the chunks read so far
+	found                  []*audit.Entry
+}
+
+// Find implements audit.History.
+func (h *History) Find(ctx context.Context, q audit.Query) (audit.Page, error) {
+	if cutoff := h.cutoff(); q.Since.Before(cutoff) {
+		q.Since = cutoff
+	}
+
+	segments, err := h.storage.Segments(ctx)
+	if err != nil {
+		return audit.Page{}, err
+	}
+
+	if q.ID != "" {
+		return h.findByID(ctx, q, segments)
+	}
+	return newSearch(h.storage, q, segments).run(ctx, q)
+}
+
+// run returns the page for the query that newSearch was given.
+func (s *search) run(ctx context.Context, q audit.Query) (audit.Page, error) {
+	for s.prune(); len(s.segments)+len(s.chunks) > 0; s.prune() {
+		if page, ok := s.endEarly(q); ok {
+			return page, nil
+		}
+
+		read := s.readChunks
+		segmentIsNext := len(s.chunks) == 0 || (len(s.segments) > 0 && s.segments[0].Last > s.chunks[0].Key)
+		if segmentIsNext {
+			read = s.readIndexes
+		}
+		if err := cmp.Or(read(ctx), ctx.Err()); err != nil {
+			return audit.Page{}, err
+		}
+	}
+
+	return q.Select(s.found), nil
+}
+
+func newSearch(storage Storage, q audit.Query, segments []Segment) *search {
+	s := &search{storage: storage, query: q, texts: wantedTexts(q), segmentStep: 2, chunkStep: 4}
+	s.keys = lockKeys(q)
+	s.lock = maskedLockOf(q)
+	s.ids = requestid.Forms(q.ID)
+	s.oneOf = statusTexts(q)
+	s.end = latestEnd(q)
+	if q.Limit > 0 {
+		s.query.Limit++
+	}
+	if q.RequestID != "" {
+		s.lookUp(q.RequestID)
+	}
+
+	s.segments = slices.DeleteFunc(slices.Clone(segments), func(s Segment) bool { return len(q.Classes) > 0 && !slices.Contains(q.Classes, s.class()) })
+	slices.SortFunc(s.segments, byLastDescending)
+	return s
+}
+
+// lookUp makes the search read the chunks that the index has for these ids.
+func (s *search) lookUp(ids ...string) {
+	s.keys = nil
+	for _, id := range ids {
+		s.keys = append(s.keys, requestKey(id))
+	}
+	s.segmentStep = maxReads // a request may be in any segment, so read as many as possible at once
+}
+
+// latestEnd returns the latest time at which an event of the query can end, in Unix microseconds.
+func latestEnd(q audit.Query) int64 {
+	end := int64(math.MaxInt64)
+	if !q.Until.IsZero() {
+		end = q.Until.UnixMicro()
+	}
+	if !q.Before.IsZero() {
+		end = min(end, q.Before.UnixNano/1000)
+	}
+	return end
+}
+
+// endEarly returns a short page once the search has scanned as many events as the query allows. The page has the
+// events that are later than everything still unread, and the next page continues from there.
+func (s *search) endEarly(q audit.Query) (page audit.Page, ok bool) {
+	if q.MaxScan == 0 || s.scanned < q.MaxScan {
+		return page, false
+	}
+
+	var unread int64 // end of the latest event that may be unread
+	if len(s.segments) > 0 {
+		unread = s.segments[0].Last
+	}
+	if len(s.chunks) > 0 {
+		unread = max(unread, s.chunks[0].Key)
+	}
+	if unread+1 >= s.end {
+		return page, false // the next page would start where this one did
+	}
+
+	q.Since = time.UnixMicro(unread + 1) // this never widens the query: prune has dropped all that is older than its Since
+	if page = q.Select(s.found); page.Next.IsZero() {
+		page.Next = audit.Position{UnixNano: q.Since.UnixNano()}
+	}
+	return page, true
+}
+
+// prune drops the segments and chunks that can't have an event for the page.
+func (s *search) prune() {
+	since := s.query.Since
+	if len(s.found) > 0 && len(s.found) == s.query.Limit { // the page is full, so only later events can still get onto it
+		since = s.found[0].End()
+	}
+
+	outside := func(first, last int64) bool { return last < since.UnixMicro() || first > s.end }
+	s.segments = slices.DeleteFunc(s.segments, func(s Segment) bool { return outside(s.First, s.Last) })
+	s.chunks = slices.DeleteFunc(s.chunks, func(c chunk) bool { return outside(c.first, c.Key) })
+}
+
+// readIndexes looks up the search's keys in the next segments, and queues the chunks that their indexes name.
+func (s *search) readIndexes(ctx context.Context) error {
+	segments := take(&s.segments, &s.segmentStep)
+	for _, key := range s.keys {
+		if err := s.readIndex(ctx, segments, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s *search) readIndex(ctx context.Context, segments []Segment, key int64) error {
+	addresses := make([]Address, len(segments))
+	for i, segment := range segments {
+		addresses[i] = segment.indexAddress(key)
+	}
+
+	values, err := s.storage.Read(ctx, addresses)
+	if err != nil {
+		return err
+	}
+
+	for i, segment := range segments {
+		chunks, ok := segment.decodeIndex(key, values[i])
+		if !ok {
+			return fmt.Errorf("%w in the index of segment %s", errDamaged, segment.Name)
+		}
+		s.chunks = append(s.chunks, chunks...)
+	}
+	slices.SortFunc(s.chunks, func(a, c chunk) int { return cmp.Compare(c.Key, a.Key) })
+	return nil
+}
+
+// readChunks reads the next chunks, and keeps the latest of the matching events found so far.
+func (s *search) readChunks(ctx context.Context) error {
+	var addresses []Address
+	for _, c := range take(&s.chunks, &s.chunkStep) {
+		addresses = append(addresses, c.Address)
+	}
+
+	values, err := s.storage.Read(ctx, addresses)
+	if err != nil {
+		return err
+	}
+
+	for i, address := range addresses {
+		if err := s.decode(values[i]); err != nil {
+			return fmt.Errorf("%w in segment %s: %w", errDamaged, address.Segment, err)
+		}
+	}
+
+	// Sorting only pays once the page is full, because then it tells prune what is too old.
+	if s.query.Limit > 0 && len(s.found) >= s.query.Limit {
+		s.found = s.query.Select(s.found).Entries
+	}
+	return nil
+}
+
+// decode collects the events of compressed chunks that match the query.
+func (s *search) decode(chunks []byte) error {
+	lines, err := decompressor().DecodeAll(chunks, nil)
+	if err != nil {
+		return err
+	}
+
+	start := `{"request_id":"` + s.query.RequestID
+	for line := range bytes.Lines(lines) {
+		s.scanned++
+		otherID := s.query.RequestID != "" && !strings.EqualFold(string(line[:min(len(line), len(start))]), start)
+		if otherID || !containsAll(line, s.texts) || !containsAny(line, s.oneOf) { // comparing bytes is much faster than parsing the line
+			continue
+		}
+		if s.lock.rulesOut(line) || (s.query.ID != "" && !mayHaveID(line, s.ids)) {
+			continue
+		}
+
+		entry, err := audit.ParseEntry(bytes.Clone(line))
+		if err != nil {
+			return err
+		}
+		if s.query.Matches(entry) {
+			s.found = append(s.found, entry)
+		}
+	}
+	return nil
+}
+
+// take removes up to step elements from the front of a list, and raises the step.
+func take[T any](list *[]T, step *int) []T {
+	taken := (*list)[:min(len(*list), *step)]
+	*list = (*list)[len(taken):]
+	*step = min(*step*4, maxReads)
+	return taken
+}

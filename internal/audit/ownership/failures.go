@@ -1,0 +1,98 @@
+package ownership
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+// longestFailure is how long after the expiry a timely renewal is assumed to end at the latest.
+const longestFailure = time.Minute
+
+// readFailures finds the owner's renewals that came in time, but didn't extend the lease. Later ones haven't caused the loss.
+func (l *loss) readFailures(ctx context.Context) error {
+	extension := l.lease.extension
+	wasReleased := l.lease.release != nil && !l.isLate(l.lease.release)
+	if extension == nil || wasReleased || l.followsRefusal(extension) {
+		return nil
+	}
+
+	q := l.query(audit.Unchanged)
+	q.Operation = lockcore.Renew.String() // so that waiters can't use up the search
+	q.Since = extension.Time.Add(-lookAhead)
+	if end := l.expiry().Add(longestFailure); end.After(q.Since) && end.Before(q.Until) {
+		q.Until = end
+	}
+
+	page, _, err := l.source(ctx, q)
+	l.hasUnread = !page.Next.IsZero()
+	for _, e := range page.Entries {
+		switch {
+		case e.Owner != l.lease.owner || !l.wasTimely(e):
+		case !isLost(e):
+			l.failed = append(l.failed, e)
+		case l.firstRefusal == nil:
+			l.firstRefusal = e
+		}
+	}
+	return err
+}
+
+// wasTimely reports whether a request arrived before the expiry and the refusal, and certainly after the last extension.
+func (l *loss) wasTimely(e *audit.Entry) bool {
+	request := l.clocks.timeOf(e)
+	seemsEarlier := request.start.Before(l.expiry()) && request.start.Before(l.clocks.timeOf(l.refusal).start)
+
+	// One of the two has to be certain, or a gateway whose clock is behind would turn a retry into the cause.
+	isEarlier := seemsEarlier && (!l.mayFollowExpiry(e) || l.clocks.isBefore(e, l.refusal))
+
+	// The store's time of the extension is exact, even if that request has waited for the lock.
+	extended, isExact := decidedAt(l.lease.extension)
+	followsDecision := isExact && request.start.Sub(extended) > request.tolerance
+	return isEarlier && (followsDecision || l.clocks.isBefore(l.lease.extension, e))
+}
+
+// mayFollowExpiry reports whether a request may have arrived after the expiry, if its gateway's clock is behind.
+func (l *loss) mayFollowExpiry(e *audit.Entry) bool {
+	request := l.clocks.timeOf(e)
+	return l.expiry().Sub(request.start) <= request.tolerance
+}
+
+func (l *loss) failuresDoubt() string {
+	if l.hasUnread {
+		return unreadFailures
+	}
+	return ""
+}
+
+// failures describes the failed renewals. It's "" if there are none, or if the lease didn't last until its expiry.
+func (l *loss) failures() string {
+	if len(l.failed) == 0 || !l.isLate(l.refusal) || l.wasSucceededEarly() {
+		return ""
+	}
+
+	last := l.failed[len(l.failed)-1]
+	when := "before the expiry"
+	if slices.ContainsFunc(l.failed, l.mayFollowExpiry) {
+		when += ", by the gateway's clock"
+	}
+
+	result := fmt.Sprintf("got %d %s", last.Status, last.Code)
+	if last.Limit != "" {
+		result = "was refused by " + last.Limit
+	}
+	result += " (request " + last.RequestID + ")"
+	if last.Reason != "" {
+		result += ": " + strings.TrimSuffix(strings.TrimPrefix(last.Reason, "Not accepted: "), ".")
+	}
+
+	if len(l.failed) == 1 {
+		return fmt.Sprintf("A renewal failed %s; it %s.", when, result)
+	}
+	return fmt.Sprintf("At least %d renewals failed %s; the last of them %s.", len(l.failed), when, result)
+}

@@ -1,0 +1,266 @@
+package ownership
+
+import (
+	"cmp"
+	"context"
+	"net/http"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
+	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+const (
+	maxRefusals = 3       // refusals that are explained for one id
+	maxEvents   = 1000    // events that one query returns
+	maxScan     = 100_000 // events that one query reads
+
+	// lookAhead is how far the search goes past a refusal. An earlier request can have a later event, if its response
+	// was slow or its gateway's clock is ahead.
+	lookAhead = 2 * maxSkew
+)
+
+// Source returns one page of events. isComplete is false if events between the query's Since and Until may be missing.
+type Source func(context.Context, audit.Query) (page audit.Page, isComplete bool, err error)
+
+// Refusals are the requests with lock_ownership_lost or lease_ended that are worth explaining: the latest attempt of the
+// last few owners.
+type Refusals []*audit.Entry
+
+// Add considers an event. Events have to come in order, the oldest first.
+func (r *Refusals) Add(e *audit.Entry) {
+	if !isLost(e) && !isFenced(e) {
+		return
+	}
+
+	all := slices.DeleteFunc(*r, func(earlier *audit.Entry) bool {
+		isSameSender := earlier.Owner == e.Owner && earlier.Reason == e.Reason // a fence's token is in the reason
+		return isSameSender && isSameLock(earlier, e) && earlier.ProjectID == e.ProjectID
+	})
+	all = append(all, e)
+	*r = all[max(0, len(all)-maxRefusals):]
+}
+
+func isSameLock(a, b *audit.Entry) bool { return mask.Name(a.LockKey) == mask.Name(b.LockKey) }
+
+func isLost(e *audit.Entry) bool { return e.Code == lockcore.OwnershipLost.String() && e.Owner != "" }
+
+func isFenced(e *audit.Entry) bool { return e.Code == eventcode.LeaseEnded && e.LockKey != "" }
+
+// Scope returns a query that matches every event that [Explain] may ask for.
+func Scope(refusal *audit.Entry) audit.Query {
+	base, _ := slots.Split(refusal.LockKey)
+	return audit.Query{ProjectID: refusal.ProjectID, LockPrefix: base, Until: refusal.End().Add(lookAhead)}
+}
+
+// Explain says how the lease behind one of the [Refusals] ended. The text contains names that clients have chosen.
+func Explain(ctx context.Context, source Source, refusal *audit.Entry) string {
+	l := loss{source: source, refusal: refusal}
+	text, err := l.explain(ctx)
+	if l.hasSkipped {
+		text += " " + skipped
+	}
+	if err != nil {
+		text = "The lock's events can't be searched for the end of the lease: " + strings.TrimSuffix(err.Error(), ".") + "."
+	}
+	return mask.Name(text) // events of 0.16.0 and before aren't masked
+}
+
+func (l *loss) explain(ctx context.Context) (string, error) {
+	if err := l.readLeases(ctx); err != nil {
+		return "", err
+	}
+
+	if isFenced(l.refusal) {
+		text, err := l.explainFence(ctx)
+		return "The request depended on the lock " + l.refusal.LockKey + ". " + text, err
+	}
+
+	own := l.ownLeases()
+	if len(own) == 0 {
+		acquire, err := l.findOtherSlot(ctx)
+		return l.withoutLease(acquire), err
+	}
+
+	// A client may reuse its lock token, so only the order of the requests shows which lease it meant.
+	l.lease = own[len(own)-1]
+	needsProof := len(own) > 1 || l.lease.Start.After(l.refusal.Time)
+	if needsProof && !l.beganBeforeRefusal(l.lease) {
+		return l.unknownOrder(), nil
+	}
+
+	return l.explainLease(ctx)
+}
+
+func (l *loss) explainFence(ctx context.Context) (string, error) {
+	token := eventcode.ParseSentFence(l.refusal.Reason)
+	i := slices.IndexFunc(l.leases, func(p *Period) bool { return p.Fence == token })
+	if i < 0 {
+		return l.withoutFence(token), nil
+	}
+
+	l.lease = l.leases[i]
+	return l.explainLease(ctx)
+}
+
+func (l *loss) explainLease(ctx context.Context) (string, error) {
+	if err := l.readDoubts(ctx); err != nil {
+		return "", err
+	}
+	if err := l.readFailures(ctx); err != nil {
+		return "", err
+	}
+	return l.text(), nil
+}
+
+// loss is what is known about one refusal.
+type loss struct {
+	source  Source
+	refusal *audit.Entry
+
+	leases     []*Period // the lock's leases, the oldest first
+	clocks     clocks
+	readTo     time.Time // the time at which a limit ended the search; zero if it read everything
+	hasSkipped bool      // true if the search has left out events just after the refusal
+
+	lease       *Period      // the lease that the refused request was for
+	hasGaps     bool         // true if events after that lease's last one may be missing
+	unconfirmed *audit.Entry // a request since then that has failed, but may have been applied; may be nil
+
+	// The owner's renewals between that lease's last extension and its expiry. In a flood, the history has only some.
+	failed       []*audit.Entry // those that have failed, except with lock_ownership_lost
+	firstRefusal *audit.Entry   // the first with lock_ownership_lost, if it came before the refusal; may be nil
+	hasUnread    bool           // true if a limit ended the search for them
+}
+
+func (l *loss) query(classes ...audit.Class) audit.Query {
+	return audit.Query{
+		ProjectID: l.refusal.ProjectID, LockKey: l.refusal.LockKey, Classes: classes,
+		Until: Scope(l.refusal).Until, Limit: maxEvents, MaxScan: maxScan,
+	}
+}
+
+// readLeases reads each class separately, so that the next owner's renewals can't hide a release.
+func (l *loss) readLeases(ctx context.Context) error {
+	var events []*audit.Entry
+	for _, class := range []audit.Class{audit.Ownership, audit.Renewal} {
+		page, err := l.readAround(ctx, l.query(class))
+		if err != nil {
+			return err
+		}
+
+		events = append(events, page.Entries...)
+		if end := time.Unix(0, page.Next.UnixNano); !page.Next.IsZero() && end.After(l.readTo) {
+			l.readTo = end
+		}
+	}
+
+	l.clocks = audit.Query{}.Select(events).Entries
+	l.leases = Evidence{Events: l.clocks}.Periods()
+	return nil
+}
+
+// readAround returns a query's events. If they don't fit on a page, those before the refusal get a page of their own, so
+// that later ones can't use up the search.
+func (l *loss) readAround(ctx context.Context, q audit.Query) (audit.Page, error) {
+	latest, _, err := l.source(ctx, q)
+	if err != nil || latest.Next.IsZero() {
+		return latest, err
+	}
+
+	q.Until = l.refusal.End()
+	l.hasSkipped = l.hasSkipped || latest.Next.UnixNano > q.Until.UnixNano()
+
+	page, _, err := l.source(ctx, q)
+	page.Entries = audit.Query{}.Select(slices.Concat(page.Entries, latest.Entries)).Entries
+	return page, err
+}
+
+// ownLeases returns the leases of the refused lock token, except those that certainly began after the refusal.
+func (l *loss) ownLeases() []*Period {
+	own := slices.DeleteFunc(slices.Clone(l.leases), func(p *Period) bool { return p.owner != l.refusal.Owner })
+	for len(own) > 0 && l.beganAfterRefusal(own[len(own)-1]) {
+		own = own[:len(own)-1]
+	}
+	return own
+}
+
+func (l *loss) beganBeforeRefusal(p *Period) bool {
+	refused := l.clocks.timeOf(l.refusal)
+	return refused.start.Sub(p.Start) > refused.tolerance || (p.Acquire != nil && l.clocks.isBefore(p.Acquire, l.refusal))
+}
+
+func (l *loss) beganAfterRefusal(p *Period) bool {
+	refused := l.clocks.timeOf(l.refusal)
+	return p.Start.Sub(refused.end) > refused.tolerance || l.followsRefusal(p.Acquire)
+}
+
+func (l *loss) followsRefusal(e *audit.Entry) bool {
+	return e != nil && l.clocks.isBefore(l.refusal, e)
+}
+
+// findOtherSlot returns the lock token's latest acquire of another slot of the same lock, or nil. A client that ignores
+// the Location header renews the wrong key.
+func (l *loss) findOtherSlot(ctx context.Context) (*audit.Entry, error) {
+	base, _ := slots.Split(l.refusal.LockKey)
+	q := l.query(audit.Ownership)
+	q.LockKey = ""
+	q.LockPrefix = slots.Prefix(base)
+
+	page, err := l.readAround(ctx, q)
+	for _, e := range slices.Backward(page.Entries) {
+		isOwnAcquire := e.Owner == l.refusal.Owner && e.Extends()
+		if isOwnAcquire && !isSameLock(e, l.refusal) && !l.followsRefusal(e) {
+			return e, err
+		}
+	}
+	return nil, err
+}
+
+// readDoubts finds out whether anything may have happened to the lease, or its lock token, after its last event.
+func (l *loss) readDoubts(ctx context.Context) error {
+	last := l.lastEvent()
+	q := l.query(audit.Ownership, audit.Renewal, audit.Unchanged) // a gap in any of them matters
+	q.Status = http.StatusServiceUnavailable
+	q.Since = last.Time.Add(-maxSkew)
+
+	failures, isComplete, err := l.source(ctx, q)
+	l.hasGaps = l.hasSkipped || !isComplete || !failures.Next.IsZero() || l.readTo.After(last.Time)
+
+	for _, e := range slices.Backward(failures.Entries) {
+		if l.mayHaveApplied(e) && !l.clocks.isBefore(e, last) && !l.followsRefusal(e) {
+			l.unconfirmed = e
+			break
+		}
+	}
+	return err
+}
+
+// mayHaveApplied reports whether a failed request may have changed what the refused lock token owns.
+func (l *loss) mayHaveApplied(e *audit.Entry) bool {
+	isOwn := e.Owner == l.lease.owner
+	switch {
+	case e.Outcome != "unknown":
+		return false
+	case l.lease.release != nil:
+		return isOwn && e.Operation == lockcore.Acquire.String()
+	}
+	return isOwn || e.Operation == lockcore.ForceRelease.String()
+}
+
+// lastEvent returns the request that has the lease's last recorded expiry.
+func (l *loss) lastEvent() *audit.Entry { return cmp.Or(l.lease.release, l.lease.extension) }
+
+// next returns the lease that had followed the lost one by the time of the refusal, or nil.
+func (l *loss) next() *Period {
+	later := l.leases[slices.Index(l.leases, l.lease)+1:]
+	if len(later) == 0 || l.beganAfterRefusal(later[0]) {
+		return nil
+	}
+	return later[0]
+}

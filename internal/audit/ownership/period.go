@@ -1,0 +1,217 @@
+// Package ownership works out from a lock's audit events who held it when, and how each lease ended.
+//
+// The events are incomplete: the history evicts renewals, and neither gateway locks free-all nor a loss of the store's
+// data leaves an event. Their times are on the clocks of several gateways, while a lease's times are on the store's. So
+// the package states only what the events prove, and otherwise says that it can't tell.
+package ownership
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/lockcore"
+)
+
+// Ending says how a lease ended.
+type Ending string
+
+// The ways in which a lease can end.
+const (
+	NotEnded  Ending = ""
+	Released  Ending = "released"
+	Expired   Ending = "due to expire; no release is recorded" // it may have ended earlier, without an event
+	TakenOver Ending = "expired, taken over"
+	Freed     Ending = "freed by an operator"
+	Unknown   Ending = "ended; the history doesn't say how"
+	Unseen    Ending = "no end was recorded by then"
+)
+
+// Period is the time in which one lease held a lock.
+type Period struct {
+	Fence    int64
+	Holder   string
+	Acquire  *audit.Entry // nil if the history doesn't have it
+	Start    time.Time
+	End      time.Time // zero while the lease lasts
+	OrLater  bool      // true if the lease lasted until End, but may have lasted longer
+	Ending   Ending
+	Renewals []time.Time
+
+	lastSeen  time.Time // end of the latest request that saw the lease
+	expiresAt time.Time // latest known expiry
+
+	owner     string       // fingerprint of the lock token; empty if only others' requests have seen the lease
+	extension *audit.Entry // the acquire or renewal that the store has decided last; may be nil
+	release   *audit.Entry // the release or force release; may be nil
+}
+
+// Evidence is what's known about one lock.
+type Evidence struct {
+	Events  []*audit.Entry   // the oldest first
+	Current *lockcore.Result // the lock's state in the store; nil if the store wasn't read
+	ReadAt  time.Time        // the store's time of Current
+
+	// The events include every release since ReleasesSince, and every renewal since RenewalsSince.
+	ReleasesSince, RenewalsSince time.Time
+}
+
+// Periods returns the leases, the oldest first. Fencing tokens order them, because gateways' clocks differ.
+func (ev Evidence) Periods() []*Period {
+	byFence := map[int64]*Period{}
+	if l := ev.Current; l != nil && l.Held() && !l.Reserved() {
+		byFence[l.FencingToken] = &Period{Fence: l.FencingToken, Holder: l.Holder, Start: l.AcquiredAt}
+	}
+
+	for _, e := range ev.Events {
+		if e.FencingToken == 0 || e.Operation == audit.Forward { // a forwarded request may end long after the lease that fenced it
+			continue
+		}
+		if IsReservation(e) {
+			continue
+		}
+		if byFence[e.FencingToken] == nil {
+			byFence[e.FencingToken] = &Period{Fence: e.FencingToken, Start: e.AcquiredAt.Time()}
+		}
+		byFence[e.FencingToken].observe(e)
+	}
+
+	all := slices.SortedFunc(maps.Values(byFence), func(a, b *Period) int { return cmp.Compare(a.Fence, b.Fence) })
+
+	// For each lease without a recorded end, infer the end from the lease that followed it.
+	var next *Period
+	for _, p := range slices.Backward(all) {
+		if p.Ending == NotEnded {
+			ev.conclude(p, next)
+		}
+		next = p
+	}
+	return all
+}
+
+// IsReservation reports whether a request found its lock kept for the next waiter, which has no holder yet.
+func IsReservation(e *audit.Entry) bool {
+	return lockcore.Result{Holder: e.Holder, AcquiredAt: e.AcquiredAt.Time(), ExpiresAt: e.ExpiresAt.Time()}.Reserved()
+}
+
+// observe adds what an event says about the lease.
+func (p *Period) observe(e *audit.Entry) {
+	p.Holder = e.Holder
+	p.lastSeen = e.End()
+	if e.Extends() || e.ExpiresAt.Time().After(p.expiresAt) { // a slow request may show an outdated expiry
+		p.expiresAt = e.ExpiresAt.Time()
+	}
+
+	if e.Extends() || e.Ends() {
+		p.observeChange(e)
+	}
+
+	switch {
+	case e.Ends() && e.Operation == lockcore.Release.String():
+		p.finish(e.End(), Released)
+	case e.Ends():
+		p.finish(e.End(), Freed)
+	case e.Class() == audit.Ownership:
+		p.Acquire = e
+	case e.Extends():
+		p.Renewals = append(p.Renewals, e.End())
+	}
+}
+
+// observeChange notes a request that has extended or ended the lease.
+func (p *Period) observeChange(e *audit.Entry) {
+	p.owner = cmp.Or(p.owner, e.Owner) // a force release has none
+	if e.Ends() {
+		p.release = e
+		return
+	}
+
+	decided, _ := decidedAt(e)
+	if latest, _ := decidedAt(cmp.Or(p.extension, e)); !decided.Before(latest) {
+		p.extension = e
+	}
+}
+
+// conclude sets the end of a lease for which no release is recorded. next is the following lease, or nil.
+func (ev Evidence) conclude(p, next *Period) {
+	switch how := ev.ending(p, next); how {
+	case Expired, TakenOver:
+		p.finish(p.expiresAt, how)
+		p.OrLater = p.expiresAt.Before(ev.RenewalsSince)
+	case Unknown, Unseen:
+		p.finish(p.lastSeen, how)
+		p.OrLater = true
+	case NotEnded, Released, Freed:
+	}
+}
+
+// ending infers how a lease without a recorded release has ended.
+func (ev Evidence) ending(p, next *Period) Ending {
+	var endedBy time.Time // a moment at which the lease is known to be over
+	switch {
+	case next != nil:
+		endedBy = next.Start
+	case ev.Current == nil:
+		return Unseen
+	case ev.Current.FencingToken == p.Fence:
+		return NotEnded
+	case p.Start.After(ev.ReadAt): // the lease began after the store was read
+		return NotEnded
+	default:
+		endedBy = ev.ReadAt
+	}
+
+	// The store reports a takeover only if the next acquire comes soon after the expiry. Only for such an acquire does
+	// a missing report mean anything.
+	takeoverEnd := p.expiresAt.Add(lockcore.Grace + lockcore.TakeoverWindow)
+	followedSoon := next != nil && next.Acquire != nil && endedBy.Before(takeoverEnd)
+
+	switch {
+	case endedBy.Before(p.expiresAt): // it was over before its expiry
+		return Unknown
+	case followedSoon && next.Acquire.TakenOver:
+		return TakenOver
+	case followedSoon && p.Acquire != nil && p.Acquire.Owner != next.Acquire.Owner: // no takeover was reported, so it didn't expire
+		return Unknown
+	case ev.mayBeReleased(p), ev.wasLostEarly(p):
+		return Unknown
+	}
+	return Expired
+}
+
+// mayBeReleased reports whether the lease may have had a release that no event confirms.
+func (ev Evidence) mayBeReleased(p *Period) bool {
+	if p.lastSeen.Before(ev.ReleasesSince) {
+		return true
+	}
+
+	return slices.ContainsFunc(ev.Events, func(e *audit.Entry) bool {
+		isRelease := e.Operation == lockcore.Release.String() || e.Operation == lockcore.ForceRelease.String()
+		mayHaveSucceeded := e.OK() || e.Outcome == "unknown"
+		namesNoLease := e.FencingToken == 0
+		isDuringLease := e.Time.After(p.Start) && e.Time.Before(p.expiresAt)
+		return isRelease && mayHaveSucceeded && namesNoLease && isDuringLease
+	})
+}
+
+// wasLostEarly reports whether the lease's owner was refused while the lease should still have been renewable.
+func (ev Evidence) wasLostEarly(p *Period) bool {
+	return slices.ContainsFunc(ev.Events, func(e *audit.Entry) bool {
+		if e.Code != lockcore.OwnershipLost.String() || e.Owner != p.owner {
+			return false
+		}
+
+		refused := clocks(ev.Events).timeOf(e)
+		return refused.start.After(p.Start) && p.expiresAt.Sub(refused.end) > lockcore.Margin+refused.tolerance
+	})
+}
+
+func (p *Period) finish(at time.Time, how Ending) {
+	p.End = at
+	p.Ending = how
+	if p.End.Before(p.Start) { // possible because the end is on a gateway's clock, and the start on the store's
+		p.End = p.Start
+	}
+}

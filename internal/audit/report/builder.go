@@ -1,0 +1,207 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/endpoint"
+	"github.com/project-locks/gateway/internal/text/numbertext"
+)
+
+// DefaultMaxRows is the number of rows that a report or a trial keeps, unless its Question sets another.
+const DefaultMaxRows = 100_000
+
+// Question says what a report adds up.
+type Question struct {
+	Filter   audit.Query
+	By       By
+	MaxRows  int  // further rows share one; 0 means DefaultMaxRows
+	HasChart bool // true if [Report.Minutes] is needed, whatever the rows are
+
+	HasProject bool // true if the source has selected a project, which Filter then lacks
+}
+
+// hidesUnknownPaths reports whether paths that may not exist share one row. They don't if the question is about errors or
+// about one sender, because its errors are then what the reader looks for.
+func (q *Question) hidesUnknownPaths() bool {
+	f := &q.Filter
+	isOfOneSender := q.HasProject || cmp.Or(f.ProjectID, f.KeyID, f.UserID, f.Client) != ""
+	return f.Status == 0 && !isOfOneSender
+}
+
+// Builder adds up events. It isn't safe for concurrent use.
+type Builder struct {
+	question Question
+	reading  reading
+
+	rows      map[Label]*tally
+	endpoints *endpoint.Finder[tally]
+	minutes   map[int32]*tally
+
+	// Numbers of requests that summaries stand for.
+	sampled    int64 // requests without a credential, which the log files have
+	unfiltered int64 // requests that aren't counted, because a filter can't be applied to them
+	left       int64 // requests whose client left, after an unknown time
+
+	unfilteredStreams int64 // like unfiltered, for the ends of streams
+
+	isChartCut bool // true if a chart has had no space for a minute
+}
+
+// NewBuilder returns a Builder without events.
+func NewBuilder(q Question) *Builder {
+	q.MaxRows = cmp.Or(q.MaxRows, DefaultMaxRows)
+	return &Builder{
+		question: q, reading: newReading(q.Filter, q.By == ByPlan),
+		rows: map[Label]*tally{}, endpoints: endpoint.NewFinder(q.MaxRows, (*tally).merge), minutes: map[int32]*tally{},
+	}
+}
+
+// Add counts an event if it's about forwarded requests, and the filters select it. It doesn't keep the event.
+func (b *Builder) Add(entry *audit.Entry) {
+	verdict := b.reading.check(entry)
+	if verdict == excluded {
+		return
+	}
+
+	e := &entry.Event
+	if isSummary(e) {
+		b.noteSummary(e, verdict)
+	}
+	if verdict == undecided {
+		return
+	}
+
+	b.rowOf(e).add(e)
+	if b.question.HasChart && b.question.By != ByMinute && !isEndEvent(e) {
+		if minute := b.minuteOf(e); minute != nil {
+			minute.add(e)
+		} else {
+			b.isChartCut = true
+		}
+	}
+}
+
+func (b *Builder) noteSummary(e *audit.Event, v verdict) {
+	if isEndEvent(e) {
+		if v == undecided {
+			b.unfilteredStreams += e.Requests
+		}
+		return
+	}
+
+	switch {
+	case isSampled(e) && !brokeOff(e):
+		b.sampled += e.Requests
+	case v == undecided:
+		b.unfiltered += e.Requests
+	}
+
+	if v == selected && hasLeft(e) {
+		b.left += e.Requests
+	}
+}
+
+// rowOf returns the row of an event.
+func (b *Builder) rowOf(e *audit.Event) *tally {
+	q := &b.question
+
+	var row *tally
+	switch {
+	case isSummary(e) && !q.By.takesSummaries():
+		row = b.row(noDetails)
+	case q.By == ByMinute:
+		row = b.minuteOf(e)
+	case q.By != ByEndpoint:
+		row = b.row(q.By.label(e))
+	case q.Filter.Endpoint != "": // these events alone may have too few names for their {name}
+		row = b.row(Label{Name: q.Filter.Endpoint})
+	default:
+		request := endpoint.Request{Method: e.Method, Path: e.Path, Route: e.Route}
+		row = b.endpoints.Row(request, isDoubtful(e) && q.hidesUnknownPaths())
+	}
+
+	if row == nil {
+		return b.row(furtherRows)
+	}
+	return row
+}
+
+// row returns the row with a label, or nil if there is no space for another. The few remarks always get one.
+func (b *Builder) row(l Label) *tally {
+	row := b.rows[l]
+	if row == nil && (len(b.rows) < b.question.MaxRows || l.IsRemark) {
+		row = &tally{}
+		b.rows[l.clone()] = row
+	}
+	return row
+}
+
+// minuteOf returns the row of an event's minute, or nil if there is no space for another.
+func (b *Builder) minuteOf(e *audit.Event) *tally {
+	minute := minuteOf(e)
+	if b.minutes[minute] == nil && len(b.minutes) < b.question.MaxRows {
+		b.minutes[minute] = &tally{}
+	}
+	return b.minutes[minute]
+}
+
+// Report returns the sums. Afterwards, the Builder can't be used.
+func (b *Builder) Report(source Source) *Report {
+	found := b.endpoints.Finish()
+	for name, row := range found.Rows {
+		b.rows[Label{Name: name}] = row
+	}
+	if found.Unknown != nil {
+		b.rows[unknownPaths] = found.Unknown
+	}
+
+	r := &Report{
+		By: b.question.By, Caveats: b.caveats(source, found.UnknownIsVague),
+		rows: b.rows, minutes: b.minutes, start: cmp.Or(source.ReadBackTo, b.question.Filter.Since), end: source.End,
+		isCut:        !source.ReadBackTo.IsZero(),
+		hasSuccesses: b.reading.omits(source) == "", isOfOneStatus: b.question.Filter.Status != 0,
+		hasSampled: b.sampled > 0, countsSampled: !NeedsDetails(b.question.Filter),
+	}
+
+	for _, row := range b.rows {
+		r.total.merge(row)
+	}
+	if r.By == ByMinute {
+		for _, row := range b.minutes {
+			r.total.merge(row)
+		}
+	}
+
+	if source.LacksEndEvents && r.total.streams != nil { // only a newer gateway can have recorded that stream
+		r.Caveats = append(r.Caveats, "This gateway is older than 0.13.0, so only interrupted streams are included. Ask a newer gateway.")
+	}
+	return r
+}
+
+// caveats returns a sentence for each way in which the report is incomplete, the gravest first.
+func (b *Builder) caveats(source Source, unknownIsVague bool) (all []string) {
+	addIf := func(applies bool, format string, args ...any) {
+		if applies {
+			all = append(all, fmt.Sprintf(format, args...))
+		}
+	}
+
+	omits := b.reading.omits(source)
+	addIf(source.OmitsAll, "%s", omits)
+	addIf(omits != "" && !source.OmitsAll, "%s Until then, there are only counts of errors, and no latencies, shares or peaks.", omits)
+	all = append(all, b.reading.successes.doubts(source)...)
+	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", numbertext.Quantity(b.sampled, "request"), UseTheLog)
+	all = slices.Concat(all, source.Losses)
+
+	addIf(b.unfiltered > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", numbertext.Quantity(b.unfiltered, "request"))
+	addIf(b.unfilteredStreams > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", numbertext.Quantity(b.unfilteredStreams, "stream"))
+	addIf(b.left > 0, "In a flood, the client disconnected during %s. The summaries have no times, so these may have failed too.", numbertext.Quantity(b.left, "request"))
+	addIf(b.reading.withoutPlan > 0, "%s", b.reading.withoutPlanText())
+	addIf(b.rows[furtherRows] != nil, "There are too many rows, so the rest are grouped under %s. Add a filter.", furtherRows.Name)
+	addIf(b.isChartCut, "There are too many minutes, so the charts leave some out. Choose a shorter time range.")
+	addIf(unknownIsVague, "There are too many unknown paths, so %s may have errors of known endpoints. Add a filter.", unknownPaths.Name)
+	return all
+}

@@ -1,0 +1,117 @@
+package report
+
+import (
+	"fmt"
+	"net/http"
+	"time"
+
+	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/audit/endpoint"
+	"github.com/project-locks/gateway/internal/audit/eventcode"
+	"github.com/project-locks/gateway/internal/text/numbertext"
+)
+
+// fewestFailures is the number of failures from which they're worth a sentence.
+const fewestFailures = 10
+
+// FailureStatuses are the statuses that a failed request can have, for [audit.Query.AnyStatus].
+var FailureStatuses = []int{5, eventcode.StatusClientLeft, http.StatusMisdirectedRequest}
+
+// Failures counts failed requests for one sentence, which names the endpoint with the most. It isn't safe for concurrent use.
+type Failures struct {
+	ignoredRoutes map[string]bool
+
+	total     int64
+	endpoints *endpoint.Finder[int64]
+
+	lacksRequests bool // true if more requests may have failed
+	lacksPaths    bool // true if some of the counted requests have no path
+}
+
+// NewFailures returns a Failures that leaves out the requests of some routes.
+func NewFailures(ignoredRoutes map[string]bool) *Failures {
+	add := func(into, from *int64) { *into += *from }
+	return &Failures{ignoredRoutes: ignoredRoutes, endpoints: endpoint.NewFinder(DefaultMaxRows, add)}
+}
+
+// Add counts an event if it's about failed requests.
+func (f *Failures) Add(entry *audit.Entry) {
+	switch e := &entry.Event; {
+	case e.Operation != audit.Forward, brokeOff(e), f.ignoredRoutes[e.Route]:
+	case isSummary(e):
+		f.addSummary(e)
+	case hasFailed(e):
+		f.total++
+		if row := f.endpoints.Row(endpoint.Request{Method: e.Method, Path: e.Path, Route: e.Route}, false); row != nil {
+			*row++
+		}
+	}
+}
+
+// addSummary counts a flood only if all of its requests count. A summary has neither their times nor their routes.
+func (f *Failures) addSummary(e *audit.Event) {
+	switch {
+	case hasFailed(e) && len(f.ignoredRoutes) == 0:
+		f.total += e.Requests
+		f.lacksPaths = true
+	case hasFailed(e), hasLeft(e):
+		f.lacksRequests = true
+	}
+}
+
+// SearchedEvents describes the events that a Failures was given.
+type SearchedEvents struct {
+	Span           time.Duration // they're those of this time before now
+	IsIncomplete   bool          // true if some of them may be missing
+	IsOfOneGateway bool
+}
+
+// Sentence returns a text like "In the last 5 minutes, 148 requests failed; 140 of them were POST /pay.", or "" if only a few
+// have failed. Afterwards, the Failures can't be used.
+func (f *Failures) Sentence(s SearchedEvents) string {
+	if f.total < fewestFailures {
+		return ""
+	}
+
+	lacksRequests := f.lacksRequests || s.IsIncomplete
+	text := fmt.Sprintf("In the last %s, %s requests failed", lengthText(s.Span), countText(f.total, lacksRequests))
+	if s.IsOfOneGateway {
+		text += " at this gateway"
+	}
+
+	switch name, n := f.worstEndpoint(); {
+	case n < 2: // no endpoint stands out
+		return text + "."
+	case n == f.total && !lacksRequests:
+		return text + "; all of them were " + name + "."
+	default:
+		return text + "; " + countText(n, lacksRequests || f.lacksPaths) + " of them were " + name + "."
+	}
+}
+
+// worstEndpoint returns the endpoint with the most failures. The name decides a tie, so that the sentence doesn't flap.
+func (f *Failures) worstEndpoint() (worst string, most int64) {
+	for name, n := range f.endpoints.Finish().Rows {
+		if *n > most || (*n == most && name < worst) {
+			worst = name
+			most = *n
+		}
+	}
+	return worst, most
+}
+
+func countText(n int64, mayBeMore bool) string {
+	if mayBeMore {
+		return "at least " + numbertext.Count(n)
+	}
+	return numbertext.Count(n)
+}
+
+// lengthText returns a text like "5 minutes" or "80 seconds". It rounds up to a second.
+func lengthText(d time.Duration) string {
+	seconds := int64((d + time.Second - 1) / time.Second)
+	if seconds > 60 && seconds%60 == 0 {
+		return numbertext.Quantity(seconds/60, "minute")
+	}
+	return numbertext.Quantity(seconds, "second")
+}
