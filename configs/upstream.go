@@ -6,7 +6,7 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/transport/upstream"
 )
 
 // UpstreamURL is the base URL for forwarded requests.

@@ -6,9 +6,9 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/clientconn"
-	"github.com/project-locks/gateway/internal/edge/shares"
 	"github.com/project-locks/gateway/internal/registry"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
+	"github.com/project-locks/gateway/internal/transport/shares"
 	"github.com/project-locks/gateway/lockcore"
 )
 

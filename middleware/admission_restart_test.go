@@ -13,10 +13,10 @@ import (
 
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/clientconn"
-	"github.com/project-locks/gateway/internal/edge/socket"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
+	"github.com/project-locks/gateway/internal/transport/socket"
 	"github.com/project-locks/gateway/internal/wait"
 )
 

@@ -4,7 +4,7 @@ import (
 	"github.com/gofiber/fiber/v2"
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // freeUnreadBodies keeps an HTTP/2 request from holding a body in memory that no handler will read. Only a forwarded upload

@@ -10,7 +10,7 @@ import (
 	"github.com/valyala/fasthttp"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // hostProxies caches which proxies the host trusts. It's filled by the first request, because a handler can't see

@@ -10,7 +10,7 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/transport/upstream"
 )
 
 // chunkedBody is an exchange that reads a chunked body from a pipe, as a download does. So each write of the API is

@@ -15,7 +15,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // FuzzResponses looks for a response that reaches the wrong client. Two clients send requests, one

@@ -9,8 +9,8 @@ import (
 	"testing"
 
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/testkit"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 	"github.com/project-locks/gateway/middleware"
 )
 

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // HeaderSecret has GATEWAY_UPSTREAM_SECRET on routes with send_secret, so that the upstream can refuse requests that

@@ -10,7 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/transport/upstream"
 	"github.com/project-locks/gateway/middleware"
 )
 

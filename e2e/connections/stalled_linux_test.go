@@ -8,7 +8,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/clientconn"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 const (

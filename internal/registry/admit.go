@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/auth"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/credential/reason"
-	"github.com/project-locks/gateway/internal/edge/clientconn"
-	"github.com/project-locks/gateway/internal/edge/shares"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
+	"github.com/project-locks/gateway/internal/transport/shares"
 )
 
 // maxWaitingKeys limits how many requests may wait for a read because their key is unknown.

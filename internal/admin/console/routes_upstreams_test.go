@@ -7,7 +7,7 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/routing"
-	"github.com/project-locks/gateway/internal/edge/upstream"
+	"github.com/project-locks/gateway/internal/transport/upstream"
 )
 
 func TestRoutes_ListEachInstanceOnce(t *testing.T) {

@@ -11,8 +11,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // Limit is a rate limit that a Trial tries.

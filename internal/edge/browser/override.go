@@ -5,8 +5,8 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/edge/headername"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // OverridesMethod reports whether a framework might run the request with another method. It reads the headers as they

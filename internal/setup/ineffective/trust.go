@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/project-locks/gateway/internal/edge/clientconn"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
 // forwardedHeaders lists the headers that the gateway believes from a trusted proxy even if

@@ -13,8 +13,8 @@ import (
 	"github.com/jackc/pgx/v5/pgproto3"
 	"golang.org/x/sys/unix"
 
-	"github.com/project-locks/gateway/internal/edge/socket"
 	"github.com/project-locks/gateway/internal/testkit/pgtest"
+	"github.com/project-locks/gateway/internal/transport/socket"
 	"github.com/project-locks/gateway/lockcore"
 )
 

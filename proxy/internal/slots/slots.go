@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/shares"
+	"github.com/project-locks/gateway/internal/transport/shares"
 )
 
 // Slots is a limited number of slots, with the requests that wait for one. It's safe for concurrent use.

@@ -10,7 +10,7 @@ import (
 
 	"github.com/jackc/pgx/v5/pgconn"
 
-	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
 // connectSteps is about the most round trips that connecting takes, with TLS and a password.

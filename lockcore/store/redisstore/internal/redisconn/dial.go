@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
 // dialer returns a dial function that stops when its context is done. The one of go-redis doesn't stop if it uses TLS.

@@ -9,8 +9,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/socket"
 	"github.com/project-locks/gateway/internal/testkit/h2test"
+	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
 const (

@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
 // Conn is a connection to an instance. It belongs to one request at a time. Nothing reads from it between

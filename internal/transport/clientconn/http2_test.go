@@ -19,9 +19,9 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/certtest"
-	"github.com/project-locks/gateway/internal/edge/h2"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/internal/testkit/h2test"
+	"github.com/project-locks/gateway/internal/transport/h2"
 )
 
 var loopback = configs.Networks{netip.MustParsePrefix("127.0.0.1/32")}

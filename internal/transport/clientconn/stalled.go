@@ -7,7 +7,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
 // This file deals with clients that accept no more data. A write deadline ends a write on an HTTP/1 connection, or on an HTTP/2

@@ -8,7 +8,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/edge/shares"
+	"github.com/project-locks/gateway/internal/transport/shares"
 )
 
 var seed = flag.Uint64("shares-seed", 1, "seed that draws the scenes of TestRule_KeepsItsPromises")

@@ -6,9 +6,9 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/h2"
-	"github.com/project-locks/gateway/internal/edge/shares"
-	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/transport/h2"
+	"github.com/project-locks/gateway/internal/transport/shares"
+	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
 const (

@@ -4,8 +4,8 @@ import (
 	"net"
 	"sync/atomic"
 
-	"github.com/project-locks/gateway/internal/edge/shares"
-	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/transport/shares"
+	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
 // PressureOn returns the pressure on a connection's listener, and on its client's share. Call it while

@@ -4,7 +4,7 @@ import (
 	"net/netip"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/edge/h2"
+	"github.com/project-locks/gateway/internal/transport/h2"
 )
 
 func TestUploadMemory_OnlySoManyUploadsRunWithoutAReservation(t *testing.T) {

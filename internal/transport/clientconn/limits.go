@@ -1,6 +1,6 @@
 package clientconn
 
-import "github.com/project-locks/gateway/internal/edge/socket"
+import "github.com/project-locks/gateway/internal/transport/socket"
 
 // This file divides the process's file descriptors. If they ran out, the gateway could neither accept a holder's
 // connection nor reconnect to its store.

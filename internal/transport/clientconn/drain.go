@@ -6,7 +6,7 @@ import (
 	"net"
 	"slices"
 
-	"github.com/project-locks/gateway/internal/edge/socket"
+	"github.com/project-locks/gateway/internal/transport/socket"
 	"github.com/project-locks/gateway/internal/wait"
 )
 
