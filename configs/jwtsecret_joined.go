@@ -5,7 +5,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/setup/badsecret"
+	"github.com/project-locks/gateway/internal/credential/badsecret"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 

@@ -10,7 +10,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/setup/badsecret"
+	"github.com/project-locks/gateway/internal/credential/badsecret"
 )
 
 func TestSecret_IsCriticalIfItIsAPublicKey(t *testing.T) {

@@ -23,7 +23,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/audit/history/historytest"
 	meter "github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 

@@ -20,7 +20,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/health/traffic"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/telemetry"
 )
 

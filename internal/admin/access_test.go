@@ -6,7 +6,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/setup/password"
+	"github.com/project-locks/gateway/internal/credential/password"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 

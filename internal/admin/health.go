@@ -6,8 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/health"
-	"github.com/project-locks/gateway/internal/records/adminapi"
 )
 
 // serveReady serves GET /readyz.

@@ -5,7 +5,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/records/adminapi"
+	"github.com/project-locks/gateway/internal/adminapi"
 )
 
 // serveNames serves GET /policy/names: the name of each project that has one, by its id.

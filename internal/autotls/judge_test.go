@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 

@@ -9,7 +9,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // maxCalls is the number of calls to the authority that run at once. Authorities limit the requests per second.

@@ -7,7 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // A gateway of 0.13.0 got one certificate from Pebble, and wrote the file and the row in testdata. Don't write them again.

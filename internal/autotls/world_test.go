@@ -22,7 +22,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/health"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/wait"
 )
 

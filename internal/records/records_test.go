@@ -18,7 +18,7 @@ import (
 	"github.com/project-locks/gateway/internal/records/fleet"
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/middleware"
 )

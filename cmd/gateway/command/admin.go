@@ -12,10 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/adminapi"
+	"github.com/project-locks/gateway/internal/adminapi"
+	"github.com/project-locks/gateway/internal/credential/password"
 	"github.com/project-locks/gateway/internal/reload"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/internal/setup/password"
 )
 
 const defaultAdminAddress = "127.0.0.1:9090"

@@ -14,8 +14,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs"
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
-	"github.com/project-locks/gateway/internal/records/adminapi"
 )
 
 const (

@@ -10,10 +10,10 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/credential/issuedkey"
 	"github.com/project-locks/gateway/internal/credential/mask"
-	"github.com/project-locks/gateway/internal/records/adminapi"
 )
 
 // forcedRelease returns an acquire, a force release and a refused renewal, with one name of the lock for each.

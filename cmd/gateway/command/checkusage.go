@@ -8,8 +8,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/history"
-	"github.com/project-locks/gateway/internal/locks/storeerr"
 	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 

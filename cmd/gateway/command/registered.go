@@ -9,9 +9,9 @@ import (
 
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/locks/storeerr"
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/registry/changes"
+	"github.com/project-locks/gateway/internal/storage/storeerr"
 )
 
 // registryTimeout limits the time that a command takes to read the whole registry.

@@ -9,11 +9,11 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/history"
-	"github.com/project-locks/gateway/internal/locks/storeerr"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/records/jobs"
 	"github.com/project-locks/gateway/internal/records/keys"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
+	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/stores"
 )

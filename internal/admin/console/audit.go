@@ -8,8 +8,8 @@ import (
 	"strconv"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
-	"github.com/project-locks/gateway/internal/records/adminapi"
 )
 
 const (

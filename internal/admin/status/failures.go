@@ -6,7 +6,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/adminapi"
+	"github.com/project-locks/gateway/internal/adminapi"
 )
 
 // The sentence is kept keepFactor times as long as its read took, so that an open overview costs about 2 % of a core.

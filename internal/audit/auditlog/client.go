@@ -15,7 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/records/adminapi"
+	"github.com/project-locks/gateway/internal/adminapi"
 )
 
 // clientPage is the number of events that a Question asks for in one request.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/credential/mask"
-	"github.com/project-locks/gateway/internal/records/adminapi"
 )
 
 // The body of /audit is an array of events, so everything else is in headers.

@@ -12,8 +12,8 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/adminapi"
 	"github.com/project-locks/gateway/internal/audit/endpoint"
-	"github.com/project-locks/gateway/internal/records/adminapi"
 )
 
 const (

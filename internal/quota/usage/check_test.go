@@ -4,7 +4,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 func TestRunningOnlyIn_NamesGatewaysThatStillWriteThere(t *testing.T) {

@@ -7,8 +7,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/records/kv"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/kv"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 func TestHeartbeat_CrashIsRememberedAsLongAsItsMonth(t *testing.T) {

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/locks/mark"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/middleware"
 )

@@ -3,7 +3,7 @@ package jobs
 import (
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // unsentPerProject limits the unsent parts of a project. It exceeds PerProject, because unwatched jobs have parts too.

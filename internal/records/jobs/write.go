@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // write adds the unsent parts to their rows. After an error, some of them stay unsent.

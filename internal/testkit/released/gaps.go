@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // checkGaps checks that an answer about usage names the same gaps as the release did. A gap depends on the time of

@@ -6,8 +6,8 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/kv"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/kv"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // Lists implements history.Host.

@@ -10,8 +10,8 @@ import (
 
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
-	"github.com/project-locks/gateway/internal/records/kv"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/kv"
+	"github.com/project-locks/gateway/internal/storage/lists"
 	"github.com/project-locks/gateway/internal/testkit"
 )
 

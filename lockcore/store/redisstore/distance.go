@@ -8,7 +8,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/project-locks/gateway/internal/locks/storeerr"
+	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/lockcore/store/internal/distance"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )

@@ -7,7 +7,7 @@ import (
 
 	"github.com/redis/go-redis/v9"
 
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // listsPrefix is the start of the keys that lists_swap.lua describes. The first pair of braces puts a key on the same

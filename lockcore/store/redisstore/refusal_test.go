@@ -5,7 +5,7 @@ import (
 	"net"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/locks/storeerr"
+	"github.com/project-locks/gateway/internal/storage/storeerr"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 

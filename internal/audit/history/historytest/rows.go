@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/quota/usage/usagetest"
-	"github.com/project-locks/gateway/internal/records/lists/liststest"
+	"github.com/project-locks/gateway/internal/storage/lists/liststest"
 )
 
 // runRows tests the usage and the lists that are stored beside the history.

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // Server is a real server, with functions that cause its faults.

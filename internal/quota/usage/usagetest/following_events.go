@@ -7,7 +7,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 func (f *following) someProject() uuid.UUID {

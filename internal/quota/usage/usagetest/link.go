@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // outside runs functions outside of a synctest bubble, so that code in the bubble can use real servers. The bubble's

@@ -1,4 +1,4 @@
--- Small rows that only inform, such as one for each gateway or job. Package internal/records/lists describes them.
+-- Small rows that only inform, such as one for each gateway or job. Package internal/storage/lists describes them.
 
 CREATE TABLE gateway_audit.lists (
     list  text COLLATE "C",

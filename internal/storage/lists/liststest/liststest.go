@@ -8,7 +8,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/project-locks/gateway/internal/records/lists"
+	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
 // Run checks a Storage. It first removes the rows that an earlier Run may have left there.

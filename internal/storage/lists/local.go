@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/project-locks/gateway/internal/records/kv"
+	"github.com/project-locks/gateway/internal/storage/kv"
 )
 
 // InMemory returns an empty Storage for one gateway.
