@@ -10,7 +10,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/project-locks/gateway/lockcore"
-	"github.com/project-locks/gateway/lockcore/store/internal/line"
+	"github.com/project-locks/gateway/lockcore/store/internal/waitline"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -20,7 +20,7 @@ import (
 //	leases  project (16 bytes) + key     → owner (16), fencing token (8), expiry (8), acquired at (8), length of holder (1), holder
 //	fences  project (16 bytes)           → last fencing token (8)
 //	quotas  project (16) + counter (1)   → start of the minute (8), count (8), count of the reserve (8)
-//	lines   project (16) + name          → when it can be deleted (8), the record of package line; older gateways ignore it
+//	lines   project (16) + name          → when it can be deleted (8), the record of package waitline; older gateways ignore it
 //	clock   "last"                       → time of the last write (8), in microseconds
 //	meta    "format"                     → number of the format (8)
 //
@@ -47,7 +47,7 @@ func leaseKey(project uuid.UUID, key string) []byte {
 func quotaKey(k ratelimit.Key) []byte { return append(k.Project[:], byte(k.Counter)) }
 
 // load reads the leases of some locks, and the project's fencing token.
-func load(tx *bbolt.Tx, project uuid.UUID, keys []string) (r line.Records, err error) {
+func load(tx *bbolt.Tx, project uuid.UUID, keys []string) (r waitline.Records, err error) {
 	r.Leases = make([]lockcore.Lease, len(keys))
 	for i, key := range keys {
 		if r.Leases[i], err = decodeLease(tx.Bucket(leasesBucket).Get(leaseKey(project, key))); err != nil {

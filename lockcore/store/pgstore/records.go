@@ -8,7 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/internal/line"
+	"github.com/project-locks/gateway/lockcore/store/internal/waitline"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -35,11 +35,11 @@ func (s *scope) addProject(id uuid.UUID) {
 func (s *scope) add(charge ratelimit.Charge, command lockcore.Command) {
 	s.addProject(charge.Project)
 	if command.Op != lockcore.NoOp && command.Op != lockcore.List {
-		for _, key := range line.Keys(command) {
+		for _, key := range waitline.Keys(command) {
 			s.locks.add(charge.Project, key)
 		}
 	}
-	if name := line.Name(command); name != "" {
+	if name := waitline.Name(command); name != "" {
 		s.lines.add(charge.Project, name)
 	}
 
@@ -94,17 +94,17 @@ func newRecords() *records {
 
 // decide applies the rules to one request, and updates the records in memory. With skipsLines, a request that doesn't
 // wait sees an empty line, so a release reserves nothing and leaves the stored line unchanged.
-func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skipsLines bool) (line.Outcome, error) {
+func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skipsLines bool) (waitline.Outcome, error) {
 	p := r.projects[charge.Project]
 	if p == nil {
-		return line.Outcome{}, errBlocked
+		return waitline.Outcome{}, errBlocked
 	}
 
 	// Collect the records that the command reads.
-	keys := line.Keys(command)
-	lineID := store.LockID{Project: charge.Project, Key: line.Name(command)}
+	keys := waitline.Keys(command)
+	lineID := store.LockID{Project: charge.Project, Key: waitline.Name(command)}
 	caller := callerID{charge.Project, charge.Caller}
-	before := line.Records{
+	before := waitline.Records{
 		Leases:           make([]lockcore.Lease, len(keys)),
 		Line:             r.lines.get(lineID).record,
 		LastFencingToken: p.lastFencingToken,
@@ -125,7 +125,7 @@ func (r *records) decide(charge ratelimit.Charge, command lockcore.Command, skip
 	}
 
 	// Decide, and keep the changes for the next request and for the commit.
-	o := line.Serve(before, charge, command, r.now)
+	o := waitline.Serve(before, charge, command, r.now)
 	p.lastFencingToken = o.LastFencingToken
 	p.windows[charge.Counter] = o.Quota.Project
 	r.callers.set(caller, o.Quota.Caller)

@@ -14,7 +14,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/wait"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/internal/line"
+	"github.com/project-locks/gateway/lockcore/store/internal/waitline"
 )
 
 const (
@@ -103,7 +103,7 @@ func subscribe(ctx context.Context, messages *redis.PubSub) error {
 }
 
 // deliver passes on a message from the channel. commit.lua sends "<lease key>" for a release, and "<lease key>
-// <waiter>" for a line.Notice. write.lua sends "freed <database> <fencing token> <expiry> <lease key>" for a lease that
+// <waiter>" for a waitline.Notice. write.lua sends "freed <database> <fencing token> <expiry> <lease key>" for a lease that
 // an operator has ended, and with the token 1, which ends no lease, for the former expiry of a shortened one.
 func (r *releases) deliver(message string) {
 	rest, isFreed := strings.CutPrefix(message, "freed ")
@@ -112,7 +112,7 @@ func (r *releases) deliver(message string) {
 		switch lock, ok := parseLeaseKey(key); {
 		case !ok:
 		case isReserved:
-			line.Announce(store.Options{Released: r.released, Reserved: r.reserved}, lock.Project, line.Notice{Key: lock.Key, Waiter: waiter})
+			waitline.Announce(store.Options{Released: r.released, Reserved: r.reserved}, lock.Project, waitline.Notice{Key: lock.Key, Waiter: waiter})
 		default:
 			r.released(lock.Project, lock.Key)
 		}

@@ -2,7 +2,7 @@
 CREATE TABLE gateway_locks.lines (
     project    uuid,
     name       text COLLATE "C",     -- the lock key; for the slots of a key, KEY.slot-*
-    record     bytea NOT NULL,       -- in the format of the package line
+    record     bytea NOT NULL,       -- in the format of the package waitline
     expires_at timestamptz NOT NULL, -- when the row can be deleted
     PRIMARY KEY (project, name)
 ) WITH (

@@ -1,4 +1,4 @@
-// Package job runs a command that must not outlive its lock. Users shouldn't notice the process in between: the
+// Package subprocess runs a command that must not outlive its lock. Users shouldn't notice the process in between: the
 // command has the terminal, gets the signals, and ends if gateway run is killed.
 //
 // A process can't react when it's killed or stopped itself, so two of them watch each other:
@@ -14,4 +14,4 @@
 //
 // Each of the three has a process group of its own. On Windows, there is no supervisor: the system
 // itself kills the command's job object when gateway run ends.
-package job
+package subprocess

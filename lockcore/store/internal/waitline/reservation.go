@@ -1,4 +1,4 @@
-package line
+package waitline
 
 import (
 	"encoding/hex"

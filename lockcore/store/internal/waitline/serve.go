@@ -1,4 +1,4 @@
-package line
+package waitline
 
 import (
 	_ "embed"
@@ -17,7 +17,7 @@ import (
 
 // Script is the Lua version of the rule. It runs after lockcore.Script.
 //
-//go:embed line.lua
+//go:embed waitline.lua
 var Script string
 
 // Records are what one decision reads and changes. A record that doesn't exist is zero.

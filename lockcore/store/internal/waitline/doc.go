@@ -1,4 +1,4 @@
-// Package line is the rule for waiting: first come, first served, across all gateways. line.lua is its Lua version.
+// Package waitline is the rule for waiting: first come, first served, across all gateways. waitline.lua is its Lua version.
 //
 // Only lockcore.Step grants a lease. [Serve] picks the lock that Step is applied to, can refuse a free lock to a waiter,
 // and can reserve a free lock for another. So a line that is lost or damaged costs order, but never a lock.
@@ -34,4 +34,4 @@
 // # Slots
 //
 // All slots of a key share one line. Each place has the range of slots that it can use.
-package line
+package waitline

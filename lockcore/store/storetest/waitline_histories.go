@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/locks/slots"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
-	"github.com/project-locks/gateway/lockcore/store/internal/line"
+	"github.com/project-locks/gateway/lockcore/store/internal/waitline"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -24,8 +24,8 @@ type lineModel struct {
 }
 
 func (m *lineModel) decide(charge ratelimit.Charge, command lockcore.Command, now time.Time) store.Decision {
-	before := line.Records{Line: m.lines[line.Name(command)], LastFencingToken: m.fence, Quota: m.quota}
-	for _, key := range line.Keys(command) {
+	before := waitline.Records{Line: m.lines[waitline.Name(command)], LastFencingToken: m.fence, Quota: m.quota}
+	for _, key := range waitline.Keys(command) {
 		before.Leases = append(before.Leases, m.leases[key])
 	}
 	for _, lease := range m.leases {
@@ -34,11 +34,11 @@ func (m *lineModel) decide(charge ratelimit.Charge, command lockcore.Command, no
 		}
 	}
 
-	o := line.Serve(before, charge, command, now)
-	for i, key := range line.Keys(command) {
+	o := waitline.Serve(before, charge, command, now)
+	for i, key := range waitline.Keys(command) {
 		m.leases[key] = o.Leases[i]
 	}
-	m.lines[line.Name(command)] = o.Line
+	m.lines[waitline.Name(command)] = o.Line
 	m.fence = o.LastFencingToken
 	m.quota = o.Quota
 	return o.Decision
