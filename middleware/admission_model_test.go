@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/totalrules"
 	"github.com/project-locks/gateway/internal/quota/creditbucket"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -156,7 +156,7 @@ func (t *modelTotal) add(amount int64) {
 		t.lacking = t.bucket.Add(t.lacking, amount)
 		return
 	}
-	t.reserved[totalrules.ReservedUntil(time.Now())] += amount
+	t.reserved[ratestore.ReservedUntil(time.Now())] += amount
 }
 
 func (t *modelTotal) end(e ratelimit.End) {

@@ -9,7 +9,6 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/internal/quota/limitdef"
-	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // Explanation says which value a limit has for a project, and why. It's for people to read.
@@ -36,9 +35,9 @@ func (p *Policy) explainLimits(planName string, own Limits) []Explanation {
 	standard.HolderReserve = defaultReserve(cmp.Or(own.LocksPerMinute, plan.LocksPerMinute, p.defaults.LocksPerMinute))
 	standard.BillingDay = 1 // what 0 stands for; Project keeps the 0, so that programs for 0.6.0 can still compare Limits
 
-	all := override(standard.explain(explained.BuiltIn), p.defaults.explain("default"))
-	all = override(all, plan.explain(explained.ByPlan(planName)))
-	return override(all, own.explain(explained.ByProject))
+	all := override(standard.explain(limitdef.SourceBuiltIn), p.defaults.explain("default"))
+	all = override(all, plan.explain(limitdef.SourcePlan(planName)))
+	return override(all, own.explain(limitdef.SourceProject))
 }
 
 // override replaces the inherited limits with those that are set, and adds the windows that aren't inherited.
@@ -47,7 +46,7 @@ func override(inherited, own []Explanation) []Explanation {
 		switch i := slices.IndexFunc(inherited, func(other Explanation) bool { return other.Field == limit.Field }); {
 		case i < 0:
 			inherited = append(inherited, limit)
-		case limit.Value != explained.Unlimited && limit.Value != "":
+		case limit.Value != limitdef.UnlimitedWord && limit.Value != "":
 			inherited[i] = limit
 		}
 	}
@@ -60,7 +59,7 @@ func (p *Policy) Plans() []string { return slices.Sorted(maps.Keys(p.orDefault()
 func (l Limits) explain(source string) []Explanation {
 	number := func(limit int64) string {
 		if limit == 0 {
-			return explained.Unlimited
+			return limitdef.UnlimitedWord
 		}
 		return strconv.FormatInt(max(0, limit), 10)
 	}

@@ -5,7 +5,6 @@ import (
 	"strconv"
 
 	"github.com/project-locks/gateway/internal/quota/limitdef"
-	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // scope is a route or a group that a plan or the default limits.
@@ -82,7 +81,7 @@ type RouteExplanation struct {
 }
 
 // Label returns the field with its scope, like "requests_per_hour at /search".
-func (e RouteExplanation) Label() string { return explained.Label(e.Field, e.Scope) }
+func (e RouteExplanation) Label() string { return limitdef.Label(e.Field, e.Scope) }
 
 // ExplainRouteLimits returns the limits that routes and groups have for a project on this plan, in the order of the routes.
 func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
@@ -90,7 +89,7 @@ func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
 		for _, w := range scope.all(plan) {
 			source := "default"
 			if plan != "" && slices.Contains(scope.byPlan[plan].own, w) {
-				source = explained.ByPlan(plan)
+				source = limitdef.SourcePlan(plan)
 			}
 			limits = append(limits, RouteExplanation{w.explain(source), scope.name})
 		}
@@ -102,7 +101,7 @@ func (p *Policy) ExplainRouteLimits(plan string) (limits []RouteExplanation) {
 // route's prefix.
 func (p *Policy) ExplainRoutes(plan string) (limits []Explanation) {
 	for _, limit := range p.ExplainRouteLimits(plan) {
-		if limit.Field == limitdef.RequestsPerMinute && !explained.IsGroup(limit.Scope) {
+		if limit.Field == limitdef.RequestsPerMinute && !limitdef.IsGroup(limit.Scope) {
 			limits = append(limits, Explanation{limit.Scope, limit.Value, limit.Source})
 		}
 	}

@@ -15,7 +15,7 @@ import (
 
 	"github.com/project-locks/gateway"
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/edge/totalrules"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/internal/testkit"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
@@ -108,7 +108,7 @@ func TestExpiredReservation_WarnsInStatus(t *testing.T) {
 		},
 	})
 	r.app.Get("/", r.Guard(), func(c *fiber.Ctx) error {
-		time.Sleep(totalrules.ReservationLifetime)
+		time.Sleep(ratestore.ReservationLifetime)
 		return teapot(c)
 	})
 

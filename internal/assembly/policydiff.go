@@ -10,7 +10,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/setup/explained"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
 // listedChanges is how many changes the log lists for a reload, each of limits, revoked keys, IP lists and routes.
@@ -38,7 +38,7 @@ func limitChanges(before, after *policy.Policy, projects []uuid.UUID) (all []str
 	plans := slices.Concat(before.Plans(), after.Plans())
 	slices.Sort(plans)
 	for _, plan := range slices.Compact(plans) {
-		source := explained.ByPlan(plan)
+		source := limitdef.SourcePlan(plan)
 		note(source, changedLimits(planLimits(before, plan), planLimits(after, plan), source))
 	}
 
@@ -74,7 +74,7 @@ func projectChanges(before, after *policy.Policy, id uuid.UUID) (changes []strin
 		changes = append(changes, describeChange("plan", cmp.Or(was.Plan, "none"), cmp.Or(is.Plan, "none")))
 	}
 	if was.Limits != is.Limits {
-		changes = append(changes, changedLimits(before.Explain(id), after.Explain(id), explained.ByProject)...)
+		changes = append(changes, changedLimits(before.Explain(id), after.Explain(id), limitdef.SourceProject)...)
 	}
 	return changes
 }
@@ -93,7 +93,7 @@ func changedLimits(before, after []policy.Explanation, source string) (changes [
 	for _, field := range slices.Sorted(maps.Keys(byField)) {
 		was, is := byField[field].was, byField[field].is
 		if was.Value != is.Value && (was.Source == source || is.Source == source) {
-			changes = append(changes, describeChange(field, cmp.Or(was.Value, explained.Unlimited), cmp.Or(is.Value, explained.Unlimited)))
+			changes = append(changes, describeChange(field, cmp.Or(was.Value, limitdef.UnlimitedWord), cmp.Or(is.Value, limitdef.UnlimitedWord)))
 		}
 	}
 	return changes

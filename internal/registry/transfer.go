@@ -13,8 +13,8 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/project-locks/gateway/configs/policy"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 	"github.com/project-locks/gateway/internal/registry/changes"
-	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // ImportResult says what Import has done with the projects of the file.
@@ -167,7 +167,7 @@ func LimitValue(limit policy.Explanation) json.RawMessage {
 	if _, err := strconv.ParseInt(limit.Value, 10, 64); err == nil {
 		return json.RawMessage(limit.Value)
 	}
-	if limit.Value == explained.Unlimited {
+	if limit.Value == limitdef.UnlimitedWord {
 		return json.RawMessage("null")
 	}
 	return json.RawMessage(strconv.Quote(limit.Value))

@@ -6,7 +6,7 @@ import (
 	"strconv"
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
-	"github.com/project-locks/gateway/internal/setup/explained"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
 // limitFormat formats the values of limits. A lifted limit is stored as its highest number. Scripts get that number, and
@@ -14,8 +14,8 @@ import (
 type limitFormat struct{ isForTerminal bool }
 
 func (f limitFormat) value(field, value string) string {
-	if f.isForTerminal && explained.IsLifted(field, value) {
-		return explained.Unlimited
+	if f.isForTerminal && limitdef.IsLifted(field, value) {
+		return limitdef.UnlimitedWord
 	}
 	return value
 }

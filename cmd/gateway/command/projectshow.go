@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/cmd/gateway/internal/manager"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
-	"github.com/project-locks/gateway/internal/setup/explained"
+	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
 
 // projectShow is gateway project show. It prints a project's entry, usage, limits and keys.
@@ -93,14 +93,14 @@ func printLimits(out io.Writer, project manager.Project) error {
 	for _, name := range project.Limits.Names() {
 		source := cmp.Or(project.LimitSources[name], "inherited") // a gateway of 0.7.0 doesn't say from where
 		if own[name] != nil {
-			source = explained.ByProject
+			source = limitdef.SourceProject
 		}
-		t.Add(name, cmp.Or(limits.value(name, project.Limits.Text(name)), explained.Unlimited), source)
+		t.Add(name, cmp.Or(limits.value(name, project.Limits.Text(name)), limitdef.UnlimitedWord), source)
 	}
 
 	for _, limit := range project.RouteLimits {
 		for _, field := range limit.Without("route", "source").Names() {
-			t.Add(explained.Label(field, limit.Text("route")), limits.value(field, limit.Text(field)), limit.Text("source"))
+			t.Add(limitdef.Label(field, limit.Text("route")), limits.value(field, limit.Text(field)), limit.Text("source"))
 		}
 	}
 	return t.Close()

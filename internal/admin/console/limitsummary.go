@@ -8,8 +8,6 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/admin/internal/display"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
-	"github.com/project-locks/gateway/internal/setup/convert"
-	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // LimitSummary has the limits that apply to a project as a whole, in words like "600 per minute". It leaves out the limits
@@ -20,8 +18,8 @@ func summarizeLimits(p *policy.Policy, project uuid.UUID) (summary LimitSummary)
 	for _, explanation := range p.Explain(project) {
 		limit := limitdef.Of(explanation.Field)
 		value := amount(explanation)
-		isDetail := limit.Name == limitdef.Burst || (limit.Name == limitdef.MaxLeases && explanation.Source == explained.BuiltIn)
-		if limit.Owner != limitdef.Project || isDetail || value == convert.Unlimited {
+		isDetail := limit.Name == limitdef.Burst || (limit.Name == limitdef.MaxLeases && explanation.Source == limitdef.SourceBuiltIn)
+		if limit.Owner != limitdef.Project || isDetail || value == limitdef.Unlimited {
 			continue
 		}
 

@@ -3,7 +3,7 @@ package reservations
 import (
 	"slices"
 
-	"github.com/project-locks/gateway/internal/edge/totalrules"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -19,7 +19,7 @@ type call struct {
 // find returns the position of a total, or -1.
 func (c *call) find(total *ratelimit.Total) int {
 	for i := range c.totals {
-		if totalrules.AreSame(&c.totals[i], total) {
+		if ratestore.IsSameTotal(&c.totals[i], total) {
 			return i
 		}
 	}

@@ -13,8 +13,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/edge/totalrules"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
@@ -122,7 +122,7 @@ func farFromEnd(share Share) Share {
 // keep hands over shares that the store has just reserved. The floor of each total is 70.
 func (f *fixture) keep(shares ...Share) *Reservation {
 	for i := range shares {
-		shares[i].Until = totalrules.ReservedUntil(time.Now())
+		shares[i].Until = ratestore.ReservedUntil(time.Now())
 	}
 	return f.tracker.Keep(f.project, shares, floor(70), time.Now())
 }

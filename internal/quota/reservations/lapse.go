@@ -4,13 +4,13 @@ import (
 	"slices"
 	"time"
 
-	"github.com/project-locks/gateway/internal/edge/totalrules"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 )
 
 // This file notices when the package breaks its promise: a reservation has expired while its request was in progress.
 
 // safeAge is how long the store keeps every reservation. It rounds the expiry down to a second.
-const safeAge = totalrules.ReservationLifetime - time.Second
+const safeAge = ratestore.ReservationLifetime - time.Second
 
 // HasLapsed reports whether a reservation was renewed or settled too late in the last two minutes. tr may be nil.
 func (tr *Tracker) HasLapsed() bool {

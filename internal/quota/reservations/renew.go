@@ -8,14 +8,14 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/edge/totalrules"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
 const (
-	renewalInterval = 3 * time.Second // lets one renewal fail within totalrules.ReservationLifetime
+	renewalInterval = 3 * time.Second // lets one renewal fail within ratestore.ReservationLifetime
 	youngestRenewed = time.Second     // age below which a reservation isn't renewed, so that most requests never are
 )
 
@@ -143,7 +143,7 @@ func (tr *Tracker) endRenewal(n *renewal, askedAt, at time.Time, err error) {
 	// If the outcome is unknown, so is the end of the reservations. They're left to expire, and the next renewal makes new ones.
 	var until int64
 	if err == nil {
-		until = totalrules.ReservedUntil(at)
+		until = ratestore.ReservedUntil(at)
 	}
 
 	tr.mu.Lock()

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/edge/totalrules"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -171,7 +171,7 @@ func TestLapse_IsReportedForTwoMinutes(t *testing.T) {
 			time.Sleep(time.Second) // so that the third renewal fails before the reservation expires
 			share := credits(5)
 			if c.isInStore {
-				share.Until = totalrules.ReservedUntil(time.Now())
+				share.Until = ratestore.ReservedUntil(time.Now())
 			}
 			r := f.tracker.Keep(f.project, []Share{share}, nil, time.Now())
 

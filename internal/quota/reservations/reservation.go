@@ -6,8 +6,8 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/edge/totalrules"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -25,7 +25,7 @@ type Share struct {
 }
 
 func (s *Share) isPermit() bool { return s.Unit == limitdef.Permits }
-func (s *Share) isBucket() bool { return totalrules.IsLevel(&s.Total) && s.Unit == limitdef.Credits }
+func (s *Share) isBucket() bool { return ratestore.IsLevel(&s.Total) && s.Unit == limitdef.Credits }
 
 // Usage knows what a project has used.
 type Usage interface {

@@ -8,7 +8,7 @@ import (
 
 	"github.com/google/uuid"
 
-	"github.com/project-locks/gateway/internal/edge/totalrules"
+	"github.com/project-locks/gateway/internal/quota/ratestore"
 	"github.com/project-locks/gateway/ratelimit"
 )
 
@@ -61,7 +61,7 @@ func (p *project) add(s *settlement) {
 
 	for i := range p.waiting {
 		same := &p.waiting[i]
-		if same.end.Until != s.end.Until || !totalrules.AreSame(&same.total, &s.total) {
+		if same.end.Until != s.end.Until || !ratestore.IsSameTotal(&same.total, &s.total) {
 			continue
 		}
 
@@ -136,7 +136,7 @@ func (tr *Tracker) sendIfDueLocked(p *project, now time.Time) {
 	// Once its reservation has expired, a settlement would change nothing. A bucket has no reservations, and its own time.
 	before := len(p.waiting)
 	p.waiting = slices.DeleteFunc(p.waiting, func(s settlement) bool {
-		return now.Sub(s.askedAt) > max(totalrules.ReservationLifetime+tr.timeout, lateChargeTime(&s.total))
+		return now.Sub(s.askedAt) > max(ratestore.ReservationLifetime+tr.timeout, lateChargeTime(&s.total))
 	})
 	tr.waiting -= before - len(p.waiting)
 

@@ -7,7 +7,6 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/quota/limitdef"
-	"github.com/project-locks/gateway/internal/setup/explained"
 )
 
 // openByDefault warns about each route at which a client escapes the policy's limits by sending no credential, if only the
@@ -68,7 +67,7 @@ func (f *finder) besideLimitedRoot(routes []*routing.Route) {
 func (f *finder) limitsOnAllRoutes(plan string) (limits []limitdef.Limit) {
 	for _, e := range f.policy.ExplainPlan(plan) {
 		limit := limitdef.Of(e.Field)
-		if limit.IsForAPI() && limit.Name != limitdef.Burst && e.Value != explained.Unlimited {
+		if limit.IsForAPI() && limit.Name != limitdef.Burst && e.Value != limitdef.UnlimitedWord {
 			limits = append(limits, limit)
 		}
 	}

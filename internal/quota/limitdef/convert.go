@@ -1,19 +1,18 @@
-// Package convert compares limits that have different periods or units, like requests_per_day and credits_per_month.
-// It knows a limit by its name in the policy.
-package convert
+package limitdef
 
 import (
 	"math"
 	"time"
-
-	"github.com/project-locks/gateway/internal/quota/limitdef"
 )
+
+// This file compares limits that have different periods or units, like requests_per_day and credits_per_month.
+// It knows a limit by its name in the policy.
 
 // Unlimited is the amount that nothing limits.
 const Unlimited = math.MaxInt64
 
 // InCredits reports whether a limit counts credits instead of requests.
-func InCredits(limit string) bool { return limitdef.Of(limit).Unit == limitdef.Credits }
+func InCredits(limit string) bool { return Of(limit).Unit == Credits }
 
 // Costs is the range of the costs of a policy's routes, without the routes that are free. It's zero if all are.
 type Costs struct{ Lowest, Highest int64 }
@@ -30,8 +29,8 @@ func (c *Costs) Add(cost int64) {
 // credits at the highest cost, and credits become requests at the lowest. It returns Unlimited if the two limits have
 // nothing to do with each other.
 func (c Costs) Most(wanted, given string, value int64) int64 {
-	to := limitdef.Of(wanted)
-	from := limitdef.Of(given)
+	to := Of(wanted)
+	from := Of(given)
 	hasNoCost := to.Unit != from.Unit && c.Highest == 0
 	switch {
 	case wanted == given:
@@ -43,7 +42,7 @@ func (c Costs) Most(wanted, given string, value int64) int64 {
 	case from.IsBucket():
 		return value + int64(float64(value)*float64(to.Period)/float64(from.Period)) // a full bucket, and its refill
 	case from.Unit == to.Unit:
-	case from.Unit == limitdef.Credits:
+	case from.Unit == Credits:
 		value /= c.Lowest
 	default:
 		value = times(value, c.Highest)
@@ -51,7 +50,7 @@ func (c Costs) Most(wanted, given string, value int64) int64 {
 	return times(value, overlapping(to.Period, from.Period))
 }
 
-func isConvertible(l limitdef.Limit) bool { return l.IsForAPI() && l.Period > 0 && !l.OnRoute }
+func isConvertible(l Limit) bool { return l.IsForAPI() && l.Period > 0 && !l.OnRoute }
 
 // overlapping returns how many windows of the other length can overlap one window, if both sorts begin at midnight. For
 // example, the 10 minutes from 00:10 overlap two windows of 15 minutes.

@@ -1,6 +1,4 @@
-// Package totalrules has what gateways and the Redis store have to agree on about a ratelimit.Total. Programs don't need
-// it, so it isn't in package ratelimit.
-package totalrules
+package ratestore
 
 import (
 	"time"
@@ -14,8 +12,8 @@ const ReservationLifetime = 10 * time.Second
 // ReservedUntil returns when a reservation expires that a store has made at this time of its clock, in Unix time.
 func ReservedUntil(at time.Time) int64 { return at.Add(ReservationLifetime).Unix() }
 
-// AreSame reports whether two shares belong to the same total.
-func AreSame(a, b *ratelimit.Total) bool {
+// IsSameTotal reports whether two shares belong to the same total.
+func IsSameTotal(a, b *ratelimit.Total) bool {
 	isSameLevel := a.Level.ID == b.Level.ID && a.Level.Period == b.Level.Period && a.Level.Scope == b.Level.Scope
 	return isSameLevel && a.Name == b.Name && a.Start.Equal(b.Start)
 }

@@ -1,36 +1,34 @@
-// Package explained has the words in a policy.Explanation that code depends on.
-package explained
+package limitdef
 
 import (
 	"strconv"
 	"strings"
-
-	"github.com/project-locks/gateway/internal/quota/limitdef"
-	"github.com/project-locks/gateway/internal/setup/convert"
 )
 
-// Unlimited is the Value of a limit that isn't set anywhere. Users also write it for a limit's maximum, whose Value is
+// This file has the words in a policy.Explanation that code depends on.
+
+// UnlimitedWord is the Value of a limit that isn't set anywhere. Users also write it for a limit's maximum, whose Value is
 // then the number.
-const Unlimited = "unlimited"
+const UnlimitedWord = "unlimited"
 
-// ByProject is the Source of a limit that the project's own entry sets.
-const ByProject = "project"
+// SourceProject is the Source of a limit that the project's own entry sets.
+const SourceProject = "project"
 
-// BuiltIn is the source of a limit that the policy doesn't set.
-const BuiltIn = "built in"
+// SourceBuiltIn is the source of a limit that the policy doesn't set.
+const SourceBuiltIn = "built in"
 
-// ByPlan returns the Source of a limit that a plan sets.
-func ByPlan(name string) string { return "plan " + name }
+// SourcePlan returns the Source of a limit that a plan sets.
+func SourcePlan(name string) string { return "plan " + name }
 
-// Amount returns how much a limit with this Field and Value allows. That is convert.Unlimited if it isn't set, is lifted, or
+// Amount returns how much a limit with this Field and Value allows. That is Unlimited if it isn't set, is lifted, or
 // is an option like billing_day.
 func Amount(field, value string) int64 {
-	kind := limitdef.Of(field)
+	kind := Of(field)
 	isLimit := kind.Name != "" || field == "holder_reserve"
 
 	number, err := strconv.ParseInt(value, 10, 64)
 	if err != nil || !isLimit || kind.IsLiftedBy(number) {
-		return convert.Unlimited
+		return Unlimited
 	}
 	return number
 }
@@ -38,7 +36,7 @@ func Amount(field, value string) int64 {
 // IsLifted reports whether a limit with this Field and Value is set to its maximum.
 func IsLifted(field, value string) bool {
 	number, err := strconv.ParseInt(value, 10, 64)
-	return err == nil && limitdef.Of(field).IsLiftedBy(number)
+	return err == nil && Of(field).IsLiftedBy(number)
 }
 
 // IsGroup reports whether the scope of a limit is a group. Any other scope is a route's prefix, or empty.
