@@ -12,7 +12,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/clients/go/dialer"
-	"github.com/project-locks/gateway/internal/credential/httperr"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/setup/input"
 )
 
@@ -113,5 +113,5 @@ func redact(err error) error {
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
 		return errors.New("timed out")
 	}
-	return fmt.Errorf("%.200s", httperr.Redact(err, errRedirect).Error())
+	return fmt.Errorf("%.200s", mask.HTTPError(err, errRedirect).Error())
 }

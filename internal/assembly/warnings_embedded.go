@@ -2,7 +2,7 @@ package assembly
 
 import (
 	"github.com/project-locks/gateway/configs/policy"
-	"github.com/project-locks/gateway/internal/edge/fixedheaders"
+	"github.com/project-locks/gateway/internal/edge/headerrules"
 	"github.com/project-locks/gateway/internal/setup/ineffective"
 )
 
@@ -12,7 +12,7 @@ const onlyWithServe = "has no effect on Handler, Guard and GuardFor, because you
 // embeddedWarnings returns a warning for each setting and field that needs the gateway's own listener.
 func (g *Gateway) embeddedWarnings(p *policy.Policy) (warnings []string) {
 	fields := ineffective.ProxyFields(p)
-	if fixedheaders.Describe(p) != "" {
+	if headerrules.DescribeFixed(p) != "" {
 		fields = append(fields, "response_headers")
 	}
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/configs"
-	"github.com/project-locks/gateway/internal/edge/fixedheaders"
+	"github.com/project-locks/gateway/internal/edge/headerrules"
 	"github.com/project-locks/gateway/internal/edge/routing"
 	"github.com/project-locks/gateway/internal/text/bytesize"
 	"github.com/project-locks/gateway/internal/text/numbertext"
@@ -45,7 +45,7 @@ func (p process) summarize(settings configs.Settings) error {
 	if read.Compresses() {
 		fmt.Fprintln(out, "the API's responses are compressed with gzip")
 	}
-	if headers := fixedheaders.Describe(read); headers != "" {
+	if headers := headerrules.DescribeFixed(read); headers != "" {
 		fmt.Fprintln(out, "response headers:", headers)
 	}
 	if read.ResetsInSeconds() {

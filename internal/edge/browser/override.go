@@ -5,7 +5,7 @@ import (
 
 	"github.com/valyala/fasthttp"
 
-	"github.com/project-locks/gateway/internal/edge/headername"
+	"github.com/project-locks/gateway/internal/edge/headerrules"
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
@@ -19,7 +19,7 @@ func OverridesMethod(h *fasthttp.RequestHeader) bool {
 		}
 
 		name, _, _ := bytes.Cut(line, []byte(":"))
-		if headername.OverridesMethod(clientconn.NormalizeHeader(buffer[:0], name)) {
+		if headerrules.OverridesMethod(clientconn.NormalizeHeader(buffer[:0], name)) {
 			return true
 		}
 	}

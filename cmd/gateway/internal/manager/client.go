@@ -20,7 +20,7 @@ import (
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/clients/go/dialer"
-	"github.com/project-locks/gateway/internal/credential/httperr"
+	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/middleware"
 )
 
@@ -105,14 +105,14 @@ func (c *Client) attempt(ctx context.Context, r call) error {
 		return fmt.Errorf("can't reach the gateway: %w", failed)
 	}
 	if err != nil {
-		return r.unknown(fmt.Errorf("no response from %s: %w", request.URL.Host, httperr.Redact(err)))
+		return r.unknown(fmt.Errorf("no response from %s: %w", request.URL.Host, mask.HTTPError(err)))
 	}
 	defer response.Body.Close() //nolint:errcheck // only read
 
 	body, err := io.ReadAll(io.LimitReader(response.Body, maxResponse))
 	switch {
 	case err != nil:
-		return r.unknown(fmt.Errorf("incomplete response from %s: %w", request.URL.Host, httperr.Redact(err)))
+		return r.unknown(fmt.Errorf("incomplete response from %s: %w", request.URL.Host, mask.HTTPError(err)))
 	case response.StatusCode != http.StatusOK && response.StatusCode != http.StatusCreated:
 		return r.refusal(response, body)
 	case json.Unmarshal(body, r.result) != nil || !r.isExpected():
@@ -132,7 +132,7 @@ func (c *Client) newRequest(ctx context.Context, r call) (*http.Request, error) 
 
 	request, err := http.NewRequestWithContext(ctx, r.method, c.base+r.path, bytes.NewReader(body))
 	if err != nil {
-		return nil, httperr.Redact(err)
+		return nil, mask.HTTPError(err)
 	}
 	request.Header.Set("Authorization", "Bearer "+c.key)
 	if r.body != nil {

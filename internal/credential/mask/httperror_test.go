@@ -1,4 +1,4 @@
-package httperr
+package mask
 
 import (
 	"bufio"
@@ -12,7 +12,7 @@ import (
 	"testing"
 )
 
-func TestRedact_HidesTheResponse(t *testing.T) {
+func TestHTTPError_HidesTheResponse(t *testing.T) {
 	for _, response := range []string{
 		"the-secret\r\n\r\n", "HTTP/1.1 the-secret\r\n\r\n", "HTTP/1.1 200 OK\r\nthe-secret\r\n\r\n",
 		"HTTP/1.1 200 OK\r\nSet-Cookie: the-secret\x01\r\n\r\n", "HTTP/1.1 200 OK\r\nContent-Length: the-secret\r\n\r\n",
@@ -21,23 +21,23 @@ func TestRedact_HidesTheResponse(t *testing.T) {
 		if err == nil {
 			t.Fatalf("net/http accepts %q", response)
 		}
-		if got := Redact(fmt.Errorf("context: %w", err)); got.Error() != "invalid HTTP response" {
+		if got := HTTPError(fmt.Errorf("context: %w", err)); got.Error() != "invalid HTTP response" {
 			t.Errorf("%q: %v", response, got)
 		}
 	}
 }
 
-func TestRedact_HidesTheURL(t *testing.T) {
+func TestHTTPError_HidesTheURL(t *testing.T) {
 	err := &url.Error{Op: "Get", URL: "https://a/?the-secret", Err: io.EOF}
-	if got := Redact(err); got != io.EOF { //nolint:errorlint // exactly the cause, without the URL around it
+	if got := HTTPError(err); got != io.EOF { //nolint:errorlint // exactly the cause, without the URL around it
 		t.Errorf("got %v", got)
 	}
 }
 
-func TestRedact_KeepsOtherErrors(t *testing.T) {
+func TestHTTPError_KeepsOtherErrors(t *testing.T) {
 	known := errors.New("known")
 	for _, err := range []error{io.EOF, fmt.Errorf("more: %w", io.ErrUnexpectedEOF), &net.OpError{Op: "dial", Err: errors.New("refused")}, fmt.Errorf("more: %w", known)} {
-		if got := Redact(err, known); !errors.Is(got, err) {
+		if got := HTTPError(err, known); !errors.Is(got, err) {
 			t.Errorf("%v became %v", err, got)
 		}
 	}

@@ -1,0 +1,44 @@
+package headerrules
+
+import (
+	"bytes"
+	"strings"
+
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/configs/policy"
+)
+
+// The gateway's and a hook's headers come first, then the fixed ones, and then the API's. So the proxy drops the API's
+// headers that IsFixed reports, and AddFixed fills in what the response still lacks.
+
+// AddFixed adds each fixed header that the response doesn't have yet.
+func AddFixed(to *fasthttp.ResponseHeader, p *policy.Policy) {
+	for name, value := range p.ResponseHeaders {
+		if value != "" && len(to.PeekAll(name)) == 0 {
+			to.Set(name, value)
+		}
+	}
+}
+
+// IsFixed reports whether the policy sets or removes a header.
+func IsFixed(p *policy.Policy, name []byte) bool {
+	for fixed := range p.ResponseHeaders {
+		if len(name) == len(fixed) && bytes.EqualFold(name, []byte(fixed)) {
+			return true
+		}
+	}
+	return false
+}
+
+// DescribeFixed returns a readable list of the fixed headers' names, or "" if the policy has no fixed headers.
+func DescribeFixed(p *policy.Policy) string {
+	var names []string
+	for name, value := range p.ResponseHeaders {
+		if value == "" {
+			name += " (removed)"
+		}
+		names = append(names, name)
+	}
+	return strings.Join(names, ", ")
+}
