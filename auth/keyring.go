@@ -8,7 +8,7 @@ import (
 
 	"github.com/golang-jwt/jwt/v5"
 
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // MinSecretBytes is the minimum length of an HS256 secret.
@@ -83,7 +83,7 @@ func newKeyring(secrets [][]byte, jwks []byte) (keyring, error) {
 
 func (r keyring) addSecret(name keyName, secret []byte) error {
 	if len(secret) < MinSecretBytes {
-		return fmt.Errorf("the secret has only %s; %s needs at least %d", numbertext.Quantity(int64(len(secret)), "byte"), hs256, MinSecretBytes)
+		return fmt.Errorf("the secret has only %s; %s needs at least %d", humanize.Quantity(int64(len(secret)), "byte"), hs256, MinSecretBytes)
 	}
 	return r.add(name, bytes.Clone(secret))
 }

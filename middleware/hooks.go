@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/edge/browser"
 	"github.com/project-locks/gateway/internal/edge/hooks"
-	"github.com/project-locks/gateway/internal/text/ellipsis"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // maxAuditedReason bounds a hook's own words in an audit event, in bytes.
@@ -63,7 +63,7 @@ func codeOf(byHook *hooks.Error) string { return cmp.Or(byHook.Code, CodeInterna
 // setHookError records that the request has ended in a hook.
 func (r *Record) setHookError(byHook *hooks.Error) {
 	r.Code = codeOf(byHook)
-	r.reason = ellipsis.Cut(mask.Tokens(byHook.Reason), maxAuditedReason)
+	r.reason = humanize.Truncate(mask.Tokens(byHook.Reason), maxAuditedReason)
 	r.trafficInfo.errorText = cmp.Or(byHook.Summary, byHook.Text)
 	r.trafficInfo.isByHook = true
 }

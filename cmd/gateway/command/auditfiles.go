@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/logfile"
 	"github.com/project-locks/gateway/internal/audit/auditlog"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // auditFiles is gateway audit with --file. It reads the files once, because stdin can't be read again.
@@ -112,7 +112,7 @@ func (r filesRead) explainNoEvents(notes io.Writer, f auditFlags, q audit.Query)
 
 func (r filesRead) explainUnfinished(notes io.Writer, f auditFlags) {
 	fmt.Fprintf(notes, "Requests that started but have no result in these files: %s. They may have had an effect. "+
-		"They were interrupted by a crash, unless they're still running or their result is in another file.\n", numbertext.Count(r.unfinished))
+		"They were interrupted by a crash, unless they're still running or their result is in another file.\n", humanize.Count(r.unfinished))
 
 	if f.isForProgram() && !f.isForOneRequest() {
 		fmt.Fprintln(notes, "To see them, leave out --json and --csv.")

@@ -17,7 +17,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/auditlog"
 	"github.com/project-locks/gateway/internal/credential/mask"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
@@ -44,7 +44,7 @@ func (p process) readEventFiles(paths []string, found func(*audit.Entry) error) 
 	for _, path := range paths {
 		counts, err := p.readEventFile(path, func(e *audit.Entry) error {
 			if events++; events%1024 == 0 && progress.isDue() {
-				fmt.Fprintf(p.stderr, "Still reading: %s events so far, in %s\n", numbertext.Count(events), fileLabel(path))
+				fmt.Fprintf(p.stderr, "Still reading: %s events so far, in %s\n", humanize.Count(events), fileLabel(path))
 			}
 			covered.Add(e.End())
 			return found(e)
@@ -70,7 +70,7 @@ func (p process) readEventFiles(paths []string, found func(*audit.Entry) error) 
 	case events == 0:
 		return covered, errors.New("the input has no audit events; it needs the JSON lines that GATEWAY_AUDIT_LOG gets, as text or gzip")
 	case skipped.count > 0:
-		fmt.Fprintf(p.stderr, "Lines that aren't audit events, and were skipped: %s\n", numbertext.Count(skipped.count))
+		fmt.Fprintf(p.stderr, "Lines that aren't audit events, and were skipped: %s\n", humanize.Count(skipped.count))
 	}
 	return covered, nil
 }

@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/cmd/gateway/internal/logfile"
 	"github.com/project-locks/gateway/internal/audit/report"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // fileLabel returns what messages call a log file.
@@ -46,7 +46,7 @@ func (s *skippedLines) warnings() (all []string) {
 	for _, l := range s.losses {
 		others := ""
 		if l.Lines > 1 {
-			others = fmt.Sprintf(", and %s more like it", numbertext.Count(l.Lines-1))
+			others = fmt.Sprintf(", and %s more like it", humanize.Count(l.Lines-1))
 		}
 		all = append(all, fmt.Sprintf("Events may be missing. Skipped line %d of %s%s: %s", l.FirstLine, fileLabel(l.path), others, l.Flaw))
 	}
@@ -60,7 +60,7 @@ func overlapWarnings(copies *logfile.Copies) []string {
 		return nil
 	}
 
-	count := numbertext.Count(n)
+	count := humanize.Count(n)
 	if isEstimate {
 		count = "about " + count
 	}

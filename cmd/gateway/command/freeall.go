@@ -10,7 +10,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/cli"
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
@@ -38,9 +38,9 @@ func (p process) locksFreeAll(ctx context.Context, args []string) error {
 
 	freed, err := opened.(store.Freer).FreeAll(ctx, project) //nolint:errcheck,forcetypeassert // all our stores are Freers
 	if err = errors.Join(err, opened.Close()); err != nil {
-		return fmt.Errorf("freed %d %s, then: %w", freed, numbertext.Plural(freed, "lock"), err)
+		return fmt.Errorf("freed %d %s, then: %w", freed, humanize.Plural(freed, "lock"), err)
 	}
-	_, err = fmt.Fprintf(p.stdout, "freed %d %s of project %s in %s\n", freed, numbertext.Plural(freed, "lock"), project, settings.Store)
+	_, err = fmt.Fprintf(p.stdout, "freed %d %s of project %s in %s\n", freed, humanize.Plural(freed, "lock"), project, settings.Store)
 	return err
 }
 

@@ -14,7 +14,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 	"github.com/project-locks/gateway/internal/edge/iplists"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // ipCheck applies the lists of IP addresses to the request that gateway policy explain is about.
@@ -102,6 +102,6 @@ func summarizeIPLists(table io.Writer, read *policy.Policy) {
 		}
 	}
 	if more := count - maxSummarized; more > 0 {
-		fmt.Fprintf(table, "and %d more %s with allowed_ips\n", more, numbertext.Plural(more, "project"))
+		fmt.Fprintf(table, "and %d more %s with allowed_ips\n", more, humanize.Plural(more, "project"))
 	}
 }

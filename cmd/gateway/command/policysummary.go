@@ -10,8 +10,7 @@ import (
 	"github.com/project-locks/gateway/configs"
 	"github.com/project-locks/gateway/internal/edge/headerrules"
 	"github.com/project-locks/gateway/internal/edge/routing"
-	"github.com/project-locks/gateway/internal/text/bytesize"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // maxSummarized is how many entries of one kind the summary names. Paths that need no credential are always named.
@@ -31,7 +30,7 @@ func (p process) summarize(settings configs.Settings) error {
 	}
 
 	out := table.NewText(p.stdout)
-	fmt.Fprintf(out, "valid policy for %d %s\n", read.Projects(), numbertext.Plural(read.Projects(), "project"))
+	fmt.Fprintf(out, "valid policy for %d %s\n", read.Projects(), humanize.Plural(read.Projects(), "project"))
 	fmt.Fprintf(out, "projects: %s\nplans: %s\nissuers: %s\n", listed(projects), listed(read.Plans()), listed(issuers))
 	if read.DeniesUnlisted() {
 		fmt.Fprintln(out, "unlisted projects: denied")
@@ -93,10 +92,10 @@ func summarizeRoutes(out io.Writer, routes []*routing.Route) {
 			source += fmt.Sprintf(", %d per minute per IP address", limit)
 		}
 		if size := r.MaxBody.Value; size > 0 {
-			source += ", bodies up to " + bytesize.Format(size)
+			source += ", bodies up to " + humanize.ExactSize(size)
 		}
 		if timeout := r.Timeout.Value; timeout > 0 {
-			source += ", timeout " + numbertext.Duration(timeout)
+			source += ", timeout " + humanize.Duration(timeout)
 		}
 		if r.CORS.Value != nil {
 			source += ", CORS"

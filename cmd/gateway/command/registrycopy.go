@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/registry"
 	"github.com/project-locks/gateway/internal/registry/changes"
 	"github.com/project-locks/gateway/internal/setup/input"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // registryCopyTimeout is far more than a copy takes. It ends one whose database has frozen, or lacks its standby.
@@ -74,7 +74,7 @@ func copyUnchanged(ctx context.Context, source, target changes.Storage) (int, er
 
 	switch found, err := hasChangesFrom(ctx, source, int64(copied)+1); {
 	case err != nil:
-		return 0, fmt.Errorf("copied %d %s, but FROM may have later ones: %w", copied, numbertext.Plural(copied, "change"), err)
+		return 0, fmt.Errorf("copied %d %s, but FROM may have later ones: %w", copied, humanize.Plural(copied, "change"), err)
 	case found:
 		return 0, fmt.Errorf("FROM has changed during the copy, so TO is missing the changes after number %d: "+
 			"stop all writes to the registry, and copy to an empty target again", copied)

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/project-locks/gateway/internal/health"
-	"github.com/project-locks/gateway/internal/text/ellipsis"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // serviceCommand runs the gateway's commands with the settings of the systemd service. The package installs it.
@@ -45,7 +45,7 @@ const maxStatus = 4000
 // the journal of a process that has lived for only a moment.
 func (p process) notifyFailure(reason error) {
 	status := strings.ToValidUTF8(health.OneLine(reason.Error()), "?")
-	_ = p.notify("STATUS=" + ellipsis.Cut(status, maxStatus)) // stderr gets the reason too
+	_ = p.notify("STATUS=" + humanize.Truncate(status, maxStatus)) // stderr gets the reason too
 }
 
 // notify sends a message to systemd, if a unit with Type=notify has started the gateway. See sd_notify(3).

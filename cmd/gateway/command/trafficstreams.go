@@ -9,7 +9,7 @@ import (
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/audit/report"
 	"github.com/project-locks/gateway/internal/records/fleet"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // printStreams prints the second table of a report, with the streams that have ended.
@@ -21,11 +21,11 @@ func printStreams(out io.Writer, by report.By, order report.Order, t report.Tabl
 	return printColumns(out, []column[report.Row]{
 		{true, strings.ToUpper(string(by)), table.Required, func(r report.Row) string { return rowName(r.Label, by == report.ByProject, names) }},
 		{shows.Project, "PROJECT", table.Required, func(r report.Row) string { return names().label(r.ProjectID) }},
-		{true, "STREAMS", table.Required, func(r report.Row) string { return numbertext.Count(r.Streams.Count) }},
-		{true, "ENDED BY API", table.Optional, func(r report.Row) string { return numbertext.Count(r.Streams.ByAPI) }},
-		{true, "CLIENT CLOSED", table.Optional, func(r report.Row) string { return numbertext.Count(r.Streams.ByClient) }},
-		{true, "CUT BY POLICY", table.UnlessEmpty, func(r report.Row) string { return numbertext.Count(r.Streams.ByPolicy) }},
-		{total.ByShutdown > 0, "BY SHUTDOWN", table.Optional, func(r report.Row) string { return numbertext.Count(r.Streams.ByShutdown) }},
+		{true, "STREAMS", table.Required, func(r report.Row) string { return humanize.Count(r.Streams.Count) }},
+		{true, "ENDED BY API", table.Optional, func(r report.Row) string { return humanize.Count(r.Streams.ByAPI) }},
+		{true, "CLIENT CLOSED", table.Optional, func(r report.Row) string { return humanize.Count(r.Streams.ByClient) }},
+		{true, "CUT BY POLICY", table.UnlessEmpty, func(r report.Row) string { return humanize.Count(r.Streams.ByPolicy) }},
+		{total.ByShutdown > 0, "BY SHUTDOWN", table.Optional, func(r report.Row) string { return humanize.Count(r.Streams.ByShutdown) }},
 		{shows.Times, "FIRST BYTE P95", table.Optional, func(r report.Row) string { return r.Streams.FirstByteP95.String() }},
 		{shows.Times, "TOTAL P50", table.Detail, func(r report.Row) string { return r.Streams.P50.String() }},
 		{shows.Times, "TOTAL P95", requiredIf(order == report.OrderP95), func(r report.Row) string { return r.Streams.P95.String() }},
@@ -50,6 +50,6 @@ func (p process) printOpenStreams(ctx context.Context, admin *adminFlags) {
 		}
 	}
 	if open > 0 {
-		fmt.Fprintf(p.stdout, "\nOpen streams: %s (at all gateways, regardless of filters). A stream appears in reports once it has ended.\n", numbertext.Count(open))
+		fmt.Fprintf(p.stdout, "\nOpen streams: %s (at all gateways, regardless of filters). A stream appears in reports once it has ended.\n", humanize.Count(open))
 	}
 }

@@ -7,7 +7,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/endpoint"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // DefaultMaxRows is the number of rows that a report or a trial keeps, unless its Question sets another.
@@ -193,12 +193,12 @@ func (b *Builder) caveats(source Source, unknownIsVague bool) (all []string) {
 	addIf(source.OmitsAll, "%s", omits)
 	addIf(omits != "" && !source.OmitsAll, "%s Until then, there are only counts of errors, and no latencies, shares or peaks.", omits)
 	all = append(all, b.reading.successes.doubts(source)...)
-	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", numbertext.Quantity(b.sampled, "request"), UseTheLog)
+	addIf(b.sampled > 0, "The history has no details of %s without a credential. %s", humanize.Quantity(b.sampled, "request"), UseTheLog)
 	all = slices.Concat(all, source.Losses)
 
-	addIf(b.unfiltered > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", numbertext.Quantity(b.unfiltered, "request"))
-	addIf(b.unfilteredStreams > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", numbertext.Quantity(b.unfilteredStreams, "stream"))
-	addIf(b.left > 0, "In a flood, the client disconnected during %s. The summaries have no times, so these may have failed too.", numbertext.Quantity(b.left, "request"))
+	addIf(b.unfiltered > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", humanize.Quantity(b.unfiltered, "request"))
+	addIf(b.unfilteredStreams > 0, "Not counted, because flood summaries don't contain the filtered fields: %s.", humanize.Quantity(b.unfilteredStreams, "stream"))
+	addIf(b.left > 0, "In a flood, the client disconnected during %s. The summaries have no times, so these may have failed too.", humanize.Quantity(b.left, "request"))
 	addIf(b.reading.withoutPlan > 0, "%s", b.reading.withoutPlanText())
 	addIf(b.rows[furtherRows] != nil, "There are too many rows, so the rest are grouped under %s. Add a filter.", furtherRows.Name)
 	addIf(b.isChartCut, "There are too many minutes, so the charts leave some out. Choose a shorter time range.")

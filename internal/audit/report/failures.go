@@ -8,7 +8,7 @@ import (
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/endpoint"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // fewestFailures is the number of failures from which they're worth a sentence.
@@ -102,16 +102,16 @@ func (f *Failures) worstEndpoint() (worst string, most int64) {
 
 func countText(n int64, mayBeMore bool) string {
 	if mayBeMore {
-		return "at least " + numbertext.Count(n)
+		return "at least " + humanize.Count(n)
 	}
-	return numbertext.Count(n)
+	return humanize.Count(n)
 }
 
 // lengthText returns a text like "5 minutes" or "80 seconds". It rounds up to a second.
 func lengthText(d time.Duration) string {
 	seconds := int64((d + time.Second - 1) / time.Second)
 	if seconds > 60 && seconds%60 == 0 {
-		return numbertext.Quantity(seconds/60, "minute")
+		return humanize.Quantity(seconds/60, "minute")
 	}
-	return numbertext.Quantity(seconds, "second")
+	return humanize.Quantity(seconds, "second")
 }

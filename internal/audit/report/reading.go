@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/project-locks/gateway/audit"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // Source is what the reader of the events knows about them.
@@ -117,7 +117,7 @@ func (r *reading) omits(source Source) string {
 }
 
 func (r *reading) withoutPlanText() string {
-	return fmt.Sprintf("The plan is unknown for %s that a gateway of 0.9.0 or before has recorded.", numbertext.Quantity(r.withoutPlan, "request"))
+	return fmt.Sprintf("The plan is unknown for %s that a gateway of 0.9.0 or before has recorded.", humanize.Quantity(r.withoutPlan, "request"))
 }
 
 // UseTheLog is the advice for events that the history lacks.

@@ -6,7 +6,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // Report has the sums of a Builder. It never changes, so it's safe for concurrent use.
@@ -142,7 +142,7 @@ func (r *Report) split(rows []Row, limit int) (first []Row, rest *Row) {
 	for _, row := range rows[limit:] {
 		sum.merge(r.rows[row.Label])
 	}
-	label := Label{Name: "(" + numbertext.Quantity(int64(len(rows)-limit), "more row") + ")", IsRemark: true}
+	label := Label{Name: "(" + humanize.Quantity(int64(len(rows)-limit), "more row") + ")", IsRemark: true}
 	return slices.Clone(rows[:limit]), new(r.rowAmongOthers(label, &sum)) // a cached table would otherwise keep all rows
 }
 
@@ -258,10 +258,10 @@ func (r *Report) Heading(now time.Time) string {
 	case !r.HasRequests():
 		return "No forwarded requests found."
 	case !r.hasSuccesses:
-		return numbertext.Quantity(t.requests, "recorded request") + " " + spanText(t.first, t.last, now) + "."
+		return humanize.Quantity(t.requests, "recorded request") + " " + spanText(t.first, t.last, now) + "."
 	}
 
-	return numbertext.Quantity(t.requests, "request") + " " + spanText(t.first, t.last, now) + rateText(t.requests, t.last.Sub(t.first)) +
+	return humanize.Quantity(t.requests, "request") + " " + spanText(t.first, t.last, now) + rateText(t.requests, t.last.Sub(t.first)) +
 		r.silenceText(now) + ". Latency is measured up to the response headers."
 }
 

@@ -6,7 +6,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/auth"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // onlyErrorsFor is how long a span has to begin or end without a success to get a warning.
@@ -74,7 +74,7 @@ func (s *successes) doubts(source Source) (all []string) {
 		"and the figures exclude its successes. To leave it out, use %s %s"
 	addIfLong := func(side string, length time.Duration, flag string, at time.Time) {
 		if length >= onlyErrorsFor {
-			all = append(all, fmt.Sprintf(format, side, numbertext.Quantity(int64(length/time.Minute), "minute"), flag, at.UTC().Format(time.RFC3339)))
+			all = append(all, fmt.Sprintf(format, side, humanize.Quantity(int64(length/time.Minute), "minute"), flag, at.UTC().Format(time.RFC3339)))
 		}
 	}
 

@@ -8,7 +8,7 @@ import (
 
 	"github.com/project-locks/gateway/audit"
 	"github.com/project-locks/gateway/internal/audit/eventcode"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // MS is a duration in milliseconds, or Unknown.
@@ -39,7 +39,7 @@ func (ms MS) String() string {
 	case ms < 99_950:
 		return fmt.Sprintf("%.1f s", float64(ms)/1000)
 	}
-	return numbertext.Count(int64(math.Round(float64(ms)/1000))) + " s"
+	return humanize.Count(int64(math.Round(float64(ms)/1000))) + " s"
 }
 
 // Share is a fraction from 0 to 1, or Unknown.
@@ -109,7 +109,7 @@ func Bytes(n int64) string {
 		size /= 1000
 		units = units[1:]
 	}
-	return numbertext.Count(int64(math.Round(size))) + " " + units[0]
+	return humanize.Count(int64(math.Round(size))) + " " + units[0]
 }
 
 // spanText returns a text like "from 04:51 to 05:06 UTC". It has dates unless both times are of today.
@@ -140,7 +140,7 @@ func rateText(requests int64, span time.Duration) string {
 		seconds float64
 	}{{"a second", 1}, {"a minute", 60}, {"an hour", 3600}, {"a day", 86_400}} {
 		if rate := perSecond * unit.seconds; rate >= 2 {
-			return ", " + numbertext.Count(int64(math.Round(rate))) + " " + unit.name
+			return ", " + humanize.Count(int64(math.Round(rate))) + " " + unit.name
 		}
 	}
 	return ""

@@ -14,9 +14,9 @@ import (
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/cmd/gateway/internal/table"
-	"github.com/project-locks/gateway/cmd/gateway/internal/timetext"
 	"github.com/project-locks/gateway/internal/locks/mark"
 	"github.com/project-locks/gateway/internal/locks/slots"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // View says which locks to show, and how.
@@ -56,7 +56,7 @@ func (v View) print(out io.Writer, all iter.Seq2[locks.Lock, error]) error {
 // Summary says who holds a lock. For the mark of a job's last success, it says who did the job and when.
 func Summary(lock locks.Lock) string {
 	if mark.Is(lock.Key) {
-		return "done by " + mark.By(lock.Holder) + " at " + timetext.Clock(lock.AcquiredAt)
+		return "done by " + mark.By(lock.Holder) + " at " + humanize.Clock(lock.AcquiredAt)
 	}
 	return "held by " + lock.Holder
 }
@@ -101,7 +101,7 @@ func printTable(out io.Writer, held, marks []locks.Lock) error {
 
 	slices.SortStableFunc(held, bySlot)
 	for _, lock := range held {
-		t.AddWithBlanks(lock.Key, lock.Holder, timetext.Short(time.Since(lock.AcquiredAt)), timetext.Short(time.Until(lock.ExpiresAt)),
+		t.AddWithBlanks(lock.Key, lock.Holder, humanize.ShortDuration(time.Since(lock.AcquiredAt)), humanize.ShortDuration(time.Until(lock.ExpiresAt)),
 			strconv.FormatInt(lock.FencingToken, 10), fmt.Sprint(lock.Waiting))
 	}
 

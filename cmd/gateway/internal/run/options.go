@@ -10,7 +10,7 @@ import (
 
 	"github.com/project-locks/gateway/internal/locks/mark"
 	"github.com/project-locks/gateway/internal/locks/slots"
-	"github.com/project-locks/gateway/internal/text/numbertext"
+	"github.com/project-locks/gateway/internal/text/humanize"
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/middleware"
 )
@@ -69,7 +69,7 @@ func (o *Options) CorrectOverdue() (warning string) {
 	given := o.Overdue
 	o.Overdue += o.Every
 	return fmt.Sprintf("--overdue counts from the last success, so %s is too short for --every %s: write --overdue %s, which is used instead",
-		numbertext.Duration(given), numbertext.Duration(o.Every), numbertext.Duration(o.Overdue))
+		humanize.Duration(given), humanize.Duration(o.Every), humanize.Duration(o.Overdue))
 }
 
 func isTTL(d time.Duration) bool { return d >= lockcore.MinTTL && d <= lockcore.MaxTTL }

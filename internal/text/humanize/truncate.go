@@ -1,11 +1,10 @@
-// Package ellipsis shortens the texts that clients send.
-package ellipsis
+package humanize
 
 import "unicode/utf8"
 
-// Cut returns a text in at most limit bytes. It cuts a longer one between two characters, and marks the cut. That
+// Truncate returns a text in at most limit bytes. It cuts a longer one between two characters, and marks the cut. That
 // makes a copy, so the long text can be freed.
-func Cut(text string, limit int) string {
+func Truncate(text string, limit int) string {
 	if len(text) <= limit {
 		return text
 	}

@@ -1,8 +1,8 @@
-// Package timetext formats times for the output of commands.
-package timetext
+package humanize
 
 import (
 	"fmt"
+	"strings"
 	"time"
 )
 
@@ -15,8 +15,8 @@ func Clock(t time.Time) string {
 	return t.Format(time.DateTime)
 }
 
-// Short formats a duration for people, such as 12s, 47m, 4h12m or 3d4h.
-func Short(d time.Duration) string {
+// ShortDuration formats a duration for people, such as 12s, 47m, 4h12m or 3d4h.
+func ShortDuration(d time.Duration) string {
 	const day = 24 * time.Hour
 	switch d = max(0, d); {
 	case d < time.Minute:
@@ -27,4 +27,16 @@ func Short(d time.Duration) string {
 		return fmt.Sprintf("%dh%dm", d/time.Hour, d%time.Hour/time.Minute)
 	}
 	return fmt.Sprintf("%dd%dh", d/day, d%day/time.Hour)
+}
+
+// Duration formats a duration as a user would type it: 25h, not 25h0m0s.
+func Duration(d time.Duration) string {
+	text := d.String()
+	if d%time.Minute == 0 {
+		text = strings.TrimSuffix(text, "0s")
+	}
+	if d%time.Hour == 0 {
+		text = strings.TrimSuffix(text, "0m")
+	}
+	return text
 }
