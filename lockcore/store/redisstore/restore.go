@@ -15,6 +15,7 @@ import (
 
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
 var (
@@ -23,7 +24,7 @@ var (
 	//go:embed lua/restore.lua
 	restoreScript string
 
-	restoreSource = newScript(clockScript).compose(memoryScript, mergeScript, restoreScript)
+	restoreSource = newScript(clockScript).compose(redisinfo.MemoryScript, mergeScript, restoreScript)
 	restoreHash   = redis.NewScript(restoreSource).Hash()
 )
 

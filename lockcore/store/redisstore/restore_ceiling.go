@@ -6,6 +6,7 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
 // These limits bound the memory that releases take in Redis once they are put back. They stay there for two minutes.
@@ -40,11 +41,11 @@ func (t *tally) addReleases(ctx context.Context, server *redis.Client, batch []l
 	}
 
 	t.releaseBytes += size
-	switch m := memoryOf(server.InfoMap(ctx, "memory").Val()); {
-	case m.isUnlimited(), !m.isKnown() && t.releaseBytes <= hiddenReleasesSize:
+	switch m := redisinfo.MemoryOf(server.InfoMap(ctx, "memory").Val()); {
+	case m.IsUnlimited(), !m.IsKnown() && t.releaseBytes <= hiddenReleasesSize:
 		return allReleases
-	case m.isKnown() && size <= m.spare(releasesPercent): // the only check if scripts can't call INFO
-		return releaseCeiling(m.share(releasesPercent))
+	case m.IsKnown() && size <= m.Spare(releasesPercent): // the only check if scripts can't call INFO
+		return releaseCeiling(m.Share(releasesPercent))
 	default:
 		return noReleases
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 	"github.com/project-locks/gateway/lockcore/store"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/ledger"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
@@ -49,7 +50,7 @@ func TestRecovery_FreesReleasedLocksInASmallRedis(t *testing.T) {
 			t.Parallel()
 			server := redistest.Start(t, "--appendonly", "no")
 			client := server.Client(t)
-			empty := memoryOf(client.InfoMap(t.Context(), "memory").Val()).used
+			empty := redisinfo.MemoryOf(client.InfoMap(t.Context(), "memory").Val()).Used
 
 			var gateways []*Store
 			for range c.gateways {

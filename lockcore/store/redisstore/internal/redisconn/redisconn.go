@@ -1,4 +1,5 @@
-// Package redisconn connects to Redis, for the lock store and for the audit history.
+// Package redisconn connects to Redis, for the lock store and for the records. [ScanPages] reads a scan that a failover
+// may interrupt.
 //
 // No call outlives the deadline of its context, and the client for a single server or for sentinels never repeats a command.
 //

@@ -1,4 +1,4 @@
-package redisstore
+package redisrecords
 
 import (
 	"crypto/rand"
@@ -153,7 +153,7 @@ func TestChanges_AreIncompleteAfterDamageAndThenRecover(t *testing.T) {
 			return nil
 		},
 		"a shortage of memory": func(*logUser) error {
-			_, err := newHistoryKeys(client).EvictUsage(ctx, slog.New(slog.DiscardHandler))
+			_, err := New(client).EvictUsage(ctx, slog.New(slog.DiscardHandler))
 			return err
 		},
 	} {
@@ -217,7 +217,7 @@ func TestChanges_ReaderKeepsAQuietLogEvenInAFullRedis(t *testing.T) {
 func TestChanges_NeedOnlyThePermissionsOfTheManual(t *testing.T) {
 	t.Parallel()
 	server := redistest.Start(t, "--appendonly", "no")
-	manual, err := os.ReadFile("../../../docs/redis.md")
+	manual, err := os.ReadFile("../../../../../docs/redis.md")
 	must(t, err)
 	rules := regexp.MustCompile(`user gateway (on >PASSWORD .*)`).FindSubmatch(manual)
 	if rules == nil {

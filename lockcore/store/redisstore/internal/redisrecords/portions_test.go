@@ -1,4 +1,4 @@
-package redisstore
+package redisrecords
 
 import (
 	"crypto/rand"
@@ -79,5 +79,28 @@ func TestUsage_CompactionContinuesWhereItStopped(t *testing.T) {
 	wantBatchStored(t, s, b, usage.TopCallers)
 	if client.HExists(t.Context(), usageCallersKey(b.Hour), "cursor").Val() {
 		t.Errorf("after %d runs, the cursor is still stored, want it deleted", attempts)
+	}
+}
+
+func TestScan_TakesOnePassWhileProjectsArrive(t *testing.T) {
+	t.Parallel()
+	client := redistest.Start(t, "--appendonly", "no").Client(t)
+	addProjects := func(first, last int) {
+		const script = `for i = tonumber(ARGV[1]), tonumber(ARGV[2]) do redis.call('HSET', KEYS[1], i, 1) end return 0`
+		must(t, client.Eval(t.Context(), script, []string{"sums"}, first, last).Err())
+	}
+
+	const scannedProjects = 2500 // three pages
+	last := scannedProjects
+	addProjects(1, last)
+
+	visited := 0
+	must(t, scanHash(t.Context(), client, "sums", func(page []string) {
+		visited += len(page) / 2
+		addProjects(last+1, last+400)
+		last += 400
+	}))
+	if visited < scannedProjects || visited > last {
+		t.Errorf("the scan has visited %d fields, want %d to %d", visited, scannedProjects, last)
 	}
 }

@@ -1,4 +1,4 @@
-package redisstore
+package redisconn
 
 import (
 	"errors"
@@ -19,15 +19,16 @@ const (
 	namesPerHarmlessRepeat = 100
 )
 
-var errServersAlternate = errors.New("the pages of a scan keep coming from different Redis servers: " +
+// ErrServersAlternate means that no pass of a scan is known to be complete.
+var ErrServersAlternate = errors.New("the pages of a scan keep coming from different Redis servers: " +
 	"try again after the failover, and check that the address leads only to the primary")
 
-// pageReader reads and handles the page at a cursor. It calls found with each key or field, and returns the next cursor.
-type pageReader func(cursor uint64, found func(name string)) (next uint64, err error)
+// PageReader reads and handles the page at a cursor. It calls found with each key or field, and returns the next cursor.
+type PageReader func(cursor uint64, found func(name string)) (next uint64, err error)
 
-// scanPages reads all pages of a SCAN or HSCAN, and reads them again if the server may have changed in between. So
+// ScanPages reads all pages of a SCAN or HSCAN, and reads them again if the server may have changed in between. So
 // handling a name twice has to be harmless.
-func scanPages(read pageReader) error {
+func ScanPages(read PageReader) error {
 	for pass := range mostPasses {
 		names, repeats, err := scanOnce(read)
 		isHarmless := pass > 0 && repeats <= names/namesPerHarmlessRepeat
@@ -35,11 +36,11 @@ func scanPages(read pageReader) error {
 			return err
 		}
 	}
-	return errServersAlternate
+	return ErrServersAlternate
 }
 
 // scanOnce reads all pages. It returns how many names they had, and how many of those had come before.
-func scanOnce(read pageReader) (names, repeats int, err error) {
+func scanOnce(read PageReader) (names, repeats int, err error) {
 	seed := maphash.MakeSeed()
 	seen := map[uint64]bool{} // hashes take less memory than names
 	found := func(name string) {

@@ -1,4 +1,4 @@
-package redisstore
+package redisrecords
 
 import (
 	"context"
@@ -23,7 +23,7 @@ var (
 )
 
 // Lists implements history.Host.
-func (h historyKeys) Lists() lists.Storage { return listKeys{h.client} }
+func (s Storage) Lists() lists.Storage { return listKeys{s.client} }
 
 // listKeys implements lists.Storage.
 type listKeys struct{ client redis.UniversalClient }

@@ -1,4 +1,4 @@
--- memory() -> the bytes that the server uses, and its limit. Each is nil if the server hides it. It's the twin of memoryOf.
+-- memory() -> the bytes that the server uses, and its limit. Each is nil if the server hides it. It's the twin of MemoryOf.
 
 local function memory()
   local info = redis.pcall('INFO', 'memory')

@@ -1,4 +1,4 @@
-package redisstore
+package redisrecords
 
 import (
 	"context"
@@ -13,6 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/audit/history"
 	"github.com/project-locks/gateway/internal/quota/usage"
 	"github.com/project-locks/gateway/internal/wait"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisinfo"
 )
 
 const (
@@ -39,41 +40,41 @@ const (
 var (
 	//go:embed lua/usage_evict.lua
 	evictUsageSource string
-	evictUsage       = redis.NewScript(memoryScript + evictUsageSource)
+	evictUsage       = redis.NewScript(redisinfo.MemoryScript + evictUsageSource)
 )
 
-var _ history.UsageSizer = historyKeys{}
+var _ history.UsageSizer = Storage{}
 
 // UsageSize implements history.UsageSizer.
-func (h historyKeys) UsageSize(ctx context.Context) (history.UsageSize, error) {
-	found, err := h.info(ctx) // not h.memory, which would hide an eviction from FreeSpace
-	m := memoryOf(found)
-	if err != nil || !m.isKnown() || m.isUnlimited() {
+func (s Storage) UsageSize(ctx context.Context) (history.UsageSize, error) {
+	found, err := s.info(ctx) // not s.memory, which would hide an eviction from FreeSpace
+	m := redisinfo.MemoryOf(found)
+	if err != nil || !m.IsKnown() || m.IsUnlimited() {
 		return history.UsageSize{}, err
 	}
 
-	periods, err := h.Usage().Periods(ctx)
+	periods, err := s.Usage().Periods(ctx)
 	if err != nil {
 		return history.UsageSize{}, err
 	}
 
-	size := history.UsageSize{Limit: m.limit, Used: m.used, Spare: m.spare(historyPercent)}
+	size := history.UsageSize{Limit: m.Limit, Used: m.Used, Spare: m.Spare(historyPercent)}
 	for _, p := range periods {
 		size.Bytes += p.Bytes
 	}
 
 	// This uses the estimate, because EvictDays does.
-	size.MayLoseDays = m.spare(nearlyFullPercent) < 0 && size.Bytes > m.limit/100*daysPercent
+	size.MayLoseDays = m.Spare(nearlyFullPercent) < 0 && size.Bytes > m.Limit/100*daysPercent
 	if size.IsSignificant() || size.MayLoseDays { // otherwise the estimate will do, which saves hundreds of commands
-		_, size.Bytes, err = h.measure(ctx, periods)
+		_, size.Bytes, err = s.measure(ctx, periods)
 	}
 	return size, err
 }
 
 // measure returns the bytes that each period takes, and their total. It asks Redis, because the estimate in a Summary
 // can be twice as high.
-func (h historyKeys) measure(ctx context.Context, periods []usage.Summary) (sizes []int64, total int64, err error) {
-	pipe := h.client.Pipeline()
+func (s Storage) measure(ctx context.Context, periods []usage.Summary) (sizes []int64, total int64, err error) {
+	pipe := s.client.Pipeline()
 	replies := make([][]*redis.IntCmd, len(periods))
 	for i, p := range periods {
 		replies[i] = append(replies[i], pipe.MemoryUsage(ctx, sumsKey(p.Period), sizeSamples))
@@ -110,22 +111,22 @@ func sizeOfPeriod(p usage.Summary, replies []*redis.IntCmd) (bytes int64, err er
 
 // evictableDays returns the [usage.OldDays] that can be deleted while usage takes over daysPercent, with their measured sizes.
 // Without that floor, other data that grows slowly would push out every old day, for almost no space.
-func (h historyKeys) evictableDays(ctx context.Context) (days []usage.Summary, bytes int64, err error) {
-	serverTime, err := h.client.Time(ctx).Result()
+func (s Storage) evictableDays(ctx context.Context) (days []usage.Summary, bytes int64, err error) {
+	serverTime, err := s.client.Time(ctx).Result()
 	if err != nil {
 		return nil, 0, err
 	}
-	old, err := usage.OldDays(ctx, h.Usage(), serverTime)
+	old, err := usage.OldDays(ctx, s.Usage(), serverTime)
 	if err != nil || len(old) == 0 {
 		return nil, 0, err
 	}
-	sizes, _, err := h.measure(ctx, old)
+	sizes, _, err := s.measure(ctx, old)
 	if err != nil {
 		return nil, 0, err
 	}
 
 	// The total is read last, so that another gateway's evictions can only shorten the list.
-	total, err := h.UsageSize(ctx)
+	total, err := s.UsageSize(ctx)
 	if err != nil || !total.MayLoseDays {
 		return nil, 0, err
 	}
@@ -143,8 +144,8 @@ func (h historyKeys) evictableDays(ctx context.Context) (days []usage.Summary, b
 
 // evictOldDays deletes the fewest evictable days that bring Redis below fullPercent, oldest first. If all of them
 // together wouldn't be enough, it deletes none.
-func (h historyKeys) evictOldDays(ctx context.Context, log *slog.Logger) (removed bool, err error) {
-	days, evictable, err := h.evictableDays(ctx)
+func (s Storage) evictOldDays(ctx context.Context, log *slog.Logger) (removed bool, err error) {
+	days, evictable, err := s.evictableDays(ctx)
 	if err != nil {
 		return false, err
 	}
@@ -153,7 +154,7 @@ func (h historyKeys) evictOldDays(ctx context.Context, log *slog.Logger) (remove
 	defer func() { usage.LogRemovedDays(log, evicted) }()
 
 	for _, day := range days {
-		result, err := h.evictDay(ctx, day.Period, evictable)
+		result, err := s.evictDay(ctx, day.Period, evictable)
 		if err != nil {
 			return len(evicted) > 0, fmt.Errorf("evicting the usage of %s: %w", day.Start().Format(time.DateOnly), err)
 		}
@@ -171,10 +172,10 @@ func (h historyKeys) evictOldDays(ctx context.Context, log *slog.Logger) (remove
 }
 
 // evictDay runs usage_evict.lua, and repeats that for up to freeingTime while Redis is freeing memory.
-func (h historyKeys) evictDay(ctx context.Context, day usage.Period, evictable int64) (evictionResult, error) {
+func (s Storage) evictDay(ctx context.Context, day usage.Period, evictable int64) (evictionResult, error) {
 	deadline := time.Now().Add(freeingTime)
 	for {
-		text, err := evictUsage.Run(ctx, h.client, []string{periodsKey, sumsKey(day)}, day.String(), fullPercent, evictable).Text()
+		text, err := evictUsage.Run(ctx, s.client, []string{periodsKey, sumsKey(day)}, day.String(), fullPercent, evictable).Text()
 		if result := evictionResult(text); result != stillFreeing || time.Now().After(deadline) {
 			return result, err
 		}

@@ -1,4 +1,4 @@
-package redisstore
+package redisrecords
 
 import (
 	"fmt"
@@ -18,7 +18,7 @@ import (
 func BenchmarkUsage_ManyCallers(b *testing.B) {
 	const projects, callers, perWrite, writes = 3000, 100, 1800 * 5, 12
 	client := redistest.Start(b, "--appendonly", "no").Client(b)
-	meter := usage.Start(usage.Config{Storage: newHistoryKeys(client).Usage()})
+	meter := usage.Start(usage.Config{Storage: New(client).Usage()})
 	defer meter.Close(b.Context())
 
 	add := func(project, caller int) {

@@ -1,4 +1,4 @@
-package redisstore
+package redisrecords
 
 import (
 	"context"
@@ -6,6 +6,8 @@ import (
 	"time"
 
 	"github.com/redis/go-redis/v9"
+
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
 )
 
 // Lock requests wait while Redis runs a command, so background work is sent in small portions. With a remote Redis, one
@@ -32,7 +34,7 @@ func runsPerTrip(single time.Duration, most int) int {
 func scanHash(ctx context.Context, client redis.UniversalClient, key string, visit func(page []string)) error {
 	fields := int64(fieldsPerScan)
 	fastest := slowPage
-	return scanPages(func(cursor uint64, found func(string)) (uint64, error) {
+	return redisconn.ScanPages(func(cursor uint64, found func(string)) (uint64, error) {
 		sent := time.Now()
 		page, next, err := client.HScan(ctx, key, cursor, "", fields).Result()
 		if err != nil {

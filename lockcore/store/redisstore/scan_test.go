@@ -11,12 +11,17 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/project-locks/gateway/internal/quota/usage"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisconn"
+	"github.com/project-locks/gateway/lockcore/store/redisstore/internal/redisrecords"
 	"github.com/project-locks/gateway/lockcore/store/redisstore/redistest"
 )
 
 const scannedProjects = 2500 // three pages
 
-var scannedMonth = usage.Month.At(time.Now())
+var (
+	scannedMonth   = usage.Month.At(time.Now())
+	scannedSumsKey = "{audit}{usage}:" + scannedMonth.String()
+)
 
 // addProjects gives some projects usage, a row in a list, and a fencing counter.
 func addProjects(t *testing.T, client *redis.Client, first, last int) {
@@ -28,8 +33,8 @@ func addProjects(t *testing.T, client *redis.Client, first, last int) {
 		redis.call('SET', '{' .. id .. '}:fence', 1)
 	end
 	return 0`
-	must(t, client.Eval(t.Context(), script, []string{sumsKey(scannedMonth), listsPrefix + "rows"}, first, last).Err())
-	must(t, client.HSet(t.Context(), periodsKey, scannedMonth.String(), strconv.Itoa(last)+strings.Repeat(" 0", 13)).Err())
+	must(t, client.Eval(t.Context(), script, []string{scannedSumsKey, "{audit}{lists}:rows"}, first, last).Err())
+	must(t, client.HSet(t.Context(), "{audit}{usage}:periods", scannedMonth.String(), strconv.Itoa(last)+strings.Repeat(" 0", 13)).Err())
 }
 
 // pageRouter is a hook that chooses the server for each page of a scan, like a proxy that keeps its connections open.
@@ -61,11 +66,11 @@ func (*pageRouter) ProcessPipelineHook(next redis.ProcessPipelineHook) redis.Pro
 // scans has each kind of scan. They return the number of projects that they have found.
 var scans = map[string]func(context.Context, *Store) (int, error){
 	"usage": func(ctx context.Context, s *Store) (found int, err error) {
-		err = usageKeys{s.client}.Read(ctx, usage.Selection{Periods: []usage.Period{scannedMonth}}, func(usage.Period, usage.Entry) { found++ })
+		err = redisrecords.New(s.client).Usage().Read(ctx, usage.Selection{Periods: []usage.Period{scannedMonth}}, func(usage.Period, usage.Entry) { found++ })
 		return found, err
 	},
 	"list": func(ctx context.Context, s *Store) (int, error) {
-		rows, err := listKeys{s.client}.Rows(ctx, "rows", "")
+		rows, err := redisrecords.New(s.client).Lists().Rows(ctx, "rows", "")
 		return len(rows), err
 	},
 	"projects": func(ctx context.Context, s *Store) (int, error) {
@@ -99,8 +104,8 @@ func TestScan_IsCompleteOrFailsWhenItsServerChanges(t *testing.T) {
 		}
 
 		*router = pageRouter{serverOf: func(page int) *redis.Client { return twins[page%2] }}
-		if found, err := scan(t.Context(), s); found != scannedProjects && !errors.Is(err, errServersAlternate) {
-			t.Errorf("%s: with alternating servers, found %d projects (%v), want all or %q", name, found, err, errServersAlternate)
+		if found, err := scan(t.Context(), s); found != scannedProjects && !errors.Is(err, redisconn.ErrServersAlternate) {
+			t.Errorf("%s: with alternating servers, found %d projects (%v), want all or %q", name, found, err, redisconn.ErrServersAlternate)
 		}
 	}
 }
@@ -114,14 +119,16 @@ func TestScan_CopyOfUsageIsExactAfterAFailover(t *testing.T) {
 		t.Run(failing, func(t *testing.T) {
 			t.Parallel()
 			start := func() *redis.Client { return redistest.Start(t, "--appendonly", "no").Client(t) }
-			location := func(c *redis.Client) usage.Location { return usage.Location{Usage: usageKeys{c}, Lists: listKeys{c}} }
+			location := func(c *redis.Client) usage.Location {
+				return usage.Location{Usage: redisrecords.New(c).Usage(), Lists: redisrecords.New(c).Lists()}
+			}
 			sides := map[string]*redis.Client{"source": start(), "target": start()}
 			replaced := start()
 			for _, client := range []*redis.Client{sides["source"], sides[failing], replaced} {
 				addProjects(t, client, 1, scannedProjects)
 			}
 
-			sides[failing].AddHook(&pageRouter{key: sumsKey(scannedMonth), serverOf: func(page int) *redis.Client {
+			sides[failing].AddHook(&pageRouter{key: scannedSumsKey, serverOf: func(page int) *redis.Client {
 				if page == firstPage {
 					return replaced
 				}
@@ -131,7 +138,7 @@ func TestScan_CopyOfUsageIsExactAfterAFailover(t *testing.T) {
 			must(t, err)
 
 			exact := 0
-			for _, sums := range sides["target"].HVals(t.Context(), sumsKey(scannedMonth)).Val() {
+			for _, sums := range sides["target"].HVals(t.Context(), scannedSumsKey).Val() {
 				if strings.HasPrefix(sums, "1 ") {
 					exact++
 				}
@@ -141,31 +148,4 @@ func TestScan_CopyOfUsageIsExactAfterAFailover(t *testing.T) {
 			}
 		})
 	}
-}
-
-func TestScan_TakesOnePassWhileProjectsArrive(t *testing.T) {
-	t.Parallel()
-	client := redistest.Start(t, "--appendonly", "no").Client(t)
-	last := scannedProjects
-	addProjects(t, client, 1, last)
-
-	visited := 0
-	must(t, scanHash(t.Context(), client, sumsKey(scannedMonth), func(page []string) {
-		visited += len(page) / 2
-		addProjects(t, client, last+1, last+400)
-		last += 400
-	}))
-	if visited < scannedProjects || visited > last {
-		t.Errorf("the scan has visited %d fields, want %d to %d", visited, scannedProjects, last)
-	}
-}
-
-func TestScan_AcceptsAServerThatAlwaysRepeatsAFewNames(t *testing.T) {
-	t.Parallel()
-	must(t, scanPages(func(_ uint64, found func(string)) (uint64, error) {
-		for i := range fieldsPerScan + 5 {
-			found(strconv.Itoa(i % fieldsPerScan))
-		}
-		return 0, nil
-	}))
 }
