@@ -1,6 +1,6 @@
 -- Reads and writes the numbers in records.
 --
--- reply.go recognizes corrupt records by the word CORRUPT.
+-- call_reply.go recognizes corrupt records by the word CORRUPT.
 
 -- '..' and tostring turn 4503599627370497 into 4.5035996273705e+15. '%d' is exact, and the fastest.
 -- The other way, 's + 0' parses a string once, and tonumber(s) twice.
