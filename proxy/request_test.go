@@ -78,7 +78,7 @@ func TestRequest_CannotChooseAnotherHost(t *testing.T) {
 	}
 }
 
-// lockpath_test.go has all spellings.
+// TestMightReachLocks in package routing has all spellings.
 func TestRequest_CannotReachLocksOrLeaveTheBasePath(t *testing.T) {
 	t.Parallel()
 	upstream, heads := startRecorder(t)
