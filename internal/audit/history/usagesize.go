@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/project-locks/gateway/audit"
+	"github.com/project-locks/gateway/internal/text/humanize"
 )
 
 // UsageSizer is a Storage that keeps usage in a limited memory.
@@ -44,5 +45,5 @@ func (s UsageSize) CausesShortage() bool { return s.IsSignificant() && s.Spare <
 
 // String returns a sentence for operators.
 func (s UsageSize) String() string {
-	return fmt.Sprintf("Usage takes about %s of Redis's %s.", sizeText(s.Bytes), sizeText(s.Limit))
+	return fmt.Sprintf("Usage takes about %s of Redis's %s.", humanize.BinarySize(s.Bytes), humanize.BinarySize(s.Limit))
 }

@@ -102,14 +102,7 @@ func Bytes(n int64) string {
 	if n < 0 {
 		return ""
 	}
-
-	units := []string{"B", "kB", "MB", "GB"}
-	size := float64(n)
-	for len(units) > 1 && size >= 9999.5 {
-		size /= 1000
-		units = units[1:]
-	}
-	return humanize.Count(int64(math.Round(size))) + " " + units[0]
+	return humanize.DecimalSize(n)
 }
 
 // spanText returns a text like "from 04:51 to 05:06 UTC". It has dates unless both times are of today.
