@@ -31,6 +31,10 @@ func ShortDuration(d time.Duration) string {
 
 // Duration formats a duration as a user would type it: 25h, not 25h0m0s.
 func Duration(d time.Duration) string {
+	if d == 0 {
+		return "0s"
+	}
+
 	text := d.String()
 	if d%time.Minute == 0 {
 		text = strings.TrimSuffix(text, "0s")
