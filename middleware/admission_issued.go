@@ -42,7 +42,8 @@ func (a *Admission) follow(credential []byte) func() (auth.Principal, error) {
 	return func() (auth.Principal, error) { return a.registry().Reverify(key) }
 }
 
-// checkKnown returns an *auth.Refusal while the policy may lack what the registry says about a project.
+// checkKnown returns an *auth.Refusal if a project may be in the registry, and the gateway hasn't
+// read that yet. The project's suspension and revoked keys would be unknown.
 func (a *Admission) checkKnown(project uuid.UUID) error {
 	if r := a.registry(); r != nil {
 		return r.CheckKnown(project)

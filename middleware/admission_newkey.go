@@ -12,8 +12,8 @@ import (
 	"github.com/project-locks/gateway/lockcore"
 )
 
-// maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the limit of [Patience],
-// because anyone can fill these places by sending tokens with made-up key ids.
+// maxAwaitingKeys limits how many renewals may wait for a key set. It's separate from the limit of
+// [Patience], because anyone can exhaust it by sending tokens with made-up key ids.
 var maxAwaitingKeys = int64(shares.ForUnknownKeys(clientconn.PublicLimit()))
 
 // keyPause is the time between two attempts to verify a token. They are cheap: no signature is checked while the key is
@@ -31,7 +31,7 @@ func (a *Admission) verifyPatiently(c *fasthttp.RequestCtx, credential []byte) (
 	}
 
 	limit := maxAwaitingKeys
-	if !mayWait(c) { // so that made-up renewals can't take all the places that are kept for holders
+	if !mayWait(c) { // so that forged renewals can't take all the connections that are reserved for locks
 		limit = max(1, limit/8)
 	}
 

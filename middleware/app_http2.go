@@ -7,8 +7,9 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// freeUnreadBodies keeps an HTTP/2 request from holding a body in memory that no handler will read. Only a forwarded upload
-// may hold one, and reserves memory for that. The gateway's own endpoints need no reservation, so uploads can't cost a lock.
+// freeUnreadBodies discards an HTTP/2 request's body once no handler will read it. Only a forwarded
+// upload may keep a large body in memory, and has to reserve that memory. Lock requests need no
+// reservation, so other clients' uploads can't make a renewal fail.
 func (o Observer) freeUnreadBodies(handle fasthttp.RequestHandler) fasthttp.RequestHandler {
 	return func(c *fasthttp.RequestCtx) {
 		stream := clientconn.StreamOf(c.Conn())

@@ -41,8 +41,12 @@ func (x *exchange) catchUp() error {
 	return err
 }
 
-// catchUp applies what has changed during any wait of an admitted request: the caller may have lost its access, and the
-// route may have cors or other instances. It returns the route to go on with, which is the old one after an error.
+// catchUp checks an admitted request against the current policy, after a wait: the caller may have
+// lost its access, and the route may have cors or another upstream. It returns the route to go on
+// with, which is the old one after an error.
+//
+// The request is still sent if its credential has only expired, or its project is only partly
+// suspended. It keeps its cost and its timeout.
 func (p *Proxy) catchUp(c *fasthttp.RequestCtx, r *middleware.Record, admitted *route) (*route, error) {
 	routes := p.routes()
 	if answering := routes.answeringRoute(&c.Request.Header, r); answering != nil {
