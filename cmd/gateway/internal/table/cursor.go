@@ -9,10 +9,12 @@ import (
 
 // cursor builds lines for a terminal. It breaks them only at spaces.
 type cursor struct {
-	strings.Builder
+	text     strings.Builder
 	width    int
 	position int // width of the last line so far
 }
+
+func (c *cursor) String() string { return c.text.String() }
 
 // add appends a text after some spaces. If it doesn't fit there as a whole, it begins a new line with this indent.
 func (c *cursor) add(text string, spaces, indent int) {
@@ -58,14 +60,14 @@ func (c *cursor) indentFor(width, wanted int) int {
 }
 
 func (c *cursor) writeAt(text string, offset int) {
-	c.WriteString(strings.Repeat(" ", offset-c.position))
-	c.WriteString(text)
+	c.text.WriteString(strings.Repeat(" ", offset-c.position))
+	c.text.WriteString(text)
 	c.position = offset + textWidth(text)
 }
 
 func (c *cursor) endLine() {
 	if c.position > 0 {
-		c.WriteByte('\n')
+		c.text.WriteByte('\n')
 		c.position = 0
 	}
 }
