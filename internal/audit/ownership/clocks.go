@@ -42,7 +42,10 @@ func (c clocks) timeOf(e *audit.Entry) requestTime {
 		offset := min(max(least, 0), most)
 
 		tolerance := max(offset-least, most-offset) + time.Millisecond + age/time.Second*maxDrift // the store's time is in milliseconds
-		if isExact && tolerance < best.tolerance {
+
+		// Even a long request can prove that the clocks differ, so it's no worse than having no sample.
+		tolerance = min(tolerance, maxSkew)
+		if isExact && tolerance <= best.tolerance {
 			best = requestTime{e.Time.Add(offset), e.End().Add(offset), tolerance}
 		}
 	}

@@ -64,7 +64,10 @@ func (l *loss) mayFollowExpiry(e *audit.Entry) bool {
 }
 
 func (l *loss) failuresDoubt() string {
-	if l.hasUnread {
+	switch {
+	case l.failuresErr != nil:
+		return "The events can't be searched for failed renewals: " + strings.TrimSuffix(l.failuresErr.Error(), ".") + "."
+	case l.hasUnread:
 		return unreadFailures
 	}
 	return ""

@@ -112,9 +112,8 @@ func (l *loss) explainLease(ctx context.Context) (string, error) {
 	if err := l.readDoubts(ctx); err != nil {
 		return "", err
 	}
-	if err := l.readFailures(ctx); err != nil {
-		return "", err
-	}
+
+	l.failuresErr = l.readFailures(ctx) // the rest of the answer holds without them
 	return l.text(), nil
 }
 
@@ -136,6 +135,7 @@ type loss struct {
 	failed       []*audit.Entry // those that have failed, except with lock_ownership_lost
 	firstRefusal *audit.Entry   // the first with lock_ownership_lost, if it came before the refusal; may be nil
 	hasUnread    bool           // true if a limit ended the search for them
+	failuresErr  error          // why that search has failed; may be nil
 }
 
 func (l *loss) query(classes ...audit.Class) audit.Query {
