@@ -20,7 +20,7 @@ func TestNew_RefusesAWrongConfig(t *testing.T) {
 	for want, config := range map[string]gateway.Config{
 		"Config.Store: missing":    {},
 		"Config.Secret: missing":   {},
-		"Config.Secret: 6 bytes":   {Store: store, Secret: "hidden"},
+		"Config.Secret: the secret has only 6 bytes":   {Store: store, Secret: "hidden"},
 		"Config.PolicyFile: ":      {Store: store, Secret: secret, PolicyFile: writePolicy(t, "defautl: {}")},
 		"set together with Secret": {Store: store, Secret: secret, Settings: &configs.Settings{}},
 		"from configs.Load":        {Store: store, Settings: &configs.Settings{}},
