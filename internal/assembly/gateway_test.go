@@ -18,15 +18,15 @@ import (
 func TestNew_RefusesAWrongConfig(t *testing.T) {
 	store := newStore(t)
 	for want, config := range map[string]gateway.Config{
-		"Config.Store: missing":    {},
-		"Config.Secret: missing":   {},
-		"Config.Secret: the secret has only 6 bytes":   {Store: store, Secret: "hidden"},
-		"Config.PolicyFile: ":      {Store: store, Secret: secret, PolicyFile: writePolicy(t, "defautl: {}")},
-		"set together with Secret": {Store: store, Secret: secret, Settings: &configs.Settings{}},
-		"from configs.Load":        {Store: store, Settings: &configs.Settings{}},
-		"set together with Store":  {Store: store, Stores: stores.FromSettings},
-		"set without Settings":     {Secret: secret, Stores: stores.FromSettings},
-		"store file":               {Store: boltstore.At(t.TempDir()), Secret: secret},
+		"Config.Store: missing":                      {},
+		"Config.Secret: missing":                     {},
+		"Config.Secret: the secret has only 6 bytes": {Store: store, Secret: "hidden"},
+		"Config.PolicyFile: ":                        {Store: store, Secret: secret, PolicyFile: writePolicy(t, "defautl: {}")},
+		"set together with Secret":                   {Store: store, Secret: secret, Settings: &configs.Settings{}},
+		"from configs.Load":                          {Store: store, Settings: &configs.Settings{}},
+		"set together with Store":                    {Store: store, Stores: stores.FromSettings},
+		"set without Settings":                       {Secret: secret, Stores: stores.FromSettings},
+		"store file":                                 {Store: boltstore.At(t.TempDir()), Secret: secret},
 	} {
 		if g, err := gateway.New(config); g != nil || err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "hidden") {
 			t.Errorf("got %v, want %q", err, want)
