@@ -16,7 +16,7 @@ import (
 )
 
 // previousRelease is the commit whose gateways may share a store with this one.
-const previousRelease = "9aa1d19f"
+const previousRelease = "ea9607cc"
 
 var binary string // set by Suite.Run
 
