@@ -13,13 +13,14 @@ func (p Program) closestCommand(args []string) (name string) {
 		typed := strings.Join(args[:min(len(args), len(strings.Fields(c.Name)))], " ")
 		typos := input.Distance(typed, c.Name)
 		isSimilar := typos < closest && typos <= len(typed)/2
-		if c.Does != "" && isSimilar {
+		isOwnGroup := c.Name == args[0] // "locks" is no suggestion for "locks shwo"
+		if c.Does != "" && isSimilar && !isOwnGroup {
 			name = c.Name
 			closest = typos
 		}
 	}
 
-	if group, isPlural := strings.CutSuffix(args[0], "s"); name == "" && isPlural && p.usageOf(group) != "" {
+	if group, isPlural := strings.CutSuffix(args[0], "s"); name == "" && isPlural && p.isGroup(group) {
 		return group
 	}
 	return name
