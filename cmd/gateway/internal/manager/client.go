@@ -41,6 +41,15 @@ var (
 	ErrUnknownOutcome = errors.New("the change may have been applied")
 )
 
+// IsNotManager reports whether a registry rejected the key because it isn't a manager's.
+//
+// A route's refusal has the same status and code, so only the message tells them apart. Every release with a registry
+// names this setting in it.
+func IsNotManager(err error) bool {
+	response, ok := errors.AsType[*locks.Error](err)
+	return ok && response.Status == http.StatusForbidden && strings.Contains(response.Message, "GATEWAY_REGISTRY_MANAGERS")
+}
+
 // Client calls the registry through a gateway.
 type Client struct {
 	base, key string
