@@ -21,6 +21,7 @@ const registryTimeout = 30 * time.Second
 type knownProjects struct {
 	policy   *policy.Policy     // has the registered projects too, unless unseen is set
 	registry *registry.Registry // nil if none is set, or it can't be read
+	hasFile  bool               // whether a policy file is set
 	unseen   error              // why the registry can't be read
 }
 
@@ -30,7 +31,7 @@ func readKnown(ctx context.Context, settings configs.Settings) knownProjects {
 }
 
 func readKnownWith(ctx context.Context, settings configs.Settings, open func() (changes.Storage, error)) knownProjects {
-	k := knownProjects{policy: settings.Policy}
+	k := knownProjects{policy: settings.Policy, hasFile: settings.Policy != nil}
 	if settings.Registry.Scheme == "" {
 		return k
 	}
