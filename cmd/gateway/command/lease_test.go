@@ -66,3 +66,17 @@ func wantPrivate(t *testing.T, path, printed string) {
 		t.Errorf("the file has the mode %v, and the command has printed %q: %v", info.Mode(), printed, err)
 	}
 }
+
+func TestLocksRelease_ExplainsThatItTakesAFile(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := os.Mkdir("deploy", 0o700); err != nil {
+		t.Fatal(err)
+	}
+
+	s := terminal{t: t}
+	s.failsWithout("has been released", "locks release nightly", "--save FILE", "locks show", "locks free", "keeps working")
+	s.fails("locks release deploy", "isn't a regular file", "locks show")
+	s.fails("locks renew nightly", "--save FILE")
+	s.failsWithout("locks free", "locks release nightly.lease", "--save FILE")
+	s.failsWithout("locks free", "locks release deploy/nightly", "--save FILE")
+}
