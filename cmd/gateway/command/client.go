@@ -6,6 +6,7 @@ import (
 	"io"
 	"log"
 	"os"
+	"regexp"
 
 	locks "github.com/project-locks/gateway/clients/go"
 	"github.com/project-locks/gateway/internal/setup/input"
@@ -16,6 +17,9 @@ const keyVariable = "LOCKS_KEY"
 
 var errClientUnset = errors.New("LOCKS_URL or LOCKS_KEY is not set: with gateway dev, run: source gateway-data/env; " +
 	"otherwise, set them to the gateway's address and to a key from gateway key create, or put the key in LOCKS_KEY_FILE")
+
+// httpScheme matches the start of a valid LOCKS_URL. The clients check the rest.
+var httpScheme = regexp.MustCompile(`(?i)^https?://`)
 
 // lockClient returns a client for the gateway that the environment names.
 func (p process) lockClient() (*locks.Client, error) {
@@ -43,6 +47,8 @@ func (p process) clientSettings() (url, key, keyFile string, err error) {
 	keyFile = input.Clean(p.environ["LOCKS_KEY_FILE"])
 
 	switch {
+	case url != "" && !httpScheme.MatchString(url): // don't quote it: it may be a key in the wrong variable
+		return "", "", "", errors.New("LOCKS_URL: must start with http:// or https://, as in http://localhost:8080")
 	case url != "" && key != "":
 		return url, key, "", nil
 	case url != "" && keyFile != "":

@@ -1,0 +1,19 @@
+package command
+
+import "testing"
+
+func TestClientSettings_RequireAnHTTPScheme(t *testing.T) {
+	for _, url := range []string{"localhost:1", "127.0.0.1:1", "htp://localhost:1", "http:/localhost:1", "a-misplaced-key"} {
+		s := terminal{t: t, environ: map[string]string{"LOCKS_URL": url, "LOCKS_KEY": "sk-key"}}
+		for _, line := range []string{"locks", "project list"} {
+			s.failsWithout(url, line, "LOCKS_URL: must start with http:// or https://")
+		}
+	}
+
+	for _, url := range []string{"https://localhost", "HTTP://localhost", ` "http://localhost" # dev`} {
+		p := process{environ: map[string]string{"LOCKS_URL": url, "LOCKS_KEY": "sk-key"}}
+		if _, err := p.lockClient(); err != nil {
+			t.Errorf("LOCKS_URL=%s: got %v, want no error", url, err)
+		}
+	}
+}
