@@ -61,11 +61,19 @@ func Name(c lockcore.Command) string {
 // NameOf returns the name of a lock's line.
 func NameOf(key string) string { return slots.RangeOf(key, 0).Line() }
 
-// Waiting returns the number of waiters for a lock, given the record of its line.
-func Waiting(record, key string, now time.Time) int {
-	_, slot := slots.Split(key)
-	l := open(record, now.UnixMilli())
-	return l.waiting(slot, now.UnixMilli())
+// CountWaiters sets the number of waiters of each lock in a list. recordOf returns the record of the line with a name. It's
+// called once per line, however many slots share that line.
+func CountWaiters(locks []store.Lock, recordOf func(name string) string, now time.Time) {
+	ms := now.UnixMilli()
+	lines := map[string]*line{}
+	for i, lock := range locks {
+		name := NameOf(lock.Key)
+		if lines[name] == nil {
+			lines[name] = new(open(recordOf(name), ms))
+		}
+		_, slot := slots.Split(lock.Key)
+		locks[i].Waiting = lines[name].waiting(slot, ms)
+	}
 }
 
 // Waiters implements store.LineReader, given the record of a lock's line.
