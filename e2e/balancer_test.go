@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"sync"
 	"syscall"
@@ -251,6 +252,58 @@ func TestBalancer_InterruptedCommandGetsNoLock(t *testing.T) {
 		direct.Release("deploy", holder).Want(http.StatusNoContent, "")
 		direct.Read("deploy").Free()
 	})
+}
+
+// The manual's test has to distinguish a balancer that passes on a disconnect from one that doesn't.
+func TestBalancer_DocumentedDisconnectTest(t *testing.T) {
+	testkit.Long(t)
+	t.Parallel()
+	g := harness.Start(t, nil)
+	server := "server one " + strings.TrimPrefix(g.URL, "http://")
+
+	broken, correct, holder := g.Client(t, uuid.New()), g.Client(t, uuid.New()), uuid.New()
+	broken.Acquire("test", holder, 600).Granted(http.StatusCreated)
+	correct.Acquire("test", holder, 600).Granted(http.StatusCreated)
+	brokenBalancer := startHAProxyWith(t, server)
+	correctBalancer := startHAProxyWith(t, "option abortonclose", server)
+
+	// The waiter that should stay queued goes first, so that the other can't pass merely because its wait timed out.
+	killDocumentedWaiter(t, broken, brokenBalancer)
+	killDocumentedWaiter(t, correct, correctBalancer)
+	time.Sleep(3 * time.Second) // as long as the manual says to wait
+
+	testkit.Eventually(t, "the killed waiter leaves the queue with option abortonclose", func() bool {
+		return !strings.Contains(correct.Read("test").Body, `"waiting"`)
+	})
+	if got := broken.Read("test").Body; !strings.Contains(got, `"waiting":1`) {
+		t.Errorf("killed a waiter without option abortonclose: got %s, want it still queued", got)
+	}
+}
+
+// killDocumentedWaiter runs the manual's command through a balancer and kills it once it's queued for the "test" lock.
+func killDocumentedWaiter(t *testing.T, direct *harness.Client, balancer string) {
+	t.Helper()
+	page, err := os.ReadFile("../docs/load-balancers.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	pattern := regexp.MustCompile("`gateway ([a-z ]+ test [^`]+)`")
+	command := pattern.FindStringSubmatch(string(page))
+	if command == nil {
+		t.Fatalf("load-balancers.md has no command that matches %s", pattern)
+	}
+
+	environ := direct.Environ()
+	environ["LOCKS_URL"] = "http://" + balancer
+	waiter := harness.Command(t, environ, strings.Fields(command[1])...)
+	if err := waiter.Start(); err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		_ = waiter.Process.Kill()
+		_ = waiter.Wait()
+	}()
+	direct.UntilWaiting("test", 1)
 }
 
 func TestWaiting_ClientLeavesAFrozenGateway(t *testing.T) {
