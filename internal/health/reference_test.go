@@ -32,13 +32,38 @@ func kindsTable(t *testing.T, listed []*Kind) string {
 			code = refpage.Link(code, kind.Help)
 		}
 
-		title := strings.ReplaceAll(refpage.Sentence(kind.Title), "%s", "…")
-		if kind.Title == "%s" {
-			title = "" // it would say nothing
-		}
-		meaning := Sentences(title, refpage.Text(kind.Note))
+		meaning := Sentences(referenceTitle(t, kind), refpage.Text(kind.Note))
 
 		rows = append(rows, []string{code, string(kind.Severity), meaning, refpage.Text(kind.Subject), refpage.Text(kind.Advice)})
 	}
 	return refpage.Table(rows)
+}
+
+// placeholders maps a kind's code to the name that stands for the subject in its title.
+var placeholders = map[string]string{
+	"policy_refused":     "VERSION",
+	"file_refused":       "FILE",
+	"mount_stale":        "FILE",
+	"keys_unreadable":    "ISSUER",
+	"gateway_silent":     "GATEWAY",
+	"recovery_conflicts": "TIME",
+	"recovered":          "TIME",
+	"job_overdue":        "JOB",
+	"job_failed":         "JOB",
+	"instance_failing":   "ADDRESS",
+	"key_expired":        "KEY_ID",
+}
+
+// referenceTitle returns a kind's title as a Markdown sentence, or "" if the title is only the subject.
+func referenceTitle(t *testing.T, kind *Kind) string {
+	t.Helper()
+	if kind.Title == "%s" {
+		return ""
+	}
+
+	name := placeholders[kind.Code]
+	if name == "" && strings.Contains(kind.Title, "%s") {
+		t.Errorf("the title %q has a subject: add %s to placeholders", kind.Title, kind.Code)
+	}
+	return strings.ReplaceAll(refpage.Sentence(kind.Title), "%s", refpage.Code(name))
 }
