@@ -1,7 +1,7 @@
 // Package e2e tests the built gateway as users run it: over HTTP, with real files and real servers. Tests of the other
 // packages cover the details; here is what only the whole program can show, and one case of everything else.
 //
-// This is the main suite. CONTRIBUTING.md lists the others, and package harness shows how to write a test.
+// This is the main suite. docs/development/testing.md lists the others, and package harness shows how to write a test.
 //
 // A scenario that takes more than a few seconds begins with testkit.Long(t), and then t.Parallel if it mostly waits.
 // `make test-long` runs those; to run one, use TEST_LONG=1 go test -run NAME.
