@@ -32,7 +32,7 @@ func TestPreviousRelease_SharesAStore(t *testing.T) {
 			limits := "default: {caller_requests_per_day: 100}\nprojects: {" + limited.String() + ": {max_leases: 1}}"
 			shared := harness.Settings{
 				"GATEWAY_JWT_SECRET": harness.NewSecret(), "GATEWAY_STORE": store(t), "GATEWAY_UPSTREAM": fixture.StartStaticAPI(t, http.StatusOK, "a page"),
-				"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", limits+sharedRoutes+issuer),
+				"GATEWAY_POLICY_FILE": harness.WriteFile(t, "policy.yaml", limits+sharedRoutes+issuer), "GATEWAY_SEND_TIMEOUT": "2m",
 			}
 			project, owner := uuid.New(), uuid.New()
 			previous := harness.StartPrevious(t, shared)
