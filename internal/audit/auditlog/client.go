@@ -95,6 +95,7 @@ func (q Question) Ask(ctx context.Context, found func([]*audit.Entry, Answer) er
 			if lacksLockForm(query, header) {
 				a.Omitted = strings.TrimSpace(a.Omitted + " " + onlyOneLockForm)
 			}
+			a.Omitted = addOnce(a.Omitted, OmittedByMasking(query)) // 0.17.0 masks names but sends no such note
 			return a, nil
 		}
 

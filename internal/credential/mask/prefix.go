@@ -1,0 +1,38 @@
+package mask
+
+import (
+	"regexp"
+	"strings"
+)
+
+const (
+	// wholeIssued and wholeSigned match complete keys. HS256 has the shortest signature, with 43 characters.
+	wholeIssued = `(?:[sa]k-)?` + marker + `[0-9A-Za-z]{38}`
+	wholeSigned = signed + part + `{43}`
+
+	// wordStart keeps names like task- and surveyJobs from being mistaken for the start of a key.
+	wordStart = `(?:^|[^0-9A-Za-z])`
+)
+
+var wholeKey = regexp.MustCompile(wholeSigned + `|` + wholeIssued)
+
+// partialKeys match the start of a key at the end of a text. Each one captures the part that [Name] would replace.
+var partialKeys = []*regexp.Regexp{
+	regexp.MustCompile(`(eyJ` + part + `{16,}(?:` + dot + part + `*){0,2})$`),
+	regexp.MustCompile(wordStart + `(eyJ` + part + `*)$`),
+	regexp.MustCompile(wordStart + `[sa]k-(ey?)$`),
+	regexp.MustCompile(`((?:[sa]k-)?` + marker + `[0-9A-Za-z]*)$`),
+	regexp.MustCompile(wordStart + `([sa]k(?:-|-l|-lo|-loc|-lock|-lockg|-lockgw)?)$`),
+}
+
+// WidenPrefix reports whether the prefix of a name appears to end inside a key, where it can't match the masked name. If
+// so, it returns a prefix that matches any masked key at that position, such as sync:{key_ for sync:sk-.
+func WidenPrefix(prefix string) (wider string, ok bool) {
+	prefix = wholeKey.ReplaceAllStringFunc(prefix, Name)
+	for _, partial := range partialKeys {
+		if match := partial.FindStringSubmatch(prefix); match != nil {
+			return Name(strings.TrimSuffix(prefix, match[1])) + idStart, true
+		}
+	}
+	return "", false
+}
