@@ -3,14 +3,40 @@ package command
 import (
 	"bufio"
 	"fmt"
+	"io"
+	"slices"
+	"strings"
 	"unicode"
 	"unicode/utf16"
 
+	"github.com/project-locks/gateway/cmd/gateway/internal/table"
 	"github.com/project-locks/gateway/internal/text/spelling"
 )
 
 // plain replaces characters that could change the terminal's state.
 func plain(text string) string { return spelling.Printable(text) }
+
+// otherCommands begin the commands that messages recommend, other than the gateway's subcommands.
+var otherCommands = []string{
+	"gateway -h", "gateway help", serviceCommand, "chmod", "mariadb", "openssl", "source", "sudo", "systemctl", "CONFIG SET",
+}
+
+// wrapped returns a writer for messages, which wraps them if out is a terminal.
+func (p process) wrapped(out io.Writer) io.Writer { return p.wrappedAt(out, table.Width(out)) }
+
+// wrappedAt is like wrapped, for a writer that hides the terminal behind it.
+func (p process) wrappedAt(out io.Writer, width int) io.Writer {
+	if width == 0 {
+		return out
+	}
+
+	commands := slices.Clone(otherCommands)
+	for _, c := range p.commands() {
+		group, _, _ := strings.Cut(c.Name, " ")
+		commands = append(commands, "gateway "+group)
+	}
+	return table.Wrapper{Out: out, Width: width, Commands: commands}
+}
 
 // writePrintableJSON escapes the unprintable characters that JSON allows in strings, since a terminal may act on them.
 func writePrintableJSON(out *bufio.Writer, text string) {

@@ -36,11 +36,15 @@ func (c *cursor) addAt(text string, offset int) {
 		c.endLine()
 	}
 
-	start := offset
-	for word := range strings.SplitSeq(text, " ") {
+	c.addWords(strings.Split(text, " "), offset, offset)
+}
+
+// addWords writes the first word at start, and the others after one space each. New lines get the indent.
+func (c *cursor) addWords(words []string, start, indent int) {
+	for _, word := range words {
 		if width := textWidth(word); start+width > c.width {
 			c.endLine()
-			start = c.indentFor(width, offset)
+			start = c.indentFor(width, indent)
 		}
 		c.writeAt(word, start)
 		start = c.position + 1

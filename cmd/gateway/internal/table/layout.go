@@ -25,6 +25,7 @@ type layout struct {
 	width      int
 	columns    []Column
 	widths     []int
+	priorities []Priority
 	placements []placement
 }
 
@@ -32,21 +33,20 @@ func newLayout(columns []Column, rows [][]string, width int) layout {
 	l := layout{width: width, columns: columns, placements: make([]placement, len(columns))}
 	widthUpTo := func(i, limit int) int { return max(textWidth(columns[i].Heading), widestCell(rows, i, limit)) }
 
-	var priorities []Priority
 	for i, column := range columns {
 		l.widths = append(l.widths, widthUpTo(i, math.MaxInt))
-		priorities = append(priorities, priorityFor(column.Priority, rows, i))
+		l.priorities = append(l.priorities, priorityFor(column, rows, i))
 	}
 
 	// One long name must not displace the figures of all rows. Unless there is space left, it gets its own line.
 	l.widths[0] = widthUpTo(0, width/2)
-	free := l.placeColumns(priorities)
+	free := l.placeColumns()
 	l.widths[0] = widthUpTo(0, l.widths[0]+free)
 	return l
 }
 
 // placeColumns gives out the space by priority, and returns what is left.
-func (l layout) placeColumns(priorities []Priority) (free int) {
+func (l layout) placeColumns() (free int) {
 	l.placements[0] = inRow
 	free = l.width - l.widths[0]
 
@@ -56,7 +56,8 @@ func (l layout) placeColumns(priorities []Priority) (free int) {
 			followsMoved := slices.Contains(l.placements[:i], belowRow) // required cells are read in their order
 
 			switch {
-			case priorities[i] != priority:
+			case l.priorities[i] != priority:
+			case priority == Redundant && l.isCrowded():
 			case priority == Required && (!fits || followsMoved):
 				l.placements[i] = belowRow
 			case fits:
@@ -68,14 +69,33 @@ func (l layout) placeColumns(priorities []Priority) (free int) {
 	return free
 }
 
+// isCrowded reports whether a column with information didn't fit in the row.
+func (l layout) isCrowded() bool {
+	for i, placement := range l.placements {
+		if placement == belowRow || l.hidesInformation(i) {
+			return true
+		}
+	}
+	return false
+}
+
+// hidesInformation reports whether a column is left out although it is neither empty nor redundant.
+func (l layout) hidesInformation(column int) bool {
+	return l.placements[column] == leftOut && l.priorities[column] < Redundant
+}
+
 // priorityFor returns the priority that a column has with these rows.
-func priorityFor(declared Priority, rows [][]string, column int) Priority {
+func priorityFor(declared Column, rows [][]string, column int) Priority {
 	hasContent := slices.ContainsFunc(rows, func(row []string) bool { return !isBlank(row[column]) && row[column] != "0" })
+	differsFromFilter := slices.ContainsFunc(rows, func(row []string) bool { return row[column] != declared.Filter })
+
 	switch {
-	case declared == Required, declared == UnlessEmpty && hasContent:
+	case declared.Filter != "" && !differsFromFilter:
+		return Redundant
+	case declared.Priority == Required, declared.Priority == UnlessEmpty && hasContent:
 		return Required
 	case hasContent:
-		return declared
+		return declared.Priority
 	}
 	return empty
 }

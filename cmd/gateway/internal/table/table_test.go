@@ -55,7 +55,6 @@ a???      0       -     ok
 NAME      PLAN  STATE
 東京商事  pro   suspended since Monday
 a???      -     ok
-Not shown: ERRORS. To see all, add | less -S
 `,
 		30: `
 NAME      ERRORS  PLAN
@@ -67,6 +66,22 @@ a???      0       -
 `,
 	} {
 		wantOutput(t, width, printed(t, width, columns, rows), want)
+	}
+}
+
+func TestTable_DropsAColumnThatRepeatsItsFilterFirst(t *testing.T) {
+	columns := []Column{{Heading: "ID"}, {Heading: "OP", Filter: "get"}, {Heading: "CALLER"}}
+
+	for _, c := range []struct {
+		width    int
+		op, want string
+	}{
+		{30, "get", "\nID  OP   CALLER\n1   get  nightly at 10.0.0.1\n"},
+		{25, "get", "\nID  CALLER\n1   nightly at 10.0.0.1\n"},
+		{22, "get", "\nID\n1\n    caller: nightly at\n    10.0.0.1\n"},
+		{25, "put", "\nID  OP\n1   put\n    caller: nightly at\n    10.0.0.1\n"},
+	} {
+		wantOutput(t, c.width, printed(t, c.width, columns, [][]string{{"1", c.op, "nightly at 10.0.0.1"}}), c.want)
 	}
 }
 

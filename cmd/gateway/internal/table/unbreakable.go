@@ -1,0 +1,86 @@
+package table
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+// Messages come from many packages and from other gateways as plain text, so this file recognizes commands and paths by
+// their form. When in doubt, it keeps too much together, which only makes a line shorter.
+
+const pathWord = `[^ :;,/\\]*[^ :;,/\\.]`
+
+var (
+	// shellWord matches a word together with any quoted spaces.
+	shellWord = regexp.MustCompile(`^(?:\w'\w|\\.|'[^']*'|"(?:\\.|[^"\\])*"|[^ ])*`)
+
+	// spacedPath matches a path with spaces, provided that a separator or an extension follows within three words.
+	spacedPath = regexp.MustCompile(`^[^ ]*[/\\]` + pathWord + `(?:(?: ` + pathWord + `){1,3}(?:[/\\.]` + pathWord + `)+)+[^ ]*`)
+
+	// quotedValue matches a quoted path or a short quoted name. A quoted sentence may be wrapped.
+	quotedValue = regexp.MustCompile(`^\(?(?:"[^"]{0,40}"|'[^']{0,40}'|"[^" ]*[/\\][^"]*"|'[^' ]*[/\\][^']*')[^ ]*`)
+
+	// assignment matches an environment variable in front of a command.
+	assignment = regexp.MustCompile(`^[A-Z_]+=[^ ]*[^ ,;.] `)
+)
+
+// proseWords show that the sentence around a command has resumed.
+var proseWords = strings.Fields("again against and because but can't doesn't for gets has if in instead is lists needs on or shows the to with")
+
+// splitUnbreakable splits a text at the spaces where a line may end.
+func splitUnbreakable(text string, commands []string) (pieces []string) {
+	for text != "" {
+		word, _, _ := strings.Cut(text, " ")
+		length := max(len(word), len(spacedPath.FindString(text)), len(quotedValue.FindString(text)))
+		if startsWithCommand(text, commands) {
+			length = commandLength(text)
+		}
+
+		pieces = append(pieces, text[:length])
+		text = strings.TrimPrefix(text[length:], " ")
+	}
+	return pieces
+}
+
+func startsWithCommand(text string, commands []string) bool {
+	text = strings.TrimLeft(text, "(`")
+	text = strings.TrimPrefix(text, assignment.FindString(text))
+
+	return slices.ContainsFunc(commands, func(command string) bool {
+		rest, ok := strings.CutPrefix(text, command)
+		return ok && (rest == "" || strings.ContainsAny(rest[:1], " )`"+punctuation))
+	})
+}
+
+const punctuation = ",;:.?"
+
+// commandLength returns the length of the command at the start of a text. It ends with its clause or before a prose word.
+func commandLength(text string) (length int) {
+	previous := ""
+	for start := 0; start < len(text); start = length + 1 {
+		word := shellWord.FindString(text[start:])
+		end := start + len(word)
+		isBetweenFlags := strings.HasPrefix(previous, "-") && strings.HasPrefix(text[end:], " -")
+
+		switch {
+		case previous == "--" && !strings.HasPrefix(word, "COMMAND"): // another program's arguments may contain anything
+			return len(text)
+		case isBetweenFlags:
+		case slices.Contains(proseWords, word):
+			return length
+		case endsClause(word):
+			return end
+		}
+
+		length = end
+		previous = word
+	}
+	return length
+}
+
+// endsClause reports whether punctuation follows a word. Dots on their own are an argument.
+func endsClause(word string) bool {
+	trimmed := strings.TrimRight(word, punctuation)
+	return trimmed != word && trimmed != ""
+}
