@@ -60,6 +60,12 @@ func Scope(refusal *audit.Entry) audit.Query {
 
 // Explain says how the lease behind one of the [Refusals] ended. The text contains names that clients have chosen.
 func Explain(ctx context.Context, source Source, refusal *audit.Entry) string {
+	text, _ := TryExplain(ctx, source, refusal)
+	return text
+}
+
+// TryExplain is like [Explain], and also reports whether the search succeeded. If it failed, the text only says why.
+func TryExplain(ctx context.Context, source Source, refusal *audit.Entry) (text string, ok bool) {
 	l := loss{source: source, refusal: refusal}
 	text, err := l.explain(ctx)
 	if l.hasSkipped {
@@ -68,7 +74,7 @@ func Explain(ctx context.Context, source Source, refusal *audit.Entry) string {
 	if err != nil {
 		text = "The lock's events can't be searched for the end of the lease: " + strings.TrimSuffix(err.Error(), ".") + "."
 	}
-	return mask.Name(text) // events of 0.16.0 and before aren't masked
+	return mask.Name(text), err == nil // events of 0.16.0 and before aren't masked
 }
 
 func (l *loss) explain(ctx context.Context) (string, error) {
