@@ -67,7 +67,7 @@ func commandLength(text string) (length int) {
 		case previous == "--" && !strings.HasPrefix(word, "COMMAND"): // another program's arguments may contain anything
 			return len(text)
 		case isBetweenFlags:
-		case slices.Contains(proseWords, word):
+		case slices.Contains(proseWords, strings.TrimPrefix(word, "(")):
 			return length
 		case endsClause(word):
 			return end

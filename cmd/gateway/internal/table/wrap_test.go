@@ -53,12 +53,12 @@ func TestWrapper_KeepsCommandsAndPathsWhole(t *testing.T) {
 }
 
 func TestWrapper_WrapsTheProseAroundACommand(t *testing.T) {
-	const text = "gateway run: --wait must be a valid duration; use gateway run NAME -- COMMAND to hold a lock\n"
+	const text = "gateway run: --wait must be a valid duration; use gateway run NAME -- COMMAND (to hold a lock)\n"
 	wantOutput(t, 30, wrapped(text, 30), `
 gateway run: --wait must be a
   valid duration; use
   gateway run NAME -- COMMAND
-  to hold a lock
+  (to hold a lock)
 `)
 }
 
