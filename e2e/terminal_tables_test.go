@@ -104,7 +104,8 @@ func wantFit(t *testing.T, command, screen string, width int) {
 			}
 		}
 
-		if used > width && strings.Contains(line, "  ") {
+		isCommand := strings.HasPrefix(line, "  gateway audit --") // never wrapped, so that it can be copied
+		if used > width && !isCommand && strings.Contains(line, "  ") {
 			t.Errorf("gateway %s has a line of %d columns in a terminal of %d:\n%s", command, used, width, screen)
 		}
 	}
@@ -115,7 +116,7 @@ func TestPolicyCheck_WarningsComeFirstAsWholeLines(t *testing.T) {
 	policy := harness.WriteFile(t, "policy.yaml", "projects: {"+uuid.NewString()+": {credits_per_day: 5}}\n")
 
 	screen := harness.RunInTerminal(t, harness.Command(t, nil, "policy", "check", policy), 80).Stdout
-	if !strings.HasPrefix(screen, "warning: ") || !strings.Contains(screen, "\nvalid policy for 1 project\n") {
+	if !strings.HasPrefix(screen, "warning:") || !strings.Contains(screen, "\nvalid policy for 1 project\n") {
 		t.Errorf("want a warning, and then the summary of one project, but got\n%s", screen)
 	}
 }
