@@ -76,12 +76,9 @@ func CheckAuditLines(t *testing.T, start harness.Starter) {
 		}
 	}
 
-	c.Do(harness.Get("/locks/key/nowhere")).Want(404, "not_found")
-	lines := len(g.Stdout.Lines())
-	g.Stop()
-	if after := len(g.Stdout.Lines()); after != lines {
-		t.Errorf("%d lines for a request that isn't for a lock", after-lines)
-	}
+	unmatched := c.Do(harness.Get("/locks/key/lease/" + uuid.NewString()))
+	unmatched.Want(404, "not_found")
+	unmatched.AuditLine(t).WantFields(t, harness.Record{"operation": "none", "method": "GET", "path": "/locks/key/lease/[uuid]"})
 }
 
 // fingerprint is what the audit log shows of a lock token.

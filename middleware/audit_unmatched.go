@@ -1,0 +1,52 @@
+package middleware
+
+import (
+	"net/url"
+	"strings"
+
+	"github.com/gofiber/fiber/v2"
+	"github.com/valyala/fasthttp"
+
+	"github.com/project-locks/gateway/internal/audit/auditlog"
+	"github.com/project-locks/gateway/internal/credential/mask"
+	"github.com/project-locks/gateway/internal/text/humanize"
+)
+
+// notFound is like [NotFound], but has the request audited if its path is below /locks.
+func (l Locks) notFound(c *fiber.Ctx) error {
+	if r := RecordOf(c.Context()); r != nil && isForLocks(c.Request().Header.RequestURI()) {
+		r.audit = l.Audit
+		r.isUnmatched = true
+	}
+	return NotFound(c)
+}
+
+// writeUnmatched records a request below /locks that matched no endpoint. No quota limits these requests, so their
+// events are capped like those of unauthenticated clients, even if the key is valid.
+func (a *Audit) writeUnmatched(c *fasthttp.RequestCtx, r *Record) {
+	destination := a.log.Choose(auditlog.Flood{Status: r.Status}, auditlog.Caller{Address: a.client(c)}, auditlog.Nowhere)
+	if destination == auditlog.Nowhere {
+		return
+	}
+
+	r.admission.nameRefusedKey(c, r)
+	e := a.event(c, r)
+	e.Method = humanize.Truncate(r.Method, maxAuditedName)
+	e.Path = unmatchedPath(&c.Request.Header)
+	a.log.AddTo(destination, e)
+}
+
+// unmatchedPath is like pathOf, but also masks UUIDs, because people guess paths like /locks/job/lease/LOCK_TOKEN.
+func unmatchedPath(h *fasthttp.RequestHeader) string {
+	target := string(h.RequestURI())
+
+	// No pattern matches an adopted key, so look for the request's own credential.
+	if key := string(cutBearer(h.PeekAll(fiber.HeaderAuthorization))); len(key) >= minMaskedCredential {
+		for _, spelling := range []string{key, url.PathEscape(key), url.QueryEscape(key)} {
+			target = strings.ReplaceAll(target, spelling, mask.Placeholder)
+		}
+	}
+
+	// Mask before pathOf truncates, since a partial UUID wouldn't be recognized.
+	return pathOf([]byte(mask.TokensAndUUIDs(target)))
+}
