@@ -1,46 +1,46 @@
 # yaml-language-server: $schema=policy.schema.json
-# With the line above, an editor completes and explains the fields. Create that file beside this one:
+# The line above enables completion and field help in editors. Generate the schema next to this file:
 #   gateway policy schema >policy.schema.json
 
-# What each project may do. The gateway picks up changes within about two seconds. If the file has a
-# mistake, the gateway keeps the last good version. To change the file safely, write a new one and
-# rename it over this one.
+# What each project may do. The gateway picks up changes within about two seconds. If the file is invalid, the gateway
+# keeps the last good version. To change the file safely, write a new one and rename it over this one.
 
 unlisted_projects: deny      # a project without an entry below gets 403; default: allow
 
 default:
   locks_per_minute: 600      # for every project that doesn't set its own; 1 to 1000000000
-  # holder_reserve: 600      # extra renewals and releases a minute; 0 to 1000000000; by default locks_per_minute, at least 600
+  # holder_reserve: 600      # extra renewals and releases per minute; 0 to 1000000000;
+  #                          # default: locks_per_minute, but at least 600
   # max_leases: 10000        # locks that a project can hold at the same time
   # requests_per_minute: 6000 # forwarded requests; unlimited if not set
 
-# plans:                     # limits that several projects share; a project names one with "plan: pro"
+# plans:                     # limits shared by several projects; a project selects one with "plan: pro"
 #   pro:
 #     requests_per_minute: 30000
 #     requests_per_hour: 900000 # or per second, 10s, 15m, or any other period that divides a day
-#     burst: 500             # requests at once, at each gateway; choose at least a second's worth
-#     concurrent_requests: 50 # in progress at once, including streams; there is caller_concurrent_requests too
+#     burst: 500             # burst size per gateway; allow at least one second's worth of requests
+#     concurrent_requests: 50 # in-flight requests, including streams; see also caller_concurrent_requests
 #     credits_per_minute: 12000 # a token bucket, for routes with a cost; any other period works too
-#     caller_requests_per_minute: 300 # for each user
-#     caller_requests_per_day: 20000 # so that one user can't use up the project's day or month
-#     requests_per_month: 5000000 # in UTC; there is requests_per_day too
-#     credits_per_month: 50000 # for routes with a cost; there is credits_per_day too
-#     used_up_status: 402    # for a used-up day or month; with the default, 429, many clients wait for days
-#     when_usage_unavailable: refuse # 503 while the day and month can't be counted; default: allow
+#     caller_requests_per_minute: 300 # per user
+#     caller_requests_per_day: 20000 # so that one user can't exhaust the project's daily or monthly quota
+#     requests_per_month: 5000000 # in UTC; see also requests_per_day
+#     credits_per_month: 50000 # for routes with a cost; see also credits_per_day
+#     used_up_status: 402    # for a spent daily or monthly quota; with the default 429, many clients wait for days
+#     when_usage_unavailable: refuse # 503 while daily and monthly usage can't be counted; default: allow
 
 routes:
-  /: {auth: required}        # a request without a credential has no project, so no limit here would count it
+  /: {auth: required}        # requests without a credential have no project, so these limits wouldn't apply to them
 
-# docs/edge.md shows more routes, and docs/issuers.md identity providers.
+# See docs/edge.md for more routes and docs/issuers.md for identity providers.
 
 projects:
   6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11:
-    name: billing            # for people; shown in metrics and the console
-    # billing_day: 17        # its month begins on this day; default: 1
+    name: billing            # display name, shown in metrics and the console
+    # billing_day: 17        # first day of the project's billing month; default: 1
     locks_per_minute: 1200
     requests_per_minute: 30000
     when_store_unavailable: refuse # forwarded requests get 503 while the store is down; default: allow
-    revoked_keys:            # ids (jti) of keys that no longer work
+    revoked_keys:            # IDs (jti) of keys that no longer work
       - key_2026_01
   0b8a9f0e-6f1d-4b3f-8f0c-2f4f4a1c9d22:
     suspended: fully         # 403 for all its requests; partly: only for locks, WebSockets, event streams and routes with roles

@@ -1,5 +1,5 @@
-# ../edge and ../workloads in one: the gateway in front of your API, and locks for pods without a stored key. Follow the
-# first lines of both, but write the policy only here. Then:
+# Combines ../edge and ../workloads: the gateway fronts your API, and pods can use locks without a stored key. Follow
+# the instructions at the top of both kustomizations, but edit only the policy in this directory. Then:
 #
 #   kubectl apply -k deploy/edge-workloads
 apiVersion: kustomize.config.k8s.io/v1beta1
@@ -10,7 +10,7 @@ components:
   - ../workloads/parts
 patches:
   - path: policy.yaml
-  # This gateway speaks only TLS, so workers have to call it by a name that its certificate has.
+  # This gateway accepts only TLS, so workers must use a hostname that its certificate covers.
   - patch: |-
       apiVersion: apps/v1
       kind: Deployment

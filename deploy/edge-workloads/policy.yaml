@@ -1,5 +1,5 @@
 # Who may call which paths of your API, and which pods may use locks: see docs/edge.md and docs/issuers.md. It replaces
-# ../edge/policy.yaml. Replace the project and the routes with your own, but keep the route that denies.
+# ../edge/policy.yaml. Replace the project and the routes with your own, but keep the deny route.
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -20,7 +20,7 @@ data:
       https://kubernetes.default.svc.cluster.local:
         jwks_url: https://kubernetes.default.svc/openid/v1/jwks
         audience: locks
-        subjects: ["system:serviceaccount:default:worker"] # with your namespace in place of default
+        subjects: ["system:serviceaccount:default:worker"] # replace default with your namespace
         project: *project
         role: service_role
         permissions: [locks.manage]

@@ -15,9 +15,9 @@ spec:
       annotations: {cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: tmp}
     spec:
       automountServiceAccountToken: false
-      # Kubernetes would add variables for the Service below that look like settings.
+      # Otherwise Kubernetes injects GATEWAY_* variables for the Service below, which look like settings.
       enableServiceLinks: false
-      # Longer than GATEWAY_SHUTDOWN_DELAY and GATEWAY_SHUTDOWN_TIMEOUT together.
+      # Longer than GATEWAY_SHUTDOWN_DELAY and GATEWAY_SHUTDOWN_TIMEOUT combined.
       terminationGracePeriodSeconds: 45
       securityContext:
         runAsNonRoot: true
@@ -44,14 +44,14 @@ spec:
             - name: GATEWAY_STORE
               valueFrom:
                 secretKeyRef: {name: gateway-keys, key: store-url}
-            # To keep customers and their keys in a registry: see docs/registry.md.
+            # To keep customers and their keys in a registry, see docs/registry.md.
             # - {name: GATEWAY_REGISTRY, valueFrom: {secretKeyRef: {name: gateway-keys, key: registry-url}}}
             # - {name: GATEWAY_REGISTRY_MANAGERS, value: 3d1f7b64-52c0-4e8a-b7d9-6a2e90c4f513}
             - {name: GATEWAY_JWT_SECRET_FILE, value: /etc/gateway/keys/jwt-secret}
             - {name: GATEWAY_POLICY_FILE, value: /etc/gateway/policy/policy.yaml}
-            - {name: GATEWAY_SHUTDOWN_DELAY, value: 5s} # until all nodes have stopped sending requests here
+            - {name: GATEWAY_SHUTDOWN_DELAY, value: 5s} # time for all nodes to stop sending requests here
             - {name: GATEWAY_SHUTDOWN_TIMEOUT, value: 30s} # longer than your slowest request
-            - {name: GOMEMLIMIT, value: 900MiB} # about 90 % of the limit below
+            - {name: GOMEMLIMIT, value: 900MiB} # about 90% of the limit below
             - {name: TMPDIR, value: /tmp} # the image's /data is read-only here
           # A new pod has to reach its store once, so a wrong URL or password stops a rollout.
           startupProbe:
@@ -64,26 +64,27 @@ spec:
             httpGet: {path: /healthz, port: admin}
             periodSeconds: 10
             failureThreshold: 3
-          # Not /readyz, which needs the store: when that is down, all gateways would be out of service.
+          # Don't use /readyz here: it depends on the store, so a store outage would take every gateway out of service.
           readinessProbe:
             httpGet: {path: /readyz/forwarding, port: admin}
             periodSeconds: 2
             failureThreshold: 1
           resources:
             requests: {cpu: 100m, memory: 128Mi}
-            # Enough for the maximum number of connections with only locks, and without TLS: see "Sizing" in docs/deploying.md.
+            # Enough for the maximum number of connections when serving only locks, without TLS.
+            # See "Sizing" in docs/deploying.md.
             limits: {memory: 1Gi}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
             capabilities: {drop: [ALL]}
           volumeMounts:
-            # Folders, not subPath: Kubernetes never updates files mounted with subPath.
+            # Mount whole directories, because Kubernetes never updates files mounted with subPath.
             - {name: keys, mountPath: /etc/gateway/keys, readOnly: true}
             - {name: policy, mountPath: /etc/gateway/policy, readOnly: true}
             - {name: tmp, mountPath: /tmp}
       volumes:
-        # For gateway audit --all. It has no sizeLimit, because exceeding one would evict the pod.
+        # Scratch space for gateway audit --all. There is no sizeLimit, because exceeding it would evict the pod.
         - name: tmp
           emptyDir: {}
         - name: keys
@@ -112,7 +113,7 @@ metadata:
   name: gateway
 spec:
   maxUnavailable: 1
-  # Gateways that aren't ready don't keep a node from being drained.
+  # Don't let unready gateways block a node drain.
   unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels: {app: gateway}

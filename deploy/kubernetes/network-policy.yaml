@@ -1,5 +1,5 @@
-# Clients reach the gateway, but only Prometheus reaches its admin port, which has every project's audit history.
-# The probes of the node and kubectl port-forward always get through.
+# Any client can reach the gateway, but only Prometheus can reach the admin port, which exposes every project's audit
+# history. Kubelet probes and kubectl port-forward always get through.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -13,4 +13,4 @@ spec:
     - ports: [{port: admin}]
       from:
         - namespaceSelector:
-            matchLabels: {kubernetes.io/metadata.name: monitoring} # the namespace of your Prometheus
+            matchLabels: {kubernetes.io/metadata.name: monitoring} # your Prometheus namespace

@@ -1,6 +1,6 @@
-# Locks for pods without a stored key: the gateway accepts the tokens of the cluster's service accounts. Change the
-# values that have a comment in this folder and in parts/, and create the Secret of ../kubernetes/secret.example.yaml.
-# Then:
+# Lets pods use locks without a stored key: the gateway accepts the cluster's service account tokens. Adjust the
+# annotated values in this directory and in parts/, and create the Secret described in
+# ../kubernetes/secret.example.yaml. Then:
 #
 #   kubectl apply -k deploy/workloads
 #

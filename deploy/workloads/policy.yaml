@@ -9,7 +9,7 @@ data:
       https://kubernetes.default.svc.cluster.local:
         jwks_url: https://kubernetes.default.svc/openid/v1/jwks
         audience: locks
-        subjects: ["system:serviceaccount:default:worker"] # with your namespace in place of default
+        subjects: ["system:serviceaccount:default:worker"] # replace default with your namespace
         project: 6f1c1a52-8a53-4c2b-9a0e-0d3d6d0f4a11      # any UUID that you choose
         role: service_role
         permissions: [locks.manage]

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Starts an instance of a service. However many start at once, only one at a time migrates the database.
+# Starts a service instance. Even if many start concurrently, only one at a time migrates the database.
 set -e
 cd "$(dirname "$0")"
 gateway run migration --wait 10m -- ./migrate.sh

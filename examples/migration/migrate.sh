@@ -1,5 +1,5 @@
 #!/bin/sh
-# Applies the migrations that the database doesn't have yet. Most migration tools do the same.
+# Applies any pending migrations, as most migration tools do.
 set -e
 export PSQLRC=/dev/null PGOPTIONS='--client-min-messages=warning'
 run() { psql "$DATABASE_URL" --quiet --tuples-only --no-align --set=ON_ERROR_STOP=1 "$@"; }

@@ -1,7 +1,7 @@
 // @ts-check
 
-// The job of the crontab in this folder, as a JavaScript program. Start it every night on several
-// machines, and it runs on one of them.
+// A JavaScript version of the job in this directory's crontab. Start it nightly on several machines, and only one of
+// them runs the job.
 import { Locks } from '@project-locks/client'
 
 const hour = 3600

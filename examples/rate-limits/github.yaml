@@ -1,4 +1,4 @@
-# GitHub's main limits, which count searches separately. A route that you add needs a limit of its own.
+# GitHub's main limits, which count searches separately. Any route you add needs its own limit.
 routes:
   /:       {auth: required}
   /search: {auth: required}

@@ -1,12 +1,12 @@
-# All that pods need to use locks without a stored key, except the policy. deploy/workloads and deploy/edge-workloads
-# each add their own, because a second policy would replace the first as a whole.
+# Everything pods need to use locks without a stored key, except the policy. deploy/workloads and deploy/edge-workloads
+# each supply their own, because policies replace each other rather than merging.
 apiVersion: kustomize.config.k8s.io/v1alpha1
 kind: Component
 resources:
   - key-access.yaml
   - worker.yaml
 patches:
-  # The cluster's own CA signs the certificate of its key set. The public CAs in /etc/ssl/certs stay trusted.
+  # The JWKS endpoint's certificate is signed by the cluster CA. The public CAs in /etc/ssl/certs remain trusted.
   - patch: |-
       apiVersion: apps/v1
       kind: Deployment
@@ -22,4 +22,4 @@ patches:
                   - {name: cluster-ca, mountPath: /etc/gateway/cluster, readOnly: true}
             volumes:
               - name: cluster-ca
-                configMap: {name: kube-root-ca.crt} # Kubernetes puts it into every namespace
+                configMap: {name: kube-root-ca.crt} # Kubernetes creates this in every namespace
