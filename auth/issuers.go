@@ -16,8 +16,8 @@ type Issuers struct {
 	log    *slog.Logger
 	client *http.Client
 
-	setting sync.Mutex // held while the table is replaced
-	table   atomic.Pointer[issuerTable]
+	replaceMu sync.Mutex // held while the table is replaced
+	table     atomic.Pointer[issuerTable]
 }
 
 // issuerTable is one version of the list of issuers. It's never changed once it is in use.
@@ -79,8 +79,8 @@ func (s *Issuers) Set(list []Issuer) error {
 // replace opens the key sets of a new table, makes that table the current one, and closes the key sets that are no
 // longer used. After an error, the old table stays.
 func (s *Issuers) replace(table *issuerTable) error {
-	s.setting.Lock()
-	defer s.setting.Unlock()
+	s.replaceMu.Lock()
+	defer s.replaceMu.Unlock()
 
 	old := s.current()
 	if reflect.DeepEqual(table.list, old.list) {

@@ -30,10 +30,10 @@ func newUnknownKeys() unknownKeys {
 	return unknownKeys{firstSeen, withdrawn}
 }
 
-// see records that a token names an unknown key, and returns how many fetches had started when a token first named it.
+// record records that a token names an unknown key, and returns how many fetches had started when a token first named it.
 // started is the number of fetches so far. For a withdrawn key it returns 0, because an earlier fetch has already shown
 // that the key is gone.
-func (u unknownKeys) see(name keyName, started int) int {
+func (u unknownKeys) record(name keyName, started int) int {
 	if u.withdrawn.Contains(name) {
 		return 0
 	}
@@ -70,11 +70,11 @@ func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 		return keys, nil
 	}
 
-	firstSeen := k.unknown.see(name, k.started)
+	firstSeen := k.unknown.record(name, k.fetchesStarted)
 	// Ask for a fetch, unless the one in flight started after the key was first seen. That one will show whether the
 	// key exists.
-	if k.inFlight == nil || k.started == firstSeen {
-		k.ask()
+	if k.inFlight == nil || k.fetchesStarted == firstSeen {
+		k.requestFetch()
 	}
 	k.awaitFetch()
 
@@ -83,7 +83,7 @@ func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 	switch keys := k.current(); {
 	case keys == nil:
 		return nil, &Refusal{Reason: noKeysYet, Unavailable: true, RetryAfter: k.retryAfter()}
-	case keys.has(name), k.answered > firstSeen:
+	case keys.has(name), k.lastGoodFetch > firstSeen:
 		return keys, nil
 	}
 	return nil, &Refusal{Reason: keyMayBeNew, Unavailable: true, NewKey: true, RetryAfter: k.retryAfter()}
@@ -93,13 +93,13 @@ func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 func (k *KeyURL) suspect() {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	k.ask()
+	k.requestFetch()
 	k.awaitFetch()
 }
 
-// ask requests a fetch on behalf of a token. The fetch starts now if demandInterval allows it, and otherwise as soon
+// requestFetch requests a fetch on behalf of a token. The fetch starts now if demandInterval allows it, and otherwise as soon
 // as it does. The caller holds mu.
-func (k *KeyURL) ask() {
+func (k *KeyURL) requestFetch() {
 	if k.inFlight == nil && !time.Now().Before(k.nextDemand) {
 		k.beginOnDemand()
 	}

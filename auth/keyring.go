@@ -36,8 +36,8 @@ func init() {
 	}
 }
 
-// usualName returns the name under which the keys for an algorithm are kept.
-func usualName(algorithm string) string {
+// canonicalAlgorithm returns the name under which the keys for an algorithm are kept.
+func canonicalAlgorithm(algorithm string) string {
 	if algorithm == ed25519Name {
 		return eddsa
 	}

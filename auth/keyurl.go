@@ -44,14 +44,14 @@ type KeyURL struct {
 	refresh chan struct{} // has an element if another fetch should start at once
 	demand  chan struct{} // has an element if a token has asked for another fetch
 
-	mu         sync.Mutex
-	inFlight   context.Context    // ends with the fetch, or after maxWait; nil between fetches
-	finished   context.CancelFunc // ends inFlight
-	started    int                // number of fetches so far, including the one in flight
-	answered   int                // number of the last fetch that returned a set; the first fetch is number 1
-	nextDemand time.Time          // earliest time at which a token may start another fetch
-	unknown    unknownKeys
-	status     KeyURLStatus
+	mu             sync.Mutex
+	inFlight       context.Context    // ends with the fetch, or after maxWait; nil between fetches
+	cancelInFlight context.CancelFunc // ends inFlight
+	fetchesStarted int                // number of fetches so far, including the one in flight
+	lastGoodFetch  int                // number of the last fetch that returned a set; the first fetch is number 1
+	nextDemand     time.Time          // earliest time at which a token may start another fetch
+	unknown        unknownKeys
+	status         KeyURLStatus
 }
 
 // KeyURLStatus is the state of a key set at a URL, or in an issuer's file. Times are in UTC.
@@ -102,7 +102,7 @@ func startKeyURL(source keySource, client *http.Client, log *slog.Logger) (k *Ke
 	k.ctx, k.cancel = context.WithCancel(context.Background())
 
 	first = k.begin()
-	k.started = 1
+	k.fetchesStarted = 1
 	k.running.Go(k.run)
 	return k, first
 }
@@ -150,7 +150,7 @@ func (k *KeyURL) current() *keyring {
 // The caller holds mu.
 func (k *KeyURL) begin() context.Context {
 	if k.inFlight == nil {
-		k.inFlight, k.finished = context.WithTimeout(k.ctx, maxWait)
+		k.inFlight, k.cancelInFlight = context.WithTimeout(k.ctx, maxWait)
 	}
 	return k.inFlight
 }
@@ -213,7 +213,7 @@ func (k *KeyURL) start(onDemand bool) {
 		k.beginOnDemand()
 	}
 	k.begin()
-	k.started++
+	k.fetchesStarted++
 
 	select {
 	case <-k.demand:
@@ -226,7 +226,7 @@ func (k *KeyURL) start(onDemand bool) {
 func (k *KeyURL) finish(set publishedSet, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	defer k.finished()
+	defer k.cancelInFlight()
 	k.inFlight = nil
 
 	s := &k.status
@@ -239,7 +239,7 @@ func (k *KeyURL) finish(set publishedSet, err error) {
 	withdrawn := errors.Is(err, errNoUsableKey) && s.Version != ""
 	hasSet := err == nil || withdrawn
 	if hasSet {
-		k.answered = k.started
+		k.lastGoodFetch = k.fetchesStarted
 	}
 	if hasSet && set.version != s.Version {
 		k.load(set)

@@ -11,14 +11,14 @@ import (
 
 // token is a JWT whose header has been read. Nothing about it is verified.
 type token struct {
-	text     string // the JWT, without the credential's prefix
-	prefixed Kind   // the kind that the prefix stands for; empty without a prefix
-	key      keyName
+	text       string // the JWT, without the credential's prefix
+	prefixKind Kind   // the kind that the prefix stands for; empty without a prefix
+	key        keyName
 }
 
 // readToken removes a credential's prefix, and reads from the JWT's header which key it names. It verifies nothing.
 func (v *Verifier) readToken(credential string) (t token, err error) {
-	t.text, t.prefixed = cutPrefix(credential)
+	t.text, t.prefixKind = cutPrefix(credential)
 	// Refuse line breaks: Base64 decoders skip them, so one token would have many spellings.
 	if strings.Count(t.text, ".") != 2 || strings.ContainsAny(t.text, "\r\n") {
 		return t, refuse(malformed)
@@ -30,7 +30,7 @@ func (v *Verifier) readToken(credential string) (t token, err error) {
 	}
 
 	// An empty kid fits only the keys with anyID, because an empty id stands for a token that has no kid.
-	t.key.algorithm = usualName(h.Algorithm)
+	t.key.algorithm = canonicalAlgorithm(h.Algorithm)
 	if h.KeyID != nil {
 		t.key.id = cmp.Or(*h.KeyID, anyID)
 	}
@@ -105,7 +105,7 @@ func (v *Verifier) readHeader(token string) (header, error) {
 	}
 
 	var h header
-	if err := strict(data, headerMembers, &h); err != nil {
+	if err := unmarshalStrict(data, headerMembers, &h); err != nil {
 		return header{}, refuse("the credential's header " + err.Error())
 	}
 	if h.Critical != nil {
@@ -116,7 +116,7 @@ func (v *Verifier) readHeader(token string) (header, error) {
 
 // cutPrefix returns the token, and the kind that its prefix stands for, if any.
 // A JWT can't start with a prefix: "sk-" and "ak-" don't decode to JSON.
-func cutPrefix(credential string) (token string, prefixed Kind) {
+func cutPrefix(credential string) (token string, prefixKind Kind) {
 	for kind, prefix := range prefixes {
 		if token, ok := strings.CutPrefix(credential, prefix); ok {
 			return token, kind
