@@ -12,12 +12,12 @@ import (
 // their pools only to pass a part on.
 
 const (
-	readerSize  = 16 << 10 // bytes; a response that fits is read in one piece
-	waitingSize = 1 << 10  // bytes; a usual event fits
+	readerSize     = 16 << 10 // bytes; a response that fits is read in one piece
+	idleReaderSize = 1 << 10  // bytes; a usual event fits
 
-	// bulkPause is how long a body keeps the reader's buffer after a large part. With the small buffer, each part of a
+	// bulkIdleTimeout is how long a body keeps the reader's buffer after a large part. With the small buffer, each part of a
 	// download would take another system call.
-	bulkPause = time.Second
+	bulkIdleTimeout = time.Second
 )
 
 // buffers holds the memory for reading a response. Most exchanges take it only when the response arrives,
@@ -27,13 +27,13 @@ type buffers struct {
 	headers [12]header    // initial space for the parsed headers, which point into the reader's buffer
 }
 
-var unusedBuffers = sync.Pool{New: func() any { return &buffers{reader: bufio.NewReaderSize(nil, readerSize)} }}
+var buffersPool = sync.Pool{New: func() any { return &buffers{reader: bufio.NewReaderSize(nil, readerSize)} }}
 
 // readFrom gives the exchange an empty reader. The reader keeps its address when its buffer changes, because the decoder
 // of a chunked body points to it.
 func (x *exchange) readFrom(source io.Reader) {
 	if x.buffers == nil {
-		x.buffers = unusedBuffers.Get().(*buffers) //nolint:errcheck,forcetypeassert // the pool has nothing else
+		x.buffers = buffersPool.Get().(*buffers) //nolint:errcheck,forcetypeassert // the pool has nothing else
 	}
 	x.reader = *x.buffers.reader
 	x.reader.Reset(source)
@@ -43,7 +43,7 @@ func (x *exchange) readFrom(source io.Reader) {
 // buffer, because another client's response will be there next.
 func (x *exchange) releaseBuffers() {
 	if x.buffers != nil && x.reader.Size() == readerSize { // otherwise the headers would keep an enlarged buffer alive
-		unusedBuffers.Put(x.buffers)
+		buffersPool.Put(x.buffers)
 	}
 	x.buffers = nil
 	x.reader = bufio.Reader{}
@@ -67,18 +67,18 @@ func (x *exchange) awaitPart() {
 	if !x.response.chunked || x.reader.Buffered() > 0 || isInLargeChunk {
 		return
 	}
-	if b.lastPart >= waitingSize && x.receivesWithin(bulkPause) {
+	if b.lastPart >= idleReaderSize && x.receivesWithin(bulkIdleTimeout) {
 		return
 	}
 
-	if b.waiting == nil {
-		b.waiting = bufio.NewReaderSize(x.conn, waitingSize)
+	if b.idleReader == nil {
+		b.idleReader = bufio.NewReaderSize(x.conn, idleReaderSize)
 	}
 	x.shrink()
-	_, _ = b.waiting.Peek(1)
+	_, _ = b.idleReader.Peek(1)
 
 	// The reader's first read takes all that the small buffer has. Later reads bypass that buffer, because they are larger.
-	x.readFrom(b.waiting)
+	x.readFrom(b.idleReader)
 }
 
 // receivesWithin waits until the reader has a byte, and reports whether that took less than limit.

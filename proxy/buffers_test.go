@@ -59,7 +59,7 @@ func chunkOf(size int) string { return fmt.Sprintf("%x\r\n%s\r\n", size, strings
 
 func TestChunkedBody_MayPauseOrBreakOffAnywhere(t *testing.T) {
 	const trailers = "Sum: 1\r\n\r\n"
-	large := strings.Repeat("0123456789abcdef", waitingSize/16+1)
+	large := strings.Repeat("0123456789abcdef", idleReaderSize/16+1)
 	chunks := fmt.Sprintf("2\r\nab\r\n%x;name=value\r\n%s\r\n1\r\nc\r\n0\r\n", len(large), large)
 	whole := chunks + trailers
 
@@ -67,7 +67,7 @@ func TestChunkedBody_MayPauseOrBreakOffAnywhere(t *testing.T) {
 		for at := range len(whole) {
 			b := readChunkedBody()
 			b.send(whole[:at])
-			time.Sleep(2 * bulkPause)
+			time.Sleep(2 * bulkIdleTimeout)
 			b.send(whole[at:])
 			b.end()
 			if b.data != "ab"+large+"c" || b.trailers != trailers || !errors.Is(b.err, io.EOF) {
@@ -97,11 +97,11 @@ func TestChunkedBody_KeepsItsBufferOnlyWhileLargePartsArrive(t *testing.T) {
 			want  bool
 		}{
 			{100, 0, false},
-			{4096, bulkPause / 2, true},
-			{4096, bulkPause / 2, true},
-			{4096, bulkPause / 2, true},
+			{4096, bulkIdleTimeout / 2, true},
+			{4096, bulkIdleTimeout / 2, true},
+			{4096, bulkIdleTimeout / 2, true},
 			{100, 0, false},
-			{4096, bulkPause, false},
+			{4096, bulkIdleTimeout, false},
 		} {
 			b.send(chunkOf(step.size))
 			time.Sleep(step.pause)

@@ -18,8 +18,8 @@ type responseBody struct {
 	left int64 // bytes still to come; negative if the length is unknown
 
 	// See buffers.go.
-	lastPart int           // size of the last part that was read, in bytes
-	waiting  *bufio.Reader // takes the first bytes after a pause; nil before the first pause
+	lastPart   int           // size of the last part that was read, in bytes
+	idleReader *bufio.Reader // takes the first bytes after a pause; nil before the first pause
 
 	isComplete bool // true once its last byte was read
 	isOver     bool // true once a read has failed, or has found the end

@@ -25,7 +25,7 @@ func TestShortage_IsLoggedOnceAMinuteAndShownForFive(t *testing.T) {
 			t.Errorf("after 90 seconds without slots for requests, and one upload, the log has %s; want two lines and one", log)
 		}
 
-		time.Sleep(shortageMemory - time.Second)
+		time.Sleep(shortageWarningTTL - time.Second)
 		if got := p.Warnings(); len(got) != 1 || !strings.Contains(got[0], "GATEWAY_UPSTREAM_MAX_UPLOADS") {
 			t.Errorf("five minutes after the last request, the warnings are %q, want only that about uploads", got)
 		}

@@ -49,7 +49,7 @@ func (x *exchange) catchUp() error {
 // suspended. It keeps its cost and its timeout.
 func (p *Proxy) catchUp(c *fasthttp.RequestCtx, r *middleware.Record, admitted *route) (*route, error) {
 	routes := p.routes()
-	if answering := routes.answeringRoute(&c.Request.Header, r); answering != nil {
+	if answering := routes.preflightRoute(&c.Request.Header, r); answering != nil {
 		return admitted, &lateCORSError{answering}
 	}
 
