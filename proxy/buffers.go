@@ -7,30 +7,30 @@ import (
 	"time"
 )
 
-// A body passes through two large buffers: the reader's, and a transferBuffer. A gateway may have thousands of streams,
-// and most of them are quiet most of the time. So a chunked body waits with a small buffer, and takes the large ones from
-// their pools only to pass a part on.
+// A response body passes through two large buffers: the read buffer and a transferBuffer. A gateway may have thousands
+// of mostly idle streams, so a chunked body holds only a small buffer while it waits. It borrows the large ones from
+// their pools when it has data to forward.
 
 const (
 	readerSize     = 16 << 10 // bytes; a response that fits is read in one piece
-	idleReaderSize = 1 << 10  // bytes; a usual event fits
+	idleReaderSize = 1 << 10  // bytes; enough for a typical event
 
-	// bulkIdleTimeout is how long a body keeps the reader's buffer after a large part. With the small buffer, each part of a
-	// download would take another system call.
+	// bulkIdleTimeout is how long a body keeps the read buffer after a large read. Switching to the small buffer would
+	// cost a download an extra system call per read.
 	bulkIdleTimeout = time.Second
 )
 
-// buffers holds the memory for reading a response. Most exchanges take it only when the response arrives,
-// so few are in use at a time, and they stay in the processor's cache.
+// buffers holds the memory for reading a response. Most exchanges acquire it only when the response arrives, so few are
+// in use at a time and they stay in the CPU cache.
 type buffers struct {
-	reader  *bufio.Reader // only owns the buffer; the exchange reads with a copy
+	reader  *bufio.Reader // owns the read buffer; the exchange reads through a copy of this struct
 	headers [12]header    // initial space for the parsed headers, which point into the reader's buffer
 }
 
 var buffersPool = sync.Pool{New: func() any { return &buffers{reader: bufio.NewReaderSize(nil, readerSize)} }}
 
-// readFrom gives the exchange an empty reader. The reader keeps its address when its buffer changes, because the decoder
-// of a chunked body points to it.
+// readFrom resets x.reader to read from source. The reader is overwritten in place because the chunked decoder holds a
+// pointer to it.
 func (x *exchange) readFrom(source io.Reader) {
 	if x.buffers == nil {
 		x.buffers = buffersPool.Get().(*buffers) //nolint:errcheck,forcetypeassert // the pool has nothing else
@@ -39,10 +39,10 @@ func (x *exchange) readFrom(source io.Reader) {
 	x.reader.Reset(source)
 }
 
-// releaseBuffers discards what the reader has. It also clears the parts of the response that point into the reader's
-// buffer, because another client's response will be there next.
+// releaseBuffers releases the read buffer, discarding any unread data. It also clears the response fields that point
+// into the buffer, which will be reused for another client's response.
 func (x *exchange) releaseBuffers() {
-	if x.buffers != nil && x.reader.Size() == readerSize { // otherwise the headers would keep an enlarged buffer alive
+	if x.buffers != nil && x.reader.Size() == readerSize { // if the reader grew, pooled headers would pin its larger buffer
 		buffersPool.Put(x.buffers)
 	}
 	x.buffers = nil
@@ -53,17 +53,17 @@ func (x *exchange) releaseBuffers() {
 	x.response.upgrade = nil
 }
 
-// shrink frees the memory that a quiet stream doesn't need.
+// shrink frees the memory that an idle stream doesn't need.
 func (x *exchange) shrink() {
 	x.releaseBuffers()
 	x.request = nil
 }
 
-// awaitPart waits until the next part of a chunked body begins to arrive, with as little memory as it can. It ignores
-// errors: the next read fails too, and a chunked body that ends without its last chunk never looks complete.
+// awaitPart blocks until more of a chunked body arrives, holding as little memory as possible. Ignoring errors is safe:
+// the next read fails too, and a body that lacks its final chunk is never mistaken for a complete one.
 func (x *exchange) awaitPart() {
 	b := &x.body
-	isInLargeChunk := b.lastPart == len(transferBuffer{}) // its rest is read straight into the next transferBuffer
+	isInLargeChunk := b.lastPart == len(transferBuffer{}) // the remainder is read directly into the next transferBuffer
 	if !x.response.chunked || x.reader.Buffered() > 0 || isInLargeChunk {
 		return
 	}
@@ -77,11 +77,11 @@ func (x *exchange) awaitPart() {
 	x.shrink()
 	_, _ = b.idleReader.Peek(1)
 
-	// The reader's first read takes all that the small buffer has. Later reads bypass that buffer, because they are larger.
+	// The first read drains the small buffer. Later reads are larger than that buffer, so bufio bypasses it.
 	x.readFrom(b.idleReader)
 }
 
-// receivesWithin waits until the reader has a byte, and reports whether that took less than limit.
+// receivesWithin waits up to limit for data from the upstream and reports whether any arrived.
 func (x *exchange) receivesWithin(limit time.Duration) bool {
 	_ = x.conn.SetReadDeadline(time.Now().Add(limit)) // if this fails, so does the next read
 	_, err := x.reader.Peek(1)

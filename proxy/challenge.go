@@ -12,9 +12,9 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// challenge names the route's key_scheme in the response, if the gateway refuses a request with 401. Some clients send
-// their key only after that. It has a header line of its own, before that of Bearer, because many read only one
-// scheme from each line, or only the first line.
+// challenge adds a WWW-Authenticate header with the route's key_scheme when the gateway responds with 401. Some clients
+// send their key only after such a challenge. It goes on its own header line, ahead of the Bearer challenge, because
+// many clients read only the first line or only one scheme per line.
 func (r *route) challenge(c *fasthttp.RequestCtx, err error) {
 	if r.KeyScheme == "" || r.KeyScheme == policy.KeySchemeNone || r.Auth == configs.ProxyAuthOff {
 		return

@@ -5,13 +5,14 @@ import "github.com/project-locks/gateway/internal/audit/requestid"
 // normalizedIDHeader is the normalized name of X-Request-Id.
 const normalizedIDHeader = "xrequestid"
 
-// appendRequestID sends the gateway's id as X-Request-Id, if the API would get none. Many frameworks adopt it, so their
-// logs join ours even if they crash before they respond. Call it after appendClientHeaders.
+// appendRequestID sends the gateway's request ID as X-Request-Id if the API wouldn't otherwise receive one. Many
+// frameworks adopt this ID, so their logs can be correlated with the gateway's even if they crash before responding.
+// Call it after appendClientHeaders.
 func (x *exchange) appendRequestID(b []byte) []byte {
-	// Clients reuse the ids that they choose, and an API may drop a request whose X-Request-Id it has seen before.
+	// Client-chosen IDs may be reused, and an API may drop a request whose X-Request-Id it has seen before.
 	isChosenByClient := x.record.Has.RequestID
 
-	// If the operator has said who sets the header, the API may rely on that.
+	// If the header is listed in GATEWAY_TRUSTED_HEADERS, the API may rely on only trusted proxies setting it.
 	_, isForProxies := x.proxy.trustedHeaders[normalizedIDHeader]
 	if x.passesID || isChosenByClient || isForProxies || x.hooked.MaySet(normalizedIDHeader) {
 		return b

@@ -10,19 +10,19 @@ import (
 	"github.com/project-locks/gateway/internal/audit/eventcode"
 )
 
-// responseBody is a response's body as it arrives from the upstream, without its framing. Only a body that is read after the
-// handler has returned needs one.
+// responseBody reads a response body from the upstream and strips its framing. It is used only for bodies that are read
+// after the handler returns.
 type responseBody struct {
 	x    *exchange
 	from io.Reader
-	left int64 // bytes still to come; negative if the length is unknown
+	left int64 // bytes remaining; negative if the length is unknown
 
 	// See buffers.go.
-	lastPart   int           // size of the last part that was read, in bytes
-	idleReader *bufio.Reader // takes the first bytes after a pause; nil before the first pause
+	lastPart   int           // size of the most recent read, in bytes
+	idleReader *bufio.Reader // small reader used while waiting for data; nil until first needed
 
-	isComplete bool // true once its last byte was read
-	isOver     bool // true once a read has failed, or has found the end
+	isComplete bool // true once the last byte has been read
+	isOver     bool // true once a read has returned an error, including io.EOF
 }
 
 // openBody prepares x.body for reading.
@@ -41,8 +41,8 @@ func (x *exchange) openBody() {
 	}
 }
 
-// Read returns the next part. It settles the request before it returns the last one, so that the client's next request
-// finds its permit free, and its credits counted.
+// Read reads the next part of the body. It calls settle before returning the last part, so the permit is released and
+// the credits are charged before the client can send its next request.
 func (b *responseBody) Read(part []byte) (int, error) {
 	n, err := b.from.Read(part)
 	b.x.searchCost(part[:n])
@@ -55,14 +55,14 @@ func (b *responseBody) Read(part []byte) (int, error) {
 		return n, err
 	}
 
-	if n == 0 { // the client has the whole body, and may close its connection while the store is asked
+	if n == 0 { // the client already has the whole body and may disconnect while settle waits for the store
 		b.x.lifetime.SetEndedBy(eventcode.ByAPI, "")
 	}
 	b.x.settle()
 	return n, err
 }
 
-// bufferedBody returns the response's body if all of it has arrived with the headers. It consumes nothing.
+// bufferedBody returns the response body, without consuming it, if all of it arrived with the headers.
 func (x *exchange) bufferedBody() (whole []byte, hasArrived bool) {
 	r := &x.response
 	buffered, _ := x.reader.Peek(x.reader.Buffered()) // can't fail: the bytes are buffered

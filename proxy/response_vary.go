@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// addVary adds the name of a request header to a response's Vary. It leaves a single Vary header, because nginx before
-// 1.23 reads only the last one.
+// addVary adds name to the response's Vary header. It merges multiple Vary headers into one because nginx before 1.23
+// reads only the last.
 func addVary(to *fasthttp.ResponseHeader, name string) {
 	lists := to.PeekAll(fiber.HeaderVary)
 	if len(lists) == 0 {
@@ -30,10 +30,10 @@ func addVary(to *fasthttp.ResponseHeader, name string) {
 
 	vary := bytes.Join(append(names, []byte(name)), []byte(", "))
 	if slices.ContainsFunc(names, func(other []byte) bool { return string(other) == "*" }) {
-		vary = []byte("*") // it forbids all reuse, but nginx sees it only if it stands alone
+		vary = []byte("*") // "*" forbids all reuse, but nginx recognizes it only on its own
 	}
 
-	if len(lists) > 1 { // Del changes the order of the other headers, so avoid it
+	if len(lists) > 1 { // Del reorders the other headers, so call it only when needed
 		to.Del(fiber.HeaderVary)
 	}
 	to.SetBytesV(fiber.HeaderVary, vary)

@@ -8,11 +8,11 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// HeaderSecret has GATEWAY_UPSTREAM_SECRET on routes with send_secret, so that the upstream can refuse requests that
-// haven't passed the gateway.
+// HeaderSecret carries GATEWAY_UPSTREAM_SECRET on routes with send_secret, so that the upstream can refuse requests
+// that bypassed the gateway.
 const HeaderSecret = "X-Volcano-Gateway-Secret" //nolint:gosec // only the name of the header
 
-// appendSecret appends the header with the secret, if the route asks for it.
+// appendSecret appends HeaderSecret if the route enables it.
 func (x *exchange) appendSecret(b []byte) []byte {
 	if !x.route.SendSecret || x.proxy.secret == nil || echoesHeaders(x.record.Method) {
 		return b
@@ -20,18 +20,18 @@ func (x *exchange) appendSecret(b []byte) []byte {
 	return appendHeader(b, HeaderSecret, x.proxy.secret)
 }
 
-// echoesHeaders reports whether a server would respond to this method with the request's headers. TRACK is the name
-// of TRACE in older versions of IIS.
+// echoesHeaders reports whether servers respond to this method by echoing the request headers. TRACK is an alias for
+// TRACE in older versions of IIS.
 func echoesHeaders(method string) bool {
 	return strings.EqualFold(method, http.MethodTrace) || strings.EqualFold(method, "TRACK")
 }
 
-// isSecret reports whether a header is that of the secret, in any spelling. Without a secret, it's an ordinary header.
+// isSecret reports whether a normalized name matches HeaderSecret. It returns false if no secret is configured.
 func (p *Proxy) isSecret(normalized []byte) bool {
 	return p.secret != nil && string(normalized) == "xvolcanogatewaysecret"
 }
 
-// dropSecret removes the secret's header from a response, in case the upstream has echoed it.
+// dropSecret removes HeaderSecret from a response in case the upstream echoed it.
 func (p *Proxy) dropSecret(from *response) {
 	if p.secret == nil {
 		return

@@ -10,16 +10,18 @@ import (
 	"github.com/project-locks/gateway/middleware"
 )
 
-// longWait is the wait after which a client that has just closed its connection is taken to have left. A client that
-// only closes its sending side does that right after its request, so the supervisor has seen it by then.
+// longWait is the request age after which a newly closed connection is treated as a disconnect rather than a
+// half-close. Clients that half-close do so right after sending the request, so the supervisor would have noticed by
+// then.
 const longWait = 2 * minPoll
 
-// lateCORSError ends the exchange of a preflight whose route got cors while it waited. The client never sees it.
+// lateCORSError ends a preflight's exchange when a reload enables cors on its route while it is waiting. The client
+// never sees this error.
 type lateCORSError struct{ route *route }
 
 func (*lateCORSError) Error() string { return "the gateway now answers this preflight itself" }
 
-// answerLate treats a preflight that has waited like a new one, on a route with cors.
+// answerLate handles a lateCORSError by admitting and answering the preflight as if it had just arrived.
 func (p *Proxy) answerLate(c *fasthttp.RequestCtx, answering *route) error {
 	if err := p.admitPreflight(c, middleware.RecordOf(c), answering); err != nil {
 		return err
@@ -29,7 +31,7 @@ func (p *Proxy) answerLate(c *fasthttp.RequestCtx, answering *route) error {
 	return nil
 }
 
-// catchUp applies what has changed while the exchange waited for its slots.
+// catchUp rechecks the client connection and the policy after the exchange has waited for slots or filters.
 func (x *exchange) catchUp() error {
 	if x.leftWhileWaiting() {
 		x.cancel(errClientLeft)
@@ -41,12 +43,12 @@ func (x *exchange) catchUp() error {
 	return err
 }
 
-// catchUp checks an admitted request against the current policy, after a wait: the caller may have
-// lost its access, and the route may have cors or another upstream. It returns the route to go on
-// with, which is the old one after an error.
+// catchUp rechecks an admitted request against the current policy after a wait. The caller may have lost access, or the
+// route may now have cors or a different upstream. It returns the route to continue with, or the original route on
+// error.
 //
-// The request is still sent if its credential has only expired, or its project is only partly
-// suspended. It keeps its cost and its timeout.
+// An expired credential or a partial project suspension doesn't stop the request. The request keeps its original cost
+// and timeout.
 func (p *Proxy) catchUp(c *fasthttp.RequestCtx, r *middleware.Record, admitted *route) (*route, error) {
 	routes := p.routes()
 	if answering := routes.preflightRoute(&c.Request.Header, r); answering != nil {
@@ -57,7 +59,7 @@ func (p *Proxy) catchUp(c *fasthttp.RequestCtx, r *middleware.Record, admitted *
 	if err != nil {
 		return admitted, err
 	}
-	if err := p.recheckCaller(c, r, current); err != nil { // it refuses every request if the route forwards nothing
+	if err := p.recheckCaller(c, r, current); err != nil { // always fails if the route has no upstream
 		return admitted, err
 	}
 
@@ -67,18 +69,18 @@ func (p *Proxy) catchUp(c *fasthttp.RequestCtx, r *middleware.Record, admitted *
 	return admitted.movedTo(current), nil
 }
 
-// leftWhileWaiting reports whether the client has left since the supervisor's last check.
+// leftWhileWaiting reports whether the client has disconnected since the supervisor's last check.
 func (x *exchange) leftWhileWaiting() bool {
 	closingMeansLeaving := x.seenOpen.Load() && time.Since(x.started) > longWait
 	return socket.Broken(x.clientConn) || (closingMeansLeaving && x.hasJustClosed())
 }
 
-// hasJustClosed reports whether the client has closed its connection, and the supervisor hasn't seen that yet.
+// hasJustClosed reports whether the client has closed its connection without the supervisor noticing yet.
 func (x *exchange) hasJustClosed() bool {
 	return !x.halfClosed.Load() && socket.PeerClosed(x.clientConn)
 }
 
-// recheckCaller returns the error that a new request would get, if the caller has lost its access during the wait.
+// recheckCaller checks whether the caller lost access while waiting. If so, it returns the error that a new request would get.
 func (p *Proxy) recheckCaller(c *fasthttp.RequestCtx, r *middleware.Record, current *route) error {
 	isAnonymous := r.Caller.Kind == ""
 	if isAnonymous && current.actionOn(c, r) == preflight.Forward {
