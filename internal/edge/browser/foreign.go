@@ -21,10 +21,10 @@ func IsForeign(h *fasthttp.RequestHeader, host string) bool {
 		isOwn := err == nil && parsed.Host != "" && strings.EqualFold(parsed.Host, host)
 		return origin != "" && !isOwn
 	}
-	return !navigates(h)
+	return !isNavigation(h)
 }
 
-// navigates reports whether a request loads a page, and the API will take it for a plain GET.
-func navigates(h *fasthttp.RequestHeader) bool {
+// isNavigation reports whether a request loads a page, and the API will take it for a plain GET.
+func isNavigation(h *fasthttp.RequestHeader) bool {
 	return h.IsGet() && string(h.Peek("Sec-Fetch-Mode")) == "navigate" && !WantsWebSocket(h) && !OverridesMethod(h)
 }

@@ -42,13 +42,13 @@ func parsableCookies(header []byte) []byte {
 // mergeCookies returns the Cookie header for the API. sent has the request's header lines, and before and after have those
 // of the hooks' copy. The cookies whose names no hook has touched come first, exactly as they were sent.
 func mergeCookies(sent, before, after []byte) []byte {
-	got, left := cookiesByName(before), cookiesByName(after)
+	original, updated := cookiesByName(before), cookiesByName(after)
 	changed := map[string]bool{}
-	for name := range got {
+	for name := range original {
 		changed[name] = true // it was deleted, unless the next loop finds it
 	}
-	for name := range left {
-		changed[name] = !slices.Equal(got[name], left[name])
+	for name := range updated {
+		changed[name] = !slices.Equal(original[name], updated[name])
 	}
 
 	var merged [][]byte

@@ -53,8 +53,8 @@ func (r *Request) newCall(head *Head) *call {
 		response.AddBytesKV(h.Name, h.Value)
 	}
 
-	if r.earlier != nil {
-		r.earlier.VisitUserValuesAll(func(key, value any) {
+	if r.credentialCtx != nil {
+		r.credentialCtx.VisitUserValuesAll(func(key, value any) {
 			if !r.search.HidCookies || !isSessionLocal(key) { // a filter would save that new session over the real one
 				k.copy.SetUserValue(key, value)
 			}

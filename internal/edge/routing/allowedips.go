@@ -46,7 +46,7 @@ func (t *Table) droppedListWarning(r *Route) *Warning {
 		return nil
 	}
 	return &Warning{r, fmt.Sprintf("takes requests for %s from %s, but doesn't inherit its allowed_ips, because that is a pattern; "+
-		"add the same list, or allowed_ips: any if that is intended", shown(path), pattern.Name())}
+		"add the same list, or allowed_ips: any if that is intended", displayPath(path), pattern.Name())}
 }
 
 // PreflightIPs returns the allowed_ips for a preflight that the gateway answers. It's that of the request that the browser

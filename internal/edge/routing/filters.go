@@ -16,9 +16,9 @@ func (r *Route) FiltersBeyond(names []string) (beyond []string) {
 	return beyond
 }
 
-// shadowWarning warns if r takes requests from a pattern, and lacks its filters. Only those of plain routes are inherited,
+// droppedFiltersWarning warns if r takes requests from a pattern, and lacks its filters. Only those of plain routes are inherited,
 // which is easy to overlook.
-func (t *Table) shadowWarning(r *Route) *Warning {
+func (t *Table) droppedFiltersWarning(r *Route) *Warning {
 	saysNone := r.Filters.From == r.Prefix && len(r.Filters.Value) == 0
 	if saysNone {
 		return nil
@@ -29,7 +29,7 @@ func (t *Table) shadowWarning(r *Route) *Warning {
 		return nil
 	}
 	return &Warning{r, fmt.Sprintf("takes requests for %s from %s, but doesn't inherit its filters, because that is a pattern; add filters: [%s]",
-		shown(path), pattern.Name(), strings.Join(pattern.FiltersBeyond(r.Filters.Value), ", "))}
+		displayPath(path), pattern.Name(), strings.Join(pattern.FiltersBeyond(r.Filters.Value), ", "))}
 }
 
 // shadowedBy returns a pattern from which r takes requests, and a path of those. It considers only the patterns that
