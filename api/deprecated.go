@@ -1,4 +1,4 @@
-// Package api has the OpenAPI description of the gateway.
+// Package api provides the gateway's OpenAPI description.
 //
 // Deprecated: Get /openapi.yaml from the admin listener.
 package api

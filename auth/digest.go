@@ -10,8 +10,8 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// KeysDigest returns a short hash of the secrets, the configured key set, and the issuers' key files. The order and
-// formatting of the keys don't affect it. Neither do key sets from URLs, which each Verifier fetches at its own time.
+// KeysDigest returns a short hash of the secrets, the configured key set and the issuers' key files. Key order and
+// formatting don't affect it. Key sets from URLs are excluded because each Verifier fetches them on its own schedule.
 // It reveals no more about a secret than [Verifier.SecretFingerprints].
 func (v *Verifier) KeysDigest() string {
 	lines := v.configured.Load().describe("")
@@ -25,7 +25,8 @@ func (v *Verifier) KeysDigest() string {
 	return fmt.Sprintf("%.6x", sha256.Sum256([]byte(strings.Join(slices.Compact(lines), ""))))
 }
 
-// describe returns a line for each key. Gateways of different releases compare their digests, so the format must not change.
+// describe returns one line of digest input per key. Gateways running different releases compare digests, so the format
+// must not change.
 func (r keyring) describe(issuer string) (lines []string) {
 	for name, keys := range r {
 		for _, key := range keys {
@@ -35,7 +36,7 @@ func (r keyring) describe(issuer string) (lines []string) {
 	return lines
 }
 
-// fingerprint identifies a secret or a public key.
+// fingerprint returns a hash that identifies a secret or a public key.
 func fingerprint(key jwt.VerificationKey) string {
 	if secret, isSecret := key.([]byte); isSecret {
 		return fmt.Sprintf("%.4x", sha256.Sum256(append([]byte("fingerprint of "), secret...)))

@@ -1,6 +1,6 @@
 // Package auth verifies and creates the gateway's credentials, for programs that issue or check
-// them. Create a [Verifier] with [NewVerifier], and call [Verifier.Verify], which returns a
-// [Principal], or a [*Refusal] with the reason. [NewCache] avoids repeated signature checks, and
+// them. Create a [Verifier] with [NewVerifier] and call [Verifier.Verify], which returns a
+// [Principal] or a [*Refusal] with the reason. [NewCache] avoids repeated signature checks, and
 // [Mint] signs a new credential. Verify doesn't check whether a key is revoked.
 //
 // A credential is what a client sends after "Authorization: Bearer". Most are
@@ -12,7 +12,7 @@
 //	user access token           JWT                             project_id and exp      never
 //	platform token              JWT, or opaque                                          never
 //
-// The role claim decides the kind; a prefix must match it. An opaque token (64
+// The role claim determines the kind; a prefix must match it. An opaque token (64
 // hex digits, pk-… or pt-…) can't be verified here. Its Principal has no project:
 // grant it nothing, and use the kind only for a better error message.
 //
@@ -26,7 +26,7 @@
 //	exp          time at which the credential expires
 //	nbf          time from which it is valid, with 30 seconds of leeway
 //	iat          time of issue; must be a valid time, otherwise unused
-//	iss, aud     required if the configuration names an issuer or an audience; aud may list several
+//	iss, aud     required if an issuer or audience is configured; aud may list several
 //
 // Other claims are ignored. There is no leeway for exp.
 //
@@ -35,13 +35,13 @@
 // If two programs read the same token differently, one may check a claim that
 // the other ignores. So anything ambiguous is refused:
 //
-//   - duplicate members, also if they differ only in case (role and ROLE), and
-//     known members in the wrong case: JSON libraries disagree on which one they use;
-//   - null, or a value of the wrong type, for a known member: some libraries
+//   - duplicate fields, even if they differ only in case (role and ROLE), and
+//     known fields in the wrong case: JSON libraries disagree on which one wins;
+//   - null, or a value of the wrong type, for a known field: some libraries
 //     treat that as missing, and a token without exp never expires;
-//   - times that aren't numbers, or outside the years 1970 to 9999;
+//   - times that aren't numbers or fall outside the years 1970 to 9999;
 //   - line breaks, padding and stray bits in base64url, and invalid UTF-8: a
-//     token has exactly one spelling;
+//     token must have exactly one encoding;
 //   - a crit header, because no extension is supported;
 //   - more than [MaxLength] bytes, and deep nesting.
 //
@@ -49,16 +49,15 @@
 //
 // Every key has one algorithm: HS256 for a secret, RS256 for RSA, ES256 for
 // P-256, EdDSA (also named Ed25519) for Ed25519. So a public key can't be misused
-// as a secret, and there is no key for "none". Secrets have at least [MinSecretBytes] bytes, RSA
-// keys at least 2048 bits.
+// as a secret, and there is no key for "none". Secrets must be at least [MinSecretBytes]
+// bytes, and RSA keys at least 2048 bits.
 //
 // A token with a key id (kid) is checked against the key with that id and
 // algorithm. A token without one is checked against the configured secrets and
 // all keys without an id. Links to keys in the token (jku, x5u) are ignored.
 //
-// A configured key set with an invalid or private key is refused as a
-// whole. Keys that aren't for verifying signatures (by use or key_ops) are
-// ignored.
+// A configured key set is refused entirely if it contains an invalid or private
+// key. Keys whose use or key_ops rules out signature verification are ignored.
 //
 // A [KeyURL] adds the keys published at a URL. Invalid, private and symmetric
 // keys are skipped there. If the set has a key with the same id and algorithm as
@@ -66,12 +65,15 @@
 //
 // # Issuers
 //
-// A token whose iss names one of the [Issuers] is verified with that issuer's keys
-// alone: RS, PS or ES with 256, 384 or 512 bits, or EdDSA. It needs exp and aud.
-// Its role, project and permissions come from the first [IssuerRule] that matches
-// it, and its own role, project_id and permissions are ignored. The exception is a
-// rule for AuthUser: unless its Claims list the token's role, the role anon makes
-// the token an anon key without permissions, and anonymous makes it a guest.
+// A token whose iss matches one of the [Issuers] is verified only with that issuer's
+// keys, using RS, PS or ES (256, 384 or 512) or EdDSA. It must have exp, and also aud
+// unless the rule sets AnyAudience.
+//
+// The first matching [IssuerRule] supplies the role, project and permissions; the
+// token's own role, project_id and permissions claims are ignored. AuthUser rules are
+// the exception: they downgrade a token with role "anon" to an anon key without
+// permissions, and one with role "anonymous" to a guest, unless the rule lists that
+// role in Claims.
 //
 // # Not included
 //

@@ -10,17 +10,17 @@ import (
 	"sync/atomic"
 )
 
-// Issuers holds the accepted identity providers, and refreshes the key set of each like a [KeyURL] until
-// Close. All methods are safe for concurrent use.
+// Issuers holds the accepted identity providers. Like a [KeyURL], it keeps their key sets up to date until Close is
+// called. All methods are safe for concurrent use.
 type Issuers struct {
 	log    *slog.Logger
 	client *http.Client
 
-	replaceMu sync.Mutex // held while the table is replaced
+	replaceMu sync.Mutex // serializes table replacements
 	table     atomic.Pointer[issuerTable]
 }
 
-// issuerTable is one version of the list of issuers. It's never changed once it is in use.
+// issuerTable is a snapshot of the issuer list. It's immutable once in use.
 type issuerTable struct {
 	list   []Issuer
 	byName map[string]*listedIssuer
@@ -35,8 +35,8 @@ type listedIssuer struct {
 type issuerKeys interface {
 	// current returns the last good set, or nil. Each new set has a new pointer.
 	current() *keyring
-	// lookUp returns a set that has the key, or one that is recent enough to show that the key doesn't exist. If it
-	// has neither yet, it returns a Refusal with Unavailable set.
+	// lookUp returns a set that either contains the key or is recent enough to prove that the key doesn't exist. If
+	// there is no such set yet, it returns a Refusal with Unavailable set.
 	lookUp(name keyName) (*keyring, error)
 	// suspect is called after a bad signature, which may mean that the issuer has reused a key id for a new key. It
 	// may load a new set.
@@ -59,9 +59,9 @@ func (s *Issuers) current() *issuerTable {
 	return cmp.Or(s.table.Load(), &noIssuers)
 }
 
-// Set replaces all issuers. Don't modify the list afterwards. After an error, the old issuers stay. An issuer keeps
-// its keys unless their URL or file name has changed. Set reads key files, but doesn't wait for keys to be fetched.
-// A token that needs those keys waits for up to a second.
+// Set replaces all issuers, or keeps the old ones on error. The caller must not modify list afterwards. An issuer keeps
+// its keys unless its key URL or file name changed. Set reads key files but doesn't wait for fetches; verifying a token
+// that needs a pending fetch blocks for up to a second.
 func (s *Issuers) Set(list []Issuer) error {
 	table := &issuerTable{list: list, byName: make(map[string]*listedIssuer, len(list))}
 	for _, issuer := range list {
@@ -76,8 +76,8 @@ func (s *Issuers) Set(list []Issuer) error {
 	return s.replace(table)
 }
 
-// replace opens the key sets of a new table, makes that table the current one, and closes the key sets that are no
-// longer used. After an error, the old table stays.
+// replace opens the new table's key sets, installs the table and closes any key sets that are no longer used. On error,
+// it keeps the old table.
 func (s *Issuers) replace(table *issuerTable) error {
 	s.replaceMu.Lock()
 	defer s.replaceMu.Unlock()
@@ -101,8 +101,7 @@ func (s *Issuers) replace(table *issuerTable) error {
 	return nil
 }
 
-// openKeys opens an issuer's key set. It reuses that of the old entry, which may be nil, if the URL and the file name
-// are the same.
+// openKeys opens an issuer's key set, or reuses old's if the URL and file name are unchanged. old may be nil.
 func (s *Issuers) openKeys(issuer Issuer, old *listedIssuer) (issuerKeys, error) {
 	switch {
 	case old != nil && old.JWKSURL == issuer.JWKSURL && old.JWKSFile == issuer.JWKSFile:
@@ -124,14 +123,14 @@ func (t *issuerTable) closeKeys(other *issuerTable) {
 	}
 }
 
-// Refresh fetches all key sets in the background, and reads those in files.
+// Refresh rereads the key files and fetches the other key sets in the background.
 func (s *Issuers) Refresh() {
 	for _, issuer := range s.current().byName {
 		issuer.keys.Refresh()
 	}
 }
 
-// Status returns the state of each issuer's key set, by the issuer's name.
+// Status returns the state of each issuer's key set, keyed by issuer name.
 func (s *Issuers) Status() map[string]KeyURLStatus {
 	all := map[string]KeyURLStatus{}
 	for name, issuer := range s.current().byName {

@@ -17,13 +17,13 @@ import (
 )
 
 const (
-	maxSetBytes    = 1 << 20 // size limit of a key set, after decompression
+	maxSetBytes    = 1 << 20 // maximum key set size after decompression
 	maxHeaderBytes = 64 << 10
 	maxRedirects   = 3
 )
 
-// ParseKeyURL parses the URL of a key set. It accepts https, and http only on this machine, because anyone who can
-// change the response can forge credentials. Its errors never quote the URL, which may contain a token.
+// ParseKeyURL parses a key set URL. It requires https except on loopback, because anyone who can tamper with the
+// response can forge credentials. Errors never quote the URL, which may contain a token.
 func ParseKeyURL(address string) (*url.URL, error) {
 	u, err := url.Parse(address)
 	switch {
@@ -64,7 +64,7 @@ func newKeyClient() *http.Client {
 
 var errRedirect = errors.New("invalid redirect")
 
-// checkRedirect allows a few redirects, without a change of scheme.
+// checkRedirect allows up to maxRedirects redirects, as long as the scheme doesn't change.
 func checkRedirect(to *http.Request, via []*http.Request) error {
 	if len(via) > maxRedirects {
 		return fmt.Errorf("%w: more than %d in a row", errRedirect, maxRedirects)
@@ -76,7 +76,7 @@ func checkRedirect(to *http.Request, via []*http.Request) error {
 		return fmt.Errorf("%w: %w", errRedirect, err)
 	}
 
-	to.Header.Del("Referer") // this header has the previous URL, whose query may contain a token
+	to.Header.Del("Referer") // would leak the previous URL, whose query may contain a token
 	return nil
 }
 
@@ -107,8 +107,8 @@ func fetchJSON(ctx context.Context, client *http.Client, from *url.URL) ([]byte,
 	return input.Text(body), nil
 }
 
-// redact makes an error safe to log. It gives all timeouts the same text, so that KeyURL recognizes a repeated error.
-// It cuts other errors to 200 characters, because a certificate error lists all names of the server.
+// redact makes an error safe to log. All timeouts get the same message so that KeyURL can detect repeats. Other errors
+// are truncated to 200 characters, because a certificate error lists every one of the server's names.
 func redact(err error) error {
 	if timeout, ok := errors.AsType[net.Error](err); ok && timeout.Timeout() {
 		return errors.New("timed out")

@@ -7,20 +7,20 @@ import (
 	"github.com/project-locks/gateway/internal/lru"
 )
 
-// This file handles the fetches that tokens cause by naming an unknown key. Anyone can send such a token, so both the
-// number of fetches and the memory for unknown keys are limited.
+// This file handles on-demand fetches, which are triggered by tokens that refer to an unknown key. Anyone can send such
+// a token, so both the fetch rate and the memory used to track unknown keys are limited.
 
 const (
-	demandInterval = 10 * time.Second // minimum time between fetches that tokens start
-	maxUnknownKeys = 1000             // most unknown keys to remember per key set; a forgotten one counts as new again
+	demandInterval = 10 * time.Second // minimum time between on-demand fetches
+	maxUnknownKeys = 1000             // unknown keys tracked per key set; an evicted key counts as new again
 )
 
-// unknownKeys remembers the keys that the current set lacks.
+// unknownKeys tracks keys that are missing from the current set.
 type unknownKeys struct {
-	// firstSeen maps each key to the number of fetches that had started when a token first named it. The names are
-	// hashed, because a key id can be kilobytes long.
+	// firstSeen maps each key to the value of fetchesStarted when the key first appeared in a token. Names are hashed
+	// because a key ID can be kilobytes long.
 	firstSeen lru.Cache[[sha256.Size]byte, int]
-	// withdrawn has the keys that earlier sets had. It's a separate cache, so that a flood of made-up ids can't evict them.
+	// withdrawn holds keys that were removed from the set. It's a separate cache so that a flood of made-up IDs can't evict them.
 	withdrawn lru.Cache[keyName, struct{}]
 }
 
@@ -30,9 +30,8 @@ func newUnknownKeys() unknownKeys {
 	return unknownKeys{firstSeen, withdrawn}
 }
 
-// record records that a token names an unknown key, and returns how many fetches had started when a token first named it.
-// started is the number of fetches so far. For a withdrawn key it returns 0, because an earlier fetch has already shown
-// that the key is gone.
+// record tracks an unknown key and returns the fetch count at the time the key was first seen. started is the current
+// fetch count. For a withdrawn key it returns 0, because an earlier fetch already showed that the key is gone.
 func (u unknownKeys) record(name keyName, started int) int {
 	if u.withdrawn.Contains(name) {
 		return 0
@@ -46,7 +45,7 @@ func (u unknownKeys) record(name keyName, started int) int {
 	return started
 }
 
-// replace notes the keys that a new set has withdrawn.
+// replace marks keys that are in old but not in next as withdrawn.
 func (u unknownKeys) replace(old *keyring, next keyring) {
 	if old == nil {
 		return
@@ -58,7 +57,7 @@ func (u unknownKeys) replace(old *keyring, next keyring) {
 	}
 }
 
-// lookUp implements issuerKeys. For a key that the set lacks, it asks for a fetch and waits for it briefly.
+// lookUp implements issuerKeys. If the key is missing, it requests a fetch and waits briefly for the result.
 func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 	if keys := k.current(); keys.has(name) {
 		return keys, nil
@@ -66,13 +65,12 @@ func (k *KeyURL) lookUp(name keyName) (*keyring, error) {
 
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if keys := k.current(); keys.has(name) { // a fetch may have ended just now
+	if keys := k.current(); keys.has(name) { // a fetch may have just finished
 		return keys, nil
 	}
 
 	firstSeen := k.unknown.record(name, k.fetchesStarted)
-	// Ask for a fetch, unless the one in flight started after the key was first seen. That one will show whether the
-	// key exists.
+	// Request a fetch, unless the one in flight started after the key was first seen and so will show whether the key exists.
 	if k.inFlight == nil || k.fetchesStarted == firstSeen {
 		k.requestFetch()
 	}
@@ -97,8 +95,7 @@ func (k *KeyURL) suspect() {
 	k.awaitFetch()
 }
 
-// requestFetch requests a fetch on behalf of a token. The fetch starts now if demandInterval allows it, and otherwise as soon
-// as it does. The caller holds mu.
+// requestFetch requests an on-demand fetch, which starts as soon as demandInterval allows. The caller holds mu.
 func (k *KeyURL) requestFetch() {
 	if k.inFlight == nil && !time.Now().Before(k.nextDemand) {
 		k.beginOnDemand()
@@ -107,11 +104,11 @@ func (k *KeyURL) requestFetch() {
 	// Wake KeyURL.run, which sends the request when the fetch is due.
 	select {
 	case k.demand <- struct{}{}:
-	default: // another token has already asked
+	default: // a request is already pending
 	}
 }
 
-// beginOnDemand is like begin, but also makes the next fetch for a token wait for demandInterval. The caller holds mu.
+// beginOnDemand is like begin but also holds off the next on-demand fetch for demandInterval. The caller holds mu.
 func (k *KeyURL) beginOnDemand() {
 	if k.inFlight == nil {
 		k.nextDemand = time.Now().Add(demandInterval)
@@ -119,17 +116,17 @@ func (k *KeyURL) beginOnDemand() {
 	}
 }
 
-// untilDemand returns the time until a token may start the next fetch.
+// untilDemand returns the time until the next on-demand fetch may start.
 func (k *KeyURL) untilDemand() time.Duration {
 	k.mu.Lock()
 	defer k.mu.Unlock()
-	if k.inFlight != nil { // ask has already begun the fetch
+	if k.inFlight != nil { // requestFetch already began the fetch
 		return 0
 	}
 	return time.Until(k.nextDemand)
 }
 
-// awaitFetch waits for the fetch in flight, until maxWait after its start. It releases mu meanwhile.
+// awaitFetch blocks until the in-flight fetch finishes or has been running for maxWait. It releases mu while waiting.
 func (k *KeyURL) awaitFetch() {
 	if fetch := k.inFlight; fetch != nil {
 		k.mu.Unlock()
@@ -138,7 +135,7 @@ func (k *KeyURL) awaitFetch() {
 	}
 }
 
-// retryAfter returns how long a client should wait until the next fetch may have finished. The caller holds mu.
+// retryAfter estimates how long a client should wait for the next fetch to finish. The caller holds mu.
 func (k *KeyURL) retryAfter() time.Duration {
 	if k.inFlight != nil {
 		return maxWait

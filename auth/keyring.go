@@ -26,17 +26,17 @@ var (
 	issuerAlgorithms = slices.Concat(rsaAlgorithms, []string{es256, "ES384", "ES512", eddsa})
 )
 
-// ed25519Name is RFC 9864's newer name for EdDSA with the curve Ed25519, which is the only one the gateway supports.
+// ed25519Name is RFC 9864's newer name for EdDSA over Ed25519, the only EdDSA curve the gateway supports.
 const ed25519Name = "Ed25519"
 
-// The JWT library looks up a token's algorithm in a global list, which lacks ed25519Name.
+// Register ed25519Name, which is missing from the JWT library's global list of algorithms.
 func init() {
 	if jwt.GetSigningMethod(ed25519Name) == nil {
 		jwt.RegisterSigningMethod(ed25519Name, func() jwt.SigningMethod { return jwt.SigningMethodEdDSA })
 	}
 }
 
-// canonicalAlgorithm returns the name under which the keys for an algorithm are kept.
+// canonicalAlgorithm returns the algorithm name used in a keyring.
 func canonicalAlgorithm(algorithm string) string {
 	if algorithm == ed25519Name {
 		return eddsa
@@ -47,17 +47,17 @@ func canonicalAlgorithm(algorithm string) string {
 // keyName is how a token refers to its key. The id is empty if the token has no kid.
 type keyName struct{ id, algorithm string }
 
-// anyID is the id of the keys that fit every kid. It isn't valid UTF-8, so no key in JSON can have it.
+// anyID is the ID of keys that match any kid. It isn't valid UTF-8, so it can't collide with an ID from JSON.
 const anyID = "\xff"
 
-// keyring holds verification keys by name. Only keys without an id, or with anyID, can share a
-// name. It is never changed once it is in use.
+// keyring holds verification keys by name. Keys can share a name only if their ID is empty or anyID. A keyring is
+// immutable once in use.
 type keyring map[keyName][]jwt.VerificationKey
 
 // has reports whether there is a key with this name. A nil *keyring has none.
 func (r *keyring) has(name keyName) bool { return r != nil && len(r.get(name)) > 0 }
 
-// get returns the keys with a name, or else those that fit every kid.
+// get returns the keys with the given name, falling back to those that match any kid.
 func (r keyring) get(name keyName) []jwt.VerificationKey {
 	if keys := r[name]; len(keys) > 0 {
 		return keys
@@ -96,15 +96,15 @@ func (r keyring) add(name keyName, key any) error {
 	return nil
 }
 
-// keySets are the key sets at one moment. Each new set has a new pointer, so a cached result is valid as long as its
-// keySets equal the current ones.
+// keySets is a snapshot of a Verifier's key sets. Each new set has a new pointer, so comparing snapshots shows whether
+// a cached result is still valid.
 type keySets struct {
 	configured, published *keyring
 	issuers               *issuerTable
 }
 
-// find returns the keys with a name. A configured key takes precedence over a published one with the same id. For a
-// name without an id, it returns the keys of both sets.
+// find returns the keys with the given name. A configured key takes precedence over a published one with the same ID.
+// If the ID is empty, it returns the matching keys from both sets.
 func (s keySets) find(name keyName) []jwt.VerificationKey {
 	keys := (*s.configured)[name]
 	if s.published == nil || (len(keys) > 0 && name.id != "") {

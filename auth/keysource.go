@@ -11,10 +11,10 @@ import (
 	"strings"
 )
 
-// keySource says where a key set is. If address is empty, the URL is found by OpenID discovery at the issuer.
+// keySource is the location of a key set. If address is empty, the URL is found by OpenID discovery at the issuer.
 type keySource struct{ issuer, address string }
 
-// url returns the first URL to fetch: that of the key set, or of the issuer's OpenID configuration.
+// url returns the first URL to fetch: either the key set or the issuer's OpenID configuration.
 func (s keySource) url() (*url.URL, error) {
 	if s.address != "" || s.issuer == "" {
 		return ParseKeyURL(s.address)
@@ -37,7 +37,7 @@ func (s keySource) check(ctx context.Context) error {
 	return err
 }
 
-// logger returns a logger that names the issuer in every record. For the gateway's own key set, it names the setting.
+// logger returns log with the issuer as an attribute, or with the setting's name for the gateway's own key set.
 func (s keySource) logger(log *slog.Logger) *slog.Logger {
 	if s.issuer == "" {
 		return log.With("setting", "GATEWAY_JWKS_URL")
@@ -45,7 +45,7 @@ func (s keySource) logger(log *slog.Logger) *slog.Logger {
 	return log.With("issuer", s.issuer)
 }
 
-// fetch returns the key set. Its errors never quote the URL of the set.
+// fetch downloads and parses the key set. Errors never quote its URL.
 func (s keySource) fetch(ctx context.Context, client *http.Client) (publishedSet, error) {
 	ctx, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()

@@ -13,60 +13,58 @@ import (
 const (
 	refreshInterval = 15 * time.Minute
 	maxRetryDelay   = time.Minute
-	maxWait         = time.Second // how long after the start of a fetch tokens still wait for it
+	maxWait         = time.Second // how long verification waits for a fetch, measured from the fetch's start
 	fetchTimeout    = 10 * time.Second
 )
 
-// KeyURL holds the keys of the JSON Web Key Set at a URL and refreshes it until
-// Close. A nil *KeyURL has no keys. All methods are safe for concurrent use.
+// KeyURL holds a JSON Web Key Set fetched from a URL and refreshes it until Close is called. A nil *KeyURL has no keys.
+// All methods are safe for concurrent use.
 //
-// The set is fetched every 15 minutes. After a failure, it's fetched again after
-// 1, 2, 4 seconds and so on, up to a minute. A credential with an unknown key id
-// or a bad signature also asks for a fetch. Such fetches are at least ten seconds
-// apart; one that comes too early is postponed. At most one fetch is in flight:
-// these credentials share it, and wait for it until a second after its start. No
-// other credential waits.
+// The set is fetched every 15 minutes. Failed fetches are retried with a delay that doubles from one second up to a
+// minute. A credential with an unknown key ID or a bad signature also triggers a fetch, which is delayed if necessary
+// to keep such fetches at least ten seconds apart. At most one fetch is in flight. Verifying such a credential blocks
+// until that fetch finishes or has run for a second. Other credentials never wait.
 //
-// A credential with an unknown key id is finally refused only when a fetch that started
-// after the id was first seen has returned a set without it. Until then, its [Refusal] is Unavailable.
+// An unknown key ID gets a [Refusal] with Unavailable set until a fetch confirms that the key doesn't exist. That fetch
+// must have started after the ID was first seen.
 //
-// A new set replaces the old one as a whole, without the entries that can't be
-// used. If a fetch fails, or returns anything but a key set, the last set stays.
+// A new set completely replaces the old one; unusable entries are skipped. If a fetch fails or doesn't return a key
+// set, the previous set is kept.
 type KeyURL struct {
 	source keySource
 	log    *slog.Logger
 	client *http.Client
-	keys   atomic.Pointer[keyring] // nil before the first set
+	keys   atomic.Pointer[keyring] // nil until the first set is loaded
 
 	ctx     context.Context // canceled by Close
 	cancel  context.CancelFunc
 	running sync.WaitGroup
-	refresh chan struct{} // has an element if another fetch should start at once
-	demand  chan struct{} // has an element if a token has asked for another fetch
+	refresh chan struct{} // signals that another fetch should start immediately
+	demand  chan struct{} // signals a request for an on-demand fetch
 
 	mu             sync.Mutex
-	inFlight       context.Context    // ends with the fetch, or after maxWait; nil between fetches
-	cancelInFlight context.CancelFunc // ends inFlight
-	fetchesStarted int                // number of fetches so far, including the one in flight
-	lastGoodFetch  int                // number of the last fetch that returned a set; the first fetch is number 1
-	nextDemand     time.Time          // earliest time at which a token may start another fetch
+	inFlight       context.Context // done when the fetch finishes or after maxWait; nil between fetches
+	cancelInFlight context.CancelFunc
+	fetchesStarted int       // number of fetches so far, including the one in flight
+	lastGoodFetch  int       // sequence number (from 1) of the last fetch that returned a set
+	nextDemand     time.Time // earliest start of the next on-demand fetch
 	unknown        unknownKeys
 	status         KeyURLStatus
 }
 
-// KeyURLStatus is the state of a key set at a URL, or in an issuer's file. Times are in UTC.
+// KeyURLStatus is the state of a key set loaded from a URL or an issuer's key file. Times are in UTC.
 type KeyURLStatus struct {
 	Host          string    `json:"host"`                     // host of the URL; the rest of the URL may be confidential
-	Version       string    `json:"version"`                  // start of the current set's SHA-256, in hex; empty before the first set
+	Version       string    `json:"version"`                  // hex prefix of the current set's SHA-256; empty until a set is loaded
 	Keys          int       `json:"keys"`                     // number of keys in the current set
 	LoadedAt      time.Time `json:"loaded_at,omitzero"`       // when the current set was loaded
 	Reloads       int       `json:"reloads"`                  // new sets loaded after the first
 	Fetches       int       `json:"fetches"`                  // finished fetches, including failures
 	Failures      int       `json:"failures"`                 // failed fetches
 	LastError     string    `json:"last_error"`               // empty if the last fetch succeeded
-	LastAttemptAt time.Time `json:"last_attempt_at,omitzero"` // end of the last fetch
-	LastSuccessAt time.Time `json:"last_success_at,omitzero"` // end of the last successful fetch
-	File          string    `json:"file,omitempty"`           // path of the file, instead of Host; reading a new version counts as a fetch
+	LastAttemptAt time.Time `json:"last_attempt_at,omitzero"` // when the last fetch finished
+	LastSuccessAt time.Time `json:"last_success_at,omitzero"` // when the last successful fetch finished
+	File          string    `json:"file,omitempty"`           // key file path, set instead of Host; each reload counts as a fetch
 }
 
 // OpenKeyURL starts fetching the key set at a URL that [ParseKeyURL] accepts.
@@ -90,8 +88,8 @@ func openKeyURL(address string, client *http.Client, log *slog.Logger) (*KeyURL,
 	return k, nil
 }
 
-// startKeyURL starts fetching from a source whose URL is known to be valid. The context that it returns ends with the
-// first fetch, or after maxWait.
+// startKeyURL starts fetching from source, whose URL must be valid. The returned context is done when the first fetch
+// finishes or after maxWait.
 func startKeyURL(source keySource, client *http.Client, log *slog.Logger) (k *KeyURL, first context.Context) {
 	u, _ := source.url()
 	k = &KeyURL{
@@ -146,7 +144,7 @@ func (k *KeyURL) current() *keyring {
 	return k.keys.Load()
 }
 
-// begin returns the context of the fetch in flight. If there is none, it creates one, and run then sends the request.
+// begin marks a fetch as in flight, unless one already is, and returns its context. The request itself is sent by run.
 // The caller holds mu.
 func (k *KeyURL) begin() context.Context {
 	if k.inFlight == nil {
@@ -155,9 +153,8 @@ func (k *KeyURL) begin() context.Context {
 	return k.inFlight
 }
 
-// run fetches the key set again and again, until Close. After a success, it waits for refreshInterval. After a failure,
-// it waits for a second, and twice as long after each further failure, up to maxRetryDelay. A token or Refresh can cut
-// the wait short.
+// run fetches the key set in a loop until Close is called. It waits refreshInterval after a success. After failures, it
+// backs off exponentially from one second to maxRetryDelay. An on-demand fetch or Refresh can cut the wait short.
 func (k *KeyURL) run() {
 	for wait := refreshInterval; ; {
 		set, err := k.source.fetch(k.ctx, k.client)
@@ -183,7 +180,7 @@ func (k *KeyURL) run() {
 	}
 }
 
-// sleep waits until the next fetch is due, and reports whether it's due because of a token.
+// sleep waits until the next fetch is due and reports whether it's an on-demand fetch.
 func (k *KeyURL) sleep(wait time.Duration) (onDemand bool) {
 	scheduled := time.After(wait)
 	var demanded <-chan time.Time
@@ -203,8 +200,7 @@ func (k *KeyURL) sleep(wait time.Duration) (onDemand bool) {
 	}
 }
 
-// start counts the fetch that run is about to send. That fetch serves all tokens that have asked so far, so their
-// demand is cleared.
+// start records that run is about to fetch. It clears any pending on-demand request, since this fetch satisfies it.
 func (k *KeyURL) start(onDemand bool) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -221,8 +217,7 @@ func (k *KeyURL) start(onDemand bool) {
 	}
 }
 
-// finish records the result of the fetch in flight, and wakes the tokens that wait for it. It logs a new error at
-// level ERROR, and a repeated one at DEBUG.
+// finish records the result of the in-flight fetch and wakes its waiters. It logs new errors at ERROR level and repeats at DEBUG.
 func (k *KeyURL) finish(set publishedSet, err error) {
 	k.mu.Lock()
 	defer k.mu.Unlock()
@@ -235,7 +230,7 @@ func (k *KeyURL) finish(set publishedSet, err error) {
 	s.LastAttemptAt = time.Now().UTC()
 	s.LastError = ""
 
-	// A new set without keys is accepted: the issuer may have withdrawn all keys because they leaked.
+	// Accept an empty set after the first load: the issuer may have withdrawn all its keys after a leak.
 	withdrawn := errors.Is(err, errNoUsableKey) && s.Version != ""
 	hasSet := err == nil || withdrawn
 	if hasSet {

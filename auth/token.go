@@ -9,17 +9,17 @@ import (
 	"github.com/golang-jwt/jwt/v5"
 )
 
-// token is a JWT whose header has been read. Nothing about it is verified.
+// token is an unverified JWT whose header has been parsed.
 type token struct {
 	text       string // the JWT, without the credential's prefix
-	prefixKind Kind   // the kind that the prefix stands for; empty without a prefix
+	prefixKind Kind   // kind implied by the prefix; empty if there is none
 	key        keyName
 }
 
-// readToken removes a credential's prefix, and reads from the JWT's header which key it names. It verifies nothing.
+// readToken strips the credential's prefix and reads the key ID and algorithm from the JWT header. It doesn't verify the token.
 func (v *Verifier) readToken(credential string) (t token, err error) {
 	t.text, t.prefixKind = cutPrefix(credential)
-	// Refuse line breaks: Base64 decoders skip them, so one token would have many spellings.
+	// Refuse line breaks: base64 decoders skip them, so one token would have many valid encodings.
 	if strings.Count(t.text, ".") != 2 || strings.ContainsAny(t.text, "\r\n") {
 		return t, refuse(malformed)
 	}
@@ -29,7 +29,7 @@ func (v *Verifier) readToken(credential string) (t token, err error) {
 		return t, err
 	}
 
-	// An empty kid fits only the keys with anyID, because an empty id stands for a token that has no kid.
+	// An empty id is reserved for tokens with no kid at all, so map an explicitly empty kid to anyID.
 	t.key.algorithm = canonicalAlgorithm(h.Algorithm)
 	if h.KeyID != nil {
 		t.key.id = cmp.Or(*h.KeyID, anyID)
@@ -37,14 +37,14 @@ func (v *Verifier) readToken(credential string) (t token, err error) {
 	return t, nil
 }
 
-// peek decodes a token's payload without verifying it, and reports whether it could. It may be lenient, because
-// readClaims later refuses a payload in which a known member is ambiguous.
+// peek decodes a token's payload without verifying it and reports whether it succeeded. Lenient decoding is safe here
+// because readClaims later refuses any payload with an ambiguous known field.
 func (v *Verifier) peek(t token, into any) bool {
 	payload, err := v.parser.DecodeSegment(strings.Split(t.text, ".")[1])
 	return err == nil && json.Unmarshal(payload, into) == nil
 }
 
-// issuerOf returns the issuer that the token names, or nil if it isn't listed.
+// issuerOf returns the listed issuer that matches the token's iss, or nil.
 func (v *Verifier) issuerOf(t token, issuers *issuerTable) *listedIssuer {
 	var named struct {
 		Issuer string `json:"iss"`
@@ -55,7 +55,8 @@ func (v *Verifier) issuerOf(t token, issuers *issuerTable) *listedIssuer {
 	return issuers.byName[named.Issuer]
 }
 
-// withClaimedProject adds the token's unverified project to the refusal for its key, unless that key may still turn up.
+// withClaimedProject adds the token's unverified project to the refusal from a failed key lookup, unless a later fetch
+// may still find the key.
 func (v *Verifier) withClaimedProject(t token, err error) error {
 	var c struct {
 		Project projectID `json:"project_id"`
@@ -95,8 +96,7 @@ type header struct {
 
 var headerMembers = membersOf[header]()
 
-// readHeader parses the header strictly. The JWT library parses it again, but can't read it differently once it has
-// passed these checks.
+// readHeader parses the header strictly. The JWT library parses it again, but these checks ensure that both parsers agree.
 func (v *Verifier) readHeader(token string) (header, error) {
 	segment, _, _ := strings.Cut(token, ".")
 	data, err := v.parser.DecodeSegment(segment)
@@ -114,8 +114,8 @@ func (v *Verifier) readHeader(token string) (header, error) {
 	return h, nil
 }
 
-// cutPrefix returns the token, and the kind that its prefix stands for, if any.
-// A JWT can't start with a prefix: "sk-" and "ak-" don't decode to JSON.
+// cutPrefix strips the credential's prefix, if any, and returns the token and the kind that the prefix implies. A bare
+// JWT can't start with "sk-" or "ak-", because neither decodes to JSON.
 func cutPrefix(credential string) (token string, prefixKind Kind) {
 	for kind, prefix := range prefixes {
 		if token, ok := strings.CutPrefix(credential, prefix); ok {

@@ -1,9 +1,9 @@
-// Package stores chooses the lock store, the audit history and the registry that the settings name, as the gateway
-// command does:
+// Package stores selects the lock store, audit history and registry based on the settings, as the gateway command does:
 //
 //	g, err := gateway.New(gateway.Config{Settings: &settings, Stores: stores.FromSettings, Registry: stores.Registry})
 //
-// Importing it links all three stores and their drivers. A program that needs only one can use that store's At.
+// Importing it links in all three stores and their drivers. A program that needs only one can call that store's At
+// function instead.
 package stores
 
 import (
@@ -23,10 +23,10 @@ import (
 	"github.com/project-locks/gateway/lockcore/store/redisstore"
 )
 
-// FromSettings returns an opener for the store in GATEWAY_STORE, with all its settings. It also returns the keeper for
-// GATEWAY_AUDIT_HISTORY, which is nil unless the history has a server of its own. It doesn't open either.
+// FromSettings returns a fully configured opener for GATEWAY_STORE and a keeper for GATEWAY_AUDIT_HISTORY, without
+// opening either. The keeper is nil unless the history uses a separate server.
 //
-// If GATEWAY_RATE_LIMIT_STORE is set, the opener hands that store to the gateway too, through its store.Options.
+// If GATEWAY_RATE_LIMIT_STORE is set, the opener also passes that store to the gateway through store.Options.
 func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 	opener := func(options store.Options) (store.Store, error) {
 		if settings.RateLimitStore.IsSet() && options.RateLimits != nil {
@@ -42,8 +42,8 @@ func FromSettings(settings configs.Settings) (store.Opener, audit.Keeper) {
 	return opener, history(settings)
 }
 
-// RateLimits returns an opener for the store in GATEWAY_RATE_LIMIT_STORE. An app needs it only if it doesn't use the opener of
-// [FromSettings]: its own opener then has to pass this one to store.Options.RateLimits.
+// RateLimits returns an opener for GATEWAY_RATE_LIMIT_STORE. You need it only if you use a custom opener instead of
+// [FromSettings]. In that case, your opener must pass the result to store.Options.RateLimits.
 func RateLimits(settings configs.Settings) store.Opener {
 	url := settings.RateLimitStore
 	config := redisstore.Config{URL: string(url.Bytes()), Mode: redisstore.Mode(url.RedisMode())}
@@ -105,7 +105,7 @@ func openLocks(settings configs.Settings, options store.Options) (store.Store, e
 	return nil, errors.New("missing; get the settings from configs.Load")
 }
 
-// locksTLS returns the TLS settings for a Redis store, unless they're meant only for another server.
+// locksTLS returns the TLS settings for the Redis lock store, or nil if they're meant only for another Redis server.
 func locksTLS(settings configs.Settings) *tls.Config {
 	anotherHasTLS := settings.AuditHistory.URL.Scheme == configs.SchemeRediss || settings.RateLimitStore.Scheme == configs.SchemeRediss
 	if settings.Store.Scheme != configs.SchemeRediss && anotherHasTLS {

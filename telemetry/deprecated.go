@@ -1,4 +1,4 @@
-// Package telemetry has the parts of the gateway's metrics and traces.
+// Package telemetry provides the building blocks of the gateway's metrics and traces.
 //
 // Deprecated: Pass your registry and your tracer provider to gateway.New.
 package telemetry
@@ -17,58 +17,58 @@ import (
 	"github.com/project-locks/gateway/lockcore/store"
 )
 
-// Operations of requests that aren't for a lock.
+// Operation labels for requests other than lock requests.
 const (
 	Forward = telemetry.Forward
 	None    = telemetry.None
 )
 
 type (
-	// Answer has the labels of a request.
+	// Answer holds a request's metric labels.
 	Answer = telemetry.RequestLabels
 	// Requests counts requests.
 	Requests = telemetry.Requests
 	// Refusals counts requests over the quota.
 	Refusals = telemetry.Refusals
-	// Store measures a store.
+	// Store collects store metrics.
 	Store = telemetry.Store
-	// Tracing records spans, unless it's nil.
+	// Tracing records spans. A nil *Tracing records nothing.
 	Tracing = telemetry.Tracing
 )
 
-// NewRegistry returns a registry with the metrics of the process.
+// NewRegistry returns a registry that includes the process metrics.
 func NewRegistry() *prometheus.Registry { return telemetry.NewRegistry() }
 
 // Handler serves the metrics of a registry.
 func Handler(r *prometheus.Registry) http.Handler { return telemetry.Handler(slog.Default(), r) }
 
-// NewRequests returns counters of requests. The expected ones start at 0.
+// NewRequests returns request counters, with the expected label sets initialized to 0.
 func NewRequests(expected ...Answer) *Requests { return telemetry.NewRequests(expected...) }
 
 // NewRefusals returns counters of requests over the quota.
 func NewRefusals(now func() time.Time) *Refusals { return telemetry.NewRefusals(now) }
 
-// NewStore measures the store behind a circuit breaker.
+// NewStore instruments the store behind a circuit breaker.
 func NewStore(b *store.CircuitBreaker, t *Tracing) *Store { return telemetry.NewStore(b, t) }
 
-// NewBatches measures the batches of a store.
+// NewBatches returns a collector for a store's batch statistics.
 func NewBatches(read func() store.BatchStats) prometheus.Collector { return telemetry.NewBatches(read) }
 
-// NewPolicy measures a policy file.
+// NewPolicy returns a collector for a policy file's status.
 func NewPolicy(read func() policy.Status) prometheus.Collector { return telemetry.NewPolicy(read) }
 
-// NewKeySet measures a key set.
+// NewKeySet returns a collector for a key set's status.
 func NewKeySet(read func() auth.KeyURLStatus) prometheus.Collector { return telemetry.NewKeySet(read) }
 
-// NewForwarding measures the requests that were forwarded without being counted.
+// NewForwarding returns a collector for the number of requests forwarded without being counted.
 func NewForwarding(read func() int64) prometheus.Collector { return telemetry.NewForwarding(read) }
 
-// NewAudit measures the lost lines of an audit log.
+// NewAudit returns a collector for the number of lost audit log lines.
 func NewAudit(lost func() uint64) prometheus.Collector {
 	return telemetry.NewAudit(func() error { return nil }, lost)
 }
 
-// NewBuild reports the version of the program.
+// NewBuild returns a collector that reports the program's version.
 func NewBuild(version, revision, goVersion string) prometheus.Collector {
 	return telemetry.NewBuild(version, revision, goVersion)
 }
