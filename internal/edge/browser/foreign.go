@@ -7,15 +7,15 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// IsForeign reports whether a page of another origin has made the browser send a request to this host.
+// IsForeign reports whether a request to host was initiated by a page on another origin.
 //
-// It decides as http.CrossOriginProtection does. But that exempts every GET, with which a page could open a WebSocket
-// as its visitor, or use up their credits. Here, only a navigation is exempt, so that links work.
+// It follows http.CrossOriginProtection, but exempts only navigations (so that links work) rather than every GET.
+// Otherwise a page could open a WebSocket as its visitor or use up their credits.
 func IsForeign(h *fasthttp.RequestHeader, host string) bool {
 	switch string(h.Peek("Sec-Fetch-Site")) {
 	case "same-origin", "none":
 		return false
-	case "": // browsers send it only over HTTPS and to localhost
+	case "": // browsers send this header only over HTTPS or to localhost
 		origin := string(h.Peek(fasthttp.HeaderOrigin))
 		parsed, err := url.Parse(origin)
 		isOwn := err == nil && parsed.Host != "" && strings.EqualFold(parsed.Host, host)
@@ -24,7 +24,7 @@ func IsForeign(h *fasthttp.RequestHeader, host string) bool {
 	return !isNavigation(h)
 }
 
-// isNavigation reports whether a request loads a page, and the API will take it for a plain GET.
+// isNavigation reports whether a request is a page load that the API will treat as a plain GET.
 func isNavigation(h *fasthttp.RequestHeader) bool {
 	return h.IsGet() && string(h.Peek("Sec-Fetch-Mode")) == "navigate" && !WantsWebSocket(h) && !OverridesMethod(h)
 }

@@ -9,12 +9,12 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// OverridesMethod reports whether a framework might run the request with another method. It reads the headers as they
-// were sent, so it's safe while an upload adds trailers to the parsed ones.
+// OverridesMethod reports whether the request carries a method override that a framework might honor. It reads the raw
+// headers, so it's safe to call while an upload is adding trailers to the parsed ones.
 func OverridesMethod(h *fasthttp.RequestHeader) bool {
 	var buffer [64]byte
 	for line := range bytes.Lines(h.RawHeaders()) {
-		if first := line[0] | 0x20; 'a' <= first && first < 'x' { // most names begin with another letter
+		if first := line[0] | 0x20; 'a' <= first && first < 'x' { // fast path: override headers start with X
 			continue
 		}
 
@@ -28,14 +28,15 @@ func OverridesMethod(h *fasthttp.RequestHeader) bool {
 	return hasMethodField(query)
 }
 
-// hasMethodField reports whether a framework might find the parameter _method in a query.
+// hasMethodField reports whether a framework might find a _method parameter in query.
 func hasMethodField(query []byte) bool {
 	var buffer [64]byte
 	for parameter := range bytes.FieldsFuncSeq(query, func(r rune) bool { return r == '&' || r == ';' }) {
 		name, _, _ := bytes.Cut(parameter, []byte("="))
 		name = fasthttp.AppendUnquotedArg(buffer[:0], name)
 
-		// PHP skips spaces before a name, ends it at a NUL, and reads a dot as an underscore. Others drop brackets.
+		// PHP skips leading spaces, truncates the name at a NUL and treats a dot as an underscore. Other frameworks
+		// drop brackets.
 		name = bytes.TrimLeft(name, " []")
 		if end := bytes.IndexAny(name, "[]\x00"); end >= 0 {
 			name = name[:end]

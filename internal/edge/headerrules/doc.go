@@ -1,3 +1,3 @@
-// Package headerrules says who may set which header of a request, and adds the fixed headers to a response. Those are
-// the policy's response_headers.
+// Package headerrules defines who may set each request header. It also adds the policy's response_headers, called fixed
+// headers here, to responses.
 package headerrules

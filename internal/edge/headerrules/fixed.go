@@ -9,8 +9,8 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// The gateway's and a hook's headers come first, then the fixed ones, and then the API's. So the proxy drops the API's
-// headers that IsFixed reports, and AddFixed fills in what the response still lacks.
+// Headers set by the gateway or a hook take precedence over fixed headers, which take precedence over the API's. The
+// proxy therefore drops any API header for which IsFixed is true, and AddFixed fills in those that are still missing.
 
 // AddFixed adds each fixed header that the response doesn't have yet.
 func AddFixed(to *fasthttp.ResponseHeader, p *policy.Policy) {

@@ -11,15 +11,15 @@ import (
 	"github.com/valyala/fasthttp"
 )
 
-// fasthttp keeps a request's cookies only in parsed form. That strips the quotes around a value, and drops a cookie with
-// another quote or a backslash, such as one with JSON. This file keeps both from changing what the API gets.
+// fasthttp stores request cookies only in parsed form. Parsing strips the quotes around a value and drops cookies that
+// contain other quotes or backslashes, such as JSON values. This file keeps those changes from reaching the API.
 
 const unparsable = `"\`
 
 var percentEncoder = strings.NewReplacer(`"`, "%22", `\`, "%5C")
 
-// parsableCookies percent-encodes the characters for which fasthttp would drop a cookie. A hook couldn't delete or replace
-// a cookie that the copy lacks.
+// parsableCookies percent-encodes the characters that would make fasthttp drop a cookie. Otherwise hooks couldn't
+// delete or replace that cookie.
 func parsableCookies(header []byte) []byte {
 	if !bytes.ContainsAny(header, unparsable) {
 		return header
@@ -39,13 +39,13 @@ func parsableCookies(header []byte) []byte {
 	return []byte(strings.Join(cookies, ";"))
 }
 
-// mergeCookies returns the Cookie header for the API. sent has the request's header lines, and before and after have those
-// of the hooks' copy. The cookies whose names no hook has touched come first, exactly as they were sent.
+// mergeCookies returns the Cookie header to send to the API. sent holds the original header lines; before and after
+// hold the copy's lines before and after the hooks ran. Cookies that no hook touched come first, exactly as sent.
 func mergeCookies(sent, before, after []byte) []byte {
 	original, updated := cookiesByName(before), cookiesByName(after)
 	changed := map[string]bool{}
 	for name := range original {
-		changed[name] = true // it was deleted, unless the next loop finds it
+		changed[name] = true // deleted, unless the next loop finds it
 	}
 	for name := range updated {
 		changed[name] = !slices.Equal(original[name], updated[name])
@@ -65,7 +65,7 @@ func mergeCookies(sent, before, after []byte) []byte {
 	return bytes.Join(merged, []byte("; "))
 }
 
-// cookiesByName sorts the cookies of each name, because fasthttp changes their order when it deletes another.
+// cookiesByName groups cookies by name. It sorts each group because fasthttp reorders cookies when one is deleted.
 func cookiesByName(lines []byte) map[string][]string {
 	all := map[string][]string{}
 	for name, cookie := range cookiesIn(lines) {
@@ -78,7 +78,7 @@ func cookiesByName(lines []byte) map[string][]string {
 	return all
 }
 
-// cookiesIn returns the name and the whole text of each cookie in header lines. A cookie without = has an empty name.
+// cookiesIn yields the name and full text of each cookie in the header lines. A cookie without "=" has an empty name.
 func cookiesIn(lines []byte) iter.Seq2[[]byte, []byte] {
 	return func(yield func(name, cookie []byte) bool) {
 		for header, cookies := range headersIn(lines) {
@@ -97,7 +97,8 @@ func cookiesIn(lines []byte) iter.Seq2[[]byte, []byte] {
 	}
 }
 
-// restoreCookies gives a Cookie header that the hooks have changed its other cookies back. sent has the request's header lines.
+// restoreCookies restores untouched cookies to their original form if the hooks changed the Cookie header. sent holds
+// the original header lines.
 func (r *result) restoreCookies(sent []byte) {
 	for i, h := range r.added {
 		if isNamed(h.Name, fasthttp.HeaderCookie) {
@@ -108,8 +109,8 @@ func (r *result) restoreCookies(sent []byte) {
 
 func setsCookie(h Header) bool { return isNamed(h.Name, fasthttp.HeaderSetCookie) }
 
-// isSessionLocal reports whether a local belongs to Fiber's session store, which keeps the id of a new session there, and
-// prefers it to the cookie. The key's type isn't exported.
+// isSessionLocal reports whether a c.Locals key belongs to Fiber's session store. The store saves a new session's ID
+// under that key and prefers it to the cookie. The key's type is unexported, hence the reflection.
 func isSessionLocal(key any) bool {
 	return key != nil && reflect.TypeOf(key).PkgPath() == "github.com/gofiber/fiber/v2/middleware/session"
 }

@@ -15,20 +15,20 @@ import (
 	"github.com/project-locks/gateway/internal/transport/clientconn"
 )
 
-// Head is what hooks get to see of a request. They get a copy, so it may share the request's memory.
+// Head is the part of a request that hooks can see. It may share the request's memory, because hooks receive a copy.
 type Head struct {
 	Method  string
-	Target  []byte // the path and the query, as they were sent
+	Target  []byte // path and query, as sent
 	Host    []byte
 	Headers []byte // lines like "Name: value\r\n"
-	Length  int    // length of the body in bytes; 0 if there is none, and -1 if it's chunked
+	Length  int    // body length in bytes; 0 if there is no body, -1 if chunked
 
 	Client  netip.Addr
 	IsHTTPS bool
 }
 
-// newCall returns a call without hooks, for a copy of the head. It has the locals and the response headers of the request's
-// earlier call.
+// newCall returns a call that holds a copy of head and has no hooks yet. It inherits the locals and response headers
+// from the FindCredential call, if there was one.
 func (r *Request) newCall(head *Head) *call {
 	k := &call{set: r.set, method: head.Method}
 	k.conn.client = net.TCPAddr{IP: head.Client.AsSlice()}
@@ -55,7 +55,7 @@ func (r *Request) newCall(head *Head) *call {
 
 	if r.credentialCtx != nil {
 		r.credentialCtx.VisitUserValuesAll(func(key, value any) {
-			if !r.search.HidCookies || !isSessionLocal(key) { // a filter would save that new session over the real one
+			if !r.search.HidCookies || !isSessionLocal(key) { // a filter would overwrite the real session with the new one
 				k.copy.SetUserValue(key, value)
 			}
 		})
@@ -69,7 +69,8 @@ func copyTarget(to *fasthttp.Request, head *Head) {
 	to.Header.SetHostBytes(head.Host)
 	to.Header.SetRequestURIBytes(head.Target)
 
-	// fasthttp can't parse every host that the gateway forwards. A hook would then see no path and no query.
+	// fasthttp can't parse every host that the gateway accepts. If parsing fails, set the URI's parts directly so that
+	// hooks still see the path and query.
 	uri := to.URI()
 	path, query, _ := bytes.Cut(head.Target, []byte("?"))
 	if !bytes.Equal(uri.PathOriginal(), path) || !bytes.Equal(uri.QueryString(), query) {
@@ -82,12 +83,12 @@ func copyTarget(to *fasthttp.Request, head *Head) {
 	}
 }
 
-// copyHeaders adds the lines to a header, in a way that lets no value of the client survive a hook's Set or Del.
+// copyHeaders copies header lines into to, ensuring that no client-supplied value can survive a hook's Set or Del.
 func (s *Set) copyHeaders(to *fasthttp.RequestHeader, lines []byte) {
 	var buffer [64]byte
 	var misspelled [][]byte
 	for name, value := range headersIn(lines) {
-		// Set replaces only the first line with a name, so make sure that there is no second one. fasthttp joins cookies itself.
+		// Set replaces only the first occurrence of a header, so merge repeats into one line. fasthttp merges cookies itself.
 		normalized := clientconn.NormalizeHeader(buffer[:0], name)
 		_, isSettable := s.headers[string(normalized)]
 		if string(normalized) == "cookie" {
@@ -103,8 +104,9 @@ func (s *Set) copyHeaders(to *fasthttp.RequestHeader, lines []byte) {
 		}
 	}
 
-	// Many servers read X_Debug as X-Debug, so a hook that deletes the latter has to remove the former. But a Del leaves a trace
-	// only if the header exists. So add it, without the value, which the hook must not take for that of a trusted proxy.
+	// Many servers treat X_Debug as X-Debug, so deleting X-Debug must remove both. A Del is detectable only if the
+	// header exists, so add X-Debug as a placeholder. Leave it empty so that a hook can't mistake the client's value
+	// for a trusted proxy's.
 	for _, name := range misspelled {
 		if usual := string(bytes.Map(dashForPunctuation, name)); len(to.PeekAll(usual)) == 0 {
 			to.Add(usual, "")
@@ -113,7 +115,7 @@ func (s *Set) copyHeaders(to *fasthttp.RequestHeader, lines []byte) {
 }
 
 func isOddPunctuation(c rune) bool {
-	isLetter := 'a' <= c|0x20 && c|0x20 <= 'z' // c|0x20 is the lower case of an ASCII letter
+	isLetter := 'a' <= c|0x20 && c|0x20 <= 'z' // c|0x20 lowercases an ASCII letter
 	return !isLetter && c != '-' && (c < '0' || c > '9')
 }
 
@@ -138,7 +140,7 @@ func headersIn(lines []byte) iter.Seq2[[]byte, []byte] {
 
 var errHeadOnly = errors.New("hooks get only the head of a request")
 
-// absentBody stands for the body of the request, and notes whether a hook has tried to read it.
+// absentBody stands in for the request body and records whether a hook tried to read it.
 type absentBody struct{ wasRead bool }
 
 func (b *absentBody) Read([]byte) (int, error) {
@@ -146,7 +148,8 @@ func (b *absentBody) Read([]byte) (int, error) {
 	return 0, errHeadOnly
 }
 
-// deadConn stands for the client's connection. With the real one, a late hook could write into the next response.
+// deadConn stands in for the client connection. With the real one, a hook that outlives its request could write into
+// the next response.
 type deadConn struct{ client net.TCPAddr }
 
 func (c *deadConn) RemoteAddr() net.Addr           { return &c.client }
@@ -158,7 +161,7 @@ func (*deadConn) SetDeadline(time.Time) error      { return errHeadOnly }
 func (*deadConn) SetReadDeadline(time.Time) error  { return errHeadOnly }
 func (*deadConn) SetWriteDeadline(time.Time) error { return errHeadOnly }
 
-// secureConn has the methods by which fasthttp recognizes TLS, so that c.Protocol() is https.
+// secureConn adds the methods that fasthttp uses to detect TLS, so that c.Protocol() returns "https".
 type secureConn struct{ *deadConn }
 
 func (secureConn) Handshake() error                     { return nil }

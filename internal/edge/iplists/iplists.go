@@ -1,5 +1,5 @@
-// Package iplists decides which of the policy's lists of IP addresses apply to a request, and which one refuses it.
-// Admission and gateway policy explain share it.
+// Package iplists determines which of the policy's IP lists apply to a request and which one, if any, refuses it. Both
+// admission and "gateway policy explain" use it.
 package iplists
 
 import (
@@ -9,12 +9,13 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// Lists are the lists that a request has to pass. Each may be nil.
+// Lists holds the IP lists that apply to a request. Any of them may be nil.
 type Lists struct {
 	Blocked, Route, Project *policy.IPList
 }
 
-// OfProject returns the list that binds a project's credentials of one role. Its users and visitors can be anywhere.
+// OfProject returns the project's IP allowlist for the given role. Only service-role keys are restricted, since users
+// and visitors can connect from anywhere.
 func OfProject(project *policy.Project, role auth.Kind) *policy.IPList {
 	if role != auth.ServiceRole {
 		return nil
@@ -22,7 +23,7 @@ func OfProject(project *policy.Project, role auth.Kind) *policy.IPList {
 	return project.AllowedIPs
 }
 
-// Verdict says which list refuses an address.
+// Verdict identifies the list, if any, that refuses an address.
 type Verdict int
 
 // The verdicts, in the order in which the lists are checked.

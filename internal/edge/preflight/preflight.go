@@ -1,7 +1,7 @@
-// Package preflight decides whether a request is a CORS preflight, and what its route does with it.
+// Package preflight determines whether a request is a CORS preflight and how its route handles it.
 //
-// A browser sends a preflight without a credential, so a route that needs one has to make an exception. Anyone can
-// send the same headers, so the exception is as narrow as it can be.
+// Browsers send preflights without credentials, so authenticated routes must make an exception for them. Anyone can
+// send the same headers, so the exception is kept as narrow as possible.
 package preflight
 
 import (
@@ -11,26 +11,27 @@ import (
 	"github.com/project-locks/gateway/internal/edge/browser"
 )
 
-// Kind says how far a request counts as a preflight.
+// Kind classifies a request for preflight handling.
 type Kind int
 
 const (
-	// None is the kind of ordinary requests.
+	// None is an ordinary request.
 	None Kind = iota
 
-	// Lookalike asks about a method, but has a fence, a body or no origin, so no browser has sent it. It's checked like
-	// any request. Only the gateway's status counts it as a preflight, because the API may answer it as one.
+	// Lookalike resembles a preflight but can't be from a browser, because it has a fence, a body or no Origin. It's
+	// checked like any other request. Only the gateway's status counts it as a preflight, because the API may treat it
+	// as one.
 	Lookalike
 
-	// AnswerOnly is a preflight with a method override or an upgrade. The gateway can answer it, but must not forward it
-	// unchecked, because the API might take it for another request.
+	// AnswerOnly is a preflight with a method override or an upgrade. The gateway can answer it but must not forward it
+	// unchecked, because the API might mistake it for another request.
 	AnswerOnly
 
 	// Forwardable is a preflight that the API can't mistake for another request.
 	Forwardable
 )
 
-// KindOf returns the kind of a request. Don't call it during an upload, which may be adding trailers to the headers.
+// KindOf classifies a request. Don't call it during an upload, which may be adding trailers to the headers.
 func KindOf(h *fasthttp.RequestHeader, hasFence bool) Kind {
 	switch {
 	case !h.IsOptions() || len(h.Peek(fasthttp.HeaderAccessControlRequestMethod)) == 0:
@@ -46,19 +47,19 @@ func KindOf(h *fasthttp.RequestHeader, hasFence bool) Kind {
 // Action is what a route does with a request.
 type Action int
 
-// The actions of a route.
+// The possible actions.
 const (
-	Check   Action = iota // check its credential and count it, like any request
-	Answer                // check only its origin, and respond without the API
-	Forward               // forward it without a credential, and count it for no project
+	Check   Action = iota // authenticate and count it like any other request
+	Answer                // check only its origin and respond without calling the API
+	Forward               // forward it without authenticating it or charging a project
 )
 
-// At returns what a route does with a request of this kind.
+// At returns the action that route takes for a request of this kind.
 func (k Kind) At(route *policy.Route) Action {
 	switch {
 	case k == None || k == Lookalike:
 		return Check
-	case route.CORS.Value != nil: // also with auth: deny, so that a page gets to read its 403
+	case route.CORS.Value != nil: // even with auth: deny, so that the page can read its 403
 		return Answer
 	case k == Forwardable && route.Preflight == policy.PreflightForward && route.Auth != policy.AuthDeny:
 		return Forward

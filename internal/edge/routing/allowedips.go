@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// hasOtherIPs reports whether the allowed_ips of a admits an address that the one of b refuses.
+// hasOtherIPs reports whether a admits an IP address that b refuses.
 func (a *access) hasOtherIPs(b *access) bool {
 	switch {
 	case b.ips == nil, a.ips == b.ips:
@@ -15,7 +15,7 @@ func (a *access) hasOtherIPs(b *access) bool {
 		return true
 	}
 
-	// Requests compare routes too, and can't afford to go through long lists.
+	// Cache the result: routes are also compared at request time, when scanning long lists would be too slow.
 	isCovered, isKnown := a.coveredBy.Load(b.ips)
 	if !isKnown {
 		isCovered = b.ips.Covers(a.ips)
@@ -24,7 +24,7 @@ func (a *access) hasOtherIPs(b *access) bool {
 	return !isCovered.(bool) //nolint:errcheck,forcetypeassert // the map has nothing else
 }
 
-// checksBeyond names the fields in which a weaker route has to equal r, for advice.
+// checksBeyond returns the policy fields that weaker must copy from r, for use in a warning.
 func (r *Route) checksBeyond(weaker *Route) string {
 	if weaker.access.hasOtherIPs(r.access) {
 		return "auth and allowed_ips"
@@ -32,8 +32,7 @@ func (r *Route) checksBeyond(weaker *Route) string {
 	return "auth"
 }
 
-// droppedListWarning warns if r takes requests from a pattern with allowed_ips, and admits other addresses without
-// saying so.
+// droppedListWarning warns if r shadows a pattern that has allowed_ips and implicitly admits addresses outside that list.
 func (t *Table) droppedListWarning(r *Route) *Warning {
 	if r.AllowedIPs.From == r.Prefix {
 		return nil
@@ -49,8 +48,8 @@ func (t *Table) droppedListWarning(r *Route) *Warning {
 		"add the same list, or allowed_ips: any if that is intended", displayPath(path), pattern.Name())}
 }
 
-// PreflightIPs returns the allowed_ips for a preflight that the gateway answers. It's that of the request that the browser
-// asks about, whose pattern may have another list than the plain route with cors.
+// PreflightIPs returns the allowed_ips for a preflight that the gateway answers itself. It uses the route of the actual
+// request, which may be a pattern with a different list than the plain route that sets cors.
 func (t *Table) PreflightIPs(method, path string) policy.Inherited[*policy.IPList] {
 	if asked, err := t.Match(&Request{Method: method, Path: path}); err == nil {
 		return asked.AllowedIPs

@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routekey"
 )
 
-// Patterns are matched against the path that the client sends. So they guard nothing if strip_prefix or a path in
-// upstream lets a client reach the same paths of the upstream under another prefix.
+// Patterns are matched against the path that the client sends. A client can therefore bypass them if strip_prefix or a
+// path in the upstream URL exposes the same upstream paths under another prefix.
 
 // entrance is a route that forwards requests, with its paths as the upstream sees them.
 type entrance struct {
@@ -22,7 +22,7 @@ func entranceOf(r *Route) entrance {
 	return entrance{r, routekey.Key{Segments: slices.Concat(routekey.Split(r.Target.Path), kept), IsExact: r.key.IsExact}}
 }
 
-// sentAs returns the path that a client sends to reach one of the entrance's paths at the upstream.
+// sentAs maps an upstream path back to the path that a client would send to reach it through e.
 func (e entrance) sentAs(atUpstream []string) routekey.Key {
 	kept := atUpstream[len(routekey.Split(e.route.Target.Path)):]
 	return routekey.Key{Segments: slices.Concat(routekey.Split(e.route.Stripped), kept)}
@@ -42,8 +42,8 @@ func (t *Table) entrances() map[string][]entrance {
 	return byHost
 }
 
-// otherEntrance describes the mistake if r is a pattern whose paths can also be reached under another prefix, and otherwise
-// returns "".
+// otherEntrance returns an error message if r is a pattern whose paths are also reachable under another prefix.
+// Otherwise it returns "".
 func (t *Table) otherEntrance(r *Route, byHost map[string][]entrance) string {
 	if !r.IsPattern() {
 		return ""
@@ -72,13 +72,15 @@ func (t *Table) otherEntrance(r *Route, byHost map[string][]entrance) string {
 	return ""
 }
 
-// guards reports whether a pattern has a say about a path that it matches. It has none if a plain route within it has that path.
+// guards reports whether pattern applies to a path that it matches. It doesn't if a plain route nested in the pattern
+// covers the path.
 func (t *Table) guards(pattern *Route, path string) bool {
 	plain := t.Covering(path)
 	return plain == pattern.Base || !pattern.key.Contains(&plain.key)
 }
 
-// leadsTo reports whether a path belongs to a plain route, at least with a suffix, which a longer plain route wouldn't cover.
+// leadsTo reports whether path resolves to the given plain route, either as is or with a suffix such as .json, which
+// sidesteps a longer plain route.
 func (t *Table) leadsTo(path string, plain *Route) bool {
 	return t.Covering(path) == plain || t.Covering(path+".json") == plain
 }

@@ -6,7 +6,7 @@ import (
 	"strings"
 )
 
-// FiltersBeyond returns the route's filters that aren't among the given ones.
+// FiltersBeyond returns the route's filters that aren't in names.
 func (r *Route) FiltersBeyond(names []string) (beyond []string) {
 	for _, name := range r.Filters.Value {
 		if !slices.Contains(names, name) {
@@ -16,8 +16,8 @@ func (r *Route) FiltersBeyond(names []string) (beyond []string) {
 	return beyond
 }
 
-// droppedFiltersWarning warns if r takes requests from a pattern, and lacks its filters. Only those of plain routes are inherited,
-// which is easy to overlook.
+// droppedFiltersWarning warns if r shadows a pattern but lacks its filters. It's easy to overlook that filters are
+// inherited only from plain routes.
 func (t *Table) droppedFiltersWarning(r *Route) *Warning {
 	saysNone := r.Filters.From == r.Prefix && len(r.Filters.Value) == 0
 	if saysNone {
@@ -32,8 +32,8 @@ func (t *Table) droppedFiltersWarning(r *Route) *Warning {
 		displayPath(path), pattern.Name(), strings.Join(pattern.FiltersBeyond(r.Filters.Value), ", "))}
 }
 
-// shadowedBy returns a pattern from which r takes requests, and a path of those. It considers only the patterns that
-// isWanted accepts, and returns nil if there is none.
+// shadowedBy returns a pattern that r shadows and a sample path on which it does so. It considers only patterns that
+// satisfy isWanted, and returns nil if there are none.
 func (t *Table) shadowedBy(r *Route, isWanted func(*Route) bool) (pattern *Route, path string) {
 	if !t.HasPatterns() || r.Prefix == "" {
 		return nil, ""

@@ -7,12 +7,12 @@ import (
 	"github.com/project-locks/gateway/internal/edge/routekey"
 )
 
-// patternTree has the patterns of a policy, by the segments of their paths.
+// patternTree indexes a policy's patterns by path segment.
 type patternTree struct {
-	patterns []*Route                // those whose paths end here
-	children map[string]*patternTree // keyed by the next name, in lower case
+	patterns []*Route                // patterns whose paths end at this node
+	children map[string]*patternTree // keyed by the next segment, in lower case
 	wildcard *patternTree
-	longest  int // length of the longest key of children
+	longest  int // length of the longest key in children
 }
 
 func (t *patternTree) add(r *Route) {
@@ -22,7 +22,7 @@ func (t *patternTree) add(r *Route) {
 	t.patterns = append(t.patterns, r)
 }
 
-// below returns the node for a further segment, and creates it if necessary.
+// below returns the child node for segment, creating it if necessary.
 func (t *patternTree) below(segment string) *patternTree {
 	if segment == routekey.Wildcard {
 		if t.wildcard == nil {
@@ -42,14 +42,14 @@ func (t *patternTree) below(segment string) *patternTree {
 	return t.children[name]
 }
 
-// pathMatch is a way in which an upstream might read a path as that of a node's patterns, or as one below it.
+// pathMatch records that some reading of a path ends at or passes through a node.
 type pathMatch struct {
 	node       *patternTree
-	endsHere   bool // false if the path goes on
-	dropSuffix bool // true if the upstream has to take the end of the last name for a format, as in render.json
+	endsHere   bool // false if the path continues below node
+	dropSuffix bool // true if the match depends on dropping a format suffix, as in render.json
 }
 
-// route returns the node's pattern that a request with this method would belong to, or nil.
+// route returns the node's best matching pattern for method, or nil.
 func (m pathMatch) route(method string) (best *Route) {
 	for _, r := range m.node.patterns {
 		matches := r.key.Takes(method) && (m.endsHere || !r.key.IsExact)
@@ -60,12 +60,11 @@ func (m pathMatch) route(method string) (best *Route) {
 	return best
 }
 
-// maxVisits bounds the work for one path. Ordinary paths need a few visits for each segment.
+// maxVisits limits the node visits per path. Typical paths need only a few per segment.
 const maxVisits = 2048
 
-// appendMatches appends all matches that the steps can lead to. Like Tree.follows, it tracks the nodes that can have
-// been reached, so it needn't list the readings, whose number doubles with each optional step. ok is false if even that
-// is too much work.
+// appendMatches appends every match that steps can reach. Like Tree.stepsReach, it tracks the set of reachable nodes
+// instead of enumerating readings, whose number doubles with each optional step. ok is false if it exceeds maxVisits.
 func (t *patternTree) appendMatches(all []pathMatch, steps []step) (_ []pathMatch, ok bool) {
 	all = t.appendOwnMatches(all, markEnds(steps), len(steps) > 0)
 
@@ -77,7 +76,7 @@ func (t *patternTree) appendMatches(all []pathMatch, steps []step) (_ []pathMatc
 			return all, false
 		}
 
-		kept := before // reached[kept:] remains after this step
+		kept := before // only reached[kept:] survives this step
 		if s.optional {
 			kept = 0
 		}
@@ -101,7 +100,7 @@ func (t *patternTree) appendMatches(all []pathMatch, steps []step) (_ []pathMatc
 	return all, true
 }
 
-// child returns the node for a name in any letter case, or nil.
+// child returns the child that matches name case-insensitively, or nil.
 func (t *patternTree) child(name string) *patternTree {
 	if !t.mayHave(name) {
 		return nil
@@ -109,10 +108,10 @@ func (t *patternTree) child(name string) *patternTree {
 	return lookUp(t.children, name)
 }
 
-// mayHave reports whether a name is short enough to be that of a child. A letter that folds to ASCII has up to three bytes.
+// mayHave reports whether name is short enough to match a child. A letter that folds to ASCII can take up to three bytes.
 func (t *patternTree) mayHave(name string) bool { return len(name) <= 3*t.longest }
 
-// appendOwnMatches appends the matches at t of a path that may end there, or go on, or both.
+// appendOwnMatches appends t's matches for a path that may end at t, continue below it, or both.
 func (t *patternTree) appendOwnMatches(all []pathMatch, mayEnd, mayGoOn bool) []pathMatch {
 	if mayEnd {
 		all = appendNew(all, pathMatch{node: t, endsHere: true})
@@ -123,7 +122,8 @@ func (t *patternTree) appendOwnMatches(all []pathMatch, mayEnd, mayGoOn bool) []
 	return all
 }
 
-// appendMatchesWithoutSuffix appends the matches of a path that ends before one of the dots in its last name, which follows t.
+// appendMatchesWithoutSuffix appends the matches found by truncating name at each of its dots. name is the path's last
+// segment and t is the node before it.
 func (t *patternTree) appendMatchesWithoutSuffix(all []pathMatch, name string) []pathMatch {
 	for i := 0; i < len(name) && t.mayHave(name[:i]); i++ {
 		if name[i] != '.' {

@@ -10,7 +10,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
-// maxDecodings is how many levels of percent-encoding a path may have. More are treated as an attack.
+// maxDecodings is the maximum depth of nested percent-encoding in a path. Anything deeper is treated as an attack.
 const maxDecodings = 8
 
 // decodeFully returns a segment as the most lenient upstream would read it. ok is false if it has too many levels of
@@ -37,8 +37,8 @@ func decodeFully(segment string) (_ string, ok bool) {
 	return "", false
 }
 
-// nextName returns the first name in a path, and the rest. Like the most lenient upstream, it skips empty segments,
-// and drops a name's parameters and trailing dots. The name is "" at the end of the path.
+// nextName returns a path's first segment and the remainder. Like the most lenient upstream, it skips empty segments
+// and strips parameters and trailing dots. name is "" at the end of the path.
 func nextName(path string) (name, rest string) {
 	for name == "" && path != "" {
 		name, path, _ = strings.Cut(path, "/")
@@ -59,8 +59,8 @@ func dropControls(r rune) rune {
 	return r
 }
 
-// toASCII replaces what some upstreams take for ASCII: backslashes, look-alikes such as full-width
-// characters, and overlong UTF-8.
+// toASCII normalizes a path as some upstreams do. It converts overlong UTF-8 and look-alikes, such as full-width
+// characters, to ASCII, and backslashes to slashes.
 func toASCII(path string) string {
 	if !strings.ContainsFunc(path, func(r rune) bool { return r == '\\' || r >= utf8.RuneSelf }) {
 		return path
@@ -89,15 +89,15 @@ func isASCII(text []byte) bool {
 	return len(text) > 0 && !slices.ContainsFunc(text, func(c byte) bool { return c >= utf8.RuneSelf })
 }
 
-// overlong decodes the start of text if that is an ASCII character in an overlong UTF-8 form, of two to six bytes.
-// Otherwise size is 0.
+// overlong decodes an overlong UTF-8 encoding (two to six bytes) of an ASCII character at the start of text. size is 0
+// if there is none.
 func overlong(text string) (c byte, size int) {
 	size = bits.LeadingZeros8(^text[0]) // leading ones in the first byte
 	if size < 2 || size > 6 || len(text) < size {
 		return 0, 0
 	}
 
-	// Decode it like any UTF-8 sequence: the first byte's remaining bits, then six bits of each further byte.
+	// Decode as usual for UTF-8: the first byte's remaining bits, then six bits from each continuation byte.
 	value := uint32(text[0]) & (0x7f >> size)
 	for _, next := range []byte(text[1:size]) {
 		if next&0xc0 != 0x80 {
@@ -133,8 +133,7 @@ func decodeEscapes(path string) string {
 	return string(b)
 }
 
-// unhex parses an escape at the start of text: the prefix, in any letter case, and then the given number of hexadecimal
-// digits.
+// unhex parses an escape at the start of text: a case-insensitive prefix followed by the given number of hex digits.
 func unhex(text, prefix string, digits int) (value rune, ok bool) {
 	end := len(prefix) + digits
 	if len(text) < end || !strings.EqualFold(text[:len(prefix)], prefix) {
