@@ -44,14 +44,14 @@ func (r reply) isAfter(other reply) bool {
 // must call endRefill afterwards.
 func (b *block) startRefill(now time.Time) int64 {
 	perSecond := b.rate.perSecond(now)
-	wanted := min(perSecond, ratelimit.LargestBlock(b.limit, b.latest.quota.Used))
-	isHalfEmpty := 2*b.left < wanted
+	target := min(perSecond, ratelimit.LargestBlock(b.limit, b.latest.quota.Used))
+	isHalfEmpty := 2*b.left < target
 	if perSecond < busyRate || !isHalfEmpty || b.isRefilling {
 		return 0
 	}
 
 	b.isRefilling = true
-	return wanted - b.left
+	return target - b.left
 }
 
 // endRefill ends a refill; err is the error of the call to the store. The store may have counted a refill that failed,

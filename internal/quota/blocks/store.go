@@ -121,7 +121,7 @@ func (s *Store) expire(k key, b *block) {
 		return
 	}
 
-	s.returnRest(k, b)
+	s.returnUnused(k, b)
 	isBusy := b.rate.perSecond(time.Now()) >= busyRate
 	if isBusy || b.isRefilling { // the requests that a running refill gets will have to be returned later
 		b.expiry.Reset(lifetime)
@@ -130,9 +130,9 @@ func (s *Store) expire(k key, b *block) {
 	}
 }
 
-// returnRest empties a block, and then tells the store in the background. It never tries twice: the store may have
+// returnUnused empties a block, and then tells the store in the background. It never tries twice: the store may have
 // applied the first attempt, and would then take back requests that were admitted.
-func (s *Store) returnRest(k key, b *block) {
+func (s *Store) returnUnused(k key, b *block) {
 	rest := ratelimit.Peek(k.project, ratelimit.Requests)
 	rest.Unused, rest.CountedIn = b.empty()
 	if rest.Unused == 0 {
@@ -152,7 +152,7 @@ func (s *Store) Close() error {
 	s.closed = true
 	for k, b := range s.blocks {
 		b.expiry.Stop()
-		s.returnRest(k, b)
+		s.returnUnused(k, b)
 	}
 	clear(s.blocks)
 	s.mu.Unlock()

@@ -17,8 +17,8 @@ import (
 // Max is how many buckets a Set keeps. A full bucket is the same as none, so only the others count.
 const Max = 10_000
 
-// sweepPause is the shortest time between two searches for full buckets.
-const sweepPause = time.Second
+// sweepInterval is the shortest time between two searches for full buckets.
+const sweepInterval = time.Second
 
 // ErrTooMany means that a project has no bucket, because Max others are in use.
 var ErrTooMany = errors.New("too many buckets are in use")
@@ -133,7 +133,7 @@ func (s *Set) makeSpace(now time.Time) bool {
 		s.buckets = map[Key]*bucket{}
 	}
 
-	if len(s.buckets) >= Max && now.Sub(s.swept) >= sweepPause {
+	if len(s.buckets) >= Max && now.Sub(s.swept) >= sweepInterval {
 		s.swept = now
 		maps.DeleteFunc(s.buckets, func(key Key, b *bucket) bool {
 			b.refill(key, now)

@@ -45,9 +45,9 @@ func (c Costs) Most(wanted, given string, value int64) int64 {
 	case from.Unit == Credits:
 		value /= c.Lowest
 	default:
-		value = times(value, c.Highest)
+		value = saturatingMul(value, c.Highest)
 	}
-	return times(value, overlapping(to.Period, from.Period))
+	return saturatingMul(value, overlapping(to.Period, from.Period))
 }
 
 func isConvertible(l Limit) bool { return l.IsForAPI() && l.Period > 0 && !l.OnRoute }
@@ -66,8 +66,8 @@ func greatestCommonDivisor(a, b time.Duration) time.Duration {
 	return a
 }
 
-// times multiplies two numbers that aren't negative. A product that is too large becomes Unlimited.
-func times(a, b int64) int64 {
+// saturatingMul multiplies two numbers that aren't negative. A product that is too large becomes Unlimited.
+func saturatingMul(a, b int64) int64 {
 	if a > 0 && b > Unlimited/a {
 		return Unlimited
 	}

@@ -19,7 +19,7 @@ var afterName = [2]byte{'"', ':'}
 // isSyntax has the bytes that can change the position.
 var isSyntax = [256]bool{'"': true, '\\': true, ':': true, '[': true, ']': true, ' ': true, '\t': true, '\r': true, '\n': true}
 
-func (p *position) isInList() bool { return p.depth > 0 }
+func (p *position) isInArray() bool { return p.depth > 0 }
 
 func (p *position) isBetweenEvents() bool { return p.isEventStream && p.newlines == 2 }
 
@@ -72,15 +72,15 @@ func (p *position) readToken(c byte) (isBoundary bool) {
 
 	switch {
 	case beginsLine && (c == 'd' || c == 'e' || c == 'i' || c == 'r'): // data, event, id or retry; no JSON value starts like those
-		isBoundary = !p.isEventStream || p.isInList()
+		isBoundary = !p.isEventStream || p.isInArray()
 		p.isEventStream = true
 		if p.isBetweenEvents() {
 			p.depth = 0
 		}
-	case c == '[' && (p.isInList() || p.last == afterName):
+	case c == '[' && (p.isInArray() || p.last == afterName):
 		p.depth++
 		isBoundary = p.depth == 1
-	case c == ']' && p.isInList():
+	case c == ']' && p.isInArray():
 		p.depth--
 		isBoundary = p.depth == 0
 	}

@@ -6,16 +6,16 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// member finds the numbers of one JSON member in a body that arrives in parts.
+// fieldScanner finds the numbers of one JSON member in a body that arrives in parts.
 //
 // It searches for bytes, and parses no JSON. So it covers JSON, event streams and NDJSON alike, and keeps only a few
 // bytes between two parts. A text inside a JSON string can't match, because the quotes there have backslashes.
-type member struct {
+type fieldScanner struct {
 	name []byte // the member's name, with its quotes
 
-	tail   []byte // the last len(name) bytes of the earlier parts: the start of a name, and the byte before that
-	awaits expectedToken
-	number int64 // the digits so far; above policy.MaxCost if there are too many
+	tail    []byte // the last len(name) bytes of the earlier parts: the start of a name, and the byte before that
+	expects expectedToken
+	number  int64 // the digits so far; above policy.MaxCost if there are too many
 }
 
 // expectedToken is what has to come next in a member whose name was found.
@@ -25,17 +25,17 @@ const (
 	nothing expectedToken = iota // no member is being read
 	colon
 	firstDigit
-	furtherDigit
+	nextDigit
 )
 
-// newMember takes a name without quotes or backslashes.
-func newMember(name string) member {
+// newFieldScanner takes a name without quotes or backslashes.
+func newFieldScanner(name string) fieldScanner {
 	quoted := []byte(`"` + name + `"`)
-	return member{name: quoted, tail: make([]byte, 0, 2*len(quoted))}
+	return fieldScanner{name: quoted, tail: make([]byte, 0, 2*len(quoted))}
 }
 
 // search reads the next part of the body, and adds the numbers that end in it to found.
-func (m *member) search(part []byte, found *seenNumbers) {
+func (m *fieldScanner) search(part []byte, found *seenNumbers) {
 	m.readValue(part, found) // a member may have begun in an earlier part
 
 	// A name may be split between two parts. The seam also has the byte before a name at the very start of this part.
@@ -59,7 +59,7 @@ func (m *member) search(part []byte, found *seenNumbers) {
 
 // endOfName returns the position after the first name that starts at text[from] or later, or -1. It skips a name whose
 // opening quote is escaped, because that is the end of a longer one.
-func (m *member) endOfName(text []byte, from int) int {
+func (m *fieldScanner) endOfName(text []byte, from int) int {
 	for from < len(text) {
 		distance := bytes.Index(text[from:], m.name)
 		if distance < 0 {
@@ -76,31 +76,31 @@ func (m *member) endOfName(text []byte, from int) int {
 }
 
 // beginValue reads what follows a name.
-func (m *member) beginValue(text []byte, found *seenNumbers) {
-	m.awaits = colon
+func (m *fieldScanner) beginValue(text []byte, found *seenNumbers) {
+	m.expects = colon
 	m.number = 0
 	m.readValue(text, found)
 }
 
 // readValue goes on with the current member, until its number is complete, it turns out to have none, or text ends.
-func (m *member) readValue(text []byte, found *seenNumbers) {
-	for i := 0; i < len(text) && m.awaits != nothing; i++ {
+func (m *fieldScanner) readValue(text []byte, found *seenNumbers) {
+	for i := 0; i < len(text) && m.expects != nothing; i++ {
 		c := text[i]
 		isSpace := c == ' ' || c == '\t' || c == '\r' || c == '\n'
 		isDigit := '0' <= c && c <= '9'
 
 		switch {
-		case m.awaits == furtherDigit && (isSpace || c == ',' || c == '}'):
-			m.awaits = nothing
+		case m.expects == nextDigit && (isSpace || c == ',' || c == '}'):
+			m.expects = nothing
 			found.see(m.number)
 		case isSpace:
-		case m.awaits == colon && c == ':':
-			m.awaits = firstDigit
-		case m.awaits != colon && isDigit:
-			m.awaits = furtherDigit
+		case m.expects == colon && c == ':':
+			m.expects = firstDigit
+		case m.expects != colon && isDigit:
+			m.expects = nextDigit
 			m.number = min(10*m.number+int64(c-'0'), policy.MaxCost+1)
 		default: // another type of value, like null, or a number with a sign, a fraction or an exponent
-			m.awaits = nothing
+			m.expects = nothing
 		}
 	}
 }

@@ -90,7 +90,7 @@ func FuzzSearch(f *testing.F) {
 
 	f.Fuzz(func(t *testing.T, body, sizes []byte) {
 		var got seenNumbers
-		m := newMember("nn")
+		m := newFieldScanner("nn")
 		rest := body
 		for _, size := range sizes {
 			n := min(int(size), len(rest))

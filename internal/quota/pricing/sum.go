@@ -24,8 +24,8 @@ type Search struct {
 // term is one name of the sum.
 type term struct {
 	factor  int64
-	member  member
-	inList  seenNumbers
+	scanner fieldScanner
+	inArray seenNumbers
 	outside seenNumbers // its numbers outside lists; in an event stream, one for each complete event
 	inEvent seenNumbers // its numbers outside lists in the current event
 	latest  int64       // the number of the last complete event that had one above 0
@@ -34,8 +34,8 @@ type term struct {
 // seenNumbersAt returns where the numbers at a position belong.
 func (t *term) seenNumbersAt(p *position) *seenNumbers {
 	switch {
-	case p.isInList():
-		return &t.inList
+	case p.isInArray():
+		return &t.inArray
 	case p.isEventStream:
 		return &t.inEvent
 	}
@@ -55,7 +55,7 @@ func (t *term) endEvent() {
 func (t *term) counted() Numbers {
 	hasInvalid := t.outside.HasInvalid || t.inEvent.HasInvalid
 	if !t.outside.IsFound && !t.inEvent.IsFound {
-		return Numbers{Highest: t.inList.Highest, IsFound: t.inList.IsFound, HasInvalid: hasInvalid || t.inList.HasInvalid}
+		return Numbers{Highest: t.inArray.Highest, IsFound: t.inArray.IsFound, HasInvalid: hasInvalid || t.inArray.HasInvalid}
 	}
 
 	highest := max(t.outside.Highest, t.inEvent.Highest)
@@ -78,7 +78,7 @@ func (s *seenNumbers) see(number int64) {
 func NewSearch(sum costrule.Sum) *Search {
 	s := &Search{terms: make([]term, len(sum))}
 	for i, t := range sum {
-		s.terms[i] = term{factor: t.Factor, member: newMember(t.Name)}
+		s.terms[i] = term{factor: t.Factor, scanner: newFieldScanner(t.Name)}
 	}
 	return s
 }
@@ -90,7 +90,7 @@ func (s *Search) Add(part []byte) {
 		n := s.position.advance(part)
 		for i := range s.terms {
 			t := &s.terms[i]
-			t.member.search(part[:n], t.seenNumbersAt(&start))
+			t.scanner.search(part[:n], t.seenNumbersAt(&start))
 			if s.position.isBetweenEvents() {
 				t.endEvent()
 			}

@@ -94,7 +94,7 @@ func inBubble(t *testing.T, hasLocks bool, test func(*fixture)) {
 		}
 		defer func() { _ = f.tracker.Close() }()
 
-		for i := 0; nextRenewal(f.project, f.start).Sub(f.start) <= renewalInterval-sweepPause; i++ {
+		for i := 0; nextRenewal(f.project, f.start).Sub(f.start) <= renewalInterval-sweepInterval; i++ {
 			f.project = uuid.UUID{byte(i), byte(i >> 8)}
 		}
 		test(f)

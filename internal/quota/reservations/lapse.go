@@ -20,13 +20,13 @@ func (tr *Tracker) HasLapsed() bool {
 
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
-	return time.Since(tr.lapsedAt) < memory
+	return time.Since(tr.lapsedAt) < historyWindow
 }
 
 // noteAgeLocked is called after each renewal, and before a settlement: a request can end while its renewal still waits.
 func (r *Reservation) noteAgeLocked() {
 	wasInStore := slices.ContainsFunc(r.shares, func(share Share) bool { return share.Until != 0 })
-	if wasInStore && time.Since(r.askedAt) > safeAge {
+	if wasInStore && time.Since(r.requestedAt) > safeAge {
 		r.tracker.lapsedAt = time.Now()
 	}
 }

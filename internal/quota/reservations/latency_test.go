@@ -127,9 +127,9 @@ func TestSuspension_KeepsTotalsFromTheStore(t *testing.T) {
 func TestSuspension_DoublesWhileTheSlownessReturns(t *testing.T) {
 	inBubble(t, true, func(f *fixture) {
 		var got []time.Duration
-		for _, pause := range []time.Duration{0, 0, time.Minute, 0, 0, 0, memory + time.Second} {
+		for _, pause := range []time.Duration{0, 0, time.Minute, 0, 0, 0, historyWindow + time.Second} {
 			time.Sleep(pause)
-			if isWarned := f.tracker.HasSuspended(); pause > 0 && isWarned != (pause < memory) {
+			if isWarned := f.tracker.HasSuspended(); pause > 0 && isWarned != (pause < historyWindow) {
 				f.Errorf("%v after a suspension, HasSuspended returns %t", pause, isWarned)
 			}
 
@@ -146,7 +146,7 @@ func TestSuspension_DoublesWhileTheSlownessReturns(t *testing.T) {
 func TestSuspension_EndsForAStoreThatHasMovedAway(t *testing.T) {
 	inBubble(t, true, func(f *fixture) {
 		f.call(fast)
-		for time.Since(f.start) < memory+longestSuspension {
+		for time.Since(f.start) < historyWindow+longestSuspension {
 			f.call(slow)
 			f.awaitEnd()
 		}

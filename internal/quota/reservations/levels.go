@@ -15,8 +15,8 @@ import (
 // levelsTimeout is how long a response's last bytes wait for that settlement.
 const levelsTimeout = 250 * time.Millisecond
 
-// ofBucket is the Until of each correction of a bucket, so that those of one bucket are added up like reservations.
-const ofBucket = -1
+// bucketUntil is the Until of each correction of a bucket, so that those of one bucket are added up like reservations.
+const bucketUntil = -1
 
 // kindsOfShares says what a reservation still has, apart from its buckets.
 func (r *Reservation) kindsOfShares() (hasPermit, hasQuota bool) {
@@ -44,9 +44,9 @@ func (s *Share) takenInStore() int64 {
 	return s.Total.Amount
 }
 
-// settleInTime settles all shares, and stops waiting for that after levelsTimeout. The call then goes on in the
+// settleWithTimeout settles all shares, and stops waiting for that after levelsTimeout. The call then goes on in the
 // background: cancelling it would close its connection, and leave its outcome unknown.
-func (r *Reservation) settleInTime(ctx context.Context, e ending) {
+func (r *Reservation) settleWithTimeout(ctx context.Context, e ending) {
 	tr := r.tracker
 	hasStoppedWaiting := tr.hasStoppedWaiting.Load()
 	e.stoppedWaiting = new(atomic.Bool)
@@ -79,7 +79,7 @@ func (r *Reservation) settleInTime(ctx context.Context, e ending) {
 
 // correction replaces what a bucket has given out with the request's true cost.
 func (e *ending) correction(bucket *Share) ratelimit.End {
-	return ratelimit.End{Until: ofBucket, Amount: bucket.takenInStore(), Used: e.credits}
+	return ratelimit.End{Until: bucketUntil, Amount: bucket.takenInStore(), Used: e.credits}
 }
 
 // appendCorrections appends the corrections that the store couldn't get at once. It leaves out the buckets with a short
@@ -88,13 +88,13 @@ func (e *ending) correction(bucket *Share) ratelimit.End {
 func (e *ending) appendCorrections(later []settlement, due time.Time) []settlement {
 	for i := range e.buckets {
 		bucket := &e.buckets[i]
-		if bucket.Until != 0 || lateChargeTime(&bucket.Total) > longestSuspension {
-			later = append(later, settlement{total: bucket.Total, end: e.correction(bucket), due: due, askedAt: e.at})
+		if bucket.Until != 0 || correctionTTL(&bucket.Total) > longestSuspension {
+			later = append(later, settlement{total: bucket.Total, end: e.correction(bucket), due: due, requestedAt: e.at})
 		}
 	}
 	return later
 }
 
-// lateChargeTime returns how long a bucket's correction is worth sending. A late charge misses the refill since its request,
+// correctionTTL returns how long a bucket's correction is worth sending. A late charge misses the refill since its request,
 // so this keeps the error within a tenth of the bucket. It's 0 for other totals.
-func lateChargeTime(total *ratelimit.Total) time.Duration { return total.Level.Period / 10 }
+func correctionTTL(total *ratelimit.Total) time.Duration { return total.Level.Period / 10 }

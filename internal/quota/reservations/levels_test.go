@@ -27,7 +27,7 @@ func (f *fixture) wantCorrections(step string, want int64) {
 	var got int64
 	for _, call := range f.store.take() {
 		for _, end := range call.Totals.Ends {
-			if end.Until == ofBucket {
+			if end.Until == bucketUntil {
 				got += end.Used - end.Amount
 			}
 		}

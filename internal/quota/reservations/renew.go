@@ -16,7 +16,7 @@ import (
 
 const (
 	renewalInterval = 3 * time.Second // lets one renewal fail within ratestore.ReservationLifetime
-	youngestRenewed = time.Second     // age below which a reservation isn't renewed, so that most requests never are
+	minRenewalAge   = time.Second     // age below which a reservation isn't renewed, so that most requests never are
 )
 
 // nextRenewal returns a project's first turn after now. All of its reservations are due together, so that they share a call.
@@ -36,7 +36,7 @@ func (tr *Tracker) renewIfDueLocked(p *project, now time.Time) {
 
 	var due []*Reservation
 	for r := range p.open {
-		if now.Sub(r.askedAt) >= youngestRenewed {
+		if now.Sub(r.requestedAt) >= minRenewalAge {
 			due = append(due, r)
 		}
 	}
@@ -76,12 +76,12 @@ func (tr *Tracker) renewSome(project uuid.UUID, due []*Reservation) (rest []*Res
 
 	var d store.Decision
 	var err error
-	askedAt := time.Now()
+	requestedAt := time.Now()
 	if len(n.totals) > 0 {
 		d, err = tr.send(context.Background(), project, &n.call)
 	}
 
-	tr.endRenewal(&n, askedAt, d.At, err)
+	tr.endRenewal(&n, requestedAt, d.At, err)
 	return rest
 }
 
@@ -139,7 +139,7 @@ func (n *renewal) addLocked(r *Reservation) {
 }
 
 // endRenewal notes the result of a renewal, and lets the settlements go on that have waited for it. at is the store's time.
-func (tr *Tracker) endRenewal(n *renewal, askedAt, at time.Time, err error) {
+func (tr *Tracker) endRenewal(n *renewal, requestedAt, at time.Time, err error) {
 	// If the outcome is unknown, so is the end of the reservations. They're left to expire, and the next renewal makes new ones.
 	var until int64
 	if err == nil {
@@ -160,7 +160,7 @@ func (tr *Tracker) endRenewal(n *renewal, askedAt, at time.Time, err error) {
 		for i := range part.remaining {
 			part.remaining[i].Until = until
 		}
-		part.askedAt = askedAt
+		part.requestedAt = requestedAt
 		part.setSharesLocked(part.remaining)
 	}
 }

@@ -46,15 +46,15 @@ type Reservation struct {
 	buckets []Share
 
 	// The Tracker's mutex guards these fields.
-	shares  []Share
-	askedAt time.Time     // just before the store was last asked to make or renew the reservation
-	renewal chan struct{} // closed when the renewal that is under way has returned; nil without one
+	shares      []Share
+	requestedAt time.Time     // just before the store was last asked to make or renew the reservation
+	renewal     chan struct{} // closed when the renewal that is under way has returned; nil without one
 }
 
 // Keep renews a request's shares until they're settled. askedAt is a time just before the store was asked to reserve them.
 // The Reservation owns the slice.
-func (tr *Tracker) Keep(project uuid.UUID, shares []Share, usage Usage, askedAt time.Time) *Reservation {
-	r := &Reservation{tracker: tr, project: project, usage: usage, shares: shares[:0], askedAt: askedAt}
+func (tr *Tracker) Keep(project uuid.UUID, shares []Share, usage Usage, requestedAt time.Time) *Reservation {
+	r := &Reservation{tracker: tr, project: project, usage: usage, shares: shares[:0], requestedAt: requestedAt}
 	for i := range shares {
 		if shares[i].isBucket() {
 			r.buckets = append(r.buckets, shares[i])

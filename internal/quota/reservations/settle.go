@@ -13,9 +13,9 @@ import (
 
 // ending is the end of some of a request's shares.
 type ending struct {
-	shares  []Share
-	askedAt time.Time // see Reservation
-	at      time.Time
+	shares      []Share
+	requestedAt time.Time // see Reservation
+	at          time.Time
 
 	isSent  bool
 	credits int64
@@ -39,7 +39,7 @@ func (r *Reservation) Settle(ctx context.Context, credits int64, keepsPermits bo
 
 	switch {
 	case isUrgent && !keepsPermits: // only the last call may go on in the background, or a later one could overtake it
-		r.settleInTime(ctx, e)
+		r.settleWithTimeout(ctx, e)
 	case endsLevel || hasQuota:
 		r.settle(ctx, &e, keepsPermits)
 	}
@@ -49,7 +49,7 @@ func (r *Reservation) settle(ctx context.Context, e *ending, keepsPermits bool) 
 	r.take(e, keepsPermits)
 
 	tr := r.tracker
-	if e.canWait() && tr.keepWaiting(r.project, e.forLater(e.askedAt.Add(longestWait))) {
+	if e.canWait() && tr.enqueue(r.project, e.forLater(e.requestedAt.Add(longestWait))) {
 		return
 	}
 
@@ -82,7 +82,7 @@ func (r *Reservation) take(e *ending, keepsPermits bool) {
 	}
 
 	r.noteAgeLocked()
-	e.askedAt = r.askedAt
+	e.requestedAt = r.requestedAt
 	e.at = time.Now()
 	e.isSent = r.isSent.Load()
 
@@ -169,7 +169,7 @@ func (e *ending) forLater(due time.Time) []settlement {
 			amount := share.Total.Amount
 			later = append(later, settlement{
 				total: share.Total, end: ratelimit.End{Until: share.Until, Amount: amount, Used: min(e.used(share), amount)},
-				due: due, askedAt: e.askedAt,
+				due: due, requestedAt: e.requestedAt,
 			})
 		}
 	}

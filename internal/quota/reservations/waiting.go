@@ -14,7 +14,7 @@ import (
 
 const (
 	longestWait = 6 * time.Second        // age of its reservation at which a settlement stops waiting for the next call
-	retryPause  = 500 * time.Millisecond // pause after a call that the store has certainly not applied
+	retryDelay  = 500 * time.Millisecond // pause after a call that the store has certainly not applied
 
 	// maxWaiting is the most waiting settlements in all projects, and each project can have maxTotals. Beyond that, a
 	// settlement is sent at once. If it can't be sent, it's dropped, and its reservation expires.
@@ -23,14 +23,14 @@ const (
 
 // settlement is the waiting end of those reservations of one total that expire together.
 type settlement struct {
-	total   ratelimit.Total
-	end     ratelimit.End // without its Position
-	due     time.Time     // time at which it gets a call of its own
-	askedAt time.Time     // see Reservation
+	total       ratelimit.Total
+	end         ratelimit.End // without its Position
+	due         time.Time     // time at which it gets a call of its own
+	requestedAt time.Time     // see Reservation
 }
 
-// keepWaiting keeps all of some settlements for a later call or none, and reports which.
-func (tr *Tracker) keepWaiting(id uuid.UUID, settlements []settlement) (areKept bool) {
+// enqueue keeps all of some settlements for a later call or none, and reports which.
+func (tr *Tracker) enqueue(id uuid.UUID, settlements []settlement) (areKept bool) {
 	if len(settlements) == 0 {
 		return true
 	}
@@ -77,13 +77,13 @@ func (p *project) add(s *settlement) {
 
 // postpone keeps settlements that the store has certainly not applied. Those that don't fit expire in the store.
 func (tr *Tracker) postpone(id uuid.UUID, settlements []settlement) {
-	pauseAll(settlements, time.Now())
-	tr.keepWaiting(id, settlements)
+	delayAll(settlements, time.Now())
+	tr.enqueue(id, settlements)
 }
 
-// pauseAll keeps settlements from getting a call of their own for a retryPause.
-func pauseAll(settlements []settlement, now time.Time) {
-	retry := now.Add(retryPause)
+// delayAll keeps settlements from getting a call of their own for a retryPause.
+func delayAll(settlements []settlement, now time.Time) {
+	retry := now.Add(retryDelay)
 	for i := range settlements {
 		if s := &settlements[i]; s.due.Before(retry) {
 			s.due = retry
@@ -136,7 +136,7 @@ func (tr *Tracker) sendIfDueLocked(p *project, now time.Time) {
 	// Once its reservation has expired, a settlement would change nothing. A bucket has no reservations, and its own time.
 	before := len(p.waiting)
 	p.waiting = slices.DeleteFunc(p.waiting, func(s settlement) bool {
-		return now.Sub(s.askedAt) > max(ratestore.ReservationLifetime+tr.timeout, lateChargeTime(&s.total))
+		return now.Sub(s.requestedAt) > max(ratestore.ReservationLifetime+tr.timeout, correctionTTL(&s.total))
 	})
 	tr.waiting -= before - len(p.waiting)
 
@@ -151,7 +151,7 @@ func (tr *Tracker) sendIfDueLocked(p *project, now time.Time) {
 		tr.mu.Lock()
 		defer tr.mu.Unlock()
 		p.isSending = false
-		pauseAll(p.waiting, time.Now()) // they're still here during a suspension
+		delayAll(p.waiting, time.Now()) // they're still here during a suspension
 	})
 }
 

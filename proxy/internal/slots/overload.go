@@ -8,8 +8,8 @@ import (
 
 // The package comment explains the rule that this file implements.
 const (
-	enoughWaste = 3  // number of recent slots that have to be wasted before ages become risky
-	shrinkRatio = 20 // time that passes, divided by the time by which each end of a range moves inward
+	wasteThreshold = 3  // number of recent slots that have to be wasted before ages become risky
+	shrinkRatio    = 20 // time that passes, divided by the time by which each end of a range moves inward
 )
 
 // learn notes what became of a slot that was waited for.
@@ -17,7 +17,7 @@ func (s *Slots) learn(slot Slot, outcome Outcome, now time.Time) {
 	age := now.Sub(slot.arrived)
 	isWasted := outcome == Lost && slot.wait > age/3
 	s.recent.add(isWasted)
-	if !isWasted || s.recent.wasted() < enoughWaste {
+	if !isWasted || s.recent.wasted() < wasteThreshold {
 		return
 	}
 

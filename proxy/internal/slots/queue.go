@@ -16,9 +16,9 @@ type queue struct {
 	waiting []waiter      // the oldest first
 	risky   riskyRange    // applies only to this queue, and ends with it
 
-	// passedOverUntil is a time until which all its requests are sure to stay risky. It only saves work: thousands of
+	// skipUntil is a time until which all its requests are sure to stay risky. It only saves work: thousands of
 	// queues may be passed over for each slot.
-	passedOverUntil time.Time
+	skipUntil time.Time
 }
 
 // waiter is a request that waits for a slot.
@@ -31,7 +31,7 @@ type waiter struct {
 // else since it arrived.
 func (q *queue) add(w waiter) {
 	q.waiting = slices.Insert(q.waiting, q.firstAfter(w.arrived), w)
-	q.passedOverUntil = time.Time{}
+	q.skipUntil = time.Time{}
 }
 
 // index returns the position of a request, or -1 if it no longer waits.
@@ -64,6 +64,6 @@ func (q *queue) oldestOutside(ranges [2]ages, now time.Time) int {
 	}
 
 	// A request can leave a range only at the upper end. That end moves toward it, but more slowly than it ages.
-	q.passedOverUntil = now.Add(margin / 2)
+	q.skipUntil = now.Add(margin / 2)
 	return -1
 }

@@ -143,7 +143,7 @@ func (s *Slots) grant(now time.Time) {
 // client has used up its share. Clients that are passed over keep their places in the rotation.
 func (s *Slots) next(now time.Time) (*queue, int) {
 	for q := range s.inTurn {
-		if now.Before(q.passedOverUntil) || !s.shares.Allows(q.client) {
+		if now.Before(q.skipUntil) || !s.shares.Allows(q.client) {
 			continue
 		}
 

@@ -23,9 +23,9 @@ type Server struct {
 var events = []struct {
 	name     string
 	harmless bool // the event loses nothing, so no answer may warn afterwards
-	happen   func(*deployment)
+	apply    func(*deployment)
 }{
-	{"a rolling restart", true, (*deployment).restartInTurn},
+	{"a rolling restart", true, (*deployment).rollingRestart},
 	{"a short outage", true, (*deployment).shortOutage},
 	{"lost replies", true, (*deployment).loseReplies},
 	{"a store that is full for a while", true, (*deployment).fullForAWhile},
@@ -54,7 +54,7 @@ func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 				random := rand.New(rand.NewPCG(uint64(seed), 1)) //nolint:gosec // repeatable
 				d := &deployment{t: t, random: random, outside: outside, servers: servers}
 				defer d.killAll()
-				d.live(seed % len(events))
+				d.runEvents(seed % len(events))
 			})
 		})
 	}
@@ -63,7 +63,7 @@ func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 // earlierDay is a day with usage, in the month whose end the events surround.
 var earlierDay = time.Date(2000, time.February, 9, 0, 0, 0, 0, time.UTC)
 
-func (d *deployment) live(first int) {
+func (d *deployment) runEvents(first int) {
 	// The bubble's clock starts on January 1, 2000, when counting begins. The events happen when a month ends: on
 	// February 29 for billing day 31, or on March 1 for the calendar.
 	monthEnd := time.Date(2000, time.February, 29+d.random.IntN(2), 0, 0, 0, 0, time.UTC)
@@ -79,7 +79,7 @@ func (d *deployment) live(first int) {
 	for next, more := first, true; more; next, more = d.random.IntN(len(events)), d.oneIn(2) {
 		d.serve(d.upTo(time.Minute))
 		d.t.Log(time.Now().UTC(), events[next].name)
-		events[next].happen(d)
+		events[next].apply(d)
 		harmless = harmless && events[next].harmless
 	}
 	d.serve(d.upTo(time.Minute))
@@ -98,7 +98,7 @@ func (d *deployment) live(first int) {
 	}
 }
 
-func (d *deployment) restartInTurn() {
+func (d *deployment) rollingRestart() {
 	for i := range d.gateways {
 		d.gateways[i].stop()
 		d.gateways[i] = d.start()
@@ -127,7 +127,7 @@ func (d *deployment) loseReplies() {
 		l.lossy.Store(true)
 	}
 	d.serve(d.upTo(time.Minute))
-	d.restartInTurn()
+	d.rollingRestart()
 }
 
 func (d *deployment) fullForAWhile() {
@@ -176,7 +176,7 @@ func (d *deployment) stopWhileFull() {
 
 func (d *deployment) emptyStore() {
 	d.serve(d.upTo(3 * time.Minute))
-	d.somehowDuring(func() { d.outside.run(d.servers[0].Empty) })
+	d.injectFault(func() { d.outside.run(d.servers[0].Empty) })
 }
 
 // restoreSnapshot restores a snapshot that may be older than the running gateways.
@@ -184,10 +184,10 @@ func (d *deployment) restoreSnapshot() {
 	var restore func()
 	d.outside.run(func() { restore = d.servers[0].Snapshot() })
 	if d.oneIn(2) {
-		d.restartInTurn()
+		d.rollingRestart()
 	}
 	d.serve(2*time.Minute + d.upTo(3*time.Minute))
-	d.somehowDuring(func() { d.outside.run(restore) })
+	d.injectFault(func() { d.outside.run(restore) })
 }
 
 // moveWithoutCopy moves to an empty server. Half of the time, it copies the usage later.
@@ -210,7 +210,7 @@ func (d *deployment) restoreBackup() {
 	d.startAll()
 	d.serve(d.upTo(time.Minute))
 
-	d.somehowDuring(func() {
+	d.injectFault(func() {
 		d.outside.run(d.servers[0].Empty)
 		if d.oneIn(2) {
 			d.wait(d.upTo(time.Minute))
@@ -230,8 +230,8 @@ func (d *deployment) backUp() usage.Location {
 	return backup
 }
 
-// somehowDuring lets a fault happen while the gateways run, are stopped, or have been killed.
-func (d *deployment) somehowDuring(fault func()) {
+// injectFault lets a fault happen while the gateways run, are stopped, or have been killed.
+func (d *deployment) injectFault(fault func()) {
 	switch d.random.IntN(3) {
 	case 0:
 		fault()

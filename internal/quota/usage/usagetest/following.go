@@ -25,13 +25,13 @@ type LogServer struct {
 
 const (
 	customers    = 12
-	promisedLag  = 11 * time.Second // two ticks, without latency
+	maxLag       = 11 * time.Second // two ticks, without latency
 	recoveryTime = 30 * time.Second // also allows for lost writes to be repeated, a scan, and direct reads
 )
 
 var followingEvents = []struct {
-	name   string
-	happen func(*following)
+	name  string
+	apply func(*following)
 }{
 	{"a gateway of 0.15.0", (*following).serveWithOldGateway},
 	{"an overflowing log", func(f *following) { f.harmLog(f.server.Overflow) }},
@@ -61,7 +61,7 @@ func RunFollowing(t *testing.T, server LogServer, rounds int) {
 				random := rand.New(rand.NewPCG(uint64(seed), 2)) //nolint:gosec // repeatable
 				d := &deployment{t: t, random: random, outside: outside, servers: [2]Server{server.Server}}
 				defer d.stopAll()
-				(&following{deployment: d, server: server}).live(seed % len(followingEvents))
+				(&following{deployment: d, server: server}).runEvents(seed % len(followingEvents))
 			})
 		})
 	}
@@ -78,7 +78,7 @@ type following struct {
 // quotas has the billing day of each project that has a quota.
 type quotas map[uuid.UUID]int
 
-func (f *following) live(first int) {
+func (f *following) runEvents(first int) {
 	f.midnight = time.Date(2000, time.February, 28+f.random.IntN(4), 0, 0, 0, 0, time.UTC)
 	time.Sleep(time.Until(f.midnight.Add(-f.upTo(2*time.Minute) - time.Minute)))
 	for range 2 * customers {
@@ -95,7 +95,7 @@ func (f *following) live(first int) {
 		event := followingEvents[next]
 		f.t.Log(time.Now().UTC(), event.name)
 		f.serve(f.upTo(20 * time.Second))
-		event.happen(f)
+		event.apply(f)
 		if f.oneIn(2) {
 			f.serve(f.upTo(20 * time.Second))
 		}
@@ -126,14 +126,14 @@ func (f *following) checkLogSuffices() {
 		for i := range byte(customers) {
 			other.Add(usage.Request{Time: time.Now(), Project: uuid.UUID{1 + i}})
 		}
-		f.wait(promisedLag)
+		f.wait(maxLag)
 		f.compare("after requests to another gateway", f.gateways[:1])
 	}
 
 	for project, billingDay := range *f.policy.Load() {
 		follower.Balance(project, billingDay)
 	}
-	f.wait(promisedLag / 2)
+	f.wait(maxLag / 2)
 	if more := follower.link.reads.Load() - reads; more > 0 {
 		f.t.Errorf("with a complete log, the gateway has read sums %d times, want 0", more)
 	}

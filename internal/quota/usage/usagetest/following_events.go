@@ -86,7 +86,7 @@ func (f *following) returnToSnapshot() {
 	var restore func()
 	f.outside.run(func() { restore = f.server.Snapshot() })
 	write()
-	f.wait(2 * promisedLag)
+	f.wait(2 * maxLag)
 	f.outside.run(restore)
 	write()
 }
