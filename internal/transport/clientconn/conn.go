@@ -42,11 +42,11 @@ type Conn struct {
 	counts *clientCounts // those of client, if that is valid
 	isBusy atomic.Bool   // true while it counts as busy; see PressureOn
 
-	isLingering atomic.Bool // true while Close discards the rest of a request
-	responding  atomic.Bool // true from EndRequest until the server has written the response
-	hasTimedOut atomic.Bool // true once it was dropped because the client accepted no data
-	writeFailed atomic.Bool // true once a write has failed
-	checksStart bool        // true until the first read, if the peer isn't expected to send a PROXY header
+	isLingering      atomic.Bool // true while Close discards the rest of a request
+	responding       atomic.Bool // true from EndRequest until the server has written the response
+	hasTimedOut      atomic.Bool // true once it was dropped because the client accepted no data
+	writeFailed      atomic.Bool // true once a write has failed
+	checkProxyHeader bool        // true until the first read, if the peer isn't expected to send a PROXY header
 
 	http2Conn *http2Conn // nil unless this connection uses HTTP/2; set under the listener's mutex
 	stream    *h2.Stream // nil unless this is an HTTP/2 stream
@@ -205,8 +205,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 	mayBeHTTP2 := c.isNew && c.listener.http2.server != nil // isNew is never set below TLS, or for a stream
 	n, err := c.read(c.Conn, p)
 	c.noteTimeout(err)
-	if c.checksStart {
-		c.checksStart = false
+	if c.checkProxyHeader {
+		c.checkProxyHeader = false
 		c.listener.warnIfHeader(c, p[:n])
 	}
 	if mayBeHTTP2 && err == nil {

@@ -69,7 +69,7 @@ func (l *Listener) countStream(c *Conn) countResult {
 	h.conn.setIdleSince(isHandling)
 
 	// The first stream counts instead of its parent, unless that is closing.
-	if _, isCounted := l.open[h.conn]; isCounted && !h.isSurplus {
+	if _, isCounted := l.open[h.conn]; isCounted && !h.isAlwaysCounted {
 		l.remove(h.conn)
 	} else if result := l.makeSpaceForStream(c.client); result != counted {
 		l.endStream(h)
@@ -86,22 +86,22 @@ func (l *Listener) countStream(c *Conn) countResult {
 
 func (l *Listener) makeSpaceForStream(client netip.Addr) countResult {
 	for l.openOf(client) >= l.share() {
-		if !l.evictUnlessTried(client, &l.http2.triedShare) {
+		if !l.evictWithBackoff(client, &l.http2.clientEvictFailedAt) {
 			l.warn(client)
 			return refused
 		}
 	}
 
 	for len(l.open) >= l.limit {
-		if !l.evictUnlessTried(netip.Addr{}, &l.http2.triedAll) {
+		if !l.evictWithBackoff(netip.Addr{}, &l.http2.anyEvictFailedAt) {
 			return listenerIsFull
 		}
 	}
 	return counted
 }
 
-// evictUnlessTried is evictIdle, unless that has just failed. Streams are cheap to open, and the search is slow.
-func (l *Listener) evictUnlessTried(client netip.Addr, failedAt *int64) bool {
+// evictWithBackoff is evictIdle, unless that has just failed. Streams are cheap to open, and the search is slow.
+func (l *Listener) evictWithBackoff(client netip.Addr, failedAt *int64) bool {
 	hasJustFailed := *failedAt != 0 && time.Duration(clock()-*failedAt) < acceptPause
 	if hasJustFailed {
 		return false

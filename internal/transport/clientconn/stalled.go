@@ -27,7 +27,7 @@ func IsShared(c net.Conn) bool {
 // HasTimedOut reports whether a connection, or the one that carries a stream, has ended because its client accepted no data.
 // It doesn't cover the caller's own write deadlines.
 func HasTimedOut(c net.Conn) bool {
-	client, ok := wholeConn(c)
+	client, ok := rootConn(c)
 	if !ok {
 		return false
 	}
@@ -46,7 +46,7 @@ func (c *Conn) noteTimeout(err error) {
 // HasStalled reports whether a connection, or the one that carries a stream, has accepted no data for timeout. That can be true
 // while writes still fit into the system's buffers.
 func HasStalled(c net.Conn, timeout time.Duration) bool {
-	client, ok := wholeConn(c)
+	client, ok := rootConn(c)
 	if !ok {
 		return false
 	}
@@ -57,7 +57,7 @@ func HasStalled(c net.Conn, timeout time.Duration) bool {
 
 // ResetStalled resets a connection that has stalled. Unlike [Reset], it ends all streams of an HTTP/2 connection.
 func ResetStalled(c net.Conn) {
-	if client, ok := wholeConn(c); ok {
+	if client, ok := rootConn(c); ok {
 		client.hasTimedOut.Store(true)
 		socket.ResetOnClose(client)
 		go client.Conn.Close() //nolint:errcheck // fails only if it's closed already
@@ -75,8 +75,8 @@ func (l *Listener) ResetStalledHTTP2(timeout time.Duration) {
 	}
 }
 
-// wholeConn returns the Conn that c is or wraps. For a stream, it returns the connection that carries it.
-func wholeConn(c net.Conn) (*Conn, bool) {
+// rootConn returns the Conn that c is or wraps. For a stream, it returns the connection that carries it.
+func rootConn(c net.Conn) (*Conn, bool) {
 	client, ok := socket.Unwrap[*Conn](c)
 	if ok && client.parent != nil {
 		return client.parent.conn, true

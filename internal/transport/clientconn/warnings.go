@@ -39,9 +39,9 @@ const maxWarnedPeers = 32
 // warnedPeers remembers the peers that were logged in the last warnPause. Each peer gets its own warning, or a busy load
 // balancer would hide the workers that connect directly.
 type warnedPeers struct {
-	mu        sync.Mutex
-	own       []warnedPeer
-	strangers []warnedPeer // the peers with the warning publicHeader
+	mu       sync.Mutex
+	internal []warnedPeer
+	public   []warnedPeer // the peers with the warning publicHeader
 }
 
 type warnedPeer struct {
@@ -54,9 +54,9 @@ func (w *warnedPeers) add(address netip.Addr, warning string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 
-	recent := &w.own
+	recent := &w.internal
 	if warning == publicHeader {
-		recent = &w.strangers
+		recent = &w.public
 	}
 
 	now := time.Now()

@@ -195,7 +195,7 @@ type wire struct {
 }
 
 func newWire(conn net.Conn, start []byte, isRetired func() bool) *wire {
-	return &wire{Conn: conn, start: start, closed: make(chan struct{}), notice: notice{isWanted: isRetired}}
+	return &wire{Conn: conn, start: start, closed: make(chan struct{}), notice: notice{isRetired: isRetired}}
 }
 
 // Read implements net.Conn.

@@ -14,8 +14,8 @@ type frameScanner struct {
 	left   int     // bytes that come before the next header
 }
 
-// wanted returns how many bytes are left of the current header or payload.
-func (s *frameScanner) wanted() int {
+// remaining returns how many bytes are left of the current header or payload.
+func (s *frameScanner) remaining() int {
 	if s.left > 0 {
 		return s.left
 	}
@@ -27,7 +27,7 @@ func (s *frameScanner) isBetweenFrames() bool { return s.left == 0 && s.filled =
 // scan takes the bytes of p that belong to the current header or payload, and returns the rest. If they complete a header,
 // it returns that too.
 func (s *frameScanner) scan(p []byte) (rest []byte, frame http2.FrameHeader, isHeader bool) {
-	n := min(len(p), s.wanted())
+	n := min(len(p), s.remaining())
 	if s.left > 0 {
 		s.left -= n
 		return p[n:], frame, false

@@ -16,7 +16,7 @@ const malformedHead = "malformed\r\n\r\n"
 // head returns a request's line and headers in HTTP/1.1. x/net has checked the bytes of the target and of all fields, has
 // refused hop-by-hop headers, and has joined the cookies. The request's :scheme is ignored, because any client can choose it.
 func head(r *http.Request) []byte {
-	if !hasPlainLine(r) || !hasOneHost(r) || !hasTrueLength(r) {
+	if !hasPlainLine(r) || !hasOneHost(r) || !hasValidLength(r) {
 		return []byte(malformedHead)
 	}
 
@@ -63,8 +63,8 @@ func hasOneHost(r *http.Request) bool {
 	return len(hosts) == 0 || (len(hosts) == 1 && hosts[0] == r.Host)
 }
 
-// hasTrueLength reports whether a Content-Length header, if there is one, is the length that x/net enforces.
-func hasTrueLength(r *http.Request) bool {
+// hasValidLength reports whether a Content-Length header, if there is one, is the length that x/net enforces.
+func hasValidLength(r *http.Request) bool {
 	lengths := r.Header["Content-Length"]
 	if len(lengths) == 0 {
 		return true

@@ -11,7 +11,7 @@ const noticeFrame = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x7f\xff\xff\xff" 
 //
 // The notice follows a response, because some clients give up their open requests at any GOAWAY.
 type notice struct {
-	isWanted func() bool
+	isRetired func() bool
 
 	out         frameScanner
 	inHeaders   bool // true while a CONTINUATION has to come next
@@ -43,7 +43,7 @@ func (n *notice) note(frame http2.FrameHeader) {
 	switch {
 	case frame.Type == http2.FrameGoAway:
 		n.hasGoneAway = true
-	case endsStream(frame) && n.isWanted():
+	case endsStream(frame) && n.isRetired():
 		n.isDue = true
 	}
 }

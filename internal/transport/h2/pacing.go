@@ -57,7 +57,7 @@ func newPacedConn(w *wire, onStuck func()) *pacedConn {
 
 // Read implements net.Conn. It never reads past a frame's header, so x/net has all earlier frames when it pauses.
 func (c *pacedConn) Read(p []byte) (int, error) {
-	n, err := c.wire.Read(p[:min(len(p), c.in.wanted())])
+	n, err := c.wire.Read(p[:min(len(p), c.in.remaining())])
 	_, frame, isHeader := c.in.scan(p[:n])
 	if !isHeader {
 		return n, err

@@ -28,7 +28,7 @@ func (s *Stream) Read(p []byte) (int, error) {
 	// The head of a request with "Content-Length: 0" is also its last part, so it waits for the end of the stream.
 	if q.mustSeeEnd {
 		q.mustSeeEnd = false
-		if err := s.during(&s.in, "read", q.awaitEnd); err != nil {
+		if err := s.withDeadline(&s.in, "read", q.awaitEnd); err != nil {
 			q.ready = nil
 			return 0, err
 		}
@@ -59,7 +59,7 @@ func (s *Stream) Read(p []byte) (int, error) {
 // longer than announced never looks complete.
 func (s *Stream) readBody(p []byte) (n int, err error) {
 	q := &s.request
-	err = s.during(&s.in, "read", func() (err error) {
+	err = s.withDeadline(&s.in, "read", func() (err error) {
 		n, err = q.body.Read(p)
 		if q.left > 0 {
 			q.left -= int64(n)

@@ -18,7 +18,7 @@ const (
 	plainBody
 	chunks
 	trailers
-	nothing // the response is complete
+	finished // the response is complete
 )
 
 // response is the state of a response's translation. It reads only what the gateway's own server has written.
@@ -48,7 +48,7 @@ func (s *Stream) Write(p []byte) (int, error) {
 		return len(p), nil
 	}
 
-	err := s.during(&s.out, "write", func() error {
+	err := s.withDeadline(&s.out, "write", func() error {
 		if s.isDetached {
 			return net.ErrClosed
 		}
@@ -60,7 +60,7 @@ func (s *Stream) Write(p []byte) (int, error) {
 		return 0, err
 	}
 
-	if r.next == nothing {
+	if r.next == finished {
 		s.isComplete.Store(true)
 
 		// During an upload, the stream stays open until Close. The proxy has to stop reading first, and then it lingers.
@@ -73,7 +73,7 @@ func (s *Stream) Write(p []byte) (int, error) {
 
 // translate sends the next bytes of the response.
 func (r *response) translate(p []byte) (err error) {
-	for len(p) > 0 && r.next != nothing && err == nil {
+	for len(p) > 0 && r.next != finished && err == nil {
 		isData := r.left > 0 && (r.next == plainBody || r.next == chunks)
 		if isData {
 			p, err = r.takeData(p)
@@ -95,7 +95,7 @@ func (r *response) takeData(p []byte) (rest []byte, err error) {
 	r.left -= int64(n)
 	r.hasUnsent = true
 	if r.left == 0 && r.next == plainBody {
-		r.next = nothing
+		r.next = finished
 	}
 	return p[n:], err
 }
@@ -127,7 +127,7 @@ func (r *response) takeLine(line string) error {
 	case r.next == chunks && line != "": // an empty line follows each chunk's data
 		return r.takeChunkSize(line)
 	case r.next == trailers && line == "":
-		r.next = nothing
+		r.next = finished
 	case r.next == trailers:
 		r.w.Header().Add(http.TrailerPrefix+http.CanonicalHeaderKey(name), value)
 	}
@@ -193,7 +193,7 @@ func (r *response) sendHead() {
 	forbidsBody := r.isHead || r.status == http.StatusNoContent || r.status == http.StatusNotModified
 	switch {
 	case forbidsBody, !r.isChunked && r.left == 0:
-		r.next = nothing
+		r.next = finished
 		r.hasUnsent = r.isEarly // otherwise x/net sends the headers with the end of the stream
 	case r.isChunked:
 		r.next = chunks

@@ -37,7 +37,7 @@ var _ net.Conn = (*Stream)(nil)
 
 func newStream(w http.ResponseWriter, r *http.Request, parent net.Conn) *Stream {
 	control := http.NewResponseController(w)
-	announcesEmptyBody := r.ContentLength == 0 && r.Header["Content-Length"] != nil && hasTrueLength(r)
+	announcesEmptyBody := r.ContentLength == 0 && r.Header["Content-Length"] != nil && hasValidLength(r)
 	s := &Stream{
 		parent: parent, ctx: r.Context(), origin: r.Header.Get("Origin"), ended: make(chan struct{}),
 		request:  request{body: r.Body, ready: head(r), left: r.ContentLength, mustSeeEnd: announcesEmptyBody},
@@ -98,8 +98,8 @@ func (s *Stream) detach() {
 	s.isDetached = true
 }
 
-// during runs a read or a write, which may wait until its deadline. The error has the form of a socket's.
-func (s *Stream) during(d *deadline, op string, transfer func() error) error {
+// withDeadline runs a read or a write, which may wait until its deadline. The error has the form of a socket's.
+func (s *Stream) withDeadline(d *deadline, op string, transfer func() error) error {
 	err := os.ErrDeadlineExceeded
 	if d.begin() {
 		err = transfer()

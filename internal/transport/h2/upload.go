@@ -13,8 +13,8 @@ const (
 	// quietTime is the pause after which a client counts as having given up an upload that has got its response.
 	quietTime = time.Second
 
-	// firstPart is the size of an upload's buffer at first, in bytes. Many bodies of unknown length are tiny, or stall.
-	firstPart = 1 << 10
+	// initialBufferSize is the size of an upload's buffer at first, in bytes. Many bodies of unknown length are tiny, or stall.
+	initialBufferSize = 1 << 10
 )
 
 // upload is a request body that the client may still be sending when the response is complete.
@@ -62,7 +62,7 @@ func (u *upload) Close() error {
 func (u *upload) pump() {
 	defer close(u.arrived)
 
-	for part := make([]byte, firstPart); ; {
+	for part := make([]byte, initialBufferSize); ; {
 		n, err := u.source.Read(part)
 		if n > 0 {
 			_, _ = u.writer.Write(part[:n]) // fails at once after Close, which discards the part
