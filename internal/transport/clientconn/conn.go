@@ -18,42 +18,42 @@ const (
 	lingerTime   = 10 * time.Second // time for a client to notice an early response; a busy client may need seconds
 	requestGrace = 5 * time.Second  // time for a client to send its request, after connecting or after the first byte
 
-	// responseGrace is the time for writing a finished response, during which a full listener spares the connection.
+	// responseGrace is how long a connection is protected from eviction while a finished response is being written.
 	responseGrace = 250 * time.Millisecond
 
-	// streamResponseGrace is responseGrace for an HTTP/2 stream. It's shorter, because a client can open streams quickly, and
-	// hold up even their smallest responses.
+	// streamResponseGrace replaces responseGrace for HTTP/2 streams. It's shorter because a client can open streams
+	// quickly and stall even the smallest response.
 	streamResponseGrace = 25 * time.Millisecond
 )
 
-// Conn is a client's connection. If the client is still sending a request when Close is called, Close first reads
-// and discards the rest, for up to lingerTime. Otherwise the operating system would reset the connection,
-// and many clients would lose a response that they haven't read yet.
+// Conn is a client connection. If the client is still sending a request, Close first reads and discards the rest for up
+// to lingerTime. Otherwise the operating system would reset the connection, and many clients would lose a response they
+// hadn't read yet.
 type Conn struct {
 	net.Conn
 
 	requestLine
 
 	listener  *Listener
-	client    netip.Addr   // the address under which the client is counted (see Client); zero if the limit per client doesn't apply
+	client    netip.Addr   // key for the per-client limit (see Client); zero if exempt from that limit
 	unread    atomic.Bool  // true if the client may still be sending a request
-	idleSince atomic.Int64 // the clock() from which the connection counts as idle, or isHandling or isClosing
+	idleSince atomic.Int64 // clock() time when the idle period starts, or isHandling or isClosing
 
-	counts *clientCounts // those of client, if that is valid
+	counts *clientCounts // the client's counters; nil if client is zero
 	isBusy atomic.Bool   // true while it counts as busy; see PressureOn
 
 	isLingering      atomic.Bool // true while Close discards the rest of a request
 	responding       atomic.Bool // true from EndRequest until the server has written the response
-	hasTimedOut      atomic.Bool // true once it was dropped because the client accepted no data
+	hasTimedOut      atomic.Bool // true if the connection was dropped because the client stopped reading
 	writeFailed      atomic.Bool // true once a write has failed
-	checkProxyHeader bool        // true until the first read, if the peer isn't expected to send a PROXY header
+	checkProxyHeader bool        // true if the next read is the first and must check for an unexpected PROXY header
 
 	http2Conn *http2Conn // nil unless this connection uses HTTP/2; set under the listener's mutex
 	stream    *h2.Stream // nil unless this is an HTTP/2 stream
-	parent    *http2Conn // the connection of that stream
+	parent    *http2Conn // connection that carries the stream
 }
 
-// The special values of Conn.idleSince.
+// Sentinel values for Conn.idleSince.
 const (
 	isHandling = math.MinInt64     // a request is being handled
 	isClosing  = math.MinInt64 + 1 // the listener is closing the connection
@@ -90,8 +90,7 @@ func Touch(c net.Conn) {
 	}
 }
 
-// BeginRequest records that a request is being handled, so that its connection isn't idle. It returns
-// false if the connection has just been closed.
+// BeginRequest marks the connection as busy handling a request. It returns false if the connection has just been closed.
 func BeginRequest(c net.Conn) bool {
 	client, ok := socket.Unwrap[*Conn](c)
 	if !ok {
@@ -107,9 +106,9 @@ func BeginRequest(c net.Conn) bool {
 	return true
 }
 
-// EndRequest records that the response is complete, and only has to be written. From here on, the client sets the pace:
-// it may never read the response, or never finish a body that the server has to discard. So the connection counts as
-// idle as soon as the server reads again, and at the latest after responseGrace.
+// EndRequest records that the response is complete and only needs to be written. From here on, progress depends on the
+// client, which may never read the response or never finish a body that the server has to discard. The connection
+// therefore becomes evictable when the server next reads or after responseGrace, whichever comes first.
 func EndRequest(c net.Conn) {
 	client, ok := socket.Unwrap[*Conn](c)
 	if !ok {
@@ -124,8 +123,8 @@ func EndRequest(c net.Conn) {
 	client.setIdleSince(clock() + int64(grace+requestGrace))
 }
 
-// AwaitBody lets the connection count as idle while a handler waits for the rest of the request. The handler has to
-// call BeginRequest again before it acts on the request.
+// AwaitBody makes the connection evictable while a handler waits for the rest of the request. The handler must call
+// BeginRequest again before acting on the request.
 func AwaitBody(c net.Conn) {
 	if client, ok := socket.Unwrap[*Conn](c); ok {
 		client.expectRequest()
@@ -148,14 +147,15 @@ func IsRetired(c net.Conn) bool {
 // expectRequest gives the client requestGrace to send a request before the connection counts as idle.
 func (c *Conn) expectRequest() { c.setIdleSince(clock() + int64(requestGrace)) }
 
-// beginLingering lets the listener evict a connection that only discards the rest of a request.
+// beginLingering makes the connection evictable while it discards the rest of a request.
 func (c *Conn) beginLingering() {
 	c.isLingering.Store(true)
 	c.responding.Store(false)
 	c.expectRequest()
 }
 
-// isDiscarding reports whether a connection without a handler still receives a request that has had its response.
+// isDiscarding reports whether the client may still be sending a request that has already been answered. It's only
+// meaningful when no handler is running.
 func (c *Conn) isDiscarding() bool { return c.isLingering.Load() || c.unread.Load() }
 
 // setIdleSince sets idleSince. It changes nothing and returns false if the listener has closed the connection.
@@ -173,11 +173,11 @@ func (c *Conn) setIdleSince(t int64) bool {
 
 // Close implements net.Conn.
 func (c *Conn) Close() error {
-	// If the client may still be sending, close only the gateway's sending side at first, and discard what arrives.
+	// If the client may still be sending, half-close the connection first and discard whatever arrives.
 	half, ok := socket.Unwrap[interface{ CloseWrite() error }](c.Conn)
 	if ok && c.unread.Swap(false) && half.CloseWrite() == nil && c.SetReadDeadline(time.Now().Add(lingerTime)) == nil {
 		c.beginLingering()
-		_, _ = io.Copy(io.Discard, c.Conn) // ends when the client has closed its side
+		_, _ = io.Copy(io.Discard, c.Conn) // returns when the client closes its side
 	}
 
 	if c.stream != nil && c.stream.MustLinger() {
@@ -202,7 +202,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 		c.expectRequest()
 	}
 
-	mayBeHTTP2 := c.isNew && c.listener.http2.server != nil // isNew is never set below TLS, or for a stream
+	mayBeHTTP2 := c.isNew && c.listener.http2.server != nil // isNew is never set on a stream or a Conn wrapped in TLS
 	n, err := c.read(c.Conn, p)
 	c.noteTimeout(err)
 	if c.checkProxyHeader {
@@ -215,8 +215,8 @@ func (c *Conn) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// Write implements net.Conn. After a failed write, as when the client doesn't read, Close resets the connection.
-// Otherwise the operating system would keep the unsent data, and try to deliver it for minutes.
+// Write implements net.Conn. If a write fails, for example because the client stopped reading, Close will reset the
+// connection. Otherwise the operating system would keep trying to deliver the unsent data for minutes.
 func (c *Conn) Write(p []byte) (n int, err error) {
 	if c.http2Conn != nil {
 		n, err = c.http2Conn.write(p)
@@ -236,13 +236,13 @@ func (c *Conn) Write(p []byte) (n int, err error) {
 // NetConn returns the wrapped connection, as tls.Conn does.
 func (c *Conn) NetConn() net.Conn { return c.Conn }
 
-// Reset resets the connection, so that the client can't mistake a truncated body for a complete one. Close won't do
-// for that: it lets the client finish its request first, and ends a TLS connection cleanly. Of an HTTP/2 connection,
-// it resets only the request's stream.
+// Reset resets the connection so that the client can't mistake a truncated body for a complete one. Close is unsuitable
+// because it lets the client finish its request first and shuts TLS down cleanly. With HTTP/2, only the request's
+// stream is reset.
 func Reset(c net.Conn) {
 	if stream := StreamOf(c); stream != nil {
 		_ = stream.Close() // can't fail
 	} else if tcp := socket.ResetOnClose(c); tcp != nil {
-		_ = tcp.Close() // fails only if it's closed already
+		_ = tcp.Close() // fails only if already closed
 	}
 }

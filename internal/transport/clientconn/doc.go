@@ -1,9 +1,9 @@
-// Package clientconn handles client connections: it limits their number, closes them without losing
-// a response, notices disconnects, and finds the client's address, in X-Forwarded-For or in a PROXY header.
+// Package clientconn manages client connections. It limits their number, closes them without losing responses, detects
+// disconnects, and determines the client's address from X-Forwarded-For or a PROXY header.
 //
-// Forwarded requests must not keep holders from renewing their leases. [PressureOn] tells them when to stop, and
-// limits.go divides the file descriptors.
+// Forwarded requests must not prevent lock holders from renewing their leases. [PressureOn] tells callers when to shed
+// those requests, and limits.go budgets the file descriptors.
 //
-// With HTTP/2, each stream is a connection of its own, for the server and for all limits. The files http2*.go count the streams,
-// and package h2 translates them.
+// Both the server and the limits treat each HTTP/2 stream as a separate connection. The http2*.go files count the
+// streams, and package h2 translates them to HTTP/1.1.
 package clientconn

@@ -10,8 +10,8 @@ import (
 	"github.com/project-locks/gateway/internal/wait"
 )
 
-// Drain waits until the connections that are open now have closed, or ctx ends. Unlike Shutdown, it goes on accepting
-// new ones. Their requests have to be short, or the Shutdown that follows will wait for them; see [IsDraining].
+// Drain waits until all currently open connections have closed or ctx is done. Unlike Shutdown, it keeps accepting new
+// connections. Requests on those must be short, or they will delay the subsequent Shutdown; see [IsDraining].
 func (l *Listener) Drain(ctx context.Context) {
 	l.Retire()
 	l.draining.Store(true)
@@ -29,7 +29,7 @@ func (l *Listener) Drain(ctx context.Context) {
 	}
 }
 
-// stillOpen removes the closed connections from a list.
+// stillOpen removes closed connections from list and returns the result.
 func (l *Listener) stillOpen(list []*Conn) []*Conn {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -45,7 +45,7 @@ func IsDraining(c net.Conn) bool {
 	return ok && client.listener.draining.Load()
 }
 
-// AwaitHandlers waits until no request is being handled, or ctx ends. It doesn't wait for connections that are only open.
+// AwaitHandlers waits until no request is being handled or ctx is done. It doesn't wait for connections to close.
 func (l *Listener) AwaitHandlers(ctx context.Context) {
 	for l.hasHandlers() {
 		if !wait.Sleep(ctx, drainPause) {

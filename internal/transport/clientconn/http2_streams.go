@@ -17,10 +17,10 @@ const (
 	listenerIsFull
 )
 
-// admitStream is admit for a stream. If the listener is full and no connection is idle, the stream waits, as a connection
-// does in the system's backlog.
+// admitStream is like admit, but for a stream. If the listener is full and no connection is idle, the stream waits,
+// much as a connection would in the accept backlog.
 func (l *Listener) admitStream(ctx context.Context, c *Conn) bool {
-	if ctx.Err() != nil { // the client has cancelled the request already
+	if ctx.Err() != nil { // the client already cancelled the request
 		return false
 	}
 	if result := l.countStream(c); result != listenerIsFull {
@@ -43,10 +43,10 @@ func (l *Listener) admitStream(ctx context.Context, c *Conn) bool {
 	return false
 }
 
-// waitingWeight returns for how many streams a waiting one counts. Its body may arrive meanwhile.
+// waitingWeight returns a waiting stream's weight: 1, plus 1 per uploadUnit of body that may arrive while it waits.
 func waitingWeight(c *Conn) int { return 1 + c.stream.Unread()/uploadUnit }
 
-// addWaiting changes the total weight of the waiting streams, and returns it.
+// addWaiting adds to the total weight of waiting streams and returns the new total.
 func (l *Listener) addWaiting(weight int) int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -54,7 +54,7 @@ func (l *Listener) addWaiting(weight int) int {
 	return l.http2.waitingWeight
 }
 
-// countStream counts a stream as a connection, if there is space for it.
+// countStream counts a stream toward the connection limit if there is capacity for it.
 func (l *Listener) countStream(c *Conn) countResult {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -64,11 +64,11 @@ func (l *Listener) countStream(c *Conn) countResult {
 		return refused
 	}
 
-	// This comes first, so that making space neither evicts the parent, nor counts it again.
+	// Do this first so that the evictions below neither close the parent nor add it back to the count.
 	h.streams++
 	h.conn.setIdleSince(isHandling)
 
-	// The first stream counts instead of its parent, unless that is closing.
+	// The first stream takes its parent's place in the count, unless the parent is closing or always counted.
 	if _, isCounted := l.open[h.conn]; isCounted && !h.isAlwaysCounted {
 		l.remove(h.conn)
 	} else if result := l.makeSpaceForStream(c.client); result != counted {
@@ -76,7 +76,7 @@ func (l *Listener) countStream(c *Conn) countResult {
 		return result
 	}
 
-	h.conn.idleSince.Store(isHandling) // cancels closeGracefully, because GOAWAY has promised a response for this stream
+	h.conn.idleSince.Store(isHandling) // cancels closeGracefully, since the GOAWAY covers this stream and it must be served
 	_, isParentCounted := l.open[h.conn]
 	h.conn.setBusy(isParentCounted)
 
@@ -100,7 +100,8 @@ func (l *Listener) makeSpaceForStream(client netip.Addr) countResult {
 	return counted
 }
 
-// evictWithBackoff is evictIdle, unless that has just failed. Streams are cheap to open, and the search is slow.
+// evictWithBackoff calls evictIdle unless it failed within the last acceptPause. Streams are cheap to open, while
+// searching for idle connections is slow.
 func (l *Listener) evictWithBackoff(client netip.Addr, failedAt *int64) bool {
 	hasJustFailed := *failedAt != 0 && time.Duration(clock()-*failedAt) < acceptPause
 	if hasJustFailed {
@@ -114,7 +115,7 @@ func (l *Listener) evictWithBackoff(client netip.Addr, failedAt *int64) bool {
 	return false
 }
 
-// endStream notes that a stream no longer counts. After its last one, the parent counts again, as an idle connection.
+// endStream decrements h's stream count. When the last stream ends, h is counted again as an idle connection.
 func (l *Listener) endStream(h *http2Conn) {
 	h.streams--
 	if h.streams > 0 || h.isClosed {

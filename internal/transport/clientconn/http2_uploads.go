@@ -12,33 +12,34 @@ import (
 )
 
 const (
-	uploadUnit     = 16 << 10     // the unit in which uploads reserve memory, in bytes
-	unreservedBody = h2.SmallBody // size of a body that needs no reservation, in bytes; an HTTP/1.1 request holds as much
+	uploadUnit     = 16 << 10     // granularity of upload memory reservations, in bytes
+	unreservedBody = h2.SmallBody // largest body that needs no reservation, in bytes; HTTP/1.1 buffers this much too
 )
 
-// uploadMemory is the memory for request bodies that have arrived over HTTP/2, and that the gateway hasn't read yet. The
+// uploadMemory is the memory budget for HTTP/2 request bodies that have arrived but haven't been read yet. The
 // listener's mutex guards it.
 //
-// With HTTP/1.1, such data waits in the operating system, which slows the client down. With HTTP/2, the gateway has to take
-// it from the socket, to get to the frames of other streams. A client may send a whole window without asking, so making its
-// upload wait would save nothing. An upload that doesn't fit is refused instead.
+// With HTTP/1.1, unread data stays in the kernel, which applies backpressure to the client. With HTTP/2, the gateway
+// must read it off the socket to reach other streams' frames. A client may send a full flow control window up front, so
+// queuing its upload would save no memory. An upload that doesn't fit is refused instead.
 //
-// A running upload holds next to nothing, unless the upstream stops reading. So it gives its reservation back. Slots can be
-// set very high, and therefore only so many uploads do that as would fill the memory a second time.
+// Once an upload is being forwarded, it buffers almost nothing unless the upstream stops reading, so it releases its
+// reservation. Because upstream concurrency limits can be set very high, these unreserved uploads are capped too: at
+// worst, they double the budget.
 type uploadMemory struct {
 	shares.Shares[netip.Addr]
 
 	reserved   map[*h2.Stream]reservation
-	unreserved map[*h2.Stream]struct{} // the uploads that run without a reservation
+	unreserved map[*h2.Stream]struct{} // uploads being forwarded without a reservation
 }
 
-// reservation is one upload's part of the memory.
+// reservation is the memory reserved for one upload.
 type reservation struct {
 	client netip.Addr
 	units  int
 }
 
-// newUploadMemory returns one unit for every two connections of the listener's limit, and at least enough for a few uploads.
+// newUploadMemory returns a budget of one unit per two allowed connections, but at least enough for a few uploads.
 func newUploadMemory(connections int) uploadMemory {
 	return uploadMemory{
 		Shares:   shares.New[netip.Addr](max(connections/2, 4*h2.Window/uploadUnit)),
@@ -46,15 +47,15 @@ func newUploadMemory(connections int) uploadMemory {
 	}
 }
 
-// ReserveUpload reserves memory for the body of a request that may have to wait, and reports whether there is enough. It's
-// always true for HTTP/1.1. The memory is free again when the body has been read or dropped, or after [RunUpload].
+// ReserveUpload reserves memory for the body of a request that may have to wait, and reports whether it succeeded. It
+// always succeeds for HTTP/1.1. The memory is released when the body has been read or dropped, or by [RunUpload].
 func ReserveUpload(request *fasthttp.RequestCtx) bool {
 	stream := StreamOf(request.Conn())
 	if stream == nil || stream.Unread() <= unreservedBody {
 		return true
 	}
 
-	c, _ := socket.Unwrap[*Conn](request.Conn()) // every stream has one
+	c, _ := socket.Unwrap[*Conn](request.Conn()) // always succeeds for a stream
 	l := c.listener
 	wanted := reservation{client: Client(Address(request, l.Trusted)), units: (stream.Unread() + uploadUnit - 1) / uploadUnit}
 
@@ -70,20 +71,20 @@ func ReserveUpload(request *fasthttp.RequestCtx) bool {
 	return isReserved
 }
 
-// RunUpload records that the connection's upload has its slot at the upstream, and no longer waits.
+// RunUpload records that the connection's upload has acquired an upstream slot and is no longer waiting.
 func RunUpload(conn net.Conn) {
 	stream := StreamOf(conn)
 	if stream == nil {
 		return
 	}
 
-	c, _ := socket.Unwrap[*Conn](conn) // every stream has one
+	c, _ := socket.Unwrap[*Conn](conn) // always succeeds for a stream
 	c.listener.mu.Lock()
 	defer c.listener.mu.Unlock()
 	c.listener.http2.uploads.run(stream)
 }
 
-// reserve takes all the wanted units or none, and reports which.
+// reserve reserves either all of the requested units or none, and reports whether it succeeded.
 func (m *uploadMemory) reserve(stream *h2.Stream, wanted reservation) bool {
 	taken := reservation{client: wanted.client}
 	for taken.units < wanted.units && m.Take(taken.client) {
@@ -98,7 +99,8 @@ func (m *uploadMemory) reserve(stream *h2.Stream, wanted reservation) bool {
 	return true
 }
 
-// run frees an upload's reservation, unless too many uploads run without one: 512 at the highest limit of connections.
+// run releases an upload's reservation unless too many uploads are already running without one. At the maximum
+// connection limit, the cap is 512.
 func (m *uploadMemory) run(stream *h2.Stream) {
 	_, isReserved := m.reserved[stream]
 	if isReserved && len(m.unreserved) < m.Limit*uploadUnit/h2.Window {
@@ -107,7 +109,7 @@ func (m *uploadMemory) run(stream *h2.Stream) {
 	}
 }
 
-// forget frees whatever an upload counts for.
+// forget stops tracking an upload and releases its reservation, if any.
 func (m *uploadMemory) forget(stream *h2.Stream) {
 	m.release(m.reserved[stream])
 	delete(m.reserved, stream)

@@ -9,25 +9,25 @@ import (
 const (
 	workerIdleTime = time.Second // how long a goroutine waits for another stream
 
-	// maxIdleWorkers bounds the goroutines that wait. They get streams in turn, so steady traffic would otherwise keep
-	// all goroutines of an earlier burst alive.
+	// maxIdleWorkers caps the number of idle goroutines. They receive streams in rotation, so without a cap, steady
+	// traffic would keep every goroutine from an earlier burst alive.
 	maxIdleWorkers = 256
 )
 
-// workers serves each HTTP/2 stream in a goroutine, and reuses those goroutines. A new one has to grow its stack several
-// times, which takes a tenth of a request's CPU time.
+// workers is a goroutine pool for serving HTTP/2 streams. A fresh goroutine has to grow its stack several times, which
+// costs a tenth of a request's CPU time.
 type workers struct {
 	serve  func(net.Conn) error
 	next   chan net.Conn // passes a stream to an idle goroutine
 	closed chan struct{}
-	idle   atomic.Int32 // number of goroutines that wait for a stream
+	idle   atomic.Int32 // number of goroutines waiting for a stream
 }
 
 func newWorkers(serve func(net.Conn) error) *workers {
 	return &workers{serve: serve, next: make(chan net.Conn), closed: make(chan struct{})}
 }
 
-// start serves a stream in the background. It never waits, and still works after close.
+// start serves a stream in the background. It never blocks and still works after close.
 func (w *workers) start(stream net.Conn) {
 	select {
 	case w.next <- stream:
@@ -41,12 +41,12 @@ func (w *workers) work(stream net.Conn) {
 	defer timer.Stop()
 
 	for stream != nil {
-		_ = w.serve(stream) // the server has responded to any error, and closes the stream
+		_ = w.serve(stream) // the server responds to any error and closes the stream
 		stream = w.await(timer)
 	}
 }
 
-// await returns the next stream, or nil if the goroutine should end.
+// await returns the next stream, or nil if the goroutine should exit.
 func (w *workers) await(timer *time.Timer) (stream net.Conn) {
 	defer w.idle.Add(-1)
 	if w.idle.Add(1) > maxIdleWorkers {
@@ -62,7 +62,7 @@ func (w *workers) await(timer *time.Timer) (stream net.Conn) {
 	return stream
 }
 
-// close ends the idle goroutines, and lets the others end with their streams. Call it only once. w may be nil.
+// close stops the idle goroutines. Busy ones exit when their streams end. Call it only once. w may be nil.
 func (w *workers) close() {
 	if w != nil {
 		close(w.closed)

@@ -2,10 +2,10 @@ package clientconn
 
 import "github.com/project-locks/gateway/internal/transport/socket"
 
-// This file divides the process's file descriptors. If they ran out, the gateway could neither accept a holder's
-// connection nor reconnect to its store.
+// This file budgets the process's file descriptors. If they ran out, the gateway could neither accept connections from
+// lock holders nor reconnect to its store.
 
-// MaxPublic is the highest connection limit of the public listener, however many files the process may open.
+// MaxPublic caps the public listener's connection limit, regardless of how many files the process may open.
 const MaxPublic = 16 << 10
 
 // descriptors is how many files the process may open.
@@ -17,7 +17,8 @@ func (d descriptors) public() int   { return max(1, min(MaxPublic, int(d)/2)) }
 func (d descriptors) admin() int    { return max(1, min(64, int(d)/8)) }
 func (d descriptors) redirect() int { return max(1, min(1024, d.public()/8)) }
 
-// spare is for the stores, the logs, DNS, key sets and the runtime. A gateway with one Redis uses about 25.
+// spare returns the number of descriptors set aside for stores, logs, DNS, key sets and the runtime. A gateway with one
+// Redis server uses about 25.
 func (d descriptors) spare() int { return 32 + int(d)/32 }
 
 func (d descriptors) upstreams(hasRedirects bool) int {
@@ -28,7 +29,7 @@ func (d descriptors) upstreams(hasRedirects bool) int {
 	return max(1, left)
 }
 
-// maxClosing is how many evicted HTTP/2 connections may still be open, beyond a listener's limit.
+// maxClosing returns how many evicted HTTP/2 connections may remain open in addition to a listener's limit.
 func maxClosing(limit int) int { return limit / 16 }
 
 // PublicLimit returns the connection limit of the public listener. Each connection takes about 40 KB. The limit leaves
@@ -41,6 +42,6 @@ func AdminLimit() int { return allDescriptors().admin() }
 // RedirectLimit returns the connection limit of the redirect listener.
 func RedirectLimit() int { return allDescriptors().redirect() }
 
-// UpstreamLimit returns how many connections all upstreams together may have, including idle ones. They get the
-// descriptors that are left when all listeners are full.
+// UpstreamLimit returns the limit on connections across all upstreams, including idle connections. Upstreams get the
+// descriptors left over when all listeners are full.
 func UpstreamLimit(hasRedirects bool) int { return allDescriptors().upstreams(hasRedirects) }

@@ -7,15 +7,15 @@ import (
 
 const maxOrigin = 300 // bytes; enough for a scheme, any host name and a port
 
-// originFinder remembers the Origin header of a request whose head doesn't arrive in one read. If the head turns out
-// to be too large or too slow, the server discards all its headers, but the error response still needs the origin.
+// originFinder captures the Origin header of a request whose headers span multiple reads. If they turn out to be too
+// large or arrive too slowly, the server discards them all, but the error response still needs the origin.
 type originFinder struct {
 	searching bool
 	origin    string
 }
 
-// search looks for the Origin header in the next part of a request; first is true for the request's first part. If that
-// part has the whole head, no search is needed. It misses a line that is split between two parts.
+// search looks for the Origin header in the next part of a request; first is true for the first part. The search is
+// skipped if the first part contains all the headers. A header line split across two parts is missed.
 func (f *originFinder) search(part []byte, first bool) {
 	if first {
 		f.searching = !bytes.Contains(part, []byte("\r\n\r\n"))
@@ -30,13 +30,13 @@ func (f *originFinder) search(part []byte, first bool) {
 			f.origin = string(bytes.TrimSpace(value))
 		}
 		part = rest
-		f.searching = f.origin == "" && len(line) > len("\r") // an empty line ends the head
+		f.searching = f.origin == "" && len(line) > len("\r") // an empty line ends the headers
 	}
 }
 
 func (f *originFinder) foundOrigin() string { return f.origin }
 
-// Origin returns the unchecked Origin header of a request whose head the server couldn't read, or "" if it's unknown.
+// Origin returns the unvalidated Origin header of a request whose headers the server couldn't read, or "" if unknown.
 func Origin(c net.Conn) string {
 	if f, ok := c.(interface{ foundOrigin() string }); ok {
 		return f.foundOrigin()

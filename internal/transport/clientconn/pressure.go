@@ -8,15 +8,15 @@ import (
 	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
-// PressureOn returns the pressure on a connection's listener, and on its client's share. Call it while
-// the connection's request is being handled. An app's own listener is never under pressure.
+// PressureOn returns how busy conn's listener is, both overall and within the client's share. Call it while the
+// connection's request is being handled. A listener supplied by an embedding app never reports pressure.
 //
-// A connection or an HTTP/2 stream is busy while its request is being handled, which includes every wait, a streamed
-// response and an open WebSocket. The listener can evict all others, so it accepts a holder as long as the busy ones
-// don't fill it.
+// A connection or HTTP/2 stream is busy while its request is being handled, including while it waits, streams a
+// response or carries a WebSocket. All other connections can be evicted, so a lock holder can connect as long as busy
+// ones don't fill the listener.
 //
-// The client's share matters because workers can have the address of the API's customers: behind a NAT, or a load balancer
-// that wasn't declared.
+// The client's share matters because workers that hold locks can have the same address as the API's customers, if both
+// are behind a NAT or an undeclared load balancer.
 func PressureOn(conn net.Conn) shares.Pressure {
 	c, ok := socket.Unwrap[*Conn](conn)
 	if !ok {
@@ -30,7 +30,7 @@ func PressureOn(conn net.Conn) shares.Pressure {
 	}
 
 	share := shares.Space{Size: l.share(), Used: int(c.counts.busy.Load())}
-	if c.stream != nil { // a load balancer can open only so many streams, alongside its WebSockets and other HTTP/1.1 requests
+	if c.stream != nil { // the stream limit also caps a load balancer, apart from its WebSockets and other HTTP/1.1 requests
 		others := share.Used - int(c.counts.busyStreams.Load())
 		share.Size = min(share.Size, others+maxClientHTTP2Conns*clientStreams)
 	}
@@ -40,14 +40,14 @@ func PressureOn(conn net.Conn) shares.Pressure {
 	return pressure
 }
 
-// clientCounts counts the connections and streams of a client that isn't trusted.
+// clientCounts counts an untrusted client's connections and streams.
 type clientCounts struct {
 	open        int // guarded by the listener's mutex
 	busy        atomic.Int64
-	busyStreams atomic.Int64 // how many of the busy ones are HTTP/2 streams
+	busyStreams atomic.Int64 // the subset of busy that are HTTP/2 streams
 }
 
-// setBusy counts the connection as busy, or stops that. It takes no lock, because every request passes here.
+// setBusy sets the connection's busy flag and updates the counters. It's lock-free because it runs on every request.
 func (c *Conn) setBusy(isBusy bool) {
 	if c.isBusy.Load() == isBusy || c.isBusy.Swap(isBusy) == isBusy {
 		return

@@ -14,20 +14,20 @@ import (
 	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
-// ProxyProtocol says which peers begin their connections with a header of the PROXY protocol, version 1 or 2.
+// ProxyProtocol specifies which peers start their connections with a PROXY protocol header (version 1 or 2).
 type ProxyProtocol struct {
 	From configs.Networks // the load balancers
 	Use  HeaderUse
 }
 
-// HeaderUse says what a listener does with the PROXY header of a load balancer.
+// HeaderUse specifies how a listener treats a load balancer's PROXY header.
 type HeaderUse int
 
-// The uses of a PROXY header.
+// Ways to treat a PROXY header.
 const (
-	HeaderRequired HeaderUse = iota // it names the client, and a connection without it is closed
-	HeaderOptional                  // it names the client, and a connection without it is only logged
-	HeaderIgnored                   // it's skipped if it's there
+	HeaderRequired HeaderUse = iota // the header identifies the client; connections without one are closed
+	HeaderOptional                  // the header identifies the client; connections without one are logged but served
+	HeaderIgnored                   // the header is skipped if present
 )
 
 const (
@@ -35,20 +35,20 @@ const (
 	maxV1Header = 107 // bytes, according to the specification
 )
 
-// proxiedConn is a connection from a load balancer. It lies below Conn and TLS, and removes the PROXY header.
+// proxiedConn is a connection from a load balancer. It sits beneath Conn and TLS and strips the PROXY header.
 //
-// The first Read parses the header, because Accept must not wait for one peer. The header has no timeout of its own,
-// since some load balancers send it only with the client's first data.
+// The header is parsed on the first Read because Accept must not block on a single peer. It has no timeout of its own,
+// since some load balancers don't send it until the client sends data.
 type proxiedConn struct {
 	net.Conn
 	owner *Conn
 
-	hasBegun bool   // true from the first Read on
-	err      error  // why the connection isn't served; every Read returns it
-	rest     []byte // data that has arrived with the header, and that Read hasn't returned yet
+	hasBegun bool   // set by the first Read
+	err      error  // error from begin, returned by every Read
+	rest     []byte // data that arrived with the header and hasn't been read yet
 
-	source  net.Addr // the client that the header names; nil if it names none
-	isHTTPS bool     // true if that client has connected to port 443
+	source  net.Addr // client address from the header; nil if there is none
+	isHTTPS bool     // true if the client connected to port 443
 }
 
 // Read implements net.Conn.
@@ -72,11 +72,11 @@ func (c *proxiedConn) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// begin reads the header, and counts the connection for its client. It returns io.EOF to refuse the connection, which
+// begin reads the header and assigns the connection to its client. It returns io.EOF to refuse the connection, which
 // makes the server close it without a response.
 func (c *proxiedConn) begin() error {
 	reader := bufio.NewReader(c.Conn)
-	if _, err := reader.Peek(1); err != nil { // a health check may only connect
+	if _, err := reader.Peek(1); err != nil { // a health check may connect without sending anything
 		return err
 	}
 
@@ -84,7 +84,7 @@ func (c *proxiedConn) begin() error {
 	header, err := readHeader(reader)
 	isMissing := errors.Is(err, proxyproto.ErrNoProxyProtocol)
 	switch use := l.ProxyProtocol.Use; {
-	case errors.Is(err, net.ErrClosed): // the listener has closed it as idle
+	case errors.Is(err, net.ErrClosed): // the listener closed it for being idle
 		return io.EOF
 	case err != nil && !isMissing:
 		l.warnAboutPeer(c.Conn, invalidHeader)
@@ -102,11 +102,12 @@ func (c *proxiedConn) begin() error {
 	if !l.assign(c.owner, l.clientOf(c)) {
 		return io.EOF
 	}
-	c.rest, _ = reader.Peek(reader.Buffered()) // can't fail for data that is in the buffer
+	c.rest, _ = reader.Peek(reader.Buffered()) // can't fail for buffered data
 	return nil
 }
 
-// readHeader parses a header. The library refuses one of version 1 that arrives in parts, so it waits for the whole line.
+// readHeader parses a PROXY header. For version 1 it first waits for the whole line, because the library refuses a
+// header that arrives in pieces.
 func readHeader(reader *bufio.Reader) (*proxyproto.Header, error) {
 	for size := 1; size <= maxV1Header; size++ {
 		start, err := reader.Peek(size)
@@ -122,7 +123,7 @@ func readHeader(reader *bufio.Reader) (*proxyproto.Header, error) {
 	return proxyproto.Read(reader)
 }
 
-// adopt makes the header's client the peer. LOCAL and UNKNOWN name no client.
+// adopt takes the remote address from the header. LOCAL and UNKNOWN headers don't specify one.
 func (c *proxiedConn) adopt(header *proxyproto.Header) {
 	source, destination, isTCP := header.TCPAddrs()
 	if isTCP && header.Command.IsProxy() {
@@ -139,11 +140,11 @@ func (c *proxiedConn) RemoteAddr() net.Addr {
 	return c.Conn.RemoteAddr()
 }
 
-// NetConn returns the wrapped connection. Without the socket, the gateway couldn't notice that a waiter has left.
+// NetConn returns the wrapped connection. The gateway needs the socket to detect that a waiting client has disconnected.
 func (c *proxiedConn) NetConn() net.Conn { return c.Conn }
 
-// Scheme returns the scheme with which the peer has connected. A load balancer that terminates TLS shows that only by
-// the port in its PROXY header.
+// Scheme returns the scheme the peer used to connect. If a load balancer terminates TLS, the only sign of HTTPS is the
+// destination port in its PROXY header.
 func Scheme(c *fasthttp.RequestCtx) string {
 	conn := c.Conn()
 	if client, ok := conn.(*Conn); ok && client.parent != nil {

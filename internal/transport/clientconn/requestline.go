@@ -24,33 +24,34 @@ var errBareLF = errors.New("a line of the request ends with a bare LF")
 const (
 	// RequestTimeout is the time limit for receiving a request's headers and a small body, and for sending a response.
 	RequestTimeout = 10 * time.Second
-	// IdleTimeout is how long a connection may be idle before a request. Load balancers keep idle connections
-	// for up to 10 minutes. If the gateway closed one earlier, just when the load balancer sends a request
-	// on it, the client would get a 502.
+	// IdleTimeout is how long a connection may sit idle before a request. Load balancers keep idle connections for up
+	// to 10 minutes. If the gateway closed one sooner, the close could race with a new request and the client would get
+	// a 502.
 	IdleTimeout = 620 * time.Second
 )
 
-// busyGap is the longest time between two responses, on any connections, at which the process counts as busy.
+// busyGap is the threshold for considering the process busy: consecutive responses, across all connections, must be
+// less than this far apart.
 const busyGap = 200 * time.Microsecond
 
-// lastResponse is the clock() of the latest response on any connection.
+// lastResponse is the clock() time of the latest response on any connection.
 var lastResponse atomic.Int64
 
-// noteResponse records a response, and reports whether the process is busy.
+// noteResponse records a response and reports whether the process is busy.
 func noteResponse(now int64) (busy bool) { return now-lastResponse.Swap(now) < int64(busyGap) }
 
-// requestLine waits for the first line of each request, and checks how it ends.
+// requestLine waits for the first line of each request and checks its line ending.
 type requestLine struct {
 	originFinder
 
 	isNew    bool // true until the first read on the connection
 	expected bool // true if the next read returns the beginning of a request
-	yields   bool // true if other goroutines should run before that read
+	yields   bool // true to yield to other goroutines before reading the next request
 	bareLF   bool // true if the first line ended with LF instead of CR LF
 }
 
-// read reads from a connection. At the beginning of a request, it notes whether the first line ends with a bare LF. If
-// so, all further reads fail with errBareLF.
+// read reads from a connection. At the start of a request, it checks whether the first line ends with a bare LF. If so,
+// all subsequent reads fail with errBareLF.
 func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 	if l.bareLF {
 		return 0, errBareLF
@@ -61,8 +62,8 @@ func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 		l.isNew = false
 		read = readFirst
 	} else if l.expected && l.yields {
-		// Let other goroutines run first. If the request arrives meanwhile, the read doesn't have to wait, which is cheaper.
-		// That pays only in a busy process. In a quiet one, it wakes a thread that finds nothing to do.
+		// Yield first: if the request arrives in the meantime, the read won't block, which is cheaper. This only pays
+		// off in a busy process. In a quiet one, it wakes a thread that has nothing to do.
 		runtime.Gosched()
 	}
 	n, err := read(from, p)
@@ -76,8 +77,8 @@ func (l *requestLine) read(from net.Conn, p []byte) (int, error) {
 	return n, err
 }
 
-// readFirst waits for the first request. Some clients connect long before they need the connection. Without
-// readFirst, the server would soon send a 408, which the client could take for the response to its request.
+// readFirst waits for the first request. Some clients connect long before they need the connection. Without readFirst,
+// the server would soon send a 408, which the client could mistake for the response to its request.
 func readFirst(from net.Conn, p []byte) (int, error) {
 	if err := from.SetReadDeadline(time.Now().Add(IdleTimeout)); err != nil {
 		return 0, err
@@ -112,7 +113,7 @@ func (l *requestLine) stateChanged(state fasthttp.ConnState) {
 	}
 }
 
-// tlsConn is a client's connection with TLS.
+// tlsConn is a client connection that uses TLS.
 type tlsConn struct {
 	*tls.Conn
 	requestLine
@@ -121,8 +122,8 @@ type tlsConn struct {
 // Read implements net.Conn.
 func (c *tlsConn) Read(p []byte) (int, error) { return c.read(c.Conn, p) }
 
-// Close implements net.Conn. After a failed write, it skips TLS's closing alert, which would wait five more seconds for a client
-// that doesn't read.
+// Close implements net.Conn. After a failed write it skips the TLS close_notify alert, which would block for another
+// five seconds on a client that isn't reading.
 func (c *tlsConn) Close() error {
 	if client, ok := socket.Unwrap[*Conn](c); ok && client.writeFailed.Load() {
 		return client.Close()

@@ -10,22 +10,23 @@ import (
 	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
-// This file deals with clients that accept no more data. A write deadline ends a write on an HTTP/1 connection, or on an HTTP/2
-// stream that waits for flow control. But if a whole HTTP/2 connection has stalled, even a stream's reset can't be sent, so its
-// write ends only with the connection.
+// This file handles clients that stop reading. A write deadline is enough to interrupt a write on an HTTP/1 connection,
+// or on an HTTP/2 stream blocked by flow control. But when an entire HTTP/2 connection stalls, not even a stream reset
+// can be sent, so the only way to unblock the write is to close the connection.
 
-// DefaultSendTimeout is the default of GATEWAY_SEND_TIMEOUT.
+// DefaultSendTimeout is the default value of GATEWAY_SEND_TIMEOUT.
 const DefaultSendTimeout = 30 * time.Second
 
-// IsShared reports whether c is a stream of a trusted proxy's HTTP/2 connection. Such a connection and its streams must not
-// get more than DefaultSendTimeout. Stalled streams can use up its flow control window, which blocks other clients' renewals.
+// IsShared reports whether c is a stream on a trusted proxy's HTTP/2 connection. The send timeout for such a connection
+// and its streams must not exceed DefaultSendTimeout, because stalled streams can exhaust the connection's flow control
+// window and block other clients' lease renewals.
 func IsShared(c net.Conn) bool {
 	client, ok := socket.Unwrap[*Conn](c)
 	return ok && client.parent != nil && client.parent.isShared()
 }
 
-// HasTimedOut reports whether a connection, or the one that carries a stream, has ended because its client accepted no data.
-// It doesn't cover the caller's own write deadlines.
+// HasTimedOut reports whether c (or its parent connection, if c is a stream) was dropped because the client stopped
+// reading. It doesn't cover the caller's own write deadlines.
 func HasTimedOut(c net.Conn) bool {
 	client, ok := rootConn(c)
 	if !ok {
@@ -36,15 +37,15 @@ func HasTimedOut(c net.Conn) bool {
 	return client.hasTimedOut.Load()
 }
 
-// noteTimeout remembers if the operating system has dropped the connection, because it reports that only once.
+// noteTimeout sets hasTimedOut if the operating system timed out the connection, an error it reports only once.
 func (c *Conn) noteTimeout(err error) {
 	if err != nil && socket.IsError(err, syscall.ETIMEDOUT) {
 		c.hasTimedOut.Store(true)
 	}
 }
 
-// HasStalled reports whether a connection, or the one that carries a stream, has accepted no data for timeout. That can be true
-// while writes still fit into the system's buffers.
+// HasStalled reports whether c (or its parent connection, if c is a stream) has been unable to send for at least
+// timeout. This can be true even while writes still fit in the kernel's buffers.
 func HasStalled(c net.Conn, timeout time.Duration) bool {
 	client, ok := rootConn(c)
 	if !ok {
@@ -64,7 +65,7 @@ func ResetStalled(c net.Conn) {
 	}
 }
 
-// ResetStalledHTTP2 resets the HTTP/2 connections on which a write has waited for timeout.
+// ResetStalledHTTP2 resets every HTTP/2 connection whose current write has been blocked for at least timeout.
 func (l *Listener) ResetStalledHTTP2(timeout time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -75,7 +76,7 @@ func (l *Listener) ResetStalledHTTP2(timeout time.Duration) {
 	}
 }
 
-// rootConn returns the Conn that c is or wraps. For a stream, it returns the connection that carries it.
+// rootConn unwraps c to a Conn. For a stream, it returns the parent connection.
 func rootConn(c net.Conn) (*Conn, bool) {
 	client, ok := socket.Unwrap[*Conn](c)
 	if ok && client.parent != nil {
@@ -93,21 +94,22 @@ func (h *http2Conn) sendTimeout() time.Duration {
 	return h.conn.listener.SendTimeout
 }
 
-// write writes to the socket. It notes a timeout, because x/net doesn't tell the streams why their connection has ended.
+// write writes to the socket. It records timeouts because x/net doesn't tell streams why their connection ended.
 func (h *http2Conn) write(p []byte) (int, error) {
 	h.writingSince.Store(clock())
 	defer h.writingSince.Store(0)
 
 	n, err := h.conn.Conn.Write(p)
-	isRetried := n > 0 && h.secure == nil // x/net continues a partial write, but TLS can't
+	isRetried := n > 0 && h.secure == nil // x/net resumes a partial write, but TLS can't
 	if errors.Is(err, os.ErrDeadlineExceeded) && !isRetried {
-		// x/net sets its deadline a little before the write. A much shorter wait was interrupted for another reason.
+		// Allow some slack, since x/net sets its deadline just before the write. A write that failed much sooner was
+		// interrupted for some other reason.
 		h.conn.hasTimedOut.CompareAndSwap(false, h.stalledFor() > h.sendTimeout()*9/10)
 	}
 	return n, err
 }
 
-// stalledFor returns how long the current write has waited, or 0 if there is none.
+// stalledFor returns how long the current write has been blocked, or 0 if no write is in progress.
 func (h *http2Conn) stalledFor() time.Duration {
 	since := h.writingSince.Load()
 	if since == 0 {

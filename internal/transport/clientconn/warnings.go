@@ -11,12 +11,12 @@ import (
 	"github.com/pires/go-proxyproto"
 )
 
-// DeclareBalancer is the advice for a peer that may be a load balancer. The kind matters: behind a TCP load balancer
-// in GATEWAY_TRUSTED_PROXIES, every client could forge its address.
+// DeclareBalancer tells the operator how to configure a peer that may be a load balancer. The type matters: listing a
+// TCP load balancer in GATEWAY_TRUSTED_PROXIES would let any client forge its address.
 const DeclareBalancer = "list an HTTP proxy in GATEWAY_TRUSTED_PROXIES, and have it set X-Forwarded-For; " +
 	"list a TCP load balancer in GATEWAY_PROXY_PROTOCOL_FROM instead, and have it send the PROXY protocol"
 
-// The warnings about a peer's PROXY header.
+// Warnings about a peer's PROXY header.
 const (
 	missingHeader = "closed a connection without a PROXY header: " +
 		"turn on the PROXY protocol at this peer, or take it out of GATEWAY_PROXY_PROTOCOL_FROM"
@@ -32,16 +32,16 @@ const (
 		"if your clients can't connect, see docs/only-proxy.md#when-every-connection-fails"
 )
 
-// maxWarnedPeers limits the warnings about PROXY headers in one warnPause. It applies separately to publicHeader, so that
-// strangers can't crowd out the other warnings.
+// maxWarnedPeers is the maximum number of PROXY header warnings per warnPause. publicHeader warnings are counted
+// separately so that internet traffic can't crowd out the others.
 const maxWarnedPeers = 32
 
-// warnedPeers remembers the peers that were logged in the last warnPause. Each peer gets its own warning, or a busy load
-// balancer would hide the workers that connect directly.
+// warnedPeers tracks the peers logged within the last warnPause. Warnings are throttled per peer so that a busy load
+// balancer doesn't mask warnings about workers that connect directly.
 type warnedPeers struct {
 	mu       sync.Mutex
 	internal []warnedPeer
-	public   []warnedPeer // the peers with the warning publicHeader
+	public   []warnedPeer // peers that triggered the publicHeader warning
 }
 
 type warnedPeer struct {
@@ -49,7 +49,7 @@ type warnedPeer struct {
 	at      time.Time
 }
 
-// add reports whether a warning about the peer is due, and if so remembers it.
+// add reports whether a warning about the peer is due and, if so, records the peer.
 func (w *warnedPeers) add(address netip.Addr, warning string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -76,11 +76,12 @@ func (l *Listener) warnAboutPeer(c net.Conn, warning string) {
 	}
 }
 
-// sharedAddresses (RFC 6598) are neither private nor reachable from the internet. Some clouds have their load balancers there.
+// sharedAddresses is the RFC 6598 range, which is neither private nor reachable from the internet. Some cloud providers
+// use it for load balancers.
 var sharedAddresses = netip.MustParsePrefix("100.64.0.0/10")
 
-// warnIfHeader warns if an unlisted peer begins with a PROXY header, which the server refuses as a malformed request.
-// A peer that isn't internal gets a warning only if the gateway expects the header from somewhere.
+// warnIfHeader warns if an unlisted peer sends a PROXY header, which the server refuses as a malformed request.
+// External peers trigger a warning only if the PROXY protocol is enabled.
 func (l *Listener) warnIfHeader(c net.Conn, start []byte) {
 	if !bytes.HasPrefix(start, []byte("PROXY ")) && !bytes.HasPrefix(start, proxyproto.SIGV2) {
 		return
@@ -96,5 +97,5 @@ func (l *Listener) warnIfHeader(c net.Conn, start []byte) {
 	}
 }
 
-// IsInternal reports whether an address is private or loopback, as that of a load balancer usually is.
+// IsInternal reports whether address is private or loopback, as load balancer addresses usually are.
 func IsInternal(address netip.Addr) bool { return address.IsPrivate() || address.IsLoopback() }

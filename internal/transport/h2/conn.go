@@ -18,13 +18,14 @@ const (
 	// Preface is the beginning of every HTTP/2 connection. No HTTP/1.1 request begins with it.
 	Preface = "PRI * HTTP/2.0"
 
-	// Window is how many bytes of a request body a client may send before the gateway has read them.
+	// Window is the per-stream flow control window: how many body bytes a client may send ahead of the gateway's reads.
 	Window = 256 << 10
 
 	// maxFrame is the largest frame that a client may send, in bytes. Each connection keeps a buffer of that size.
 	maxFrame = 16 << 10
 
-	// maxTrailers is how many trailers a request may announce. x/net keeps their names, and the server's limits don't see them.
+	// maxTrailers is how many trailers a request may declare. x/net retains their names, which the server's own limits
+	// don't cover.
 	maxTrailers = 32
 
 	// resetTime is how long a client may take to accept the reset of a stream that the gateway has closed.
@@ -34,23 +35,23 @@ const (
 // Config describes how one connection is served.
 type Config struct {
 	MaxStreams     int
-	MaxHeaderBytes int           // size of a request's headers above which x/net refuses it, without an audit line
-	IdleTimeout    time.Duration // how long the connection may have no stream
-	UnreadTimeout  time.Duration // how long the client may accept no data
+	MaxHeaderBytes int           // x/net refuses requests with larger headers, and they aren't audited
+	IdleTimeout    time.Duration // how long the connection may stay open without streams
+	UnreadTimeout  time.Duration // how long the client may stop reading
 	Logger         *slog.Logger
 
 	// IsShared is true for a trusted proxy's connection. It carries the requests of many clients, so it's never paused or
 	// closed because of a few streams.
 	IsShared bool
 
-	// Accept starts a goroutine that serves the stream and then closes it. It may wait first, until ctx ends. If it returns
-	// false, the stream is reset.
+	// Accept starts a goroutine that serves the stream and then closes it. Accept may block until ctx is done. If it
+	// returns false, the stream is reset.
 	Accept func(ctx context.Context, s *Stream) bool
 
-	// IsRetired reports whether a response should be followed by a warning GOAWAY, so that the client moves to a new connection.
+	// IsRetired reports whether to send an advisory GOAWAY after a response, so that the client moves to a new connection.
 	IsRetired func() bool
 
-	// OnStalled is called when the connection is closed with all its streams, because one of them makes no progress.
+	// OnStalled is called when a stalled stream causes the entire connection to be closed.
 	OnStalled func(reason string)
 }
 
@@ -60,7 +61,7 @@ type Conn struct {
 	wire   *wire
 	pacer  *pacedConn // nil for a shared connection
 
-	// Each connection has its own servers, because x/net can send GOAWAY only on all connections of a server.
+	// Each connection gets its own servers because x/net can only send GOAWAY to all of a server's connections together.
 	server *http2.Server //nolint:staticcheck // see NewConn
 	base   *http.Server
 
@@ -69,7 +70,7 @@ type Conn struct {
 	mustGoAway atomic.Bool
 }
 
-// NewConn prepares to serve conn. start has the bytes that were read from it already.
+// NewConn prepares to serve conn. start holds any bytes already read from it.
 func NewConn(conn net.Conn, start []byte, config Config) *Conn {
 	c := &Conn{config: config, wire: newWire(conn, start, config.IsRetired), server: new(http2.Server)} //nolint:staticcheck // see below
 	if !config.IsShared {
@@ -83,7 +84,7 @@ func NewConn(conn net.Conn, start []byte, config Config) *Conn {
 			MaxReadFrameSize:          maxFrame,
 			WriteByteTimeout:          config.UnreadTimeout,
 			MaxReceiveBufferPerStream: Window,
-			// With a smaller window for the connection, uploads that wait would hold up the bodies of other requests.
+			// With a smaller connection window, waiting uploads would block the bodies of other requests.
 			MaxReceiveBufferPerConnection: config.MaxStreams * Window,
 		},
 		MaxHeaderBytes: config.MaxHeaderBytes,
@@ -92,12 +93,13 @@ func NewConn(conn net.Conn, start []byte, config Config) *Conn {
 		ConnState:      c.stateChanged,
 	}
 
-	// The HTTP/2 server in net/http lacks security fixes before Go 1.26.9. The call fails only for a TLS configuration.
+	// Use x/net because net/http's HTTP/2 server lacks security fixes before Go 1.26.9. The call can only fail if the
+	// server has a TLS configuration.
 	_ = http2.ConfigureServer(c.base, c.server) //nolint:staticcheck // deprecated in favor of that server
 	return c
 }
 
-// Serve serves the connection until it has ended. The caller then closes it.
+// Serve serves the connection until it ends. The caller must then close it.
 func (c *Conn) Serve() {
 	var conn net.Conn = c.wire
 	if c.pacer != nil {
@@ -106,15 +108,15 @@ func (c *Conn) Serve() {
 	c.server.ServeConn(conn, optionsFor(c.base)) //nolint:staticcheck // see NewConn
 }
 
-// GoAway sends the final GOAWAY. Open streams go on, but further requests are dropped. It doesn't wait.
+// GoAway sends the final GOAWAY without blocking. Open streams continue, but new requests are dropped.
 func (c *Conn) GoAway() {
 	c.mustGoAway.Store(true)
 	if c.hasBegun.Load() {
-		_ = c.base.Shutdown(context.Background()) // has no listener or connection to wait for
+		_ = c.base.Shutdown(context.Background()) // doesn't block, since base has no listeners or connections
 	}
 }
 
-// HasStreams reports whether x/net has a stream that it hasn't finished.
+// HasStreams reports whether x/net has any unfinished streams.
 func (c *Conn) HasStreams() bool { return c.hasStreams.Load() }
 
 func (c *Conn) stateChanged(_ net.Conn, state http.ConnState) {
@@ -126,7 +128,8 @@ func (c *Conn) stateChanged(_ net.Conn, state http.ConnState) {
 	}
 }
 
-// handle is x/net's handler. It returns as soon as the stream has ended, even if the gateway still works on its request.
+// handle is the handler that x/net calls. It returns as soon as the stream ends, even if the gateway is still
+// processing the request.
 func (c *Conn) handle(w http.ResponseWriter, r *http.Request) {
 	if len(r.Trailer) > maxTrailers {
 		panic(http.ErrAbortHandler) // resets the stream
@@ -146,7 +149,8 @@ func (c *Conn) handle(w http.ResponseWriter, r *http.Request) {
 	}
 	c.pacer.count(-1, -1)
 
-	// The stream no longer counts. If a write still holds its memory, the client reads nothing from the whole connection.
+	// The stream no longer counts toward any limit, so it must not hold on to memory. If a write stays blocked, the
+	// client has stopped reading from the whole connection, so close it.
 	if !s.IsComplete() && !c.config.IsShared {
 		detached := make(chan struct{})
 		defer close(detached)
@@ -159,8 +163,8 @@ func (c *Conn) handle(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// closeUnless closes the connection unless a cancelled stream's write ends first. It waits only while the client isn't the
-// cause, because the gateway may be short of CPU time.
+// closeUnless closes the connection unless a cancelled stream's write finishes first. It allows extra time in case the
+// gateway is starved of CPU, but stops waiting once the client is clearly the cause.
 func (c *Conn) closeUnless(detached <-chan struct{}) {
 	for range stuckChecks {
 		if c.pacer.isWriting() && socket.HasUnsent(c.wire.Conn) {
@@ -183,12 +187,12 @@ func (c *Conn) closeStalled(reason string) {
 	}
 }
 
-// wire is the connection that x/net gets. Closing it only interrupts reads and writes, so that its owner can close it
-// without losing the end of a response.
+// wire is the connection passed to x/net. Its Close method only interrupts reads and writes, which lets the owner close
+// the socket without losing the end of a response.
 type wire struct {
 	net.Conn
 
-	start  []byte // bytes that have arrived, but that x/net hasn't read yet
+	start  []byte // bytes already received that x/net hasn't read yet
 	closed chan struct{}
 	isShut atomic.Bool
 	notice notice
@@ -214,7 +218,7 @@ func (w *wire) Read(p []byte) (int, error) {
 
 // Write implements net.Conn.
 func (w *wire) Write(p []byte) (int, error) {
-	if w.isShut.Load() { // x/net sets a new deadline before each write
+	if w.isShut.Load() { // the deadline isn't enough, since x/net resets it before each write
 		return 0, net.ErrClosed
 	}
 
@@ -229,7 +233,7 @@ func (w *wire) Write(p []byte) (int, error) {
 func (w *wire) sendNotice() {
 	w.notice.hasGoneAway = true
 	if _, err := io.WriteString(w.Conn, noticeFrame); err != nil {
-		w.interrupt() // no frame can follow a part of one
+		w.interrupt() // a partial frame leaves the connection unusable
 	}
 }
 
@@ -242,6 +246,6 @@ func (w *wire) Close() error {
 func (w *wire) interrupt() {
 	if !w.isShut.Swap(true) {
 		close(w.closed)
-		_ = w.SetDeadline(longAgo) // fails only on a closed connection, where nothing waits
+		_ = w.SetDeadline(longAgo) // fails only on a closed connection, which has nothing to interrupt
 	}
 }

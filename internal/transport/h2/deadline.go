@@ -7,15 +7,16 @@ import (
 
 var longAgo = time.Unix(1, 0)
 
-// deadline is the deadline of one direction of a stream. It applies only while a read or a write waits, as on a socket.
-// The deadlines of x/net differ: they would end a quiet event stream, and setting one after the handler has returned panics.
+// deadline is a stream's read or write deadline. As on a socket, it only affects reads and writes, not an idle stream.
+// x/net's deadlines are unsuitable: they would end a quiet event stream, and setting one after the handler returns
+// panics.
 type deadline struct {
-	interrupt func() // makes the waiting transfer fail, and all later ones
+	interrupt func() // fails the blocked transfer and all later ones
 
 	mu        sync.Mutex
 	at        time.Time // zero if there is no deadline
 	isWaiting bool
-	isFinal   bool // true once no transfer may begin anymore
+	isFinal   bool // true once no more transfers are allowed
 	timer     *time.Timer
 }
 
@@ -29,7 +30,7 @@ func (d *deadline) set(t time.Time) {
 	}
 }
 
-// begin starts a transfer, and reports whether there is time for it. If so, call end afterwards.
+// begin starts a transfer and reports whether it may proceed. If so, the caller must call end afterwards.
 func (d *deadline) begin() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -42,7 +43,7 @@ func (d *deadline) begin() bool {
 	return true
 }
 
-// end ends a transfer, and reports whether it was interrupted.
+// end finishes a transfer and reports whether it was interrupted.
 func (d *deadline) end() (wasInterrupted bool) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -54,7 +55,7 @@ func (d *deadline) end() (wasInterrupted bool) {
 	return d.isFinal
 }
 
-// stop interrupts a transfer that waits, and allows no further one.
+// stop interrupts any blocked transfer and prevents new ones.
 func (d *deadline) stop() {
 	d.mu.Lock()
 	defer d.mu.Unlock()

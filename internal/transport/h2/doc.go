@@ -1,31 +1,32 @@
-// Package h2 serves HTTP/2 with a server that knows only HTTP/1.1. The server of golang.org/x/net speaks the protocol, and
-// this package presents each of its streams as a connection with one HTTP/1.1 request. So admission, limits, hooks and
-// the audit log have one implementation for both versions.
+// Package h2 adapts HTTP/2 to a server that only understands HTTP/1.1. The golang.org/x/net server implements the
+// protocol, and this package presents each stream as a connection carrying a single HTTP/1.1 request. Both versions can
+// thus share one implementation of admission, limits, hooks and the audit log.
 //
 //	client ═▶ Conn ═▶ x/net ─┬─▶ Stream ─▶ fasthttp
 //	                         └─▶ Stream ─▶ fasthttp
 //
-// A [Stream] behaves like a socket. Its deadlines apply only while a read or a write waits, a write returns when the client's
-// flow control has let the data pass, and a stream that the client has reset looks like a broken connection. Where HTTP/1.1
-// would close the connection in the middle of a response, the stream is reset.
+// A [Stream] behaves like a socket. Deadlines only affect reads and writes, a write blocks until flow control lets the
+// data through, and a stream reset by the client looks like a broken connection. Where HTTP/1.1 would close the
+// connection mid-response, the stream is reset.
 //
-// Real clients lose requests in two cases that the protocol allows, so this package avoids both: a reset after an early response
-// (upload.go), and a GOAWAY that refuses the requests on their way (notice.go).
+// The package avoids two things that the protocol allows but that make real clients lose requests: a reset after an
+// early response (upload.go), and a GOAWAY that refuses requests already in transit (notice.go).
 //
-// # Two goroutines for each stream
+// # Two goroutines per stream
 //
-// x/net runs only as many handlers as a connection may have streams. The gateway may go on with a request after its client
-// has left, for example to learn its cost. So the request runs on a goroutine of its own, and x/net's handler only waits
-// for the end of the stream. Otherwise cancelled requests would hold up the lock renewals on their connection.
+// x/net caps a connection's concurrent handlers at its stream limit. But the gateway may keep processing a request
+// after the client cancels it, for example to learn its cost. The request therefore runs on its own goroutine, and
+// x/net's handler just waits for the stream to end. Otherwise cancelled requests would delay lock renewals on the same
+// connection.
 //
 // # Memory
 //
-// This package counts nothing across connections. It makes sure that a caller who counts the streams sees what they hold:
+// This package does no accounting across connections. Instead, it lets the caller bound memory by counting streams:
 //
-//   - A request body waits in x/net, up to [Window] bytes of it. [Stream.Unread] says how much that may be, and
-//     [Stream.DropBody] and [Stream.ReadAhead] free it.
-//   - A stream that lingers holds only the buffer into which it discards.
-//   - A response is never left in x/net's buffers when its stream has ended.
-//   - x/net answers some requests and frames itself, and keeps those answers for a client that doesn't read. So the gateway
-//     stops reading from such a client; see pacedConn.
+//   - x/net buffers up to [Window] bytes of a request body. [Stream.Unread] returns an upper bound for a stream, and
+//     [Stream.DropBody] and [Stream.ReadAhead] free the buffered data.
+//   - A lingering stream holds only its discard buffer.
+//   - No response data remains in x/net's buffers after its stream ends.
+//   - x/net replies to some requests and frames itself, and queues those replies if the client isn't reading. The
+//     gateway stops reading from such a client; see pacedConn.
 package h2

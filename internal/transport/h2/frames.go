@@ -7,14 +7,14 @@ import (
 	"golang.org/x/net/http2"
 )
 
-// frameScanner finds the frame headers in one direction of a connection, however its bytes are split.
+// frameScanner finds the frame headers in one direction of a connection, no matter how the bytes are split up.
 type frameScanner struct {
 	header [9]byte // length, type, flags and stream; see RFC 9113, section 4.1
-	filled int     // bytes of the header that have passed
-	left   int     // bytes that come before the next header
+	filled int     // header bytes seen so far
+	left   int     // bytes remaining before the next header
 }
 
-// remaining returns how many bytes are left of the current header or payload.
+// remaining returns the number of bytes left in the current header or payload.
 func (s *frameScanner) remaining() int {
 	if s.left > 0 {
 		return s.left
@@ -24,8 +24,8 @@ func (s *frameScanner) remaining() int {
 
 func (s *frameScanner) isBetweenFrames() bool { return s.left == 0 && s.filled == 0 }
 
-// scan takes the bytes of p that belong to the current header or payload, and returns the rest. If they complete a header,
-// it returns that too.
+// scan consumes the bytes of p that belong to the current header or payload and returns the rest. If they complete a
+// header, it also returns the parsed header.
 func (s *frameScanner) scan(p []byte) (rest []byte, frame http2.FrameHeader, isHeader bool) {
 	n := min(len(p), s.remaining())
 	if s.left > 0 {

@@ -9,12 +9,13 @@ import (
 	"golang.org/x/net/http/httpguts"
 )
 
-// malformedHead stands for a request that has no faithful translation. The server refuses it with 400 and audits it, like
-// any request that it can't parse.
+// malformedHead replaces a request that can't be translated faithfully. The server refuses it with a 400 and audits it
+// like any other unparsable request.
 const malformedHead = "malformed\r\n\r\n"
 
-// head returns a request's line and headers in HTTP/1.1. x/net has checked the bytes of the target and of all fields, has
-// refused hop-by-hop headers, and has joined the cookies. The request's :scheme is ignored, because any client can choose it.
+// head returns the request line and headers in HTTP/1.1 format. x/net has already validated the characters in the
+// target and all fields, refused hop-by-hop headers, and joined the cookies. :scheme is ignored because the client
+// controls it.
 func head(r *http.Request) []byte {
 	if !hasPlainLine(r) || !hasOneHost(r) || !hasValidLength(r) {
 		return []byte(malformedHead)
@@ -25,7 +26,7 @@ func head(r *http.Request) []byte {
 	b = append(b, r.Method+" "+r.RequestURI+" HTTP/1.1\r\n"...)
 	b = appendHeader(b, "Host", r.Host)
 	for name, values := range r.Header {
-		if !httpguts.ValidHeaderFieldName(name) { // like the :protocol of an extended CONNECT, which GODEBUG can turn on
+		if !httpguts.ValidHeaderFieldName(name) { // such as :protocol in an extended CONNECT, which GODEBUG can enable
 			return []byte(malformedHead)
 		}
 		for _, value := range values {
@@ -51,19 +52,19 @@ func appendHeader(b []byte, name, value string) []byte {
 	return append(b, "\r\n"...)
 }
 
-// hasPlainLine reports whether the method and the target would be read as the same two words in HTTP/1.1.
+// hasPlainLine reports whether the method and target would parse unchanged from an HTTP/1.1 request line.
 func hasPlainLine(r *http.Request) bool {
 	isToken := httpguts.ValidHeaderFieldName(r.Method)
 	return isToken && !strings.ContainsAny(r.RequestURI, " \t")
 }
 
-// hasOneHost reports whether a Host header, if there is one, agrees with :authority.
+// hasOneHost reports whether the Host header is absent or matches :authority.
 func hasOneHost(r *http.Request) bool {
 	hosts := r.Header["Host"]
 	return len(hosts) == 0 || (len(hosts) == 1 && hosts[0] == r.Host)
 }
 
-// hasValidLength reports whether a Content-Length header, if there is one, is the length that x/net enforces.
+// hasValidLength reports whether the Content-Length header is absent or matches the length that x/net enforces.
 func hasValidLength(r *http.Request) bool {
 	lengths := r.Header["Content-Length"]
 	if len(lengths) == 0 {
@@ -74,11 +75,12 @@ func hasValidLength(r *http.Request) bool {
 	return err == nil && len(lengths) == 1 && int64(length) == r.ContentLength
 }
 
-// waitsForContinue reports whether the client has sent "Expect: 100-continue". With that header, the server admits a request
-// before it reads the body, and that first read is what makes x/net send 100 Continue.
+// waitsForContinue reports whether the client sent "Expect: 100-continue". With that header, the server admits the
+// request before reading the body, and the first read makes x/net send 100 Continue.
 //
-// x/net removes the header, and remembers it only in a private field. If a later version lacks that field, all requests
-// with a body are admitted first. That is safe, but costs a fenced request one more call to the store.
+// x/net strips the header and records it only in an unexported field. If a future version drops that field, every
+// request with a body will be admitted before the body is read. That is safe, but costs fenced requests an extra store
+// call.
 func waitsForContinue(r *http.Request) bool {
 	body := reflect.Indirect(reflect.ValueOf(r.Body))
 	if body.Kind() != reflect.Struct {

@@ -2,21 +2,21 @@ package h2
 
 import "golang.org/x/net/http2"
 
-// noticeFrame is a GOAWAY with the highest stream id and NO_ERROR. It asks the client to open no further streams, but refuses
-// none; see RFC 9113, section 6.8.
+// noticeFrame is a GOAWAY with the maximum stream id and NO_ERROR. It asks the client to stop opening streams but
+// doesn't refuse any; see RFC 9113, section 6.8.
 const noticeFrame = "\x00\x00\x08\x07\x00\x00\x00\x00\x00" + "\x7f\xff\xff\xff" + "\x00\x00\x00\x00"
 
-// notice decides when a stopping gateway sends noticeFrame. x/net's own GOAWAY won't do before the port closes: x/net then
-// drops the requests that are already on their way, and load balancers can't repeat one that has a body.
+// notice decides when to send noticeFrame during shutdown. x/net's own GOAWAY is unsuitable while the port is still
+// open: it makes x/net drop requests already in transit, and load balancers can't retry a request that has a body.
 //
-// The notice follows a response, because some clients give up their open requests at any GOAWAY.
+// The notice is sent after a response because some clients abandon their in-flight requests on any GOAWAY.
 type notice struct {
 	isRetired func() bool
 
 	out         frameScanner
-	inHeaders   bool // true while a CONTINUATION has to come next
+	inHeaders   bool // true if the next frame must be a CONTINUATION
 	isDue       bool
-	hasGoneAway bool // true after any GOAWAY, because a later one must not name a higher stream id
+	hasGoneAway bool // true after any GOAWAY, since a later one must not carry a higher stream id
 }
 
 // isNext reports whether noticeFrame has to be sent now.
@@ -25,7 +25,7 @@ func (n *notice) isNext() bool {
 	return n.isDue && !n.hasGoneAway && mayInsert
 }
 
-// observe takes the next bytes that x/net has written.
+// observe scans the bytes that x/net just wrote.
 func (n *notice) observe(written []byte) {
 	for len(written) > 0 {
 		rest, frame, isHeader := n.out.scan(written)

@@ -8,7 +8,7 @@ import (
 	"golang.org/x/net/http2"
 )
 
-// optionsFor names the server that has the settings, because x/net's own server takes them only from here.
+// optionsFor passes base as BaseConfig, the only place x/net's own server reads its settings from.
 func optionsFor(base *http.Server) *http2.ServeConnOpts { //nolint:staticcheck // see NewConn
 	return &http2.ServeConnOpts{BaseConfig: base} //nolint:staticcheck // see NewConn
 }

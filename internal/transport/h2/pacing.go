@@ -9,23 +9,24 @@ import (
 )
 
 const (
-	// framesPerWrite is how many frames are read while one write waits for the client.
+	// framesPerWrite is the maximum number of frames read while a write is blocked on the client.
 	framesPerWrite = 64
 
-	// A connection is closed if this many checks in a row find a stream without a handler. A gateway that is short of CPU
-	// time can take seconds to start a handler, or to end a stream after it.
+	// stuckChecks is how many consecutive checks must find a stream without a handler before the connection is closed.
+	// A CPU-starved gateway can take seconds to start a handler, or to end a stream after its handler returns.
 	stuckChecks = 20
 
-	// refusedChecks applies instead if x/net has begun a response of its own. Then the client is the cause, and a lock's renewal
-	// may be waiting behind that stream. One check wouldn't do, because the process may have been frozen.
+	// refusedChecks replaces stuckChecks once x/net has started its own response. In that case the client is at fault,
+	// and a lock renewal may be stuck behind the stream. A single check isn't enough because the process may have been
+	// paused.
 	refusedChecks = 3
 
 	checkPause = 500 * time.Millisecond
 )
 
-// pacedConn stops reading from a client that doesn't read the answers which x/net gives by itself. Those are errors for
-// requests that it refuses, and acknowledgements of frames like PING. x/net has no hook for them, and would keep several MB
-// for each connection, without a time limit. So pacedConn follows the frame headers in both directions.
+// pacedConn stops reading from a client that isn't reading the replies x/net generates itself: errors for refused
+// requests, and acknowledgements of frames such as PING. x/net would buffer several MB of these per connection
+// indefinitely. It provides no hook for them, so pacedConn tracks the frame headers in both directions.
 type pacedConn struct {
 	*wire
 	onStuck func() // closes the connection
@@ -33,18 +34,18 @@ type pacedConn struct {
 	in         frameScanner
 	framesRead int
 
-	writing chan struct{} // has a value during a write
+	writing chan struct{} // semaphore held during a write
 	out     frameScanner
 
 	mu          sync.Mutex
-	open        map[uint32]struct{} // the streams that the client has opened, and that neither side has ended
-	handled     int                 // how many of those have a handler
-	accepted    int                 // how many of those Config.Accept has taken
-	unhandled   uint32              // the newest stream, until a handler starts
-	refused     uint32              // the last stream to which x/net has responded by itself
+	open        map[uint32]struct{} // streams that the client has opened and neither side has ended
+	handled     int                 // number of open streams with a handler
+	accepted    int                 // number of handled streams that Config.Accept has accepted
+	unhandled   uint32              // id of the newest stream; 0 once a handler starts
+	refused     uint32              // id of the last stream that x/net responded to itself
 	hasGoneAway bool                // true after GOAWAY, when x/net ignores new streams
 	changed     chan struct{}       // wakes a paused read
-	checking    bool                // true while a call of check is due
+	checking    bool                // true while a call to check is scheduled
 	stuckFor    int                 // number of checks since all open streams last had a handler
 }
 
@@ -55,7 +56,8 @@ func newPacedConn(w *wire, onStuck func()) *pacedConn {
 	}
 }
 
-// Read implements net.Conn. It never reads past a frame's header, so x/net has all earlier frames when it pauses.
+// Read implements net.Conn. It never reads past a frame header, so whenever it pauses, x/net has already received all
+// earlier frames.
 func (c *pacedConn) Read(p []byte) (int, error) {
 	n, err := c.wire.Read(p[:min(len(p), c.in.remaining())])
 	_, frame, isHeader := c.in.scan(p[:n])
@@ -79,14 +81,14 @@ func (c *pacedConn) Read(p []byte) (int, error) {
 
 func (c *pacedConn) isWriting() bool { return len(c.writing) > 0 }
 
-// awaitWrite waits until the current write has ended, if there is one.
+// awaitWrite waits for the current write, if any, to finish.
 func (c *pacedConn) awaitWrite() {
 	c.writing <- struct{}{}
 	<-c.writing
 }
 
-// awaitOpening lets the client open a stream when all its open ones are accepted. That usually takes only until the handler
-// of its last stream has started. It returns false if the connection ends first.
+// awaitOpening holds back a new stream until all open streams have been accepted, which usually just means waiting for
+// the previous stream's handler to start. It returns false if the connection closes first.
 func (c *pacedConn) awaitOpening(id uint32) bool {
 	for !c.tryOpening(id) {
 		select {
@@ -154,7 +156,7 @@ func endsStream(frame http2.FrameHeader) bool {
 	return isLastData || isLastHeaders || frame.Type == http2.FrameRSTStream
 }
 
-// count changes the numbers of handled and of accepted streams. It does nothing if c is nil.
+// count adds to the handled and accepted stream counts. It does nothing if c is nil.
 func (c *pacedConn) count(handled, accepted int) {
 	if c != nil {
 		c.update(func() {
@@ -167,7 +169,7 @@ func (c *pacedConn) count(handled, accepted int) {
 	}
 }
 
-// update makes a change under the mutex, and wakes a paused read.
+// update calls change with the mutex held, then wakes any paused read.
 func (c *pacedConn) update(change func()) {
 	c.mu.Lock()
 	change()
@@ -180,9 +182,9 @@ func (c *pacedConn) update(change func()) {
 	}
 }
 
-// watch makes sure that check runs for as long as a stream has no handler.
+// watch keeps check scheduled for as long as any stream lacks a handler.
 func (c *pacedConn) watch() {
-	isFinishing := c.hasGoneAway && c.handled > 0 // a stream that has crossed the GOAWAY stays open, and must not end the others
+	isFinishing := c.hasGoneAway && c.handled > 0 // a stream that raced with GOAWAY stays open; don't abort the others for it
 	switch {
 	case len(c.open) <= c.handled, isFinishing, c.isShut.Load():
 		c.stuckFor = 0
@@ -192,8 +194,8 @@ func (c *pacedConn) watch() {
 	}
 }
 
-// check closes a connection whose client holds up one of x/net's own responses with flow control. A write that waits has its
-// own timeout, because the client may only be slow.
+// check closes the connection if the client is using flow control to stall one of x/net's own responses. A blocked
+// write is left to its own timeout, since the client may just be slow.
 func (c *pacedConn) check() {
 	if c.countCheck() {
 		c.onStuck()

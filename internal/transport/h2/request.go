@@ -8,24 +8,24 @@ import (
 	"sync/atomic"
 )
 
-// request is the state of a request's translation.
+// request holds the state for translating a request to HTTP/1.1.
 type request struct {
 	body       io.ReadCloser
 	upload     *upload // the same as body, or nil if the body is small
-	ready      []byte  // bytes that are translated, but not read yet
-	chunk      []byte  // memory for ready
-	left       int64   // bytes of the body that are still to come; negative if unknown
-	mustSeeEnd bool    // true until the head is read, if the request announces an empty body
+	ready      []byte  // translated bytes not yet read
+	chunk      []byte  // reusable buffer backing ready
+	left       int64   // body bytes remaining; negative if unknown
+	mustSeeEnd bool    // true if the request declares an empty body; cleared by the first Read
 
-	isWhole atomic.Bool            // true once the client has ended the stream, and all of the body was taken from x/net
+	isWhole atomic.Bool            // true once the client has ended the stream and the whole body has been read
 	onFreed atomic.Pointer[func()] // see Stream.WhenBodyIsFreed
 }
 
-// Read implements net.Conn. A body of unknown length comes in chunks, without the client's trailers.
+// Read implements net.Conn. A body of unknown length is returned in chunked encoding, without the client's trailers.
 func (s *Stream) Read(p []byte) (int, error) {
 	q := &s.request
 
-	// The head of a request with "Content-Length: 0" is also its last part, so it waits for the end of the stream.
+	// With "Content-Length: 0", the headers complete the request, so hold them back until the client ends the stream.
 	if q.mustSeeEnd {
 		q.mustSeeEnd = false
 		if err := s.withDeadline(&s.in, "read", q.awaitEnd); err != nil {
@@ -36,7 +36,7 @@ func (s *Stream) Read(p []byte) (int, error) {
 
 	if len(q.ready) == 0 {
 		if q.left == 0 || q.isWhole.Load() || s.IsComplete() {
-			return 0, io.EOF // so the server neither waits for another request, nor reads a refused body
+			return 0, io.EOF // keeps the server from waiting for another request or reading a refused body
 		}
 
 		n, err := s.readBody(p)
@@ -50,13 +50,13 @@ func (s *Stream) Read(p []byte) (int, error) {
 	n := copy(p, q.ready)
 	q.ready = q.ready[n:]
 	if len(q.ready) == 0 {
-		q.ready = nil // frees the head
+		q.ready = nil // frees the header buffer
 	}
 	return n, nil
 }
 
-// readBody reads a part of the body. It returns the last part only when the stream has ended, so that a body that is
-// longer than announced never looks complete.
+// readBody reads part of the body. It holds back the last part until the stream ends, so a body that is longer than
+// declared never looks complete.
 func (s *Stream) readBody(p []byte) (n int, err error) {
 	q := &s.request
 	err = s.withDeadline(&s.in, "read", func() (err error) {
@@ -107,7 +107,7 @@ func (q *request) noteFreed() {
 	}
 }
 
-// appendChunk appends a part of a body of unknown length, and the last chunk if that was the last part.
+// appendChunk appends part to b in chunked encoding, followed by the terminating chunk if the body is complete.
 func (q *request) appendChunk(b, part []byte) []byte {
 	if len(part) > 0 {
 		b = strconv.AppendInt(b, int64(len(part)), 16)
@@ -121,8 +121,8 @@ func (q *request) appendChunk(b, part []byte) []byte {
 	return b
 }
 
-// Unread returns how many bytes of the request body x/net may have to keep at one time, from now on. Don't call it
-// during a read.
+// Unread returns an upper bound on the request body bytes that x/net may still have to buffer at any one time. Don't
+// call it during a read.
 func (s *Stream) Unread() int {
 	switch q := &s.request; {
 	case q.isWhole.Load():
@@ -134,19 +134,20 @@ func (s *Stream) Unread() int {
 	}
 }
 
-// WhenBodyIsFreed calls freed once, when the request body has been read or dropped. That's at the latest when the stream
-// is closed. Don't call it during a read.
+// WhenBodyIsFreed arranges for freed to be called once, when the request body has been read or dropped. Closing the
+// stream drops the body. Don't call WhenBodyIsFreed during a read.
 func (s *Stream) WhenBodyIsFreed(freed func()) { s.request.onFreed.Store(&freed) }
 
-// DropBody discards what has arrived of the request body, and what still arrives. Reading it then fails.
+// DropBody discards the request body, including any data that arrives later. Subsequent reads of the body fail.
 func (s *Stream) DropBody() {
 	_ = s.request.body.Close() // can't fail
 	s.request.noteFreed()
 }
 
-// ReadAhead leaves no unread body in x/net, for a handler that refuses bodies of more than limit bytes. It reads a body of
-// unknown length until it's complete or over the limit. One of known length is left to the server, which has read it if it's
-// within the limit. If a read fails, the handler's next read gets the same error. Don't call it during a read.
+// ReadAhead empties x/net's body buffer. It's for handlers that refuse bodies larger than limit bytes. A body of
+// unknown length is read until it ends or exceeds the limit. A body of known length needs no reading, since the server
+// has already read it if it's within the limit. If a read fails, the handler's next read returns the same error. Don't
+// call ReadAhead during a read.
 func (s *Stream) ReadAhead(limit int) {
 	q := &s.request
 	if q.left < 0 {

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// part is a part of an HTTP/1.1 response.
+// part identifies a section of an HTTP/1.1 response.
 type part int
 
 const (
@@ -21,7 +21,7 @@ const (
 	finished // the response is complete
 )
 
-// response is the state of a response's translation. It reads only what the gateway's own server has written.
+// response holds the state for translating a response to HTTP/2. It only parses output from the gateway's own server.
 type response struct {
 	w      http.ResponseWriter
 	flush  func() error
@@ -32,19 +32,20 @@ type response struct {
 	status    int
 	isChunked bool
 	isEarly   bool  // true if the client may still be sending, which delays the end of the stream
-	left      int64 // bytes that are left of the body, or of the chunk
-	hasUnsent bool  // true if x/net may be holding something back
+	left      int64 // bytes remaining in the body or current chunk
+	hasUnsent bool  // true if x/net may have data to flush
 }
 
 var errResponse = errors.New("the response is not valid HTTP/1.1")
 
-// Write implements net.Conn. It waits for the client's flow control, so a stream counts for as long as it holds data.
+// Write implements net.Conn. It blocks on flow control, so a stream counts toward the connection limit for as long as
+// it holds data.
 func (s *Stream) Write(p []byte) (int, error) {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 
 	r := &s.response
-	if s.IsComplete() { // the rest can only be the body of an error for HEAD
+	if s.IsComplete() { // anything more must be the body of an error response to a HEAD request
 		return len(p), nil
 	}
 
@@ -56,14 +57,14 @@ func (s *Stream) Write(p []byte) (int, error) {
 		return r.translate(p)
 	})
 	if err != nil {
-		s.out.stop() // the rest would leave a gap in the body
+		s.out.stop() // further writes would leave a gap in the body
 		return 0, err
 	}
 
 	if r.next == finished {
 		s.isComplete.Store(true)
 
-		// During an upload, the stream stays open until Close. The proxy has to stop reading first, and then it lingers.
+		// During an upload, keep the stream open until Close. The proxy must stop reading before the stream can linger.
 		if !s.isUploading() {
 			s.end()
 		}
@@ -100,7 +101,7 @@ func (r *response) takeData(p []byte) (rest []byte, err error) {
 	return p[n:], err
 }
 
-// takeText takes the bytes of p up to the end of a line, and returns the rest.
+// takeText consumes p up to the end of the line and returns the rest.
 func (r *response) takeText(p []byte) (rest []byte, err error) {
 	text, rest, isWhole := bytes.Cut(p, []byte("\n"))
 	r.line = append(r.line, text...)
@@ -149,7 +150,7 @@ func (r *response) takeStatus(line string) error {
 
 func (r *response) takeHeader(name, value string) (err error) {
 	switch name {
-	case "Connection": // x/net would take "close" for the whole connection, which other requests share
+	case "Connection": // x/net would apply "close" to the whole connection, which other requests share
 		return nil
 	case "Upgrade", "Keep-Alive", "Proxy-Connection": // HTTP/2 forbids these
 		return nil
@@ -188,7 +189,7 @@ func (r *response) sendHead() {
 		header["Content-Type"] = nil // keeps x/net from guessing one
 	}
 	r.w.WriteHeader(r.status)
-	clear(header) // x/net has a copy, and would take a header for the trailer of the same name
+	clear(header) // x/net has a copy, and would mistake a leftover header for a trailer of the same name
 
 	forbidsBody := r.isHead || r.status == http.StatusNoContent || r.status == http.StatusNotModified
 	switch {
@@ -205,10 +206,12 @@ func (r *response) sendHead() {
 	}
 }
 
-// sendInterim sends a response like 103 Early Hints. It skips 100 Continue, which x/net sends at the first read of the body.
+// sendInterim sends a 1xx response such as 103 Early Hints. It skips 100 Continue, which x/net sends on the first read
+// of the body.
 func (r *response) sendInterim() {
 	if r.status != http.StatusContinue {
-		// x/net leaves this header out, and copies the map for that. Otherwise it could still read the map after a reset.
+		// Force x/net to copy the map by adding a header it has to strip. Otherwise it might still be reading the map
+		// after a reset.
 		r.w.Header()["Transfer-Encoding"] = nil
 		r.w.WriteHeader(r.status)
 	}

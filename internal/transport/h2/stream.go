@@ -10,13 +10,14 @@ import (
 	"time"
 )
 
-// Stream is one HTTP/2 stream, as a net.Conn. Reading returns its request in HTTP/1.1, and writing takes the response.
+// Stream presents an HTTP/2 stream as a net.Conn. Read returns the request and Write accepts the response, both in
+// HTTP/1.1 format.
 //
-// It has no method NetConn on purpose. The data of other streams on the shared socket would look like a client that has
-// left, and a reset of that socket would end them all.
+// Stream deliberately has no NetConn method. Other streams' data on the shared socket would be mistaken for a client
+// disconnect, and resetting the socket would end every stream.
 type Stream struct {
 	parent net.Conn
-	ctx    context.Context // ends when x/net's stream does
+	ctx    context.Context // done when x/net's stream ends
 	origin string
 
 	request request
@@ -49,7 +50,8 @@ func newStream(w http.ResponseWriter, r *http.Request, parent net.Conn) *Stream 
 		s.request.body = s.request.upload
 	}
 
-	// The head has a copy of these. x/net needs them no more, but keeps the request for as long as the stream is open.
+	// Free these fields now that head has copied them. x/net no longer needs them but retains the request while the
+	// stream is open.
 	r.Header = nil
 	r.URL = nil
 	r.RequestURI = ""
@@ -59,13 +61,13 @@ func newStream(w http.ResponseWriter, r *http.Request, parent net.Conn) *Stream 
 	return s
 }
 
-// Origin returns the request's unchecked Origin header.
+// Origin returns the request's unvalidated Origin header.
 func (s *Stream) Origin() string { return s.origin }
 
 // IsComplete reports whether the whole response was sent.
 func (s *Stream) IsComplete() bool { return s.isComplete.Load() }
 
-// IsBroken reports whether the stream has ended before its response was complete. It implements socket.Stream.
+// IsBroken reports whether the stream ended before its response was complete. It implements socket.Stream.
 func (s *Stream) IsBroken() bool {
 	hasEnded := s.isClosed.Load() || s.ctx.Err() != nil
 	return hasEnded && !s.IsComplete()
@@ -77,7 +79,7 @@ func (s *Stream) Close() error {
 	s.in.stop()
 	s.out.stop()
 	if u := s.request.upload; u != nil {
-		_ = u.source.Close() // ends the discarding; can't fail
+		_ = u.source.Close() // stops discarding the body; can't fail
 	}
 	s.DropBody()
 	s.end()
@@ -91,14 +93,14 @@ func (s *Stream) end() {
 	}
 }
 
-// detach waits until no write uses the ResponseWriter, and makes later writes fail.
+// detach waits for any write to finish with the ResponseWriter and makes later writes fail.
 func (s *Stream) detach() {
 	s.writing.Lock()
 	defer s.writing.Unlock()
 	s.isDetached = true
 }
 
-// withDeadline runs a read or a write, which may wait until its deadline. The error has the form of a socket's.
+// withDeadline runs a read or write subject to d. Like a socket, it returns errors as *net.OpError.
 func (s *Stream) withDeadline(d *deadline, op string, transfer func() error) error {
 	err := os.ErrDeadlineExceeded
 	if d.begin() {

@@ -7,29 +7,30 @@ import (
 )
 
 const (
-	// SmallBody is the size in bytes up to which the server reads a request body before it responds.
+	// SmallBody is the largest request body, in bytes, that the server reads in full before responding.
 	SmallBody = 8 << 10
 
-	// quietTime is the pause after which a client counts as having given up an upload that has got its response.
+	// quietTime is how long an upload may pause after the response is sent before it's considered abandoned.
 	quietTime = time.Second
 
-	// initialBufferSize is the size of an upload's buffer at first, in bytes. Many bodies of unknown length are tiny, or stall.
+	// initialBufferSize is the starting size of an upload's buffer, in bytes. It's small because many bodies of unknown
+	// length are tiny or stall.
 	initialBufferSize = 1 << 10
 )
 
 // upload is a request body that the client may still be sending when the response is complete.
 //
-// If a response ends before its request does, x/net resets the stream. RFC 9113 allows that, but the clients of Node and Java
-// then lose the response, or wait forever. So an upload is read to its end even if it's dropped. x/net can interrupt a read
-// only by closing the body, which is why a goroutine reads it, and passes it on through a pipe.
+// If a response ends before its request does, x/net resets the stream. RFC 9113 allows that, but Node and Java clients
+// then lose the response or hang. An upload is therefore read to the end even if it's dropped. The only way to
+// interrupt a read in x/net is to close the body, so a goroutine reads it and passes the data through a pipe.
 type upload struct {
 	source           io.ReadCloser // x/net's body
-	waitsForContinue bool          // true if the client sends nothing before the first read
+	waitsForContinue bool          // true if the client won't send until the first read triggers 100 Continue
 
 	start   sync.Once
 	reader  *io.PipeReader
 	writer  *io.PipeWriter
-	arrived chan struct{} // gets a value when a part has arrived, and is closed when no more will
+	arrived chan struct{} // signaled when data arrives; closed when no more will
 }
 
 func newUpload(source io.ReadCloser, waitsForContinue bool) *upload {
@@ -44,13 +45,13 @@ func (u *upload) Read(p []byte) (int, error) {
 	return u.reader.Read(p)
 }
 
-// Close interrupts Read, and discards the rest of the body as it arrives.
+// Close interrupts Read and discards the rest of the body as it arrives.
 func (u *upload) Close() error {
 	err := u.reader.Close()
 	u.start.Do(func() {
 		if u.waitsForContinue {
 			close(u.arrived)
-			_ = u.source.Close() // a read would ask for the body, with 100 Continue
+			_ = u.source.Close() // reading would send 100 Continue and solicit the body
 		} else {
 			go u.pump()
 		}
@@ -65,7 +66,7 @@ func (u *upload) pump() {
 	for part := make([]byte, initialBufferSize); ; {
 		n, err := u.source.Read(part)
 		if n > 0 {
-			_, _ = u.writer.Write(part[:n]) // fails at once after Close, which discards the part
+			_, _ = u.writer.Write(part[:n]) // after Close, this fails immediately and the data is discarded
 		}
 		if err != nil {
 			_ = u.writer.CloseWithError(err) // can't fail
@@ -86,11 +87,11 @@ func (u *upload) pump() {
 // isUploading reports whether the client may still be sending an upload.
 func (s *Stream) isUploading() bool { return s.request.upload != nil && !s.request.isWhole.Load() }
 
-// MustLinger reports whether the response is complete, but its client may still be sending. Call Linger before Close then.
+// MustLinger reports whether the response is complete but the client may still be sending. If so, call Linger before Close.
 func (s *Stream) MustLinger() bool { return s.IsComplete() && s.isUploading() }
 
-// Linger discards the rest of an upload. It returns when the upload has ended or pauses, when the stream is closed, and at the
-// latest after limit. The client has the whole response meanwhile, except for the end of the stream.
+// Linger discards the rest of an upload. It returns when the upload ends or pauses, the stream is closed, or limit
+// elapses. The whole response has already been sent; only the end of the stream is delayed.
 func (s *Stream) Linger(limit time.Duration) {
 	s.DropBody()
 
