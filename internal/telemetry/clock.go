@@ -13,8 +13,8 @@ const (
 	// clockPeriod is how long an estimate stays before a less precise one may replace it.
 	clockPeriod = 10 * time.Second
 
-	// slowestRoundTrip limits the error of an estimate, so that one slow call can't raise the alert about the clocks.
-	slowestRoundTrip = 500 * time.Millisecond
+	// maxRoundTrip limits the error of an estimate, so that one slow call can't raise the alert about the clocks.
+	maxRoundTrip = 500 * time.Millisecond
 )
 
 // clock estimates the offset of the store's clock as NTP does. An estimate can be wrong by half the round trip, so
@@ -41,7 +41,7 @@ func newClock(metrics promauto.Factory) *clock {
 // observe updates the estimate; at is the store's time of a decision. If two calls
 // race, either may win: both are recent.
 func (c *clock) observe(sent time.Time, took time.Duration, at time.Time) {
-	if took > slowestRoundTrip {
+	if took > maxRoundTrip {
 		return
 	}
 

@@ -44,15 +44,15 @@ type Upstream struct {
 	Among []*Group // all upstreams, including this one
 }
 
-// keptForOthers returns what the other upstreams have left of their minimums.
-func (u Upstream) keptForOthers(limit Limit, s Space, client netip.Addr) (kept int) {
+// reservedForOthers returns what the other upstreams have left of their minimums.
+func (u Upstream) reservedForOthers(limit Limit, s Space, client netip.Addr) (reserved int) {
 	minimum := limit.minimum(s, len(u.Among))
 	for _, other := range u.Among {
 		if other != u.Group {
-			kept += max(0, minimum-other.usedOf(limit, client))
+			reserved += max(0, minimum-other.usedOf(limit, client))
 		}
 	}
-	return kept
+	return reserved
 }
 
 // Entry is one request in a [Tally]. Only one goroutine at a time may use it. After a rejection, only Leave may be called.
@@ -118,7 +118,7 @@ func (e *Entry) ask(next step, isSubscription bool, to Upstream, p Pressure) Ver
 		e.moveTo(nil) // the client can't change while it's counted
 		e.client = p.Subscriber
 		e.moveTo(&t.subscriptions)
-		r.ofSubscriber = t.subscriptions.byClient[e.client]
+		r.subscriberCount = t.subscriptions.byClient[e.client]
 	default:
 		e.moveTo(&t.subscriptions)
 	}
@@ -153,7 +153,7 @@ func (e *Entry) counts(to Upstream, p Pressure) (all [Limits]counts) {
 
 		c.own = e.group.usedOf(limit, e.client)
 		if limit.isInLastEighth(c.Space) {
-			c.kept = to.keptForOthers(limit, c.Space, e.client)
+			c.reserved = to.reservedForOthers(limit, c.Space, e.client)
 		}
 	}
 

@@ -19,7 +19,7 @@ type Conn struct {
 	Outcome Outcome // the outcome of the current request; set it before Release
 
 	instance  *instance
-	retires   time.Time // the time after which it gets no new requests
+	expiresAt time.Time // the time after which it gets no new requests
 	idleSince time.Time // when its last request ended; zero for a new connection
 
 	persistence persistence

@@ -6,8 +6,8 @@ import "time"
 // failures, and skips an instance that has clearly more than the others. If all instances fail alike, the requests
 // are probably at fault, so those failures don't count.
 const (
-	failingAt  = 3           // an instance is failing when its count of failures reaches this
-	probePause = time.Second // pause between the requests that test whether a failing instance has recovered
+	failureThreshold = 3           // an instance is failing when its count of failures reaches this
+	probePause       = time.Second // pause between the requests that test whether a failing instance has recovered
 )
 
 // Outcome says how an instance has handled a request. The zero value means that it's unknown.
@@ -19,7 +19,7 @@ const (
 	Failed
 )
 
-func (i *instance) isFailing() bool { return i.failures >= failingAt }
+func (i *instance) isFailing() bool { return i.failures >= failureThreshold }
 
 // isBackingOff reports whether the instance is failing, and its next test request isn't due yet.
 func (i *instance) isBackingOff() bool { return i.isFailing() && time.Now().Before(i.nextProbe) }
@@ -28,7 +28,7 @@ func (i *instance) isBackingOff() bool { return i.isFailing() && time.Now().Befo
 func (p *Pool) count(i *instance, outcome Outcome) {
 	switch outcome {
 	case Succeeded:
-		i.failures = max(0, min(i.failures, failingAt)-1) // ends below failingAt, so after one success the instance gets requests again
+		i.failures = max(0, min(i.failures, failureThreshold)-1) // ends below failingAt, so after one success the instance gets requests again
 	case Failed:
 		i.failures++
 		i.nextProbe = time.Now().Add(probePause)

@@ -86,7 +86,7 @@ func TestPool_KeepsInstancesAfterRequestsThatFailEverywhere(t *testing.T) {
 func (n *network) drop(c *Conn) bool {
 	skipped := n.Avoid(c)
 	n.Release(c, false)
-	time.Sleep(avoidClosing)
+	time.Sleep(avoidDuration)
 	n.Expire(time.Hour)
 	return skipped
 }
@@ -103,7 +103,7 @@ func TestPool_SkipsAnInstanceThatClosesNewConnections(t *testing.T) {
 			t.Errorf("during the pause: %s", got)
 		}
 
-		time.Sleep(skipRefusing)
+		time.Sleep(skipAfterRefusal)
 		if got := n.serve(4, ""); got != "1212" {
 			t.Errorf("after the pause: %s", got)
 		}
@@ -119,7 +119,7 @@ func TestPool_KeepsAnInstanceThatClosesAConnectionButServesOthers(t *testing.T) 
 			t.Errorf("skipped right after a success; error: %v", err)
 		}
 
-		time.Sleep(signOfLife)
+		time.Sleep(assumeUpFor)
 		if n.drop(n.Idle()) {
 			t.Error("skipped for closing a kept connection")
 		}
