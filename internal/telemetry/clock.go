@@ -10,15 +10,15 @@ import (
 )
 
 const (
-	// clockPeriod is how long an estimate stays before a less precise one may replace it.
+	// clockPeriod is how long an estimate is kept before a less precise one may replace it.
 	clockPeriod = 10 * time.Second
 
-	// maxRoundTrip limits the error of an estimate, so that one slow call can't raise the alert about the clocks.
+	// maxRoundTrip bounds an estimate's error so that one slow call can't trigger the clock skew alert.
 	maxRoundTrip = 500 * time.Millisecond
 )
 
-// clock estimates the offset of the store's clock as NTP does. An estimate can be wrong by half the round trip, so
-// the fastest call of each period is used.
+// clock estimates the store's clock offset the way NTP does. An estimate can be off by half the round-trip time, so it
+// uses the fastest call in each period.
 type clock struct {
 	offset prometheus.Gauge
 	best   atomic.Pointer[roundTrip]
@@ -38,8 +38,8 @@ func newClock(metrics promauto.Factory) *clock {
 	return c
 }
 
-// observe updates the estimate; at is the store's time of a decision. If two calls
-// race, either may win: both are recent.
+// observe updates the estimate; at is the store's timestamp for the decision. If two calls race, it doesn't matter
+// which wins, since both are recent.
 func (c *clock) observe(sent time.Time, took time.Duration, at time.Time) {
 	if took > maxRoundTrip {
 		return

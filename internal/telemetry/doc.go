@@ -1,12 +1,12 @@
-// Package telemetry measures and traces a running gateway: metrics for
-// Prometheus, and traces if OpenTelemetry's environment variables ask for them.
+// Package telemetry provides the gateway's Prometheus metrics, as well as traces if the OpenTelemetry environment
+// variables enable them.
 //
-// Requests, Routes, Refusals, Leases and Store record what they see. The other collectors read
-// counters that other packages keep. All metrics are in docs/reference/metrics.md.
+// Requests, Routes, Refusals, TopProjects and Store record events as they happen. The other collectors read counters
+// maintained by other packages. docs/reference/metrics.md lists all metrics.
 //
-// Labels never contain text from clients, only fixed words, status codes,
-// versions, the names and ids of projects, and the configured routes and hosts. Span attributes
-// also hold request ids, project ids and key ids. Neither holds secrets, lock keys or lock tokens.
+// Labels never contain client-supplied text, only constants, status codes, versions, project names and ids, and the
+// configured routes and hosts. Span attributes also include request ids, project ids and key ids. Neither contains
+// secrets, lock keys or lock tokens.
 //
-// The label upstream has the special values none and other. So a host that has one of those names gets " (host)" after it.
+// The upstream label reserves the values "none" and "other". A host with either name gets the suffix " (host)".
 package telemetry

@@ -7,7 +7,7 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry/metric"
 )
 
-// NewHistory measures the writing of the audit history.
+// NewHistory returns a collector for audit history writes.
 func NewHistory(a *auditlog.Archive) prometheus.Collector {
 	return prometheus.CollectorFunc(func(to chan<- prometheus.Metric) {
 		to <- metric.Gauge("gateway_audit_history_writable", "0 while the audit history can't be written, otherwise 1.", boolToFloat(a.Err() == nil))
@@ -22,7 +22,7 @@ type historyReach struct {
 	desc  *prometheus.Desc
 }
 
-// NewHistoryReach measures how far back the audit history reaches.
+// NewHistoryReach returns a collector that reports how far back the audit history goes.
 func NewHistoryReach(a *auditlog.Archive) prometheus.Collector {
 	const help = "Age of the oldest event of a class in the audit history, measured every 5 minutes."
 	return historyReach{auditlog.NewReachMeter(a), prometheus.NewDesc("gateway_audit_history_reach_seconds", help, []string{"class"}, nil)}

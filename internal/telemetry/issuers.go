@@ -6,7 +6,7 @@ import (
 	"github.com/project-locks/gateway/auth"
 )
 
-// NewIssuers measures the key set of each issuer of the policy.
+// NewIssuers returns a collector for the key sets of the policy's issuers.
 func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
 	labels := []string{"issuer"}
 	var (
@@ -34,6 +34,6 @@ func NewIssuers(read func() map[string]auth.KeyURLStatus) prometheus.Collector {
 		}
 		to <- prometheus.MustNewConstMetric(allFailing, prometheus.GaugeValue, float64(failing))
 	})
-	// List the descriptions explicitly. A first collection wouldn't show them if the policy has no issuer yet.
+	// List the descriptors explicitly. They can't be discovered by collecting if the policy has no issuers yet.
 	return &sharedCollector{Collector: collect, descriptions: []*prometheus.Desc{keys, fetches, failures, successful, lastSuccess, allFailing}}
 }

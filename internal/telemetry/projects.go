@@ -10,11 +10,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// TopProjects is a gauge with a value for each project. Only the projects with the highest values are
-// shown, which bounds the number of series.
+// TopProjects is a per-project gauge. To bound cardinality, it exports only the projects with the highest values.
 type TopProjects struct {
 	desc *prometheus.Desc
-	age  time.Duration // how long a value is shown
+	age  time.Duration // how long a value is exported after it's set
 
 	mu  sync.Mutex
 	top map[uuid.UUID]projectValue
@@ -28,8 +27,8 @@ type projectValue struct {
 
 var _ prometheus.Collector = (*TopProjects)(nil)
 
-// NewLeases shows how many leases each project holds. The store counts them only when a project asks for a new lease,
-// so the value dates from the last such request.
+// NewLeases returns a gauge of the leases each project holds. The store counts them only when a project requests a new
+// lease, so the value is as of the last such request.
 func NewLeases() *TopProjects {
 	desc := prometheus.NewDesc("gateway_project_leases",
 		"Leases that a project held when it last asked this gateway for a new one, by project name or id. Exported only for the projects with the most leases.",
@@ -37,7 +36,7 @@ func NewLeases() *TopProjects {
 	return newTopProjects(desc, time.Hour)
 }
 
-// NewQuotaUse shows how much of their quota for lock requests projects have used.
+// NewQuotaUse returns a gauge of how much of its lock request quota each project has used.
 func NewQuotaUse() *TopProjects {
 	desc := prometheus.NewDesc("gateway_project_quota_used_ratio",
 		"Fraction of a project's locks_per_minute that is used in this minute. Exported above 0.5, for up to 20 projects.", []string{"project"}, nil)

@@ -12,18 +12,17 @@ import (
 )
 
 const (
-	topProjects   = 20   // number of projects that have a label of their own
-	maxCandidates = 1000 // most projects that are tracked as candidates for a label in the next minute
+	topProjects   = 20   // number of projects that get their own label
+	maxCandidates = 1000 // maximum number of projects tracked as candidates for a label in the next minute
 	other         = "other"
 )
 
-// Refusals counts requests over the quota by project. Only the projects refused
-// most have a label of their own, which bounds the number of series; the rest
-// share the label "other".
+// Refusals counts over-quota requests by project. To bound cardinality, only the projects with the most refusals get
+// their own label; the rest share the label "other".
 //
-// A project replaces the least refused one in that list after a minute in which it had about twice as many refusals.
-// Its earlier counts stay in "other", so no series ever decreases. A series that disappears and returns starts from
-// zero, as after a restart.
+// An unlabeled project displaces the lowest-ranked labeled one after a minute in which it had about twice as many
+// refusals. Its earlier counts stay in "other", so no series ever decreases. A series that disappears and later returns
+// starts from zero, as it would after a restart.
 type Refusals struct {
 	*prometheus.CounterVec
 
@@ -45,7 +44,7 @@ type candidate struct {
 	recent int
 }
 
-// NewRefusals returns a counter without refusals.
+// NewRefusals returns an empty Refusals counter.
 func NewRefusals(now func() time.Time) *Refusals {
 	refusals := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "gateway_quota_refusals_total",
@@ -89,7 +88,7 @@ func (r *Refusals) Count(project uuid.UUID, name string) {
 	}
 }
 
-// rank replaces the least refused projects with candidates that have more refusals.
+// rank replaces the lowest-ranked labeled projects with candidates that have more refusals.
 func (r *Refusals) rank() {
 	byRecent := func(a, b uuid.UUID) int { return cmp.Compare(r.candidates[b].recent, r.candidates[a].recent) }
 	for _, project := range slices.SortedFunc(maps.Keys(r.candidates), byRecent) {
@@ -102,7 +101,7 @@ func (r *Refusals) rank() {
 		r.DeleteLabelValues(r.top[least].label)
 		delete(r.top, least)
 		r.promote(project, c.name)
-		r.top[project].recent = 2 * c.recent // with halving each minute, a steady rate settles at twice that rate
+		r.top[project].recent = 2 * c.recent // a count that is halved each minute converges to twice the rate
 	}
 	clear(r.candidates)
 }
@@ -134,8 +133,8 @@ func projectLabel(project uuid.UUID, name string, taken func(label string) bool)
 	return project.String()
 }
 
-// NewCallerRefusals exports the number of requests over their caller's limit. They aren't Refusals, because
-// the project still has quota and its operator needs no alert.
+// NewCallerRefusals returns a counter of requests that exceeded a per-caller limit. These are separate from Refusals
+// because the project still has quota, so the operator needs no alert.
 func NewCallerRefusals(count func() int64) prometheus.Collector {
 	return prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "gateway_caller_refusals_total",

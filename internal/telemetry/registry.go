@@ -10,13 +10,13 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// durationBuckets are in seconds, from a fast in-memory store to longer than any timeout of a store.
+// durationBuckets, in seconds, range from the latency of an in-memory store to beyond any store timeout.
 var durationBuckets = []float64{.0005, .001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10, 30}
 
-// forwardBuckets end higher than the others, because an export or a language model can take minutes to respond.
+// forwardBuckets extend higher because an export or a language model can take minutes to respond.
 var forwardBuckets = slices.Concat(durationBuckets, []float64{60, 120, 300, 600})
 
-// NewBuild returns a constant metric with the version of the program.
+// NewBuild returns a constant metric labeled with the program's version.
 func NewBuild(version, revision, goVersion string) prometheus.Collector {
 	build := prometheus.NewGauge(prometheus.GaugeOpts{
 		Name:        "gateway_build_info",
@@ -27,15 +27,15 @@ func NewBuild(version, revision, goVersion string) prometheus.Collector {
 	return build
 }
 
-// NewRegistry returns a registry with the metrics of the process and the Go runtime.
+// NewRegistry returns a registry containing the process and Go runtime metrics.
 func NewRegistry() *prometheus.Registry {
 	registry := prometheus.NewRegistry()
 	registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	return registry
 }
 
-// Handler serves the metrics of the process and of any further gatherers. If a metric can't be collected, it logs the
-// error and still serves the others.
+// Handler serves the metrics from process and any additional gatherers. If a metric can't be collected, it logs the
+// error and serves the rest.
 func Handler(log *slog.Logger, process *prometheus.Registry, more ...prometheus.Gatherer) http.Handler {
 	return promhttp.HandlerFor(append(prometheus.Gatherers{process}, more...), promhttp.HandlerOpts{
 		ErrorLog:      slog.NewLogLogger(log.Handler(), slog.LevelError),
@@ -44,7 +44,7 @@ func Handler(log *slog.Logger, process *prometheus.Registry, more ...prometheus.
 	})
 }
 
-// Share adds metrics to another registry, until remove is called.
+// Share adds metrics to another registry until remove is called.
 func Share(metrics prometheus.Collector, with prometheus.Registerer) (remove func(), err error) {
 	described := make(chan *prometheus.Desc)
 	go func() {
@@ -59,7 +59,8 @@ func Share(metrics prometheus.Collector, with prometheus.Registerer) (remove fun
 	return func() { with.Unregister(s) }, with.Register(s)
 }
 
-// sharedCollector is a collector with fixed descriptions. A registry identifies a collector by them, so they must not change.
+// sharedCollector is a collector with fixed descriptors. A registry identifies a collector by its descriptors, so they
+// must not change.
 type sharedCollector struct {
 	prometheus.Collector
 	descriptions []*prometheus.Desc

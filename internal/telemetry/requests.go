@@ -10,9 +10,9 @@ import (
 )
 
 const (
-	// None is the label of a request without an operation or without an error code.
+	// None is the label value used when a request has no operation or no error code.
 	None = "none"
-	// Forward is the operation of requests that go to the upstream.
+	// Forward is the operation label for requests forwarded to an upstream.
 	Forward = "forward"
 )
 
@@ -20,7 +20,7 @@ const (
 type RequestLabels struct {
 	Operation string // a lockcore.Op, Forward or None
 	Status    int
-	Code      string // code of the error body, or None
+	Code      string // error code from the response body, or None
 }
 
 // Requests counts requests and measures their duration.
@@ -32,7 +32,7 @@ type Requests struct {
 	routes   *Routes // may be nil
 
 	mu     sync.RWMutex
-	series map[RequestLabels]requestSeries // a cache, because looking up labels in the vectors is slower
+	series map[RequestLabels]requestSeries // cache that avoids slower label lookups in the vectors
 }
 
 type requestSeries struct {
@@ -40,8 +40,8 @@ type requestSeries struct {
 	duration prometheus.Observer
 }
 
-// NewRequests starts the expected series at zero, so that the first request of
-// each shows as an increase.
+// NewRequests returns a Requests with the expected series initialized to zero, so that the first request in each shows
+// up as an increase.
 func NewRequests(expected ...RequestLabels) *Requests {
 	registry := prometheus.NewRegistry()
 	metrics := promauto.With(registry)
@@ -65,12 +65,12 @@ func NewRequests(expected ...RequestLabels) *Requests {
 	return r
 }
 
-// AttachRoutes hands routes to the code that has r. Call it before the first request.
+// AttachRoutes stores routes in r for RoutesOf to retrieve. Call it before the first request.
 //
-// It and RoutesOf aren't methods, because the public package telemetry exports Requests.
+// Both are functions because methods would become public API: the public telemetry package exports Requests.
 func AttachRoutes(r *Requests, routes *Routes) { r.routes = routes }
 
-// RoutesOf returns the metrics by route that were attached to r, or nil.
+// RoutesOf returns the per-route metrics attached to r, or nil.
 func RoutesOf(r *Requests) *Routes { return r.routes }
 
 // Count counts a request and records how long it took.

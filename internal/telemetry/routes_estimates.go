@@ -15,7 +15,7 @@ func newEstimatesMetric(metrics promauto.Factory) *prometheus.CounterVec {
 	}, []string{"route", "reason"})
 }
 
-// CountEstimate counts a request that was billed an estimate. A nil Routes counts nothing.
+// CountEstimate counts a request that was billed at an estimated cost. It does nothing if r is nil.
 func (r *Routes) CountEstimate(route string, reason costrule.Reason) {
 	if r == nil {
 		return

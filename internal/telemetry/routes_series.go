@@ -7,19 +7,18 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// breakdown is a counter and a histogram with one label for the names of routes, or of instances. It isn't safe for
-// concurrent use.
+// breakdown is a counter and a histogram, both labeled by route name or by instance name. It isn't safe for concurrent use.
 type breakdown struct {
-	total    *prometheus.CounterVec   // its labels are the name, the status, and for routes the code
-	duration *prometheus.HistogramVec // its only label is the name
+	total    *prometheus.CounterVec   // labeled by name, status and (for routes) error code
+	duration *prometheus.HistogramVec // labeled by name only
 
-	labels map[string]string        // label of each name that has its own
-	series map[result]*resultSeries // a cache, because looking up labels in the vectors is slower
+	labels map[string]string        // label values by name; unlisted names use "other"
+	series map[result]*resultSeries // cache that avoids slower label lookups in the vectors
 }
 
-// result is what selects the series of a request.
+// result is the key that identifies a request's series.
 type result struct {
-	name    string // name of the route or instance; empty without one
+	name    string // route or instance name; empty if there is none
 	status  int
 	code    string // empty for an instance
 	isTimed bool
@@ -38,7 +37,7 @@ func (s *resultSeries) count(took time.Duration) {
 	}
 }
 
-// find returns the series for a result, and begins them if they are new.
+// find returns the series for a result, creating them if necessary.
 func (b *breakdown) find(r result) *resultSeries {
 	if s := b.series[r]; s != nil {
 		return s
@@ -69,14 +68,13 @@ func (b *breakdown) labelOf(name string) string {
 	return other
 }
 
-// setLabels replaces the names that have their own label. It ends the series of those that no longer do, and the
-// others keep their counts.
+// setLabels replaces the set of labeled names. It deletes the series of names that lost their label; the rest keep their counts.
 func (b *breakdown) setLabels(labels map[string]string) {
 	b.labels = labels
 
 	for r, s := range b.series {
 		switch label := s.labels[0]; {
-		case label == other: // the series stays, but the name may have its own label now, or never come again
+		case label == other: // drop only the cache entry: the name may now have its own label, or be gone for good
 			delete(b.series, r)
 		case label != b.labelOf(r.name):
 			b.total.DeleteLabelValues(s.labels...)

@@ -8,8 +8,8 @@ import (
 	"github.com/project-locks/gateway/internal/telemetry/metric"
 )
 
-// maxUsageShares limits the number of series. It's high, because otherwise the projects that have used up their quota
-// would crowd out those that have just reached 80 %.
+// maxUsageShares limits the number of series. It's high so that projects that have exhausted their quota don't crowd
+// out those that have just reached 80%.
 const maxUsageShares = 1000
 
 type usageMetrics struct {
@@ -18,7 +18,7 @@ type usageMetrics struct {
 	ratio *prometheus.Desc
 }
 
-// NewUsage measures the writing of usage, and the projects that are near a limit per day or month. name may return "".
+// NewUsage returns collectors for usage writes and for projects nearing a daily or monthly quota. name may return "".
 func NewUsage(m *usage.Meter, name func(uuid.UUID) string) []prometheus.Collector {
 	const help = "Fraction of a project's daily or monthly quota that is used across all gateways, by project name or id. " +
 		"Of a quota of requests and one of credits, the higher fraction. Exported at 0.8 or more."
@@ -49,7 +49,7 @@ func (u usageMetrics) Collect(to chan<- prometheus.Metric) {
 			period = usage.Day
 		}
 
-		// A period can have two limits, but only one series. The higher share comes first.
+		// A period can have two limits but only one series. Keep the first, which has the higher ratio.
 		if sent[series{s.Project, period}] || len(sent) == maxUsageShares {
 			continue
 		}

@@ -1,4 +1,4 @@
-// Package metric makes Prometheus samples for collectors that read their values once per scrape.
+// Package metric builds Prometheus samples for collectors that read their values once per scrape.
 package metric
 
 import "github.com/prometheus/client_golang/prometheus"

@@ -1,10 +1,10 @@
-// Package shares divides a limited number of slots among clients, so that no client can take them all. It also has the
-// rule that divides the connections among locks, subscriptions and upstreams. rule.go has its promises, and [Tally] applies it.
-// waits.go has the limits for all other requests that wait.
+// Package shares divides a limited number of slots among clients so that no client can take them all. It also divides
+// connections among locks, subscriptions and upstreams: rule.go defines the guarantees and [Tally] enforces them.
+// waits.go defines the limits for all other waiting requests.
 package shares
 
-// Shares counts the slots that each client uses. A client gets another slot only while it has fewer than three times
-// as many as are free. So a single client gets three quarters of them. Shares isn't safe for concurrent use.
+// Shares tracks the slots each client holds. A client gets another slot only while it holds fewer than three times the
+// number of free slots, so a lone client can take three quarters of the total. Shares isn't safe for concurrent use.
 type Shares[Client comparable] struct {
 	Limit   int            // number of slots
 	Used    int            // number of slots in use
@@ -21,7 +21,7 @@ func (s *Shares[Client]) Allows(client Client) bool {
 	return isWithinShare(s.Clients[client], s.Limit-s.Used)
 }
 
-// isWithinShare reports whether a client that has some slots may take one of the free ones.
+// isWithinShare reports whether a client may take another slot, given how many it has and how many are free.
 func isWithinShare(has, free int) bool { return has < 3*free }
 
 // Take takes a slot if the client may have one, and reports whether it did.

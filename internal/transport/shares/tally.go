@@ -5,28 +5,28 @@ import (
 	"sync"
 )
 
-// Tally counts a gateway's forwarded requests, and applies the rule to them. Counting and deciding are one step, so a burst
-// can't exceed a share. It's safe for concurrent use.
+// Tally counts a gateway's forwarded requests and decides which may proceed. It does both atomically, so a burst can't
+// exceed a share. It's safe for concurrent use.
 type Tally struct {
 	descriptors int
 
 	mu            sync.Mutex
-	running       int // requests that may have a connection to an upstream
+	running       int // requests allowed to hold an upstream connection
 	subscriptions Group
 }
 
-// NewTally returns a Tally for upstreams that may have this many connections together.
+// NewTally returns a Tally that allows the given number of connections across all upstreams.
 func NewTally(descriptors int) *Tally { return &Tally{descriptors: descriptors} }
 
-// Group counts the requests that have one share: all subscriptions, or the other requests of one upstream. The zero value is
-// ready for use, and the mutex of the [Tally] guards it.
+// Group counts requests that draw on the same share: either all subscriptions, or one upstream's non-subscription
+// requests. The zero value is ready to use. It's guarded by the [Tally] mutex.
 type Group struct {
 	all      int
 	running  int
 	byClient map[netip.Addr]int
 }
 
-// usedOf returns how many of a limit's connections the group has.
+// usedOf returns how many of the group's connections count toward limit.
 func (g *Group) usedOf(limit Limit, client netip.Addr) int {
 	switch limit {
 	case Descriptors:
@@ -38,13 +38,13 @@ func (g *Group) usedOf(limit Limit, client netip.Addr) int {
 	return g.all
 }
 
-// Upstream is where a request goes. A reload can change that between two of its steps.
+// Upstream is a request's destination. A reload can change it from one step of the request to the next.
 type Upstream struct {
 	Group *Group
 	Among []*Group // all upstreams, including this one
 }
 
-// reservedForOthers returns what the other upstreams have left of their minimums.
+// reservedForOthers returns the total unused part of the other upstreams' minimums.
 func (u Upstream) reservedForOthers(limit Limit, s Space, client netip.Addr) (reserved int) {
 	minimum := limit.minimum(s, len(u.Among))
 	for _, other := range u.Among {
@@ -58,12 +58,12 @@ func (u Upstream) reservedForOthers(limit Limit, s Space, client netip.Addr) (re
 // Entry is one request in a [Tally]. Only one goroutine at a time may use it. After a rejection, only Leave may be called.
 type Entry struct {
 	tally     *Tally
-	group     *Group // nil unless it's counted
+	group     *Group // nil if the request isn't being counted
 	client    netip.Addr
 	isRunning bool
 }
 
-// Enter decides whether a new request may keep its connection busy for as long as its upstream takes.
+// Enter decides whether a new request may occupy its client connection until the upstream is done with it.
 func (t *Tally) Enter(to Upstream, isSubscription bool, p Pressure) (Entry, Verdict) {
 	e := Entry{tally: t, client: p.Client}
 	verdict := e.ask(arriving, isSubscription, to, p)
@@ -75,12 +75,12 @@ func (e *Entry) Queue(to Upstream, p Pressure) Verdict {
 	return e.ask(queuing, e.isSubscription(), to, p)
 }
 
-// Send decides whether the request may have a connection to its upstream. Call it only once.
+// Send decides whether the request may use an upstream connection. Call it only once.
 func (e *Entry) Send(to Upstream) Verdict {
 	return e.ask(sending, e.isSubscription(), to, Pressure{})
 }
 
-// Subscribe decides whether a request that was sent may stay open as a subscription.
+// Subscribe decides whether an already forwarded request may stay open as a subscription.
 func (e *Entry) Subscribe(to Upstream, p Pressure) Verdict {
 	if e.isSubscription() {
 		return Verdict{Action: Run}
@@ -88,7 +88,8 @@ func (e *Entry) Subscribe(to Upstream, p Pressure) Verdict {
 	return e.ask(subscribing, true, to, p)
 }
 
-// IsCounted reports whether the request has entered, and has neither left nor been rejected.
+// IsCounted reports whether the request is in the tally, which it is from Enter until it leaves or is rejected. A
+// rejection by Subscribe doesn't remove it.
 func (e *Entry) IsCounted() bool { return e.group != nil }
 
 // Leave stops counting the request. It does nothing for one that isn't counted, such as the zero Entry.
@@ -104,7 +105,7 @@ func (e *Entry) Leave() {
 
 func (e *Entry) isSubscription() bool { return e.group == &e.tally.subscriptions }
 
-// ask counts the request as if it had taken its step, and then applies the rule.
+// ask counts the request as if it had taken the next step, then calls decide.
 func (e *Entry) ask(next step, isSubscription bool, to Upstream, p Pressure) Verdict {
 	t := e.tally
 	t.mu.Lock()
@@ -115,7 +116,7 @@ func (e *Entry) ask(next step, isSubscription bool, to Upstream, p Pressure) Ver
 	case !isSubscription:
 		e.moveTo(to.Group)
 	case p.Subscriber.IsValid():
-		e.moveTo(nil) // the client can't change while it's counted
+		e.moveTo(nil) // e.client must not change while the entry is counted
 		e.client = p.Subscriber
 		e.moveTo(&t.subscriptions)
 		r.subscriberCount = t.subscriptions.byClient[e.client]
@@ -131,15 +132,15 @@ func (e *Entry) ask(next step, isSubscription bool, to Upstream, p Pressure) Ver
 	verdict := decide(r, &all)
 	switch {
 	case verdict.Action != Reject:
-	case r.step == subscribing: // it still has its connection
+	case r.step == subscribing: // the request still holds its connection
 		e.moveTo(to.Group)
-	default: // the next request must not be rejected because of this one
+	default: // stop counting it now so that it can't cause the next request to be rejected
 		e.moveTo(nil)
 	}
 	return verdict
 }
 
-// counts returns the state of each limit, for a request that is counted.
+// counts returns the usage of each limit. The request must already be counted.
 func (e *Entry) counts(to Upstream, p Pressure) (all [Limits]counts) {
 	all[Listener].Space = p.Listener
 	all[Descriptors].Space = Space{e.tally.descriptors, e.tally.running}
@@ -157,13 +158,13 @@ func (e *Entry) counts(to Upstream, p Pressure) (all [Limits]counts) {
 		}
 	}
 
-	if e.isSubscription() { // so that one too many is rejected on arrival, before it counts against a quota
+	if e.isSubscription() { // include queued ones, to reject an excess subscription on arrival, before it uses quota
 		all[Descriptors].own = e.group.all
 	}
 	return all
 }
 
-// moveTo counts the request in another group, or in none.
+// moveTo moves the request to group, or stops counting it if group is nil.
 func (e *Entry) moveTo(group *Group) {
 	if e.group != group {
 		e.count(-1)

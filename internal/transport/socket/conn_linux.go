@@ -12,13 +12,13 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// Conn is a TCP connection that takes less CPU time than the one of package net:
+// Conn is a TCP connection that uses less CPU time than net.TCPConn:
 //
-//   - Its system calls never block, so it doesn't tell Go's scheduler about them.
-//   - Moving a deadline to a later time costs nothing until the earlier one has passed.
-//   - [Conn.SendAndWait] waits until the response has arrived, which saves a read that would find nothing.
+//   - Its system calls never block, so it makes them without notifying the Go scheduler.
+//   - Postponing a deadline costs nothing until the original deadline passes.
+//   - [Conn.SendAndWait] waits for the response to arrive, saving a read that would return no data.
 //
-// Setting a deadline may return nil on a closed connection. The next read or write returns the error.
+// Setting a deadline on a closed connection may return nil. The next read or write returns the error.
 type Conn struct {
 	net.Conn // hides methods of *net.TCPConn, like ReadFrom, that would ignore postponed deadlines
 
@@ -28,7 +28,7 @@ type Conn struct {
 	attempt   func(fd uintptr) bool // the method value c.trySend, stored so that it's allocated only once
 }
 
-// New returns a Conn for c if that is a TCP connection, and c itself otherwise.
+// New wraps c in a Conn if it's a TCP connection, and returns it unchanged otherwise.
 func New(c net.Conn) net.Conn {
 	tcp, ok := c.(*net.TCPConn)
 	if !ok {
@@ -52,7 +52,7 @@ func (c *Conn) NetConn() net.Conn { return c.Conn }
 // SyscallConn implements syscall.Conn.
 func (c *Conn) SyscallConn() (syscall.RawConn, error) { return &c.raw, nil }
 
-// rawConn gives access to the socket. Unlike the syscall.RawConn of package net, it respects postponed deadlines.
+// rawConn provides raw access to the socket. Unlike package net's syscall.RawConn, it respects postponed deadlines.
 type rawConn struct {
 	syscall.RawConn
 	c *Conn
@@ -79,7 +79,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 	return n, c.wrap("write", err)
 }
 
-// wrap gives an error the same form that package net would.
+// wrap wraps err the way package net would.
 func (c *Conn) wrap(op string, err error) error {
 	if e, ok := errors.AsType[*net.OpError](err); ok {
 		e.Op = op // replaces "raw-read" or "raw-write"
@@ -91,9 +91,9 @@ func (c *Conn) wrap(op string, err error) error {
 	return err
 }
 
-// SendAndWait writes a request, and waits until a response arrives. If quiet is true, it first checks that the other side has
-// neither closed the connection nor sent anything. If that check fails, it sends nothing and returns ErrNotQuiet.
-// It notifies the observer as soon as it has written any byte.
+// SendAndWait writes a request and waits for a response to arrive. If quiet is true, it first checks that the peer
+// hasn't closed the connection or sent any data; if the peer has, it returns ErrNotQuiet without sending. If any bytes
+// were written, it notifies observer before waiting.
 func (c *Conn) SendAndWait(request []byte, quiet bool, observer SendObserver) (int, error) {
 	s := &c.sendState
 	*s = sendState{request: request, quiet: quiet, observer: observer}
@@ -101,23 +101,23 @@ func (c *Conn) SendAndWait(request []byte, quiet bool, observer SendObserver) (i
 	s.request = nil
 	s.observer = nil
 	if s.hasTried {
-		err = s.err // drop an error from waiting for the response, because the next read returns it again
+		err = s.err // ignore any error from the wait; the next read will return it
 	}
 	return s.n, err
 }
 
-// sendState is the state of a call of SendAndWait.
+// sendState holds the state of a SendAndWait call.
 type sendState struct {
 	request  []byte
 	quiet    bool
 	observer SendObserver
 	hasTried bool  // true once trySend has tried to send the request
 	n        int   // bytes written
-	err      error // error of the check or the write
+	err      error // error from the quiet check or the write
 }
 
-// trySend is called twice. The first call comes when Go has begun to watch the socket, and sends the request. The second
-// comes when the response has arrived. It reports whether the wait is over.
+// trySend is SendAndWait's poller callback and reports whether the wait is over. The first call, made once the runtime
+// is watching the socket, sends the request. The second is made when the response arrives.
 func (c *Conn) trySend(fd uintptr) bool {
 	s := &c.sendState
 	if s.hasTried {
@@ -131,7 +131,7 @@ func (c *Conn) trySend(fd uintptr) bool {
 		return true
 	}
 
-	if s.n, _ = transfer(unix.SYS_SENDTO, fd, s.request); s.n != len(s.request) { // usually the socket's buffer takes all of it
+	if s.n, _ = transfer(unix.SYS_SENDTO, fd, s.request); s.n != len(s.request) { // it usually all fits in the socket buffer
 		s.n = max(s.n, 0)
 		n, err := c.Write(s.request[s.n:]) // waits for space in the buffer, or returns the error
 		s.n += n
@@ -157,7 +157,7 @@ func (c *Conn) SetReadDeadline(t time.Time) error { return c.in.setDeadline(t) }
 // SetWriteDeadline implements net.Conn.
 func (c *Conn) SetWriteDeadline(t time.Time) error { return c.out.setDeadline(t) }
 
-// direction is one direction of a connection.
+// direction is the read or write side of a connection.
 type direction struct {
 	call      uintptr                                   // the system call that transfers data
 	whenReady func(attempt func(fd uintptr) bool) error // calls attempt whenever the socket is ready, until it returns true
@@ -170,8 +170,8 @@ type direction struct {
 	attempt      func(fd uintptr) bool // the method value d.try, stored so that it's allocated only once
 
 	deadlines sync.Mutex
-	wanted    time.Time // the deadline that the caller has set
-	armed     time.Time // the deadline that is set on the socket, which may be earlier
+	wanted    time.Time // deadline requested by the caller
+	armed     time.Time // deadline actually set on the socket, which may be earlier
 }
 
 // transfer receives into p or sends p, and waits for the socket if necessary.
@@ -190,8 +190,8 @@ func (d *direction) transfer(p []byte) (int, error) {
 	return d.n, err
 }
 
-// try transfers what it can without waiting, and reports whether the transfer is complete. A write is complete when
-// everything was sent, and a read as soon as it has received anything.
+// try transfers as much as it can without blocking and reports whether the transfer is complete. A write completes when
+// all data has been sent; a read completes as soon as any data is received.
 func (d *direction) try(fd uintptr) bool {
 	for {
 		n, errno := transfer(d.call, fd, d.data)
@@ -223,8 +223,7 @@ func (d *direction) wait(attempt func(fd uintptr) bool) error {
 	return err
 }
 
-// setDeadline notes the deadline that the caller wants. It changes the socket's deadline only if the socket has none,
-// or a later one.
+// setDeadline records the caller's deadline. It updates the socket only if the socket's deadline is unset or later.
 func (d *direction) setDeadline(t time.Time) error {
 	d.deadlines.Lock()
 	defer d.deadlines.Unlock()
@@ -232,14 +231,14 @@ func (d *direction) setDeadline(t time.Time) error {
 	d.wanted = t
 	isPostponed := !d.armed.IsZero() && !t.Before(d.armed)
 	if t.IsZero() || isPostponed {
-		return nil // if the armed deadline ever passes, rearm sets the wanted one
+		return nil // if the armed deadline passes, rearm will apply this one
 	}
 
 	d.armed = t
 	return d.arm(t)
 }
 
-// rearm sets the wanted deadline on the socket, after the armed one has passed. It reports whether there is time left.
+// rearm applies the caller's deadline to the socket after the armed one has passed. It reports whether any time remains.
 func (d *direction) rearm() bool {
 	d.deadlines.Lock()
 	defer d.deadlines.Unlock()

@@ -7,7 +7,8 @@ import (
 	"golang.org/x/sys/windows"
 )
 
-// unixCodes has Winsock's codes, and the general ones that overlapped calls can return instead.
+// unixCodes maps Windows error codes to their Unix equivalents. It covers both Winsock codes and the general system
+// codes that overlapped calls can return instead.
 var unixCodes = map[syscall.Errno]syscall.Errno{
 	windows.WSAEADDRNOTAVAIL: syscall.EADDRNOTAVAIL,
 	windows.WSAEAFNOSUPPORT:  syscall.EAFNOSUPPORT,
@@ -26,5 +27,5 @@ var unixCodes = map[syscall.Errno]syscall.Errno{
 	windows.ERROR_NOT_ENOUGH_MEMORY:  syscall.ENOMEM,
 }
 
-// portable returns the code that Unix has for the same failure.
+// portable returns the Unix equivalent of code.
 func portable(code syscall.Errno) syscall.Errno { return cmp.Or(unixCodes[code], code) }

@@ -2,5 +2,5 @@
 
 package socket
 
-// peekSocket can't look at a socket on this system. A disconnect is noticed only by reading or writing.
+// peekSocket can't inspect sockets on this platform, so a disconnect is detected only by reading or writing.
 func peekSocket(uintptr) state { return silent }

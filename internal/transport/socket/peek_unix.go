@@ -7,10 +7,10 @@ import (
 	"syscall"
 )
 
-// peekSocket uses system calls that every Unix has.
+// peekSocket returns a socket's state using only portable Unix system calls.
 func peekSocket(socket uintptr) state {
 	fd := int(socket)
-	if _, err := syscall.Getpeername(fd); err != nil { // recvfrom wouldn't show a reset that came after the end of the data
+	if _, err := syscall.Getpeername(fd); err != nil { // recvfrom wouldn't report a reset that arrived after EOF
 		return broken
 	}
 

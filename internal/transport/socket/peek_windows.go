@@ -15,17 +15,17 @@ type pollFD struct {
 	found  int16
 }
 
-// The events of WSAPoll. It always reports the first three, and fails if it's asked for them.
+// WSAPoll events. The first three are always reported, and requesting them is an error.
 const (
 	pollError   = 0x001 // POLLERR
-	pollHangUp  = 0x002 // POLLHUP; unlike on Linux, it's enough that the other side has stopped sending
+	pollHangUp  = 0x002 // POLLHUP; unlike on Linux, also reported for a half-close
 	pollInvalid = 0x004 // POLLNVAL
 	pollData    = 0x100 // POLLRDNORM
 )
 
-// peekSocket polls, because on Windows, a recv with MSG_PEEK would block on Go's sockets.
+// peekSocket uses WSAPoll because recv with MSG_PEEK would block on Go's Windows sockets.
 func peekSocket(fd uintptr) state {
-	// If the call fails, as when memory is short, it finds nothing. That is no reason to drop a connection.
+	// A failed call, for example when memory is low, reports no events. It's no reason to drop the connection.
 	file := pollFD{socket: fd, wanted: pollData}
 	_, _, _ = wsaPoll.Call(uintptr(unsafe.Pointer(&file)), 1, 0) //nolint:gosec // Call keeps the pointer valid
 

@@ -12,11 +12,11 @@ import (
 // New returns c.
 func New(c net.Conn) net.Conn { return c }
 
-// PeerClosed reports whether the other side has closed the connection, at least for sending. It reads
-// nothing, so unread data hides the close.
+// PeerClosed reports whether the peer has closed or half-closed the connection. It consumes no data, so it can't detect
+// a close that follows unread data.
 func PeerClosed(c net.Conn) bool { return peek(c) >= peerClosed }
 
-// PeersMayHaveClosed is PeerClosed for many connections.
+// PeersMayHaveClosed calls PeerClosed on each connection.
 func PeersMayHaveClosed(conns []net.Conn) []bool {
 	closed := make([]bool, len(conns))
 	for i, c := range conns {
@@ -28,23 +28,23 @@ func PeersMayHaveClosed(conns []net.Conn) []bool {
 // Broken reports whether the connection was reset, or closed on both sides.
 func Broken(c net.Conn) bool { return peek(c) == broken }
 
-// Readable reports whether unread data has arrived, or the other side has closed the connection.
+// Readable reports whether there is unread data or the peer has closed the connection.
 func Readable(c net.Conn) bool { return peek(c) >= hasData }
 
-// HasUnsent returns false, because that is unknown on this system.
+// HasUnsent is unsupported on this platform and returns false.
 func HasUnsent(net.Conn) bool { return false }
 
-// UnreadFor returns 0, because that is unknown on this system.
+// UnreadFor is unsupported on this platform and returns 0.
 func UnreadFor(net.Conn) time.Duration { return 0 }
 
-// PendingError returns nil on this system.
+// PendingError is unsupported on this platform and returns nil.
 func PendingError(net.Conn) error { return nil }
 
-// StopListening does nothing on this system.
+// StopListening does nothing on this platform.
 func StopListening(syscall.RawConn) bool { return true }
 
-// MaxOpen returns a very large number, because the limit is unknown on this system.
+// MaxOpen returns a very large number because the limit is unknown on this platform.
 func MaxOpen() int { return math.MaxInt32 }
 
-// LimitUnread can't do anything on this system.
+// LimitUnread does nothing on this platform.
 func LimitUnread(net.Conn, time.Duration) {}

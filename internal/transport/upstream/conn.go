@@ -10,30 +10,30 @@ import (
 	"github.com/project-locks/gateway/internal/transport/socket"
 )
 
-// Conn is a connection to an instance. It belongs to one request at a time. Nothing reads from it between
-// two requests, so Send checks whether anything has arrived meanwhile.
+// Conn is a connection to an instance, used by one request at a time. Nothing reads from it between requests, so Send
+// checks whether anything arrived while it was idle.
 type Conn struct {
 	net.Conn
 
-	Abort   func()  // closes the connection at once: a read or write in progress fails
+	Abort   func()  // closes the connection immediately, failing any read or write in progress
 	Outcome Outcome // the outcome of the current request; set it before Release
 
 	instance  *instance
-	expiresAt time.Time // the time after which it gets no new requests
+	expiresAt time.Time // when the connection stops being reused
 	idleSince time.Time // when its last request ended; zero for a new connection
 
 	persistence persistence
 }
 
-// Host returns the instance's host, as in the URL.
+// Host returns the instance's host as written in the URL.
 func (c *Conn) Host() string { return c.instance.host }
 
-// IsKept reports whether the connection was kept from an earlier request.
+// IsKept reports whether the connection was kept alive after an earlier request.
 func (c *Conn) IsKept() bool { return !c.idleSince.IsZero() }
 
-// Send writes a request, or its first part if complete is false. It returns ErrNotQuiet instead if the upstream has
-// closed the connection or sent something since the last response. It calls observer.MarkSent if it has written
-// anything. After a complete request, it may also wait until the response arrives.
+// Send writes a request, or its first part if complete is false. If the upstream has closed the connection or sent data
+// since the last response, Send returns ErrNotQuiet without writing. It calls observer.MarkSent if it wrote anything.
+// After writing a complete request, it may block until the response arrives.
 func (c *Conn) Send(request []byte, complete bool, observer socket.SendObserver) (int, error) {
 	if plain, ok := c.Conn.(sendWaiter); ok && complete {
 		return plain.SendAndWait(request, c.IsKept(), observer)
@@ -54,8 +54,8 @@ type sendWaiter interface {
 	SendAndWait(request []byte, quiet bool, observer socket.SendObserver) (int, error)
 }
 
-// hasLeftovers reports whether TLS has decrypted data that wasn't read yet. With an expired deadline, a read
-// returns only such data.
+// hasLeftovers reports whether the TLS layer has buffered data that hasn't been read. It reads with an expired
+// deadline, which returns only buffered data.
 func (c *Conn) hasLeftovers() bool {
 	if _, encrypted := c.Conn.(*tls.Conn); !encrypted {
 		return false

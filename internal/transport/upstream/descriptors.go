@@ -7,25 +7,26 @@ import (
 	"sync/atomic"
 )
 
-// ErrNoDescriptor is the error of Connect if the pool may open no further connection.
+// ErrNoDescriptor is returned by Connect when the pool isn't allowed to open any more connections.
 var ErrNoDescriptor = errors.New("the upstreams have used up their share of file descriptors")
 
-// Descriptors limits the connections of several pools, including idle ones. It's safe for concurrent use.
+// Descriptors limits the total number of connections across several pools, including idle connections. It's safe for
+// concurrent use.
 //
-// At the limit, an idle connection of any pool is closed to open a new one. Package shares decides which requests get
-// a connection.
+// At the limit, it closes an idle connection from any pool to make way for a new one. Package shares decides which
+// requests get a connection.
 type Descriptors struct {
 	limit int
-	open  atomic.Int64 // connections that are open, or being opened
+	open  atomic.Int64 // connections that are open or being opened
 
-	mu    sync.Mutex // taken before a pool's mutex
-	pools []*Pool    // those that aren't closed
+	mu    sync.Mutex // must be acquired before any pool's mutex
+	pools []*Pool    // pools that haven't been closed
 }
 
-// NewDescriptors allows limit connections.
+// NewDescriptors returns a Descriptors that allows up to limit connections.
 func NewDescriptors(limit int) *Descriptors { return &Descriptors{limit: limit} }
 
-// NewPool returns a pool without connections.
+// NewPool returns an empty pool whose connections count toward d's limit.
 func (d *Descriptors) NewPool(u URL) *Pool {
 	p := newPool(u, d)
 
@@ -41,7 +42,7 @@ func (d *Descriptors) forget(p *Pool) {
 	d.pools = slices.DeleteFunc(d.pools, func(other *Pool) bool { return other == p })
 }
 
-// take counts another connection, and reports whether it fits.
+// take reserves a descriptor for a new connection and reports whether it succeeded.
 func (d *Descriptors) take() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()

@@ -2,15 +2,15 @@ package upstream
 
 import "time"
 
-// An instance that fails quickly has few requests in progress, so it would get most new ones. The pool therefore counts
-// failures, and skips an instance that has clearly more than the others. If all instances fail alike, the requests
-// are probably at fault, so those failures don't count.
+// An instance that fails fast has few in-flight requests, so it would attract most new ones. The pool therefore counts
+// failures and skips an instance that has clearly more than the others. If all instances fail equally, the requests are
+// probably at fault, so those failures don't count.
 const (
-	failureThreshold = 3           // an instance is failing when its count of failures reaches this
-	probePause       = time.Second // pause between the requests that test whether a failing instance has recovered
+	failureThreshold = 3           // failure count at which an instance is considered failing
+	probePause       = time.Second // interval between requests that probe whether a failing instance has recovered
 )
 
-// Outcome says how an instance has handled a request. The zero value means that it's unknown.
+// Outcome describes how an instance handled a request. The zero value means unknown.
 type Outcome int
 
 // The known outcomes.
@@ -21,14 +21,14 @@ const (
 
 func (i *instance) isFailing() bool { return i.failures >= failureThreshold }
 
-// isBackingOff reports whether the instance is failing, and its next test request isn't due yet.
+// isBackingOff reports whether the instance is failing and its next probe isn't due yet.
 func (i *instance) isBackingOff() bool { return i.isFailing() && time.Now().Before(i.nextProbe) }
 
-// count updates an instance's count of failures: a failure raises it, and a success lowers it.
+// count updates an instance's failure count, raising it on failure and lowering it on success.
 func (p *Pool) count(i *instance, outcome Outcome) {
 	switch outcome {
 	case Succeeded:
-		i.failures = max(0, min(i.failures, failureThreshold)-1) // ends below failingAt, so after one success the instance gets requests again
+		i.failures = max(0, min(i.failures, failureThreshold)-1) // always below the threshold, so one success restores traffic
 	case Failed:
 		i.failures++
 		i.nextProbe = time.Now().Add(probePause)

@@ -2,24 +2,24 @@ package upstream
 
 import "slices"
 
-// The states of an instance.
+// Instance states.
 const (
-	Unused      = "unused"      // it has had no request yet, or its host listens only in the other address family
-	Up          = "up"          // no problem is known
-	Failing     = "failing"     // it responds with errors where other instances don't
-	Unreachable = "unreachable" // it refused the last new connection, or closed it without a response
+	Unused      = "unused"      // no requests yet, or the host listens only on the other address family
+	Up          = "up"          // no known problems
+	Failing     = "failing"     // returns errors while other instances don't
+	Unreachable = "unreachable" // refused the last new connection or closed it without responding
 )
 
-// Status is what a pool knows about one instance.
+// Status describes one instance in a pool.
 type Status struct {
 	Service string // the result of URL.Service
 	Host    string // the host as written in the URL
 	Address string // IP:PORT; empty if the host has no known address
 	State   string
-	Active  int // number of requests in progress
+	Active  int // number of in-flight requests
 }
 
-// Status describes each instance, in the order of the URL. A host without a known address appears once.
+// Status returns the status of each instance, ordered by host as in the URL. A host with no known address gets one entry.
 func (p *Pool) Status() (all []Status) {
 	service := p.url.Service()
 	p.mu.Lock()
@@ -40,7 +40,7 @@ func (p *Pool) Status() (all []Status) {
 
 func (p *Pool) state(i *instance) string {
 	switch {
-	case i.isRefusing && p.servesOnlyInOtherFamily(i): // any other failure delays or loses requests
+	case i.isRefusing && p.servesOnlyInOtherFamily(i): // harmless, unlike other failures, which delay or lose requests
 		return Unused
 	case !i.skipUntil.IsZero():
 		return Unreachable

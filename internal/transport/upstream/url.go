@@ -13,16 +13,16 @@ import (
 	"strings"
 )
 
-const maxHosts = 64 // most hosts that one service may have
+const maxHosts = 64 // maximum number of hosts per service
 
 // URL is the base URL of a service.
 type URL struct {
 	Scheme string // http or https
-	Host   string // HOST or HOST:PORT; several are separated by commas
+	Host   string // comma-separated list of HOST or HOST:PORT
 	Path   string // without a trailing slash; may be empty
 }
 
-// Parse parses the URLs of a service's instances. Its errors never quote one, as it may contain a password.
+// Parse parses the URLs of a service's instances. Errors never quote a URL, since it may contain a password.
 func Parse(urls ...string) (URL, error) {
 	if len(urls) == 0 || len(urls) > maxHosts {
 		return URL{}, fmt.Errorf("has %d URLs; list 1 to %d", len(urls), maxHosts)
