@@ -10,7 +10,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 )
 
-// durationBuckets, in seconds, range from the latency of an in-memory store to beyond any store timeout.
+// durationBuckets are in seconds and range from the latency of an in-memory store to beyond any store timeout.
 var durationBuckets = []float64{.0005, .001, .002, .005, .01, .02, .05, .1, .2, .5, 1, 2, 5, 10, 30}
 
 // forwardBuckets extend higher because an export or a language model can take minutes to respond.
