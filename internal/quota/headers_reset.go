@@ -9,18 +9,19 @@ import (
 
 const resetHeader = "X-Ratelimit-Reset"
 
-// yearInSeconds is longer than any quota's period, and less than any Unix time that a gateway sends. So the number
-// shows its own unit, even if rate_limit_reset has changed since the request was counted.
+// yearInSeconds is larger than any quota period and smaller than any Unix time that a gateway sends. It therefore
+// distinguishes durations from timestamps, even if rate_limit_reset has changed since the request was counted.
 const yearInSeconds = 366 * 24 * 60 * 60
 
-// DropDistantReset removes the gateway's X-RateLimit-Reset from a 503 or a 413, if the reset is over a minute away. Client
-// libraries like ky wait for it before they retry these statuses, which could take until next month. A Retry-After
-// from the API is still passed on.
+// DropDistantReset removes the gateway's X-RateLimit-Reset from a 503 or 413 response if the reset is over a minute
+// away. Client libraries like ky wait for the reset before retrying these statuses, which could take until next month.
+// The API's own Retry-After is still forwarded.
 func DropDistantReset(from *fasthttp.ResponseHeader, status int) {
 	DropDistantResetInCopy(from, from, status)
 }
 
-// DropDistantResetInCopy is DropDistantReset for a copy of the gateway's own headers, in which an app may have replaced the value.
+// DropDistantResetInCopy is like DropDistantReset, but operates on a copy of the gateway's headers in which the
+// application may have replaced the value. own holds the originals.
 func DropDistantResetInCopy(from, own *fasthttp.ResponseHeader, status int) {
 	if status != fasthttp.StatusServiceUnavailable && status != fasthttp.StatusRequestEntityTooLarge {
 		return

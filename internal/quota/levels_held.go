@@ -9,27 +9,27 @@ import (
 	"github.com/project-locks/gateway/internal/quota/creditbucket"
 )
 
-// heldLevels is one request's part in what the gateway knows about levels. It has four steps: Limiter.hold comes before the
-// store counts the request, and take adds it to the memory. At its end, settle comes before the store's settlement, and
-// release after that.
+// heldLevels tracks what one request holds in the gateway's local levels. On admission, Limiter.hold runs before the
+// store counts the request, and take adds the request to the local counters. When the request ends, settle runs before
+// the store's settlement and release runs after it.
 type heldLevels struct {
 	limiter    *Limiter
 	project    uuid.UUID
-	levels     []heldLevel // sorted like the request's limits
+	levels     []heldLevel // in the same order as the request's limits
 	hasPermits bool
 }
 
 type heldLevel struct {
 	key   levelKey
-	taken int64 // what the memory has counted
+	taken int64 // amount added to the local counter
 
-	// These two are only for a bucket.
+	// These fields apply only to buckets.
 	rule     creditbucket.Limit
 	estimate int64
 }
 
-// hold adds a request's cost to the estimates. That can't wait for the store's reply, because the refusal of a simultaneous
-// request may be read first.
+// hold adds a request's cost to l.estimates. This must happen before the store replies, because a concurrent request's
+// refusal may be processed first.
 func (l *Limiter) hold(project uuid.UUID, all limits) *heldLevels {
 	h := &heldLevels{limiter: l, project: project}
 	for i := range all {
@@ -45,8 +45,9 @@ func (l *Limiter) hold(project uuid.UUID, all limits) *heldLevels {
 	return h
 }
 
-// take adds the request to all of its levels in the memory, or returns the one that refuses it. If the memory decides, take
-// also sets the levels to its counts. Otherwise only a lack of permits refuses the request.
+// take adds the request to all of its local levels, or returns the level that refuses it. If decides is true, the local
+// counts are authoritative and take copies them to the limits. Otherwise only a concurrency limit can refuse the
+// request.
 func (h *heldLevels) take(all limits, decides bool) (refusedBy *limit) {
 	c := &h.limiter.levels
 	c.mu.Lock()
@@ -57,7 +58,7 @@ func (h *heldLevels) take(all limits, decides bool) (refusedBy *limit) {
 		return refusedBy
 	}
 
-	next := 0 // position in h.levels
+	next := 0 // index into h.levels
 	for i := range all {
 		l := &all[i]
 		if !l.IsLevel() {
@@ -78,7 +79,7 @@ func (h *heldLevels) take(all limits, decides bool) (refusedBy *limit) {
 	return nil
 }
 
-// settle corrects the buckets in the memory by the request's true cost, and frees the permits unless it's to keep them.
+// settle adjusts the local buckets to the request's actual cost and releases its permits, unless keepsPermits is set.
 func (h *heldLevels) settle(credits int64, keepsPermits bool) {
 	c := &h.limiter.levels
 	c.mu.Lock()
@@ -93,7 +94,8 @@ func (h *heldLevels) settle(credits int64, keepsPermits bool) {
 	}
 }
 
-// release ends what was true only until the store had the same settlement: the estimates, and the refusals of other requests.
+// release clears the state that goes stale once the store has settled: the request's cost estimates, and the cached
+// refusals for any level it returned capacity to.
 func (h *heldLevels) release(credits int64, keepsPermits bool) {
 	for i := range h.levels {
 		level := &h.levels[i]
@@ -108,7 +110,7 @@ func (h *heldLevels) release(credits int64, keepsPermits bool) {
 	h.levels = slices.DeleteFunc(h.levels, func(level heldLevel) bool { return level.key.isBucket() || !keepsPermits })
 }
 
-// change returns what a settlement adds to the level.
+// change returns the amount that settling adds to the level. It's negative for a refund or a released permit.
 func (l *heldLevel) change(credits int64, keepsPermits bool) int64 {
 	switch {
 	case l.key.isBucket():

@@ -5,19 +5,19 @@ import (
 	"time"
 )
 
-// This file compares limits that have different periods or units, like requests_per_day and credits_per_month.
-// It knows a limit by its name in the policy.
+// This file compares limits with different periods or units, such as requests_per_day and credits_per_month. Limits are
+// identified by their names in the policy.
 
-// Unlimited is the amount that nothing limits.
+// Unlimited is the amount allowed when there is no limit.
 const Unlimited = math.MaxInt64
 
 // InCredits reports whether a limit counts credits instead of requests.
 func InCredits(limit string) bool { return Of(limit).Unit == Credits }
 
-// Costs is the range of the costs of a policy's routes, without the routes that are free. It's zero if all are.
+// Costs is the range of route costs in a policy, ignoring free routes. It's zero if every route is free.
 type Costs struct{ Lowest, Highest int64 }
 
-// Add includes the cost of a route.
+// Add extends the range to include a route's cost.
 func (c *Costs) Add(cost int64) {
 	if cost > 0 && (c.Lowest == 0 || cost < c.Lowest) {
 		c.Lowest = cost
@@ -25,9 +25,9 @@ func (c *Costs) Add(cost int64) {
 	c.Highest = max(c.Highest, cost)
 }
 
-// Most returns how much of the limit wanted can be used at most, if the limit given has this value. Requests become
-// credits at the highest cost, and credits become requests at the lowest. It returns Unlimited if the two limits have
-// nothing to do with each other.
+// Most converts value from the period and unit of the given limit to those of the wanted limit, and returns the most
+// usage that it allows. Requests are converted to credits at the highest cost, and credits to requests at the lowest.
+// Most returns Unlimited if the two limits are unrelated.
 func (c Costs) Most(wanted, given string, value int64) int64 {
 	to := Of(wanted)
 	from := Of(given)
@@ -37,10 +37,10 @@ func (c Costs) Most(wanted, given string, value int64) int64 {
 		return value
 	case value == Unlimited, !isConvertible(to), !isConvertible(from), hasNoCost:
 		return Unlimited
-	case from.Unit != to.Unit && (from.IsBucket() || to.IsBucket()): // a bucket admits a request at any cost, and counts the true one
+	case from.Unit != to.Unit && (from.IsBucket() || to.IsBucket()): // a full bucket admits any cost and charges the actual one
 		return Unlimited
 	case from.IsBucket():
-		return value + int64(float64(value)*float64(to.Period)/float64(from.Period)) // a full bucket, and its refill
+		return value + int64(float64(value)*float64(to.Period)/float64(from.Period)) // a full bucket plus its refill
 	case from.Unit == to.Unit:
 	case from.Unit == Credits:
 		value /= c.Lowest
@@ -52,8 +52,8 @@ func (c Costs) Most(wanted, given string, value int64) int64 {
 
 func isConvertible(l Limit) bool { return l.IsForAPI() && l.Period > 0 && !l.OnRoute }
 
-// overlapping returns how many windows of the other length can overlap one window, if both sorts begin at midnight. For
-// example, the 10 minutes from 00:10 overlap two windows of 15 minutes.
+// overlapping returns how many windows of the second length can overlap a window of the first, when both are aligned to
+// midnight. For example, the 10-minute window starting at 00:10 overlaps two 15-minute windows.
 func overlapping(one, other time.Duration) int64 {
 	latestStart := other - greatestCommonDivisor(one, other) // measured from the start of the other window
 	return int64((latestStart + one + other - 1) / other)
@@ -66,7 +66,7 @@ func greatestCommonDivisor(a, b time.Duration) time.Duration {
 	return a
 }
 
-// saturatingMul multiplies two numbers that aren't negative. A product that is too large becomes Unlimited.
+// saturatingMul multiplies two non-negative numbers. It returns Unlimited on overflow.
 func saturatingMul(a, b int64) int64 {
 	if a > 0 && b > Unlimited/a {
 		return Unlimited

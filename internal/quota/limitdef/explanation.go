@@ -5,23 +5,23 @@ import (
 	"strings"
 )
 
-// This file has the words in a policy.Explanation that code depends on.
+// This file defines the strings in a policy.Explanation that other code depends on.
 
-// UnlimitedWord is the Value of a limit that isn't set anywhere. Users also write it for a limit's maximum, whose Value is
-// then the number.
+// UnlimitedWord is the Value of a limit that isn't set anywhere. Users can also write it as shorthand for a limit's
+// maximum, in which case Value is that number.
 const UnlimitedWord = "unlimited"
 
-// SourceProject is the Source of a limit that the project's own entry sets.
+// SourceProject is the Source of a limit set in the project's own entry.
 const SourceProject = "project"
 
 // SourceBuiltIn is the source of a limit that the policy doesn't set.
 const SourceBuiltIn = "built in"
 
-// SourcePlan returns the Source of a limit that a plan sets.
+// SourcePlan returns the Source of a limit set by the named plan.
 func SourcePlan(name string) string { return "plan " + name }
 
-// Amount returns how much a limit with this Field and Value allows. That is Unlimited if it isn't set, is lifted, or
-// is an option like billing_day.
+// Amount returns the amount allowed by a limit with the given Field and Value. It returns Unlimited if the limit is
+// unset or set to its maximum, or if the field is an option such as billing_day.
 func Amount(field, value string) int64 {
 	kind := Of(field)
 	isLimit := kind.Name != "" || field == "holder_reserve"
@@ -42,7 +42,7 @@ func IsLifted(field, value string) bool {
 // IsGroup reports whether the scope of a limit is a group. Any other scope is a route's prefix, or empty.
 func IsGroup(scope string) bool { return scope != "" && !strings.Contains(scope, "/") }
 
-// Label names a limit with its scope, which may be empty.
+// Label returns a limit's display name, including its scope if it has one.
 func Label(field, scope string) string {
 	switch {
 	case scope == "":

@@ -6,49 +6,49 @@ import (
 	"time"
 )
 
-// Limit describes a limit, apart from its number.
+// Limit describes a limit, independent of its configured value.
 type Limit struct {
-	Name    string // its name in an audit event
-	Header  string // its name in the header RateLimit; a policy.Window has its own
+	Name    string // name in audit events
+	Header  string // name in the RateLimit header; a policy.Window supplies its own
 	Owner   Owner
 	Unit    Unit
-	Period  time.Duration // 0 if it has none
+	Period  time.Duration // 0 if the limit has no period
 	Kind    Kind
-	OnRoute bool // true if a plan or the default sets it for a route or a group
+	OnRoute bool // true if the limit is set for a route or group, in a plan or the default
 }
 
-// Owner says whose requests share one count.
+// Owner specifies whose requests share a counter.
 type Owner uint8
 
-// The owners of limits.
+// Limit owners.
 const (
 	Project Owner = iota + 1
 	Caller        // one user or visitor of a project
-	Address       // an IP address, whatever its project
+	Address       // an IP address, across all projects
 )
 
 // Unit is what a limit counts.
 type Unit uint8
 
-// The units of limits.
+// Limit units.
 const (
 	Requests Unit = iota + 1 // forwarded and guarded requests
 	Credits
 	LockRequests
 	Leases
 	Bytes
-	Permits // requests in progress
+	Permits // in-flight requests
 )
 
-// Kind says how a limit is enforced.
+// Kind specifies how a limit is enforced.
 type Kind uint8
 
-// The kinds of limits.
+// Limit kinds.
 const (
-	Other   Kind = iota // it has a rule of its own
-	Counted             // the store counts it, and it has a field of its own in the policy's types
-	Window              // it's a policy.Window: a fixed window of requests, a token bucket of credits, or a number of permits
-	Quota               // it's compared with the project's usage
+	Other   Kind = iota // enforced by dedicated logic
+	Counted             // counted by the store, with a dedicated field in the policy types
+	Window              // a policy.Window: a fixed request window, a token bucket of credits, or a concurrency limit
+	Quota               // checked against the project's recorded usage
 )
 
 // The parts of a name like route_caller_requests_per_15m.
@@ -75,7 +75,8 @@ var all, byName = withWindows([]Limit{
 	{Name: MaxBody, Unit: Bytes},
 })
 
-// withWindows adds a window for each owner, unit and period whose name isn't taken, and indexes the result.
+// withWindows adds a Window limit for every combination of owner, unit and period that isn't already defined. It
+// returns the extended list and an index by name.
 func withWindows(limits []Limit) ([]Limit, map[string]Limit) {
 	index := map[string]Limit{}
 	for _, limit := range limits {
@@ -105,10 +106,10 @@ func withWindows(limits []Limit) ([]Limit, map[string]Limit) {
 // Of returns the limit with this name, or the zero Limit.
 func Of(name string) Limit { return byName[name] }
 
-// OnRoute returns the limit that a field stands for under the routes of a plan, or the zero Limit.
+// OnRoute returns the limit that field refers to in a plan's routes section, or the zero Limit.
 func OnRoute(field string) Limit { return byName[routePrefix+field] }
 
-// Names returns the names of the limits that have a property.
+// Names returns the names of the limits that satisfy the predicate.
 func Names(has func(Limit) bool) (names []string) {
 	for _, limit := range all {
 		if has(limit) {
@@ -118,7 +119,8 @@ func Names(has func(Limit) bool) (names []string) {
 	return slices.Clip(names)
 }
 
-// Field returns the field that limits the Requests, Credits or Permits of a project or a caller. Permits have no period.
+// Field returns the name of the policy field that limits a project's or caller's Requests, Credits or Permits. period
+// is ignored for Permits.
 func Field(owner Owner, unit Unit, period time.Duration) string {
 	prefix := ""
 	if owner == Caller {
@@ -137,13 +139,13 @@ func Field(owner Owner, unit Unit, period time.Duration) string {
 // Field returns the limit's name in the policy.
 func (l Limit) Field() string { return strings.TrimPrefix(l.Name, routePrefix) }
 
-// The highest numbers of limits.
+// Maximum limit values.
 const (
-	MaxPerMinute = 1_000_000_000     // also for any other period below a day, or without one
-	MaxPerDay    = 1_000_000_000_000 // also for a month
+	MaxPerMinute = 1_000_000_000     // applies to any period shorter than a day, and to limits with no period
+	MaxPerDay    = 1_000_000_000_000 // also applies to monthly limits
 )
 
-// Highest returns the highest number that a policy can give the limit.
+// Highest returns the maximum value that a policy can set for the limit.
 func (l Limit) Highest() int64 {
 	if l.Period >= Day {
 		return MaxPerDay
@@ -151,28 +153,29 @@ func (l Limit) Highest() int64 {
 	return MaxPerMinute
 }
 
-// IsLiftedBy reports whether a number only cancels an inherited limit.
+// IsLiftedBy reports whether number is the limit's maximum, which serves only to remove an inherited limit.
 func (l Limit) IsLiftedBy(number int64) bool { return number == l.Highest() }
 
-// IsForAPI reports whether the limit counts a project's requests to the API, or their credits.
+// IsForAPI reports whether the limit counts a project's API requests or their credits.
 func (l Limit) IsForAPI() bool {
 	return l.Owner != Address && (l.Unit == Requests || l.Unit == Credits || l.Unit == Permits)
 }
 
-// IsBucket reports whether the limit is a token bucket of credits. A project's credits per day and month are quotas instead.
+// IsBucket reports whether the limit is a token bucket of credits. A project's daily and monthly credit limits are
+// quotas, not buckets.
 func (l Limit) IsBucket() bool { return l.Kind == Window && l.Unit == Credits }
 
-// IsLevel reports whether the limit is a token bucket or a number of permits. Its count rises and falls, unlike that of a
-// fixed window. Each gateway keeps such a count in its memory, and only Redis shares it.
+// IsLevel reports whether the limit is a token bucket or a concurrency limit. Unlike a fixed window's count, a level
+// both rises and falls. Each gateway tracks levels in memory, and only Redis can share them between gateways.
 func (l Limit) IsLevel() bool { return l.Unit == Permits || l.IsBucket() }
 
-// IsRate reports whether the limit is one on requests to the API that the store counts.
+// IsRate reports whether the limit applies to API requests and is counted by the store.
 func (l Limit) IsRate() bool { return l.IsForAPI() && (l.Kind == Counted || l.Kind == Window) }
 
-// IsProjectWindow reports whether the limit is a window that counts requests on all routes, so that a project can set it.
+// IsProjectWindow reports whether the limit is a Window that covers all routes, and can therefore be set on a project.
 func (l Limit) IsProjectWindow() bool { return l.Kind == Window && !l.OnRoute }
 
-// InUsage returns the name under which usage counts the limit's refusals.
+// InUsage returns the name under which the limit's refusals appear in usage records.
 func (l Limit) InUsage() string {
 	switch hasNoColumn := l.Kind == Window || l.OnRoute || l.Name == Burst; {
 	case !hasNoColumn:

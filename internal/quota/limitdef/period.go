@@ -6,14 +6,13 @@ import (
 	"time"
 )
 
-// The periods that package time lacks.
+// Durations that package time doesn't define.
 const (
 	Day   = 24 * time.Hour
 	Month = 31 * Day // the longest month
 )
 
-// periods are the lengths that a window can have, the shortest first. Each divides a day, so that all windows begin at
-// midnight.
+// periods lists the valid window lengths in ascending order. Each divides a day evenly, so all windows align with midnight.
 var periods = func() (all []time.Duration) {
 	const seconds = int64(Day / time.Second)
 	for n := int64(1); n*n < seconds; n++ { // divisors come in pairs
@@ -26,7 +25,7 @@ var periods = func() (all []time.Duration) {
 	return all
 }()
 
-// PeriodName returns the one spelling of a period in a name, like hour or 15m.
+// PeriodName returns a period's canonical spelling in limit names, such as hour or 15m.
 func PeriodName(period time.Duration) string {
 	count, unit := inLargestUnit(period)
 	if count == 1 {
@@ -35,7 +34,7 @@ func PeriodName(period time.Duration) string {
 	return fmt.Sprintf("%d%.1s", count, unit)
 }
 
-// PeriodWords returns a period for a sentence, like "hour" or "15 minutes".
+// PeriodWords formats a period for use in a sentence, such as "hour" or "15 minutes".
 func PeriodWords(period time.Duration) string {
 	count, unit := inLargestUnit(period)
 	if count == 1 {
@@ -44,7 +43,7 @@ func PeriodWords(period time.Duration) string {
 	return fmt.Sprintf("%d %ss", count, unit)
 }
 
-// Per returns the words that follow the number of a rate, like "an hour" or "in 15 minutes".
+// Per returns the phrase that follows the number in a rate, such as "an hour" or "in 15 minutes".
 func Per(period time.Duration) string {
 	switch count, unit := inLargestUnit(period); {
 	case count > 1:

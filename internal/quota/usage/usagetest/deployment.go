@@ -21,7 +21,7 @@ var (
 	billingDays = map[uuid.UUID]int{{1}: 1, {2}: 31, {3}: 15}
 )
 
-// deployment is two gateways on a real server, in a synctest bubble. It counts what they have served and charged.
+// deployment runs two gateways in a synctest bubble against a real server. It records what they serve and charge.
 type deployment struct {
 	t         *testing.T
 	random    *rand.Rand
@@ -29,7 +29,7 @@ type deployment struct {
 	servers   [2]Server // the first is in use
 	gateways  []*gateway
 	served    []usage.Request
-	hasLimits bool // true if new gateways keep balances, which takes many more calls
+	hasLimits bool // true if new gateways track balances, which requires many more store calls
 }
 
 type gateway struct {
@@ -104,8 +104,9 @@ func (d *deployment) endAll(end func(*gateway)) {
 	d.gateways = nil
 }
 
-// serve sends a few requests over a period of time. Its last step always sends one to each gateway. Charges are drawn
-// by themselves, because a response may begin long after its request, so that a write has nothing but credits.
+// serve sends a few requests over the given duration. The last step always sends one to each gateway. Charges are
+// generated independently of requests, because a response may begin long after its request, resulting in a write that
+// contains only credits.
 func (d *deployment) serve(length time.Duration) {
 	const steps = 4
 	for step := range steps {
@@ -127,7 +128,7 @@ func (d *deployment) serve(length time.Duration) {
 
 func (d *deployment) setFull(full bool) { d.outside.run(func() { d.servers[0].SetFull(full) }) }
 
-// move switches to the other server, and empties that.
+// move switches to the other server and empties it.
 func (d *deployment) move() {
 	d.servers[0], d.servers[1] = d.servers[1], d.servers[0]
 	d.outside.run(d.servers[0].Empty)
@@ -139,7 +140,7 @@ func (d *deployment) copy(from, to usage.Location) {
 	}
 }
 
-// checkBill compares a project's bill for its month that contains a time with what was served.
+// checkBill compares a project's bill with what was served, for the billing month that contains the given time.
 func (d *deployment) checkBill(project uuid.UUID, within time.Time, harmless bool) {
 	month := usage.BillingMonth(billingDays[project], within)
 	var served, billed usage.Amount

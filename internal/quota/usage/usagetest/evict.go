@@ -13,7 +13,7 @@ import (
 	"github.com/project-locks/gateway/internal/quota/usage"
 )
 
-// FillPastAndPresent adds a request with its caller to an hour of a past month, and to the next hour.
+// FillPastAndPresent records a request and its caller in each of two hours: one in a past month, and the next hour.
 func FillPastAndPresent(t *testing.T, s usage.Storage) {
 	t.Helper()
 	e := Requests(uuid.New(), 1)
@@ -23,8 +23,8 @@ func FillPastAndPresent(t *testing.T, s usage.Storage) {
 	}
 }
 
-// WantAfterEviction calls evict until it removes nothing more. It then checks the units of the
-// periods that are left, sorted by name.
+// WantAfterEviction calls evict until it has nothing left to remove. It then checks that the units of the remaining
+// periods, sorted by name, equal want.
 func WantAfterEviction(t *testing.T, s usage.Storage, evict func(context.Context, *slog.Logger) (bool, error), want ...usage.Unit) {
 	t.Helper()
 

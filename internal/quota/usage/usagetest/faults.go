@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/internal/storage/lists"
 )
 
-// Server is a real server, with functions that cause its faults.
+// Server is a real server with fault injection hooks.
 type Server struct {
 	usage.Location
 	Empty    func()
@@ -19,10 +19,10 @@ type Server struct {
 	SetFull  func(bool)
 }
 
-// events are what can happen to a deployment, in any order. Each leaves it with running gateways and a working store.
+// events lists what can happen to a deployment, in any order. Each event ends with running gateways and a working store.
 var events = []struct {
 	name     string
-	harmless bool // the event loses nothing, so no answer may warn afterwards
+	harmless bool // true if no data is lost, so later bills must carry no warning
 	apply    func(*deployment)
 }{
 	{"a rolling restart", true, (*deployment).rollingRestart},
@@ -40,9 +40,9 @@ var events = []struct {
 	{"a restored backup", false, (*deployment).restoreBackup},
 }
 
-// RunFaults applies random events, and checks that a project's bill is never too high, and is either exact or reported
-// as incomplete. After harmless events, it must be exact and have no warning. A round has one sequence of events that
-// starts with each kind. RunFaults empties the servers.
+// RunFaults applies random events and checks that a project's bill is never too high, and is either exact or flagged as
+// incomplete. After harmless events, it must be exact and carry no warning. Each round runs one sequence per event
+// type, starting with that event. RunFaults empties the servers.
 func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 	outside, stop := startOutside()
 	defer stop()
@@ -60,12 +60,12 @@ func RunFaults(t *testing.T, servers [2]Server, rounds int) {
 	}
 }
 
-// earlierDay is a day with usage, in the month whose end the events surround.
+// earlierDay is a day with usage, earlier in the month that ends during the test.
 var earlierDay = time.Date(2000, time.February, 9, 0, 0, 0, 0, time.UTC)
 
 func (d *deployment) runEvents(first int) {
-	// The bubble's clock starts on January 1, 2000, when counting begins. The events happen when a month ends: on
-	// February 29 for billing day 31, or on March 1 for the calendar.
+	// The bubble's clock, and usage counting, start on January 1, 2000. The events happen around the end of a month:
+	// February 29 for billing day 31, or March 1 for calendar months.
 	monthEnd := time.Date(2000, time.February, 29+d.random.IntN(2), 0, 0, 0, 0, time.UTC)
 	for _, until := range []time.Time{earlierDay, monthEnd.Add(-d.upTo(10 * time.Minute))} {
 		d.startAll()
@@ -84,7 +84,7 @@ func (d *deployment) runEvents(first int) {
 	}
 	d.serve(d.upTo(time.Minute))
 
-	// Ask new gateways, which have seen none of the events.
+	// Query fresh gateways that haven't seen any of the events.
 	d.hasLimits = true
 	for _, pause := range []time.Duration{90 * time.Second, 7 * 24 * time.Hour} {
 		d.stopAll()
@@ -106,7 +106,7 @@ func (d *deployment) rollingRestart() {
 	}
 }
 
-// shortOutage also restarts a gateway, which has to wait for the store.
+// shortOutage disconnects the store briefly and restarts a gateway, whose shutdown has to wait for the store to return.
 func (d *deployment) shortOutage() {
 	links := d.links()
 	setCut := func(cut bool) {
@@ -144,7 +144,7 @@ func (d *deployment) moveWithCopy() {
 	d.startAll()
 }
 
-// restoreOverItself removes a day between the backup and the restore, as a full Redis would.
+// restoreOverItself restores a backup into the store it came from. It first removes a day, as a full Redis would.
 func (d *deployment) restoreOverItself() {
 	backup := d.backUp()
 	d.serve(d.upTo(time.Minute))
@@ -206,7 +206,7 @@ func (d *deployment) restoreBackup() {
 	backup := d.backUp()
 	d.serve(d.upTo(3 * time.Minute))
 	d.stopAll()
-	time.Sleep(time.Hour) // a more recent backup would be taken for a move
+	time.Sleep(time.Hour) // a more recent backup would be mistaken for a migration
 	d.startAll()
 	d.serve(d.upTo(time.Minute))
 
@@ -219,7 +219,7 @@ func (d *deployment) restoreBackup() {
 	})
 }
 
-// backUp copies the usage to memory. Half of the time, it stops the gateways for that, as the manual says.
+// backUp copies the usage to memory. Half the time, it stops the gateways first, as the manual recommends.
 func (d *deployment) backUp() usage.Location {
 	if d.oneIn(2) {
 		d.stopAll()
@@ -230,7 +230,7 @@ func (d *deployment) backUp() usage.Location {
 	return backup
 }
 
-// injectFault lets a fault happen while the gateways run, are stopped, or have been killed.
+// injectFault calls fault with the gateways in a random state: running, stopped or killed.
 func (d *deployment) injectFault(fault func()) {
 	switch d.random.IntN(3) {
 	case 0:

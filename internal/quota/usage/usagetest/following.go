@@ -25,8 +25,8 @@ type LogServer struct {
 
 const (
 	customers    = 12
-	maxLag       = 11 * time.Second // two ticks, without latency
-	recoveryTime = 30 * time.Second // also allows for lost writes to be repeated, a scan, and direct reads
+	maxLag       = 11 * time.Second // two ticks, assuming no latency
+	recoveryTime = 30 * time.Second // also covers retrying lost writes, a scan, and direct reads
 )
 
 var followingEvents = []struct {
@@ -47,9 +47,9 @@ var followingEvents = []struct {
 	{"an outage", (*following).cutOne},
 }
 
-// RunFollowing applies random events to gateways that follow the log. After each, their balances must equal those of a
-// fresh scan, even for projects that have sent them no request. In the end, the log alone must keep them equal.
-// A round has one sequence of events that starts with each kind. RunFollowing empties the server.
+// RunFollowing applies random events to gateways that follow the change log. After each event, their balances must
+// match a fresh scan, even for projects they haven't served. Finally, the log alone must keep them in sync. Each round
+// runs one sequence per event type, starting with that event. RunFollowing empties the server.
 func RunFollowing(t *testing.T, server LogServer, rounds int) {
 	outside, stop := startOutside()
 	defer stop()
@@ -67,7 +67,7 @@ func RunFollowing(t *testing.T, server LogServer, rounds int) {
 	}
 }
 
-// following is a deployment whose policy changes.
+// following is a deployment whose gateways follow the change log and whose policy can change.
 type following struct {
 	*deployment
 	server   LogServer
@@ -75,7 +75,7 @@ type following struct {
 	midnight time.Time
 }
 
-// quotas has the billing day of each project that has a quota.
+// quotas maps each project that has a quota to its billing day.
 type quotas map[uuid.UUID]int
 
 func (f *following) runEvents(first int) {
@@ -105,7 +105,7 @@ func (f *following) runEvents(first int) {
 	f.checkLogSuffices()
 }
 
-// settle waits for the gateways to recover. If midnight is near, it waits for their recovery from that too.
+// settle waits for the gateways to recover. Around midnight, it also waits for them to handle the day rollover.
 func (f *following) settle() {
 	f.wait(recoveryTime)
 	if time.Until(f.midnight).Abs() < recoveryTime {
@@ -113,7 +113,8 @@ func (f *following) settle() {
 	}
 }
 
-// checkLogSuffices lets a gateway without quotas serve all projects twice. The first time gives each of them a balance.
+// checkLogSuffices checks that a gateway stays up to date from the log alone. A gateway without quotas serves every
+// project twice; the first pass ensures that each project has a balance.
 func (f *following) checkLogSuffices() {
 	l := f.link()
 	other := &gateway{usage.Start(usage.Config{Storage: l.storage(), Lists: l, Logger: slog.New(slog.DiscardHandler)}), l}
@@ -139,7 +140,8 @@ func (f *following) checkLogSuffices() {
 	}
 }
 
-// compare uses NearLimits, which causes no read. All quotas are 1, so it has every number of every balance.
+// compare checks the followers' balances against a fresh scan. It uses NearLimits, which doesn't trigger a read. All
+// quotas are 1, so the result covers every value in every balance.
 func (f *following) compare(when string, followers []*gateway) {
 	fresh := f.startOld()
 	defer fresh.stop()

@@ -14,12 +14,12 @@ func (f *following) someProject() uuid.UUID {
 	return uuid.UUID{byte(1 + f.random.IntN(customers))} //nolint:gosec // a small number
 }
 
-// someEarlierDay returns one of a few days, which cover the longest billing month.
+// someEarlierDay picks one of a few past days that span the longest billing month.
 func (f *following) someEarlierDay() time.Time {
 	return f.midnight.AddDate(0, 0, -[]int{2, 10, 20, 29, 30}[f.random.IntN(5)])
 }
 
-// store writes some usage for a writer that then crashes, and so never repeats a lost write.
+// store writes some usage as a writer that then crashes, so the write is never retried if it's lost.
 func (f *following) store(in usage.Storage, at time.Time) {
 	e := Requests(f.someProject(), 1+f.random.Int64N(100))
 	e.Credits = f.random.Int64N(3)
@@ -70,7 +70,7 @@ func (f *following) harmLog(harm func(usage.Period)) {
 	}
 }
 
-// returnToSnapshot replaces some writes with as many others, before any gateway can notice that they were lost.
+// returnToSnapshot rolls back some writes and makes the same number of new ones before any gateway can notice the loss.
 func (f *following) returnToSnapshot() {
 	if f.oneIn(2) {
 		f.settle()
@@ -102,7 +102,7 @@ func (f *following) copyIn() {
 	f.copy(source, f.link().location())
 }
 
-// passMidnight ends with a late write for the day that has ended.
+// passMidnight serves requests across midnight, then makes a late write for the previous day.
 func (f *following) passMidnight() {
 	f.wait(time.Until(f.midnight.Add(-4 * time.Second)))
 	f.serve(6 * time.Second)

@@ -41,7 +41,8 @@ func (o *outside) run(call func()) {
 
 var errCut = errors.New("the link to the store is cut")
 
-// link is a gateway's connection to a server, with faults. It implements usage.Storage, and what usage needs of lists.Storage.
+// link is a gateway's connection to a server, with fault injection. It implements usage.Storage and the parts of
+// lists.Storage that package usage needs.
 type link struct {
 	lists.Storage
 
@@ -50,15 +51,15 @@ type link struct {
 	cut     atomic.Bool
 	lossy   atomic.Bool // every third reply to a write is lost
 	writes  atomic.Int64
-	reads   atomic.Int64 // number of reads of sums, without those of the log
+	reads   atomic.Int64 // number of Read calls, which excludes change log reads
 
-	latency time.Duration // time for each direction
-	isOld   bool          // like 0.15.0, the gateway neither writes nor reads the log of changes
+	latency time.Duration // one-way delay
+	isOld   bool          // true to mimic 0.15.0, which neither writes nor reads the change log
 }
 
 func (l *link) location() usage.Location { return usage.Location{Usage: l, Lists: l} }
 
-// storage returns the link, as a usage.ChangeLog if its server is one.
+// storage returns the link as a usage.Storage. The result is also a usage.ChangeLog if the server is one, unless isOld is set.
 func (l *link) storage() usage.Storage {
 	if log, ok := l.to.Usage.(usage.ChangeLog); ok && !l.isOld {
 		return linkWithLog{l, log}
@@ -104,7 +105,7 @@ func (l *link) Periods(context.Context) ([]usage.Summary, error) { return call(l
 
 func (l *link) Read(_ context.Context, s usage.Selection, visit func(usage.Period, usage.Entry)) error {
 	l.reads.Add(1)
-	s.OnPage = nil // it uses the bubble's timers
+	s.OnPage = nil // the callback uses the bubble's timers, so it can't run outside
 	_, err := call(l, func(ctx context.Context) (any, error) { return nil, l.to.Usage.Read(ctx, s, visit) })
 	return err
 }
