@@ -7,29 +7,29 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// busyRate is the number of requests per second from which a project gets a block. At a lower rate, returning the
-// unused rest would cost the store about as much as the block has saved.
+// busyRate is the minimum requests per second for a project to get a block. At lower rates, returning the unused
+// requests would cost the store about as much as the block saves.
 const busyRate = 10
 
-// block is the requests of one project that the store has counted ahead for this gateway.
+// block is a batch of one project's requests that the store has counted in advance for this gateway.
 type block struct {
 	limit       int64 // the project's limit, in requests per minute
-	left        int64 // requests that are counted in the window of latest, but not admitted yet
+	left        int64 // requests counted in the latest reply's window but not yet admitted
 	latest      reply // the store's most recent decision
 	rate        rate
 	isRefilling bool
-	expiry      *time.Timer // returns the rest of the block to the store; nil for a temporary block
+	expiry      *time.Timer // returns unused requests to the store; nil for a temporary block
 }
 
-// reply is a decision of the store, with the times of its call on the gateway's clock.
+// reply is a store decision, along with the call's start and end times on the gateway's clock.
 type reply struct {
 	sent, received time.Time
 	at             time.Time // time of the decision on the store's clock
 	quota          ratelimit.Result
 }
 
-// isAfter reports whether the store decided r later than other, whose reply came first. The store's times matter only
-// for calls that overlap, because its clock can be set back.
+// isAfter reports whether the store decided r after other, given that other was received first. The store's clock can
+// be set back, so its timestamps are used only if the calls overlapped.
 func (r reply) isAfter(other reply) bool {
 	if !r.sent.Before(other.received) {
 		return true
@@ -40,8 +40,8 @@ func (r reply) isAfter(other reply) bool {
 	return r.at.After(other.at)
 }
 
-// startRefill returns how many requests the next call to the store has to count ahead. Unless that is 0, the caller
-// must call endRefill afterwards.
+// startRefill returns how many requests the next store call should count in advance. If the result is nonzero, the
+// caller must call endRefill afterwards.
 func (b *block) startRefill(now time.Time) int64 {
 	perSecond := b.rate.perSecond(now)
 	target := min(perSecond, ratelimit.LargestBlock(b.limit, b.latest.quota.Used))
@@ -54,8 +54,8 @@ func (b *block) startRefill(now time.Time) int64 {
 	return target - b.left
 }
 
-// endRefill ends a refill; err is the error of the call to the store. The store may have counted a refill that failed,
-// so the next refills start small again. Otherwise a store whose replies get lost would use up the quota.
+// endRefill finishes a refill whose store call returned err. The store may have counted a failed refill, so refills
+// start small again after an error. Otherwise lost replies would use up the quota.
 func (b *block) endRefill(err error) {
 	b.isRefilling = false
 	if err != nil {
@@ -63,7 +63,7 @@ func (b *block) endRefill(err error) {
 	}
 }
 
-// add notes a reply and the requests that it has counted ahead. It returns the quota as the client should see it.
+// add records a reply and adds any requests counted in advance to the block. It returns the quota to show the client.
 func (b *block) add(r reply) ratelimit.Result {
 	if r.quota.Admitted {
 		b.rate.add(r.received)
@@ -71,7 +71,7 @@ func (b *block) add(r reply) ratelimit.Result {
 
 	if r.isAfter(b.latest) {
 		if !r.quota.Reset.Equal(b.latest.quota.Reset) {
-			b.left = 0 // a new window has begun, and what is left was counted in the old one
+			b.left = 0 // a new window has started, and the remainder was counted in the old one
 		}
 		b.latest = r
 	}
@@ -89,28 +89,28 @@ func (b *block) add(r reply) ratelimit.Result {
 	return b.admittedQuota()
 }
 
-// canAdmit reports whether the block has a request left, and the window that counted it is certainly still open. To be
-// certain, it assumes the latest time that the store's clock can show now.
+// canAdmit reports whether the block has a request left and its window is definitely still open. To be safe, it assumes
+// the latest possible time on the store's clock.
 func (b *block) canAdmit(now time.Time) bool {
 	latestPossible := b.latest.at.Add(now.Sub(b.latest.sent))
 	return b.left > 0 && latestPossible.Before(b.latest.quota.Reset)
 }
 
-// admit takes one request from the block. The decision has the earliest time that the store's clock can show now, so
-// that the time until the reset is never too short.
+// admit takes one request from the block. The decision uses the earliest possible time on the store's clock, so that
+// the time until the reset is never understated.
 func (b *block) admit(now time.Time) store.Decision {
 	b.left--
 	b.rate.add(now)
 	return store.Decision{At: b.latest.at.Add(now.Sub(b.latest.received)), Quota: b.admittedQuota()}
 }
 
-// admittedQuota returns the quota for an admitted request. What is left of the block doesn't count as used.
+// admittedQuota returns the quota for an admitted request. The block's remaining requests don't count as used.
 func (b *block) admittedQuota() ratelimit.Result {
 	used := max(1, b.latest.quota.Used-b.left) // at least 1, even if the store has lost its count
 	return ratelimit.Result{Admitted: true, Limit: b.limit, Used: used, Reset: b.latest.quota.Reset}
 }
 
-// empty removes the requests that are left. It returns their number, and the start of the window that counted them.
+// empty drains the block. It returns the number of unused requests and the start of the window they were counted in.
 func (b *block) empty() (unused int64, countedIn time.Time) {
 	unused = b.left
 	b.left = 0

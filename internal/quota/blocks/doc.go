@@ -1,18 +1,20 @@
 // Package blocks admits forwarded requests from memory, so that most of them don't wait for the store.
 //
-// When a project is busy, one of its requests also has a block of further requests counted ahead. The gateway admits
-// the next requests from that block, and refills it when it's half empty. What is left goes back to the store a second
-// after the last refill, and when the gateway stops.
+// When a project is busy, the gateway asks the store to count a block of future requests along with the current one. It
+// admits subsequent requests from that block and refills the block when it's half empty. Unused requests are returned
+// to the store one second after the last refill, and on shutdown.
 //
-// Every admitted request has been counted in its own window, so a project never gets more than its limit. It can get
-// less while another gateway has a block, which is at most a thousandth of the limit. After a crash or a failure of the
-// store, that block is lost for the rest of the minute.
+// Every admitted request is counted in the window in which it's admitted, so a project never exceeds its limit. It can
+// get less than its limit while another gateway holds a block, which is at most 0.1% of the limit. After a crash or a
+// store failure, that block is lost for the rest of the minute.
 //
-// Unused blocks can get a project refused early for up to three seconds, and put X-RateLimit-Remaining off by their size.
-// when_store_unavailable: refuse applies up to a second late, because the gateway first admits the rest of its block.
+// Unused blocks can cause early refusals for up to three seconds, and can skew X-RateLimit-Remaining by their size. The
+// "when_store_unavailable: refuse" setting takes effect up to a second late, because the gateway uses up its block
+// first.
 //
-// Lock requests, fenced requests, and requests with any further limit that the store counts always go to the store. So
-// do those of a quiet project, or of one whose quota is nearly used. At a rate limit store, fenced requests use blocks too.
+// Lock requests, fenced requests, and requests subject to any other limit in the store always go to the store. So do
+// requests from projects that have little traffic or have nearly used up their quota. With a separate rate limit store,
+// fenced requests use blocks too.
 //
-// The package never compares the gateway's clock with the store's. It only measures how much time has passed.
+// The package never compares the gateway's clock with the store's. It only measures elapsed time.
 package blocks

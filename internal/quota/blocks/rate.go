@@ -2,7 +2,7 @@ package blocks
 
 import "time"
 
-// rate counts the admitted requests of the current second, and of the one before.
+// rate counts the requests admitted in the current and previous second.
 type rate struct {
 	since             time.Time // start of the current second
 	current, previous int64

@@ -13,23 +13,23 @@ import (
 )
 
 const (
-	lifetime  = time.Second // time from a block's last refill to its return
-	maxBlocks = 10_000      // largest number of blocks; the requests of further projects go to the store
+	lifetime  = time.Second // how long after the last refill unused requests are returned
+	maxBlocks = 10_000      // beyond this, requests from additional projects go straight to the store
 )
 
-// Store wraps a store, and decides forwarded requests from blocks where it can.
+// Store wraps a store and admits forwarded requests from blocks when possible.
 type Store struct {
 	store.Store
-	timeout  time.Duration // time limit for returning one block
-	admitted func()        // called for each request that is admitted from a block
+	timeout  time.Duration // timeout for returning a block
+	admitted func()        // called for each request admitted from a block
 
 	mu      sync.Mutex // also guards the blocks themselves
 	blocks  map[key]*block
 	closed  bool
-	returns sync.WaitGroup // running calls that return the rest of a block to the store
+	returns sync.WaitGroup // in-flight calls that return unused requests to the store
 }
 
-// key identifies a block. It has the limit, so that a changed one applies at once.
+// key identifies a block. It includes the limit so that changes to the limit take effect immediately.
 type key struct {
 	project uuid.UUID
 	limit   int64
@@ -40,14 +40,14 @@ func New(s store.Store, timeout time.Duration, admitted func()) *Store {
 	return &Store{Store: s, timeout: timeout, admitted: admitted, blocks: map[key]*block{}}
 }
 
-// Decide implements store.Store. No request waits for another one.
+// Decide implements store.Store. Requests never wait for each other's store calls.
 func (s *Store) Decide(ctx context.Context, charge ratelimit.Charge, command lockcore.Command) (store.Decision, error) {
 	if command.Op != lockcore.NoOp || !canHaveBlock(charge) {
 		return s.Store.Decide(ctx, charge, command)
 	}
 
-	// Admit the request from the block if possible. But if the block needs a refill, the request goes to the store,
-	// which counts the refill along with it.
+	// Admit the request from the block if possible. If the block needs a refill, send the request to the store instead
+	// and piggyback the refill on that call.
 	now := time.Now()
 	s.mu.Lock()
 	b := s.blockOf(key{charge.Project, charge.Limit})
@@ -86,8 +86,7 @@ func (s *Store) admitFrom(b *block, now time.Time) store.Decision {
 	return b.admit(now)
 }
 
-// ask sends a request to the store. If the store refuses it or fails, ask still admits it if the block has a request
-// left.
+// ask sends a request to the store. If the store refuses it or fails, ask tries to admit it from the block instead.
 func (s *Store) ask(ctx context.Context, b *block, charge ratelimit.Charge) (store.Decision, error) {
 	r := reply{sent: time.Now()}
 	d, err := s.Store.Decide(ctx, charge, lockcore.Command{Op: lockcore.NoOp})
@@ -112,8 +111,8 @@ func (s *Store) ask(ctx context.Context, b *block, charge ratelimit.Charge) (sto
 	return d, err
 }
 
-// expire returns the rest of a block to the store, and forgets the block. A project that is still busy keeps its empty
-// block with the measured rate, so that its next burst gets a whole block at once.
+// expire returns a block's unused requests to the store and deletes the block. A project that is still busy keeps the
+// empty block and its measured rate, so that its next burst immediately gets a full-size block.
 func (s *Store) expire(k key, b *block) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -123,15 +122,15 @@ func (s *Store) expire(k key, b *block) {
 
 	s.returnUnused(k, b)
 	isBusy := b.rate.perSecond(time.Now()) >= busyRate
-	if isBusy || b.isRefilling { // the requests that a running refill gets will have to be returned later
+	if isBusy || b.isRefilling { // requests from an in-flight refill will need to be returned later
 		b.expiry.Reset(lifetime)
 	} else {
 		delete(s.blocks, k)
 	}
 }
 
-// returnUnused empties a block, and then tells the store in the background. It never tries twice: the store may have
-// applied the first attempt, and would then take back requests that were admitted.
+// returnUnused empties a block and notifies the store in the background. It never retries: the store may have applied
+// the first attempt, and a second one would refund requests that were actually admitted.
 func (s *Store) returnUnused(k key, b *block) {
 	rest := ratelimit.Peek(k.project, ratelimit.Requests)
 	rest.Unused, rest.CountedIn = b.empty()
@@ -142,11 +141,11 @@ func (s *Store) returnUnused(k key, b *block) {
 	s.returns.Go(func() {
 		ctx, cancel := context.WithTimeout(context.Background(), s.timeout)
 		defer cancel()
-		_, _ = s.Store.Decide(ctx, rest, lockcore.Command{Op: lockcore.NoOp}) // the store's metrics and log show a failure
+		_, _ = s.Store.Decide(ctx, rest, lockcore.Command{Op: lockcore.NoOp}) // failures appear in the store's metrics and log
 	})
 }
 
-// Close returns all blocks, and then closes the store.
+// Close returns all unused requests to the store and then closes it.
 func (s *Store) Close() error {
 	s.mu.Lock()
 	s.closed = true

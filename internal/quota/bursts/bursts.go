@@ -1,8 +1,8 @@
-// Package bursts has the token buckets for the limit burst.
+// Package bursts implements the token buckets for the burst limit.
 //
-// The store counts a project's minute, but lets it spend all of that in one second. A bucket spreads those requests out.
-// It's in the memory of one gateway, so it costs no call to the store, and works while the store is down. Each gateway
-// allows its own burst, and only the store's count holds across all of them.
+// The store enforces a project's per-minute limit, but would let it spend the whole allowance in one second. A bucket
+// spreads those requests out. Buckets live in the gateway's memory, so they need no store call and work while the store
+// is down. Each gateway allows its own burst; only the store's count is enforced across gateways.
 package bursts
 
 import (
@@ -14,23 +14,23 @@ import (
 	"github.com/google/uuid"
 )
 
-// Max is how many buckets a Set keeps. A full bucket is the same as none, so only the others count.
+// Max is the maximum number of buckets in a Set. Full buckets can be discarded, so they don't count.
 const Max = 10_000
 
-// sweepInterval is the shortest time between two searches for full buckets.
+// sweepInterval is the minimum time between sweeps for full buckets.
 const sweepInterval = time.Second
 
-// ErrTooMany means that a project has no bucket, because Max others are in use.
+// ErrTooMany means that a project can't get a bucket because Max buckets are already in use.
 var ErrTooMany = errors.New("too many buckets are in use")
 
-// Key names a bucket. It includes the limits, so a project whose plan changes gets a new, full bucket at once.
+// Key identifies a bucket. It includes the limits, so a project whose plan changes immediately gets a new, full bucket.
 type Key struct {
 	Project   uuid.UUID
-	Size      int64 // number of tokens in the full bucket; above 0
-	PerMinute int64 // tokens that are added in a minute; above 0
+	Size      int64 // capacity in tokens; must be positive
+	PerMinute int64 // tokens added per minute; must be positive
 }
 
-// TimeFor returns how long the bucket needs to gain so many tokens. It's at most a year, so that it can't overflow.
+// TimeFor returns how long the bucket takes to gain the given number of tokens, capped at a year to avoid overflow.
 func (k Key) TimeFor(tokens float64) time.Duration {
 	const year = 365 * 24 * time.Hour
 	return time.Duration(min(tokens*float64(time.Minute)/float64(k.PerMinute), float64(year)))
@@ -38,11 +38,11 @@ func (k Key) TimeFor(tokens float64) time.Duration {
 
 // bucket is the state of one bucket. The zero bucket is full.
 type bucket struct {
-	missing float64 // tokens that it lacked at that time
+	missing float64 // tokens short of full, as of the last refill
 	at      time.Time
 }
 
-// refill adds the tokens up to now. Simultaneous requests may bring their times out of order.
+// refill adds the tokens accrued up to now. Concurrent requests may pass timestamps out of order.
 func (b *bucket) refill(key Key, now time.Time) {
 	if elapsed := now.Sub(b.at); elapsed > 0 {
 		b.missing = max(0, b.missing-float64(elapsed)*float64(key.PerMinute)/float64(time.Minute))
@@ -55,14 +55,14 @@ func (b *bucket) wait(key Key) time.Duration {
 	return key.TimeFor(max(0, b.missing+1-float64(key.Size)))
 }
 
-// Set has the buckets of one gateway. It's safe for concurrent use, and the zero value is ready.
+// Set holds a gateway's buckets. It's safe for concurrent use, and the zero value is ready to use.
 type Set struct {
 	mu      sync.Mutex
 	buckets map[Key]*bucket
 	swept   time.Time
 }
 
-// Take takes a token, and returns 0. If the bucket has none, it returns the time until it will.
+// Take takes a token and returns 0. If the bucket is empty, it returns the time until a token is available.
 func (s *Set) Take(key Key, now time.Time) (wait time.Duration, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -77,7 +77,7 @@ func (s *Set) Take(key Key, now time.Time) (wait time.Duration, err error) {
 	return wait, nil
 }
 
-// TakeSpare takes a token only if that leaves the bucket at least half full, and reports whether it has.
+// TakeSpare takes a token only if that leaves the bucket at least half full. It reports whether it took one.
 func (s *Set) TakeSpare(key Key, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -99,7 +99,7 @@ func (s *Set) Return(key Key) {
 	}
 }
 
-// Wait is like Take, but takes nothing.
+// Wait returns the time until a token is available, without taking one.
 func (s *Set) Wait(key Key, now time.Time) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -112,7 +112,7 @@ func (s *Set) Wait(key Key, now time.Time) time.Duration {
 	return b.wait(key)
 }
 
-// current returns a bucket as it is now. It creates a missing one, or returns nil if there is no space for it.
+// current returns the refilled bucket for key, creating it if necessary. It returns nil if there is no space for a new one.
 func (s *Set) current(key Key, now time.Time) *bucket {
 	b := s.buckets[key]
 	if b == nil {
@@ -127,7 +127,7 @@ func (s *Set) current(key Key, now time.Time) *bucket {
 	return b
 }
 
-// makeSpace reports whether another bucket fits. If necessary, it deletes those that are full again.
+// makeSpace reports whether there is space for another bucket, deleting full buckets if necessary.
 func (s *Set) makeSpace(now time.Time) bool {
 	if s.buckets == nil {
 		s.buckets = map[Key]*bucket{}

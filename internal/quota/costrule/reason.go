@@ -1,22 +1,22 @@
 package costrule
 
-// Reason says why a request was billed an estimate, although its API should have named the cost. It's a metric's label.
+// Reason explains why a request was billed an estimate when the API should have reported its cost. It's used as a metric label.
 type Reason string
 
 // The reasons for an estimate.
 const (
-	NoNumber         Reason = "no_number"          // the body was complete, and had none of the names in the cost_field
-	InvalidNumber    Reason = "invalid_number"     // a number was too large, or the cost_header had something else
-	LoweredNumber    Reason = "lowered_number"     // a later event of a stream had a lower number than the one that was billed
-	BrokenOff        Reason = "broken_off"         // the API has closed the connection too early
-	Timeout          Reason = "timeout"            // the client had left, and the body has outlasted the route's timeout
-	TooManyAbandoned Reason = "too_many_abandoned" // the client has left while the share of abandoned requests was full
-	Revocation       Reason = "revocation"         // the request would no longer be admitted
-	Shutdown         Reason = "shutdown"           // the gateway has stopped
+	NoNumber         Reason = "no_number"          // the body was complete but had none of the fields in cost_field
+	InvalidNumber    Reason = "invalid_number"     // a number was too large, or cost_header wasn't a number
+	LoweredNumber    Reason = "lowered_number"     // a later stream event reported less than was billed
+	BrokenOff        Reason = "broken_off"         // the API closed the connection early
+	Timeout          Reason = "timeout"            // the route's timeout expired after the client disconnected
+	TooManyAbandoned Reason = "too_many_abandoned" // the client disconnected while abandoned requests were at their limit
+	Revocation       Reason = "revocation"         // the request lost its authorization while in flight
+	Shutdown         Reason = "shutdown"           // the gateway shut down
 )
 
-// Advice says what has happened, and what the operator can change. It returns "" for the operator's own actions, which
-// cause no warning.
+// Advice describes what happened and how the operator can fix it. It returns "" for the operator's own actions, which
+// need no warning.
 func (r Reason) Advice() string {
 	switch r {
 	case NoNumber:

@@ -1,5 +1,5 @@
-// Package costrule has what the policy, the proxy and status share about a cost that the API names: the form of a
-// cost_field, and the reasons for which a request is billed an estimate instead.
+// Package costrule defines the cost_field syntax and the reasons why a request may be billed an estimate instead of the
+// cost reported by the API. The policy, proxy and status code all share it.
 package costrule
 
 import (
@@ -8,21 +8,21 @@ import (
 	"strings"
 )
 
-// MaxTerms is the most members that a cost_field may add up.
+// MaxTerms is the maximum number of terms in a cost_field.
 const MaxTerms = 8
 
-// Sum is a cost_field, like input_tokens + 5*output_tokens. A single name is a sum of one term.
+// Sum is a parsed cost_field, such as input_tokens + 5*output_tokens. A single name is a sum with one term.
 type Sum []Term
 
-// Term is a JSON member, and the credits that each of its units costs.
+// Term is a JSON field and its cost in credits per unit.
 type Term struct {
 	Factor int64  // from 1 to 999999, so that no sum of valid costs overflows
-	Name   string // name of the member; it has no character that JSON escapes
+	Name   string // field name; contains no characters that JSON escapes
 }
 
 var termForm = regexp.MustCompile(`^ *(?:([1-9][0-9]{0,5}) *\* *)?([A-Za-z_][A-Za-z0-9_-]{0,63}) *$`)
 
-// Parse reads a cost_field, and reports whether it has the right form.
+// Parse parses a cost_field and reports whether it's well formed.
 func Parse(text string) (sum Sum, ok bool) {
 	for term := range strings.SplitSeq(text, "+") {
 		match := termForm.FindStringSubmatch(term)
@@ -36,7 +36,7 @@ func Parse(text string) (sum Sum, ok bool) {
 	return sum, true
 }
 
-// Repeated returns a name that the sum has twice, or "".
+// Repeated returns a name that appears more than once in the sum, or "".
 func (s Sum) Repeated() string {
 	seen := map[string]bool{}
 	for _, t := range s {
@@ -48,7 +48,7 @@ func (s Sum) Repeated() string {
 	return ""
 }
 
-// String returns the sum in its usual spelling, so that routes can be compared whatever spaces their writer has used.
+// String returns the sum in canonical form, so that routes can be compared regardless of spacing.
 func (s Sum) String() string {
 	terms := make([]string, len(s))
 	for i, t := range s {

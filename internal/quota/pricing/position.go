@@ -1,30 +1,29 @@
 package pricing
 
-// position follows a body through its server-sent events, and into and out of its lists: the JSON arrays that are members'
-// values. A body that is itself an array isn't in a list. In an event stream, text that isn't JSON can mislead it only
-// until the next event.
+// position tracks server-sent event boundaries and JSON array nesting in a body. Only arrays within a field's value
+// count, so a top-level array doesn't. In an event stream, non-JSON text can confuse it only until the next event.
 type position struct {
 	isEventStream bool
-	depth         int // number of open arrays, from the outermost one that is a member's value
-	newlines      int // line breaks since the last byte that wasn't white space, up to 2
+	depth         int // array nesting depth, starting at the outermost array that is a field's value
+	newlines      int // line breaks since the last non-whitespace byte, up to 2
 	isAfterCR     bool
 	isInString    bool
 	isEscaped     bool    // true after a backslash in a string
-	last          [2]byte // the last two bytes outside strings, without white space; a string counts as one quote
+	last          [2]byte // last two non-whitespace bytes outside strings; a string counts as one quote
 }
 
-// afterName is what precedes a member's value.
+// afterName is the byte sequence that precedes a field's value.
 var afterName = [2]byte{'"', ':'}
 
-// isSyntax has the bytes that can change the position.
+// isSyntax marks the bytes that can change the position.
 var isSyntax = [256]bool{'"': true, '\\': true, ':': true, '[': true, ']': true, ' ': true, '\t': true, '\r': true, '\n': true}
 
 func (p *position) isInArray() bool { return p.depth > 0 }
 
 func (p *position) isBetweenEvents() bool { return p.isEventStream && p.newlines == 2 }
 
-// advance reads text up to the next boundary, and returns how many bytes it has read. The boundaries are both ends of an
-// outermost list, the start of an event stream, and the end of each event.
+// advance consumes text up to the next boundary and returns the number of bytes consumed. A boundary is either end of
+// an outermost array, the start of an event stream, or the end of an event.
 func (p *position) advance(text []byte) (n int) {
 	for n < len(text) {
 		c := text[n]
@@ -36,7 +35,7 @@ func (p *position) advance(text []byte) (n int) {
 		}
 
 		switch {
-		case c == '\n' || c == '\r': // no JSON string has one
+		case c == '\n' || c == '\r': // JSON strings can't contain raw line breaks
 			p.readLineBreak(c)
 			isBeforeLF := n < len(text) && text[n] == '\n'
 			if p.isBetweenEvents() && !isBeforeLF {
@@ -54,7 +53,7 @@ func (p *position) advance(text []byte) (n int) {
 	return n
 }
 
-// readLineBreak takes a CR or an LF. Either one ends a line of an event stream, and so does the pair.
+// readLineBreak consumes a CR or LF. Lines in an event stream may end in CR, LF or CRLF.
 func (p *position) readLineBreak(c byte) {
 	endsPair := c == '\n' && p.isAfterCR && p.newlines > 0
 	if !endsPair {
@@ -66,12 +65,12 @@ func (p *position) readLineBreak(c byte) {
 	p.isEscaped = false
 }
 
-// readToken takes a byte that is neither white space nor in a string.
+// readToken consumes a non-whitespace byte outside a string.
 func (p *position) readToken(c byte) (isBoundary bool) {
 	beginsLine := p.newlines > 0 || p.last[1] == 0
 
 	switch {
-	case beginsLine && (c == 'd' || c == 'e' || c == 'i' || c == 'r'): // data, event, id or retry; no JSON value starts like those
+	case beginsLine && (c == 'd' || c == 'e' || c == 'i' || c == 'r'): // data, event, id or retry; no JSON value starts this way
 		isBoundary = !p.isEventStream || p.isInArray()
 		p.isEventStream = true
 		if p.isBetweenEvents() {

@@ -6,42 +6,42 @@ import (
 	"github.com/project-locks/gateway/configs/policy"
 )
 
-// fieldScanner finds the numbers of one JSON member in a body that arrives in parts.
+// fieldScanner finds the numeric values of one JSON field in a body that arrives in chunks.
 //
-// It searches for bytes, and parses no JSON. So it covers JSON, event streams and NDJSON alike, and keeps only a few
-// bytes between two parts. A text inside a JSON string can't match, because the quotes there have backslashes.
+// It searches for bytes instead of parsing JSON, so it handles JSON, event streams and NDJSON alike and retains only a
+// few bytes between chunks. Text inside a JSON string can't match, because its quotes are escaped.
 type fieldScanner struct {
-	name []byte // the member's name, with its quotes
+	name []byte // field name, including quotes
 
-	tail    []byte // the last len(name) bytes of the earlier parts: the start of a name, and the byte before that
+	tail    []byte // last len(name) bytes seen, enough for a partial name and the byte before it
 	expects expectedToken
-	number  int64 // the digits so far; above policy.MaxCost if there are too many
+	number  int64 // value of the digits read so far; above policy.MaxCost if too large
 }
 
-// expectedToken is what has to come next in a member whose name was found.
+// expectedToken is what the scanner expects next, once it has matched the field name.
 type expectedToken int
 
 const (
-	nothing expectedToken = iota // no member is being read
+	nothing expectedToken = iota // not inside a matching field
 	colon
 	firstDigit
 	nextDigit
 )
 
-// newFieldScanner takes a name without quotes or backslashes.
+// newFieldScanner returns a scanner for the named field. name must not contain quotes or backslashes.
 func newFieldScanner(name string) fieldScanner {
 	quoted := []byte(`"` + name + `"`)
 	return fieldScanner{name: quoted, tail: make([]byte, 0, 2*len(quoted))}
 }
 
-// search reads the next part of the body, and adds the numbers that end in it to found.
+// search scans the next chunk of the body. Each number that ends in this chunk is added to found.
 func (m *fieldScanner) search(part []byte, found *seenNumbers) {
-	m.readValue(part, found) // a member may have begun in an earlier part
+	m.readValue(part, found) // finish a field that started in an earlier chunk
 
-	// A name may be split between two parts. The seam also has the byte before a name at the very start of this part.
+	// A name may span two chunks. For a name at the very start of this chunk, seam also supplies the preceding byte.
 	earlier := len(m.tail)
 	seam := append(m.tail, part[:min(len(part), len(m.name))]...) //nolint:gocritic // tail has the capacity, and is set below
-	firstNew := max(0, earlier-len(m.name)+1)                     // a name that starts before this was found already
+	firstNew := max(0, earlier-len(m.name)+1)                     // names that start earlier were already found
 	for end := m.endOfName(seam, firstNew); end >= 0; end = m.endOfName(seam, end-1) {
 		m.beginValue(part[end-earlier:], found)
 	}
@@ -57,8 +57,8 @@ func (m *fieldScanner) search(part []byte, found *seenNumbers) {
 	m.tail = append(m.tail[:0], last[max(0, len(last)-len(m.name)):]...)
 }
 
-// endOfName returns the position after the first name that starts at text[from] or later, or -1. It skips a name whose
-// opening quote is escaped, because that is the end of a longer one.
+// endOfName returns the index just past the first match at or after text[from], or -1. It skips a match whose opening
+// quote is escaped, because that is the tail of a longer name.
 func (m *fieldScanner) endOfName(text []byte, from int) int {
 	for from < len(text) {
 		distance := bytes.Index(text[from:], m.name)
@@ -75,14 +75,14 @@ func (m *fieldScanner) endOfName(text []byte, from int) int {
 	return -1
 }
 
-// beginValue reads what follows a name.
+// beginValue starts parsing the text that follows the field name.
 func (m *fieldScanner) beginValue(text []byte, found *seenNumbers) {
 	m.expects = colon
 	m.number = 0
 	m.readValue(text, found)
 }
 
-// readValue goes on with the current member, until its number is complete, it turns out to have none, or text ends.
+// readValue continues parsing the current field until its number is complete, it proves not to be a number, or text runs out.
 func (m *fieldScanner) readValue(text []byte, found *seenNumbers) {
 	for i := 0; i < len(text) && m.expects != nothing; i++ {
 		c := text[i]

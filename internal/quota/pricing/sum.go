@@ -7,13 +7,14 @@ import (
 	"github.com/project-locks/gateway/internal/quota/costrule"
 )
 
-// Search finds the numbers of a cost_field in a body that arrives in parts. It isn't safe for concurrent use.
+// Search extracts the cost_field values from a body that arrives in chunks. It isn't safe for concurrent use.
 //
-// APIs put a model's tool calls, and whatever they echo of the client's tools, into lists that are members' values. So a
-// number in such a list counts only if the body has none outside for that name, and is never a running total.
+// APIs put a model's tool calls, and any tool definitions echoed from the client, in array-valued fields. A number in
+// such an array therefore counts only if the same field has no number outside arrays, and it's never treated as a
+// running total.
 //
-// An echo can also be outside lists, like the defaults in a client's schema. So a server-sent event counts as a single
-// number, its highest, and only a complete event can show a running total.
+// Echoed input can also appear outside arrays, for example as defaults in a client's schema. So only the highest number
+// in each server-sent event counts, and only complete events can establish a running total.
 type Search struct {
 	Numbers // the result for the whole sum
 
@@ -21,17 +22,17 @@ type Search struct {
 	position position
 }
 
-// term is one name of the sum.
+// term is the search state for one field in the sum.
 type term struct {
 	factor  int64
 	scanner fieldScanner
 	inArray seenNumbers
-	outside seenNumbers // its numbers outside lists; in an event stream, one for each complete event
-	inEvent seenNumbers // its numbers outside lists in the current event
-	latest  int64       // the number of the last complete event that had one above 0
+	outside seenNumbers // numbers outside arrays; in an event stream, one per complete event
+	inEvent seenNumbers // numbers outside arrays in the current event
+	latest  int64       // most recent nonzero number from a complete event
 }
 
-// seenNumbersAt returns where the numbers at a position belong.
+// seenNumbersAt returns the accumulator for numbers found at p.
 func (t *term) seenNumbersAt(p *position) *seenNumbers {
 	switch {
 	case p.isInArray():
@@ -51,7 +52,7 @@ func (t *term) endEvent() {
 	t.inEvent = seenNumbers{}
 }
 
-// counted returns the numbers that decide the term's cost, including those of an incomplete event.
+// counted returns the numbers that determine the term's cost, including any from an incomplete event.
 func (t *term) counted() Numbers {
 	hasInvalid := t.outside.HasInvalid || t.inEvent.HasInvalid
 	if !t.outside.IsFound && !t.inEvent.IsFound {
@@ -59,14 +60,14 @@ func (t *term) counted() Numbers {
 	}
 
 	highest := max(t.outside.Highest, t.inEvent.Highest)
-	latest := cmp.Or(t.inEvent.Highest, t.latest, highest) // some APIs send 0 for a number that they don't repeat
+	latest := cmp.Or(t.inEvent.Highest, t.latest, highest) // some APIs send 0 instead of repeating a number
 	return Numbers{Highest: highest, IsFound: true, HasRisen: t.outside.HasRisen, HasFallen: latest < highest, HasInvalid: hasInvalid}
 }
 
-// seenNumbers are the numbers that a member has had.
+// seenNumbers accumulates the values seen for a field.
 type seenNumbers struct {
 	Numbers
-	isRepeated bool // true if there was more than one
+	isRepeated bool // true if more than one valid number was seen
 }
 
 func (s *seenNumbers) see(number int64) {
@@ -83,7 +84,7 @@ func NewSearch(sum costrule.Sum) *Search {
 	return s
 }
 
-// Add searches the next part of the body.
+// Add searches the next chunk of the body.
 func (s *Search) Add(part []byte) {
 	for len(part) > 0 {
 		start := s.position
@@ -100,10 +101,10 @@ func (s *Search) Add(part []byte) {
 	s.Numbers = s.total()
 }
 
-// total adds up each member's highest number, times its factor. A member without a number counts as 0.
+// total sums each field's highest number multiplied by its factor. A missing field counts as 0.
 //
-// A sum is a running total only if the API repeats all of its members. If one rises while another has had only a tiny
-// first number, or none, most of the cost may still be to come.
+// The sum is a running total only if the API repeats every field. If one field increases while another is missing or
+// has only a tiny initial value, most of the cost may be yet to come.
 func (s *Search) total() (sum Numbers) {
 	repeatsAll := true
 	for i := range s.terms {
@@ -119,12 +120,12 @@ func (s *Search) total() (sum Numbers) {
 	}
 
 	sum.HasRisen = sum.HasRisen && repeatsAll
-	sum.IsCapped = sum.Highest > policy.MaxCost // ignoring it would make the largest requests the cheapest
+	sum.IsCapped = sum.Highest > policy.MaxCost // discarding the sum instead would make the largest requests the cheapest
 	sum.Highest = min(sum.Highest, policy.MaxCost)
 	return sum
 }
 
-// FoundTerms has a bit for each term of the sum that has had a number, with the first term in the lowest bit.
+// FoundTerms returns a bitmask of the terms for which a number was found. The lowest bit is the first term.
 func (s *Search) FoundTerms() (bits uint32) {
 	for i := range s.terms {
 		if s.terms[i].counted().IsFound {

@@ -7,16 +7,16 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// maxTotals is the most totals in one call. It keeps a script from blocking the store for long.
+// maxTotals is the maximum number of totals per call. It keeps a script from blocking the store for long.
 const maxTotals = 100
 
-// call collects what one call to the store does to a project's totals. It has one entry for each total.
+// call accumulates the changes that one store call makes to a project's totals. Each total appears once.
 type call struct {
 	totals []ratelimit.Total
 	ends   []ratelimit.End
 }
 
-// find returns the position of a total, or -1.
+// find returns the index of total, or -1.
 func (c *call) find(total *ratelimit.Total) int {
 	for i := range c.totals {
 		if ratestore.IsSameTotal(&c.totals[i], total) {
@@ -26,7 +26,7 @@ func (c *call) find(total *ratelimit.Total) int {
 	return -1
 }
 
-// include returns the position of a total. If the call lacks it, include adds it, with its floor. usage may be nil.
+// include returns the index of total, first adding it with its current floor if it's missing. usage may be nil.
 func (c *call) include(total ratelimit.Total, usage Usage) int {
 	if position := c.find(&total); position >= 0 {
 		return position
@@ -41,7 +41,7 @@ func (c *call) include(total ratelimit.Total, usage Usage) int {
 	return len(c.totals) - 1
 }
 
-// end ends a reservation, unless the store has none.
+// end adds the release of a reservation to the call. It does nothing if the store isn't known to hold the reservation.
 func (c *call) end(e ratelimit.End) {
 	if e.Until == 0 {
 		return

@@ -7,9 +7,9 @@ import (
 	"github.com/project-locks/gateway/internal/quota/ratestore"
 )
 
-// This file notices when the package breaks its promise: a reservation has expired while its request was in progress.
+// This file detects reservations that expired while their requests were still in flight, which violates the package's guarantee.
 
-// safeAge is how long the store keeps every reservation. It rounds the expiry down to a second.
+// safeAge is how long a reservation is guaranteed to last, given that the store rounds expiries down to the second.
 const safeAge = ratestore.ReservationLifetime - time.Second
 
 // HasLapsed reports whether a reservation was renewed or settled too late in the last two minutes. tr may be nil.
@@ -23,7 +23,8 @@ func (tr *Tracker) HasLapsed() bool {
 	return time.Since(tr.lapsedAt) < historyWindow
 }
 
-// noteAgeLocked is called after each renewal, and before a settlement: a request can end while its renewal still waits.
+// noteAgeLocked records a lapse if the reservation may have expired. It's called after each renewal, and also before
+// settling, because a request can end while its renewal is still queued.
 func (r *Reservation) noteAgeLocked() {
 	wasInStore := slices.ContainsFunc(r.shares, func(share Share) bool { return share.Until != 0 })
 	if wasInStore && time.Since(r.requestedAt) > safeAge {

@@ -9,16 +9,17 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// This file has what is special about the settlement of permits and token buckets. It never waits for a later call, because
-// the client's next request may need the permit or the refund at another gateway.
+// This file handles settling permits and token buckets. These settlements don't wait to piggyback on a later call,
+// because the client's next request may need the permit or refund at another gateway.
 
-// levelsTimeout is how long a response's last bytes wait for that settlement.
+// levelsTimeout is the longest that the end of a response is held back while its permits and buckets are settled.
 const levelsTimeout = 250 * time.Millisecond
 
-// bucketUntil is the Until of each correction of a bucket, so that those of one bucket are added up like reservations.
+// bucketUntil is the placeholder Until for all bucket corrections, so that corrections to the same bucket are merged
+// like reservations with the same expiry.
 const bucketUntil = -1
 
-// kindsOfShares says what a reservation still has, apart from its buckets.
+// kindsOfShares reports whether the reservation still holds any permits and any quota shares.
 func (r *Reservation) kindsOfShares() (hasPermit, hasQuota bool) {
 	r.tracker.mu.Lock()
 	defer r.tracker.mu.Unlock()
@@ -30,7 +31,7 @@ func (r *Reservation) kindsOfShares() (hasPermit, hasQuota bool) {
 	return hasPermit, hasQuota
 }
 
-// takeBuckets takes the buckets out of the reservation, and returns those that the credits change.
+// takeBuckets removes all buckets from the reservation and returns those that were charged an amount other than credits.
 func (r *Reservation) takeBuckets(credits int64) []Share {
 	buckets := r.buckets
 	r.buckets = nil
@@ -44,8 +45,8 @@ func (s *Share) takenInStore() int64 {
 	return s.Total.Amount
 }
 
-// settleWithTimeout settles all shares, and stops waiting for that after levelsTimeout. The call then goes on in the
-// background: cancelling it would close its connection, and leave its outcome unknown.
+// settleWithTimeout settles all shares, waiting at most levelsTimeout. After that, the call continues in the
+// background, because cancelling it would close its connection and leave the outcome unknown.
 func (r *Reservation) settleWithTimeout(ctx context.Context, e ending) {
 	tr := r.tracker
 	hasStoppedWaiting := tr.hasStoppedWaiting.Load()
@@ -58,7 +59,7 @@ func (r *Reservation) settleWithTimeout(ctx context.Context, e ending) {
 	}
 
 	tr.mu.Lock()
-	if !tr.isClosed { // otherwise the permits expire
+	if !tr.isClosed { // after Close, the permits are left to expire
 		tr.background.Go(settle)
 	} else {
 		close(done)
@@ -77,14 +78,14 @@ func (r *Reservation) settleWithTimeout(ctx context.Context, e ending) {
 	}
 }
 
-// correction replaces what a bucket has given out with the request's true cost.
+// correction returns the End that replaces a bucket's up-front charge with the request's actual cost.
 func (e *ending) correction(bucket *Share) ratelimit.End {
 	return ratelimit.End{Until: bucketUntil, Amount: bucket.takenInStore(), Used: e.credits}
 }
 
-// appendCorrections appends the corrections that the store couldn't get at once. It leaves out the buckets with a short
-// period that the store hasn't charged at all. Otherwise the requests of an outage would be charged together at its end, when
-// their credits have long been refilled.
+// appendCorrections appends the bucket corrections that couldn't be sent immediately. It skips short-period buckets
+// that the store never charged. Otherwise every request made during an outage would be charged when it ends, long after
+// those credits would have refilled.
 func (e *ending) appendCorrections(later []settlement, due time.Time) []settlement {
 	for i := range e.buckets {
 		bucket := &e.buckets[i]
@@ -95,6 +96,6 @@ func (e *ending) appendCorrections(later []settlement, due time.Time) []settleme
 	return later
 }
 
-// correctionTTL returns how long a bucket's correction is worth sending. A late charge misses the refill since its request,
-// so this keeps the error within a tenth of the bucket. It's 0 for other totals.
+// correctionTTL returns how long a bucket correction remains worth sending. A late charge ignores the refill since its
+// request, and this TTL limits that error to a tenth of the bucket. It returns 0 for other totals.
 func correctionTTL(total *ratelimit.Total) time.Duration { return total.Level.Period / 10 }

@@ -15,19 +15,19 @@ import (
 )
 
 const (
-	renewalInterval = 3 * time.Second // lets one renewal fail within ratestore.ReservationLifetime
-	minRenewalAge   = time.Second     // age below which a reservation isn't renewed, so that most requests never are
+	renewalInterval = 3 * time.Second // short enough for a reservation to survive one failed renewal
+	minRenewalAge   = time.Second     // younger reservations are skipped, so most requests never need a renewal
 )
 
-// nextRenewal returns a project's first turn after now. All of its reservations are due together, so that they share a call.
-// The projects are spread over the interval, so that locks never wait behind all of them.
+// nextRenewal returns the project's next renewal time after now. A project's reservations are renewed together so that
+// they share a call. Projects are staggered across the interval so that lock requests never queue behind all of them.
 func nextRenewal(project uuid.UUID, now time.Time) time.Time {
 	offset := time.Duration(crc32.ChecksumIEEE(project[:])) * time.Microsecond
 	sinceLast := (time.Duration(now.UnixNano()) + offset) % renewalInterval
 	return now.Add(renewalInterval - sinceLast)
 }
 
-// renewIfDueLocked starts the renewal of a project's reservations, if it's the project's turn.
+// renewIfDueLocked starts renewing a project's reservations if they are due.
 func (tr *Tracker) renewIfDueLocked(p *project, now time.Time) {
 	if p.isRenewing || now.Before(p.renewAt) {
 		return
@@ -66,10 +66,10 @@ type renewal struct {
 // renewalEntry is one reservation in a renewal.
 type renewalEntry struct {
 	*Reservation
-	remaining []Share // the shares that the call renews; it settles the others
+	remaining []Share // shares that the call renews; the rest are settled
 }
 
-// renewSome renews as many reservations as fit into one call, and returns the others.
+// renewSome renews as many reservations as fit in one call and returns the rest.
 func (tr *Tracker) renewSome(project uuid.UUID, due []*Reservation) (rest []*Reservation) {
 	n := renewal{done: make(chan struct{})}
 	rest = tr.beginRenewal(&n, due)
@@ -93,7 +93,7 @@ func (tr *Tracker) beginRenewal(n *renewal, due []*Reservation) (rest []*Reserva
 	}
 
 	for i, r := range due {
-		if len(r.shares) == 0 { // it was settled while the renewal waited for its turn
+		if len(r.shares) == 0 { // settled while the renewal was queued
 			continue
 		}
 		if len(n.parts) > 0 && !n.hasSpaceFor(r.shares) {
@@ -114,17 +114,19 @@ func (n *renewal) hasSpaceFor(shares []Share) bool {
 	return count <= maxTotals
 }
 
-// addLocked ends each share, and reserves it again. Each total gets its current floor: without that, an emptied store would
-// take the restored amount for a part of the next request's floor.
+// addLocked adds r to the renewal, which releases each share and reserves it again. Each total is sent with its current
+// floor. Otherwise a store that has lost its data would mistake the restored reservation for part of the usage in the
+// next request's floor.
 //
-// A request that has been sent is usage already. Its share is settled instead, because restoring it would count it twice.
+// A request that has been sent is already recorded as usage. Its share of a request quota is settled instead, because
+// restoring it would count the request twice.
 func (n *renewal) addLocked(r *Reservation) {
 	part := renewalEntry{Reservation: r}
 	for _, share := range r.shares {
 		position := n.include(share.Total, r.usage)
 		end := ratelimit.End{Position: position, Until: share.Until, Amount: share.Total.Amount}
 
-		// Read isSent after the floor: if the floor includes the request, that has been marked by now.
+		// Read isSent after the floor: if the floor includes this request, isSent is guaranteed to be set.
 		if share.Unit == limitdef.Requests && r.isSent.Load() {
 			end.Used = end.Amount
 		} else {
@@ -138,9 +140,9 @@ func (n *renewal) addLocked(r *Reservation) {
 	n.parts = append(n.parts, part)
 }
 
-// endRenewal notes the result of a renewal, and lets the settlements go on that have waited for it. at is the store's time.
+// endRenewal records a renewal's result and unblocks the settlements waiting for it. at is the time on the store's clock.
 func (tr *Tracker) endRenewal(n *renewal, requestedAt, at time.Time, err error) {
-	// If the outcome is unknown, so is the end of the reservations. They're left to expire, and the next renewal makes new ones.
+	// If the call's outcome is unknown, so is the reservations' expiry. Leave them to expire; the next renewal creates new ones.
 	var until int64
 	if err == nil {
 		until = ratestore.ReservedUntil(at)

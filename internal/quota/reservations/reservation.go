@@ -11,48 +11,48 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// Share is what one request has reserved of one total.
+// Share is the portion of a total reserved by one request.
 type Share struct {
-	Total ratelimit.Total // names the total, and has the reserved Amount
-	Until int64           // expiry of the reservation on the store's clock, in Unix time; 0 if the store may not have it
+	Total ratelimit.Total // identifies the total and holds the reserved Amount
+	Until int64           // expiry in Unix time on the store's clock; 0 if the store may not hold the reservation
 
-	// Unit says what the request uses of the total: its Amount of Requests once it's sent, the Credits that it costs, and
-	// nothing of any other unit.
+	// Unit determines how much of the total the request consumes. For Requests, it consumes Amount once it's sent. For
+	// Credits, it consumes its actual cost. For other units, it consumes nothing.
 	Unit limitdef.Unit
 
-	PeriodEnd time.Time // credits that are charged from then on belong to the next total
-	CanWait   bool      // true if so much is left that the settlement may wait, provided that it confirms the Amount
+	PeriodEnd time.Time // credits charged from this time on count toward the next period
+	CanWait   bool      // true if enough quota is left to defer a settlement that only confirms Amount
 }
 
 func (s *Share) isPermit() bool { return s.Unit == limitdef.Permits }
 func (s *Share) isBucket() bool { return ratestore.IsLevel(&s.Total) && s.Unit == limitdef.Credits }
 
-// Usage knows what a project has used.
+// Usage reports a project's recorded usage.
 type Usage interface {
 	// Floor returns the current value for a total's Floor. It must not call the Tracker.
 	Floor(ratelimit.Total) int64
 }
 
-// Reservation has the shares of one request. It's renewed until it's settled, so its owner has to call Settle however the
-// request ends.
+// Reservation holds one request's shares. It's renewed until it's settled, so its owner must call Settle no matter how
+// the request ends.
 type Reservation struct {
 	tracker *Tracker
 	project uuid.UUID
 	usage   Usage // may be nil
 	isSent  atomic.Bool
 
-	// buckets are the shares of token buckets, which have nothing to renew. Their Until only says whether the store has taken
-	// the Amount.
+	// buckets holds the token bucket shares, which need no renewal. Their Until only indicates whether the store
+	// charged the Amount.
 	buckets []Share
 
 	// The Tracker's mutex guards these fields.
 	shares      []Share
 	requestedAt time.Time     // just before the store was last asked to make or renew the reservation
-	renewal     chan struct{} // closed when the renewal that is under way has returned; nil without one
+	renewal     chan struct{} // closed when the in-flight renewal returns; nil if there is none
 }
 
-// Keep renews a request's shares until they're settled. askedAt is a time just before the store was asked to reserve them.
-// The Reservation owns the slice.
+// Keep renews a request's shares until they're settled. requestedAt is a time just before the store was asked to
+// reserve them. The Reservation takes ownership of the slice.
 func (tr *Tracker) Keep(project uuid.UUID, shares []Share, usage Usage, requestedAt time.Time) *Reservation {
 	r := &Reservation{tracker: tr, project: project, usage: usage, shares: shares[:0], requestedAt: requestedAt}
 	for i := range shares {
@@ -74,10 +74,10 @@ func (tr *Tracker) Keep(project uuid.UUID, shares []Share, usage Usage, requeste
 	return r
 }
 
-// MarkSent notes that the request may have reached the API. Call it before the request becomes usage.
+// MarkSent records that the request may have reached the API. Call it before recording the request as usage.
 func (r *Reservation) MarkSent() { r.isSent.Store(true) }
 
-// setSharesLocked replaces the shares. With the last one, the renewals end.
+// setSharesLocked replaces the shares. If none are left, the reservation is no longer renewed.
 func (r *Reservation) setSharesLocked(shares []Share) {
 	r.shares = shares
 	if p := r.tracker.projects[r.project]; p != nil && len(shares) == 0 {

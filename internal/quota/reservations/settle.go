@@ -11,7 +11,7 @@ import (
 	"github.com/project-locks/gateway/ratelimit"
 )
 
-// ending is the end of some of a request's shares.
+// ending holds the state needed to settle some or all of a request's shares.
 type ending struct {
 	shares      []Share
 	requestedAt time.Time // see Reservation
@@ -19,18 +19,21 @@ type ending struct {
 
 	isSent  bool
 	credits int64
-	buckets []Share // those that the credits correct
+	buckets []Share // buckets whose charge needs correcting
 
-	stoppedWaiting *atomic.Bool // set once Settle has returned without the store's reply; nil if it waits for that
-	isLate         bool         // true if the credits may be usage already
+	stoppedWaiting *atomic.Bool // set when Settle returns before the store replies; nil if Settle always waits
+	isLate         bool         // true if the credits may already be recorded as usage
 }
 
-// Settle replaces the shares with what the request has used. With keepsPermits, the permits stay until a further
-// call. Shares that are settled already aren't settled again.
+// Settle replaces the reserved shares with the request's actual usage. If keepsPermits is set, the permits are held
+// until a later call. Each share is settled only once.
 //
-// Call Settle before the credits become usage: another request could then raise the total to them, and they would count twice.
-// It may wait for a renewal and for the store, for at most the store's timeout each. If it ends the request's levels, it
-// waits for at most levelsTimeout in all; see levels.go. ctx carries the request's trace.
+// Call Settle before recording the credits as usage. Otherwise another request could raise the total to include them,
+// and they would be counted twice.
+//
+// Settle may wait for an in-flight renewal and then for the store, each for up to the store's timeout. If keepsPermits
+// is false and it releases a permit or corrects a bucket, it waits at most levelsTimeout in total; see levels.go. ctx
+// carries the request's trace.
 func (r *Reservation) Settle(ctx context.Context, credits int64, keepsPermits bool) {
 	e := ending{credits: credits, buckets: r.takeBuckets(credits)}
 	hasPermit, hasQuota := r.kindsOfShares()
@@ -38,7 +41,7 @@ func (r *Reservation) Settle(ctx context.Context, credits int64, keepsPermits bo
 	isUrgent := endsLevel || (hasQuota && r.tracker.hasStoppedWaiting.Load())
 
 	switch {
-	case isUrgent && !keepsPermits: // only the last call may go on in the background, or a later one could overtake it
+	case isUrgent && !keepsPermits: // only the final call may run in the background, so that none can overtake it
 		r.settleWithTimeout(ctx, e)
 	case endsLevel || hasQuota:
 		r.settle(ctx, &e, keepsPermits)
@@ -53,7 +56,7 @@ func (r *Reservation) settle(ctx context.Context, e *ending, keepsPermits bool) 
 		return
 	}
 
-	// Read stoppedWaiting after the floors: if they include the credits, it has been set by now.
+	// Read stoppedWaiting after the floors: if they include the credits, the flag is guaranteed to be set.
 	c := e.call(r.usage)
 	if e.stoppedWaiting != nil && e.stoppedWaiting.Load() {
 		e.isLate = true
@@ -67,8 +70,8 @@ func (r *Reservation) settle(ctx context.Context, e *ending, keepsPermits bool) 
 	}
 }
 
-// take takes shares out of the reservation, so that no renewal follows. It first waits for a renewal that is under way,
-// because only that one's reply says when the shares expire.
+// take moves shares from the reservation to e so that they are no longer renewed. It first waits for any in-flight
+// renewal, whose reply determines when the shares expire.
 func (r *Reservation) take(e *ending, keepsPermits bool) {
 	tr := r.tracker
 	tr.mu.Lock()
@@ -98,7 +101,7 @@ func (r *Reservation) take(e *ending, keepsPermits bool) {
 	r.setSharesLocked(staying)
 }
 
-// used returns what the request has used of a share's total.
+// used returns how much of a share's total the request consumed.
 func (e *ending) used(share *Share) int64 {
 	switch {
 	case share.Unit == limitdef.Requests && e.isSent:
@@ -109,7 +112,7 @@ func (e *ending) used(share *Share) int64 {
 	return 0
 }
 
-// canWait reports whether the settlement changes nothing that another request could notice.
+// canWait reports whether the settlement can be deferred without affecting other requests.
 func (e *ending) canWait() bool {
 	for i := range e.shares {
 		share := &e.shares[i]
@@ -120,15 +123,15 @@ func (e *ending) canWait() bool {
 	return len(e.buckets) == 0
 }
 
-// call returns the call for a settlement that is sent at once.
+// call builds the store call for an immediate settlement.
 func (e *ending) call(usage Usage) (c call) {
 	for i := range e.shares {
 		share := &e.shares[i]
 		position := c.include(share.Total, usage)
 		end := ratelimit.End{Position: position, Until: share.Until, Amount: share.Total.Amount}
 
-		// The credits aren't usage yet, so they count in full, even if the store has lost their reservation. If they
-		// may be usage by now, they only take the place of their reservation.
+		// Credits not yet recorded as usage are added in full, even if the store has lost their reservation. If they
+		// may have been recorded already, they only replace the reservation.
 		switch {
 		case share.Unit != limitdef.Credits || e.isLate:
 			end.Used = e.used(share)
@@ -151,7 +154,7 @@ func (e *ending) call(usage Usage) (c call) {
 	return c
 }
 
-// changesNothing reports whether a settlement has no reservation to end, and nothing to add.
+// changesNothing reports whether the call has no reservations to release and no usage to add.
 func (c *call) changesNothing() bool {
 	for i := range c.totals {
 		if c.totals[i].Used != 0 {
@@ -161,7 +164,8 @@ func (c *call) changesNothing() bool {
 	return len(c.ends) == 0
 }
 
-// forLater returns the settlements for a later call. By then the credits are usage, so any excess is left to the floor.
+// forLater returns the settlements to queue for a later call. By then the credits will be recorded as usage, so the
+// floor will account for any cost above the reserved amount.
 func (e *ending) forLater(due time.Time) []settlement {
 	later := make([]settlement, 0, len(e.shares))
 	for i := range e.shares {

@@ -13,23 +13,23 @@ import (
 )
 
 const (
-	longestWait = 6 * time.Second        // age of its reservation at which a settlement stops waiting for the next call
-	retryDelay  = 500 * time.Millisecond // pause after a call that the store has certainly not applied
+	longestWait = 6 * time.Second        // reservation age at which a queued settlement is sent on its own
+	retryDelay  = 500 * time.Millisecond // delay before retrying a call that the store definitely didn't apply
 
-	// maxWaiting is the most waiting settlements in all projects, and each project can have maxTotals. Beyond that, a
-	// settlement is sent at once. If it can't be sent, it's dropped, and its reservation expires.
+	// maxWaiting caps the queued settlements across all projects; each project is also capped at maxTotals. Beyond
+	// that, a settlement is sent immediately. If it can't be sent, it's dropped and its reservation expires.
 	maxWaiting = 40_000
 )
 
-// settlement is the waiting end of those reservations of one total that expire together.
+// settlement is a queued release of one or more reservations with the same total and expiry.
 type settlement struct {
 	total       ratelimit.Total
-	end         ratelimit.End // without its Position
-	due         time.Time     // time at which it gets a call of its own
+	end         ratelimit.End // Position is set when the settlement is attached to a call
+	due         time.Time     // when to stop waiting and send it in its own call
 	requestedAt time.Time     // see Reservation
 }
 
-// enqueue keeps all of some settlements for a later call or none, and reports which.
+// enqueue queues settlements for a later call and reports whether it succeeded. It queues either all of them or none.
 func (tr *Tracker) enqueue(id uuid.UUID, settlements []settlement) (areKept bool) {
 	if len(settlements) == 0 {
 		return true
@@ -75,13 +75,14 @@ func (p *project) add(s *settlement) {
 	p.waiting = append(p.waiting, *s)
 }
 
-// postpone keeps settlements that the store has certainly not applied. Those that don't fit expire in the store.
+// postpone queues settlements that the store definitely didn't apply, so they can be retried. If the queue is full,
+// their reservations are left to expire.
 func (tr *Tracker) postpone(id uuid.UUID, settlements []settlement) {
 	delayAll(settlements, time.Now())
 	tr.enqueue(id, settlements)
 }
 
-// delayAll keeps settlements from getting a call of their own for a retryPause.
+// delayAll ensures that none of the settlements is due for at least retryDelay.
 func delayAll(settlements []settlement, now time.Time) {
 	retry := now.Add(retryDelay)
 	for i := range settlements {
@@ -91,7 +92,7 @@ func delayAll(settlements []settlement, now time.Time) {
 	}
 }
 
-// takeWaiting removes the settlements that wait for a call with these totals, and returns them with their positions.
+// takeWaiting dequeues the settlements for the given totals and returns them with Position set.
 func (tr *Tracker) takeWaiting(id uuid.UUID, totals *ratelimit.Totals) (taken []settlement) {
 	tr.mu.Lock()
 	defer tr.mu.Unlock()
@@ -113,7 +114,7 @@ func (tr *Tracker) takeWaiting(id uuid.UUID, totals *ratelimit.Totals) (taken []
 	return taken
 }
 
-// withSettlements returns a call's totals with the settlements that it carries.
+// withSettlements returns totals with the given settlements attached. It doesn't modify the original.
 func withSettlements(totals *ratelimit.Totals, carried []settlement) *ratelimit.Totals {
 	if len(carried) == 0 {
 		return totals
@@ -127,13 +128,14 @@ func withSettlements(totals *ratelimit.Totals, carried []settlement) *ratelimit.
 	return &with
 }
 
-// sendIfDueLocked starts a call for a project's settlements if one of them can wait no longer.
+// sendIfDueLocked starts sending a project's queued settlements if any of them is due.
 func (tr *Tracker) sendIfDueLocked(p *project, now time.Time) {
 	if p.isSending || len(p.waiting) == 0 || now.Before(p.firstDue) {
 		return
 	}
 
-	// Once its reservation has expired, a settlement would change nothing. A bucket has no reservations, and its own time.
+	// Drop settlements whose reservations have expired, since they would have no effect. Buckets have no reservations,
+	// so their corrections last for at least correctionTTL.
 	before := len(p.waiting)
 	p.waiting = slices.DeleteFunc(p.waiting, func(s settlement) bool {
 		return now.Sub(s.requestedAt) > max(ratestore.ReservationLifetime+tr.timeout, correctionTTL(&s.total))
@@ -151,11 +153,12 @@ func (tr *Tracker) sendIfDueLocked(p *project, now time.Time) {
 		tr.mu.Lock()
 		defer tr.mu.Unlock()
 		p.isSending = false
-		delayAll(p.waiting, time.Now()) // they're still here during a suspension
+		delayAll(p.waiting, time.Now()) // settlements stay queued during a suspension
 	})
 }
 
-// sendWaiting makes a call that only names the totals of a project's settlements. Like any call, it takes those along.
+// sendWaiting flushes a project's queued settlements. The call only lists their totals; Decide attaches the
+// settlements, as it does for any call.
 func (tr *Tracker) sendWaiting(ctx context.Context, p *project) {
 	var c call
 	tr.mu.Lock()
@@ -165,11 +168,12 @@ func (tr *Tracker) sendWaiting(ctx context.Context, p *project) {
 	tr.mu.Unlock()
 
 	if len(c.totals) > 0 {
-		_, _ = tr.send(ctx, p.id, &c) // Decide keeps what can be sent again
+		_, _ = tr.send(ctx, p.id, &c) // Decide requeues whatever is safe to retry
 	}
 }
 
-// sendAllWaiting is for a stop. It takes at most the store's timeout: what isn't settled by then expires.
+// sendAllWaiting flushes all queued settlements on shutdown. It gives up after the store's timeout, leaving any
+// unsettled reservations to expire.
 func (tr *Tracker) sendAllWaiting() {
 	ctx, cancel := context.WithTimeout(context.Background(), tr.timeout)
 	defer cancel()

@@ -6,13 +6,13 @@ import (
 	"time"
 )
 
-// The package comment explains the rule that this file implements.
+// The package comment explains the algorithm that this file implements.
 const (
-	wasteThreshold = 3  // number of recent slots that have to be wasted before ages become risky
-	shrinkRatio    = 20 // time that passes, divided by the time by which each end of a range moves inward
+	wasteThreshold = 3  // recently wasted slots needed before any ages are marked risky
+	shrinkRatio    = 20 // each end of a range moves inward by the elapsed time divided by this
 )
 
-// learn notes what became of a slot that was waited for.
+// learn records the outcome of a request that queued for its slot, and widens a risky range if needed.
 func (s *Slots) learn(slot Slot, outcome Outcome, now time.Time) {
 	age := now.Sub(slot.arrived)
 	isWasted := outcome == Lost && slot.wait > age/3
@@ -30,7 +30,7 @@ func (s *Slots) learn(slot Slot, outcome Outcome, now time.Time) {
 	}
 }
 
-// recentSlots has a bit for each of the last 16 slots that were waited for. It's set if the slot was wasted.
+// recentSlots is a bitmap of the last 16 slots given to queued requests. A set bit marks a wasted slot.
 type recentSlots uint16
 
 func (r *recentSlots) add(isWasted bool) {
@@ -42,7 +42,7 @@ func (r *recentSlots) add(isWasted bool) {
 
 func (r *recentSlots) wasted() int { return bits.OnesCount16(uint16(*r)) }
 
-// ages is a range of requests' ages, which includes from, but not to.
+// ages is the half-open range [from, to) of request ages.
 type ages struct{ from, to time.Duration }
 
 func (a ages) areEmpty() bool { return a.from >= a.to }
@@ -56,7 +56,7 @@ type riskyRange struct {
 	widenedAt time.Time
 }
 
-// at returns what is left of the range.
+// at returns the range after shrinking it up to now.
 func (r *riskyRange) at(now time.Time) ages {
 	if r.widest.areEmpty() {
 		return ages{}
@@ -65,7 +65,7 @@ func (r *riskyRange) at(now time.Time) ages {
 	return ages{from: r.widest.from + shrunk, to: r.widest.to - shrunk}
 }
 
-// widen makes the range include more ages, and any between those and its own.
+// widen extends the range to cover the given ages and any gap in between.
 func (r *riskyRange) widen(more ages, now time.Time) {
 	if left := r.at(now); !left.areEmpty() {
 		more = ages{from: min(left.from, more.from), to: max(left.to, more.to)}
@@ -74,15 +74,15 @@ func (r *riskyRange) widen(more ages, now time.Time) {
 	r.widenedAt = now
 }
 
-// sharedRiskyRange is the upstream's risky range. It's learned from clients that had no queue of their own.
+// sharedRiskyRange is the upstream-wide risky range. It's learned from clients that had no backlog of their own.
 type sharedRiskyRange struct {
 	riskyRange
 
-	first       netip.Addr // the client whose wasted slot began the range
+	first       netip.Addr // client whose wasted slot created the range
 	isConfirmed bool       // true once a second client has widened it
 }
 
-// widenFor widens the range, because a slot of this client was wasted.
+// widenFor widens the range after client wasted a slot.
 func (r *sharedRiskyRange) widenFor(client netip.Addr, more ages, now time.Time) {
 	if r.at(now).areEmpty() {
 		*r = sharedRiskyRange{first: client}

@@ -13,28 +13,28 @@ import (
 type queue struct {
 	client  netip.Addr
 	element *list.Element // its entry in Slots.rotation
-	waiting []waiter      // the oldest first
-	risky   riskyRange    // applies only to this queue, and ends with it
+	waiting []waiter      // oldest first
+	risky   riskyRange    // applies only to this queue and is discarded with it
 
-	// skipUntil is a time until which all its requests are sure to stay risky. It only saves work: thousands of
-	// queues may be passed over for each slot.
+	// skipUntil is a time before which every request in the queue is certain to remain risky. It's only an
+	// optimization: thousands of queues may be skipped for each slot.
 	skipUntil time.Time
 }
 
-// waiter is a request that waits for a slot.
+// waiter is a request waiting for a slot.
 type waiter struct {
 	arrived time.Time
 	granted chan Slot // receives its slot, or the zero Slot if it was cancelled
 }
 
-// add puts a request into its place. That isn't always the last one, because a request may have waited for something
-// else since it arrived.
+// add inserts a request in arrival order. It doesn't always go last, because it may have waited for something else
+// since it arrived.
 func (q *queue) add(w waiter) {
 	q.waiting = slices.Insert(q.waiting, q.firstAfter(w.arrived), w)
 	q.skipUntil = time.Time{}
 }
 
-// index returns the position of a request, or -1 if it no longer waits.
+// index returns the position of w, or -1 if it's no longer queued.
 func (q *queue) index(w waiter) int { return slices.Index(q.waiting, w) }
 
 func (q *queue) remove(i int) { q.waiting = slices.Delete(q.waiting, i, i+1) }
@@ -48,10 +48,10 @@ func (q *queue) firstAfter(t time.Time) int {
 	return sort.Search(len(q.waiting), func(i int) bool { return q.waiting[i].arrived.After(t) })
 }
 
-// oldestOutside returns the position of the oldest request whose age is in neither range. If there is none, it returns
-// -1, and sets passedOverUntil.
+// oldestOutside returns the position of the oldest request whose age is in neither range. If there is none, it sets
+// skipUntil and returns -1.
 func (q *queue) oldestOutside(ranges [2]ages, now time.Time) int {
-	margin := time.Duration(math.MaxInt64) // the least distance of a request's age from the upper end of its range
+	margin := time.Duration(math.MaxInt64) // smallest gap between a request's age and the upper end of its range
 	for i := 0; i < len(q.waiting); {
 		age := now.Sub(q.waiting[i].arrived)
 		in := slices.IndexFunc(ranges[:], func(a ages) bool { return a.contain(age) })
@@ -63,7 +63,8 @@ func (q *queue) oldestOutside(ranges [2]ages, now time.Time) int {
 		i = q.firstAfter(now.Add(-ranges[in].from))
 	}
 
-	// A request can leave a range only at the upper end. That end moves toward it, but more slowly than it ages.
+	// A request can only leave a range at the upper end. That end moves down more slowly than the request ages, so
+	// closing the gap takes at least margin/2.
 	q.skipUntil = now.Add(margin / 2)
 	return -1
 }

@@ -9,18 +9,18 @@ import (
 	"github.com/project-locks/gateway/internal/transport/shares"
 )
 
-// Slots is a limited number of slots, with the requests that wait for one. It's safe for concurrent use.
+// Slots is a fixed-size pool of slots and the requests waiting for them. It's safe for concurrent use.
 type Slots struct {
 	mu       sync.Mutex
 	shares   shares.Shares[netip.Addr]
-	queues   map[netip.Addr]*queue // one queue for each client that waits
-	rotation list.List             // the same queues, in the order of their turns
+	queues   map[netip.Addr]*queue // one queue per waiting client
+	rotation list.List             // the same queues, in round-robin order
 	waiting  int                   // number of requests in all queues
 	recent   recentSlots
 	common   sharedRiskyRange
 }
 
-// New returns limit free slots.
+// New returns a pool with the given number of slots.
 func New(limit int) *Slots {
 	return &Slots{shares: shares.New[netip.Addr](limit), queues: map[netip.Addr]*queue{}}
 }
@@ -29,24 +29,24 @@ func New(limit int) *Slots {
 type Slot struct {
 	of      *Slots
 	client  netip.Addr
-	arrived time.Time     // the request's time of arrival; zero if it didn't have to wait
+	arrived time.Time     // when the request arrived; zero if it didn't have to wait
 	wait    time.Duration // the request's age when it got the slot
 }
 
-// Outcome says what became of the request that had a slot.
+// Outcome describes how the request holding a slot ended.
 type Outcome int
 
 // The outcomes of a request.
 const (
-	Finished Outcome = iota // it ended while its client still waited, with any response or error
-	Lost                    // its client left, or it timed out, before the response had ended
-	Unused                  // it ended before the upstream was asked, or its end says nothing about the queue
+	Finished Outcome = iota // ended with a response or error while the client was still waiting
+	Lost                    // the client disconnected or the request timed out before the response ended
+	Unused                  // never sent upstream, or ended for a reason unrelated to queueing
 )
 
-// Acquire waits until the request gets a slot or is cancelled, and reports whether it got one.
+// Acquire blocks until the request gets a slot or is cancelled, and reports whether it got one.
 //
-// If the request has to wait, Acquire passes onCancel a function that ends the wait. onCancel returns an error if the
-// request was cancelled already.
+// If the request has to wait, Acquire calls onCancel with a function that aborts the wait. onCancel must return an
+// error if the request is already cancelled.
 func (s *Slots) Acquire(client netip.Addr, arrived time.Time, onCancel func(abort func()) error) (Slot, bool) {
 	s.mu.Lock()
 	if s.shares.Take(client) {
@@ -54,7 +54,7 @@ func (s *Slots) Acquire(client netip.Addr, arrived time.Time, onCancel func(abor
 		return Slot{of: s, client: client}, true
 	}
 
-	// The client can't have a slot now, so wait in its queue. Either grant or abort sends the result.
+	// No slot is available to this client, so queue the request. Either grant or abort sends the result.
 	w := waiter{arrived: arrived, granted: make(chan Slot, 1)}
 	q := s.queueOf(client)
 	q.add(w)
@@ -64,7 +64,7 @@ func (s *Slots) Acquire(client netip.Addr, arrived time.Time, onCancel func(abor
 	abort := func() {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		if i := q.index(w); i >= 0 { // if it isn't in the queue, it has just got a slot
+		if i := q.index(w); i >= 0 { // if it's no longer queued, it was just granted a slot
 			s.leave(q, i)
 			w.granted <- Slot{}
 		}
@@ -77,7 +77,7 @@ func (s *Slots) Acquire(client netip.Addr, arrived time.Time, onCancel func(abor
 	return slot, slot.of != nil
 }
 
-// TryAcquire takes a slot if the client can have one at once.
+// TryAcquire takes a slot if one is immediately available to the client.
 func (s *Slots) TryAcquire(client netip.Addr) (Slot, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -94,7 +94,7 @@ func (s *Slots) Used() int {
 	return s.shares.Used
 }
 
-// Waiting returns the number of requests that wait for a slot.
+// Waiting returns the number of requests waiting for a slot.
 func (s *Slots) Waiting() int {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -139,8 +139,8 @@ func (s *Slots) grant(now time.Time) {
 	}
 }
 
-// next returns the queue and the position of the request that gets the next slot. The queue is nil if every waiting
-// client has used up its share. Clients that are passed over keep their places in the rotation.
+// next returns the queue and position of the request that gets the next slot. The queue is nil if every waiting client
+// has used up its share. Skipped clients keep their places in the rotation.
 func (s *Slots) next(now time.Time) (*queue, int) {
 	for q := range s.inTurn {
 		if now.Before(q.skipUntil) || !s.shares.Allows(q.client) {
@@ -158,7 +158,7 @@ func (s *Slots) next(now time.Time) (*queue, int) {
 	return s.newest()
 }
 
-// newest is like next, for when all requests are risky.
+// newest is the fallback for next when all requests are risky. It picks the most recent eligible request.
 func (s *Slots) newest() (chosen *queue, i int) {
 	for q := range s.inTurn {
 		isNewer := chosen == nil || q.lastArrival().After(chosen.lastArrival())
@@ -170,7 +170,7 @@ func (s *Slots) newest() (chosen *queue, i int) {
 	return chosen, i
 }
 
-// inTurn yields the queues in the order of their turns.
+// inTurn yields the queues in round-robin order.
 func (s *Slots) inTurn(yield func(*queue) bool) {
 	for e := s.rotation.Front(); e != nil; e = e.Next() {
 		if !yield(e.Value.(*queue)) { //nolint:errcheck,forcetypeassert // the list has nothing else
@@ -179,7 +179,7 @@ func (s *Slots) inTurn(yield func(*queue) bool) {
 	}
 }
 
-// queueOf returns the client's queue. A new one goes to the end of the rotation.
+// queueOf returns the client's queue, creating it at the back of the rotation if necessary.
 func (s *Slots) queueOf(client netip.Addr) *queue {
 	q := s.queues[client]
 	if q == nil {
@@ -190,7 +190,7 @@ func (s *Slots) queueOf(client netip.Addr) *queue {
 	return q
 }
 
-// leave removes a request from its queue, and an empty queue from the rotation.
+// leave removes a request from its queue, and deletes the queue if it's now empty.
 func (s *Slots) leave(q *queue, i int) {
 	q.remove(i)
 	s.waiting--
