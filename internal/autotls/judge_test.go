@@ -234,7 +234,7 @@ func (s *scene) askForEarlyRenewal() {
 	s.change(func() { s.urgentBefore = asked })
 
 	// A gateway whose last request for advice has failed asks again after an hour.
-	s.watch(max(min(s.adviceInterval, longestPause), adviceRetry) + 2*mergeInterval)
+	s.watch(max(min(s.adviceInterval, maxPause), adviceRetry) + 2*mergeInterval)
 	for _, name := range s.live {
 		if leaf := s.running()[0].served(name); leaf != nil && leaf.NotBefore.Before(asked) {
 			s.t.Errorf("at %s, %s still has the certificate that the authority wants replaced", format(time.Now()), name)

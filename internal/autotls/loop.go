@@ -27,9 +27,9 @@ type loop struct {
 	calls    int         // calls to the authority that are running
 	outcomes chan func() // gets a function from each call, which records its outcome
 
-	mergedAt   time.Time // time of the last attempt to merge
-	hasNews    bool      // true if the row should be merged at once
-	aloneSince time.Time // time of the first merge that has failed in a row; zero while merges work
+	mergedAt          time.Time // time of the last attempt to merge
+	needsMerge        bool      // true if the row should be merged at once
+	mergeFailingSince time.Time // time of the first merge that has failed in a row; zero while merges work
 }
 
 func newLoop(m *Manager, storage lists.Storage, file string) *loop {
@@ -56,7 +56,7 @@ func (l *loop) run(ctx context.Context) {
 		case <-l.reloads:
 			l.mergeAndSkipPauses(ctx)
 		case <-l.newSecrets:
-			l.hasNews = true
+			l.needsMerge = true
 		case <-time.After(l.idleTime()):
 		case <-ctx.Done():
 		}
@@ -67,7 +67,7 @@ func (l *loop) run(ctx context.Context) {
 		record := <-l.outcomes
 		record()
 	}
-	if l.hasNews {
+	if l.needsMerge {
 		l.merge(context.WithoutCancel(ctx), nil)
 	}
 }
@@ -142,8 +142,8 @@ func (l *loop) order(ctx context.Context, name string) {
 		}
 
 		l.use(next)
-		l.hasNews = true
-		l.plans[name].noteOwnOrder(e)
+		l.needsMerge = true
+		l.plans[name].recordOwnOrder(e)
 	})
 }
 
@@ -181,7 +181,7 @@ func (l *loop) askForAdvice(ctx context.Context) {
 				return
 			}
 
-			p.noteAdvice(given, err)
+			p.recordAdvice(given, err)
 			if err != nil && !errors.Is(err, errors.ErrUnsupported) {
 				l.config.Logger.Warn("can't ask the CA whether to renew a certificate early", "name", name, "error", causeOf(err))
 			}

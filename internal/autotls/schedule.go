@@ -12,12 +12,12 @@ const (
 
 	orderHold     = 2 * time.Minute // also how long a gateway that crashes during an order stops the others
 	successHold   = time.Hour       // stops a loop if a clock is wrong, or the authority wants every certificate replaced
-	longestHold   = 24 * time.Hour  // upper limit for the Retry-After of a 429
+	maxHold       = 24 * time.Hour  // upper limit for the Retry-After of a 429
 	plausibleTime = 25 * time.Hour  // a time that is further ahead comes from a wrong clock
 
 	// These limit the pause after failures, and the time between two requests for advice.
-	shortestPause = time.Minute
-	longestPause  = 6 * time.Hour
+	minPause = time.Minute
+	maxPause = 6 * time.Hour
 
 	headStart   = 10 * time.Second // how much longer the gateway whose order has failed waits than the others
 	adviceRetry = time.Hour        // pause after a failed request for advice
@@ -80,23 +80,23 @@ func (p *plan) skipPause(e entry) {
 	p.ownPause = time.Time{}
 }
 
-// noteOwnOrder records the entry that this gateway's order has left.
-func (p *plan) noteOwnOrder(e entry) {
+// recordOwnOrder records the entry that this gateway's order has left.
+func (p *plan) recordOwnOrder(e entry) {
 	p.ownHold = e.HeldUntil
 
 	// The cause of a failure may be this gateway's own, like a firewall. Without a head start for the others, it would win
 	// the race for the claim every time if it's nearer to the store, or if its clock is a little ahead.
 	if e.Failures > 0 {
-		p.ownPause = e.nextAttempt().Add(fit(headStart, p.leaf))
+		p.ownPause = e.nextAttempt().Add(capToLifetime(headStart, p.leaf))
 	}
 }
 
 // needsAdvice reports whether advice could still make the renewal earlier.
 func (p *plan) needsAdvice() bool { return time.Now().Before(p.dueAt()) }
 
-// noteAdvice records the outcome of a request for advice.
-func (p *plan) noteAdvice(given advice, err error) {
-	pause := longestPause
+// recordAdvice records the outcome of a request for advice.
+func (p *plan) recordAdvice(given advice, err error) {
+	pause := maxPause
 	limited, isLimited := errors.AsType[rateLimitError](err)
 	switch {
 	case isLimited:
@@ -106,7 +106,7 @@ func (p *plan) noteAdvice(given advice, err error) {
 	case !given.askAt.IsZero():
 		pause = time.Until(given.askAt)
 	}
-	p.askAt = time.Now().Add(min(max(pause, shortestPause), longestPause))
+	p.askAt = time.Now().Add(min(max(pause, minPause), maxPause))
 
 	// Drawing again from the same window would favor early times.
 	isSameWindow := given.start.Equal(p.advice.start) && given.end.Equal(p.advice.end)
@@ -141,7 +141,7 @@ func (e entry) released() entry {
 func (e entry) succeeded(chainAndKey string, leaf *x509.Certificate) entry {
 	return entry{
 		PEM: chainAndKey, Expires: leaf.NotAfter, Obtained: nowButAfter(e.Obtained),
-		HeldUntil: time.Now().UTC().Add(fit(successHold, leaf)),
+		HeldUntil: time.Now().UTC().Add(capToLifetime(successHold, leaf)),
 	}
 }
 
@@ -150,12 +150,12 @@ func (e entry) failed(err error, leaf *x509.Certificate) entry {
 	now := time.Now().UTC()
 	e = e.released()
 	if limited, ok := errors.AsType[rateLimitError](err); ok {
-		e.HeldUntil = now.Add(min(limited.retryAfter, longestHold))
+		e.HeldUntil = now.Add(min(limited.retryAfter, maxHold))
 	}
 
 	const enoughDoublings = 10
-	pause := min(shortestPause<<min(max(e.Failures, 0), enoughDoublings), longestPause)
-	e.PausedUntil = now.Add(fit(pause, leaf))
+	pause := min(minPause<<min(max(e.Failures, 0), enoughDoublings), maxPause)
+	e.PausedUntil = now.Add(capToLifetime(pause, leaf))
 	e.Failures++
 	e.Cause = causeOf(err)
 	return e
@@ -169,8 +169,8 @@ func ifPlausible(t time.Time) time.Time {
 	return t
 }
 
-// fit shortens a wait to a 24th of the certificate's lifetime, so that a short-lived one gets several attempts too.
-func fit(wait time.Duration, leaf *x509.Certificate) time.Duration {
+// capToLifetime shortens a wait to a 24th of the certificate's lifetime, so that a short-lived one gets several attempts too.
+func capToLifetime(wait time.Duration, leaf *x509.Certificate) time.Duration {
 	if leaf == nil {
 		return wait
 	}

@@ -69,10 +69,10 @@ func (s *session) end(err *error) {
 // parseRetryAfter returns at most longestHold, and 0 for a header that is missing or invalid.
 func parseRetryAfter(header string) time.Duration {
 	if seconds, err := strconv.ParseUint(header, 10, 64); err == nil || errors.Is(err, strconv.ErrRange) {
-		return time.Duration(min(seconds, uint64(longestHold/time.Second))) * time.Second
+		return time.Duration(min(seconds, uint64(maxHold/time.Second))) * time.Second
 	}
 	if date, err := http.ParseTime(header); err == nil {
-		return min(max(time.Until(date), 0), longestHold)
+		return min(max(time.Until(date), 0), maxHold)
 	}
 	return 0
 }

@@ -29,7 +29,7 @@ func (r *Registry) Accept(ctx context.Context, author Author) (accepted []Receip
 	if err := r.CatchUp(ctx); err != nil {
 		return nil, notApplied(err)
 	}
-	if err := r.receiptKeeper.await(ctx, max(leastWriteWait, r.config.Timeout)); err != nil {
+	if err := r.receiptKeeper.await(ctx, max(minWriteWait, r.config.Timeout)); err != nil {
 		return nil, notApplied(err)
 	}
 	_, missing := r.receiptsInMemory()

@@ -79,10 +79,10 @@ func (r *Registry) follow(ctx context.Context) {
 	for ctx.Err() == nil {
 		started := time.Now()
 		current := r.follower.next.Swap(newRound())
-		r.noteReadStart(started)
+		r.recordReadStart(started)
 		current.err = r.read(ctx)
 		if ctx.Err() == nil {
-			r.noteRead(current.err)
+			r.recordRead(current.err)
 		}
 
 		// A review takes time with a large policy file, so a burst of calls doesn't cause one each.
@@ -115,7 +115,7 @@ func (f *follower) pause(ctx context.Context, started time.Time) {
 	}
 }
 
-func (r *Registry) noteReadStart(started time.Time) {
+func (r *Registry) recordReadStart(started time.Time) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.readingSince = started
@@ -130,8 +130,8 @@ func (r *Registry) readFailure() error {
 	return r.failure
 }
 
-// noteRead keeps the result of a read, and logs the start and the end of an outage.
-func (r *Registry) noteRead(err error) {
+// recordRead keeps the result of a read, and logs the start and the end of an outage.
+func (r *Registry) recordRead(err error) {
 	r.mu.Lock()
 	before := r.failure
 	r.failure = err

@@ -26,7 +26,7 @@ func (r *Registry) read(ctx context.Context) error {
 	if err := r.readChanges(ctx); err != nil {
 		return err
 	}
-	return r.noteFirst(ctx)
+	return r.loadFirst(ctx)
 }
 
 func (r *Registry) readChanges(ctx context.Context) error {

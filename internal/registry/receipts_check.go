@@ -19,11 +19,11 @@ type verdict struct {
 
 // check looks receipts up in the registry. After an error, it's unknown what the registry lacks.
 func (r *Registry) check(ctx context.Context, receipts []Receipt) (v verdict, err error) {
-	if err := r.reach(ctx, receipts); err != nil {
+	if err := r.catchUpTo(ctx, receipts); err != nil {
 		return v, err
 	}
 
-	v, open := r.sortOut(receipts)
+	v, open := r.classify(receipts)
 	last := v.last
 	if len(open) == 0 {
 		return v, nil
@@ -53,11 +53,11 @@ func (r *Registry) check(ctx context.Context, receipts []Receipt) (v verdict, er
 	return v, nil
 }
 
-// reach tries to read up to the highest of the receipts. If its server doesn't have that much, the database may have
+// catchUpTo tries to read up to the highest of the receipts. If its server doesn't have that much, the database may have
 // moved, so it connects again.
-func (r *Registry) reach(ctx context.Context, receipts []Receipt) error {
+func (r *Registry) catchUpTo(ctx context.Context, receipts []Receipt) error {
 	isBehind := func() bool {
-		v, open := r.sortOut(receipts)
+		v, open := r.classify(receipts)
 		return slices.ContainsFunc(open, func(receipt Receipt) bool { return receipt.Number > v.last.Number })
 	}
 
@@ -71,8 +71,8 @@ func (r *Registry) reach(ctx context.Context, receipts []Receipt) error {
 	return r.CatchUp(ctx)
 }
 
-// sortOut returns the verdict as far as the state can give it, and the receipts that have to be looked up in the table.
-func (r *Registry) sortOut(receipts []Receipt) (v verdict, open []Receipt) {
+// classify returns the verdict as far as the state can give it, and the receipts that have to be looked up in the table.
+func (r *Registry) classify(receipts []Receipt) (v verdict, open []Receipt) {
 	r.mu.RLock()
 	defer r.mu.RUnlock()
 

@@ -29,8 +29,8 @@ func (r *Registry) positions(ctx context.Context, q changes.Query) (map[changes.
 	return found, err
 }
 
-// noteFirst finds out the registry's first change, unless that is known. Only the goroutine that reads may call it.
-func (r *Registry) noteFirst(ctx context.Context) error {
+// loadFirst finds out the registry's first change, unless that is known. Only the goroutine that reads may call it.
+func (r *Registry) loadFirst(ctx context.Context) error {
 	if r.first.Number > 0 || r.state.last.Number == 0 {
 		return nil
 	}

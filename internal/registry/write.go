@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// leastWriteWait is how long a call tries at least, while other calls get ahead of it.
-	leastWriteWait = 10 * time.Second
+	// minWriteWait is how long a call tries at least, while other calls get ahead of it.
+	minWriteWait = 10 * time.Second
 
 	// failedWriteAge is how long a failed write is a problem. Only another write would show that its cause has ended.
 	failedWriteAge = time.Minute
@@ -54,7 +54,7 @@ func (d *draft) putKey(k Key) {
 // write commits the changes that decide puts into a draft. It calls decide again whenever another gateway has written
 // first. The error is that of decide, a [changes.ErrNotApplied], or one after which the outcome is unknown.
 func (r *Registry) write(ctx context.Context, author Author, decide func(*draft) error) error {
-	if err := r.writeInTurn(ctx, author, decide); err != nil {
+	if err := r.writeSerially(ctx, author, decide); err != nil {
 		return err
 	}
 
@@ -65,13 +65,13 @@ func (r *Registry) write(ctx context.Context, author Author, decide func(*draft)
 	return nil
 }
 
-func (r *Registry) writeInTurn(ctx context.Context, author Author, decide func(*draft) error) error {
+func (r *Registry) writeSerially(ctx context.Context, author Author, decide func(*draft) error) error {
 	if err := r.CatchUp(ctx); err != nil {
 		return notApplied(err)
 	}
 
 	// The calls of one gateway take turns, because of several at once only one could succeed.
-	limited, cancel := context.WithTimeout(ctx, max(leastWriteWait, r.config.Timeout))
+	limited, cancel := context.WithTimeout(ctx, max(minWriteWait, r.config.Timeout))
 	defer cancel()
 	select {
 	case r.writing <- struct{}{}:
@@ -91,7 +91,7 @@ func (r *Registry) writeInTurn(ctx context.Context, author Author, decide func(*
 		}
 		if r.lastChange() == last { // another attempt would fail in the same way
 			err = r.reconnectLagging(err)
-			r.noteWrite(err)
+			r.recordWrite(err)
 			return err
 		}
 	}
@@ -136,7 +136,7 @@ func (r *Registry) attempt(ctx context.Context, author Author, decide func(*draf
 	defer cancel()
 	err = r.storage.Append(limited, last, d.changes)
 	if !errors.Is(err, changes.ErrBehind) && ctx.Err() == nil {
-		r.noteWrite(err)
+		r.recordWrite(err)
 	}
 	if err != nil || len(d.changes) == 0 {
 		return last, err
@@ -156,7 +156,7 @@ type lastWrite struct {
 	at  time.Time
 }
 
-func (r *Registry) noteWrite(err error) {
+func (r *Registry) recordWrite(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.lastWrite = lastWrite{err, time.Now()}
